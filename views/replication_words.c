@@ -92,8 +92,10 @@ static void fill_replica(struct repl_row *row, const struct view_context *c)
 		say(row, verdict.health, "%s",
 		    verdict.text[0] ? verdict.text : node_status_name(node_status(n)));
 	} else if (n->info_at_ms && n->info.role == ROLE_MASTER) {
+		health_node(c->model, n, c->now_ms, &verdict);
 		row->bar_means_nothing = true;
-		say(row, HEALTH_CRITICAL, "is a master: does not replicate");
+		say(row, verdict.health >= HEALTH_WARNING ? verdict.health : HEALTH_CRITICAL,
+		    "is a master: does not replicate");
 		return;
 	} else if (sync_trouble(c->model, n, c->now_ms, trouble, &since_ms)) {
 		row->bar_means_nothing = true;

@@ -242,7 +242,8 @@ static const char *role_change(const struct model *m, const struct node *n, cons
 static bool is_about_role(enum problem_kind kind)
 {
 	return kind == PROBLEM_SECOND_MASTER || kind == PROBLEM_SECOND_MASTER_KEPT ||
-	       kind == PROBLEM_SECOND_MASTER_REFUSES || kind == PROBLEM_NOT_MASTER;
+	       kind == PROBLEM_SECOND_MASTER_REFUSES || kind == PROBLEM_NOT_MASTER ||
+	       kind == PROBLEM_ALONE;
 }
 
 static void fill_odd_role(struct topo_row *row, const struct model *m, const struct node *n,

@@ -51,7 +51,7 @@ static void bound_numbers(struct info_facts *f)
 				     &f->errors_noreplicas, &f->errors_busy, &f->errors_loading,
 				     &f->errors_clusterdown, &f->errors_readonly, &f->errors_masterdown,
 				     &f->commands_processed, &f->net_input_bytes, &f->net_output_bytes,
-				     &f->errors_noauth, &f->errors_wrongpass, &f->fragmentation_bytes,
+				     &f->errors_noauth, &f->errors_wrongpass, &f->errors_noperm, &f->fragmentation_bytes,
 				     &f->blocking_keys, &f->aof_size_bytes, &f->client_buffers_bytes,
 				     &f->denied_channels };
 	for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++)

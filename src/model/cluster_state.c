@@ -16,6 +16,12 @@ bool node_refuses_clients(const struct node *n)
 	return is_heard(n) && !n->cluster_info.state_ok;
 }
 
+bool cluster_is_alone(const struct deployment *d, const struct node *n)
+{
+	return is_heard(n) && n->cluster_info.known_nodes == 1 && d->member_count > 1 &&
+	       !n->was_reset;
+}
+
 void cluster_words_of(const struct model *m, const struct deployment *d, struct cluster_words *out)
 {
 	const struct cluster *c = d->cluster;
@@ -37,6 +43,9 @@ void cluster_words_of(const struct model *m, const struct deployment *d, struct 
 			out->waiting += n->link.lost_ms == 0;
 			continue;
 		}
+		/* What it says is of another cluster. */
+		if (cluster_is_alone(d, n))
+			continue;
 		out->nodes++;
 		out->refusing += !n->cluster_info.state_ok;
 		if (!out->witness && !n->cluster_info.state_ok)

@@ -97,6 +97,8 @@ enum event_origin { ORIGIN_SENTINEL, ORIGIN_OWN };
 	X(EVENT_WRITES_REFUSED_OVER, "-writes-refused", ORIGIN_OWN, SEVERITY_NOTICE, 0, "the master takes writes again")       \
 	X(EVENT_CLIENTS_REFUSED, "+clients-refused", ORIGIN_OWN, SEVERITY_WARNING, 0, "a server refuses new clients: maxclients is reached") \
 	X(EVENT_CLIENTS_REFUSED_OVER, "-clients-refused", ORIGIN_OWN, SEVERITY_NOTICE, 0, "no client was refused for 30 s") \
+	X(EVENT_LOGINS_REFUSED, "+logins-refused", ORIGIN_OWN, SEVERITY_WARNING, 0, "a server refuses many logins: a client has no password, or an old one") \
+	X(EVENT_LOGINS_REFUSED_OVER, "-logins-refused", ORIGIN_OWN, SEVERITY_NOTICE, 0, "no login was refused for 30 s") \
 	X(EVENT_CLIENTS_DOUBLED, "+clients-doubled", ORIGIN_OWN, SEVERITY_WARNING, 0, "a server has twice as many clients as a minute ago") \
 	X(EVENT_EVICTIONS, "+evictions", ORIGIN_OWN, SEVERITY_WARNING, 0, "a server suddenly evicts many keys: its memory is full") \
 	X(EVENT_EVICTIONS_OVER, "-evictions", ORIGIN_OWN, SEVERITY_NOTICE, 0, "it evicts no more than usual again") \

@@ -120,7 +120,7 @@ struct info_facts {
 	/* commands refused since its start or CONFIG RESETSTAT, by the first word of the error; 6.2+ */
 	int64_t errors_oom, errors_misconf, errors_noreplicas, errors_busy, errors_loading;
 	int64_t errors_clusterdown, errors_readonly, errors_masterdown;
-	int64_t errors_noauth, errors_wrongpass;
+	int64_t errors_noauth, errors_wrongpass, errors_noperm;
 	int64_t denied_channels; /* SUBSCRIBE and PUBLISH that a user's ACL forbids; 7.0+ */
 	/* Sentinel */
 	int64_t sentinel_tilt;

@@ -279,6 +279,19 @@ void headline_master_down(const struct telling *t, struct headline *h)
 		say_no_answer(t, n, h);
 }
 
+/* A fault of the Sentinels that leads explains what else is missing: they list no replica of a master that they do not
+ * reach. */
+static const struct readiness_reason *cause_of(const struct telling *t, const struct readiness *r,
+					       const struct readiness_reason *why)
+{
+	enum problem_kind lead = t->verdict->lead.kind;
+
+	for (size_t i = 0; i < r->reason_count; i++)
+		if (r->reasons[i].problem.kind == lead && problem_row(lead)->means[0])
+			return &r->reasons[i];
+	return why;
+}
+
 bool headline_unprotected(const struct telling *t, struct headline *h)
 {
 	const struct node *n = model_node(t->m, t->verdict->lead.node_id);
@@ -300,6 +313,7 @@ bool headline_unprotected(const struct telling *t, struct headline *h)
 		why = &r.reasons[r.lead];
 	if (!why || why->problem.kind == PROBLEM_LAST_FAILED)
 		return false;
+	why = cause_of(t, &r, why);
 	headline_state(h, NULL, HEALTH_WARNING);
 	h->since_ms = why->problem.since_ms;
 	say_blocker(t, why, words, sizeof(words), h);

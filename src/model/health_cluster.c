@@ -39,6 +39,43 @@ static void find_lost_slots(const struct model *m, const struct deployment *d,
 		}
 }
 
+/* cluster_legacy.c:getPreferredEndpoint: a master without the name that it prefers sends clients to "?". */
+static void find_nameless(const struct model *m, const struct deployment *d, struct problems *list)
+{
+	const struct node *first = NULL;
+	int64_t count = 0;
+
+	for (size_t i = 0; i < d->group_count; i++) {
+		const struct node *n = model_node(m, d->groups[i]->master_id);
+
+		if (!n || !n->member || n->member->hostname[0] || n->member->slot_count == 0 ||
+		    server_config_of(n, CONFIG_ENDPOINTS, NULL) != 1)
+			continue;
+		first = first ? first : n;
+		count++;
+	}
+	if (first)
+		problem_add(list, PROBLEM_REDIRECTS_NOWHERE, first, 0)->count = count;
+}
+
+/* cluster_legacy.c:clusterHandleSlaveFailover: of two masters with slots the one that is left is no majority. */
+static void find_no_election(const struct model *m, const struct deployment *d,
+			     struct problems *list)
+{
+	int64_t voting = 0, replicas = 0;
+
+	for (size_t i = 0; i < d->group_count; i++) {
+		const struct node *n = model_node(m, d->groups[i]->master_id);
+
+		if (!n || !n->member || n->member->slot_count == 0)
+			continue;
+		voting++;
+		replicas += (int64_t)d->groups[i]->member_count - 1;
+	}
+	if (voting > 0 && voting < 3 && replicas > 0)
+		problem_add(list, PROBLEM_NO_ELECTION, NULL, 0)->count = voting;
+}
+
 static void find_half_open(const struct model *m, const struct deployment *d, struct problems *list)
 {
 	struct half_open_slot first;
@@ -122,6 +159,8 @@ void find_cluster_problems(const struct model *m, const struct deployment *d, in
 	if (c->assigned < SLOT_COUNT)
 		problem_add(list, PROBLEM_SLOTS_UNCOVERED, NULL, 0)->count =
 		    (int64_t)(SLOT_COUNT - c->assigned);
+	find_nameless(m, d, list);
+	find_no_election(m, d, list);
 	find_half_open(m, d, list);
 	find_doubt(m, d, now_ms, list);
 }
@@ -134,6 +173,10 @@ void find_cluster_refusal(const struct model *m, const struct node *n, bool is_m
 	/* While the cluster is down all say so, and it is told once. */
 	if (!d || !d->cluster || d->cluster->down || !node_refuses_clients(n))
 		return;
+	if (cluster_is_alone(d, n)) {
+		problem_add(list, PROBLEM_ALONE, n, 0);
+		return;
+	}
 	problem_add(list, PROBLEM_REFUSES_ALL, n, 0)->health =
 	    is_master && n->member && n->member->slot_count > 0 ? HEALTH_CRITICAL : HEALTH_WARNING;
 }

@@ -9,6 +9,16 @@
 #define RELINKS_LEAST   4
 #define RELINKS_LAST_MS 8000
 
+static void find_refused_logins(const struct node *n, struct problems *list)
+{
+	const struct surge *s = &n->surges.logins;
+	int64_t took_ms = s->last_ms - s->since_ms;
+
+	if (s->since_ms != 0 && took_ms > 0)
+		problem_add(list, PROBLEM_LOGINS_REFUSED, n, s->since_ms)->count =
+		    (s->count - s->from) * 1000 / took_ms;
+}
+
 static void add(struct problems *list, enum problem_kind kind, const struct node *n,
 		const struct streak *s)
 {
@@ -38,6 +48,7 @@ void find_node_repeats(const struct model *m, const struct group *g, const struc
 {
 	const struct streak *relinks = &n->relinks;
 
+	find_refused_logins(n, list);
 	if (restarts(n, now_ms))
 		add(list, PROBLEM_RESTARTS, n, &n->restarts);
 	if (relinks->count >= RELINKS_LEAST &&

@@ -1,9 +1,11 @@
 /* What a data node says of its role and its replication, against what its deployment says it is. */
 #include "model/health_private.h"
 
+#include "model/cluster_state.h"
 #include "model/kept_writes.h"
 #include "model/loss.h"
 #include "model/outlook.h"
+#include "model/rdb_version.h"
 #include "model/second_master.h"
 #include "model/sync.h"
 #include "model/takeover.h"
@@ -26,11 +28,25 @@ void find_outlook(const struct model *m, const struct node *n, int64_t now_ms,
 		problem_add(list, outlook_problem(&o).kind, n, 0)->needed = o.in_ms;
 }
 
+/* It tries for ever. */
+static bool find_version_apart(const struct model *m, const struct node *n, struct problems *list)
+{
+	const struct node *up = model_node(m, n->upstream_id);
+
+	if (n->info.role != ROLE_REPLICA || n->info.master_link_up == 1 || !up ||
+	    !node_answers(up) || rdb_can_load(n, up))
+		return false;
+	problem_add(list, PROBLEM_CANNOT_LOAD, n, 0)->other_id = up->id;
+	return true;
+}
+
 void find_replica_problems(const struct model *m, const struct node *n, int64_t now_ms,
 			   struct problems *list)
 {
 	struct sync_trouble t;
 
+	if (find_version_apart(m, n, list))
+		return;
 	if (sync_trouble_of(m, n, now_ms, &t))
 		problem_add(list, sync_failures(n) > 0 ? PROBLEM_RESYNC_FAILS : PROBLEM_CUT_OFF, n,
 			    t.since_ms);
@@ -82,7 +98,7 @@ void find_wrong_role(const struct model *m, const struct group *g, const struct 
 	const struct deployment *d = model_deployment(m, n->deployment_id);
 	bool is_master;
 
-	if (!g || n->info.role == ROLE_UNKNOWN)
+	if (!g || n->info.role == ROLE_UNKNOWN || cluster_is_alone(d, n))
 		return;
 	is_master = model_node_resolve(m, g->master_id) == n->id;
 	if (is_master && n->info.role == ROLE_REPLICA && d->kind == KIND_SENTINEL)

@@ -158,7 +158,7 @@ struct surge {
 /* What surges.c remembers of a data node from look to look. */
 struct node_surges {
 	int64_t looked_ms;       /* 0: never */
-	struct surge evicted, refused;
+	struct surge evicted, refused, logins; /* logins: that it refused */
 	double evicts_usual;     /* keys a second */
 	int64_t clients, clients_ms; /* so many were told of last, and when; 0: never */
 };

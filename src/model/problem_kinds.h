@@ -128,11 +128,26 @@ PROBLEM(SAME_ID, .name = "same-id", .health = HEALTH_WARNING, .ready = READY_DOU
 	.means = {"two Sentinels may fail over at once", "no automatic failover"},
 	.words = "[{means}: ]{count} Sentinels have the same id and ignore each other[. {todo}]",
 	.todo = "Stop them, delete 'sentinel myid' from their files, start them")
-PROBLEM(QUORUM_TOO_HIGH, .name = "no-quorum", .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
+PROBLEM(
+    QUORUM_TOO_HIGH, .name = "no-quorum", .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
+    .means = {"no automatic failover"},
+    .words = "[{means}: ]the quorum is {needed}, but there {is|are} {count} "
+	     "{Sentinel|Sentinels}[. {todo}]",
+    .todo = "[SENTINEL SET {group} quorum {of}|Start more, or see why they do not find each other]")
+PROBLEM(SENTINELS_CUT_OFF, .name = "master-unreachable", .health = HEALTH_WARNING,
+	.ready = READY_NO, .means = {"no automatic failover"},
+	.words = "[{means}: ]no Sentinel reaches {node}, which answers us[. {todo}]",
+	.todo = "Check their tls-replication, its address and the network between them")
+PROBLEM(CHANNEL_FORBIDDEN, .name = "channel-forbidden", .health = HEALTH_WARNING, .ready = READY_NO,
 	.means = {"no automatic failover"},
-	.words = "[{means}: ]the quorum is {needed}, but there {is|are} {count} "
-		 "{Sentinel|Sentinels}[. {todo}]",
-	.todo = "SENTINEL SET {group} quorum, or start more")
+	.words = "[{means}: ]the Sentinels' user may not use the channel by which they find each "
+		 "other[. {todo}]",
+	.todo = "ACL SETUSER it &__sentinel__:hello at each data node")
+PROBLEM(CHANNEL_DOUBTED, .name = "channel-doubted", .health = HEALTH_WARNING, .ready = READY_NO,
+	.means = {"no automatic failover"},
+	.words = "[{means}: ]no Sentinel hears of another, and {node} refuses a user's commands[. "
+		 "{todo}]",
+	.todo = "If it is theirs: ACL SETUSER it &__sentinel__:hello at each data node")
 PROBLEM(SENTINELS_APART, .name = "no-quorum", .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
 	.means = {"no automatic failover"},
 	.words = "[{means}: ]the Sentinels do not reach each other[. {todo}]",
@@ -175,6 +190,12 @@ PROBLEM(KEYS_DELETED, .name = "keys-deleted", .event = EVENT_FLUSHED, .health = 
 	.words = "{loss}")
 PROBLEM(DATA_DOUBTED, .name = "data-doubted", .health = HEALTH_WARNING, .words = "{lost}[: {todo}]",
 	.todo = "check whether data is lost")
+PROBLEM(REDIRECTS_NOWHERE, .name = "redirects-nowhere", .alert = TROUBLE_CRITICAL,
+	.health = HEALTH_CRITICAL,
+	.words =
+	    "clients are redirected to \"?\": {node}[ and {others} more] {prefers|prefer} host "
+	    "names, and {has|have} none[; {todo}]",
+	.todo = "set cluster-announce-hostname, or cluster-preferred-endpoint-type ip")
 PROBLEM(SLOT_HALF_OPEN, .name = "slot-half-open", .health = HEALTH_WARNING,
 	.words = "{half-open slot}[; to close it: {todo}]", .brief = "slot {count} is half-open",
 	.todo = "{its remedy}")
@@ -226,6 +247,10 @@ NODE_PROBLEM(NO_INFO_AGAIN, .name = "no-info-again", .health = HEALTH_WARNING,
 	     .words = "connected again, no INFO yet")
 NODE_PROBLEM(LATE, .name = "late", .health = HEALTH_WARNING, .words = "no reply for {time}",
 	     .brief = "no reply")
+NODE_PROBLEM(ALONE, .name = "alone", .health = HEALTH_WARNING,
+	     .words = "is alone in a new cluster of its own: its nodes.conf is lost[; {todo}]",
+	     .brief = "has lost its nodes.conf",
+	     .todo = "CLUSTER MEET another node there[{in full}, then CLUSTER REPLICATE]")
 NODE_PROBLEM(REFUSES_ALL, .name = "refuses-all", .alert = TROUBLE_CRITICAL,
 	     .health = HEALTH_CRITICAL,
 	     .words = "says cluster_state:fail: clients that ask it are refused",
@@ -245,6 +270,10 @@ NODE_PROBLEM(NO_EVENTS, .name = "no-events", .health = HEALTH_WARNING,
 	     .words = "no events from it: {event reason}", .brief = "no events from it")
 NODE_PROBLEM(READS_REFUSED, .name = "reads-refused", .health = HEALTH_WARNING,
 	     .words = "refuses reads: {refusal}", .brief = "refuses reads")
+NODE_PROBLEM(CANNOT_LOAD, .name = "cannot-load", .event = EVENT_REPLICA_STUCK,
+	     .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
+	     .words = "{version} cannot load the data of {other version}[; {todo}]",
+	     .todo = "upgrade {node}")
 NODE_PROBLEM(RESYNC_FAILS, .name = "resync-fails", .event = EVENT_REPLICA_STUCK,
 	     .health = HEALTH_WARNING, .words = "{sync}", .brief = "full resync fails")
 NODE_PROBLEM(CUT_OFF, .name = "cut-off", .event = EVENT_REPLICA_STUCK, .health = HEALTH_WARNING,
@@ -259,6 +288,11 @@ NODE_PROBLEM(REPLICA_DISK, .name = "replica-disk", .health = HEALTH_WARNING,
 	     .ready = READY_DOUBTFUL,
 	     .words = "cannot write to its disk: promoted, it may refuse writes[; {todo}]",
 	     .brief = "cannot write to its disk", .todo = "make room on its disk")
+NODE_PROBLEM(LOGINS_REFUSED, .name = "logins-refused", .event = EVENT_LOGINS_REFUSED,
+	     .health = HEALTH_WARNING,
+	     .words = "refuses {count} logins a second{for}: a client has no password, or an old "
+		      "one[; {todo}]",
+	     .brief = "refuses {count} logins a second", .todo = "ACL LOG there names the client")
 NODE_PROBLEM(RESTARTS, .name = "restarts", .event = EVENT_RESTARTED, .health = HEALTH_WARNING,
 	     .words = "restarted {count} times in {time}[; {todo}]",
 	     .brief = "restarted {count} times", .todo = "look at what kills it")
@@ -304,6 +338,11 @@ PROBLEM(FAILOVER_ENDS, .name = "failover-ends", .health = HEALTH_WARNING, .ready
 	.words = "failover running[: {phase}]", .brief = "failover running")
 PROBLEM(TWO_NAMES, .name = "two-names", .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
 	.words = "its master is watched as {other set} as well, and its replicas are shown there")
+PROBLEM(
+    NO_ELECTION, .name = "no-election", .alert = TROUBLE_NO_FAILOVER, .health = HEALTH_WARNING,
+    .words =
+	"no automatic failover: only {count} {master has|masters have} slots and a vote[; {todo}]",
+    .todo = "spread the slots over 3 masters or more")
 PROBLEM(NO_SENTINEL, .name = "no-sentinel", .health = HEALTH_WARNING, .ready = READY_NO,
 	.words = "no Sentinel is up", .line = "{of} of {of} Sentinels are down",
 	.todo = "{start Sentinels}")

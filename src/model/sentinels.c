@@ -227,6 +227,43 @@ static bool find_same_id(const struct model *m, const struct group *g, struct pr
 
 /* --- no quorum ------------------------------------------------------------------------------------ */
 
+/* They find each other through the data nodes (sentinel.c:sentinelSendHello), and a user that was made with Redis 7 or
+ * later has no channels. */
+static bool find_channel_forbidden(const struct model *m, const struct group *g,
+				   struct problems *list)
+{
+	const struct node *master = model_node(m, g->master_id);
+	if (master == NULL || !node_answers(master))
+		return false;
+	/* Redis 7.0 counts no channels. */
+	if (master->info.denied_channels == FACT_UNKNOWN && master->info.errors_noperm > 0)
+		problem_add(list, PROBLEM_CHANNEL_DOUBTED, master, 0);
+	else if (master->info.denied_channels > 0)
+		problem_add(list, PROBLEM_CHANNEL_FORBIDDEN, master, 0);
+	else
+		return false;
+	return true;
+}
+
+/* Nor do they hear of each other then: the hello channel is the master's. */
+static bool find_cut_off(const struct model *m, const struct group *g, struct problems *list)
+{
+	const struct node *master = model_node(m, g->master_id);
+	size_t answering = 0;
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct sentinel_view *v = &g->views[i];
+		if (!group_view_answers(m, v))
+			continue;
+		if (!(v->facts.flags & SFLAG_DISCONNECTED) || !(v->facts.flags & SFLAG_S_DOWN))
+			return false;
+		answering++;
+	}
+	if (answering == 0 || !sentinels_err(m, g) || sentinels_may_depose(m, g))
+		return false;
+	problem_add(list, PROBLEM_SENTINELS_CUT_OFF, master, 0);
+	return true;
+}
+
 /* Why they cannot agree, though each of them runs; those that are away are counted elsewhere. */
 static void find_no_quorum(const struct model *m, const struct group *g, struct problems *list)
 {
@@ -244,10 +281,14 @@ static void find_no_quorum(const struct model *m, const struct group *g, struct 
 	}
 	if (answering == 0 || wanted == FACT_UNKNOWN)
 		return;
+	if ((wanted > (int64_t)known || bad == answering) && find_channel_forbidden(m, g, list))
+		return;
 	if (wanted > (int64_t)known) {
 		struct problem *p = problem_add(list, PROBLEM_QUORUM_TOO_HIGH, NULL, 0);
 		p->needed = wanted;
 		p->count = (int64_t)known;
+		/* Of fewer than three none may be lost. */
+		p->of = known >= 3 ? (int64_t)known / 2 + 1 : FACT_UNKNOWN;
 	} else if (bad == answering && answering >= 2 && answering >= (size_t)wanted &&
 		   answering > known / 2) {
 		problem_add(list, PROBLEM_SENTINELS_APART, NULL, 0);
@@ -314,6 +355,7 @@ void sentinels_find_faults(const struct model *m, const struct group *g, struct 
 	/* What these explain is no news of its own. */
 	bool explained = find_password_refused(m, g, list);
 	explained |= find_same_id(m, g, list);
+	explained = explained || find_cut_off(m, g, list);
 	if (!explained)
 		find_no_quorum(m, g, list);
 	find_not_watching(m, g, list);

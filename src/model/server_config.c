@@ -97,6 +97,9 @@ bool server_config_matters(const struct model *m, const struct node *n, enum ser
 		return n->info.role == ROLE_MASTER && n->info.connected_slaves > 0;
 	case CONFIG_SAVES:
 		return cannot_save(n) || (n->info.role == ROLE_MASTER && n->info.aof_enabled == 0);
+	case CONFIG_ENDPOINTS:
+		return n->info.mode == MODE_CLUSTER && n->info.role == ROLE_MASTER &&
+		       node_version_from(n, 7, 0);
 	case CONFIG_PROTECTED:
 	case CONFIG_LOOPBACK:
 		return n->link.open;

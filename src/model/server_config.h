@@ -26,7 +26,9 @@
 	X(CONFIG_NO_HUGE_PAGES, "disable-thp", "", 1)                                              \
 	X(CONFIG_FULL_COVERAGE, "cluster-require-full-coverage", "", 1)                            \
 	X(CONFIG_MIGRATION_BARRIER, "cluster-migration-barrier", "", 1)                            \
-	X(CONFIG_MIGRATION, "cluster-allow-replica-migration", "", 1)
+	X(CONFIG_MIGRATION, "cluster-allow-replica-migration", "", 1)                              \
+	/* a verdict's, asked for last */                                                          \
+	X(CONFIG_ENDPOINTS, "cluster-preferred-endpoint-type", "", 0) /* 1: host names; 7.0+ */
 
 #define X(id, name, part, standard) id,
 enum server_config { SERVER_CONFIG(X) CONFIG_COUNT };

@@ -97,7 +97,7 @@ static enum trouble_kind kind_of(const struct model *m, const struct verdict *v,
 		return TROUBLE_UNKNOWN;
 	if (v->health == HEALTH_CRITICAL)
 		return row->alert;
-	if (v->lead.kind == PROBLEM_WRITES_KEPT)
+	if (v->lead.kind == PROBLEM_WRITES_KEPT || row->alert == TROUBLE_NO_FAILOVER)
 		return row->alert;
 	if (h->unprotected)
 		return TROUBLE_NO_FAILOVER;

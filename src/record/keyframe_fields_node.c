@@ -73,7 +73,7 @@ static const struct state_field fields_info[] = {
 	TEXT(info_facts, failover_state),
 	I(good_replicas), I(errors_oom), I(errors_misconf), I(errors_noreplicas), I(errors_busy),
 	I(errors_loading), I(errors_clusterdown), I(errors_readonly), I(errors_masterdown),
-	I(errors_noauth), I(errors_wrongpass), I(denied_channels),
+	I(errors_noauth), I(errors_wrongpass), I(errors_noperm), I(denied_channels),
 	WIDE(info_facts, sentinel_tilt),
 	LIST(info_facts, replicas, replica_count, replica_cap, info_replica),
 };
@@ -299,6 +299,7 @@ static const struct state_field fields_node_surges[] = {
 	TIME(node_surges, looked_ms),
 	RECORD(node_surges, evicted, surge),
 	RECORD(node_surges, refused, surge),
+	RECORD(node_surges, logins, surge),
 	DOUBLE(node_surges, evicts_usual),
 	INT(node_surges, clients, 0, STATE_LIMIT),
 	TIME(node_surges, clients_ms),

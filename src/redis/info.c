@@ -104,7 +104,8 @@ enum special {
 	X("READONLY", errors_readonly)                                                             \
 	X("MASTERDOWN", errors_masterdown)                                                         \
 	X("NOAUTH", errors_noauth)                                                                 \
-	X("WRONGPASS", errors_wrongpass)
+	X("WRONGPASS", errors_wrongpass)                                                           \
+	X("NOPERM", errors_noperm)
 
 static const struct field fields[] = {
 #define X(name, kind, member) FIELD_MEMBER(info_facts, name, kind, member),
