@@ -23,7 +23,7 @@
 
 struct target {
 	redisContext *link;
-	int64_t away_until_ms;
+	int64_t away_until_ms; /* 0: it took the last writes */
 };
 
 struct load {
@@ -135,6 +135,19 @@ static void write_batch(struct load *load, const struct demo_node *node, struct 
 		go_away(target, false);
 }
 
+/* A write to a replica would be counted there as the error of a client. */
+static bool is_master(struct target *target)
+{
+	redisReply *reply = redisCommand(target->link, "ROLE");
+	bool yes = reply && reply->type == REDIS_REPLY_ARRAY && reply->elements > 0 &&
+		   reply->element[0]->str && strcmp(reply->element[0]->str, "master") == 0;
+
+	if (!yes)
+		go_away(target, !reply);
+	freeReplyObject(reply);
+	return yes;
+}
+
 static void serve_target(struct load *load, size_t i)
 {
 	const struct demo_node *node = &load->plan->nodes[i];
@@ -146,6 +159,9 @@ static void serve_target(struct load *load, size_t i)
 		go_away(target, true);
 		return;
 	}
+	if (target->away_until_ms != 0 && !is_master(target))
+		return;
+	target->away_until_ms = 0;
 	write_batch(load, node, target);
 }
 
@@ -158,6 +174,8 @@ _Noreturn void demo_load_run(const struct demo_plan *plan)
 	load.seed = 1;
 	memset(load.value, 'x', sizeof load.value);
 	find_tags(&load);
+	for (size_t i = 0; i < plan->node_count; i++)
+		load.targets[i].away_until_ms = 1;
 	for (;;) {
 		for (size_t i = 0; i < plan->node_count; i++)
 			serve_target(&load, i);

@@ -12,7 +12,6 @@
 #define EVICTS_LEAST 100   /* keys a second; a cache that is full always evicts some */
 #define EVICTS_TIMES 4     /* the usual rate */
 #define LEARN_MS     300000
-#define LOGINS_LEAST 2                        /* a second */
 #define MINUTE       (60000 / SERIES_STEP_MS) /* cells */
 #define MORE_LEAST   50                       /* clients: 2 that become 4 are no news */
 #define AGAIN_MS     600000
@@ -69,11 +68,6 @@ static void evictions_end(struct node_surges *s, const struct look *l)
 static void refusals_end(struct node_surges *s, const struct look *l)
 {
 	surge_end(&s->refused, l, EVENT_CLIENTS_REFUSED_OVER, "clients refused");
-}
-
-static void logins_end(struct node_surges *s, const struct look *l)
-{
-	surge_end(&s->logins, l, EVENT_LOGINS_REFUSED_OVER, "logins refused");
 }
 
 static bool is_quiet(const struct surge *s, const struct look *l)
@@ -133,46 +127,6 @@ static void look_at_refused(struct node_surges *s, const struct look *l)
 		refusals_end(s, l);
 }
 
-static int64_t refused_logins(const struct info_facts *f)
-{
-	return counted(f->errors_wrongpass) + counted(f->errors_noauth);
-}
-
-/* A replica or Sentinel with an old password tries once a second, and gets up to four errors each time. */
-static int64_t own_logins(const struct model *m, const struct node *n)
-{
-	const struct group *g = model_group(m, n->group_id);
-	int64_t shut_out = 0;
-
-	for (size_t i = 0; g && i < g->member_count; i++) {
-		const struct node *replica = model_node(m, g->member_ids[i]);
-
-		shut_out += replica && replica->info.role == ROLE_REPLICA &&
-			    replica->info.master_link_up != 1;
-	}
-	for (size_t i = 0; g && i < g->view_count; i++)
-		shut_out += (g->views[i].facts.flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED)) != 0;
-	return 4 * shut_out;
-}
-
-static void look_at_logins(struct node_surges *s, const struct look *l)
-{
-	int64_t span_ms = l->m->now_ms - l->since_ms, refused = refused_logins(&l->n->info);
-	double rate = (double)(refused - s->logins.count) / seconds(span_ms);
-	char detail[80], count[UNITS_BYTES];
-
-	if (surge_grows(&s->logins, l,
-			rate >= LOGINS_LEAST &&
-			    rate >= LOGINS_LEAST + (double)own_logins(l->m, l->n))) {
-		snprintf(detail, sizeof(detail), "refuses %s logins/s: no password, or a wrong one",
-			 units_count((int64_t)rate, count));
-		model_node_event(l->m, EVENT_LOGINS_REFUSED, l->n, detail);
-	}
-	s->logins.count = refused;
-	if (is_quiet(&s->logins, l))
-		logins_end(s, l);
-}
-
 /* What there was a minute ago, or at first, and the most that there was until then. */
 struct past {
 	int64_t clients, most;
@@ -227,7 +181,7 @@ static void look_at_clients(struct node_surges *s, const struct look *l)
 /* Another process, or CONFIG RESETSTAT. */
 static bool counts_anew(const struct node_surges *s, const struct info_facts *f)
 {
-	return counted(f->evicted_keys) < s->evicted.count || refused_logins(f) < s->logins.count ||
+	return counted(f->evicted_keys) < s->evicted.count ||
 	       counted(f->rejected_connections) < s->refused.count;
 }
 
@@ -235,7 +189,6 @@ static void count_from(struct node_surges *s, const struct info_facts *f)
 {
 	s->evicted.count = counted(f->evicted_keys);
 	s->refused.count = counted(f->rejected_connections);
-	s->logins.count = refused_logins(f);
 }
 
 void surges_note(struct model *m, struct node *n)
@@ -252,12 +205,10 @@ void surges_note(struct model *m, struct node *n)
 	} else if (counts_anew(s, f)) {
 		evictions_end(s, &l);
 		refusals_end(s, &l);
-		logins_end(s, &l);
 		count_from(s, f);
 	} else {
 		look_at_evictions(s, &l);
 		look_at_refused(s, &l);
-		look_at_logins(s, &l);
 		look_at_clients(s, &l);
 	}
 	s->looked_ms = m->now_ms;
