@@ -72,6 +72,7 @@ libmodel_a_SOURCES = \
 	src/model/apply_sentinel.c \
 	src/model/by_hand.c src/model/by_hand.h \
 	src/model/census.h \
+	src/model/client_errors.c src/model/client_errors.h \
 	src/model/cluster_again.c src/model/cluster_again.h \
 	src/model/cluster_claims.c \
 	src/model/cluster_doubts.c src/model/cluster_doubts.h \
@@ -162,6 +163,7 @@ libmodel_a_SOURCES = \
 	src/model/slots.c src/model/slots.h \
 	src/model/succession.c \
 	src/model/successor.c src/model/successor.h \
+	src/model/repeats.c \
 	src/model/surges.c \
 	src/model/sync.c src/model/sync.h \
 	src/model/takeover.c src/model/takeover.h \
@@ -173,6 +175,7 @@ libmodel_a_SOURCES = \
 
 libredis_a_SOURCES = \
 	src/redis/census.c src/redis/census.h \
+	src/redis/culprits.c src/redis/culprits.h \
 	src/redis/clients.c \
 	src/redis/cluster.c src/redis/cluster.h \
 	src/redis/command.c \
@@ -224,6 +227,7 @@ libnet_a_SOURCES = \
 	src/net/watch_poll.c \
 	src/net/watch_private.h \
 	src/net/watch_slots.c \
+	src/net/watch_culprits.c \
 	src/net/watch_starter.c
 libnet_a_CFLAGS = $(AM_CFLAGS) $(OPENSSL_CFLAGS)
 
@@ -548,6 +552,7 @@ UNIT_TESTS = \
 	tests/unit/test_actions_set \
 	tests/unit/test_adopted \
 	tests/unit/test_adopted_gap \
+	tests/unit/test_advice \
 	tests/unit/test_agreement \
 	tests/unit/test_agreement_masters \
 	tests/unit/test_agreement_view \
@@ -559,6 +564,7 @@ UNIT_TESTS = \
 	tests/unit/test_base \
 	tests/unit/test_cluster \
 	tests/unit/test_census \
+	tests/unit/test_client_errors \
 	tests/unit/test_cluster_events \
 	tests/unit/test_cluster_move \
 	tests/unit/test_config \

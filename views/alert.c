@@ -199,7 +199,10 @@ static bool words_with(const struct headline *h, const char *todo, int columns, 
 		if (text_width(out) <= columns)
 			return true;
 	}
-	return cut_before_todo(brief, todo, columns, out, size);
+	if (!h->least[0])
+		return cut_before_todo(brief, todo, columns, out, size);
+	text_format(out, size, "%s%s%s", h->least, todo[0] ? "  to do: " : "", todo);
+	return text_width(out) <= columns;
 }
 
 /* What stands behind the state. */

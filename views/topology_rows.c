@@ -75,6 +75,11 @@ void topology_weigh(struct topology *t, const struct view_context *c, const stru
 	t->chance.harm = successor_harm(c->model, g, &f, &t->chance.certain);
 }
 
+static bool only_next_is_worse(const struct readiness *r)
+{
+	return r->lead < r->reason_count && r->reasons[r->lead].problem.kind == PROBLEM_NEXT_IS_WORSE;
+}
+
 /* The verdict in a few words; the reasons are notes below it, and on the agreement screen. */
 static void fill_ready(struct topology *t, struct topo_row *row, const struct view_context *c,
 		       const struct group *g)
@@ -88,12 +93,11 @@ static void fill_ready(struct topology *t, struct topo_row *row, const struct vi
 	row->ready_style = health_style(readiness_health(&t->chance.ready));
 	row->ready_least = READY_FORMS - 1;
 	text_format(row->ready[2], size, "%s", ready_words(&t->chance.ready));
-	if (t->chance.ready.verdict != READY_YES || t->chance.ready.running)
+	if ((t->chance.ready.verdict != READY_YES && !only_next_is_worse(&t->chance.ready)) || t->chance.ready.running)
 		return;
 	if (t->chance.harm[0]) {
 		snprintf(does, sizeof(does), "%s %s", t->chance.certain ? "would" : "might", t->chance.harm);
 		text_format(row->ready[2], size, "next %s", does);
-		row->ready_style = STYLE_TEXT;
 	}
 	next = model_node(c->model, t->chance.candidate_id);
 	if (!next)

@@ -33,10 +33,27 @@ void apply_watchers(struct model *m, const struct observation *obs, struct node 
 	m->changed |= TOPIC_NODES | TOPIC_HEALTH;
 }
 
+/* True for the hello of a Sentinel that watches this master under a name which our Sentinels do not have. */
+static bool note_rival(struct model *m, const struct node *n, const struct sentinel_hello *hello)
+{
+	struct group *g = group_get(m, n->group_id);
+	char addr[ENDPOINT_TEXT_BYTES];
+	if (!node_is_watched_master(m, n) || !node_is_at(m, n, &hello->master) ||
+	    group_find(deployment_get(m, n->deployment_id), hello->master_name) != NULL)
+		return false;
+	m->changed |= TOPIC_HEALTH;
+	g->rival_ms = m->now_ms;
+	text_format(g->rival_name, sizeof(g->rival_name), "%s", hello->master_name);
+	text_format(g->rival_addr, sizeof(g->rival_addr), "%s", endpoint_format(&hello->sentinel, addr));
+	return true;
+}
+
 /* A data node leads to its Sentinels: they say hello on it every 2 s. */
 void apply_hello(struct model *m, const struct observation *obs, struct node *n)
 {
 	const struct deployment *d = deployment_get(m, n->deployment_id);
+	if (note_rival(m, n, obs->u.hello))
+		return;
 	if (d != NULL && (d->kind == KIND_REPLICATION || sentinels_sought(m, n)))
 		way_hello(m, node_obtain(m, d->id, &obs->u.hello->sentinel, true), obs->u.hello->run_id);
 }

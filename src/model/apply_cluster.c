@@ -259,6 +259,9 @@ static void take_line(struct model *m, struct node *n, struct node *observer,
 	if (n != observer) {
 		cm->pong_ms = observer_time(observer, line->pong_recv_ms);
 		cm->ping_ms = observer_time(observer, line->ping_sent_ms);
+		if (line->flags & (CFLAG_PFAIL | CFLAG_FAIL) && endpoint_is_set(&line->addr) &&
+		    !endpoint_equal(&line->addr, &n->addr))
+			cm->misplaced_ms = m->now_ms;
 	}
 	slots_claim(m, n, line);
 	note_claim(m, cm, observer, line,
@@ -316,6 +319,8 @@ static void note_dead_id(struct model *m, struct cluster *c, const struct cluste
 		return;
 	memcpy(c->dead_id, line->id, sizeof(c->dead_id));
 	c->dead_id_ms = m->now_ms;
+	const struct node *master = line->flags & CFLAG_NOADDR ? node_by_key(m, "cluster:", line->master_id) : NULL;
+	c->dead_id_master = master != NULL ? master->id : 0;
 }
 
 /* The member that it says it is, if that is not the one that it was. */

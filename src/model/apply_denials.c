@@ -17,6 +17,7 @@ void denials_answer(struct node *n, const struct observation *obs)
 {
 	bool refused = obs->answer == ANSWER_REFUSED;
 	n->denials.own += refused && is_counted(obs->error);
+	n->denials.own_forbidden += refused && obs->error == ERROR_NOPERM;
 	if (obs->question == ASK_PING) {
 		n->denials.ping = refused ? obs->error : ERROR_NONE;
 		n->denials.ping_ms = obs->recv_ms;

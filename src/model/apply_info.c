@@ -5,6 +5,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "model/client_errors.h"
 #include "model/model_private.h"
 #include "model/series.h"
 
@@ -72,7 +73,7 @@ static struct node *apply_run_id(struct model *m, struct node *n, const char *ru
 	} else if (n->run_id[0] != '\0') {
 		node_drop_key(m, n, "run:", n->run_id);
 		model_node_event(m, EVENT_RESTARTED, n, "restarted");
-		streak_note(&n->restarts, RESTARTS_GAP_MS, m->now_ms);
+		repeats_note_restart(m, n);
 	}
 	snprintf(n->run_id, sizeof(n->run_id), "%.*s", ID_BYTES - 1, run_id);
 	if (same != NULL && same != n)
@@ -134,6 +135,25 @@ void node_say_role(struct model *m, const struct node *n, enum event_what what)
 							       [WHAT_RESET] = "reset: replica -> master" };
 	model_event_of(m, n, (struct event_args){ .kind = EVENT_OWN_ROLE_CHANGED, .what = what,
 						  .detail = details[what], .by = n });
+}
+
+/* REPLICAOF to a server that nobody knows replaces the data with that server's: a slip, or an intruder. */
+static void note_capture(struct model *m, struct node *n, const struct info_facts *f)
+{
+	const struct deployment *d = deployment_get(m, n->deployment_id);
+	const struct node *up = node_by_addr(m, &f->master);
+	char addr[ENDPOINT_TEXT_BYTES], detail[160];
+	if (f->role != ROLE_REPLICA || !endpoint_equal(&f->master, &n->info.master))
+		n->capture.since_ms = 0;
+	if (f->role != ROLE_REPLICA || n->info.role != ROLE_MASTER || n->info.keys <= 0 || d == NULL ||
+	    d->kind != KIND_REPLICATION || n->watchers > 0 || strcmp(f->run_id, n->info.run_id) != 0 ||
+	    !endpoint_is_set(&f->master) || (up != NULL && up->deployment_id == d->id))
+		return;
+	n->capture = (struct capture){ .since_ms = m->now_ms, .keys = n->info.keys };
+	memcpy(n->capture.replid, n->info.replid, sizeof(n->capture.replid));
+	text_format(detail, sizeof(detail), "was master with %lld keys, and now follows the stranger %.70s",
+		    (long long)n->info.keys, endpoint_format(&f->master, addr));
+	model_node_event(m, EVENT_CAPTURED, n, detail);
 }
 
 static void apply_own_role(struct model *m, struct node *n, const struct info_facts *f, bool first)
@@ -329,6 +349,7 @@ void apply_info(struct model *m, const struct observation *obs, struct node *n)
 	bool first = n->info_at_ms == 0;
 	apply_mode(m, n, f);
 	if (!n->is_sentinel) {
+		note_capture(m, n, f);
 		apply_own_role(m, n, f, first);
 		apply_own_master(m, n, f);
 		apply_listed_replicas(m, n, f);
@@ -343,6 +364,8 @@ void apply_info(struct model *m, const struct observation *obs, struct node *n)
 		apply_rates(n, f, m->now_ms);
 	sync_note(m, n, f);
 	denials_info(n, f, m->now_ms);
+	client_errors_note(m, n, f);
+	repeats_note(m, n, f);
 	bool succeeds = first || succession_changes(&n->info, f);
 	copy_info(n, f);
 	n->info_at_ms = m->now_ms;
@@ -353,6 +376,7 @@ void apply_info(struct model *m, const struct observation *obs, struct node *n)
 	n->link.rtt_us = obs->rtt_us;
 	series_note(n, m->now_ms);
 	surges_note(m, n);
+	client_errors_say(m, n);
 	/* A single server lists nobody: its own answer completes the set. */
 	struct deployment *d = deployment_get(m, n->deployment_id);
 	if (d != NULL && d->kind == KIND_REPLICATION && d->complete_ms == 0)

@@ -73,9 +73,9 @@ const char *claim_word(const struct fail_claim *c)
 
 const char *cluster_doubt_cost(const struct cluster_doubt *doubt)
 {
-	if (doubt->claim->how == CLAIM_DOWN)
+	if (doubt->claim->how == CLAIM_DOWN && !node_refuses_clients(doubt->by))
 		return "no harm to clients while most masters reach it";
-	if (!owns_slots(doubt->about))
+	if (doubt->claim->how != CLAIM_DOWN && !owns_slots(doubt->about))
 		return "clients that ask it do not find this one";
 	if (node_refuses_clients(doubt->by))
 		return "clients that ask it are refused (CLUSTERDOWN)";

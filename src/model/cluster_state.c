@@ -3,6 +3,10 @@
 #include <stdio.h>
 
 #include "model/cluster_private.h"
+#include "model/slots.h"
+
+/* Nodes are asked for their lists in turn. */
+#define MISPLACED_MS 15000
 
 /* What it said before its link broke is no word on today. */
 static bool is_heard(const struct node *n)
@@ -20,6 +24,12 @@ bool cluster_is_alone(const struct deployment *d, const struct node *n)
 {
 	return is_heard(n) && n->cluster_info.known_nodes == 1 && d->member_count > 1 &&
 	       !n->was_reset;
+}
+
+bool cluster_has_moved(const struct node *n, int64_t now_ms)
+{
+	return is_heard(n) && n->member && n->member->misplaced_ms != 0 &&
+	       now_ms - n->member->misplaced_ms <= MISPLACED_MS;
 }
 
 void cluster_words_of(const struct model *m, const struct deployment *d, struct cluster_words *out)
@@ -43,7 +53,7 @@ void cluster_words_of(const struct model *m, const struct deployment *d, struct 
 			out->waiting += n->link.lost_ms == 0;
 			continue;
 		}
-		/* What it says is of another cluster. */
+		/* Its state is that of another cluster. */
 		if (cluster_is_alone(d, n))
 			continue;
 		out->nodes++;
@@ -81,6 +91,24 @@ static void down_text(const struct cluster_words *w, char *out, size_t size)
 			 silent == 1 ? "does" : "do");
 }
 
+/* Writes what is still refused; nothing if all keys are served. */
+static void up_text(const struct model *m, const struct deployment *d,
+		    const struct cluster_words *w, char *out, size_t size)
+{
+	size_t lost = SLOT_COUNT - d->cluster->assigned;
+
+	for (size_t i = 0; i < d->cluster->owner_count; i++) {
+		const struct node *n = model_node(m, d->cluster->owners[i]);
+
+		if (n && n->member && n->member->flags & CFLAG_FAIL && !is_heard(n))
+			lost += slot_count_of(d, n->id);
+	}
+	if (lost > 0)
+		snprintf(out, size, "but not those of %zu slots", lost);
+	else if (w->refusing > 0)
+		snprintf(out, size, "but not at %zu of %zu nodes yet", w->refusing, w->nodes);
+}
+
 void cluster_judge_state(struct model *m, struct deployment *d)
 {
 	struct cluster_words w;
@@ -105,6 +133,8 @@ void cluster_judge_state(struct model *m, struct deployment *d)
 	if (down) {
 		endpoint_format(&w.witness->addr, addr);
 		down_text(&w, detail, sizeof(detail));
+	} else {
+		up_text(m, d, &w, detail, sizeof(detail));
 	}
 	model_event(m, &(struct event_args){.kind = down ? EVENT_CLUSTER_DOWN : EVENT_CLUSTER_UP,
 					    .deployment_id = d->id,

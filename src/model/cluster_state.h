@@ -18,8 +18,10 @@ struct cluster_words {
 
 /* It says cluster_state:fail now: who asks it gets CLUSTERDOWN, whatever the others do. */
 bool node_refuses_clients(const struct node *n);
-/* It knows no other node, while the deployment has some: its nodes.conf is lost. CLUSTER RESET is told apart. */
+/* True if it knows no other node, while the deployment has some: its nodes.conf is lost. CLUSTER RESET is told apart. */
 bool cluster_is_alone(const struct deployment *d, const struct node *n);
+/* True if it answers, and other nodes look for it at another address. */
+bool cluster_has_moved(const struct node *n, int64_t now_ms);
 /* Linear in the nodes. */
 void cluster_words_of(const struct model *m, const struct deployment *d, struct cluster_words *out);
 

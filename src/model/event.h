@@ -97,8 +97,11 @@ enum event_origin { ORIGIN_SENTINEL, ORIGIN_OWN };
 	X(EVENT_WRITES_REFUSED_OVER, "-writes-refused", ORIGIN_OWN, SEVERITY_NOTICE, 0, "the master takes writes again")       \
 	X(EVENT_CLIENTS_REFUSED, "+clients-refused", ORIGIN_OWN, SEVERITY_WARNING, 0, "a server refuses new clients: maxclients is reached") \
 	X(EVENT_CLIENTS_REFUSED_OVER, "-clients-refused", ORIGIN_OWN, SEVERITY_NOTICE, 0, "no client was refused for 30 s") \
-	X(EVENT_LOGINS_REFUSED, "+logins-refused", ORIGIN_OWN, SEVERITY_WARNING, 0, "a server refuses many logins: a client has no password, or an old one") \
-	X(EVENT_LOGINS_REFUSED_OVER, "-logins-refused", ORIGIN_OWN, SEVERITY_NOTICE, 0, "no login was refused for 30 s") \
+	X(EVENT_CLIENT_ERRORS, "+client-errors", ORIGIN_OWN, SEVERITY_WARNING, 0, "a client fails again and again: it writes to a replica, or lacks the password or a permission") \
+	X(EVENT_CLIENT_ERRORS_OVER, "-client-errors", ORIGIN_OWN, SEVERITY_NOTICE, 0, "the server counts no more of these errors") \
+	X(EVENT_LINK_FLAPS, "+link-flaps", ORIGIN_OWN, SEVERITY_WARNING, 0, "a master loses its replicas again and again") \
+	X(EVENT_SAVE_FAILED, "+save-failed", ORIGIN_OWN, SEVERITY_WARNING, 0, "a server could not save its data to disk") \
+	X(EVENT_CAPTURED, "+follows-stranger", ORIGIN_OWN, SEVERITY_CRITICAL, 0, "a master with data was made the replica of a server from outside its set") \
 	X(EVENT_CLIENTS_DOUBLED, "+clients-doubled", ORIGIN_OWN, SEVERITY_WARNING, 0, "a server has twice as many clients as a minute ago") \
 	X(EVENT_EVICTIONS, "+evictions", ORIGIN_OWN, SEVERITY_WARNING, 0, "a server suddenly evicts many keys: its memory is full") \
 	X(EVENT_EVICTIONS_OVER, "-evictions", ORIGIN_OWN, SEVERITY_NOTICE, 0, "it evicts no more than usual again") \

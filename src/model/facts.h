@@ -216,6 +216,29 @@ struct starters_facts {
 	size_t count;
 };
 
+/* What a client does that harms it, or the server. The first ones are errors that INFO counts. */
+enum client_fault {
+	FAULT_WRITES_TO_REPLICA,
+	FAULT_WRONG_PASSWORD,
+	FAULT_NO_PASSWORD,
+	FAULT_FORBIDDEN,
+	FAULT_READS_NOT, /* its answers fill the server's memory */
+	FAULT_NO_HELLO,  /* its user lacks the Sentinels' channel */
+	FAULT_COUNT
+};
+
+/* The client that does so most, by CLIENT LIST or ACL LOG. "": not told. */
+struct culprit {
+	enum client_fault fault;
+	char addr[64], name[48], user[48];
+	char command[32]; /* its last one, or the forbidden one */
+};
+
+struct culprits_facts {
+	struct culprit items[FAULT_COUNT];
+	size_t count;
+};
+
 /* An atomic migration, as either side lists it: both know it by one name. Times are the server's. */
 #define MIGRATION_RANGES_MAX 16
 struct migration_facts {

@@ -197,7 +197,21 @@ bool group_may_reach_quorum(const struct model *m, const struct group *g)
 bool sentinels_sought(const struct model *m, const struct node *n)
 {
 	const struct group *g = model_group(m, n->group_id);
-	return g != NULL && g->view_count > 0 && model_node_resolve(m, g->master_id) == n->id &&
-	       !group_may_reach_quorum(m, g) &&
+	return node_is_watched_master(m, n) && !group_may_reach_quorum(m, g) &&
 	       (n->watchers == 0 || (uint64_t)n->watchers > group_sentinels_known(m, g));
+}
+
+bool node_is_watched_master(const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+	return g != NULL && g->view_count > 0 && model_node_resolve(m, g->master_id) == n->id;
+}
+
+bool sentinels_may_have_rivals(const struct model *m, const struct node *n, int64_t own)
+{
+	if (!node_is_watched_master(m, n) || n->watchers <= own)
+		return false;
+	const struct group *g = model_group(m, n->group_id);
+	return (uint64_t)(n->watchers - own) > group_sentinels_known(m, g) &&
+	       n->watchers - own > fact_add(g->views[0].facts.num_other_sentinels, 1);
 }

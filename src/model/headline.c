@@ -6,11 +6,7 @@
 #include "base/text.h"
 #include "model/forecast.h"
 #include "model/readiness.h"
-#include "model/successor.h"
 #include "model/writes.h"
-
-/* Room for the text of line 2 on a screen of 80 columns, behind "OK". */
-#define BRIEF_COLUMNS 73
 
 char *headline_name(const struct telling *t, const struct node *n,
 		    char out[static PROBLEM_NAME_BYTES])
@@ -46,57 +42,38 @@ bool headline_start(const struct telling *t, enum start_which which, uint32_t id
 
 /* --- all is well --------------------------------------------------------------------------------- */
 
-/* "6381": only who is known for certain is named. harm: what would be worse then, or "". False: it is not sure that anybody
- * takes over. */
-static bool next_master(const struct telling *t, char next[static PROBLEM_NAME_BYTES],
-			const char **harm, bool *certain)
-{
-	struct readiness r;
-	struct forecast f;
-
-	if (t->d->kind == KIND_REPLICATION)
-		return false;
-	readiness_of(t->m, t->g, t->now_ms, &r);
-	forecast_group(t->m, t->g, FORECAST_CRASH, t->now_ms, &f, NULL);
-	if (r.verdict != READY_YES || (f.candidate_id == 0 && !f.tie))
-		return false;
-	if (f.candidate_id != 0)
-		headline_name(t, model_node(t->m, f.candidate_id), next);
-	else
-		text_format(next, PROBLEM_NAME_BYTES, "a replica");
-	*harm = successor_harm(t->m, t->g, &f, certain);
-	return true;
-}
-
-/* Where there is little room, a next master that would be worse is worth more than that clients can write now. */
+/* Only a replica that is known for certain is named. */
 static void say_master(const struct telling *t, struct headline *h)
 {
-	char master[PROBLEM_NAME_BYTES], next[PROBLEM_NAME_BYTES];
-	const char *harm, *would;
-	bool certain;
+	char master[PROBLEM_NAME_BYTES], next[PROBLEM_NAME_BYTES] = "a replica";
+	struct readiness r;
+	struct forecast f;
 
 	headline_name(t, model_node(t->m, t->g->master_id), master);
 	text_format(h->brief, sizeof(h->brief), "clients can write. %s is master", master);
 	text_format(h->text, sizeof(h->text), "%s", h->brief);
-	if (!next_master(t, next, &harm, &certain))
+	if (t->d->kind == KIND_REPLICATION)
 		return;
-	would = certain ? "would" : "might";
-	text_format(h->text, sizeof(h->text), "%s; if it fails, %s takes over%s%s%s%s", h->brief,
-		    next, harm[0] ? " but " : "", harm[0] ? would : "", harm[0] ? " " : "", harm);
-	if (!harm[0])
+	readiness_of(t->m, t->g, t->now_ms, &r);
+	forecast_group(t->m, t->g, FORECAST_CRASH, t->now_ms, &f, NULL);
+	if (r.verdict != READY_YES || (f.candidate_id == 0 && !f.tie))
 		return;
-	text_format(h->brief, sizeof(h->brief), "%s is master; if it fails, %s %s %s", master, next,
-		    would, harm);
-	if (text_width(h->brief) > BRIEF_COLUMNS)
-		text_format(h->brief, sizeof(h->brief), "if the master fails, %s %s %s", next,
-			    would, harm);
+	if (f.candidate_id != 0)
+		headline_name(t, model_node(t->m, f.candidate_id), next);
+	text_format(h->text, sizeof(h->text), "%s; if it fails, %s takes over", h->brief, next);
+}
+
+/* A cluster's master without slots serves no key. */
+static size_t masters_serving(const struct deployment *d)
+{
+	return d->cluster && d->cluster->mapped ? d->cluster->owner_count : d->group_count;
 }
 
 static bool all_well(const struct telling *t, struct headline *h)
 {
 	struct service writes;
-	const char *masters = t->d->kind == KIND_CLUSTER ? "all keys are served by %zu masters"
-							 : "clients can write to all %zu masters";
+	const char *masters = t->d->kind == KIND_CLUSTER ? "all keys are served by %zu master%s"
+							 : "clients can write to all %zu master%s";
 
 	if (t->verdict->health != HEALTH_OK)
 		return false;
@@ -108,7 +85,8 @@ static bool all_well(const struct telling *t, struct headline *h)
 	else if (t->g && t->d->group_count == 1)
 		say_master(t, h);
 	else
-		text_format(h->text, sizeof(h->text), masters, t->d->group_count);
+		text_format(h->text, sizeof(h->text), masters, masters_serving(t->d),
+			    masters_serving(t->d) == 1 ? "" : "s");
 	return true;
 }
 
@@ -157,6 +135,23 @@ static void say_problem(const struct telling *t, struct headline *h)
 	headline_advise(t, p, h);
 }
 
+/* Nobody replaces a master that loads. Its replicas have the newer data until it is done. */
+static void say_loading(const struct telling *t, struct headline *h)
+{
+	struct forecast f;
+	char name[PROBLEM_NAME_BYTES];
+
+	say_problem(t, h);
+	problem_write(&t->speech, &t->verdict->lead, "wait[ {left}]", h->todo, sizeof(h->todo));
+	forecast_group(t->m, t->g, FORECAST_MANUAL, t->now_ms, &f, NULL);
+	if (t->d->kind == KIND_REPLICATION || f.eligible == 0)
+		return;
+	h->key = HEADLINE_FAILOVER;
+	if (f.candidate_id != 0)
+		text_format(h->key_does, sizeof(h->key_does), "promote %s now",
+			    headline_name(t, model_node(t->m, f.candidate_id), name));
+}
+
 /* --- which of them ------------------------------------------------------------------------------------ */
 
 /* Else a warning leaves the reader to guess. */
@@ -164,7 +159,8 @@ static void say_served(const struct telling *t, struct headline *h)
 {
 	struct service writes;
 
-	if (h->health != HEALTH_WARNING || h->topic != HEADLINE_TROUBLE || h->outage[0])
+	if (h->health != HEALTH_WARNING || h->topic != HEADLINE_TROUBLE || h->outage[0] ||
+	    problem_row(t->verdict->lead.kind)->hurts)
 		return;
 	writes_of_all(t->m, t->d, t->now_ms, &writes);
 	if (writes.state == SERVICE_OK)
@@ -220,7 +216,9 @@ static void tell(const struct telling *t, bool with_news, struct headline *h)
 		headline_many(t, &many, h);
 	else if (t->g && v->lead.of_master)
 		headline_master_down(t, h);
-	else if (is_about_data(v->lead.kind) ||
+	else if (v->lead.kind == PROBLEM_LOADING && v->health == HEALTH_CRITICAL && t->g)
+		say_loading(t, h);
+	else if (is_about_data(v->lead.kind) || problem_row(v->lead.kind)->hurts ||
 		 (v->health == HEALTH_CRITICAL && problem_row(v->lead.kind)->state))
 		say_problem(t, h);
 	else if (!headline_change(t, h) &&
@@ -229,6 +227,8 @@ static void tell(const struct telling *t, bool with_news, struct headline *h)
 		say_problem(t, h);
 	say_served(t, h);
 	name_master(t, h);
+	if (with_news)
+		headline_add_unprotected(t, h);
 }
 
 static void begin(const struct model *m, const struct deployment *d, const struct verdict *v,

@@ -13,6 +13,9 @@
 #include "model/takeover.h"
 #include "model/writes.h"
 
+#define STARTED_MS       1100 /* INFO counts whole seconds */
+#define OTHERS_LOOKED_AT 8    /* masters in trouble, for one line */
+
 /* --- the cluster as a whole ---------------------------------------------------------------------- */
 
 static size_t slots_without_master(const struct telling *t)
@@ -46,6 +49,22 @@ static bool say_cause(const struct telling *t, struct headline *h)
 	return false;
 }
 
+/* True if a node that answers has heard of no lost master since its own start: all were restarted, perhaps elsewhere. A node
+ * takes its start for the time of their last answer (cluster_legacy.c:clusterLoadConfig). */
+static bool may_have_moved(const struct telling *t)
+{
+	for (size_t i = 0; i < t->d->group_count; i++) {
+		const struct node *n = model_node(t->m, t->d->groups[i]->master_id);
+		const struct node *by =
+		    n && n->member ? model_node(t->m, n->member->claimed_by) : NULL;
+
+		if (by && !node_answers(n) && n->member->pong_ms != 0 && by->info.uptime_s >= 0 &&
+		    n->member->pong_ms <= by->info_at_ms - by->info.uptime_s * 1000 + STARTED_MS)
+			return true;
+	}
+	return false;
+}
+
 void headline_cluster_down(const struct telling *t, struct headline *h)
 {
 	const struct group *waiting;
@@ -68,7 +87,13 @@ void headline_cluster_down(const struct telling *t, struct headline *h)
 	}
 	if (many && !replica_waits)
 		return;
-	headline_start(t, START_FAILED, 0, h);
+	if (headline_start(t, START_FAILED, 0, h) && may_have_moved(t)) {
+		text_format(h->todo_brief, sizeof(h->todo_brief), "%.150s, or CLUSTER MEET",
+			    h->todo);
+		text_format(text, sizeof(text), "%s", h->todo);
+		text_format(h->todo, sizeof(h->todo),
+			    "%s; if they run at new addresses, CLUSTER MEET them", text);
+	}
 	if (replica_waits) {
 		h->key = HEADLINE_FAILOVER;
 		text_format(h->key_does, sizeof(h->key_does), "promote a replica");
@@ -267,13 +292,43 @@ static void say_no_answer(const struct telling *t, const struct node *n, struct 
 	text_format(h->text, sizeof(h->text), "%s: %s", h->brief, n->link.reason);
 }
 
+/* A plain set's master whose connections stand is no dead one: promoted beside it, a replica would be a second master. */
+static bool hangs(const struct telling *t, const struct node *n)
+{
+	if (t->d->kind != KIND_REPLICATION || n->link.lost_ms == 0 ||
+	    n->link.cause == LINK_CAUSE_REFUSED || n->link.state == LINK_LOST || others_reach(t, n))
+		return false;
+	for (size_t i = 0; i < t->g->member_count; i++) {
+		const struct node *r = model_node(t->m, t->g->member_ids[i]);
+
+		if (r && r->upstream_id == n->id && node_answers(r) &&
+		    r->info.master_link_up == 1 && r->info_at_ms > n->link.lost_ms)
+			return true;
+	}
+	return false;
+}
+
+static void say_hang(const struct telling *t, const struct node *n, struct headline *h)
+{
+	char master[PROBLEM_NAME_BYTES], age[UNITS_FOR_BYTES];
+
+	headline_state(h, "NO ANSWER", HEALTH_CRITICAL);
+	text_format(h->brief, sizeof(h->brief), "%s hangs%s", headline_name(t, n, master),
+		    units_for(t->now_ms, h->since_ms, age));
+	text_format(h->text, sizeof(h->text), "master %s; its replicas are still linked to it",
+		    h->brief);
+	text_format(h->todo, sizeof(h->todo), "wait, or stop it before you promote");
+}
+
 void headline_master_down(const struct telling *t, struct headline *h)
 {
 	const struct node *n = model_node(t->m, t->verdict->lead.node_id);
 	struct service s;
 
 	writes_of(t->m, t->g, t->now_ms, &s);
-	if (s.why == DENIED_DOWN || s.why == DENIED_NO_MASTER || !n || n->link.lost_ms == 0)
+	if (n && hangs(t, n))
+		say_hang(t, n, h);
+	else if (s.why == DENIED_DOWN || s.why == DENIED_NO_MASTER || !n || n->link.lost_ms == 0)
 		say_down(t, h);
 	else
 		say_no_answer(t, n, h);
@@ -323,4 +378,88 @@ bool headline_unprotected(const struct telling *t, struct headline *h)
 	if (!h->todo[0] && h->key == HEADLINE_NO_KEY)
 		headline_advise(t, &t->verdict->lead, h);
 	return true;
+}
+
+/* Returns why nobody would replace that master, or NULL. A cluster's shard that has no replica was set up so. */
+static const struct readiness_reason *lasting_blocker(const struct telling *t,
+						      const struct group *g, struct readiness *r)
+{
+	const struct readiness_reason *why;
+
+	if (t->d->kind == KIND_CLUSTER && g->member_count < 2)
+		return NULL;
+	readiness_of(t->m, g, t->now_ms, r);
+	why = r->running ? NULL : readiness_blocker(r);
+	return why && why->problem.kind != PROBLEM_LAST_FAILED ? why : NULL;
+}
+
+/* Returns the master that the line is about if it is unprotected, else another one in trouble that is; or NULL. */
+static const struct group *find_unprotected(const struct telling *t, struct readiness *r,
+					    const struct readiness_reason **why)
+{
+	size_t left =
+	    t->verdict->bad_groups < OTHERS_LOOKED_AT ? t->verdict->bad_groups : OTHERS_LOOKED_AT;
+
+	*why = t->g ? lasting_blocker(t, t->g, r) : NULL;
+	for (size_t i = 0; !*why && left > 0 && i < t->d->group_count; i++) {
+		const struct group *g = t->d->groups[i];
+		struct verdict v;
+
+		health_group(t->m, g, t->now_ms, &v);
+		if (v.health < HEALTH_WARNING)
+			continue;
+		left--;
+		*why = g != t->g ? lasting_blocker(t, g, r) : NULL;
+		if (*why)
+			return g;
+	}
+	return *why ? t->g : NULL;
+}
+
+static bool tells_of_failovers(const struct telling *t, const struct headline *h)
+{
+	const struct problem_row *row = problem_row(t->verdict->lead.kind);
+
+	return h->unprotected || h->topic == HEADLINE_CHANGE || t->verdict->lead.of_master ||
+	       row->alert == TROUBLE_CLUSTER_DOWN || row->alert == TROUBLE_NO_FAILOVER;
+}
+
+void headline_add_unprotected(const struct telling *t, struct headline *h)
+{
+	const struct readiness_reason *why;
+	struct headline next = {0};
+	struct telling of = *t;
+	struct readiness r;
+	char text[sizeof(h->text)], words[200], none[100] = "no automatic failover";
+
+	if ((t->d->kind != KIND_SENTINEL && t->d->kind != KIND_CLUSTER) ||
+	    h->health == HEALTH_UNKNOWN || !h->text[0] || tells_of_failovers(t, h))
+		return;
+	of.g = find_unprotected(t, &r, &why);
+	if (!of.g)
+		return;
+	say_blocker(&of, why, words, sizeof(words), &next);
+	if (of.g != t->g || (t->d->kind == KIND_CLUSTER && h->topic != HEADLINE_WELL)) {
+		text_format(none, sizeof(none), "no automatic failover of %.60s", of.g->name);
+		headline_shorten(t, none);
+	}
+	text_format(text, sizeof(text), "%s", h->brief[0] ? h->brief : h->text);
+	if (h->topic == HEADLINE_WELL)
+		text_format(h->text, sizeof(h->text), "%s", text);
+	/* What is critical now is worth more than the next crash. */
+	if (h->health != HEALTH_CRITICAL)
+		text_format(h->brief, sizeof(h->brief), "%.90s; %s", text, none);
+	else
+		text_format(h->brief, sizeof(h->brief), "%s", text);
+	if (h->health != HEALTH_CRITICAL && h->topic != HEADLINE_WELL)
+		text_format(h->least, sizeof(h->least), "%s; %s", none, text);
+	text_format(text, sizeof(text), "%s; %s: %s", h->text, none, words);
+	text_format(h->text, sizeof(h->text), "%s", text);
+	if (h->topic != HEADLINE_WELL)
+		return;
+	text_format(h->least, sizeof(h->least), "%s", none);
+	if (next.todo[0]) {
+		text_format(h->todo, sizeof(h->todo), "%s", next.todo);
+		h->todo_names_it = next.todo_names_it;
+	}
 }

@@ -12,22 +12,6 @@
 /* A crash, its failover and the restart are within this. */
 #define ONE_INCIDENT_MS 60000
 
-/* The next crash would be an outage without end: that is to be known beside the news. */
-static void add_unprotected(const struct telling *t, struct headline *h)
-{
-	struct headline next = {0};
-	char text[sizeof(h->text)];
-
-	if (!headline_unprotected(t, &next))
-		return;
-	text_format(text, sizeof(text), "%s; %s", h->brief, next.text);
-	text_format(h->text, sizeof(h->text), "%s", text);
-	text_format(text, sizeof(text), "%s; no automatic failover", h->brief);
-	text_format(h->brief, sizeof(h->brief), "%s", text);
-	text_format(h->todo, sizeof(h->todo), "%s", next.todo);
-	h->todo_names_it = next.todo_names_it;
-}
-
 /* The only trouble is a member that went down when the master was promoted. The Sentinels count from then on: they begin
  * anew with the new master. */
 static bool says_who_is_down(const struct telling *t, const struct past *p, const char *took_over,
@@ -50,7 +34,6 @@ static bool says_who_is_down(const struct telling *t, const struct past *p, cons
 	text_format(h->brief, sizeof(h->brief), "%s took over; %s is down",
 		    headline_name(t, model_node(t->m, t->g->master_id), master), name);
 	headline_start(t, START_NODE, n->id, h);
-	add_unprotected(t, h);
 	return true;
 }
 
@@ -154,6 +137,5 @@ bool headline_recovered(const struct telling *t, struct headline *h)
 			    f->served_ms != 0 ? "writes" : "master", units_duration(gap_ms, text));
 	headline_start(t, START_NODE, model_node_resolve(t->m, f->old_master_id), h);
 	h->topic = HEADLINE_WELL;
-	add_unprotected(t, h);
 	return true;
 }

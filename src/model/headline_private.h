@@ -63,5 +63,7 @@ void headline_cluster_down(const struct telling *t, struct headline *h);
 void headline_master_down(const struct telling *t, struct headline *h);
 /* The master is there, and nobody would replace it. */
 bool headline_unprotected(const struct telling *t, struct headline *h);
+/* Adds that to what is said already, of this master or of another one. */
+void headline_add_unprotected(const struct telling *t, struct headline *h);
 
 #endif

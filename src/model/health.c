@@ -149,6 +149,7 @@ static void find_own_word(const struct model *m, const struct group *g, const st
 	find_claims(m, n, is_master && health_claim_is_grave(m, g), list);
 	find_replica_problems(m, n, now_ms, list);
 	find_storage_problems(m, g, n, list);
+	find_client_errors(m, g, n, list);
 	find_thresholds(m, n, now_ms, list);
 }
 
@@ -188,7 +189,7 @@ void problems_of_node(const struct model *m, const struct node *n, int64_t now_m
 	} else {
 		find_own_word(m, g, n, is_master, now_ms, list);
 	}
-	find_node_repeats(m, g, n, now_ms, list);
+	find_node_repeats(n, now_ms, list);
 	if (!is_master && other == NULL)
 		find_outlook(m, n, now_ms, list);
 	if (g == NULL && !n->is_sentinel)
@@ -256,6 +257,7 @@ static void find_group_problems(const struct model *m, const struct group *g, in
 	find_members(m, g, now_ms, list);
 	find_left_behind(m, g, list);
 	find_failover_repeats(m, g, now_ms, list);
+	find_worse_master(m, g, now_ms, list);
 	/* A blip is in the log. What lasts no server need have noticed: too few replicas, a full disk. */
 	if (o != NULL && now_ms - o->first_failed_ms >= CLIENT_OUTAGE_MS)
 		problem_add(list, PROBLEM_PROBE_FAILS, NULL, o->first_failed_ms);

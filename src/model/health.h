@@ -16,6 +16,8 @@ const char *node_status_name(enum node_status s);
 /* Role as it says itself if it answers, else as its deployment says. */
 enum role node_role(const struct model *m, const struct node *n);
 const char *role_name(enum role r); /* master replica sentinel unknown */
+/* Returns how much of its memory holds answers that clients do not read, in percent; 0: not much. */
+int node_buffers_percent(const struct node *n);
 /* True when the last good INFO is older than max(3 intervals, 3 s): to be shown as stale. */
 bool node_is_stale(const struct node *n, int64_t now_ms, int64_t interval_ms);
 

@@ -2,6 +2,7 @@
 #include "model/health_private.h"
 
 #include "model/cluster_doubts.h"
+#include "model/cluster_lists.h"
 #include "model/cluster_state.h"
 #include "model/open_slots.h"
 #include "model/server_config.h"
@@ -74,6 +75,39 @@ static void find_no_election(const struct model *m, const struct deployment *d,
 	}
 	if (voting > 0 && voting < 3 && replicas > 0)
 		problem_add(list, PROBLEM_NO_ELECTION, NULL, 0)->count = voting;
+}
+
+/* The nodes look for each other at the addresses in their nodes.conf, and all of those are old. */
+static bool find_moved(const struct model *m, const struct deployment *d, int64_t now_ms,
+		       struct problems *list)
+{
+	const struct node *stays = NULL, *first = NULL;
+	int64_t count = 0;
+
+	for (size_t i = 0; i < d->group_count; i++) {
+		const struct node *n = model_node(m, d->groups[i]->master_id);
+
+		if (n && cluster_has_moved(n, now_ms))
+			first = count++ == 0 ? n : first;
+		else if (n && node_answers(n))
+			stays = n;
+	}
+	if (count < (stays ? 1 : 2))
+		return false;
+	problem_add(list, PROBLEM_NODES_MOVED, NULL, health_cluster_since(m, d))->other_id =
+	    stays ? stays->id : first->id;
+	return true;
+}
+
+/* The others list the old id without an address, so no row shows it. */
+static void find_replaced_replica(const struct model *m, const struct deployment *d,
+				  struct problems *list)
+{
+	const struct node *master = model_node(m, d->cluster->dead_id_master);
+	const struct group *g = master ? model_group(m, master->group_id) : NULL;
+
+	if (g && g->member_count == 1 && cluster_dead_id(m, d))
+		problem_add(list, PROBLEM_REPLICA_REPLACED, master, 0);
 }
 
 static void find_half_open(const struct model *m, const struct deployment *d, struct problems *list)
@@ -151,7 +185,8 @@ void find_cluster_problems(const struct model *m, const struct deployment *d, in
 	if (!c || c->nodes_at_ms == 0)
 		return;
 	if (c->down) {
-		problem_add(list, PROBLEM_CLUSTER_DOWN, NULL, health_cluster_since(m, d));
+		if (!find_moved(m, d, now_ms, list))
+			problem_add(list, PROBLEM_CLUSTER_DOWN, NULL, health_cluster_since(m, d));
 	} else {
 		find_lost_slots(m, d, list);
 		find_refusing_nodes(m, d, list);
@@ -161,6 +196,7 @@ void find_cluster_problems(const struct model *m, const struct deployment *d, in
 		    (int64_t)(SLOT_COUNT - c->assigned);
 	find_nameless(m, d, list);
 	find_no_election(m, d, list);
+	find_replaced_replica(m, d, list);
 	find_half_open(m, d, list);
 	find_doubt(m, d, now_ms, list);
 }

@@ -3,6 +3,7 @@
 
 #include "model/group_failover.h"
 #include "model/hearsay.h"
+#include "model/latest_failover.h"
 #include "model/writes.h"
 
 /* A server that closes its clients and lives (a promotion, CLIENT KILL) takes a new connection at once, one
@@ -106,12 +107,30 @@ static enum problem_kind refusal_of(const struct model *m, const struct node *n,
 						: PROBLEM_LOGIN_FAILS;
 }
 
+/* Nobody can demote an old master without its password, and clients that are logged in go on writing. */
+static void find_locked_master(const struct model *m, const struct node *n, struct problems *list)
+{
+	const struct group *g = model_group(m, n->group_id);
+	const struct failover_record *f = g ? failover_latest(m, g) : NULL;
+	struct hearsay h;
+
+	if (!f || f->step_ms[STEP_ROLE_MASTER] == 0 || f->demoted_ms != 0 ||
+	    model_node_resolve(m, f->old_master_id) != n->id ||
+	    model_node_resolve(m, g->master_id) == n->id || !refuses_our_password(n))
+		return;
+	hearsay_of(m, n, &h);
+	if (!h.is_fed && h.word == HEARSAY_DOWN)
+		problem_add(list, PROBLEM_OLD_MASTER_LOCKED, n, f->step_ms[STEP_ROLE_MASTER])
+		    ->other_id = g->master_id;
+}
+
 void find_link_problems(const struct model *m, const struct node *n, bool is_master, int64_t now_ms,
 			struct problems *list)
 {
 	switch (n->link.state) {
 	case LINK_AUTH_ERROR:
 		problem_add(list, refusal_of(m, n, is_master, now_ms), n, node_lost_since(n));
+		find_locked_master(m, n, list);
 		return;
 	case LINK_PROTOCOL:
 		problem_add(list, PROBLEM_NOT_REDIS, n, node_lost_since(n));

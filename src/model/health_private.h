@@ -24,9 +24,11 @@ void find_wrong_role(const struct model *m, const struct group *g, const struct 
 /* Its memory and its disk, while it serves its clients. */
 void find_storage_problems(const struct model *m, const struct group *g, const struct node *n,
 			   struct problems *list);
-/* It restarts again and again, or its replicas lose it. */
-void find_node_repeats(const struct model *m, const struct group *g, const struct node *n,
-		       int64_t now_ms, struct problems *list);
+/* Restarts, lost replicas and failed saves that happen again and again. */
+void find_node_repeats(const struct node *n, int64_t now_ms, struct problems *list);
+/* Some of its clients get errors. */
+void find_client_errors(const struct model *m, const struct group *g, const struct node *n,
+			struct problems *list);
 /* What clients are refused, though it answers. */
 void find_refusals(const struct model *m, const struct group *g, const struct node *n,
 		   int64_t now_ms, struct problems *list);
@@ -38,10 +40,15 @@ void find_data_loss(const struct model *m, const struct group *g, const struct n
 /* Its master is replaced again and again. */
 void find_failover_repeats(const struct model *m, const struct group *g, int64_t now_ms,
 			   struct problems *list);
+/* The replica that would take over would refuse writes, or lose keys. */
+void find_worse_master(const struct model *m, const struct group *g, int64_t now_ms,
+		       struct problems *list);
 /* An old master that no Sentinel lists as a replica yet. */
 void find_left_behind(const struct model *m, const struct group *g, struct problems *list);
 /* What others say of a master is bad for clients: it does not answer us either, or will be replaced. */
 bool health_claim_is_grave(const struct model *m, const struct group *g);
+/* True while other Sentinels watch its master under another name. */
+bool group_has_rivals(const struct group *g, int64_t now_ms);
 /* What the Sentinels say of the master, and what keeps them from their work. */
 void find_sentinel_problems(const struct model *m, const struct group *g, const struct agreement *a,
 			    int64_t now_ms, struct problems *list);

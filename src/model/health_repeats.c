@@ -4,20 +4,9 @@
 #include "model/failovers.h"
 
 #define RESTARTS_LEAST  3
+#define GAPS_OVER       4
 #define FAILOVERS_LEAST 3
-/* A change of masters makes each replica link anew, within a few looks. */
-#define RELINKS_LEAST   4
-#define RELINKS_LAST_MS 8000
-
-static void find_refused_logins(const struct node *n, struct problems *list)
-{
-	const struct surge *s = &n->surges.logins;
-	int64_t took_ms = s->last_ms - s->since_ms;
-
-	if (s->since_ms != 0 && took_ms > 0)
-		problem_add(list, PROBLEM_LOGINS_REFUSED, n, s->since_ms)->count =
-		    (s->count - s->from) * 1000 / took_ms;
-}
+#define RELAPSES_LEAST  3 /* of saves, with good ones in between */
 
 static void add(struct problems *list, enum problem_kind kind, const struct node *n,
 		const struct streak *s)
@@ -25,37 +14,24 @@ static void add(struct problems *list, enum problem_kind kind, const struct node
 	problem_add(list, kind, n, s->first_ms)->count = s->count;
 }
 
+/* They are over once the server has run for some of their usual gaps, or stayed away as long. */
 static bool restarts(const struct node *n, int64_t now_ms)
 {
-	return n->restarts.count >= RESTARTS_LEAST &&
-	       streak_goes_on(&n->restarts, RESTARTS_GAP_MS, now_ms);
+	const struct streak *s = &n->restarts;
+
+	return s->count >= RESTARTS_LEAST && streak_goes_on(s, RESTARTS_GAP_MS, now_ms) &&
+	       now_ms - s->last_ms <= GAPS_OVER * (s->last_ms - s->first_ms) / (s->count - 1);
 }
 
-/* Each restart of a replica ends its link, too. */
-static bool has_restarting_replica(const struct model *m, const struct group *g, int64_t now_ms)
+void find_node_repeats(const struct node *n, int64_t now_ms, struct problems *list)
 {
-	for (size_t i = 0; g && i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (n && restarts(n, now_ms))
-			return true;
-	}
-	return false;
-}
-
-void find_node_repeats(const struct model *m, const struct group *g, const struct node *n,
-		       int64_t now_ms, struct problems *list)
-{
-	const struct streak *relinks = &n->relinks;
-
-	find_refused_logins(n, list);
 	if (restarts(n, now_ms))
 		add(list, PROBLEM_RESTARTS, n, &n->restarts);
-	if (relinks->count >= RELINKS_LEAST &&
-	    relinks->last_ms - relinks->first_ms >= RELINKS_LAST_MS &&
-	    streak_goes_on(relinks, RELINKS_GAP_MS, now_ms) &&
-	    !has_restarting_replica(m, g, now_ms))
-		add(list, PROBLEM_RELINKS, n, relinks);
+	if (relinks_flap(&n->relinks, now_ms))
+		add(list, PROBLEM_RELINKS, n, &n->relinks);
+	if (n->save_relapses >= RELAPSES_LEAST &&
+	    streak_goes_on(&n->failed_saves, SAVES_GAP_MS, now_ms))
+		add(list, PROBLEM_SAVES_FAIL, n, &n->failed_saves);
 }
 
 void find_failover_repeats(const struct model *m, const struct group *g, int64_t now_ms,

@@ -1,6 +1,8 @@
 /* What a data node says of its role and its replication, against what its deployment says it is. */
 #include "model/health_private.h"
 
+#include <string.h>
+
 #include "model/cluster_state.h"
 #include "model/kept_writes.h"
 #include "model/loss.h"
@@ -12,6 +14,8 @@
 
 /* A change of masters goes through this. */
 #define ORPHANED_IS_NEWS_MS 2000
+/* As long as lost keys are shown. */
+#define CAPTURE_STANDS_MS 3600000
 
 /* One that runs already is told as that. */
 void find_outlook(const struct model *m, const struct node *n, int64_t now_ms,
@@ -28,7 +32,7 @@ void find_outlook(const struct model *m, const struct node *n, int64_t now_ms,
 		problem_add(list, outlook_problem(&o).kind, n, 0)->needed = o.in_ms;
 }
 
-/* It tries for ever. */
+/* A replica that cannot load its master's data tries for ever. */
 static bool find_version_apart(const struct model *m, const struct node *n, struct problems *list)
 {
 	const struct node *up = model_node(m, n->upstream_id);
@@ -40,11 +44,28 @@ static bool find_version_apart(const struct model *m, const struct node *n, stru
 	return true;
 }
 
+/* A server that went on with its data is no stranger: a promotion keeps the old history's id as the second one. */
+static void find_capture(const struct model *m, const struct node *n, int64_t now_ms,
+			 struct problems *list)
+{
+	const struct capture *c = &n->capture;
+	const struct node *up = model_node(m, n->upstream_id);
+	struct problem *p;
+
+	if (c->since_ms == 0 || now_ms - c->since_ms > CAPTURE_STANDS_MS || !up ||
+	    (c->replid[0] && strcmp(up->info.replid2, c->replid) == 0))
+		return;
+	p = problem_add(list, PROBLEM_CAPTURED, n, c->since_ms);
+	p->other_id = up->id;
+	p->count = c->keys;
+}
+
 void find_replica_problems(const struct model *m, const struct node *n, int64_t now_ms,
 			   struct problems *list)
 {
 	struct sync_trouble t;
 
+	find_capture(m, n, now_ms, list);
 	if (find_version_apart(m, n, list))
 		return;
 	if (sync_trouble_of(m, n, now_ms, &t))
@@ -62,13 +83,16 @@ void find_data_loss(const struct model *m, const struct group *g, const struct n
 						  [LOSS_DELETED] = PROBLEM_KEYS_DELETED,
 						  [LOSS_HINT] = PROBLEM_DATA_DOUBTED};
 	struct data_loss loss;
+	enum problem_kind kind;
 
 	if (!loss_of(m, g, now_ms, &loss))
 		return;
-	problem_add(
-	    list, loss_is_at_stake(m, g, now_ms, &loss) ? PROBLEM_DATA_AT_STAKE : kinds[loss.cause],
-	    master, loss.since_ms)
-	    ->other_id = loss.still_has_id;
+	kind = loss.in_dump ? PROBLEM_DUMP_UNREAD : kinds[loss.cause];
+	if (loss.at_master)
+		kind = PROBLEM_DATA_AT_OLD_MASTER;
+	if (loss_is_at_stake(m, g, now_ms, &loss))
+		kind = PROBLEM_DATA_AT_STAKE;
+	problem_add(list, kind, master, loss.since_ms)->other_id = loss.still_has_id;
 }
 
 /* A node whose own word contradicts what its deployment says it is. */

@@ -4,6 +4,9 @@
 #include "model/group_failover.h"
 #include "model/sentinels.h"
 
+/* Sentinels say hello every 2 s (sentinel.c:SENTINEL_PUBLISH_PERIOD). */
+#define RIVALS_SILENT_MS 10000
+
 bool health_claim_is_grave(const struct model *m, const struct group *g)
 {
 	return !g || g->view_count == 0 || !sentinels_err(m, g) || sentinels_may_depose(m, g);
@@ -68,6 +71,11 @@ static void find_two_names(const struct model *m, const struct group *g, struct 
 		problem_add(list, PROBLEM_TWO_NAMES, NULL, 0)->other_id = other->id;
 }
 
+bool group_has_rivals(const struct group *g, int64_t now_ms)
+{
+	return g->rival_ms != 0 && now_ms - g->rival_ms <= RIVALS_SILENT_MS;
+}
+
 static void find_no_quorum(const struct model *m, const struct group *g, struct problems *list)
 {
 	if (g->ckquorum_at_ms != 0 && !g->ckquorum.ok)
@@ -83,6 +91,8 @@ void find_sentinel_problems(const struct model *m, const struct group *g, const 
 	sentinels_find_faults(m, g, list);
 	find_called_down(m, g, now_ms, list);
 	find_two_names(m, g, list);
+	if (group_has_rivals(g, now_ms))
+		problem_add(list, PROBLEM_RIVALS, model_node(m, g->master_id), 0);
 	find_no_quorum(m, g, list);
 	/* A time-out or quorum that differs bites at the next failover. */
 	if (a->dissenting > 0 && !a->passing && !a->split_brain)

@@ -8,6 +8,9 @@
 /* Buffers take this much of maxmemory where clients do not read their answers: the server throws keys away for them
  * (evict.c:getMaxmemoryState). */
 #define BUFFERS_PERCENT 25
+/* Each connection has some 20 kB anyway. Without maxmemory only the host's memory is at stake. */
+#define BUFFERS_LEAST     (4 << 20)
+#define BUFFERS_UNLIMITED (512 << 20)
 
 static bool failed(const char *status)
 {
@@ -26,14 +29,28 @@ static void find_full_disk(const struct node *n, struct problems *list)
 		problem_add(list, PROBLEM_REWRITE_FAILS, n, 0)->count = f->aof_size_bytes;
 }
 
-static void find_buffers(const struct node *n, struct problems *list)
+int node_buffers_percent(const struct node *n)
 {
 	const struct info_facts *f = &n->info;
+	int64_t all = f->maxmemory_bytes > 0 ? f->maxmemory_bytes : f->used_memory_bytes;
 
-	if (f->maxmemory_bytes > 0 &&
-	    f->client_buffers_bytes >= f->maxmemory_bytes / 100 * BUFFERS_PERCENT)
-		problem_add(list, PROBLEM_BUFFERS, n, 0)->count =
-		    f->client_buffers_bytes / (f->maxmemory_bytes / 100 + 1);
+	if (all <= 0 || f->client_buffers_bytes < all / 100 * BUFFERS_PERCENT ||
+	    f->client_buffers_bytes < (f->maxmemory_bytes > 0 ? BUFFERS_LEAST : BUFFERS_UNLIMITED))
+		return 0;
+	return f->client_buffers_bytes >= all
+		   ? 100
+		   : (int)((double)f->client_buffers_bytes * 100 / (double)all);
+}
+
+static void find_buffers(const struct node *n, struct problems *list)
+{
+	struct problem *p;
+
+	if (node_buffers_percent(n) == 0)
+		return;
+	p = problem_add(list, PROBLEM_BUFFERS, n, 0);
+	p->count = node_buffers_percent(n);
+	p->what = FAULT_READS_NOT;
 }
 
 static void find_missing_keys(const struct model *m, const struct group *g, const struct node *n,
@@ -51,4 +68,47 @@ void find_storage_problems(const struct model *m, const struct group *g, const s
 	find_full_disk(n, list);
 	find_buffers(n, list);
 	find_missing_keys(m, g, n, list);
+}
+
+static bool would_be_worse(const struct model *m, const struct group *g, const struct node *n)
+{
+	struct successor s;
+
+	successor_of(m, g, n, false, &s);
+	return s.state == SUCCESSOR_WORSE;
+}
+
+static bool has_worse_replica(const struct model *m, const struct group *g)
+{
+	for (size_t i = 0; i < g->member_count; i++)
+		if (would_be_worse(m, g, model_node(m, g->member_ids[i])))
+			return true;
+	return false;
+}
+
+/* In a plain set an operator chooses, and the sheet tells. */
+void find_worse_master(const struct model *m, const struct group *g, int64_t now_ms,
+		       struct problems *list)
+{
+	const struct deployment *d = model_deployment(m, g->deployment_id);
+	const struct node *master = model_node(m, g->master_id);
+	struct forecast f;
+
+	if (!d || d->kind == KIND_REPLICATION || !master || !node_answers(master) ||
+	    !has_worse_replica(m, g))
+		return;
+	forecast_group(m, g, FORECAST_CRASH, now_ms, &f, NULL);
+	for (size_t i = 0; i < f.count; i++) {
+		const struct node *n = model_node(m, f.replicas[i].node_id);
+		struct problem *p;
+
+		if (!would_be_worse(m, g, n) ||
+		    (f.candidate_id ? n->id != f.candidate_id
+				    : !forecast_may_choose(&f, &f.replicas[i])))
+			continue;
+		p = problem_add(list, PROBLEM_NEXT_IS_WORSE, n, 0);
+		p->other_id = g->master_id;
+		p->count = f.candidate_id ? 1 : (int64_t)f.eligible;
+		return;
+	}
 }

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/units.h"
+#include "model/client_errors.h"
 #include "model/latest_failover.h"
 #include "model/writes.h"
 
@@ -27,6 +28,7 @@ static void find_loading(const struct node *n, int64_t since_ms, enum health hea
 		return;
 	p = problem_add(list, PROBLEM_LOADING, n, since_ms);
 	p->health = health;
+	p->needed = n->info.loading_eta_s > 1 ? n->info.loading_eta_s * 1000 : FACT_UNKNOWN;
 	if (n->info.loading_percent >= 0)
 		p->count = (int64_t)(units_percent(n->info.loading_percent, 100) + .5);
 }
@@ -82,4 +84,29 @@ void find_refusals(const struct model *m, const struct group *g, const struct no
 		problem_add(list, PROBLEM_DISK_FAILS, n, 0);
 	if (s.state == SERVICE_OK && percent > 0)
 		problem_add(list, PROBLEM_MEMORY_SHORT, n, 0)->count = percent;
+}
+
+void find_client_errors(const struct model *m, const struct group *g, const struct node *n,
+			struct problems *list)
+{
+	static const enum problem_kind of_fault[] = {
+	    [FAULT_WRITES_TO_REPLICA] = PROBLEM_WRITES_TO_REPLICA,
+	    [FAULT_WRONG_PASSWORD] = PROBLEM_WRONG_LOGINS,
+	    [FAULT_NO_PASSWORD] = PROBLEM_NO_LOGINS,
+	    [FAULT_FORBIDDEN] = PROBLEM_COMMANDS_FORBIDDEN,
+	};
+	uint32_t master_id = g ? model_node_resolve(m, g->master_id) : 0;
+
+	for (size_t i = 0; i < n->error_run_count; i++) {
+		const struct error_run *r = &n->error_runs[i];
+		struct problem *p;
+
+		if (!r->said)
+			continue;
+		p = problem_add(list, of_fault[r->fault], n,
+				r->begin_ms < r->last_ms - 1000 ? r->begin_ms : r->last_ms - 1000);
+		p->what = (uint8_t)r->fault;
+		p->count = r->count;
+		p->other_id = master_id != n->id ? master_id : 0;
+	}
 }

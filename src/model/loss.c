@@ -47,6 +47,13 @@ static const struct node *still_has(const struct model *m, const struct group *g
 	return best;
 }
 
+/* A server with an append-only file reads only that one (server.c:loadDataFromDisk). Its RDB file stays until it saves. */
+static bool dump_is_there(const struct model *m, const struct group *g)
+{
+	const struct node *master = model_node(m, g->master_id);
+	return g->loss.dump_unread && master != NULL && master->info.rdb_saves <= 0;
+}
+
 static void write_text(const struct model *m, const char *age, struct data_loss *out)
 {
 	const struct node *has = model_node(m, out->still_has_id);
@@ -67,12 +74,16 @@ static void write_text(const struct model *m, const char *age, struct data_loss 
 		return;
 	}
 	if (has != NULL)
-		text_format(kept, sizeof(kept), "%s still has %lld: fail over to it NOW",
-			    endpoint_format(&has->addr, addr), (long long)has->info.keys);
+		text_format(kept, sizeof(kept), "%s still has %lld: %s NOW",
+			    endpoint_format(&has->addr, addr), (long long)has->info.keys,
+			    out->at_master ? "copy its data away" : "fail over to it");
+	else if (out->in_dump)
+		text_format(kept, sizeof(kept), "copy its dump.rdb away NOW, before the next save");
 	else
 		text_format(kept, sizeof(kept), "no reachable replica has them: restore a backup");
-	const char *how = out->cause == LOSS_RESTART ? "master restarted without them"
-						     : "new master did not have them";
+	const char *how = out->cause != LOSS_RESTART ? "new master did not have them"
+			  : out->in_dump ? "restarted with appendonly yes, dump.rdb was not loaded"
+					 : "master restarted without them";
 	text_format(out->what, sizeof(out->what), "%s ago: %lld keys before, %lld now, %s", age,
 		    (long long)out->before, (long long)out->now, how);
 	text_format(full, sizeof(full), "DATA LOST %s ago, %lld keys before, %lld now: %s; %s", age,
@@ -91,9 +102,11 @@ bool loss_of(const struct model *m, const struct group *g, int64_t now_ms, struc
 	out->since_ms = l->since_ms;
 	out->before = l->before;
 	out->now = l->keys;
+	out->in_dump = l->cause == LOSS_RESTART && dump_is_there(m, g);
 	const struct node *has =
 	    l->cause == LOSS_RESTART || l->cause == LOSS_FAILOVER ? still_has(m, g) : NULL;
 	out->still_has_id = has != NULL ? has->id : 0;
+	out->at_master = has != NULL && node_says_master(has);
 	write_text(m, units_age(now_ms > l->since_ms ? now_ms - l->since_ms : 0, age), out);
 	return true;
 }
@@ -106,7 +119,8 @@ bool loss_is_at_stake(const struct model *m, const struct group *g, int64_t now_
 {
 	const struct node *master = model_node(m, g->master_id);
 	return g->loss.since_ms != 0 && now_ms - g->loss.since_ms < AT_STAKE_MS && master != NULL &&
-	       node_answers(master) && loss_of(m, g, now_ms, out) && out->still_has_id != 0;
+	       node_answers(master) && loss_of(m, g, now_ms, out) && out->still_has_id != 0 &&
+	       !out->at_master;
 }
 
 /* --- watching ----------------------------------------------------------------------------------
@@ -219,6 +233,8 @@ static void take(struct loss *l, const struct node *master, int64_t now_ms)
 	l->expiring = f->volatile_keys;
 	l->ttl_ms = f->keys_ttl_ms;
 	l->gone = gone_by_itself(f);
+	l->dumps_only = f->aof_enabled == 0 &&
+			(f->rdb_saves > 0 || server_config_of(master, CONFIG_SAVES, NULL) != 0);
 }
 
 /* Its changes are all from before the master's restart, which has none; or its memory shows them.
@@ -283,6 +299,8 @@ void loss_note(struct model *m, const struct observation *obs)
 	     same = l->master_id == n->id && strcmp(l->run_id, f->run_id) == 0;
 	int64_t before = l->keys, lasted = first ? 0 : lasting(l, m->now_ms);
 	enum loss_cause cause = l->master_id == n->id ? LOSS_RESTART : LOSS_FAILOVER;
+	if (!same)
+		l->dump_unread = cause == LOSS_RESTART && l->dumps_only && f->aof_enabled == 1;
 	if (!first && same)
 		judge_drop(m, g, n);
 	take(l, n, m->now_ms);

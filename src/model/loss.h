@@ -11,6 +11,8 @@ struct data_loss {
 	int64_t before, now;   /* keys; FACT_UNKNOWN */
 	uint32_t still_has_id; /* another member that has most of what is missing; 0: none that
 				  answers */
+	bool at_master; /* that member is a second master, and no replica that could be promoted */
+	bool in_dump;   /* the master's RDB file still has them */
 	char text[240];
 	char what[140]; /* the same without what is to be done; not of keys that were deleted */
 };

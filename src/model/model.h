@@ -102,6 +102,7 @@ struct cluster_member {
 	size_t echo_count;
 	int64_t fail_since_ms;    /* 0: not flagged fail */
 	int64_t pfail_since_ms;
+	int64_t misplaced_ms;     /* another node called it down at an address that is not its own; 0: never */
 };
 
 /* A question that a node would not answer. */
@@ -145,6 +146,7 @@ struct node_denials {
 	int64_t waiting;         /* so many blocked clients were found to wait by themselves */
 	bool moved, still;       /* it took writes since then; none between the last two INFOs */
 	int64_t own;             /* refusals of our own questions since the last INFO: it counts them, too */
+	int64_t own_forbidden;   /* the same for want of a permission */
 	enum server_error ping;  /* what it answered to the last PING; ERROR_NONE: PONG, or not asked */
 	int64_t ping_ms;
 };
@@ -158,10 +160,28 @@ struct surge {
 /* What surges.c remembers of a data node from look to look. */
 struct node_surges {
 	int64_t looked_ms;       /* 0: never */
-	struct surge evicted, refused, logins; /* logins: that it refused */
+	struct surge evicted, refused;
 	double evicts_usual;     /* keys a second */
 	int64_t clients, clients_ms; /* so many were told of last, and when; 0: never */
 };
+
+/* Errors of one kind that a server gives its clients again and again: model/client_errors.h. */
+struct error_run {
+	enum client_fault fault;
+	int64_t begin_ms;        /* the last INFO before them */
+	int64_t first_ms, last_ms; /* INFOs that counted more */
+	int64_t looks, count;    /* such INFOs; errors */
+	bool said;               /* they are a problem, and the log has its beginning */
+};
+
+/* A master with data that was told to follow a server from outside its set. */
+struct capture {
+	int64_t since_ms;        /* 0: it was not */
+	int64_t keys;            /* before */
+	char replid[ID_BYTES];   /* of its own history */
+};
+
+enum restart_cause { RESTART_UNKNOWN, RESTART_LOADING, RESTART_DISK };
 
 struct node {
 	uint32_t id;
@@ -221,6 +241,14 @@ struct node {
 	int64_t lag_at_ms;
 	struct sync_state sync;
 	struct streak restarts, relinks; /* relinks: its replicas lost their link, and went on */
+	enum restart_cause restart_cause; /* by the last INFO before the latest one */
+	struct streak failed_saves;
+	int64_t save_relapses;        /* of those, the ones that followed a good save */
+	struct capture capture;
+	struct error_run *error_runs; /* at most one for each fault; owned */
+	size_t error_run_count;
+	struct culprit *culprits;     /* the same */
+	size_t culprit_count;
 	struct node_denials denials;
 	struct node_surges surges;
 	struct series *series;        /* the last ten minutes; owned, NULL until the first INFO */
@@ -297,6 +325,8 @@ struct loss {
 	int64_t before;                    /* keys */
 	int64_t drop_ms;                   /* they fell then, and slots may have moved; 0: no */
 	int64_t drop_slots;                /* that it had before */
+	bool dumps_only;                   /* it had an RDB file, and no append-only file */
+	bool dump_unread;                  /* the restart that lost them switched the append-only file on */
 };
 
 struct group {
@@ -329,6 +359,9 @@ struct group {
 	int64_t split_ms;             /* the same on whom they name as master */
 	uint32_t stray_id;            /* node of which +disagreement said that it is a second master */
 	int64_t gone_since_ms;        /* no Sentinel lists it any more since */
+	char rival_name[NAME_BYTES];  /* under which other Sentinels watch its master, by their hello */
+	char rival_addr[80];          /* of one of those */
+	int64_t rival_ms;             /* of that hello; 0: none came */
 	struct group_writes writes;
 	/* The last verdict on it (health.c), for who asks again at the same moment: as long as nothing was applied. */
 	struct verdict *judged;       /* owned; NULL: none yet */
@@ -397,6 +430,7 @@ struct cluster {
 	int64_t epoch;                /* the highest that a node has told; 0: none yet */
 	char dead_id[ID_BYTES];       /* a member that failed and has no address, or one that another has now */
 	int64_t dead_id_ms;           /* a node listed it last */
+	uint32_t dead_id_master;      /* node whose replica it was, if another server has its address now; else 0 */
 };
 
 struct deployment {
@@ -519,6 +553,10 @@ bool group_may_reach_quorum(const struct model *m, const struct group *g);
 /* The Sentinels are too few for their quorum, and more listen at that node, their master, than are known:
  * the others may have the id of one that is known. Their hellos lead to them. */
 bool sentinels_sought(const struct model *m, const struct node *n);
+/* True for a master under Sentinels. */
+bool node_is_watched_master(const struct model *m, const struct node *n);
+/* True if more clients listen to the hellos at such a master than its Sentinels. own: how many of those are ours. */
+bool sentinels_may_have_rivals(const struct model *m, const struct node *n, int64_t own);
 /* The believed word of the Sentinels on the master: the view with the highest config epoch, the
  * freshest of those; NULL outside Sentinel deployments. */
 const struct sentinel_view *group_best_view(const struct group *g);

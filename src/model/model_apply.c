@@ -1,4 +1,5 @@
 /* Time and the one way in: what is learnt is stored, then judged where a verdict has events. */
+#include "model/client_errors.h"
 #include "model/judged_private.h"
 #include "model/model_private.h"
 #include "model/way.h"
@@ -199,6 +200,8 @@ unsigned model_apply(struct model *m, const struct observation *obs)
 			apply_message(m, obs, n);
 	} else {
 		apply_answer(m, obs, n);
+		if ((obs->question == ASK_CULPRITS || obs->question == ASK_ACL_LOG) && obs->answer <= ANSWER_MALFORMED)
+			apply_culprits(m, obs, n);
 		/* Of who answers in its place only INFO is looked at: whether that is over. */
 		if (obs->answer == ANSWER_OK && (n->leads_to == 0 || obs->question == ASK_INFO))
 			dispatch(m, obs, n);

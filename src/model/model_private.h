@@ -207,6 +207,9 @@ void denials_info(struct node *n, const struct info_facts *f, int64_t now_ms);
 void apply_clients(struct model *m, const struct observation *obs, struct node *n);
 /* After an INFO was taken: evictions, refused clients and clients that suddenly grew (surges.c). */
 void surges_note(struct model *m, struct node *n);
+/* repeats.c. f is newer than n->info; at a restart n->info is the last one of the old process. */
+void repeats_note(struct model *m, struct node *n, const struct info_facts *f);
+void repeats_note_restart(struct model *m, struct node *n);
 /* What an operator's command was refused for, or that it no longer is. Of a refusal obs has the class and
  * the server's own words. */
 void node_note_action(struct model *m, struct node *n, const struct observation *obs);

@@ -22,6 +22,8 @@ void node_release(struct node *n)
 	cluster_member_free(n->member);
 	n->member = NULL;
 	free(n->refusals);
+	free(n->error_runs);
+	free(n->culprits);
 	n->refusals = NULL;
 	n->refusal_count = n->refusal_cap = 0;
 	free(n->series);

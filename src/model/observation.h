@@ -35,7 +35,9 @@ struct reply; /* redis/reply.h: the model never looks inside */
 	X(ASK_MIGRATIONS, "cluster getslotmigrations")  /* atomic ones; Valkey 9 */                \
 	X(ASK_SLOT_KEYS, "cluster countkeysinslot")     /* arg: an open slot */                    \
 	X(ASK_SLOT_STATS, "cluster slot-stats")         /* arg: the first slot and the last, with a blank between */ \
-	X(ASK_KEPT, "kept writes")                      /* what redoubt keeps of an old master's writes */
+	X(ASK_KEPT, "kept writes")                      /* what redoubt keeps of an old master's writes */ \
+	X(ASK_CULPRITS, "client list, picked")          /* which client writes to a replica, or does not read? */ \
+	X(ASK_ACL_LOG, "acl log, picked")               /* which client is refused? */
 
 enum question {
 #define X(id, name) id,
@@ -165,6 +167,7 @@ struct observation {
 		int64_t slot_keys;
 		const struct slot_stats_facts *slot_stats;
 		const struct kept_facts *kept;
+		const struct culprits_facts *culprits;
 	} u;
 };
 

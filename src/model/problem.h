@@ -29,6 +29,7 @@ struct problem_row {
 	enum ready ready;
 	enum event_kind event; /* begins it in the log; EVENT_UNKNOWN: none does */
 	bool of_node;          /* its words follow the name of a server */
+	bool hurts; /* some clients fail, though the master takes writes: no news goes before it */
 	const char *words;
 	const char *line;     /* the same for line 2, with the server's name in it */
 	const char *brief;    /* ... where there is little room */

@@ -8,6 +8,7 @@
 #include "base/units.h"
 #include "model/agreement_verdict.h"
 #include "model/by_hand.h"
+#include "model/client_errors.h"
 #include "model/cluster_doubts.h"
 #include "model/cluster_state.h"
 #include "model/group_failover.h"
@@ -166,6 +167,25 @@ static bool service(const struct detail *d)
 					      : "writes");
 }
 
+/* The client that has the problem's fault. */
+static bool client(const struct detail *d)
+{
+	const struct culprit *c =
+	    culprit_of(d->n, is(d, "their user") ? FAULT_NO_HELLO : d->p->what);
+
+	if (!c || !c->addr[0])
+		return false;
+	if (is(d, "client")) {
+		culprit_words(c, d->out, d->size);
+		return true;
+	}
+	if (is(d, "monitor"))
+		return strcmp(c->command, "monitor") == 0 && write_text(d, "MONITOR");
+	return write_text(d, is(d, "their user")    ? c->user
+			     : is(d, "its command") ? c->command
+						    : c->addr);
+}
+
 static bool probe(const struct detail *d)
 {
 	const struct probe_outage *o = probe_outage_now(d->g);
@@ -197,6 +217,36 @@ static bool missing_keys(const struct detail *d)
 
 	return successor_lacks_keys(d->m, d->g, d->n, &s) &&
 	       write_text(d, is(d, "missing keys") ? s.text : s.cure);
+}
+
+static bool worse_master(const struct detail *d)
+{
+	struct successor s;
+
+	successor_of(d->m, d->g, d->n, false, &s);
+	return write_text(d, is(d, "its flaw") ? s.text : is(d, "harm") ? s.harm : s.cure);
+}
+
+static bool restart_cause(const struct detail *d)
+{
+	static const char *const words[][2] = {
+	    [RESTART_UNKNOWN] = {"", "look at what kills it"},
+	    [RESTART_LOADING] = {"it is killed while it loads its data",
+				 "give its health check more time"},
+	    [RESTART_DISK] = {"it cannot write to its disk", "make room on its disk"},
+	};
+
+	return write_text(d, words[d->n->restart_cause][!is(d, "why it ends")]);
+}
+
+static bool failed_saves(const struct detail *d)
+{
+	const struct streak *s = &d->n->failed_saves;
+	char took[UNITS_BYTES];
+
+	WRITE(d, "%lld saves failed in %s", (long long)s->count,
+	      units_age(s->last_ms - s->first_ms, took));
+	return s->count > 1 && streak_goes_on(s, SAVES_GAP_MS, d->s->now_ms);
 }
 
 static bool kept(const struct detail *d)
@@ -286,6 +336,35 @@ static bool agreement(const struct detail *d)
 	if (d->s->names)
 		short_names_use(d->s->names, d->out);
 	return a.text[0] != '\0';
+}
+
+static bool rival(const struct detail *d)
+{
+	write_text(d, is(d, "rival") ? d->g->rival_addr : d->g->rival_name);
+	if (is(d, "rival") && d->s->names)
+		short_names_use(d->s->names, d->out);
+	return true;
+}
+
+static bool are_down(const struct detail *d)
+{
+	size_t silent = 0;
+
+	for (size_t i = 0; i < d->g->peer_count; i++) {
+		const struct node *n = model_node(d->m, d->g->peers[i].node_id);
+
+		silent += n && n->link.state == LINK_SILENT;
+	}
+	return write_text(d, silent > 0 ? "do not answer" : "are down");
+}
+
+/* A replica that follows its master, and that only its priority keeps from being promoted. */
+static bool barred(const struct detail *d)
+{
+	char name[PROBLEM_NAME_BYTES];
+
+	return node_answers(d->n) && !d->n->said_down && d->n->info.priority == 0 &&
+	       write_text(d, problem_name_node(d->s, d->n, name));
 }
 
 static bool replacement(const struct detail *d)
@@ -398,6 +477,29 @@ static bool cluster_cause(const struct detail *d)
 	return true;
 }
 
+/* Writes the commands that give a node the new addresses of the other masters. */
+static bool meet_them(const struct detail *d)
+{
+	size_t named = 0, len = 0;
+
+	for (size_t i = 0; i < d->d->group_count; i++) {
+		const struct node *n = model_node(d->m, d->d->groups[i]->master_id);
+
+		if (!n || n == d->other || !cluster_has_moved(n, d->s->now_ms))
+			continue;
+		if (named++ < (d->s->briefly ? 1 : 3))
+			text_format(d->out + len, d->size - len, "%sCLUSTER MEET %.60s %u %u",
+				    len > 0 ? ", " : "", n->addr.host, n->addr.port,
+				    n->member->bus_port);
+		else
+			text_format(d->out + len, d->size - len, ", ...");
+		if (named > (d->s->briefly ? 1 : 3))
+			break;
+		len = strlen(d->out);
+	}
+	return named > 0;
+}
+
 static bool half_open_slot(const struct detail *d)
 {
 	struct half_open_slot first;
@@ -496,6 +598,22 @@ static const struct {
     {"half-open slot", 0, half_open_slot},
     {"its remedy", 0, its_remedy},
     {"doubt", 0, doubt},
+    {"meet them", ABOUT_OTHER, meet_them},
+    {"client", ABOUT_NODE, client},
+    {"client address", ABOUT_NODE, client},
+    {"its command", ABOUT_NODE, client},
+    {"monitor", ABOUT_NODE, client},
+    {"their user", ABOUT_NODE, client},
+    {"its flaw", ABOUT_NODE | ABOUT_SET, worse_master},
+    {"harm", ABOUT_NODE | ABOUT_SET, worse_master},
+    {"its cure", ABOUT_NODE | ABOUT_SET, worse_master},
+    {"why it ends", ABOUT_NODE, restart_cause},
+    {"what keeps it up", ABOUT_NODE, restart_cause},
+    {"failed saves", ABOUT_NODE, failed_saves},
+    {"rival", ABOUT_SET, rival},
+    {"rival name", ABOUT_SET, rival},
+    {"are down", ABOUT_SET, are_down},
+    {"barred", ABOUT_NODE, barred},
 };
 
 enum word problem_detail(const struct speech *s, const struct problem *p, const char *word,

@@ -11,12 +11,32 @@
 
 /* --- what clients feel --- */
 
+NODE_PROBLEM(
+    CAPTURED, .name = "follows-stranger", .event = EVENT_CAPTURED, .state = "DATA LOSS",
+    .alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL,
+    .words = "was master with {count} keys, and follows the stranger {other}{for}[; {todo}]",
+    .line = "{node} was master with {count} keys, and follows {other}{for}, which was never "
+	    "part of this set",
+    .brief = "{node} follows the stranger {other}",
+    .todo = "REPLICAOF NO ONE at {node}[{in full} unless you meant it; it may be an intruder: "
+	    "change the password]")
 PROBLEM(DATA_AT_STAKE, .name = "data-at-stake", .event = EVENT_DATA_LOST, .state = "DATA LOSS",
 	.alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}",
 	.key = HEADLINE_FAILOVER, .key_does = "fail over NOW: {other} has the data")
+PROBLEM(DATA_AT_OLD_MASTER, .name = "data-at-old-master", .event = EVENT_DATA_LOST,
+	.state = "DATA LOSS", .alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL,
+	.words = "{loss}", .line = "{lost}; old master {other} still has them",
+	.brief = "only {other} has the keys",
+	.todo = "copy its data away NOW[{in full} (redis-cli --rdb), before it becomes a replica]")
 PROBLEM(CLUSTER_DOWN, .name = "cluster-down", .event = EVENT_CLUSTER_DOWN, .state = "CLUSTER DOWN",
 	.alert = TROUBLE_CLUSTER_DOWN, .health = HEALTH_CRITICAL,
 	.words = "cluster down{age}{cause}")
+PROBLEM(
+    NODES_MOVED, .name = "nodes-moved", .event = EVENT_CLUSTER_DOWN, .state = "CLUSTER DOWN",
+    .alert = TROUBLE_CLUSTER_DOWN, .health = HEALTH_CRITICAL,
+    .words = "cluster down{age}: masters have new addresses that the others do not know[; {todo}]",
+    .line = "all keys refused{for}: masters have new addresses that the others do not know",
+    .brief = "new addresses", .todo = "at {other}: {meet them}")
 PROBLEM(ORPHANED, .name = "orphaned", .state = "NO MASTER", .alert = TROUBLE_NO_MASTER,
 	.health = HEALTH_CRITICAL, .words = "no master: all nodes are replicas, and refuse writes",
 	.line = "all nodes are replicas, and refuse writes", .key = HEADLINE_FAILOVER,
@@ -36,8 +56,9 @@ NODE_PROBLEM(BLOCKED, .name = "blocked", .event = EVENT_WRITES_REFUSED, .state =
 	     .todo = "SCRIPT KILL or FUNCTION KILL[{in full}; if UNKILLABLE, SHUTDOWN NOSAVE and "
 		     "promote a replica]")
 NODE_PROBLEM(LOADING, .name = "loading", .event = EVENT_WRITES_REFUSED, .state = "NO SERVICE",
-	     .alert = TROUBLE_NO_WRITES, .health = HEALTH_CRITICAL, .words = "loading[ {count} %]",
-	     .line = "{node} serves no client{for}: loading its data[, {count} %]",
+	     .alert = TROUBLE_NO_WRITES, .health = HEALTH_CRITICAL,
+	     .words = "loading[ {count} %][, {left} left]",
+	     .line = "{node} serves no client{for}: loading its data[, {count} %][, {left} left]",
 	     .brief = "{node}{for}: loading its data")
 NODE_PROBLEM(OUT_OF_MEMORY, .name = "out-of-memory", .event = EVENT_WRITES_REFUSED,
 	     .state = "NO WRITES", .alert = TROUBLE_NO_WRITES, .health = HEALTH_CRITICAL,
@@ -86,6 +107,18 @@ PROBLEM(
 PROBLEM(DATA_LOST, .name = "data-lost", .event = EVENT_DATA_LOST, .state = "DATA LOSS",
 	.alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}",
 	.todo = "restore a backup")
+PROBLEM(DUMP_UNREAD, .name = "dump-unread", .event = EVENT_DATA_LOST, .state = "DATA LOSS",
+	.alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}",
+	.brief = "{node} did not load dump.rdb",
+	.todo = "copy dump.rdb away NOW[{in full}, before {node} saves or is stopped]")
+NODE_PROBLEM(
+    OLD_MASTER_LOCKED, .name = "old-master-locked", .alert = TROUBLE_DATA_LOSS,
+    .health = HEALTH_CRITICAL,
+    .words = "was replaced, but refuses our password: it may still take writes[; {todo}]",
+    .line = "old master {node} refuses our password, and may still take writes: {other} is "
+	    "master",
+    .brief = "old master {node} may still take writes",
+    .todo = "stop {node}[{in full}, or make it a replica of {other} with its new password]")
 PROBLEM(MASTER_DOWN, .name = "master-down", .event = EVENT_ODOWN, .alert = TROUBLE_NO_MASTER,
 	.health = HEALTH_CRITICAL, .words = "down{age}, {count} of {of} Sentinels agree",
 	.brief = "down")
@@ -106,6 +139,27 @@ PROBLEM(SLOTS_UNCOVERED, .name = "slots-uncovered", .alert = TROUBLE_CRITICAL,
 PROBLEM(PROBE_FAILS, .name = "probe-fails", .event = EVENT_CLIENT_OUTAGE, .alert = TROUBLE_CRITICAL,
 	.health = HEALTH_CRITICAL, .words = "clients cannot write: {probe}",
 	.brief = "clients cannot write")
+NODE_PROBLEM(WRITES_TO_REPLICA, .name = "writes-to-replica", .event = EVENT_CLIENT_ERRORS,
+	     .hurts = true, .health = HEALTH_WARNING,
+	     .words = "refused {count} writes in {time}: [{client}|a client] takes it for the "
+		      "master[; {todo}]",
+	     .brief = "refuses a client's writes",
+	     .todo = "send [{client}|it] to [{other}|the master]")
+NODE_PROBLEM(WRONG_LOGINS, .name = "wrong-logins", .event = EVENT_CLIENT_ERRORS, .hurts = true,
+	     .health = HEALTH_WARNING,
+	     .words = "refused {count} logins in {time}: [{client}|a client] has a wrong "
+		      "password[; {todo}]",
+	     .brief = "refuses a login",
+	     .todo = "[correct the password of {client}|ACL LOG there names the client]")
+NODE_PROBLEM(NO_LOGINS, .name = "no-logins", .event = EVENT_CLIENT_ERRORS, .hurts = true,
+	     .health = HEALTH_WARNING,
+	     .words = "refused {count} commands in {time}: a client has no password[; {todo}]",
+	     .brief = "refuses a client without a password", .todo = "give it the password")
+NODE_PROBLEM(COMMANDS_FORBIDDEN, .name = "commands-forbidden", .event = EVENT_CLIENT_ERRORS,
+	     .hurts = true, .health = HEALTH_WARNING,
+	     .words = "refused {count} commands in {time}: [{client}|a client] lacks a "
+		      "permission[ for {its command}][; {todo}]",
+	     .brief = "forbids a client's commands", .todo = "see ACL LOG there")
 
 /* --- Sentinels that cannot do their work: in JSON these names are faults --- */
 
@@ -142,7 +196,7 @@ PROBLEM(CHANNEL_FORBIDDEN, .name = "channel-forbidden", .health = HEALTH_WARNING
 	.means = {"no automatic failover"},
 	.words = "[{means}: ]the Sentinels' user may not use the channel by which they find each "
 		 "other[. {todo}]",
-	.todo = "ACL SETUSER it &__sentinel__:hello at each data node")
+	.todo = "ACL SETUSER [{their user}|it] &__sentinel__:hello at each data node")
 PROBLEM(CHANNEL_DOUBTED, .name = "channel-doubted", .health = HEALTH_WARNING, .ready = READY_NO,
 	.means = {"no automatic failover"},
 	.words = "[{means}: ]no Sentinel hears of another, and {node} refuses a user's commands[. "
@@ -203,6 +257,9 @@ PROBLEM(NODE_DOUBTED, .name = "node-doubted", .health = HEALTH_WARNING, .words =
 
 /* --- a node: its own word, and how it is reached --- */
 
+NODE_PROBLEM(RESTARTS, .name = "restarts", .event = EVENT_RESTARTED, .health = HEALTH_WARNING,
+	     .words = "restarted {count} times in {time}[: {why it ends}][; {todo}]",
+	     .brief = "restarted {count} times", .todo = "{what keeps it up}")
 NODE_PROBLEM(HIDDEN, .name = "hidden", .health = HEALTH_WARNING,
 	     .words = "[not reachable at this address, which {several} replicas "
 		      "announce|replicates, but is not reachable at "
@@ -247,10 +304,12 @@ NODE_PROBLEM(NO_INFO_AGAIN, .name = "no-info-again", .health = HEALTH_WARNING,
 	     .words = "connected again, no INFO yet")
 NODE_PROBLEM(LATE, .name = "late", .health = HEALTH_WARNING, .words = "no reply for {time}",
 	     .brief = "no reply")
-NODE_PROBLEM(ALONE, .name = "alone", .health = HEALTH_WARNING,
-	     .words = "is alone in a new cluster of its own: its nodes.conf is lost[; {todo}]",
-	     .brief = "has lost its nodes.conf",
-	     .todo = "CLUSTER MEET another node there[{in full}, then CLUSTER REPLICATE]")
+NODE_PROBLEM(
+    ALONE, .name = "alone", .health = HEALTH_WARNING,
+    .words = "is alone in a new cluster of its own: its nodes.conf is lost[; {todo}]",
+    .brief = "has lost its nodes.conf",
+    .todo = "CLUSTER MEET another node there[{in full}, then CLUSTER REPLICATE, and :forget its "
+	    "old id]")
 NODE_PROBLEM(REFUSES_ALL, .name = "refuses-all", .alert = TROUBLE_CRITICAL,
 	     .health = HEALTH_CRITICAL,
 	     .words = "says cluster_state:fail: clients that ask it are refused",
@@ -273,7 +332,7 @@ NODE_PROBLEM(READS_REFUSED, .name = "reads-refused", .health = HEALTH_WARNING,
 NODE_PROBLEM(CANNOT_LOAD, .name = "cannot-load", .event = EVENT_REPLICA_STUCK,
 	     .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
 	     .words = "{version} cannot load the data of {other version}[; {todo}]",
-	     .todo = "upgrade {node}")
+	     .todo = "run {other version} at {node}")
 NODE_PROBLEM(RESYNC_FAILS, .name = "resync-fails", .event = EVENT_REPLICA_STUCK,
 	     .health = HEALTH_WARNING, .words = "{sync}", .brief = "full resync fails")
 NODE_PROBLEM(CUT_OFF, .name = "cut-off", .event = EVENT_REPLICA_STUCK, .health = HEALTH_WARNING,
@@ -282,35 +341,36 @@ NODE_PROBLEM(CUT_OFF, .name = "cut-off", .event = EVENT_REPLICA_STUCK, .health =
 NODE_PROBLEM(RESYNC_RUNS, .name = "resync-runs", .health = HEALTH_WARNING,
 	     .words = "full resync running")
 NODE_PROBLEM(DISK_FAILS, .name = "disk-fails", .health = HEALTH_WARNING,
-	     .words = "its last save to disk failed; it takes writes",
+	     .words = "its last save to disk failed[ ({failed saves})]; it takes writes",
 	     .brief = "its last save failed", .todo = "make room on its disk")
-NODE_PROBLEM(REPLICA_DISK, .name = "replica-disk", .health = HEALTH_WARNING,
-	     .ready = READY_DOUBTFUL,
-	     .words = "cannot write to its disk: promoted, it may refuse writes[; {todo}]",
-	     .brief = "cannot write to its disk", .todo = "make room on its disk")
-NODE_PROBLEM(LOGINS_REFUSED, .name = "logins-refused", .event = EVENT_LOGINS_REFUSED,
-	     .health = HEALTH_WARNING,
-	     .words = "refuses {count} logins a second{for}: a client has no password, or an old "
-		      "one[; {todo}]",
-	     .brief = "refuses {count} logins a second", .todo = "ACL LOG there names the client")
-NODE_PROBLEM(RESTARTS, .name = "restarts", .event = EVENT_RESTARTED, .health = HEALTH_WARNING,
-	     .words = "restarted {count} times in {time}[; {todo}]",
-	     .brief = "restarted {count} times", .todo = "look at what kills it")
-NODE_PROBLEM(RELINKS, .name = "relinks", .health = HEALTH_WARNING,
+NODE_PROBLEM(
+    REPLICA_DISK, .name = "replica-disk", .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
+    .words =
+	"cannot write to its disk[ ({failed saves})]: promoted, it may refuse writes[; {todo}]",
+    .brief = "cannot write to its disk", .todo = "make room on its disk")
+NODE_PROBLEM(SAVES_FAIL, .name = "saves-fail", .event = EVENT_SAVE_FAILED, .health = HEALTH_WARNING,
+	     .words = "failed to save {count} times in {time}[; {todo}]",
+	     .brief = "failed to save {count} times",
+	     .todo = "check its disk[{in full}, and that the host has memory for a fork]")
+NODE_PROBLEM(RELINKS, .name = "relinks", .event = EVENT_LINK_FLAPS, .health = HEALTH_WARNING,
 	     .words = "lost its replicas {count} times in {time}[; {todo}]",
 	     .brief = "lost its replicas {count} times", .todo = "check the network between them")
 NODE_PROBLEM(KEYS_MISSING, .name = "keys-missing", .health = HEALTH_WARNING,
 	     .ready = READY_DOUBTFUL, .words = "{missing keys}[; {todo}]",
 	     .brief = "lacks keys of its master", .todo = "{cure of that}")
+PROBLEM(NEXT_IS_WORSE, .name = "next-is-worse", .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
+	.words = "if {other} fails, {node} {takes|may take} over, but {its flaw}[; {todo}]",
+	.brief = "next master {node} would {harm}", .todo = "{its cure}")
 NODE_PROBLEM(REWRITE_FAILS, .name = "rewrite-fails", .health = HEALTH_WARNING,
 	     .words = "cannot rewrite its append-only file, which grows[: {bytes} now][; {todo}]",
 	     .brief = "cannot rewrite its append-only file",
 	     .todo = "make room on its disk, or correct the owner of its folder")
-NODE_PROBLEM(
-    BUFFERS, .name = "buffers", .health = HEALTH_WARNING,
-    .words = "spends {count} % of maxmemory on clients that do not read their answers[; {todo}]",
-    .brief = "spends {count} % of maxmemory on clients",
-    .todo = "close the client with the highest tot-mem in CLIENT LIST")
+NODE_PROBLEM(BUFFERS, .name = "buffers", .health = HEALTH_WARNING,
+	     .words =
+		 "spends {count} % of its memory on answers that [{client} does|clients do] not "
+		 "read[: it runs {monitor}][; {todo}]",
+	     .brief = "holds unread answers",
+	     .todo = "[CLIENT KILL ADDR {client address}|close the client with the highest omem]")
 NODE_PROBLEM(MEMORY_SHORT, .name = "memory-short", .health = HEALTH_WARNING,
 	     .words = "{count} % of maxmemory used: writes are refused when it is full",
 	     .brief = "{count} % of maxmemory used", .todo = MORE_MEMORY)
@@ -339,6 +399,19 @@ PROBLEM(FAILOVER_ENDS, .name = "failover-ends", .health = HEALTH_WARNING, .ready
 PROBLEM(TWO_NAMES, .name = "two-names", .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
 	.words = "its master is watched as {other set} as well, and its replicas are shown there")
 PROBLEM(
+    RIVALS, .name = "rival-sentinels", .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
+    .words =
+	"other Sentinels watch {node} too, as {rival name}, and replace it by their own rules[; "
+	"{todo}]",
+    .brief = "watched as {rival name} too",
+    .todo =
+	"SENTINEL REMOVE {rival name} at {rival}[{in full} and its peers, if clients do not use "
+	"them]")
+PROBLEM(REPLICA_REPLACED, .name = "replica-replaced", .health = HEALTH_WARNING,
+	.words = "{node} has lost its replica: a new node runs at that address, likely without "
+		 "nodes.conf[; {todo}]",
+	.brief = "{node} has lost its replica", .todo = "type :meet, :replicate and :forget")
+PROBLEM(
     NO_ELECTION, .name = "no-election", .alert = TROUBLE_NO_FAILOVER, .health = HEALTH_WARNING,
     .words =
 	"no automatic failover: only {count} {master has|masters have} slots and a vote[; {todo}]",
@@ -346,12 +419,13 @@ PROBLEM(
 PROBLEM(NO_SENTINEL, .name = "no-sentinel", .health = HEALTH_WARNING, .ready = READY_NO,
 	.words = "no Sentinel is up", .line = "{of} of {of} Sentinels are down",
 	.todo = "{start Sentinels}")
-PROBLEM(SENTINELS_TILT, .name = "sentinels-tilt", .ready = READY_DOUBTFUL,
-	.words = "{count} {Sentinel|Sentinels} in TILT after a jump of the clock: cannot act",
-	.line = "{count} of {of} Sentinels pause for 30 s after a jump of the clock")
+PROBLEM(
+    SENTINELS_TILT, .name = "sentinels-tilt", .ready = READY_DOUBTFUL,
+    .words = "{count} {Sentinel|Sentinels} in TILT after a hang or a jump of the clock: cannot act",
+    .line = "{count} of {of} Sentinels pause for 30 s after a hang or a jump of the clock")
 PROBLEM(SENTINELS_FEW, .name = "sentinels-few", .ready = READY_DOUBTFUL,
 	.words = "{count} of {of} Sentinels up, {needed} needed",
-	.line = "{down} of {of} Sentinels are down", .todo = "{start Sentinels}")
+	.line = "{down} of {of} Sentinels {are down}", .todo = "{start Sentinels}")
 PROBLEM(CKQUORUM_FAILS, .name = "ckquorum-fails", .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
 	.means = {"no automatic failover"},
 	.words = "[{means}: ]CKQUORUM of {node}[ and {others} more]: {ckquorum}")
@@ -374,12 +448,20 @@ PROBLEM(SENTINELS_STUCK, .name = "sentinels-stuck", .ready = READY_DOUBTFUL,
 PROBLEM(REPLICAS_LATE, .name = "replicas-late", .ready = READY_NO,
 	.words = "the replicas have been without a master for too long",
 	.todo = "type :set down-after {count}", .key = HEADLINE_FAILOVER)
+PROBLEM(MASTER_LOADS, .name = "master-loads", .ready = READY_DOUBTFUL,
+	.words = "a master that loads its data is not replaced")
+PROBLEM(NEXT_LOADS, .name = "next-loads", .ready = READY_NO,
+	.words = "{node} cannot take over while it loads its data[, {left} left]",
+	.todo = "wait for {node}")
+PROBLEM(REPLICAS_LOCKED, .name = "replicas-locked", .ready = READY_NO,
+	.words = "the replicas refuse the password", .todo = "check the password")
 PROBLEM(REPLICAS_DOWN, .name = "replicas-down", .ready = READY_NO, .words = "no replica is up",
 	.todo = "{start members}")
 PROBLEM(NO_REPLICA, .name = "no-replica", .ready = READY_NO, .words = "there is no replica",
 	.todo = "{start members}")
 PROBLEM(NOT_PROMOTABLE, .name = "not-promotable", .ready = READY_NO,
-	.words = "{node} cannot be promoted: {said}", .todo = "{start members}")
+	.words = "{node} cannot be promoted: {said}",
+	.todo = "[{start members}|CONFIG SET replica-priority 100 at {barred}]")
 PROBLEM(NEEDS_FORCE, .name = "needs-force", .ready = READY_DOUBTFUL,
 	.words = "{node}[ needs {form}]: {said}")
 PROBLEM(CHOICE_UNKNOWN, .name = "choice-unknown", .ready = READY_UNKNOWN, .words = "{said}")

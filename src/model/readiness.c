@@ -12,6 +12,7 @@
 #include "model/sentinels.h"
 #include "model/start.h"
 #include "model/takeover.h"
+#include "model/writes.h"
 
 const char *ready_name(enum ready r)
 {
@@ -45,6 +46,8 @@ const char *ready_words(const struct readiness *r)
 		return "failover running";
 	bool works = r->verdict == READY_YES ||
 		     (r->verdict == READY_DOUBTFUL && !has_reason(r, PROBLEM_REFUSED_BY_HAND));
+	if (r->verdict == READY_NO && !r->is_plain)
+		return "NO automatic failover";
 	if (!r->by_hand || !works)
 		return words[r->verdict];
 	/* A plain set never has one. */
@@ -68,6 +71,11 @@ void readiness_against(struct weighing *w, struct problem p, const char *said)
 	problem_tell(&s, &p, SCOPE_SET, NULL, reason->text, sizeof(reason->text));
 }
 
+static bool is_of_next(const struct problem *p)
+{
+	return problem_row(p->kind)->of_node || p->kind == PROBLEM_NEXT_IS_WORSE || p->kind == PROBLEM_RIVALS;
+}
+
 /* The worst; of equals the kind that leads. */
 static size_t find_lead(const struct readiness *r, bool without_running)
 {
@@ -75,6 +83,9 @@ static size_t find_lead(const struct readiness *r, bool without_running)
 	for (size_t i = 0; i < r->reason_count; i++) {
 		const struct readiness_reason *one = &r->reasons[i];
 		if (without_running && one->problem.kind == PROBLEM_FAILOVER_RUNS)
+			continue;
+		/* A flaw of the next master is not why none comes. */
+		if (r->by_hand && !r->is_plain && is_of_next(&one->problem))
 			continue;
 		if (lead == r->reason_count || one->verdict > r->reasons[lead].verdict ||
 		    (one->verdict == r->reasons[lead].verdict &&
@@ -233,12 +244,24 @@ static int64_t last_replica_lost_ms(const struct weighing *w)
 	return last_ms;
 }
 
+static bool all_refuse_password(const struct weighing *w)
+{
+	for (size_t i = 0; i < w->f.count; i++) {
+		const struct node *n = model_node(w->m, w->f.replicas[i].node_id);
+		if (n == NULL || !refuses_our_password(n))
+			return false;
+	}
+	return true;
+}
+
 /* No replica can be promoted: one reason for all of them, else that of each. */
 static void judge_candidates(struct weighing *w)
 {
 	if (has_reason(w->r, PROBLEM_NO_CANDIDATE) || judge_late(w))
 		return;
-	if (start_replicas_up(w->m, w->g) == 0)
+	if (all_refuse_password(w))
+		readiness_against(w, (struct problem){ .kind = PROBLEM_REPLICAS_LOCKED }, NULL);
+	else if (start_replicas_up(w->m, w->g) == 0)
 		readiness_against(w, (struct problem){ .kind = PROBLEM_REPLICAS_DOWN, .since_ms = last_replica_lost_ms(w) },
 				  NULL);
 	for (size_t i = 0; i < w->f.count && i < 4; i++) {
@@ -306,14 +329,38 @@ static void candidate_text(const struct model *m, const struct forecast *f, cons
 		text_format(out, size, "%zu replica%s to choose from", f->eligible, f->eligible == 1 ? "" : "s");
 }
 
+static bool loads(const struct node *n)
+{
+	return n != NULL && node_answers(n) && n->info.loading == 1;
+}
+
+/* LOADING counts as a sign of life (sentinel.c:sentinelPingReplyCallback), and a cluster's bus is served meanwhile. So the
+ * master is not replaced, and a replica is chosen although it refuses REPLICAOF. */
+static void judge_loading(struct weighing *w)
+{
+	const struct node *next = model_node(w->m, w->f.candidate_id);
+	if (w->d->kind == KIND_SENTINEL && loads(next))
+		readiness_against(w, (struct problem){ .kind = PROBLEM_NEXT_LOADS, .node_id = next->id,
+						       .needed = next->info.loading_eta_s > 1 ? next->info.loading_eta_s * 1000 : 0 },
+				  NULL);
+	if (w->d->kind == KIND_REPLICATION || !loads(model_node(w->m, w->g->master_id)))
+		return;
+	w->r->by_hand |= w->r->verdict != READY_NO;
+	readiness_against(w, (struct problem){ .kind = PROBLEM_MASTER_LOADS }, NULL);
+}
+
 /* What is wrong with the next master, and no reason for the servers to take another one. */
 static void judge_candidate(struct weighing *w)
 {
 	const struct node *n = model_node(w->m, w->f.candidate_id);
 	struct problems list = { 0 };
-	if (n == NULL)
-		return;
-	problems_of_node(w->m, n, w->now_ms, &list);
+	bool found = false;
+	if (n != NULL)
+		problems_of_node(w->m, n, w->now_ms, &list);
+	for (size_t i = 0; i < list.count; i++)
+		found |= list.items[i].ready != READY_YES;
+	if (!found)
+		find_worse_master(w->m, w->g, w->now_ms, &list);
 	for (size_t i = 0; i < list.count; i++)
 		if (list.items[i].ready != READY_YES)
 			readiness_against(w, list.items[i], NULL);
@@ -340,6 +387,8 @@ static void judge_sentinels(struct weighing *w, char *who, size_t size)
 	readiness_judge_votes(w, &votes);
 	if (other != NULL)
 		readiness_against(w, (struct problem){ .kind = PROBLEM_TWO_NAMES, .other_id = other->id }, NULL);
+	if (group_has_rivals(w->g, w->now_ms))
+		readiness_against(w, (struct problem){ .kind = PROBLEM_RIVALS, .node_id = w->g->master_id }, NULL);
 	judge_agreement(w);
 	judge_stuck(w, &votes);
 	text_format(who, size, "%zu of %zu Sentinels up, %zu needed", votes.usable, votes.known, votes.needed);
@@ -351,7 +400,7 @@ static void judge_plain(struct weighing *w)
 	struct takeover t;
 	takeover_of(w->m, w->g, 0, w->now_ms, &t);
 	w->f.candidate_id = t.candidate_id;
-	w->r->by_hand = true;
+	w->r->by_hand = w->r->is_plain = true;
 	if (t.how == TAKEOVER_NONE && w->r->verdict != READY_NO)
 		readiness_against(w, (struct problem){ .kind = PROBLEM_NO_TAKEOVER }, t.why);
 }
@@ -394,6 +443,7 @@ void readiness_of(const struct model *m, const struct group *g, int64_t now_ms, 
 		judge_plain(&w);
 	}
 	out->differs_by_hand = by_hand[0] != '\0';
+	judge_loading(&w);
 	judge_candidate(&w);
 	judge_versions(&w);
 	judge_permissions(&w);

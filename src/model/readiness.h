@@ -15,6 +15,7 @@ struct readiness_reason {
 struct readiness {
 	enum ready verdict;          /* the worst reason's */
 	bool by_hand;                /* an operator's failover works, none comes by itself */
+	bool is_plain;               /* a set that never has one by itself */
 	bool differs_by_hand;        /* then it need not be whom a crash would promote */
 	bool running;                /* one is: no further one now, and that is no bad news */
 	struct readiness_reason reasons[READINESS_REASONS_MAX];

@@ -37,7 +37,7 @@ void readiness_judge_cluster(struct weighing *w, char *who, size_t size)
 		if (!w->r->by_hand) {
 			p.kind = PROBLEM_VOTES_FEW;
 			p.count += is_up;
-			p.what = !is_up; /* TAKEOVER asks for no votes */
+			p.what = !is_up && w->f.count > 0; /* TAKEOVER asks for no votes */
 		}
 		readiness_against(w, p, NULL);
 	}

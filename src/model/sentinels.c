@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "model/client_errors.h"
 #include "model/model_private.h"
 #include "model/second_master.h"
 #include "model/writes.h"
@@ -236,10 +237,10 @@ static bool find_channel_forbidden(const struct model *m, const struct group *g,
 	if (master == NULL || !node_answers(master))
 		return false;
 	/* Redis 7.0 counts no channels. */
-	if (master->info.denied_channels == FACT_UNKNOWN && master->info.errors_noperm > 0)
-		problem_add(list, PROBLEM_CHANNEL_DOUBTED, master, 0);
-	else if (master->info.denied_channels > 0)
+	if (master->info.denied_channels > 0 || culprit_of(master, FAULT_NO_HELLO) != NULL)
 		problem_add(list, PROBLEM_CHANNEL_FORBIDDEN, master, 0);
+	else if (master->info.denied_channels == FACT_UNKNOWN && master->info.errors_noperm > 0)
+		problem_add(list, PROBLEM_CHANNEL_DOUBTED, master, 0);
 	else
 		return false;
 	return true;
@@ -269,19 +270,23 @@ static void find_no_quorum(const struct model *m, const struct group *g, struct 
 {
 	size_t answering = 0, bad = 0, known = group_sentinels_known(m, g);
 	int64_t wanted = FACT_UNKNOWN; /* the lowest quorum of them */
+	bool hears_nobody = true;
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct sentinel_view *v = &g->views[i];
 		if (!group_view_answers(m, v))
 			continue;
 		answering++;
 		bad += v->ckquorum_at_ms != 0 && !v->ckquorum.ok;
+		hears_nobody &= v->facts.num_other_sentinels == 0;
 		if (v->facts.quorum != FACT_UNKNOWN &&
 		    (wanted == FACT_UNKNOWN || v->facts.quorum < wanted))
 			wanted = v->facts.quorum;
 	}
 	if (answering == 0 || wanted == FACT_UNKNOWN)
 		return;
-	if ((wanted > (int64_t)known || bad == answering) && find_channel_forbidden(m, g, list))
+	/* Sentinels that know their peers had the channel: those are down, or cut off. */
+	if (hears_nobody && (wanted > (int64_t)known || bad == answering) &&
+	    find_channel_forbidden(m, g, list))
 		return;
 	if (wanted > (int64_t)known) {
 		struct problem *p = problem_add(list, PROBLEM_QUORUM_TOO_HIGH, NULL, 0);

@@ -74,7 +74,8 @@ static bool is_wanted(const struct model *m, const struct node *n, struct start_
 	case START_FAILED:
 		/* A replica brings no slots back: after a restart it has no data of an age that it could be elected
 		 * with (cluster_legacy.c:clusterHandleSlaveFailover). */
-		return is_master && n->member && n->member->fail_since_ms != 0 &&
+		return is_master && n->member && n->member->slot_count > 0 &&
+		       (n->member->fail_since_ms != 0 || n->member->pfail_since_ms != 0) &&
 		       start_is_safe(m, n);
 	}
 	return false;

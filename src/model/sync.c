@@ -93,6 +93,11 @@ bool sync_trouble_of(const struct model *m, const struct node *n, int64_t now_ms
 	}
 	if (f->master_link_up != 0 || sync_running(m, n))
 		return false;
+	if (up_answers && up->info.loading == 1) {
+		text_format(out->text, sizeof(out->text),
+			    "waits for its master, which loads its data");
+		return true;
+	}
 	/* replication.c:replicationSetMaster forgets since when, as a restart does: a master that was demoted
 	 * and cannot log in says the same. */
 	if (f->master_link_down_s < 0) {
@@ -245,19 +250,6 @@ static void tell_due(struct model *m, struct node *master, size_t listed)
 		s->due_ms = 0;
 }
 
-/* A new master is asked by each replica once. */
-static void note_relinks(struct node *n, const struct info_facts *f, int64_t now_ms)
-{
-	const struct info_facts *before = &n->info;
-	bool was_promoted = n->role_ms - n->joined_ms > BOTH_SAID_MS;
-
-	if (n->info_at_ms != 0 && f->role == ROLE_MASTER &&
-	    !(was_promoted && now_ms - n->role_ms < RELINKS_GAP_MS) &&
-	    strcmp(before->run_id, f->run_id) == 0 && before->sync_partial_ok != FACT_UNKNOWN &&
-	    f->sync_partial_ok > before->sync_partial_ok)
-		streak_note(&n->relinks, RELINKS_GAP_MS, now_ms);
-}
-
 static void note_served(struct model *m, struct node *n, const struct info_facts *f)
 {
 	struct sync_state *s = &n->sync;
@@ -378,7 +370,6 @@ void sync_note(struct model *m, struct node *n, const struct info_facts *f)
 	if (n->is_sentinel)
 		return;
 	note_served(m, n, f);
-	note_relinks(n, f, m->now_ms);
 	if (f->role == ROLE_REPLICA)
 		note_taken(m, n, f);
 	note_emptied(m, n, f);

@@ -264,7 +264,8 @@ static bool wants_events(const struct watch *w, const struct entry *e, const str
 {
 	if (n->is_sentinel)
 		return w->config.subscribe;
-	return n->watchers > 0 && n->link.state == LINK_UP && watch_is_plain(e);
+	return n->watchers > 0 && n->link.state == LINK_UP &&
+	       (watch_is_plain(e) || sentinels_may_have_rivals(w->config.model, n, e->listened));
 }
 
 static void follow_node(struct watch *w, const struct node *n)
@@ -368,7 +369,7 @@ void watch_free(struct watch *w)
 	ev_timer_stop(w->config.loop, &w->scan_timer);
 	parser_free(w->parser);
 	resolver_free(w->resolver);
-	buf_free(&w->starters);
+	buf_free(&w->picked);
 	free(w->entries);
 	free(w);
 }
@@ -449,6 +450,7 @@ static bool entry_settled(const struct entry *e)
 	}
 	if (link_has_pending(e->link, ASK_CONFIG) || link_has_pending(e->link, ASK_PING) ||
 	    link_has_pending(e->link, ASK_CLIENTS) || link_has_pending(e->link, ASK_MIGRATIONS) ||
+	    link_has_pending(e->link, ASK_CULPRITS) || link_has_pending(e->link, ASK_ACL_LOG) ||
 	    link_has_pending(e->link, ASK_SLOT_KEYS) || e->second_look == LOOK_WAITS)
 		return false;
 	/* What could not be asked, a Sentinel that only others call one, is not waited for. */

@@ -170,6 +170,8 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 			return;
 		if (q == ASK_STARTERS)
 			reply = watch_pick_starters(w, reply, &picked);
+		if (q == ASK_CULPRITS || q == ASK_ACL_LOG)
+			reply = watch_pick_culprits(w, q, reply, &picked);
 		obs.raw = reply;
 		parse_reply(w->parser, obs.again ? watch_own_line(reply, &picked) : reply, &obs);
 		before_apply(e, &obs);
@@ -186,6 +188,9 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 		watch_ask_config(e);
 	if (q == ASK_INFO)
 		watch_ask_in_doubt(e);
+	if (q == ASK_INFO)
+		watch_ask_culprits(e);
+	watch_note_culprits(e, q, obs.answer);
 	if (q == ASK_CONFIG)
 		watch_note_config(e, obs.answer);
 	if (q == ASK_INFO || q == ASK_CLUSTER_NODES)
@@ -228,7 +233,9 @@ static void on_message(struct link *l, const char *channel, size_t channel_len,
 		watch_sentinel_has_news(e);
 	/* One that is known by now lists the rest, unless they do not hear each other. */
 	const struct node *n = hello ? model_node(e->watch->config.model, e->id) : NULL;
-	if (n && !sentinels_sought(e->watch->config.model, n))
+	const struct group *g = n ? model_group(e->watch->config.model, n->group_id) : NULL;
+	if (n && !sentinels_sought(e->watch->config.model, n) &&
+	    (!sentinels_may_have_rivals(e->watch->config.model, n, e->listened) || g->rival_ms != 0))
 		e->hello_since_ms = 0;
 }
 

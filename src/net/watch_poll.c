@@ -6,6 +6,7 @@
 #include "net/watch_private.h"
 
 #include "base/clock.h"
+#include "model/client_errors.h"
 #include "model/failovers.h"
 #include "model/migrations.h"
 #include "model/open_slots.h"
@@ -199,7 +200,8 @@ void watch_look_twice(struct entry *e)
 	} else if (e->second_look == LOOK_NONE) {
 		const struct node *n = model_node(w->config.model, e->id);
 
-		e->second_look = n && writes_want_second_look(n) ? LOOK_WAITS : LOOK_NONE;
+		e->second_look = n && (writes_want_second_look(n) || client_errors_want_second_look(n)) ?
+				     LOOK_WAITS : LOOK_NONE;
 		e->second_look_ms = now_ms + SECOND_LOOK_MS;
 	}
 	if (e->second_look == LOOK_WAITS && !ev_is_active(&w->look_timer)) {

@@ -43,6 +43,8 @@ struct entry { /* a node that is watched */
 	int64_t slot_keys_ms;     /* when it was asked for an open slot's keys; not before that again */
 	int64_t config_ms[CONFIG_COUNT]; /* when each setting was asked for, since the link came up */
 	int64_t config_refused_ms; /* 0: it was not */
+	int64_t culprits_ms, acl_log_ms, rivals_ms; /* watch_culprits.c asks not before these */
+	bool listened;           /* to the hellos itself, when it last counted who does */
 	uint32_t starter_of;     /* the failover for which its clients were asked for last */
 	bool is_named;           /* its link, after the operator */
 	enum { LOOK_NONE, LOOK_WAITS, LOOK_DONE } second_look; /* INFO once more, for --once */
@@ -113,7 +115,7 @@ struct watch {
 	int64_t named_ms;        /* when a link was named last; 0: none is */
 	uint32_t stats_of;       /* a deployment whose slots' figures are looked at */
 	int64_t stats_until_ms;  /* so long */
-	struct buf starters;     /* what is kept of a list of clients */
+	struct buf picked;       /* the few lines of a long answer that are read */
 };
 
 /* watch.c: entries */
@@ -178,6 +180,14 @@ void watch_count_open_slot(struct entry *e); /* after each INFO, and each list o
 void watch_note_slot_keys(struct entry *e, enum answer answer);
 void watch_ask_slot_stats(struct entry *e); /* after each INFO */
 void watch_note_slot_stats(struct entry *e, enum answer answer);
+
+/* watch_culprits.c: which client is at fault */
+
+void watch_ask_culprits(struct entry *e); /* after each INFO */
+void watch_note_culprits(struct entry *e, enum question q, enum answer answer);
+/* Returns the few lines of that reply that matter, in *out; or the reply itself if it is an error. */
+const struct reply *watch_pick_culprits(struct watch *w, enum question q, const struct reply *reply,
+					struct reply *out);
 
 /* watch_starter.c: who started a failover by hand */
 

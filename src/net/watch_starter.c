@@ -34,11 +34,11 @@ void watch_ask_starters(struct watch *w)
 const struct reply *watch_pick_starters(struct watch *w, const struct reply *reply,
 					struct reply *out)
 {
-	buf_reset(&w->starters);
-	if (reply->type != REPLY_STRING || !starters_pick(&w->starters, reply->str, reply->len))
+	buf_reset(&w->picked);
+	if (reply->type != REPLY_STRING || !starters_pick(&w->picked, reply->str, reply->len))
 		return reply;
-	*out = (struct reply){
-	    .type = REPLY_STRING, .str = buf_str(&w->starters), .len = w->starters.len};
+	*out =
+	    (struct reply){.type = REPLY_STRING, .str = buf_str(&w->picked), .len = w->picked.len};
 	return out;
 }
 

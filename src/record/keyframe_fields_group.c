@@ -121,6 +121,8 @@ static const struct state_field fields_loss[] = {
 	FACT(loss, before),
 	TIME(loss, drop_ms),
 	INT(loss, drop_slots, 0, SLOT_COUNT),
+	BOOL(loss, dumps_only),
+	BOOL(loss, dump_unread),
 };
 RECORD_OF(loss, loss, NULL);
 
@@ -148,6 +150,9 @@ static const struct state_field fields_group[] = {
 	TIME(group, epoch_ms),
 	NODE(group, stray_id),
 	TIME(group, gone_since_ms),
+	TEXT(group, rival_name),
+	TEXT(group, rival_addr),
+	TIME(group, rival_ms),
 	RECORD(group, writes, group_writes),
 	NOT_SAVED("judged judged_change judged_ms", "worked out again"),
 };
@@ -226,6 +231,7 @@ static const struct state_field fields_cluster[] = {
 	INT(cluster, epoch, 0, STATE_LIMIT),
 	TEXT(cluster, dead_id),
 	TIME(cluster, dead_id_ms),
+	NODE(cluster, dead_id_master),
 };
 RECORD_OF(cluster, cluster, check_cluster);
 

@@ -200,6 +200,7 @@ static const struct state_field fields_member[] = {
 	SHORT_LIST(cluster_member, echoes, echo_count, claim_echo, FAILOVER_OBSERVERS_MAX),
 	TIME(cluster_member, fail_since_ms),
 	TIME(cluster_member, pfail_since_ms),
+	TIME(cluster_member, misplaced_ms),
 };
 RECORD_OF(member, cluster_member, NULL);
 
@@ -282,6 +283,7 @@ static const struct state_field fields_node_denials[] = {
 	BOOL(node_denials, moved),
 	BOOL(node_denials, still),
 	INT(node_denials, own, 0, STATE_LIMIT),
+	INT(node_denials, own_forbidden, 0, STATE_LIMIT),
 	ENUM(node_denials, ping, server_error),
 	TIME(node_denials, ping_ms),
 };
@@ -299,12 +301,38 @@ static const struct state_field fields_node_surges[] = {
 	TIME(node_surges, looked_ms),
 	RECORD(node_surges, evicted, surge),
 	RECORD(node_surges, refused, surge),
-	RECORD(node_surges, logins, surge),
 	DOUBLE(node_surges, evicts_usual),
 	INT(node_surges, clients, 0, STATE_LIMIT),
 	TIME(node_surges, clients_ms),
 };
 RECORD_OF(node_surges, node_surges, NULL);
+
+static const struct state_field fields_error_run[] = {
+	INT(error_run, fault, 0, FAULT_FORBIDDEN),
+	TIME(error_run, begin_ms),
+	TIME(error_run, first_ms),
+	TIME(error_run, last_ms),
+	INT(error_run, looks, 0, STATE_LIMIT),
+	INT(error_run, count, 0, STATE_LIMIT),
+	BOOL(error_run, said),
+};
+RECORD_OF(error_run, error_run, NULL);
+
+static const struct state_field fields_culprit[] = {
+	INT(culprit, fault, 0, FAULT_COUNT - 1),
+	TEXT(culprit, addr),
+	TEXT(culprit, name),
+	TEXT(culprit, user),
+	TEXT(culprit, command),
+};
+RECORD_OF(culprit, culprit, NULL);
+
+static const struct state_field fields_capture[] = {
+	TIME(capture, since_ms),
+	FACT(capture, keys),
+	TEXT(capture, replid),
+};
+RECORD_OF(capture, capture, NULL);
 
 static const struct state_field fields_node[] = {
 	NOT_SAVED("id", "its place"),
@@ -371,6 +399,12 @@ static const struct state_field fields_node[] = {
 	RECORD(node, sync, sync),
 	RECORD(node, restarts, streak),
 	RECORD(node, relinks, streak),
+	INT(node, restart_cause, 0, RESTART_DISK),
+	RECORD(node, failed_saves, streak),
+	INT(node, save_relapses, 0, STATE_LIMIT),
+	RECORD(node, capture, capture),
+	SHORT_LIST(node, error_runs, error_run_count, error_run, FAULT_COUNT),
+	SHORT_LIST(node, culprits, culprit_count, culprit, FAULT_COUNT),
 	RECORD(node, denials, node_denials),
 	RECORD(node, surges, node_surges),
 	OPTIONAL(node, series, series),

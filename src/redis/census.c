@@ -115,9 +115,9 @@ static const char writing[] =
     "zinterstore zmpop zpopmax zpopmin zrangestore zrem zremrangebylex zremrangebyrank "
     "zremrangebyscore zunionstore ";
 
-static bool command_writes(struct piece command)
+bool command_is_write(const char *name, size_t len)
 {
-	struct piece first = cut(&command, '|');
+	struct piece command = {name, len}, first = cut(&command, '|');
 	char word[24];
 
 	if (first.len == 0 || first.len + 2 >= sizeof(word))
@@ -182,7 +182,7 @@ static void take_client(struct census_client *c, const struct piece f[FIELDS], i
 	*c = (struct census_client){
 	    .id = id,
 	    .wait = wait_of(f[FIELD_FLAGS], f[FIELD_CMD]),
-	    .writes = command_writes(f[FIELD_CMD]),
+	    .writes = command_is_write(f[FIELD_CMD].at, f[FIELD_CMD].len),
 	    .greets = command_greets(f[FIELD_CMD]),
 	    .age_s = number_of(f[FIELD_AGE]),
 	    .idle_s = number_of(f[FIELD_IDLE]),

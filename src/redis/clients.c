@@ -15,8 +15,7 @@
 /* Whoever has been idle for longer did not start what is seen now. */
 #define STARTED_WITHIN_S 600
 
-/* The value of a field on the line, or NULL. */
-static const char *field_of(const char *line, size_t len, const char *name, size_t *value_len)
+const char *client_field(const char *line, size_t len, const char *name, size_t *value_len)
 {
 	size_t name_len = strlen(name);
 	const char *end = line + len;
@@ -44,8 +43,8 @@ bool clients_parse(struct clients_facts *out, const char *text, size_t len)
 		const char *newline = memchr(text, '\n', (size_t)(end - text));
 		size_t line_len = (size_t)((newline ? newline : end) - text);
 		size_t flags_len = 0, command_len = 0;
-		const char *flags = field_of(text, line_len, "flags=", &flags_len);
-		const char *command = field_of(text, line_len, "cmd=", &command_len);
+		const char *flags = client_field(text, line_len, "flags=", &flags_len);
+		const char *command = client_field(text, line_len, "cmd=", &command_len);
 
 		any = any || flags;
 		if (flags && command && memchr(flags, 'b', flags_len)) {
@@ -94,7 +93,7 @@ static const char *operator_in(const char *name, size_t len, size_t *operator_le
 static bool is_redoubt(const char *line, size_t len, const char *command, size_t command_len)
 {
 	size_t name_len = 0, unused;
-	const char *name = field_of(line, len, "name=", &name_len);
+	const char *name = client_field(line, len, "name=", &name_len);
 
 	return name && operator_in(name, name_len, &unused) &&
 	       !is_text(command, command_len, "client|list") &&
@@ -104,13 +103,13 @@ static bool is_redoubt(const char *line, size_t len, const char *command, size_t
 static bool may_have_started(const char *line, size_t len)
 {
 	size_t command_len = 0, idle_len = 0;
-	const char *command = field_of(line, len, "cmd=", &command_len), *idle;
+	const char *command = client_field(line, len, "cmd=", &command_len), *idle;
 	int64_t idle_s;
 
 	if (!command ||
 	    (!fails_over(command, command_len) && !is_redoubt(line, len, command, command_len)))
 		return false;
-	idle = field_of(line, len, "idle=", &idle_len);
+	idle = client_field(line, len, "idle=", &idle_len);
 	return idle && number_parse(idle, idle_len, 0, STARTED_WITHIN_S, &idle_s);
 }
 
@@ -124,7 +123,7 @@ bool starters_pick(struct buf *out, const char *text, size_t len)
 		const char *newline = memchr(text, '\n', (size_t)(end - text));
 		size_t line_len = (size_t)((newline ? newline : end) - text);
 
-		any = any || field_of(text, line_len, "cmd=", &unused);
+		any = any || client_field(text, line_len, "cmd=", &unused);
 		if (may_have_started(text, line_len)) {
 			buf_add(out, text, line_len);
 			buf_addch(out, '\n');
@@ -138,7 +137,7 @@ bool starters_pick(struct buf *out, const char *text, size_t len)
 static void take_field(char *out, size_t size, const char *line, size_t len, const char *name)
 {
 	size_t value_len = 0;
-	const char *value = field_of(line, len, name, &value_len);
+	const char *value = client_field(line, len, name, &value_len);
 
 	text_clean(out, size, value ? value : "", value_len);
 }
@@ -146,11 +145,11 @@ static void take_field(char *out, size_t size, const char *line, size_t len, con
 static void take_starter(struct starter_facts *out, const char *line, size_t len)
 {
 	size_t name_len = 0, operator_len = 0, idle_len = 0;
-	const char *name = field_of(line, len, "name=", &name_len);
+	const char *name = client_field(line, len, "name=", &name_len);
 	const char *operator_name = name ? operator_in(name, name_len, &operator_len) : NULL;
-	const char *idle = field_of(line, len, "idle=", &idle_len);
+	const char *idle = client_field(line, len, "idle=", &idle_len);
 	size_t command_len = 0;
-	const char *command = field_of(line, len, "cmd=", &command_len);
+	const char *command = client_field(line, len, "cmd=", &command_len);
 	bool told = command && fails_over(command, command_len);
 
 	take_field(out->addr, sizeof(out->addr), line, len, "addr=");

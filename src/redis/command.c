@@ -31,6 +31,8 @@ static const struct {
 	[ASK_CONFIG] = { { "CONFIG", "GET" }, true }, /* append_split */
 	[ASK_PING] = { { "PING" }, false },
 	[ASK_CLIENTS] = { { "CLIENT", "LIST" }, false },
+	[ASK_CULPRITS] = { { "CLIENT", "LIST" }, false },
+	[ASK_ACL_LOG] = { { "ACL", "LOG" }, false },
 	[ASK_MIGRATIONS] = { { "CLUSTER", "GETSLOTMIGRATIONS" }, false },
 	[ASK_SLOT_KEYS] = { { "CLUSTER", "COUNTKEYSINSLOT" }, true },
 	[ASK_SLOT_STATS] = { { "CLUSTER", "SLOT-STATS", "SLOTSRANGE" }, true }, /* append_split */

@@ -11,6 +11,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "redis/cluster.h"
+#include "redis/culprits.h"
 #include "redis/info.h"
 #include "redis/migrations.h"
 #include "redis/sentinel.h"
@@ -34,6 +35,7 @@ struct parser {
 	struct sentinel_hello hello;
 	struct clients_facts clients;
 	struct starters_facts starters;
+	struct culprits_facts culprits;
 	struct migrations_facts migrations;
 	struct slot_stats_facts slot_stats;
 	int64_t config[CONFIG_COUNT];
@@ -329,6 +331,15 @@ static void parse_starters(struct parser *p, const struct reply *r, struct obser
 		starters_parse(&p->starters, r->str, r->len);
 }
 
+/* Reads what was picked of the answer, which may be nothing. */
+static void parse_culprits(struct parser *p, const struct reply *r, struct observation *obs)
+{
+	obs->u.culprits = &p->culprits;
+	p->culprits.count = 0;
+	if (expect_text(p, r, obs, "lines of clients"))
+		culprits_parse(&p->culprits, r->str, r->len);
+}
+
 static void parse_migrations(struct parser *p, const struct reply *r, struct observation *obs)
 {
 	obs->u.migrations = &p->migrations;
@@ -386,6 +397,8 @@ static parse_function *const parsers[ASK_COUNT] = {
 	[ASK_PING] = parse_pong,
 	[ASK_CLIENTS] = parse_clients,
 	[ASK_STARTERS] = parse_starters,
+	[ASK_CULPRITS] = parse_culprits,
+	[ASK_ACL_LOG] = parse_culprits,
 	[ASK_MIGRATIONS] = parse_migrations,
 	[ASK_SLOT_KEYS] = parse_slot_keys,
 	[ASK_SLOT_STATS] = parse_slot_stats,

@@ -174,6 +174,18 @@ static void check_migrations(const struct migrations_facts *f)
 	}
 }
 
+void fuzz_check_culprits(const struct culprits_facts *f)
+{
+	FUZZ_ASSERT(f->count <= FAULT_COUNT);
+	for (size_t i = 0; i < f->count; i++) {
+		FUZZ_ASSERT(f->items[i].fault < FAULT_COUNT);
+		FUZZ_CLEAN(f->items[i].addr);
+		FUZZ_CLEAN(f->items[i].name);
+		FUZZ_CLEAN(f->items[i].user);
+		FUZZ_CLEAN(f->items[i].command);
+	}
+}
+
 void fuzz_check_starters(const struct starters_facts *f)
 {
 	FUZZ_ASSERT(f->count <= STARTERS_MAX);
@@ -238,6 +250,10 @@ static void check_ok(const struct observation *o)
 			check_count(o->u.slot_stats->items[i].keys);
 			check_count(o->u.slot_stats->items[i].cpu_us);
 		}
+		break;
+	case ASK_CULPRITS:
+	case ASK_ACL_LOG:
+		fuzz_check_culprits(o->u.culprits);
 		break;
 	case ASK_STARTERS:
 		fuzz_check_starters(o->u.starters);

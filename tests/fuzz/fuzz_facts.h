@@ -9,6 +9,7 @@ void fuzz_check_info(const struct info_facts *f);
 void fuzz_check_instance(const struct sentinel_instance *f);
 void fuzz_check_message(const struct sentinel_message *f);
 void fuzz_check_hello(const struct sentinel_hello *f);
+void fuzz_check_culprits(const struct culprits_facts *f);
 void fuzz_check_starters(const struct starters_facts *f);
 void fuzz_check_cluster_nodes(const struct cluster_nodes_facts *f);
 void fuzz_check_cluster_info(const struct cluster_info_facts *f);

@@ -9,9 +9,24 @@
 #include "fuzz_facts.h"
 #include "redis/census.h"
 #include "redis/cluster.h"
+#include "redis/culprits.h"
 #include "redis/info.h"
 #include "redis/parse.h"
 #include "redis/sentinel.h"
+
+/* Each line that was picked is one culprit: no value can begin a line of its own. Frees the lines. */
+static void check_picked(struct buf *lines)
+{
+	struct culprits_facts f;
+	size_t count = 0;
+
+	for (size_t i = 0; i < lines->len; i++)
+		count += lines->data[i] == '\n';
+	culprits_parse(&f, buf_str(lines), lines->len);
+	fuzz_check_culprits(&f);
+	FUZZ_ASSERT(f.count == count);
+	buf_free(lines);
+}
 
 static void assert_same_info(const struct info_facts *a, const struct info_facts *b)
 {
@@ -62,7 +77,10 @@ void fuzz_answer(const uint8_t *data, size_t size)
 		reader_feed(reader, (const char *)data + 1, size - 1);
 	while (reader_next(reader, &r) == 1) {
 		struct observation o = { .question = (enum question)(question % ASK_COUNT), .arg = "m" };
+		struct buf picked = BUF_INIT;
 
+		culprits_pick_acl_log(&picked, r);
+		check_picked(&picked);
 		parse_reply(parser, r, &o);
 		fuzz_check_observation(&o);
 		question++;
@@ -147,7 +165,9 @@ void fuzz_clients(const uint8_t *data, size_t size)
 		FUZZ_ASSERT(strcmp(all.items[i].addr, kept.items[i].addr) == 0 &&
 			    strcmp(all.items[i].name, kept.items[i].name) == 0 &&
 			    all.items[i].idle_s == kept.items[i].idle_s);
-	buf_free(&lines);
+	buf_reset(&lines);
+	culprits_pick_clients(&lines, text, size);
+	check_picked(&lines);
 	free(text);
 }
 

@@ -58,11 +58,9 @@ static void next_master_is_worse(void **state)
 
 	(void)state;
 	short_replica(&w, id_at(&w, 21002), 21002, HOST, 21001);
-	assert_said(
-	    &w, "OK | clients can write. 21001 is master; if it fails, 21002 takes over but would "
-		"refuse writes |  | ");
-	assert_brief(&w, true, "21001 is master; if it fails, 21002 would refuse writes");
-	assert_brief(&w, false, "if the master fails, 127.0.0.1:21002 would refuse writes");
+	assert_has(said(&w, true),
+		   "WARNING | if 21001 fails, 21002 takes over, but would refuse every write");
+	assert_brief(&w, true, "next master 21002 would refuse writes");
 	/* The other one is not chosen, so its memory does not matter. */
 	info_replica(&w, 21002, 21001, 5000);
 	short_replica(&w, id_at(&w, 21003), 21003, HOST, 21001);
@@ -202,7 +200,8 @@ static void the_old_master_comes_back(void **state)
 	comes_back(&w, "");
 	for (int port = 26001; port <= 26003; port++)
 		link_lost(&w, port);
-	assert_has(said(&w, true), "21002 is master (no Sentinel is up to stop it) |");
+	assert_has(said(&w, true),
+		   "21002 is master (no Sentinel is up to stop it); no automatic failover");
 	world_end(&w);
 }
 
@@ -458,8 +457,8 @@ static void several_are_down(void **state)
 	link_lost(&w, 7005);
 	link_lost(&w, 7006);
 	tick(&w, 3000);
-	assert_said(
-	    &w, "WARNING | 2 servers are down for 3 s | clients can write | start 7005 and 7006");
+	assert_said(&w, "WARNING | 2 servers are down for 3 s; no automatic failover of 7002: no "
+			"replica is up | clients can write | start 7005 and 7006");
 	link_lost(&w, 7004);
 	tick(&w, 3000);
 	assert_has(said(&w, true), "| start 7004, 7005 and 7006");
@@ -521,7 +520,7 @@ static void all_sentinels_are_in_tilt(void **state)
 	w.now += 3000;
 	assert_said(
 	    &w, "NO MASTER | for 3 s, and no automatic failover: 3 of 3 Sentinels pause for 30 s "
-		"after a jump of the clock |  | ");
+		"after a hang or a jump of the clock |  | ");
 	world_end(&w);
 }
 
@@ -678,7 +677,8 @@ static void a_master_that_hangs(void **state)
 		info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000, link);
 		assert_lacks(said(&w, true), "others reach it");
 	}
-	assert_said(&w, "NO MASTER | for 13 s: 21001 is down |  | press f to promote 21002");
+	assert_said(&w, "NO ANSWER | master 21001 hangs for 13 s; its replicas are still linked to "
+			"it |  | wait, or stop it before you promote");
 	world_end(&w);
 }
 

@@ -43,7 +43,7 @@ static void every_row_can_be_said(void **state)
 
 		assert_true(row->name && row->words);
 		assert_true(row->health != HEALTH_CRITICAL || row->alert != 0 ||
-			    kind == PROBLEM_CLUSTER_DOWN);
+			    row->event == EVENT_CLUSTER_DOWN);
 		for (size_t i = 0; i < sizeof(templates) / sizeof(templates[0]); i++) {
 			check_template(&w, &bare, templates[i]);
 			check_template(&w, &full, templates[i]);

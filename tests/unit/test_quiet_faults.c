@@ -1,48 +1,7 @@
 /* Faults with which every server answers, and takes writes: only its numbers tell. */
-#include "candidates.h"
+#include "told.h"
 
 #include "model/failovers.h"
-#include "model/headline.h"
-
-/* One node of a set answers, with lines of INFO beside those that it always has. */
-static void master_adds(struct world *w, const char *lines)
-{
-	infof(w, id_at(w, 21001), INFO_HEAD "# Replication\r\nrole:master\r\n%s", "standalone",
-	      21001, lines);
-}
-
-static void replica_adds(struct world *w, const char *lines)
-{
-	char all[300];
-
-	snprintf(all, sizeof(all), INFO_LINKED "%s", lines);
-	info_replica_as(w, id_at(w, 21002), "standalone", 21002, HOST, 21001, 5000, all);
-}
-
-static struct headline line_of(const struct world *w)
-{
-	const struct deployment *d = only_deployment(w);
-	struct headline h;
-	struct verdict v;
-
-	health_deployment(w->m, d, w->now, &v);
-	headline_of(w->m, d, &v, w->now, true, &h);
-	return h;
-}
-
-static void assert_told(const struct world *w, const char *text, const char *todo)
-{
-	struct headline h = line_of(w);
-
-	assert_int_equal(h.health, HEALTH_WARNING);
-	assert_string_equal(h.text, text);
-	assert_string_equal(h.todo, todo);
-}
-
-static void assert_fine(const struct world *w)
-{
-	assert_int_equal(line_of(w).health, HEALTH_OK);
-}
 
 /* --- memory and disk ---------------------------------------------------------------------------- */
 
@@ -74,9 +33,14 @@ static void memory_that_clients_take(void **state)
 	assert_fine(&w);
 	master_adds(&w, "maxmemory:60000000\r\nmaxmemory_policy:allkeys-lru\r\n"
 			"mem_clients_normal:54000000\r\n");
-	assert_told(
-	    &w, "master 21001 spends 89 % of maxmemory on clients that do not read their answers",
-	    "close the client with the highest tot-mem in CLIENT LIST");
+	assert_told(&w,
+		    "master 21001 spends 90 % of its memory on answers that clients do not read",
+		    "close the client with the highest omem");
+	master_adds(&w, "maxmemory:0\r\nused_memory:9000000\r\nmem_clients_normal:8000000\r\n");
+	assert_fine(&w);
+	master_adds(&w,
+		    "maxmemory:0\r\nused_memory:4000000000\r\nmem_clients_normal:3000000000\r\n");
+	assert_has(line_of(&w).text, "spends 75 % of its memory");
 	world_end(&w);
 }
 
@@ -126,6 +90,41 @@ static void restarts_are_counted(void **state)
 	world_end(&w);
 }
 
+static void restarts_have_their_likely_cause(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	for (int run = 1; run <= 3; run++) {
+		tick(&w, 8000);
+		info_replica_as(&w, id_at(&w, 21002), "standalone", run, HOST, 21001, 5000,
+				INFO_LINKED "aof_last_write_status:err\r\n");
+	}
+	assert_told(&w, "replica 21002 restarted 3 times in 16 s: it cannot write to its disk",
+		    "make room on its disk");
+	world_end(&w);
+}
+
+static void failed_saves_are_counted(void **state)
+{
+	struct world w = listed_world();
+	char lines[100];
+
+	(void)state;
+	for (int saves = 0; saves <= 6; saves++) {
+		tick(&w, 10000);
+		snprintf(lines, sizeof(lines), "rdb_saves:%d\r\nrdb_last_bgsave_status:%s\r\n",
+			 saves, saves % 2 ? "err" : "ok");
+		replica_adds(&w, lines);
+		if (saves == 4)
+			assert_fine(&w);
+	}
+	assert_told(&w, "replica 21002 failed to save 3 times in 50 s",
+		    "check its disk, and that the host has memory for a fork");
+	assert_int_equal(events_of(&w, EVENT_SAVE_FAILED), 3);
+	world_end(&w);
+}
+
 static void lost_links_are_counted(void **state)
 {
 	struct world w = listed_world();
@@ -141,6 +140,7 @@ static void lost_links_are_counted(void **state)
 	}
 	assert_told(&w, "master 21001 lost its replicas 4 times in 16 s",
 		    "check the network between them");
+	assert_int_equal(events_of(&w, EVENT_LINK_FLAPS), 1);
 	world_end(&w);
 }
 
@@ -195,6 +195,8 @@ int main(void)
 	    cmocka_unit_test(memory_that_clients_take),
 	    cmocka_unit_test(a_replica_that_evicts),
 	    cmocka_unit_test(restarts_are_counted),
+	    cmocka_unit_test(restarts_have_their_likely_cause),
+	    cmocka_unit_test(failed_saves_are_counted),
 	    cmocka_unit_test(lost_links_are_counted),
 	    cmocka_unit_test(a_master_that_never_crashed),
 	};

@@ -112,7 +112,7 @@ static void tilted(void **state)
 	struct world w = listed_world();
 	(void)state;
 	tilt(&w, 26001);
-	assert_only(&w, READY_DOUBTFUL, "1 Sentinel in TILT after a jump of the clock: cannot act");
+	assert_only(&w, READY_DOUBTFUL, "1 Sentinel in TILT after a hang or a jump of the clock: cannot act");
 	tilt(&w, 26002);
 	struct readiness r = look(&w);
 	assert_int_equal(r.verdict, READY_DOUBTFUL); /* at the one that is not */
@@ -166,7 +166,7 @@ static void no_good_replica(void **state)
 	assert_int_equal(r.reason_count, 2);
 	assert_string_equal(r.reasons[0].text, "127.0.0.1:21002 cannot be promoted: replica-priority 0");
 	assert_string_equal(r.reasons[1].text, "127.0.0.1:21003 cannot be promoted: down");
-	assert_string_equal(r.text, "NO failover: 127.0.0.1:21002 cannot be promoted: replica-priority 0");
+	assert_string_equal(r.text, "NO automatic failover: 127.0.0.1:21002 cannot be promoted: replica-priority 0");
 	world_end(&w);
 }
 

@@ -1,0 +1,294 @@
+#include "model/client_errors.h"
+
+#include <stddef.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/text.h"
+#include "base/units.h"
+#include "model/census.h"
+#include "model/model_private.h"
+
+/* A change of masters, or a slip at a prompt, gives a few errors within a moment. */
+#define LASTS_MS     900
+#define ERRORS_LEAST 3
+/* Errors are over after three of their usual gaps, within these bounds. */
+#define OVER_LEAST_MS 2500
+#define OVER_MOST_MS  30000
+/* Errors of the first seconds that go on from before redoubt came count at once: --once has only two looks. */
+#define ARRIVAL_MS 3000
+/* A replica or Sentinel with an old password tries once a second, and gets up to four errors each time. */
+#define SHUT_OUT_PER_S 4
+/* Questions of redoubt that its user may not ask are counted too, but seldom. */
+#define OPTIONAL_EVERY_S 60
+
+static const struct {
+	size_t counter;      /* in struct info_facts */
+	int64_t least_per_s; /* health checks and exporters get a few, and live with them */
+	bool is_login;
+	const char *refuses;
+} kinds[] = {
+    [FAULT_WRITES_TO_REPLICA] = {offsetof(struct info_facts, errors_readonly), 0, false,
+				 "writes to a replica (READONLY)"},
+    [FAULT_WRONG_PASSWORD] = {offsetof(struct info_facts, errors_wrongpass), 0, true,
+			      "logins with a wrong password (WRONGPASS)"},
+    [FAULT_NO_PASSWORD] = {offsetof(struct info_facts, errors_noauth), 2, true,
+			   "commands without a password (NOAUTH)"},
+    [FAULT_FORBIDDEN] = {offsetof(struct info_facts, errors_noperm), 2, false,
+			 "commands without a permission (NOPERM)"},
+};
+#define KIND_COUNT (sizeof(kinds) / sizeof(kinds[0]))
+
+static int64_t counter_of(const struct info_facts *f, size_t fault)
+{
+	int64_t count;
+
+	memcpy(&count, (const char *)f + kinds[fault].counter, sizeof(count));
+	return count;
+}
+
+static struct error_run *run_of(const struct node *n, enum client_fault fault)
+{
+	for (size_t i = 0; i < n->error_run_count; i++)
+		if (n->error_runs[i].fault == fault)
+			return &n->error_runs[i];
+	return NULL;
+}
+
+const struct error_run *client_errors_of(const struct node *n, enum client_fault fault)
+{
+	const struct error_run *r = run_of(n, fault);
+
+	return r && r->said ? r : NULL;
+}
+
+bool client_errors_want_second_look(const struct node *n)
+{
+	const struct info_facts *f = &n->info;
+
+	return node_answers(n) && !n->is_sentinel &&
+	       ((f->role == ROLE_REPLICA && f->errors_readonly > 0) || f->errors_wrongpass > 0 ||
+		f->errors_noauth > 0 ||
+		(f->errors_noperm > 0 && f->errors_noperm > f->uptime_s / OPTIONAL_EVERY_S));
+}
+
+/* --- counting ------------------------------------------------------------------------------------ */
+
+/* Counts the members of its set that may have an old password: their rows say so. */
+static int64_t members_shut_out(const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+	int64_t count = 0;
+
+	for (size_t i = 0; g && i < g->member_count; i++) {
+		const struct node *replica = model_node(m, g->member_ids[i]);
+
+		count += replica && replica != n && replica->info.role == ROLE_REPLICA &&
+			 replica->info.master_link_up != 1;
+	}
+	for (size_t i = 0; g && i < g->view_count; i++)
+		count += (g->views[i].facts.flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED)) != 0;
+	return count;
+}
+
+/* Sentinels without their channel are told as that; a client whose login was refused goes on without one. */
+static bool is_explained(const struct model *m, const struct node *n, enum client_fault fault)
+{
+	const struct group *g = model_group(m, n->group_id);
+	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+
+	if (fault == FAULT_FORBIDDEN)
+		return master && node_is_watched_master(m, master) &&
+		       g->views[0].facts.num_other_sentinels == 0 && g->views[0].facts.quorum > 1;
+	return fault == FAULT_NO_PASSWORD && run_of(n, FAULT_WRONG_PASSWORD);
+}
+
+static bool is_problem(const struct model *m, const struct node *n, const struct error_run *r)
+{
+	int64_t least = kinds[r->fault].least_per_s;
+	bool from_before = r->first_ms - n->joined_ms < ARRIVAL_MS && r->count >= 2 &&
+			   counter_of(&n->info, r->fault) > r->count;
+
+	if (kinds[r->fault].is_login)
+		least += SHUT_OUT_PER_S * members_shut_out(m, n);
+	if (is_explained(m, n, r->fault))
+		return false;
+	return (double)r->count * 1000 >= (double)least * (double)(r->last_ms - r->begin_ms) &&
+	       (from_before || (r->count >= ERRORS_LEAST && r->last_ms - r->first_ms >= LASTS_MS));
+}
+
+/* No answer names a client without a password. */
+static bool lacks_culprit(const struct node *n, enum client_fault fault)
+{
+	return fault != FAULT_NO_PASSWORD && !culprit_of(n, fault) &&
+	       !(fault == FAULT_WRITES_TO_REPLICA && client_list_is_long(n));
+}
+
+bool client_errors_await_culprit(const struct model *m, const struct node *n,
+				 enum client_fault fault)
+{
+	const struct error_run *r = run_of(n, fault);
+
+	return r && !r->said && lacks_culprit(n, fault) && is_problem(m, n, r);
+}
+
+/* Libraries send their name first, and go on if that is forbidden. */
+static bool is_harmless(const struct culprit *c)
+{
+	return c && c->fault == FAULT_FORBIDDEN && strncmp(c->command, "client|set", 10) == 0;
+}
+
+bool client_errors_seem_harmless(const struct node *n)
+{
+	return run_of(n, FAULT_FORBIDDEN) && is_harmless(culprit_of(n, FAULT_FORBIDDEN));
+}
+
+void client_errors_say(struct model *m, struct node *n)
+{
+	for (size_t i = 0; i < n->error_run_count; i++) {
+		struct error_run *r = &n->error_runs[i];
+		const struct culprit *c = culprit_of(n, r->fault);
+		char detail[200], who[120] = "";
+
+		if (r->said || lacks_culprit(n, r->fault) || is_harmless(c) || !is_problem(m, n, r))
+			continue;
+		r->said = true;
+		m->changed |= TOPIC_HEALTH;
+		if (c && c->addr[0])
+			culprit_words(c, who, sizeof(who));
+		text_format(detail, sizeof(detail), "refuses %s%s%s", kinds[r->fault].refuses,
+			    who[0] ? " of " : "", who);
+		model_node_event(m, EVENT_CLIENT_ERRORS, n, detail);
+	}
+}
+
+static bool is_over(const struct error_run *r, int64_t now_ms)
+{
+	int64_t quiet_ms = now_ms - r->last_ms;
+
+	return quiet_ms > OVER_MOST_MS ||
+	       (r->looks > 1 && quiet_ms > OVER_LEAST_MS &&
+		quiet_ms > 3 * (r->last_ms - r->first_ms) / (r->looks - 1));
+}
+
+static void end_run(struct model *m, struct node *n, struct error_run *r)
+{
+	char detail[120], count[UNITS_BYTES], took[UNITS_BYTES];
+
+	text_format(detail, sizeof(detail), "refuses no more %s: %s in %s", kinds[r->fault].refuses,
+		    units_count(r->count, count), units_age(r->last_ms - r->begin_ms, took));
+	if (r->said) {
+		model_node_event(m, EVENT_CLIENT_ERRORS_OVER, n, detail);
+		m->changed |= TOPIC_HEALTH;
+	}
+	*r = n->error_runs[--n->error_run_count];
+}
+
+static struct error_run *begin_run(struct node *n, enum client_fault fault, int64_t now_ms)
+{
+	size_t cap = n->error_run_count;
+	const struct culprit *earlier = culprit_of(n, fault);
+
+	if (earlier)
+		n->culprits[earlier - n->culprits] = n->culprits[n->culprit_count - 1];
+	n->culprit_count -= earlier != NULL;
+	n->error_runs = mem_grow(n->error_runs, &cap, cap + 1, sizeof(*n->error_runs));
+	n->error_runs[n->error_run_count] =
+	    (struct error_run){.fault = fault, .begin_ms = n->info_at_ms, .first_ms = now_ms};
+	return &n->error_runs[n->error_run_count++];
+}
+
+static void note_errors(struct model *m, struct node *n, enum client_fault fault, int64_t more)
+{
+	struct error_run *r = run_of(n, fault);
+
+	if (r && more <= 0 && is_over(r, m->now_ms))
+		end_run(m, n, r);
+	if (more <= 0)
+		return;
+	r = r ? r : begin_run(n, fault, m->now_ms);
+	r->last_ms = m->now_ms;
+	r->looks++;
+	r->count += more;
+	bound_number(&r->count);
+	r->count = r->count > 0 ? r->count : 1;
+}
+
+void client_errors_note(struct model *m, struct node *n, const struct info_facts *f)
+{
+	for (size_t fault = 0; n->info_at_ms != 0 && !n->is_sentinel && fault < KIND_COUNT;
+	     fault++) {
+		int64_t now = counter_of(f, fault), before = counter_of(&n->info, fault);
+		int64_t more = now == FACT_UNKNOWN || before == FACT_UNKNOWN ? 0 : now - before;
+
+		if (fault == FAULT_FORBIDDEN)
+			more -= n->denials.own_forbidden;
+		if (fault == FAULT_WRITES_TO_REPLICA && f->role != ROLE_REPLICA)
+			more = 0;
+		note_errors(m, n, (enum client_fault)fault, more);
+	}
+	n->denials.own_forbidden = 0;
+}
+
+/* --- which client -------------------------------------------------------------------------------- */
+
+const struct culprit *culprit_of(const struct node *n, enum client_fault fault)
+{
+	for (size_t i = 0; i < n->culprit_count; i++)
+		if (n->culprits[i].fault == fault)
+			return &n->culprits[i];
+	return NULL;
+}
+
+void culprit_words(const struct culprit *c, char *out, size_t size)
+{
+	const char *port = strrchr(c->addr, ':');
+	bool has_user = c->user[0] && strcmp(c->user, "default") != 0;
+
+	text_format(out, size, "%s at %.*s",
+		    c->name[0] ? c->name
+		    : has_user ? c->user
+			       : "a client",
+		    (int)(port ? (size_t)(port - c->addr) : strlen(c->addr)), c->addr);
+}
+
+static bool is_in_client_list(enum client_fault fault)
+{
+	return fault == FAULT_WRITES_TO_REPLICA || fault == FAULT_READS_NOT;
+}
+
+bool client_list_is_long(const struct node *n)
+{
+	return n->info.connected_clients > CENSUS_CLIENTS_MAX;
+}
+
+static const struct culprit *told_of(const struct observation *obs, enum client_fault fault)
+{
+	for (size_t i = 0; obs->answer == ANSWER_OK && i < obs->u.culprits->count; i++)
+		if (obs->u.culprits->items[i].fault == fault)
+			return &obs->u.culprits->items[i];
+	return NULL;
+}
+
+/* An answer replaces what the same question told before. Errors whose client it does not name get an empty entry. */
+void apply_culprits(struct model *m, const struct observation *obs, struct node *n)
+{
+	struct culprit *all = mem_alloc(FAULT_COUNT * sizeof(*all));
+	size_t count = 0;
+
+	for (enum client_fault fault = 0; fault < FAULT_COUNT; fault++) {
+		bool is_asked = is_in_client_list(fault) == (obs->question == ASK_CULPRITS);
+		const struct culprit *c = is_asked ? told_of(obs, fault) : culprit_of(n, fault);
+
+		if (c)
+			all[count++] = *c;
+		else if (is_asked && run_of(n, fault))
+			all[count++].fault = fault;
+	}
+	free(n->culprits);
+	n->culprits = all;
+	n->culprit_count = count;
+	m->changed |= TOPIC_HEALTH;
+	client_errors_say(m, n);
+}

@@ -1,0 +1,404 @@
+/* Situations in which the obvious advice does harm, or nothing: line 2 names the real cause. */
+#include "told.h"
+
+#include "config_said.h"
+#include "model/event_words.h"
+#include "model/readiness.h"
+
+#define KEYS(count) "# Keyspace\r\ndb0:keys=" #count ",expires=0\r\n"
+
+static struct readiness ready_of(const struct world *w)
+{
+	struct readiness r;
+
+	readiness_of(w->m, only_deployment(w)->groups[0], w->now, &r);
+	return r;
+}
+
+/* --- what would come of a failover ----------------------------------------------------------------- */
+
+/* Only 21002 can be promoted. */
+static struct world one_candidate(void)
+{
+	struct sentinel_instance barred = good(21003);
+	struct world w = sentinel_world();
+
+	barred.priority = 0;
+	for (int port = 26001; port <= 26003; port++)
+		lists(&w, port, good(21002), barred);
+	return w;
+}
+
+static void the_next_master_is_too_small(void **state)
+{
+	struct world w = one_candidate();
+
+	(void)state;
+	replica_adds(&w, "used_memory:34000000\r\nmaxmemory:21000000\r\n"
+			 "maxmemory_policy:noeviction\r\n");
+	assert_told(&w,
+		    "if 21001 fails, 21002 takes over, but would refuse every write: its maxmemory "
+		    "is 21 MB (noeviction), the data 34 MB",
+		    "raise its maxmemory first");
+	assert_int_equal(ready_of(&w).verdict, READY_DOUBTFUL);
+	world_end(&w);
+}
+
+static void the_next_master_loads(void **state)
+{
+	struct world w = one_candidate();
+
+	(void)state;
+	replica_adds(&w, "loading:1\r\nloading_eta_seconds:30\r\n");
+	assert_told(
+	    &w, "no automatic failover: 21002 cannot take over while it loads its data, 30 s left",
+	    "wait for 21002");
+	world_end(&w);
+}
+
+static void the_master_loads(void **state)
+{
+	struct world w = one_candidate();
+	struct verdict v;
+
+	(void)state;
+	tick(&w, 100);
+	master_adds(&w, "loading:1\r\nloading_eta_seconds:50\r\n");
+	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
+			"master_link_status:down\r\nmaster_link_down_since_seconds:20\r\n");
+	assert_critical(&w, "NO SERVICE",
+			"no automatic failover: a master that loads its data is not replaced",
+			"wait 50 s");
+	assert_string_equal(line_of(&w).key_does, "promote 21002 now");
+	health_node(w.m, node_at(&w, 21002), w.now, &v);
+	assert_string_equal(v.text, "waits for its master, which loads its data");
+	world_end(&w);
+}
+
+static void no_failover_stands_beside_a_smaller_problem(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	link_lost(&w, 26002);
+	link_lost(&w, 26003);
+	tick(&w, 3000);
+	for (int second = 0; second < 4; second++) {
+		char lines[60];
+
+		tick(&w, 1000);
+		snprintf(lines, sizeof(lines), "# Errorstats\r\nerrorstat_NOAUTH:count=%d\r\n",
+			 second * 10);
+		master_adds(&w, lines);
+	}
+	assert_has(line_of(&w).text, "a client has no password");
+	assert_has(line_of(&w).text, "; no automatic failover: 2 of 3 Sentinels are down");
+	assert_has(line_of(&w).least, "no automatic failover");
+	world_end(&w);
+}
+
+static void no_failover_is_told_of_a_shard(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	link_lost(&w, 7004);
+	tick(&w, 3000);
+	assert_has(line_of(&w).text, "; no automatic failover of 7001: no replica is up");
+	world_end(&w);
+}
+
+static void other_sentinels_watch_it_too(void **state)
+{
+	struct world w = listed_world();
+	struct sentinel_hello hello = {.sentinel = at_host(HOST, 26009),
+				       .master = at_host(HOST, 21001),
+				       .master_name = "mymaster"};
+	struct observation o = observe(&w, ASK_SENTINEL_HELLO, id_at(&w, 21001));
+
+	(void)state;
+	o.u.hello = &hello;
+	apply(&w, &o);
+	assert_fine(&w);
+	strcpy(hello.master_name, "old");
+	apply(&w, &o);
+	assert_has(line_of(&w).text, "other Sentinels watch 21001 too, as old");
+	assert_has(line_of(&w).todo, "SENTINEL REMOVE old at 26009");
+	/* They are not given our password. */
+	assert_null(find_at(&w, HOST, 26009));
+	world_end(&w);
+}
+
+static void an_old_master_behind_another_password(void **state)
+{
+	struct link_facts facts = {.state = LINK_AUTH_ERROR, .cause = LINK_CAUSE_OTHER};
+	struct world w = listed_world();
+	struct observation o = observe(&w, ASK_LINK, id_at(&w, 21001));
+	struct sentinel_instance old = good(21001);
+
+	(void)state;
+	o.u.link = &facts;
+	o.error = ERROR_WRONGPASS;
+	apply(&w, &o);
+	tick(&w, 5000);
+	message(&w, 26001, "+odown", ABOUT_MASTER);
+	message(&w, 26001, "+try-failover", ABOUT_MASTER);
+	old.flags |= SFLAG_S_DOWN;
+	for (int port = 26001; port <= 26003; port++) {
+		message(&w, port, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21002");
+		masters(&w, port, 21002, 1, 0);
+		lists(&w, port, old, good(21003));
+	}
+	info_master(&w, 21002, 5000, LISTED(0, 21003, 5000));
+	assert_critical(&w, "CRITICAL",
+			"old master 21001 refuses our password, and may still take writes",
+			"stop 21001");
+	world_end(&w);
+}
+
+static void only_the_old_master_has_the_keys(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	master_adds(&w, KEYS(500));
+	tick(&w, 6000);
+	for (int port = 26001; port <= 26003; port++) {
+		message(&w, port, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21002");
+		masters(&w, port, 21002, 1, 0);
+		lists(&w, port, good(21001), good(21003));
+	}
+	infof(&w, id_at(&w, 21002), INFO_HEAD "role:master\r\n# Keyspace\r\n", "standalone", 21002);
+	assert_critical(&w, "DATA LOSS", "old master 21001 still has them",
+			"copy its data away NOW");
+	assert_int_equal(line_of(&w).key, HEADLINE_NO_KEY);
+	world_end(&w);
+}
+
+/* --- a plain set ----------------------------------------------------------------------------------- */
+
+static struct world lone_master(const char *lines)
+{
+	struct world w = world_new();
+
+	target(&w, 21001);
+	link_up(&w, 21001);
+	master_adds(&w, lines);
+	tick(&w, 6000);
+	return w;
+}
+
+static struct world with_replica(void)
+{
+	struct world w = lone_master(LISTED(0, 21002, 5000));
+
+	link_up(&w, 21002);
+	replica_adds(&w, "");
+	return w;
+}
+
+static void a_master_that_hangs_is_not_replaced(void **state)
+{
+	struct world w = with_replica();
+
+	(void)state;
+	config_said(&w, 21001, "repl-ping-replica-period", "10");
+	link_state(&w, id_at(&w, 21001), LINK_SILENT, "no reply within 2 s");
+	tick(&w, 14000);
+	replica_adds(&w, "master_last_io_seconds_ago:14\r\n");
+	assert_critical(&w, "NO ANSWER", "21001 hangs for 14 s",
+			"wait, or stop it before you promote");
+	assert_int_equal(line_of(&w).key, HEADLINE_NO_KEY);
+	link_refused(&w, 21001);
+	tick(&w, 1000);
+	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
+			INFO_UNLINKED);
+	assert_int_equal(line_of(&w).key, HEADLINE_FAILOVER);
+	world_end(&w);
+}
+
+static void a_master_follows_a_stranger(void **state)
+{
+	struct world w = lone_master(KEYS(500));
+
+	(void)state;
+	info_replica(&w, 21001, 21009, 0);
+	assert_critical(&w, "DATA LOSS", "21001 was master with 500 keys, and follows 21009",
+			"REPLICAOF NO ONE at 21001");
+	assert_int_equal(events_of(&w, EVENT_CAPTURED), 1);
+	world_end(&w);
+	/* That is how a new server joins a set. */
+	w = lone_master("# Keyspace\r\n");
+	info_replica(&w, 21001, 21009, 0);
+	assert_int_equal(events_of(&w, EVENT_CAPTURED), 0);
+	world_end(&w);
+}
+
+static void restarts_with(struct world *w, const char *lines)
+{
+	infof(w, id_at(w, 21001), INFO_HEAD "# Replication\r\nrole:master\r\n%s# Keyspace\r\n",
+	      "standalone", 7, lines);
+}
+
+static void the_dump_was_not_loaded(void **state)
+{
+	struct world w = lone_master("aof_enabled:0\r\nrdb_saves:1\r\n" KEYS(5000));
+
+	(void)state;
+	restarts_with(&w, "aof_enabled:1\r\nrdb_saves:0\r\n");
+	assert_critical(&w, "DATA LOSS", "restarted with appendonly yes, dump.rdb was not loaded",
+			"copy dump.rdb away NOW");
+	restarts_with(&w, "aof_enabled:1\r\nrdb_saves:1\r\n");
+	assert_critical(&w, "DATA LOSS", "restarted without them", "restore a backup");
+	world_end(&w);
+}
+
+static void a_replica_cannot_load_newer_data(void **state)
+{
+	struct world w = with_replica();
+
+	(void)state;
+	info_text(&w, id_at(&w, 21001),
+		  "redis_version:8.0.6\r\nredis_mode:standalone\r\nrole:master\r\n");
+	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 0, INFO_UNLINKED);
+	assert_has(line_of(&w).text, "Redis 7.0.15 cannot load the data of Redis 8.0.6");
+	assert_string_equal(line_of(&w).todo, "run Redis 8.0.6 at 21002");
+	world_end(&w);
+}
+
+/* --- a cluster ------------------------------------------------------------------------------------- */
+
+#define MASTER_A(my) LINE_MASTER(CID1, 7001, my, "", 1, " 0-5460")
+#define MASTER_B(my) LINE_MASTER(CID2, 7002, my, "", 2, " 5461-10922")
+#define MASTER_C(my) LINE_MASTER(CID3, 7003, my, "", 3, " 10923-16383")
+
+/* Nodes 7001 to 7001 + count - 1, all masters. */
+static struct world cluster_of(int count, const char *lines)
+{
+	struct world w = world_new();
+
+	target(&w, 7001);
+	link_up(&w, 7001);
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 100, "");
+	cluster_nodes(&w, 7001, lines);
+	for (int port = 7001; port < 7001 + count; port++) {
+		link_up(&w, port);
+		info_master_as(&w, id_at(&w, port), "cluster", port, 100, "");
+		cluster_info(&w, port, true, 3);
+	}
+	return w;
+}
+
+static void all_nodes_have_new_addresses(void **state)
+{
+	struct world w = cluster_of(3, MASTER_A("myself,") MASTER_B("") MASTER_C(""));
+
+	(void)state;
+	cluster_nodes(&w, 7002, MASTER_A("") MASTER_B("myself,") MASTER_C(""));
+	cluster_nodes(&w, 7003, MASTER_A("") MASTER_B("") MASTER_C("myself,"));
+	cluster_nodes(&w, 7001,
+		      MASTER_A("myself,") LINE_MASTER(CID2, 6002, "", ",fail?", 2, " 5461-10922")
+			  LINE_MASTER(CID3, 6003, "", ",fail?", 3, " 10923-16383"));
+	for (int port = 7001; port <= 7003; port++)
+		cluster_info(&w, port, false, 3);
+	assert_critical(
+	    &w, "CLUSTER DOWN", "masters have new addresses",
+	    "at 7001: CLUSTER MEET 127.0.0.1 7002 17002, CLUSTER MEET 127.0.0.1 7003 17003");
+	world_end(&w);
+}
+
+static void masters_that_are_only_suspected_are_to_be_started(void **state)
+{
+	struct world w = cluster_of(3, MASTER_A("myself,") MASTER_B("") MASTER_C(""));
+
+	(void)state;
+	link_refused(&w, 7002);
+	link_refused(&w, 7003);
+	tick(&w, 5000);
+	cluster_nodes(&w, 7001,
+		      MASTER_A("myself,") LINE_MASTER(CID2, 7002, "", ",fail?", 2, " 5461-10922")
+			  LINE_MASTER(CID3, 7003, "", ",fail?", 3, " 10923-16383"));
+	cluster_info(&w, 7001, false, 3);
+	assert_critical(&w, "CLUSTER DOWN", "all keys refused", "start 7002 or 7003");
+	world_end(&w);
+}
+
+static void keys_are_served_again_but_not_all(void **state)
+{
+	struct world w = cluster_of(3, MASTER_A("myself,") MASTER_B("") MASTER_C(""));
+	const struct event *up = NULL;
+
+	(void)state;
+	link_refused(&w, 7003);
+	cluster_nodes(&w, 7001,
+		      MASTER_A("myself,") MASTER_B("")
+			  LINE_MASTER(CID3, 7003, "", ",fail", 3, " 10923-16383"));
+	for (int i = 0; i < 4; i++)
+		cluster_info(&w, 7001 + i % 2, i >= 2, 3);
+	assert_int_equal(count_events(&w, EVENT_CLUSTER_UP, &up), 1);
+	assert_string_equal(up->detail, "but not those of 5461 slots");
+	world_end(&w);
+}
+
+static void clients_are_redirected_to_nowhere(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	config_said(&w, 7002, "cluster-preferred-endpoint-type", "hostname");
+	assert_critical(&w, "CRITICAL", "clients are redirected to \"?\": 7002",
+			"cluster-announce-hostname");
+	world_end(&w);
+}
+
+static void one_master_has_all_slots(void **state)
+{
+	struct world w = cluster_of(2, LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-16383")
+					   LINE_MASTER(CID2, 7002, "", "", 2, ""));
+
+	(void)state;
+	assert_string_equal(line_of(&w).text, "all keys are served by 1 master");
+	cluster_nodes(&w, 7002,
+		      LINE_MASTER(CID1, 7001, "", "", 1, " 0-16383")
+			  LINE_SLAVE(CID2, 7002, "myself,", "", CID1, 1));
+	info_replica_as(&w, id_at(&w, 7002), "cluster", 7002, HOST, 7001, 100, INFO_LINKED);
+	assert_told(&w, "no automatic failover: only 1 master has slots and a vote",
+		    "spread the slots over 3 masters or more");
+	world_end(&w);
+}
+
+static void a_replica_came_back_without_its_file(void **state)
+{
+	struct world w = cluster_of(3, MASTER_A("myself,") MASTER_B("") MASTER_C("") CID4
+				    " :0@0 slave,noaddr " CID1 " 0 0 1 disconnected\n");
+
+	(void)state;
+	assert_has(line_of(&w).text, "7001 has lost its replica: a new node runs at that address");
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(the_next_master_is_too_small),
+	    cmocka_unit_test(the_next_master_loads),
+	    cmocka_unit_test(the_master_loads),
+	    cmocka_unit_test(no_failover_stands_beside_a_smaller_problem),
+	    cmocka_unit_test(no_failover_is_told_of_a_shard),
+	    cmocka_unit_test(other_sentinels_watch_it_too),
+	    cmocka_unit_test(an_old_master_behind_another_password),
+	    cmocka_unit_test(only_the_old_master_has_the_keys),
+	    cmocka_unit_test(a_master_that_hangs_is_not_replaced),
+	    cmocka_unit_test(a_master_follows_a_stranger),
+	    cmocka_unit_test(the_dump_was_not_loaded),
+	    cmocka_unit_test(a_replica_cannot_load_newer_data),
+	    cmocka_unit_test(all_nodes_have_new_addresses),
+	    cmocka_unit_test(masters_that_are_only_suspected_are_to_be_started),
+	    cmocka_unit_test(keys_are_served_again_but_not_all),
+	    cmocka_unit_test(clients_are_redirected_to_nowhere),
+	    cmocka_unit_test(one_master_has_all_slots),
+	    cmocka_unit_test(a_replica_came_back_without_its_file),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
