@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "action/failover_private.h"
+#include "model/hearsay.h"
 #include "model/server_config.h"
 
 /* An election may follow, and the others have to hear of it. */
@@ -30,12 +31,14 @@ int64_t failover_hand_over_ms(const struct model *m, uint32_t candidate_id, uint
 	return by_candidate > by_master ? by_candidate : by_master;
 }
 
-/* The one that fits is first. FORCE is there for an operator who cannot wait for a master that hangs. */
-static void offer_forms(struct action *a, enum cluster_form fits)
+/* The one that fits is first. FORCE is there for an operator who cannot wait for a master that hangs. The TAKEOVER
+ * of a master that works is never first: the sheet opens blocked, and Tab asks for it. */
+static void offer_forms(struct action *a, enum cluster_form fits, bool master_works)
 {
 	struct sheet *s = &a->sheet;
-	enum cluster_form forms[] = { fits, CLUSTER_FORCE };
-	s->form_count = fits == CLUSTER_SAFE ? 2 : 1;
+	bool is_second = fits == CLUSTER_TAKEOVER && master_works;
+	enum cluster_form forms[] = { is_second ? CLUSTER_SAFE : fits, is_second ? CLUSTER_TAKEOVER : CLUSTER_FORCE };
+	s->form_count = forms[0] == CLUSTER_SAFE ? 2 : 1;
 	for (size_t i = 0; i < s->form_count; i++)
 		s->forms[i] = cluster_form_name(forms[i]);
 	/* A sheet that is looked at again keeps its own, though another one would fit by now. */
@@ -77,6 +80,18 @@ static bool still_fits(struct action *a, enum cluster_form fits)
 	return true;
 }
 
+/* Too few masters can vote, and this shard's is not among the lost ones. */
+static bool refuse_takeover(struct action *a, const struct model *m, const struct group *g, int64_t now_ms)
+{
+	const struct group *needy = by_hand_first(m, model_deployment(m, g->deployment_id), now_ms);
+	if (failover_cluster_form(a) == CLUSTER_TAKEOVER)
+		return action_block(a, "its master works again: no need for TAKEOVER");
+	if (needy == NULL)
+		return action_block(a, "its master works, and too few others can vote: start the lost masters");
+	return action_block(a, "its master works, and too few others can vote: help the shard of %.70s first",
+			    needy->name);
+}
+
 bool failover_prepare_cluster(struct action *a, const struct model *m, const struct group *g,
 			      int64_t now_ms)
 {
@@ -95,7 +110,8 @@ bool failover_prepare_cluster(struct action *a, const struct model *m, const str
 	if (chosen == NULL)
 		return action_block(a, "no replica of this shard answers: start one");
 	enum cluster_form fits = cluster_form_for(m, g, chosen);
-	offer_forms(a, fits);
+	bool master_works = master != NULL && hearsay_is_up(m, master);
+	offer_forms(a, fits, master_works);
 	name_command(a, endpoint_format(&chosen->addr, addr));
 	a->candidate_id = chosen->id;
 	a->deadline_ms = failover_hand_over_ms(m, chosen->id, g->master_id) + ELECTION_MS;
@@ -108,5 +124,7 @@ bool failover_prepare_cluster(struct action *a, const struct model *m, const str
 	if (replica_above(m, chosen) != NULL)
 		return action_block(a, "%.70s follows a replica, %.70s, and cannot take over: choose that one", addr,
 				    endpoint_format(&replica_above(m, chosen)->addr, above));
+	if (fits == CLUSTER_TAKEOVER && master_works && a->form == 0)
+		return refuse_takeover(a, m, g, now_ms);
 	return still_fits(a, fits);
 }

@@ -124,16 +124,24 @@ static void say_address(struct action *a, const struct model *m)
 static void say_dead(struct action *a, const struct model *m, const struct group *g, int64_t now_ms)
 {
 	struct takeover_run *t = a->plan;
+	const struct node *old = model_node(m, t->old_id);
 	struct takeover of;
 
 	takeover_of(m, g, t->new_id, now_ms, &of);
 	t->loss_bytes = of.loss_bytes;
+	if (old && old->link.state == LINK_SILENT)
+		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "not dead",
+			       "the master accepts connections, so it only hangs. When it goes on, "
+			       "there are TWO MASTERS: stop it before you promote");
 	say_loss(a, t);
+	if (old && old->link.state == LINK_SILENT)
+		return;
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "dead?",
-		       "redoubt can't reach it, nor can %zu of its replicas. If it lives on behind "
+		       "redoubt can't reach it, %s %zu of its replicas%s. If it lives on behind "
 		       "a broken network, it takes writes that will be lost: stop it first if you "
 		       "can",
-		       of.lost_by);
+		       of.still_linked > 0 ? "and" : "nor can", of.lost_by,
+		       of.still_linked > 0 ? " hear nothing on links that are still up" : "");
 }
 
 static void say_orphaned(struct action *a)
@@ -184,7 +192,7 @@ void takeover_brief(struct action *a, const struct model *m, int64_t now_ms)
 /* --- as it happens ---------------------------------------------------------------------------- */
 
 static const char *const step_words[TAKE_STEPS] = {
-    [TAKE_CHECK] = "asked again: no replica reaches the master",
+    [TAKE_CHECK] = "asked again: no replica hears from the master",
     [TAKE_LEVEL] = "replica nearly level",
     [TAKE_HAND_OVER] = "master hands over",
     [TAKE_PAUSE] = "writes paused",

@@ -179,6 +179,32 @@ static bool is_left_alone(const struct model *m, const struct group *g, int64_t 
 	return f.known && f.eligible == 0 && by_hand_choice(m, g, &f);
 }
 
+/* A replica with data comes before an empty one, whose promotion would lose its shard's keys. */
+static int urgency(const struct model *m, const struct group *g, int64_t now_ms)
+{
+	const struct node *n;
+	struct forecast f;
+	if (!replica_waiting(m, g))
+		return 0;
+	forecast_group(m, g, FORECAST_MANUAL, now_ms, &f, NULL);
+	n = by_hand_choice(m, g, &f);
+	return 1 + (n && !by_hand_is_empty(m, g, n)) + 2 * is_left_alone(m, g, now_ms);
+}
+
+const struct group *by_hand_first(const struct model *m, const struct deployment *d, int64_t now_ms)
+{
+	const struct group *first = NULL;
+	int most = 0;
+	for (size_t i = 0; i < d->group_count; i++) {
+		int own = urgency(m, d->groups[i], now_ms);
+		if (own <= most)
+			continue;
+		first = d->groups[i];
+		most = own;
+	}
+	return first;
+}
+
 void by_hand_advice(const struct model *m, const struct deployment *d, int64_t now_ms, char *out,
 		    size_t size)
 {

@@ -37,6 +37,9 @@ bool by_hand_is_empty(const struct model *m, const struct group *g, const struct
  * of them is in *first. */
 size_t by_hand_waiting(const struct model *m, const struct deployment *d, const struct group *but,
 		       const struct group **first);
+/* Returns the shard to help first: one that the cluster leaves without a master, else the first that waits. NULL: none. */
+const struct group *by_hand_first(const struct model *m, const struct deployment *d,
+				  int64_t now_ms);
 /* For the whole cluster, while it is down: "Start them, or TAKEOVER (f)". "" when the cluster helps itself
  * or nobody can. */
 void by_hand_advice(const struct model *m, const struct deployment *d, int64_t now_ms, char *out,

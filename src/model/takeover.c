@@ -58,6 +58,8 @@ static bool refuses_us(const struct node *master)
 /* What its replicas say of it, since we lost it. */
 struct witnesses {
 	size_t linked, lost, silent_s, unasked;
+	size_t
+	    still_up; /* of the lost ones: their link is up, but the master has missed its pings */
 };
 
 /* Its link outlives a master that hangs, or whose machine is gone, by repl-timeout. */
@@ -79,6 +81,7 @@ static void ask_replica(struct witnesses *w, const struct node *n, const struct 
 		w->unasked++;
 	} else if (has_lost(f, master)) {
 		w->lost++;
+		w->still_up += f->master_link_up == 1;
 	} else {
 		w->linked++;
 		if (f->master_last_io_s > (int64_t)w->silent_s)
@@ -124,8 +127,26 @@ static bool refuse_linked(const struct witnesses *w, const struct node *master,
 		      w->linked, are, w->silent_s, (long long)silence_s);
 }
 
+/* Its host accepts our connections, so its process is still there, and can go on at any moment. */
+static bool is_silent(const struct node *master)
+{
+	return master->link.state == LINK_SILENT;
+}
+
+static bool refuse_hanging(const struct node *master, int64_t now_ms, struct takeover *out)
+{
+	int64_t since_ms = master->info_at_ms != 0 ? master->info_at_ms : master->link.lost_ms;
+	char age[UNITS_BYTES];
+
+	out->hangs_ms = since_ms;
+	return refuse(out,
+		      "the master hangs for %s: wait, or stop it before you promote. Its replicas "
+		      "are still linked to it",
+		      units_age(now_ms - since_ms, age));
+}
+
 static bool is_dead(const struct model *m, const struct group *g, const struct node *master,
-		    struct takeover *out)
+		    int64_t now_ms, struct takeover *out)
 {
 	struct witnesses w;
 
@@ -137,6 +158,9 @@ static bool is_dead(const struct model *m, const struct group *g, const struct n
 		return refuse(out, "it is not known yet whether the master answers");
 	w = ask_replicas(m, g, master);
 	out->lost_by = w.lost;
+	out->still_linked = w.still_up;
+	if (is_silent(master) && (w.linked > 0 ? w.silent_s > JUST_NOW_S : w.still_up > 0))
+		return refuse_hanging(master, now_ms, out);
 	if (w.linked > 0)
 		return refuse_linked(&w, master, out);
 	out->unsure = w.unasked > 0;
@@ -286,7 +310,7 @@ void takeover_of(const struct model *m, const struct group *g, uint32_t chosen_i
 	}
 	if (is_emptied(m, g, chosen_id, now_ms, out))
 		return;
-	if (lives ? !can_hand_over(m, master, NULL, out) : !is_dead(m, g, master, out))
+	if (lives ? !can_hand_over(m, master, NULL, out) : !is_dead(m, g, master, now_ms, out))
 		return;
 	n = choose(m, g, chosen_id, now_ms, out);
 	if (!n || (lives && !can_hand_over(m, master, n, out)))

@@ -18,6 +18,8 @@ struct takeover {
 	uint32_t candidate_id; /* whom; 0: nobody */
 	int64_t loss_bytes;    /* TAKEOVER_DEAD: what it can lack at most; FACT_UNKNOWN */
 	size_t lost_by;        /* so many replicas cannot reach the master either */
+	size_t still_linked;   /* ... of which so many hear nothing, on a link that is still up */
+	int64_t hangs_ms;      /* TAKEOVER_NONE because it hangs: its last answer; else 0 */
 	bool unsure;           /* TAKEOVER_NONE for now: the next answers decide */
 	char why[200];
 };

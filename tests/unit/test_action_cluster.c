@@ -286,7 +286,10 @@ static void cluster_takes_over(void **state)
 	action_free(a);
 	/* A master that works needs none. */
 	link_lost(&w, 7002);
-	a = open_on(&w, &action_failover, 7003);
+	blocked(&w, &action_failover, 7003, "its master works, and too few others can vote: help the shard of 127.0.0.1:7001");
+	a = open_form(&w, 7003, "TAKEOVER");
+	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
+	assert_true(action_recheck(a, w.m, w.now));
 	assert_string_equal(a->sheet.command, "CLUSTER FAILOVER TAKEOVER");
 	assert_true(has_line(a, "no need", "its master works"));
 	action_free(a);
@@ -306,7 +309,7 @@ static void cluster_cut_in_two(void **state)
 					LINE_MASTER(CID1, 7001, "", ",fail?", 1, " 0-5460")
 						LINE_MASTER(CID2, 7002, "", ",fail?", 2, " 5461-10922")
 							LINE_MASTER(CID3, 7003, "", "", 3, " 10923-16383"));
-	a = open_on(&w, &action_failover, 7004);
+	a = open_form(&w, 7004, "TAKEOVER");
 	assert_string_equal(a->sheet.command, "CLUSTER FAILOVER TAKEOVER");
 	action_free(a);
 	world_end(&w);

@@ -678,7 +678,7 @@ static void a_master_that_hangs(void **state)
 		info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000, link);
 		assert_lacks(said(&w, true), "others reach it");
 	}
-	assert_said(&w, "NO MASTER | for 13 s: 21001 is down |  | press f to promote 21002");
+	assert_said(&w, "NO MASTER | for 13 s: 21001 is down |  | ");
 	world_end(&w);
 }
 

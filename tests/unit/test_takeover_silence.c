@@ -41,7 +41,7 @@ static void lives_as_long_as_its_links(void **state)
 	is_blocked_after(30, NULL, "it counts as dead when these links are down (repl-timeout)");
 }
 
-/* A master that hangs, or whose machine is gone, leaves the links as they are. */
+/* A master whose machine is gone leaves the links as they are. */
 static void is_dead_when_it_misses_its_pings(void **state)
 {
 	struct world w = silent_for(13, "10");
@@ -50,6 +50,27 @@ static void is_dead_when_it_misses_its_pings(void **state)
 	(void)state;
 	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
 	assert_string_equal(a->sheet.command, "REPLICAOF NO ONE");
+	assert_true(
+	    has_line(a, "dead?", "2 of its replicas hear nothing on links that are still up"));
+	action_free(a);
+	world_end(&w);
+}
+
+/* Its host accepts connections, so the process is there. */
+static void is_not_dead_while_it_hangs(void **state)
+{
+	struct world w = silent_for(13, "10");
+	struct action *a;
+
+	(void)state;
+	link_state(&w, id_at(&w, OLD), LINK_SILENT, "no reply within 2 s");
+	w.now += 10000;
+	blocked(&w, &action_failover, NEW, "hangs for 12 s: wait, or stop it before you promote");
+	info_orphan(&w, NEW, 5000);
+	info_orphan(&w, OTHER, 5000);
+	a = open_on(&w, &action_failover, NEW);
+	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
+	assert_true(has_line(a, "not dead", "stop it before you promote"));
 	action_free(a);
 	world_end(&w);
 }
@@ -70,6 +91,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(lives_as_long_as_its_links),
 	    cmocka_unit_test(is_dead_when_it_misses_its_pings),
+	    cmocka_unit_test(is_not_dead_while_it_hangs),
 	    cmocka_unit_test(is_asked_while_it_answers),
 	};
 
