@@ -84,7 +84,9 @@ libmodel_a_SOURCES = \
 	src/model/event_private.h \
 	src/model/facts.h \
 	src/model/failovers.c src/model/failovers.h \
+	src/model/failovers_fate.c \
 	src/model/failovers_loss.c \
+	src/model/outages.c src/model/outages.h \
 	src/model/failovers_members.c \
 	src/model/failovers_private.h \
 	src/model/failovers_sentinel.c \
@@ -311,6 +313,7 @@ libviews_a_SOURCES = \
 	views/dashboard.c \
 	views/doctor.c \
 	views/event_rows.c views/event_rows.h \
+	views/unseen.c views/unseen.h \
 	views/events.c \
 	views/footer.c \
 	views/fleet.c \
@@ -477,6 +480,7 @@ libui_a_SOURCES = \
 	src/ui/ui_past.c src/ui/ui_past.h \
 	src/ui/ui_replay.c src/ui/ui_replay.h \
 	src/ui/ui_screens.c \
+	src/ui/ui_aim.c \
 	src/ui/ui_sheet.c \
 	src/ui/ui_theme.c src/ui/ui_theme.h
 
@@ -634,6 +638,7 @@ UNIT_TESTS = \
 	tests/unit/test_run \
 	tests/unit/test_screen \
 	tests/unit/test_second_master \
+	tests/unit/test_outages \
 	tests/unit/test_sentinel \
 	tests/unit/test_sentinels \
 	tests/unit/test_series \

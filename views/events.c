@@ -11,6 +11,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "views/event_rows.h"
+#include "views/unseen.h"
 
 /* An event may still gain sources, and so begin to match, for this long (the widest merge window).
  */
@@ -34,6 +35,7 @@ struct events {
 	char filter[PROMPT_BYTES];
 	bool valid;
 	bool details;
+	struct unseen unseen;
 };
 
 static struct events *events_of(struct view *v)
@@ -51,6 +53,13 @@ static void events_done(struct view *v)
 {
 	free(events_of(v)->rows.seqs);
 	free(events_of(v)->hidden.seqs);
+	unseen_done(&events_of(v)->unseen);
+}
+
+void events_view_seen(struct view *v)
+{
+	unseen_mark_seen(&events_of(v)->unseen);
+	v->stale = true;
 }
 
 /* --- which are shown ----------------------------------------------------------------------- */
@@ -162,6 +171,7 @@ static void events_rebuild(struct view *v, const struct view_context *c)
 	const struct event_log *log = model_events(c->model);
 
 	v->stale = false;
+	unseen_collect(&ev->unseen, c);
 	if (ev->deployment_id != c->deployment_id || strcmp(ev->filter, v->filter) != 0) {
 		ev->valid = false;
 		ev->deployment_id = c->deployment_id;
@@ -255,6 +265,19 @@ static void say_hidden(const struct events *ev, const struct view_context *c, ch
 		snprintf(out, size, "%zu more, press %s", ev->hidden.count, key);
 }
 
+/* Outages come first; the number of hidden events follows where there is room. */
+static void say_title(const struct events *ev, const struct view_context *c, const struct pane *p, char *out,
+		      size_t size)
+{
+	int columns = p->width - UNSEEN_TITLE_COLUMNS;
+	char hidden[80];
+
+	say_hidden(ev, c, hidden, sizeof(hidden));
+	unseen_title(&ev->unseen, c, &ev->view.list, p, out, size);
+	if (!out[0] || (hidden[0] && text_width(out) + 2 + text_width(hidden) <= columns))
+		text_format(out + strlen(out), size - strlen(out), "%s%s", out[0] ? "  " : "", hidden);
+}
+
 /* What was before redoubt started nobody here has seen. */
 static void say_none(const struct pane *in, const struct view *v, const struct view_context *c)
 {
@@ -277,11 +300,11 @@ static void events_draw(struct view *v, const struct view_context *c, const stru
 	struct events *ev = events_of(v);
 	const struct event_log *log = model_events(c->model);
 	struct pane in, details;
-	char hidden[80];
+	char title[160];
 	size_t below;
 
-	say_hidden(ev, c, hidden, sizeof(hidden));
-	in = view_frame(v, p, hidden, focused);
+	say_title(ev, c, p, title, sizeof(title));
+	in = view_frame(v, p, title, focused);
 
 	if (ev->details) {
 		struct pane whole = in;
@@ -295,6 +318,8 @@ static void events_draw(struct view *v, const struct view_context *c, const stru
 		say_none(&in, v, c);
 		return;
 	}
+	if (!ev->filter[0] && !ev->details)
+		in = unseen_draw(&ev->unseen, c, &v->list, &in);
 	event_rows_draw(c, &v->list, &in, focused);
 	below = ev->rows.count - v->list.top;
 	below -= below < (size_t)in.height ? below : (size_t)in.height;

@@ -62,7 +62,8 @@ static void row_fill(struct failover_row *row, const struct failover_record *r,
 				     .doubtful = r->abort_reason[0] != '\0' ||
 						 (r->over && r->step_ms[STEP_ENDED] == 0),
 				     .cause = r->cause,
-				     .hung = r->cause == CAUSE_CRASH && r->old_lived,
+				     .fate = failover_old_fate(r),
+				     .lost_writes = failover_discarded(c->model, r),
 				     .cause_words = failover_cause_words(r),
 				     .wall_ms = r->wall_ms,
 				     .begin_ms = failover_begin_ms(r)};
@@ -139,7 +140,7 @@ static void rows_fill(struct failovers *f, const struct view_context *c)
 		for (size_t i = model_failover_count(c->model); i-- > 0;) {
 			const struct failover_record *r = model_failover_at(c->model, i);
 
-			if (r->over != (over == 1))
+			if (r->over != (over == 1) || failover_lost_race(c->model, r))
 				continue;
 			f->rows = mem_grow(f->rows, &f->cap, f->count + 1, sizeof(*f->rows));
 			row_fill(&f->rows[f->count], r, c);
@@ -188,22 +189,30 @@ static void append(char *out, size_t size, size_t *said, size_t count, const cha
 
 static void totals_fill(struct failovers *f)
 {
-	size_t by[CAUSE_REDOUBT + 1] = {0}, hangs = 0, aborted = 0, unknown = 0, running = 0, said = 0, len;
+	size_t by[CAUSE_REDOUBT + 1] = {0}, fates[FATE_COUNT] = {0};
+	size_t lossy = 0, aborted = 0, unknown = 0, running = 0, said = 0, len;
 	char *out = f->totals;
 
 	for (size_t i = 0; i < f->count; i++) {
 		by[f->rows[i].cause]++;
-		hangs += f->rows[i].hung;
+		fates[f->rows[i].fate]++;
+		lossy += f->rows[i].lost_writes;
 		aborted += f->rows[i].aborted;
 		unknown += f->rows[i].unknown;
 		running += !f->rows[i].over;
 	}
 	snprintf(out, sizeof(f->totals), "%zu failover%s", f->count, f->count == 1 ? "" : "s");
-	append(out, sizeof(f->totals), &said, by[CAUSE_CRASH] - hangs, "crash");
-	append(out, sizeof(f->totals), &said, hangs, "hang");
+	append(out, sizeof(f->totals), &said, fates[FATE_CRASHED], "crash");
+	append(out, sizeof(f->totals), &said, fates[FATE_HUNG], "hang");
+	append(out, sizeof(f->totals), &said, fates[FATE_CUT_OFF] + fates[FATE_UNREACHABLE], "partition");
+	append(out, sizeof(f->totals), &said, fates[FATE_LOCKED], "password");
+	append(out, sizeof(f->totals), &said, fates[FATE_OPEN], "down");
 	append(out, sizeof(f->totals), &said, by[CAUSE_MANUAL], "manual");
 	append(out, sizeof(f->totals), &said, by[CAUSE_REDOUBT], "by redoubt");
 	append(out, sizeof(f->totals), &said, by[CAUSE_UNKNOWN], "of unknown cause");
+	len = strlen(out);
+	if (lossy > 0)
+		snprintf(out + len, sizeof(f->totals) - len, "; writes lost in %zu", lossy);
 	len = strlen(out);
 	say_outages(f, out + len, sizeof(f->totals) - len);
 	len = strlen(out);

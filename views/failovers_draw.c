@@ -232,6 +232,9 @@ static void choose_widths(struct table_column *columns, const struct failovers *
 		columns[COL_CHANGE].most = 2 * ADDRESS_MOST + 3;
 		columns[COL_OUTCOME].least = 10;
 	}
+	for (size_t i = 0; i < f->count; i++)
+		if (text_width(f->rows[i].cause_words) > columns[COL_CAUSE].least)
+			columns[COL_CAUSE].least = text_width(f->rows[i].cause_words);
 	if (width >= BY_WHOM_FROM)
 		columns[COL_CAUSE].least = 20;
 }

@@ -11,6 +11,8 @@
 #include "model/kept_writes.h"
 #include "views/failovers_private.h"
 
+#define LINE_COLUMNS 78 /* within the frame, on a screen of 80 */
+
 struct filling {
 	struct failovers *f;
 	const struct failover_record *r;
@@ -55,14 +57,13 @@ static void cause_text(const struct failover_record *r, char *out, size_t size)
 {
 	static const char *const words[] = {
 	    [CAUSE_UNKNOWN] = "cause not known",
-	    [CAUSE_CRASH] = "crash of the old master",
 	    [CAUSE_MANUAL] = "started by hand by someone else",
 	    [CAUSE_REDOUBT] = "started by hand",
 	};
 	bool by = r->cause == CAUSE_REDOUBT && r->operator_name[0];
 
-	if (r->cause == CAUSE_CRASH && r->old_lived)
-		text_format(out, size, "the old master hung, or was cut off");
+	if (r->cause == CAUSE_CRASH)
+		text_format(out, size, "%s", old_fate_text(failover_old_fate(r)));
 	else
 		text_format(out, size, "%s%s%s", words[r->cause], by ? " by " : "", by ? r->operator_name : "");
 }
@@ -118,6 +119,31 @@ static void outage_text(const struct filling *w, char *out, size_t size)
 		snprintf(out, size, "time without a writable master not known");
 }
 
+static void add_loss(struct filling *w)
+{
+	char words[FAILOVER_LOSS_BYTES], text[FAILOVER_OUTCOME_BYTES];
+
+	if (!failover_discarded(w->c->model, w->r))
+		return;
+	text_format(text, sizeof(text), "%s to the old master were LOST", failover_discarded_words(w->r, words));
+	add(w, LINE_TEXT, STYLE_CRITICAL, text);
+}
+
+static void add_rivals(struct filling *w)
+{
+	char text[FAILOVER_OUTCOME_BYTES] = "";
+
+	for (size_t i = 0; i < model_failover_count(w->c->model); i++) {
+		const struct failover_record *other = model_failover_at(w->c->model, i);
+
+		if (failover_lost_to(other, w->r))
+			text_format(text + strlen(text), sizeof(text) - strlen(text), "%s%s",
+				    text[0] ? ", " : "tried as well, and lost the election: Sentinel ", other->leader);
+	}
+	if (text[0])
+		add(w, LINE_TEXT, STYLE_DIM, text);
+}
+
 static void add_summary(struct filling *w)
 {
 	const struct failover_record *r = w->r;
@@ -146,13 +172,19 @@ static void add_summary(struct filling *w)
 	add(w, LINE_TEXT, style, text);
 	outage_text(w, text, sizeof(text));
 	add(w, LINE_TEXT, failover_unwritable_ms(r) == 0 ? STYLE_TEXT : STYLE_STRONG, text);
+	add_loss(w);
 	failover_starter_text(r, text, sizeof(text));
 	if (text[0])
 		add(w, LINE_TEXT, r->starter.state == STARTER_FOUND ? STYLE_STRONG : STYLE_DIM, text);
 	cause_text(r, cause, sizeof(cause));
 	leader_text(r, leader, sizeof(leader));
 	text_format(text, sizeof(text), "%s%s", cause, leader);
+	if (r->cause == CAUSE_CRASH && text_width(text) > LINE_COLUMNS) {
+		add(w, LINE_TEXT, STYLE_TEXT, cause);
+		text_format(text, sizeof(text), "%s", leader + strspn(leader, ", "));
+	}
 	add(w, LINE_TEXT, STYLE_DIM, text);
+	add_rivals(w);
 }
 
 /* --- steps ------------------------------------------------------------------------------------- */
@@ -218,7 +250,7 @@ static void add_spans(struct filling *w)
 		add_bar(w, STYLE_CRITICAL, "no master", last_ms, w->c->now_ms - w->begin_ms);
 	if (two_ms != FACT_UNKNOWN && two_ms > 0) {
 		add_bar(w, STYLE_CRITICAL, "two masters", master_ms, master_ms + two_ms);
-		if (r->stray_bytes != FACT_UNKNOWN && r->stray_bytes > 0 &&
+		if (r->stray_bytes != FACT_UNKNOWN && r->stray_bytes > 0 && !failover_discarded(w->c->model, r) &&
 		    (!kept || kept->facts.state != KEPT_NOTHING)) {
 			snprintf(words, sizeof(words), "%s written to the old master meanwhile %s",
 				 units_bytes(r->stray_bytes, text), kept_fate(kept));

@@ -8,7 +8,7 @@
 #define FAILOVER_OUTCOME_BYTES 200
 /* Words of the summary, each step, the spans, the Sentinels and the replicas with their titles. */
 #define FAILOVER_LINES_MAX                                                                         \
-	(9 + STEP_COUNT + 4 + 3 + 2 + FAILOVER_OBSERVERS_MAX + 2 + FAILOVER_REPLICAS_MAX + 1)
+	(12 + STEP_COUNT + 4 + 3 + 2 + FAILOVER_OBSERVERS_MAX + 2 + FAILOVER_REPLICAS_MAX + 1)
 #define FAILOVER_MARKS 4
 
 /* A failover in the list. */
@@ -17,7 +17,8 @@ struct failover_row {
 	bool named;                   /* by Sentinels; else `name` is the deployment's */
 	bool over, aborted, unknown, doubtful; /* doubtful: over, but not as it should be */
 	enum failover_cause cause;
-	bool hung; /* CAUSE_CRASH, but the old master's process went on */
+	enum old_fate fate;
+	bool lost_writes;
 	const char *cause_words;
 	int64_t wall_ms, begin_ms;
 	int64_t total_ms;             /* of one that is over */

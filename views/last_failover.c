@@ -23,7 +23,7 @@ struct last_failover {
 	struct view view;
 	bool known, over;
 	enum health health;
-	char title[160], outcome[160], led[160], unwritable[80], started[FAILOVER_STARTER_BYTES];
+	char title[160], outcome[160], led[160], unwritable[80], lost[80], started[FAILOVER_STARTER_BYTES];
 	struct step_line steps[STEP_COUNT];
 	size_t count;
 };
@@ -42,7 +42,7 @@ static const struct failover_record *newest(const struct view_context *c)
 	for (size_t i = model_failover_count(c->model); i-- > 0;) {
 		const struct failover_record *f = model_failover_at(c->model, i);
 
-		if (f->deployment_id == c->deployment_id)
+		if (f->deployment_id == c->deployment_id && !failover_lost_race(c->model, f))
 			return f;
 	}
 	return NULL;
@@ -88,7 +88,7 @@ static void heading_fill(struct last_failover *l, const struct failover_record *
 	int64_t gap_ms = failover_unwritable_ms(f);
 
 	text_format(l->title, sizeof(l->title), "%s  %s  %s", clock_format_hms(f->wall_ms, wall), f->name,
-		    f->cause == CAUSE_UNKNOWN ? "" : failover_cause_name(f->cause));
+		    f->cause == CAUSE_UNKNOWN ? "" : failover_cause_words(f));
 	failover_outcome_text(f, l->outcome, sizeof(l->outcome));
 	l->led[0] = '\0';
 	if (f->leader[0])
@@ -112,6 +112,7 @@ static void last_failover_rebuild(struct view *v, const struct view_context *c)
 {
 	struct last_failover *l = last_of(v);
 	const struct failover_record *f = newest(c);
+	char words[FAILOVER_LOSS_BYTES];
 
 	v->stale = false;
 	l->known = f != NULL;
@@ -122,6 +123,9 @@ static void last_failover_rebuild(struct view *v, const struct view_context *c)
 		    : f->abort_reason[0] ? HEALTH_CRITICAL
 					   : HEALTH_OK;
 	heading_fill(l, f);
+	l->lost[0] = '\0';
+	if (failover_discarded(c->model, f))
+		text_format(l->lost, sizeof(l->lost), "%s LOST", failover_discarded_words(f, words));
 	steps_fill(l, f);
 }
 
@@ -154,6 +158,7 @@ static void last_failover_draw(struct view *v, const struct view_context *c, con
 	}
 	y = draw_line(&in, 0, STYLE_STRONG, l->title);
 	y = draw_line(&in, y, health_style(l->health), l->outcome);
+	y = draw_line(&in, y, STYLE_CRITICAL, l->lost);
 	y = draw_line(&in, y, STYLE_TEXT, l->unwritable);
 	y = draw_line(&in, y, STYLE_TEXT, l->started);
 	y = draw_line(&in, y, STYLE_DIM, l->led);

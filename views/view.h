@@ -36,6 +36,7 @@ struct view_context {
 	bool low_bandwidth;        /* the clock has no seconds: frames are seconds apart */
 	uint32_t deployment_id;    /* the one shown */
 	int64_t shown_wall_ms;     /* of now_ms */
+	int64_t looked_ms;         /* what happened until then is no news to the operator; 0: all is */
 	bool past;                 /* frozen at a moment of the history */
 	uint32_t node_id;          /* of a node's own screen, or whose details the dashboard shows; 0 elsewhere */
 	size_t deployment_index, deployment_count; /* "1/3" */
@@ -135,6 +136,8 @@ extern const struct view_ops agreement_view, doctor_view, topology_view, replica
 const char *nodes_view_enter(const struct view *v);
 /* It shows figures that servers are asked for only then. */
 bool slots_view_counts(const struct view *v);
+/* Somebody has read the screen of events: what it showed of outages and critical events need not stay any longer. */
+void events_view_seen(struct view *v);
 /* The id of the failover that is selected there; 0: none, or another view. */
 uint32_t failovers_view_selected(const struct view *v);
 

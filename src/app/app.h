@@ -60,6 +60,7 @@ struct app {
 	struct archive *archive;       /* the history; NULL: none is kept */
 	char no_history[300];          /* why */
 	struct look_back *look_back;   /* the session before, as long as something of it is still to be played */
+	int64_t looked_ms; /* the history until then is no news; 0: there is none */
 	const struct credentials **secrets; /* that it keeps out */
 	struct replay *replay;         /* --replay; NULL live */
 	const struct network *network; /* how each deployment is reached */

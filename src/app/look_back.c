@@ -14,6 +14,7 @@
 #include "model/adopted.h"
 #include "record/recording_writer.h"
 
+#define NEWS_MS       86400000
 #define ADOPT_TRIES   4
 #define FOREIGN_TRIES 6      /* before them, 2 ms each: one for all files of the same targets */
 #define AT_ONCE_BYTES 200000 /* are played before the first frame: 4 ms */
@@ -48,6 +49,8 @@ static bool adopt(struct app *app, struct model *old, int64_t old_now_ms, int64_
 		return false;
 	if (app->look_back->is_written)
 		model_adopted_goes_on(app->model);
+	/* An ended session was somebody's screen. What a service saw in the last day is news. */
+	app->looked_ms = clock_mono_ms() - (app->look_back->is_written ? NEWS_MS : 0);
 	/* A redoubt that runs is asked itself (neighbours.h). */
 	if (app->look_back->is_written || !app->keeper)
 		model_adopted_without_kept(app->model);

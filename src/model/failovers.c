@@ -22,11 +22,6 @@ static const char *const steps[] = {
 #undef X
 };
 
-const char *failover_cause_words(const struct failover_record *f)
-{
-	return f->cause == CAUSE_CRASH && f->old_lived ? "hang" : failover_cause_name(f->cause);
-}
-
 const char *failover_step_name(enum failover_step s)
 {
 	return (unsigned)s < STEP_COUNT ? steps[s] : "?";
@@ -197,6 +192,14 @@ int64_t failover_begin_ms(const struct failover_record *f)
 		if (f->step_ms[i] != 0 && (begin == 0 || f->step_ms[i] < begin))
 			begin = f->step_ms[i];
 	return begin;
+}
+
+int64_t failover_replaced_ms(const struct failover_record *f)
+{
+	const int64_t *at = f->step_ms;
+	return at[STEP_ROLE_MASTER] != 0 ? at[STEP_ROLE_MASTER] :
+	       at[STEP_PROMOTED] != 0    ? at[STEP_PROMOTED] :
+					   at[STEP_SWITCHED];
 }
 
 int64_t failover_end_ms(const struct failover_record *f)
@@ -527,12 +530,15 @@ struct failover_record *failover_open(struct model *m, const struct group *g, ui
 	f->kind = d != NULL ? d->kind : KIND_UNKNOWN;
 	f->cause = cause;
 	f->epoch = f->old_offset = f->waited_ms = f->stray_bytes = f->crash_bytes = f->client_lost = FACT_UNKNOWN;
+	f->old_changes = FACT_UNKNOWN;
 	f->wall_ms = m->wall_ms;
 	text_format(f->name, sizeof(f->name), "%s", g->name);
 	if (old != NULL) {
 		f->old_master_id = old->id;
 		f->old_offset = old->info_at_ms != 0 ? old->info.master_repl_offset : FACT_UNKNOWN;
+		f->old_changes = old->info_at_ms != 0 ? old->info.rdb_changes_since_last_save : FACT_UNKNOWN;
 		name_node(old, f->old_master);
+		failover_fate_begin(m, f, old);
 	}
 	snapshot_group(m, f, g);
 	if (f->kind == KIND_SENTINEL && old != NULL)
@@ -627,6 +633,37 @@ static void settle_roles(struct model *m, struct failover_record *f, const struc
 	failover_settle_loss(m, f);
 }
 
+/* Ticks look at the records only while one counts as live. */
+static bool has_loss_to_tell(const struct failover_record *f)
+{
+	return f->discarded_ms != 0 && !f->loss_told;
+}
+
+/* An old master may be away for hours, so its record is followed until it is a replica or master again. */
+static void settle_old_master(struct model *m, const struct observation *obs, const struct node *n)
+{
+	struct failover_record *f;
+	if (obs->question != ASK_LINK && (obs->question != ASK_INFO || obs->answer != ANSWER_OK))
+		return;
+	for (size_t age = 0; (f = failover_recent(m, age)) != NULL; age++) {
+		if (f->deployment_id != n->deployment_id || (f->over && failover_replaced_ms(f) == 0) ||
+		    failover_lost_race(m, f))
+			continue;
+		if (failover_same_node(m, f->new_master_id, n->id))
+			return;
+		if (!failover_same_node(m, f->old_master_id, n->id))
+			continue;
+		if (f->discarded_ms == 0)
+			failover_fate_settle(m, f);
+		if (obs->question == ASK_INFO)
+			failover_old_master_said(m, f, n);
+		if (m->failovers_live == 0 && has_loss_to_tell(f))
+			m->failovers_live = 1;
+		if (failover_replaced_ms(f) != 0)
+			return;
+	}
+}
+
 void failovers_settle(struct model *m, const struct observation *obs)
 {
 	struct node *n = node_get(m, obs->node_id);
@@ -638,6 +675,8 @@ void failovers_settle(struct model *m, const struct observation *obs)
 		failovers_take_starters(m, obs, n);
 	if (m->failovers_live > 0)
 		failovers_seek_starters(m);
+	if (n != NULL && !n->is_sentinel)
+		settle_old_master(m, obs, n);
 	if (m->failovers_live == 0 || n == NULL || obs->answer != ANSWER_OK)
 		return;
 	for (size_t age = 0; (f = failover_recent(m, age)) != NULL; age++) {
@@ -662,6 +701,7 @@ void failovers_expire(struct model *m)
 		else if (!f->over)
 			failover_members_expire(m, f);
 		failover_starter_expire(m, f);
-		m->failovers_live += failover_is_live(m, f);
+		failover_tell_loss(m, f);
+		m->failovers_live += failover_is_live(m, f) || has_loss_to_tell(f);
 	}
 }

@@ -143,6 +143,16 @@ struct failover_record {
 	int64_t demoted_ms;       /* the old master's first reply that says replica; until then it took writes.
 				   * Not before the new one says master */
 	bool old_lived;           /* the old master's process went on: it hung, or was cut off */
+	bool old_died;            /* nobody listened at its port, or another process answers there */
+	bool old_locked;          /* it refused redoubt's password before it was replaced */
+	bool old_heard;           /* it answered redoubt promptly when the failover began */
+	bool old_unreachable;     /* redoubt could not connect to it */
+	int64_t old_changes;      /* its rdb_changes_since_last_save, last known; FACT_UNKNOWN */
+	int64_t old_changes_ms;   /* when it told that; 0: before the promotion */
+	bool old_wrote;           /* clients changed keys there beside the new master: stray_bytes is more than the
+				   * Sentinels' own messages */
+	int64_t discarded_ms;     /* it became a replica, which threw these writes away; 0: not yet */
+	bool loss_told;           /* an event has said so, or none is needed */
 	int64_t stray_bytes;      /* written there since the promotion, which are lost; FACT_UNKNOWN */
 	int64_t crash_bytes;      /* of a master that was lost: at most so much of its last writes the new one has
 				   * not; FACT_UNKNOWN */
@@ -182,8 +192,33 @@ const char *failover_step_name(enum failover_step s);
 const char *failover_step_words(const struct failover_record *f, enum failover_step s);
 bool failover_end_is_unknown(const struct failover_record *f);
 const char *failover_cause_name(enum failover_cause c); /* unknown crash manual redoubt */
-/* The same for people: "hang" where the old master was never restarted. */
+/* What was wrong with the old master of CAUSE_CRASH. */
+enum old_fate {
+	FATE_NONE, /* another cause */
+	FATE_OPEN, /* not known until it answers again */
+	FATE_CRASHED,
+	FATE_HUNG,
+	FATE_CUT_OFF,     /* from those that replaced it, not from redoubt */
+	FATE_UNREACHABLE, /* from redoubt as well */
+	FATE_LOCKED,      /* its password was changed */
+	FATE_COUNT
+};
+enum old_fate failover_old_fate(const struct failover_record *f);
+const char *old_fate_name(enum old_fate fate); /* "" down crash hang partition password */
+const char *old_fate_text(enum old_fate fate); /* "the old master crashed or was stopped" */
+/* The cause for people: its name, or that of the old master's fate. */
 const char *failover_cause_words(const struct failover_record *f);
+/* True if this is the attempt of a Sentinel that tried while another one was elected: no failover of its own. */
+bool failover_lost_race(const struct model *m, const struct failover_record *f);
+/* True if `f` is such an attempt, and `winner` the failover that took place. */
+bool failover_lost_to(const struct failover_record *f, const struct failover_record *winner);
+/* Returns the first sign that there is a new master; 0: there is none. */
+int64_t failover_replaced_ms(const struct failover_record *f);
+/* True if the old master's writes were thrown away, and no keeper (kept_writes.h) knows of them. */
+bool failover_discarded(const struct model *m, const struct failover_record *f);
+#define FAILOVER_LOSS_BYTES 48
+/* Writes "up to 5.6 kB of writes", or "writes" where nobody knows how many. */
+char *failover_discarded_words(const struct failover_record *f, char out[static FAILOVER_LOSS_BYTES]);
 /* First moment, and the last one known so far. */
 int64_t failover_begin_ms(const struct failover_record *f);
 int64_t failover_end_ms(const struct failover_record *f);

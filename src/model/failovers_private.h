@@ -42,6 +42,14 @@ bool failover_same_node(const struct model *m, uint32_t a, uint32_t b);
 
 /* --- what it costs (failovers_loss.c) --- */
 void failover_settle_loss(const struct model *m, struct failover_record *f);
+/* The old master has just answered INFO, perhaps long after the failover. */
+void failover_old_master_said(const struct model *m, struct failover_record *f, const struct node *old);
+/* Makes the event of writes that were thrown away, when it is due. */
+void failover_tell_loss(struct model *m, struct failover_record *f);
+
+/* --- what was wrong with the old master (failovers_fate.c) --- */
+void failover_fate_begin(const struct model *m, struct failover_record *f, const struct node *old);
+void failover_fate_settle(const struct model *m, struct failover_record *f);
 
 /* --- who started it (failovers_starter.c) --- */
 void failovers_seek_starters(struct model *m);

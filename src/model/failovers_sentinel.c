@@ -162,6 +162,21 @@ static bool is_rival_of(const struct failover_record *a, const struct failover_r
 	       (!a->over || b->step_ms[STEP_TRY] <= a->over_ms);
 }
 
+bool failover_lost_to(const struct failover_record *f, const struct failover_record *winner)
+{
+	return f->kind == KIND_SENTINEL && f->group_id == winner->group_id && f->cause != CAUSE_REDOUBT &&
+	       is_rival_of(f, winner);
+}
+
+bool failover_lost_race(const struct model *m, const struct failover_record *f)
+{
+	const struct failover_record *other;
+	for (size_t age = 0; !was_elected(f) && (other = failover_recent(m, age)) != NULL; age++)
+		if (failover_lost_to(f, other))
+			return true;
+	return false;
+}
+
 /* What runs goes before what is over; of two that try who tried first, else the later one. */
 static bool stands_before(const struct failover_record *a, const struct failover_record *b)
 {

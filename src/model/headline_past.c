@@ -122,6 +122,25 @@ static bool is_its_aftermath(const struct telling *t, const struct failover_reco
 		 t->verdict->lead.node_id == model_node_resolve(t->m, f->old_master_id)));
 }
 
+/* A partition may end long after its failover. */
+static int64_t news_since(const struct telling *t, const struct failover_record *f)
+{
+	return failover_discarded(t->m, f) ? f->discarded_ms : f->step_ms[STEP_ROLE_MASTER];
+}
+
+static void add_discarded(const struct failover_record *f, struct headline *h)
+{
+	char before[sizeof(h->outage)], lost[FAILOVER_LOSS_BYTES];
+
+	headline_state(h, "RECOVERED", h->health);
+	text_format(before, sizeof(before), "%s", h->outage);
+	if (before[0])
+		text_format(h->outage, sizeof(h->outage), "%s, writes lost", before);
+	else
+		text_format(h->outage, sizeof(h->outage), "%s lost",
+			    failover_discarded_words(f, lost));
+}
+
 bool headline_recovered(const struct telling *t, struct headline *h)
 {
 	const struct failover_record *f = failover_latest(t->m, t->g);
@@ -129,7 +148,7 @@ bool headline_recovered(const struct telling *t, struct headline *h)
 	char old[PROBLEM_NAME_BYTES], new[PROBLEM_NAME_BYTES], wall[CLOCK_ISO_BYTES],
 	    text[UNITS_BYTES];
 
-	if (at_ms == 0 || t->now_ms - at_ms > RECOVERED_MS || !is_its_aftermath(t, f) ||
+	if (at_ms == 0 || t->now_ms - news_since(t, f) > RECOVERED_MS || !is_its_aftermath(t, f) ||
 	    model_node_resolve(t->m, f->new_master_id) != model_node_resolve(t->m, t->g->master_id))
 		return false;
 	/* A master that was moved, or handed over, was away for a moment at most: that is no outage. */
@@ -152,6 +171,8 @@ bool headline_recovered(const struct telling *t, struct headline *h)
 	if (gap_ms > 0)
 		text_format(h->outage, sizeof(h->outage), "no %s for %s",
 			    f->served_ms != 0 ? "writes" : "master", units_duration(gap_ms, text));
+	if (failover_discarded(t->m, f))
+		add_discarded(f, h);
 	headline_start(t, START_NODE, model_node_resolve(t->m, f->old_master_id), h);
 	h->topic = HEADLINE_WELL;
 	add_unprotected(t, h);

@@ -5,7 +5,8 @@ const struct failover_record *failover_latest(const struct model *m, const struc
 	for (size_t i = model_failover_count(m); g && i-- > 0;) {
 		const struct failover_record *f = model_failover_at(m, i);
 
-		if (f->group_id == g->id && (!f->over || f->step_ms[STEP_ROLE_MASTER] != 0))
+		if (f->group_id == g->id && (!f->over || f->step_ms[STEP_ROLE_MASTER] != 0) &&
+		    !failover_lost_race(m, f))
 			return f;
 	}
 	return NULL;

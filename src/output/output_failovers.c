@@ -111,6 +111,8 @@ static json_t *failover_json(const struct model *m, const struct failover_record
 	json_object_set_new(o, "new_master", value_text(f->new_master));
 	json_object_set_new(o, "cause", value_string(failover_cause_name(f->cause)));
 	json_object_set_new(o, "old_master_lived", json_boolean(f->old_lived));
+	json_object_set_new(o, "old_master_fate", value_text(old_fate_name(failover_old_fate(f))));
+	json_object_set_new(o, "writes_discarded", json_boolean(failover_discarded(m, f)));
 	json_object_set_new(o, "operator", value_text(f->operator_name));
 	json_object_set_new(o, "started_by", started_by_json(f));
 	json_object_set_new(o, "leader", value_text(f->leader));
@@ -138,7 +140,7 @@ json_t *failovers_json(const struct model *m, const struct deployment *d, int64_
 	json_t *list = json_array();
 	for (size_t i = 0; i < model_failover_count(m); i++) {
 		const struct failover_record *f = model_failover_at(m, i);
-		if (f->deployment_id == d->id)
+		if (f->deployment_id == d->id && !failover_lost_race(m, f))
 			json_array_append_new(list, failover_json(m, f, now_ms));
 	}
 	return list;

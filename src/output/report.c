@@ -70,7 +70,7 @@ static bool tells_event(const struct report *r, const struct event *e)
 bool report_tells(const struct report *r, const struct failover_record *f)
 {
 	return f->deployment_id == r->d->id && failover_end_ms(f) >= r->from_ms &&
-	       failover_begin_ms(f) <= r->o->now_ms;
+	       failover_begin_ms(f) <= r->o->now_ms && !failover_lost_race(r->m, f);
 }
 
 static void widen(int64_t at_ms, int64_t *first_ms, int64_t *last_ms)

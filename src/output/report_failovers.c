@@ -128,13 +128,11 @@ static void cause(struct report *r, const struct failover_record *f)
 {
 	static const char *const words[] = {
 		[CAUSE_UNKNOWN] = "not known",
-		[CAUSE_CRASH] = "the old master was down or unreachable",
 		[CAUSE_MANUAL] = "started by hand by someone else",
 		[CAUSE_REDOUBT] = "started by hand",
 	};
 	buf_addf(r->out, "- Cause: %s",
-		 f->cause == CAUSE_CRASH && f->old_lived ? "the old master hung, or was cut off: it was not restarted"
-							 : words[f->cause]);
+		 f->cause == CAUSE_CRASH ? old_fate_text(failover_old_fate(f)) : words[f->cause]);
 	if (f->cause == CAUSE_REDOUBT && f->operator_name[0] != '\0') {
 		buf_addstr(r->out, " by ");
 		report_text(r, f->operator_name);
@@ -169,22 +167,21 @@ static void leader(struct report *r, const struct failover_record *f)
 }
 
 /* Of two Sentinels that try at once one gives up: that is no failed failover. */
-static const struct failover_record *won_by(const struct report *r, const struct failover_record *f)
+static void rivals(struct report *r, const struct failover_record *f)
 {
 	for (size_t i = 0; i < model_failover_count(r->m); i++) {
 		const struct failover_record *o = model_failover_at(r->m, i);
-		if (o != f && o->group_id == f->group_id && o->step_ms[STEP_ELECTED] != 0 &&
-		    o->step_ms[STEP_TRY] <= failover_end_ms(f) && f->step_ms[STEP_TRY] != 0 &&
-		    (!o->over || f->step_ms[STEP_TRY] <= o->over_ms))
-			return o;
+		if (!failover_lost_to(o, f))
+			continue;
+		buf_addstr(r->out, "- Tried as well, and lost the election: ");
+		report_text(r, o->leader);
+		buf_addch(r->out, '\n');
 	}
-	return NULL;
 }
 
 static void outcome(struct report *r, const struct failover_record *f)
 {
 	char text[256], took[UNITS_BYTES];
-	const struct failover_record *other = NULL;
 	failover_outcome_text(f, text, sizeof(text));
 	buf_addstr(r->out, "- Outcome: **");
 	report_text(r, text);
@@ -194,13 +191,8 @@ static void outcome(struct report *r, const struct failover_record *f)
 		report_text(r, f->abort_reason);
 		buf_addch(r->out, ')');
 	}
-	if (f->step_ms[STEP_ABORTED] != 0 && f->step_ms[STEP_ELECTED] == 0)
-		other = won_by(r, f);
-	if (other != NULL) {
-		buf_addstr(r->out, "; another Sentinel was elected: ");
-		report_text(r, other->leader);
-	}
 	buf_addch(r->out, '\n');
+	rivals(r, f);
 }
 
 /* Of a master that answered all the time. */

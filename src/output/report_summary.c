@@ -3,7 +3,10 @@
 #include "base/units.h"
 #include "model/headline.h"
 #include "model/kept_writes.h"
+#include "model/outages.h"
 #include "output/report_private.h"
+
+#define OUTAGES_LISTED 50
 
 struct sums {
 	size_t failovers;
@@ -22,12 +25,26 @@ static void add_up(const struct report *r, struct sums *s)
 			continue;
 		s->failovers++;
 		s->unwritable_known &= ms != FACT_UNKNOWN;
-		s->unwritable_ms += ms != FACT_UNKNOWN ? ms : 0;
+		/* The others are outages. */
+		if (ms > 0 && (f->waited_ms != FACT_UNKNOWN || failover_unwritable_is_limit(f)))
+			s->unwritable_ms += ms;
 		/* Of one that was handed over, and was there all the time, none is known to be lost. */
 		s->lost_known &= bytes != FACT_UNKNOWN ||
 				 (f->step_ms[STEP_LOST] == 0 && f->cause != CAUSE_CRASH);
+		s->lost_known &= f->stray_bytes > 0 || !failover_discarded(r->m, f);
 		s->lost_bytes += bytes != FACT_UNKNOWN ? bytes : 0;
 	}
+}
+
+/* A master that came back without a failover was away as well, and shards that are away together count once. */
+static void add_up_outages(const struct outages *all, struct sums *s)
+{
+	int64_t ms = 0;
+
+	for (size_t i = 0; i < all->count; i++)
+		if (all->items[i].kind >= OUTAGE_NO_MASTER)
+			ms += all->items[i].to_ms - all->items[i].from_ms;
+	s->unwritable_ms += ms;
 }
 
 static void numbers(struct report *r, const struct sums *s, size_t open)
@@ -56,9 +73,14 @@ static void numbers(struct report *r, const struct sums *s, size_t open)
 static const char *what_happened(const struct failover_record *f)
 {
 	bool was_lost = f->step_ms[STEP_LOST] != 0;
+	enum old_fate fate = failover_old_fate(f);
 
 	if (f->cause == CAUSE_MANUAL || f->cause == CAUSE_REDOUBT)
 		return " was replaced by hand";
+	if (fate == FATE_CUT_OFF || fate == FATE_UNREACHABLE)
+		return " was cut off";
+	if (fate == FATE_HUNG)
+		return " hung";
 	if (was_lost)
 		return " was lost";
 	return f->cause == CAUSE_CRASH ? " was called down" : " was replaced";
@@ -83,19 +105,42 @@ static void story(struct report *r)
 	}
 }
 
+/* Also those that ended without a failover. */
+static void list_outages(struct report *r, const struct outages *all)
+{
+	char at[16], words[OUTAGE_WORDS_BYTES], total[UNITS_BYTES];
+
+	if (all->count > 0)
+		buf_addf(r->out, "**%zu outage%s, %s in all**%s\n\n", all->count,
+			 all->count == 1 ? "" : "s", units_duration(all->total_ms, total),
+			 all->count > OUTAGES_LISTED ? "; the latest:" : ":");
+	for (size_t i = all->count > OUTAGES_LISTED ? all->count - OUTAGES_LISTED : 0;
+	     i < all->count; i++) {
+		outage_words(r->m, &all->items[i], words);
+		buf_addf(r->out, "- %s: ", report_time(report_wall(r, all->items[i].from_ms), at));
+		report_text(r, words);
+		buf_addstr(r->out, i + 1 < all->count ? "\n" : "\n\n");
+	}
+}
+
 void report_summary(struct report *r)
 {
 	struct headline_todos todos;
 	struct headline h;
 	struct verdict v;
+	struct outages outages;
 	struct sums sums;
 
 	headline_todos_of(r->m, r->d, r->o->now_ms, &todos);
 	health_deployment(r->m, r->d, r->o->now_ms, &v);
 	headline_of(r->m, r->d, &v, r->o->now_ms, false, &h);
+	outages_of(r->m, r->d, r->from_ms, r->o->now_ms, &outages);
 	add_up(r, &sums);
+	add_up_outages(&outages, &sums);
 	buf_addstr(r->out, "\n## Summary\n\n");
 	numbers(r, &sums, todos.count);
+	list_outages(r, &outages);
+	outages_free(&outages);
 	story(r);
 	buf_addstr(r->out, "Now: ");
 	report_text(r, h.state);

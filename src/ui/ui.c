@@ -77,6 +77,7 @@ struct view_context ui_context(struct ui *ui)
 		.wall_ms = app_wall_ms(app),
 		.shown_wall_ms = ui->past ? app_wall_ms(shown) : app_wall_ms(app) - (now_ms - shown_ms),
 		.past = ui->past != NULL,
+		.looked_ms = app->looked_ms,
 		.interval_ms = app->interval_ms,
 		.low_bandwidth = app->options->low_bandwidth,
 		.deployment_id = ui->deployment_id,
@@ -276,7 +277,9 @@ static void draw_footer(struct ui *ui, const struct view_context *c, const struc
 
 static void draw_sheet(struct ui *ui, const struct view_context *c, const struct pane *whole)
 {
-	ui->sheet->sheet.scroll_max = sheet_draw(whole, c, &ui->sheet->sheet, &ui->typed);
+	struct sheet shown = ui->sheet->sheet;
+	ui_aim_tell(ui, &shown);
+	ui->sheet->sheet.scroll_max = sheet_draw(whole, c, &shown, &ui->typed);
 	ui->typed.unseen = false;
 }
 

@@ -175,8 +175,10 @@ static void open_action(struct ui *ui, enum command cmd)
 {
 	if (cmd == CMD_ACTIONS)
 		ui_menu_open(ui);
+	else if (cmd == CMD_FAILOVER)
+		ui_open_failover(ui);
 	else
-		ui_open_action(ui, cmd == CMD_FAILOVER ? &action_failover : &action_ckquorum);
+		ui_open_action(ui, &action_ckquorum);
 }
 
 static void redraw(struct ui *ui, enum command cmd)
@@ -295,7 +297,7 @@ static void help_key(struct ui *ui, uint32_t key)
 		ui->help = false;
 }
 
-void ui_key(struct ui *ui, uint32_t key)
+static void take_key(struct ui *ui, uint32_t key)
 {
 	struct mouse mouse;
 	ui->key_dirty = true;
@@ -336,4 +338,14 @@ void ui_key(struct ui *ui, uint32_t key)
 		return;
 	}
 	ui_command(ui, keymap_command(&ui->app->options->config.keys, key, ui->replay != NULL));
+}
+
+/* Whoever leaves the screen of events has seen them. */
+void ui_key(struct ui *ui, uint32_t key)
+{
+	size_t events = ui_screen_of(CMD_SCREEN_5);
+	bool was_shown = ui->current == events;
+	take_key(ui, key);
+	if (was_shown && ui->current != events)
+		events_view_seen(ui->views[events]);
 }

@@ -469,6 +469,9 @@ static bool run(struct ui *ui, const char *name, const char *argument, struct bu
 	}
 	if (c != NULL && (argument[0] != '\0' || c->argument[0] == '['))
 		return c->run(ui, argument, err);
+	/* Typed, it is for the selection, whatever line 2 says. */
+	if (b != NULL && b->command == CMD_FAILOVER && argument[0] == '\0')
+		return ui_action_run(ui, action_failover.name);
 	if (b != NULL && argument[0] == '\0') {
 		ui_command(ui, b->command);
 		return true;

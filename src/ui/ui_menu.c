@@ -129,7 +129,7 @@ void ui_menu_open(struct ui *ui)
 	if (ui_refuses_past(ui))
 		return;
 	struct action_menu *am = mem_alloc(sizeof(*am));
-	am->on = ui_action_context(ui);
+	am->on = ui_aim(ui, HEADLINE_ACTIONS);
 	fill(ui, am);
 	select_rescue(am);
 	if (am->menu.count == 0) {

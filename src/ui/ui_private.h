@@ -71,6 +71,7 @@ struct ui {
 	struct line line;
 	struct action_menu *menu; /* NULL: closed */
 	struct action *sheet;     /* open, or NULL; owned by the app */
+	uint32_t passed_over_id;  /* the group that was selected when line 2 led sheet or menu to another one; 0: none */
 	struct sheet *drain;      /* that of a host that is emptied; NULL: closed */
 	struct sheet *give_back;  /* that of kept writes; NULL: closed */
 	struct prompt typed;
@@ -167,6 +168,15 @@ void ui_command(struct ui *ui, enum command cmd);
  * at a time as well; redraw and suspend. False: the command is none of these. */
 bool ui_overlay_command(struct ui *ui, enum command cmd, int page, int last, int *at);
 
+/* --- ui_aim.c --- */
+/* Returns what that key acts on: the set or shard for which line 2 names it, else the selection. A selection that needs the
+ * same help comes first. */
+struct action_context ui_aim(struct ui *ui, enum headline_key key);
+/* Returns the selection if it has a second master, else a set of the same deployment that has one. */
+struct action_context ui_aim_at_second_master(struct ui *ui);
+/* Adds a line to a copy of the open sheet, if that is a failover of another set than the operator has selected. */
+void ui_aim_tell(const struct ui *ui, struct sheet *sheet);
+
 /* --- ui_sheet.c --- */
 void ui_leave_sheet(struct ui *ui); /* an action goes on without it; none is open: nothing */
 /* The command is another one: a name that was typed before is not meant for it. */
@@ -177,6 +187,8 @@ struct action_context ui_action_context(struct ui *ui);
 /* True: the history is shown, and it says so. Its ids mean other servers now, and nothing is done to them. */
 bool ui_refuses_past(struct ui *ui);
 void ui_open_action(struct ui *ui, const struct action_kind *kind);
+/* The key of a failover, which follows line 2. */
+void ui_open_failover(struct ui *ui);
 /* at_once: what asks for no confirmation is sent with it. */
 void ui_open_sheet(struct ui *ui, const struct action_kind *kind, const struct action_context *on,
 		   bool at_once);

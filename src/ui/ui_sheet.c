@@ -103,12 +103,22 @@ static bool is_selected_by_hand(struct ui *ui)
 	return is_found || (v->list.chosen && !v->list.held) || (v->ops != &replication_view && v->ops != &nodes_view);
 }
 
-void ui_open_action(struct ui *ui, const struct action_kind *kind)
+static void open_on(struct ui *ui, const struct action_kind *kind, struct action_context on)
 {
-	struct action_context on = ui_action_context(ui);
 	if (kind == &action_failover && on.group_id != 0 && !is_selected_by_hand(ui))
 		on.node_id = 0;
 	ui_open_sheet(ui, kind, &on, true);
+}
+
+void ui_open_action(struct ui *ui, const struct action_kind *kind)
+{
+	ui->passed_over_id = 0;
+	open_on(ui, kind, kind == &action_demote ? ui_aim_at_second_master(ui) : ui_action_context(ui));
+}
+
+void ui_open_failover(struct ui *ui)
+{
+	open_on(ui, &action_failover, ui_aim(ui, HEADLINE_FAILOVER));
 }
 
 static void close_sheet(struct ui *ui)

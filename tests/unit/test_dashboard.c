@@ -281,7 +281,7 @@ static void test_last_failover(void **state)
 	free(text);
 	kill_master(&w);
 	text = draw_fresh(&last_failover_view, &w, "", 20, 62);
-	assert_has(text, "mymaster  crash");
+	assert_has(text, "mymaster  down");
 	assert_has(text, "running");
 	assert_has(text, "led by 10.0.0.9:26379");
 	assert_has(line_with(text, "sdown"), "5.0 s");

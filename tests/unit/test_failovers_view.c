@@ -20,6 +20,7 @@ static struct failover_record *record_add(struct world *w, enum failover_cause c
 	f->group_id = d->groups[0]->id;
 	f->kind = KIND_SENTINEL;
 	f->cause = cause;
+	f->old_died = cause == CAUSE_CRASH;
 	f->epoch = 8;
 	f->old_offset = f->waited_ms = f->stray_bytes = FACT_UNKNOWN;
 	f->old_master_id = id_of(w, "10.0.0.1", 6379);

@@ -209,8 +209,8 @@ static void cut_off_from_sentinels(void **state)
 	message(&w, 26001, "+odown", ABOUT_MASTER " #quorum 3/2");
 	fail_over(&w);
 	write_report(&w, NULL, &text);
-	assert_has(buf_str(&text), "- Cause: the old master was down or unreachable\n");
-	assert_has(buf_str(&text), ": 127.0.0.1:21001 was called down; ");
+	assert_has(buf_str(&text), "- Cause: the old master was cut off: it still answered redoubt\n");
+	assert_has(buf_str(&text), ": 127.0.0.1:21001 was cut off; ");
 	assert_null(strstr(buf_str(&text), "by hand"));
 	assert_has(buf_str(&text), "| not known | ");
 	buf_free(&text);

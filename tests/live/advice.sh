@@ -1,0 +1,75 @@
+#!/bin/bash
+# What line 2 advises is done to the server that it means, wherever the cursor stands; and a plain master that hangs is not
+# replaced.
+# Functions are called through check and wait_for.
+# shellcheck disable=SC2317
+# shellcheck source-path=SCRIPTDIR source=lib.sh
+. "$(dirname "$0")/lib.sh"
+need_redoubt
+command -v tmux >/dev/null || skip_all "no tmux here"
+
+# --- two of a cluster's three masters are gone, and the cursor is on the third -------------------------
+
+free_ports 6
+start_cluster "${PORTS[@]}"
+WELL=${PORTS[0]} B=${PORTS[1]} C=${PORTS[2]}
+screen_redoubt 80x24 "127.0.0.1:$WELL"
+wait_screen 'all keys are served' 60
+screen_keys j
+# Both at once: while one of them is there it elects the other's replica.
+kill -KILL "${NODE_PID[$B]}" "${NODE_PID[$C]}"
+kill_node "$B"
+kill_node "$C"
+check "line 2 says to press f" wait_screen 'CLUSTER DOWN.*press f' 60
+screen_keys f
+check "the sheet is for a lost master" wait_screen "line 2 +this is for 127.0.0.1:($B|$C)"
+check "which is taken over" wait_screen 'CLUSTER FAILOVER TAKEOVER'
+leave_sheet
+type_line failover
+check "typed, it is for the selection, whose master works" wait_screen 'its master works, and too few'
+takes_over() {
+	screen_has 'CLUSTER FAILOVER TAKEOVER' || ! screen_keys Tab
+}
+check "its TAKEOVER is there when it is asked for" wait_for 30 "the other mode" takes_over
+for port in "${!NODE_PID[@]}"; do kill_node "$port"; done
+
+# --- one of two sets has lost its master, and its only Sentinel is no quorum -----------------------------
+
+free_ports 4
+MASTER=${PORTS[0]} REPLICA=${PORTS[1]} OTHER=${PORTS[2]} SENTINEL=${PORTS[3]}
+start_node "$OTHER"
+start_node "$MASTER"
+start_node "$REPLICA" "replicaof 127.0.0.1 $MASTER"
+wait_for 60 "the replica is linked" cluster_is_linked "$REPLICA"
+start_sentinel "$SENTINEL" "$MASTER" 2 2000
+scli "$SENTINEL" sentinel monitor another 127.0.0.1 "$OTHER" 1 >/dev/null
+scli "$SENTINEL" sentinel set another auth-pass "$PASSWORD" >/dev/null
+screen_redoubt 80x24 "127.0.0.1:$SENTINEL"
+wait_screen "$REPLICA +replica up" 60
+wait_for 60 "the Sentinel knows the replica" sentinel_has_read_replicas "$SENTINEL"
+kill_node "$MASTER"
+check "line 2 says to press f for the second set" wait_screen 'NO MASTER.*press f' 60
+screen_keys f
+check "and the sheet is for that one" wait_screen 'SENTINEL FAILOVER mymaster'
+for port in "${!NODE_PID[@]}"; do kill_node "$port"; done
+
+# --- a plain master hangs --------------------------------------------------------------------------------
+
+free_ports 2
+MASTER=${PORTS[0]} REPLICA=${PORTS[1]}
+start_node "$MASTER" "repl-ping-replica-period 1"
+start_node "$REPLICA" "replicaof 127.0.0.1 $MASTER"
+wait_for 60 "the replica is linked" cluster_is_linked "$REPLICA"
+screen_redoubt 80x24 "127.0.0.1:$MASTER"
+wait_screen 'clients can write' 60
+pause_node "$MASTER"
+has_missed_its_pings() {
+	[ "$(info_field "$REPLICA" replication master_last_io_seconds_ago)" -gt 4 ]
+}
+wait_for 60 "the replica hears nothing" has_missed_its_pings
+check "the sheet says that it hangs" wait_for 30 "the sheet" line_says failover 'the master hangs for'
+leave_sheet
+check "line 2 does not say to promote" screen_lacks 'press f'
+kill_node "$MASTER"
+check "once it is stopped, it does" wait_screen "press f" 60
+finish
