@@ -292,20 +292,15 @@ static void say_no_answer(const struct telling *t, const struct node *n, struct 
 	text_format(h->text, sizeof(h->text), "%s: %s", h->brief, n->link.reason);
 }
 
-/* A plain set's master whose connections stand is no dead one: promoted beside it, a replica would be a second master. */
-static bool hangs(const struct telling *t, const struct node *n)
+/* A plain set's master whose connections stand is not dead: a replica that is promoted would be a second master. */
+static bool hangs(const struct telling *t)
 {
-	if (t->d->kind != KIND_REPLICATION || n->link.lost_ms == 0 ||
-	    n->link.cause == LINK_CAUSE_REFUSED || n->link.state == LINK_LOST || others_reach(t, n))
-		return false;
-	for (size_t i = 0; i < t->g->member_count; i++) {
-		const struct node *r = model_node(t->m, t->g->member_ids[i]);
+	struct takeover take;
 
-		if (r && r->upstream_id == n->id && node_answers(r) &&
-		    r->info.master_link_up == 1 && r->info_at_ms > n->link.lost_ms)
-			return true;
-	}
-	return false;
+	if (t->d->kind != KIND_REPLICATION)
+		return false;
+	takeover_of(t->m, t->g, 0, t->now_ms, &take);
+	return take.hangs_ms != 0;
 }
 
 static void say_hang(const struct telling *t, const struct node *n, struct headline *h)
@@ -326,7 +321,7 @@ void headline_master_down(const struct telling *t, struct headline *h)
 	struct service s;
 
 	writes_of(t->m, t->g, t->now_ms, &s);
-	if (n && hangs(t, n))
+	if (n && hangs(t))
 		say_hang(t, n, h);
 	else if (s.why == DENIED_DOWN || s.why == DENIED_NO_MASTER || !n || n->link.lost_ms == 0)
 		say_down(t, h);

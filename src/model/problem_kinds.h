@@ -230,7 +230,7 @@ PROBLEM(FAILOVERS_NEEDLESS, .name = "failovers-needless", .event = EVENT_SWITCH_
 	.todo = "raise down-after[{in full}: the masters pause for longer]")
 PROBLEM(FAILOVERS_REPEAT, .name = "failovers-repeat", .event = EVENT_SWITCH_MASTER,
 	.health = HEALTH_WARNING, .words = "{count} failovers in {time}[; {todo}]",
-	.todo = "look at what kills the masters")
+	.todo = "see why each master was lost (screen 9)")
 NODE_PROBLEM(
     SECOND_MASTER_REFUSES, .name = "second-master-refuses", .alert = TROUBLE_DATA_LOSS,
     .health = HEALTH_WARNING, .words = "second master{age}: refuses writes",
