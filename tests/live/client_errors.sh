@@ -51,7 +51,7 @@ end_client "permissions"
 screen_keys q
 wait_for 30 "redoubt ends" screen_ended
 replayed() {
-	redoubt --replay "$RECORDING" --events --format json | jq -r 'select(.event | test("client-errors")) | .event' | paste -sd' '
+	"$REDOUBT" --replay "$RECORDING" --events --format json | jq -r 'select(.event | test("client-errors")) | .event' | paste -sd' '
 }
 equal "the log has the beginning and the end of each" \
 	"+client-errors -client-errors +client-errors -client-errors +client-errors -client-errors" "$(replayed)"

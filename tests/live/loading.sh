@@ -29,18 +29,18 @@ kill_node "$OLD"
 scli "$S" sentinel reset mymaster >/dev/null
 wait_for 60 "the Sentinel knows the replica again" sentinel_is_settled "$S" 1 0
 
-cli "$M" eval 'for i = 1, 3000 do redis.call("set", "key:" .. i, string.rep("x", 100)) end' 0 >/dev/null
+cli "$M" eval 'for i = 1, 9000 do redis.call("set", "key:" .. i, string.rep("x", 100)) end' 0 >/dev/null
 cli "$M" save >/dev/null
 cli "$M" set newest yes >/dev/null
 wait_equal 30 "the replica has a write that the file lacks" yes cli "$R" get newest
 screen_redoubt 200x40 "127.0.0.1:$S"
 wait_screen 'OK  clients can write' 60
 kill_node "$M"
-restart_node "$M" --loading-process-events-interval-bytes 128 --key-load-delay 100000
+restart_node "$M" --loading-process-events-interval-bytes 1024 --key-load-delay 20000
 check "no failover comes while it loads" \
 	wait_screen "NO SERVICE  $M serves no client.* no automatic failover: a master that loads .* press f to promote $R now" 60
 screen_keys f
-sheet_listens && answer mymaster
+sheet_listens; screen_text >&2; answer mymaster
 wait_equal 60 "f promotes the replica" master info_field "$R" replication role
 equal "which has the newest data" yes "$(cli "$R" get newest)"
 finish
