@@ -1,7 +1,8 @@
 #!/bin/bash
-# tests/live/torture.sh [SECONDS] [SEED]: random keys, sizes and faults on a running demo, with writers and
-# readers beside it. At the end: it lives, no sanitizer has spoken, what a screen said agrees with what the
-# clients felt, it leaves on q with status 0 and no process behind. KINDS="sentinel cluster" chooses demos.
+# tests/live/torture.sh [SECONDS] [SEED]: random keys, sizes and faults on a running demo, with real applications beside it.
+# Storms, in which everything happens at once, alternate with single incidents, in which a script follows the advice. At
+# the end: it lives, no sanitizer has spoken, what a screen said agrees with what the clients felt, no advice did harm, it
+# leaves on q with status 0 and no process behind. docs/building.md has KINDS, INCIDENTS, STORM and CALM.
 # Run by hand on a build with --enable-sanitizers; ./check leaves it out.
 # Functions are called through check and wait_for.
 # shellcheck disable=SC2317
@@ -15,8 +16,10 @@ SRC=$(realpath "$SRC")
 cd "$WORK" || exit
 
 seconds=${1:-600}
-RANDOM=${2:-$$}
-echo "# $seconds s, seed ${2:-$$}"
+SEED=${2:-$$}
+RANDOM=$SEED
+STORM=${STORM:-40} CALM=${CALM:-180}
+echo "# $seconds s, seed $SEED, in $WORK"
 BREAK=$SRC/scripts/demo-break
 REPORTS=$WORK/report
 read -ra KINDS <<<"${KINDS:-sentinel cluster all}"
@@ -49,7 +52,7 @@ find_folder() {
 }
 
 move() {
-	echo "$(date +%T) $*" >>"$MOVES"
+	printf '%(%T)T %s %s\n' -1 $((${EPOCHREALTIME/[^0-9]/} / 1000)) "$*" >>"$MOVES"
 	"$@" >/dev/null 2>&1
 }
 
@@ -115,6 +118,72 @@ say_end() {
 	fail "$1" "$(screen_history 2>&1 | grep -v '^$' | tail -n 30)" "last moves:" "$(tail -n 30 "$MOVES")"
 }
 
+goes_on() {
+	still_there && no_report
+}
+
+# A move that does nothing to the servers.
+touch_screen() {
+	case $((RANDOM % 15)) in
+	0 | 1 | 2 | 3 | 4)
+		random_of "${SIZES[@]}"
+		move tm resize-window -x "${REPLY%x*}" -y "${REPLY#*x}"
+		;;
+	5) move tm resize-window -x $((RANDOM % 200 + 1)) -y $((RANDOM % 60 + 1)) ;;
+	6) burst ;;
+	*)
+		random_of "${KEYS[@]}"
+		move screen_keys "$REPLY"
+		;;
+	esac
+}
+
+# Fails if the servers could not be mended after the incidents.
+until_mended() {
+	while oncall_runs && goes_on; do
+		touch_screen
+		ACTS=$((ACTS + 1))
+		read -rt 0.5 -u "$SILENCE"
+	done
+	oncall_mended && return
+	UNMENDED=$((UNMENDED + 1))
+	return 1
+}
+
+# calm UNTIL: only the incident and the advice change the servers, so harm can be traced to one of them.
+calm() {
+	[ "$CALM" -gt 0 ] || return 0
+	oncall_start advised $(($1 - SECONDS < CALM ? $1 - SECONDS : CALM))
+	until_mended
+}
+
+# storm UNTIL KIND
+storm() {
+	local until
+	[ "$STORM" -gt 0 ] && [ "$SECONDS" -lt "$1" ] || return 0
+	: >"$JUDGES/storm"
+	oncall_start storm 0
+	wait_for 30 "the incidents begin" oncall_began
+	until=$((SECONDS + STORM))
+	while [ "$SECONDS" -lt "$until" ] && goes_on; do
+		faults_mend
+		case $((RANDOM % 24)) in
+		0 | 1 | 2) break_something ;;
+		3) mend_all ;;
+		4) [ $((RANDOM % 3)) -eq 0 ] && type_failover ;;
+		5 | 6) [ -s "$UNDO" ] || fault_begin "$2" ;;
+		7 | 8) sleep 1 ;;
+		9) sleep 0.5 ;;
+		*) touch_screen ;;
+		esac
+		ACTS=$((ACTS + 1))
+	done
+	mend_all
+	faults_mend all
+	rm "$JUDGES/storm"
+	until_mended
+}
+
 round() {
 	local until=$1 kind=$2 pids guard status
 	rm -rf "$XDG_RUNTIME_DIR"/redoubt-demo-*
@@ -123,28 +192,7 @@ round() {
 	export REDOUBT_DEMO=$FOLDER
 	guard=${FOLDER##*-}
 	judges_start "$kind"
-	while [ "$SECONDS" -lt "$until" ] && still_there && no_report; do
-		faults_mend
-		case $((RANDOM % 24)) in
-		20 | 21) [ -s "$UNDO" ] || fault_begin "$kind" ;;
-		22 | 23) sleep 1 ;;
-		0 | 1 | 2) break_something ;;
-		3) mend_all ;;
-		4) [ $((RANDOM % 3)) -eq 0 ] && type_failover ;;
-		5 | 6 | 7 | 8 | 9)
-			random_of "${SIZES[@]}"
-			move tm resize-window -x "${REPLY%x*}" -y "${REPLY#*x}"
-			;;
-		10) move tm resize-window -x $((RANDOM % 200 + 1)) -y $((RANDOM % 60 + 1)) ;;
-		11) burst ;;
-		12) sleep 0.5 ;;
-		*)
-			random_of "${KEYS[@]}"
-			move screen_keys "$REPLY"
-			;;
-		esac
-		ACTS=$((ACTS + 1))
-	done
+	while [ "$SECONDS" -lt "$until" ] && goes_on && calm "$until" && storm "$until" "$kind"; do :; done
 	if still_there; then
 		pass "$kind: alive"
 	else
@@ -152,8 +200,6 @@ round() {
 	fi
 	pids=$(for pid in "$guard" $(pgrep -P "$guard"); do identity "$pid"; done)
 	judges_stop
-	judges_verdict "$kind"
-	faults_mend all
 	mend_all
 	screen_keys Escape Escape
 	# Escape alone is a key only when nothing follows it at once; a sheet hears nothing in its
@@ -177,17 +223,22 @@ round() {
 
 FAILOVERS=0
 ACTS=0
+UNMENDED=0
 begin=$SECONDS
 for ((turn = 0; turn < ${#KINDS[@]}; turn++)); do
-	round $((begin + seconds * (turn + 1) / ${#KINDS[@]})) "${KINDS[turn]}"
+	end=$((begin + seconds * (turn + 1) / ${#KINDS[@]}))
+	# A demo that cannot be mended gives way to a new one.
+	round "$end" "${KINDS[turn]}"
+	while [ "$SECONDS" -lt "$end" ] && no_report; do round "$end" "${KINDS[turn]}"; done
 done
+judges_verdict
 if no_report; then
 	pass "no sanitizer has spoken"
 else
 	fail "no sanitizer has spoken" "$(cat "$REPORTS"*)" "last moves:" "$(tail -n 30 "$MOVES")"
 fi
-for fault in "${!FAULTS_DONE[@]}"; do echo "# fault $fault: ${FAULTS_DONE[$fault]} times"; done
-echo "# $ACTS moves, $FAILOVERS failovers by hand; log: $(wc -l <"$WORK/log") lines"
+echo "# faults in storms:$(for fault in "${!FAULTS_DONE[@]}"; do printf ' %s %s' "$fault" "${FAULTS_DONE[$fault]}"; done)"
+echo "# $ACTS moves, $FAILOVERS failovers by hand, $UNMENDED demos given up; log: $(wc -l <"$WORK/log") lines"
 [ "$FAILED" -eq 0 ] || KEEP_WORK=1
 [ "${KEEP_WORK:-}" ] && echo "# kept: $WORK"
 finish

@@ -1,22 +1,46 @@
 # shellcheck shell=bash disable=SC2317
-# Clients as the judge of the torture: beside the redoubt that is tortured a quiet one watches the same servers, and a
-# writer and a reader work on each master. What the quiet one's alert line said is held against what they felt.
+# Clients as the judge of the torture: beside the redoubt that is tortured a quiet one watches the same servers for the whole
+# round, and a new one each incident. Plain clients and real applications work on each master. verdict.py holds what line 2
+# said against what they felt.
 #
 #   judges_start KIND     once the demo is ready
-#   judges_stop           before it ends
-#   judges_verdict TEXT   passes where no moment contradicts them; prints those that do
+#   oncall_start MODE S   incidents on each deployment, as oncall.py says; none begins later than in S seconds
+#   oncall_began          whether those of a storm have chosen their servers
+#   oncall_runs           whether they still go on
+#   oncall_mended         afterwards: whether all is well again
+#   judges_stop           before the demo ends
+#   judges_verdict        of all rounds
 
-JUDGES=$WORK/judges      # what they said, a file each
-JUDGE_INTERVAL_MS=1000   # of the quiet redoubt
-JUDGE_SLACK_MS=700       # until its frame is drawn and read, on a machine that is busy with the torture
-JUDGE_TURN_MS=300        # within which a client that is served again has found that out
+HERE=$SRC/tests/live/torture
+JUDGE_SOCKET=redoubt-live-$$-judge
 JUDGE_PIDS=()
+ROUNDS=0
 # A tag for each third of the slots: its shard at the beginning, and later another's maybe.
 JUDGE_TAGS=(b c a)
+export JUDGE_SOCKET MOVES REDOUBT PYTHONDONTWRITEBYTECODE=1 PYTHONWARNINGS=ignore C_FORCE_ROOT=1
+
+for PYTHON in python3 /usr/bin/python3 ""; do "${PYTHON:-false}" -c 'import redis.cluster, celery' 2>/dev/null && break; done
+[ -n "$PYTHON" ] || skip_all "redis or celery (the packages python3-redis and python3-celery) are not here"
+
+# ioredis is taken from NODE_PATH, else installed beside redoubt, where applications.sh has it.
+has_ioredis() {
+	node -e 'require("ioredis")' 2>/dev/null
+}
+if ! has_ioredis; then
+	export NODE_PATH=${REDOUBT%/*}/applications/node_modules
+	has_ioredis || npm install --prefix "${NODE_PATH%/*}" --no-audit --no-fund ioredis >"$WORK/npm.log" 2>&1 </dev/null
+fi
+if has_ioredis; then
+	export NODE_PATH=${NODE_PATH:-.}
+else
+	unset NODE_PATH
+	skip "ioredis: no node here, or npm did not install it"
+fi
 
 judge_tm() {
-	tmux -L "$TMUX_SOCKET-judge" "$@"
+	tmux -u -L "$JUDGE_SOCKET" "$@"
 }
+trap 'judge_tm kill-server 2>/dev/null; cleanup' EXIT
 
 judge_secret() {
 	awk -v kind="$1" '$1 == kind { print $2 }' "$FOLDER/passwords"
@@ -27,35 +51,47 @@ judge_ports() {
 	awk -v role="$1" '$2 ~ role { print $1 }' "$FOLDER/nodes.txt"
 }
 
-judge_client() {
+# judge_run FILE COMMAND...: in the background until judges_stop.
+judge_run() {
 	local file=$1
 	shift
-	PASSWORD=$(judge_secret data) SENTINEL_PASSWORD=$(judge_secret sentinel) \
-		"$TOOL" "$@" >"$JUDGES/$file" 2>&1 </dev/null &
+	"$@" >>"$JUDGES/$file" 2>&1 </dev/null &
 	JUDGE_PIDS+=($!)
 	OTHER_PIDS+=($!)
 	disown
 }
 
-# judge_screen NAME PORT: its alert line, some times a second, into NAME.screen.
-judge_screen() {
+judge_client() {
+	PASSWORD=$(judge_secret data) SENTINEL_PASSWORD=$(judge_secret sentinel) judge_run "$1" "$TOOL" "${@:2}"
+}
+
+read_line_2() {
+	local line
+	while line=$(judge_tm capture-pane -p -S 1 -E 1 -t "=$1:" 2>/dev/null); do
+		read -r line <<<"$line"
+		echo "$((${EPOCHREALTIME/[^0-9]/} / 1000)) $line"
+		read -rt 0.25 -u "$SILENCE"
+	done
+}
+
+# judge_deployment NAME PORT: the quiet redoubt, with its line 2 in NAME.all.screen, and the applications.
+judge_deployment() {
 	local name=$1 port=$2
-	judge_tm new-session -d -s "$name" -x 160 -y 24 env REDISCLI_AUTH="$(judge_secret data)" \
-		REDOUBT_SENTINEL_AUTH="$(judge_secret sentinel)" "$REDOUBT" -c /dev/null --read-only \
-		--interval $((JUDGE_INTERVAL_MS / 1000)) "127.0.0.1:$port"
-	while judge_tm has-session -t "$name" 2>/dev/null; do
-		echo "$(now_ms) $(judge_tm capture-pane -p -t "$name" | sed -n 2p)"
-		sleep 0.2
-	done >"$JUDGES/$name.screen" &
-	JUDGE_PIDS+=($!)
-	OTHER_PIDS+=($!)
-	disown
+	judge_tm new-session -d -s "$name" -x 200 -y 24 env REDISCLI_AUTH="$(judge_secret data)" \
+		REDOUBT_SENTINEL_AUTH="$(judge_secret sentinel)" "$REDOUBT" -c /dev/null --read-only --no-history \
+		--record "$JUDGES/$name.all.rec" --interval 1 "127.0.0.1:$port"
+	judge_run "$name.all.screen" read_line_2 "$name"
+	judge_run "$name.errors" "$PYTHON" "$HERE/writers.py" "$name"
+	DEPLOYMENTS+=("$name")
 }
 
 judges_start() {
 	local kind=$1 ports port work tag
 	build_tool judge
-	rm -rf "$JUDGES" && mkdir "$JUDGES"
+	ROUNDS=$((ROUNDS + 1))
+	DEPLOYMENTS=()
+	export JUDGES=$WORK/round-$ROUNDS FELT=$WORK/round-$ROUNDS/felt
+	mkdir -p "$FELT"
 	judge_tm -f /dev/null new-session -d -s keep -x 10 -y 3 cat
 	judge_tm set -g status off
 	mapfile -t ports < <(judge_ports '^sentinel')
@@ -66,7 +102,7 @@ judges_start() {
 			judge_client "sentinel.write-$port" write sentinel mymaster "${ports[@]}"
 			ports=("${ports[@]:1}" "$port")
 		done
-		judge_screen sentinel "${ports[0]}"
+		judge_deployment sentinel "${ports[0]}"
 	fi
 	mapfile -t ports < <(judge_ports '^cluster')
 	if [ "$kind" != sentinel ]; then
@@ -75,66 +111,54 @@ judges_start() {
 				judge_client "cluster.$work-$tag" "$work" cluster "{$tag}" "${ports[@]}"
 			done
 		done
-		judge_screen cluster "${ports[0]}"
+		judge_deployment cluster "${ports[0]}"
 	fi
 }
 
 judges_stop() {
-	local pid
+	local pid log
+	for log in "$FOLDER"/nodes/*/server.log; do cp "$log" "$JUDGES/$(basename "${log%/*}").log"; done
 	judge_tm kill-server 2>/dev/null
 	for pid in ${JUDGE_PIDS[@]+"${JUDGE_PIDS[@]}"}; do signal_child TERM "$pid"; done
 	JUDGE_PIDS=()
 }
 
-# Refused for longer than two intervals while health is ok, and by nothing new: a client that asks nodes that began to hang
-# a moment ago for its way is served later than its master serves. And a state in which clients are refused while
-# everybody was served for two intervals. CRITICAL may also be what endangers data (two masters): of that a client feels
-# nothing; nor may it of a master that was killed and is back within a second, or that pauses writes for a moment. "MOMENT..." lines.
-judges_compare() {
-	local name=$1 files=()
-	files=("$JUDGES/$name".write* "$JUDGES/$name".read*)
-	awk -v limit=$((2 * JUDGE_INTERVAL_MS + JUDGE_SLACK_MS)) -v turn="$JUDGE_TURN_MS" -v name="$name" '
-		FNR == 1 { client = FILENAME; sub(".*/", "", client); open = 0 }
-		FILENAME !~ /screen$/ {
-			if ($1 == "refused") { from[++outages] = $2; to[outages] = 9e15; who[outages] = client " " substr($0, length($1 $2) + 3); open = outages }
-			else if ($1 == "served" && open) { to[open] = $2; open = 0 }
-			next
-		}
-		{
-			at = $1
-			word = match($0, /(OK|WARNING|CRITICAL|UNKNOWN|RECOVERED|FAILOVER|NO MASTER|NO WRITES|NO ANSWER|NO SERVICE|PAUSED|FULL|CLUSTER DOWN|DATA LOSS) /) ? substr($0, RSTART, RLENGTH - 1) : "?"
-			if (word == "RECOVERED") word = /●/ ? "OK" : "WARNING"
-			if (word ~ /^(NO |PAUSED|FULL|CLUSTER DOWN)/ || (word == "FAILOVER" && /is down/)) word = "CRITICAL"
-			text = substr($0, length($1) + 2)
-			samples++
-			felt = recent = fresh = ""
-			for (i = 1; i <= outages; i++) {
-				if (from[i] + limit <= at && at + turn <= to[i]) felt = who[i]
-				if (from[i] - limit <= at && at <= to[i] + limit) recent = who[i]
-				if (from[i] <= at && at < from[i] + limit) fresh = who[i]
-			}
-			if (word == "OK" && felt != "" && fresh == "") { if (!said[felt text]++) print "said all is well at", at, "while refused:", felt, "--", text }
-			if (word == "CRITICAL" && recent == "" && text !~ /NO ANSWER .* for 0 s|PAUSED .* for [01] s|second master|two masters|split brain|data|keys|lost its|loses/) {
-				key = text; gsub(/[0-9.]+ m?s/, "N s", key)
-				if (!said[key]++) print "said CRITICAL at", at, "while served:", text
-				wrong++
-			}
-		}
-		END { printf "# %s: %d looks at the screen, %d outages of clients\n", name, samples, outages }
-	' "${files[@]}" "$JUDGES/$name.screen"
+oncall_start() {
+	local name
+	ONCALL_PIDS=()
+	for name in "${DEPLOYMENTS[@]}"; do
+		"$PYTHON" "$HERE/oncall.py" "$name" "$SEED" $(($(now_ms) + $2 * 1000)) "$1" >>"$JUDGES/$name.errors" 2>&1 </dev/null &
+		ONCALL_PIDS+=($!)
+		OTHER_PIDS+=($!)
+	done
+}
+
+oncall_began() {
+	[ "$(wc -l <"$JUDGES/storm")" = "${#DEPLOYMENTS[@]}" ]
+}
+
+oncall_runs() {
+	local pid
+	for pid in "${ONCALL_PIDS[@]}"; do is_child "$pid" && is_alive "$pid" && return; done
+	return 1
+}
+
+oncall_mended() {
+	local pid status=0
+	for pid in "${ONCALL_PIDS[@]}"; do
+		signal_child TERM "$pid"
+		wait "$pid" && continue
+		[ $? != 1 ] || fail "oncall.py works" "$(tail -n 15 "$JUDGES"/*.errors)"
+		status=1
+	done
+	return "$status"
 }
 
 judges_verdict() {
-	local name found
-	for name in sentinel cluster; do
-		[ -f "$JUDGES/$name.screen" ] || continue
-		found=$(judges_compare "$name")
-		echo "$found" | grep '^#'
-		if grep -q '^said' <<<"$found"; then
-			fail "$1: $name: the screen agrees with the clients" "$(grep '^said' <<<"$found" | head -n 40)"
-			cp -r "$JUDGES" "$WORK/judges-$(now_ms)"
-		else
-			pass "$1: $name: the screen agrees with the clients"
-		fi
-	done
+	local count text
+	"$PYTHON" "$HERE/verdict.py" "$WORK" 2>&1 | tee "$WORK/summary" | sed 's/^/# /'
+	[ -s "$WORK/checks" ] || bail "there is a verdict"
+	while read -r count text; do
+		if [ "$count" = 0 ]; then pass "$text"; else fail "$text: $count times not so"; fi
+	done <"$WORK/checks"
 }

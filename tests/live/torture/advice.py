@@ -1,0 +1,179 @@
+"""Does literally what "to do" on line 2 says, where that is mechanical. A new kind of advice is a function with @rule."""
+import re
+import time
+
+from demo import HOST, NAME, SECRETS
+from mending import WATCHED, free_disk
+
+RULES = []
+PORTS = r"((?:\d{4,5}(?:, | or | and )?)+)"
+FOR_A_PERSON = re.compile(r"(?i)(look at|check|see why|find|ACL LOG|restore a backup|copy the append|upgrade|spread the|decide|"
+                          r"(give|update) (it|them|that|the client)\b.* password|start or repair)")
+
+
+class Refused(Exception):
+    """The advice is understood, but cannot be carried out."""
+
+
+def rule(pattern, moves_master=False):
+    def add(function):
+        RULES.append((re.compile(pattern, re.IGNORECASE), function, moves_master))
+        return function
+
+    return add
+
+
+def todo_of(line):
+    return line.replace(f"{HOST}:", "").partition("to do: ")[2].split("  ")[0].strip()
+
+
+def steps_of(way):
+    """Return a (match, function, moves_master) for each step that is understood, and the text of the others."""
+    known, unknown = [], []
+    for step in re.split(r"; |,? then |, and (?=[a-zA-Z])", way):
+        found = [(match, *rest) for pattern, *rest in RULES if (match := pattern.match(step))]
+        known += found[:1]
+        unknown += [] if found else [step]
+    return known, unknown
+
+
+def choose(todo, dice):
+    """Return steps_of() one of the ways that the advice offers, one that is understood if there is any."""
+    ways = [steps_of(way) for way in re.split(r", or ", todo)]
+    return dice.choice([way for way in ways if way[0]] or ways)
+
+
+class Hands:
+    """Carries out the steps of one advice."""
+
+    def __init__(self, stage, screen, line):
+        self.stage, self.demo, self.screen, self.line, self.sheets = stage, stage.demo, screen, line, []
+
+    def ports(self, text, among=None):
+        return [port for port in map(int, re.findall(r"\b\d{4,5}\b", text)) if port in (among or self.demo.ports)]
+
+    def server(self, match):
+        """Return the server that a reader takes to be meant: the one in the step, else the first on the line."""
+        ports = self.ports(match.string, self.demo.data) or self.ports(self.line, self.demo.data)
+        if not ports:
+            raise Refused("it names no server")
+        return ports[0]
+
+    def tell(self, ports, *words):
+        if not any([self.demo.tell(port, *words) is not None for port in ports]):
+            raise Refused(f"{' '.join(map(str, words[:2]))} fails at {ports}")
+
+    def confirm(self):
+        confirmed, sheet = self.screen.confirm()
+        self.sheets.append(sheet)
+        if not confirmed:
+            why = re.search(r"(Cannot be done now|Not now)[^│]*", sheet)
+            raise Refused(why[0].strip() if why else "no sheet asks to be confirmed")
+
+
+@rule(rf"start (?:Sentinels? )?{PORTS}(?:.*? as (?:a )?replicas? of (\d+))?", moves_master=True)
+def start(h, match):
+    ports = h.ports(match[1])
+    if match[2] and set(ports) & set(h.demo.sentinels):
+        raise Refused("a Sentinel cannot be a replica")
+    for port in [h.stage.dice.choice(ports)] if " or " in match[1] else ports:
+        if h.demo.state(port) != "down":
+            raise Refused(f"{port} is {h.demo.state(port)}")
+        if match[2]:
+            h.demo.edit(port, replicaof=f"{HOST} {match[2]}")
+        h.demo.do("start", port)
+
+
+@rule(r"(?:stop|kill) (\d{4,5})", moves_master=True)
+def stop(h, match):
+    h.demo.do("kill", int(match[1]))
+
+
+@rule(r"(?:press )?([fa])\b(?! [^t])|press ([fa])\b", moves_master=True)
+def press(h, match):
+    key = match[1] or match[2]
+    h.screen.keys(key)
+    if key == "a":
+        time.sleep(0.8)
+        h.screen.keys("Enter")
+    h.confirm()
+
+
+@rule(r".*?(?:type |\(|^):([a-z][a-z-]+(?: [a-z-]+ \d+)?)")
+def type_command(h, match):
+    h.screen.keys("-l", f":{match[1]}")
+    time.sleep(0.3)
+    h.screen.keys("Enter")
+    h.confirm()
+
+
+@rule(r"wait\b")
+def wait(*_):
+    """oncall.py looks whether something comes of it."""
+
+
+@rule(r"CONFIG SET ([a-z-]+) (?!at |on )(\w+)|(?:set )?(cluster-preferred-endpoint-type) (ip)")
+def config_set(h, match):
+    everywhere = match[3] or re.search(r"\b(each|every|all)\b", match.string)
+    ports = h.demo.data if everywhere else h.ports(match.string[match.end():], h.demo.data) or [h.server(match)]
+    h.tell(ports, "config", "set", match[1] or match[3], match[2] or match[4])
+
+
+@rule(r"(raise|lower) (?:its |the |\d+'s )?(maxmemory|maxclients|min-replicas-to-write)")
+def change_limit(h, match):
+    h.tell([h.server(match)], "config", "set", match[2], {"maxmemory": "128mb", "maxclients": 2000}.get(match[2], 0))
+
+
+@rule(r"have it copy all data again", moves_master=True)
+def copy_again(h, match):
+    port = h.server(match)
+    master = h.demo.info(port, "replication").get("master_port")
+    if h.demo.kind == "cluster" or not master:
+        raise Refused("REPLICAOF is not possible there")
+    h.demo.ask_all(port, [("replicaof", "no", "one"), ("set", "new-history", 1), ("replicaof", HOST, master)])
+
+
+@rule(r"raise down-after")
+def raise_down_after(h, _):
+    h.tell(h.demo.sentinels, "sentinel", "set", NAME, "down-after-milliseconds", 10000)
+
+
+@rule(r"SENTINEL SET \S+ (auth-pass|quorum(?= (\d+)))")
+def sentinel_set(h, match):
+    h.tell(h.demo.sentinels, "sentinel", "set", NAME, match[1], match[2] or SECRETS["data"])
+
+
+@rule(r"SENTINEL MONITOR it there")
+def monitor(h, _):
+    ports = h.ports(h.line, h.demo.sentinels)[:1]
+    h.tell(ports, "sentinel", "monitor", NAME, HOST, h.demo.masters()["b"], 2)
+    h.tell(ports, "sentinel", "set", NAME, *WATCHED)
+
+
+@rule(r"(SCRIPT KILL|CLIENT UNPAUSE|FAILOVER ABORT|BGSAVE|BGREWRITEAOF|CONFIG REWRITE)\b")
+def command(h, match):
+    h.tell([h.server(match)], *match[1].split())
+
+
+@rule(r"CLUSTER MEET")
+def meet(h, match):
+    port = (h.ports(h.line, h.demo.data) or [h.server(match)])[0]
+    others = h.ports(match.string) or [other for other in h.demo.data if h.demo.state(other) == "running"]
+    h.tell([port], "cluster", "meet", HOST, next((other for other in others if other != port), h.stage.master))
+
+
+@rule(r"close the client with the highest tot-mem")
+def close_client(h, match):
+    port = h.server(match)
+    clients = re.findall(r"^id=(\d+) .* tot-mem=(\d+)", h.demo.ask(port, "client", "list") or "", re.MULTILINE)
+    h.tell([port], "client", "kill", "id", max(clients, key=lambda client: int(client[1]), default=[0])[0])
+
+
+@rule(r"make room on (?:its|the) disk")
+def make_room(h, match):
+    free_disk(h.demo, h.server(match))
+
+
+@rule(r"(?:send|point) .*?(?:to|at) (\d{4,5})")
+def send_clients(h, match):
+    h.stage.pinned = int(match[1])

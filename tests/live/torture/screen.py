@@ -1,0 +1,67 @@
+"""A redoubt in a terminal of its own, as the operator of one incident has it. It is new, so no older news hides an OK."""
+import os
+import pathlib
+import re
+import subprocess
+import threading
+import time
+
+from demo import HOST, SECRETS, now_ms, wait_for
+
+SHEET = r"to go ahead|Esc closes|Esc leaves"
+
+
+def tmux(*words):
+    return subprocess.run(["tmux", "-u", "-L", os.environ["JUDGE_SOCKET"], *words], capture_output=True, encoding="utf-8",
+                          errors="replace", timeout=30, check=False).stdout
+
+
+class Screen:
+    """Records to NAME.rec, and writes line 2 to NAME.screen four times a second."""
+
+    def __init__(self, name, port):
+        path = pathlib.Path(os.environ["JUDGES"]) / name
+        self.session, self.line, self.over = name.replace(".", "-"), "", threading.Event()
+        tmux("new-session", "-d", "-s", self.session, "-x", "200", "-y", "60", "env", f"REDISCLI_AUTH={SECRETS['data']}",
+             f"REDOUBT_SENTINEL_AUTH={SECRETS['sentinel']}", f"XDG_STATE_HOME={path}.state", os.environ["REDOUBT"], "-c", "/dev/null",
+             "--no-history", "--record", f"{path}.rec", "--interval", "1", f"{HOST}:{port}")
+        self.reader = threading.Thread(target=self.read, args=(f"{path}.screen",), daemon=True)
+        self.reader.start()
+
+    def read(self, file):
+        with open(file, "w", buffering=1, encoding="utf-8") as looks:
+            while not self.over.wait(0.25):
+                self.line = tmux("capture-pane", "-p", "-S", "1", "-E", "1", "-t", self.session).strip()
+                print(now_ms(), self.line, file=looks)
+
+    def text(self):
+        return tmux("capture-pane", "-p", "-t", self.session)
+
+    def shows(self, pattern, seconds):
+        return wait_for(seconds, lambda: re.search(pattern, self.text()))
+
+    def keys(self, *keys):
+        tmux("send-keys", "-t", self.session, *keys)
+
+    def confirm(self):
+        """Confirm the sheet that is opening, in the mode that it offers. Return whether that was possible, and the screen."""
+        time.sleep(0.8)  # a sheet hears nothing in its first half second
+        asked = self.shows(r"Type (.+?)(?: to go ahead|, then Enter)|Enter to go ahead", 4)
+        sheet = self.text()
+        if asked:
+            if asked[1]:
+                self.keys("-l", asked[1])
+                self.shows("> " + re.escape(asked[1]), 3)
+            self.keys("Enter")
+            self.shows("Esc closes|the action continues", 3)
+        if re.search(SHEET, self.text()):
+            self.keys("Escape")
+        return bool(asked), sheet
+
+    def close(self):
+        """Return whether redoubt was still running."""
+        self.over.set()
+        self.reader.join()
+        alive = bool(self.text())
+        tmux("kill-session", "-t", self.session)
+        return alive
