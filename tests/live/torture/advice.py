@@ -7,7 +7,7 @@ from mending import WATCHED, free_disk
 
 RULES = []
 PORTS = r"((?:\d{4,5}(?:, | or | and )?)+)"
-FOR_A_PERSON = re.compile(r"(?i)(look at|check|see why|find|ACL LOG|restore a backup|copy the append|upgrade|spread the|decide|"
+FOR_A_PERSON = re.compile(r"(?i)(if |look at|check|see why|find|ACL LOG|restore a backup|copy the append|upgrade|spread the|decide|"
                           r"(give|update) (it|them|that|the client)\b.* password|start or repair)")
 
 

@@ -147,6 +147,13 @@ def port_in(line):
     return int(re.search(r":(\d+)@", line[1])[1])
 
 
+def ranges_of(line):
+    return [range(int(ends[0]), int(ends[-1]) + 1) for ends in (word.split("-") for word in line[8:] if word[0] != "[")]
+
+
+def slots_of(line):
+    return {slot for slots in ranges_of(line) for slot in slots}
+
+
 def has_slot(line, slot):
-    ranges = (word.split("-") for word in line[8:] if word[0] != "[")
-    return any(int(ends[0]) <= slot <= int(ends[-1]) for ends in ranges)
+    return any(slot in slots for slots in ranges_of(line))

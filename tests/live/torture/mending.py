@@ -2,7 +2,7 @@
 import contextlib
 import time
 
-from demo import HOST, NAME, SECRETS, note, now_ms, port_in
+from demo import HOST, NAME, SECRETS, note, now_ms, port_in, slots_of
 from writers import FELT, last_success
 
 SETTINGS = {"maxmemory": "64mb", "maxmemory-policy": "allkeys-lru", "replica-ignore-maxmemory": "yes", "maxclients": 1000,
@@ -63,6 +63,9 @@ def mend_cluster(demo, waited_s):
     if len(own) < len(demo.data):
         return False
     ids, well = {line[0] for line in own.values()}, True
+    if orphans := [port for port, line in own.items() if line[3] != "-" and line[3] not in ids]:
+        demo.ask(orphans[0], "cluster", "failover", "takeover")
+        return False
     for port, lines in lists.items():
         known = {line[0] for line in lines}
         commands = [("cluster", "forget", line[0]) for line in lines if line[0] not in ids and "handshake" not in line[2]]
@@ -72,10 +75,14 @@ def mend_cluster(demo, waited_s):
         if commands:
             demo.ask_all(port, commands)
         well &= not commands and not open_slots and not any("fail" in line[2] or port_in(line) == 0 for line in lines)
+    empty = [port for port, line in own.items() if line[3] == "-" and not line[8:]]
+    if well and (unowned := set(range(16384)).difference(*map(slots_of, own.values()))):
+        demo.ask((empty or [port for port, line in own.items() if line[8:]])[0], "cluster", "addslots", *unowned)
+        return False
     owners = [line[0] for line in own.values() if line[8:]]
     followed = [line[3] for line in own.values()]
     spare = [port for port, line in own.items() if not line[8:] and (line[3] not in owners or followed.count(line[3]) > 1)]
-    for port, owner in zip(spare[:1], (owner for owner in owners if owner not in followed)):
+    for port, owner in zip(spare[:1] if well else [], (owner for owner in owners if owner not in followed)):
         demo.ask(port, "cluster", "replicate", owner)
     return well and not spare and all("cluster_state:ok" in str(demo.ask(port, "cluster", "info")) for port in demo.data)
 

@@ -149,10 +149,13 @@ class Call:
         except advice.Refused as why:
             self.report("impossible", line, at, step=step, why=[str(why)], sheets=hands.sheets)
             return False
-        found = self.harm(before, at, any(moves_master for _, _, moves_master in steps))
+        moves_master = any(moves for _, _, moves in steps)
+        found = self.harm(before, at, moves_master)
         excused = set(self.harms)
         if not all(before["claims"].values()):  # a cluster refuses all keys some seconds after it lost a master
             excused.add("applications")
+        if not moves_master and self.holdings.masters != before["masters"]:  # the servers' own failover
+            excused.add("new writes")
         if "press f" in step:
             excused.discard("two masters")
         own = [HARMS[harm].format(what) for harm, what in found.items() if harm not in excused]
@@ -161,14 +164,17 @@ class Call:
                     why=own or [HARMS[harm].format(what) for harm, what in found.items()])
         return True
 
+    def is_healthy(self, tag, port):
+        """A master is healthy if it takes a write, or if only its cluster is down."""
+        return self.demo.ask(port, "set", f"{{{tag}}}:healthy", 1) == "OK" or (
+            "cluster_state:fail" in str(self.demo.ask(port, "cluster", "info")) and self.demo.info(port).get("loading") == "0")
+
     def before(self):
         held, demo = self.holdings, self.demo
         held.look()
-        healthy = {tag: port for tag, port in held.masters.items()
-                   if held.claims[tag] == [port] and (tag != self.stage.tag or port != self.stage.master
-                                                     or not failing(demo.kind, 1500))}
+        healthy = {tag: port for tag, port in held.masters.items() if held.claims[tag] == [port] and self.is_healthy(tag, port)}
         return {"held": {tag: held.of_all(tag) for tag in demo.tags}, "claims": held.claims, "healthy": healthy,
-                "failing": failing(demo.kind, 1000)}
+                "masters": held.masters, "failing": failing(demo.kind, 1000)}
 
     def harm(self, before, at, moves_master):
         """Watch until all is well or the time is up. Return {harm: its figures}."""

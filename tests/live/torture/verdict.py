@@ -77,23 +77,24 @@ def stretches(looks, holds):
 
 
 def is_back_off(outage, begin, end, plain, looks):
-    """A failure is the library's own if real trouble began it, and from begin to end no server refused it or a plain client."""
-    refused = sum(max(0, min(end, other.end - TURN_MS) - max(begin, other.begin)) > LIMIT_MS for other in plain)
+    """A failure is the library's own if real trouble began it, and the servers refused neither it nor a plain client afterwards."""
+    refused = any(other is not outage and other.begin < end and other.end - TURN_MS > begin + LIMIT_MS for other in plain)
     answers = [at for at, text in outage.errors if begin + LIMIT_MS < at <= end and FROM_A_SERVER.search(text)]
     trouble = any(other.begin <= begin and outage.begin - LIMIT_MS <= other.end for other in plain) or any(
         outage.begin - LIMIT_MS <= at < begin and not WELL.match(line) for at, line in looks)
-    closed = outage.errors and outage.errors[-1][0] <= begin + JOIN_MS  # it lost a connection, and sleeps since
+    closed = bool(outage.errors) and outage.errors[-1][0] <= begin + JOIN_MS  # it lost a connection, and sleeps since
     return not refused and not answers and (trouble or closed) and "guest" not in outage.who
 
 
 def wrongly_well(screen, looks, plain, applications):
+    witnesses = plain + [one for one in applications if ".redis-py." in one.who and one.errors]  # it never sleeps
     for stretch in stretches(looks, WELL.match):
         times, found = [at for at, _ in stretch], {}
         for outage in plain + applications:
             inside = stretch[bisect.bisect_left(times, outage.begin):bisect.bisect_right(times, outage.end - TURN_MS)]
             begin = max(times[0], outage.begin)
             if inside and inside[-1][0] - begin > LIMIT_MS:
-                own = outage in applications and is_back_off(outage, begin, inside[-1][0], plain, looks)
+                own = outage in applications and is_back_off(outage, begin, inside[-1][0], witnesses, looks)
                 key = next((key for key in found if key[0] == own and abs(key[1] - begin) < LIMIT_MS), (own, begin))
                 found.setdefault(key, []).append((outage, inside[-1][0] - begin, inside[-1]))
         for (own, _), all_of_them in found.items():

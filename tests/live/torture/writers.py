@@ -8,6 +8,7 @@ import logging
 import os
 import pathlib
 import random
+import re
 import shutil
 import socket
 import subprocess
@@ -21,7 +22,7 @@ from demo import HOST, NAME, SECRETS, TAGS, nodes, now_ms, ports_of
 
 FELT = pathlib.Path(os.environ["FELT"])
 TIMEOUTS = {"socket_timeout": 1, "socket_connect_timeout": 1}
-STANDSTILL_MS = 45000
+STANDSTILL_MS = 35000
 PORTS, resolve = set(nodes()), socket.getaddrinfo
 
 
@@ -42,7 +43,7 @@ def say(name, what):
 
 def last_success(name):
     """Return when the application last did its work; 0 if not lately."""
-    with open(FELT / name, "rb") as file:
+    with open(FELT / name, "a+b") as file:
         file.seek(max(0, file.seek(0, os.SEEK_END) - 60000))
         lines = [line.split() for line in file.readlines()[1:]]
     return max((int(line[0]) for line in lines if len(line) == 2 and line[1].isdigit()), default=0)
@@ -79,18 +80,23 @@ def cluster_client():
 
 
 def cluster_writer(tag):
-    """Return a writer that takes a new client after an error, and every ten seconds as workers do that are recycled."""
-    client, born = None, 0
+    """Return a writer that reads the map of slots every ten seconds, and takes a new client when the old one gives up."""
+    client, mapped = None, 0
 
     def write(number):
-        nonlocal client, born
-        if number - born > 10000:
+        nonlocal client, mapped
+        try:
+            if not client:
+                client, mapped = cluster_client(), number
+            elif number - mapped > 10000:
+                mapped = number
+                client.nodes_manager.initialize()
+            client.zadd(f"{{{tag}}}:redis-py", {number: number})
+        except redis.exceptions.RedisClusterException:
             if client:
                 client.disconnect_connection_pools()
-            client, born = cluster_client(), number
-        born, since = 0, born
-        client.zadd(f"{{{tag}}}:redis-py", {number: number})
-        born = since
+            client = None
+            raise
 
     return write
 
@@ -104,6 +110,8 @@ def supervise(names, command):
         with subprocess.Popen(["setpriv", "--pdeathsig", "KILL", *command], cwd=pathlib.Path(__file__).parent) as child:
             while child.poll() is None and now_ms() - max(begun, min(map(last_success, names))) < STANDSTILL_MS:
                 time.sleep(2)
+                if any(now_ms() - last_success(re.sub(r"\..*\.", ".redis-py.", name)) > 2000 for name in names):
+                    begun = now_ms()  # it is not the program's fault
             why = "stood still" if child.poll() is None else "ended"
             child.kill()
         for name in names:
@@ -112,6 +120,7 @@ def supervise(names, command):
 
 def main(kind):
     logging.getLogger("redis.cluster").disabled = True  # a traceback for every retry
+    sys.unraisablehook = lambda _: None  # and one for every node of a client that could not be made
 
     def run(*words):
         threading.Thread(target=words[0], args=words[1:]).start()
