@@ -64,11 +64,11 @@ class Hands:
             raise Refused(f"{' '.join(map(str, words[:2]))} fails at {ports}")
 
     def confirm(self):
-        confirmed, sheet = self.screen.confirm()
-        self.sheets.append(sheet)
+        confirmed, *sheets = self.screen.confirm()
+        self.sheets += sheets
         if not confirmed:
-            why = re.search(r"(Cannot be done now|Not now)[^│]*", sheet)
-            raise Refused(why[0].strip() if why else "no sheet asks to be confirmed")
+            why = re.search(r"(Cannot be done now|Not now|not sent)[^│]*", sheets[-1])
+            raise Refused(why[0].strip() if why else "no sheet could be confirmed")
 
 
 @rule(rf"start (?:Sentinels? )?{PORTS}(?:.*? as (?:a )?replicas? of (\d+))?", moves_master=True)
@@ -89,11 +89,10 @@ def stop(h, match):
     h.demo.do("kill", int(match[1]))
 
 
-@rule(r"(?:press )?([fa])\b(?! [^t])|press ([fa])\b", moves_master=True)
+@rule(r"press ([fa])\b", moves_master=True)
 def press(h, match):
-    key = match[1] or match[2]
-    h.screen.keys(key)
-    if key == "a":
+    h.screen.keys(match[1])
+    if match[1] == "a":  # the menu opens on what is advised
         time.sleep(0.8)
         h.screen.keys("Enter")
     h.confirm()

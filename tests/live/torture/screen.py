@@ -9,6 +9,7 @@ import time
 from demo import HOST, SECRETS, now_ms, wait_for
 
 SHEET = r"to go ahead|Esc closes|Esc leaves"
+ASKS = r"Type (.+?)(?: to go ahead|, then Enter)|Enter to go ahead"
 
 
 def tmux(*words):
@@ -44,19 +45,22 @@ class Screen:
         tmux("send-keys", "-t", self.session, *keys)
 
     def confirm(self):
-        """Confirm the sheet that is opening, in the mode that it offers. Return whether that was possible, and the screen."""
+        """Confirm the sheet that is opening, in the mode that it offers. Return whether it was sent, and the screen before and after."""
         time.sleep(0.8)  # a sheet hears nothing in its first half second
-        asked = self.shows(r"Type (.+?)(?: to go ahead|, then Enter)|Enter to go ahead", 4)
-        sheet = self.text()
-        if asked:
-            if asked[1]:
-                self.keys("-l", asked[1])
-                self.shows("> " + re.escape(asked[1]), 3)
-            self.keys("Enter")
-            self.shows("Esc closes|the action continues", 3)
-        if re.search(SHEET, self.text()):
+        asked, before, sent = self.shows(ASKS, 4), self.text(), False
+        for _ in range(3):  # a sheet whose facts have changed asks again
+            if asked and not sent:
+                if asked[1]:
+                    self.keys("C-u")
+                    self.keys("-l", asked[1])
+                    self.shows("> " + re.escape(asked[1]), 3)
+                self.keys("Enter")
+                sent = wait_for(2, lambda: not re.search(f"{ASKS}|Cannot be done now", self.text()))
+                asked = re.search(ASKS, self.text())
+        if re.search(SHEET, after := self.text()):
             self.keys("Escape")
-        return bool(asked), sheet
+            wait_for(2, lambda: not re.search(SHEET, self.text()))
+        return sent, before, after
 
     def close(self):
         """Return whether redoubt was still running."""
