@@ -150,7 +150,7 @@ class Call:
             self.report("impossible", line, at, step=step, why=[str(why)], sheets=hands.sheets)
             return False
         moves_master = any(moves for _, _, moves in steps)
-        found = self.harm(before, at, moves_master)
+        found = self.harm(before, at, moves_master, "press f" in step)
         excused = set(self.harms)
         if not all(before["claims"].values()):  # a cluster refuses all keys some seconds after it lost a master
             excused.add("applications")
@@ -176,7 +176,7 @@ class Call:
         return {"held": {tag: held.of_all(tag) for tag in demo.tags}, "claims": held.claims, "healthy": healthy,
                 "masters": held.masters, "failing": failing(demo.kind, 1000)}
 
-    def harm(self, before, at, moves_master):
+    def harm(self, before, at, moves_master, fails_over):
         """Watch until all is well or the time is up. Return {harm: its figures}."""
         demo, held, found, begun, doubled = self.demo, self.holdings, {}, time.monotonic(), 0
         while (seconds := time.monotonic() - begun) < WATCH_S[1]:
@@ -186,6 +186,8 @@ class Call:
             doubled = doubled + 1 if twice else 0
             if doubled > 2 and moves_master:
                 found["two masters"] = twice
+            if fails_over and demo.masters() == before["masters"]:
+                continue
             other_advice = advice.todo_of(self.line) and failing(demo.kind, 3000) <= before["failing"] and seconds > 2 * WATCH_S[0]
             if seconds > WATCH_S[0] and not twice and (all_served(demo.kind) or other_advice):
                 break
