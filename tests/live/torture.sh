@@ -178,6 +178,7 @@ storm() {
 		esac
 		ACTS=$((ACTS + 1))
 	done
+	move screen_keys Escape
 	mend_all
 	faults_mend all
 	rm "$JUDGES/storm"

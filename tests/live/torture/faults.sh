@@ -35,7 +35,11 @@ node_folder() {
 
 fault_memory() { at_node "$1" config set maxmemory 1 && later "$2" "$1" config set maxmemory 0; }
 fault_replicas() { at_node "$1" config set min-replicas-to-write 9 && later "$2" "$1" config set min-replicas-to-write 0; }
-fault_clients() { at_node "$1" config set maxclients 1 && later "$2" "$1" config set maxclients 1000; }
+# The undo needs the same connection: a full server takes no new one.
+fault_clients() {
+	({ echo config set maxclients 1 && sleep "$2" && echo config set maxclients 1000; } | timeout 20 "$BREAK" cli "$1" &)
+	later "$2" "$1" ping
+}
 fault_pause() { at_node "$1" client pause $(($2 * 500)) WRITE; }
 fault_script() {
 	(timeout 20 "$BREAK" cli "$1" eval 'while true do end' 0 >/dev/null 2>&1 &)

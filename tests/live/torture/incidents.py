@@ -53,9 +53,9 @@ class Stage:
 
         self.background(loop)
 
-    def guest(self, name, write):
+    def guest(self, name, write, pause=0.1):
         """Run one more application, which judges like the others."""
-        self.background(writers.keep_writing, f"{self.demo.kind}.guest-{name}.{self.tag}", write, 0.1, self.over)
+        self.background(writers.keep_writing, f"{self.demo.kind}.guest-{name}.{self.tag}", write, pause, self.over)
 
     def favour(self):
         """Make self.replica the successor."""
@@ -206,6 +206,12 @@ def endless_script(s):
 
 
 @incident()
+def forgotten_pause(s):
+    s.demo.tell(s.master, "client", "pause", 30000, "write")
+    yield 8
+
+
+@incident()
 def out_of_memory(s):
     s.demo.config(s.master, maxmemory_policy="noeviction", maxmemory=s.used(s.master) // 3)
     yield 8
@@ -332,6 +338,7 @@ def replicas_die_after_failover(s):
 def redirects_nowhere(s):
     for port in s.demo.data:
         s.demo.config(port, cluster_preferred_endpoint_type="hostname")
+    s.guest("new-client", writers.cluster_writer(s.tag, "guest"), 0.5)  # the others know their way already
     yield 16
 
 

@@ -100,12 +100,18 @@ def fill(demo):
 def mend(demo):
     """Return whether servers and applications are well again."""
     note(f"{demo.kind}: mending")
-    begun, unmended = time.monotonic(), set(demo.ports)
+    begun, unmended, restarted = time.monotonic(), set(demo.ports), set()
     while (waited_s := time.monotonic() - begun) < SETTLE_S:
         for port in demo.ports:
             free_disk(demo, port)
             if verb := {"down": "start", "paused": "resume"}.get(demo.state(port)):
                 demo.do(verb, port)
+        if waited_s > 20 and unmended - restarted:  # a server may be too full to let us in
+            restarted |= unmended
+            for port in unmended.intersection(demo.data):
+                demo.do("kill", port)
+                demo.edit(port, maxclients=None, key_load_delay=None)
+                demo.do("start", port)
         unmended = {port for port in unmended if not (
             mend_node(demo, port) if port in demo.data else demo.ask(port, "sentinel", "set", NAME, *WATCHED))}
         well = (mend_cluster if demo.kind == "cluster" else mend_sentinels)(demo, waited_s)

@@ -34,6 +34,8 @@ def resolve_demo_only(host, port, *rest, **more):
 
 
 socket.getaddrinfo = resolve_demo_only
+logging.getLogger("redis.cluster").disabled = True  # it prints a traceback for every retry
+sys.unraisablehook = lambda _: None  # and one for every node of a client that could not be made
 
 
 def say(name, what):
@@ -79,19 +81,15 @@ def cluster_client():
     return None
 
 
-def cluster_writer(tag):
-    """Return a writer that reads the map of slots every ten seconds, and takes a new client when the old one gives up."""
-    client, mapped = None, 0
+def cluster_writer(tag, name="redis-py"):
+    """Return a writer that takes a new client when the old one gives up."""
+    client = None
 
     def write(number):
-        nonlocal client, mapped
+        nonlocal client
         try:
-            if not client:
-                client, mapped = cluster_client(), number
-            elif number - mapped > 10000:
-                mapped = number
-                client.nodes_manager.initialize()
-            client.zadd(f"{{{tag}}}:redis-py", {number: number})
+            client = client or cluster_client()
+            client.zadd(f"{{{tag}}}:{name}", {number: number})
         except redis.exceptions.RedisClusterException:
             if client:
                 client.disconnect_connection_pools()
@@ -119,9 +117,6 @@ def supervise(names, command):
 
 
 def main(kind):
-    logging.getLogger("redis.cluster").disabled = True  # a traceback for every retry
-    sys.unraisablehook = lambda _: None  # and one for every node of a client that could not be made
-
     def run(*words):
         threading.Thread(target=words[0], args=words[1:]).start()
 
