@@ -8,7 +8,7 @@ from mending import WATCHED, free_disk
 RULES = []
 PORTS = r"((?:\d{4,5}(?:, | or | and )?)+)"
 FOR_A_PERSON = re.compile(r"(?i)(if |look at|check|see why|find|ACL LOG|restore a backup|copy the append|upgrade|spread the|decide|"
-                          r"(give|update) (it|them|that|the client)\b.* password|start or repair)")
+                          r"see ACL LOG|start or repair)")
 
 
 class Refused(Exception):
@@ -30,7 +30,7 @@ def todo_of(line):
 def steps_of(way):
     """Return a (match, function, moves_master) for each step that is understood, and the text of the others."""
     known, unknown = [], []
-    for step in re.split(r"; |,? then |, and (?=[a-zA-Z])", way):
+    for step in re.split(r"; |,? then |, and (?=[a-zA-Z:])", way):
         found = [(match, *rest) for pattern, *rest in RULES if (match := pattern.match(step))]
         known += found[:1]
         unknown += [] if found else [step]
@@ -98,12 +98,13 @@ def press(h, match):
     h.confirm()
 
 
-@rule(r".*?(?:type |\(|^):([a-z][a-z-]+(?: [a-z-]+ \d+)?)")
-def type_command(h, match):
-    h.screen.keys("-l", f":{match[1]}")
-    time.sleep(0.3)
-    h.screen.keys("Enter")
-    h.confirm()
+@rule(r"(?:.*?type |.*\()?(:[a-z].*)")
+def type_commands(h, match):
+    for line in re.findall(r":[a-z][a-z-]+(?: [a-z-]+ \d+)?", match[1]):
+        h.screen.keys("-l", line)
+        time.sleep(0.3)
+        h.screen.keys("Enter")
+        h.confirm()
 
 
 @rule(r"wait\b")
@@ -149,22 +150,22 @@ def monitor(h, _):
     h.tell(ports, "sentinel", "set", NAME, *WATCHED)
 
 
-@rule(r"(SCRIPT KILL|CLIENT UNPAUSE|FAILOVER ABORT|BGSAVE|BGREWRITEAOF|CONFIG REWRITE)\b")
+@rule(r"(?:end it by )?(SCRIPT KILL|CLIENT KILL ADDR [\d.:]+|REPLICAOF NO ONE|CLIENT UNPAUSE|FAILOVER ABORT|BGSAVE|BGREWRITEAOF|CONFIG REWRITE)\b")
 def command(h, match):
-    h.tell([h.server(match)], *match[1].split())
+    h.tell([h.server(match)], *re.sub(r"ADDR (\d+)$", rf"ADDR {HOST}:\1", match[1]).split())  # todo_of() drops the host
 
 
-@rule(r"CLUSTER MEET")
+@rule(r"(?:at (\d+): )?CLUSTER MEET(.*)")
 def meet(h, match):
-    port = (h.ports(h.line, h.demo.data) or [h.server(match)])[0]
-    others = h.ports(match.string) or [other for other in h.demo.data if h.demo.state(other) == "running"]
+    port = int(match[1]) if match[1] else (h.ports(h.line, h.demo.data) or [h.server(match)])[0]
+    others = h.ports(match[2]) or [other for other in h.demo.data if h.demo.state(other) == "running"]
     h.tell([port], "cluster", "meet", HOST, next((other for other in others if other != port), h.stage.master))
 
 
-@rule(r"close the client with the highest tot-mem")
+@rule(r"close the client with the highest (tot-mem|omem)")
 def close_client(h, match):
     port = h.server(match)
-    clients = re.findall(r"^id=(\d+) .* tot-mem=(\d+)", h.demo.ask(port, "client", "list") or "", re.MULTILINE)
+    clients = re.findall(rf"^id=(\d+) .* {match[1]}=(\d+)", h.demo.ask(port, "client", "list") or "", re.MULTILINE)
     h.tell([port], "client", "kill", "id", max(clients, key=lambda client: int(client[1]), default=[0])[0])
 
 
@@ -173,6 +174,16 @@ def make_room(h, match):
     free_disk(h.demo, h.server(match))
 
 
-@rule(r"(?:send|point) .*?(?:to|at) (\d{4,5})")
+@rule(r"(?:send|point) .*?(?:to|at) (?:(\d{4,5})|the master)")
 def send_clients(h, match):
-    h.stage.pinned = int(match[1])
+    h.stage.pinned = int(match[1]) if match[1] else h.demo.masters()[h.stage.tag]
+
+
+@rule(r"correct the password|give it the password")
+def correct_password(h, _):
+    h.stage.password = SECRETS["data"]
+
+
+@rule(r"stop (?:the KEYS client|report)")
+def stop_report(h, _):
+    h.stage.reports = False

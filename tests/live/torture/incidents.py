@@ -40,6 +40,7 @@ class Stage:
         self.replica = dice.choice(self.replicas) if self.replicas else None
         self.sentinels = dice.sample(demo.sentinels, len(demo.sentinels))
         self.pinned = self.master  # the address in the configuration of an application that asks no Sentinel
+        self.password, self.reports = "the-old-one", True  # of guests, until an advice changes them
 
     def background(self, function, *arguments):
         self.threads.append(threading.Thread(target=function, args=arguments, daemon=True))
@@ -169,8 +170,8 @@ def loading_replica(s):
 
 @incident()
 def old_password(s):
-    client = redis.Redis(HOST, s.master, password="the-old-one", **writers.TIMEOUTS)
-    s.guest("old-password", lambda number: client.set(f"{{{s.tag}}}:guest", number))
+    clients = {word: redis.Redis(HOST, s.master, password=word, **writers.TIMEOUTS) for word in (s.password, SECRETS["data"])}
+    s.guest("old-password", lambda number: clients[s.password].set(f"{{{s.tag}}}:guest", number))
     yield 14
 
 
@@ -194,7 +195,7 @@ def keys_loop(s):
         s.demo.ask_all(s.master, [("client", "setname", "report"), ("multi",), *[("keys", "*:*:*none*")] * count, ("exec",)], 10)
         count = max(10, min(count * 8, 20000, int(count * 1.4 / (time.monotonic() - begun))))
 
-    s.repeat(0.4, report)
+    s.repeat(0.4, lambda: s.reports and report())
     yield 14
 
 

@@ -95,14 +95,15 @@ class Call:
         time.sleep(0.3)
         self.line = self.screen.line
         served = all_served(self.demo.kind)
-        if not self.promised and not served and PROMISE.search(self.line):
-            named = re.search(r"(?:within|start in|another) (\d+) s|(\d+) s left", self.line)
+        other_advice = not re.match("wait|$", advice.todo_of(self.line))
+        if not self.promised and not served and not other_advice and PROMISE.search(self.line):
+            named = re.search(r"(?:within|start in|another|wait) (\d+) s|(\d+) s left", self.line)
             self.promised = (now_ms(), self.line, max(PATIENCE_S, int(named[1] or named[2]) + 15 if named else 0))
         elif self.promised:
             at, line, seconds = self.promised
             if served or re.search("^● |^RECOVERED|clients can write", self.line):
                 self.end_promise("promise kept")
-            elif not PROMISE.search(self.line) and "to do: " in self.line:
+            elif other_advice:
                 self.end_promise("promise withdrawn")
             elif now_ms() - at > seconds * 1000:
                 self.report("worse", line, at, why=[f"nothing came of waiting for {seconds} s"], after=self.line)
