@@ -19,7 +19,8 @@ WELL = re.compile(r"● (OK|RECOVERED)|OK |.*\bclients can write")
 REFUSING = re.compile(r"(NO (MASTER|WRITES|ANSWER|SERVICE)|PAUSED|FULL|CLUSTER DOWN|CRITICAL) |FAILOVER .*is down")
 # Clients feel nothing of danger to data, nor of a master that is back within a second.
 UNFELT = re.compile(r"NO ANSWER .* for 0 s|PAUSED .* for [01] s|second master|two masters|split brain|data|keys|lost its|loses")
-FROM_A_SERVER = re.compile(r"(?i)READ ?ONLY|WRONGPASS|invalid username|OOM|maxmemory|NOREPLICAS|MISCONF|LOADING|BUSY|max number|resolve")
+FROM_A_SERVER = re.compile(r"(?i)READ ?ONLY|WRONGPASS|invalid username|OOM|maxmemory|NOREPLICAS|MISCONF|LOADING|BUSY|max number|"
+                           r"resolve|Timeout")
 FLAGS = {"ok": "no OK stands while an application fails", "alarm": "no outage is announced while all clients are served",
          "worse": "no advice made anything worse", "redoubt ended": "every redoubt lives", "script failed": "the script works"}
 LISTS = {"back-off": "a library's own back-off under an OK, while plain clients were served",
