@@ -28,7 +28,7 @@ HARMS = {
     "master": "a healthy master was replaced: {}",
     "applications": "applications fail that worked before: {}",
 }
-PROMISE = re.compile(r"to do: wait\b|\babout to\b|^FAILOVER .*(takes over|being chosen)|will replace it|within \d+ s|can start in|"
+PROMISE = re.compile(r"to do: wait\b|\babout to\b|^FAILOVER .*(takes over|being chosen)|will replace it|(?<!reply )within \d+ s|can start in|"
                      r"for another \d+ s|\d+ s left")
 PATIENCE_S = 25  # with a promise that names no time; five times the demo's down-after
 WATCH_S = (5, 22)  # after an advice: at least, and while not all is well

@@ -3,6 +3,7 @@ import os
 import pathlib
 import re
 import subprocess
+import tempfile
 import threading
 import time
 
@@ -22,9 +23,11 @@ class Screen:
 
     def __init__(self, name, port):
         path = pathlib.Path(os.environ["JUDGES"]) / name
+        own = tempfile.mkdtemp(dir=path.parent)  # or it hears from other redoubts of writes that were lost before
         self.session, self.line, self.over = name.replace(".", "-"), "", threading.Event()
         tmux("new-session", "-d", "-s", self.session, "-x", "200", "-y", "60", "env", f"REDISCLI_AUTH={SECRETS['data']}",
-             f"REDOUBT_SENTINEL_AUTH={SECRETS['sentinel']}", f"XDG_STATE_HOME={path}.state", os.environ["REDOUBT"], "-c", "/dev/null",
+             f"REDOUBT_SENTINEL_AUTH={SECRETS['sentinel']}", f"XDG_STATE_HOME={own}", f"XDG_RUNTIME_DIR={own}",
+             os.environ["REDOUBT"], "-c", "/dev/null",
              "--no-history", "--record", f"{path}.rec", "--interval", "1", f"{HOST}:{port}")
         self.reader = threading.Thread(target=self.read, args=(f"{path}.screen",), daemon=True)
         self.reader.start()
