@@ -51,6 +51,8 @@ bool switchover_possible(const struct model *m, const struct group *g, char *why
 	why[0] = '\0';
 	if (!answers(master) || !node_says_master(master))
 		snprintf(why, size, "the master does not answer");
+	else if (master->info.loading == 1)
+		snprintf(why, size, "the master loads its data, and takes no writes");
 	else if (!node_version_from(master, 6, 2))
 		snprintf(why, size, "writes can be paused from Redis 6.2 on, the master runs %s",
 			 master->info.version);

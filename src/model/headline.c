@@ -135,16 +135,21 @@ static void say_problem(const struct telling *t, struct headline *h)
 	headline_advise(t, p, h);
 }
 
-/* Nobody replaces a master that loads. Its replicas have the newer data until it is done. */
+/* Sentinels do not replace a master that loads. Its replicas have the newer data until it is done. */
 static void say_loading(const struct telling *t, struct headline *h)
 {
 	struct forecast f;
 	char name[PROBLEM_NAME_BYTES];
 
 	say_problem(t, h);
+	if (t->d->kind == KIND_SENTINEL)
+		problem_write(
+		    &t->speech, &t->verdict->lead,
+		    "{node} loads its data{for}[, {count} %], and no automatic failover comes",
+		    h->text, sizeof(h->text));
 	problem_write(&t->speech, &t->verdict->lead, "wait[ {left}]", h->todo, sizeof(h->todo));
 	forecast_group(t->m, t->g, FORECAST_MANUAL, t->now_ms, &f, NULL);
-	if (t->d->kind == KIND_REPLICATION || f.eligible == 0)
+	if (t->d->kind != KIND_SENTINEL || f.eligible == 0)
 		return;
 	h->key = HEADLINE_FAILOVER;
 	if (f.candidate_id != 0)

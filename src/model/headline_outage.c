@@ -416,6 +416,7 @@ static bool tells_of_failovers(const struct telling *t, const struct headline *h
 	const struct problem_row *row = problem_row(t->verdict->lead.kind);
 
 	return h->unprotected || h->topic == HEADLINE_CHANGE || t->verdict->lead.of_master ||
+	       (t->verdict->lead.kind == PROBLEM_LOADING && h->health == HEALTH_CRITICAL) ||
 	       row->alert == TROUBLE_CLUSTER_DOWN || row->alert == TROUBLE_NO_FAILOVER;
 }
 

@@ -146,7 +146,7 @@ static void find_own_word(const struct model *m, const struct group *g, const st
 		problem_add(list, PROBLEM_LATE, n, n->link.last_reply_ms);
 	find_cluster_refusal(m, n, is_master, list);
 	find_wrong_role(m, g, n, now_ms, list);
-	find_claims(m, n, is_master && health_claim_is_grave(m, g), list);
+	find_claims(m, n, is_master && !node_is_former_master(n) && health_claim_is_grave(m, g), list);
 	find_replica_problems(m, n, now_ms, list);
 	find_storage_problems(m, g, n, list);
 	find_client_errors(m, g, n, list);

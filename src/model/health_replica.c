@@ -104,7 +104,7 @@ static void find_second_master(const struct model *m, const struct group *g, con
 	struct problem *p;
 
 	if (!stray_master_of(m, g, &stray) || stray.node_id != n->id) {
-		problem_add(list, kind, n, 0);
+		problem_add(list, kind, n, 0)->other_id = g->master_id;
 		return;
 	}
 	if (kept_grows_at(m, g, n->id))
@@ -114,6 +114,13 @@ static void find_second_master(const struct model *m, const struct group *g, con
 	p = problem_add(list, kind, n, stray.since_ms);
 	p->other_id = stray.master_id;
 	p->count = stray.bytes;
+}
+
+/* A cluster's replica that was just elected says master in INFO before its next CLUSTER NODES does. */
+static bool is_listed_as_replica(const struct node *n)
+{
+	return n->member->flags & CFLAG_SLAVE &&
+	       (n->member->self_ms == 0 || n->member->self_ms >= n->role_ms);
 }
 
 void find_wrong_role(const struct model *m, const struct group *g, const struct node *n,
@@ -131,7 +138,7 @@ void find_wrong_role(const struct model *m, const struct group *g, const struct 
 	    takeover_is_orphaned(m, g))
 		problem_add(list, PROBLEM_ORPHANED, n, 0);
 	if (is_master || n->info.role != ROLE_MASTER || group_promotes(m, g, n) ||
-	    (d->kind == KIND_CLUSTER && n->member && !(n->member->flags & CFLAG_SLAVE)))
+	    (d->kind == KIND_CLUSTER && n->member && !is_listed_as_replica(n)))
 		return;
 	find_second_master(m, g, n, list);
 }

@@ -68,7 +68,8 @@ void find_refusals(const struct model *m, const struct group *g, const struct no
 
 	if (n->is_sentinel)
 		return;
-	if (!g || model_node_resolve(m, g->master_id) != n->id) {
+	if (!g || model_node_resolve(m, g->master_id) != n->id ||
+	    (n->info.loading == 1 && node_is_former_master(n))) {
 		find_replica_refusals(n, list);
 		return;
 	}

@@ -74,7 +74,8 @@ NODE_PROBLEM(REPLICAS_FEW, .name = "replicas-few", .event = EVENT_WRITES_REFUSED
 	     .state = "NO WRITES", .alert = TROUBLE_NO_WRITES, .health = HEALTH_CRITICAL,
 	     .words = "refuses writes{age}: {refusal}[: {todo}]",
 	     .line = "{node} refuses writes{for}: {refusal}",
-	     .brief = "{node}{for}: too few replicas", .todo = "start or repair replicas")
+	     .brief = "{node}{for}: too few replicas",
+	     .todo = "[{start members}|repair its replicas, or lower min-replicas-to-write]")
 NODE_PROBLEM(PAUSED, .name = "paused", .event = EVENT_WRITES_REFUSED, .state = "PAUSED",
 	     .alert = TROUBLE_NO_WRITES, .health = HEALTH_CRITICAL,
 	     .words = "{what waits} paused{age}: {cure}",
@@ -135,7 +136,8 @@ PROBLEM(NODES_REFUSE, .name = "nodes-refuse", .alert = TROUBLE_CRITICAL, .health
 		 "{it|them} are refused")
 PROBLEM(SLOTS_UNCOVERED, .name = "slots-uncovered", .alert = TROUBLE_CRITICAL,
 	.health = HEALTH_CRITICAL,
-	.words = "{count} of 16384 slots {has|have} no owner: their keys are refused")
+	.words = "{count} of 16384 slots {has|have} no owner: their keys are refused",
+	.todo = "give {it|them} to a master: redis-cli --cluster fix")
 PROBLEM(PROBE_FAILS, .name = "probe-fails", .event = EVENT_CLIENT_OUTAGE, .alert = TROUBLE_CRITICAL,
 	.health = HEALTH_CRITICAL, .words = "clients cannot write: {probe}",
 	.brief = "clients cannot write")
@@ -302,8 +304,8 @@ NODE_PROBLEM(NOT_ASKED, .name = "not-asked", .health = HEALTH_UNKNOWN, .words = 
 NODE_PROBLEM(NO_INFO, .name = "no-info", .health = HEALTH_UNKNOWN, .words = "no INFO yet")
 NODE_PROBLEM(NO_INFO_AGAIN, .name = "no-info-again", .health = HEALTH_WARNING,
 	     .words = "connected again, no INFO yet")
-NODE_PROBLEM(LATE, .name = "late", .health = HEALTH_WARNING, .words = "no reply for {time}",
-	     .brief = "no reply")
+NODE_PROBLEM(LATE, .name = "late", .hurts = true, .health = HEALTH_WARNING,
+	     .words = "no reply for {time}", .brief = "no reply")
 NODE_PROBLEM(
     ALONE, .name = "alone", .health = HEALTH_WARNING,
     .words = "is alone in a new cluster of its own: its nodes.conf is lost[; {todo}]",

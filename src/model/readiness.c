@@ -334,16 +334,18 @@ static bool loads(const struct node *n)
 	return n != NULL && node_answers(n) && n->info.loading == 1;
 }
 
-/* LOADING counts as a sign of life (sentinel.c:sentinelPingReplyCallback), and a cluster's bus is served meanwhile. So the
- * master is not replaced, and a replica is chosen although it refuses REPLICAOF. */
+/* Sentinels take LOADING for a sign of life (sentinel.c:sentinelPingReplyCallback). So the master is not replaced, and a
+ * replica is chosen although it refuses REPLICAOF. In a cluster a node that loads does not answer the others. */
 static void judge_loading(struct weighing *w)
 {
 	const struct node *next = model_node(w->m, w->f.candidate_id);
-	if (w->d->kind == KIND_SENTINEL && loads(next))
+	if (w->d->kind != KIND_SENTINEL)
+		return;
+	if (loads(next))
 		readiness_against(w, (struct problem){ .kind = PROBLEM_NEXT_LOADS, .node_id = next->id,
 						       .needed = next->info.loading_eta_s > 1 ? next->info.loading_eta_s * 1000 : 0 },
 				  NULL);
-	if (w->d->kind == KIND_REPLICATION || !loads(model_node(w->m, w->g->master_id)))
+	if (!loads(model_node(w->m, w->g->master_id)))
 		return;
 	w->r->by_hand |= w->r->verdict != READY_NO;
 	readiness_against(w, (struct problem){ .kind = PROBLEM_MASTER_LOADS }, NULL);

@@ -142,6 +142,13 @@ static bool is_refused(const struct sentinel_view *v)
 	return any_ms != FACT_UNKNOWN && any_ms <= STILL_REPLIES_MS && good_ms > any_ms + 1000;
 }
 
+/* The Sentinels' word is some seconds old: by then the disk may have room again. */
+static bool refused_pings_lately(const struct node *master)
+{
+	return master->denials.misconf_ms != 0 &&
+	       master->info_at_ms - master->denials.misconf_ms <= STILL_REPLIES_MS;
+}
+
 enum { WILL_BE_REPLACED, LACKS_A_VOTE, HAS_NO_FAILOVER }; /* means[] of PROBLEM_SENTINEL_PASSWORD */
 
 static bool find_password_refused(const struct model *m, const struct group *g,
@@ -152,7 +159,7 @@ static bool find_password_refused(const struct model *m, const struct group *g,
 	struct service writes;
 	/* A full disk makes a master refuse PING like a write. */
 	writes_of(m, g, model_now_ms(m), &writes);
-	if (!sentinels_err(m, g) || writes.state == SERVICE_REFUSED)
+	if (!sentinels_err(m, g) || writes.state == SERVICE_REFUSED || refused_pings_lately(master))
 		return false;
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct sentinel_view *v = &g->views[i];

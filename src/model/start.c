@@ -85,8 +85,10 @@ struct found {
 	size_t count;
 	char names[NAMED_MOST][PROBLEM_NAME_BYTES];
 	const struct node *first,
-	    *below;   /* below: whose replicas some of them must be started as */
-	bool differs; /* they belong to several masters */
+	    *below; /* below: whose replicas some of them must be started as */
+	size_t below_count;
+	const struct node *old; /* the last of those */
+	bool differs;           /* they belong to several masters */
 	int64_t since_ms;
 };
 
@@ -118,6 +120,8 @@ static void find(const struct speech *s, const struct deployment *d, struct star
 		below = restart_below(s->m, n);
 		out->differs |= below && out->below && out->below != below;
 		out->below = below ? below : out->below;
+		out->old = below ? n : out->old;
+		out->below_count += below != NULL;
 		add_found(s, n, out);
 	}
 }
@@ -142,12 +146,23 @@ static void add_role(const struct speech *s, const struct found *f, bool many, c
 	/* The screen has no room for it. */
 	if (!s->names && f->below)
 		restart_way(f->below, way);
+	/* Of several only the old masters are meant. */
+	if (f->below && f->below_count < f->count) {
+		text_format(out + len, size - len, " (%s",
+			    f->below_count > 1 ? "old masters"
+					       : problem_name_node(s, f->old, master));
+		len = strlen(out);
+		many = f->below_count > 1;
+	}
 	if (f->differs)
 		text_format(out + len, size - len, " as replicas");
 	else if (f->below)
 		text_format(out + len, size - len, " as %s of %s%s%s",
 			    many ? "replicas" : "a replica", problem_name_node(s, f->below, master),
 			    way[0] ? ": " : "", way);
+	len = strlen(out);
+	if (f->below && f->below_count < f->count)
+		text_format(out + len, size - len, ")");
 }
 
 bool start_words(const struct speech *s, const struct deployment *d, struct start_who who,

@@ -342,6 +342,10 @@ static bool has_no_slots(const struct model *m, const struct node *n)
 static void judge_writes(const struct model *m, const struct group *g, struct service *s)
 {
 	const struct node *n = model_node(m, g->master_id);
+	if (n != NULL && node_answers(n) && n->info.loading == 1 && has_no_slots(m, n)) {
+		s->state = SERVICE_OK;
+		return;
+	}
 	if (judge_both(m, g, n, s) || cluster_down(n, s))
 		return;
 	if (n->info.role == ROLE_REPLICA || sentinels_misdirect(m, g)) {

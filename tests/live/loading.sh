@@ -38,9 +38,9 @@ wait_screen 'OK  clients can write' 60
 kill_node "$M"
 restart_node "$M" --loading-process-events-interval-bytes 1024 --key-load-delay 20000
 check "no failover comes while it loads" \
-	wait_screen "NO SERVICE  $M serves no client.* no automatic failover: a master that loads .* press f to promote $R now" 60
+	wait_screen "NO SERVICE  $M loads its data.* no automatic failover comes .* press f to promote $R now" 60
 screen_keys f
-sheet_listens; screen_text >&2; answer mymaster
+sheet_listens && answer mymaster
 wait_equal 60 "f promotes the replica" master info_field "$R" replication role
 equal "which has the newest data" yes "$(cli "$R" get newest)"
 finish

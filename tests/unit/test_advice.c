@@ -66,8 +66,7 @@ static void the_master_loads(void **state)
 	master_adds(&w, "loading:1\r\nloading_eta_seconds:50\r\n");
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
 			"master_link_status:down\r\nmaster_link_down_since_seconds:20\r\n");
-	assert_critical(&w, "NO SERVICE",
-			"no automatic failover: a master that loads its data is not replaced",
+	assert_critical(&w, "NO SERVICE", "21001 loads its data, and no automatic failover comes",
 			"wait 50 s");
 	assert_string_equal(line_of(&w).key_does, "promote 21002 now");
 	health_node(w.m, node_at(&w, 21002), w.now, &v);
@@ -340,6 +339,18 @@ static void keys_are_served_again_but_not_all(void **state)
 	world_end(&w);
 }
 
+static void a_replaced_master_that_loads_is_no_outage(void **state)
+{
+	struct world w = cluster_of(4, MASTER_A("myself,") MASTER_B("") MASTER_C("")
+					   LINE_MASTER(CID4, 7004, "", ",fail", 0, ""));
+
+	(void)state;
+	infof(&w, id_at(&w, 7004), INFO_HEAD "role:master\r\nloading:1\r\n", "cluster", 7004);
+	assert_int_equal(line_of(&w).health, HEALTH_WARNING);
+	assert_string_equal(line_of(&w).outage, "clients can write");
+	world_end(&w);
+}
+
 static void clients_are_redirected_to_nowhere(void **state)
 {
 	struct world w = cluster_world();
@@ -395,6 +406,7 @@ int main(void)
 	    cmocka_unit_test(all_nodes_have_new_addresses),
 	    cmocka_unit_test(masters_that_are_only_suspected_are_to_be_started),
 	    cmocka_unit_test(keys_are_served_again_but_not_all),
+	    cmocka_unit_test(a_replaced_master_that_loads_is_no_outage),
 	    cmocka_unit_test(clients_are_redirected_to_nowhere),
 	    cmocka_unit_test(one_master_has_all_slots),
 	    cmocka_unit_test(a_replica_came_back_without_its_file),
