@@ -83,9 +83,9 @@ static void master_add(struct agree_view *t, const struct view_context *c,
 	const struct sentinel_instance *f = &v->facts;
 	char flags[300], ping[UNITS_BYTES], info[UNITS_BYTES], ask[40];
 
-	say(t, STYLE_TEXT, -1, "the master", "%s; at that time last ping reply %s ago, last INFO %s ago",
+	say(t, STYLE_TEXT, -1, "the master", "%s; at that time last ping reply %s ago, last INFO %s%s",
 	    flags_text(f->flags, flags, sizeof(flags)), units_age(f->last_ok_ping_reply_ms, ping),
-	    units_age(f->info_refresh_ms, info));
+	    f->info_refresh_ms ? units_age(f->info_refresh_ms, info) : "never", f->info_refresh_ms ? " ago" : "");
 	if (f->failover_state[0])
 		say(t, STYLE_WARNING, -1, "failover state", "%s", f->failover_state);
 	if (v->ckquorum_at_ms)
@@ -128,7 +128,8 @@ static void replica_add(struct agree_view *t, const struct view_context *c,
 		       f->master_link_ok == 1	? "ok"
 		       : f->master_link_ok == 0 ? "down"
 						: "?",
-		       units_age(f->last_ok_ping_reply_ms, ping), units_age(f->info_refresh_ms, info));
+		       units_age(f->last_ok_ping_reply_ms, ping),
+		       f->info_refresh_ms ? units_age(f->info_refresh_ms, info) : "never");
 }
 
 static void peer_add(struct agree_view *t, const struct view_context *c, const struct member_view *p)

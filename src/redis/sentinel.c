@@ -170,6 +170,18 @@ static bool is_text(const struct reply *r)
 	return r->type == REPLY_STRING || r->type == REPLY_STATUS;
 }
 
+#define NEVER_MS INT64_C(1000000000000) /* 31 years */
+
+/* Makes 0 mean "never", and nothing else. Before 6.2.2 an instance that never answered INFO has the time since 1970 there;
+ * one that answered in this very millisecond has 0 in every version, and a run id. */
+static void settle_info_age(struct sentinel_instance *s)
+{
+	if (s->info_refresh_ms > NEVER_MS)
+		s->info_refresh_ms = 0;
+	else if (s->info_refresh_ms == 0 && s->run_id[0] != '\0')
+		s->info_refresh_ms = 1;
+}
+
 bool sentinel_instance_parse(struct sentinel_instance *out, const struct reply *map)
 {
 	struct instance_parse p = { .out = out };
@@ -198,6 +210,7 @@ bool sentinel_instance_parse(struct sentinel_instance *out, const struct reply *
 	 * empty ip, also in the name that is made of it (":6379"). */
 	if (!p.ip || !endpoint_set(&out->addr, p.ip->str, p.ip->len, p.port))
 		out->addr.port = (uint16_t)p.port;
+	settle_info_age(out);
 	return out->name[0] != '\0' || endpoint_is_set(&out->addr);
 }
 
