@@ -110,6 +110,7 @@ libmodel_a_SOURCES = \
 	src/model/health_replica.c \
 	src/model/health_repeats.c \
 	src/model/health_sentinel.c \
+	src/model/health_certificate.c \
 	src/model/health_storage.c \
 	src/model/health_writes.c \
 	src/model/hearsay.c src/model/hearsay.h \
@@ -125,6 +126,7 @@ libmodel_a_SOURCES = \
 	src/model/menu.h \
 	src/model/model.c src/model/model.h \
 	src/model/model_apply.c \
+	src/model/certificate.c src/model/certificate.h \
 	src/model/migrations.c src/model/migrations.h \
 	src/model/model_event.c \
 	src/model/model_private.h \
@@ -185,6 +187,7 @@ libredis_a_SOURCES = \
 	src/redis/error.c \
 	src/redis/field.c src/redis/field.h \
 	src/redis/info.c src/redis/info.h \
+	src/redis/certificate.c src/redis/certificate.h \
 	src/redis/migrations.c src/redis/migrations.h \
 	src/redis/slot_stats.c src/redis/slot_stats.h \
 	src/redis/parse.c src/redis/parse.h \
@@ -220,6 +223,7 @@ libnet_a_SOURCES = \
 	src/net/watch.c src/net/watch.h \
 	src/net/watch_address.c \
 	src/net/watch_clients.c \
+	src/net/watch_certificate.c \
 	src/net/watch_config.c \
 	src/net/watch_groups.c \
 	src/net/watch_hurry.c \

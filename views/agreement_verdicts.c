@@ -12,6 +12,7 @@
 #include "model/agreement_cluster.h"
 #include "model/kept_writes.h"
 #include "model/readiness.h"
+#include "model/successor.h"
 #include "views/agreement_private.h"
 
 #define DISSENT_LINES 12 /* of a cluster; the table has them all */
@@ -176,6 +177,18 @@ static void by_hand_add(struct agree_view *t, const struct view_context *c, cons
 			       f->candidate_id ? ", " : "", f->text);
 }
 
+static void drawbacks_add(struct agree_view *t, const struct view_context *c, const struct group *g,
+			  const struct forecast *f)
+{
+	char text[SUCCESSOR_TEXT_BYTES];
+	const struct node *n;
+	struct successor s;
+
+	for (size_t cursor = 0; (n = successor_next_drawback(c->model, g, f, &cursor, &s));)
+		agree_text_add(t, ABOUT_FORECAST, g->id, n->id, STYLE_WARNING, GLYPH_WARNING, 2, "%s",
+			       successor_words(n, &s, text, sizeof(text)));
+}
+
 static void forecast_add(struct agree_view *t, const struct view_context *c, const struct group *g)
 {
 	struct forecast *f = mem_alloc(sizeof(*f));
@@ -198,6 +211,7 @@ static void forecast_add(struct agree_view *t, const struct view_context *c, con
 		       GLYPH_ARROW, 0, "next: %s%s%s%s",
 		       f->candidate_id ? agree_addr(c->model, f->candidate_id, addr) : "",
 		       f->candidate_id ? ", " : "", why, risk);
+	drawbacks_add(t, c, g, f);
 	if (differ)
 		choices_add(t, c, g, f);
 	else if (f->candidate_id)

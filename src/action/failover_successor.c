@@ -175,9 +175,8 @@ static void say(struct action *a, const struct node *n, const struct successor *
 		const char *label)
 {
 	static const enum health healths[] = {
-	    [SUCCESSOR_ASKED] = HEALTH_UNKNOWN,
-	    [SUCCESSOR_UNSURE] = HEALTH_WARNING,
-	    [SUCCESSOR_COSTS] = HEALTH_WARNING,
+	    [SUCCESSOR_FORGETS] = HEALTH_WARNING, [SUCCESSOR_ASKED] = HEALTH_UNKNOWN,
+	    [SUCCESSOR_UNSURE] = HEALTH_WARNING,  [SUCCESSOR_COSTS] = HEALTH_WARNING,
 	    [SUCCESSOR_WORSE] = HEALTH_CRITICAL,
 	};
 	char text[SUCCESSOR_TEXT_BYTES];

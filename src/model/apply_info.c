@@ -54,6 +54,7 @@ static void bound_numbers(struct info_facts *f)
 				     &f->commands_processed, &f->net_input_bytes, &f->net_output_bytes,
 				     &f->errors_noauth, &f->errors_wrongpass, &f->errors_noperm, &f->fragmentation_bytes,
 				     &f->blocking_keys, &f->aof_size_bytes, &f->client_buffers_bytes,
+				     &f->replicated_bytes, &f->errors_err,
 				     &f->denied_channels };
 	for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++)
 		bound_number(numbers[i]);

@@ -66,6 +66,8 @@ struct info_facts {
 	char run_id[ID_BYTES];
 	char version[24];       /* valkey_version where given, else redis_version */
 	bool valkey;
+	char os[24];            /* its start: "Linux 6.1.0" */
+	int64_t has_config_file; /* 0, 1 */
 	enum server_mode mode;
 	int64_t server_time_us; /* of the server's clock, since 1970; 7.0+ */
 	int64_t uptime_s, connected_clients, blocked_clients, maxclients, rejected_connections;
@@ -111,6 +113,7 @@ struct info_facts {
 	int64_t priority;
 	int64_t replica_announced;
 	int64_t read_only;      /* replica: 0, 1 */
+	int64_t replicated_bytes; /* received as a replica since its start; 7.0+ */
 	int64_t connected_slaves;
 	char replid[ID_BYTES], replid2[ID_BYTES];
 	int64_t master_repl_offset, second_repl_offset;
@@ -121,6 +124,7 @@ struct info_facts {
 	int64_t errors_oom, errors_misconf, errors_noreplicas, errors_busy, errors_loading;
 	int64_t errors_clusterdown, errors_readonly, errors_masterdown;
 	int64_t errors_noauth, errors_wrongpass, errors_noperm;
+	int64_t errors_err;
 	int64_t denied_channels; /* SUBSCRIBE and PUBLISH that a user's ACL forbids; 7.0+ */
 	/* Sentinel */
 	int64_t sentinel_tilt;
@@ -268,11 +272,23 @@ struct slot_stats_facts {
 	size_t count;
 };
 
+/* What a TLS handshake showed. Seconds since 1970; 0: not known. */
+#define CERTIFICATE_S_MAX (INT64_C(1) << 38) /* beyond the year 9999 */
+struct certificate_dates { int64_t from_s, until_s; };
+struct certificate_facts {
+	struct certificate_dates server; /* of the certificate in its chain that expires first */
+	struct certificate_dates own;    /* of redoubt's client certificate */
+	bool of_issuer; /* that first one is an authority's */
+	bool verified;  /* not with --insecure */
+	bool refused;   /* by us, for another reason than its dates */
+};
+
 /* CLUSTER INFO. */
 struct cluster_info_facts {
 	bool state_ok;
 	int64_t slots_assigned, slots_ok, slots_pfail, slots_fail;
 	int64_t known_nodes, size, current_epoch, my_epoch;
+	int64_t migrations_running; /* atomic ones; Redis 8.4+ */
 };
 
 enum cluster_flag {

@@ -99,6 +99,23 @@ static void put_first(struct forecast *out, struct forecast_replica *best)
 	out->loss_bytes = out->replicas[0].loss_bytes;
 }
 
+/* From Valkey 9.2 on cluster-replica-priority ranks replicas as well. True if it cannot change their order. */
+static bool have_one_priority(const struct model *m, const struct forecast *f)
+{
+	int64_t first = 0;
+	for (size_t i = 0; i < f->rivals; i++) {
+		const struct node *n = model_node(m, f->replicas[i].node_id);
+		bool told = true;
+		int64_t priority = 0;
+		if (n != NULL && n->info.valkey && node_version_from(n, 9, 2))
+			priority = server_config_of(n, CONFIG_CLUSTER_PRIORITY, &told);
+		if (!told || (i > 0 && priority != first))
+			return false;
+		first = priority;
+	}
+	return true;
+}
+
 /* Of equal ones the smallest node id goes first in Valkey, in Redis chance: cluster_legacy.c:
  * clusterGetReplicaRank. */
 static void break_tie(const struct model *m, const struct group *g, struct forecast *out)
@@ -117,6 +134,11 @@ static void break_tie(const struct model *m, const struct group *g, struct forec
 	}
 	if (best == NULL)
 		return;
+	if (!have_one_priority(m, out)) {
+		text_format(out->text, sizeof(out->text),
+			    "a tie of %zu, cluster-replica-priority can decide", out->rivals);
+		return;
+	}
 	put_first(out, best);
 	out->rivals = 0;
 	text_format(out->text, sizeof(out->text), "a tie, the lowest node id wins");

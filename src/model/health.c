@@ -174,6 +174,7 @@ void problems_of_node(const struct model *m, const struct node *n, int64_t now_m
 	list->deployment_id = n->deployment_id;
 	list->group_id = n->group_id;
 	find_refusals(m, g, n, now_ms, list);
+	find_bad_certificate(m, n, is_master, now_ms, list);
 	if (is_master)
 		find_data_loss(m, g, n, now_ms, list);
 	if (n->link.state != LINK_UP) {

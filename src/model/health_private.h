@@ -24,6 +24,9 @@ void find_wrong_role(const struct model *m, const struct group *g, const struct 
 /* Its memory and its disk, while it serves its clients. */
 void find_storage_problems(const struct model *m, const struct group *g, const struct node *n,
 			   struct problems *list);
+/* Its TLS certificate has expired, or is refused. */
+void find_bad_certificate(const struct model *m, const struct node *n, bool is_master,
+			  int64_t now_ms, struct problems *list);
 /* Restarts, lost replicas and failed saves that happen again and again. */
 void find_node_repeats(const struct node *n, int64_t now_ms, struct problems *list);
 /* Some of its clients get errors. */

@@ -141,7 +141,7 @@ static void tell_price(const struct model *m, const struct group *g, const struc
 	struct successor s;
 	successor_of(m, g, to, true, &s);
 	move->why[0] = '\0';
-	if ((s.state == SUCCESSOR_COSTS || s.state == SUCCESSOR_UNSURE) && s.cure[0] != '\0')
+	if (s.state != SUCCESSOR_WORSE && s.cure[0] != '\0')
 		successor_words(to, &s, move->why, sizeof(move->why));
 }
 

@@ -10,12 +10,23 @@
 #include "model/cluster_private.h"
 
 #define KEPT_MS   600000 /* how long one that is over stays in the list */
-#define SILENT_MS 10000  /* without the source's word, the target's counts */
+#define SILENT_MS 10000  /* without word from the leading side, the other one's counts */
 
 /* Before that another save may run, whose keys are in the same field of INFO. */
 static bool is_snapshot(const char *state)
 {
 	return strcmp(state, "snapshotting") == 0;
+}
+
+bool migrations_are_imports(const struct node *n)
+{
+	return !n->info.valkey && node_version_from(n, 8, 4);
+}
+
+/* Returns the side whose word counts. n: either side. */
+static uint32_t leader_of(const struct slot_migration *g, const struct node *n)
+{
+	return migrations_are_imports(n) ? g->to : g->from;
 }
 
 /* --- the list ------------------------------------------------------------------------------------ */
@@ -89,7 +100,8 @@ static void tell(struct model *m, const struct deployment *d, const struct slot_
 	char a[ENDPOINT_TEXT_BYTES] = "?", b[ENDPOINT_TEXT_BYTES] = "?", age[UNITS_BYTES];
 	char slots[SLOTS_TEXT_BYTES], end[200] = "";
 	char detail[2 * ENDPOINT_TEXT_BYTES + SLOTS_TEXT_BYTES + 200];
-	bool failed = g->over_ms != 0 && strcmp(g->state, "success") != 0;
+	bool failed = g->over_ms != 0 && strcmp(g->state, "success") != 0 &&
+		      strcmp(g->state, "completed") != 0;
 	const struct slots_told told = all_slots(g);
 	struct event_args args = {.kind = g->over_ms != 0 ? EVENT_MIGRATION_OVER : EVENT_MIGRATION,
 				  .use_severity = failed,
@@ -138,24 +150,36 @@ static void note_keys(struct slot_migration *g, const struct node *source)
 	g->first_keys_ms = at_ms;
 }
 
+/* A Redis source calls each try failed or canceled, though its target goes on with the next. */
+static bool is_one_try(const struct model *m, const struct node *n, const struct migration_facts *f)
+{
+	const struct node *target = member_by_id(m, f->target);
+
+	return migrations_are_imports(n) && target && target != n &&
+	       target->link.state < LINK_FAILED;
+}
+
 static void take(struct model *m, struct deployment *d, const struct node *n,
 		 const struct migration_facts *f)
 {
 	struct slot_migration *g = find(d->cluster, f->name);
 	int64_t ended_ms = migration_has_ended(f) ? moment_of(m, n, f->updated_s) : 0;
 	bool source = strcmp(f->source, n->cluster_id) == 0;
-
+	bool leads = migrations_are_imports(n) ? strcmp(f->target, n->cluster_id) == 0 : source;
 	bool old = ended_ms != 0 && (d->complete_ms == 0 || ended_ms < d->complete_ms);
 
-	if (!g && old && m->now_ms - ended_ms >= KEPT_MS)
+	if (is_one_try(m, n, f) || (!g && old && m->now_ms - ended_ms >= KEPT_MS))
 		return;
 	if (!g) {
 		g = add(m, d->cluster, n, f);
 		if (ended_ms == 0)
 			tell(m, d, g);
-	} else if (g->over_ms != 0 || (!source && m->now_ms - g->heard_ms < SILENT_MS)) {
+	} else if (g->over_ms != 0 || (!leads && m->now_ms - g->heard_ms < SILENT_MS)) {
 		return;
 	}
+	if (leads &&
+	    member_id(m, f->source) != 0) /* an import goes on after a failover of its source */
+		g->from = member_id(m, f->source);
 	if (source && is_snapshot(g->state) && is_snapshot(f->state))
 		note_keys(g, n);
 	snprintf(g->state, sizeof(g->state), "%s", f->state);
@@ -185,7 +209,7 @@ static bool may_be_left_out(const struct migrations_facts *f)
 	return f->count == MIGRATIONS_MAX;
 }
 
-/* A source that was restarted knows nothing of what it had begun. */
+/* A server that was restarted knows nothing of what it had begun. */
 static void end_forgotten(struct model *m, const struct deployment *d, const struct node *n,
 			  const struct migrations_facts *f)
 {
@@ -194,13 +218,13 @@ static void end_forgotten(struct model *m, const struct deployment *d, const str
 	for (size_t i = 0; !may_be_left_out(f) && i < d->cluster->migration_count; i++) {
 		struct slot_migration *g = &d->cluster->migrations[i];
 
-		if (g->over_ms != 0 || model_node_resolve(m, g->from) != n->id ||
+		if (g->over_ms != 0 || model_node_resolve(m, leader_of(g, n)) != n->id ||
 		    is_listed(f, g->name))
 			continue;
 		snprintf(g->state, sizeof(g->state), "%s", full ? "ended" : "failed");
-		snprintf(g->message, sizeof(g->message), "%s",
-			 full ? "its source lists newer ones only"
-			      : "its source no longer knows of it");
+		snprintf(g->message, sizeof(g->message), "its %s %s",
+			 migrations_are_imports(n) ? "target" : "source",
+			 full ? "lists newer ones only" : "no longer knows of it");
 		finish(m, d, g, m->now_ms);
 	}
 }
@@ -234,19 +258,30 @@ void migrations_expire(struct model *m, struct deployment *d)
 	}
 }
 
-/* The source, or while it does not answer the target. */
+/* The leading side, or while that does not answer the other one. */
 static bool tells_of(const struct model *m, const struct slot_migration *g, const struct node *n)
 {
-	const struct node *from = model_node(m, g->from);
+	const struct node *leader = model_node(m, leader_of(g, n));
 
-	return from && node_answers(from) ? from == n : model_node_resolve(m, g->to) == n->id;
+	if (leader && node_answers(leader))
+		return leader == n;
+	return model_node_resolve(m, g->to) == n->id || model_node_resolve(m, g->from) == n->id;
 }
 
-bool migrations_wait_for(const struct model *m, const struct node *n, int64_t asked_bytes)
+int64_t migrations_mark(const struct node *n)
+{
+	if (!migrations_are_imports(n))
+		return n->info.slot_export_bytes;
+	return n->info.role == ROLE_MASTER ? n->cluster_info.my_epoch : 0;
+}
+
+bool migrations_wait_for(const struct model *m, const struct node *n, int64_t asked_mark)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
 
-	if (n->info.slot_export_bytes > 0 && n->info.slot_export_bytes != asked_bytes)
+	if (migrations_mark(n) > 0 && migrations_mark(n) != asked_mark)
+		return true;
+	if (n->cluster_info.migrations_running > 0 && n->info.role == ROLE_MASTER)
 		return true;
 	for (size_t i = 0; d && d->cluster && i < d->cluster->migration_count; i++)
 		if (d->cluster->migrations[i].over_ms == 0 &&
@@ -329,7 +364,10 @@ bool migrations_in_failover(const struct model *m, const struct node *master, ch
 		if (g->over_ms != 0 || (model_node_resolve(m, g->from) != master->id &&
 					model_node_resolve(m, g->to) != master->id))
 			continue;
-		text_format(out, size, "a migration of %u slots runs: this ENDS it", g->slots);
+		bool goes_on =
+		    migrations_are_imports(master) && model_node_resolve(m, g->to) != master->id;
+		text_format(out, size, "a migration of %u slots runs: this %s", g->slots,
+			    goes_on ? "starts it anew" : "ENDS it");
 		return true;
 	}
 	return false;

@@ -1,4 +1,4 @@
-/* Atomic slot migrations (Valkey 9): a master sends whole ranges of slots to another one, which gets them all at once at
+/* Atomic slot migrations (Valkey 9, Redis 8.4): a master sends whole ranges of slots to another one, which gets them all at once at
  * the end. Until then no slot is open, and CLUSTER NODES says nothing of it. */
 #ifndef MODEL_MIGRATIONS_H
 #define MODEL_MIGRATIONS_H
@@ -6,9 +6,14 @@
 #include "model/model.h"
 #include "model/slot_text.h"
 
-/* By its INFO this node has sent slots since it was asked last, or has not told how one ended. asked_bytes: all that it
- * had sent then. */
-bool migrations_wait_for(const struct model *m, const struct node *n, int64_t asked_bytes);
+/* True for Redis, where the target starts a migration, tries it again after a failure, and knows how it ended. In Valkey
+ * the source does. */
+bool migrations_are_imports(const struct node *n);
+/* Returns a number that changes with each migration, however short: the bytes that Valkey has sent, or the epoch of a Redis
+ * master, which it raises when it gets slots. */
+int64_t migrations_mark(const struct node *n);
+/* True if this node has news of a migration, or has not told how one ended. asked_mark: its mark when it was asked last. */
+bool migrations_wait_for(const struct model *m, const struct node *n, int64_t asked_mark);
 
 #define MIGRATION_TEXT_BYTES 200
 /* "1000 slots, 0-999"; of several ranges "1500 slots, first 0", for a row that has its progress as well */

@@ -222,6 +222,9 @@ struct node {
 	int64_t masters_listed;  /* ... and how many it watches */
 	int64_t config[CONFIG_COUNT]; /* its settings, read through server_config_of */
 	enum server_error config_refused; /* CONFIG GET is: NOPERM, or there is no such command; ERROR_NONE */
+	bool rewrites_fail;      /* each CONFIG REWRITE since its start has failed */
+	struct certificate_facts certificate;
+	int64_t certificate_s;   /* of that handshake, since 1970; 0: there was none */
 	struct info_facts info;  /* its own word; valid when info_at_ms != 0 */
 	int64_t info_at_ms;
 	int64_t role_ms;         /* since when it says this role, as far as we saw */

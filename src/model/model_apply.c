@@ -145,6 +145,9 @@ static void dispatch(struct model *m, const struct observation *obs, struct node
 	case ASK_CONFIG:
 		apply_config(m, obs, n);
 		break;
+	case ASK_REWRITES:
+		apply_rewrites(m, obs, n);
+		break;
 	case ASK_SENTINEL_HELLO:
 		apply_hello(m, obs, n);
 		break;
@@ -195,6 +198,8 @@ unsigned model_apply(struct model *m, const struct observation *obs)
 			apply_resolved(m, obs, n);
 		else if (obs->answer == ANSWER_OK)
 			way_own_address(m, obs, n);
+	} else if (obs->question == ASK_CERTIFICATE) {
+		apply_certificate(m, obs, n);
 	} else if (obs->question == ASK_MESSAGE) {
 		if (n->leads_to == 0) /* else that one's own connection has it */
 			apply_message(m, obs, n);

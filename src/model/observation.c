@@ -40,5 +40,5 @@ const char *link_state_name(enum link_state s)
 bool migration_has_ended(const struct migration_facts *f)
 {
 	return strcmp(f->state, "success") == 0 || strcmp(f->state, "failed") == 0 ||
-	       strncmp(f->state, "cancel", 6) == 0;
+	       strcmp(f->state, "completed") == 0 || strncmp(f->state, "cancel", 6) == 0;
 }

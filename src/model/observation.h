@@ -32,12 +32,14 @@ struct reply; /* redis/reply.h: the model never looks inside */
 	X(ASK_CLIENTS, "client list")                   /* do writes wait? Where INFO does not say */ \
 	X(ASK_RESOLVED, "resolved")                     /* the addresses of its host name, here */ \
 	X(ASK_STARTERS, "client list type normal")      /* who has just failed over by hand? */ \
-	X(ASK_MIGRATIONS, "cluster getslotmigrations")  /* atomic ones; Valkey 9 */                \
+	X(ASK_MIGRATIONS, "cluster getslotmigrations")  /* atomic ones; with an arg: as Redis names it */ \
 	X(ASK_SLOT_KEYS, "cluster countkeysinslot")     /* arg: an open slot */                    \
 	X(ASK_SLOT_STATS, "cluster slot-stats")         /* arg: the first slot and the last, with a blank between */ \
 	X(ASK_KEPT, "kept writes")                      /* what redoubt keeps of an old master's writes */ \
 	X(ASK_CULPRITS, "client list, picked")          /* which client writes to a replica, or does not read? */ \
-	X(ASK_ACL_LOG, "acl log, picked")               /* which client is refused? */
+	X(ASK_ACL_LOG, "acl log, picked")               /* which client is refused? */ \
+	X(ASK_REWRITES, "info commandstats")            /* does CONFIG REWRITE fail? */            \
+	X(ASK_CERTIFICATE, "certificate")               /* what a TLS handshake showed */
 
 enum question {
 #define X(id, name) id,
@@ -168,6 +170,8 @@ struct observation {
 		const struct slot_stats_facts *slot_stats;
 		const struct kept_facts *kept;
 		const struct culprits_facts *culprits;
+		bool rewrites_fail;
+		const struct certificate_facts *certificate;
 	} u;
 };
 

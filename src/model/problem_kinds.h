@@ -85,6 +85,21 @@ NODE_PROBLEM(FULL, .name = "full", .event = EVENT_WRITES_REFUSED, .state = "FULL
 	     .words = "refuses new clients{age}: {refusal}[: {todo}]",
 	     .line = "{node} refuses new clients{for}: {refusal}", .brief = "{node}{for}: full",
 	     .todo = "raise maxclients or close connections")
+NODE_PROBLEM(CERTIFICATE_EXPIRED, .name = "certificate-expired", .state = "EXPIRED",
+	     .alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
+	     .words = "takes no new clients: its certificate expired[ {left} ago][; {todo}]",
+	     .line = "{node} takes no new clients: its certificate expired[ {left} ago]",
+	     .brief = "certificate of {node} expired",
+	     .todo = "renew it[{in full}, then CONFIG SET tls-cert-file PATH with redis-cli "
+		     "--insecure; if it is a Sentinel, restart it]")
+NODE_PROBLEM(
+    AUTHORITY_EXPIRED, .name = "authority-expired", .state = "EXPIRED", .alert = TROUBLE_CRITICAL,
+    .health = HEALTH_CRITICAL,
+    .words =
+	"takes no new clients: the certificate of its authority expired[ {left} ago][; {todo}]",
+    .line = "{node} takes no new clients: the certificate of its authority expired[ {left} ago]",
+    .brief = "authority of {node} expired",
+    .todo = "renew it[{in full} for servers and clients, and restart redoubt with it]")
 NODE_PROBLEM(SECOND_MASTER, .name = "second-master", .state = "DATA LOSS",
 	     .alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL,
 	     .words = "second master{age}: loses [{bytes} of|its] writes",
@@ -343,6 +358,10 @@ NODE_PROBLEM(RESYNC_RUNS, .name = "resync-runs", .health = HEALTH_WARNING,
 NODE_PROBLEM(DISK_FAILS, .name = "disk-fails", .health = HEALTH_WARNING,
 	     .words = "its last save to disk failed[ ({failed saves})]; it takes writes",
 	     .brief = "its last save failed", .todo = "make room on its disk")
+NODE_PROBLEM(CERTIFICATE_REFUSED, .name = "certificate-refused", .health = HEALTH_WARNING,
+	     .words = "has a new certificate that we refuse: new clients may fail too[; {todo}]",
+	     .brief = "has a certificate that we refuse",
+	     .todo = "redoubt --once says why[{in full}; if that works, restart this redoubt]")
 NODE_PROBLEM(
     REPLICA_DISK, .name = "replica-disk", .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
     .words =

@@ -72,6 +72,13 @@ static bool cannot_save(const struct node *n)
 	       strcmp(n->info.rdb_last_bgsave_status, "err") == 0;
 }
 
+/* From 8.0 on a replica can buffer the writes of a full resync itself. */
+static bool may_buffer_at_replica(const struct node *n)
+{
+	return node_version_from(n, 8, 0) &&
+	       (n->info.role == ROLE_REPLICA || n->info.connected_slaves > 0);
+}
+
 bool server_config_matters(const struct model *m, const struct node *n, enum server_config c)
 {
 	if (n->info_at_ms == 0 || n->is_sentinel)
@@ -94,7 +101,21 @@ bool server_config_matters(const struct model *m, const struct node *n, enum ser
 	case CONFIG_BUFFER_HARD:
 	case CONFIG_BUFFER_SOFT:
 	case CONFIG_BUFFER_SOFT_S:
-		return n->info.role == ROLE_MASTER && n->info.connected_slaves > 0;
+		return (n->info.role == ROLE_MASTER && n->info.connected_slaves > 0) ||
+		       may_buffer_at_replica(n);
+	case CONFIG_RDB_CHANNEL:
+		return may_buffer_at_replica(n) && !n->info.valkey;
+	case CONFIG_DUAL_CHANNEL:
+		return may_buffer_at_replica(n) && n->info.valkey;
+	case CONFIG_DISKLESS:
+		return may_buffer_at_replica(n) && n->info.role == ROLE_MASTER;
+	case CONFIG_SYNC_BUFFER:
+		return may_buffer_at_replica(n) && n->info.role == ROLE_REPLICA && !n->info.valkey;
+	case CONFIG_IGNORES_MAXMEMORY:
+		return n->info.role == ROLE_REPLICA && n->info.maxmemory_bytes > 0;
+	case CONFIG_CLUSTER_PRIORITY:
+		return n->info.mode == MODE_CLUSTER && n->info.role == ROLE_REPLICA &&
+		       n->info.valkey && node_version_from(n, 9, 2);
 	case CONFIG_SAVES:
 		return cannot_save(n) || (n->info.role == ROLE_MASTER && n->info.aof_enabled == 0);
 	case CONFIG_ENDPOINTS:
@@ -155,4 +176,36 @@ void apply_config(struct model *m, const struct observation *obs, struct node *n
 			m->changed |= TOPIC_HEALTH;
 		n->config[c] = value;
 	}
+}
+
+/* --- the configuration file ----------------------------------------------------------------------- */
+
+static bool keeps_role_in_file(const struct node *n)
+{
+	return n->info_at_ms != 0 && n->info.mode == MODE_STANDALONE;
+}
+
+const char *server_config_unkept(const struct node *n)
+{
+	if (!keeps_role_in_file(n))
+		return NULL;
+	if (n->info.has_config_file == 0)
+		return "it has no configuration file";
+	return n->rewrites_fail ? "it cannot write its configuration file" : NULL;
+}
+
+/* A failed CONFIG REWRITE is counted as ERR. Before 7.0 all of CONFIG is counted as one command. */
+bool server_config_doubts_rewrites(const struct node *n, int64_t errors)
+{
+	if (n->rewrites_fail)
+		return true;
+	return keeps_role_in_file(n) && n->info.has_config_file == 1 &&
+	       node_version_from(n, 7, 0) && n->info.errors_err > 0 && n->info.errors_err != errors;
+}
+
+void apply_rewrites(struct model *m, const struct observation *obs, struct node *n)
+{
+	if (n->rewrites_fail != obs->u.rewrites_fail)
+		m->changed |= TOPIC_HEALTH;
+	n->rewrites_fail = obs->u.rewrites_fail;
 }

@@ -16,6 +16,7 @@
 	X(CONFIG_READS_WHEN_DOWN, "cluster-allow-reads-when-down", "", 0)                          \
 	X(CONFIG_STOP_WRITES, "stop-writes-on-bgsave-error", "", 1)                                \
 	X(CONFIG_HAND_OVER, "cluster-manual-failover-timeout", "", 5000) /* ms; Valkey 8.1 */      \
+	X(CONFIG_CLUSTER_PRIORITY, "cluster-replica-priority", "", 0)    /* Valkey 9.2 */          \
 	/* the doctor's */                                                                         \
 	X(CONFIG_BUFFER_HARD, "client-output-buffer-limit", " hard", 268435456) /* replicas' */    \
 	X(CONFIG_BUFFER_SOFT, "client-output-buffer-limit", " soft", 67108864)                     \
@@ -27,6 +28,11 @@
 	X(CONFIG_FULL_COVERAGE, "cluster-require-full-coverage", "", 1)                            \
 	X(CONFIG_MIGRATION_BARRIER, "cluster-migration-barrier", "", 1)                            \
 	X(CONFIG_MIGRATION, "cluster-allow-replica-migration", "", 1)                              \
+	X(CONFIG_RDB_CHANNEL, "repl-rdb-channel", "", 1)                  /* Redis 8.0 */          \
+	X(CONFIG_DUAL_CHANNEL, "dual-channel-replication-enabled", "", 0) /* Valkey 8.0 */         \
+	X(CONFIG_DISKLESS, "repl-diskless-sync", "", 1)                   /* 0 before 7.0 */       \
+	X(CONFIG_SYNC_BUFFER, "replica-full-sync-buffer-limit", "", 0)    /* Redis 8.0 */          \
+	X(CONFIG_IGNORES_MAXMEMORY, "replica-ignore-maxmemory", "", 1)                             \
 	/* a verdict's, asked for last */                                                          \
 	X(CONFIG_ENDPOINTS, "cluster-preferred-endpoint-type", "", 0) /* 1: host names; 7.0+ */
 
@@ -45,6 +51,11 @@ bool server_config_matters(const struct model *m, const struct node *n, enum ser
 int64_t server_config_every_ms(const struct model *m, const struct node *n, enum server_config c);
 /* As the node said last; else the servers' default, and *told (may be NULL) is false. */
 int64_t server_config_of(const struct node *n, enum server_config c, bool *told);
+/* Says why a server outside a cluster cannot write down whom it follows: "it has no configuration file". NULL: nothing
+ * speaks against it. A cluster has nodes.conf for that. */
+const char *server_config_unkept(const struct node *n);
+/* True if only INFO commandstats can tell whether CONFIG REWRITE fails there. errors: its count of ERR at the last look. */
+bool server_config_doubts_rewrites(const struct node *n, int64_t errors);
 /* For so many seconds a master may send its replicas nothing and be well: it pings them that often. FACT_UNKNOWN if it
  * did not tell: then only a link that is down says that it is gone. */
 int64_t server_config_silence_s(const struct node *master);

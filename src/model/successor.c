@@ -5,6 +5,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
+#include "model/rdb_version.h"
 #include "model/sync.h"
 #include "model/writes.h"
 
@@ -302,13 +303,30 @@ static void judge_disk(const struct node *n, struct successor *out)
 			   "stop-writes-on-bgsave-error");
 }
 
+/* --- a restart ------------------------------------------------------------------------------------ */
+
+static void judge_restart(const struct node *n, struct successor *out)
+{
+	const char *why = server_config_unkept(n);
+
+	if (why)
+		found(out, SUCCESSOR_FORGETS,
+		      n->info.has_config_file == 0
+			  ? "change --replicaof on all command lines afterwards"
+			  : "make the file and its folder writable",
+		      "would not keep its new role over a restart: %s", why);
+}
+
 /* --- the verdict ---------------------------------------------------------------------------------- */
 
 static bool is_not_ready(const struct model *m, const struct node *n, struct successor *out)
 {
+	const struct node *up = model_node(m, n->upstream_id);
 	char left[UNITS_BYTES];
 
-	if (n->info.loading == 1 && n->info.loading_eta_s > 0)
+	if (n->info.master_link_up == 0 && up && !rdb_can_load(n, up) && sync_running(m, n))
+		found(out, SUCCESSOR_WORSE, "", "cannot load the data of its master's version");
+	else if (n->info.loading == 1 && n->info.loading_eta_s > 0)
 		found(out, SUCCESSOR_WORSE, "wait for it", "still loads its data, %s left",
 		      units_age(n->info.loading_eta_s * 1000, left));
 	else if (n->info.loading == 1)
@@ -363,6 +381,29 @@ void successor_of(const struct model *m, const struct group *g, const struct nod
 	if (of_master)
 		judge_keys(of_master, &replica->info, out);
 	judge_replicas(m, g, replica, with_master, out);
+	judge_restart(replica, out);
+}
+
+static bool may_be_next(const struct forecast *f, const struct forecast_replica *r)
+{
+	return f->candidate_id ? r->node_id == f->candidate_id : forecast_may_choose(f, r);
+}
+
+const struct node *successor_next_drawback(const struct model *m, const struct group *g,
+					   const struct forecast *f, size_t *cursor,
+					   struct successor *out)
+{
+	while (*cursor < f->count) {
+		const struct forecast_replica *r = &f->replicas[(*cursor)++];
+		const struct node *n = model_node(m, r->node_id);
+
+		if (!may_be_next(f, r))
+			continue;
+		successor_of(m, g, n, false, out);
+		if (out->state != SUCCESSOR_FINE && out->state != SUCCESSOR_ASKED)
+			return n;
+	}
+	return NULL;
 }
 
 const char *successor_harm(const struct model *m, const struct group *g, const struct forecast *f,
@@ -375,7 +416,7 @@ const char *successor_harm(const struct model *m, const struct group *g, const s
 		const struct forecast_replica *r = &f->replicas[i];
 		struct successor s;
 
-		if (f->candidate_id ? r->node_id != f->candidate_id : !forecast_may_choose(f, r))
+		if (!may_be_next(f, r))
 			continue;
 		successor_of(m, g, model_node(m, r->node_id), false, &s);
 		if (!harm[0])

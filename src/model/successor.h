@@ -7,10 +7,11 @@
 
 enum successor_state {
 	SUCCESSOR_FINE,
-	SUCCESSOR_ASKED,  /* a setting decides, and the server has not told it yet */
-	SUCCESSOR_UNSURE, /* a setting decides, and our user may not read it */
-	SUCCESSOR_COSTS,  /* clients can go on, at a price */
-	SUCCESSOR_WORSE,  /* it would refuse writes, or lose keys */
+	SUCCESSOR_FORGETS, /* clients lose nothing, until a restart takes its new role away */
+	SUCCESSOR_ASKED,   /* a setting decides, and the server has not told it yet */
+	SUCCESSOR_UNSURE,  /* a setting decides, and our user may not read it */
+	SUCCESSOR_COSTS,   /* clients can go on, at a price */
+	SUCCESSOR_WORSE,   /* it would refuse writes, or lose keys */
 };
 
 struct successor {
@@ -34,6 +35,10 @@ bool successor_lacks_keys(const struct model *m, const struct group *g, const st
  * nothing. f: the forecast of a crash. *certain: true if that holds for every replica that may be chosen. */
 const char *successor_harm(const struct model *m, const struct group *g, const struct forecast *f,
 			   bool *certain);
+/* Returns the next replica that the forecast of a crash may choose and that has a drawback; NULL: no more. *cursor starts at 0. */
+const struct node *successor_next_drawback(const struct model *m, const struct group *g,
+					   const struct forecast *f, size_t *cursor,
+					   struct successor *out);
 /* Writes "127.0.0.1:6380 would refuse every write: ... Raise its maxmemory". */
 char *successor_words(const struct node *replica, const struct successor *s, char *out,
 		      size_t size);

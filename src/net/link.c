@@ -151,6 +151,7 @@ void link_drop(struct link *l, enum link_state state, enum server_error error,
 	l->step = STEP_BACKOFF;
 	link_arm(l, backoff_us(l, state));
 	link_report(l, state, error, reason);
+	l->has_certificate = false;
 	link_fail_requests(l, ANSWER_LOST);
 	l->ring_head = 0;
 	l->ring_count = 0;
@@ -297,6 +298,15 @@ struct link *link_new(const struct link_config *config)
 	return l;
 }
 
+struct link *link_new_handshake(const struct link *like, const struct link_callbacks *callbacks)
+{
+	struct link_config config = like->config;
+
+	config.handshake_only = true;
+	config.callbacks = *callbacks;
+	return link_new(&config);
+}
+
 void link_free(struct link *l)
 {
 	if (!l || l->freed)
@@ -394,6 +404,11 @@ void link_retry_now(struct link *l)
 bool link_is_tls(const struct link *l)
 {
 	return l->stream.tls != NULL;
+}
+
+const struct certificate_facts *link_certificate(const struct link *l)
+{
+	return l->has_certificate ? &l->certificate : NULL;
 }
 
 int64_t link_up_us(const struct link *l)

@@ -60,6 +60,7 @@ struct link_config {
 	int64_t timeout_ms;                  /* connect and reply */
 	bool subscribe;                      /* PSUBSCRIBE * after authentication */
 	bool hello;                          /* with subscribe: only the Sentinels' hello channel */
+	bool handshake_only;                 /* up after the TLS handshake, without a command */
 	const struct socks_proxy *proxy;     /* shared, outlives the link; NULL, or its address unset: none */
 	/* Shared, outlives the link; NULL: plain, as Unix sockets always are. */
 	const struct tls_context *tls;
@@ -68,6 +69,8 @@ struct link_config {
 };
 
 struct link *link_new(const struct link_config *config); /* starts to connect at the next turn */
+/* Makes a link to the same server that sends no command. Its owner frees it at the first report from LINK_UP on. */
+struct link *link_new_handshake(const struct link *like, const struct link_callbacks *callbacks);
 /* Closes without callbacks. Safe inside callbacks (freed after the turn). NULL is legal. */
 void link_free(struct link *l);
 bool link_is_up(const struct link *l);
@@ -93,6 +96,8 @@ bool link_tries_others(const struct link *l);
 void link_retry_now(struct link *l);         /* ends the backoff */
 const struct endpoint *link_addr(const struct link *l);
 bool link_is_tls(const struct link *l);
+/* What the handshake showed, for the report that ends an attempt. NULL: at other times, or no certificate was shown. */
+const struct certificate_facts *link_certificate(const struct link *l);
 /* It is up, and would be for anybody: neither encrypted nor with a password. */
 bool link_is_open(const struct link *l);
 /* What the last report of trouble was about. */

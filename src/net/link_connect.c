@@ -73,9 +73,17 @@ static void handshake_ended(struct link *l, const char *reason)
 
 void link_continue_handshake(struct link *l)
 {
-	switch (stream_handshake(&l->stream)) {
+	enum stream_status status = stream_handshake(&l->stream);
+
+	if (status == STREAM_OK || status == STREAM_ERROR)
+		l->has_certificate = tls_certificates(&l->stream, &l->certificate);
+	switch (status) {
 	case STREAM_OK:
 		ev_io_stop(l->config.loop, &l->writer);
+		if (l->config.handshake_only) {
+			link_report(l, LINK_UP, ERROR_NONE, NULL);
+			return;
+		}
 		link_start_greeting(l);
 		link_read_held(l);
 		return;
@@ -212,7 +220,7 @@ void link_begin(struct link *l)
 	const struct endpoint *to = link_has_proxy(l) ? &l->config.proxy->addr : &l->config.addr;
 
 	l->reached = l->refused = false;
-	l->answered = false;
+	l->answered = l->has_certificate = false;
 	l->silent_us = 0;
 	if (endpoint_is_unix(&l->config.addr)) {
 		begin_unix(l);

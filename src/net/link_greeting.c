@@ -21,6 +21,7 @@ static void become_ready(struct link *l)
 	l->up_us = clock_mono_us();
 	l->silent_us = 0;
 	link_report(l, LINK_UP, ERROR_NONE, NULL);
+	l->has_certificate = false;
 }
 
 static const char *master_of(const struct link *l)

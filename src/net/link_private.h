@@ -72,6 +72,8 @@ struct link {
 	bool was_up;             /* some connection was: what is dialled is what we take it for */
 	bool heard_bytes;        /* this connection had some, whatever they were */
 	bool takes_bytes;        /* the server sends no replies on this one any more */
+	bool has_certificate;    /* this attempt was shown one, and has not ended yet */
+	struct certificate_facts certificate;
 	bool read_wants_write, write_wants_read;
 	ev_io reader, writer;
 	ev_timer timer;          /* whatever the step waits for */

@@ -25,7 +25,7 @@
 #include "net/tls_trust.h"
 
 #define WORDS_BYTES 160
-#define NAME_BYTES  256
+#define HOST_BYTES  256
 #define HEAD_BYTES  3   /* of a TLS record: type, and 3.x */
 
 struct tls_context {
@@ -38,8 +38,8 @@ struct tls_context {
 struct session {
 	SSL *ssl;
 	struct stream *stream;
-	char asked_for[NAME_BYTES];
-	char also[NAME_BYTES];  /* a certificate may name this instead; "" none */
+	char asked_for[HOST_BYTES];
+	char also[HOST_BYTES];  /* a certificate may name this instead; "" none */
 	unsigned char head[HEAD_BYTES];
 	size_t head_len;
 	bool held;          /* the socket is not to be read now */
@@ -49,6 +49,7 @@ struct session {
 	bool cert_wanted;   /* the server asked for ours, and there is none */
 	bool trusts_nobody; /* as its context */
 	bool got_data;      /* some bytes of the server's own have come */
+	struct certificate_facts seen; /* of the server's chain, while it was verified */
 	enum stream_status verdict; /* the end, kept: OpenSSL tells the reason only once */
 };
 
@@ -350,11 +351,11 @@ static bool is_numeric(const char *host)
 }
 
 /* As certificates have it: no dot at the end of a name, no zone behind an address. */
-static void set_name_asked(char out[NAME_BYTES], const char *host)
+static void set_name_asked(char out[HOST_BYTES], const char *host)
 {
 	size_t len;
 
-	snprintf(out, NAME_BYTES, "%s", host);
+	snprintf(out, HOST_BYTES, "%s", host);
 	if (strchr(out, ':'))
 		out[strcspn(out, "%")] = '\0';
 	len = strlen(out);
@@ -410,17 +411,66 @@ enum stream_status tls_start(struct stream *s, const struct tls_context *c, cons
 	return STREAM_OK;
 }
 
-/* OpenSSL wants all names that it is given to be in the certificate; here either will do. */
-static int on_verified(int good, X509_STORE_CTX *store)
+/* --- certificates ------------------------------------------------------------------------------ */
+
+/* Returns seconds since 1970, at least 1; 0: the time cannot be read. */
+static int64_t seconds_of(const ASN1_TIME *time)
 {
-	SSL *ssl = X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx());
-	const struct session *t = ssl ? SSL_get_app_data(ssl) : NULL;
+	ASN1_TIME *epoch = ASN1_TIME_set(NULL, 0);
+	int days = 0, seconds = 0;
+	bool known = epoch && time && ASN1_TIME_diff(&days, &seconds, epoch, time) == 1;
+	int64_t sum = (int64_t)days * 24 * 3600 + seconds;
+
+	ASN1_TIME_free(epoch);
+	return !known ? 0 : sum > 0 ? sum : 1;
+}
+
+static struct certificate_dates dates_of(const X509 *cert)
+{
+	if (!cert)
+		return (struct certificate_dates){ 0, 0 };
+	return (struct certificate_dates){ seconds_of(X509_get0_notBefore(cert)),
+					   seconds_of(X509_get0_notAfter(cert)) };
+}
+
+/* Keeps the dates of the certificate that expires first. Those of one that is refused for another reason prove nothing. */
+static void note_certificate(struct session *t, bool good, X509_STORE_CTX *store)
+{
+	struct certificate_dates dates = dates_of(X509_STORE_CTX_get_current_cert(store));
+
+	if (!good && X509_STORE_CTX_get_error(store) != X509_V_ERR_CERT_HAS_EXPIRED) {
+		t->seen = (struct certificate_facts){ .refused = true };
+	} else if (t->seen.server.until_s == 0 || dates.until_s <= t->seen.server.until_s) {
+		t->seen.server = dates;
+		t->seen.of_issuer = X509_STORE_CTX_get_error_depth(store) > 0;
+	}
+}
+
+bool tls_certificates(const struct stream *s, struct certificate_facts *out)
+{
+	const struct session *t = s->tls;
+	STACK_OF(X509) *chain;
+
+	if (!t)
+		return false;
+	*out = t->seen;
+	out->verified = SSL_get_verify_mode(t->ssl) != SSL_VERIFY_NONE;
+	out->own = dates_of(SSL_get_certificate(t->ssl));
+	chain = out->verified ? NULL : SSL_get_peer_cert_chain(t->ssl);
+	if (chain && sk_X509_num(chain) > 0)
+		out->server = dates_of(sk_X509_value(chain, 0));
+	return out->refused || out->server.until_s != 0;
+}
+
+/* OpenSSL wants all names that it is given to be in the certificate; here either will do. */
+static bool has_other_name(const struct session *t, X509_STORE_CTX *store)
+{
 	int error = X509_STORE_CTX_get_error(store), names;
 	X509 *cert = X509_STORE_CTX_get_current_cert(store);
 
-	if (good || !t || !t->also[0] || !cert ||
+	if (!t->also[0] || !cert ||
 	    (error != X509_V_ERR_HOSTNAME_MISMATCH && error != X509_V_ERR_IP_ADDRESS_MISMATCH))
-		return good;
+		return false;
 	names = is_numeric(t->also) ? X509_check_ip_asc(cert, t->also, 0) :
 				      X509_check_host(cert, t->also, 0, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS, NULL);
 	if (names == 1)
@@ -428,15 +478,25 @@ static int on_verified(int good, X509_STORE_CTX *store)
 	return names == 1;
 }
 
+/* Called for each certificate of the chain, and for each fault. */
+static int on_verified(int good, X509_STORE_CTX *store)
+{
+	SSL *ssl = X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx());
+	struct session *t = ssl ? SSL_get_app_data(ssl) : NULL;
+
+	if (!t)
+		return good;
+	good = good || has_other_name(t, store);
+	note_certificate(t, good, store);
+	return good;
+}
+
 void tls_accept_also(struct stream *s, const struct tls_context *c, const char *host)
 {
 	struct session *t = s->tls;
 
-	if (c->sni)
-		return;
-	set_name_asked(t->also, host);
-	if (SSL_get_verify_mode(t->ssl) != SSL_VERIFY_NONE)
-		SSL_set_verify(t->ssl, SSL_VERIFY_PEER, on_verified);
+	if (!c->sni)
+		set_name_asked(t->also, host);
 }
 
 /* --- the context ------------------------------------------------------------------------------- */
@@ -564,7 +624,8 @@ static bool context_set_up(struct tls_context *c, const struct tls_options *o, s
 	SSL_CTX_set_session_cache_mode(ctx, SSL_SESS_CACHE_OFF);
 	SSL_CTX_set_read_ahead(ctx, 1);
 	SSL_CTX_set_client_cert_cb(ctx, on_cert_wanted);
-	SSL_CTX_set_verify(ctx, o->insecure ? SSL_VERIFY_NONE : SSL_VERIFY_PEER, NULL);
+	SSL_CTX_set_verify(ctx, o->insecure ? SSL_VERIFY_NONE : SSL_VERIFY_PEER,
+			   o->insecure ? NULL : on_verified);
 	return load_trust(c, o, err) && load_identity(ctx, o, err);
 }
 

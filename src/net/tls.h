@@ -9,6 +9,7 @@
 #include <stdbool.h>
 
 #include "base/buf.h"
+#include "model/facts.h"
 #include "net/stream.h"
 
 struct tls_options {           /* each may be NULL */
@@ -37,5 +38,9 @@ enum stream_status tls_start(struct stream *s, const struct tls_context *c, cons
 /* After tls_start: a certificate that names this host is good as well. A cluster node has a host name and an
  * address, and its certificate may have either. Nothing with --sni, which is the one name for all. */
 void tls_accept_also(struct stream *s, const struct tls_context *c, const char *host);
+
+/* After a handshake, also one that failed: when the certificates expire. False: the stream is plain, or the server has shown
+ * none. */
+bool tls_certificates(const struct stream *s, struct certificate_facts *out);
 
 #endif

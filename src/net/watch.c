@@ -214,6 +214,7 @@ static void close_command_link(struct entry *e)
 	bool was_up = e->link && link_is_up(e->link);
 
 	close_link(&e->link);
+	close_link(&e->handshake);
 	if (was_up && watch_entry_mode(e) == MODE_SENTINEL)
 		watch_forget_unanswered(e->watch);
 	e->state = LINK_NONE;
@@ -451,6 +452,7 @@ static bool entry_settled(const struct entry *e)
 	if (link_has_pending(e->link, ASK_CONFIG) || link_has_pending(e->link, ASK_PING) ||
 	    link_has_pending(e->link, ASK_CLIENTS) || link_has_pending(e->link, ASK_MIGRATIONS) ||
 	    link_has_pending(e->link, ASK_CULPRITS) || link_has_pending(e->link, ASK_ACL_LOG) ||
+	    link_has_pending(e->link, ASK_REWRITES) ||
 	    link_has_pending(e->link, ASK_SLOT_KEYS) || e->second_look == LOOK_WAITS)
 		return false;
 	/* What could not be asked, a Sentinel that only others call one, is not waited for. */

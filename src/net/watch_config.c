@@ -8,7 +8,8 @@
 #include "base/clock.h"
 #include "model/server_config.h"
 
-#define BARRED_MS 600000 /* each refusal is an entry in the ACL LOG there */
+#define BARRED_MS         600000 /* each refusal is an entry in the ACL LOG there */
+#define REWRITES_EVERY_MS 60000
 
 static bool is_due(const struct entry *e, const struct node *n, enum server_config c,
 		   int64_t now_ms)
@@ -32,6 +33,19 @@ static bool is_same_as_before(unsigned c)
 	return c > 0 && strcmp(server_config_name(c), server_config_name(c - 1)) == 0;
 }
 
+/* Sentinels send CONFIG REWRITE with each change of role, so a new role is looked at without delay. */
+static void ask_rewrites(struct entry *e, const struct node *n, int64_t now_ms)
+{
+	bool is_due = !(e->asked & 1u << ASK_REWRITES) || n->role_ms > e->rewrites_ms ||
+		      now_ms - e->rewrites_ms >= REWRITES_EVERY_MS;
+
+	if (!is_due || !server_config_doubts_rewrites(n, e->rewrites_errors) ||
+	    !watch_ask_once(e, ASK_REWRITES))
+		return;
+	e->rewrites_ms = now_ms;
+	e->rewrites_errors = n->info.errors_err;
+}
+
 /* After each INFO, in a question or two where the server takes several names. A link keeps NAME_BYTES of each. */
 void watch_ask_config(struct entry *e)
 {
@@ -39,8 +53,10 @@ void watch_ask_config(struct entry *e)
 	int64_t now_ms = clock_mono_ms();
 	struct buf names = BUF_INIT;
 
-	if (!n || !e->link || !link_is_up(e->link) ||
-	    (e->config_refused_ms != 0 && now_ms - e->config_refused_ms < BARRED_MS))
+	if (!n || !e->link || !link_is_up(e->link))
+		return;
+	ask_rewrites(e, n, now_ms);
+	if (e->config_refused_ms != 0 && now_ms - e->config_refused_ms < BARRED_MS)
 		return;
 	for (unsigned c = 0; c < CONFIG_COUNT; c++) {
 		if (!is_due(e, n, c, now_ms))

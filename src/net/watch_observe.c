@@ -199,6 +199,10 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 		watch_note_slot_keys(e, obs.answer);
 	if (q == ASK_INFO)
 		watch_ask_slot_stats(e);
+	if (q == ASK_CLUSTER_INFO)
+		watch_ask_migrations(e);
+	if (q == ASK_MIGRATIONS)
+		watch_note_migrations(e, obs.answer);
 	if (q == ASK_SLOT_STATS)
 		watch_note_slot_stats(e, obs.answer);
 	if (q == ASK_CLIENTS)
@@ -259,8 +263,8 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 {
 	struct entry *e = owner;
 
-	(void)l;
 	e->state = state;
+	watch_note_handshake(e, l);
 	give_link_state(e, false, state, error, reason);
 	if (state >= LINK_FAILED) {
 		watch_try_other_way(e, error);
@@ -273,7 +277,7 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 	e->nodes_applied_ms = 0; /* another process may answer now */
 	e->have_cluster_info = false;
 	e->config_refused_ms = 0;
-	e->slot_keys_ms = e->stats_ms = 0;
+	e->slot_keys_ms = e->stats_ms = e->migrations_ms = 0;
 	e->address = ADDRESS_OPEN;
 	memset(e->config_ms, 0, sizeof(e->config_ms));
 	watch_ask_once(e, ASK_INFO);

@@ -8,7 +8,6 @@
 #include "base/clock.h"
 #include "model/client_errors.h"
 #include "model/failovers.h"
-#include "model/migrations.h"
 #include "model/open_slots.h"
 #include "model/writes.h"
 
@@ -240,9 +239,7 @@ void watch_ask_in_doubt(struct entry *e)
 		watch_ask_once(e, ASK_PING);
 	if (n && writes_ask_clients(n, clock_mono_ms()))
 		watch_ask_once(e, ASK_CLIENTS);
-	if (n && migrations_wait_for(e->watch->config.model, n, e->sent_slots_bytes) &&
-	    watch_ask_once(e, ASK_MIGRATIONS))
-		e->sent_slots_bytes = n->info.slot_export_bytes;
+	watch_look_at_certificate(e);
 	watch_ask_address(e);
 	watch_look_twice(e);
 }

@@ -16,6 +16,8 @@ struct nodes_digest {
 	uint64_t own; /* who is asked */
 };
 
+_Static_assert(ASK_COUNT <= 32, "an entry has a bit for each question");
+
 struct entry { /* a node that is watched */
 	UT_hash_handle hh;
 	uint32_t id;
@@ -37,7 +39,11 @@ struct entry { /* a node that is watched */
 	int64_t nodes_applied_ms;
 	uint64_t masters;        /* what a Sentinel's INFO said of its masters: hash */
 	int64_t masters_news_ms; /* that, SENTINEL MASTERS or a message said something new */
-	int64_t sent_slots_bytes; /* by atomic migrations, when it was asked for them */
+	int64_t migrations_mark;  /* migrations_mark, when it was asked for atomic migrations */
+	int64_t migrations_ms;    /* not before that again */
+	int64_t rewrites_ms, rewrites_errors; /* when it was asked about CONFIG REWRITE, and its count of ERR then */
+	struct link *handshake;   /* for a new look at its certificate; mostly NULL */
+	int64_t handshake_ms;     /* of the last one */
 	unsigned stats_from;      /* the slot from which on it is asked for their figures next */
 	int64_t stats_ms;         /* not before that for those from the first on */
 	int64_t slot_keys_ms;     /* when it was asked for an open slot's keys; not before that again */
@@ -174,12 +180,19 @@ bool watch_address_is_due(const struct entry *e); /* for --once */
 void watch_ask_config(struct entry *e);
 void watch_note_config(struct entry *e, enum answer answer);
 
+/* watch_certificate.c: when certificates expire */
+
+void watch_note_handshake(struct entry *e, const struct link *l); /* after each report of a link */
+void watch_look_at_certificate(struct entry *e);                  /* after each INFO */
+
 /* watch_slots.c: keys of slots, while that matters */
 
 void watch_count_open_slot(struct entry *e); /* after each INFO, and each list of its slots */
 void watch_note_slot_keys(struct entry *e, enum answer answer);
 void watch_ask_slot_stats(struct entry *e); /* after each INFO */
 void watch_note_slot_stats(struct entry *e, enum answer answer);
+void watch_ask_migrations(struct entry *e); /* after each CLUSTER INFO, which follows INFO */
+void watch_note_migrations(struct entry *e, enum answer answer);
 
 /* watch_culprits.c: which client is at fault */
 

@@ -1,10 +1,11 @@
-/* What is in slots: the keys of an open one, and all slots' figures while somebody looks at them. */
+/* What is in slots: the keys of an open one, atomic migrations, and all slots' figures while somebody looks at them. */
 #include "config.h"
 #include "net/watch_private.h"
 
 #include <stdio.h>
 
 #include "base/clock.h"
+#include "model/migrations.h"
 #include "model/open_slots.h"
 #include "model/slot_heat.h"
 
@@ -34,6 +35,28 @@ void watch_note_slot_keys(struct entry *e, enum answer answer)
 {
 	if (answer == ANSWER_REFUSED)
 		e->slot_keys_ms = clock_mono_ms() + BARRED_MS;
+}
+
+void watch_ask_migrations(struct entry *e)
+{
+	const struct model *m = e->watch->config.model;
+	const struct node *n = model_node(m, e->id);
+
+	if (!n || !e->link || clock_mono_ms() < e->migrations_ms ||
+	    !migrations_wait_for(m, n, e->migrations_mark) ||
+	    link_has_pending(e->link, ASK_MIGRATIONS))
+		return;
+	if (link_ask(e->link, ASK_MIGRATIONS, migrations_are_imports(n) ? "status" : NULL, 0))
+		e->migrations_mark = migrations_mark(n);
+}
+
+void watch_note_migrations(struct entry *e, enum answer answer)
+{
+	const struct node *n = model_node(e->watch->config.model, e->id);
+
+	/* A server that loads its data refuses for the moment only. */
+	if (answer == ANSWER_REFUSED && n && n->info.loading != 1 && node_answers(n))
+		e->migrations_ms = clock_mono_ms() + BARRED_MS;
 }
 
 void watch_want_slot_stats(struct watch *w, uint32_t deployment_id)

@@ -17,6 +17,7 @@
 #include "model/agreement_cluster.h"
 #include "model/cluster_doubts.h"
 #include "model/cluster_state.h"
+#include "model/certificate.h"
 #include "model/headline.h"
 #include "model/lag.h"
 #include "model/migrations.h"
@@ -387,6 +388,7 @@ static json_t *node_json(const struct model *m, const struct node *n, int64_t no
 	json_object_set_new(o, "input_kbps", known ? value_real(f->input_kbps) : json_null());
 	json_object_set_new(o, "output_kbps", known ? value_real(f->output_kbps) : json_null());
 	json_object_set_new(o, "keys", known ? value_number(f->keys) : json_null());
+	json_object_set_new(o, "certificate_left_seconds", value_number(certificate_left_s(m, certificate_of(n), now_ms)));
 	json_object_set_new(o, "latency_ms", known ? value_real(n->link.rtt_us / 1000.0) : json_null());
 	json_object_set_new(o, "age_ms", value_age(now_ms, n->info_at_ms));
 	return o;

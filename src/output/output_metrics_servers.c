@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "model/certificate.h"
 #include "model/health.h"
 #include "model/lag.h"
 
@@ -149,6 +150,16 @@ static void lag_bytes(struct metrics *w, const struct deployment *d, const struc
 	metric_value(w, lag.bytes);
 }
 
+static void certificate_expiry(struct metrics *w, const struct deployment *d, const struct node *n,
+			       const void *arg)
+{
+	(void)arg;
+	if (!certificate_of(n))
+		return;
+	metric_of_node(w, d, n);
+	metric_value(w, certificate_of(n)->until_s);
+}
+
 void output_metrics_servers(struct metrics *w)
 {
 	metric_begin(w, "redis_up", "gauge", "1 when the server answers");
@@ -170,4 +181,7 @@ void output_metrics_servers(struct metrics *w)
 	metric_begin(w, "redoubt_replica_lag_bytes", "gauge",
 		     "Writes that a replica has not got yet");
 	each_node(w, lag_bytes, NULL);
+	metric_begin(w, "redoubt_certificate_expiry_timestamp_seconds", "gauge",
+		     "When the TLS certificate of the server expires, or that of its authority");
+	each_node(w, certificate_expiry, NULL);
 }

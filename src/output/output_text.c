@@ -15,6 +15,7 @@
 #include "model/lag.h"
 #include "model/open_slots.h"
 #include "model/readiness.h"
+#include "model/successor.h"
 #include "model/slots.h"
 #include "output/output.h"
 #include "output/output_alerts.h"
@@ -73,6 +74,16 @@ static void add_passed(const struct model *m, const struct forecast *f, struct b
 	}
 }
 
+static void add_drawbacks(const struct model *m, const struct group *g, const struct forecast *f, const char *label,
+			  struct buf *out)
+{
+	char text[SUCCESSOR_TEXT_BYTES];
+	const struct node *n;
+	struct successor s;
+	for (size_t cursor = 0; (n = successor_next_drawback(m, g, f, &cursor, &s)) != NULL; label = "")
+		buf_addf(out, "  %-10s %s\n", label, successor_words(n, &s, text, sizeof(text)));
+}
+
 static void add_forecast(const struct model *m, const struct group *g, int64_t now_ms, struct buf *out)
 {
 	struct forecast f, manual;
@@ -85,6 +96,7 @@ static void add_forecast(const struct model *m, const struct group *g, int64_t n
 			 endpoint_format(&candidate->addr, addr), f.text, units_bytes(f.loss_bytes, bytes));
 	else if (f.text[0] != '\0')
 		buf_addf(out, "  next       %s\n", f.text);
+	add_drawbacks(m, g, &f, "", out);
 	forecast_group(m, g, FORECAST_MANUAL, now_ms, &manual, NULL);
 	const struct node *other = model_node(m, manual.candidate_id);
 	if (candidate != NULL && manual.known && manual.candidate_id != f.candidate_id)
@@ -108,6 +120,7 @@ static void add_verdicts(const struct model *m, const struct deployment *d, cons
 	if (d->kind != KIND_SENTINEL) {
 		struct forecast f;
 		forecast_group(m, g, FORECAST_CRASH, now_ms, &f, NULL);
+		add_drawbacks(m, g, &f, "next", out);
 		add_passed(m, &f, out);
 		return;
 	}

@@ -13,6 +13,7 @@
 #include "model/problem_words.h"
 #include "model/readiness.h"
 #include "model/sentinels.h"
+#include "model/successor.h"
 #include "output/output_values.h"
 
 static json_t *reason_ids(unsigned passed_over)
@@ -36,6 +37,21 @@ static json_t *manual_json(const struct model *m, const struct group *g, int64_t
 	json_object_set_new(o, "sentinels_differ", json_boolean(differ));
 	json_object_set_new(o, "second_master", json_boolean(f.second_master));
 	return o;
+}
+
+static json_t *drawbacks_json(const struct model *m, const struct group *g, const struct forecast *f)
+{
+	json_t *list = json_array();
+	const struct node *n;
+	struct successor s;
+	for (size_t cursor = 0; (n = successor_next_drawback(m, g, f, &cursor, &s)) != NULL;) {
+		json_t *o = json_object();
+		json_object_set_new(o, "addr", value_node(m, n->id));
+		json_object_set_new(o, "reason", value_string(s.text));
+		json_object_set_new(o, "worse", json_boolean(s.state == SUCCESSOR_WORSE));
+		json_array_append_new(list, o);
+	}
+	return list;
 }
 
 json_t *forecast_json(const struct model *m, const struct group *g, int64_t now_ms)
@@ -69,6 +85,7 @@ json_t *forecast_json(const struct model *m, const struct group *g, int64_t now_
 		if (f.replicas[i].cannot_load)
 			json_array_append_new(cannot_load, value_node(m, f.replicas[i].node_id));
 	json_object_set_new(o, "cannot_load", cannot_load);
+	json_object_set_new(o, "drawbacks", drawbacks_json(m, g, &f));
 	json_object_set_new(o, "manual", manual_json(m, g, now_ms));
 	return o;
 }

@@ -27,6 +27,8 @@ static const struct state_field fields_info[] = {
 	TEXT(info_facts, run_id),
 	TEXT(info_facts, version),
 	BOOL(info_facts, valkey),
+	TEXT(info_facts, os),
+	I(has_config_file), I(replicated_bytes), I(errors_err),
 	ENUM(info_facts, mode, server_mode),
 	WIDE(info_facts, server_time_us),
 	I(uptime_s), I(connected_clients), I(blocked_clients), I(maxclients),
@@ -118,6 +120,21 @@ static const struct state_field fields_role[] = {
 };
 RECORD_OF(role, role_facts, NULL);
 
+static const struct state_field fields_certificate_dates[] = {
+	INT(certificate_dates, from_s, 0, CERTIFICATE_S_MAX),
+	INT(certificate_dates, until_s, 0, CERTIFICATE_S_MAX),
+};
+RECORD_OF(certificate_dates, certificate_dates, NULL);
+
+static const struct state_field fields_certificate[] = {
+	RECORD(certificate_facts, server, certificate_dates),
+	RECORD(certificate_facts, own, certificate_dates),
+	BOOL(certificate_facts, of_issuer),
+	BOOL(certificate_facts, verified),
+	BOOL(certificate_facts, refused),
+};
+RECORD_OF(certificate, certificate_facts, NULL);
+
 static const struct state_field fields_cluster_info[] = {
 	BOOL(cluster_info_facts, state_ok),
 	FACT(cluster_info_facts, slots_assigned),
@@ -128,6 +145,7 @@ static const struct state_field fields_cluster_info[] = {
 	FACT(cluster_info_facts, size),
 	FACT(cluster_info_facts, current_epoch),
 	FACT(cluster_info_facts, my_epoch),
+	FACT(cluster_info_facts, migrations_running),
 };
 RECORD_OF(cluster_info, cluster_info_facts, NULL);
 
@@ -376,6 +394,9 @@ static const struct state_field fields_node[] = {
 	SERVER_CONFIG(X)
 #undef X
 	ENUM(node, config_refused, server_error),
+	BOOL(node, rewrites_fail),
+	RECORD(node, certificate, certificate),
+	INT(node, certificate_s, 0, STATE_LIMIT),
 	RECORD(node, info, info),
 	TIME(node, info_at_ms),
 	TIME(node, role_ms),

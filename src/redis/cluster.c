@@ -297,6 +297,7 @@ static const struct field info_fields[] = {
 	FIELD_MEMBER(cluster_info_facts, "cluster_size", FIELD_COUNT, size),
 	FIELD_MEMBER(cluster_info_facts, "cluster_current_epoch", FIELD_COUNT, current_epoch),
 	FIELD_MEMBER(cluster_info_facts, "cluster_my_epoch", FIELD_COUNT, my_epoch),
+	FIELD_MEMBER(cluster_info_facts, "cluster_slot_migration_active_tasks", FIELD_COUNT, migrations_running),
 	{ "cluster_state", FIELD_SPECIAL, 0, 0 },
 };
 

@@ -37,6 +37,7 @@ static const struct {
 	[ASK_SLOT_KEYS] = { { "CLUSTER", "COUNTKEYSINSLOT" }, true },
 	[ASK_SLOT_STATS] = { { "CLUSTER", "SLOT-STATS", "SLOTSRANGE" }, true }, /* append_split */
 	[ASK_STARTERS] = { { "CLIENT", "LIST", "TYPE", "normal" }, false },
+	[ASK_REWRITES] = { { "INFO", "commandstats" }, false },
 	[ASK_MESSAGE] = { { "PSUBSCRIBE", "*" }, false },
 };
 
@@ -82,6 +83,10 @@ void command_append(struct buf *out, enum question q, const char *arg)
 		return;
 	if (q == ASK_CONFIG || q == ASK_SLOT_STATS) {
 		append_split(out, q, arg ? arg : "");
+		return;
+	}
+	if (q == ASK_MIGRATIONS && arg && arg[0]) {
+		command_append_argv(out, 4, (const char *const[]){ "CLUSTER", "MIGRATION", "STATUS", "ALL" });
 		return;
 	}
 	if (!commands[q].has_arg && made[q].len) {

@@ -17,12 +17,15 @@
 enum special {
 	SPECIAL_VERSION, SPECIAL_VALKEY_VERSION, SPECIAL_MODE, SPECIAL_CLUSTER_ENABLED, SPECIAL_ROLE,
 	SPECIAL_MASTER_HOST, SPECIAL_MASTER_PORT, SPECIAL_MASTER_LINK, SPECIAL_SHUTDOWN,
+	SPECIAL_CONFIG_FILE,
 	SPECIAL_ERRORS, /* and more: where the count goes */
 };
 
 /* X(name, kind, member) */
 #define INFO_FIELDS(X)                                                                             \
 	X("run_id", FIELD_ID, run_id)                                                              \
+	X("os", FIELD_TEXT, os)                                                                    \
+	X("total_net_repl_input_bytes", FIELD_COUNT, replicated_bytes)                             \
 	X("server_time_usec", FIELD_COUNT, server_time_us)                                         \
 	X("uptime_in_seconds", FIELD_COUNT, uptime_s)                                              \
 	X("connected_clients", FIELD_COUNT, connected_clients)                                     \
@@ -95,6 +98,7 @@ enum special {
 
 /* X(first word of an error, member): "errorstat_OOM:count=12" */
 #define INFO_ERRORS(X)                                                                             \
+	X("ERR", errors_err)                                                                       \
 	X("OOM", errors_oom)                                                                       \
 	X("MISCONF", errors_misconf)                                                               \
 	X("NOREPLICAS", errors_noreplicas)                                                         \
@@ -116,6 +120,7 @@ static const struct field fields[] = {
 	{ "redis_mode", FIELD_SPECIAL, SPECIAL_MODE, 0 },
 	{ "server_mode", FIELD_SPECIAL, SPECIAL_MODE, 0 },
 	{ "cluster_enabled", FIELD_SPECIAL, SPECIAL_CLUSTER_ENABLED, 0 },
+	{ "config_file", FIELD_SPECIAL, SPECIAL_CONFIG_FILE, 0 },
 	{ "role", FIELD_SPECIAL, SPECIAL_ROLE, 0 },
 	{ "master_host", FIELD_SPECIAL, SPECIAL_MASTER_HOST, 0 },
 	{ "master_port", FIELD_SPECIAL, SPECIAL_MASTER_PORT, 0 },
@@ -222,6 +227,9 @@ static void parse_special(struct info_parse *p, unsigned special, const char *va
 	case SPECIAL_SHUTDOWN: /* only there while it waits for replicas, with writes paused */
 		snprintf(p->out->paused_reason, sizeof(p->out->paused_reason), "shutdown_in_progress");
 		snprintf(p->out->paused_actions, sizeof(p->out->paused_actions), "write");
+		break;
+	case SPECIAL_CONFIG_FILE:
+		p->out->has_config_file = len > 0;
 		break;
 	case SPECIAL_ERRORS:
 		break;
@@ -496,7 +504,7 @@ void info_reset(struct info_facts *out)
 	out->replica_cap = cap;
 	field_reset(&table, out);
 	out->keys = out->volatile_keys = out->keys_ttl_ms = FACT_UNKNOWN;
-	out->master_link_up = FACT_UNKNOWN;
+	out->master_link_up = out->has_config_file = FACT_UNKNOWN;
 	errors_set(out, FACT_UNKNOWN);
 }
 

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/number.h"
+#include "base/text.h"
 #include "model/observation.h"
 #include "redis/field.h"
 
@@ -22,7 +23,19 @@ static const struct field fields[] = {
     {"slot_ranges", FIELD_SPECIAL, SPECIAL_RANGES, 0},
 };
 
-static struct field_table table = FIELD_TABLE(fields);
+/* Redis counts in ms, and its end_time is -1 until a migration is over. */
+static const struct field redis_fields[] = {
+    FIELD_MEMBER(migration_facts, "id", FIELD_ID, name),
+    FIELD_MEMBER(migration_facts, "source", FIELD_ID, source),
+    FIELD_MEMBER(migration_facts, "dest", FIELD_ID, target),
+    FIELD_MEMBER(migration_facts, "create_time", FIELD_COUNT, created_s),
+    FIELD_MEMBER(migration_facts, "end_time", FIELD_COUNT, updated_s),
+    FIELD_MEMBER(migration_facts, "state", FIELD_TEXT, state),
+    FIELD_MEMBER(migration_facts, "last_error", FIELD_TEXT, message),
+    {"slots", FIELD_SPECIAL, SPECIAL_RANGES, 0},
+};
+
+static struct field_table table = FIELD_TABLE(fields), redis_table = FIELD_TABLE(redis_fields);
 
 static void range_add(struct migration_facts *m, const char *s, size_t len)
 {
@@ -60,10 +73,10 @@ static bool is_text(const struct reply *r)
 	return r->type == REPLY_STRING || r->type == REPLY_STATUS;
 }
 
-static void take_value(struct migration_facts *m, const struct reply *name,
+static void take_value(struct field_table *t, struct migration_facts *m, const struct reply *name,
 		       const struct reply *value)
 {
-	const struct field *f = is_text(name) ? field_find(&table, name->str, name->len) : NULL;
+	const struct field *f = is_text(name) ? field_find(t, name->str, name->len) : NULL;
 	int64_t *number;
 
 	if (f && value->type == REPLY_INTEGER && f->kind == FIELD_COUNT) {
@@ -76,14 +89,49 @@ static void take_value(struct migration_facts *m, const struct reply *name,
 	}
 }
 
+/* Returns "import" or "migrate"; NULL: the map is Valkey's, where it is "IMPORT" or "EXPORT". */
+static const struct reply *redis_operation(const struct reply *map)
+{
+	for (size_t i = 0; i + 1 < map->element_count; i += 2) {
+		const struct reply *value = map->elements[i + 1];
+
+		if (reply_is(map->elements[i], "operation") &&
+		    (reply_is(value, "import") || reply_is(value, "migrate")))
+			return value;
+	}
+	return NULL;
+}
+
+static int64_t seconds_of(int64_t ms)
+{
+	return ms == FACT_UNKNOWN ? ms : ms / 1000;
+}
+
+/* A target tries a failed import again until somebody cancels it, and keeps the error of the last try. */
+static void finish_redis(struct migration_facts *m, bool is_import)
+{
+	m->created_s = seconds_of(m->created_s);
+	m->updated_s = seconds_of(m->updated_s);
+	if (is_import && m->updated_s == FACT_UNKNOWN && strcmp(m->state, "failed") == 0)
+		text_format(m->state, sizeof(m->state), "retrying");
+	if (strcmp(m->state, "completed") == 0)
+		m->message[0] = '\0';
+}
+
 static bool take_one(struct migration_facts *m, const struct reply *map)
 {
+	const struct reply *operation;
+
 	*m = (struct migration_facts){0};
 	field_reset(&table, m);
 	if (map->type != REPLY_ARRAY)
 		return false;
+	operation = redis_operation(map);
 	for (size_t i = 0; i + 1 < map->element_count; i += 2)
-		take_value(m, map->elements[i], map->elements[i + 1]);
+		take_value(operation ? &redis_table : &table, m, map->elements[i],
+			   map->elements[i + 1]);
+	if (operation)
+		finish_redis(m, reply_is(operation, "import"));
 	return m->name[0] && m->slots > 0;
 }
 
@@ -115,6 +163,15 @@ static void keep(struct migrations_facts *out, const struct migration_facts *m)
 	out->items[out->count++] = *m;
 }
 
+/* A Redis source lists each try under the same name, the latest first. */
+static bool has_name(const struct migrations_facts *list, const char *name)
+{
+	for (size_t i = 0; i < list->count; i++)
+		if (strcmp(list->items[i].name, name) == 0)
+			return true;
+	return false;
+}
+
 bool migrations_parse(struct migrations_facts *out, const struct reply *r)
 {
 	struct migration_facts m;
@@ -123,7 +180,7 @@ bool migrations_parse(struct migrations_facts *out, const struct reply *r)
 	if (r->type != REPLY_ARRAY)
 		return false;
 	for (size_t i = 0; i < r->element_count; i++)
-		if (take_one(&m, r->elements[i]))
+		if (take_one(&m, r->elements[i]) && !has_name(out, m.name))
 			keep(out, &m);
 	return out->count > 0 || r->element_count == 0;
 }

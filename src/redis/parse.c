@@ -10,6 +10,7 @@
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "redis/certificate.h"
 #include "redis/cluster.h"
 #include "redis/culprits.h"
 #include "redis/info.h"
@@ -38,6 +39,7 @@ struct parser {
 	struct culprits_facts culprits;
 	struct migrations_facts migrations;
 	struct slot_stats_facts slot_stats;
+	struct certificate_facts certificate;
 	int64_t config[CONFIG_COUNT];
 	char text[512];
 };
@@ -362,6 +364,19 @@ static void parse_slot_stats(struct parser *p, const struct reply *r, struct obs
 		malformed(p, obs, "expected an array of slots, got %s", type_name(r));
 }
 
+static void parse_rewrites(struct parser *p, const struct reply *r, struct observation *obs)
+{
+	if (expect_text(p, r, obs, "INFO text"))
+		obs->u.rewrites_fail = settings_rewrites_fail(r->str, r->len);
+}
+
+static void parse_certificate(struct parser *p, const struct reply *r, struct observation *obs)
+{
+	obs->u.certificate = &p->certificate;
+	if (!certificate_parse(&p->certificate, r))
+		malformed(p, obs, "expected an array of dates, got %s", type_name(r));
+}
+
 /* No server's reply, but the resolver's: "127.0.0.1 ::1". */
 static void parse_resolved(struct parser *p, const struct reply *r, struct observation *obs)
 {
@@ -402,6 +417,8 @@ static parse_function *const parsers[ASK_COUNT] = {
 	[ASK_MIGRATIONS] = parse_migrations,
 	[ASK_SLOT_KEYS] = parse_slot_keys,
 	[ASK_SLOT_STATS] = parse_slot_stats,
+	[ASK_REWRITES] = parse_rewrites,
+	[ASK_CERTIFICATE] = parse_certificate,
 };
 
 static void parse_refusal(struct parser *p, const struct reply *r, struct observation *obs)

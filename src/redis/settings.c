@@ -114,3 +114,45 @@ void settings_take(int64_t values[CONFIG_COUNT], const char *name, size_t name_l
 		if (is(&asked, server_config_name(c)))
 			values[c] = read_value(c, (struct word){value, value_len});
 }
+
+/* --- CONFIG REWRITE ------------------------------------------------------------------------------- */
+
+/* Takes what stands before the separator off *rest. */
+static struct word next_part(struct word *rest, char separator)
+{
+	const char *end = memchr(rest->at, separator, rest->len);
+	const struct word part = {rest->at, end ? (size_t)(end - rest->at) : rest->len};
+	size_t taken = part.len + (end != NULL);
+
+	rest->at += taken;
+	rest->len -= taken;
+	return part;
+}
+
+/* Finds a number in "calls=2,usec=90,failed_calls=2". */
+static int64_t count_of(struct word counts, const char *name)
+{
+	while (counts.len > 0) {
+		struct word value = next_part(&counts, ',');
+		const struct word key = next_part(&value, '=');
+
+		if (is(&key, name))
+			return number_of(&value);
+	}
+	return FACT_UNKNOWN;
+}
+
+bool settings_rewrites_fail(const char *text, size_t len)
+{
+	struct word rest = {text, len};
+
+	while (rest.len > 0) {
+		struct word line = next_part(&rest, '\n');
+		const struct word name = next_part(&line, ':'), counts = next_part(&line, '\r');
+
+		if (is(&name, "cmdstat_config|rewrite"))
+			return count_of(counts, "calls") > 0 &&
+			       count_of(counts, "calls") == count_of(counts, "failed_calls");
+	}
+	return false;
+}

@@ -2,6 +2,7 @@
 #ifndef REDIS_SETTINGS_H
 #define REDIS_SETTINGS_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -12,5 +13,7 @@ void settings_clear(int64_t values[CONFIG_COUNT]);
 /* One name with its value; names that nobody asked for are passed over. */
 void settings_take(int64_t values[CONFIG_COUNT], const char *name, size_t name_len,
 		   const char *value, size_t value_len);
+/* Reads INFO commandstats. True if CONFIG REWRITE was called, and has failed every time. */
+bool settings_rewrites_fail(const char *text, size_t len);
 
 #endif

@@ -255,6 +255,10 @@ static void check_ok(const struct observation *o)
 	case ASK_ACL_LOG:
 		fuzz_check_culprits(o->u.culprits);
 		break;
+	case ASK_CERTIFICATE:
+		check_count(o->u.certificate->server.until_s);
+		check_count(o->u.certificate->own.until_s);
+		break;
 	case ASK_STARTERS:
 		fuzz_check_starters(o->u.starters);
 		break;

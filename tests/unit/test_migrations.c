@@ -124,6 +124,65 @@ static void is_followed(void **state)
 	world_end(&w);
 }
 
+/* --- Redis, where the target leads ---------------------------------------------------------------- */
+
+static void reads_replies_of_redis(void **state)
+{
+	struct parser *p = parser_new();
+	struct observation o =
+	    captured_parse(p, "cluster-8.8.0-migrations-running.resp", ASK_MIGRATIONS, 0);
+	const struct migration_facts *f = o.u.migrations->items;
+
+	(void)state;
+	assert_int_equal(o.u.migrations->count, 1);
+	assert_int_equal(f->slots, 2001);
+	assert_int_equal(f->created_s, 1798223494);
+	assert_int_equal(strlen(f->target), 40);
+	assert_false(migration_has_ended(f));
+	o = captured_parse(p, "cluster-8.8.0-migrations.resp", ASK_MIGRATIONS, 1);
+	f = o.u.migrations->items;
+	assert_string_equal(f[0].state, "failed");
+	assert_has(f[0].message, "disconnected");
+	assert_true(migration_has_ended(&f[1]));
+	assert_int_equal(f[1].updated_s, 1798223510);
+	o = captured_parse_text(p,
+				"*1\r\n*10\r\n+id\r\n+a\r\n+slots\r\n+1-2\r\n+operation\r\n+"
+				"import\r\n+state\r\n+failed\r\n+end_time\r\n:-1\r\n",
+				ASK_MIGRATIONS);
+	assert_false(migration_has_ended(o.u.migrations->items));
+	parser_free(p);
+}
+
+static void an_import_outlives_a_failed_try(void **state)
+{
+	struct world w = cluster_world();
+	struct migration_facts f = moving(&w, "one", "accumulate-buffer"),
+			       try = moving(&w, "one", "canceled");
+	const struct event *last = NULL;
+	char text[MIGRATION_TEXT_BYTES];
+
+	(void)state;
+	for (int port = 7001; port <= 7002; port++)
+		infof(
+		    &w, id_at(&w, port),
+		    "redis_version:8.4.0\r\nredis_mode:cluster\r\nrun_id:%040d\r\nrole:master\r\n",
+		    port);
+	listed_by(&w, 7002, &f);
+	assert_true(migrations_wait_for(w.m, node_at(&w, 7002), 0));
+	assert_false(migrations_wait_for(w.m, node_at(&w, 7001), 0));
+	assert_true(migrations_in_failover(w.m, node_at(&w, 7001), text, sizeof(text)));
+	assert_has(text, "this starts it anew");
+	tick(&w, 11000);
+	listed_by(&w, 7001, &try);
+	listed_by(&w, 7001, NULL);
+	assert_int_equal(events_of(&w, EVENT_MIGRATION_OVER), 0);
+	f = moving(&w, "one", "completed");
+	listed_by(&w, 7002, &f);
+	assert_int_equal(count_events(&w, EVENT_MIGRATION_OVER, &last), 1);
+	assert_true(last && last->severity != SEVERITY_WARNING);
+	world_end(&w);
+}
+
 /* It waits for a BGSAVE, whose keys are in the same field of INFO. */
 static void another_save_does_not_count(void **state)
 {
@@ -299,6 +358,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(reads_real_replies),
 	    cmocka_unit_test(is_followed),
+	    cmocka_unit_test(reads_replies_of_redis),
+	    cmocka_unit_test(an_import_outlives_a_failed_try),
 	    cmocka_unit_test(another_save_does_not_count),
 	    cmocka_unit_test(a_source_that_restarts_forgets_it),
 	    cmocka_unit_test(an_old_one_that_runs_is_kept),
