@@ -39,6 +39,8 @@ libdoctor_a_SOURCES = \
 	src/doctor/rules_replication.c \
 	src/doctor/places.c \
 	src/doctor/rules_sentinel.c \
+	src/doctor/rules_successor.c \
+	src/doctor/rules_tls.c \
 	src/doctor/rules_zone.c
 
 libkept_a_SOURCES = \
@@ -549,6 +551,7 @@ UNIT_TESTS = \
 	tests/unit/test_newer \
 	tests/unit/test_parting \
 	tests/unit/test_domains \
+	tests/unit/test_doctor_ahead \
 	tests/unit/test_doctor_settings \
 	tests/unit/test_metrics \
 	tests/unit/test_action_sentinel \

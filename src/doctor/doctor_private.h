@@ -18,12 +18,18 @@ struct rule_file {
 };
 
 extern const struct rule_file access_rules, sentinel_rules, replication_rules, node_rules,
-    memory_rules, cluster_rules, host_rules, zone_rules;
+    memory_rules, cluster_rules, host_rules, zone_rules, successor_rules, tls_rules;
 
 /* It answers, and says what it has to say of itself. */
 static inline bool examined_data_node(const struct node *n)
 {
 	return !n->is_sentinel && node_answers(n);
+}
+
+/* Redis counts the connections of an atomic slot migration as replicas, too. */
+static inline bool examined_feeds_replicas(const struct group *g, const struct node *master)
+{
+	return master->info.connected_slaves > 0 && g->member_count > 1;
 }
 
 /* Where a node is: its host or its zone; NULL: not known. */

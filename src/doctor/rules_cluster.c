@@ -7,6 +7,7 @@
 #include "model/slots.h"
 
 #define OPEN_LONG_MS 600000
+#define MOST_PERCENT 90
 #define UNEVEN       2
 #define LOAD_UNEVEN  3
 #define KEYS_LEAST   10000 /* below, chance decides */
@@ -59,6 +60,48 @@ static bool nodes_disagree(const struct examined *e, char *text)
 	return true;
 }
 
+/* Returns the master that has nearly all slots; NULL: none has. */
+static const struct node *holder_of_most(const struct examined *e)
+{
+	for (size_t i = 0; e->d->cluster && i < e->d->group_count; i++)
+		if (slot_count_of(e->d, e->d->groups[i]->master_id) * 100 >=
+		    (size_t)SLOT_COUNT * MOST_PERCENT)
+			return model_node(e->m, e->d->groups[i]->master_id);
+	return NULL;
+}
+
+static bool one_has_most(const struct examined *e, char *text)
+{
+	const struct node *n = holder_of_most(e);
+	size_t slots = n ? slot_count_of(e->d, n->id) : 0;
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (!n || e->d->member_count < 2)
+		return false;
+	endpoint_format(&n->addr, addr);
+	if (slots == SLOT_COUNT)
+		text_format(text, FINDING_TEXT_BYTES,
+			    "%s has all slots, and so the only vote: if it fails, no replica can "
+			    "be elected",
+			    addr);
+	else
+		text_format(text, FINDING_TEXT_BYTES, "%s has %zu of %d slots", addr, slots,
+			    SLOT_COUNT);
+	return true;
+}
+
+/* An old master that comes back has no slots for a moment either, but it has keys, or claims its old slots. */
+static bool has_no_slots(const struct examined *e, const struct group *g, char *text)
+{
+	const struct node *n = e->d->cluster ? examined_master(e, g) : NULL;
+
+	text_format(text, FINDING_TEXT_BYTES,
+		    "this master has no slots: it serves no key, and has no vote");
+	return n && n->member && n->member->slot_count == 0 && n->member->open_count == 0 &&
+	       n->info.keys <= 0 && n->cluster_info.migrations_running <= 0 &&
+	       e->d->cluster->assigned == SLOT_COUNT && slot_count_of(e->d, n->id) == 0;
+}
+
 static bool uneven(const struct examined *e, char *text)
 {
 	size_t least = SLOT_COUNT, most = 0;
@@ -72,7 +115,7 @@ static bool uneven(const struct examined *e, char *text)
 		most = slots > most ? slots : most;
 	}
 	text_format(text, FINDING_TEXT_BYTES, "one master has %zu slots, another %zu", most, least);
-	return most > UNEVEN * least;
+	return most > UNEVEN * least && !holder_of_most(e);
 }
 
 /* --- load -------------------------------------------------------------------------------------- */
@@ -178,7 +221,9 @@ static bool keeps_spares(const struct examined *e, const struct group *g, char *
 	bare = bare_shard(e);
 	if (!bare)
 		return false;
-	server_config_of(n, CONFIG_MIGRATION, &told);
+	/* Before 6.2.2 there is only the barrier. */
+	server_config_of(n, CONFIG_MIGRATION_BARRIER, &told);
+	told = told || server_config_of(n, CONFIG_MIGRATION, NULL) == 0;
 	text_format(text, FINDING_TEXT_BYTES, "it has %zu replicas and keeps them, and %s has none",
 		    g->member_count - 1, bare->name);
 	return told;
@@ -200,6 +245,15 @@ static const struct doctor_rule rules[] = {
      .advice = "redis-cli --cluster add-node <new> <node> --cluster-slave --cluster-master-id <id>",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/scaling/",
      .of_group = alone},
+    {.id = "slots-on-one",
+     .severity = FINDING_WARNING,
+     .what = "one master has 90 % of the slots or more",
+     .why = "It bears nearly all load. Only masters with slots vote, and a failover needs most of "
+	    "them: it takes three.",
+     .advice = "with three masters or more, redis-cli --cluster rebalance <node> "
+	       "--cluster-use-empty-masters",
+     .source = "cluster_legacy.c:clusterSendFailoverAuthIfNeeded",
+     .of_all = one_has_most},
     {.id = "slots-open",
      .severity = FINDING_WARNING,
      .what = "a slot has been moving for more than ten minutes",
@@ -216,12 +270,21 @@ static const struct doctor_rule rules[] = {
      .advice = "check that both reach each other on the cluster bus port, then CLUSTER MEET",
      .source = "cluster_legacy.c:clusterProcessGossipSection",
      .of_all = nodes_disagree},
+    {.id = "master-empty",
+     .severity = FINDING_INFO,
+     .what = "a master has no slots",
+     .why = "A node that joins gets none by itself, and a plain rebalance passes it over.",
+     .advice =
+	 "redis-cli --cluster rebalance <node> --cluster-use-empty-masters; if it was meant as a "
+	 "replica, CLUSTER REPLICATE <id> there; if it is to leave, redis-cli --cluster del-node",
+     .source = "redis-cli.c:clusterManagerCommandRebalance",
+     .of_group = has_no_slots},
     {.id = "migration-barred",
      .severity = FINDING_INFO,
      .what = "spare replicas do not move to a master that has none",
      .why = "A cluster mends itself that way, if its settings let it.",
-     .advice = "CONFIG SET cluster-allow-replica-migration yes and CONFIG SET "
-	       "cluster-migration-barrier 1 on all nodes",
+     .advice = "CONFIG SET cluster-migration-barrier 1 on all nodes; from 6.2.2 on also CONFIG SET "
+	       "cluster-allow-replica-migration yes",
      .source = "cluster_legacy.c:clusterHandleSlaveMigration",
      .of_group = keeps_spares},
     {.id = "full-coverage",

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "base/number.h"
 #include "base/text.h"
 #include "base/units.h"
 
@@ -58,6 +59,22 @@ static bool fragmented(const struct examined *e, const struct node *n, char *tex
 	return true;
 }
 
+/* From Linux 5.8 on a write after a fork splits a huge page, and copies 4 kB of it:
+ * mm/huge_memory.c:do_huge_pmd_wp_page. */
+static bool copies_huge_pages(const struct node *n)
+{
+	static const char name[] = "Linux ";
+	const char *release = n->info.os + strlen(name), *dot = strchr(n->info.os, '.');
+	int64_t major, minor;
+
+	if (strncmp(n->info.os, name, strlen(name)) != 0)
+		return n->info.os[0] == '\0';
+	if (!dot || !number_parse(release, (size_t)(dot - release), 0, 1000, &major) ||
+	    !number_parse(dot + 1, strspn(dot + 1, "0123456789"), 0, 1000, &minor))
+		return true;
+	return major < 5 || (major == 5 && minor < 8);
+}
+
 static bool takes_huge_pages(const struct examined *e, const struct node *n, char *text)
 {
 	bool told;
@@ -65,7 +82,7 @@ static bool takes_huge_pages(const struct examined *e, const struct node *n, cha
 	(void)e;
 	text_format(text, FINDING_TEXT_BYTES, "disable-thp is no: it takes transparent huge pages");
 	return examined_data_node(n) && server_config_of(n, CONFIG_NO_HUGE_PAGES, &told) == 0 &&
-	       told;
+	       told && copies_huge_pages(n);
 }
 
 static const struct doctor_rule rules[] = {
@@ -94,7 +111,7 @@ static const struct doctor_rule rules[] = {
      .of_node = fragmented},
     {.id = "huge-pages",
      .severity = FINDING_INFO,
-     .what = "a server takes transparent huge pages",
+     .what = "a server takes transparent huge pages, on a Linux before 5.8",
      .why = "While it saves, each small write can copy 2 MB: it is slow and needs more memory.",
      .advice =
 	 "disable-thp yes in its configuration file, then restart it; fail over first if it is "

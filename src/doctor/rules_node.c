@@ -6,6 +6,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
+#include "model/rdb_version.h"
 #include "model/writes.h"
 
 #define HIT_RATE_LEAST  80 /* percent */
@@ -21,7 +22,8 @@ static bool memory_short(const struct examined *e, const struct node *n, char *t
 	(void)e;
 	text_format(text, FINDING_TEXT_BYTES, "%d %% of maxmemory is used, and nothing is evicted",
 		    percent);
-	return percent > 0;
+	/* A replica ignores its maxmemory: successor-worse says what too much data means there. */
+	return percent > 0 && (n->info.role != ROLE_REPLICA || percent <= 100);
 }
 
 static bool memory_unlimited(const struct examined *e, const struct node *n, char *text)
@@ -109,7 +111,7 @@ static bool saves_nothing(const struct examined *e, const struct group *g, char 
 	const struct node *n = examined_master(e, g);
 	char keys[UNITS_BYTES];
 
-	if (!n || n->info.keys <= 0 || n->info.connected_slaves <= 0 || !never_saves(n))
+	if (!n || n->info.keys <= 0 || !examined_feeds_replicas(g, n) || !never_saves(n))
 		return false;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "%s keys, and nothing is saved: if it restarts, its replicas are emptied too",
@@ -124,7 +126,7 @@ static bool versions_apart(const struct examined *e, const struct group *g, char
 	for (size_t i = 0; master && i < g->member_count; i++) {
 		const struct node *n = model_node(e->m, g->member_ids[i]);
 
-		if (!n || !examined_data_node(n) ||
+		if (!n || !examined_data_node(n) || !rdb_can_load(n, master) ||
 		    (strcmp(n->info.version, master->info.version) == 0 &&
 		     n->info.valkey == master->info.valkey))
 			continue;

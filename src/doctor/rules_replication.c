@@ -2,10 +2,12 @@
 #include "doctor/doctor_private.h"
 
 #include <inttypes.h>
+#include <math.h>
 
 #include "base/text.h"
 #include "base/units.h"
 #include "model/lag.h"
+#include "model/rdb_version.h"
 #include "model/sync.h"
 
 #define BEHIND_BYTES    (10 * 1000 * 1000)
@@ -30,11 +32,26 @@ static bool behind(const struct examined *e, const struct node *n, char *text)
 	return lag.link_up && lag.seconds > BEHIND_S;
 }
 
+static bool cannot_load(const struct examined *e, const struct node *n, char *text)
+{
+	const struct node *up = model_node(e->m, n->upstream_id);
+	char own[SERVER_TEXT_BYTES], other[SERVER_TEXT_BYTES];
+
+	if (!examined_data_node(n) || n->info.role != ROLE_REPLICA || !up || rdb_can_load(n, up))
+		return false;
+	text_format(text, FINDING_TEXT_BYTES, "%s cannot load the data of %s: %s",
+		    server_text(n, own), server_text(up, other),
+		    n->info.master_link_up == 1 ? "its next full resync will fail"
+						: "every full resync fails");
+	return true;
+}
+
 static bool copies_again(const struct examined *e, const struct node *n, char *text)
 {
 	int64_t failures = n->is_sentinel ? 0 : sync_failures(n);
 
-	(void)e;
+	if (cannot_load(e, n, text))
+		return false;
 	text_format(text, FINDING_TEXT_BYTES, "%" PRId64 " full resyncs in a row have failed",
 		    failures);
 	return failures > 0;
@@ -46,7 +63,7 @@ static bool backlog_short(const struct examined *e, const struct group *g, char 
 	char size[UNITS_BYTES];
 	double lasts_s;
 
-	if (!master || master->info.connected_slaves <= 0 || master->repl_rate_bytes_s <= 0 ||
+	if (!master || !examined_feeds_replicas(g, master) || master->repl_rate_bytes_s <= 0 ||
 	    master->info.backlog_size_bytes <= 0)
 		return false;
 	lasts_s = (double)master->info.backlog_size_bytes / master->repl_rate_bytes_s;
@@ -115,22 +132,68 @@ static double buffer_lasts_s(const struct node *master)
 	return hard > 0 ? hard_s : soft > 0 ? soft_s : 0;
 }
 
+static bool has_second_channel(const struct node *n)
+{
+	return node_version_from(n, 8, 0) &&
+	       server_config_of(n, n->info.valkey ? CONFIG_DUAL_CHANNEL : CONFIG_RDB_CHANNEL,
+				NULL) == 1;
+}
+
+/* From 8.0 on the writes can come on a second connection, and wait at the replica. The master's buffer fills only when
+ * that one is full. INFINITY: the replica has no limit. */
+static double replica_room_bytes(const struct node *master, const struct node *n)
+{
+	int64_t room = server_config_of(n, CONFIG_SYNC_BUFFER, NULL);
+
+	if (!has_second_channel(master) || !has_second_channel(n) ||
+	    master->info.valkey != n->info.valkey ||
+	    server_config_of(master, CONFIG_DISKLESS, NULL) != 1)
+		return 0;
+	if (room <= 0)
+		room = server_config_of(n, CONFIG_BUFFER_HARD, NULL);
+	return room > 0 ? (double)room : INFINITY;
+}
+
+static double least_room_bytes(const struct examined *e, const struct group *g,
+			       const struct node *master)
+{
+	double least = INFINITY;
+
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *n = model_node(e->m, g->member_ids[i]);
+
+		if (n && n != master && n->info_at_ms != 0 && replica_room_bytes(master, n) < least)
+			least = replica_room_bytes(master, n);
+	}
+	return has_second_channel(master) ? least : 0;
+}
+
 static bool buffer_short(const struct examined *e, const struct group *g, char *text)
 {
 	const struct node *master = examined_master(e, g);
 	bool told;
 	double lasts_s;
 
-	if (!master || master->info.connected_slaves <= 0 || master->repl_rate_bytes_s <= 0)
+	if (!master || !examined_feeds_replicas(g, master) || master->repl_rate_bytes_s <= 0)
 		return false;
 	server_config_of(master, CONFIG_BUFFER_HARD, &told);
 	lasts_s = buffer_lasts_s(master);
+	if (lasts_s > 0)
+		lasts_s += least_room_bytes(e, g, master) / master->repl_rate_bytes_s;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "a replica that copies its data for more than %.0f s is cut off", lasts_s);
 	return told && lasts_s > 0 && lasts_s < BACKLOG_LEAST_S;
 }
 
 static const struct doctor_rule rules[] = {
+    {.id = "versions-clash",
+     .severity = FINDING_CRITICAL,
+     .what = "a replica runs a version that cannot load the data of its master",
+     .why = "A full resync can empty it, fails, and is tried again for ever. No setting helps.",
+     .advice = "run the master's program there, in its version or a later one. Valkey cannot "
+	       "follow Redis 7.4 or later: to move there, copy the keys with a client",
+     .source = "rdb.c:rdbLoadRio",
+     .of_node = cannot_load},
     {.id = "resync-loop",
      .severity = FINDING_CRITICAL,
      .what = "a replica copies the whole data set again and again, and never gets it",
@@ -160,8 +223,10 @@ static const struct doctor_rule rules[] = {
     {.id = "buffer-short",
      .severity = FINDING_WARNING,
      .what = "the output buffer for replicas holds less than a minute of writes",
-     .why = "While a replica copies the data set, the writes of that time wait there. If they do "
-	    "not fit it is cut off, and copies it all again.",
+     .why =
+	 "While a replica copies the data set, the writes of that time wait there. If they do "
+	 "not fit it is cut off, and copies it all again. With repl-rdb-channel (Redis 8.0) or "
+	 "dual channels (Valkey 8.0) they fill a buffer at the replica first, which is counted in.",
      .advice = "CONFIG SET client-output-buffer-limit \"replica <bytes> 0 0\": the writes of the "
 	       "longest copy",
      .source = "networking.c:checkClientOutputBufferLimits",

@@ -7,6 +7,7 @@
 #include "base/units.h"
 #include "model/agreement_verdict.h"
 #include "model/forecast.h"
+#include "model/sentinels.h"
 
 #define NOTICED_LATE_MS    30000
 #define NOTICED_HASTILY_MS 1000
@@ -19,6 +20,25 @@ static const struct sentinel_instance *settings_of(const struct examined *e, con
 		if (group_view_answers(e->m, &g->views[i]))
 			return &g->views[i].facts;
 	return NULL;
+}
+
+/* True if a fault of their set-up keeps the Sentinels from hearing of each other and of replicas. Then more may run than
+ * are known, and health names the cause and its cure. */
+static bool are_kept_apart(const struct examined *e, const struct group *g)
+{
+	struct problems faults = {.deployment_id = e->d->id, .group_id = g->id};
+	bool apart = false;
+
+	sentinels_find_faults(e->m, g, &faults);
+	for (size_t i = 0; i < faults.count; i++) {
+		enum problem_kind kind = faults.items[i].kind;
+
+		apart |= kind == PROBLEM_SENTINELS_CUT_OFF || kind == PROBLEM_CHANNEL_FORBIDDEN ||
+			 kind == PROBLEM_CHANNEL_DOUBTED || kind == PROBLEM_SAME_ID ||
+			 (kind == PROBLEM_SENTINEL_PASSWORD && faults.items[i].ready == READY_NO);
+	}
+	problems_free(&faults);
+	return apart;
 }
 
 static size_t majority(size_t count)
@@ -34,7 +54,7 @@ static bool few(const struct examined *e, const struct group *g, char *text)
 		    known == 1 ? "1 Sentinel: nothing fails over without it"
 			       : "%zu Sentinels: no majority is left when one is down",
 		    known);
-	return settings_of(e, g) && known < 3;
+	return settings_of(e, g) && known < 3 && !are_kept_apart(e, g);
 }
 
 static bool even(const struct examined *e, const struct group *g, char *text)
@@ -43,7 +63,7 @@ static bool even(const struct examined *e, const struct group *g, char *text)
 
 	text_format(text, FINDING_TEXT_BYTES, "%zu Sentinels bear no more failures than %zu", known,
 		    known - 1);
-	return settings_of(e, g) && known > 3 && known % 2 == 0;
+	return settings_of(e, g) && known > 3 && known % 2 == 0 && !are_kept_apart(e, g);
 }
 
 static bool quorum_out_of_reach(const struct examined *e, const struct group *g, char *text)
@@ -51,7 +71,7 @@ static bool quorum_out_of_reach(const struct examined *e, const struct group *g,
 	const struct sentinel_instance *s = settings_of(e, g);
 	size_t known = group_sentinels_known(e->m, g);
 
-	if (!s || s->quorum <= (int64_t)known)
+	if (!s || s->quorum <= (int64_t)known || are_kept_apart(e, g))
 		return false;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "quorum %" PRId64 " of %zu Sentinels: it never fails over", s->quorum, known);
@@ -64,7 +84,7 @@ static bool quorum_no_majority(const struct examined *e, const struct group *g, 
 	size_t known = group_sentinels_known(e->m, g), needed = majority(known);
 
 	if (!s || known < 3 || s->quorum == FACT_UNKNOWN || s->quorum == (int64_t)needed ||
-	    s->quorum > (int64_t)known)
+	    s->quorum > (int64_t)known || are_kept_apart(e, g))
 		return false;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "quorum %" PRId64 " of %zu Sentinels, a majority is %zu", s->quorum, known,
@@ -153,12 +173,12 @@ static bool nobody_to_promote(const struct examined *e, const struct group *g, c
 		return false;
 	if (g->member_count < 2) {
 		text_format(text, FINDING_TEXT_BYTES, "it has no replica");
-		return true;
+		return !are_kept_apart(e, g);
 	}
 	forecast_group(e->m, g, FORECAST_CRASH, e->now_ms, &f, NULL);
 	text_format(text, FINDING_TEXT_BYTES, "none of its %zu replicas can be promoted",
 		    g->member_count - 1);
-	return f.known && f.eligible == 0;
+	return f.known && f.eligible == 0 && !are_kept_apart(e, g);
 }
 
 static bool beside_the_master(const struct examined *e, const struct group *g, char *text)
@@ -173,7 +193,8 @@ static bool beside_the_master(const struct examined *e, const struct group *g, c
 	}
 	text_format(text, FINDING_TEXT_BYTES, "%zu of %zu Sentinels run on the master's host",
 		    beside, known);
-	return !e->one_host && beside > 0 && known - beside < majority(known);
+	return !e->one_host && beside > 0 && known - beside < majority(known) &&
+	       !are_kept_apart(e, g);
 }
 
 static const struct doctor_rule rules[] = {

@@ -141,6 +141,7 @@ if can_serve; then
 	wait_check 60 "buffer-short and backlog-short are silent" eval '! metric buffer-short && ! metric backlog-short'
 	cli "$M" config set repl-backlog-size 1mb >/dev/null
 	wait_check 90 "backlog-short is found while much is written" writes backlog-short
+	cli "$M" config set repl-diskless-sync no >/dev/null # else the replicas of Redis 8 have buffers of their own
 	cli "$M" config set client-output-buffer-limit "replica 5000000 0 0" >/dev/null
 	wait_check 120 "buffer-short is found within a minute" writes buffer-short
 else
@@ -167,7 +168,11 @@ follows() {
 }
 for port in "${PORTS[@]:3}"; do wait_for 60 "$port follows" follows "$port"; done
 ONE=127.0.0.1:${PORTS[1]}
-wait_check 60 "what is wrong with it is found" found slots-uneven full-coverage migration-barred huge-pages
+wait_check 60 "what is wrong with it is found" found slots-uneven full-coverage migration-barred
+case $(info_field "${PORTS[0]}" server os) in
+"Linux "[2-4].* | "Linux 5."[0-7].*) wait_check 60 "huge-pages is found on this kernel" found huge-pages ;;
+*) wait_check 60 "huge pages do no harm on this kernel" is_quiet huge-pages ;;
+esac
 takes_keys() {
 	[[ $(cli "${PORTS[0]}" cluster info) == *cluster_state:ok* ]]
 }

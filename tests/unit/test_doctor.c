@@ -258,12 +258,12 @@ static void versions_that_differ(void **state)
 	(void)state;
 	is_quiet(&w, "versions-apart");
 	infof(&w, id_at(&w, 21003),
-	      "# Server\r\nredis_version:6.2.1\r\nredis_mode:standalone\r\nrun_id:%040d\r\n"
+	      "# Server\r\nredis_version:7.2.1\r\nredis_mode:standalone\r\nrun_id:%040d\r\n"
 	      "# "
 	      "Replication\r\nrole:slave\r\nmaster_host:127.0.0.1\r\nmaster_port:"
 	      "21001\r\n" INFO_LINKED,
 	      21003);
-	says(&w, "versions-apart", "the master runs 7.0.15, a replica 6.2.1");
+	says(&w, "versions-apart", "the master runs 7.0.15, a replica 7.2.1");
 	world_end(&w);
 }
 
@@ -380,6 +380,8 @@ static void real_servers_make_each_condition(void **state)
 	for (size_t i = 0; (rule = doctor_rule_at(i, &subject)); i++)
 		if (!makes("../live/doctor.sh", rule->id) &&
 		    !makes("../live/doctor_rules.sh", rule->id) &&
+		    !makes("../live/doctor_ahead.sh", rule->id) &&
+		    !makes("../live/certificates.sh", rule->id) &&
 		    !makes("../live/data.sh", rule->id))
 			fail_msg("%s: no live test makes its condition", rule->id);
 	assert_false(makes("../live/doctor_rules.sh", "slots"));
