@@ -110,8 +110,6 @@ static bool is_problem(const struct model *m, const struct node *n, const struct
 	bool from_before = r->first_ms - n->joined_ms < ARRIVAL_MS && r->count >= 2 &&
 			   counter_of(&n->info, r->fault) > r->count;
 
-	if (kinds[r->fault].is_login)
-		least += SHUT_OUT_PER_S * members_shut_out(m, n);
 	if (is_explained(m, n, r->fault))
 		return false;
 	return (double)r->count * 1000 >= (double)least * (double)(r->last_ms - r->begin_ms) &&
@@ -224,6 +222,9 @@ void client_errors_note(struct model *m, struct node *n, const struct info_facts
 
 		if (fault == FAULT_FORBIDDEN)
 			more -= n->denials.own_forbidden;
+		if (more > 0 && kinds[fault].is_login)
+			more -= SHUT_OUT_PER_S * members_shut_out(m, n) *
+				(1 + (m->now_ms - n->info_at_ms) / 1000);
 		if (fault == FAULT_WRITES_TO_REPLICA && f->role != ROLE_REPLICA)
 			more = 0;
 		note_errors(m, n, (enum client_fault)fault, more);

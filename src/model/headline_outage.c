@@ -417,7 +417,7 @@ static bool tells_of_failovers(const struct telling *t, const struct headline *h
 
 	return h->unprotected || h->topic == HEADLINE_CHANGE || t->verdict->lead.of_master ||
 	       (t->verdict->lead.kind == PROBLEM_LOADING && h->health == HEALTH_CRITICAL) ||
-	       row->alert == TROUBLE_CLUSTER_DOWN || row->alert == TROUBLE_NO_FAILOVER;
+	       row->event == EVENT_CLUSTER_DOWN || row->alert == TROUBLE_NO_FAILOVER;
 }
 
 void headline_add_unprotected(const struct telling *t, struct headline *h)

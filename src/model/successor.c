@@ -176,6 +176,11 @@ static int64_t lasting_keys(const struct info_facts *f)
 static void judge_keys(const struct info_facts *master, const struct info_facts *f,
 		       struct successor *out)
 {
+	/* A cluster's node refuses REPLICAOF. */
+	static const char *const cures[2][2] = {
+	    {"have it copy all data again", "raise its maxmemory, and have it copy all data again"},
+	    {"restart it without its data files",
+	     "raise its maxmemory, and restart it without its data files"}};
 	bool evicted = f->evicted_keys > 0;
 	int64_t apart, missing;
 	char has[UNITS_BYTES], all[UNITS_BYTES], gone[UNITS_BYTES], why[70] = "";
@@ -191,9 +196,7 @@ static void judge_keys(const struct info_facts *master, const struct info_facts 
 	if (evicted)
 		text_format(why, sizeof(why), ": it threw away %s for its own maxmemory",
 			    units_count(f->evicted_keys, gone));
-	if (found(out, SUCCESSOR_WORSE,
-		  evicted ? "raise its maxmemory, and have it copy all data again"
-			  : "have it copy all data again",
+	if (found(out, SUCCESSOR_WORSE, cures[f->mode == MODE_CLUSTER][evicted],
 		  "has only %s of %s keys%s", units_count(f->keys, has),
 		  units_count(master->keys, all), why))
 		out->harm = "lack keys";

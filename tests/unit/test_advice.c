@@ -66,7 +66,8 @@ static void the_master_loads(void **state)
 	master_adds(&w, "loading:1\r\nloading_eta_seconds:50\r\n");
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
 			"master_link_status:down\r\nmaster_link_down_since_seconds:20\r\n");
-	assert_critical(&w, "NO SERVICE", "21001 loads its data, and no automatic failover comes",
+	assert_critical(&w, "NO SERVICE",
+			"21001 loads its data for 0 s, and no automatic failover comes",
 			"wait 50 s");
 	assert_string_equal(line_of(&w).key_does, "promote 21002 now");
 	health_node(w.m, node_at(&w, 21002), w.now, &v);

@@ -181,6 +181,24 @@ static void health_checks_need_no_password(void **state)
 	world_end(&w);
 }
 
+/* Its own row says what is wrong with it. */
+static void a_replica_without_the_password_is_no_client(void **state)
+{
+	struct world w = with_errors(21001, "NOAUTH", 0);
+
+	(void)state;
+	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
+			INFO_UNLINKED);
+	for (int second = 1; second <= 10; second++) {
+		tick(&w, 1000);
+		if (second == 10)
+			replica_adds(&w, "");
+		counts(&w, 21001, "NOAUTH", 4 * second);
+	}
+	assert_int_equal(events_of(&w, EVENT_CLIENT_ERRORS), 0);
+	world_end(&w);
+}
+
 static void a_forbidden_command_is_named(void **state)
 {
 	struct world w = with_errors(21001, "NOPERM", 10);
@@ -273,6 +291,7 @@ int main(void)
 	    cmocka_unit_test(a_client_that_tries_seldom_is_one_problem),
 	    cmocka_unit_test(two_looks_are_enough_at_the_start),
 	    cmocka_unit_test(health_checks_need_no_password),
+	    cmocka_unit_test(a_replica_without_the_password_is_no_client),
 	    cmocka_unit_test(a_forbidden_command_is_named),
 	    cmocka_unit_test(keys_and_typed_names_stay_in_the_server),
 	    cmocka_unit_test(a_forgotten_monitor_is_named),

@@ -150,7 +150,7 @@ static void master_hangs(struct world *w, int old, int new, int epoch)
 	char about[60], switched[80];
 
 	snprintf(about, sizeof(about), "master mymaster 127.0.0.1 %d", old);
-	link_lost(w, old);
+	link_state(w, id_at(w, old), LINK_SILENT, "no reply within 2 s");
 	tick(w, 3000);
 	message(w, 26001, "+odown", about);
 	message(w, 26001, "+try-failover", about);

@@ -123,7 +123,7 @@ static void tilted(void **state)
 	tilt(&w, 26003);
 	r = look(&w);
 	assert_int_equal(r.verdict, READY_NO);
-	assert_string_equal(ready_words(&r), "NO failover");
+	assert_string_equal(ready_words(&r), "NO automatic failover");
 	world_end(&w);
 }
 

@@ -73,7 +73,7 @@ static void a_replica_is_started_as_it_is(void **state)
 	assert_null(restart_below(w.m, node_at(&w, 26001)));
 	tick(&w, 4000);
 	info_master(&w, 21002, 5100, "");
-	assert_string_equal(todo(&w), "start 21001 and 21003 as replicas of 21002");
+	assert_string_equal(todo(&w), "start 21001 and 21003 (21001 as a replica of 21002)");
 	/* No master is left that could be followed. */
 	link_lost(&w, 21002);
 	assert_null(restart_below(w.m, node_at(&w, 21001)));
