@@ -167,6 +167,11 @@ libmodel_a_SOURCES = \
 	src/model/successor.c src/model/successor.h \
 	src/model/repeats.c \
 	src/model/surges.c \
+	src/model/failovers_busy.c \
+	src/model/headline_stop.c \
+	src/model/load.c src/model/load.h \
+	src/model/problem_kinds_slow.h \
+	src/model/slow.c src/model/slow.h src/model/slow_events.c src/model/slow_words.c \
 	src/model/sync.c src/model/sync.h \
 	src/model/takeover.c src/model/takeover.h \
 	src/model/trouble.c src/model/trouble.h \
@@ -187,6 +192,7 @@ libredis_a_SOURCES = \
 	src/redis/info.c src/redis/info.h \
 	src/redis/migrations.c src/redis/migrations.h \
 	src/redis/slot_stats.c src/redis/slot_stats.h \
+	src/redis/command_stats.c src/redis/command_stats.h \
 	src/redis/parse.c src/redis/parse.h \
 	src/redis/reply.c src/redis/reply.h \
 	src/redis/sentinel.c src/redis/sentinel.h \
@@ -446,6 +452,7 @@ librecord_a_SOURCES = \
 	src/record/keyframe_fields.c src/record/keyframe_fields.h \
 	src/record/keyframe_fields_failover.c \
 	src/record/keyframe_fields_group.c \
+	src/record/keyframe_fields_load.c \
 	src/record/keyframe_fields_node.c \
 	src/record/keyframe_hooks.c \
 	src/record/keyframe_private.h \
@@ -661,6 +668,7 @@ UNIT_TESTS = \
 	tests/unit/test_switchover_silence \
 	tests/unit/test_successor \
 	tests/unit/test_successor_moves \
+	tests/unit/test_slow \
 	tests/unit/test_surges \
 	tests/unit/test_svg \
 	tests/unit/test_sync \
@@ -814,7 +822,7 @@ dist_pkgdata_SCRIPTS = scripts/demo-break
 nobase_dist_doc_DATA = LICENSE NEWS README.md docs/acl.md docs/actions.md docs/agreement.md docs/alerts.md \
 	docs/architecture.md docs/bench.md docs/building.md docs/config.md docs/connecting.md docs/contributing.md \
 	docs/dashboard.svg docs/demo.md docs/deployments.md docs/doctor.md docs/failover.md docs/glossary.md \
-	docs/incidents.md docs/kubernetes.md docs/maintenance.md docs/options.md docs/packaging.md docs/probe.md \
+	docs/incidents.md docs/kubernetes.md docs/maintenance.md docs/options.md docs/packaging.md docs/probe.md docs/slow.md \
 	docs/recording.md docs/redoubt.schema.json docs/report.md docs/scripting.md docs/screens.md docs/themes.md
 EXTRA_DIST += completions contrib docs/options.md.in docs/redoubt.1.in
 TESTS += tests/install.sh tests/sources.sh

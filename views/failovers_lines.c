@@ -170,6 +170,8 @@ static void add_summary(struct filling *w)
 	text_format(text + strlen(text), sizeof(text) - strlen(text), ", %s %s",
 		    r->over ? "after" : "for", units_duration(end_ms - w->begin_ms, took));
 	add(w, LINE_TEXT, style, text);
+	if (failover_busy_text(r, text, sizeof(text)))
+		add(w, LINE_TEXT, STYLE_STRONG, text);
 	outage_text(w, text, sizeof(text));
 	add(w, LINE_TEXT, failover_unwritable_ms(r) == 0 ? STYLE_TEXT : STYLE_STRONG, text);
 	add_loss(w);

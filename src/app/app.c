@@ -530,7 +530,7 @@ void app_settle(struct app *app)
 	if (app->replay != NULL)
 		return;
 	while (!app->quitting && !(watch_settled(app->watch) && prober_settled(app->prober)) &&
-	       clock_mono_ms() < deadline)
+	       (clock_mono_ms() < deadline || watch_looks_at_load(app->watch)))
 		ev_run(app->loop, EVRUN_ONCE);
 }
 

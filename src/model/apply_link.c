@@ -3,6 +3,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "model/load.h"
 #include "model/model_private.h"
 #include "model/permission.h"
 #include "model/series.h"
@@ -39,8 +40,10 @@ static bool link_update(struct model *m, struct node_link *l, const struct obser
 		l->state = state;
 		l->since_ms = m->now_ms;
 	}
+	l->woke = false;
 	if (state == LINK_UP) {
 		l->lost_ms = 0;
+		l->fell_silent = false;
 		l->open = obs->u.link->open;
 		l->reason[0] = '\0';
 		l->error = ERROR_NONE;
@@ -49,9 +52,11 @@ static bool link_update(struct model *m, struct node_link *l, const struct obser
 		return was_trouble;
 	}
 	set_reason(l, obs);
-	if (!was_trouble)
-		l->lost_ms = m->now_ms;
-	return !was_trouble;
+	if (was_trouble)
+		return false;
+	l->lost_ms = m->now_ms;
+	l->fell_silent = state == LINK_SILENT;
+	return true;
 }
 
 /* Permissions that our user lacks there. */
@@ -78,15 +83,8 @@ static void permissions_event(struct model *m, const struct node *n, size_t befo
 		model_node_event(m, EVENT_REFUSED_OVER, n, NULL);
 }
 
-void apply_link(struct model *m, const struct observation *obs, struct node *n)
+static void command_link_update(struct model *m, const struct observation *obs, struct node *n)
 {
-	m->changed |= TOPIC_HEALTH;
-	if (obs->u.link->events) {
-		size_t missing = missing_permissions(n);
-		link_update(m, &n->event_link, obs);
-		permissions_event(m, n, missing, ASK_MESSAGE, n->event_link.reason);
-		return;
-	}
 	bool turned = link_update(m, &n->link, obs);
 	if (n->link.state == LINK_FAILED && n->run_id[0] == '\0')
 		node_join_twin(m, n);
@@ -111,6 +109,29 @@ void apply_link(struct model *m, const struct observation *obs, struct node *n)
 		return;
 	d->regroup = true;
 	cluster_state_heard(m, d);
+}
+
+void apply_link(struct model *m, const struct observation *obs, struct node *n)
+{
+	m->changed |= TOPIC_HEALTH;
+	if (obs->u.link->events) {
+		size_t missing = missing_permissions(n);
+		link_update(m, &n->event_link, obs);
+		permissions_event(m, n, missing, ASK_MESSAGE, n->event_link.reason);
+	} else if (n->link.state == LINK_SILENT && obs->u.link->state == LINK_UP && n->info_at_ms != 0) {
+		/* Between two long commands a server greets, and falls silent again: that is one stop. */
+		n->link.woke = true;
+		n->link.open = obs->u.link->open;
+	} else {
+		command_link_update(m, obs, n);
+	}
+}
+
+static void end_stop(struct model *m, struct node *n)
+{
+	const struct link_facts up = { .state = LINK_UP, .open = n->link.open };
+	m->changed |= TOPIC_HEALTH;
+	command_link_update(m, &(struct observation){ .u.link = &up }, n);
 }
 
 /* --- what a node would not answer -------------------------------------------------------------- */
@@ -206,7 +227,7 @@ static bool is_refusal(const struct observation *obs)
 	/* Only asked in case: a watcher's smallest ACL does not have it. What PING is refused for is its use. */
 	if (obs->question == ASK_SENTINEL_WATCHERS || obs->question == ASK_CONFIG || obs->question == ASK_PING ||
 	    obs->question == ASK_CLIENTS || obs->question == ASK_STARTERS || obs->question == ASK_MIGRATIONS ||
-	    obs->question == ASK_CULPRITS || obs->question == ASK_ACL_LOG ||
+	    obs->question == ASK_CULPRITS || obs->question == ASK_ACL_LOG || obs->question == ASK_COMMANDS ||
 	    obs->question == ASK_SLOT_KEYS || obs->question == ASK_SLOT_STATS)
 		return false;
 	/* Sentinels up to 6.0 do not know it: their peers tell their ids all the same. */
@@ -314,8 +335,11 @@ const struct refusal *node_action_refusal(const struct node *n, const char *perm
 
 void apply_answer(struct model *m, const struct observation *obs, struct node *n)
 {
+	load_answer(m, obs, n);
 	if (obs->answer == ANSWER_TIMEOUT || obs->answer == ANSWER_LOST)
 		return; /* the link reports its own trouble */
+	if (n->link.woke && n->link.state == LINK_SILENT)
+		end_stop(m, n);
 	n->link.last_reply_ms = m->now_ms;
 	denials_answer(n, obs);
 	if (obs->question == ASK_CONFIG)

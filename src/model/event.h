@@ -103,6 +103,9 @@ enum event_origin { ORIGIN_SENTINEL, ORIGIN_OWN };
 	X(EVENT_SAVE_FAILED, "+save-failed", ORIGIN_OWN, SEVERITY_WARNING, 0, "a server could not save its data to disk") \
 	X(EVENT_CAPTURED, "+follows-stranger", ORIGIN_OWN, SEVERITY_CRITICAL, 0, "a master with data was made the replica of a server from outside its set") \
 	X(EVENT_CLIENTS_DOUBLED, "+clients-doubled", ORIGIN_OWN, SEVERITY_WARNING, 0, "a server has twice as many clients as a minute ago") \
+	X(EVENT_SLOW, "+slow", ORIGIN_OWN, SEVERITY_WARNING, 0, "a master lets its clients wait again and again, and why") \
+	X(EVENT_SLOW_OVER, "-slow", ORIGIN_OWN, SEVERITY_NOTICE, 0, "it was not slow for 10 s, or is no master any more") \
+	X(EVENT_STOOD_STILL, "+stood-still", ORIGIN_OWN, SEVERITY_WARNING, 0, "a long command or a fork stopped a master once") \
 	X(EVENT_EVICTIONS, "+evictions", ORIGIN_OWN, SEVERITY_WARNING, 0, "a server suddenly evicts many keys: its memory is full") \
 	X(EVENT_EVICTIONS_OVER, "-evictions", ORIGIN_OWN, SEVERITY_NOTICE, 0, "it evicts no more than usual again") \
 	X(EVENT_REFUSED, "+refused", ORIGIN_OWN, SEVERITY_WARNING, 0, "a node refuses a command: redoubt's user lacks a permission") \

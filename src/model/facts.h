@@ -99,6 +99,14 @@ struct info_facts {
 	int64_t rdb_changes_since_last_save;
 	int64_t save_keys_processed, save_keys_total; /* of the save that runs; 6.2+ */
 	int64_t slot_export_bytes; /* sent by atomic migrations since its start; Valkey 9 */
+	/* of the main thread, since its start: model/load.h */
+	double cpu_user_s, cpu_system_s; /* 6.2+ */
+	int64_t busy_us, in_commands_us; /* 7.2+ */
+	int64_t connections_received, forks, late_fsyncs, expiry_ms;
+	int64_t fork_us;                 /* of the last one */
+	int64_t pending_fsyncs, io_threads_active;
+	int64_t above_maxmemory_ms;      /* by now; 7.0+ */
+	double stale_percent;            /* of keys that expire, those whose time is over */
 	/* replication */
 	enum role role;
 	struct endpoint master; /* replica: whom it follows; unset otherwise */
@@ -265,6 +273,19 @@ struct slot_stat {
 };
 struct slot_stats_facts {
 	struct slot_stat items[SLOT_STATS_MAX];
+	size_t count;
+};
+
+/* INFO commandstats: a command's calls and their time since the server's start. Never its arguments. */
+#define COMMAND_NAME_BYTES 32
+#define COMMAND_STATS_MAX  64
+#define COMMAND_FIGURE_MAX (INT64_C(1) << 52)
+struct command_stat {
+	char name[COMMAND_NAME_BYTES]; /* as it is typed: "CLIENT LIST" */
+	int64_t calls, us;
+};
+struct commands_facts {
+	struct command_stat items[COMMAND_STATS_MAX];
 	size_t count;
 };
 

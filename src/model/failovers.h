@@ -162,6 +162,8 @@ struct failover_record {
 	int64_t client_good_ms;   /* first one acknowledged after the last that failed; 0: none yet */
 	int64_t client_failed;    /* writes */
 	int64_t client_lost;      /* acknowledged, and not on the new master */
+	char busy_with[COMMAND_NAME_BYTES]; /* the command that kept the old master from answering; "": none is known */
+	int64_t busy_ms;
 	struct failover_observer *observers; /* owned */
 	size_t observer_count;
 	enum abort_cause abort_cause;
@@ -186,6 +188,10 @@ void failover_starter_name(const struct failover_record *f, char *out, size_t si
 /* "started by ...", or why that is not known; "" where nobody was asked. */
 void failover_starter_text(const struct failover_record *f, char *out, size_t size);
 const char *failover_starter_state_name(enum starter_state s); /* none sought found gone ... */
+/* Writes "the old master was busy for 9.0 s with KEYS". False: no such command is known. */
+bool failover_busy_text(const struct failover_record *f, char *out, size_t size);
+/* The last stop of that master has a known command: load.h. */
+void failovers_note_stop(struct model *m, const struct node *n);
 const char *failover_step_name(enum failover_step s);
 /* A record's step in its kind's own words: what was asked for and nobody has begun has not started, and what
  * nobody knows the end of was not given up. */

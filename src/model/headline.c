@@ -121,9 +121,9 @@ static void say_problem(const struct telling *t, struct headline *h)
 	const struct problem_row *row = problem_row(p->kind);
 	/* A cluster has many masters, and no other name for them. */
 	enum problem_scope scope = t->d->kind == KIND_CLUSTER ? SCOPE_ALL : SCOPE_SET;
+	bool has_state = t->verdict->health == row->health || row->alert == TROUBLE_SLOW;
 
-	headline_state(h, t->verdict->health == row->health ? row->state : NULL,
-		       t->verdict->health);
+	headline_state(h, has_state ? row->state : NULL, t->verdict->health);
 	if (row->line)
 		problem_write(&t->speech, p, row->line, h->text, sizeof(h->text));
 	else

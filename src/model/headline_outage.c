@@ -282,6 +282,8 @@ static void say_no_answer(const struct telling *t, const struct node *n, struct 
 	headline_state(h, "NO ANSWER", HEALTH_CRITICAL);
 	text_format(h->brief, sizeof(h->brief), "from master %s%s", headline_name(t, n, master),
 		    units_for(t->now_ms, h->since_ms, age));
+	if (headline_stands_still(t, n, h))
+		return;
 	if (others_reach(t, n)) {
 		text_format(h->brief, sizeof(h->brief), "from master %s%s, but others reach it",
 			    master, age);

@@ -57,6 +57,10 @@ bool headline_several_down(const struct telling *t, struct headline *h);
 /* More than one master of a cluster. since: "for 8 s", or "". */
 bool headline_masters_down(const struct telling *t, const char *since, struct headline *h);
 
+/* --- headline_stop.c --- */
+/* Writes the text for a silent master that its Sentinels will replace, or that is slow. Else returns false. */
+bool headline_stands_still(const struct telling *t, const struct node *n, struct headline *h);
+
 /* --- headline_outage.c --- */
 void headline_cluster_down(const struct telling *t, struct headline *h);
 /* The master is down, or does not answer us. */

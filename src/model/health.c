@@ -12,6 +12,7 @@
 #include "model/probe.h"
 #include "model/problem_words.h"
 #include "model/second_master.h"
+#include "model/slow.h"
 
 /* A node that only we cannot reach (NAT, firewall) is no incident for ever. */
 #define UNREACHABLE_IS_NEWS_MS 300000
@@ -145,6 +146,9 @@ static void find_own_word(const struct model *m, const struct group *g, const st
 	if (is_master && late_after_ms != 0 && now_ms - n->link.last_reply_ms > late_after_ms)
 		problem_add(list, PROBLEM_LATE, n, n->link.last_reply_ms);
 	find_cluster_refusal(m, n, is_master, list);
+	struct problem slow;
+	if (is_master && slow_problem(n, &slow))
+		problem_take(list, &slow);
 	find_wrong_role(m, g, n, now_ms, list);
 	find_claims(m, n, is_master && health_claim_is_grave(m, g), list);
 	find_replica_problems(m, n, now_ms, list);

@@ -13,6 +13,10 @@ void group_judge_writes(struct model *m, struct group *g);
 /* After an INFO was applied and the groups worked out. */
 void loss_note(struct model *m, const struct observation *obs);
 
+/* --- does a master let its clients wait (slow_events.c) --- */
+/* After an answer was applied. */
+void slow_note(struct model *m, const struct observation *obs);
+
 /* --- what happened before we came (past.c) --- */
 /* Once, as soon as all members have told of themselves. */
 void past_note(struct model *m, struct deployment *d);

@@ -54,6 +54,8 @@ struct node_link {
 	enum link_cause cause;
 	char reason[160];        /* in words, "" while well */
 	bool open;               /* up, with neither a password nor TLS */
+	bool fell_silent;        /* the trouble began with a reply that was overdue */
+	bool woke;               /* silent, and something came: it is up with the next answer to a question */
 	int32_t rtt_us;          /* of the last INFO, -1 unknown */
 };
 
@@ -251,6 +253,7 @@ struct node {
 	size_t culprit_count;
 	struct node_denials denials;
 	struct node_surges surges;
+	struct load *load;            /* a master's: model/load.h; owned, else NULL */
 	struct series *series;        /* the last ten minutes; owned, NULL until the first INFO */
 };
 

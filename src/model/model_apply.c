@@ -209,6 +209,7 @@ unsigned model_apply(struct model *m, const struct observation *obs)
 	regroup_all(m);
 	node_judge_writes(m, obs->node_id);
 	loss_note(m, obs);
+	slow_note(m, obs);
 	acks_note(m, obs);
 	adopted_note(m, obs);
 	failovers_settle(m, obs);

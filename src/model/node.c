@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "base/number.h"
 #include "model/model_private.h"
+#include "model/load.h"
 #include "model/series.h"
 
 /* Members that turn up so soon after the first listing were there all the time. */
@@ -26,6 +27,8 @@ void node_release(struct node *n)
 	free(n->culprits);
 	n->refusals = NULL;
 	n->refusal_count = n->refusal_cap = 0;
+	load_free(n->load);
+	n->load = NULL;
 	free(n->series);
 	n->series = NULL;
 }

@@ -37,7 +37,8 @@ struct reply; /* redis/reply.h: the model never looks inside */
 	X(ASK_SLOT_STATS, "cluster slot-stats")         /* arg: the first slot and the last, with a blank between */ \
 	X(ASK_KEPT, "kept writes")                      /* what redoubt keeps of an old master's writes */ \
 	X(ASK_CULPRITS, "client list, picked")          /* which client writes to a replica, or does not read? */ \
-	X(ASK_ACL_LOG, "acl log, picked")               /* which client is refused? */
+	X(ASK_ACL_LOG, "acl log, picked")               /* which client is refused? */ \
+	X(ASK_COMMANDS, "info commandstats")            /* which command takes a master's time? */
 
 enum question {
 #define X(id, name) id,
@@ -166,6 +167,7 @@ struct observation {
 		const struct migrations_facts *migrations;
 		int64_t slot_keys;
 		const struct slot_stats_facts *slot_stats;
+		const struct commands_facts *commands;
 		const struct kept_facts *kept;
 		const struct culprits_facts *culprits;
 	} u;

@@ -139,6 +139,7 @@ PROBLEM(SLOTS_UNCOVERED, .name = "slots-uncovered", .alert = TROUBLE_CRITICAL,
 PROBLEM(PROBE_FAILS, .name = "probe-fails", .event = EVENT_CLIENT_OUTAGE, .alert = TROUBLE_CRITICAL,
 	.health = HEALTH_CRITICAL, .words = "clients cannot write: {probe}",
 	.brief = "clients cannot write")
+#include "model/problem_kinds_slow.h"
 NODE_PROBLEM(WRITES_TO_REPLICA, .name = "writes-to-replica", .event = EVENT_CLIENT_ERRORS,
 	     .hurts = true, .health = HEALTH_WARNING,
 	     .words = "refused {count} writes in {time}: [{client}|a client] takes it for the "

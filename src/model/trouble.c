@@ -97,7 +97,8 @@ static enum trouble_kind kind_of(const struct model *m, const struct verdict *v,
 		return TROUBLE_UNKNOWN;
 	if (v->health == HEALTH_CRITICAL)
 		return row->alert;
-	if (v->lead.kind == PROBLEM_WRITES_KEPT || row->alert == TROUBLE_NO_FAILOVER)
+	if (v->lead.kind == PROBLEM_WRITES_KEPT || row->alert == TROUBLE_NO_FAILOVER ||
+	    row->alert == TROUBLE_SLOW)
 		return row->alert;
 	if (h->unprotected)
 		return TROUBLE_NO_FAILOVER;

@@ -12,6 +12,7 @@
 	X(TROUBLE_DATA_LOSS, "data-loss", "keys are gone, or there is a second master")            \
 	X(TROUBLE_SPLIT_BRAIN, "split-brain", "Sentinels name different masters")                  \
 	X(TROUBLE_CRITICAL, "critical", "another problem that clients notice")                     \
+	X(TROUBLE_SLOW, "slow", "the master answers, but lets its clients wait")                   \
 	X(TROUBLE_NO_FAILOVER, "no-failover", "if the master dies, nobody replaces it")            \
 	X(TROUBLE_LOST_WRITES, "lost-writes",                                                      \
 	  "writes that an old master took after a failover are kept, or lost, and nobody has "     \

@@ -101,6 +101,7 @@ static void close_connection(struct link *l)
 	reader_free(l->parser);
 	l->parser = NULL;
 	l->takes_bytes = false;
+	l->behind = false;
 	link_unmark_dirty(l);
 	link_wipe_out(l);
 	l->connection++;

@@ -80,6 +80,17 @@ static void end_silence(struct link *l)
 		link_report(l, LINK_UP, ERROR_NONE, NULL);
 }
 
+/* A reply after its time-out may be old by now, and is dropped. But a server that takes longer than that for one INFO
+ * after the other would never be heard: from the second one on they count, and so do its commandstats. */
+static bool is_wanted(struct link *l, const struct request *r)
+{
+	bool was_behind = l->behind;
+
+	if (r->question == ASK_INFO)
+		l->behind = r->expired;
+	return !r->expired || (was_behind && (r->question == ASK_INFO || r->question == ASK_COMMANDS));
+}
+
 static void take_reply(struct link *l, const struct reply *reply, int64_t now_us)
 {
 	struct request request;
@@ -112,9 +123,9 @@ static void take_reply(struct link *l, const struct reply *reply, int64_t now_us
 	case REQUEST_ASKED:
 		break;
 	}
-	if (request.expired)
+	if (!is_wanted(l, &request))
 		return;
-	l->asked[request.question]--;
+	l->asked[request.question] -= !request.expired;
 	l->config.callbacks.reply(l, request.question, request.arg[0] ? request.arg : NULL,
 				  request.tag, reply, ANSWER_OK, request.sent_us, now_us,
 				  l->config.owner);

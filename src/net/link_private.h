@@ -71,6 +71,7 @@ struct link {
 	bool asked_nothing;      /* this one was served without a password */
 	bool was_up;             /* some connection was: what is dialled is what we take it for */
 	bool heard_bytes;        /* this connection had some, whatever they were */
+	bool behind;             /* the last INFO came after its time-out */
 	bool takes_bytes;        /* the server sends no replies on this one any more */
 	bool read_wants_write, write_wants_read;
 	ev_io reader, writer;

@@ -20,6 +20,7 @@ const struct poll polls[] = {
 	{ ASK_MIGRATIONS, POLL_IN_DOUBT, 1, false, "INFO counts what was sent: how far is it, and how did it end?" },
 	{ ASK_SLOT_KEYS, POLL_IN_DOUBT, 1, false, "a slot is open: how many keys are left, and for how long?" },
 	{ ASK_SLOT_STATS, POLL_IN_DOUBT, 1, false, "somebody looks at the map: a part of its slots, every 20 s" },
+	{ ASK_COMMANDS, POLL_IN_DOUBT, 1, false, "a master is busy or late: with which command? Else once a minute" },
 	{ ASK_PING, POLL_IN_DOUBT, 1, false, "refused like a write where a save failed" },
 	{ ASK_CLIENTS, POLL_IN_DOUBT, 1, false, "clients wait: for data, or because writes are paused?" },
 	{ ASK_CULPRITS, POLL_IN_DOUBT, 5, false, "a client writes to a replica, or does not read: which one?" },

@@ -451,7 +451,8 @@ static bool entry_settled(const struct entry *e)
 	if (link_has_pending(e->link, ASK_CONFIG) || link_has_pending(e->link, ASK_PING) ||
 	    link_has_pending(e->link, ASK_CLIENTS) || link_has_pending(e->link, ASK_MIGRATIONS) ||
 	    link_has_pending(e->link, ASK_CULPRITS) || link_has_pending(e->link, ASK_ACL_LOG) ||
-	    link_has_pending(e->link, ASK_SLOT_KEYS) || e->second_look == LOOK_WAITS)
+	    link_has_pending(e->link, ASK_SLOT_KEYS) || link_has_pending(e->link, ASK_COMMANDS) ||
+	    e->second_look == LOOK_WAITS)
 		return false;
 	/* What could not be asked, a Sentinel that only others call one, is not waited for. */
 	return ((e->asked & needed) & ~e->done) == 0;

@@ -77,5 +77,7 @@ bool watch_describe(const struct watch *w, uint32_t node_id, char *out, size_t s
 /* --once: true when every known node was asked everything that the snapshot needs and has answered
  * or failed, and nothing new turned up. */
 bool watch_settled(const struct watch *w);
+/* --once: a master may be slow, and some more seconds will tell. */
+bool watch_looks_at_load(const struct watch *w);
 
 #endif

@@ -201,7 +201,7 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 		watch_ask_slot_stats(e);
 	if (q == ASK_SLOT_STATS)
 		watch_note_slot_stats(e, obs.answer);
-	if (q == ASK_CLIENTS)
+	if (q == ASK_CLIENTS || q == ASK_COMMANDS)
 		watch_look_twice(e);
 	if (q == ASK_SENTINEL_MASTERS && (first || (topics & TOPIC_TOPOLOGY)))
 		w->groups_now = true;

@@ -10,6 +10,7 @@
 #include "model/failovers.h"
 #include "model/migrations.h"
 #include "model/open_slots.h"
+#include "model/slow.h"
 #include "model/writes.h"
 
 #define AWAITED_LINES_MAX 3300 /* of CLUSTER NODES, a round: 33 nodes of a hundred, 3 of a thousand */
@@ -187,27 +188,39 @@ void watch_ask_follow_ups(struct entry *e)
 
 /* --- in doubt -------------------------------------------------------------------------------- */
 
-/* --once has one INFO of each node: where only two tell, it waits for another one. */
+/* --once has one INFO of each node: where only more tell, it waits for another one. */
 void watch_look_twice(struct entry *e)
 {
 	struct watch *w = e->watch;
 	int64_t now_ms = clock_mono_ms();
+	const struct node *n;
 
-	if (w->config.subscribe || e->second_look == LOOK_DONE)
+	if (w->config.subscribe)
 		return;
-	if (e->second_look == LOOK_WAITS && now_ms >= e->second_look_ms) {
+	n = model_node(w->config.model, e->id);
+	if (e->second_look == LOOK_WAITS && now_ms >= e->second_look_ms)
 		e->second_look = LOOK_DONE;
-	} else if (e->second_look == LOOK_NONE) {
-		const struct node *n = model_node(w->config.model, e->id);
-
-		e->second_look = n && (writes_want_second_look(n) || client_errors_want_second_look(n)) ?
-				     LOOK_WAITS : LOOK_NONE;
+	if (n && e->second_look != LOOK_WAITS &&
+	    ((e->second_look == LOOK_NONE && (writes_want_second_look(n) || client_errors_want_second_look(n))) ||
+	     slow_wants_look(w->config.model, n))) {
+		e->second_look = LOOK_WAITS;
 		e->second_look_ms = now_ms + SECOND_LOOK_MS;
 	}
 	if (e->second_look == LOOK_WAITS && !ev_is_active(&w->look_timer)) {
 		ev_timer_set(&w->look_timer, SECOND_LOOK_MS / 1000. + .01, 0.);
 		ev_timer_start(w->config.loop, &w->look_timer);
 	}
+}
+
+bool watch_looks_at_load(const struct watch *w)
+{
+	for (size_t i = 0; i < w->entry_count; i++) {
+		const struct node *n = model_node(w->config.model, w->entries[i]->id);
+
+		if (n && slow_wants_look(w->config.model, n))
+			return true;
+	}
+	return false;
 }
 
 static void on_look(struct ev_loop *loop, ev_timer *t, int events)
@@ -236,6 +249,8 @@ void watch_ask_in_doubt(struct entry *e)
 {
 	const struct node *n = model_node(e->watch->config.model, e->id);
 
+	if (n && n->load && n->load->commands_due)
+		watch_ask_once(e, ASK_COMMANDS);
 	if (n && writes_ask_ping(n))
 		watch_ask_once(e, ASK_PING);
 	if (n && writes_ask_clients(n, clock_mono_ms()))

@@ -291,6 +291,12 @@ static void summary(struct report *r, const struct failover_record *f)
 			       " (chosen, not seen to be promoted)\n" :
 			       "\n");
 	cause(r, f);
+	char busy[128];
+	if (failover_busy_text(f, busy, sizeof(busy))) {
+		buf_addstr(r->out, "- Why: ");
+		report_text(r, busy);
+		buf_addch(r->out, '\n');
+	}
 	leader(r, f);
 	outcome(r, f);
 	outage(r, f);

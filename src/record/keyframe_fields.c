@@ -156,6 +156,7 @@ const struct state_record *const state_records[] = {
 	&state_record_view, &state_record_member_view, &state_record_node, &state_record_series, &state_record_refusal,
 	&state_record_link, &state_record_member, &state_record_fail_claim, &state_record_claim_echo, &state_record_slot_move,
 	&state_record_slot_migration,
+	&state_record_load, &state_record_load_span, &state_record_load_stop, &state_record_command_stat,
 	&state_record_node_denials, &state_record_node_surges, &state_record_surge, &state_record_streak,
 	&state_record_error_run, &state_record_culprit, &state_record_capture, &state_record_group_writes,
 	&state_record_open_slot, &state_record_slot_range,

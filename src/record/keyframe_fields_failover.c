@@ -97,6 +97,8 @@ static const struct state_field fields_failover_record[] = {
 	TIME(failover_record, client_good_ms),
 	INT(failover_record, client_failed, 0, STATE_LIMIT),
 	FACT(failover_record, client_lost),
+	TEXT(failover_record, busy_with),
+	INT(failover_record, busy_ms, 0, STATE_LIMIT),
 	FACT(failover_record, stray_bytes),
 	FACT(failover_record, crash_bytes),
 	SHORT_LIST(failover_record, observers, observer_count, failover_observer,

@@ -55,6 +55,10 @@ static const struct state_field fields_info[] = {
 	WIDE(info_facts, aof_rewrite_in_progress),
 	I(rdb_last_save_time), I(rdb_saves), I(rdb_changes_since_last_save),
 	I(save_keys_processed), I(save_keys_total), I(slot_export_bytes),
+	DOUBLE(info_facts, cpu_user_s), DOUBLE(info_facts, cpu_system_s), DOUBLE(info_facts, stale_percent),
+	WIDE(info_facts, busy_us), WIDE(info_facts, in_commands_us), WIDE(info_facts, connections_received),
+	WIDE(info_facts, forks), WIDE(info_facts, late_fsyncs), WIDE(info_facts, expiry_ms), WIDE(info_facts, fork_us),
+	WIDE(info_facts, pending_fsyncs), WIDE(info_facts, io_threads_active), WIDE(info_facts, above_maxmemory_ms),
 	ENUM(info_facts, role, role),
 	RECORD(info_facts, master, endpoint),
 	WIDE(info_facts, master_link_up),
@@ -213,6 +217,8 @@ static const struct state_field fields_link[] = {
 	ENUM(node_link, cause, link_cause),
 	TEXT(node_link, reason),
 	BOOL(node_link, open),
+	BOOL(node_link, fell_silent),
+	BOOL(node_link, woke),
 	{ MEMBER(node_link, rtt_us), .type = STATE_INT, .low = -1, .high = INT32_MAX, .fallback = -1 },
 };
 
@@ -407,6 +413,7 @@ static const struct state_field fields_node[] = {
 	SHORT_LIST(node, culprits, culprit_count, culprit, FAULT_COUNT),
 	RECORD(node, denials, node_denials),
 	RECORD(node, surges, node_surges),
+	OPTIONAL(node, load, load),
 	OPTIONAL(node, series, series),
 };
 RECORD_OF(node, node, NULL);

@@ -18,6 +18,7 @@ static const struct {
 	bool has_arg;
 } commands[ASK_COUNT] = {
 	[ASK_INFO] = { { "INFO" }, false },
+	[ASK_COMMANDS] = { { "INFO", "commandstats" }, false },
 	[ASK_ROLE] = { { "ROLE" }, false },
 	[ASK_SENTINEL_MYID] = { { "SENTINEL", "MYID" }, false },
 	[ASK_SENTINEL_MASTERS] = { { "SENTINEL", "MASTERS" }, false },

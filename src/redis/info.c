@@ -40,6 +40,19 @@ enum special {
 	X("total_commands_processed", FIELD_COUNT, commands_processed)                             \
 	X("total_net_input_bytes", FIELD_COUNT, net_input_bytes)                                   \
 	X("total_net_output_bytes", FIELD_COUNT, net_output_bytes)                                 \
+	X("used_cpu_user_main_thread", FIELD_RATIO, cpu_user_s)                                    \
+	X("used_cpu_sys_main_thread", FIELD_RATIO, cpu_system_s)                                   \
+	X("eventloop_duration_sum", FIELD_COUNT, busy_us)                                          \
+	X("eventloop_duration_cmd_sum", FIELD_COUNT, in_commands_us)                               \
+	X("total_connections_received", FIELD_COUNT, connections_received)                         \
+	X("total_forks", FIELD_COUNT, forks)                                                       \
+	X("latest_fork_usec", FIELD_COUNT, fork_us)                                                \
+	X("aof_delayed_fsync", FIELD_COUNT, late_fsyncs)                                           \
+	X("aof_pending_bio_fsync", FIELD_COUNT, pending_fsyncs)                                    \
+	X("expire_cycle_cpu_milliseconds", FIELD_COUNT, expiry_ms)                                 \
+	X("expired_stale_perc", FIELD_RATIO, stale_percent)                                        \
+	X("io_threads_active", FIELD_COUNT, io_threads_active)                                     \
+	X("current_eviction_exceeded_time", FIELD_COUNT, above_maxmemory_ms)                       \
 	X("used_memory", FIELD_COUNT, used_memory_bytes)                                           \
 	X("maxmemory", FIELD_COUNT, maxmemory_bytes)                                               \
 	X("sync_full", FIELD_COUNT, sync_full)                                                     \

@@ -11,6 +11,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "redis/cluster.h"
+#include "redis/command_stats.h"
 #include "redis/culprits.h"
 #include "redis/info.h"
 #include "redis/migrations.h"
@@ -24,6 +25,7 @@
 struct parser {
 	struct info_facts info;
 	struct role_facts role;
+	struct commands_facts commands;
 	char myid[ID_BYTES];
 	struct sentinel_list list;
 	size_t list_cap;
@@ -106,6 +108,13 @@ static void parse_info(struct parser *p, const struct reply *r, struct observati
 	if (!info_parse(&p->info, r->str, r->len))
 		malformed(p, obs, "expected INFO text, got a string without any known line");
 	obs->u.info = &p->info;
+}
+
+static void parse_commands(struct parser *p, const struct reply *r, struct observation *obs)
+{
+	obs->u.commands = &p->commands;
+	if (expect_text(p, r, obs, "INFO text"))
+		command_stats_parse(&p->commands, r->str, r->len);
 }
 
 /* ["slave", host, port, state, offset] */
@@ -380,6 +389,7 @@ typedef void parse_function(struct parser *p, const struct reply *r, struct obse
 
 static parse_function *const parsers[ASK_COUNT] = {
 	[ASK_INFO] = parse_info,
+	[ASK_COMMANDS] = parse_commands,
 	[ASK_ROLE] = parse_role,
 	[ASK_SENTINEL_MYID] = parse_myid,
 	[ASK_SENTINEL_MASTERS] = parse_list,

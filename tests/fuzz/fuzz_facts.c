@@ -244,6 +244,14 @@ static void check_ok(const struct observation *o)
 	case ASK_MIGRATIONS:
 		check_migrations(o->u.migrations);
 		break;
+	case ASK_COMMANDS:
+		FUZZ_ASSERT(o->u.commands->count <= COMMAND_STATS_MAX);
+		for (size_t i = 0; i < o->u.commands->count; i++) {
+			FUZZ_CLEAN(o->u.commands->items[i].name);
+			check_count(o->u.commands->items[i].calls);
+			check_count(o->u.commands->items[i].us);
+		}
+		break;
 	case ASK_SLOT_STATS:
 		for (size_t i = 0; i < o->u.slot_stats->count; i++) {
 			FUZZ_ASSERT(o->u.slot_stats->items[i].slot < SLOT_COUNT);

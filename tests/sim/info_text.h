@@ -180,7 +180,7 @@ static const char info_cpu[] = "# CPU\r\n"
 			       "used_cpu_user:{cpu}.750000\r\n"
 			       "used_cpu_sys_children:0.000000\r\n"
 			       "used_cpu_user_children:0.000000\r\n"
-			       "used_cpu_sys_main_thread:{cpu}.250000\r\n"
-			       "used_cpu_user_main_thread:{cpu}.750000\r\n";
+			       "used_cpu_sys_main_thread:0.250000\r\n"
+			       "used_cpu_user_main_thread:0.750000\r\n";
 
 #endif

@@ -677,7 +677,7 @@ static void a_master_that_hangs(void **state)
 		info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000, link);
 		assert_lacks(said(&w, true), "others reach it");
 	}
-	assert_said(&w, "NO ANSWER | master 21001 hangs for 13 s; its replicas are still linked to "
+	assert_said(&w, "NO ANSWER | master 21001 hangs for 14 s; its replicas are still linked to "
 			"it |  | wait, or stop it before you promote");
 	world_end(&w);
 }

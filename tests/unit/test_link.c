@@ -137,6 +137,27 @@ static void late_replies_are_dropped(void **state)
 	WITHOUT_FAKE(o, f);
 }
 
+/* Else a server whose commands take longer than the time-out, one after the other, is never heard. */
+static void the_second_late_info_in_a_row_counts(void **state)
+{
+	static const char *const script[] = { "+PONG\r\n", NULL };
+	WITH_FAKE(o, f);
+
+	f.script = script;
+	dial(&o, f.port);
+	RUN_UNTIL(&o, is_in(&o, LINK_UP));
+	for (unsigned i = 0; i < 2; i++) {
+		assert_true(link_ask(o.link, ASK_INFO, NULL, 1));
+		be_impatient(&o);
+		RUN_UNTIL(&o, o.timeouts == i + 1);
+		fake_send(&f, "$4\r\nlate\r\n");
+		RUN_UNTIL(&o, is_in(&o, LINK_UP));
+		assert_int_equal(o.replies, i);
+		assert_false(link_has_pending(o.link, ASK_INFO));
+	}
+	WITHOUT_FAKE(o, f);
+}
+
 /* The reply was there in time; it was this process that stood still, stopped or starved. */
 static void a_stall_of_our_own_is_no_silence(void **state)
 {
@@ -420,6 +441,7 @@ int main(void)
 		cmocka_unit_test(name_unknown),
 		cmocka_unit_test(connected_but_silent),
 		cmocka_unit_test(late_replies_are_dropped),
+		cmocka_unit_test(the_second_late_info_in_a_row_counts),
 		cmocka_unit_test(a_stall_of_our_own_is_no_silence),
 		cmocka_unit_test(silent_then_replaced),
 		cmocka_unit_test(no_command_is_answered),

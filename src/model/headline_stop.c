@@ -1,0 +1,70 @@
+/* A master that is silent, where more is known than that: its Sentinels wait for it as well, or it is slow. */
+#include "model/headline_private.h"
+
+#include "base/text.h"
+#include "base/units.h"
+#include "model/readiness.h"
+#include "model/slow.h"
+
+#define PING_OWED_MS 1000
+#define NOTICE_MS    2000 /* Sentinels count from their next PING, and are asked once a second */
+
+/* One of them has waited for its PONG for a while, too: it is not our way to it that fails. */
+static bool sentinels_wait(const struct telling *t)
+{
+	for (size_t i = 0; i < t->g->view_count; i++)
+		if (group_view_answers(t->m, &t->g->views[i]) &&
+		    t->g->views[i].facts.last_ping_sent_ms >= PING_OWED_MS)
+			return true;
+	return false;
+}
+
+static bool say_countdown(const struct telling *t, const struct node *n, struct headline *h)
+{
+	const struct sentinel_view *v = group_best_answering(t->m, t->g);
+	char master[PROBLEM_NAME_BYTES], age[UNITS_FOR_BYTES], limit[UNITS_BYTES];
+	struct readiness r;
+
+	if (!v || v->facts.down_after_ms < PING_OWED_MS || h->since_ms == 0 ||
+	    t->now_ms - h->since_ms - NOTICE_MS > v->facts.down_after_ms || !sentinels_wait(t))
+		return false;
+	readiness_of(t->m, t->g, t->now_ms, &r);
+	if (r.verdict != READY_YES)
+		return false;
+	text_format(h->text, sizeof(h->text),
+		    "%s stands still%s; after %s the Sentinels replace it",
+		    headline_name(t, n, master), units_for(t->now_ms, h->since_ms, age),
+		    units_age(v->facts.down_after_ms, limit));
+	return true;
+}
+
+static void say_slow(const struct telling *t, const struct problem *slow, struct headline *h)
+{
+	struct speech ageless = t->speech;
+	char cause[PROBLEM_TEXT_BYTES];
+
+	ageless.without_ages = true;
+	problem_tell(&ageless, slow, SCOPE_ROW, NULL, cause, sizeof(cause));
+	text_format(h->text, sizeof(h->text), "%s; it %s", h->brief, cause);
+	headline_advise(t, slow, h);
+}
+
+bool headline_stands_still(const struct telling *t, const struct node *n, struct headline *h)
+{
+	/* It wakes between its stops, and then answers the Sentinels. */
+	bool wakes = n->load && n->load->timeouts > 1;
+	struct problem slow;
+
+	if (n->link.state != LINK_SILENT || n->link.error == ERROR_PAUSED)
+		return false;
+	if (!wakes && say_countdown(t, n, h))
+		return true;
+	if (slow_problem(n, &slow))
+		say_slow(t, &slow, h);
+	else if (wakes)
+		text_format(h->text, sizeof(h->text), "%s: it runs, but each answer comes too late",
+			    h->brief);
+	else
+		return false;
+	return true;
+}

@@ -1,0 +1,92 @@
+#include "config.h"
+
+#include "redis/command_stats.h"
+
+#include <string.h>
+
+#include "base/number.h"
+#include "base/text.h"
+
+#define LEAST_US 20000 /* since the server's start */
+
+static bool skip(const char **at, const char *end, const char *word)
+{
+	size_t len = strlen(word);
+
+	if ((size_t)(end - *at) < len || memcmp(*at, word, len) != 0)
+		return false;
+	*at += len;
+	return true;
+}
+
+static bool take_number(const char **at, const char *end, int64_t *out)
+{
+	const char *from = *at;
+
+	while (*at < end && **at >= '0' && **at <= '9')
+		(*at)++;
+	return number_parse(from, (size_t)(*at - from), 0, COMMAND_FIGURE_MAX, out);
+}
+
+/* "client|list" becomes "CLIENT LIST". */
+static void take_name(char out[static COMMAND_NAME_BYTES], const char *name, size_t len)
+{
+	char typed[COMMAND_NAME_BYTES];
+
+	len = len < sizeof(typed) ? len : sizeof(typed);
+	for (size_t i = 0; i < len; i++) {
+		typed[i] = name[i];
+		if (name[i] == '|')
+			typed[i] = ' ';
+		else if (name[i] >= 'a' && name[i] <= 'z')
+			typed[i] = (char)(name[i] - 'a' + 'A');
+	}
+	text_clean(out, COMMAND_NAME_BYTES, typed, len);
+}
+
+/* "cmdstat_keys:calls=21,usec=3831000,usec_per_call=..." EXEC only repeats the time of its commands. */
+static bool take_line(struct command_stat *c, const char *at, const char *end)
+{
+	const char *name, *colon;
+
+	if (!skip(&at, end, "cmdstat_") || skip(&at, end, "exec:"))
+		return false;
+	name = at;
+	at = colon = memchr(name, ':', (size_t)(end - name));
+	if (!colon || colon == name || !skip(&at, end, ":calls=") ||
+	    !take_number(&at, end, &c->calls) || !skip(&at, end, ",usec=") ||
+	    !take_number(&at, end, &c->us) || c->us < LEAST_US)
+		return false;
+	take_name(c->name, name, (size_t)(colon - name));
+	return true;
+}
+
+static void keep(struct commands_facts *out, const struct command_stat *c)
+{
+	struct command_stat *least = out->items;
+
+	if (out->count < COMMAND_STATS_MAX) {
+		out->items[out->count++] = *c;
+		return;
+	}
+	for (size_t i = 1; i < out->count; i++)
+		if (out->items[i].us < least->us)
+			least = &out->items[i];
+	if (c->us > least->us)
+		*least = *c;
+}
+
+void command_stats_parse(struct commands_facts *out, const char *text, size_t len)
+{
+	const char *end = text + len;
+
+	out->count = 0;
+	while (text < end) {
+		const char *newline = memchr(text, '\n', (size_t)(end - text));
+		struct command_stat c = {0};
+
+		if (take_line(&c, text, newline ? newline : end))
+			keep(out, &c);
+		text = newline ? newline + 1 : end;
+	}
+}

@@ -1,0 +1,459 @@
+/* A master that answers, and lets its clients wait: each cause, what is none, and the one clock of a stop. */
+#include "candidates.h"
+
+#include "model/failovers.h"
+#include "model/headline.h"
+#include "model/slow.h"
+#include "model/trouble.h"
+#include "redis/command_stats.h"
+
+#define MASTER 21001
+
+/* What the master does in a second. Times are milliseconds. */
+struct second {
+	int late, busy, in_commands, cpu, expiry, fork;
+	int commands, connections, evicted, expired, late_fsyncs;
+	bool appends, io_threads;
+	const char *command;
+	int calls, command_ms;
+};
+
+static const struct second calm = {.cpu = 20, .commands = 400};
+static const struct second keys = {
+    .late = 600, .cpu = 600, .commands = 400, .command = "keys", .calls = 1, .command_ms = 620};
+
+struct stage {
+	struct world w;
+	struct second sum;
+	int forks, asked;
+	bool old; /* a recording without commandstats */
+};
+
+static void commandstats(struct stage *s, int port)
+{
+	struct commands_facts facts;
+	struct observation o = observe(&s->w, ASK_COMMANDS, id_at(&s->w, port));
+	char text[300];
+
+	snprintf(text, sizeof(text),
+		 "# Commandstats\r\ncmdstat_get:calls=%d,usec=%d,usec_per_call=4.00\r\n"
+		 "cmdstat_%s:calls=%d,usec=%d000,usec_per_call=1.00\r\n",
+		 s->sum.commands, 4 * s->sum.commands, s->sum.command ? s->sum.command : "ping",
+		 s->sum.calls, s->sum.command_ms);
+	command_stats_parse(&facts, text, strlen(text));
+	o.u.commands = &facts;
+	apply(&s->w, &o);
+	s->asked++;
+}
+
+static void count(struct stage *s, const struct second *d)
+{
+	struct second *sum = &s->sum;
+
+	sum->busy += d->busy;
+	sum->in_commands += d->in_commands;
+	sum->cpu += d->cpu;
+	sum->expiry += d->expiry;
+	sum->commands += d->commands;
+	sum->connections += d->connections;
+	sum->evicted += d->evicted;
+	sum->expired += d->expired;
+	sum->late_fsyncs += d->late_fsyncs;
+	sum->calls += d->calls;
+	sum->command_ms += d->command_ms;
+	sum->command = d->command ? d->command : sum->command;
+	s->forks += d->fork > 0;
+	sum->fork = d->fork > 0 ? d->fork : sum->fork;
+}
+
+/* The master answers INFO, and commandstats if the watch would ask for them. */
+static void answer(struct stage *s, const struct second *d)
+{
+	const struct second *sum = &s->sum;
+	struct observation o = observe(&s->w, ASK_INFO, id_at(&s->w, MASTER));
+	struct info_facts facts = {0};
+	char text[900];
+
+	count(s, d);
+	snprintf(text, sizeof(text),
+		 INFO_HEAD
+		 "role:master\r\nused_memory:2000000000\r\neventloop_duration_sum:%d000\r\n"
+		 "eventloop_duration_cmd_sum:%d000\r\nused_cpu_sys_main_thread:0.0\r\n"
+		 "used_cpu_user_main_thread:%f\r\nexpire_cycle_cpu_milliseconds:%d\r\n"
+		 "total_commands_processed:%d\r\ntotal_connections_received:%d\r\n"
+		 "evicted_keys:%d\r\nexpired_keys:%d\r\naof_delayed_fsync:%d\r\n"
+		 "total_forks:%d\r\nlatest_fork_usec:%d000\r\naof_enabled:%d\r\n"
+		 "io_threads_active:%d\r\n",
+		 "standalone", MASTER, sum->busy, sum->in_commands, sum->cpu / 1000., sum->expiry,
+		 sum->commands, sum->connections, sum->evicted, sum->expired, sum->late_fsyncs,
+		 s->forks, sum->fork, d->appends, d->io_threads);
+	assert_true(info_parse(&facts, text, strlen(text)));
+	o.u.info = &facts;
+	o.sent_ms -= d->late;
+	o.rtt_us += d->late * 1000;
+	apply(&s->w, &o);
+	info_done(&facts);
+	if (!s->old && node_at(&s->w, MASTER)->load->commands_due)
+		commandstats(s, MASTER);
+}
+
+static void run(struct stage *s, const struct second *d, int seconds)
+{
+	for (int i = 0; i < seconds; i++) {
+		tick(&s->w, 1000);
+		answer(s, d);
+	}
+}
+
+static struct stage stage_new(void)
+{
+	struct stage s = {.w = listed_world()};
+
+	run(&s, &calm, 10);
+	return s;
+}
+
+static struct headline line_of(const struct stage *s)
+{
+	const struct deployment *d = only_deployment(&s->w);
+	struct headline h;
+	struct verdict v;
+
+	health_deployment(s->w.m, d, s->w.now, &v);
+	headline_of(s->w.m, d, &v, s->w.now, true, &h);
+	return h;
+}
+
+static const char *last_detail(const struct stage *s, enum event_kind kind)
+{
+	const struct event *e = NULL;
+
+	assert_int_equal(count_events(&s->w, kind, &e), 1);
+	return e ? e->detail : "";
+}
+
+/* --- causes -------------------------------------------------------------------------------------- */
+
+static void a_command_from_its_start_to_its_end(void **state)
+{
+	struct stage s = stage_new();
+	struct trouble t;
+	struct verdict v;
+
+	(void)state;
+	run(&s, &keys, 4);
+	assert_string_equal(line_of(&s).state, "OK");
+	run(&s, &keys, 6);
+	assert_string_equal(line_of(&s).state, "SLOW");
+	assert_string_equal(
+	    line_of(&s).text,
+	    "for 10 s: KEYS blocks 21001 62 % of the time; clients wait up to 0.6 s");
+	assert_string_equal(line_of(&s).outage, "");
+	assert_string_equal(line_of(&s).todo_brief, "stop the KEYS client");
+	health_deployment(s.w.m, only_deployment(&s.w), s.w.now, &v);
+	trouble_of(s.w.m, only_deployment(&s.w), &v, s.w.now, &t);
+	assert_string_equal(trouble_name(t.kind), "slow");
+	assert_int_equal(t.health, HEALTH_WARNING);
+	assert_has(last_detail(&s, EVENT_SLOW), "is slow: KEYS takes 62 % of its time");
+	run(&s, &calm, 10);
+	assert_string_equal(line_of(&s).state, "OK");
+	assert_string_equal(last_detail(&s, EVENT_SLOW_OVER), "after 10 s");
+	world_end(&s.w);
+}
+
+static const struct {
+	struct second second;
+	const char *says;
+} causes[] = {
+    {{.cpu = 300, .command = "keys", .calls = 2, .command_ms = 280}, "KEYS blocks 21001 28 %"},
+    {{.cpu = 800, .command = "evalsha", .calls = 4, .command_ms = 800}, "scripts (EVALSHA) block"},
+    {{.late = 900, .cpu = 700, .command = "hgetall", .calls = 9000, .command_ms = 700},
+     "HGETALL blocks 21001 70 % of the time; clients wait up to 0.9 s"},
+    {{.cpu = 20, .late_fsyncs = 1, .appends = true}, "the disk of 21001 cannot keep up"},
+    {{.late = 83, .busy = 970, .cpu = 8, .appends = true},
+     "21001 waits for its disk 97 % of the time; clients wait up to 80 ms"},
+    {{.cpu = 400, .fork = 400}, "forks for saves or resyncs stop 21001"},
+    {{.busy = 997, .cpu = 810, .evicted = 290000, .commands = 900}, "21001 evicts 290k keys/s"},
+    {{.busy = 740, .cpu = 380, .expired = 300000, .expiry = 250}, "300k keys expire each second"},
+    {{.busy = 450, .cpu = 290, .connections = 5400, .commands = 5400},
+     "5.4k new connections/s keep 21001 45 % busy"},
+    {{.busy = 600, .cpu = 550, .connections = 130, .commands = 260}, "130 new connections/s"},
+    {{.late = 400, .busy = 700, .cpu = 200}, "busy 70 % of the time, but on a CPU for only 20 %"},
+    {{.cpu = 940, .commands = 81000}, "21001 is at its limit, 94 % busy with 81k commands/s"},
+    {{.late = 1000, .cpu = 5}, "21001 answers late again and again; clients wait up to 1.0 s"},
+};
+
+static void each_cause_is_named(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < sizeof(causes) / sizeof(causes[0]); i++) {
+		struct stage s = stage_new();
+		struct headline h;
+
+		run(&s, &causes[i].second, 12);
+		h = line_of(&s);
+		assert_has(h.text, causes[i].says);
+		assert_string_equal(h.state, "SLOW");
+		/* At 80 columns the age may have to go, never the cause or the advice. */
+		assert_has(h.brief, "  for 1");
+		if (strlen(h.brief) - strlen("  for 12 s") + strlen(h.todo_brief) >
+		    80 - strlen(" SLOW    to do: "))
+			fail_msg("too long: %s, %s", h.brief, h.todo_brief);
+		world_end(&s.w);
+	}
+}
+
+static void our_own_waits_tell_without_commandstats(void **state)
+{
+	struct stage s = stage_new();
+
+	(void)state;
+	s.old = true;
+	run(&s, &keys, 8);
+	assert_has(line_of(&s).text, "21001 is busy 60 % of the time, with long stops");
+	world_end(&s.w);
+}
+
+/* --- what is not slow ---------------------------------------------------------------------------- */
+
+static void hard_work_and_a_busy_machine_are_not_slow(void **state)
+{
+	static const struct second fine[] = {
+	    {.late = 700, .busy = 300, .cpu = 50},
+	    {.late = 200, .busy = 800, .cpu = 200},
+	    {.cpu = 700, .commands = 90000, .command = "set", .calls = 90000, .command_ms = 400},
+	    {.cpu = 300, .command = "eval", .calls = 10, .command_ms = 400},
+	    {.cpu = 100, .command = "ft.search", .calls = 2, .command_ms = 900},
+	    {.cpu = 400, .commands = 12000, .evicted = 12000},
+	    {.cpu = 990, .commands = 50000, .io_threads = true},
+	    {.cpu = 100, .connections = 2000, .commands = 4000},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(fine) / sizeof(fine[0]); i++) {
+		struct stage s = stage_new();
+
+		run(&s, &fine[i], 40);
+		assert_int_equal(events_of(&s.w, EVENT_SLOW), 0);
+		world_end(&s.w);
+	}
+}
+
+static void in_a_large_fleet_lateness_alone_may_be_our_own(void **state)
+{
+	struct stage s = stage_new();
+
+	(void)state;
+	for (int i = 0; i < LOAD_MANY_NODES; i++)
+		target(&s.w, 30000 + i);
+	run(&s, &(struct second){.late = 1300, .cpu = 200}, 30);
+	assert_int_equal(events_of(&s.w, EVENT_SLOW), 0);
+	run(&s, &keys, 12);
+	assert_has(last_detail(&s, EVENT_SLOW), "KEYS takes");
+	world_end(&s.w);
+}
+
+static void a_far_master_is_not_slow(void **state)
+{
+	struct stage s = {.w = listed_world()};
+
+	(void)state;
+	run(&s, &calm, 1);
+	run(&s, &(struct second){.late = 300, .cpu = 20}, 620);
+	run(&s, &(struct second){.late = 300, .cpu = 600}, 20);
+	assert_int_equal(events_of(&s.w, EVENT_SLOW), 0);
+	world_end(&s.w);
+}
+
+static void counters_that_fall_have_not_grown(void **state)
+{
+	struct stage s = stage_new();
+
+	(void)state;
+	run(&s, &keys, 2);
+	s.sum = (struct second){0};
+	run(&s, &calm, 20);
+	assert_int_equal(events_of(&s.w, EVENT_SLOW), 0);
+	world_end(&s.w);
+}
+
+static void a_calm_master_is_asked_once_a_minute(void **state)
+{
+	struct stage s = stage_new();
+
+	(void)state;
+	s.asked = 0;
+	run(&s, &calm, 300);
+	assert_int_equal(s.asked, 5);
+	assert_null(node_at(&s.w, MASTER)->load->spans);
+	assert_null(node_at(&s.w, 21002)->load);
+	world_end(&s.w);
+}
+
+/* --- stops --------------------------------------------------------------------------------------- */
+
+/* An INFO is sent, and times out after 2 s. */
+static void falls_silent(struct stage *s)
+{
+	struct observation o = observe(&s->w, ASK_INFO, id_at(&s->w, MASTER));
+
+	tick(&s->w, 2000);
+	link_state(&s->w, o.node_id, LINK_SILENT, "no reply within 2 s");
+	o.recv_ms = s->w.now;
+	o.answer = ANSWER_TIMEOUT;
+	apply(&s->w, &o);
+}
+
+static void one_long_command_is_an_event(void **state)
+{
+	struct stage s = stage_new();
+
+	(void)state;
+	tick(&s.w, 1000);
+	falls_silent(&s);
+	tick(&s.w, 6500);
+	link_up(&s.w, MASTER);
+	answer(&s, &(struct second){.command = "debug", .calls = 1, .command_ms = 8500});
+	assert_string_equal(line_of(&s).state, "OK");
+	assert_string_equal(last_detail(&s, EVENT_STOOD_STILL), "busy for 8.5 s with DEBUG");
+	run(&s, &calm, 20);
+	assert_int_equal(events_of(&s.w, EVENT_SLOW), 0);
+	world_end(&s.w);
+}
+
+static void a_failover_names_the_command(void **state)
+{
+	struct stage s = stage_new();
+	char text[80];
+
+	(void)state;
+	tick(&s.w, 1000);
+	falls_silent(&s);
+	tick(&s.w, 3000);
+	message(&s.w, 26001, "+odown", ABOUT_MASTER);
+	message(&s.w, 26001, "+try-failover", ABOUT_MASTER);
+	message(&s.w, 26001, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21002");
+	info_master(&s.w, 21002, 5000, "");
+	tick(&s.w, 4000);
+	link_up(&s.w, MASTER);
+	info_replica(&s.w, MASTER, 21002, 5000);
+	assert_false(failover_busy_text(model_failover_at(s.w.m, 0), text, sizeof(text)));
+	assert_true(node_at(&s.w, MASTER)->load->commands_due);
+	count(&s, &(struct second){.command = "keys", .calls = 1, .command_ms = 9000});
+	commandstats(&s, MASTER);
+	assert_true(failover_busy_text(model_failover_at(s.w.m, 0), text, sizeof(text)));
+	assert_string_equal(text, "the old master was busy for 9.0 s with KEYS");
+	info_replica(&s.w, MASTER, 21002, 5000);
+	assert_null(node_at(&s.w, MASTER)->load);
+	world_end(&s.w);
+}
+
+static void one_long_fork_is_an_event(void **state)
+{
+	struct stage s = stage_new();
+
+	(void)state;
+	run(&s, &(struct second){.cpu = 800, .fork = 800}, 1);
+	run(&s, &calm, 20);
+	assert_has(last_detail(&s, EVENT_STOOD_STILL), "busy for 0.8 s with a fork");
+	assert_int_equal(events_of(&s.w, EVENT_SLOW), 0);
+	world_end(&s.w);
+}
+
+static void a_stop_has_one_clock(void **state)
+{
+	struct stage s = stage_new();
+	struct verdict row;
+
+	(void)state;
+	tick(&s.w, 1000);
+	falls_silent(&s);
+	assert_has(line_of(&s).text, "from master 21001 for 3 s");
+	for (int i = 0; i < 3; i++) {
+		link_up(&s.w, MASTER);
+		assert_int_equal(line_of(&s).health, HEALTH_CRITICAL);
+		falls_silent(&s);
+	}
+	assert_string_equal(line_of(&s).text,
+			    "from master 21001 for 9 s: it runs, but each answer comes too late");
+	health_node(s.w.m, node_at(&s.w, MASTER), s.w.now, &row);
+	assert_string_equal(row.text, "no reply for 9 s");
+	assert_int_equal(events_of(&s.w, EVENT_LINK_LOST), 1);
+	/* Stops that follow each other are no single one. */
+	link_up(&s.w, MASTER);
+	answer(&s,
+	       &(struct second){.cpu = 8000, .command = "keys", .calls = 4, .command_ms = 8800});
+	assert_int_equal(events_of(&s.w, EVENT_LINK_BACK), 1);
+	assert_string_equal(line_of(&s).state, "SLOW");
+	assert_int_equal(line_of(&s).health, HEALTH_CRITICAL);
+	world_end(&s.w);
+}
+
+static void the_sentinels_count_down(void **state)
+{
+	struct stage s = stage_new();
+	struct sentinel_instance item = instance("mymaster", MASTER, SFLAG_MASTER);
+
+	(void)state;
+	tick(&s.w, 2000);
+	falls_silent(&s);
+	assert_string_equal(line_of(&s).text, "from master 21001 for 4 s: no reply within 2 s");
+	item.last_ping_sent_ms = 3000;
+	for (int port = 26001; port <= 26003; port++) {
+		listed(&s.w, ASK_SENTINEL_MASTERS, id_at(&s.w, port), NULL, &item, 1);
+		lists(&s.w, port, good(21002), good(21003));
+	}
+	assert_string_equal(line_of(&s).text,
+			    "21001 stands still for 4 s; after 5 s the Sentinels replace it");
+	world_end(&s.w);
+}
+
+/* --- the reply ----------------------------------------------------------------------------------- */
+
+static void commandstats_are_read(void **state)
+{
+	static const char text[] =
+	    "# Commandstats\r\n"
+	    "cmdstat_client|list:calls=3,usec=90000,usec_per_call=3.00\r\n"
+	    "cmdstat_exec:calls=3,usec=90000\r\ncmdstat_ping:calls=9,usec=5\r\n"
+	    "cmdstat_bad:calls=-1,usec=90000\r\ncmdstat_:calls=1,usec=90000\r\n"
+	    "cmdstat_\033x:calls=1,usec=90000";
+	struct commands_facts f;
+	struct buf many = BUF_INIT;
+
+	(void)state;
+	command_stats_parse(&f, text, strlen(text));
+	assert_int_equal(f.count, 2);
+	assert_string_equal(f.items[0].name, "CLIENT LIST");
+	assert_int_equal(f.items[0].us, 90000);
+	assert_string_equal(f.items[1].name, "\\x1bX");
+	for (int i = 100; i < 200; i++)
+		buf_addf(&many, "cmdstat_c%d:calls=1,usec=%d000\r\n", i, i);
+	command_stats_parse(&f, many.data, many.len);
+	assert_int_equal(f.count, COMMAND_STATS_MAX);
+	for (size_t i = 0; i < f.count; i++)
+		assert_true(f.items[i].us >= (int64_t)(200 - COMMAND_STATS_MAX) * 1000);
+	buf_free(&many);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(a_command_from_its_start_to_its_end),
+	    cmocka_unit_test(each_cause_is_named),
+	    cmocka_unit_test(our_own_waits_tell_without_commandstats),
+	    cmocka_unit_test(hard_work_and_a_busy_machine_are_not_slow),
+	    cmocka_unit_test(in_a_large_fleet_lateness_alone_may_be_our_own),
+	    cmocka_unit_test(a_far_master_is_not_slow),
+	    cmocka_unit_test(counters_that_fall_have_not_grown),
+	    cmocka_unit_test(a_calm_master_is_asked_once_a_minute),
+	    cmocka_unit_test(one_long_command_is_an_event),
+	    cmocka_unit_test(a_failover_names_the_command),
+	    cmocka_unit_test(one_long_fork_is_an_event),
+	    cmocka_unit_test(a_stop_has_one_clock),
+	    cmocka_unit_test(the_sentinels_count_down),
+	    cmocka_unit_test(commandstats_are_read),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
