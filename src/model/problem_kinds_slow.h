@@ -16,10 +16,6 @@
 SLOW(COMMAND, "command", "{command} takes {count} % of its time",
      "{command} blocks {node} {count} % of the time", "{command} blocks {node}[ up to {wait}]",
      "stop the {command} client[{in full}, which SLOWLOG GET there names]")
-SLOW(SCRIPT, "script", "scripts ({command}) take {count} % of its time",
-     "scripts ({command}) block {node} {count} % of the time",
-     "{command} blocks {node}[ up to {wait}]",
-     "stop the {command} client[{in full}, which SLOWLOG GET there names]")
 SLOW(FSYNC, "fsync", "its disk cannot keep up, an fsync takes over 2 s",
      "the disk of {node} cannot keep up, an fsync takes over 2 s",
      "the disk of {node} cannot keep up", "check its disk[{in full}, and what else writes to it]")

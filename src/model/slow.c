@@ -84,12 +84,6 @@ static bool by_command(const struct load_span *s)
 	       (takes(s->command_ms, s->measured_ms, 50) && (is_late || is_at_limit(s)));
 }
 
-static bool by_script(const struct load_span *s)
-{
-	return (strncmp(s->command, "EVAL", 4) == 0 || strncmp(s->command, "FCALL", 5) == 0) &&
-	       by_command(s);
-}
-
 static bool by_late_fsync(const struct load_span *s)
 {
 	return s->grown[LOAD_LATE_FSYNCS] > 0;
@@ -151,7 +145,6 @@ static const struct {
 	enum load_counter rate; /* that its words have */
 } causes[] = {
     {by_fork, PROBLEM_SLOW_FORK, LOAD_FORKS},
-    {by_script, PROBLEM_SLOW_SCRIPT, LOAD_COMMANDS},
     {by_command, PROBLEM_SLOW_COMMAND, LOAD_COMMANDS},
     {by_late_fsync, PROBLEM_SLOW_FSYNC, LOAD_LATE_FSYNCS},
     {by_each_fsync, PROBLEM_SLOW_DISK, LOAD_COMMANDS},
@@ -238,7 +231,7 @@ bool slow_lasts(const struct load *l, struct load_span *sum)
 
 static int64_t share_of(const struct load_span *s, enum problem_kind kind)
 {
-	if (kind == PROBLEM_SLOW_COMMAND || kind == PROBLEM_SLOW_SCRIPT)
+	if (kind == PROBLEM_SLOW_COMMAND)
 		return percent_of(s->command_ms, s->measured_ms);
 	return percent_of(kind == PROBLEM_SLOW_FORK ? s->fork_ms : load_busy_ms(s), s->ms);
 }

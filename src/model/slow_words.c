@@ -20,8 +20,7 @@ static char *wait_text(int64_t ms, char out[static UNITS_BYTES])
 static bool write_figure(const struct load_span *told, const struct problem *p, const char *word,
 			 char out[static COMMAND_NAME_BYTES])
 {
-	bool is_command = p->kind == PROBLEM_SLOW_COMMAND || p->kind == PROBLEM_SLOW_SCRIPT;
-	int64_t wait_ms = is_command ? slow_wait_ms(told) : told->late_ms;
+	int64_t wait_ms = p->kind == PROBLEM_SLOW_COMMAND ? slow_wait_ms(told) : told->late_ms;
 
 	if (strcmp(word, "command") == 0)
 		text_format(out, COMMAND_NAME_BYTES, "%s", told->command);

@@ -166,7 +166,8 @@ static const struct {
 	const char *says;
 } causes[] = {
     {{.cpu = 300, .command = "keys", .calls = 2, .command_ms = 280}, "KEYS blocks 21001 28 %"},
-    {{.cpu = 800, .command = "evalsha", .calls = 4, .command_ms = 800}, "scripts (EVALSHA) block"},
+    {{.cpu = 800, .command = "evalsha", .calls = 4, .command_ms = 800},
+     "EVALSHA blocks 21001 80 %"},
     {{.late = 900, .cpu = 700, .command = "hgetall", .calls = 9000, .command_ms = 700},
      "HGETALL blocks 21001 70 % of the time; clients wait up to 0.9 s"},
     {{.cpu = 20, .late_fsyncs = 1, .appends = true}, "the disk of 21001 cannot keep up"},
