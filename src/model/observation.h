@@ -38,8 +38,9 @@ struct reply; /* redis/reply.h: the model never looks inside */
 	X(ASK_KEPT, "kept writes")                      /* what redoubt keeps of an old master's writes */ \
 	X(ASK_CULPRITS, "client list, picked")          /* which client writes to a replica, or does not read? */ \
 	X(ASK_ACL_LOG, "acl log, picked")               /* which client is refused? */ \
-	X(ASK_REWRITES, "info commandstats")            /* does CONFIG REWRITE fail? */            \
-	X(ASK_CERTIFICATE, "certificate")               /* what a TLS handshake showed */
+	X(ASK_REWRITES, "info commandstats, rewrites")  /* does CONFIG REWRITE fail? */            \
+	X(ASK_CERTIFICATE, "certificate")               /* what a TLS handshake showed */ \
+	X(ASK_COMMANDS, "info commandstats")            /* which command takes a master's time? */
 
 enum question {
 #define X(id, name) id,
@@ -168,6 +169,7 @@ struct observation {
 		const struct migrations_facts *migrations;
 		int64_t slot_keys;
 		const struct slot_stats_facts *slot_stats;
+		const struct commands_facts *commands;
 		const struct kept_facts *kept;
 		const struct culprits_facts *culprits;
 		bool rewrites_fail;
