@@ -456,7 +456,7 @@ void headline_add_unprotected(const struct telling *t, struct headline *h)
 	if (h->topic != HEADLINE_WELL)
 		return;
 	text_format(h->least, sizeof(h->least), "%s", none);
-	if (next.todo[0]) {
+	if (next.todo[0] && strcmp(next.todo, h->todo) != 0) {
 		text_format(h->todo, sizeof(h->todo), "%s", next.todo);
 		h->todo_names_it = next.todo_names_it;
 	}
