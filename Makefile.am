@@ -73,6 +73,7 @@ libmodel_a_SOURCES = \
 	src/model/apply_message.c \
 	src/model/apply_sentinel.c \
 	src/model/by_hand.c src/model/by_hand.h \
+	src/model/capture.c \
 	src/model/census.h \
 	src/model/client_errors.c src/model/client_errors.h \
 	src/model/cluster_again.c src/model/cluster_again.h \

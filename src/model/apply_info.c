@@ -138,25 +138,6 @@ void node_say_role(struct model *m, const struct node *n, enum event_what what)
 						  .detail = details[what], .by = n });
 }
 
-/* REPLICAOF to a server that nobody knows replaces the data with that server's: a slip, or an intruder. */
-static void note_capture(struct model *m, struct node *n, const struct info_facts *f)
-{
-	const struct deployment *d = deployment_get(m, n->deployment_id);
-	const struct node *up = node_by_addr(m, &f->master);
-	char addr[ENDPOINT_TEXT_BYTES], detail[160];
-	if (f->role != ROLE_REPLICA || !endpoint_equal(&f->master, &n->info.master))
-		n->capture.since_ms = 0;
-	if (f->role != ROLE_REPLICA || n->info.role != ROLE_MASTER || n->info.keys <= 0 || d == NULL ||
-	    d->kind != KIND_REPLICATION || n->watchers > 0 || strcmp(f->run_id, n->info.run_id) != 0 ||
-	    !endpoint_is_set(&f->master) || (up != NULL && up->deployment_id == d->id))
-		return;
-	n->capture = (struct capture){ .since_ms = m->now_ms, .keys = n->info.keys };
-	memcpy(n->capture.replid, n->info.replid, sizeof(n->capture.replid));
-	text_format(detail, sizeof(detail), "was master with %lld keys, and now follows the stranger %.70s",
-		    (long long)n->info.keys, endpoint_format(&f->master, addr));
-	model_node_event(m, EVENT_CAPTURED, n, detail);
-}
-
 static void apply_own_role(struct model *m, struct node *n, const struct info_facts *f, bool first)
 {
 	struct deployment *d = deployment_get(m, n->deployment_id);
@@ -350,7 +331,7 @@ void apply_info(struct model *m, const struct observation *obs, struct node *n)
 	bool first = n->info_at_ms == 0;
 	apply_mode(m, n, f);
 	if (!n->is_sentinel) {
-		note_capture(m, n, f);
+		capture_note(m, n, f);
 		apply_own_role(m, n, f, first);
 		apply_own_master(m, n, f);
 		apply_listed_replicas(m, n, f);

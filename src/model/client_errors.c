@@ -63,6 +63,11 @@ const struct error_run *client_errors_of(const struct node *n, enum client_fault
 	return r && r->said ? r : NULL;
 }
 
+bool client_errors_go_on(const struct node *n, enum client_fault fault)
+{
+	return run_of(n, fault) != NULL;
+}
+
 bool client_errors_want_second_look(const struct node *n)
 {
 	const struct info_facts *f = &n->info;
@@ -106,14 +111,11 @@ static bool is_explained(const struct model *m, const struct node *n, enum clien
 
 static bool is_problem(const struct model *m, const struct node *n, const struct error_run *r)
 {
-	int64_t least = kinds[r->fault].least_per_s;
-	bool from_before = r->first_ms - n->joined_ms < ARRIVAL_MS && r->count >= 2 &&
-			   counter_of(&n->info, r->fault) > r->count;
+	bool from_before =
+	    r->first_ms - n->joined_ms < ARRIVAL_MS && counter_of(&n->info, r->fault) > r->count;
 
-	if (is_explained(m, n, r->fault))
-		return false;
-	return (double)r->count * 1000 >= (double)least * (double)(r->last_ms - r->begin_ms) &&
-	       (from_before || (r->count >= ERRORS_LEAST && r->last_ms - r->first_ms >= LASTS_MS));
+	return r->count >= ERRORS_LEAST && (from_before || r->last_ms - r->first_ms >= LASTS_MS) &&
+	       !is_explained(m, n, r->fault);
 }
 
 /* No answer names a client without a password. */
@@ -165,9 +167,11 @@ static bool is_over(const struct error_run *r, int64_t now_ms)
 {
 	int64_t quiet_ms = now_ms - r->last_ms;
 
-	return quiet_ms > OVER_MOST_MS ||
-	       (r->looks > 1 && quiet_ms > OVER_LEAST_MS &&
-		quiet_ms > 3 * (r->last_ms - r->first_ms) / (r->looks - 1));
+	if (quiet_ms <= OVER_LEAST_MS)
+		return false;
+	if (quiet_ms > OVER_MOST_MS || kinds[r->fault].least_per_s > 0)
+		return true;
+	return r->looks > 1 ? quiet_ms > 3 * (r->last_ms - r->first_ms) / (r->looks - 1) : r->said;
 }
 
 static void end_run(struct model *m, struct node *n, struct error_run *r)
@@ -225,6 +229,9 @@ void client_errors_note(struct model *m, struct node *n, const struct info_facts
 		if (more > 0 && kinds[fault].is_login)
 			more -= SHUT_OUT_PER_S * members_shut_out(m, n) *
 				(1 + (m->now_ms - n->info_at_ms) / 1000);
+		if (more < kinds[fault].least_per_s ||
+		    more < kinds[fault].least_per_s * (m->now_ms - n->info_at_ms) / 1000)
+			more = 0;
 		if (fault == FAULT_WRITES_TO_REPLICA && f->role != ROLE_REPLICA)
 			more = 0;
 		note_errors(m, n, (enum client_fault)fault, more);

@@ -7,6 +7,8 @@
 
 /* True if a server has counted such errors before: only a second INFO tells whether they go on. */
 bool client_errors_want_second_look(const struct node *n);
+/* True while INFO counts more of that kind, a problem or not. */
+bool client_errors_go_on(const struct node *n, enum client_fault fault);
 /* Returns the errors of that kind while they are a problem; else NULL. */
 const struct error_run *client_errors_of(const struct node *n, enum client_fault fault);
 /* True if such errors are a problem, and wait only for the server to be asked which client gets them. */

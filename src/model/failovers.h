@@ -145,6 +145,7 @@ struct failover_record {
 	bool old_lived;           /* the old master's process went on: it hung, or was cut off */
 	bool old_died;            /* nobody listened at its port, or another process answers there */
 	bool old_locked;          /* it refused redoubt's password before it was replaced */
+	bool old_refused;         /* it answered the Sentinels' PING with errors */
 	bool old_heard;           /* it answered redoubt promptly when the failover began */
 	bool old_unreachable;     /* redoubt could not connect to it */
 	int64_t old_changes;      /* its rdb_changes_since_last_save, last known; FACT_UNKNOWN */
@@ -207,10 +208,11 @@ enum old_fate {
 	FATE_CUT_OFF,     /* from those that replaced it, not from redoubt */
 	FATE_UNREACHABLE, /* from redoubt as well */
 	FATE_LOCKED,      /* its password was changed */
+	FATE_REFUSED,     /* it answered the Sentinels with errors */
 	FATE_COUNT
 };
 enum old_fate failover_old_fate(const struct failover_record *f);
-const char *old_fate_name(enum old_fate fate); /* "" down crash hang partition password */
+const char *old_fate_name(enum old_fate fate); /* "" down crash hang partition password refused */
 const char *old_fate_text(enum old_fate fate); /* "the old master crashed or was stopped" */
 /* The cause for people: its name, or that of the old master's fate. */
 const char *failover_cause_words(const struct failover_record *f);

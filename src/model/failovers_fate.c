@@ -24,7 +24,11 @@ static void take_link(struct failover_record *f, const struct node *old)
 
 void failover_fate_begin(const struct model *m, struct failover_record *f, const struct node *old)
 {
+	const struct group *g = model_group(m, f->group_id);
+
 	f->old_heard = answers_promptly(m, old);
+	for (size_t i = 0; f->old_heard && g && i < g->view_count; i++)
+		f->old_refused |= group_view_is_refused(&g->views[i]);
 	take_link(f, old);
 }
 
@@ -58,6 +62,8 @@ enum old_fate failover_old_fate(const struct failover_record *f)
 		return FATE_NONE;
 	if (f->old_locked)
 		return FATE_LOCKED;
+	if (f->old_refused)
+		return FATE_REFUSED;
 	if (f->old_heard && f->step_ms[STEP_LOST] == 0)
 		return FATE_CUT_OFF;
 	if (f->old_lived)
@@ -74,6 +80,8 @@ static const struct {
     [FATE_HUNG] = {"hang", "the old master likely hung: it answered nobody, but ran on"},
     [FATE_CUT_OFF] = {"partition", "the old master was cut off: it still answered redoubt"},
     [FATE_UNREACHABLE] = {"partition", "the old master was cut off, also from redoubt: it ran on"},
+    [FATE_REFUSED] = {"refused",
+		      "the old master refused the Sentinels: their password, or its disk was full"},
     [FATE_LOCKED] = {"password",
 		     "the old master refused redoubt's password, and likely the Sentinels'"},
 };

@@ -215,3 +215,10 @@ bool sentinels_may_have_rivals(const struct model *m, const struct node *n, int6
 	return (uint64_t)(n->watchers - own) > group_sentinels_known(m, g) &&
 	       n->watchers - own > fact_add(g->views[0].facts.num_other_sentinels, 1);
 }
+
+/* sentinel.c:sentinelPingReplyCallback: an error (NOAUTH, NOPERM) is a reply, but no sign of life. */
+bool group_view_is_refused(const struct sentinel_view *v)
+{
+	int64_t any_ms = v->facts.last_ping_reply_ms, good_ms = v->facts.last_ok_ping_reply_ms;
+	return any_ms != FACT_UNKNOWN && any_ms <= SENTINEL_REPLIES_MS && good_ms > any_ms + 1000;
+}

@@ -151,9 +151,13 @@ static void say_loading(const struct telling *t, struct headline *h)
 	forecast_group(t->m, t->g, FORECAST_MANUAL, t->now_ms, &f, NULL);
 	if (t->d->kind != KIND_SENTINEL || f.eligible == 0)
 		return;
+	/* Else it would be a second master once it has loaded. */
+	problem_write(&t->speech, &t->verdict->lead, "wait[ {left}], or stop {node}", h->todo,
+		      sizeof(h->todo));
 	h->key = HEADLINE_FAILOVER;
+	h->key_follows = true;
 	if (f.candidate_id != 0)
-		text_format(h->key_does, sizeof(h->key_does), "promote %s now",
+		text_format(h->key_does, sizeof(h->key_does), "promote %s",
 			    headline_name(t, model_node(t->m, f.candidate_id), name));
 }
 
@@ -165,7 +169,7 @@ static void say_served(const struct telling *t, struct headline *h)
 	struct service writes;
 
 	if (h->health != HEALTH_WARNING || h->topic != HEADLINE_TROUBLE || h->outage[0] ||
-	    problem_row(t->verdict->lead.kind)->hurts)
+	    problem_row(t->verdict->lead.kind)->hurts || t->verdict->lead.kind == PROBLEM_LOADING)
 		return;
 	writes_of_all(t->m, t->d, t->now_ms, &writes);
 	if (writes.state == SERVICE_OK)

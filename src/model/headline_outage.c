@@ -422,13 +422,32 @@ static bool tells_of_failovers(const struct telling *t, const struct headline *h
 	       row->event == EVENT_CLUSTER_DOWN || row->alert == TROUBLE_NO_FAILOVER;
 }
 
+/* none: "no automatic failover". is_cured: the line's advice is that for it. */
+static void put_beside(struct headline *h, const char *none, const char *why, bool is_cured)
+{
+	bool is_news = h->topic == HEADLINE_WELL;
+	char brief[sizeof(h->brief)], text[sizeof(h->text)];
+
+	text_format(brief, sizeof(brief), "%s", h->brief[0] ? h->brief : h->text);
+	text_format(text, sizeof(text), "%s; %s: %s", is_news ? brief : h->text, none, why);
+	text_format(h->text, sizeof(h->text), "%s", text);
+	/* A trouble with a word of its own is no smaller one, and keeps its room. */
+	if (!is_news && (h->health == HEALTH_CRITICAL || !h->is_health)) {
+		text_format(h->brief, sizeof(h->brief), "%s", brief);
+		return;
+	}
+	text_format(h->brief, sizeof(h->brief), "%.90s; %s", brief, none);
+	text_format(h->least, sizeof(h->least), "%s%s%s", none, is_news || is_cured ? "" : "; ",
+		    is_news || is_cured ? "" : brief);
+}
+
 void headline_add_unprotected(const struct telling *t, struct headline *h)
 {
 	const struct readiness_reason *why;
 	struct headline next = {0};
 	struct telling of = *t;
 	struct readiness r;
-	char text[sizeof(h->text)], words[200], none[100] = "no automatic failover";
+	char words[200], none[100] = "no automatic failover";
 
 	if ((t->d->kind != KIND_SENTINEL && t->d->kind != KIND_CLUSTER) ||
 	    h->health == HEALTH_UNKNOWN || !h->text[0] || tells_of_failovers(t, h))
@@ -441,23 +460,9 @@ void headline_add_unprotected(const struct telling *t, struct headline *h)
 		text_format(none, sizeof(none), "no automatic failover of %.60s", of.g->name);
 		headline_shorten(t, none);
 	}
-	text_format(text, sizeof(text), "%s", h->brief[0] ? h->brief : h->text);
-	if (h->topic == HEADLINE_WELL)
-		text_format(h->text, sizeof(h->text), "%s", text);
-	/* What is critical now is worth more than the next crash. */
-	if (h->health != HEALTH_CRITICAL)
-		text_format(h->brief, sizeof(h->brief), "%.90s; %s", text, none);
-	else
-		text_format(h->brief, sizeof(h->brief), "%s", text);
-	if (h->health != HEALTH_CRITICAL && h->topic != HEADLINE_WELL)
-		text_format(h->least, sizeof(h->least), "%s; %s", none, text);
-	text_format(text, sizeof(text), "%s; %s: %s", h->text, none, words);
-	text_format(h->text, sizeof(h->text), "%s", text);
-	if (h->topic != HEADLINE_WELL)
-		return;
-	text_format(h->least, sizeof(h->least), "%s", none);
-	if (next.todo[0] && strcmp(next.todo, h->todo) != 0) {
+	if (h->topic == HEADLINE_WELL && next.todo[0] && strcmp(next.todo, h->todo) != 0) {
 		text_format(h->todo, sizeof(h->todo), "%s", next.todo);
 		h->todo_names_it = next.todo_names_it;
 	}
+	put_beside(h, none, words, next.todo[0] && strcmp(next.todo, h->todo) == 0);
 }

@@ -1,8 +1,6 @@
 /* What a data node says of its role and its replication, against what its deployment says it is. */
 #include "model/health_private.h"
 
-#include <string.h>
-
 #include "model/cluster_state.h"
 #include "model/kept_writes.h"
 #include "model/loss.h"
@@ -44,7 +42,6 @@ static bool find_version_apart(const struct model *m, const struct node *n, stru
 	return true;
 }
 
-/* A server that went on with its data is no stranger: a promotion keeps the old history's id as the second one. */
 static void find_capture(const struct model *m, const struct node *n, int64_t now_ms,
 			 struct problems *list)
 {
@@ -52,8 +49,7 @@ static void find_capture(const struct model *m, const struct node *n, int64_t no
 	const struct node *up = model_node(m, n->upstream_id);
 	struct problem *p;
 
-	if (c->since_ms == 0 || now_ms - c->since_ms > CAPTURE_STANDS_MS || !up ||
-	    (c->replid[0] && strcmp(up->info.replid2, c->replid) == 0))
+	if (!c->said || now_ms - c->since_ms > CAPTURE_STANDS_MS || !up)
 		return;
 	p = problem_add(list, PROBLEM_CAPTURED, n, c->since_ms);
 	p->other_id = up->id;

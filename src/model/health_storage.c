@@ -8,7 +8,9 @@
 /* Buffers take this much of maxmemory where clients do not read their answers: the server throws keys away for them
  * (evict.c:getMaxmemoryState). */
 #define BUFFERS_PERCENT 25
-/* Each connection has some 20 kB anyway. Without maxmemory only the host's memory is at stake. */
+/* A connection that reads its answers has less than this in its buffers. */
+#define BUFFERS_EACH (64 << 10)
+/* Without maxmemory only the host's memory is at stake. */
 #define BUFFERS_LEAST     (4 << 20)
 #define BUFFERS_UNLIMITED (512 << 20)
 
@@ -33,8 +35,10 @@ int node_buffers_percent(const struct node *n)
 {
 	const struct info_facts *f = &n->info;
 	int64_t all = f->maxmemory_bytes > 0 ? f->maxmemory_bytes : f->used_memory_bytes;
+	int64_t clients = f->connected_clients > 0 ? f->connected_clients : 0;
 
-	if (all <= 0 || f->client_buffers_bytes < all / 100 * BUFFERS_PERCENT ||
+	if (all <= 0 || f->client_buffers_bytes / BUFFERS_EACH < clients ||
+	    f->client_buffers_bytes < all / 100 * BUFFERS_PERCENT ||
 	    f->client_buffers_bytes < (f->maxmemory_bytes > 0 ? BUFFERS_LEAST : BUFFERS_UNLIMITED))
 		return 0;
 	return f->client_buffers_bytes >= all
@@ -92,19 +96,19 @@ void find_worse_master(const struct model *m, const struct group *g, int64_t now
 {
 	const struct deployment *d = model_deployment(m, g->deployment_id);
 	const struct node *master = model_node(m, g->master_id);
+	const struct node *n;
+	struct successor s;
 	struct forecast f;
+	size_t cursor = 0;
 
 	if (!d || d->kind == KIND_REPLICATION || !master || !node_answers(master) ||
 	    !has_worse_replica(m, g))
 		return;
 	forecast_group(m, g, FORECAST_CRASH, now_ms, &f, NULL);
-	for (size_t i = 0; i < f.count; i++) {
-		const struct node *n = model_node(m, f.replicas[i].node_id);
+	while ((n = successor_next_drawback(m, g, &f, &cursor, &s))) {
 		struct problem *p;
 
-		if (!would_be_worse(m, g, n) ||
-		    (f.candidate_id ? n->id != f.candidate_id
-				    : !forecast_may_choose(&f, &f.replicas[i])))
+		if (s.state != SUCCESSOR_WORSE)
 			continue;
 		p = problem_add(list, PROBLEM_NEXT_IS_WORSE, n, 0);
 		p->other_id = g->master_id;

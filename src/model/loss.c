@@ -51,7 +51,8 @@ static const struct node *still_has(const struct model *m, const struct group *g
 static bool dump_is_there(const struct model *m, const struct group *g)
 {
 	const struct node *master = model_node(m, g->master_id);
-	return g->loss.dump_unread && master != NULL && master->info.rdb_saves <= 0;
+	return g->loss.dump_unread && master != NULL && master->info.rdb_saves <= 0 &&
+	       master->info.rdb_last_save_time == g->loss.dump_saved_s;
 }
 
 static void write_text(const struct model *m, const char *age, struct data_loss *out)
@@ -299,8 +300,11 @@ void loss_note(struct model *m, const struct observation *obs)
 	     same = l->master_id == n->id && strcmp(l->run_id, f->run_id) == 0;
 	int64_t before = l->keys, lasted = first ? 0 : lasting(l, m->now_ms);
 	enum loss_cause cause = l->master_id == n->id ? LOSS_RESTART : LOSS_FAILOVER;
-	if (!same)
+	if (!same) {
 		l->dump_unread = cause == LOSS_RESTART && l->dumps_only && f->aof_enabled == 1;
+		l->dump_saved_s = f->rdb_last_save_time;
+		bound_number(&l->dump_saved_s);
+	}
 	if (!first && same)
 		judge_drop(m, g, n);
 	take(l, n, m->now_ms);

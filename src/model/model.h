@@ -179,6 +179,7 @@ struct error_run {
 /* A master with data that was told to follow a server from outside its set. */
 struct capture {
 	int64_t since_ms;        /* 0: it was not */
+	bool said;               /* nothing has shown that the other one went on with its data */
 	int64_t keys;            /* before */
 	char replid[ID_BYTES];   /* of its own history */
 };
@@ -333,6 +334,7 @@ struct loss {
 	int64_t drop_slots;                /* that it had before */
 	bool dumps_only;                   /* it had an RDB file, and no append-only file */
 	bool dump_unread;                  /* the restart that lost them switched the append-only file on */
+	int64_t dump_saved_s;              /* rdb_last_save_time right after that restart */
 };
 
 struct group {
@@ -571,6 +573,9 @@ const struct node *group_named(const struct model *m, const struct group *g, con
 /* What that Sentinel says of the group; NULL: nothing. */
 const struct sentinel_view *group_view_of(const struct model *m, const struct group *g,
 					  uint32_t sentinel_id);
+/* True if the master answers that Sentinel's PING with errors. sentinel_ping_period is 1 s, and they come as often. */
+#define SENTINEL_REPLIES_MS 3000
+bool group_view_is_refused(const struct sentinel_view *v);
 /* The Sentinel answers now: its view is no last word. */
 bool group_view_answers(const struct model *m, const struct sentinel_view *v);
 /* Of those that answer now the best informed one; NULL: none does. */

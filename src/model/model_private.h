@@ -209,6 +209,8 @@ void denials_info(struct node *n, const struct info_facts *f, int64_t now_ms);
 void apply_clients(struct model *m, const struct observation *obs, struct node *n);
 /* After an INFO was taken: evictions, refused clients and clients that suddenly grew (surges.c). */
 void surges_note(struct model *m, struct node *n);
+/* capture.c. f is newer than n->info. */
+void capture_note(struct model *m, struct node *n, const struct info_facts *f);
 /* repeats.c. f is newer than n->info; at a restart n->info is the last one of the old process. */
 void repeats_note(struct model *m, struct node *n, const struct info_facts *f);
 void repeats_note_restart(struct model *m, struct node *n);

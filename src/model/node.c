@@ -23,10 +23,13 @@ void node_release(struct node *n)
 	cluster_member_free(n->member);
 	n->member = NULL;
 	free(n->refusals);
-	free(n->error_runs);
-	free(n->culprits);
 	n->refusals = NULL;
 	n->refusal_count = n->refusal_cap = 0;
+	free(n->error_runs);
+	free(n->culprits);
+	n->error_runs = NULL;
+	n->culprits = NULL;
+	n->error_run_count = n->culprit_count = 0;
 	load_free(n->load);
 	n->load = NULL;
 	free(n->series);
@@ -528,6 +531,8 @@ void node_part(struct model *m, struct node *n)
 	node_forget_config(n);
 	n->denials = (struct node_denials){ .per_s = FACT_UNKNOWN_DOUBLE };
 	n->surges = (struct node_surges){ 0 };
+	n->capture = (struct capture){ 0 };
+	n->rewrites_fail = false;
 	n->said_down = false;
 	n->said_down_ms = 0;
 	n->lag_bytes.count = n->lag_bytes.next = 0;

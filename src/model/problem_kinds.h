@@ -17,9 +17,9 @@ NODE_PROBLEM(
     .words = "was master with {count} keys, and follows the stranger {other}{for}[; {todo}]",
     .line = "{node} was master with {count} keys, and follows {other}{for}, which was never "
 	    "part of this set",
-    .brief = "{node} follows the stranger {other}",
-    .todo = "REPLICAOF NO ONE at {node}[{in full} unless you meant it; it may be an intruder: "
-	    "change the password]")
+    .brief = "{node} follows stranger {other}",
+    .todo = "if not meant, REPLICAOF NO ONE[{in full} at {node}; it may be an intruder: change the "
+	    "password]")
 PROBLEM(DATA_AT_STAKE, .name = "data-at-stake", .event = EVENT_DATA_LOST, .state = "DATA LOSS",
 	.alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}",
 	.key = HEADLINE_FAILOVER, .key_does = "fail over NOW: {other} has the data")
@@ -152,7 +152,8 @@ PROBLEM(NODES_REFUSE, .name = "nodes-refuse", .alert = TROUBLE_CRITICAL, .health
 PROBLEM(SLOTS_UNCOVERED, .name = "slots-uncovered", .alert = TROUBLE_CRITICAL,
 	.health = HEALTH_CRITICAL,
 	.words = "{count} of 16384 slots {has|have} no owner: their keys are refused",
-	.todo = "give {it|them} to a master: redis-cli --cluster fix")
+	.todo = "bring {its|their} owner back[{in full}; only if there is none any more: redis-cli "
+		"--cluster fix]")
 PROBLEM(PROBE_FAILS, .name = "probe-fails", .event = EVENT_CLIENT_OUTAGE, .alert = TROUBLE_CRITICAL,
 	.health = HEALTH_CRITICAL, .words = "clients cannot write: {probe}",
 	.brief = "clients cannot write")
@@ -426,9 +427,8 @@ PROBLEM(
 	"other Sentinels watch {node} too, as {rival name}, and replace it by their own rules[; "
 	"{todo}]",
     .brief = "watched as {rival name} too",
-    .todo =
-	"SENTINEL REMOVE {rival name} at {rival}[{in full} and its peers, if clients do not use "
-	"them]")
+    .todo = "see which Sentinels clients ask[{in full}, and SENTINEL REMOVE it at the others "
+	    "({rival name} is at {rival})]")
 PROBLEM(REPLICA_REPLACED, .name = "replica-replaced", .health = HEALTH_WARNING,
 	.words = "{node} has lost its replica: a new node runs at that address, likely without "
 		 "nodes.conf[; {todo}]",

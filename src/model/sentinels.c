@@ -10,8 +10,6 @@
 
 /* Ids are compared each with each; more Sentinels than this watch no master. */
 #define IDS_COMPARED_MAX 64
-/* sentinel.c: sentinel_ping_period is 1 s. Errors in answer to pings still come as often. */
-#define STILL_REPLIES_MS 3000
 /* sentinel.c: sentinel_ask_period is 1 s. By then they have heard from each other, or never will. */
 #define AGREED_AFTER_MS 4000
 
@@ -135,18 +133,11 @@ bool sentinels_misdirect(const struct model *m, const struct group *g)
 	return g->view_count > 0 && find_replica_watched(m, g, NULL);
 }
 
-/* sentinel.c:sentinelPingReplyCallback: an error (NOAUTH, NOPERM) is a reply, but no sign of life. */
-static bool is_refused(const struct sentinel_view *v)
-{
-	int64_t any_ms = v->facts.last_ping_reply_ms, good_ms = v->facts.last_ok_ping_reply_ms;
-	return any_ms != FACT_UNKNOWN && any_ms <= STILL_REPLIES_MS && good_ms > any_ms + 1000;
-}
-
 /* The Sentinels' word is some seconds old: by then the disk may have room again. */
 static bool refused_pings_lately(const struct node *master)
 {
 	return master->denials.misconf_ms != 0 &&
-	       master->info_at_ms - master->denials.misconf_ms <= STILL_REPLIES_MS;
+	       master->info_at_ms - master->denials.misconf_ms <= SENTINEL_REPLIES_MS;
 }
 
 enum { WILL_BE_REPLACED, LACKS_A_VOTE, HAS_NO_FAILOVER }; /* means[] of PROBLEM_SENTINEL_PASSWORD */
@@ -168,7 +159,7 @@ static bool find_password_refused(const struct model *m, const struct group *g,
 		    model_find_node(m, g->deployment_id, &v->facts.addr) != master)
 			continue;
 		down++;
-		if (is_refused(v) && refused++ == 0)
+		if (group_view_is_refused(v) && refused++ == 0)
 			first = model_node(m, v->sentinel_id);
 	}
 	if (refused == 0 || refused < down)
@@ -243,10 +234,12 @@ static bool find_channel_forbidden(const struct model *m, const struct group *g,
 	const struct node *master = model_node(m, g->master_id);
 	if (master == NULL || !node_answers(master))
 		return false;
-	/* Redis 7.0 counts no channels. */
-	if (master->info.denied_channels > 0 || culprit_of(master, FAULT_NO_HELLO) != NULL)
+	/* The counts are of all users since its start, and Redis 7.0 has none of channels. */
+	bool refuses = client_errors_go_on(master, FAULT_FORBIDDEN);
+	if (culprit_of(master, FAULT_NO_HELLO) != NULL ||
+	    (refuses && master->info.denied_channels > 0))
 		problem_add(list, PROBLEM_CHANNEL_FORBIDDEN, master, 0);
-	else if (master->info.denied_channels == FACT_UNKNOWN && master->info.errors_noperm > 0)
+	else if (refuses && master->info.denied_channels == FACT_UNKNOWN)
 		problem_add(list, PROBLEM_CHANNEL_DOUBTED, master, 0);
 	else
 		return false;

@@ -18,6 +18,7 @@
 
 #define LOOK_LATE_MS 100
 #define LOOK_MOST_MS 20000
+#define LOOK_DISK_MS 4000 /* a late fsync is counted after 2 s: aof.c:flushAppendOnlyFile */
 #define FOUND_MS     3000 /* slow so soon after the first look: it may have begun before */
 
 static bool takes(int64_t part_ms, int64_t ms, int percent)
@@ -80,8 +81,8 @@ static bool by_command(const struct load_span *s)
 
 	if (!takes(s->command_ms, s->measured_ms, 25) || (strchr(s->command, '.') && !is_late))
 		return false;
-	return mean_wait_ms(s) >= MEAN_WAIT_MS ||
-	       (takes(s->command_ms, s->measured_ms, 50) && (is_late || is_at_limit(s)));
+	return mean_wait_ms(s) >= MEAN_WAIT_MS || (takes(s->command_ms, s->measured_ms, 50) &&
+						   (is_late || (is_at_limit(s) && call_ms(s) > 0)));
 }
 
 static bool by_late_fsync(const struct load_span *s)
@@ -288,7 +289,7 @@ bool slow_wants_look(const struct model *m, const struct node *n)
 	if (!l || l->slow_ms != 0 || !node_answers(n) ||
 	    model_now_ms(m) - n->joined_ms > LOOK_MOST_MS)
 		return false;
-	if (waits_for_disk(&n->info))
+	if (waits_for_disk(&n->info) && model_now_ms(m) - n->joined_ms < LOOK_DISK_MS)
 		return true;
 	if (l->counted_ms == l->first_ms)
 		return has_signs(m, n);

@@ -53,6 +53,30 @@ bool start_is_safe(const struct model *m, const struct node *n)
 	return has_saved_all(n) || !g || start_replicas_up(m, g) == 0;
 }
 
+static bool is_gone(const struct node *n)
+{
+	return n && n->link.state != LINK_UP && n->link.state != LINK_SILENT &&
+	       n->link.lost_ms != 0;
+}
+
+/* A master and a replica that are started together become two masters: the Sentinels promote the replica meanwhile. So the
+ * master is started alone, unless only a replica has an append-only file. */
+static bool is_first_to_start(const struct model *m, const struct group *g, const struct node *n)
+{
+	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+	bool replica_has_more = false;
+
+	if (!is_gone(master))
+		return true;
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *other = model_node(m, g->member_ids[i]);
+
+		replica_has_more |=
+		    is_gone(other) && other->info.aof_enabled == 1 && master->info.aof_enabled == 0;
+	}
+	return replica_has_more ? n->info.aof_enabled == 1 : n == master;
+}
+
 static bool is_wanted(const struct model *m, const struct node *n, struct start_who who)
 {
 	const struct group *g = model_group(m, n->group_id);
@@ -66,7 +90,7 @@ static bool is_wanted(const struct model *m, const struct node *n, struct start_
 	case START_SENTINELS:
 		return n->is_sentinel;
 	case START_MEMBERS:
-		return n->group_id == who.id;
+		return n->group_id == who.id && is_first_to_start(m, g, n);
 	case START_MASTER:
 		return is_master && g->id == who.id && start_is_safe(m, n);
 	case START_MASTERS:

@@ -18,8 +18,6 @@ struct nodes_digest {
 
 _Static_assert(ASK_COUNT <= 32, "an entry has a bit for each question");
 
-_Static_assert(ASK_COUNT <= 32, "each question has a bit in a uint32_t");
-
 struct entry { /* a node that is watched */
 	UT_hash_handle hh;
 	uint32_t id;

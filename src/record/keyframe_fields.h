@@ -70,7 +70,7 @@ extern const struct state_enum state_enum_question, state_enum_link_state, state
     state_enum_kept_state;
 extern const struct state_record state_record_sync, state_record_loss, state_record_deployment,
     state_record_cluster, state_record_group, state_record_probe, state_record_probe_outage,
-    state_record_kept_writes, state_record_kept_facts,
+    state_record_kept_writes, state_record_kept_facts, state_record_certificate, state_record_certificate_dates,
     state_record_load, state_record_load_span, state_record_load_stop, state_record_command_stat,
     state_record_failover, state_record_view, state_record_member_view, state_record_node,
     state_record_series, state_record_refusal, state_record_link, state_record_member,

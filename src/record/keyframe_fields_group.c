@@ -123,6 +123,7 @@ static const struct state_field fields_loss[] = {
 	INT(loss, drop_slots, 0, SLOT_COUNT),
 	BOOL(loss, dumps_only),
 	BOOL(loss, dump_unread),
+	FACT(loss, dump_saved_s),
 };
 RECORD_OF(loss, loss, NULL);
 

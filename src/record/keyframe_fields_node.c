@@ -353,6 +353,7 @@ RECORD_OF(culprit, culprit, NULL);
 
 static const struct state_field fields_capture[] = {
 	TIME(capture, since_ms),
+	BOOL(capture, said),
 	FACT(capture, keys),
 	TEXT(capture, replid),
 };

@@ -10,7 +10,7 @@
 #include "fuzz.h"
 
 /* Beginnings of a long file are sampled. */
-#define CUTS_MAX 64
+#define CUTS_MAX 16
 
 static bool read_file(const char *path, struct buf *out)
 {

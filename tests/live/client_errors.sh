@@ -73,5 +73,5 @@ restart_node "$LONE"
 check "the keys were in that file" wait_screen 'OK  clients can write' 60
 cli "$LONE" replicaof 127.0.0.1 "$STRANGER" >/dev/null
 check "a master that follows a stranger" \
-	wait_screen "DATA LOSS  $LONE follows the stranger $STRANGER  to do: REPLICAOF NO ONE at $LONE"
+	wait_screen "DATA LOSS  $LONE follows stranger $STRANGER  to do: if not meant, REPLICAOF NO ONE"
 finish

@@ -46,8 +46,8 @@ set_up
 reads_soon "all is well" "$ONE" "OK  clients can write\. $M is master; if it fails, $B takes over"
 kill_node "$M"
 for port in "${S[@]}"; do wait_for 120 "$port names the new master" is_master "$port" "$B"; done
-reads_soon "who comes later reads who took over, and what to start" "$ONE" \
-	"RECOVERED  $B took over  to do: start $M as a replica of $B"
+reads_soon "who comes later reads that the next crash would have no end, and what to start" "$ONE" \
+	"RECOVERED  no automatic failover  to do: start $M as a replica of $B"
 restart_node "$M"
 reads_soon "and then that it is back" "$ONE" "OK  clients can write\. $B took over $AGE ago"
 screen_redoubt 120x40 "$ONE"
@@ -96,5 +96,5 @@ kill_node "${C[0]}"
 reads_soon "a shard without anybody" "$other" \
 	"CLUSTER DOWN  for $AGE, all keys refused.*  to do: start ${C[0]}\$"
 restart_node "${C[0]}"
-reads_soon "what it advised has helped" "$other" "WARNING  replica $replica (of ${C[0]} )?down .*to do: start $replica"
+reads_soon "what it advised has helped" "$other" "WARNING  no automatic failover of ${C[0]}  to do: start $replica"
 finish

@@ -24,7 +24,7 @@ scli "$S" sentinel reset mymaster >/dev/null
 snapshot_says() {
 	redoubt --once --timeout 3 "127.0.0.1:$S" | grep -E -- "$1"
 }
-wait_check 60 "Sentinels that watch it under another name" snapshot_says "to do +SENTINEL REMOVE old at 127.0.0.1:$OLD"
+wait_check 60 "Sentinels that watch it under another name" snapshot_says "to do +see which Sentinels clients ask.*old is at 127.0.0.1:$OLD"
 kill_node "$OLD"
 scli "$S" sentinel reset mymaster >/dev/null
 wait_for 60 "the Sentinel knows the replica again" sentinel_is_settled "$S" 1 0
@@ -38,7 +38,8 @@ wait_screen 'OK  clients can write' 60
 kill_node "$M"
 restart_node "$M" --loading-process-events-interval-bytes 1024 --key-load-delay 20000
 check "no failover comes while it loads" \
-	wait_screen "NO SERVICE  $M loads its data.* no automatic failover comes .* press f to promote $R now" 60
+	wait_screen "NO SERVICE  $M loads its data.* no automatic failover comes .* or stop $M, then press f to promote $R" 60
+# Also for an operator who cannot stop it.
 screen_keys f
 sheet_listens && answer mymaster
 wait_equal 60 "f promotes the replica" master info_field "$R" replication role

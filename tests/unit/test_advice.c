@@ -68,8 +68,8 @@ static void the_master_loads(void **state)
 			"master_link_status:down\r\nmaster_link_down_since_seconds:20\r\n");
 	assert_critical(&w, "NO SERVICE",
 			"21001 loads its data for 0 s, and no automatic failover comes",
-			"wait 50 s");
-	assert_string_equal(line_of(&w).key_does, "promote 21002 now");
+			"wait 50 s, or stop 21001");
+	assert_string_equal(line_of(&w).key_does, "promote 21002");
 	health_node(w.m, node_at(&w, 21002), w.now, &v);
 	assert_string_equal(v.text, "waits for its master, which loads its data");
 	world_end(&w);
@@ -108,6 +108,21 @@ static void no_failover_is_told_of_a_shard(void **state)
 	world_end(&w);
 }
 
+static void a_dead_master_is_started_before_its_replicas(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	for (int port = 21001; port <= 21003; port++)
+		link_refused(&w, port);
+	tick(&w, 6000);
+	for (int port = 26001; port <= 26003; port++)
+		masters(&w, port, 21001, 0, SFLAG_S_DOWN | SFLAG_DISCONNECTED);
+	assert_has(line_of(&w).text, "no automatic failover: no replica is up");
+	assert_string_equal(line_of(&w).todo, "start 21001");
+	world_end(&w);
+}
+
 static void other_sentinels_watch_it_too(void **state)
 {
 	struct world w = listed_world();
@@ -123,7 +138,7 @@ static void other_sentinels_watch_it_too(void **state)
 	strcpy(hello.master_name, "old");
 	apply(&w, &o);
 	assert_has(line_of(&w).text, "other Sentinels watch 21001 too, as old");
-	assert_has(line_of(&w).todo, "SENTINEL REMOVE old at 26009");
+	assert_has(line_of(&w).todo, "SENTINEL REMOVE it at the others (old is at 26009)");
 	/* They are not given our password. */
 	assert_null(find_at(&w, HOST, 26009));
 	world_end(&w);
@@ -217,19 +232,32 @@ static void a_master_that_hangs_is_not_replaced(void **state)
 	world_end(&w);
 }
 
+static void follows_elsewhere(struct world *w, const char *lines)
+{
+	for (int second = 0; second < 3; second++) {
+		tick(w, 1000);
+		info_replica_as(w, id_at(w, 21001), "standalone", 21001, HOST, 21009, 0, lines);
+	}
+}
+
 static void a_master_follows_a_stranger(void **state)
 {
 	struct world w = lone_master(KEYS(500));
 
 	(void)state;
-	info_replica(&w, 21001, 21009, 0);
+	follows_elsewhere(&w, "");
 	assert_critical(&w, "DATA LOSS", "21001 was master with 500 keys, and follows 21009",
 			"REPLICAOF NO ONE at 21001");
 	assert_int_equal(events_of(&w, EVENT_CAPTURED), 1);
 	world_end(&w);
 	/* That is how a new server joins a set. */
 	w = lone_master("# Keyspace\r\n");
-	info_replica(&w, 21001, 21009, 0);
+	follows_elsewhere(&w, "");
+	assert_int_equal(events_of(&w, EVENT_CAPTURED), 0);
+	world_end(&w);
+	/* Its former replica, by a name that redoubt does not know. */
+	w = lone_master("master_replid:" CID5 "\r\n" KEYS(500));
+	follows_elsewhere(&w, "master_replid2:" CID5 "\r\n");
 	assert_int_equal(events_of(&w, EVENT_CAPTURED), 0);
 	world_end(&w);
 }
@@ -348,7 +376,7 @@ static void a_replaced_master_that_loads_is_no_outage(void **state)
 	(void)state;
 	infof(&w, id_at(&w, 7004), INFO_HEAD "role:master\r\nloading:1\r\n", "cluster", 7004);
 	assert_int_equal(line_of(&w).health, HEALTH_WARNING);
-	assert_string_equal(line_of(&w).outage, "clients can write");
+	assert_has(line_of(&w).text, "7004 serves no client");
 	world_end(&w);
 }
 
@@ -397,6 +425,7 @@ int main(void)
 	    cmocka_unit_test(the_master_loads),
 	    cmocka_unit_test(no_failover_stands_beside_a_smaller_problem),
 	    cmocka_unit_test(no_failover_is_told_of_a_shard),
+	    cmocka_unit_test(a_dead_master_is_started_before_its_replicas),
 	    cmocka_unit_test(other_sentinels_watch_it_too),
 	    cmocka_unit_test(an_old_master_behind_another_password),
 	    cmocka_unit_test(only_the_old_master_has_the_keys),

@@ -181,6 +181,46 @@ static void health_checks_need_no_password(void **state)
 	world_end(&w);
 }
 
+static void a_health_check_neither_hides_nor_prolongs(void **state)
+{
+	struct world w = with_errors(21001, "NOAUTH", 0);
+	int count = 0;
+
+	(void)state;
+	for (int second = 1; second <= 1000; second++) {
+		bool fails = second > 900 && second <= 910;
+
+		tick(&w, 1000);
+		count += fails ? 10 : 1;
+		counts(&w, 21001, "NOAUTH", count);
+		if (second == 902)
+			assert_has(line_of(&w).text, "a client has no password");
+		if (second == 900 || second == 914)
+			assert_fine(&w);
+	}
+	world_end(&w);
+}
+
+/* What was counted there must go with the server that it led to. */
+static void an_address_with_errors_moves(void **state)
+{
+	struct world w;
+	uint32_t vip = moving_world(&w);
+
+	(void)state;
+	for (int count = 0; count <= 10; count += 10) {
+		tick(&w, 1000);
+		infof(&w, vip,
+		      INFO_HEAD "role:master\r\n" LISTED(
+			  0, 21002, 10) "# Errorstats\r\nerrorstat_NOAUTH:count=%d\r\n",
+		      "standalone", 21001, count);
+	}
+	assert_true(client_errors_go_on(model_node(w.m, vip), FAULT_NO_PASSWORD));
+	address_moves(&w, vip);
+	assert_false(client_errors_go_on(node_at(&w, 21002), FAULT_NO_PASSWORD));
+	world_end(&w);
+}
+
 /* Its own row says what is wrong with it. */
 static void a_replica_without_the_password_is_no_client(void **state)
 {
@@ -262,6 +302,9 @@ static void sentinels_without_their_channel(void **state)
 	struct world w = lone_sentinel(0);
 
 	(void)state;
+	/* Those may be of anybody, long ago. */
+	counts(&w, 21001, "NOPERM", 10);
+	assert_has(line_of(&w).text, "the quorum is 2, but there is 1 Sentinel");
 	for (int second = 1; second <= 3; second++) {
 		tick(&w, 1000);
 		counts(&w, 21001, "NOPERM", 10 * second);
@@ -291,6 +334,8 @@ int main(void)
 	    cmocka_unit_test(a_client_that_tries_seldom_is_one_problem),
 	    cmocka_unit_test(two_looks_are_enough_at_the_start),
 	    cmocka_unit_test(health_checks_need_no_password),
+	    cmocka_unit_test(a_health_check_neither_hides_nor_prolongs),
+	    cmocka_unit_test(an_address_with_errors_moves),
 	    cmocka_unit_test(a_replica_without_the_password_is_no_client),
 	    cmocka_unit_test(a_forbidden_command_is_named),
 	    cmocka_unit_test(keys_and_typed_names_stay_in_the_server),

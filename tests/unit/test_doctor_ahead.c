@@ -354,7 +354,12 @@ static void one_sentinel_is_known(void **state)
 	master_says(&w, 5000, "");
 	says(&w, "quorum-out-of-reach", "quorum 2 of 1");
 	says(&w, "sentinels-few", "1 Sentinel");
-	master_says(&w, 5000, "acl_access_denied_channel:9\r\n");
+	master_says(&w, 5000,
+		    "acl_access_denied_channel:9\r\n# Errorstats\r\nerrorstat_NOPERM:count=9\r\n");
+	w.now += 1000;
+	master_says(
+	    &w, 5000,
+	    "acl_access_denied_channel:15\r\n# Errorstats\r\nerrorstat_NOPERM:count=15\r\n");
 	is_quiet(&w, "quorum-out-of-reach");
 	is_quiet(&w, "sentinels-few");
 	masters(&w, 26001, 21001, 0, SFLAG_S_DOWN | SFLAG_DISCONNECTED);

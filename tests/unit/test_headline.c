@@ -325,7 +325,7 @@ static void there_is_nobody_to_promote(void **state)
 	call_it_down(&w, 26001);
 	w.now += 8000;
 	assert_said(&w, "NO MASTER | for 8 s, and no automatic failover: no replica is up |  | "
-			"start 21001, 21002, ...");
+			"start 21001");
 	world_end(&w);
 }
 

@@ -96,6 +96,15 @@ static void test_each_member_is_in_a_table(void **state)
 	buf_free(&text);
 }
 
+/* A record that is not listed is written, and dropped without a word when it is read. */
+static bool is_listed(const struct state_record *record)
+{
+	for (size_t i = 0; i < state_record_count; i++)
+		if (state_records[i] == record)
+			return true;
+	return false;
+}
+
 static void test_tables_are_sound(void **state)
 {
 	(void)state;
@@ -106,6 +115,8 @@ static void test_tables_are_sound(void **state)
 		for (size_t k = 0; k < record->field_count; k++) {
 			const struct state_field *f = &record->fields[k];
 			assert_true(f->offset + f->size <= record->size);
+			if (f->record != NULL && !is_listed(f->record))
+				fail_msg("state_records lacks %s", f->record->name);
 			for (size_t j = 0; j < k; j++)
 				assert_true(f->name[0] == '\0' ||
 					    strcmp(record->fields[j].name, f->name) != 0);

@@ -171,8 +171,7 @@ static void have_one_headline(void **state)
 	w.now += 4000;
 	h = headline(&w);
 	assert_string_equal(h.state, "NO ANSWER");
-	assert_string_equal(h.least + strcspn(h.least, ";"),
-			    "; from 40 of 81 servers at 10.0.1.* for 4 s");
+	assert_string_equal(h.brief, "from 40 of 81 servers at 10.0.1.* for 4 s");
 	/* As the operator calls it. */
 	model_add_zone(w.m, &(struct zone){.name = "rack-b", .pattern = "10.0.1.*"});
 	assert_has(headline(&w).text, "from 40 of 81 servers in rack-b for 4 s");

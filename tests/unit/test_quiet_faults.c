@@ -36,6 +36,9 @@ static void memory_that_clients_take(void **state)
 	assert_told(&w,
 		    "master 21001 spends 90 % of its memory on answers that clients do not read",
 		    "close the client with the highest omem");
+	master_adds(
+	    &w, "maxmemory:256000000\r\nconnected_clients:4000\r\nmem_clients_normal:90000000\r\n");
+	assert_fine(&w);
 	master_adds(&w, "maxmemory:0\r\nused_memory:9000000\r\nmem_clients_normal:8000000\r\n");
 	assert_fine(&w);
 	master_adds(&w,
