@@ -38,8 +38,10 @@ static bool say_cause(const struct telling *t, struct headline *h)
 	struct many many;
 
 	if (headline_many_gone(t, &many)) {
-		text_format(h->text, sizeof(h->text), "%s: no answer from %zu of %zu servers%s",
-			    h->brief, many.gone, many.members, many.where);
+		text_format(h->text, sizeof(h->text), "%s: no answer from %zu of %zu servers",
+			    h->brief, many.gone, many.members);
+		text_format(h->brief, sizeof(h->brief), "%s", h->text);
+		text_format(h->text, sizeof(h->text), "%s%s", h->brief, many.where);
 		return true;
 	}
 	text_format(h->text, sizeof(h->text), "%s", h->brief);
@@ -78,11 +80,11 @@ void headline_cluster_down(const struct telling *t, struct headline *h)
 		    age[0] ? ", " : "");
 	many = say_cause(t, h);
 	if (replica_waits && !advice[0]) {
-		text_format(text, sizeof(text), "%s", h->text);
+		if (many)
+			return;
 		text_format(h->brief, sizeof(h->brief), "%s", h->text);
-		if (!many)
-			text_format(h->text, sizeof(h->text), "%s; a replica is about to take over",
-				    text);
+		text_format(h->text, sizeof(h->text), "%s; a replica is about to take over",
+			    h->brief);
 		return;
 	}
 	if (many && !replica_waits)
