@@ -89,17 +89,12 @@ static void take_value(struct field_table *t, struct migration_facts *m, const s
 	}
 }
 
-/* Returns "import" or "migrate"; NULL: the map is Valkey's, where it is "IMPORT" or "EXPORT". */
-static const struct reply *redis_operation(const struct reply *map)
+static bool has_operation(const struct reply *map, const char *name)
 {
-	for (size_t i = 0; i + 1 < map->element_count; i += 2) {
-		const struct reply *value = map->elements[i + 1];
-
-		if (reply_is(map->elements[i], "operation") &&
-		    (reply_is(value, "import") || reply_is(value, "migrate")))
-			return value;
-	}
-	return NULL;
+	for (size_t i = 0; i + 1 < map->element_count; i += 2)
+		if (reply_is(map->elements[i], "operation") && reply_is(map->elements[i + 1], name))
+			return true;
+	return false;
 }
 
 static int64_t seconds_of(int64_t ms)
@@ -120,18 +115,20 @@ static void finish_redis(struct migration_facts *m, bool is_import)
 
 static bool take_one(struct migration_facts *m, const struct reply *map)
 {
-	const struct reply *operation;
+	bool is_import, is_redis;
 
 	*m = (struct migration_facts){0};
 	field_reset(&table, m);
 	if (map->type != REPLY_ARRAY)
 		return false;
-	operation = redis_operation(map);
+	/* Valkey spells its operations "IMPORT" and "EXPORT". */
+	is_import = has_operation(map, "import");
+	is_redis = is_import || has_operation(map, "migrate");
 	for (size_t i = 0; i + 1 < map->element_count; i += 2)
-		take_value(operation ? &redis_table : &table, m, map->elements[i],
+		take_value(is_redis ? &redis_table : &table, m, map->elements[i],
 			   map->elements[i + 1]);
-	if (operation)
-		finish_redis(m, reply_is(operation, "import"));
+	if (is_redis)
+		finish_redis(m, is_import);
 	return m->name[0] && m->slots > 0;
 }
 
