@@ -205,18 +205,25 @@ static int64_t slots_of(const struct node *n)
 	return slots;
 }
 
+static bool gives_slot_away(const struct node *n)
+{
+	for (size_t i = 0; n->member != NULL && i < n->member->open_count; i++)
+		if (!n->member->open[i].importing)
+			return true;
+	return false;
+}
+
 /* In a cluster the keys may have gone with their slots, which its next CLUSTER NODES shows. */
 static void judge_drop(struct model *m, struct group *g, const struct node *master)
 {
 	struct loss *l = &g->loss;
 	if (l->drop_ms == 0 && l->since_ms == 0 && was_flushed(l, &master->info)) {
 		l->drop_ms = m->now_ms;
-		l->drop_slots = slots_of(master);
 		l->before = l->keys;
 	}
 	if (l->drop_ms == 0 || (master->member != NULL && master->member->self_ms <= l->drop_ms))
 		return;
-	if (slots_of(master) >= l->drop_slots && l->since_ms == 0) {
+	if (slots_of(master) >= l->drop_slots && !gives_slot_away(master) && l->since_ms == 0) {
 		l->keys = master->info.keys;
 		begin(m, g, master, LOSS_DELETED, l->before, l->drop_ms);
 	}
@@ -234,6 +241,8 @@ static void take(struct loss *l, const struct node *master, int64_t now_ms)
 	l->expiring = f->volatile_keys;
 	l->ttl_ms = f->keys_ttl_ms;
 	l->gone = gone_by_itself(f);
+	if (l->drop_ms == 0)
+		l->drop_slots = slots_of(master);
 	l->dumps_only = f->aof_enabled == 0 &&
 			(f->rdb_saves > 0 || server_config_of(master, CONFIG_SAVES, NULL) != 0);
 }

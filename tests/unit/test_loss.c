@@ -178,14 +178,18 @@ static void first_look(void **state)
 	world_end(&w);
 }
 
-/* Keys that go with their slots are not lost. */
+/* Keys that go with their slots are not lost, whether CLUSTER NODES or INFO shows it first. */
 static void resharded(void **state)
 {
-	for (int moved = 0; moved < 2; moved++) {
+	static const char *const lines[] = {
+	    LINE_MASTER(CID2, 7002, "myself,", "", 2, " 5461-10922"),
+	    LINE_MASTER(CID2, 7002, "myself,", "", 2, " 5461-5470"),
+	    LINE_MASTER(CID2, 7002, "myself,", "", 2, " 5461-10922 [5461->-" CID1 "]"),
+	};
+	for (int way = 0; way < 6; way++) {
 		struct world w = cluster_world();
-		const char *slots = moved
-					? LINE_MASTER(CID2, 7002, "myself,", "", 2, " 5461-5470")
-					: LINE_MASTER(CID2, 7002, "myself,", "", 2, " 5461-10922");
+		int moved = way / 2, slots_first = way % 2;
+		const char *slots = lines[moved];
 		(void)state;
 		for (int i = 0; i < 3; i++) {
 			w.now += 1000;
@@ -194,7 +198,7 @@ static void resharded(void **state)
 					"# Keyspace\r\ndb0:keys=%d,expires=0,avg_ttl=0\r\n",
 			      "cluster", 7002, i == 0 ? 5000 : 1);
 			assert_int_equal(events_of(&w, EVENT_FLUSHED), i == 2 && !moved);
-			if (i == 1) {
+			if (i == 1 || (i == 0 && slots_first)) {
 				w.now += 100;
 				cluster_nodes(&w, 7002, slots);
 			}
