@@ -112,6 +112,7 @@ is_settled() {
 		screen_has "^│$letter 127.0.0.1:$b +$(slots_of "$b")\b"
 }
 check "two masters are left on the map" wait_for 60 "the last slots" is_settled
+is_settled || { once .cluster && screen_text; } | sed 's/^/# /'
 screen_keys 9
 check "that was no failover" wait_screen 'no failover seen'
 check "none in the events either" [ "$(jq -s '[.[] | select(.severity == "critical")] | length' "$EVENTS")" = 0 ]
