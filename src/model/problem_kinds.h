@@ -168,7 +168,7 @@ NODE_PROBLEM(WRONG_LOGINS, .name = "wrong-logins", .event = EVENT_CLIENT_ERRORS,
 	     .health = HEALTH_WARNING,
 	     .words = "refused {count} logins in {time}: [{client}|a client] has a wrong "
 		      "password[; {todo}]",
-	     .brief = "refuses a login",
+	     .brief = "refuses logins with a wrong password",
 	     .todo = "[correct the password of {client}|ACL LOG there names the client]")
 NODE_PROBLEM(NO_LOGINS, .name = "no-logins", .event = EVENT_CLIENT_ERRORS, .hurts = true,
 	     .health = HEALTH_WARNING,
