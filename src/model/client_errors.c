@@ -97,15 +97,21 @@ static int64_t members_shut_out(const struct model *m, const struct node *n)
 	return count;
 }
 
-/* Sentinels without their channel are told as that; a client whose login was refused goes on without one. */
+/* Sentinels without their channel or password do not find each other, and are told as that. A client whose login was
+ * refused goes on without one. */
 static bool is_explained(const struct model *m, const struct node *n, enum client_fault fault)
 {
 	const struct group *g = model_group(m, n->group_id);
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+	bool sentinels_apart = master && node_is_watched_master(m, master) &&
+			       g->views[0].facts.num_other_sentinels == 0 &&
+			       g->views[0].facts.quorum > 1;
 
 	if (fault == FAULT_FORBIDDEN)
-		return master && node_is_watched_master(m, master) &&
-		       g->views[0].facts.num_other_sentinels == 0 && g->views[0].facts.quorum > 1;
+		return sentinels_apart;
+	if (kinds[fault].is_login && sentinels_apart &&
+	    (g->views[0].facts.flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED)) != 0)
+		return true;
 	return fault == FAULT_NO_PASSWORD && run_of(n, FAULT_WRONG_PASSWORD);
 }
 

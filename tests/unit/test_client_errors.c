@@ -316,6 +316,26 @@ static void sentinels_without_their_channel(void **state)
 	world_end(&w);
 }
 
+/* Sentinels that are shut out do not find each other: more of them try than are known. */
+static void unknown_sentinels_are_no_clients(void **state)
+{
+	static const char *const errors[] = {"NOAUTH", "WRONGPASS"};
+
+	(void)state;
+	for (size_t i = 0; i < 2; i++) {
+		struct world w = lone_sentinel(SFLAG_S_DOWN | SFLAG_DISCONNECTED);
+
+		for (int second = 1; second <= 4; second++) {
+			counts(&w, 21001, errors[i], 30 * second);
+			tick(&w, 1000);
+		}
+		logs(&w, "auth", "AUTH", "default");
+		assert_int_equal(events_of(&w, EVENT_CLIENT_ERRORS), 0);
+		assert_has(line_of(&w).text, "no automatic failover");
+		world_end(&w);
+	}
+}
+
 static void sentinels_without_tls(void **state)
 {
 	struct world w = lone_sentinel(SFLAG_S_DOWN | SFLAG_DISCONNECTED);
@@ -341,6 +361,7 @@ int main(void)
 	    cmocka_unit_test(keys_and_typed_names_stay_in_the_server),
 	    cmocka_unit_test(a_forgotten_monitor_is_named),
 	    cmocka_unit_test(sentinels_without_their_channel),
+	    cmocka_unit_test(unknown_sentinels_are_no_clients),
 	    cmocka_unit_test(sentinels_without_tls),
 	};
 
