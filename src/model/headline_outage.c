@@ -431,7 +431,8 @@ static void put_beside(struct headline *h, const char *none, const char *why, bo
 	char brief[sizeof(h->brief)], text[sizeof(h->text)];
 
 	text_format(brief, sizeof(brief), "%s", h->brief[0] ? h->brief : h->text);
-	text_format(text, sizeof(text), "%s; %s: %s", is_news ? brief : h->text, none, why);
+	text_format(text, sizeof(text), "%s; %s%s%s", is_news ? brief : h->text, none,
+		    why[0] ? ": " : "", why);
 	text_format(h->text, sizeof(h->text), "%s", text);
 	/* A trouble with a word of its own is no smaller one, and keeps its room. */
 	if (!is_news && (h->health == HEALTH_CRITICAL || !h->is_health)) {
@@ -458,6 +459,9 @@ void headline_add_unprotected(const struct telling *t, struct headline *h)
 	if (!of.g)
 		return;
 	say_blocker(&of, why, words, sizeof(words), &next);
+	/* The line has said that cause already. */
+	if (of.g == t->g && h->topic != HEADLINE_WELL && why->problem.kind == t->verdict->lead.kind)
+		words[0] = '\0';
 	if (of.g != t->g || (t->d->kind == KIND_CLUSTER && h->topic != HEADLINE_WELL)) {
 		text_format(none, sizeof(none), "no automatic failover of %.60s", of.g->name);
 		headline_shorten(t, none);
