@@ -57,7 +57,7 @@ bool certificate_is_due(const struct model *m, const struct node *n, int64_t las
 	int64_t left_s = certificate_left_s(m, dates, now_ms), every_ms = USUAL_MS;
 	bool is_over = dates && left_s <= 0;
 
-	/* It may have been renewed at the last moment. */
+	/* The certificate may have been renewed at the last moment. */
 	if (is_over && certificate_left_s(m, dates, last_ms) > 0)
 		return true;
 	if (is_over && n->certificate.verified)

@@ -228,7 +228,7 @@ struct starters_facts {
 	size_t count;
 };
 
-/* What a client does that harms it, or the server. The first ones are errors that INFO counts. */
+/* Faults of a client that harm it or the server. The first ones are errors that INFO counts. */
 enum client_fault {
 	FAULT_WRITES_TO_REPLICA,
 	FAULT_WRONG_PASSWORD,
@@ -280,7 +280,7 @@ struct slot_stats_facts {
 	size_t count;
 };
 
-/* What a TLS handshake showed. Seconds since 1970; 0: not known. */
+/* Certificate dates from a TLS handshake, in seconds since 1970; 0: not known. */
 #define CERTIFICATE_S_MAX (INT64_C(1) << 38) /* beyond the year 9999 */
 struct certificate_dates { int64_t from_s, until_s; };
 struct certificate_facts {

@@ -199,7 +199,7 @@ const char *failover_step_name(enum failover_step s);
 const char *failover_step_words(const struct failover_record *f, enum failover_step s);
 bool failover_end_is_unknown(const struct failover_record *f);
 const char *failover_cause_name(enum failover_cause c); /* unknown crash manual redoubt */
-/* What was wrong with the old master of CAUSE_CRASH. */
+/* The fault of the old master, for a failover with CAUSE_CRASH. */
 enum old_fate {
 	FATE_NONE, /* another cause */
 	FATE_OPEN, /* not known until it answers again */

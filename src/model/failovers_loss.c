@@ -69,7 +69,7 @@ static void take_changes(struct failover_record *f, const struct node *old, cons
 	int64_t bytes = now ? stray_bytes(old, now) : FACT_UNKNOWN;
 	bool is_new = f->old_died && old->link.since_ms > f->old_changes_ms;
 
-	/* What it took before the promotion has reached the new master, unless its stream went on beyond that. */
+	/* Writes from before the promotion have reached the new master, unless the old master's stream went further. */
 	if (!is_new && f->old_changes != FACT_UNKNOWN && changes > f->old_changes &&
 	    (bytes == FACT_UNKNOWN ? f->old_changes_ms != 0 : bytes > REPL_PING_BYTES))
 		f->old_wrote = true;

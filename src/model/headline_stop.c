@@ -9,7 +9,7 @@
 #define PING_OWED_MS 1000
 #define NOTICE_MS    2000 /* Sentinels count from their next PING, and are asked once a second */
 
-/* One of them has waited for its PONG for a while, too: it is not our way to it that fails. */
+/* Returns whether a Sentinel also waits for the master's PONG: then our own link is not the cause. */
 static bool sentinels_wait(const struct telling *t)
 {
 	for (size_t i = 0; i < t->g->view_count; i++)
@@ -51,7 +51,7 @@ static void say_slow(const struct telling *t, const struct problem *slow, struct
 
 bool headline_stands_still(const struct telling *t, const struct node *n, struct headline *h)
 {
-	/* It wakes between its stops, and then answers the Sentinels. */
+	/* A master that wakes between its stops answers the Sentinels then. */
 	bool wakes = n->load && n->load->timeouts > 1;
 	struct problem slow;
 

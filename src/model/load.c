@@ -184,7 +184,7 @@ static bool wants_commands(const struct model *m, const struct load *l, const st
 	return ago_ms >= (is_busy ? BUSY_AGAIN_MS : CALM_AGAIN_MS);
 }
 
-/* Of many masters each has its own turn in the minute. */
+/* Gives each master its own turn in the minute, where there are many. */
 static void begin(const struct model *m, const struct observation *obs, struct node *n)
 {
 	int64_t now_ms = model_now_ms(m);
