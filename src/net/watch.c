@@ -422,7 +422,7 @@ static bool other_way_is_next(const struct entry *e)
 
 static bool entry_settled(const struct entry *e)
 {
-	uint32_t needed = 1u << ASK_INFO;
+	uint64_t needed = QUESTION_BIT(ASK_INFO);
 
 	if (!e->link)
 		return true;
@@ -434,13 +434,13 @@ static bool entry_settled(const struct entry *e)
 		return false;
 	switch (watch_entry_mode(e)) {
 	case MODE_SENTINEL:
-		needed |= 1u << ASK_SENTINEL_MYID | 1u << ASK_SENTINEL_MASTERS;
+		needed |= QUESTION_BIT(ASK_SENTINEL_MYID) | QUESTION_BIT(ASK_SENTINEL_MASTERS);
 		break;
 	case MODE_CLUSTER:
-		needed |= 1u << ASK_CLUSTER_INFO | (e->asked & 1u << ASK_CLUSTER_NODES);
+		needed |= QUESTION_BIT(ASK_CLUSTER_INFO) | (e->asked & QUESTION_BIT(ASK_CLUSTER_NODES));
 		break;
 	case MODE_STANDALONE:
-		needed |= e->asked & 1u << ASK_SENTINEL_WATCHERS;
+		needed |= e->asked & QUESTION_BIT(ASK_SENTINEL_WATCHERS);
 		if (watch_address_is_due(e))
 			return false;
 		if (e->hello_since_ms != 0 && clock_mono_ms() - e->hello_since_ms < HELLO_WAIT_MS)

@@ -23,7 +23,7 @@ static bool is_due(const struct entry *e, const struct node *n, enum server_conf
 static void ask_for(struct entry *e, struct buf *names)
 {
 	if (names->len > 0 && link_ask(e->link, ASK_CONFIG, names->data, 0))
-		e->asked |= 1u << ASK_CONFIG;
+		e->asked |= QUESTION_BIT(ASK_CONFIG);
 	buf_reset(names);
 }
 
@@ -36,7 +36,7 @@ static bool is_same_as_before(unsigned c)
 /* Sentinels send CONFIG REWRITE with each change of role, so a new role is looked at without delay. */
 static void ask_rewrites(struct entry *e, const struct node *n, int64_t now_ms)
 {
-	bool is_due = !(e->asked & 1u << ASK_REWRITES) || n->role_ms > e->rewrites_ms ||
+	bool is_due = !(e->asked & QUESTION_BIT(ASK_REWRITES)) || n->role_ms > e->rewrites_ms ||
 		      now_ms - e->rewrites_ms >= REWRITES_EVERY_MS;
 
 	if (!is_due || !server_config_doubts_rewrites(n, e->rewrites_errors) ||

@@ -11,8 +11,8 @@
 
 #define SCAN_EVERY_MS 20
 
-static const uint32_t watch_group_questions =
-    1u << ASK_SENTINEL_REPLICAS | 1u << ASK_SENTINEL_SENTINELS | 1u << ASK_SENTINEL_CKQUORUM;
+static const uint64_t watch_group_questions =
+    QUESTION_BIT(ASK_SENTINEL_REPLICAS) | QUESTION_BIT(ASK_SENTINEL_SENTINELS) | QUESTION_BIT(ASK_SENTINEL_CKQUORUM);
 
 struct group_entry *watch_find_group(const struct watch *w, uint32_t group_id)
 {
@@ -106,7 +106,7 @@ static struct first_words *obtain_first(struct group_entry *ge, const struct gro
 
 /* An answer of any kind settles a question; without one it is asked again, in a large set of another
  * Sentinel. */
-static bool note_first(struct first_words *f, uint32_t bit, bool answered)
+static bool note_first(struct first_words *f, uint64_t bit, bool answered)
 {
 	if (!f || f->done & bit)
 		return false;
@@ -120,7 +120,7 @@ static bool note_first(struct first_words *f, uint32_t bit, bool answered)
 void watch_note_group_answer(struct entry *e, enum question q, uint32_t group_id, enum answer answer)
 {
 	struct watch *w = e->watch;
-	uint32_t bit = 1u << q;
+	uint64_t bit = QUESTION_BIT(q);
 	struct group_entry *ge = watch_group_questions & bit ? watch_find_group(w, group_id) : NULL;
 	bool answered = answer != ANSWER_TIMEOUT && answer != ANSWER_LOST;
 
@@ -173,7 +173,7 @@ struct entry *watch_sentinel_in_turn(const struct watch *w, const struct group *
 static void ask_first(struct watch *w, struct entry *e, struct first_words *f, const struct group *g)
 {
 	for (unsigned q = 0; q < ASK_COUNT; q++) {
-		uint32_t bit = 1u << q;
+		uint64_t bit = QUESTION_BIT(q);
 
 		if (!(watch_group_questions & bit) || (f->asked & bit))
 			continue;

@@ -151,7 +151,7 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 	struct observation obs = { .question = q, .answer = failure, .node_id = e->id, .arg = arg,
 				   .sent_ms = sent_us / 1000, .recv_ms = recv_us / 1000,
 				   .rtt_us = -1 };
-	bool first = !(e->done & 1u << q);
+	bool first = !(e->done & QUESTION_BIT(q));
 	struct reply picked;
 	unsigned topics;
 
@@ -161,7 +161,7 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 			take_action_reply(w, tag, reply, failure);
 		return;
 	}
-	e->done |= 1u << q;
+	e->done |= QUESTION_BIT(q);
 	/* Of the same moment as recv_ms: a busy machine may have got here much later. */
 	obs.wall_ms = clock_wall_at_ms(obs.recv_ms);
 	if (reply) {

@@ -23,7 +23,7 @@ bool watch_ask(struct entry *e, enum question q, const struct group *g)
 {
 	if (!e->link || !link_ask(e->link, q, g ? g->name : NULL, g ? g->id : 0))
 		return false;
-	e->asked |= 1u << q;
+	e->asked |= QUESTION_BIT(q);
 	return true;
 }
 
@@ -88,7 +88,7 @@ void watch_poll_group(struct watch *w, const struct group *g, struct group_entry
 	for (unsigned i = 0; i < poll_count; i++) {
 		const struct poll *p = &polls[i];
 		unsigned every = p->every > 1 ? p->every : lists_every;
-		uint32_t bit = 1u << p->question;
+		uint64_t bit = QUESTION_BIT(p->question);
 		struct entry *e;
 
 		if (p->whom != POLL_ONE_SENTINEL_PER_MASTER)

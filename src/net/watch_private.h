@@ -16,7 +16,8 @@ struct nodes_digest {
 	uint64_t own; /* who is asked */
 };
 
-_Static_assert(ASK_COUNT <= 32, "an entry has a bit for each question");
+#define QUESTION_BIT(q) (UINT64_C(1) << (q))
+_Static_assert(ASK_COUNT <= 64, "an entry has a bit for each question");
 
 struct entry { /* a node that is watched */
 	UT_hash_handle hh;
@@ -31,7 +32,7 @@ struct entry { /* a node that is watched */
 	enum link_state state;   /* of link */
 	enum server_mode mode;   /* by its INFO */
 	unsigned generation;     /* of the last reconcile that met it */
-	uint32_t asked, done;    /* bits by question, since the link came up */
+	uint64_t asked, done;    /* bits by question, since the link came up */
 	bool have_cluster_info;
 	struct cluster_info_facts cluster_info;
 	char addrs[160];         /* what its host name stood for last */
@@ -65,7 +66,7 @@ struct entry { /* a node that is watched */
 /* What one Sentinel was asked about a master the first time. */
 struct first_words {
 	uint32_t sentinel_id;    /* 0: whichever, in a large set */
-	uint32_t asked, done;    /* bits by question */
+	uint64_t asked, done;    /* bits by question */
 };
 
 struct group_entry {
@@ -74,7 +75,7 @@ struct group_entry {
 	unsigned generation;
 	struct first_words first[FIRST_SENTINELS_MAX + 1];
 	size_t first_count;
-	uint32_t hurried;        /* bits by question: extra ones without an answer yet */
+	uint64_t hurried;        /* bits by question: extra ones without an answer yet */
 	unsigned hurries;        /* counts them, for whose turn it is */
 	int64_t trouble_ms;      /* when something was wrong last; 0 never */
 };

@@ -27,7 +27,7 @@ void watch_count_open_slot(struct entry *e)
 	snprintf(arg, sizeof(arg), "%d", slot);
 	if (!link_ask(e->link, ASK_SLOT_KEYS, arg, 0))
 		return;
-	e->asked |= 1u << ASK_SLOT_KEYS;
+	e->asked |= QUESTION_BIT(ASK_SLOT_KEYS);
 	e->slot_keys_ms = now_ms + OPEN_EVERY_MS;
 }
 
