@@ -76,6 +76,9 @@ libmodel_a_SOURCES = \
 	src/model/capture.c \
 	src/model/census.h \
 	src/model/client_errors.c src/model/client_errors.h \
+	src/model/aim.c src/model/aim.h \
+	src/model/census.c \
+	src/model/clients.c src/model/clients.h \
 	src/model/cluster_again.c src/model/cluster_again.h \
 	src/model/cluster_claims.c \
 	src/model/cluster_doubts.c src/model/cluster_doubts.h \
@@ -188,6 +191,7 @@ libmodel_a_SOURCES = \
 libredis_a_SOURCES = \
 	src/redis/census.c src/redis/census.h \
 	src/redis/culprits.c src/redis/culprits.h \
+	src/redis/applications.c src/redis/applications.h \
 	src/redis/clients.c \
 	src/redis/cluster.c src/redis/cluster.h \
 	src/redis/command.c \
@@ -242,6 +246,8 @@ libnet_a_SOURCES = \
 	src/net/watch_poll.c \
 	src/net/watch_private.h \
 	src/net/watch_slots.c \
+	src/net/link_own.c \
+	src/net/watch_applications.c \
 	src/net/watch_culprits.c \
 	src/net/watch_starter.c
 libnet_a_CFLAGS = $(AM_CFLAGS) $(OPENSSL_CFLAGS)
@@ -458,6 +464,7 @@ librecord_a_SOURCES = \
 	src/record/keyframe_events.c \
 	src/record/keyframe_fields.c src/record/keyframe_fields.h \
 	src/record/keyframe_fields_failover.c \
+	src/record/keyframe_fields_clients.c \
 	src/record/keyframe_fields_group.c \
 	src/record/keyframe_fields_load.c \
 	src/record/keyframe_fields_node.c \
@@ -584,6 +591,7 @@ UNIT_TESTS = \
 	tests/unit/test_cluster \
 	tests/unit/test_census \
 	tests/unit/test_client_errors \
+	tests/unit/test_clients \
 	tests/unit/test_cluster_events \
 	tests/unit/test_cluster_move \
 	tests/unit/test_config \

@@ -2,6 +2,7 @@
 #ifndef VIEWS_VIEW_H
 #define VIEWS_VIEW_H
 
+#include "model/aim.h"
 #include "model/health.h"
 #include "model/model.h"
 #include "tui/graph.h"
@@ -75,7 +76,10 @@ enum effect {
 };
 
 /* What is selected: for actions. Any may be 0. */
-struct selection { uint32_t deployment_id, group_id, node_id; };
+struct selection {
+	uint32_t deployment_id, group_id, node_id;
+	struct aim aim; /* what is selected within that node */
+};
 
 struct view;
 struct view_ops {

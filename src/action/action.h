@@ -5,6 +5,7 @@
 #ifndef ACTION_ACTION_H
 #define ACTION_ACTION_H
 
+#include "model/aim.h"
 #include "model/census.h"
 #include "model/health.h"
 #include "model/menu.h"
@@ -22,6 +23,7 @@
 struct action_context {       /* what it acts on, fixed when the sheet opens */
 	uint32_t deployment_id, group_id;
 	uint32_t node_id;     /* the selected node; 0: the group as such */
+	struct aim aim;       /* what is selected within that node */
 };
 
 /* What a node was when the sheet opened. An id alone is not enough: a moving address (a virtual IP, a

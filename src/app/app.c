@@ -64,6 +64,12 @@ void app_say_trouble(struct app *app, const char *what, const char *why)
 	app->notice_until_ms = clock_mono_ms() + TROUBLE_MS;
 }
 
+void app_want_clients(struct app *app, uint32_t node_id, bool on_request)
+{
+	if (app->watch != NULL)
+		watch_want_clients(app->watch, node_id, on_request);
+}
+
 void app_quit(struct app *app)
 {
 	app->quitting = true;

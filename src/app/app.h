@@ -137,6 +137,8 @@ void app_notice(struct app *app, enum health health, const char *fmt, ...)
 void app_set_interval(struct app *app, int64_t interval_ms);
 /* Somebody looks at keys and load of that cluster's slots: to be said again each second. */
 void app_want_slot_stats(struct app *app, uint32_t deployment_id);
+/* Somebody looks at the clients of that node: to be said again each second. on_request: list them now, however many. */
+void app_want_clients(struct app *app, uint32_t node_id, bool on_request);
 void app_quit(struct app *app);
 /* The probe of a deployment. False with the reason in err. */
 bool app_probe(struct app *app, uint32_t deployment_id, bool on, struct buf *err);

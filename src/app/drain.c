@@ -111,7 +111,8 @@ static bool write_next(struct app *app, struct drain_move *move)
 	const struct group *g = now ? model_group(app->model, now->group_id) : NULL;
 	while (g && !move->action && move->written < g->member_count) {
 		uint32_t id = g->member_ids[move->written++];
-		const struct action_context on = {g->deployment_id, g->id, id};
+		const struct action_context on = {
+		    .deployment_id = g->deployment_id, .group_id = g->id, .node_id = id};
 		const struct node *n = model_node(app->model, id);
 		if (!n || !rewrite_is_due(app->model, n, move->unwritten ? &move->from : NULL))
 			continue;

@@ -20,8 +20,9 @@ static void block(struct drain_move *move, const char *why)
 struct action_context drain_context(const struct drain_move *move)
 {
 	/* To make the Sentinels take a certain one costs up to 10 s. */
-	return (struct action_context){move->deployment_id, move->group_id,
-				       move->choices > 0 ? 0 : move->to_id};
+	return (struct action_context){.deployment_id = move->deployment_id,
+				       .group_id = move->group_id,
+				       .node_id = move->choices > 0 ? 0 : move->to_id};
 }
 
 static enum deployment_kind drain_kind(const struct app *app, const struct drain_move *move)

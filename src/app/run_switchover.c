@@ -118,7 +118,9 @@ static void write_roles(struct run *r, const struct action *moved)
 			return;
 		n = model_node(m, g->member_ids[i]);
 		if (n && rewrite_is_due(m, n, unwritten))
-			write_role(r, &(struct action_context){n->deployment_id, g->id, n->id});
+			write_role(r, &(struct action_context){.deployment_id = n->deployment_id,
+							       .group_id = g->id,
+							       .node_id = n->id});
 	}
 }
 

@@ -257,6 +257,7 @@ struct node {
 	size_t culprit_count;
 	struct node_denials denials;
 	struct node_surges surges;
+	struct clients *clients;      /* model/clients.h; owned; NULL until something calls for it */
 	struct load *load;            /* a master's: model/load.h; owned, else NULL */
 	struct series *series;        /* the last ten minutes; owned, NULL until the first INFO */
 };

@@ -1,5 +1,6 @@
 /* Time and the one way in: what is learnt is stored, then judged where a verdict has events. */
 #include "model/client_errors.h"
+#include "model/clients.h"
 #include "model/judged_private.h"
 #include "model/model_private.h"
 #include "model/way.h"
@@ -30,6 +31,8 @@ static void sweep(struct model *m, struct deployment *d)
 		if (!has_left(m, d, n)) {
 			if (n->refusal_count > 0)
 				node_expire_refusals(m, n);
+			if (n->clients != NULL)
+				clients_expire(m, n);
 			i++;
 			continue;
 		}
@@ -207,6 +210,8 @@ unsigned model_apply(struct model *m, const struct observation *obs)
 		apply_answer(m, obs, n);
 		if ((obs->question == ASK_CULPRITS || obs->question == ASK_ACL_LOG) && obs->answer <= ANSWER_MALFORMED)
 			apply_culprits(m, obs, n);
+		if (obs->question == ASK_APPLICATIONS && obs->answer <= ANSWER_MALFORMED)
+			apply_applications(m, obs, n);
 		/* Of who answers in its place only INFO is looked at: whether that is over. */
 		if (obs->answer == ANSWER_OK && (n->leads_to == 0 || obs->question == ASK_INFO))
 			dispatch(m, obs, n);

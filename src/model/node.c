@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "base/number.h"
 #include "model/model_private.h"
+#include "model/clients.h"
 #include "model/load.h"
 #include "model/series.h"
 
@@ -27,6 +28,8 @@ void node_release(struct node *n)
 	n->refusal_count = n->refusal_cap = 0;
 	free(n->error_runs);
 	free(n->culprits);
+	clients_free(n->clients);
+	n->clients = NULL;
 	n->error_runs = NULL;
 	n->culprits = NULL;
 	n->error_run_count = n->culprit_count = 0;

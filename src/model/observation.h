@@ -7,6 +7,7 @@
 #include "model/kept_facts.h"
 
 struct reply; /* redis/reply.h: the model never looks inside */
+struct applications_facts; /* model/clients.h */
 
 /* X(id, name): what was asked. The name is used in logs and recordings. */
 #define QUESTIONS(X)                                                                               \
@@ -40,7 +41,9 @@ struct reply; /* redis/reply.h: the model never looks inside */
 	X(ASK_ACL_LOG, "acl log, picked")               /* which client is refused? */ \
 	X(ASK_REWRITES, "info commandstats, rewrites")  /* does CONFIG REWRITE fail? */            \
 	X(ASK_CERTIFICATE, "certificate")               /* what a TLS handshake showed */ \
-	X(ASK_COMMANDS, "info commandstats")            /* which command takes a master's time? */
+	X(ASK_COMMANDS, "info commandstats")            /* which command takes a master's time? */ \
+	X(ASK_APPLICATIONS, "client list, by application") /* with an arg: only those that run MONITOR */ \
+	X(ASK_FUNCTION, "function stats, picked")       /* which function blocks it? */
 
 enum question {
 #define X(id, name) id,
@@ -172,6 +175,8 @@ struct observation {
 		const struct commands_facts *commands;
 		const struct kept_facts *kept;
 		const struct culprits_facts *culprits;
+		const struct applications_facts *applications;
+		const char *function;         /* its name; "": none runs */
 		bool rewrites_fail;
 		const struct certificate_facts *certificate;
 	} u;

@@ -275,6 +275,7 @@ static struct hub *hub_get(struct ev_loop *loop)
 static void destroy(struct link *l)
 {
 	close_connection(l);
+	link_own_remove(l);
 	hub_put(l->hub);
 	buf_free(&l->out);
 	free(l->ring);
@@ -290,6 +291,7 @@ struct link *link_new(const struct link_config *config)
 
 	l->config = *config;
 	l->hub = hub_get(config->loop);
+	link_own_add(l);
 	l->stream = (struct stream)STREAM_INIT;
 	ev_io_init(&l->reader, link_on_readable, -1, EV_READ);
 	ev_io_init(&l->writer, link_on_writable, -1, EV_WRITE);

@@ -54,6 +54,7 @@ struct link {
 	struct link_config config;
 	struct hub *hub;
 	struct link *dirty_next, **dirty_prev; /* dirty_prev NULL: not in the list */
+	struct link *own_next, **own_prev;     /* among all links: link_own.c */
 	unsigned depth;
 	bool freed;
 
@@ -173,5 +174,9 @@ void link_wipe_out(struct link *l);
 void link_reason_from_reply(char out[REASON_BYTES], const char *what, const struct reply *reply);
 void link_on_readable(struct ev_loop *loop, ev_io *w, int events);
 void link_on_writable(struct ev_loop *loop, ev_io *w, int events);
+
+/* link_own.c */
+void link_own_add(struct link *l);
+void link_own_remove(struct link *l);
 
 #endif

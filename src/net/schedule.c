@@ -25,6 +25,8 @@ const struct poll polls[] = {
 	{ ASK_PING, POLL_IN_DOUBT, 1, false, "refused like a write where a save failed" },
 	{ ASK_CLIENTS, POLL_IN_DOUBT, 1, false, "clients wait: for data, or because writes are paused?" },
 	{ ASK_CULPRITS, POLL_IN_DOUBT, 5, false, "a client writes to a replica, or does not read: which one?" },
+	{ ASK_APPLICATIONS, POLL_IN_DOUBT, 10, false, "somebody looks at the clients, a MONITOR was started, or connections pile up" },
+	{ ASK_FUNCTION, POLL_IN_DOUBT, 1, false, "BUSY names FUNCTION KILL: which function is it? Once" },
 	{ ASK_ACL_LOG, POLL_IN_DOUBT, 5, false, "logins or commands are refused: whose?" },
 	{ ASK_STARTERS, POLL_AT_FAILOVER, 1, false, "who started it, while that client is still there" },
 };

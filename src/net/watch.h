@@ -69,6 +69,9 @@ struct watch_roles {
 void watch_follow_roles(struct watch *w, const struct watch_roles *of, size_t count);
 /* The same at once: clients may wait for what these tell. */
 void watch_ask_roles_soon(struct watch *w);
+/* The clients of that node are looked at: to be asked for during the next seconds. on_request: at once, and however many they
+ * are. */
+void watch_want_clients(struct watch *w, uint32_t node_id, bool on_request);
 /* Keys and load of each slot of that cluster are looked at: to be asked for during the next seconds. */
 void watch_want_slot_stats(struct watch *w, uint32_t deployment_id);
 /* How a node is reached, in words: address, plain or TLS, as which user. No secrets. False: it has no

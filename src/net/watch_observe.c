@@ -172,6 +172,8 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 			reply = watch_pick_starters(w, reply, &picked);
 		if (q == ASK_CULPRITS || q == ASK_ACL_LOG)
 			reply = watch_pick_culprits(w, q, reply, &picked);
+		if (q == ASK_APPLICATIONS)
+			reply = watch_pick_applications(e, reply, &picked);
 		obs.raw = reply;
 		parse_reply(w->parser, obs.again ? watch_own_line(reply, &picked) : reply, &obs);
 		before_apply(e, &obs);
@@ -191,6 +193,8 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 	if (q == ASK_INFO)
 		watch_ask_culprits(e);
 	watch_note_culprits(e, q, obs.answer);
+	if (q == ASK_INFO)
+		watch_ask_applications(e);
 	if (q == ASK_CONFIG)
 		watch_note_config(e, obs.answer);
 	if (q == ASK_INFO || q == ASK_CLUSTER_NODES)

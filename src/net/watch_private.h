@@ -122,6 +122,8 @@ struct watch {
 	int64_t named_ms;        /* when a link was named last; 0: none is */
 	uint32_t stats_of;       /* a deployment whose slots' figures are looked at */
 	int64_t stats_until_ms;  /* so long */
+	uint32_t clients_of;     /* a node whose clients are looked at */
+	int64_t clients_until_ms; /* so long */
 	struct buf picked;       /* the few lines of a long answer that are read */
 };
 
@@ -202,6 +204,12 @@ void watch_note_culprits(struct entry *e, enum question q, enum answer answer);
 /* Returns the few lines of that reply that matter, in *out; or the reply itself if it is an error. */
 const struct reply *watch_pick_culprits(struct watch *w, enum question q, const struct reply *reply,
 					struct reply *out);
+
+/* watch_applications.c: clients by application */
+
+void watch_ask_applications(struct entry *e); /* after each INFO */
+/* Returns the summary of that reply, in *out; or the reply itself if it is an error. */
+const struct reply *watch_pick_applications(struct entry *e, const struct reply *reply, struct reply *out);
 
 /* watch_starter.c: who started a failover by hand */
 

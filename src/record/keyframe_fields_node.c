@@ -433,6 +433,7 @@ static const struct state_field fields_node[] = {
 	RECORD(node, capture, capture),
 	SHORT_LIST(node, error_runs, error_run_count, error_run, FAULT_COUNT),
 	SHORT_LIST(node, culprits, culprit_count, culprit, FAULT_COUNT),
+	OPTIONAL(node, clients, clients),
 	RECORD(node, denials, node_denials),
 	RECORD(node, surges, node_surges),
 	OPTIONAL(node, load, load),

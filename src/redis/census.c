@@ -30,12 +30,15 @@ enum field {
 	FIELD_LIBRARY,
 	FIELD_VERSION,
 	FIELD_ARGV,
+	FIELD_UNREAD,
+	FIELD_COMMANDS,
+	FIELD_SENT,
 	FIELDS
 };
 
-static const char *const names[FIELDS] = {"id",    "addr",     "name",    "age",     "idle",
-					  "flags", "sub",      "psub",    "ssub",    "cmd",
-					  "user",  "lib-name", "lib-ver", "argv-mem"};
+static const char *const names[FIELDS] = {
+    "id",  "addr", "name",     "age",     "idle",     "flags", "sub",      "psub",       "ssub",
+    "cmd", "user", "lib-name", "lib-ver", "argv-mem", "omem",  "tot-cmds", "tot-net-out"};
 
 static bool is_text(struct piece p, const char *text)
 {
@@ -150,26 +153,6 @@ static int64_t number_of(struct piece p)
 	return number_parse(p.at, p.len, 0, INT64_MAX, &value) ? value : FACT_UNKNOWN;
 }
 
-/* Takes an address such as "10.0.0.9:5000", "[::1]:5000" or "/run/redis.sock:0". */
-static void take_address(struct census_client *c, struct piece addr)
-{
-	size_t host_len = addr.len;
-	int64_t port;
-
-	while (host_len > 0 && addr.at[host_len - 1] != ':')
-		host_len--;
-	if (host_len == 0 ||
-	    !number_parse(addr.at + host_len, addr.len - host_len, 0, UINT16_MAX, &port)) {
-		take_text(c->host, sizeof(c->host), addr);
-		return;
-	}
-	c->port = (uint16_t)port;
-	addr.len = host_len - 1;
-	if (addr.len > 1 && addr.at[0] == '[' && addr.at[addr.len - 1] == ']')
-		addr = (struct piece){addr.at + 1, addr.len - 2};
-	take_text(c->host, sizeof(c->host), addr);
-}
-
 static enum client_wait wait_of(struct piece flags, struct piece command)
 {
 	if (!memchr(flags.at, 'b', flags.len))
@@ -189,8 +172,12 @@ static void take_client(struct census_client *c, const struct piece f[FIELDS], i
 	    .channels = number_of(f[FIELD_SUB]),
 	    .patterns = number_of(f[FIELD_PSUB]),
 	    .shard_channels = number_of(f[FIELD_SSUB]),
+	    .runs_script = starts(f[FIELD_CMD], "eval") || starts(f[FIELD_CMD], "fcall"),
+	    .unread_bytes = number_of(f[FIELD_UNREAD]),
+	    .commands = number_of(f[FIELD_COMMANDS]),
+	    .sent_bytes = number_of(f[FIELD_SENT]),
 	};
-	take_address(c, f[FIELD_ADDR]);
+	c->port = client_address_split(f[FIELD_ADDR].at, f[FIELD_ADDR].len, c->host);
 	take_text(c->name, sizeof(c->name), f[FIELD_NAME]);
 	take_text(c->library, sizeof(c->library), f[FIELD_LIBRARY]);
 	take_text(c->version, sizeof(c->version), f[FIELD_VERSION]);
@@ -199,10 +186,12 @@ static void take_client(struct census_client *c, const struct piece f[FIELDS], i
 	take_text(c->command, sizeof(c->command), f[FIELD_CMD]);
 }
 
-/* S: a replica; M: the master that this one follows. */
-static bool is_replication(struct piece flags)
+static bool has_flag(struct piece flags, const char *any_of)
 {
-	return memchr(flags.at, 'S', flags.len) || memchr(flags.at, 'M', flags.len);
+	for (; *any_of; any_of++)
+		if (memchr(flags.at, *any_of, flags.len))
+			return true;
+	return false;
 }
 
 /* True for a redoubt's connection. argv-mem is above 0 only while a server carries out or holds a command: for a CLIENT
@@ -213,23 +202,37 @@ static bool is_own(const struct piece f[FIELDS])
 	       (starts(f[FIELD_CMD], "client") && number_of(f[FIELD_ARGV]) > 0);
 }
 
-static void take_line(struct client_census *out, size_t *cap, const struct piece f[FIELDS],
-		      int64_t id)
+/* S: a replica; M: the master that this one follows; O: MONITOR. g and o (Redis 8.4), E and i (Valkey 9) move slots. */
+static enum client_kind kind_of(const struct piece f[FIELDS])
 {
+	if (has_flag(f[FIELD_FLAGS], "O"))
+		return CLIENT_MONITOR;
+	if (has_flag(f[FIELD_FLAGS], "SMgoEi"))
+		return CLIENT_REPLICA;
+	if (starts(f[FIELD_NAME], "sentinel-"))
+		return CLIENT_SENTINEL;
+	return is_own(f) ? CLIENT_REDOUBT : CLIENT_APPLICATION;
+}
+
+static void take_line(struct client_census *out, size_t *cap, const struct piece f[FIELDS],
+		      int64_t id, bool lists_all)
+{
+	enum client_kind kind = kind_of(f);
+
 	if (id > out->newest_id)
 		out->newest_id = id;
-	if (is_replication(f[FIELD_FLAGS])) {
-		out->replicas++;
-	} else if (starts(f[FIELD_NAME], "sentinel-")) {
-		out->sentinels++;
-	} else if (is_own(f)) {
-		out->redoubts++;
-	} else if (out->count == CENSUS_CLIENTS_MAX) {
+	out->replicas += kind == CLIENT_REPLICA;
+	out->sentinels += kind == CLIENT_SENTINEL;
+	out->redoubts += kind == CLIENT_REDOUBT;
+	if (!lists_all && !client_kind_may_be_closed(kind))
+		return;
+	if (out->count == CENSUS_CLIENTS_MAX) {
 		out->left_out++;
-	} else {
-		out->clients = mem_grow(out->clients, cap, out->count + 1, sizeof(*out->clients));
-		take_client(&out->clients[out->count++], f, id);
+		return;
 	}
+	out->clients = mem_grow(out->clients, cap, out->count + 1, sizeof(*out->clients));
+	take_client(&out->clients[out->count], f, id);
+	out->clients[out->count++].kind = kind;
 }
 
 static int compare_ids(const void *a, const void *b)
@@ -239,7 +242,7 @@ static int compare_ids(const void *a, const void *b)
 	return (x->id > y->id) - (x->id < y->id);
 }
 
-bool census_parse(struct client_census *out, const char *text, size_t len)
+static bool parse(struct client_census *out, const char *text, size_t len, bool lists_all)
 {
 	struct piece rest = {text, len}, fields[FIELDS];
 	size_t cap = 0;
@@ -254,11 +257,21 @@ bool census_parse(struct client_census *out, const char *text, size_t len)
 		if (id == FACT_UNKNOWN || fields[FIELD_FLAGS].len == 0)
 			continue;
 		any = true;
-		take_line(out, &cap, fields, id);
+		take_line(out, &cap, fields, id, lists_all);
 	}
 	if (out->count > 1)
 		qsort(out->clients, out->count, sizeof(*out->clients), compare_ids);
 	return any;
+}
+
+bool census_parse(struct client_census *out, const char *text, size_t len)
+{
+	return parse(out, text, len, false);
+}
+
+bool census_parse_all(struct client_census *out, const char *text, size_t len)
+{
+	return parse(out, text, len, true);
 }
 
 void census_done(struct client_census *c)

@@ -33,6 +33,8 @@ static const struct {
 	[ASK_PING] = { { "PING" }, false },
 	[ASK_CLIENTS] = { { "CLIENT", "LIST" }, false },
 	[ASK_CULPRITS] = { { "CLIENT", "LIST" }, false },
+	[ASK_APPLICATIONS] = { { "CLIENT", "LIST" }, false },
+	[ASK_FUNCTION] = { { "FUNCTION", "STATS" }, false },
 	[ASK_ACL_LOG] = { { "ACL", "LOG" }, false },
 	[ASK_MIGRATIONS] = { { "CLUSTER", "GETSLOTMIGRATIONS" }, false },
 	[ASK_SLOT_KEYS] = { { "CLUSTER", "COUNTKEYSINSLOT" }, true },

@@ -11,8 +11,6 @@
 /* Clients and entries of the log that were idle for longer have no part in what is counted now. */
 #define RECENT_S    30
 #define VALUE_BYTES 64
-/* Less than this may be one large answer on its way. */
-#define UNREAD_LEAST (2 << 20)
 
 static const char *const fault_names[FAULT_COUNT] = {
     [FAULT_WRITES_TO_REPLICA] = "writes", [FAULT_WRONG_PASSWORD] = "login",
@@ -135,7 +133,7 @@ void culprits_pick_clients(struct buf *out, const char *text, size_t len)
 		one.weight = weight_as_writer(line, one.command);
 		offer(&picks[FAULT_WRITES_TO_REPLICA], one);
 		one.weight = number_of(field(line, "omem="));
-		if (one.weight >= UNREAD_LEAST)
+		if (one.weight >= CLIENT_UNREAD_BYTES)
 			offer(&picks[FAULT_READS_NOT], one);
 	}
 	add_lines(out, picks);

@@ -10,6 +10,7 @@
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "redis/applications.h"
 #include "redis/certificate.h"
 #include "redis/cluster.h"
 #include "redis/command_stats.h"
@@ -39,6 +40,7 @@ struct parser {
 	struct clients_facts clients;
 	struct starters_facts starters;
 	struct culprits_facts culprits;
+	struct applications_facts *applications; /* owned; NULL until the first list */
 	struct migrations_facts migrations;
 	struct slot_stats_facts slot_stats;
 	struct certificate_facts certificate;
@@ -61,6 +63,7 @@ void parser_free(struct parser *p)
 	info_done(&p->info);
 	cluster_scratch_done(&p->cluster_scratch);
 	free(p->list.items);
+	free(p->applications);
 	free(p);
 }
 
@@ -351,6 +354,24 @@ static void parse_culprits(struct parser *p, const struct reply *r, struct obser
 		culprits_parse(&p->culprits, r->str, r->len);
 }
 
+static void parse_applications(struct parser *p, const struct reply *r, struct observation *obs)
+{
+	if (!p->applications)
+		p->applications = mem_alloc(sizeof(*p->applications));
+	obs->u.applications = p->applications;
+	if (expect_text(p, r, obs, "lines of clients") && !applications_parse(p->applications, r->str, r->len))
+		malformed(p, obs, "expected CLIENT LIST text, got a string without any client");
+}
+
+/* Reads what was picked of the answer: the name alone. */
+static void parse_function_name(struct parser *p, const struct reply *r, struct observation *obs)
+{
+	if (!expect_text(p, r, obs, "the name of a function"))
+		return;
+	text_clean(p->text, sizeof(p->text), r->str, r->len);
+	obs->u.function = p->text;
+}
+
 static void parse_migrations(struct parser *p, const struct reply *r, struct observation *obs)
 {
 	obs->u.migrations = &p->migrations;
@@ -423,6 +444,8 @@ static parse_function *const parsers[ASK_COUNT] = {
 	[ASK_CLIENTS] = parse_clients,
 	[ASK_STARTERS] = parse_starters,
 	[ASK_CULPRITS] = parse_culprits,
+	[ASK_APPLICATIONS] = parse_applications,
+	[ASK_FUNCTION] = parse_function_name,
 	[ASK_ACL_LOG] = parse_culprits,
 	[ASK_MIGRATIONS] = parse_migrations,
 	[ASK_SLOT_KEYS] = parse_slot_keys,

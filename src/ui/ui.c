@@ -133,7 +133,7 @@ static void select_node(struct view *v, uint32_t node_id)
 {
 	struct list *l = &v->list;
 	for (l->selected = 0; l->selected < l->count; l->selected++) {
-		struct selection s = { 0, 0, 0 };
+		struct selection s = { 0 };
 		v->ops->selection(v, &s);
 		if (s.node_id == node_id && list_select_id(l, l->ids[l->selected]))
 			return;

@@ -53,7 +53,7 @@ static void open_screen(struct ui *ui, uint32_t deployment_id, size_t screen)
 /* Rows of the fleet and of failovers are of every deployment: not looked up in the one shown. */
 static struct selection raw_selection(struct ui *ui)
 {
-	struct selection s = {0, 0, 0};
+	struct selection s = {0};
 	const struct view *v = ui_focused_view(ui);
 
 	if (v->ops->selection)

@@ -99,7 +99,7 @@ size_t ui_dashboard_panes(struct ui *ui, const struct view_context *c, int heigh
 static uint32_t selected_node(const struct ui *ui, size_t screen, const struct view_context *c)
 {
 	const struct view *v = ui->views[screen];
-	struct selection s = { 0, 0, 0 };
+	struct selection s = { 0 };
 	if (screen == SCREEN_NODE || v->ops->selection == NULL)
 		return 0;
 	/* Until somebody chooses, what is wrong is what one wants to see. */

@@ -43,7 +43,7 @@ struct selection ui_selected(struct ui *ui)
 /* A row of the fleet is a deployment: its name, badges and theme stand above the sheet. */
 static void show_fleet_selection(struct ui *ui)
 {
-	struct selection s = { 0, 0, 0 };
+	struct selection s = { 0 };
 	struct view *v = ui_focused_view(ui);
 	if (v->ops != &fleet_view)
 		return;
@@ -62,7 +62,8 @@ struct action_context ui_action_context(struct ui *ui)
 		s.group_id = d->groups[0]->id;
 	return (struct action_context){ .deployment_id = ui->deployment_id,
 					.group_id = s.group_id,
-					.node_id = s.node_id };
+					.node_id = s.node_id,
+					.aim = s.aim };
 }
 
 static void name_deployment(struct ui *ui, const struct deployment *d)

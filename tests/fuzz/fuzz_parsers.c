@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "fuzz.h"
 #include "fuzz_facts.h"
+#include "redis/applications.h"
 #include "redis/census.h"
 #include "redis/cluster.h"
 #include "redis/culprits.h"
@@ -144,6 +145,41 @@ static void check_census(const char *text, size_t size, bool is_list)
 	census_done(&c);
 }
 
+static void check_applications(const struct applications_facts *f)
+{
+	for (const struct application *a = f->applications;
+	     a < f->applications + f->application_count; a++) {
+		FUZZ_ASSERT(a->kind < CLIENT_KINDS && a->count >= 0 && a->unread_bytes >= 0);
+		FUZZ_CLEAN(a->name);
+		FUZZ_CLEAN(a->host);
+		FUZZ_CLEAN(a->user);
+		FUZZ_CLEAN(a->library);
+		FUZZ_CLEAN(a->command);
+	}
+	for (size_t i = 0; i < f->connection_count; i++) {
+		FUZZ_ASSERT(f->connections[i].application < (int64_t)f->application_count);
+		FUZZ_CLEAN(f->connections[i].command);
+	}
+}
+
+/* The input is read as a list, and as the summary of one. */
+static void check_summary(const char *text, size_t size)
+{
+	static struct applications_facts facts;
+	struct client_census c;
+	struct buf lines = BUF_INIT;
+
+	applications_parse(&facts, text, size);
+	check_applications(&facts);
+	census_parse_all(&c, text, size);
+	applications_pick(&lines, &c);
+	FUZZ_ASSERT(applications_parse(&facts, buf_str(&lines), lines.len));
+	FUZZ_ASSERT(facts.total == (int64_t)(c.count + c.left_out));
+	check_applications(&facts);
+	census_done(&c);
+	buf_free(&lines);
+}
+
 /* What is kept of a list says the same as all of it. */
 void fuzz_clients(const uint8_t *data, size_t size)
 {
@@ -155,6 +191,7 @@ void fuzz_clients(const uint8_t *data, size_t size)
 	memset(&all, 0xa5, sizeof(all));
 	memset(&kept, 0xa5, sizeof(kept));
 	check_census(text, size, clients_parse(&facts, text, size));
+	check_summary(text, size);
 	FUZZ_ASSERT(facts.postponed <= facts.blocked);
 	starters_parse(&all, text, size);
 	fuzz_check_starters(&all);

@@ -101,7 +101,7 @@ static void open_sheet(struct drawing *d, const struct golden_case *c)
 	const struct deployment *shown = model_deployment(app->model, s.deployment_id);
 	if (s.group_id == 0 && shown != NULL && shown->group_count > 0)
 		s.group_id = shown->groups[0]->id;
-	const struct action_context on = { s.deployment_id, s.group_id, s.node_id };
+	const struct action_context on = { .deployment_id = s.deployment_id, .group_id = s.group_id, .node_id = s.node_id };
 	d->sheet = action_open(&action_failover, &on, app->model,
 			       c->sheet == SHEET_REFUSED ? "read-only: no action can be triggered" : NULL,
 			       app_now_ms(app));

@@ -10,7 +10,7 @@ static inline struct action *open_on(const struct world *w, const struct action_
 {
 	const struct node *n = node_at(w, port);
 	uint32_t group = n->group_id != 0 ? n->group_id : only_deployment(w)->groups[0]->id;
-	const struct action_context on = { n->deployment_id, group, n->id };
+	const struct action_context on = { .deployment_id = n->deployment_id, .group_id = group, .node_id = n->id };
 	return action_open(kind, &on, w->m, NULL, w->now);
 }
 

@@ -28,7 +28,7 @@ static void other_deployment(void **state)
 		action_free(a);
 	}
 	/* a Sentinel stands for its master */
-	const struct action_context sentinel = { mine->deployment_id, mine->group_id, id_at(&w, 26002) };
+	const struct action_context sentinel = { .deployment_id = mine->deployment_id, .group_id = mine->group_id, .node_id = id_at(&w, 26002) };
 	struct action *a = action_open(&action_failover, &sentinel, w.m, NULL, w.now);
 	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
 	action_free(a);
@@ -123,11 +123,11 @@ static void one_at_a_time(void **state)
 {
 	struct world w = cluster_world();
 	const struct node *master = node_at(&w, 7001), *replica = node_at(&w, 7004);
-	const struct action_context same = { master->deployment_id, master->group_id, master->id };
-	const struct action_context group = { master->deployment_id, master->group_id, 0 };
-	const struct action_context moved = { master->deployment_id, 999, replica->id };
-	const struct action_context other = { master->deployment_id, node_at(&w, 7002)->group_id,
-					      id_at(&w, 7002) };
+	const struct action_context same = { .deployment_id = master->deployment_id, .group_id = master->group_id, .node_id = master->id };
+	const struct action_context group = { .deployment_id = master->deployment_id, .group_id = master->group_id, .node_id = 0 };
+	const struct action_context moved = { .deployment_id = master->deployment_id, .group_id = 999, .node_id = replica->id };
+	const struct action_context other = { .deployment_id = master->deployment_id, .group_id = node_at(&w, 7002)->group_id,
+					      .node_id = id_at(&w, 7002) };
 	struct action *a = open_on(&w, &action_failover, 7001);
 	(void)state;
 	assert_false(action_conflicts(a, &same));
@@ -143,7 +143,7 @@ static void one_at_a_time(void **state)
 	action_free(a);
 	world_end(&w);
 	w = sentinel_world();
-	const struct action_context on = { only_deployment(&w)->id, group_of(&w, 21001)->id, 0 };
+	const struct action_context on = { .deployment_id = only_deployment(&w)->id, .group_id = group_of(&w, 21001)->id, .node_id = 0 };
 	a = action_open(&action_ckquorum, &on, w.m, NULL, w.now);
 	action_sent(a, w.now);
 	assert_false(action_conflicts(a, &on));
@@ -183,7 +183,7 @@ static void read_only(void **state)
 {
 	struct world w = sentinel_world();
 	const struct node *n = node_at(&w, 21001);
-	const struct action_context on = { n->deployment_id, n->group_id, n->id };
+	const struct action_context on = { .deployment_id = n->deployment_id, .group_id = n->group_id, .node_id = n->id };
 	(void)state;
 	struct action *a = action_open(&action_failover, &on, w.m, "read-only", w.now);
 	assert_int_equal(a->sheet.state, SHEET_BLOCKED);

@@ -122,7 +122,9 @@ static void forgets_no_master_of_others(void **state)
 	cluster_nodes(&w, 7005,
 		      LINE_SLAVE(CID5, 7005, "myself,", "", CID1, 1)
 			  LINE_MASTER(CID1, 7001, "", ",fail", 1, ""));
-	const struct action_context on = {node_at(&w, 7001)->deployment_id, 0, id_at(&w, 7001)};
+	const struct action_context on = {.deployment_id = node_at(&w, 7001)->deployment_id,
+					  .group_id = 0,
+					  .node_id = id_at(&w, 7001)};
 	assert_true(action_applies(&action_forget, &on, w.m, w.now));
 	blocked(&w, &action_forget, 7001, "127.0.0.1:7005 is still its replica");
 	world_end(&w);

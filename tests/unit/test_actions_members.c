@@ -81,7 +81,9 @@ static void gives_the_selected(void **state)
 	world_end(&w);
 	w = cluster_world();
 	blocked(&w, &action_replicate, 7004, "every master has a replica");
-	const struct action_context on = {node_at(&w, 7001)->deployment_id, 0, id_at(&w, 7001)};
+	const struct action_context on = {.deployment_id = node_at(&w, 7001)->deployment_id,
+					  .group_id = 0,
+					  .node_id = id_at(&w, 7001)};
 	assert_false(action_applies(&action_replicate, &on, w.m, w.now));
 	world_end(&w);
 }
@@ -163,7 +165,8 @@ static void gives_one_of_another_host(void **state)
 {
 	struct world w = two_hosts();
 	const struct node *n = find_at(&w, "10.0.0.1", 7001);
-	const struct action_context on = {n->deployment_id, n->group_id, n->id};
+	const struct action_context on = {
+	    .deployment_id = n->deployment_id, .group_id = n->group_id, .node_id = n->id};
 	struct action *a = action_open(&action_replicate, &on, w.m, NULL, w.now);
 
 	(void)state;
@@ -303,7 +306,8 @@ static void meets_from_outside(void **state)
 	cluster_nodes(&w, 7007,
 		      CID("7777") " 127.0.0.1:7007@17007 myself,master - 0 0 0 connected\n");
 	const struct node *n = node_at(&w, 7007);
-	const struct action_context on = {n->deployment_id, n->group_id, n->id};
+	const struct action_context on = {
+	    .deployment_id = n->deployment_id, .group_id = n->group_id, .node_id = n->id};
 	assert_int_equal(model_deployment_count(w.m), 2);
 	assert_true(action_applies(&action_meet, &on, w.m, w.now));
 	struct action *a = action_open(&action_meet, &on, w.m, NULL, w.now);

@@ -68,7 +68,7 @@ static void bgsave_refused(void **state)
 	link_lost(&w, 21001);
 	blocked(&w, &action_bgsave, 21001, "it does not answer: connection reset by peer");
 	/* A Sentinel has nothing to save. */
-	const struct action_context on = { node_at(&w, 26001)->deployment_id, 0, id_at(&w, 26001) };
+	const struct action_context on = { .deployment_id = node_at(&w, 26001)->deployment_id, .group_id = 0, .node_id = id_at(&w, 26001) };
 	assert_false(action_applies(&action_bgsave, &on, w.m, w.now));
 	assert_true(action_applies(&action_ping, &on, w.m, w.now));
 	world_end(&w);
@@ -239,7 +239,7 @@ static void preview(void **state)
 {
 	struct world w = saved_world();
 	const struct node *n = node_at(&w, 21001);
-	const struct action_context on = { n->deployment_id, n->group_id, n->id };
+	const struct action_context on = { .deployment_id = n->deployment_id, .group_id = n->group_id, .node_id = n->id };
 	struct menu_entry e;
 	(void)state;
 	action_preview(&action_reset, &on, w.m, NULL, w.now, &e);
@@ -289,7 +289,7 @@ static void exclusive(void **state)
 {
 	struct world w = saved_world();
 	struct action *a = open_on(&w, &action_reset, 21001);
-	const struct action_context on = { node_at(&w, 21002)->deployment_id, node_at(&w, 21002)->group_id, 0 };
+	const struct action_context on = { .deployment_id = node_at(&w, 21002)->deployment_id, .group_id = node_at(&w, 21002)->group_id, .node_id = 0 };
 	(void)state;
 	assert_false(action_conflicts(a, &on));
 	sent(a, &w);

@@ -114,7 +114,7 @@ static void only_sentinels(void **state)
 {
 	struct world w = cluster_world();
 	const struct node *n = node_at(&w, 7001);
-	const struct action_context on = { n->deployment_id, n->group_id, n->id };
+	const struct action_context on = { .deployment_id = n->deployment_id, .group_id = n->group_id, .node_id = n->id };
 	(void)state;
 	assert_false(action_applies(&action_reset, &on, w.m, w.now));
 	assert_false(action_applies(&action_set_quorum, &on, w.m, w.now));
@@ -320,8 +320,8 @@ static void ghost_cleared(void **state)
 	blocked(&w, &action_clear_ghost, 26009, "has just gone down");
 	w.now += GHOST_AFTER_MS + 1000;
 	ghost_lists(&w, NULL, 0);
-	const struct action_context well = { node_at(&w, 21002)->deployment_id,
-					     node_at(&w, 21002)->group_id, id_at(&w, 21002) };
+	const struct action_context well = { .deployment_id = node_at(&w, 21002)->deployment_id,
+					     .group_id = node_at(&w, 21002)->group_id, .node_id = id_at(&w, 21002) };
 	assert_false(action_applies(&action_clear_ghost, &well, w.m, w.now));
 	struct action *a = open_on(&w, &action_clear_ghost, 26009);
 	assert_true(action_applies(&action_clear_ghost, &a->on, w.m, w.now));

@@ -723,7 +723,7 @@ static void says_nothing_of_permissions(void **state)
 		action_free(a);
 	}
 	const struct node *n = node_at(&w, 21001);
-	const struct action_context on = { n->deployment_id, n->group_id, n->id };
+	const struct action_context on = { .deployment_id = n->deployment_id, .group_id = n->group_id, .node_id = n->id };
 	struct action *a = action_open(&action_failover, &on, w.m, "read-only", w.now);
 	assert_int_equal(action_ask(a, w.m, argv, w.now), 0);
 	action_free(a);

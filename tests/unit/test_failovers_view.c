@@ -411,7 +411,7 @@ static void test_running(void **state)
 static void test_selection(void **state)
 {
 	struct world w = failovers_world();
-	struct selection s = {0, 0, 0};
+	struct selection s = {0};
 	struct view_context c;
 	struct view *v;
 	char *text;

@@ -60,7 +60,7 @@ static struct view *fleet_new(const struct view_context *c)
 
 static uint32_t selected_in(const struct view *v)
 {
-	struct selection s = {0, 0, 0};
+	struct selection s = {0};
 
 	v->ops->selection(v, &s);
 	return s.deployment_id;

@@ -222,7 +222,7 @@ static void test_selection(void **state)
 	(void)state;
 	for (size_t i = 0; i < 2; i++) {
 		struct view *v = view_new(with[i]);
-		struct selection sel = {0, 0, 0};
+		struct selection sel = {0};
 
 		free(draw_view(v, &c, 60, 200, false));
 		assert_true(list_select_id(&v->list, id_of(&w, "10.0.0.3", 6379)));
