@@ -34,6 +34,7 @@ libdoctor_a_SOURCES = \
 	src/doctor/rules_access.c \
 	src/doctor/rules_cluster.c \
 	src/doctor/rules_host.c \
+	src/doctor/rules_load.c \
 	src/doctor/rules_memory.c \
 	src/doctor/rules_node.c \
 	src/doctor/rules_replication.c \
@@ -177,6 +178,9 @@ libmodel_a_SOURCES = \
 	src/model/surges.c \
 	src/model/failovers_busy.c \
 	src/model/headline_stop.c \
+	src/model/hot_shard.c src/model/hot_shard.h \
+	src/model/load_past.c src/model/load_past.h \
+	src/model/stops.c src/model/stops.h \
 	src/model/load.c src/model/load.h \
 	src/model/problem_kinds_slow.h \
 	src/model/slow.c src/model/slow.h src/model/slow_events.c src/model/slow_words.c \
@@ -466,6 +470,7 @@ librecord_a_SOURCES = \
 	src/record/keyframe_fields_failover.c \
 	src/record/keyframe_fields_clients.c \
 	src/record/keyframe_fields_group.c \
+	src/record/keyframe_fields_stops.c \
 	src/record/keyframe_fields_load.c \
 	src/record/keyframe_fields_node.c \
 	src/record/keyframe_hooks.c \
@@ -684,6 +689,7 @@ UNIT_TESTS = \
 	tests/unit/test_switchover_silence \
 	tests/unit/test_successor \
 	tests/unit/test_successor_moves \
+	tests/unit/test_load_past \
 	tests/unit/test_slow \
 	tests/unit/test_surges \
 	tests/unit/test_svg \

@@ -17,6 +17,7 @@ x-node: &node
       masterauth $$REDISCLI_AUTH
       appendonly yes
       maxmemory 1gb
+      latency-monitor-threshold 100
       repl-backlog-size 64mb
       cluster-enabled yes
       cluster-node-timeout 5000

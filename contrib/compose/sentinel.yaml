@@ -20,6 +20,7 @@ x-server: &server
       masterauth $$REDISCLI_AUTH
       appendonly yes
       maxmemory 1gb
+      latency-monitor-threshold 100
       repl-backlog-size 64mb
       min-replicas-to-write 1
       $$FOLLOWS

@@ -8,8 +8,8 @@
 
 /* Who cannot log in is the cause of what others find. */
 static const struct rule_file *const files[] = {
-    &access_rules, &tls_rules,    &sentinel_rules, &replication_rules, &successor_rules,
-    &node_rules,   &memory_rules, &cluster_rules,  &host_rules,        &zone_rules};
+    &access_rules, &tls_rules,  &sentinel_rules, &replication_rules, &successor_rules, &node_rules,
+    &memory_rules, &load_rules, &cluster_rules,  &host_rules,        &zone_rules};
 
 #define NODE_PLACE "<node>"
 

@@ -18,7 +18,7 @@ struct rule_file {
 };
 
 extern const struct rule_file access_rules, sentinel_rules, replication_rules, node_rules,
-    memory_rules, cluster_rules, host_rules, zone_rules, successor_rules, tls_rules;
+    memory_rules, cluster_rules, host_rules, zone_rules, successor_rules, tls_rules, load_rules;
 
 /* It answers, and says what it has to say of itself. */
 static inline bool examined_data_node(const struct node *n)

@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "model/hearsay.h"
+#include "model/hot_shard.h"
 #include "model/kept_writes.h"
 #include "model/lag.h"
 #include "model/latest_failover.h"
@@ -148,6 +149,8 @@ static void find_own_word(const struct model *m, const struct group *g, const st
 	find_cluster_refusal(m, n, is_master, list);
 	struct problem slow;
 	if (is_master && slow_problem(n, &slow))
+		problem_take(list, &slow);
+	if (is_master && hot_shard_problem(n, &slow))
 		problem_take(list, &slow);
 	find_wrong_role(m, g, n, now_ms, list);
 	find_claims(m, n, is_master && !node_is_former_master(n) && health_claim_is_grave(m, g), list);

@@ -259,6 +259,7 @@ struct node {
 	struct node_surges surges;
 	struct clients *clients;      /* model/clients.h; owned; NULL until something calls for it */
 	struct load *load;            /* a master's: model/load.h; owned, else NULL */
+	struct load_past *load_past;  /* a master's, and of one that was: model/load_past.h; owned, else NULL */
 	struct series *series;        /* the last ten minutes; owned, NULL until the first INFO */
 };
 

@@ -1,6 +1,7 @@
 /* Time and the one way in: what is learnt is stored, then judged where a verdict has events. */
 #include "model/client_errors.h"
 #include "model/clients.h"
+#include "model/hot_shard.h"
 #include "model/judged_private.h"
 #include "model/model_private.h"
 #include "model/way.h"
@@ -220,6 +221,7 @@ unsigned model_apply(struct model *m, const struct observation *obs)
 	node_judge_writes(m, obs->node_id);
 	loss_note(m, obs);
 	slow_note(m, obs);
+	hot_shard_note(m, load_past_note(m, obs));
 	acks_note(m, obs);
 	adopted_note(m, obs);
 	failovers_settle(m, obs);

@@ -10,6 +10,7 @@
 #include "model/model_private.h"
 #include "model/clients.h"
 #include "model/load.h"
+#include "model/load_past.h"
 #include "model/series.h"
 
 /* Members that turn up so soon after the first listing were there all the time. */
@@ -35,6 +36,8 @@ void node_release(struct node *n)
 	n->error_run_count = n->culprit_count = 0;
 	load_free(n->load);
 	n->load = NULL;
+	load_past_free(n->load_past);
+	n->load_past = NULL;
 	free(n->series);
 	n->series = NULL;
 }

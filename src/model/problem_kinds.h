@@ -157,6 +157,16 @@ PROBLEM(SLOTS_UNCOVERED, .name = "slots-uncovered", .alert = TROUBLE_CRITICAL,
 PROBLEM(PROBE_FAILS, .name = "probe-fails", .event = EVENT_CLIENT_OUTAGE, .alert = TROUBLE_CRITICAL,
 	.health = HEALTH_CRITICAL, .words = "clients cannot write: {probe}",
 	.brief = "clients cannot write")
+/* Of both rows of a hot shard: {count} is its busy share, {of} that of the others, {needed} the hot slot. */
+NODE_PROBLEM(SLOW_SHARD, .name = "slow-shard", .event = EVENT_SLOW, .state = "SLOW",
+	     .alert = TROUBLE_SLOW, .health = HEALTH_CRITICAL, .hurts = true,
+	     .words = "is slow{for}: a hot shard, {count} % busy beside {of} % of the others"
+		      "[, most of it for slot {needed}][; {todo}]",
+	     .line = "[for {lasted}: ]{node} is a hot shard, {count} % busy beside {of} % of the "
+		     "others[, most of it for slot {needed}]",
+	     .brief = "[slot {needed} overloads {node}|{node} is a hot shard, {count} % busy]"
+		      "[  for {lasted}]",
+	     .todo = "find its hot keys[{in full} (screen L)]")
 #include "model/problem_kinds_slow.h"
 NODE_PROBLEM(WRITES_TO_REPLICA, .name = "writes-to-replica", .event = EVENT_CLIENT_ERRORS,
 	     .hurts = true, .health = HEALTH_WARNING,
@@ -246,7 +256,7 @@ PROBLEM(FAILOVERS_NEEDLESS, .name = "failovers-needless", .event = EVENT_SWITCH_
 	.health = HEALTH_WARNING,
 	.words = "{count} failovers in {time}, and no master had crashed[; {todo}]",
 	.brief = "{count} failovers in {time}, and no crash",
-	.todo = "raise down-after[{in full}: the masters pause for longer]")
+	.todo = "raise {patience}[{in full}: the masters pause for longer]")
 PROBLEM(FAILOVERS_REPEAT, .name = "failovers-repeat", .event = EVENT_SWITCH_MASTER,
 	.health = HEALTH_WARNING, .words = "{count} failovers in {time}[; {todo}]",
 	.todo = "see why each master was lost (screen 9)")
@@ -410,6 +420,13 @@ NODE_PROBLEM(RESYNC_AHEAD, .name = "resync-ahead", .health = HEALTH_WARNING,
 NODE_PROBLEM(RESYNC_RISK, .name = "resync-risk", .health = HEALTH_WARNING,
 	     .words = "full resync [risk in {left}|if the link drops]",
 	     .brief = "full resync risk[ in {left}]")
+NODE_PROBLEM(HOT_SHARD, .name = "hot-shard", .health = HEALTH_WARNING,
+	     .words = "is a hot shard{for}: {count} % busy beside {of} % of the others"
+		      "[, most of it for slot {needed}][; {todo}]",
+	     .line = "{node} is a hot shard{for}: {count} % busy beside {of} % of the others"
+		     "[, most of it for slot {needed}]",
+	     .brief = "[slot {needed} keeps {node}|{node} is a hot shard,] {count} % busy",
+	     .todo = "find its hot keys[{in full} (screen L)]")
 NODE_PROBLEM(MEMORY_ABOVE, .name = "memory-above", .health = HEALTH_WARNING,
 	     .words = "more than {count} % of maxmemory in use")
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "model/load_past.h"
 #include "model/model_private.h"
 
 static const struct {
@@ -85,8 +86,13 @@ bool server_config_matters(const struct model *m, const struct node *n, enum ser
 		return false;
 	switch (c) {
 	case CONFIG_NODE_TIMEOUT:
+		return has_lost_its_master(n) || (n->info.mode == MODE_CLUSTER && n->load_past &&
+						  n->load_past->stop_count > 0);
 	case CONFIG_VALIDITY_FACTOR:
 		return has_lost_its_master(n);
+	case CONFIG_SLOW_LOG_US:
+	case CONFIG_LATENCY_MS:
+		return n->info.role == ROLE_MASTER;
 	case CONFIG_REPL_PING_PERIOD:
 		return has_lost_its_master(n) || may_be_replaced_by_hand(m, n);
 	case CONFIG_MIN_REPLICAS: /* none is too few for any bound */

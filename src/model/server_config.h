@@ -33,6 +33,8 @@
 	X(CONFIG_DISKLESS, "repl-diskless-sync", "", 1)                   /* 0 before 7.0 */       \
 	X(CONFIG_SYNC_BUFFER, "replica-full-sync-buffer-limit", "", 0)    /* Redis 8.0 */          \
 	X(CONFIG_IGNORES_MAXMEMORY, "replica-ignore-maxmemory", "", 1)                             \
+	X(CONFIG_SLOW_LOG_US, "slowlog-log-slower-than", "", 10000) /* negative: off */            \
+	X(CONFIG_LATENCY_MS, "latency-monitor-threshold", "", 0)    /* 0: off */                   \
 	/* a verdict's, asked for last */                                                          \
 	X(CONFIG_ENDPOINTS, "cluster-preferred-endpoint-type", "", 0) /* 1: host names; 7.0+ */
 

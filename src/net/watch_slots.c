@@ -1,10 +1,12 @@
-/* What is in slots: the keys of an open one, atomic migrations, and all slots' figures while somebody looks at them. */
+/* What is in slots: the keys of an open one, atomic migrations, and all slots' figures while somebody looks at them or
+ * a shard is hot. */
 #include "config.h"
 #include "net/watch_private.h"
 
 #include <stdio.h>
 
 #include "base/clock.h"
+#include "model/hot_shard.h"
 #include "model/migrations.h"
 #include "model/open_slots.h"
 #include "model/slot_heat.h"
@@ -69,9 +71,22 @@ static bool stats_are_due(struct entry *e, const struct node *n, int64_t now_ms)
 {
 	const struct watch *w = e->watch;
 
-	return n && e->link && n->deployment_id == w->stats_of && now_ms < w->stats_until_ms &&
+	if (!n || !e->link)
+		return false;
+	return ((n->deployment_id == w->stats_of && now_ms < w->stats_until_ms) ||
+		hot_shard_asks_every_ms(w->config.model, n) != 0) &&
 	       (e->stats_from > 0 || now_ms >= e->stats_ms) && slot_heat_is_counted_by(n) &&
 	       !link_has_pending(e->link, ASK_SLOT_STATS);
+}
+
+static int64_t stats_every_ms(const struct entry *e, const struct node *n)
+{
+	int64_t hot_ms = hot_shard_asks_every_ms(e->watch->config.model, n);
+
+	return hot_ms != 0 &&
+		       (hot_ms < STATS_EVERY_MS || clock_mono_ms() >= e->watch->stats_until_ms)
+		   ? hot_ms
+		   : STATS_EVERY_MS;
 }
 
 /* A piece at a time: 1,024 slots are up to 130 kB. */
@@ -86,7 +101,7 @@ void watch_ask_slot_stats(struct entry *e)
 		return;
 	first = slot_heat_next(n, e->stats_from);
 	if (e->stats_from == 0)
-		e->stats_ms = now_ms + STATS_EVERY_MS;
+		e->stats_ms = now_ms + stats_every_ms(e, n);
 	e->stats_from = 0;
 	if (first == SLOT_COUNT)
 		return;

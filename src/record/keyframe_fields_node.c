@@ -437,6 +437,7 @@ static const struct state_field fields_node[] = {
 	RECORD(node, denials, node_denials),
 	RECORD(node, surges, node_surges),
 	OPTIONAL(node, load, load),
+	OPTIONAL(node, load_past, load_past),
 	OPTIONAL(node, series, series),
 };
 RECORD_OF(node, node, NULL);

@@ -1,4 +1,5 @@
 /* Faults with which every server answers, and takes writes: only its numbers tell. */
+#include "findings.h"
 #include "told.h"
 
 #include "model/failovers.h"
@@ -183,8 +184,10 @@ static void a_master_that_never_crashed(void **state)
 	tick(&w, 1000);
 	master_hangs(&w, 21001, 21002, 1);
 	assert_string_equal(failover_cause_words(model_failover_at(w.m, 0)), "hang");
+	is_quiet(&w, "failovers-needless");
 	master_hangs(&w, 21002, 21001, 2);
 	assert_null(strstr(line_of(&w).text, "failovers in"));
+	says(&w, "failovers-needless", "without a crash: down-after-milliseconds is 5000");
 	master_hangs(&w, 21001, 21002, 3);
 	assert_has(line_of(&w).text, "3 failovers in 43 s, and no master had crashed");
 	assert_has(line_of(&w).todo, "raise down-after");

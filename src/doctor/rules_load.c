@@ -1,0 +1,167 @@
+/* Rules on stops of a master: whether they can be taken for a crash, and whether the server notes their causes. */
+#include "doctor/doctor_private.h"
+
+#include <inttypes.h>
+
+#include "base/text.h"
+#include "base/units.h"
+#include "model/failovers.h"
+#include "model/stops.h"
+
+#define SLOW_LOG_MOST_US  100000
+#define FAILOVERS_LEAST   2
+#define FAILOVERS_TOLD_MS 3600000 /* after the last of them */
+
+/* INFO tells of the last fork also where it was before redoubt's start. */
+static bool forks_long(const struct node *master, const struct patience *p, char *text)
+{
+	char took[UNITS_BYTES], limit[UNITS_BYTES];
+
+	if (!master || master->info.fork_us / 1000 <= p->ms / 2)
+		return false;
+	text_format(text, FINDING_TEXT_BYTES, "its last fork stopped it for %s; after %s %s it",
+		    units_duration(master->info.fork_us / 1000, took), units_duration(p->ms, limit),
+		    p->who);
+	return true;
+}
+
+static bool stops_long(const struct examined *e, const struct group *g, char *text)
+{
+	const struct node *n = NULL;
+	const struct past_stop *stop = stops_longest_of(e->m, g, &n);
+	char took[UNITS_BYTES], ago[UNITS_BYTES], limit[UNITS_BYTES], cause[STOPS_TEXT_BYTES],
+	    rhythm[STOPS_TEXT_BYTES];
+	struct patience p;
+
+	if (!stops_patience(e->m, g, &p))
+		return false;
+	if (!stop || stop->ms <= p.ms / 2)
+		return forks_long(examined_master(e, g), &p, text);
+	stops_rhythm(e->m, n, rhythm, sizeof(rhythm));
+	text_format(
+	    text, FINDING_TEXT_BYTES, "stood still for %s%s; after %s %s a master (%s ago%s%s)",
+	    units_duration(stop->ms, took), stops_cause(stop, cause), units_duration(p.ms, limit),
+	    p.who, units_age(e->now_ms > stop->until_ms ? e->now_ms - stop->until_ms : 0, ago),
+	    rhythm[0] ? "; it stops " : "", rhythm);
+	return true;
+}
+
+/* Counts the latest failovers without a crash that followed each other within minutes. */
+static int count_needless(const struct examined *e, const struct group *g, int64_t *within_ms)
+{
+	int64_t last_ms = 0, next_ms = 0;
+	int count = 0;
+
+	for (size_t i = model_failover_count(e->m); i-- > 0;) {
+		const struct failover_record *f = model_failover_at(e->m, i);
+		int64_t begin_ms = failover_begin_ms(f);
+
+		if (count > 0 ? next_ms - begin_ms > FAILOVERS_GAP_MS
+			      : e->now_ms - begin_ms > FAILOVERS_TOLD_MS)
+			break;
+		if (f->group_id != g->id || f->cause != CAUSE_CRASH || !f->old_lived ||
+		    f->step_ms[STEP_ROLE_MASTER] == 0)
+			continue;
+		next_ms = begin_ms;
+		if (count++ == 0)
+			last_ms = begin_ms;
+	}
+	*within_ms = last_ms - next_ms;
+	return count;
+}
+
+static bool fails_over_in_vain(const struct examined *e, const struct group *g, char *text)
+{
+	int64_t within_ms;
+	int count = count_needless(e, g, &within_ms);
+	char within[UNITS_BYTES], took[UNITS_BYTES], cause[STOPS_TEXT_BYTES], setting[60] = "",
+									      longest[180] = "";
+	const struct past_stop *stop;
+	const struct node *n;
+	struct patience p;
+
+	if (count < FAILOVERS_LEAST)
+		return false;
+	if (stops_patience(e->m, g, &p))
+		text_format(setting, sizeof(setting), ": %s is %" PRId64, p.setting, p.ms);
+	stop = stops_longest_of(e->m, g, &n);
+	if (stop)
+		text_format(longest, sizeof(longest), "; the longest stop was %s%s",
+			    units_duration(stop->ms, took), stops_cause(stop, cause));
+	text_format(text, FINDING_TEXT_BYTES, "%d failovers in %s without a crash%s%s", count,
+		    units_age(within_ms, within), setting, longest);
+	return true;
+}
+
+/* Returns FACT_UNKNOWN unless the master has told it. */
+static int64_t setting_of(const struct examined *e, const struct group *g, enum server_config c)
+{
+	const struct node *master = examined_master(e, g);
+
+	return master ? master->config[c] : FACT_UNKNOWN;
+}
+
+static bool slow_log_off(const struct examined *e, const struct group *g, char *text)
+{
+	int64_t us = setting_of(e, g, CONFIG_SLOW_LOG_US);
+	char least[UNITS_BYTES];
+
+	if (us == FACT_UNKNOWN || (us >= 0 && us <= SLOW_LOG_MOST_US))
+		return false;
+	if (us < 0)
+		text_format(text, FINDING_TEXT_BYTES, "the slow log is off");
+	else
+		text_format(text, FINDING_TEXT_BYTES, "the slow log takes only calls over %s",
+			    units_duration(us / 1000, least));
+	return true;
+}
+
+static bool latency_monitor_off(const struct examined *e, const struct group *g, char *text)
+{
+	text_format(text, FINDING_TEXT_BYTES, "the latency monitor is off");
+	return setting_of(e, g, CONFIG_LATENCY_MS) == 0;
+}
+
+static const struct doctor_rule rules[] = {
+    {.id = "failovers-needless",
+     .severity = FINDING_WARNING,
+     .what = "masters that had not crashed were replaced twice or more within minutes",
+     .why =
+	 "A master that stands still or is cut off for longer than down-after-milliseconds (in a "
+	 "cluster: cluster-node-timeout) counts as dead. Each such failover can lose writes, and "
+	 "the load follows to the new master.",
+     .advice = "end the cause of the stops (press L); until then raise that setting above the "
+	       "longest stop, on each Sentinel or cluster node",
+     .source = "sentinel.c:sentinelCheckSubjectivelyDown, cluster_legacy.c:clusterCron",
+     .of_group = fails_over_in_vain},
+    {.id = "stops-long",
+     .severity = FINDING_WARNING,
+     .what = "the longest stop of the last 24 hours took over half of down-after-milliseconds (in "
+	     "a cluster: cluster-node-timeout)",
+     .why =
+	 "A stop that is twice as long is taken for a crash: the master is replaced for nothing, "
+	 "and writes can be lost.",
+     .advice = "end the cause of the stops (press L); else raise that setting to twice the "
+	       "longest stop",
+     .source = "sentinel.c:sentinelCheckSubjectivelyDown, cluster_legacy.c:clusterCron",
+     .of_group = stops_long},
+    {.id = "slow-log-off",
+     .severity = FINDING_WARNING,
+     .what = "a master's slowlog-log-slower-than is negative, or above 100 ms",
+     .why = "When a command blocks the master, nothing tells which client sent it or for which "
+	    "key.",
+     .advice = "CONFIG SET slowlog-log-slower-than 10000 on each data node",
+     .source = "slowlog.c:slowlogPushEntryIfNeeded",
+     .of_group = slow_log_off},
+    {.id = "latency-monitor-off",
+     .severity = FINDING_INFO,
+     .what = "a master's latency-monitor-threshold is 0, as it is by default",
+     .why = "Stops by a fork, the disk, expiry or eviction are not in the slow log. With the "
+	    "monitor on, LATENCY LATEST names them afterwards.",
+     .advice = "CONFIG SET latency-monitor-threshold 100 on each data node",
+     .source = "latency.h:latencyAddSampleIfNeeded",
+     .of_group = latency_monitor_off},
+};
+
+const struct rule_file load_rules = {
+    .subject = "Load", .rules = rules, .count = sizeof(rules) / sizeof(rules[0])};

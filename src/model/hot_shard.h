@@ -1,0 +1,17 @@
+/* One master of a cluster that has far more to do than the others, and the slot that causes it. */
+#ifndef MODEL_HOT_SHARD_H
+#define MODEL_HOT_SHARD_H
+
+#include "model/load_past.h"
+#include "model/problem.h"
+
+/* Judges a master whose span has just ended; n may be NULL. */
+void hot_shard_note(struct model *m, struct node *n);
+/* Writes the problem of a hot shard's master; else returns false. */
+bool hot_shard_problem(const struct node *n, struct problem *out);
+/* Returns how often the master is to be asked for the figures of its slots; 0: not at all. */
+int64_t hot_shard_asks_every_ms(const struct model *m, const struct node *n);
+/* Finds the slot of n that takes most of its time in commands. False: the figures are not all there. */
+bool hot_shard_top_slot(const struct model *m, const struct node *n, unsigned *slot, int *percent);
+
+#endif
