@@ -6,13 +6,15 @@
 #   run.sh smoke           each target for FUZZ_SECONDS (2): new inputs beside the corpus
 #   run.sh TARGET [ARG...] one target, its findings and new corpus in fuzz/TARGET; libFuzzer's
 #                          options may follow (-max_total_time=600)
+#
+# FUZZ_OPTIMISE=-O0 builds in a third of the time, for short runs.
 
 set -u
 src=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 build=$PWD/fuzz
 fuzzer=$build/tests/fuzz/fuzzer
 jobs=$(getconf _NPROCESSORS_ONLN 2>/dev/null || echo 2)
-flags="-O1 -g1 -fsanitize=address,undefined,fuzzer-no-link -fno-sanitize-recover=undefined -fno-omit-frame-pointer"
+flags="${FUZZ_OPTIMISE:--O1} -g1 -fsanitize=address,undefined,fuzzer-no-link -fno-sanitize-recover=undefined -fno-omit-frame-pointer"
 export UBSAN_OPTIONS=${UBSAN_OPTIONS:-print_stacktrace=1}
 
 can_fuzz() {
