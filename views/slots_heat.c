@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "base/units.h"
 #include "model/slot_heat.h"
 #include "views/slots_private.h"
@@ -148,8 +149,9 @@ size_t slots_heat_legend(const struct slots *s, const struct pane *p,
 		snprintf(out[0], SLOTS_LEGEND_BYTES, "%s", absence(s));
 		return 1;
 	}
-	snprintf(out[0], SLOTS_LEGEND_BYTES, "%s slot %u%s: %s%s", bars ? "█" : "8 =", s->heat_top,
-		 owner_text(s, s->heat_top, owner), value_text(s, s->heat_max, value), unit);
+	text_format(out[0], SLOTS_LEGEND_BYTES, "%s slot %u%s: %s%s",
+		    bars ? "█" : "8 =", s->heat_top, owner_text(s, s->heat_top, owner),
+		    value_text(s, s->heat_max, value), unit);
 	if (s->heat_max >= LEVELS) /* else no slot has the lowest bar */
 		snprintf(out[count++], SLOTS_LEGEND_BYTES, "%s up to %s",
 			 bars ? "▁" : "1 =", value_text(s, s->heat_max / LEVELS, low));

@@ -50,7 +50,7 @@ static void list(const struct returned *r, count_of *of, size_t all, char *out, 
 
 		if (of(g) > 1)
 			snprintf(times, sizeof(times), " x%zu", of(g));
-		snprintf(one, sizeof(one), "%s%s%s", listed ? ", " : "", g->who, times);
+		text_format(one, sizeof(one), "%s%s%s", listed ? ", " : "", g->who, times);
 		if (len + strlen(one) + OTHERS_BYTES >= size)
 			break;
 		memcpy(out + len, one, strlen(one) + 1);

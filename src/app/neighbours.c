@@ -179,7 +179,7 @@ static void ask(struct neighbours *all, const char *folder, const char *door)
 	n = mem_alloc(sizeof(*n));
 	n->all = all;
 	n->fd = fd;
-	snprintf(n->door, sizeof(n->door), "%s", door);
+	snprintf(n->door, sizeof(n->door), "%.*s", DOOR_NAME_BYTES - 1, door);
 	ev_io_init(&n->readable, on_readable, fd, EV_READ);
 	n->readable.data = n;
 	all->open[all->count++] = n;
