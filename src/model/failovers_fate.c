@@ -49,8 +49,9 @@ void failover_fate_settle(const struct model *m, struct failover_record *f)
 	if (!old || f->old_lived)
 		return;
 	take_link(f, old);
-	/* The answer that was due when a short hang began. */
-	if (old->link.rtt_us >= STALLED_US)
+	/* With a short down-after the last answer before a hang is still fresh: the next one decides. */
+	if (old->link.rtt_us >= STALLED_US ||
+	    (old->link.state != LINK_UP && old->info_at_ms <= failover_begin_ms(f)))
 		f->old_heard = false;
 	if (promoted_ms != 0 && old->info_at_ms > promoted_ms && old->info.uptime_s != FACT_UNKNOWN)
 		take_life(f, old);

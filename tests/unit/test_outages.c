@@ -73,6 +73,21 @@ static void a_silent_master_is_judged_when_it_is_back(void **state)
 	}
 }
 
+/* With a short down-after its last answer is still fresh when the Sentinels begin. */
+static void a_short_hang_is_no_partition(void **state)
+{
+	struct play p = PLAY(kill9);
+
+	(void)state;
+	model_set_interval(p.w.m, 5000);
+	old_says(&p.w, 9000, 5000, 0);
+	fails_over(&p);
+	link_state(&p.w, id_at(&p.w, OLD), LINK_SILENT, "no reply");
+	comes_back(&p.w, 9000);
+	cause_is(&p.w, "hang");
+	world_end(&p.w);
+}
+
 static void a_closed_port_is_a_crash_unless_the_process_ran_on(void **state)
 {
 	struct play p = PLAY(kill9);
@@ -249,6 +264,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(a_silent_master_is_judged_when_it_is_back),
+	    cmocka_unit_test(a_short_hang_is_no_partition),
 	    cmocka_unit_test(a_closed_port_is_a_crash_unless_the_process_ran_on),
 	    cmocka_unit_test(a_changed_password_is_no_hang),
 	    cmocka_unit_test(a_lost_election_is_no_failover),
