@@ -13,6 +13,7 @@
 #define READS_LEAST     10000
 #define CLIENTS_MOST    90 /* percent of maxclients */
 #define UNSAVED_LEAST_S 3600
+#define NEW_FILE_MOST_S 900
 #define CLOCKS_APART_MS 1000
 
 static bool memory_short(const struct examined *e, const struct node *n, char *text)
@@ -103,6 +104,24 @@ static bool never_saves(const struct node *n)
 		return n->info.aof_enabled == 0 && !saves;
 	return n->info.rdb_saves == 0 && n->info.uptime_s >= UNSAVED_LEAST_S &&
 	       n->info.rdb_changes_since_last_save > 0;
+}
+
+/* No server tells whether there is a dump.rdb, so a server that is really new has this finding too. */
+static bool began_new_file(const struct examined *e, const struct node *n, char *text)
+{
+	const struct info_facts *f = &n->info;
+	char age[UNITS_BYTES];
+
+	(void)e;
+	if (!examined_data_node(n) || f->role != ROLE_MASTER || f->aof_enabled != 1 ||
+	    f->aof_base_bytes != 0 || f->aof_rewrite_in_progress != 0 || f->rdb_saves > 0 ||
+	    f->uptime_s < 0 || f->uptime_s > NEW_FILE_MOST_S)
+		return false;
+	text_format(
+	    text, FINDING_TEXT_BYTES,
+	    "started empty %s ago with a new append-only file; a dump.rdb is not loaded then",
+	    units_age(f->uptime_s * 1000, age));
+	return true;
 }
 
 /* Its replicas copy what it comes back with. */
@@ -206,6 +225,16 @@ static const struct doctor_rule rules[] = {
 	 "keep its supervisor from starting it again",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/",
      .of_group = saves_nothing},
+    {.id = "aof-new",
+     .severity = FINDING_INFO,
+     .what = "a master started less than 15 minutes ago, empty and with a new append-only file",
+     .why =
+	 "If appendonly was switched on by that start, its keys are still in dump.rdb, until the "
+	 "next save overwrites it.",
+     .advice = "if it had keys before, copy dump.rdb away now; start it from that file with "
+	       "appendonly no, then CONFIG SET appendonly yes",
+     .source = "server.c:loadDataFromDisk",
+     .of_node = began_new_file},
     {.id = "clocks-apart",
      .severity = FINDING_WARNING,
      .what = "the clocks of two servers are more than 1 s apart",

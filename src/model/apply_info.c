@@ -53,7 +53,7 @@ static void bound_numbers(struct info_facts *f)
 				     &f->errors_clusterdown, &f->errors_readonly, &f->errors_masterdown,
 				     &f->commands_processed, &f->net_input_bytes, &f->net_output_bytes,
 				     &f->errors_noauth, &f->errors_wrongpass, &f->errors_noperm, &f->fragmentation_bytes,
-				     &f->blocking_keys, &f->aof_size_bytes, &f->client_buffers_bytes,
+				     &f->blocking_keys, &f->aof_size_bytes, &f->aof_base_bytes, &f->client_buffers_bytes,
 				     &f->replicated_bytes, &f->errors_err,
 				     &f->denied_channels };
 	for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++)

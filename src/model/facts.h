@@ -94,6 +94,7 @@ struct info_facts {
 	int64_t aof_enabled;    /* 0, 1 */
 	char aof_last_bgrewrite_status[8];
 	int64_t aof_size_bytes; /* of the append-only file */
+	int64_t aof_base_bytes; /* its size when it was loaded or rewritten; 0: it never was */
 	int64_t client_buffers_bytes; /* of used memory, what waits for clients or came from them; 5.0+ */
 	int64_t rdb_bgsave_in_progress, aof_rewrite_in_progress; /* 0, 1 */
 	int64_t rdb_last_save_time;    /* of the server's clock, seconds since 1970 */

@@ -52,7 +52,7 @@ static const struct state_field fields_info[] = {
 	TEXT(info_facts, aof_last_write_status),
 	WIDE(info_facts, aof_enabled),
 	TEXT(info_facts, aof_last_bgrewrite_status),
-	I(aof_size_bytes), I(client_buffers_bytes),
+	I(aof_size_bytes), I(aof_base_bytes), I(client_buffers_bytes),
 	WIDE(info_facts, rdb_bgsave_in_progress),
 	WIDE(info_facts, aof_rewrite_in_progress),
 	I(rdb_last_save_time), I(rdb_saves), I(rdb_changes_since_last_save),

@@ -104,6 +104,7 @@ enum special {
 	X("paused_actions", FIELD_TEXT, paused_actions)                                            \
 	X("aof_enabled", FIELD_COUNT, aof_enabled)                                                 \
 	X("aof_last_bgrewrite_status", FIELD_TEXT, aof_last_bgrewrite_status)                      \
+	X("aof_base_size", FIELD_COUNT, aof_base_bytes)                                            \
 	X("aof_current_size", FIELD_COUNT, aof_size_bytes)                                         \
 	X("mem_clients_normal", FIELD_COUNT, client_buffers_bytes)                                 \
 	X("acl_access_denied_channel", FIELD_COUNT, denied_channels)                               \

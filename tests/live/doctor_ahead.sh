@@ -46,6 +46,16 @@ wait_check 60 "role-not-kept is found" found role-not-kept
 ONE=127.0.0.1:$R
 rule promotion-not-kept cli "$R" replicaof no one
 
+# --- appendonly, switched on by a restart ----------------------------------------------------------------
+
+free_ports 1
+ONE=127.0.0.1:${PORTS[0]}
+start_node "${PORTS[0]}" "appendonly yes"
+wait_check 60 "aof-new is found" found aof-new
+cli "${PORTS[0]}" set key 1 >/dev/null
+cli "${PORTS[0]}" bgrewriteaof >/dev/null
+wait_check 60 "a file that was rewritten is not new" is_quiet aof-new
+
 # --- a cluster -----------------------------------------------------------------------------------------
 
 free_ports 2
