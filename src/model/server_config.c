@@ -149,11 +149,23 @@ static bool wants_too_many(const struct model *m, const struct node *n)
 	return g && n->config[CONFIG_MIN_REPLICAS] >= (int64_t)g->member_count;
 }
 
+/* Watches for redirections to "?" at a cost that does not grow with the cluster: at the first master, at one more in turn,
+ * and at those that have them. */
+static bool may_redirect_nowhere(const struct model *m, const struct node *n)
+{
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+
+	if (!d || d->group_count == 0 || !n->member || n->member->hostname[0])
+		return false;
+	return n->config[CONFIG_ENDPOINTS] == 1 || d->groups[0]->id == n->group_id ||
+	       d->groups[(size_t)(model_now_ms(m) / 1000) % d->group_count]->id == n->group_id;
+}
+
 /* Who cannot write at 3 a.m., or may not fail over, changes one of these and looks whether it helped. */
 int64_t server_config_every_ms(const struct model *m, const struct node *n, enum server_config c)
 {
 	bool hurries =
-	    c == CONFIG_STOP_WRITES ||
+	    c == CONFIG_STOP_WRITES || (c == CONFIG_ENDPOINTS && may_redirect_nowhere(m, n)) ||
 	    (c == CONFIG_MIN_REPLICAS && (n->info.role == ROLE_MASTER || wants_too_many(m, n)));
 	return hurries ? 900 : 60000;
 }
