@@ -30,6 +30,7 @@ HARMS = {
 }
 PROMISE = re.compile(r"to do: wait\b|\babout to\b|^FAILOVER .*(takes over|being chosen)|will replace it|(?<!reply )within \d+ s|can start in|"
                      r"for another \d+ s|\d+ s left")
+NAMED_TIME = re.compile(r"(?:within|start in|another|wait) (\d+) s|(\d+) s left")
 PATIENCE_S = 25  # with a promise that names no time; five times the demo's down-after
 WATCH_S = (5, 22)  # after an advice: at least, and while not all is well
 ADVICE_MOST = 4  # in one period of an incident
@@ -75,6 +76,11 @@ def acknowledged(kind, tag, since, until):
     return writes
 
 
+def patience_with(promise):
+    named = NAMED_TIME.search(promise)
+    return max(PATIENCE_S, int(named[1] or named[2]) + 15 if named else 0)
+
+
 def failing(kind, for_ms):
     return {name for name in applications(kind) if now_ms() - last_success(name) > for_ms}
 
@@ -97,9 +103,10 @@ class Call:
         served = all_served(self.demo.kind)
         other_advice = not re.match("wait|$", advice.todo_of(self.line))
         if not self.promised and not served and not other_advice and PROMISE.search(self.line):
-            named = re.search(r"(?:within|start in|another|wait) (\d+) s|(\d+) s left", self.line)
-            self.promised = (now_ms(), self.line, max(PATIENCE_S, int(named[1] or named[2]) + 15 if named else 0))
+            self.promised = (now_ms(), self.line, patience_with(self.line))
         elif self.promised:
+            if NAMED_TIME.search(self.line) and not NAMED_TIME.search(self.promised[1]):  # a server that loads needs a moment to tell
+                self.promised = (now_ms(), self.line, patience_with(self.line))
             at, line, seconds = self.promised
             if served or re.search("^● |^RECOVERED|clients can write", self.line):
                 self.end_promise("promise kept")
