@@ -79,6 +79,7 @@ static void regroup_all(struct model *m)
 		if (m->merged)
 			deployment_settle_merges(m, d);
 		deployment_regroup(m, d);
+		cluster_state_heard(m, d); /* nodes that were merged in bring what they said before */
 		m->changed |= TOPIC_TOPOLOGY;
 	}
 	m->merged = false;

@@ -335,6 +335,34 @@ static void all_nodes_have_new_addresses(void **state)
 	world_end(&w);
 }
 
+/* Each target tells its state while it is still taken for a cluster of its own. */
+static void moved_nodes_are_heard_in_any_order(void **state)
+{
+#define AWAY(id, port, epoch, slots) LINE_MASTER(id, port, "", ",fail?", epoch, slots)
+	static const char *const lines[] = {
+	    MASTER_A("myself,") AWAY(CID2, 6002, 2, " 5461-10922")
+		AWAY(CID3, 6003, 3, " 10923-16383"),
+	    AWAY(CID1, 6001, 1, " 0-5460") MASTER_B("myself,") AWAY(CID3, 6003, 3, " 10923-16383"),
+	    AWAY(CID1, 6001, 1, " 0-5460") AWAY(CID2, 6002, 2, " 5461-10922") MASTER_C("myself,")};
+#undef AWAY
+
+	(void)state;
+	for (int first = 0; first < 3; first++) {
+		struct world w = world_new();
+
+		for (int port = 7001; port <= 7003; port++) {
+			target(&w, port);
+			link_up(&w, port);
+			info_master_as(&w, id_at(&w, port), "cluster", port, 100, "");
+			cluster_info(&w, port, false, 3);
+		}
+		for (int i = first; i < first + 3; i++)
+			cluster_nodes(&w, 7001 + i % 3, lines[i % 3]);
+		assert_critical(&w, "CLUSTER DOWN", "masters have new addresses", "CLUSTER MEET");
+		world_end(&w);
+	}
+}
+
 static void masters_that_are_only_suspected_are_to_be_started(void **state)
 {
 	struct world w = cluster_of(3, MASTER_A("myself,") MASTER_B("") MASTER_C(""));
@@ -385,9 +413,16 @@ static void clients_are_redirected_to_nowhere(void **state)
 	struct world w = cluster_world();
 
 	(void)state;
+	assert_in_range(server_config_every_ms(w.m, node_at(&w, 7001), CONFIG_ENDPOINTS), 1, 1000);
 	config_said(&w, 7002, "cluster-preferred-endpoint-type", "hostname");
 	assert_critical(&w, "CRITICAL", "clients are redirected to \"?\": 7002",
 			"cluster-announce-hostname");
+	/* The cure is seen within a second, whoever's turn it is. */
+	for (int i = 0; i < 3; i++) {
+		tick(&w, 1000);
+		assert_in_range(server_config_every_ms(w.m, node_at(&w, 7002), CONFIG_ENDPOINTS), 1,
+				1000);
+	}
 	world_end(&w);
 }
 
@@ -434,6 +469,7 @@ int main(void)
 	    cmocka_unit_test(the_dump_was_not_loaded),
 	    cmocka_unit_test(a_replica_cannot_load_newer_data),
 	    cmocka_unit_test(all_nodes_have_new_addresses),
+	    cmocka_unit_test(moved_nodes_are_heard_in_any_order),
 	    cmocka_unit_test(masters_that_are_only_suspected_are_to_be_started),
 	    cmocka_unit_test(keys_are_served_again_but_not_all),
 	    cmocka_unit_test(a_replaced_master_that_loads_is_no_outage),
