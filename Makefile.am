@@ -148,7 +148,7 @@ libmodel_a_SOURCES = \
 	src/model/open_slots.c src/model/open_slots.h \
 	src/model/past.c src/model/past.h \
 	src/model/latest_failover.c src/model/latest_failover.h \
-	src/model/problem.c src/model/problem.h src/model/problem_kinds.h \
+	src/model/problem.c src/model/problem_log.c src/model/problem.h src/model/problem_kinds.h \
 	src/model/problem_details.c src/model/problem_words.c src/model/problem_words.h \
 	src/model/start.c src/model/start.h src/model/trouble_kinds.h \
 	src/model/permission.c src/model/permission.h \

@@ -13,9 +13,11 @@ void deployment_release(struct model *m, struct deployment *d)
 	for (size_t i = 0; i < d->group_count; i++)
 		group_free(m, d->groups[i]);
 	free(d->groups);
+	free(d->problem_log.items);
 	cluster_free(d->cluster);
 	d->groups = NULL;
 	d->cluster = NULL;
+	d->problem_log = (struct problem_log){ 0 };
 	d->group_count = d->group_cap = 0;
 }
 

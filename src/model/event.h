@@ -108,6 +108,8 @@ enum event_origin { ORIGIN_SENTINEL, ORIGIN_OWN };
 	X(EVENT_STOOD_STILL, "+stood-still", ORIGIN_OWN, SEVERITY_WARNING, 0, "a long command or a fork stopped a master once") \
 	X(EVENT_EVICTIONS, "+evictions", ORIGIN_OWN, SEVERITY_WARNING, 0, "a server suddenly evicts many keys: its memory is full") \
 	X(EVENT_EVICTIONS_OVER, "-evictions", ORIGIN_OWN, SEVERITY_NOTICE, 0, "it evicts no more than usual again") \
+	X(EVENT_PROBLEM, "+problem", ORIGIN_OWN, SEVERITY_WARNING, 0, "a lasting problem that has no event of its own, in the words of line 2; critical if that is") \
+	X(EVENT_PROBLEM_OVER, "-problem", ORIGIN_OWN, SEVERITY_NOTICE, 0, "such a problem is no longer found") \
 	X(EVENT_REFUSED, "+refused", ORIGIN_OWN, SEVERITY_WARNING, 0, "a node refuses a command: redoubt's user lacks a permission") \
 	X(EVENT_REFUSED_OVER, "-refused", ORIGIN_OWN, SEVERITY_NOTICE, 0, "the node no longer refuses it")                  \
 	X(EVENT_ACTION, "+action", ORIGIN_OWN, SEVERITY_WARNING, 0, "an operator's action")  \

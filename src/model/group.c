@@ -46,6 +46,7 @@ void group_free(struct model *m, struct group *g)
 	free(g->probe);
 	free(g->kept);
 	free(g->judged);
+	free(g->problem_log.items);
 	free(g);
 }
 

@@ -252,8 +252,7 @@ static void find_members(const struct model *m, const struct group *g, int64_t n
 		problem_add(list, PROBLEM_NO_HEALTHY_REPLICA, NULL, 0);
 }
 
-static void find_group_problems(const struct model *m, const struct group *g, int64_t now_ms,
-				struct problems *list)
+void find_group_problems(const struct model *m, const struct group *g, int64_t now_ms, struct problems *list)
 {
 	const struct probe_outage *o = probe_outage_now(g);
 	const struct kept_writes *kept = kept_open_of(g, NULL);

@@ -24,6 +24,8 @@ void find_wrong_role(const struct model *m, const struct group *g, const struct 
 /* Its memory and its disk, while it serves its clients. */
 void find_storage_problems(const struct model *m, const struct group *g, const struct node *n,
 			   struct problems *list);
+/* True if the Sentinels call a replica down that answers us, and cannot write to its disk. n may be NULL. */
+bool node_is_barred_by_disk(const struct node *n);
 /* Its TLS certificate has expired, or is refused. */
 void find_bad_certificate(const struct model *m, const struct node *n, bool is_master,
 			  int64_t now_ms, struct problems *list);
@@ -37,6 +39,9 @@ void find_refusals(const struct model *m, const struct group *g, const struct no
 		   int64_t now_ms, struct problems *list);
 
 /* --- a master and its replicas --- */
+/* All of them, with those of its members. */
+void find_group_problems(const struct model *m, const struct group *g, int64_t now_ms,
+			 struct problems *list);
 /* Its keys are gone, or about to be. */
 void find_data_loss(const struct model *m, const struct group *g, const struct node *master,
 		    int64_t now_ms, struct problems *list);

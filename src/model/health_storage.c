@@ -19,12 +19,26 @@ static bool failed(const char *status)
 	return strcmp(status, "err") == 0;
 }
 
+static bool is_replica_without_disk(const struct info_facts *f)
+{
+	return f->role == ROLE_REPLICA &&
+	       (failed(f->aof_last_write_status) || failed(f->rdb_last_bgsave_status));
+}
+
+/* Its answer to PING is MISCONF, which Sentinels take for none (sentinel.c:sentinelPingReplyCallback). */
+bool node_is_barred_by_disk(const struct node *n)
+{
+	return n && node_answers(n) && n->said_down && n->info.mode != MODE_CLUSTER &&
+	       is_replica_without_disk(&n->info);
+}
+
 static void find_full_disk(const struct node *n, struct problems *list)
 {
 	const struct info_facts *f = &n->info;
 
-	if (f->role == ROLE_REPLICA &&
-	    (failed(f->aof_last_write_status) || failed(f->rdb_last_bgsave_status)))
+	if (node_is_barred_by_disk(n))
+		problem_add(list, PROBLEM_DISK_BARS, n, 0);
+	else if (is_replica_without_disk(f))
 		problem_add(list, PROBLEM_REPLICA_DISK, n, 0);
 	/* The file grows until the disk is full. */
 	if (f->aof_enabled == 1 && failed(f->aof_last_bgrewrite_status))

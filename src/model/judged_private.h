@@ -17,6 +17,10 @@ void loss_note(struct model *m, const struct observation *obs);
 /* After an answer was applied. */
 void slow_note(struct model *m, const struct observation *obs);
 
+/* --- lasting problems without an event of their own (problem_log.c) --- */
+/* Once a second. */
+void problem_log_note(struct model *m, struct deployment *d);
+
 /* --- what happened before we came (past.c) --- */
 /* Once, as soon as all members have told of themselves. */
 void past_note(struct model *m, struct deployment *d);

@@ -61,8 +61,7 @@ static void write_text(const struct model *m, const char *age, struct data_loss 
 	char addr[ENDPOINT_TEXT_BYTES], kept[ENDPOINT_TEXT_BYTES + 60], full[sizeof(kept) + 200];
 	if (out->cause == LOSS_HINT) {
 		text_format(out->what, sizeof(out->what),
-			    "empty since its restart %s ago, and its replica took writes before",
-			    age);
+			    "empty since its start %s ago, and its older replica had data", age);
 		text_format(out->text, sizeof(out->text), "%s: check whether data is lost",
 			    out->what);
 		return;

@@ -339,6 +339,19 @@ struct loss {
 	int64_t dump_saved_s;              /* rdb_last_save_time right after that restart */
 };
 
+/* Lasting problems that have the events +problem and -problem: problem_log.c. */
+#define PROBLEM_LOG_MAX 16
+struct logged_problem {
+	char name[32];            /* of its row */
+	uint32_t node_id;         /* 0: it is about no single one */
+	bool is_told;
+	int64_t first_ms, last_ms; /* when it was found */
+};
+struct problem_log {
+	struct logged_problem *items; /* owned */
+	size_t count;
+};
+
 struct group {
 	uint32_t id;
 	uint32_t deployment_id;
@@ -373,6 +386,7 @@ struct group {
 	char rival_addr[80];          /* of one of those */
 	int64_t rival_ms;             /* of that hello; 0: none came */
 	struct group_writes writes;
+	struct problem_log problem_log;
 	/* The last verdict on it (health.c), for who asks again at the same moment: as long as nothing was applied. */
 	struct verdict *judged;       /* owned; NULL: none yet */
 	uint64_t judged_change;
@@ -456,6 +470,7 @@ struct deployment {
 	int64_t listed_ms;            /* last time a member listed the others */
 	int64_t complete_ms;          /* first time that happened; 0: not yet */
 	bool past_told;               /* what happened before is in the log */
+	struct problem_log problem_log; /* of the whole, and of nodes without a master */
 	struct group **groups;        /* owned, by name */
 	size_t group_count, group_cap;
 	uint32_t *member_ids;         /* all its nodes, by id; owned */

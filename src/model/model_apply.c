@@ -65,6 +65,7 @@ static void expire_all(struct model *m)
 		migrations_expire(m, d);
 		slot_heat_expire(m, d);
 		past_note(m, d);
+		problem_log_note(m, d);
 		deployment_look_for_loners(m, d);
 	}
 }

@@ -28,6 +28,7 @@ struct problem_row {
 	enum health health;      /* the worst that it can be; a finder may set a milder one */
 	enum ready ready;
 	enum event_kind event; /* begins it in the log; EVENT_UNKNOWN: none does */
+	bool is_logged;        /* +problem and -problem tell of it */
 	bool of_node;          /* its words follow the name of a server */
 	bool hurts; /* some clients fail, though the master takes writes: no news goes before it */
 	const char *words;

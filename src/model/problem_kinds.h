@@ -86,16 +86,16 @@ NODE_PROBLEM(FULL, .name = "full", .event = EVENT_WRITES_REFUSED, .state = "FULL
 	     .words = "refuses new clients{age}: {refusal}[: {todo}]",
 	     .line = "{node} refuses new clients{for}: {refusal}", .brief = "{node}{for}: full",
 	     .todo = "raise maxclients or close connections")
-NODE_PROBLEM(CERTIFICATE_EXPIRED, .name = "certificate-expired", .state = "EXPIRED",
-	     .alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
+NODE_PROBLEM(CERTIFICATE_EXPIRED, .name = "certificate-expired", .is_logged = true,
+	     .state = "EXPIRED", .alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
 	     .words = "takes no new clients: its certificate expired[ {left} ago][; {todo}]",
 	     .line = "{node} takes no new clients: its certificate expired[ {left} ago]",
 	     .brief = "certificate of {node} expired",
 	     .todo = "renew it[{in full}, then CONFIG SET tls-cert-file PATH with redis-cli "
 		     "--insecure; if it is a Sentinel, restart it]")
 NODE_PROBLEM(
-    AUTHORITY_EXPIRED, .name = "authority-expired", .state = "EXPIRED", .alert = TROUBLE_CRITICAL,
-    .health = HEALTH_CRITICAL,
+    AUTHORITY_EXPIRED, .name = "authority-expired", .is_logged = true, .state = "EXPIRED",
+    .alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
     .words =
 	"takes no new clients: the certificate of its authority expired[ {left} ago][; {todo}]",
     .line = "{node} takes no new clients: the certificate of its authority expired[ {left} ago]",
@@ -128,7 +128,7 @@ PROBLEM(DUMP_UNREAD, .name = "dump-unread", .event = EVENT_DATA_LOST, .state = "
 	.brief = "{node} did not load dump.rdb",
 	.todo = "copy dump.rdb away NOW[{in full}, before {node} saves or is stopped]")
 NODE_PROBLEM(
-    OLD_MASTER_LOCKED, .name = "old-master-locked", .alert = TROUBLE_DATA_LOSS,
+    OLD_MASTER_LOCKED, .name = "old-master-locked", .is_logged = true, .alert = TROUBLE_DATA_LOSS,
     .health = HEALTH_CRITICAL,
     .words = "was replaced, but refuses our password: it may still take writes[; {todo}]",
     .line = "old master {node} refuses our password, and may still take writes: {other} is "
@@ -149,7 +149,7 @@ PROBLEM(NODES_REFUSE, .name = "nodes-refuse", .alert = TROUBLE_CRITICAL, .health
 	.words = "{count} of {of} nodes ({node}[ and {others} more]) {says|say} "
 		 "cluster_state:fail: clients that ask "
 		 "{it|them} are refused")
-PROBLEM(SLOTS_UNCOVERED, .name = "slots-uncovered", .alert = TROUBLE_CRITICAL,
+PROBLEM(SLOTS_UNCOVERED, .name = "slots-uncovered", .is_logged = true, .alert = TROUBLE_CRITICAL,
 	.health = HEALTH_CRITICAL,
 	.words = "{count} of 16384 slots {has|have} no owner: their keys are refused",
 	.todo = "bring {its|their} owner back[{in full}; only if there is none any more: redis-cli "
@@ -179,7 +179,8 @@ NODE_PROBLEM(WRONG_LOGINS, .name = "wrong-logins", .event = EVENT_CLIENT_ERRORS,
 	     .words = "refused {count} logins in {time}: [{client}|a client] has a wrong "
 		      "password[; {todo}]",
 	     .brief = "refuses logins with a wrong password",
-	     .todo = "[correct the password of {client}|ACL LOG there names the client]")
+	     .todo = "[{in full}correct the password of {client}|see ACL LOG there[{in full}, "
+		     "which names the client]]")
 NODE_PROBLEM(NO_LOGINS, .name = "no-logins", .event = EVENT_CLIENT_ERRORS, .hurts = true,
 	     .health = HEALTH_WARNING,
 	     .words = "refused {count} commands in {time}: a client has no password[; {todo}]",
@@ -192,57 +193,58 @@ NODE_PROBLEM(COMMANDS_FORBIDDEN, .name = "commands-forbidden", .event = EVENT_CL
 
 /* --- Sentinels that cannot do their work: in JSON these names are faults --- */
 
-PROBLEM(SHARED_REPLICA, .name = "replica-in-two-sets", .alert = TROUBLE_CRITICAL,
+PROBLEM(SHARED_REPLICA, .name = "replica-in-two-sets", .is_logged = true, .alert = TROUBLE_CRITICAL,
 	.health = HEALTH_CRITICAL, .ready = READY_NO, .means = {"data can be lost"},
 	.words =
 	    "[{means}: ]{node} is listed in {other set} as well, and both reconfigure it[. {todo}]",
 	.todo = "SENTINEL RESET the set that it left")
-PROBLEM(REPLICA_WATCHED, .name = "replica-watched", .alert = TROUBLE_CRITICAL,
+PROBLEM(REPLICA_WATCHED, .name = "replica-watched", .is_logged = true, .alert = TROUBLE_CRITICAL,
 	.health = HEALTH_CRITICAL, .ready = READY_NO, .means = {"no writes"},
 	.words = "[{means}: ]the Sentinels send clients to {node}, a replica[. {todo}]",
 	.todo = "SENTINEL REMOVE, then MONITOR {other}")
-PROBLEM(SENTINEL_PASSWORD, .name = "password-refused", .alert = TROUBLE_CRITICAL,
+PROBLEM(SENTINEL_PASSWORD, .name = "password-refused", .is_logged = true, .alert = TROUBLE_CRITICAL,
 	.health = HEALTH_CRITICAL, .ready = READY_DOUBTFUL,
 	.means = {"a master that works will be replaced", "a vote is missing",
 		  "no automatic failover"},
 	.words = "[{means}: ]{other} refuses [Sentinel {one}'s|the Sentinels'] password[. {todo}]",
 	.todo = "SENTINEL SET {group} auth-pass")
-PROBLEM(SAME_ID, .name = "same-id", .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
+PROBLEM(SAME_ID, .name = "same-id", .is_logged = true, .health = HEALTH_WARNING,
+	.ready = READY_DOUBTFUL,
 	.means = {"two Sentinels may fail over at once", "no automatic failover"},
 	.words = "[{means}: ]{count} Sentinels have the same id and ignore each other[. {todo}]",
 	.todo = "Stop them, delete 'sentinel myid' from their files, start them")
 PROBLEM(
-    QUORUM_TOO_HIGH, .name = "no-quorum", .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
-    .means = {"no automatic failover"},
+    QUORUM_TOO_HIGH, .name = "no-quorum", .is_logged = true, .health = HEALTH_WARNING,
+    .ready = READY_DOUBTFUL, .means = {"no automatic failover"},
     .words = "[{means}: ]the quorum is {needed}, but there {is|are} {count} "
 	     "{Sentinel|Sentinels}[. {todo}]",
     .todo = "[SENTINEL SET {group} quorum {of}|Start more, or see why they do not find each other]")
-PROBLEM(SENTINELS_CUT_OFF, .name = "master-unreachable", .health = HEALTH_WARNING,
-	.ready = READY_NO, .means = {"no automatic failover"},
+PROBLEM(SENTINELS_CUT_OFF, .name = "master-unreachable", .is_logged = true,
+	.health = HEALTH_WARNING, .ready = READY_NO, .means = {"no automatic failover"},
 	.words = "[{means}: ]no Sentinel reaches {node}, which answers us[. {todo}]",
 	.todo = "Check their tls-replication, its address and the network between them")
-PROBLEM(CHANNEL_FORBIDDEN, .name = "channel-forbidden", .health = HEALTH_WARNING, .ready = READY_NO,
-	.means = {"no automatic failover"},
+PROBLEM(CHANNEL_FORBIDDEN, .name = "channel-forbidden", .is_logged = true, .health = HEALTH_WARNING,
+	.ready = READY_NO, .means = {"no automatic failover"},
 	.words = "[{means}: ]the Sentinels' user may not use the channel by which they find each "
 		 "other[. {todo}]",
 	.todo = "ACL SETUSER [{their user}|it] &__sentinel__:hello at each data node")
-PROBLEM(CHANNEL_DOUBTED, .name = "channel-doubted", .health = HEALTH_WARNING, .ready = READY_NO,
-	.means = {"no automatic failover"},
+PROBLEM(CHANNEL_DOUBTED, .name = "channel-doubted", .is_logged = true, .health = HEALTH_WARNING,
+	.ready = READY_NO, .means = {"no automatic failover"},
 	.words = "[{means}: ]no Sentinel hears of another, and {node} refuses a user's commands[. "
 		 "{todo}]",
 	.todo = "If it is theirs: ACL SETUSER it &__sentinel__:hello at each data node")
-PROBLEM(SENTINELS_APART, .name = "no-quorum", .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
-	.means = {"no automatic failover"},
+PROBLEM(SENTINELS_APART, .name = "no-quorum", .is_logged = true, .health = HEALTH_WARNING,
+	.ready = READY_DOUBTFUL, .means = {"no automatic failover"},
 	.words = "[{means}: ]the Sentinels do not reach each other[. {todo}]",
 	.todo = "Check sentinel-pass and the ports between them")
-PROBLEM(NOT_WATCHING, .name = "not-watching", .health = HEALTH_WARNING,
+PROBLEM(NOT_WATCHING, .name = "not-watching", .is_logged = true, .health = HEALTH_WARNING,
 	.means = {"a vote is missing", "votes are missing"},
 	.words = "[{means}: ][{several} Sentinels do not watch {group}, {node} first|Sentinel "
 		 "{node} does not watch {group}]"
 		 "[. {todo}]",
 	.todo = "SENTINEL MONITOR it there")
-PROBLEM(NO_CANDIDATE, .name = "no-candidate", .health = HEALTH_WARNING, .ready = READY_NO,
-	.means = {"no automatic failover"},
+PROBLEM(NO_CANDIDATE, .name = "no-candidate", .is_logged = true, .health = HEALTH_WARNING,
+	.ready = READY_NO, .means = {"no automatic failover"},
 	.words = "[{means}: ]{its only replica has|all replicas have} replica-priority 0[. {todo}]",
 	.todo = "CONFIG SET replica-priority 100 at {node}")
 PROBLEM(
@@ -252,13 +254,14 @@ PROBLEM(
 
 /* --- the data, and the cluster as its nodes see it --- */
 
-PROBLEM(FAILOVERS_NEEDLESS, .name = "failovers-needless", .event = EVENT_SWITCH_MASTER,
-	.health = HEALTH_WARNING,
+PROBLEM(FAILOVERS_NEEDLESS, .name = "failovers-needless", .is_logged = true,
+	.event = EVENT_SWITCH_MASTER, .health = HEALTH_WARNING,
 	.words = "{count} failovers in {time}, and no master had crashed[; {todo}]",
 	.brief = "{count} failovers in {time}, and no crash",
 	.todo = "raise {patience}[{in full}: the masters pause for longer]")
-PROBLEM(FAILOVERS_REPEAT, .name = "failovers-repeat", .event = EVENT_SWITCH_MASTER,
-	.health = HEALTH_WARNING, .words = "{count} failovers in {time}[; {todo}]",
+PROBLEM(FAILOVERS_REPEAT, .name = "failovers-repeat", .is_logged = true,
+	.event = EVENT_SWITCH_MASTER, .health = HEALTH_WARNING,
+	.words = "{count} failovers in {time}[; {todo}]",
 	.todo = "see why each master was lost (screen 9)")
 NODE_PROBLEM(
     SECOND_MASTER_REFUSES, .name = "second-master-refuses", .alert = TROUBLE_DATA_LOSS,
@@ -271,10 +274,11 @@ PROBLEM(MASTER_DISPUTED, .name = "master-disputed", .event = EVENT_SDOWN, .healt
 	.words = "{count} of {of} Sentinels call it down{age}, but it answers us")
 PROBLEM(KEYS_DELETED, .name = "keys-deleted", .event = EVENT_FLUSHED, .health = HEALTH_WARNING,
 	.words = "{loss}")
-PROBLEM(DATA_DOUBTED, .name = "data-doubted", .health = HEALTH_WARNING, .words = "{lost}[: {todo}]",
-	.todo = "check whether data is lost")
-PROBLEM(REDIRECTS_NOWHERE, .name = "redirects-nowhere", .alert = TROUBLE_CRITICAL,
-	.health = HEALTH_CRITICAL,
+PROBLEM(
+    DATA_DOUBTED, .name = "data-doubted", .health = HEALTH_WARNING, .words = "{lost}[: {todo}]",
+    .todo = "check whether data is lost[{in full}, and whether the replica was meant to follow it]")
+PROBLEM(REDIRECTS_NOWHERE, .name = "redirects-nowhere", .is_logged = true,
+	.alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
 	.words =
 	    "clients are redirected to \"?\": {node}[ and {others} more] {prefers|prefer} host "
 	    "names, and {has|have} none[; {todo}]",
@@ -286,7 +290,8 @@ PROBLEM(NODE_DOUBTED, .name = "node-doubted", .health = HEALTH_WARNING, .words =
 
 /* --- a node: its own word, and how it is reached --- */
 
-NODE_PROBLEM(RESTARTS, .name = "restarts", .event = EVENT_RESTARTED, .health = HEALTH_WARNING,
+NODE_PROBLEM(RESTARTS, .name = "restarts", .is_logged = true, .event = EVENT_RESTARTED,
+	     .health = HEALTH_WARNING,
 	     .words = "restarted {count} times in {time}[: {why it ends}][; {todo}]",
 	     .brief = "restarted {count} times", .todo = "{what keeps it up}")
 NODE_PROBLEM(HIDDEN, .name = "hidden", .health = HEALTH_WARNING,
@@ -334,7 +339,7 @@ NODE_PROBLEM(NO_INFO_AGAIN, .name = "no-info-again", .health = HEALTH_WARNING,
 NODE_PROBLEM(LATE, .name = "late", .hurts = true, .health = HEALTH_WARNING,
 	     .words = "no reply for {time}", .brief = "no reply")
 NODE_PROBLEM(
-    ALONE, .name = "alone", .health = HEALTH_WARNING,
+    ALONE, .name = "alone", .is_logged = true, .health = HEALTH_WARNING,
     .words = "is alone in a new cluster of its own: its nodes.conf is lost[; {todo}]",
     .brief = "has lost its nodes.conf",
     .todo = "CLUSTER MEET another node there[{in full}, then CLUSTER REPLICATE, and :forget its "
@@ -345,6 +350,10 @@ NODE_PROBLEM(REFUSES_ALL, .name = "refuses-all", .alert = TROUBLE_CRITICAL,
 	     .brief = "refuses its clients")
 NODE_PROBLEM(NOT_MASTER, .name = "not-master", .alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
 	     .words = "is a replica, should be master")
+NODE_PROBLEM(DISK_BARS, .name = "disk-bars", .health = HEALTH_WARNING, .ready = READY_NO,
+	     .words = "cannot write to its disk[ ({failed saves})], and the Sentinels call it down",
+	     .line = "{node} cannot write to its disk[ ({failed saves})]",
+	     .todo = "[{start members}|make room on the disk of {node}]")
 NODE_PROBLEM(CALLED_DOWN, .name = "called-down", .alert = TROUBLE_CRITICAL,
 	     .health = HEALTH_CRITICAL, .words = "down for others{age}, but answers us",
 	     .brief = "is down for others")
@@ -372,7 +381,8 @@ NODE_PROBLEM(RESYNC_RUNS, .name = "resync-runs", .health = HEALTH_WARNING,
 NODE_PROBLEM(DISK_FAILS, .name = "disk-fails", .health = HEALTH_WARNING,
 	     .words = "its last save to disk failed[ ({failed saves})]; it takes writes",
 	     .brief = "its last save failed", .todo = "make room on its disk")
-NODE_PROBLEM(CERTIFICATE_REFUSED, .name = "certificate-refused", .health = HEALTH_WARNING,
+NODE_PROBLEM(CERTIFICATE_REFUSED, .name = "certificate-refused", .is_logged = true,
+	     .health = HEALTH_WARNING,
 	     .words = "has a new certificate that we refuse: new clients may fail too[; {todo}]",
 	     .brief = "has a certificate that we refuse",
 	     .todo = "redoubt --once says why[{in full}; if that works, restart this redoubt]")
@@ -388,23 +398,24 @@ NODE_PROBLEM(SAVES_FAIL, .name = "saves-fail", .event = EVENT_SAVE_FAILED, .heal
 NODE_PROBLEM(RELINKS, .name = "relinks", .event = EVENT_LINK_FLAPS, .health = HEALTH_WARNING,
 	     .words = "lost its replicas {count} times in {time}[; {todo}]",
 	     .brief = "lost its replicas {count} times", .todo = "check the network between them")
-NODE_PROBLEM(KEYS_MISSING, .name = "keys-missing", .health = HEALTH_WARNING,
+NODE_PROBLEM(KEYS_MISSING, .name = "keys-missing", .is_logged = true, .health = HEALTH_WARNING,
 	     .ready = READY_DOUBTFUL, .words = "{missing keys}[; {todo}]",
 	     .brief = "lacks keys of its master", .todo = "{cure of that}")
-PROBLEM(NEXT_IS_WORSE, .name = "next-is-worse", .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
+PROBLEM(NEXT_IS_WORSE, .name = "next-is-worse", .is_logged = true, .health = HEALTH_WARNING,
+	.ready = READY_DOUBTFUL,
 	.words = "if {other} fails, {node} {takes|may take} over, but {its flaw}[; {todo}]",
 	.brief = "next master {node} would {harm}", .todo = "{its cure}")
-NODE_PROBLEM(REWRITE_FAILS, .name = "rewrite-fails", .health = HEALTH_WARNING,
+NODE_PROBLEM(REWRITE_FAILS, .name = "rewrite-fails", .is_logged = true, .health = HEALTH_WARNING,
 	     .words = "cannot rewrite its append-only file, which grows[: {bytes} now][; {todo}]",
 	     .brief = "cannot rewrite its append-only file",
 	     .todo = "make room on its disk, or correct the owner of its folder")
-NODE_PROBLEM(BUFFERS, .name = "buffers", .health = HEALTH_WARNING,
+NODE_PROBLEM(BUFFERS, .name = "buffers", .is_logged = true, .health = HEALTH_WARNING,
 	     .words =
 		 "spends {count} % of its memory on answers that [{client} does|clients do] not "
 		 "read[: it runs {monitor}][; {todo}]",
 	     .brief = "holds unread answers",
 	     .todo = "[CLIENT KILL ADDR {client address}|close the client with the highest omem]")
-NODE_PROBLEM(MEMORY_SHORT, .name = "memory-short", .health = HEALTH_WARNING,
+NODE_PROBLEM(MEMORY_SHORT, .name = "memory-short", .is_logged = true, .health = HEALTH_WARNING,
 	     .words = "{count} % of maxmemory used: writes are refused when it is full",
 	     .brief = "{count} % of maxmemory used", .todo = MORE_MEMORY)
 NODE_PROBLEM(PAUSE_BEGINS, .name = "pause-begins", .health = HEALTH_WARNING,
@@ -439,19 +450,21 @@ PROBLEM(FAILOVER_ENDS, .name = "failover-ends", .health = HEALTH_WARNING, .ready
 PROBLEM(TWO_NAMES, .name = "two-names", .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
 	.words = "its master is watched as {other set} as well, and its replicas are shown there")
 PROBLEM(
-    RIVALS, .name = "rival-sentinels", .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
+    RIVALS, .name = "rival-sentinels", .is_logged = true, .health = HEALTH_WARNING,
+    .ready = READY_DOUBTFUL,
     .words =
 	"other Sentinels watch {node} too, as {rival name}, and replace it by their own rules[; "
 	"{todo}]",
     .brief = "watched as {rival name} too",
     .todo = "see which Sentinels clients ask[{in full}, and SENTINEL REMOVE it at the others "
 	    "({rival name} is at {rival})]")
-PROBLEM(REPLICA_REPLACED, .name = "replica-replaced", .health = HEALTH_WARNING,
+PROBLEM(REPLICA_REPLACED, .name = "replica-replaced", .is_logged = true, .health = HEALTH_WARNING,
 	.words = "{node} has lost its replica: a new node runs at that address, likely without "
 		 "nodes.conf[; {todo}]",
 	.brief = "{node} has lost its replica", .todo = "type :meet, :replicate and :forget")
 PROBLEM(
-    NO_ELECTION, .name = "no-election", .alert = TROUBLE_NO_FAILOVER, .health = HEALTH_WARNING,
+    NO_ELECTION, .name = "no-election", .is_logged = true, .alert = TROUBLE_NO_FAILOVER,
+    .health = HEALTH_WARNING,
     .words =
 	"no automatic failover: only {count} {master has|masters have} slots and a vote[; {todo}]",
     .todo = "spread the slots over 3 masters or more")

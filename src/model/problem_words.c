@@ -273,7 +273,8 @@ static void write_subject(const struct speech *s, const struct problem *p, enum 
 			short_names_use(s->names, set);
 	}
 	out[0] = '\0';
-	if (!is_node && set[0])
+	/* The words of some begin with the master, whose name the set has. */
+	if (!is_node && set[0] && (has_name || p->other_id != g->master_id))
 		text_format(out, size, "%s: ", set);
 	if (!is_node)
 		return;

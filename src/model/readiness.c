@@ -266,7 +266,9 @@ static void judge_candidates(struct weighing *w)
 				  NULL);
 	for (size_t i = 0; i < w->f.count && i < 4; i++) {
 		char why[FORECAST_REASONS_BYTES];
-		readiness_against(w, (struct problem){ .kind = PROBLEM_NOT_PROMOTABLE, .node_id = w->f.replicas[i].node_id },
+		uint32_t id = w->f.replicas[i].node_id;
+		bool by_disk = node_is_barred_by_disk(model_node(w->m, id));
+		readiness_against(w, (struct problem){ .kind = by_disk ? PROBLEM_DISK_BARS : PROBLEM_NOT_PROMOTABLE, .node_id = id },
 				  forecast_reasons(&w->f.replicas[i], why));
 	}
 }

@@ -127,6 +127,20 @@ static const struct state_field fields_loss[] = {
 };
 RECORD_OF(loss, loss, NULL);
 
+static const struct state_field fields_logged_problem[] = {
+	TEXT(logged_problem, name),
+	NODE(logged_problem, node_id),
+	BOOL(logged_problem, is_told),
+	TIME(logged_problem, first_ms),
+	TIME(logged_problem, last_ms),
+};
+RECORD_OF(logged_problem, logged_problem, NULL);
+
+static const struct state_field fields_problem_log[] = {
+	SHORT_LIST(problem_log, items, count, logged_problem, PROBLEM_LOG_MAX),
+};
+RECORD_OF(problem_log, problem_log, NULL);
+
 static const struct state_field fields_group[] = {
 	INT(group, id, 1, UINT32_MAX),
 	NOT_SAVED("deployment_id", "the one that it is in"),
@@ -155,6 +169,7 @@ static const struct state_field fields_group[] = {
 	TEXT(group, rival_addr),
 	TIME(group, rival_ms),
 	RECORD(group, writes, group_writes),
+	RECORD(group, problem_log, problem_log),
 	NOT_SAVED("judged judged_change judged_ms", "worked out again"),
 };
 RECORD_OF(group, group, NULL);
@@ -249,6 +264,7 @@ static const struct state_field fields_deployment[] = {
 	TIME(deployment, listed_ms),
 	TIME(deployment, complete_ms),
 	BOOL(deployment, past_told),
+	RECORD(deployment, problem_log, problem_log),
 	POINTERS(deployment, groups, group_count, group_cap, group),
 	NOT_SAVED("member_ids member_count member_cap", "the nodes say whose they are"),
 	BOOL(deployment, full),

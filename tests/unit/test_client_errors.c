@@ -163,7 +163,7 @@ static void two_looks_are_enough_at_the_start(void **state)
 	counts(&w, 21001, "WRONGPASS", 509);
 	refuses(&w, 21001, ASK_ACL_LOG);
 	assert_told(&w, "master 21001 refused 9 logins in 1 s: a client has a wrong password",
-		    "ACL LOG there names the client");
+		    "see ACL LOG there, which names the client");
 	logs(&w, "auth", "AUTH", "default");
 	assert_string_equal(line_of(&w).todo, "correct the password of a client at 10.0.0.7");
 	world_end(&w);

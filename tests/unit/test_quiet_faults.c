@@ -24,6 +24,55 @@ static void a_file_that_cannot_be_rewritten(void **state)
 	world_end(&w);
 }
 
+static void rewrites_end_with(struct world *w, const char *status)
+{
+	char lines[80];
+
+	snprintf(lines, sizeof(lines), "aof_enabled:1\r\naof_last_bgrewrite_status:%s\r\n", status);
+	master_adds(w, lines);
+	tick(w, 1000);
+}
+
+static void a_lasting_problem_is_in_the_log(void **state)
+{
+	struct world w = listed_world();
+	const struct event *e;
+
+	(void)state;
+	rewrites_end_with(&w, "err");
+	rewrites_end_with(&w, "ok");
+	assert_int_equal(count_events(&w, EVENT_PROBLEM, &e), 0);
+	for (int i = 0; i < 6; i++)
+		rewrites_end_with(&w, "err");
+	assert_int_equal(count_events(&w, EVENT_PROBLEM, &e), 1);
+	assert_has(e->detail, "master 127.0.0.1:21001 cannot rewrite its append-only file");
+	/* Silence is no cure. */
+	link_state(&w, id_at(&w, 21001), LINK_SILENT, "no reply");
+	tick(&w, 5000);
+	link_up(&w, 21001);
+	rewrites_end_with(&w, "err");
+	assert_int_equal(count_events(&w, EVENT_PROBLEM_OVER, &e), 0);
+	for (int i = 0; i < 3; i++)
+		rewrites_end_with(&w, "ok");
+	assert_int_equal(count_events(&w, EVENT_PROBLEM_OVER, &e), 1);
+	assert_string_equal(e->detail, "rewrite-fails is over after 11 s");
+	assert_int_equal(count_events(&w, EVENT_PROBLEM, &e), 1);
+	world_end(&w);
+}
+
+static void a_full_disk_is_why_no_failover_comes(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	replica_adds(&w, "rdb_last_bgsave_status:err\r\n");
+	for (int port = 26001; port <= 26003; port++)
+		replicas(&w, port, 21002, SFLAG_S_DOWN, 21003, SFLAG_S_DOWN);
+	assert_has(line_of(&w).text, "no automatic failover: 21002 cannot write to its disk");
+	assert_string_equal(line_of(&w).todo, "make room on the disk of 21002");
+	world_end(&w);
+}
+
 static void memory_that_clients_take(void **state)
 {
 	struct world w = listed_world();
@@ -198,6 +247,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(a_file_that_cannot_be_rewritten),
+	    cmocka_unit_test(a_lasting_problem_is_in_the_log),
+	    cmocka_unit_test(a_full_disk_is_why_no_failover_comes),
 	    cmocka_unit_test(memory_that_clients_take),
 	    cmocka_unit_test(a_replica_that_evicts),
 	    cmocka_unit_test(restarts_are_counted),
