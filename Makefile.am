@@ -181,9 +181,12 @@ libmodel_a_SOURCES = \
 	src/model/hot_shard.c src/model/hot_shard.h \
 	src/model/load_past.c src/model/load_past.h \
 	src/model/stops.c src/model/stops.h \
-	src/model/load.c src/model/load.h \
+	src/model/load.c src/model/load.h src/model/load_facts.h \
+	src/model/load_commands.c src/model/load_commands.h src/model/load_uses.c \
+	src/model/load_log.c src/model/load_log.h \
 	src/model/problem_kinds_slow.h \
 	src/model/slow.c src/model/slow.h src/model/slow_events.c src/model/slow_words.c \
+	src/model/slow_causes.c src/model/slow_causes.h src/model/slow_rules.c src/model/slow_rules.h \
 	src/model/sync.c src/model/sync.h \
 	src/model/takeover.c src/model/takeover.h \
 	src/model/trouble.c src/model/trouble.h \
@@ -207,6 +210,7 @@ libredis_a_SOURCES = \
 	src/redis/migrations.c src/redis/migrations.h \
 	src/redis/slot_stats.c src/redis/slot_stats.h \
 	src/redis/command_stats.c src/redis/command_stats.h \
+	src/redis/slow_log.c src/redis/slow_log.h \
 	src/redis/parse.c src/redis/parse.h \
 	src/redis/reply.c src/redis/reply.h \
 	src/redis/sentinel.c src/redis/sentinel.h \
@@ -253,6 +257,7 @@ libnet_a_SOURCES = \
 	src/net/link_own.c \
 	src/net/watch_applications.c \
 	src/net/watch_culprits.c \
+	src/net/watch_load.c \
 	src/net/watch_starter.c
 libnet_a_CFLAGS = $(AM_CFLAGS) $(OPENSSL_CFLAGS)
 
@@ -691,6 +696,7 @@ UNIT_TESTS = \
 	tests/unit/test_successor_moves \
 	tests/unit/test_load_past \
 	tests/unit/test_slow \
+	tests/unit/test_slow_log \
 	tests/unit/test_surges \
 	tests/unit/test_svg \
 	tests/unit/test_sync \

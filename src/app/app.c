@@ -82,6 +82,12 @@ void app_want_slot_stats(struct app *app, uint32_t deployment_id)
 		watch_want_slot_stats(app->watch, deployment_id);
 }
 
+void app_want_load(struct app *app, uint32_t node_id)
+{
+	if (app->watch != NULL)
+		watch_want_load(app->watch, node_id);
+}
+
 void app_set_interval(struct app *app, int64_t interval_ms)
 {
 	/* A recording was made at the interval that it was made at. */

@@ -139,6 +139,8 @@ void app_set_interval(struct app *app, int64_t interval_ms);
 void app_want_slot_stats(struct app *app, uint32_t deployment_id);
 /* Somebody looks at the clients of that node: to be said again each second. on_request: list them now, however many. */
 void app_want_clients(struct app *app, uint32_t node_id, bool on_request);
+/* A screen shows the load of that master: called with each frame. */
+void app_want_load(struct app *app, uint32_t node_id);
 void app_quit(struct app *app);
 /* The probe of a deployment. False with the reason in err. */
 bool app_probe(struct app *app, uint32_t deployment_id, bool on, struct buf *err);

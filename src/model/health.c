@@ -148,7 +148,7 @@ static void find_own_word(const struct model *m, const struct group *g, const st
 		problem_add(list, PROBLEM_LATE, n, n->link.last_reply_ms);
 	find_cluster_refusal(m, n, is_master, list);
 	struct problem slow;
-	if (is_master && slow_problem(n, &slow))
+	if (is_master && slow_find(m, n, now_ms, &slow))
 		problem_take(list, &slow);
 	if (is_master && hot_shard_problem(n, &slow))
 		problem_take(list, &slow);

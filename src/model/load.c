@@ -7,7 +7,8 @@
 
 #define SPAN_MS     1750 /* two polls, also where the first was answered a little late */
 #define QUICKEST_MS 300000
-#define STOP_MS     1000
+#define DELAY_MS    50
+#define DETAIL_MS   600000
 
 /* When commandstats are asked for. */
 #define LATE_MS       100
@@ -15,14 +16,35 @@
 #define BUSY_AGAIN_MS 5000
 #define CALM_AGAIN_MS 60000
 
-#define LONG_CALL_US  10000
-#define LONG_CALLS_US 100000 /* in all */
-#define STOP_PERCENT  70     /* a command that ran for so much of a stop was its cause */
+#define FORK_MS    200
+#define FORK_BYTES 100000000 /* the fork of a smaller server is only slow on a busy machine */
+#define SWAP_BYTES 100000000
+
+static void free_detail(struct load *l)
+{
+	if (!l->detail)
+		return;
+	free(l->detail->recent.items);
+	free(l->detail->past.items);
+	free(l->detail->slow_log.calls);
+	free(l->detail->large_replies.calls);
+	free(l->detail);
+	l->detail = NULL;
+}
+
+struct load_detail *load_need_detail(struct load *l, int64_t now_ms)
+{
+	if (!l->detail)
+		l->detail = mem_alloc(sizeof(*l->detail));
+	l->detail->needed_ms = now_ms;
+	return l->detail;
+}
 
 void load_free(struct load *l)
 {
 	if (!l)
 		return;
+	free_detail(l);
 	free(l->spans);
 	free(l->commands);
 	free(l);
@@ -30,10 +52,23 @@ void load_free(struct load *l)
 
 int64_t load_busy_ms(const struct load_span *s)
 {
-	return s->grown[LOAD_BUSY_MS] > 0 ? s->grown[LOAD_BUSY_MS] : s->grown[LOAD_CPU_MS];
+	if (s->grown[LOAD_BUSY_MS] > 0)
+		return s->grown[LOAD_BUSY_MS];
+	return s->grown[LOAD_COMMANDS_MS] > s->grown[LOAD_CPU_MS] ? s->grown[LOAD_COMMANDS_MS]
+								  : s->grown[LOAD_CPU_MS];
 }
 
-static int64_t bounded(int64_t figure)
+int64_t load_way_ms(const struct load *l)
+{
+	return l->quickest_ms < l->was_quickest_ms ? l->quickest_ms : l->was_quickest_ms;
+}
+
+struct load_span *load_open_span(const struct load *l)
+{
+	return l->unjudged && l->span_count > 0 ? &l->spans[l->span_count - 1] : NULL;
+}
+
+int64_t load_bounded(int64_t figure)
 {
 	return figure < 0 ? 0 : figure < LOAD_FIGURE_MAX ? figure : LOAD_FIGURE_MAX;
 }
@@ -42,12 +77,24 @@ static int64_t bounded(int64_t figure)
 
 static void note_late(struct load *l, int64_t late_ms, int64_t now_ms)
 {
-	late_ms = bounded(late_ms);
+	late_ms = load_bounded(late_ms);
 	if (late_ms > l->late_ms)
 		l->late_ms = late_ms;
-	if (late_ms >= STOP_MS && !l->stop.is_open)
+	if (late_ms >= LOAD_STOP_MS && !l->stop.is_open)
 		l->stop =
 		    (struct load_stop){.from_ms = now_ms - late_ms, .ms = late_ms, .is_open = true};
+}
+
+static void note_delay(struct load *l, int64_t ms, int64_t now_ms)
+{
+	if (ms < load_way_ms(l) + DELAY_MS || ms < 2 * load_way_ms(l)) {
+		l->delayed_ms = l->delay_ms = 0;
+		return;
+	}
+	if (l->delayed_ms == 0 || ms < l->delay_ms)
+		l->delay_ms = ms;
+	if (l->delayed_ms == 0)
+		l->delayed_ms = now_ms;
 }
 
 /* A far server is not slow: only what an answer takes beyond the quickest one counts. */
@@ -60,7 +107,10 @@ static void note_round_trip(struct load *l, int64_t ms, int64_t now_ms)
 	}
 	if (ms < l->quickest_ms)
 		l->quickest_ms = ms;
-	ms -= l->quickest_ms < l->was_quickest_ms ? l->quickest_ms : l->was_quickest_ms;
+	note_delay(l, ms, now_ms);
+	ms -= load_way_ms(l);
+	l->late_sum_ms = load_bounded(l->late_sum_ms + ms);
+	l->answers = load_bounded(l->answers + 1);
 	note_late(l, ms, now_ms);
 }
 
@@ -70,7 +120,7 @@ static void note_timeout(struct load *l, const struct observation *obs, int64_t 
 		l->owed_ms = obs->sent_ms;
 	if (obs->question != ASK_INFO)
 		return;
-	l->timeouts = bounded(l->timeouts + 1);
+	l->timeouts = load_bounded(l->timeouts + 1);
 	l->timeout_ms = now_ms;
 	l->overdue |= l->timeouts > 1;
 }
@@ -121,7 +171,9 @@ static void read_counters(const struct info_facts *f, int64_t out[static LOAD_CO
 						    [LOAD_LATE_FSYNCS] = f->late_fsyncs,
 						    [LOAD_EVICTED] = f->evicted_keys,
 						    [LOAD_EXPIRED] = f->expired_keys,
-						    [LOAD_EXPIRY_MS] = f->expiry_ms};
+						    [LOAD_EXPIRY_MS] = f->expiry_ms,
+						    [LOAD_SENT_BYTES] = f->net_output_bytes,
+						    [LOAD_STREAM_BYTES] = f->master_repl_offset};
 
 	for (size_t i = 0; i < LOAD_COUNTER_COUNT; i++)
 		out[i] = counts[i] > 0 && counts[i] < INT64_C(1) << 53 ? counts[i] : 0;
@@ -143,8 +195,34 @@ static void begin_span(struct load *l, const struct info_facts *f, int64_t now_m
 {
 	read_counters(f, l->counts);
 	l->counted_ms = now_ms;
-	l->late_ms = 0;
+	l->late_ms = l->late_sum_ms = l->answers = 0;
 	l->overdue = false;
+}
+
+static bool serves_full_sync(const struct info_facts *f)
+{
+	for (size_t i = 0; i < f->replica_count; i++)
+		if (strcmp(f->replicas[i].state, "online") != 0)
+			return true;
+	return false;
+}
+
+/* mem_fragmentation_bytes is the resident memory less the used one. */
+static int64_t swapped_bytes(const struct info_facts *f)
+{
+	int64_t bytes = f->fragmentation_bytes != FACT_UNKNOWN ? -f->fragmentation_bytes : 0;
+
+	return bytes >= SWAP_BYTES && bytes >= f->used_memory_bytes / 10 ? load_bounded(bytes) : 0;
+}
+
+/* Older recordings do not have the count of bytes. */
+static int64_t sent_to_clients(const struct load *l, const struct load_span *s, size_t replicas)
+{
+	if (l->counts[LOAD_SENT_BYTES] == 0)
+		return 0;
+	return load_bounded(s->grown[LOAD_SENT_BYTES] -
+			    s->grown[LOAD_STREAM_BYTES] *
+				(int64_t)(replicas < 1000 ? replicas : 1000));
 }
 
 /* A counter that fell (CONFIG RESETSTAT) has not grown. */
@@ -153,8 +231,11 @@ static const struct load_span *end_span(const struct model *m, struct load *l,
 {
 	int64_t now_ms = model_now_ms(m);
 	struct load_span s = {.from_ms = l->counted_ms,
-			      .ms = bounded(now_ms - l->counted_ms),
+			      .ms = load_bounded(now_ms - l->counted_ms),
 			      .late_ms = l->late_ms,
+			      .mean_late_ms = l->answers > 0 ? l->late_sum_ms / l->answers : 0,
+			      .swapped_bytes = swapped_bytes(f),
+			      .syncs = serves_full_sync(f),
 			      .overdue = l->overdue,
 			      .crowded = model_node_count(m) > LOAD_MANY_NODES,
 			      .appends = f->aof_enabled == 1,
@@ -162,9 +243,11 @@ static const struct load_span *end_span(const struct model *m, struct load *l,
 
 	read_counters(f, s.grown);
 	for (size_t i = 0; i < LOAD_COUNTER_COUNT; i++)
-		s.grown[i] = bounded(s.grown[i] - l->counts[i]);
+		s.grown[i] = load_bounded(s.grown[i] - l->counts[i]);
 	if (s.grown[LOAD_FORKS] > 0)
-		s.fork_ms = bounded(f->fork_us / 1000);
+		s.fork_ms = load_bounded(f->fork_us / 1000);
+	s.fork_stopped = s.fork_ms >= FORK_MS && f->used_memory_bytes >= FORK_BYTES;
+	s.grown[LOAD_SENT_BYTES] = sent_to_clients(l, &s, f->replica_count);
 	load_drop_spans(l, l->span_count == LOAD_SPANS_MAX);
 	l->spans = mem_realloc(l->spans, (l->span_count + 1) * sizeof(*l->spans));
 	l->spans[l->span_count++] = s;
@@ -192,7 +275,7 @@ static void begin(const struct model *m, const struct observation *obs, struct n
 
 	memcpy(l->run_id, n->run_id, sizeof(l->run_id));
 	l->first_ms = l->quickest_from_ms = now_ms;
-	l->quickest_ms = l->was_quickest_ms = bounded(obs->rtt_us / 1000);
+	l->quickest_ms = l->was_quickest_ms = load_bounded(obs->rtt_us / 1000);
 	l->asked_ms = now_ms - (int64_t)n->id * 1000 % CALM_AGAIN_MS;
 	l->commands_due = model_node_count(m) <= LOAD_MANY_NODES;
 	begin_span(l, &n->info, now_ms);
@@ -209,95 +292,10 @@ void load_info(const struct model *m, const struct observation *obs, struct node
 	}
 	if (obs->rtt_us >= 0)
 		note_round_trip(l, obs->rtt_us / 1000, now_ms);
-	if (now_ms - l->counted_ms >= SPAN_MS)
+	if (l->detail && now_ms - l->detail->needed_ms > DETAIL_MS)
+		free_detail(l);
+	if (now_ms - l->counted_ms >= SPAN_MS ||
+	    (l->late_ms >= LOAD_HELD_MS && now_ms > l->counted_ms))
 		l->commands_due |= wants_commands(m, l, end_span(m, l, &n->info));
 	l->commands_due |= l->stop.is_open;
-}
-
-/* --- commands ------------------------------------------------------------------------------------ */
-
-static struct command_stat growth_of(const struct load *l, const struct command_stat *now)
-{
-	struct command_stat grown = *now;
-
-	for (size_t i = 0; i < l->command_count; i++)
-		if (strcmp(l->commands[i].name, now->name) == 0) {
-			grown.calls -= l->commands[i].calls;
-			grown.us -= l->commands[i].us;
-			break;
-		}
-	grown.calls = bounded(grown.calls);
-	grown.us = grown.calls > 0 ? bounded(grown.us) : 0;
-	return grown;
-}
-
-static bool has_long_calls(const struct command_stat *c)
-{
-	return c->us >= LONG_CALLS_US && c->us >= c->calls * LONG_CALL_US;
-}
-
-/* Long calls let clients wait, many short ones do not. A script's time includes that of its commands. */
-static struct command_stat heaviest(const struct load *l, const struct commands_facts *f)
-{
-	struct command_stat most = {0};
-
-	for (size_t i = 0; i < f->count; i++) {
-		struct command_stat c = growth_of(l, &f->items[i]);
-
-		if (c.us * (has_long_calls(&c) ? 3 : 1) > most.us * (has_long_calls(&most) ? 3 : 1))
-			most = c;
-	}
-	return most;
-}
-
-static void explain_stop(struct load_stop *stop, const struct command_stat *c, int64_t interval_ms)
-{
-	int64_t ms = c->us / 1000;
-
-	if (!has_long_calls(c) || ms * 100 < stop->ms * STOP_PERCENT)
-		return;
-	memcpy(stop->command, c->name, sizeof(stop->command));
-	/* It began before our question was sent. */
-	if (c->calls == 1 && ms <= stop->ms + interval_ms)
-		stop->ms = ms;
-}
-
-static void explain_span(struct load_span *s, const struct command_stat *c, int64_t measured_ms)
-{
-	if (measured_ms <= 0 || measured_ms > 2 * s->ms + SPAN_MS)
-		return;
-	s->measured_ms = bounded(measured_ms);
-	s->command_ms = c->us / 1000 < measured_ms ? c->us / 1000 : s->measured_ms;
-	s->calls = c->calls;
-	memcpy(s->command, c->name, sizeof(s->command));
-}
-
-static void keep_commands(struct load *l, const struct commands_facts *f)
-{
-	free(l->commands);
-	l->commands = f->count > 0 ? mem_alloc(f->count * sizeof(*l->commands)) : NULL;
-	l->command_count = f->count;
-	for (size_t i = 0; i < f->count; i++)
-		l->commands[i] = f->items[i];
-}
-
-void load_commands(const struct model *m, const struct observation *obs, struct node *n)
-{
-	struct load *l = n->load;
-	int64_t now_ms = model_now_ms(m);
-	struct command_stat most;
-
-	if (!l)
-		return;
-	most = heaviest(l, obs->u.commands);
-	/* The first ones count from the server's start: a reason to look again, and no more. */
-	l->had_long_calls =
-	    has_long_calls(&most) && (l->commands_ms != 0 || most.us >= STOP_MS * 1000);
-	if (l->commands_ms != 0 && l->stop.is_open)
-		explain_stop(&l->stop, &most, model_late_after(m));
-	if (l->commands_ms != 0 && l->unjudged && l->span_count > 0)
-		explain_span(&l->spans[l->span_count - 1], &most, now_ms - l->commands_ms);
-	l->stop.is_open = false;
-	l->commands_ms = now_ms;
-	keep_commands(l, obs->u.commands);
 }

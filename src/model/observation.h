@@ -43,7 +43,9 @@ struct applications_facts; /* model/clients.h */
 	X(ASK_CERTIFICATE, "certificate")               /* what a TLS handshake showed */ \
 	X(ASK_COMMANDS, "info commandstats")            /* which command takes a master's time? */ \
 	X(ASK_APPLICATIONS, "client list, by application") /* with an arg: only those that run MONITOR */ \
-	X(ASK_FUNCTION, "function stats, picked")       /* which function blocks it? */
+	X(ASK_FUNCTION, "function stats, picked")       /* which function blocks it? */ \
+	X(ASK_SLOW_LOG, "slowlog get, stripped")        /* which call, and whose? */ \
+	X(ASK_LARGE_REPLIES, "commandlog get, stripped") /* who gets large replies? */
 
 enum question {
 #define X(id, name) id,
@@ -173,6 +175,7 @@ struct observation {
 		int64_t slot_keys;
 		const struct slot_stats_facts *slot_stats;
 		const struct commands_facts *commands;
+		const struct slow_log_facts *slow_log;
 		const struct kept_facts *kept;
 		const struct culprits_facts *culprits;
 		const struct applications_facts *applications;

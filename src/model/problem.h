@@ -12,6 +12,9 @@ enum ready { READY_YES, READY_UNKNOWN, READY_DOUBTFUL, READY_NO };
 /* A key of the screen that helps; other outputs say what it does. */
 enum headline_key { HEADLINE_NO_KEY, HEADLINE_FAILOVER, HEADLINE_ACTIONS };
 
+/* Whether a problem is a cause on the screen Load, and what a failover to another host does to it. */
+enum load_cause { LOAD_NO_CAUSE, LOAD_FOLLOWS, LOAD_STAYS };
+
 enum problem_kind {
 	PROBLEM_NONE,
 #define PROBLEM(id, ...) PROBLEM_##id,
@@ -38,6 +41,8 @@ struct problem_row {
 	const char *todo;
 	enum headline_key key;
 	const char *key_does;
+	enum load_cause load;
+	const char *cause, *detail; /* as such a cause: in a few words, and with its figures */
 };
 
 struct problem {
@@ -47,6 +52,7 @@ struct problem {
 	enum ready ready;
 	bool of_master; /* it does not answer us, and is a master: clients may be without one */
 	uint8_t what;   /* the kind knows its meaning */
+	uint8_t share;  /* of a master's time that it explains, in percent; 0: not known */
 	uint32_t deployment_id, group_id, node_id, other_id; /* 0: none */
 	int64_t since_ms;                                    /* 0: nobody knows */
 	int64_t count, of, needed; /* the kind's words say what is counted; FACT_UNKNOWN */

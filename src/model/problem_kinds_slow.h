@@ -1,50 +1,133 @@
-/* The rows of problem_kinds.h for a master that answers, and lets its clients wait: one for each cause of slow.c.
+/* The rows of problem_kinds.h for a master that answers, and lets its clients wait: one for each cause.
  *
- * {count} is the cause's share of the time in percent, {of} the share on a CPU; slow_words.c writes {command}, {rate},
- * {wait} and {lasted}. */
+ * {count} is the share of the time in percent, of a command or of forks, else of all work; {of} is the share on a CPU.
+ * slow_words.c writes the other words. */
 
-#define WAITS "[; clients wait up to {wait}]"
+#define WAITS    "[; clients wait up to {wait}]"
+#define BY       "[ by {sender}]"
+#define BY_WHOLE "[ by {name} ({addr})| by {addr}| by {sender}]"
+#define OF_KEY   "{command} of [a {key} key|one key]"
+#define STOP_THEM                                                                                  \
+	"[stop {name}[{in full} ({addr})]|stop the {command} client[{in full}[ at {addr}|, which " \
+	"SLOWLOG GET there names]]]"
 
-/* cause: after "is slow", where "it" is the server; told: the same for line 2; briefly: for 80 columns, in one clause. */
-#define SLOW(id, row_name, cause, told, briefly, advice)                                           \
+/* is: after "is slow", where "it" is the server; told: the same for line 2; briefly: for 80 columns, in one clause. */
+#define SLOW(id, row_name, is, told, briefly, advice, ...)                                         \
 	NODE_PROBLEM(SLOW_##id, .name = "slow-" row_name, .event = EVENT_SLOW, .state = "SLOW",    \
 		     .alert = TROUBLE_SLOW, .health = HEALTH_CRITICAL, .hurts = true,              \
-		     .words = "is slow{for}: " cause WAITS "[; {todo}]",                           \
+		     .words = "is slow{for}: " is WAITS "[; {todo}]",                              \
 		     .line = "[for {lasted}: ]" told WAITS, .brief = briefly "[  for {lasted}]",   \
-		     .todo = (advice))
+		     .todo = (advice), __VA_ARGS__)
 
-SLOW(COMMAND, "command", "{command} takes {count} % of its time",
-     "{command} blocks {node} {count} % of the time", "{command} blocks {node}[ up to {wait}]",
-     "stop the {command} client[{in full}, which SLOWLOG GET there names]")
+SLOW(COMMAND, "command", "{command}" BY " takes {count} % of its time",
+     "{command}" BY " blocks {node} {count} % of the time",
+     "{command}[ by {name}] blocks {node}[ up to {wait}]",
+     STOP_THEM "[{in full}; in its code {instead} instead of {command}]", .load = LOAD_FOLLOWS,
+     .cause = "{command}" BY,
+     .detail = "{command}" BY_WHOLE ": {count} % of the time[, up to {call} a call]")
+SLOW(BIG_KEY, "big-key", OF_KEY BY " takes {count} % of its time",
+     OF_KEY BY " blocks {node} {count} % of the time", OF_KEY " blocks {node}",
+     "[stop {name}[{in full} ({addr}), or split that key]|split that key[{in full}, or stop the "
+     "client at {addr}]]"
+     "[{in full}; {instead} instead of {command}]",
+     .load = LOAD_FOLLOWS, .cause = OF_KEY BY,
+     .detail = OF_KEY BY_WHOLE ": {count} % of the time[, up to {call} a call]")
 SLOW(FSYNC, "fsync", "its disk cannot keep up, an fsync takes over 2 s",
      "the disk of {node} cannot keep up, an fsync takes over 2 s",
-     "the disk of {node} cannot keep up", "check its disk[{in full}, and what else writes to it]")
+     "the disk of {node} cannot keep up", "check its disk[{in full}, and what else writes to it]",
+     .load = LOAD_STAYS, .cause = "its disk",
+     .detail = "slow disk: an fsync of {node} takes over 2 s[, and stops it for up to {wait}]")
 SLOW(DISK, "disk", "it waits for its disk {count} % of the time",
      "{node} waits for its disk {count} % of the time", "{node} waits for its disk",
-     "check its disk[{in full}, and appendfsync]")
-SLOW(FORK, "fork", "forks for saves or resyncs take {count} % of its time",
-     "forks for saves or resyncs stop {node} {count} % of the time",
-     "forks stop {node}[ up to {wait}]", "save less often[{in full}, or on a replica]")
+     "check its disk[{in full}, and appendfsync]", .load = LOAD_STAYS, .cause = "its disk",
+     .detail = "slow disk: {node} waits for it {count} % of the time")
+SLOW(FORK, "fork", "forks for saves take {count} % of its time",
+     "forks for saves stop {node} {count} % of the time", "each save stops {node}[ up to {wait}]",
+     "save less often[{in full}, or on a replica]", .load = LOAD_STAYS, .cause = "its saves",
+     .detail = "saving: forks stop {node} {count} % of the time[, for up to {wait} each]")
 SLOW(EVICTION, "eviction", "it evicts {rate} keys/s to get below maxmemory",
      "{node} evicts {rate} keys/s to get below maxmemory", "{node} evicts {rate} keys/s",
-     "raise maxmemory")
+     "raise maxmemory[{in full}; lower it in small steps only]", .load = LOAD_FOLLOWS,
+     .cause = "eviction",
+     .detail = "full memory: {node} evicts {rate} keys/s, and is {count} % busy")
 SLOW(EXPIRY, "expiry", "{rate} keys expire each second", "{rate} keys expire each second on {node}",
-     "{rate} keys/s expire on {node}", "spread expiry times[{in full}; this wave ends by itself]")
+     "{rate} keys/s expire on {node}", "spread expiry times[{in full}; this wave ends by itself]",
+     .load = LOAD_FOLLOWS, .cause = "expiry",
+     .detail = "expiry: {rate} keys expire each second, and {node} is {count} % busy")
 SLOW(CONNECTIONS, "connections", "{rate} new connections/s keep it {count} % busy",
      "{rate} new connections/s keep {node} {count} % busy", "{node} gets {rate} new connections/s",
-     "use a pool[{in full} of connections in the clients]")
+     "use a pool[{in full} of connections in the clients]", .load = LOAD_FOLLOWS,
+     .cause = "new connections",
+     .detail = "new connections: {rate} a second keep {node} {count} % busy")
+SLOW(REPLIES, "replies", "it sends {speed}[, up to {reply} a reply][ to {sender}]",
+     "{node} sends {speed}[, up to {reply} a reply][ to {sender}], and is {count} % busy",
+     "{node} sends {speed}[ to {name}| in big replies]",
+     "[stop {name}[{in full} ({addr}), or let it read less]|let clients read less[{in full}: "
+     "smaller values, or from replicas]]",
+     .load = LOAD_FOLLOWS, .cause = "big replies[ to {sender}]",
+     .detail =
+	 "big replies[ to {sender}]: {speed}[, up to {reply} each][, for {command} of a {key} key]")
+SLOW(SYNC, "full-sync", "it sends all its data to [{taker}|a replica]",
+     "{node} sends all its data to [{taker}|a replica]",
+     "{node} sends all its data to [{taker}|a replica]",
+     "wait[{in full} for the end of the resync]", .load = LOAD_STAYS, .cause = "a full resync",
+     .detail =
+	 "full resync: {node} sends all its data to [{taker}|a replica], and is {count} % busy")
+SLOW(
+    SWAP, "swap", "{swapped} of its memory are likely swapped out",
+    "{swapped} of {node} are likely swapped out", "{node} likely swaps {swapped}",
+    "free memory on its host[{in full}, or fail over; a restart needs the same memory]",
+    .load = LOAD_STAYS, .cause = "swap",
+    .detail = "likely swap: {swapped} of {node} are not in memory; busy {count} %, on a CPU {of} %")
 SLOW(HOST, "host", "busy {count} % of the time, but on a CPU for only {of} %",
      "{node} is busy {count} % of the time, but on a CPU for only {of} %",
-     "{node} is held up[ by up to {wait}]", "check its host[{in full}: CPU, swap, disk]")
+     "{node} gets too little CPU time", "check its host[{in full}: other processes, a CPU limit]",
+     .load = LOAD_STAYS, .cause = "a host short of CPU",
+     .detail = "host short of CPU: {node} was busy for {count} % of the time, and ran for {of} %")
 SLOW(BUSY, "busy", "busy {count} % of the time, with long stops",
      "{node} is busy {count} % of the time, with long stops",
-     "{node} is busy[ and up to {wait} late]", "look at SLOWLOG GET[{in full} there]")
+     "{node} is busy[ and up to {wait} late]", "look at SLOWLOG GET[{in full} there]",
+     .load = LOAD_FOLLOWS, .cause = "its work",
+     .detail =
+	 "{node} is busy {count} % of the time, with long stops; no single command explains it")
 SLOW(LIMIT, "limit", "at its limit, {count} % busy with {rate} commands/s",
      "{node} is at its limit, {count} % busy with {rate} commands/s", "{node} is at its limit",
-     "take load off it[{in full}: read from replicas, add a shard]")
+     "take load off it[{in full}: read from replicas, add a shard]", .load = LOAD_FOLLOWS,
+     .cause = "too many commands",
+     .detail = "too many commands: {rate} a second keep {node} {count} % busy")
 SLOW(STOPS, "stops", "it answers late again and again", "{node} answers late again and again",
      "{node} answers[ up to {wait}] late",
-     "check its host[{in full}, the network to it, and SLOWLOG GET]")
+     "check its host[{in full}, the network to it, and SLOWLOG GET]", .load = LOAD_STAYS,
+     .cause = "its host or the network",
+     .detail = "{node} answers[ up to {wait}] late, and has little to do")
 
+/* An answer is overdue, and what the master did before points to a cause. */
+#define STILL(id, row_name, suspect, advice)                                                       \
+	NODE_PROBLEM(SLOW_##id, .name = "slow-" row_name, .state = "SLOW", .alert = TROUBLE_SLOW,  \
+		     .health = HEALTH_WARNING, .hurts = true, .load = LOAD_FOLLOWS,                \
+		     .words = "stands still{for}, likely " suspect "[; {todo}]",                   \
+		     .line = "{node} stands still{for}, likely " suspect, .cause = (suspect),      \
+		     .todo = (advice))
+
+STILL(AGAIN, "again", "{command}[ by {name}]", STOP_THEM)
+STILL(SCRIPT, "script", "a script",
+      "wait[{in full}: it can be stopped once the server answers BUSY]")
+
+NODE_PROBLEM(
+    SLOW_NETWORK, .name = "slow-network", .health = HEALTH_WARNING, .hurts = true,
+    .load = LOAD_STAYS, .cause = "the network",
+    .words =
+	"answers after {way}{for}, though it is {count} % busy: the network[ {or disk}][; {todo}]",
+    .line = "[for {lasted}: ]the network to {node}[ {or disk}] takes {way}; the server is only "
+	    "{count} % busy",
+    .brief = "the network to {node}[ {or disk}] takes {way}",
+    .detail = "network[ {or disk}]: each answer takes {way}, and {node} is only {count} % busy",
+    .todo = "check the network[{in full}, any proxy, and that its host has a free CPU]")
+
+#undef STILL
 #undef SLOW
+#undef STOP_THEM
+#undef OF_KEY
+#undef BY_WHOLE
+#undef BY
 #undef WAITS

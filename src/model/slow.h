@@ -1,18 +1,28 @@
-/* Whether a master that answers lets its clients wait, and why: the rules of docs/slow.md, on the spans of load.h. */
+/* Whether a master that answers lets its clients wait, and why: the rules of slow_rules.h, over several spans. */
 #ifndef MODEL_SLOW_H
 #define MODEL_SLOW_H
 
-#include "model/load.h"
+#include "model/load_log.h"
 #include "model/problem_words.h"
+#include "model/slow_rules.h"
 
-/* Returns the cause that the span shows; PROBLEM_NONE: it is not slow. */
-enum problem_kind slow_cause(const struct load_span *s);
+/* A single stop is shown for so long: the next one may follow. */
+#define SLOW_STOP_SHOWN_MS 3000
+
 /* Adds up the spans. True if they are slow together, and enough of them each by itself. */
 bool slow_lasts(const struct load *l, struct load_span *sum);
-/* Writes the problem of a slow master; else returns false. */
+/* Writes the problem of a master that has been slow for some time; else returns false. */
 bool slow_problem(const struct node *n, struct problem *out);
-/* The longest that a client is known to have waited. */
-int64_t slow_wait_ms(const struct load_span *s);
+/* The same, or that of a stop which has just ended, of one that goes on, or of a network that has become slow. */
+bool slow_find(const struct model *m, const struct node *n, int64_t now_ms, struct problem *out);
+/* Writes one of the causes that n->load->told shows. */
+void slow_problem_by(const struct node *n, const struct slow_rule *rule, struct problem *out);
+/* Returns what likely keeps a master from answering, a command or "a script"; NULL: nothing is known. */
+const char *slow_suspect(const struct node *n, int64_t now_ms);
+/* Whose calls a problem of that kind is about. */
+void slow_blame(const struct node *n, enum problem_kind kind, struct blame *out);
+/* The longest stop that is known of what n->load->told shows. */
+int64_t slow_longest_ms(const struct node *n);
 /* A snapshot has seen signs, and needs more INFOs to tell. */
 bool slow_wants_look(const struct model *m, const struct node *n);
 

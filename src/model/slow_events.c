@@ -5,14 +5,16 @@
 #include "base/units.h"
 #include "model/failovers.h"
 #include "model/judged_private.h"
+#include "model/load_commands.h"
 #include "model/model_private.h"
-#include "model/slow.h"
+#include "model/slow_causes.h"
 
-#define OVER_MS    10000 /* without a slow span */
-#define STALE_MS   60000
-#define STOP_MS    2000
-#define FORK_MS    500
-#define FORK_BYTES 100000000 /* the fork of a smaller server is only slow on a busy machine */
+#define OVER_MS  10000 /* without a slow span */
+#define STALE_MS 60000
+#define STOP_MS  2000
+#define FORK_MS  500
+
+#define LOG_AGAIN_MS 5000
 
 static void say_slow(struct model *m, const struct node *n)
 {
@@ -26,18 +28,34 @@ static void say_slow(struct model *m, const struct node *n)
 	model_node_event(m, EVENT_SLOW, n, detail);
 }
 
+static void say_over(struct model *m, const struct node *n)
+{
+	const struct speech s = {.m = m, .now_ms = m->now_ms};
+	const struct load *l = n->load;
+	char detail[PROBLEM_TEXT_BYTES], cause[PROBLEM_TEXT_BYTES] = "";
+	char lasted[UNITS_BYTES], longest[UNITS_BYTES];
+	bool had_stops = l->longest_ms >= 100;
+	struct problem p;
+
+	if (slow_problem(n, &p))
+		slow_cause_name(&s, &p, cause, sizeof(cause));
+	text_format(detail, sizeof(detail), "after %s: %s%s%s",
+		    units_age(l->confirmed_ms - l->slow_ms, lasted), cause,
+		    had_stops ? ", longest stop " : "",
+		    had_stops ? units_duration(l->longest_ms, longest) : "");
+	model_node_event(m, EVENT_SLOW_OVER, n, detail);
+}
+
 static void end_slow(struct model *m, const struct node *n)
 {
 	struct load *l = n->load;
-	char detail[UNITS_BYTES + 8], lasted[UNITS_BYTES];
 
+	l->stopped_ms = 0;
 	if (l->slow_ms == 0)
 		return;
-	text_format(detail, sizeof(detail), "after %s",
-		    units_age(l->confirmed_ms - l->slow_ms, lasted));
+	say_over(m, n);
 	l->slow_ms = 0;
 	load_drop_spans(l, l->span_count);
-	model_node_event(m, EVENT_SLOW_OVER, n, detail);
 	m->changed |= TOPIC_HEALTH;
 }
 
@@ -64,34 +82,98 @@ static void drop_calm_spans(const struct model *m, struct load *l)
 	load_drop_spans(l, calm);
 }
 
-static void confirm(struct model *m, const struct node *n, const struct load_span *sum)
+/* run: the same calls in the slow log, or NULL. */
+static void confirm(struct model *m, const struct node *n, const struct load_span *sum,
+		    const struct logged_run *run)
 {
 	struct load *l = n->load;
 
 	l->told = *sum;
 	l->confirmed_ms = m->now_ms;
+	l->stopped_ms = 0;
 	m->changed |= TOPIC_HEALTH;
+	if (l->slow_ms == 0 || slow_longest_ms(n) > l->longest_ms)
+		l->longest_ms = slow_longest_ms(n);
 	if (l->slow_ms != 0)
 		return;
-	l->slow_ms = sum->from_ms;
+	l->slow_ms = run ? run->began_ms : sum->from_ms;
+	l->begin_is_logged = run && run->begin_is_logged;
 	say_slow(m, n);
 }
 
-static void judge(struct model *m, const struct node *n)
+static bool is_logged(const struct model *m, const struct load *l, struct logged_run *run)
+{
+	return load_logged_run(l, m->now_ms, run) && slow_by_command(&run->span);
+}
+
+/* The log shows long calls that the averages of commandstats hide, and those from before the first look. */
+static void take_command(struct load_span *s, const struct load_span *logged)
+{
+	if (s->ms == 0)
+		s->ms = logged->ms;
+	s->from_ms = logged->from_ms;
+	s->measured_ms = logged->measured_ms;
+	s->command_ms = logged->command_ms;
+	s->calls = logged->calls;
+	memcpy(s->command, logged->command, sizeof(s->command));
+}
+
+/* Returns whether the master is slow. `last` is its latest span, which may be empty. */
+static bool confirm_if_slow(struct model *m, const struct node *n, const struct load_span *last,
+			    bool log_is_new)
+{
+	struct logged_run run;
+	struct load_span sum;
+	bool logged = is_logged(m, n->load, &run);
+	bool lasts = slow_cause(last) != PROBLEM_NONE && slow_lasts(n->load, &sum);
+
+	if (!lasts && !(logged && log_is_new))
+		return false;
+	if (!lasts)
+		sum = *last;
+	if (logged && !(lasts && slow_by_command(&sum)))
+		take_command(&sum, &run.span);
+	confirm(m, n, &sum, logged && strcmp(sum.command, run.span.command) == 0 ? &run : NULL);
+	return true;
+}
+
+/* A single stop is shown at once and for a moment, without the events of a slow master. */
+static void keep_last(struct model *m, struct load *l, const struct load_span *last)
+{
+	if (slow_has_stop(last)) {
+		l->stopped_ms = m->now_ms;
+	} else if (l->stopped_ms == 0) {
+		l->told = *last;
+		return;
+	} else if (m->now_ms - l->stopped_ms < SLOW_STOP_SHOWN_MS) {
+		return;
+	} else {
+		l->stopped_ms = 0;
+	}
+	l->told = *last;
+	m->changed |= TOPIC_HEALTH;
+}
+
+static void judge(struct model *m, const struct node *n, bool log_is_new)
 {
 	struct load *l = n->load;
-	struct load_span last, sum;
+	struct load_span last;
 
-	if (!l->unjudged || l->span_count == 0)
+	if (!load_open_span(l)) {
+		last = l->told;
+		if (log_is_new && l->slow_ms == 0)
+			confirm_if_slow(m, n, &last, true);
 		return;
+	}
+	last = *load_open_span(l);
 	l->unjudged = false;
-	last = l->spans[l->span_count - 1];
 	drop_calm_spans(m, l);
-	if (slow_cause(&last) != PROBLEM_NONE && slow_lasts(l, &sum))
-		confirm(m, n, &sum);
-	else if (m->now_ms - l->confirmed_ms >= OVER_MS)
+	if (!confirm_if_slow(m, n, &last, log_is_new) && l->slow_ms != 0 &&
+	    m->now_ms - l->confirmed_ms >= OVER_MS)
 		end_slow(m, n);
-	if (last.fork_ms >= FORK_MS && n->info.used_memory_bytes >= FORK_BYTES)
+	if (l->slow_ms == 0)
+		keep_last(m, l, &last);
+	if (last.fork_stopped && last.fork_ms >= FORK_MS)
 		say_stop(m, n, last.fork_ms, "a fork, to save or resync");
 }
 
@@ -99,13 +181,66 @@ static void tell_stop(struct model *m, const struct node *n)
 {
 	struct load_stop *stop = &n->load->stop;
 
-	if (stop->is_told || stop->command[0] == '\0')
+	if (stop->is_told || stop->is_open || stop->ms == 0)
 		return;
 	stop->is_told = true;
+	if (stop->command[0] == '\0')
+		return;
 	failovers_note_stop(m, n);
 	if (stop->ms >= STOP_MS)
 		say_stop(m, n, stop->ms, stop->command);
 }
+
+/* --- when the logs are read ---------------------------------------------------------------------- */
+
+static void want_log(const struct model *m, struct load *l, enum question q, int64_t again_ms)
+{
+	struct load_detail *d;
+
+	if (!load_log_is_older(load_log_of(l, q), m->now_ms, again_ms))
+		return;
+	d = load_need_detail(l, m->now_ms);
+	(q == ASK_SLOW_LOG ? &d->slow_log : &d->large_replies)->is_due = true;
+}
+
+static bool may_hide_long_calls(const struct load_span *s)
+{
+	return s->late_ms >= 100 && slow_percent(s->command_ms, s->measured_ms) >= 25;
+}
+
+/* The slow log is read every 5 s while calls are long, and sooner until it has named who stops the master. */
+static void want_logs(const struct model *m, const struct node *n)
+{
+	struct load *l = n->load;
+	const struct load_span *s = load_open_span(l);
+
+	if (l->stop.is_open || (s && l->slow_ms == 0 && slow_by_command(s)))
+		want_log(m, l, ASK_SLOW_LOG, LOAD_STOP_MS);
+	else if ((l->had_long_calls && (s || l->told.ms == 0)) ||
+		 (s && (l->slow_ms != 0 || may_hide_long_calls(s))))
+		want_log(m, l, ASK_SLOW_LOG, LOG_AGAIN_MS);
+	if (s && n->info.valkey && slow_by_replies(s) && node_version_from(n, 8, 1))
+		want_log(m, l, ASK_LARGE_REPLIES, LOG_AGAIN_MS);
+}
+
+static bool waits_for_answers(const struct load *l)
+{
+	return l->commands_due || load_log_of(l, ASK_SLOW_LOG)->is_due ||
+	       load_log_of(l, ASK_LARGE_REPLIES)->is_due;
+}
+
+/* What was to be asked after the last INFO did not come. */
+static void stop_waiting(struct model *m, const struct node *n)
+{
+	struct load_detail *d = n->load->detail;
+
+	if (d)
+		d->slow_log.is_due = d->large_replies.is_due = false;
+	judge(m, n, false);
+	tell_stop(m, n);
+}
+
+/* --- observations -------------------------------------------------------------------------------- */
 
 static void forget(struct model *m, struct node *n)
 {
@@ -127,27 +262,39 @@ static void take_info(struct model *m, const struct observation *obs, struct nod
 		n->load->commands_due = true;
 		return;
 	}
-	if (n->load) /* the commandstats that it waited for did not come */
-		judge(m, n);
+	if (n->load)
+		stop_waiting(m, n);
 	if (leads)
 		load_info(m, obs, n);
 }
 
 void slow_note(struct model *m, const struct observation *obs)
 {
+	bool is_log = obs->question == ASK_SLOW_LOG || obs->question == ASK_LARGE_REPLIES;
+	bool is_answer = obs->answer == ANSWER_OK;
 	struct node *n;
 
-	if (obs->question != ASK_INFO && obs->question != ASK_COMMANDS)
+	if (obs->question != ASK_INFO && obs->question != ASK_COMMANDS && !is_log)
 		return;
 	n = node_get(m, obs->node_id);
 	if (!n || n->leads_to != 0)
 		return;
-	if (obs->answer == ANSWER_OK && obs->question == ASK_COMMANDS)
+	if (is_log)
+		load_log_answer(m, obs, n);
+	else if (is_answer && obs->question == ASK_COMMANDS)
 		load_commands(m, obs, n);
-	else if (obs->answer == ANSWER_OK && n->info_at_ms == m->now_ms)
+	else if (is_answer && n->info_at_ms == m->now_ms)
 		take_info(m, obs, n);
-	if (!n->load || n->load->commands_due)
+	if (!n->load)
 		return;
-	judge(m, n);
+	if (is_answer && obs->question != ASK_INFO)
+		m->changed |= TOPIC_VALUES;
+	if (is_answer && !is_log && n->info.role == ROLE_MASTER &&
+	    (n->load->commands_due || obs->question == ASK_COMMANDS))
+		want_logs(m, n);
+	if (waits_for_answers(n->load))
+		return;
+	if (n->info.role == ROLE_MASTER)
+		judge(m, n, is_answer && obs->question == ASK_SLOW_LOG);
 	tell_stop(m, n);
 }

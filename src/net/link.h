@@ -88,6 +88,7 @@ bool link_ask_argv(struct link *l, int argc, const char *const *argv, uint32_t t
  * callback of that name, and nothing can be asked any more. The next connection begins as any other. */
 void link_take_bytes(struct link *l);
 bool link_has_pending(const struct link *l, enum question q); /* the same question still unanswered */
+int64_t link_waits_ms(struct link *l); /* for the answer to its oldest request; 0: none was sent */
 /* Takes effect at the next connect. NULL: plain. */
 void link_set_tls(struct link *l, const struct tls_context *tls);
 void link_set_hostname(struct link *l, const char *hostname);

@@ -81,14 +81,15 @@ static void end_silence(struct link *l)
 }
 
 /* A reply after its time-out may be old by now, and is dropped. But a server that takes longer than that for one INFO
- * after the other would never be heard: from the second one on they count, and so do its commandstats. */
+ * after the other would never be heard: from the second one on they count, and so do its commandstats and slow log. */
 static bool is_wanted(struct link *l, const struct request *r)
 {
 	bool was_behind = l->behind;
 
 	if (r->question == ASK_INFO)
 		l->behind = r->expired;
-	return !r->expired || (was_behind && (r->question == ASK_INFO || r->question == ASK_COMMANDS));
+	return !r->expired || (was_behind && (r->question == ASK_INFO || r->question == ASK_COMMANDS ||
+					      r->question == ASK_SLOW_LOG));
 }
 
 static void take_reply(struct link *l, const struct reply *reply, int64_t now_us)

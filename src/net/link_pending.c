@@ -101,6 +101,11 @@ void link_stamp_requests(struct link *l)
 		link_arm(l, link_timeout_us(l));
 }
 
+int64_t link_waits_ms(struct link *l)
+{
+	return l->ring_count > l->unsent ? (clock_mono_us() - request_at(l, 0)->sent_us) / 1000 : 0;
+}
+
 /* A copy: callbacks may ask, and the ring may move. */
 struct request link_take_first(struct link *l)
 {

@@ -22,6 +22,8 @@ const struct poll polls[] = {
 	{ ASK_SLOT_STATS, POLL_IN_DOUBT, 1, false, "somebody looks at the map: a part of its slots, every 20 s" },
 	{ ASK_REWRITES, POLL_IN_DOUBT, 1, false, "INFO counts new errors: can it write down its role? Once a minute" },
 	{ ASK_COMMANDS, POLL_IN_DOUBT, 1, false, "a master is busy or late: with which command? Else once a minute" },
+	{ ASK_SLOW_LOG, POLL_IN_DOUBT, 5, false, "calls are long, or somebody looks at the load: whose are they?" },
+	{ ASK_LARGE_REPLIES, POLL_IN_DOUBT, 5, false, "a Valkey master is busy with large replies: whose are they?" },
 	{ ASK_PING, POLL_IN_DOUBT, 1, false, "refused like a write where a save failed" },
 	{ ASK_CLIENTS, POLL_IN_DOUBT, 1, false, "clients wait: for data, or because writes are paused?" },
 	{ ASK_CULPRITS, POLL_IN_DOUBT, 5, false, "a client writes to a replica, or does not read: which one?" },

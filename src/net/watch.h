@@ -74,6 +74,8 @@ void watch_ask_roles_soon(struct watch *w);
 void watch_want_clients(struct watch *w, uint32_t node_id, bool on_request);
 /* Keys and load of each slot of that cluster are looked at: to be asked for during the next seconds. */
 void watch_want_slot_stats(struct watch *w, uint32_t deployment_id);
+/* The load of that master is looked at: its commands and its slow log are asked for during the next seconds. */
+void watch_want_load(struct watch *w, uint32_t node_id);
 /* How a node is reached, in words: address, plain or TLS, as which user. No secrets. False: it has no
  * link. */
 bool watch_describe(const struct watch *w, uint32_t node_id, char *out, size_t size);

@@ -174,6 +174,8 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 			reply = watch_pick_culprits(w, q, reply, &picked);
 		if (q == ASK_APPLICATIONS)
 			reply = watch_pick_applications(e, reply, &picked);
+		if (q == ASK_SLOW_LOG || q == ASK_LARGE_REPLIES)
+			reply = watch_strip_log(e, reply, &picked);
 		obs.raw = reply;
 		parse_reply(w->parser, obs.again ? watch_own_line(reply, &picked) : reply, &obs);
 		before_apply(e, &obs);
@@ -209,7 +211,9 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 		watch_note_migrations(e, obs.answer);
 	if (q == ASK_SLOT_STATS)
 		watch_note_slot_stats(e, obs.answer);
-	if (q == ASK_CLIENTS || q == ASK_COMMANDS)
+	if (q == ASK_COMMANDS && obs.answer == ANSWER_OK)
+		watch_ask_logs(e);
+	if (q == ASK_CLIENTS || (q == ASK_COMMANDS && !(e->link && link_has_pending(e->link, ASK_SLOW_LOG))) || q == ASK_SLOW_LOG)
 		watch_look_twice(e);
 	if (q == ASK_SENTINEL_MASTERS && (first || (topics & TOPIC_TOPOLOGY)))
 		w->groups_now = true;
@@ -285,6 +289,7 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 	e->address = ADDRESS_OPEN;
 	memset(e->config_ms, 0, sizeof(e->config_ms));
 	watch_ask_once(e, ASK_INFO);
+	watch_ask_behind(e);
 	e->watch->groups_now = true; /* a Sentinel more that can be asked */
 }
 

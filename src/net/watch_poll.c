@@ -61,6 +61,8 @@ void watch_poll_entry(struct entry *e, bool hurry)
 	if (!e->link || !link_is_up(e->link))
 		return;
 	mode = watch_entry_mode(e);
+	if (link_has_pending(e->link, ASK_INFO))
+		watch_ask_behind(e);
 	for (unsigned i = 0; i < poll_count; i++) {
 		const struct poll *p = &polls[i];
 
@@ -248,8 +250,7 @@ void watch_ask_in_doubt(struct entry *e)
 {
 	const struct node *n = model_node(e->watch->config.model, e->id);
 
-	if (n && n->load && n->load->commands_due)
-		watch_ask_once(e, ASK_COMMANDS);
+	watch_ask_load(e);
 	if (n && writes_ask_ping(n))
 		watch_ask_once(e, ASK_PING);
 	if (n && writes_ask_clients(n, clock_mono_ms()))

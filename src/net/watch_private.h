@@ -124,6 +124,8 @@ struct watch {
 	int64_t stats_until_ms;  /* so long */
 	uint32_t clients_of;     /* a node whose clients are looked at */
 	int64_t clients_until_ms; /* so long */
+	uint32_t load_of;        /* a master whose load is looked at */
+	int64_t load_until_ms;
 	struct buf picked;       /* the few lines of a long answer that are read */
 };
 
@@ -196,6 +198,15 @@ void watch_ask_slot_stats(struct entry *e); /* after each INFO */
 void watch_note_slot_stats(struct entry *e, enum answer answer);
 void watch_ask_migrations(struct entry *e); /* after each CLUSTER INFO, which follows INFO */
 void watch_note_migrations(struct entry *e, enum answer answer);
+
+/* watch_load.c: what a master spends its time on */
+
+void watch_ask_load(struct entry *e);   /* after each INFO */
+void watch_ask_logs(struct entry *e);   /* after commandstats */
+void watch_ask_behind(struct entry *e); /* while an INFO waits for its answer */
+bool watch_load_is_looked_at(const struct entry *e);
+/* Returns a slow log without users' data, in *out; or the reply itself if it is an error. */
+const struct reply *watch_strip_log(struct entry *e, const struct reply *reply, struct reply *out);
 
 /* watch_culprits.c: which client is at fault */
 

@@ -72,6 +72,7 @@ extern const struct state_record state_record_sync, state_record_loss, state_rec
     state_record_cluster, state_record_group, state_record_probe, state_record_probe_outage,
     state_record_kept_writes, state_record_kept_facts, state_record_certificate, state_record_certificate_dates,
     state_record_load, state_record_load_span, state_record_load_stop, state_record_command_stat,
+    state_record_load_detail, state_record_load_log, state_record_slow_call, state_record_command_use, state_record_command_uses,
     state_record_failover, state_record_view, state_record_member_view, state_record_node,
     state_record_series, state_record_refusal, state_record_link, state_record_member,
     state_record_fail_claim, state_record_claim_echo, state_record_slot_move, state_record_slot_migration, state_record_slot_heat,

@@ -110,7 +110,7 @@ struct event_changes {
 /* --- state_wire.c, state_read.c and state_schema.c --------------------------------------------- */
 
 #define STATE_MAGIC       "redoubt state 1\n"
-#define STATE_RECORDS_MAX 64
+#define STATE_RECORDS_MAX 128
 #define STATE_ENUMS_MAX   64
 
 /* The letter in the schema: i integer, t time, e enum, d double, s string, b bytes, r record,

@@ -19,6 +19,8 @@ static const struct {
 } commands[ASK_COUNT] = {
 	[ASK_INFO] = { { "INFO" }, false },
 	[ASK_COMMANDS] = { { "INFO", "commandstats" }, false },
+	[ASK_SLOW_LOG] = { { "SLOWLOG", "GET", "16" }, false }, /* SLOW_CALLS_MAX */
+	[ASK_LARGE_REPLIES] = { { "COMMANDLOG", "GET", "16", "large-reply" }, false },
 	[ASK_ROLE] = { { "ROLE" }, false },
 	[ASK_SENTINEL_MYID] = { { "SENTINEL", "MYID" }, false },
 	[ASK_SENTINEL_MASTERS] = { { "SENTINEL", "MASTERS" }, false },

@@ -7,8 +7,6 @@
 #include "base/number.h"
 #include "base/text.h"
 
-#define LEAST_US 20000 /* since the server's start */
-
 static bool skip(const char **at, const char *end, const char *word)
 {
 	size_t len = strlen(word);
@@ -44,18 +42,18 @@ static void take_name(char out[static COMMAND_NAME_BYTES], const char *name, siz
 	text_clean(out, COMMAND_NAME_BYTES, typed, len);
 }
 
-/* "cmdstat_keys:calls=21,usec=3831000,usec_per_call=..." EXEC only repeats the time of its commands. */
+/* "cmdstat_keys:calls=21,usec=3831000,usec_per_call=..." */
 static bool take_line(struct command_stat *c, const char *at, const char *end)
 {
 	const char *name, *colon;
 
-	if (!skip(&at, end, "cmdstat_") || skip(&at, end, "exec:"))
+	if (!skip(&at, end, "cmdstat_"))
 		return false;
 	name = at;
 	at = colon = memchr(name, ':', (size_t)(end - name));
 	if (!colon || colon == name || !skip(&at, end, ":calls=") ||
 	    !take_number(&at, end, &c->calls) || !skip(&at, end, ",usec=") ||
-	    !take_number(&at, end, &c->us) || c->us < LEAST_US)
+	    !take_number(&at, end, &c->us))
 		return false;
 	take_name(c->name, name, (size_t)(colon - name));
 	return true;

@@ -20,6 +20,7 @@
 #include "redis/sentinel.h"
 #include "redis/settings.h"
 #include "redis/slot_stats.h"
+#include "redis/slow_log.h"
 
 /* An instance takes 1.5 kB: 30 MB at most. A Sentinel of 500 masters is a large one. */
 #define INSTANCES_MAX 20000
@@ -28,6 +29,7 @@ struct parser {
 	struct info_facts info;
 	struct role_facts role;
 	struct commands_facts commands;
+	struct slow_log_facts slow_log;
 	char myid[ID_BYTES];
 	struct sentinel_list list;
 	size_t list_cap;
@@ -120,6 +122,14 @@ static void parse_commands(struct parser *p, const struct reply *r, struct obser
 	obs->u.commands = &p->commands;
 	if (expect_text(p, r, obs, "INFO text"))
 		command_stats_parse(&p->commands, r->str, r->len);
+}
+
+/* Reads what slow_log_strip left of the answer, which may be nothing. */
+static void parse_slow_log(struct parser *p, const struct reply *r, struct observation *obs)
+{
+	obs->u.slow_log = &p->slow_log;
+	if (expect_text(p, r, obs, "lines of calls"))
+		slow_log_parse(&p->slow_log, r->str, r->len);
 }
 
 /* ["slave", host, port, state, offset] */
@@ -426,6 +436,8 @@ typedef void parse_function(struct parser *p, const struct reply *r, struct obse
 static parse_function *const parsers[ASK_COUNT] = {
 	[ASK_INFO] = parse_info,
 	[ASK_COMMANDS] = parse_commands,
+	[ASK_SLOW_LOG] = parse_slow_log,
+	[ASK_LARGE_REPLIES] = parse_slow_log,
 	[ASK_ROLE] = parse_role,
 	[ASK_SENTINEL_MYID] = parse_myid,
 	[ASK_SENTINEL_MASTERS] = parse_list,

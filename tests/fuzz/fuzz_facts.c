@@ -174,6 +174,19 @@ static void check_migrations(const struct migrations_facts *f)
 	}
 }
 
+void fuzz_check_slow_log(const struct slow_log_facts *f)
+{
+	FUZZ_ASSERT(f->count <= SLOW_CALLS_MAX);
+	for (const struct slow_call *c = f->items; c < f->items + f->count; c++) {
+		FUZZ_CLEAN(c->command);
+		FUZZ_CLEAN(c->key);
+		FUZZ_CLEAN(c->client);
+		FUZZ_CLEAN(c->addr);
+		check_count(c->amount);
+		check_count(c->arguments);
+	}
+}
+
 void fuzz_check_culprits(const struct culprits_facts *f)
 {
 	FUZZ_ASSERT(f->count <= FAULT_COUNT);
@@ -251,6 +264,10 @@ static void check_ok(const struct observation *o)
 			check_count(o->u.commands->items[i].calls);
 			check_count(o->u.commands->items[i].us);
 		}
+		break;
+	case ASK_SLOW_LOG:
+	case ASK_LARGE_REPLIES:
+		fuzz_check_slow_log(o->u.slow_log);
 		break;
 	case ASK_SLOT_STATS:
 		for (size_t i = 0; i < o->u.slot_stats->count; i++) {

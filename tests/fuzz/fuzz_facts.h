@@ -2,6 +2,7 @@
 #ifndef TESTS_FUZZ_FACTS_H
 #define TESTS_FUZZ_FACTS_H
 
+#include "model/load_facts.h"
 #include "model/facts.h"
 #include "model/observation.h"
 
@@ -9,6 +10,7 @@ void fuzz_check_info(const struct info_facts *f);
 void fuzz_check_instance(const struct sentinel_instance *f);
 void fuzz_check_message(const struct sentinel_message *f);
 void fuzz_check_hello(const struct sentinel_hello *f);
+void fuzz_check_slow_log(const struct slow_log_facts *f);
 void fuzz_check_culprits(const struct culprits_facts *f);
 void fuzz_check_starters(const struct starters_facts *f);
 void fuzz_check_cluster_nodes(const struct cluster_nodes_facts *f);

@@ -14,6 +14,7 @@
 #include "redis/info.h"
 #include "redis/parse.h"
 #include "redis/sentinel.h"
+#include "redis/slow_log.h"
 
 /* Each line that was picked is one culprit: no value can begin a line of its own. Frees the lines. */
 static void check_picked(struct buf *lines)
@@ -27,6 +28,29 @@ static void check_picked(struct buf *lines)
 	fuzz_check_culprits(&f);
 	FUZZ_ASSERT(f.count == count);
 	buf_free(lines);
+}
+
+/* Each entry that was stripped is one call, and nothing behind a key's first colon is left. */
+static void check_stripped(const struct reply *log)
+{
+	static const struct command_stat known[] = { { .name = "SET" }, { .name = "EVAL" }, { .name = "MEMORY USAGE" } };
+	struct buf lines = BUF_INIT;
+	struct slow_log_facts f;
+	size_t count = 0;
+
+	slow_log_strip(&lines, log, known, sizeof(known) / sizeof(known[0]));
+	for (size_t i = 0; i < lines.len; i++)
+		count += lines.data[i] == '\n';
+	slow_log_parse(&f, buf_str(&lines), lines.len);
+	fuzz_check_slow_log(&f);
+	FUZZ_ASSERT(f.count == count);
+	for (size_t i = 0; i < f.count; i++) {
+		const char *colon = strchr(f.items[i].key, ':');
+
+		FUZZ_ASSERT(!colon || colon[1] == '\0');
+		slow_log_whole_key(log, f.items[i].id);
+	}
+	buf_free(&lines);
 }
 
 static void assert_same_info(const struct info_facts *a, const struct info_facts *b)
@@ -80,6 +104,7 @@ void fuzz_answer(const uint8_t *data, size_t size)
 		struct observation o = { .question = (enum question)(question % ASK_COUNT), .arg = "m" };
 		struct buf picked = BUF_INIT;
 
+		check_stripped(r);
 		culprits_pick_acl_log(&picked, r);
 		check_picked(&picked);
 		parse_reply(parser, r, &o);

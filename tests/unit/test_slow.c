@@ -1,136 +1,5 @@
 /* A master that answers, and lets its clients wait: each cause, what is none, and the one clock of a stop. */
-#include "candidates.h"
-
-#include "model/failovers.h"
-#include "model/headline.h"
-#include "model/slow.h"
-#include "model/trouble.h"
-#include "redis/command_stats.h"
-
-#define MASTER 21001
-
-/* What the master does in a second. Times are milliseconds. */
-struct second {
-	int late, busy, in_commands, cpu, expiry, fork;
-	int commands, connections, evicted, expired, late_fsyncs;
-	bool appends, io_threads;
-	const char *command;
-	int calls, command_ms;
-};
-
-static const struct second calm = {.cpu = 20, .commands = 400};
-static const struct second keys = {
-    .late = 600, .cpu = 600, .commands = 400, .command = "keys", .calls = 1, .command_ms = 620};
-
-struct stage {
-	struct world w;
-	struct second sum;
-	int forks, asked;
-	bool old; /* a recording without commandstats */
-};
-
-static void commandstats(struct stage *s, int port)
-{
-	struct commands_facts facts;
-	struct observation o = observe(&s->w, ASK_COMMANDS, id_at(&s->w, port));
-	char text[300];
-
-	snprintf(text, sizeof(text),
-		 "# Commandstats\r\ncmdstat_get:calls=%d,usec=%d,usec_per_call=4.00\r\n"
-		 "cmdstat_%s:calls=%d,usec=%d000,usec_per_call=1.00\r\n",
-		 s->sum.commands, 4 * s->sum.commands, s->sum.command ? s->sum.command : "ping",
-		 s->sum.calls, s->sum.command_ms);
-	command_stats_parse(&facts, text, strlen(text));
-	o.u.commands = &facts;
-	apply(&s->w, &o);
-	s->asked++;
-}
-
-static void count(struct stage *s, const struct second *d)
-{
-	struct second *sum = &s->sum;
-
-	sum->busy += d->busy;
-	sum->in_commands += d->in_commands;
-	sum->cpu += d->cpu;
-	sum->expiry += d->expiry;
-	sum->commands += d->commands;
-	sum->connections += d->connections;
-	sum->evicted += d->evicted;
-	sum->expired += d->expired;
-	sum->late_fsyncs += d->late_fsyncs;
-	sum->calls += d->calls;
-	sum->command_ms += d->command_ms;
-	sum->command = d->command ? d->command : sum->command;
-	s->forks += d->fork > 0;
-	sum->fork = d->fork > 0 ? d->fork : sum->fork;
-}
-
-/* The master answers INFO, and commandstats if the watch would ask for them. */
-static void answer(struct stage *s, const struct second *d)
-{
-	const struct second *sum = &s->sum;
-	struct observation o = observe(&s->w, ASK_INFO, id_at(&s->w, MASTER));
-	struct info_facts facts = {0};
-	char text[900];
-
-	count(s, d);
-	snprintf(text, sizeof(text),
-		 INFO_HEAD
-		 "role:master\r\nused_memory:2000000000\r\neventloop_duration_sum:%d000\r\n"
-		 "eventloop_duration_cmd_sum:%d000\r\nused_cpu_sys_main_thread:0.0\r\n"
-		 "used_cpu_user_main_thread:%f\r\nexpire_cycle_cpu_milliseconds:%d\r\n"
-		 "total_commands_processed:%d\r\ntotal_connections_received:%d\r\n"
-		 "evicted_keys:%d\r\nexpired_keys:%d\r\naof_delayed_fsync:%d\r\n"
-		 "total_forks:%d\r\nlatest_fork_usec:%d000\r\naof_enabled:%d\r\n"
-		 "io_threads_active:%d\r\n",
-		 "standalone", MASTER, sum->busy, sum->in_commands, sum->cpu / 1000., sum->expiry,
-		 sum->commands, sum->connections, sum->evicted, sum->expired, sum->late_fsyncs,
-		 s->forks, sum->fork, d->appends, d->io_threads);
-	assert_true(info_parse(&facts, text, strlen(text)));
-	o.u.info = &facts;
-	o.sent_ms -= d->late;
-	o.rtt_us += d->late * 1000;
-	apply(&s->w, &o);
-	info_done(&facts);
-	if (!s->old && node_at(&s->w, MASTER)->load->commands_due)
-		commandstats(s, MASTER);
-}
-
-static void run(struct stage *s, const struct second *d, int seconds)
-{
-	for (int i = 0; i < seconds; i++) {
-		tick(&s->w, 1000);
-		answer(s, d);
-	}
-}
-
-static struct stage stage_new(void)
-{
-	struct stage s = {.w = listed_world()};
-
-	run(&s, &calm, 10);
-	return s;
-}
-
-static struct headline line_of(const struct stage *s)
-{
-	const struct deployment *d = only_deployment(&s->w);
-	struct headline h;
-	struct verdict v;
-
-	health_deployment(s->w.m, d, s->w.now, &v);
-	headline_of(s->w.m, d, &v, s->w.now, true, &h);
-	return h;
-}
-
-static const char *last_detail(const struct stage *s, enum event_kind kind)
-{
-	const struct event *e = NULL;
-
-	assert_int_equal(count_events(&s->w, kind, &e), 1);
-	return e ? e->detail : "";
-}
+#include "slow_stage.h"
 
 /* --- causes -------------------------------------------------------------------------------------- */
 
@@ -141,9 +10,7 @@ static void a_command_from_its_start_to_its_end(void **state)
 	struct verdict v;
 
 	(void)state;
-	run(&s, &keys, 4);
-	assert_string_equal(line_of(&s).state, "OK");
-	run(&s, &keys, 6);
+	run(&s, &keys, 10);
 	assert_string_equal(line_of(&s).state, "SLOW");
 	assert_string_equal(
 	    line_of(&s).text,
@@ -157,7 +24,8 @@ static void a_command_from_its_start_to_its_end(void **state)
 	assert_has(last_detail(&s, EVENT_SLOW), "is slow: KEYS takes 62 % of its time");
 	run(&s, &calm, 10);
 	assert_string_equal(line_of(&s).state, "OK");
-	assert_string_equal(last_detail(&s, EVENT_SLOW_OVER), "after 10 s");
+	assert_string_equal(last_detail(&s, EVENT_SLOW_OVER),
+			    "after 10 s: KEYS, longest stop 0.6 s");
 	world_end(&s.w);
 }
 
@@ -173,7 +41,35 @@ static const struct {
     {{.cpu = 20, .late_fsyncs = 1, .appends = true}, "the disk of 21001 cannot keep up"},
     {{.late = 83, .busy = 970, .cpu = 8, .appends = true},
      "21001 waits for its disk 97 % of the time; clients wait up to 80 ms"},
-    {{.cpu = 400, .fork = 400}, "forks for saves or resyncs stop 21001"},
+    {{.cpu = 400, .fork = 400}, "forks for saves stop 21001"},
+    {{.cpu = 400, .fork = 400, .syncs = true}, "21001 sends all its data to 21002"},
+    {{.late = 70, .busy = 600, .cpu = 500, .syncs = true}, "21001 sends all its data to 21002"},
+    {{.busy = 540, .cpu = 400, .commands = 470, .sent_mb = 2300}, "21001 sends 2.3 GB/s"},
+    {{.late = 400, .busy = 700, .cpu = 200, .swapped_mb = 900},
+     "900 MB of 21001 are likely swapped out"},
+    {{.cpu = 600,
+      .command = "keys",
+      .calls = 1,
+      .command_ms = 620,
+      .client = "report",
+      .key = "a:"},
+     "KEYS by report blocks 21001 62 %"},
+    {{.cpu = 600,
+      .command = "hgetall",
+      .calls = 1,
+      .command_ms = 620,
+      .client = "shop",
+      .key = "cart:"},
+     "HGETALL of a cart: key by shop blocks 21001 62 %"},
+    {{.cpu = 400,
+      .late = 400,
+      .command = "hgetall",
+      .calls = 9000,
+      .command_ms = 420,
+      .logged_ms = 400,
+      .client = "",
+      .key = ""},
+     "HGETALL of one key by 10.0.0.7 blocks 21001"},
     {{.busy = 997, .cpu = 810, .evicted = 290000, .commands = 900}, "21001 evicts 290k keys/s"},
     {{.busy = 740, .cpu = 380, .expired = 300000, .expiry = 250}, "300k keys expire each second"},
     {{.busy = 450, .cpu = 290, .connections = 5400, .commands = 5400},
@@ -225,6 +121,9 @@ static void hard_work_and_a_busy_machine_are_not_slow(void **state)
 	    {.cpu = 700, .commands = 90000, .command = "set", .calls = 90000, .command_ms = 400},
 	    {.cpu = 300, .command = "eval", .calls = 10, .command_ms = 400},
 	    {.cpu = 100, .command = "ft.search", .calls = 2, .command_ms = 900},
+	    {.cpu = 600, .commands = 50000, .sent_mb = 200},
+	    {.cpu = 400, .syncs = true},
+	    {.cpu = 200, .swapped_mb = 900},
 	    {.cpu = 400, .commands = 12000, .evicted = 12000},
 	    {.cpu = 990, .commands = 50000, .io_threads = true},
 	    {.cpu = 100, .connections = 2000, .commands = 4000},
@@ -315,8 +214,10 @@ static void one_long_command_is_an_event(void **state)
 	tick(&s.w, 6500);
 	link_up(&s.w, MASTER);
 	answer(&s, &(struct second){.command = "debug", .calls = 1, .command_ms = 8500});
-	assert_string_equal(line_of(&s).state, "OK");
+	assert_string_equal(line_of(&s).state, "SLOW");
 	assert_string_equal(last_detail(&s, EVENT_STOOD_STILL), "busy for 8.5 s with DEBUG");
+	run(&s, &calm, 3);
+	assert_string_equal(line_of(&s).state, "OK");
 	run(&s, &calm, 20);
 	assert_int_equal(events_of(&s.w, EVENT_SLOW), 0);
 	world_end(&s.w);
@@ -424,10 +325,10 @@ static void commandstats_are_read(void **state)
 
 	(void)state;
 	command_stats_parse(&f, text, strlen(text));
-	assert_int_equal(f.count, 2);
+	assert_int_equal(f.count, 4);
 	assert_string_equal(f.items[0].name, "CLIENT LIST");
 	assert_int_equal(f.items[0].us, 90000);
-	assert_string_equal(f.items[1].name, "\\x1bX");
+	assert_string_equal(f.items[3].name, "\\x1bX");
 	for (int i = 100; i < 200; i++)
 		buf_addf(&many, "cmdstat_c%d:calls=1,usec=%d000\r\n", i, i);
 	command_stats_parse(&f, many.data, many.len);
