@@ -80,6 +80,9 @@ libmodel_a_SOURCES = \
 	src/model/aim.c src/model/aim.h \
 	src/model/census.c \
 	src/model/clients.c src/model/clients.h \
+	src/model/clients_judge.c src/model/clients_judge.h \
+	src/model/clients_leak.c src/model/clients_monitors.c src/model/clients_script.c src/model/clients_words.c \
+	src/model/problem_kinds_clients.h \
 	src/model/cluster_again.c src/model/cluster_again.h \
 	src/model/cluster_claims.c \
 	src/model/cluster_doubts.c src/model/cluster_doubts.h \

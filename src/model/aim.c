@@ -42,6 +42,19 @@ struct aim aim_at_slow_call(int64_t slow_id, bool has_key, const char *command, 
 
 struct aim aim_at_problem(const struct model *m, const struct problem *p)
 {
-	(void)m;
-	return (struct aim){.cause = p->kind};
+	const struct node *n = model_node(m, p->node_id);
+	struct aim aim = {.whom = AIM_NOBODY};
+
+	if (p->kind == PROBLEM_MONITORED) {
+		aim.whom = AIM_MONITORS;
+	} else if (p->kind == PROBLEM_BUFFERS) {
+		aim.whom = AIM_READERS;
+	} else if (p->kind == PROBLEM_LEAK && n && n->clients) {
+		aim.whom = AIM_APPLICATION;
+		memcpy(aim.name, n->clients->leak.who.name, sizeof(aim.name));
+		memcpy(aim.host, n->clients->leak.who.host, sizeof(aim.host));
+		memcpy(aim.user, n->clients->leak.who.user, sizeof(aim.user));
+	}
+	aim.cause = p->kind;
+	return aim;
 }

@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "model/client_errors.h"
+#include "model/clients.h"
 #include "model/model_private.h"
 #include "model/series.h"
 
@@ -347,6 +348,7 @@ void apply_info(struct model *m, const struct observation *obs, struct node *n)
 	sync_note(m, n, f);
 	denials_info(n, f, m->now_ms);
 	client_errors_note(m, n, f);
+	clients_note_memory(n, f);
 	repeats_note(m, n, f);
 	bool succeeds = first || succession_changes(&n->info, f);
 	copy_info(n, f);

@@ -7,7 +7,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "model/census.h"
+#include "model/clients.h"
 #include "model/model_private.h"
 
 /* A change of masters, or a slip at a prompt, gives a few errors within a moment. */
@@ -257,14 +257,10 @@ const struct culprit *culprit_of(const struct node *n, enum client_fault fault)
 
 void culprit_words(const struct culprit *c, char *out, size_t size)
 {
-	const char *port = strrchr(c->addr, ':');
-	bool has_user = c->user[0] && strcmp(c->user, "default") != 0;
+	char host[CLIENT_HOST_BYTES];
 
-	text_format(out, size, "%s at %.*s",
-		    c->name[0] ? c->name
-		    : has_user ? c->user
-			       : "a client",
-		    (int)(port ? (size_t)(port - c->addr) : strlen(c->addr)), c->addr);
+	client_address_split(c->addr, strlen(c->addr), host);
+	client_words(c->name, c->user, host, out, size);
 }
 
 static bool is_in_client_list(enum client_fault fault)

@@ -4,9 +4,11 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/text.h"
 #include "model/model_private.h"
 
-#define LIST_KEPT_MS 300000
+#define LIST_KEPT_MS        300000
+#define BUFFERS_SMALL_BYTES 10000000
 
 const struct clients *node_clients(const struct node *n)
 {
@@ -62,6 +64,52 @@ const char *application_label(const struct application *a)
 	return a->name[0] ? a->name : labels[a->kind];
 }
 
+const struct application *clients_largest(const struct clients *c)
+{
+	for (size_t i = 0; i < c->application_count; i++)
+		if (c->applications[i].kind == CLIENT_APPLICATION)
+			return c->applications[i].count * 2 >= c->total ? &c->applications[i]
+									: NULL;
+	return NULL;
+}
+
+struct client_name client_name_of(const struct application *a)
+{
+	struct client_name who = {.count = a->count};
+
+	memcpy(who.name, a->name, sizeof(who.name));
+	memcpy(who.host, a->host, sizeof(who.host));
+	memcpy(who.user, a->user, sizeof(who.user));
+	return who;
+}
+
+void client_words(const char *name, const char *user, const char *host, char *out, size_t size)
+{
+	bool has_user = user[0] && strcmp(user, "default") != 0;
+
+	text_format(out, size, "%s%s%s",
+		    name[0]    ? name
+		    : has_user ? user
+			       : "a client",
+		    host[0] ? " at " : "", host);
+}
+
+const struct script *node_script(const struct node *n)
+{
+	return n->clients && n->clients->script.kind != SCRIPT_NONE ? &n->clients->script : NULL;
+}
+
+void script_words(const struct node *n, char *out, size_t size)
+{
+	const struct script *s = node_script(n);
+
+	if (s && s->function[0])
+		text_format(out, size, "function %s", s->function);
+	else
+		text_format(out, size, "a %s",
+			    s && s->kind == SCRIPT_FUNCTION ? "function" : "script");
+}
+
 struct clients *clients_keep(struct node *n)
 {
 	if (!n->clients) {
@@ -111,19 +159,52 @@ void apply_applications(struct model *m, const struct observation *obs, struct n
 
 	c->answered_ms = m->now_ms;
 	c->refused = obs->answer == ANSWER_MALFORMED ? ERROR_OTHER : obs->error;
-	if (obs->answer == ANSWER_OK)
+	if (obs->answer == ANSWER_OK && !obs->arg)
 		take_list(c, obs->u.applications, m->now_ms);
-	else if (obs->error != ERROR_BUSY)
+	else if (obs->answer != ANSWER_OK && obs->error != ERROR_BUSY)
 		drop_list(c);
 	m->changed |= TOPIC_VALUES;
 }
 
-void clients_expire(const struct model *m, struct node *n)
+void clients_note_memory(struct node *n, const struct info_facts *f)
+{
+	int64_t before = n->info.used_memory_bytes;
+
+	if (f->client_buffers_bytes < BUFFERS_SMALL_BYTES)
+		return;
+	if (n->info_at_ms == 0)
+		clients_keep(n);
+	else if (n->info.client_buffers_bytes < BUFFERS_SMALL_BYTES)
+		clients_keep(n)->unread.memory_before_bytes =
+		    before > 0 && before < CLIENT_FIGURE_MAX ? before : 0;
+}
+
+void clients_doubled(struct model *m, struct node *n, const char *detail)
+{
+	struct clients *c = clients_keep(n);
+
+	text_format(c->doubled, sizeof(c->doubled), "%s", detail);
+	c->doubled_ms = m->now_ms;
+}
+
+void clients_say_doubled(struct model *m, struct node *n)
 {
 	struct clients *c = n->clients;
+	const struct application *a = c->listed_ms >= c->doubled_ms ? clients_largest(c) : NULL;
+	char detail[240], who[160];
 
-	if (c->listed_ms != 0 &&
-	    (m->now_ms - c->listed_ms > LIST_KEPT_MS || strcmp(c->run_id, n->run_id) != 0))
-		drop_list(c);
-	memcpy(c->run_id, n->run_id, sizeof(c->run_id));
+	text_format(detail, sizeof(detail), "%s", c->doubled);
+	if (a) {
+		client_words(a->name, a->user, a->host, who, sizeof(who));
+		text_format(detail, sizeof(detail), "%s; %lld are of %s", c->doubled,
+			    (long long)a->count, who);
+	}
+	c->doubled[0] = '\0';
+	model_node_event(m, EVENT_CLIENTS_DOUBLED, n, detail);
+}
+
+void clients_expire(const struct model *m, struct node *n)
+{
+	if (n->clients->listed_ms != 0 && m->now_ms - n->clients->listed_ms > LIST_KEPT_MS)
+		drop_list(n->clients);
 }

@@ -43,7 +43,57 @@ struct applications_facts {
 	int64_t total; /* connections */
 };
 
-/* What a node keeps. */
+/* Whom a problem names. host "": several, or nobody. */
+struct client_name {
+	char name[CLIENT_NAME_BYTES], host[CLIENT_HOST_BYTES], user[48];
+	int64_t count; /* of connections */
+};
+
+struct monitors {
+	struct client_name who; /* count 0: none runs */
+	int64_t since_ms;
+	int64_t calls;     /* of MONITOR since the server's start */
+	bool is_due;       /* there were more, and no list since */
+	int64_t listed_ms; /* 0: nobody knows whether one runs */
+	int64_t clients;   /* connected_clients at that time */
+};
+
+struct unread_answers {
+	int64_t memory_before_bytes; /* used while the clients' buffers were small */
+	int64_t since_ms;            /* 0: they are not large */
+};
+
+/* connected_clients, looked at every so often. */
+#define LEAK_PACES 3
+struct client_growth {
+	int64_t clients, at_ms;
+	int64_t from, from_ms; /* since then each look has found more */
+	int64_t steps;         /* such looks */
+};
+
+struct leak {
+	struct client_name who;
+	int64_t since_ms; /* 0: there is none */
+	int64_t grew_ms, from, most, per_minute;
+	int64_t pace; /* at which it was found: an index */
+	bool is_due;  /* the clients grow steadily: the list is to tell whose they are */
+	int64_t cleared_until_ms; /* a list has shown no leak: no other is needed before this */
+};
+
+enum script_kind {
+	SCRIPT_NONE,
+	SCRIPT_EVAL,
+	SCRIPT_FUNCTION,
+	SCRIPT_OTHER /* a module's command */
+};
+struct script {
+	enum script_kind kind;
+	char function[64];  /* "": not known */
+	bool was_asked;     /* for that name */
+	bool is_unkillable; /* it has written, and the server has refused to stop it */
+};
+
+/* What a node keeps; clients_judge.h has the problems. */
 struct clients {
 	char run_id[ID_BYTES];
 	int64_t listed_ms; /* 0: there is no list */
@@ -56,6 +106,13 @@ struct clients {
 	size_t connection_count;
 	int64_t answered_ms;       /* the last question for it, also with a refusal */
 	enum server_error refused; /* ERROR_NONE: it was not */
+	struct monitors monitors;
+	struct unread_answers unread;
+	struct client_growth growth[LEAK_PACES];
+	struct leak leak;
+	struct script script;
+	char doubled[48]; /* the detail of +clients-doubled, while it waits for a name; else "" */
+	int64_t doubled_ms;
 };
 
 enum clients_state {
@@ -76,10 +133,23 @@ const struct connection *clients_connections(const struct clients *c, const stru
 					     size_t *count);
 /* Returns its name, else "(no name)", "Sentinels", "replicas" or "redoubt". */
 const char *application_label(const struct application *a);
+/* Returns the application that has half of all connections or more; NULL: there is none. */
+const struct application *clients_largest(const struct clients *c);
+struct client_name client_name_of(const struct application *a);
+/* Writes "billing at 10.0.0.7"; without a name its user, else "a client at 10.0.0.7". */
+void client_words(const char *name, const char *user, const char *host, char *out, size_t size);
+/* Returns the script that blocks the server; NULL: it does not answer BUSY. */
+const struct script *node_script(const struct node *n);
+/* Writes "function report_all", or "a script". */
+void script_words(const struct node *n, char *out, size_t size);
 
 /* For model_apply and model_tick. */
 struct clients *clients_keep(struct node *n); /* allocates where there is none */
 void apply_applications(struct model *m, const struct observation *obs, struct node *n);
+void clients_note_memory(struct node *n, const struct info_facts *f); /* f is newer than n->info */
+/* Logs +clients-doubled once a list has told whose they are, or with the next INFO. */
+void clients_doubled(struct model *m, struct node *n, const char *detail);
+void clients_say_doubled(struct model *m, struct node *n);
 void clients_expire(const struct model *m, struct node *n);
 void clients_free(struct clients *c);
 

@@ -303,6 +303,7 @@ struct command_stat {
 };
 struct commands_facts {
 	struct command_stat items[COMMAND_STATS_MAX];
+	int64_t monitor_calls;
 	size_t count;
 };
 

@@ -113,6 +113,7 @@ void headline_advise(const struct telling *t, const struct problem *p, struct he
 	if (row->key != HEADLINE_NO_KEY &&
 	    problem_write(&t->speech, p, row->key_does, h->key_does, sizeof(h->key_does)))
 		h->key = row->key;
+	h->key_is_todo = row->key_is_todo && h->key == row->key;
 }
 
 static void say_problem(const struct telling *t, struct headline *h)
@@ -285,8 +286,10 @@ void headline_todo(const struct headline *h, const char *key_name, char *out, si
 {
 	const char *link = key_link(h);
 
-	if (h->key == HEADLINE_NO_KEY)
+	if (h->key == HEADLINE_NO_KEY || (h->key_is_todo && !key_name))
 		text_format(out, size, "%s", h->todo);
+	else if (h->key_is_todo)
+		text_format(out, size, "press %s to %s", key_name, h->key_does);
 	else if (key_name)
 		text_format(out, size, "%s%spress %s to %s", h->todo, link, key_name,
 			    h->key_does[0] ? h->key_does : "fail over");
@@ -299,7 +302,8 @@ size_t headline_todo_forms(const struct headline *h, const char *key_name,
 			   char out[static HEADLINE_FORMS][HEADLINE_TODO_BYTES])
 {
 	/* What the menu of actions would do is not to be guessed. */
-	bool known = h->key == HEADLINE_FAILOVER, both = h->todo[0] != '\0';
+	bool known = h->key == HEADLINE_FAILOVER || h->key_is_todo;
+	bool both = h->todo[0] != '\0' && !h->key_is_todo;
 	struct headline key_only = *h;
 	size_t count = 1;
 

@@ -24,6 +24,7 @@ struct headline {
 	bool unprotected;     /* what it says is that nobody would replace the master */
 	enum headline_key key;
 	bool key_follows;  /* on what todo says; else it is another way */
+	bool key_is_todo;  /* it does what todo says */
 	char key_does[90]; /* "promote 6381"; "": what its name says */
 };
 

@@ -3,16 +3,8 @@
 
 #include <string.h>
 
+#include "model/clients_judge.h"
 #include "model/successor.h"
-
-/* Buffers take this much of maxmemory where clients do not read their answers: the server throws keys away for them
- * (evict.c:getMaxmemoryState). */
-#define BUFFERS_PERCENT 25
-/* A connection that reads its answers has less than this in its buffers. */
-#define BUFFERS_EACH (64 << 10)
-/* Without maxmemory only the host's memory is at stake. */
-#define BUFFERS_LEAST     (4 << 20)
-#define BUFFERS_UNLIMITED (512 << 20)
 
 static bool failed(const char *status)
 {
@@ -45,32 +37,6 @@ static void find_full_disk(const struct node *n, struct problems *list)
 		problem_add(list, PROBLEM_REWRITE_FAILS, n, 0)->count = f->aof_size_bytes;
 }
 
-int node_buffers_percent(const struct node *n)
-{
-	const struct info_facts *f = &n->info;
-	int64_t all = f->maxmemory_bytes > 0 ? f->maxmemory_bytes : f->used_memory_bytes;
-	int64_t clients = f->connected_clients > 0 ? f->connected_clients : 0;
-
-	if (all <= 0 || f->client_buffers_bytes / BUFFERS_EACH < clients ||
-	    f->client_buffers_bytes < all / 100 * BUFFERS_PERCENT ||
-	    f->client_buffers_bytes < (f->maxmemory_bytes > 0 ? BUFFERS_LEAST : BUFFERS_UNLIMITED))
-		return 0;
-	return f->client_buffers_bytes >= all
-		   ? 100
-		   : (int)((double)f->client_buffers_bytes * 100 / (double)all);
-}
-
-static void find_buffers(const struct node *n, struct problems *list)
-{
-	struct problem *p;
-
-	if (node_buffers_percent(n) == 0)
-		return;
-	p = problem_add(list, PROBLEM_BUFFERS, n, 0);
-	p->count = node_buffers_percent(n);
-	p->what = FAULT_READS_NOT;
-}
-
 static void find_missing_keys(const struct model *m, const struct group *g, const struct node *n,
 			      struct problems *list)
 {
@@ -84,7 +50,7 @@ void find_storage_problems(const struct model *m, const struct group *g, const s
 			   struct problems *list)
 {
 	find_full_disk(n, list);
-	find_buffers(n, list);
+	clients_problems(n, list);
 	find_missing_keys(m, g, n, list);
 }
 

@@ -5,6 +5,7 @@
 
 #include "base/units.h"
 #include "model/client_errors.h"
+#include "model/clients_judge.h"
 #include "model/latest_failover.h"
 #include "model/writes.h"
 
@@ -18,6 +19,11 @@ static const enum problem_kind kinds[] = {
     [DENIED_PAUSE] = PROBLEM_PAUSED,
     [DENIED_FULL] = PROBLEM_FULL,
 };
+
+static enum problem_kind kind_of(const struct node *n, enum denial why)
+{
+	return why == DENIED_BUSY ? script_problem(n) : kinds[why];
+}
 
 static void find_loading(const struct node *n, int64_t since_ms, enum health health,
 			 struct problems *list)
@@ -40,7 +46,7 @@ static void find_replica_refusals(const struct node *n, struct problems *list)
 	replica_reads_of(n, &s);
 	if (s.why == DENIED_BUSY || s.why == DENIED_FULL)
 		/* Who never answered INFO may well be the master. */
-		problem_add(list, kinds[s.why], n, s.since_ms)->health =
+		problem_add(list, kind_of(n, s.why), n, s.since_ms)->health =
 		    turns_all_away(n) ? HEALTH_CRITICAL : HEALTH_WARNING;
 	else if (s.why == DENIED_STALE)
 		problem_add(list, PROBLEM_READS_REFUSED, n, 0);
@@ -77,7 +83,7 @@ void find_refusals(const struct model *m, const struct group *g, const struct no
 	if (s.state == SERVICE_REFUSED && s.why == DENIED_LOADING)
 		find_loading(n, no_writes_since(m, g, &s), HEALTH_CRITICAL, list);
 	else if (s.state == SERVICE_REFUSED && kinds[s.why] != PROBLEM_NONE)
-		problem_add(list, kinds[s.why], n, no_writes_since(m, g, &s));
+		problem_add(list, kind_of(n, s.why), n, no_writes_since(m, g, &s));
 	else if (s.state == SERVICE_SHAKY)
 		problem_add(
 		    list, s.why == DENIED_PAUSE ? PROBLEM_PAUSE_BEGINS : PROBLEM_NEARLY_FULL, n, 0);

@@ -1,6 +1,6 @@
 /* Time and the one way in: what is learnt is stored, then judged where a verdict has events. */
 #include "model/client_errors.h"
-#include "model/clients.h"
+#include "model/clients_judge.h"
 #include "model/hot_shard.h"
 #include "model/judged_private.h"
 #include "model/model_private.h"
@@ -220,6 +220,7 @@ unsigned model_apply(struct model *m, const struct observation *obs)
 			dispatch(m, obs, n);
 	}
 	regroup_all(m);
+	clients_note(m, obs);
 	node_judge_writes(m, obs->node_id);
 	loss_note(m, obs);
 	slow_note(m, obs);

@@ -40,6 +40,8 @@ struct problem_row {
 	const char *means[3]; /* for clients, or for the next crash; problem.what chooses */
 	const char *todo;
 	enum headline_key key;
+	bool
+	    key_is_todo; /* the key does what todo says: a screen names the key, other outputs todo */
 	const char *key_does;
 	enum load_cause load;
 	const char *cause, *detail; /* as such a cause: in a few words, and with its figures */

@@ -49,6 +49,9 @@ NODE_PROBLEM(PASSWORD_CHANGED, .name = "password-changed", .alert = TROUBLE_CRIT
 	     .todo = "check the password that redoubt and the Sentinels have")
 PROBLEM(MASTER_UNKNOWN, .name = "master-unknown", .state = "NO MASTER", .alert = TROUBLE_NO_MASTER,
 	.health = HEALTH_CRITICAL, .words = "no master")
+#define PROBLEMS_OF_SCRIPTS
+#include "model/problem_kinds_clients.h"
+#undef PROBLEMS_OF_SCRIPTS
 NODE_PROBLEM(BLOCKED, .name = "blocked", .event = EVENT_WRITES_REFUSED, .state = "NO SERVICE",
 	     .alert = TROUBLE_NO_WRITES, .health = HEALTH_CRITICAL,
 	     .words = "serves no client{age}: {refusal}[: {todo}]",
@@ -409,12 +412,7 @@ NODE_PROBLEM(REWRITE_FAILS, .name = "rewrite-fails", .is_logged = true, .health 
 	     .words = "cannot rewrite its append-only file, which grows[: {bytes} now][; {todo}]",
 	     .brief = "cannot rewrite its append-only file",
 	     .todo = "make room on its disk, or correct the owner of its folder")
-NODE_PROBLEM(BUFFERS, .name = "buffers", .is_logged = true, .health = HEALTH_WARNING,
-	     .words =
-		 "spends {count} % of its memory on answers that [{client} does|clients do] not "
-		 "read[: it runs {monitor}][; {todo}]",
-	     .brief = "holds unread answers",
-	     .todo = "[CLIENT KILL ADDR {client address}|close the client with the highest omem]")
+#include "model/problem_kinds_clients.h"
 NODE_PROBLEM(MEMORY_SHORT, .name = "memory-short", .is_logged = true, .health = HEALTH_WARNING,
 	     .words = "{count} % of maxmemory used: writes are refused when it is full",
 	     .brief = "{count} % of maxmemory used", .todo = MORE_MEMORY)

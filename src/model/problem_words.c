@@ -5,6 +5,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
+#include "model/clients_judge.h"
 #include "model/slow.h"
 #include "model/stops.h"
 
@@ -173,8 +174,8 @@ static bool append_word(struct writing *w)
 {
 	static enum word (*const writers[])(const struct speech *, const struct problem *,
 					    const char *, char *, size_t) = {
-	    name_word,   number_word, time_word, unit_word,
-	    wanted_word, stops_word,  slow_word, problem_detail};
+	    name_word,  number_word, time_word,    unit_word,     wanted_word,
+	    stops_word, slow_word,   clients_word, problem_detail};
 	const char *begin = w->at;
 	size_t len = strcspn(begin, "}");
 	char word[32], text[SENTENCE_BYTES] = "";

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "base/units.h"
+#include "model/clients.h"
 #include "model/model_private.h"
 #include "model/series.h"
 
@@ -19,7 +20,7 @@
 
 struct look {
 	struct model *m;
-	const struct node *n;
+	struct node *n;
 	int64_t since_ms; /* the last one */
 };
 
@@ -173,7 +174,7 @@ static void look_at_clients(struct node_surges *s, const struct look *l)
 	snprintf(detail, sizeof(detail), "clients %lld -> %lld in %zu s", (long long)past.clients,
 		 (long long)clients,
 		 (past.cells < MINUTE ? past.cells : MINUTE) * SERIES_STEP_MS / 1000);
-	model_node_event(l->m, EVENT_CLIENTS_DOUBLED, l->n, detail);
+	clients_doubled(l->m, l->n, detail);
 	s->clients = clients;
 	s->clients_ms = now_ms;
 }

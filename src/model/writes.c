@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
+#include "model/clients.h"
 #include "model/health_private.h"
 #include "model/sentinels.h"
 #include "model/slots.h"
@@ -64,7 +65,9 @@ static bool blocked(const struct node *n, struct service *s)
 	if (!is_blocked(n))
 		return false;
 	refuse(s, DENIED_BUSY);
-	REASON(s, "a script blocks it");
+	char script[80];
+	script_words(n, script, sizeof(script));
+	REASON(s, "%s blocks it", script);
 	return true;
 }
 

@@ -176,6 +176,8 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 			reply = watch_pick_applications(e, reply, &picked);
 		if (q == ASK_SLOW_LOG || q == ASK_LARGE_REPLIES)
 			reply = watch_strip_log(e, reply, &picked);
+		if (q == ASK_FUNCTION)
+			reply = watch_pick_function(reply, &picked);
 		obs.raw = reply;
 		parse_reply(w->parser, obs.again ? watch_own_line(reply, &picked) : reply, &obs);
 		before_apply(e, &obs);
@@ -196,6 +198,8 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 		watch_ask_culprits(e);
 	watch_note_culprits(e, q, obs.answer);
 	if (q == ASK_INFO)
+		watch_look_for_monitor(e);
+	if (q == ASK_INFO || q == ASK_COMMANDS)
 		watch_ask_applications(e);
 	if (q == ASK_CONFIG)
 		watch_note_config(e, obs.answer);

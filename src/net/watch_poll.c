@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "model/client_errors.h"
+#include "model/clients_judge.h"
 #include "model/failovers.h"
 #include "model/open_slots.h"
 #include "model/slow.h"
@@ -202,7 +203,8 @@ void watch_look_twice(struct entry *e)
 	if (e->second_look == LOOK_WAITS && now_ms >= e->second_look_ms)
 		e->second_look = LOOK_DONE;
 	if (n && e->second_look != LOOK_WAITS &&
-	    ((e->second_look == LOOK_NONE && (writes_want_second_look(n) || client_errors_want_second_look(n))) ||
+	    ((e->second_look == LOOK_NONE && (writes_want_second_look(n) || client_errors_want_second_look(n) ||
+					      clients_want_second_look(n))) ||
 	     slow_wants_look(w->config.model, n))) {
 		e->second_look = LOOK_WAITS;
 		e->second_look_ms = now_ms + SECOND_LOOK_MS;

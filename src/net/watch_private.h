@@ -51,6 +51,7 @@ struct entry { /* a node that is watched */
 	int64_t config_ms[CONFIG_COUNT]; /* when each setting was asked for, since the link came up */
 	int64_t config_refused_ms; /* 0: it was not */
 	int64_t culprits_ms, acl_log_ms, rivals_ms; /* watch_culprits.c asks not before these */
+	int64_t connections;     /* total_connections_received when commandstats were asked for last */
 	bool listened;           /* to the hellos itself, when it last counted who does */
 	uint32_t starter_of;     /* the failover for which its clients were asked for last */
 	bool is_named;           /* its link, after the operator */
@@ -218,7 +219,9 @@ const struct reply *watch_pick_culprits(struct watch *w, enum question q, const 
 
 /* watch_applications.c: clients by application */
 
-void watch_ask_applications(struct entry *e); /* after each INFO */
+void watch_ask_applications(struct entry *e); /* after each INFO and commandstats */
+void watch_look_for_monitor(struct entry *e); /* after each INFO */
+const struct reply *watch_pick_function(const struct reply *reply, struct reply *out);
 /* Returns the summary of that reply, in *out; or the reply itself if it is an error. */
 const struct reply *watch_pick_applications(struct entry *e, const struct reply *reply, struct reply *out);
 

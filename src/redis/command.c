@@ -94,6 +94,10 @@ void command_append(struct buf *out, enum question q, const char *arg)
 		command_append_argv(out, 4, (const char *const[]){ "CLUSTER", "MIGRATION", "STATUS", "ALL" });
 		return;
 	}
+	if (q == ASK_APPLICATIONS && arg && arg[0]) {
+		command_append_argv(out, 4, (const char *const[]){ "CLIENT", "LIST", "FLAGS", "O" });
+		return;
+	}
 	if (!commands[q].has_arg && made[q].len) {
 		buf_add(out, made[q].data, made[q].len);
 		return;

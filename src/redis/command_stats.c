@@ -59,6 +59,13 @@ static bool take_line(struct command_stat *c, const char *at, const char *end)
 	return true;
 }
 
+/* MONITOR takes no time itself, so it is not among the items. */
+static void take_monitor(struct commands_facts *out, const char *at, const char *end)
+{
+	if (skip(&at, end, "cmdstat_monitor:calls=") && !take_number(&at, end, &out->monitor_calls))
+		out->monitor_calls = 0;
+}
+
 static void keep(struct commands_facts *out, const struct command_stat *c)
 {
 	struct command_stat *least = out->items;
@@ -79,12 +86,14 @@ void command_stats_parse(struct commands_facts *out, const char *text, size_t le
 	const char *end = text + len;
 
 	out->count = 0;
+	out->monitor_calls = 0;
 	while (text < end) {
 		const char *newline = memchr(text, '\n', (size_t)(end - text));
 		struct command_stat c = {0};
 
 		if (take_line(&c, text, newline ? newline : end))
 			keep(out, &c);
+		take_monitor(out, text, newline ? newline : end);
 		text = newline ? newline + 1 : end;
 	}
 }

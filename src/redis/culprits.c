@@ -141,24 +141,16 @@ void culprits_pick_clients(struct buf *out, const char *text, size_t len)
 
 /* --- ACL LOG ------------------------------------------------------------------------------------- */
 
-static const struct reply *value_in(const struct reply *entry, const char *name)
-{
-	for (size_t i = 0; i + 1 < entry->element_count; i += 2)
-		if (reply_is(entry->elements[i], name))
-			return entry->elements[i + 1];
-	return NULL;
-}
-
 static struct text text_in(const struct reply *entry, const char *name)
 {
-	const struct reply *value = value_in(entry, name);
+	const struct reply *value = reply_value(entry, name);
 
 	return value && value->str ? (struct text){value->str, value->len} : (struct text){"", 0};
 }
 
 static void offer_entry(struct pick picks[static FAULT_COUNT], const struct reply *entry)
 {
-	const struct reply *count = value_in(entry, "count");
+	const struct reply *count = reply_value(entry, "count");
 	struct text reason = text_in(entry, "reason"), object = text_in(entry, "object");
 	struct pick one = {.line = text_in(entry, "client-info"), .user = {"", 0}};
 	int64_t age_s = number_of(text_in(entry, "age-seconds"));

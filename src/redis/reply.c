@@ -486,6 +486,14 @@ char *reader_rest(struct reply_reader *r, size_t *len)
 	return *len > 0 ? r->core->reader->buf + r->core->reader->pos : NULL;
 }
 
+const struct reply *reply_value(const struct reply *map, const char *name)
+{
+	for (size_t i = 0; i + 1 < map->element_count; i += 2)
+		if (reply_is(map->elements[i], name))
+			return map->elements[i + 1];
+	return NULL;
+}
+
 bool reply_is(const struct reply *r, const char *text)
 {
 	return r && (r->type == REPLY_STATUS || r->type == REPLY_STRING) && r->len == strlen(text) &&

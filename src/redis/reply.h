@@ -44,6 +44,8 @@ char *reader_rest(struct reply_reader *r, size_t *len);
 
 /* True when r is a STATUS or STRING of exactly this text. */
 bool reply_is(const struct reply *r, const char *text);
+/* Returns the value of that name in a map, which comes as a flat array; NULL: it has none. */
+const struct reply *reply_value(const struct reply *map, const char *name);
 
 /* Appends the reply as RESP2, whatever it came as: reading that gives the same tree again. Each text is handed to
  * edit first, which may be NULL. */

@@ -8,6 +8,9 @@
 #include "redis/census.h"
 #include "redis/parse.h"
 
+#define BUSY_WITH(kind)                                                                            \
+	"BUSY Redis is busy running a script. You can only call " kind " KILL or SHUTDOWN NOSAVE."
+
 /* Appends count connections from 10.0.0.7, whose ports are their ids. more: fields that replace the usual ones. */
 static inline void add_clients(struct buf *list, int first_id, int count, const char *name,
 			       const char *more)

@@ -83,9 +83,10 @@ static void memory_that_clients_take(void **state)
 	assert_fine(&w);
 	master_adds(&w, "maxmemory:60000000\r\nmaxmemory_policy:allkeys-lru\r\n"
 			"mem_clients_normal:54000000\r\n");
-	assert_told(&w,
-		    "master 21001 spends 90 % of its memory on answers that clients do not read",
-		    "close the client with the highest omem");
+	assert_told(
+	    &w,
+	    "master 21001 spends 90 % of its memory (54 MB) on answers that clients do not read",
+	    "close the client with the highest omem");
 	master_adds(
 	    &w, "maxmemory:256000000\r\nconnected_clients:4000\r\nmem_clients_normal:90000000\r\n");
 	assert_fine(&w);

@@ -1,0 +1,51 @@
+/* The rows of problem_kinds.h for what clients do to a server: clients_judge.h finds them, clients_words.c has their words.
+ * Scripts stand among the outages, the others among the warnings, so this file is included twice. */
+
+#define PRESS_A(does) .key = HEADLINE_ACTIONS, .key_is_todo = true, .key_does = (does)
+
+#ifdef PROBLEMS_OF_SCRIPTS
+
+#define SCRIPT(id, ...)                                                                            \
+	NODE_PROBLEM(                                                                              \
+	    id, .name = "blocked", .event = EVENT_WRITES_REFUSED, .state = "NO SERVICE",           \
+	    .alert = TROUBLE_NO_WRITES, .health = HEALTH_CRITICAL,                                 \
+	    .words =                                                                               \
+		"serves no client{age}: {refusal}[, likely sent by {script sender}][: {todo}]",    \
+	    .line = "{node} serves no client{for}: {refusal}[, likely sent by {script sender}]",   \
+	    .brief = "{script} blocks {node}{for}", __VA_ARGS__)
+
+SCRIPT(SCRIPT_RUNS, PRESS_A("stop it"),
+       .todo = "{kill}[{in full}; if UNKILLABLE, SHUTDOWN NOSAVE and promote a replica]")
+SCRIPT(SCRIPT_UNKILLABLE,
+       .todo = "wait, or SHUTDOWN NOSAVE[{in full} and promote a replica: it has written, so it "
+	       "cannot be stopped]")
+
+#undef SCRIPT
+
+#else
+
+NODE_PROBLEM(BUFFERS, .name = "buffers", .is_logged = true, .health = HEALTH_WARNING,
+	     .words = "spends {count} % of its memory[ ({unread})] on answers that [{client} "
+		      "does|clients do] not read[: it runs {monitor}][; {todo}]",
+	     .brief = "keeps {unread} unread[ by {its name}]",
+	     .todo = "[CLIENT KILL ADDR {client address}|close the client with the highest omem]",
+	     PRESS_A("disconnect {its name}"))
+NODE_PROBLEM(LEAK, .name = "connection-leak", .is_logged = true, .health = HEALTH_WARNING,
+	     .words = "has {count} connections of {application}[, {more connections}], mostly "
+		      "unused: likely a leak[; {todo}]",
+	     .line = "{application} has {count} connections to {node}[, {more connections}], "
+		     "mostly unused: likely a leak",
+	     .brief = "{its name} has {count} connections[, {more connections}]",
+	     .todo = "restart {its name}[{in full}, and let it close or reuse its connections]")
+NODE_PROBLEM(MONITORED, .name = "monitored", .is_logged = true, .health = HEALTH_WARNING,
+	     .words =
+		 "copies every command to [{several} clients[ ({application})]|{application}|a "
+		 "client]{for} (MONITOR)[; {todo}]",
+	     .line = "[{several} clients[ ({application})]|{application}|a client] {reads|read} "
+		     "every command of {node}{for} (MONITOR), which slows it down",
+	     .brief = "[{several} clients|{its name}|a client] {runs|run} MONITOR on {node}",
+	     .todo = "end {that MONITOR|those MONITORs}[{in full}: flags=O in CLIENT LIST]",
+	     PRESS_A("end {it|them}"))
+
+#endif
+#undef PRESS_A
