@@ -458,6 +458,7 @@ liboutput_a_SOURCES = \
 	src/output/output_failovers.c src/output/output_failovers.h \
 	src/output/output_domains.c src/output/output_domains.h \
 	src/output/output_findings.c src/output/output_findings.h \
+	src/output/output_load.c src/output/output_load.h src/output/report_load.c \
 	src/output/output_json.c \
 	src/output/output_metrics.c src/output/output_metrics.h \
 	src/output/output_metrics_servers.c src/output/output_metrics_servers.h \

@@ -49,6 +49,17 @@ static void say_slow(const struct telling *t, const struct problem *slow, struct
 	headline_advise(t, slow, h);
 }
 
+/* Adds what likely holds the master up. Where there is little room, the text stays as it was. */
+static void say_suspect(const struct telling *t, const struct node *n, struct headline *h)
+{
+	const char *suspect = slow_suspect(n, t->now_ms);
+
+	if (!suspect)
+		return;
+	text_format(h->brief, sizeof(h->brief), "%s", h->text);
+	text_format(h->text, sizeof(h->text), "%s; the cause is likely %s", h->brief, suspect);
+}
+
 bool headline_stands_still(const struct telling *t, const struct node *n, struct headline *h)
 {
 	/* A master that wakes between its stops answers the Sentinels then. */
@@ -58,12 +69,15 @@ bool headline_stands_still(const struct telling *t, const struct node *n, struct
 	if (n->link.state != LINK_SILENT || n->link.error == ERROR_PAUSED)
 		return false;
 	if (!wakes && say_countdown(t, n, h))
-		return true;
-	if (slow_problem(n, &slow))
+		say_suspect(t, n, h);
+	else if (slow_problem(n, &slow))
 		say_slow(t, &slow, h);
 	else if (wakes)
 		text_format(h->text, sizeof(h->text), "%s: it runs, but each answer comes too late",
 			    h->brief);
+	else if (slow_suspect(n, t->now_ms))
+		text_format(h->text, sizeof(h->text), "%s, likely because of %s", h->brief,
+			    slow_suspect(n, t->now_ms));
 	else
 		return false;
 	return true;

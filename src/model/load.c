@@ -18,6 +18,7 @@
 
 #define FORK_MS    200
 #define FORK_BYTES 100000000 /* the fork of a smaller server is only slow on a busy machine */
+#define ABOVE_MS   250
 #define SWAP_BYTES 100000000
 
 static void free_detail(struct load *l)
@@ -236,6 +237,7 @@ static const struct load_span *end_span(const struct model *m, struct load *l,
 			      .mean_late_ms = l->answers > 0 ? l->late_sum_ms / l->answers : 0,
 			      .swapped_bytes = swapped_bytes(f),
 			      .syncs = serves_full_sync(f),
+			      .above_maxmemory = f->above_maxmemory_ms >= ABOVE_MS,
 			      .overdue = l->overdue,
 			      .crowded = model_node_count(m) > LOAD_MANY_NODES,
 			      .appends = f->aof_enabled == 1,

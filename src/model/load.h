@@ -43,6 +43,7 @@ struct load_span {
 	bool io_threads;       /* the main thread spins while it waits for them */
 	bool crowded;          /* there are more than LOAD_MANY_NODES */
 	bool syncs;            /* a replica takes a full copy */
+	bool above_maxmemory;  /* for a while: it cannot evict as fast as it must */
 	bool fork_stopped;     /* a fork of a large process was long */
 	bool command_stopped;  /* the command held clients up for a second or more */
 	/* By commandstats, the command that took most of measured_ms; 0: they were not asked for. */
@@ -85,6 +86,7 @@ struct load_detail {
 	int64_t needed_ms;                /* for the last time */
 	struct command_uses recent, past; /* ten seconds; ten minutes of the larger ones */
 	struct load_log slow_log, large_replies;
+	char cause[96]; /* of a slow master, for the event that ends it */
 };
 
 #define LOAD_SPANS_MAX 8

@@ -24,14 +24,14 @@ SLOW(COMMAND, "command", "{command}" BY " takes {count} % of its time",
      "{command}[ by {name}] blocks {node}[ up to {wait}]",
      STOP_THEM "[{in full}; in its code {instead} instead of {command}]", .load = LOAD_FOLLOWS,
      .cause = "{command}" BY,
-     .detail = "{command}" BY_WHOLE ": {count} % of the time[, up to {call} a call]")
+     .detail = "{command}" BY_WHOLE ": {count} % of the time[, up to {call} a call][, {rhythm}]")
 SLOW(BIG_KEY, "big-key", OF_KEY BY " takes {count} % of its time",
      OF_KEY BY " blocks {node} {count} % of the time", OF_KEY " blocks {node}",
      "[stop {name}[{in full} ({addr}), or split that key]|split that key[{in full}, or stop the "
      "client at {addr}]]"
      "[{in full}; {instead} instead of {command}]",
      .load = LOAD_FOLLOWS, .cause = OF_KEY BY,
-     .detail = OF_KEY BY_WHOLE ": {count} % of the time[, up to {call} a call]")
+     .detail = OF_KEY BY_WHOLE ": {count} % of the time[, up to {call} a call][, {rhythm}]")
 SLOW(FSYNC, "fsync", "its disk cannot keep up, an fsync takes over 2 s",
      "the disk of {node} cannot keep up, an fsync takes over 2 s",
      "the disk of {node} cannot keep up", "check its disk[{in full}, and what else writes to it]",
@@ -42,9 +42,10 @@ SLOW(DISK, "disk", "it waits for its disk {count} % of the time",
      "check its disk[{in full}, and appendfsync]", .load = LOAD_STAYS, .cause = "its disk",
      .detail = "slow disk: {node} waits for it {count} % of the time")
 SLOW(FORK, "fork", "forks for saves take {count} % of its time",
-     "forks for saves stop {node} {count} % of the time", "each save stops {node}[ up to {wait}]",
+     "forks for saves stop {node}[, {rhythm}]", "each save stops {node}[ up to {wait}]",
      "save less often[{in full}, or on a replica]", .load = LOAD_STAYS, .cause = "its saves",
-     .detail = "saving: forks stop {node} {count} % of the time[, for up to {wait} each]")
+     .detail =
+	 "saving: forks stop {node} {count} % of the time[, for up to {wait} each][, {rhythm}]")
 SLOW(EVICTION, "eviction", "it evicts {rate} keys/s to get below maxmemory",
      "{node} evicts {rate} keys/s to get below maxmemory", "{node} evicts {rate} keys/s",
      "raise maxmemory[{in full}; lower it in small steps only]", .load = LOAD_FOLLOWS,

@@ -41,6 +41,7 @@ static void add_span(struct load_span *sum, const struct load_span *s)
 		sum->late_ms = s->late_ms;
 	sum->overdue |= s->overdue;
 	sum->fork_stopped |= s->fork_stopped;
+	sum->above_maxmemory |= s->above_maxmemory;
 	sum->syncs = s->syncs;
 	sum->swapped_bytes = s->swapped_bytes;
 	sum->crowded = s->crowded;
@@ -94,6 +95,18 @@ void slow_blame(const struct node *n, enum problem_kind kind, struct blame *out)
 		load_blame(slow_log, l->stop.command, l->stop.from_ms, out);
 	else if (kind == PROBLEM_SLOW_REPLIES)
 		load_blame(load_log_of(l, ASK_LARGE_REPLIES), NULL, l->told.from_ms, out);
+}
+
+const char *slow_command_of(const struct node *n, enum problem_kind kind)
+{
+	struct blame b;
+
+	if (kind == PROBLEM_SLOW_COMMAND || kind == PROBLEM_SLOW_BIG_KEY)
+		return n->load->told.command;
+	if (kind == PROBLEM_SLOW_AGAIN)
+		return n->load->stop.command;
+	slow_blame(n, kind, &b);
+	return b.key ? b.key->command : "";
 }
 
 int64_t slow_longest_ms(const struct node *n)
@@ -190,8 +203,7 @@ static bool find_standstill(const struct model *m, const struct node *n, int64_t
 	return true;
 }
 
-/* Every answer is late, and the master has little to do. */
-static bool find_delay(const struct node *n, struct problem *out)
+bool slow_find_delay(const struct node *n, struct problem *out)
 {
 	const struct load *l = n->load;
 	int64_t busy;
@@ -215,7 +227,7 @@ bool slow_find(const struct model *m, const struct node *n, int64_t now_ms, stru
 		return false;
 	if (l->slow_ms != 0 || (l->stopped_ms != 0 && now_ms - l->stopped_ms < SLOW_STOP_SHOWN_MS))
 		return told_problem(n, out);
-	return find_standstill(m, n, now_ms, out) || find_delay(n, out);
+	return find_standstill(m, n, now_ms, out) || slow_find_delay(n, out);
 }
 
 /* --- a snapshot ---------------------------------------------------------------------------------- */

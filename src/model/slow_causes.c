@@ -51,16 +51,36 @@ static void add_told(const struct node *n, struct slow_causes *out)
 	out->longest_stop_ms = slow_longest_ms(n);
 }
 
+/* A hot shard is the reason for its master's limit, and has other advice. */
+static void put_first(struct slow_causes *c, const struct problem *p)
+{
+	struct slow_causes others = *c;
+
+	c->count = 0;
+	add_cause(c, 0, p);
+	for (size_t i = 0; i < others.count; i++)
+		if (others.items[i].kind != PROBLEM_SLOW_LIMIT)
+			add_cause(c, c->count, &others.items[i]);
+}
+
+/* The cause that line 2 tells is the first. */
 static void add_problems(const struct model *m, const struct node *n, int64_t now_ms,
 			 struct slow_causes *out)
 {
 	struct problems list = {0};
-	size_t fixed = out->count > 0;
 
 	problems_of_node(m, n, now_ms, &list);
-	for (size_t i = 0; i < list.count; i++)
-		if (problem_row(list.items[i].kind)->load != LOAD_NO_CAUSE)
-			add_cause(out, fixed, &list.items[i]);
+	for (size_t i = 0; i < list.count; i++) {
+		const struct problem *p = &list.items[i];
+
+		if (problem_row(p->kind)->load == LOAD_NO_CAUSE)
+			continue;
+		if (out->is_slow && problem_row(p->kind)->alert == TROUBLE_SLOW &&
+		    problem_leads(p, &out->items[0]))
+			put_first(out, p);
+		else
+			add_cause(out, out->is_slow, p);
+	}
 	problems_free(&list);
 }
 
@@ -86,7 +106,9 @@ void slow_causes_of(const struct model *m, const struct node *n, int64_t now_ms,
 	struct problem p;
 
 	*out = (struct slow_causes){.mean_wait_ms = FACT_UNKNOWN, .longest_stop_ms = FACT_UNKNOWN};
-	out->is_slow = slow_find(m, n, now_ms, &p) && problem_row(p.kind)->alert == TROUBLE_SLOW;
+	/* A master that is gone is not slow any more; one that is silent may be. */
+	out->is_slow = (n->link.state == LINK_UP || n->link.state == LINK_SILENT) &&
+		       slow_find(m, n, now_ms, &p) && problem_row(p.kind)->alert == TROUBLE_SLOW;
 	if (out->is_slow && (p.kind == PROBLEM_SLOW_SCRIPT || p.kind == PROBLEM_SLOW_AGAIN))
 		add_cause(out, 0, &p);
 	else if (out->is_slow)
@@ -94,6 +116,18 @@ void slow_causes_of(const struct model *m, const struct node *n, int64_t now_ms,
 	add_problems(m, n, now_ms, out);
 	if (n->load)
 		add_distance(n, out);
+}
+
+const struct node *slow_master_of(const struct model *m, const struct group *g, int64_t now_ms,
+				  struct slow_causes *out)
+{
+	const struct node *n = model_node(m, g->master_id);
+	struct problem p;
+
+	if (!n || !slow_find(m, n, now_ms, &p))
+		return NULL;
+	slow_causes_of(m, n, now_ms, out);
+	return out->is_slow ? n : NULL;
 }
 
 void slow_cause_name(const struct speech *s, const struct problem *p, char *out, size_t size)
@@ -198,6 +232,13 @@ struct slow_times slow_times_of(const struct node *n)
 	if (t.on_cpu >= 0 || t.in_commands >= 0)
 		t.busy = part_of(load_busy_ms(s), s->ms);
 	return t;
+}
+
+int64_t slow_network_ms(const struct node *n)
+{
+	struct problem p;
+
+	return slow_find_delay(n, &p) ? p.needed : load_way_ms(n->load);
 }
 
 static void fill_row(struct command_row *row, const struct load *l, const struct command_stat *c,

@@ -16,6 +16,9 @@ struct slow_causes {
 };
 void slow_causes_of(const struct model *m, const struct node *n, int64_t now_ms,
 		    struct slow_causes *out);
+/* Returns the master of a set if it is slow, with one cause or more; else NULL. */
+const struct node *slow_master_of(const struct model *m, const struct group *g, int64_t now_ms,
+				  struct slow_causes *out);
 /* True if the cause goes on at a new master. */
 bool slow_follows(enum problem_kind kind);
 /* Writes a cause in a few words, to follow "because of": "KEYS by report", "its disk". */
@@ -31,6 +34,8 @@ struct slow_times {
 	double busy, in_commands, on_cpu;
 };
 struct slow_times slow_times_of(const struct node *n);
+/* The least that an answer of n takes at present; n has a load. */
+int64_t slow_network_ms(const struct node *n);
 
 struct command_row {
 	char name[COMMAND_NAME_BYTES];

@@ -30,20 +30,26 @@ static void say_slow(struct model *m, const struct node *n)
 
 static void say_over(struct model *m, const struct node *n)
 {
-	const struct speech s = {.m = m, .now_ms = m->now_ms};
 	const struct load *l = n->load;
-	char detail[PROBLEM_TEXT_BYTES], cause[PROBLEM_TEXT_BYTES] = "";
-	char lasted[UNITS_BYTES], longest[UNITS_BYTES];
+	const char *cause = l->detail ? l->detail->cause : "";
+	char detail[PROBLEM_TEXT_BYTES], lasted[UNITS_BYTES], longest[UNITS_BYTES];
 	bool had_stops = l->longest_ms >= 100;
-	struct problem p;
 
-	if (slow_problem(n, &p))
-		slow_cause_name(&s, &p, cause, sizeof(cause));
-	text_format(detail, sizeof(detail), "after %s: %s%s%s",
-		    units_age(l->confirmed_ms - l->slow_ms, lasted), cause,
+	text_format(detail, sizeof(detail), "after %s%s%s%s%s",
+		    units_age(l->confirmed_ms - l->slow_ms, lasted), cause[0] ? ": " : "", cause,
 		    had_stops ? ", longest stop " : "",
 		    had_stops ? units_duration(l->longest_ms, longest) : "");
 	model_node_event(m, EVENT_SLOW_OVER, n, detail);
+}
+
+static void keep_cause(const struct model *m, const struct node *n)
+{
+	const struct speech s = {.m = m, .now_ms = m->now_ms};
+	struct load_detail *d = load_need_detail(n->load, m->now_ms);
+	struct problem p;
+
+	if (slow_problem(n, &p))
+		slow_cause_name(&s, &p, d->cause, sizeof(d->cause));
 }
 
 static void end_slow(struct model *m, const struct node *n)
@@ -82,23 +88,26 @@ static void drop_calm_spans(const struct model *m, struct load *l)
 	load_drop_spans(l, calm);
 }
 
-/* run: the same calls in the slow log, or NULL. */
+/* run: the same calls in the slow log, or NULL. A cause that shows for a moment is not the one that the end is told with. */
 static void confirm(struct model *m, const struct node *n, const struct load_span *sum,
 		    const struct logged_run *run)
 {
 	struct load *l = n->load;
+	bool begins = l->slow_ms == 0, is_same = slow_cause(sum) == slow_cause(&l->told);
 
 	l->told = *sum;
 	l->confirmed_ms = m->now_ms;
 	l->stopped_ms = 0;
 	m->changed |= TOPIC_HEALTH;
-	if (l->slow_ms == 0 || slow_longest_ms(n) > l->longest_ms)
+	if (begins || slow_longest_ms(n) > l->longest_ms)
 		l->longest_ms = slow_longest_ms(n);
-	if (l->slow_ms != 0)
-		return;
-	l->slow_ms = run ? run->began_ms : sum->from_ms;
-	l->begin_is_logged = run && run->begin_is_logged;
-	say_slow(m, n);
+	if (begins) {
+		l->slow_ms = run ? run->began_ms : sum->from_ms;
+		l->begin_is_logged = run && run->begin_is_logged;
+		say_slow(m, n);
+	}
+	if (begins || is_same)
+		keep_cause(m, n);
 }
 
 static bool is_logged(const struct model *m, const struct load *l, struct logged_run *run)

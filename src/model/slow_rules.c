@@ -159,7 +159,8 @@ static bool by_each_fsync(const struct load_span *s)
 /* A cache that is merely full evicts about one key for each write. */
 static bool by_eviction(const struct load_span *s)
 {
-	return slow_a_second(s, LOAD_EVICTED) >= KEYS_A_SECOND && is_busy(s, 30) &&
+	return slow_a_second(s, LOAD_EVICTED) >= KEYS_A_SECOND &&
+	       (s->above_maxmemory || is_busy(s, 30)) &&
 	       s->grown[LOAD_EVICTED] >= 3 * s->grown[LOAD_COMMANDS];
 }
 
@@ -180,13 +181,13 @@ static bool by_connections(const struct load_span *s)
 	       (takes(s->grown[LOAD_CPU_MS], s->ms, 40) || (is_busy(s, 40) && rate >= 1000));
 }
 
-/* Servers that copy a reply do that in the command. */
 bool slow_by_replies(const struct load_span *s)
 {
-	return slow_a_second(s, LOAD_SENT_BYTES) >= BYTES_A_SECOND && !s->syncs &&
-	       !slow_by_command(s) &&
-	       (is_at_limit(s) || (is_busy(s, 40) && s->grown[LOAD_SENT_BYTES] / REPLY_BYTES >=
-							 s->grown[LOAD_COMMANDS]));
+	bool are_big = s->grown[LOAD_SENT_BYTES] / REPLY_BYTES >= s->grown[LOAD_COMMANDS];
+
+	if (slow_a_second(s, LOAD_SENT_BYTES) < BYTES_A_SECOND || s->syncs || slow_by_command(s))
+		return false;
+	return is_at_limit(s) || (are_big && is_busy(s, s->late_ms >= QUEUE_MS ? 25 : 40));
 }
 
 /* DEBUG SLEEP, a fork and a slow disk keep the main thread off the CPU, too. */
@@ -272,7 +273,7 @@ size_t slow_rules_of(const struct load_span *s, const struct slow_rule *out[stat
 
 	/* Each rule needs one of these, and most spans have none. */
 	if (!is_busy(s, 15) && s->late_ms < LATE_MS && s->command_ms == 0 && s->fork_ms == 0 &&
-	    !by_late_fsync(s) && !by_expiry(s) && !s->command_stopped)
+	    !by_late_fsync(s) && !by_expiry(s) && !s->above_maxmemory && !s->command_stopped)
 		return 0;
 	for (const struct slow_rule *r = rules; r < rules + RULE_COUNT; r++)
 		if ((count == 0 || !r->is_vague) &&

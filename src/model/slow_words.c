@@ -84,17 +84,15 @@ static void write_swapped(const struct telling *t)
 
 static void write_command(const struct telling *t)
 {
-	if (t->p->kind == PROBLEM_SLOW_REPLIES)
-		put(t, t->blame.key ? t->blame.key->command : "");
-	else
-		put(t,
-		    t->p->kind == PROBLEM_SLOW_AGAIN ? t->n->load->stop.command : t->told->command);
+	put(t, slow_command_of(t->n, t->p->kind));
 }
 
 static void write_name(const struct telling *t)
 {
-	if (t->blame.client)
-		text_shorten(t->blame.client->client, CLIENT_COLUMNS, "...", t->out, t->size);
+	const char *name = t->blame.client ? t->blame.client->client : "";
+	size_t fits = text_fit(name, CLIENT_COLUMNS);
+
+	text_format(t->out, t->size, "%.*s%s", (int)fits, name, name[fits] ? "..." : "");
 }
 
 static void write_client(const struct telling *t)

@@ -124,3 +124,8 @@ void metric_real(struct metrics *w, double number)
 {
 	buf_addf(w->out, "} %.6g\n", number);
 }
+
+void metric_seconds(struct metrics *w, double seconds)
+{
+	buf_addf(w->out, "} %.3f\n", seconds);
+}

@@ -26,5 +26,7 @@ void metric_of_group(struct metrics *w, const struct deployment *d, const struct
 void metric_label(struct metrics *w, const char *name, const char *value);
 void metric_value(struct metrics *w, int64_t number);
 void metric_real(struct metrics *w, double number);
+void metric_seconds(struct metrics *w,
+		    double seconds); /* of a counter, which needs all its digits */
 
 #endif

@@ -12,6 +12,7 @@
 #include "output/output_failovers.h"
 #include "output/output_domains.h"
 #include "output/output_findings.h"
+#include "output/output_load.h"
 #include "output/output_values.h"
 #include "output/output_verdicts.h"
 #include "model/agreement_cluster.h"
@@ -124,6 +125,7 @@ static json_t *master_json(const struct model *m, const struct group *g, int64_t
 	json_object_set_new(o, "reads", reads_json(m, g, now_ms));
 	json_object_set_new(o, "data_lost", data_lost_json(m, g, now_ms));
 	json_object_set_new(o, "kept_writes", kept_writes_json(m, g));
+	json_object_set_new(o, "slow", slow_json(m, g, now_ms));
 	return o;
 }
 
@@ -330,6 +332,7 @@ static json_t *shard_json(const struct model *m, const struct deployment *d, con
 	json_object_set_new(o, "reads", reads_json(m, g, now_ms));
 	json_object_set_new(o, "data_lost", data_lost_json(m, g, now_ms));
 	json_object_set_new(o, "kept_writes", kept_writes_json(m, g));
+	json_object_set_new(o, "slow", slow_json(m, g, now_ms));
 	return o;
 }
 
@@ -389,6 +392,7 @@ static json_t *node_json(const struct model *m, const struct node *n, int64_t no
 	json_object_set_new(o, "output_kbps", known ? value_real(f->output_kbps) : json_null());
 	json_object_set_new(o, "keys", known ? value_number(f->keys) : json_null());
 	json_object_set_new(o, "certificate_left_seconds", value_number(certificate_left_s(m, certificate_of(n), now_ms)));
+	json_object_set_new(o, "load", load_json(n, now_ms));
 	json_object_set_new(o, "latency_ms", known ? value_real(n->link.rtt_us / 1000.0) : json_null());
 	json_object_set_new(o, "age_ms", value_age(now_ms, n->info_at_ms));
 	return o;

@@ -16,6 +16,7 @@
 #include "model/readiness.h"
 #include "model/writes.h"
 #include "output/metric_lines.h"
+#include "output/output_load.h"
 #include "output/output_metrics_servers.h"
 
 /* --- masters: what only redoubt knows -------------------------------------------------------------- */
@@ -353,5 +354,6 @@ void output_metrics(const struct model *m, int64_t now_ms, const char *muted, st
 	alerts(&w);
 	doctor(&w, muted);
 	output_metrics_servers(&w);
+	output_metrics_load(&w);
 	metrics_end(&w);
 }

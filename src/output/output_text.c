@@ -20,6 +20,7 @@
 #include "output/output.h"
 #include "output/output_alerts.h"
 #include "output/output_findings.h"
+#include "output/output_load.h"
 
 static void add_verdict(struct buf *out, const struct verdict *v)
 {
@@ -110,13 +111,16 @@ static void add_verdicts(const struct model *m, const struct deployment *d, cons
 {
 	struct readiness r;
 	struct agreement a;
-	if (d->kind == KIND_REPLICATION)
+	if (d->kind == KIND_REPLICATION) {
+		output_text_slow(m, g, now_ms, out);
 		return;
+	}
 	readiness_of(m, g, now_ms, &r);
 	buf_addf(out, "  ready      %s\n", r.text);
 	for (size_t i = 0; i < r.reason_count; i++)
 		if (i != r.lead)
 			buf_addf(out, "             %s\n", r.reasons[i].text);
+	output_text_slow(m, g, now_ms, out);
 	if (d->kind != KIND_SENTINEL) {
 		struct forecast f;
 		forecast_group(m, g, FORECAST_CRASH, now_ms, &f, NULL);

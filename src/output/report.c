@@ -464,6 +464,7 @@ void report_write(const struct model *m, const struct report_options *o, struct 
 	report_failovers(&r);
 	report_kept(&r);
 	report_clients(&r);
+	report_load(&r);
 	report_topology_before(&r);
 	report_topology_now(&r);
 	report_replication(&r);

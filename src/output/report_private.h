@@ -31,6 +31,7 @@ void report_topology_now(struct report *r);    /* report_state.c */
 void report_replication(struct report *r);
 void report_slots(struct report *r);
 void report_clients(struct report *r);
+void report_load(struct report *r);
 void report_kept(struct report *r);            /* report_kept.c */
 /* What is well now is not, if writes were thrown away meanwhile. */
 void report_judge_lost(const struct report *r, struct verdict *v);

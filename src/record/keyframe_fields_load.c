@@ -55,6 +55,7 @@ RECORD_OF(load_log, load_log, NULL);
 
 static const struct state_field fields_load_detail[] = {
     TIME(load_detail, needed_ms),
+    TEXT(load_detail, cause),
     RECORD(load_detail, recent, command_uses),
     RECORD(load_detail, past, command_uses),
     RECORD(load_detail, slow_log, load_log),
@@ -63,16 +64,25 @@ static const struct state_field fields_load_detail[] = {
 RECORD_OF(load_detail, load_detail, NULL);
 
 #define X(id, title) COUNTER(load_span, grown, id, "grown: " title, LOAD_FIGURE_MAX)
-static const struct state_field fields_load_span[] = {
-    TIME(load_span, from_ms),         FIGURE(load_span, ms),
-    FIGURE(load_span, late_ms),       FIGURE(load_span, mean_late_ms),
-    FIGURE(load_span, fork_ms),       FIGURE(load_span, swapped_bytes),
-    BOOL(load_span, syncs),           BOOL(load_span, fork_stopped),
-    BOOL(load_span, command_stopped), BOOL(load_span, overdue),
-    BOOL(load_span, appends),         BOOL(load_span, crowded),
-    BOOL(load_span, io_threads),      FIGURE(load_span, measured_ms),
-    FIGURE(load_span, command_ms),    FIGURE(load_span, calls),
-    TEXT(load_span, command),         LOAD_COUNTERS(X)};
+static const struct state_field fields_load_span[] = {TIME(load_span, from_ms),
+						      FIGURE(load_span, ms),
+						      FIGURE(load_span, late_ms),
+						      FIGURE(load_span, mean_late_ms),
+						      FIGURE(load_span, fork_ms),
+						      FIGURE(load_span, swapped_bytes),
+						      BOOL(load_span, syncs),
+						      BOOL(load_span, above_maxmemory),
+						      BOOL(load_span, fork_stopped),
+						      BOOL(load_span, command_stopped),
+						      BOOL(load_span, overdue),
+						      BOOL(load_span, appends),
+						      BOOL(load_span, crowded),
+						      BOOL(load_span, io_threads),
+						      FIGURE(load_span, measured_ms),
+						      FIGURE(load_span, command_ms),
+						      FIGURE(load_span, calls),
+						      TEXT(load_span, command),
+						      LOAD_COUNTERS(X)};
 #undef X
 RECORD_OF(load_span, load_span, NULL);
 

@@ -71,6 +71,8 @@ static const struct {
       .key = ""},
      "HGETALL of one key by 10.0.0.7 blocks 21001"},
     {{.busy = 997, .cpu = 810, .evicted = 290000, .commands = 900}, "21001 evicts 290k keys/s"},
+    {{.cpu = 140, .evicted = 60000, .commands = 450, .above_maxmemory = true},
+     "21001 evicts 60k keys/s"},
     {{.busy = 740, .cpu = 380, .expired = 300000, .expiry = 250}, "300k keys expire each second"},
     {{.busy = 450, .cpu = 290, .connections = 5400, .commands = 5400},
      "5.4k new connections/s keep 21001 45 % busy"},

@@ -4,6 +4,9 @@
 #include <math.h>
 
 #include "model/load_commands.h"
+#include "output/output_load.h"
+#include "output/output_metrics.h"
+#include "record/keyframe.h"
 
 static const struct second report = {.late = 200,
 				     .cpu = 600,
@@ -102,6 +105,10 @@ static void the_client_is_named(void **state)
 	assert_has(line_of(&s).text, "KEYS by 2 clients blocks");
 	assert_string_equal(line_of(&s).todo_brief, "stop the KEYS client");
 	assert_in_range(s.logs_asked, 4, 7);
+	other.client = "";
+	run(&s, &other, 22);
+	assert_has(line_of(&s).text, "KEYS by 10.0.0.7 blocks");
+	assert_has(line_of(&s).todo, "stop the KEYS client at 10.0.0.7:36866");
 	world_end(&s.w);
 }
 
@@ -213,6 +220,9 @@ static void a_master_that_ran_scripts_likely_runs_one(void **state)
 	tick(&s.w, 2100);
 	assert_string_equal(line_of(&s).state, "SLOW");
 	assert_string_equal(line_of(&s).text, "21001 stands still for 2 s, likely a script");
+	link_state(&s.w, id_at(&s.w, MASTER), LINK_SILENT, "no reply within 2 s");
+	assert_string_equal(line_of(&s).text,
+			    "from master 21001 for 2 s, likely because of a script");
 	world_end(&s.w);
 }
 
@@ -299,6 +309,41 @@ static void a_network_that_becomes_slow_is_a_warning(void **state)
 	world_end(&s.w);
 }
 
+static void the_outputs_tell_it_after_a_key_frame(void **state)
+{
+	struct stage s = stage_new();
+	struct buf saved = BUF_INIT, out = BUF_INIT;
+	const struct group *g;
+	struct model *copy;
+	json_t *json;
+	char *text;
+
+	(void)state;
+	run(&s, &report, 12);
+	model_save(s.w.m, &saved);
+	copy = model_load(saved.data, saved.len, &out);
+	assert_non_null(copy);
+	g = model_group(copy, node_at(&s.w, MASTER)->group_id);
+	output_text_slow(copy, g, s.w.now, &out);
+	assert_string_equal(buf_str(&out), "  slow       KEYS by report (10.0.0.7:36866): 62 % of "
+					   "the time, up to 0.6 s a call, for 11 s\n");
+	output_metrics(copy, s.w.now, NULL, &out);
+	assert_has(out.data, "\nredoubt_slow{deployment=\"mymaster\",master=\"mymaster\"} 1\n");
+	assert_has(out.data, ",cause=\"command\"} 0.62\n");
+	assert_has(out.data, ",cmd=\"keys\"} 7.440\n");
+	json = slow_json(copy, g, s.w.now);
+	text = json_dumps(json, 0);
+	assert_has(text, "\"mean_wait_ms\": 192, \"longest_stop_ms\": 620, \"follows\": true");
+	assert_has(text,
+		   "\"command\": \"KEYS\", \"client\": \"report\", \"addr\": \"10.0.0.7:36866\"");
+	free(text);
+	json_decref(json);
+	buf_free(&out);
+	buf_free(&saved);
+	model_free(copy);
+	world_end(&s.w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -312,6 +357,7 @@ int main(void)
 	    cmocka_unit_test(causes_go_by_the_time_that_they_explain),
 	    cmocka_unit_test(commands_have_a_table_and_a_past),
 	    cmocka_unit_test(a_network_that_becomes_slow_is_a_warning),
+	    cmocka_unit_test(the_outputs_tell_it_after_a_key_frame),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,17 @@
+/* A slow master and the load of a node in each output without a screen. */
+#ifndef OUTPUT_OUTPUT_LOAD_H
+#define OUTPUT_OUTPUT_LOAD_H
+
+#include <jansson.h>
+
+#include "output/metric_lines.h"
+
+/* Each returns a new reference; null: the master is not slow, or nothing was measured of the node. */
+json_t *slow_json(const struct model *m, const struct group *g, int64_t now_ms);
+json_t *load_json(const struct node *n, int64_t now_ms);
+/* Appends a line for each cause of a slow master. */
+void output_text_slow(const struct model *m, const struct group *g, int64_t now_ms,
+		      struct buf *out);
+void output_metrics_load(struct metrics *w);
+
+#endif
