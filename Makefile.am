@@ -289,6 +289,7 @@ libaction_a_SOURCES = \
 	src/action/failover_ask.c \
 	src/action/failover_brief.c \
 	src/action/failover_brief_cluster.c \
+	src/action/failover_brief_load.c \
 	src/action/failover_brief_whom.c \
 	src/action/failover_cluster.c \
 	src/action/failover_deadline.c src/action/failover_election.c \
@@ -360,6 +361,10 @@ libviews_a_SOURCES = \
 	views/keymap.c views/keymap.h \
 	views/failovers.c views/failovers_draw.c views/failovers_lines.c \
 	views/failovers_private.h \
+	views/load.c views/load.h views/load_private.h \
+	views/load_causes.c views/load_clients.c views/load_commands.c views/load_lines.c \
+	views/load_masters.c views/load_slow_log.c views/load_table.c views/load_thread.c \
+	views/load_words.c \
 	views/last_failover.c \
 	views/menu.c \
 	views/keytable.c \
@@ -512,6 +517,7 @@ libui_a_SOURCES = \
 	src/ui/ui_life.c \
 	src/ui/ui_line.c src/ui/ui_line.h \
 	src/ui/ui_line_commands.c \
+	src/ui/ui_load.c src/ui/ui_load.h \
 	src/ui/ui_menu.c src/ui/ui_menu.h \
 	src/ui/ui_mouse.c src/ui/ui_mouse.h \
 	src/ui/ui_open.c \

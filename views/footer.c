@@ -14,7 +14,7 @@ static const struct {
 } hints[] = {
     {CMD_PLAY, 2}, {CMD_NEXT_EVENT, 3}, {CMD_NEXT_CRITICAL, 4}, {CMD_FORWARD, 6},
     {CMD_PLAY_FASTER, 5},
-    {CMD_FAILOVER, 2}, {CMD_CKQUORUM, 6},  {CMD_ENTER, 3}, {CMD_BACK, 4},  {CMD_FILTER, 4},
+    {CMD_ACTIONS, 2}, {CMD_FAILOVER, 2}, {CMD_CKQUORUM, 6},  {CMD_ENTER, 3}, {CMD_BACK, 4},  {CMD_FILTER, 4},
     {CMD_SORT_NEXT, 5}, {CMD_BY, 7}, {CMD_LINE, 6},      {CMD_NEXT_PANE, 4}, {CMD_ZOOM, 7}, {CMD_FREEZE, 8},
     {CMD_NEXT_DEPLOYMENT, 9}, {CMD_HELP, 0}, {CMD_QUIT, 1},
 };
@@ -35,10 +35,12 @@ static bool hint_applies(enum command command, const struct view_context *c, con
 	if (!key_binding_applies(key_binding_of(command), c->replay))
 		return false;
 	switch (command) {
+	case CMD_ACTIONS:
+		return v && view_takes(v, command) && !c->replay;
 	case CMD_FAILOVER:
-		return d && !c->read_only && !c->replay;
+		return d && !c->read_only && !c->replay && !(v && view_takes(v, CMD_ACTIONS));
 	case CMD_CKQUORUM:
-		return d && d->kind == KIND_SENTINEL && !c->replay;
+		return d && !(v && view_takes(v, CMD_ACTIONS)) && d->kind == KIND_SENTINEL && !c->replay;
 	case CMD_FILTER:
 		return v && v->ops->uses_filter;
 	case CMD_ENTER:

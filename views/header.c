@@ -356,7 +356,7 @@ static int tab_text(const struct tab *tab, enum tab_form form, char *out, size_t
 }
 
 /* The fullest form in which all fit: half a name would be none. */
-static enum tab_form tabs_form(const struct tab *tabs, size_t count, int columns)
+static enum tab_form tabs_form(const struct tab *tabs, size_t count, size_t left_out, int columns)
 {
 	char text[48];
 
@@ -364,11 +364,24 @@ static enum tab_form tabs_form(const struct tab *tabs, size_t count, int columns
 		int width = 0;
 
 		for (size_t i = 0; i < count; i++)
-			width += tab_text(&tabs[i], form, text, sizeof(text));
-		if (width <= columns)
+			width += i != left_out ? tab_text(&tabs[i], form, text, sizeof(text)) : 0;
+		if (width - (form != TAB_DENSE) <= columns) /* the last blank needs no room */
 			return form;
 	}
 	return TAB_KEYS;
+}
+
+/* Returns the tab that is left out so that the others have their names; count: none. */
+static size_t tab_left_out(const struct tab *tabs, size_t count, int columns)
+{
+	size_t spare = 0;
+
+	for (size_t i = 0; i < count; i++)
+		spare = tabs[i].spare > tabs[spare].spare ? i : spare;
+	if (count == 0 || tabs[spare].spare == 0 || tabs_form(tabs, count, count, columns) != TAB_KEYS ||
+	    tabs_form(tabs, count, spare, columns) == TAB_KEYS)
+		return count;
+	return spare;
 }
 
 /* What is said behind the tabs; NULL: nothing. */
@@ -391,10 +404,12 @@ static void line_tabs(const struct pane *p, const struct view_context *c, const 
 	const char *note = tabs_note(c, &note_role);
 	int room = note ? text_width(note) + 2 : 0, x = 0;
 	enum tab_form form;
+	size_t left_out;
 
 	if (room > p->width / 2)
 		room = p->width / 2;
-	form = tabs_form(tabs, tab_count, p->width - room);
+	left_out = tab_left_out(tabs, tab_count, p->width - room);
+	form = tabs_form(tabs, tab_count, left_out, p->width - room);
 
 	pane_fill(&line, STYLE_TAB);
 	for (size_t i = 0; i < tab_count; i++) {
@@ -402,9 +417,13 @@ static void line_tabs(const struct pane *p, const struct view_context *c, const 
 		char text[48];
 		int width = tab_text(&tabs[i], form, text, sizeof(text));
 
+		if (i == left_out)
+			continue;
 		/* Where one is, is always said in full, if there is room at all. */
 		if (form == TAB_KEYS && i == active)
 			width = tab_text(&tabs[i], TAB_SHORT, text, sizeof(text));
+		if (x + width > p->width && text[width - 1] == ' ')
+			text[--width] = '\0';
 		if (x + width > p->width)
 			break;
 		pane_text(&line, 0, x, width, role, text);

@@ -73,6 +73,8 @@ enum effect {
 	EFFECT_OPEN_NODE       = 1u << 2, /* the screen of the selection's node; Esc comes back */
 	EFFECT_OPEN_DEPLOYMENT = 1u << 3, /* the dashboard of the selection's deployment */
 	EFFECT_OPEN_FAILOVERS  = 1u << 4, /* the screen of all of them */
+	EFFECT_ZOOM            = 1u << 5, /* the pane alone; Esc comes back */
+	EFFECT_LIST_CLIENTS    = 1u << 6, /* the selection's node is asked for them, however many */
 };
 
 /* What is selected: for actions. Any may be 0. */
@@ -147,7 +149,11 @@ uint32_t failovers_view_selected(const struct view *v);
 
 /* Not views, but drawn the same way. */
 /* A screen that exists, and its key. */
-struct tab { char key; const char *name, *short_name; };
+struct tab {
+	char key;
+	const char *name, *short_name;
+	int spare; /* the highest is left out, if that leaves room for the names of the others; 0: never */
+};
 /* What is watched, the headline and the tabs: returns the lines used (fewer when the
  * screen is low). */
 int header_draw(const struct pane *p, const struct view_context *c, const struct tab *tabs,

@@ -4,6 +4,7 @@
 
 #include "action/failover_private.h"
 #include "action/switchover.h"
+#include "base/text.h"
 #include "base/units.h"
 #include "model/migrations.h"
 #include "model/open_slots.h"
@@ -104,15 +105,16 @@ static void brief_master(struct action *a, const struct model *m, const struct g
 {
 	const struct node *master = model_node(m, g->master_id);
 	struct verdict verdict;
-	char addr[ENDPOINT_TEXT_BYTES], clients[UNITS_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES], clients[UNITS_BYTES], state[sizeof(verdict.text)];
 	if (master == NULL) {
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "master", "unknown");
 		return;
 	}
 	health_node(m, master, now_ms, &verdict);
-	sheet_line_add(&a->sheet, verdict.health, "master", "%.60s  %s%.120s, clients connected: %s",
+	text_shorten(verdict.text[0] != '\0' ? verdict.text : "up", 120, "...", state, sizeof(state));
+	sheet_line_add(&a->sheet, verdict.health, "master", "%.60s  %.180s, clients connected: %s",
 		       endpoint_format(&master->addr, addr),
-		       verdict.text[0] != '\0' ? "" : "up", verdict.text,
+		       state,
 		       units_count(master->info_at_ms != 0 ? master->info.connected_clients : FACT_UNKNOWN,
 				   clients));
 }
@@ -160,6 +162,7 @@ void failover_brief(struct action *a, const struct model *m, int64_t now_ms)
 		brief_ready(a, m, g, d->kind, now_ms);
 	if (d->kind == KIND_SENTINEL)
 		brief_no_safe_form(a, m, g);
+	failover_brief_load(a, m, g, now_ms);
 	failover_brief_permission(a, m, now_ms);
 	failover_brief_successor(a, m, g);
 	if (d->kind == KIND_CLUSTER)

@@ -68,6 +68,7 @@ void failover_brief_successor(struct action *a, const struct model *m, const str
 int failover_ask(const struct action *a, const struct model *m, size_t questions, uint32_t *node_id,
 		 char argv[ACTION_ASK_ARGV][NAME_BYTES]);
 void failover_brief_permission(struct action *a, const struct model *m, int64_t now_ms);
+void failover_brief_load(struct action *a, const struct model *m, const struct group *g, int64_t now_ms);
 
 /* --- failover_brief.c: the sheet before anything is sent --- */
 void failover_brief(struct action *a, const struct model *m, int64_t now_ms);

@@ -38,11 +38,11 @@ static bool stops_long(const struct examined *e, const struct group *g, char *te
 	if (!stop || stop->ms <= p.ms / 2)
 		return forks_long(examined_master(e, g), &p, text);
 	stops_rhythm(e->m, n, rhythm, sizeof(rhythm));
-	text_format(
-	    text, FINDING_TEXT_BYTES, "stood still for %s%s; after %s %s a master (%s ago%s%s)",
-	    units_duration(stop->ms, took), stops_cause(stop, cause), units_duration(p.ms, limit),
-	    p.who, units_age(e->now_ms > stop->until_ms ? e->now_ms - stop->until_ms : 0, ago),
-	    rhythm[0] ? "; it stops " : "", rhythm);
+	text_format(text, FINDING_TEXT_BYTES, "stood still for %s%s; after %s %s it (%s ago%s%s)",
+		    units_duration(stop->ms, took), stops_cause(stop, cause),
+		    units_duration(p.ms, limit), p.who,
+		    units_age(e->now_ms > stop->until_ms ? e->now_ms - stop->until_ms : 0, ago),
+		    rhythm[0] ? "; it stops " : "", rhythm);
 	return true;
 }
 

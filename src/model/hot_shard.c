@@ -156,14 +156,16 @@ bool hot_shard_problem(const struct node *n, struct problem *out)
 	is_slow = slow_problem(n, &slow);
 	if (is_slow && slow.kind != PROBLEM_SLOW_LIMIT && slow.kind != PROBLEM_SLOW_COMMAND)
 		return false;
-	*out = (struct problem){.kind = is_slow ? PROBLEM_SLOW_SHARD : PROBLEM_HOT_SHARD,
-				.health = is_slow ? slow.health : HEALTH_WARNING,
-				.deployment_id = n->deployment_id,
-				.group_id = n->group_id,
-				.node_id = n->id,
-				.since_ms = is_slow ? slow.since_ms : p->hot_ms,
-				.count = load_point_busy(&now),
-				.of = p->others_percent,
-				.needed = p->hot_slot_percent > 0 ? p->hot_slot : FACT_UNKNOWN};
+	*out = (struct problem){
+	    .kind = is_slow ? PROBLEM_SLOW_SHARD : PROBLEM_HOT_SHARD,
+	    .health = is_slow ? slow.health : HEALTH_WARNING,
+	    .deployment_id = n->deployment_id,
+	    .group_id = n->group_id,
+	    .node_id = n->id,
+	    .since_ms = is_slow ? slow.since_ms : p->hot_ms,
+	    .share = (uint8_t)(load_point_busy(&now) > 0 ? load_point_busy(&now) : 0),
+	    .count = load_point_busy(&now),
+	    .of = p->others_percent,
+	    .needed = p->hot_slot_percent > 0 ? p->hot_slot : FACT_UNKNOWN};
 	return true;
 }

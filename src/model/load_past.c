@@ -9,8 +9,6 @@
 #define POINTS_FEW   6 /* of a calm master among very many nodes */
 #define CALM_PERCENT 15
 #define BURST_MS     10000 /* stops closer than this are one entry */
-#define SHORT_MS     200   /* counts where a fork's counter or the verdict SLOW bears it out */
-#define LONG_MS      1000
 #define AT_FORK_MS   2000
 
 void load_past_free(struct load_past *p)
@@ -143,7 +141,7 @@ static void join(struct past_stop *burst, const struct past_stop *stop)
 		burst->fork = stop->fork;
 }
 
-static void add_stop(struct load_past *p, const struct past_stop *stop)
+void load_past_add_stop(struct load_past *p, const struct past_stop *stop)
 {
 	if (p->stop_count > 0 && stop->from_ms - p->stops[p->stop_count - 1].until_ms <= BURST_MS) {
 		join(&p->stops[p->stop_count - 1], stop);
@@ -174,11 +172,11 @@ static void note_fork(const struct model *m, const struct node *n)
 	p->forks = n->info.forks > 0 ? n->info.forks : 0;
 	if (p->forks <= before)
 		return;
-	if (ms >= SHORT_MS)
-		add_stop(p, &(struct past_stop){.from_ms = m->now_ms - ms,
-						.until_ms = m->now_ms,
-						.ms = ms,
-						.fork = fork_of(&n->info)});
+	if (ms >= STOP_LEAST_MS)
+		load_past_add_stop(p, &(struct past_stop){.from_ms = m->now_ms - ms,
+							  .until_ms = m->now_ms,
+							  .ms = ms,
+							  .fork = fork_of(&n->info)});
 	else if (last && m->now_ms - last->from_ms - last->ms <= AT_FORK_MS)
 		last->fork = fork_of(&n->info);
 }
@@ -191,7 +189,8 @@ static bool has_witness(const struct model *m, const struct node *n, const struc
 
 	while ((other = model_next_member(m, n->deployment_id, &cursor)))
 		if (other != n && other->info_at_ms > stop->from_ms + stop->ms / 3 &&
-		    other->link.since_ms < stop->from_ms && other->link.rtt_us / 1000 < SHORT_MS)
+		    other->link.since_ms < stop->from_ms &&
+		    other->link.rtt_us / 1000 < STOP_LEAST_MS)
 			return true;
 	return false;
 }
@@ -213,10 +212,10 @@ static void note_long_stop(const struct model *m, const struct node *n)
 		p->late_ms = stop->ms;
 	memcpy(taken.command, stop->command, sizeof(taken.command));
 	if (is_named || (model_node_count(m) <= LOAD_MANY_NODES && has_witness(m, n, stop)))
-		add_stop(p, &taken);
+		load_past_add_stop(p, &taken);
 }
 
-static void note_answer(const struct model *m, const struct node *n, int64_t rtt_ms)
+static void note_answer(const struct node *n, int64_t rtt_ms)
 {
 	struct load_past *p = n->load_past;
 	const struct load *l = n->load;
@@ -225,10 +224,6 @@ static void note_answer(const struct model *m, const struct node *n, int64_t rtt
 
 	if (late_ms > p->late_ms)
 		p->late_ms = late_ms;
-	if (l->slow_ms == 0 || late_ms < SHORT_MS || late_ms >= LONG_MS)
-		return;
-	add_stop(p,
-		 &(struct past_stop){.from_ms = l->slow_ms, .until_ms = m->now_ms, .ms = late_ms});
 }
 
 /* --- an observation ------------------------------------------------------------------------------ */
@@ -260,7 +255,7 @@ static void begin(const struct model *m, struct node *n)
 
 static bool take_info(const struct model *m, const struct observation *obs, struct node *n)
 {
-	note_answer(m, n, obs->rtt_us / 1000);
+	note_answer(n, obs->rtt_us / 1000);
 	note_fork(m, n);
 	if (n->load->counted_ms == n->load_past->counted_ms)
 		return false;

@@ -29,6 +29,8 @@ enum stop_fork {
 #undef X
 };
 
+#define STOP_LEAST_MS                                                                              \
+	200 /* where a fork's counter or the verdict SLOW bears it out; else a second */
 #define STOPS_MAX     64
 #define STOPS_KEPT_MS 86400000
 
@@ -61,6 +63,8 @@ struct load_past {
 void load_past_free(struct load_past *p);
 /* Takes in what load.h has learnt from the observation. Returns the node if that ended a span, else NULL. */
 struct node *load_past_note(struct model *m, const struct observation *obs);
+/* Adds it to the last burst, if it is near that. */
+void load_past_add_stop(struct load_past *p, const struct past_stop *stop);
 /* Averages the last LOAD_NOW_MS; late_ms is the latest answer. False: no span has ended yet. */
 bool load_past_now(const struct node *n, struct load_point *out);
 /* Returns the busy share by the clock where the server tells that, else the share on a CPU. */

@@ -4,6 +4,7 @@
 #include "model/hot_shard.h"
 #include "model/judged_private.h"
 #include "model/model_private.h"
+#include "model/stops.h"
 #include "model/way.h"
 
 /* Who is down in a plain set counts as gone that much later. */
@@ -224,7 +225,9 @@ unsigned model_apply(struct model *m, const struct observation *obs)
 	node_judge_writes(m, obs->node_id);
 	loss_note(m, obs);
 	slow_note(m, obs);
-	hot_shard_note(m, load_past_note(m, obs));
+	struct node *measured = load_past_note(m, obs);
+	stops_note(measured);
+	hot_shard_note(m, measured);
 	acks_note(m, obs);
 	adopted_note(m, obs);
 	failovers_settle(m, obs);

@@ -4,11 +4,27 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "model/slow.h"
 
 #define GAPS        4
 #define GAP_PERCENT 5
 #define GAP_BLUR_MS 1500 /* a stop is seen up to a poll after it began */
 #define FRESH_MS    60000
+
+void stops_note(const struct node *n)
+{
+	const struct load *l = n ? n->load : NULL;
+	struct past_stop stop;
+
+	if (!l || l->slow_ms == 0 || slow_longest_ms(n) < STOP_LEAST_MS ||
+	    slow_cause(&l->told) == PROBLEM_SLOW_STOPS)
+		return;
+	stop = (struct past_stop){
+	    .from_ms = l->slow_ms, .until_ms = l->confirmed_ms, .ms = slow_longest_ms(n)};
+	if (slow_by_command(&l->told))
+		memcpy(stop.command, l->told.command, sizeof(stop.command));
+	load_past_add_stop(n->load_past, &stop);
+}
 
 static size_t count_of(const struct node *n)
 {

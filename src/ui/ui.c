@@ -81,7 +81,8 @@ struct view_context ui_context(struct ui *ui)
 		.interval_ms = app->interval_ms,
 		.low_bandwidth = app->options->low_bandwidth,
 		.deployment_id = ui->deployment_id,
-		.node_id = ui->current == SCREEN_DASHBOARD ? ui->dashboard_node : ui->node_id,
+		.node_id = ui->current == SCREEN_DASHBOARD ? ui->dashboard_node :
+			   ui->current == SCREEN_LOAD ? ui_load_node(ui) : ui->node_id,
 		.deployment_index = index,
 		.deployment_count = count,
 		.read_only = app_is_read_only(app, ui->deployment_id),
@@ -100,8 +101,8 @@ struct view_context ui_context(struct ui *ui)
 		.settings = settings_of,
 		.settings_owner = app,
 		.keys = &app->options->config.keys,
-		.dashboard = ui->current == SCREEN_DASHBOARD && !ui->help,
-		.zoomed = ui->current == SCREEN_DASHBOARD && ui->zoomed,
+		.dashboard = ui_has_panes(ui) && !ui->help,
+		.zoomed = ui_has_panes(ui) && ui->zoomed,
 		.missing_screens = ui_screens_missing(),
 		.muted_findings = app->options->muted_findings,
 	};
@@ -158,7 +159,7 @@ static bool is_of_another(const struct ui *ui, const struct view *v, const struc
 {
 	size_t i = view_index(ui, v);
 	return ui->built_for[i].deployment_id != c->deployment_id ||
-	       (i == SCREEN_NODE && ui->built_for[i].node_id != c->node_id);
+	       ((i == SCREEN_NODE || i > SCREEN_LOAD_PANES) && ui->built_for[i].node_id != c->node_id);
 }
 
 void ui_drop_rows_of_another(struct ui *ui, struct view *v, const struct view_context *c)
@@ -246,6 +247,8 @@ static void draw_body(struct ui *ui, const struct view_context *c, const struct 
 {
 	if (ui->help)
 		ui->help_scroll_max = help_draw(body, c, ui->help_scroll);
+	else if (ui->current == SCREEN_LOAD)
+		ui_load_draw(ui, c, body);
 	else if (ui->current == SCREEN_DASHBOARD && !ui->zoomed)
 		draw_dashboard(ui, c, body);
 	else
@@ -476,6 +479,7 @@ void ui_tick(struct ui *ui)
 {
 	int64_t now_ms = clock_mono_ms();
 	want_slot_stats(ui);
+	ui_load_tick(ui);
 	ui_replay_tick(ui);
 	if (now_ms - ui->attention_ms >= ATTENTION_LATE_MS)
 		pay_attention(ui, now_ms);

@@ -99,13 +99,14 @@ static void open_help(struct ui *ui, enum command cmd)
 
 static void move_focus(struct ui *ui, enum command cmd)
 {
-	ui_move_focus(ui, cmd == CMD_NEXT_PANE ? 1 : -1);
+	(ui->current == SCREEN_LOAD ? ui_load_move_focus : ui_move_focus)(ui, cmd == CMD_NEXT_PANE ? 1 : -1);
 }
 
 static void zoom(struct ui *ui, enum command cmd)
 {
 	(void)cmd;
-	ui->zoomed = !ui->zoomed && ui->current == SCREEN_DASHBOARD;
+	ui->zoomed = !ui->zoomed && ui_has_panes(ui);
+	ui_all_stale(ui);
 }
 
 static void open_line(struct ui *ui, enum command cmd)
@@ -346,6 +347,7 @@ void ui_key(struct ui *ui, uint32_t key)
 	size_t events = ui_screen_of(CMD_SCREEN_5);
 	bool was_shown = ui->current == events;
 	take_key(ui, key);
+	ui_load_settle(ui, NULL);
 	if (was_shown && ui->current != events)
 		events_view_seen(ui->views[events]);
 }

@@ -34,6 +34,8 @@ static void wheel(struct ui *ui, const struct hot *at, bool up)
 
 static void focus_pane(struct ui *ui, size_t screen)
 {
+	if (ui->current == SCREEN_LOAD && screen >= SCREEN_LOAD_PANES)
+		ui->load.focus = (enum load_pane)(screen - SCREEN_LOAD_PANES);
 	if (ui->current != SCREEN_DASHBOARD || ui->zoomed || ui->focus == screen)
 		return;
 	ui->focus = ui->focus_chosen = screen;

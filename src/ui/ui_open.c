@@ -109,6 +109,12 @@ void ui_open_wished(struct ui *ui, unsigned effect)
 
 	if (effect & EFFECT_OPEN_NODE)
 		open_selected_node(ui);
+	if (effect & EFFECT_ZOOM) {
+		ui->zoomed = true;
+		ui_all_stale(ui);
+	}
+	if ((effect & EFFECT_LIST_CLIENTS) && !ui->past)
+		app_want_clients(ui->app, raw_selection(ui).node_id, true);
 	if (effect & EFFECT_OPEN_FAILOVERS)
 		open_screen(ui, ui->deployment_id, ui_screen_of(CMD_SCREEN_9));
 	if ((effect & EFFECT_OPEN_DEPLOYMENT) && model_deployment(ui_model(ui), deployment_id))

@@ -12,18 +12,25 @@
 #include "ui/attention.h"
 #include "ui/ui.h"
 #include "ui/ui_line.h"
+#include "ui/ui_load.h"
 #include "ui/ui_past.h"
 #include "ui/ui_replay.h"
 #include "views/view.h"
 
 /* Rows of the table of screens; the one of a key is found by ui_screen_of. */
-enum { SCREEN_DASHBOARD = 0, SCREEN_NODE = 10, SCREEN_COUNT = 12 };
+enum {
+	SCREEN_DASHBOARD = 0,
+	SCREEN_NODE = 10,
+	SCREEN_LOAD = 12,
+	SCREEN_LOAD_PANES, /* the first of them */
+	SCREEN_COUNT = SCREEN_LOAD_PANES + LOAD_PANES
+};
 
 struct ui_screen {
 	char key;                    /* of its tab; none: it has no tab */
 	enum command command;
 	const char *name, *short_name;
-	const struct view_ops *ops;  /* NULL: the dashboard, or a screen that is not there yet */
+	const struct view_ops *ops;  /* NULL: a screen of several panes, or a screen that is not there yet */
 	bool on_dashboard;
 };
 extern const struct ui_screen ui_screens[SCREEN_COUNT];
@@ -58,6 +65,7 @@ struct ui {
 	bool zoomed;
 	uint32_t node_id;         /* of the node's detail screen; 0: it is not open */
 	uint32_t dashboard_node;  /* whose details the dashboard shows */
+	struct ui_load load;
 	struct ui_place back[BACK_MAX]; /* the last one is the next */
 	size_t back_count;
 	struct { int64_t at_ms; uintptr_t list; uint64_t row; } clicked; /* last; at_ms 0: none */
@@ -131,6 +139,7 @@ void ui_send_frame(struct ui *ui);
 
 /* --- ui_screens.c --- */
 bool ui_screen_exists(size_t screen);
+bool ui_has_panes(const struct ui *ui); /* the screen that is shown: Tab and zoom do something */
 size_t ui_screen_of(enum command cmd); /* SCREEN_COUNT: of none */
 void ui_screens_open(struct ui *ui);
 void ui_screens_close(struct ui *ui);

@@ -19,12 +19,24 @@ const struct ui_screen ui_screens[] = {
 	{ '0', CMD_SCREEN_0, "Fleet", "Fleet", &fleet_view, false },
 	{ '\0', CMD_NONE, "Node", "Node", &node_view, true }, /* SCREEN_NODE: of the node in the context */
 	{ '\0', CMD_NONE, "Last failover", "Failover", &last_failover_view, true }, /* a pane alone */
+	{ 'L', CMD_SCREEN_LOAD, "Load", "Load", NULL, false }, /* SCREEN_LOAD, and its panes */
+	{ '\0', CMD_NONE, "Masters", "", &load_masters_view, false },
+	{ '\0', CMD_NONE, "Causes", "", &load_causes_view, false },
+	{ '\0', CMD_NONE, "Commands", "", &load_commands_view, false },
+	{ '\0', CMD_NONE, "Clients", "", &load_clients_view, false },
+	{ '\0', CMD_NONE, "Slow log", "", &load_slow_log_view, false },
+	{ '\0', CMD_NONE, "Main thread", "", &load_thread_view, false },
 };
 _Static_assert(sizeof(ui_screens) / sizeof(ui_screens[0]) == SCREEN_COUNT, "a line for each screen");
 
 bool ui_screen_exists(size_t screen)
 {
-	return screen == SCREEN_DASHBOARD || ui_screens[screen].ops != NULL;
+	return screen == SCREEN_DASHBOARD || screen == SCREEN_LOAD || ui_screens[screen].ops != NULL;
+}
+
+bool ui_has_panes(const struct ui *ui)
+{
+	return ui->current == SCREEN_DASHBOARD || ui->current == SCREEN_LOAD;
 }
 
 size_t ui_screen_of(enum command cmd)
@@ -62,6 +74,17 @@ void ui_screens_close(struct ui *ui)
 		view_free(ui->views[i]);
 }
 
+/* 80 columns have room for all names but one: first goes a screen that has nothing to show here. */
+static int tab_spare(const struct ui *ui, enum command cmd)
+{
+	const struct deployment *d = model_deployment(ui_model(ui), ui->deployment_id);
+	if (cmd == CMD_SCREEN_0)
+		return model_deployment_count(ui_model(ui)) < 2 ? 4 : 0;
+	if (cmd == CMD_SCREEN_4)
+		return d == NULL || d->kind != KIND_CLUSTER ? 3 : 0;
+	return cmd == CMD_SCREEN_2 ? 2 : cmd == CMD_SCREEN_3 ? 1 : 0; /* the dashboard has them, too */
+}
+
 size_t ui_tabs(const struct ui *ui, struct tab out[SCREEN_COUNT], size_t *active)
 {
 	size_t count = 0, shown = ui_screen_below(ui);
@@ -72,7 +95,8 @@ size_t ui_tabs(const struct ui *ui, struct tab out[SCREEN_COUNT], size_t *active
 		if (i == shown)
 			*active = count;
 		out[count++] = (struct tab){ ui_screens[i].key, ui_screens[i].name,
-					     ui_screens[i].short_name };
+					     ui_screens[i].short_name,
+					     i == shown ? 0 : tab_spare(ui, ui_screens[i].command) };
 	}
 	return count;
 }
@@ -171,6 +195,8 @@ void ui_move_focus(struct ui *ui, int step)
 
 struct view *ui_focused_view(struct ui *ui)
 {
+	if (ui->current == SCREEN_LOAD)
+		return ui->views[SCREEN_LOAD_PANES + ui->load.focus];
 	return ui->views[ui->current == SCREEN_DASHBOARD ? ui->focus : ui->current];
 }
 
@@ -200,6 +226,8 @@ void ui_go_to(struct ui *ui, size_t screen)
 		app_notice(ui->app, HEALTH_UNKNOWN, "only a cluster has %s", ui->views[screen]->ops->name);
 		return;
 	}
+	if (screen == SCREEN_LOAD && ui->current != SCREEN_LOAD)
+		ui_load_open(ui);
 	ui_show(ui, screen);
 	ui->node_id = 0;
 	ui->back_count = 0;

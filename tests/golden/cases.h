@@ -247,6 +247,20 @@ static const struct golden_case golden_cases[] = {
 	{ "doctor-40", "cluster-crash", "-node-fail", 1, 2000, 40, 10, COLOUR, "8", 0 },
 	{ "doctor-120-mono", "after", NULL, 0, 4000, 120, 36, MONO, "8jj", 0 },
 	{ "doctor-200-ascii", "fleet", NULL, 0, 3000, 200, 60, ASCII, "8", 0 },
+
+	/* --- the screen Load: a client sends KEYS ----------------------------------------------------- */
+	{ "load-calm-80", "slow", NULL, 0, 7000, 80, 24, COLOUR, "L", 0 },
+	{ "load-80", "slow", "+slow", 1, 10000, 80, 24, COLOUR, "L", 0 },
+	{ "load-120", "slow", "+slow", 1, 10000, 120, 36, COLOUR, "L", 0 },
+	{ "load-200", "slow", "+slow", 1, 10000, 200, 60, COLOUR, ":load<Enter>", 0 },
+	{ "load-40-ascii", "slow", "+slow", 1, 10000, 40, 10, ASCII_MONO, "L", 0 },
+	{ "load-stops-80", "slow", "+slow", 1, 10000, 80, 24, COLOUR, "L<Enter>", 0 },
+	{ "load-command-80", "slow", "+slow", 1, 10000, 80, 24, COLOUR, "L<Tab><Enter>", 0 },
+	{ "load-connections-80", "slow", "+slow", 1, 10000, 80, 24, COLOUR, "L<Tab><Tab>/web<Enter><Enter>", 0 },
+	{ "load-sorted-80-mono", "slow", "+slow", 1, 10000, 80, 24, MONO, "L<Tab><Tab><Tab>ssz", 0 },
+	{ "load-sheet-100", "slow", "+slow", 1, 10000, 100, 30, COLOUR, "", SHEET },
+	{ "load-shards-80", "cluster-crash", "+link-lost", 1, 1500, 80, 24, COLOUR, "L", 0 },
+	{ "load-shards-chosen-120", "cluster-crash", "+link-lost", 1, 1500, 120, 36, COLOUR, "Lj", 0 },
 };
 
 #endif

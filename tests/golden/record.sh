@@ -501,6 +501,49 @@ open_slot() {
 	end_set
 }
 
+# The screen Load is open while the client "report" sends KEYS. Valkey 9 or later.
+slow() {
+	pick_ports 5
+	local master=${PORTS[0]} port command clients=()
+	start_node "$master" "enable-debug-command yes"
+	cli "$master" debug populate 300000 session 8 >/dev/null
+	start_node "${PORTS[1]}" "replicaof 127.0.0.1 $master"
+	wait_for 60 "the replica has it all" has_link "${PORTS[1]}" || bail "the replica has it all"
+	cli "$master" slowlog reset >/dev/null
+	for port in "${PORTS[@]:2}"; do start_sentinel "$port" "$master" 2 5000; done
+	for port in "${PORTS[@]:2}"; do
+		wait_for 60 "Sentinel $port sees all" sentinel_is_settled "$port" 1 2 || bail "Sentinel $port sees all"
+	done
+	for command in "GET page:1" "SET cart:7 x" "HGET user:17 name"; do
+		sends shop-web 0.03 "$command"
+		clients+=($!)
+	done
+	screen_redoubt 120x36 --record "$WORK/slow.rec" "127.0.0.1:${PORTS[2]}"
+	wait_screen 'clients can write' && screen_keys L && wait_screen 'is not slow' || bail "the screen Load"
+	let_pass 8
+	sends report 0.05 'KEYS session:*:open'
+	clients+=($!)
+	wait_screen 'KEYS by report' 20 || bail "the client is named"
+	let_pass 14
+	screen_keys q
+	wait_for 30 "redoubt ends" screen_ended
+	kill "${clients[@]}"
+	install -m 644 "$WORK/slow.rec" "$OUT/slow.rec"
+	pass "slow: $(stat -c %s "$OUT/slow.rec") bytes"
+}
+
+has_link() {
+	[ "$(info_field "$1" replication master_link_status)" = up ]
+}
+
+# sends NAME PAUSE COMMAND: to $master again and again, for a minute at most.
+sends() {
+	REDISCLI_AUTH=$PASSWORD timeout 60 "$REDIS_CLI" -p "$master" >/dev/null 2>&1 < <(
+		echo "CLIENT SETNAME $1"
+		while echo "$3"; do sleep "$2"; done
+	) &
+}
+
 is_covered() {
 	[[ $(cli "$1" cluster info) == *cluster_state:ok* ]]
 }
@@ -512,7 +555,7 @@ fi
 for name; do
 	case $name in
 	sentinel-crash | sentinel-manual | sentinel-lag | sentinel-split | cluster-crash | plain-chain | fleet | refused | \
-		valkey-crash | valkey-cluster | drills | after | shard | migration | heat | open-slot | kept)
+		valkey-crash | valkey-cluster | drills | after | shard | migration | heat | open-slot | kept | slow)
 		"${name//-/_}"
 		;;
 	*) bail "there is no recording $name" ;;

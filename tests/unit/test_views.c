@@ -44,7 +44,7 @@ static void test_every_view_and_command(void **state)
 			struct view *v = view_new(all[i]);
 
 			for (int command = CMD_NONE; command < CMD_COUNT; command++) {
-				struct selection at_row = {0, 0, 0};
+				struct selection at_row = {0};
 				const int *size = sizes[(size_t)command % SIZES];
 
 				v->ops->act(v, &c, (enum command)command);

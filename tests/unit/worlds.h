@@ -409,11 +409,11 @@ static inline char *draw_fresh(const struct view_ops *ops, const struct world *w
 	return text;
 }
 
-static const struct tab tabs[] = {{'1', "Dashboard", "Dash"},
-				  {'2', "Topology", "Topo"},
-				  {'3', "Replication", "Repl"},
-				  {'4', "Slots", "Slots"},
-				  {'5', "Events", "Events"}};
+static const struct tab tabs[] = {{'1', "Dashboard", "Dash", 0},
+				  {'2', "Topology", "Topo", 0},
+				  {'3', "Replication", "Repl", 0},
+				  {'4', "Slots", "Slots", 0},
+				  {'5', "Events", "Events", 0}};
 
 /* What the program shows: header, dashboard, footer. */
 static inline char *draw_dashboard(const struct view_context *c, int height, int width, bool ascii,

@@ -1,0 +1,147 @@
+/* What the panes of the screen Load share: lines of words, and tables that sort and filter. */
+#ifndef VIEWS_LOAD_PRIVATE_H
+#define VIEWS_LOAD_PRIVATE_H
+
+#include "base/text.h"
+#include "base/units.h"
+#include "model/slow_causes.h"
+#include "tui/table.h"
+#include "views/load.h"
+#include "views/parts.h"
+
+#define LOAD_TOPICS (TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH | TOPIC_VALUES)
+#define LOAD_FRAME  2 /* rows */
+
+/* --- load_words.c --- */
+/* Each returns out. */
+char *load_percent(double percent,
+		   char out[static UNITS_BYTES]);            /* "62 %" "0.2 %"; negative: "?" */
+char *load_time(double us, char out[static UNITS_BYTES]);    /* "5 us" "868 ms" "1.4 s" */
+char *load_late(int64_t ms, char out[static UNITS_BYTES]);   /* "<1 ms" "80 ms" "1.2 s" */
+char *load_rate(double per_s, char out[static UNITS_BYTES]); /* "0.7" "402" "2.8k" */
+char *load_clock(const struct view_context *c, int64_t at_ms, char out[static UNITS_BYTES]);
+/* Returns why a pane has no answer of the master to show. */
+const char *load_why_unasked(const struct view_context *c, const struct node *n);
+/* Speaks with the short names of the deployment that is shown, which are kept in names. */
+struct speech load_speech(const struct view_context *c, struct short_names *names);
+/* Selects the master that is shown. */
+struct selection load_selection(const struct view_context *c);
+
+/* --- load_lines.c --- */
+#define LOAD_LINE_BYTES  400
+#define LOAD_LINE_VALUES 60
+
+struct load_line {
+	const char *label;  /* static; NULL: the text has the whole width */
+	enum health health; /* of the glyph before it */
+	bool has_glyph;
+	enum style_role role;
+	int rank; /* where there is no room for all, the highest goes first */
+	char text[LOAD_LINE_BYTES];
+	double values[LOAD_LINE_VALUES]; /* a graph in place of the text */
+	int value_count;
+};
+
+struct load_lines {
+	struct load_line *items; /* owned */
+	size_t count, cap;
+};
+
+/* Returns the new line, valid until the next. */
+struct load_line *load_line_add(struct load_lines *lines, const char *label, enum style_role role,
+				const char *fmt, ...) __attribute__((format(printf, 4, 5)));
+void load_lines_done(struct load_lines *lines);
+/* Returns the rows that all lines need when they are wrapped. */
+int load_lines_height(const struct load_lines *lines, int width);
+/* Wraps lines while there is room, then cuts them at a clause, then leaves some out. */
+void load_lines_fit(const struct load_lines *lines, const struct pane *p);
+/* Draws all of them wrapped, from that row on. */
+void load_lines_draw(const struct load_lines *lines, const struct pane *p, int top);
+
+/* --- load_table.c --- */
+#define LOAD_COLUMNS_MAX 10
+#define LOAD_CELL_BYTES  96
+
+struct load_cell {
+	char text[LOAD_CELL_BYTES];
+	double value; /* sorts a column that is aligned to the right; negative: unknown */
+	bool is_dim;
+};
+
+struct load_row {
+	uint64_t id; /* never 0 */
+	size_t item; /* the pane's own index */
+	size_t order;
+	enum health health;
+	struct selection selection;
+	struct load_cell cells[LOAD_COLUMNS_MAX];
+};
+
+struct load_table;
+
+/* The first column is the glyph of a row's health; the `sort` of each other one is its index. */
+struct load_kind {
+	const struct table_column *columns;
+	size_t count;
+	/* Adds the rows in their natural order, and writes `extra` and `empty`. n: the master that is shown. */
+	void (*fill)(struct load_table *t, const struct view_context *c, const struct node *n);
+	/* For the pane alone: all about the selected row. */
+	void (*details)(const struct load_row *row, const struct view_context *c,
+			const struct node *n, struct load_lines *out);
+};
+
+struct load_table {
+	struct view view;
+	const struct load_kind *kind;
+	struct load_row *rows; /* owned */
+	size_t count, cap;
+	uint32_t node_id;
+	struct selection master;
+	size_t sorted; /* column; 0: the natural order */
+	bool falls;
+	bool is_stale;  /* the master does not answer */
+	bool marks_row; /* the selected one, also without the focus */
+	char extra[120], empty[200];
+};
+
+/* Returns the new row, valid until the next. */
+struct load_row *load_row_add(struct load_table *t, uint64_t id, size_t item);
+void load_cell_text(struct load_row *row, size_t column, const char *fmt, ...)
+    __attribute__((format(printf, 3, 4)));
+void load_cell_number(struct load_row *row, size_t column, double value, const char *text);
+/* Returns an id that is made of a text and of the id before it; the first is 0. */
+uint64_t load_row_id(uint64_t before, const char *text);
+const struct load_row *load_table_selected(const struct load_table *t);
+void load_table_paint_glyph(void *owner, size_t row, const struct pane *cell);
+#define LOAD_GLYPH_COLUMN                                                                          \
+	{                                                                                          \
+		.title = "", .least = 1, .paint = load_table_paint_glyph                           \
+	}
+
+extern const enum command load_table_takes[];
+void load_table_done(struct view *v);
+void load_table_rebuild(struct view *v, const struct view_context *c);
+void load_table_draw(struct view *v, const struct view_context *c, const struct pane *p,
+		     bool focused);
+unsigned load_table_act(struct view *v, const struct view_context *c, enum command cmd);
+bool load_table_sort(struct view *v, const char *column);
+int load_table_height(const struct view *v, const struct view_context *c, int width);
+void load_table_selection(const struct view *v, struct selection *out);
+
+/* What the view_ops of each table have in common. */
+#define LOAD_TABLE_OPS                                                                             \
+	.topics = LOAD_TOPICS, .uses_filter = true, .takes = load_table_takes,                     \
+	.sort = load_table_sort, .done = load_table_done, .rebuild = load_table_rebuild,           \
+	.draw = load_table_draw, .wanted_height = load_table_height,                               \
+	.selection = load_table_selection
+
+/* --- load_causes.c --- */
+/* Returns the pane that shows most about the leading cause; LOAD_CAUSES: there is none. */
+enum load_pane load_causes_evidence(const struct view *v);
+
+/* --- load_slow_log.c --- */
+/* Writes "HGETALL cart:...". Returns out. */
+char *load_call_text(const struct slow_call *call, char out[static LOAD_CELL_BYTES]);
+struct aim load_aim_at_call(const struct slow_call *call);
+
+#endif
