@@ -9,14 +9,19 @@ static bool is_digit(char c)
 	return c >= '0' && c <= '9';
 }
 
+#define SAFE_DIGITS 18 /* so many cannot overflow */
+
 bool number_parse(const char *s, size_t len, int64_t min, int64_t max, int64_t *out)
 {
 	bool negative = len > 0 && s[0] == '-';
 	size_t i = negative ? 1 : 0;
+	size_t safe_len = len < SAFE_DIGITS ? len : SAFE_DIGITS;
 	int64_t value = 0;
 
 	if (i == len)
 		return false;
+	for (; !negative && i < safe_len && is_digit(s[i]); i++)
+		value = value * 10 + (s[i] - '0');
 	for (; i < len; i++) {
 		int64_t digit = s[i] - '0';
 

@@ -88,8 +88,12 @@ size_t text_clean(char *dst, size_t size, const char *src, size_t len)
 {
 	const unsigned char *s = (const unsigned char *)src;
 	const unsigned char *end = s + len;
-	size_t used = 0;
+	size_t used = 0, room = len < size ? len : size - 1;
 
+	/* Nearly all text is printable ASCII to its end. */
+	for (; used < room && s[used] >= 0x20 && s[used] < 0x7f; used++)
+		dst[used] = src[used];
+	s += used;
 	while (s < end && used + 1 < size) {
 		char escaped[12];
 		const char *piece = (const char *)s;

@@ -10,19 +10,20 @@
 static bool begins(const struct model *m, const struct node *n, const struct info_facts *f)
 {
 	const struct deployment *d = deployment_get(m, n->deployment_id);
-	const struct node *up = node_by_addr(m, &f->master);
+	const struct node *up;
 
-	return n->info.role == ROLE_MASTER && n->info.keys > 0 && d &&
-	       d->kind == KIND_REPLICATION && n->watchers == 0 &&
-	       strcmp(f->run_id, n->info.run_id) == 0 && endpoint_is_set(&f->master) &&
-	       !(up && up->deployment_id == d->id);
+	if (n->info.role != ROLE_MASTER || n->info.keys <= 0 || !d || d->kind != KIND_REPLICATION)
+		return false;
+	up = node_by_addr(m, &f->master);
+	return n->watchers == 0 && strcmp(f->run_id, n->info.run_id) == 0 &&
+	       endpoint_is_set(&f->master) && !(up && up->deployment_id == d->id);
 }
 
 /* A promotion keeps the id of the history before it as the second one, and so does a partial resync. */
 static bool history_goes_on(const struct model *m, const struct node *n, const struct info_facts *f)
 {
-	const struct node *up = node_by_addr(m, &f->master);
 	const char *own = n->capture.replid;
+	const struct node *up = own[0] ? node_by_addr(m, &f->master) : NULL;
 
 	return own[0] &&
 	       (strcmp(f->replid2, own) == 0 || (up && strcmp(up->info.replid2, own) == 0));

@@ -624,7 +624,11 @@ bool node_is_former_master(const struct node *n)
 
 bool node_version_from(const struct node *n, int64_t major, int64_t minor)
 {
-	const char *dot = strchr(n->info.version, '.');
+	const char *version = n->info.version;
+	/* Polls ask this several times, and the first digit mostly decides. */
+	if (version[0] >= '0' && version[0] <= '9' && version[1] == '.' && version[0] - '0' != major)
+		return version[0] - '0' > major;
+	const char *dot = strchr(version, '.');
 	int64_t own, behind = 0;
 	if (dot == NULL || !number_parse(n->info.version, (size_t)(dot - n->info.version), 0, 1000, &own) ||
 	    !number_parse(dot + 1, strcspn(dot + 1, "."), 0, 1000, &behind))

@@ -508,18 +508,27 @@ bool info_parse(struct info_facts *out, const char *text, size_t len)
 	return p.any;
 }
 
+static const struct info_facts *nothing_known(void)
+{
+	static struct info_facts f;
+
+	if (f.keys == FACT_UNKNOWN)
+		return &f;
+	field_reset(&table, &f);
+	f.keys = f.volatile_keys = f.keys_ttl_ms = FACT_UNKNOWN;
+	f.master_link_up = f.has_config_file = FACT_UNKNOWN;
+	errors_set(&f, FACT_UNKNOWN);
+	return &f;
+}
+
 void info_reset(struct info_facts *out)
 {
 	struct info_replica *replicas = out->replicas;
 	size_t cap = out->replica_cap;
 
-	memset(out, 0, sizeof(*out));
+	*out = *nothing_known();
 	out->replicas = replicas;
 	out->replica_cap = cap;
-	field_reset(&table, out);
-	out->keys = out->volatile_keys = out->keys_ttl_ms = FACT_UNKNOWN;
-	out->master_link_up = out->has_config_file = FACT_UNKNOWN;
-	errors_set(out, FACT_UNKNOWN);
 }
 
 void info_done(struct info_facts *out)
