@@ -68,8 +68,7 @@ static bool can_act(const struct subject *s)
 
 static const char *offer_for(const struct problem *p, const struct aim *aim)
 {
-	if (aim->whom == AIM_MONITORS)
-		return "end the MONITOR";
+
 	if (p->kind == PROBLEM_SLOW_BIG_KEY)
 		return aim->whom == AIM_NOBODY ? "look at the key"
 					       : "look at the key, or to disconnect the client";
@@ -88,6 +87,26 @@ static void add_offer(const struct subject *s, const struct problem *p)
 		load_line_add(s->lines, NULL, STYLE_TEXT, "press %s to %s",
 			      keymap_hint(s->c->keys, CMD_ACTIONS, key), offer)
 		    ->rank = RANK_CLEARED;
+}
+
+/* The menu of actions opens on the cause that leads. */
+static void add_todo(const struct subject *s, const struct problem *p, bool leads)
+{
+	const struct problem_row *row = problem_row(p->kind);
+	char text[LOAD_LINE_BYTES], key[KEYMAP_HINT_BYTES];
+
+	if (leads && can_act(s) && row->key == HEADLINE_ACTIONS &&
+	    problem_write(&s->speech, p, row->key_does, text, sizeof(text))) {
+		load_line_add(s->lines, NULL, STYLE_STRONG, "to do: press %s to %s",
+			      keymap_hint(s->c->keys, CMD_ACTIONS, key), text)
+		    ->rank = RANK_TODO;
+		return;
+	}
+	if (row->todo && problem_write(&s->speech, p, row->todo, text, sizeof(text)))
+		load_line_add(s->lines, NULL, STYLE_STRONG, "to do: %s", text)->rank =
+		    leads ? RANK_TODO : RANK_MEANS;
+	if (leads && load_explains(p->kind))
+		add_offer(s, p);
 }
 
 static const char *why_no_slot(const struct subject *s)
@@ -130,7 +149,6 @@ static void add_hot_slot(const struct subject *s)
 
 static void add_cause(const struct subject *s, const struct problem *p, bool leads)
 {
-	const char *todo = problem_row(p->kind)->todo;
 	char text[LOAD_LINE_BYTES];
 	struct speech speech = s->speech;
 
@@ -143,12 +161,8 @@ static void add_cause(const struct subject *s, const struct problem *p, bool lea
 	     p->health, leads ? RANK_LEAD : RANK_OTHER);
 	if (is_hot_shard(p->kind))
 		add_hot_slot(s);
-	else if (todo && p->health != HEALTH_OK &&
-		 problem_write(&speech, p, todo, text, sizeof(text)))
-		load_line_add(s->lines, NULL, STYLE_STRONG, "to do: %s", text)->rank =
-		    leads ? RANK_TODO : RANK_MEANS;
-	if (leads)
-		add_offer(s, p);
+	else if (p->health != HEALTH_OK)
+		add_todo(s, p, leads);
 }
 
 /* --- what it means ------------------------------------------------------------------------------- */
@@ -197,7 +211,7 @@ static void add_cleared(const struct subject *s)
 	slow_not_causes(s->n, &s->causes, !s->c->zoomed, text, sizeof(text));
 	if (text[0])
 		load_line_add(s->lines, NULL, STYLE_DIM, "%s: %s",
-			      s->causes.is_slow ? "not the cause" : "no problem", text)
+			      s->causes.is_slow ? "not the cause" : "fine", text)
 		    ->rank = RANK_CLEARED;
 }
 
@@ -235,6 +249,8 @@ static bool add_trouble(const struct subject *s)
 	problem_tell(&s->speech, &v.lead, SCOPE_ROW, NULL, text, sizeof(text));
 	head(load_line_add(s->lines, NULL, health_style(v.health), "%s: %s", s->name, text),
 	     v.health, RANK_LEAD);
+	if (s->causes.count == 0 && problem_row(v.lead.kind)->key != HEADLINE_ACTIONS)
+		add_todo(s, &v.lead, true);
 	return true;
 }
 
@@ -259,7 +275,7 @@ static void add_longest_stop(const struct subject *s)
 		return;
 	}
 	if (stops_patience(s->c->model, g, &p))
-		text_format(limit, sizeof(limit), "; after %s %s it", units_age(p.ms, at), p.who);
+		text_format(limit, sizeof(limit), "; after %s %s it", stops_limit(&p, at), p.who);
 	bool is_near = limit[0] && stop->ms > p.ms / 2;
 
 	load_line_add(s->lines, NULL, is_near ? STYLE_STRONG : STYLE_TEXT,
@@ -303,7 +319,9 @@ static void add_stops(const struct subject *s)
 
 static void add_lines(const struct subject *s)
 {
-	bool has_trouble = add_trouble(s);
+	bool has_trouble = add_trouble(s) || !node_answers(s->n) ||
+			   (s->causes.count > 0 && s->causes.items[0].health == HEALTH_CRITICAL &&
+			    !s->causes.is_slow);
 
 	for (size_t i = 0; i < s->causes.count; i++)
 		add_cause(s, &s->causes.items[i], i == 0);

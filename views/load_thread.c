@@ -117,6 +117,18 @@ static void take_told(struct load_point *now, const struct node *n)
 		now->on_cpu = (int8_t)(told.on_cpu * 100);
 }
 
+/* A script's time includes that of its commands, so the sum may be too large. */
+static int8_t commands_percent(const struct node *n, int64_t now_ms)
+{
+	struct command_table table;
+	double sum = 0;
+
+	slow_commands_of(n, now_ms, &table);
+	for (size_t i = 0; i < table.count; i++)
+		sum += table.rows[i].share;
+	return (int8_t)(table.ms == 0 ? LOAD_PERCENT_UNTOLD : sum < 1 ? sum * 100 : 100);
+}
+
 static void thread_rebuild(struct view *v, const struct view_context *c)
 {
 	struct thread_pane *pane = pane_of(v);
@@ -132,6 +144,8 @@ static void thread_rebuild(struct view *v, const struct view_context *c)
 			      ? 0
 			      : c->now_ms - n->load_past->counted_ms;
 	take_told(&pane->now, n);
+	if (pane->now.in_commands < 0)
+		pane->now.in_commands = commands_percent(n, c->now_ms);
 	add_facts(&pane->facts, n);
 }
 
@@ -200,7 +214,7 @@ static void draw_graph(const struct thread_pane *pane, const struct view_context
 
 	if (isnan(most)) {
 		pane_text(p, p->height - 1, 0, -1, STYLE_DIM,
-			  isnan(value_of(&pane->now, line)) ? "not measured" : "");
+			  isnan(value_of(&pane->now, line)) ? "not measured" : "no graph");
 		return;
 	}
 	count = count < VALUES_MAX ? count : VALUES_MAX;

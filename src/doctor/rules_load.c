@@ -19,9 +19,9 @@ static bool forks_long(const struct node *master, const struct patience *p, char
 
 	if (!master || master->info.fork_us / 1000 <= p->ms / 2)
 		return false;
-	text_format(text, FINDING_TEXT_BYTES, "its last fork stopped it for %s; after %s %s it",
-		    units_duration(master->info.fork_us / 1000, took), units_duration(p->ms, limit),
-		    p->who);
+	text_format(text, FINDING_TEXT_BYTES, "its last fork stopped it for %s (%s %s)",
+		    units_duration(master->info.fork_us / 1000, took), p->brief,
+		    stops_limit(p, limit));
 	return true;
 }
 
@@ -38,9 +38,9 @@ static bool stops_long(const struct examined *e, const struct group *g, char *te
 	if (!stop || stop->ms <= p.ms / 2)
 		return forks_long(examined_master(e, g), &p, text);
 	stops_rhythm(e->m, n, rhythm, sizeof(rhythm));
-	text_format(text, FINDING_TEXT_BYTES, "stood still for %s%s; after %s %s it (%s ago%s%s)",
-		    units_duration(stop->ms, took), stops_cause(stop, cause),
-		    units_duration(p.ms, limit), p.who,
+	text_format(text, FINDING_TEXT_BYTES, "stood still for %s%s (%s %s), %s ago%s%s",
+		    units_duration(stop->ms, took), stops_cause(stop, cause), p.brief,
+		    stops_limit(&p, limit),
 		    units_age(e->now_ms > stop->until_ms ? e->now_ms - stop->until_ms : 0, ago),
 		    rhythm[0] ? "; it stops " : "", rhythm);
 	return true;

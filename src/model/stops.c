@@ -171,11 +171,16 @@ bool stops_patience(const struct model *m, const struct group *g, struct patienc
 
 	if (d && d->kind == KIND_CLUSTER)
 		*out = (struct patience){node_timeout_ms(m, g), "cluster-node-timeout",
-					 "the cluster replaces"};
+					 "node timeout", "the cluster replaces"};
 	else
 		*out = (struct patience){v ? v->facts.down_after_ms : 0, "down-after-milliseconds",
-					 "the Sentinels replace"};
+					 "down-after", "the Sentinels replace"};
 	return out->ms > 0 && g->member_count > 1;
+}
+
+char *stops_limit(const struct patience *p, char out[static UNITS_BYTES])
+{
+	return p->ms % 1000 == 0 ? units_age(p->ms, out) : units_duration(p->ms, out);
 }
 
 enum word stops_word(const struct speech *s, const struct problem *p, const char *word, char *out,

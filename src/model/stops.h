@@ -2,6 +2,7 @@
 #ifndef MODEL_STOPS_H
 #define MODEL_STOPS_H
 
+#include "base/units.h"
 #include "model/load_past.h"
 #include "model/problem_words.h"
 
@@ -23,10 +24,13 @@ bool stops_rhythm(const struct model *m, const struct node *n, char *out, size_t
 struct patience {
 	int64_t ms;
 	const char *setting; /* static: "down-after-milliseconds" */
+	const char *brief;   /* static: "down-after" */
 	const char *who;     /* static: "the Sentinels replace" */
 };
 /* False: nothing replaces this master by itself, or the setting is not known. */
 bool stops_patience(const struct model *m, const struct group *g, struct patience *out);
+/* Writes "5 s" or "1.5 s". Returns out. */
+char *stops_limit(const struct patience *p, char out[static UNITS_BYTES]);
 
 /* For problem_words.c: {rhythm}, and {patience}, the name of that setting. */
 enum word stops_word(const struct speech *s, const struct problem *p, const char *word, char *out,

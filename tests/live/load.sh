@@ -1,7 +1,8 @@
 #!/bin/bash
-# Stops of a master beside down-after: the doctor's rules, and needless failovers. DEBUG SLEEP takes no CPU.
+# The screen Load, and stops of a master beside down-after: the doctor's rules and needless failovers.
+# DEBUG SLEEP takes no CPU.
 # Functions are called through check and wait_for.
-# shellcheck disable=SC2317
+# shellcheck disable=SC2317,SC2016
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
 # shellcheck source=doctor/findings.sh
@@ -22,6 +23,19 @@ ONE=127.0.0.1:$S
 wait_check 60 "latency-monitor-off is found" found latency-monitor-off
 rule slow-log-off cli "$M" config set slowlog-log-slower-than -1
 cli "$M" config set slowlog-log-slower-than 10000 >/dev/null
+
+if command -v tmux >/dev/null; then
+	screen_redoubt 120x36 "$ONE"
+	check "L opens on the master" eval 'wait_screen "is master" 60; screen_keys L; wait_screen "$M is not slow" 60'
+	check "it asks for commands and clients" eval 'wait_screen "^│  INFO .* %" 60 && wait_screen "││  Sentinels " 60'
+	for port in "$M" "$R"; do cli "$port" acl setuser watcher on ">$PASSWORD" +ping +info +role >/dev/null; done
+	screen_redoubt 120x36 --user watcher "127.0.0.1:$M"
+	check "a pane names the permission that it lacks" eval 'wait_screen "^┌ Topology" 60; screen_keys L
+		wait_screen "needs \+slowlog\|get" 60 && wait_screen "needs \+client\|list" 60'
+	screen_stop
+else
+	skip "the screen: no tmux"
+fi
 
 # Only a redoubt that was running knows of stops: its recording is asked.
 EVENTS=$WORK/events

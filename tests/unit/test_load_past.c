@@ -143,8 +143,7 @@ static void the_longest_stop_is_kept_for_a_day(void **state)
 		saves(&w, &c, 300);
 	}
 	assert_int_equal(node_at(&w, MASTER)->load_past->stop_count, STOPS_MAX);
-	says(&w, "stops-long",
-	     "stood still for 3.1 s with KEYS; after 5.0 s the Sentinels replace");
+	says(&w, "stops-long", "stood still for 3.1 s with KEYS (down-after 5 s)");
 	info_replica(&w, MASTER, REPLICA, 5000);
 	says(&w, "stops-long", "3.1 s with KEYS");
 	tick(&w, STOPS_KEPT_MS + 2000);
@@ -168,7 +167,7 @@ static void a_late_answer_needs_a_witness(void **state)
 	info_replica(&w, REPLICA, MASTER, 5000);
 	tick(&w, 1000);
 	answers(&w, &c, 4000);
-	says(&w, "stops-long", "stood still for 4.0 s; after");
+	says(&w, "stops-long", "stood still for 4.0 s (down-after");
 	world_end(&w);
 }
 
@@ -273,7 +272,7 @@ static void a_shard_s_stop_stands_beside_the_node_timeout(void **state)
 	runs_keys(&s.w, &s.of[2], 1200);
 	assert_true(server_config_matters(s.w.m, node_at(&s.w, 7003), CONFIG_NODE_TIMEOUT));
 	config_said(&s.w, 7003, "cluster-node-timeout", "2000");
-	says(&s.w, "stops-long", "1.2 s with KEYS; after 2.0 s the cluster replaces");
+	says(&s.w, "stops-long", "1.2 s with KEYS (node timeout 2 s)");
 	world_end(&s.w);
 }
 

@@ -3,6 +3,8 @@
 
 #include "worlds.h"
 
+#include "views/load.h"
+
 static void test_every_size(void **state)
 {
 	static const char *const names[] = {"sentinel", "master down", "cluster", "cluster down"};
@@ -30,7 +32,9 @@ static void test_every_size(void **state)
 static void test_every_view_and_command(void **state)
 {
 	static const struct view_ops *const all[] = {&topology_view, &replication_view, &slots_view,
-						     &events_view};
+						     &events_view, &load_masters_view, &load_causes_view,
+						     &load_commands_view, &load_clients_view,
+						     &load_slow_log_view, &load_thread_view};
 	struct world worlds[3] = {{model_new(10), T0, 0},
 				  shown_set(),
 				  shown_cluster("master,fail?", " 5461-10922", true)};
@@ -40,7 +44,8 @@ static void test_every_view_and_command(void **state)
 	for (int m = 0; m < 3; m++) {
 		struct view_context c = context(&worlds[m]);
 
-		for (size_t i = 0; i < 4; i++) {
+		c.node_id = m > 0 ? model_deployment(c.model, c.deployment_id)->groups[0]->master_id : 0;
+		for (size_t i = 0; i < sizeof(all) / sizeof(all[0]); i++) {
 			struct view *v = view_new(all[i]);
 
 			for (int command = CMD_NONE; command < CMD_COUNT; command++) {
@@ -50,7 +55,7 @@ static void test_every_view_and_command(void **state)
 				v->ops->act(v, &c, (enum command)command);
 				v->ops->selection(v, &at_row);
 				assert_true(v->ops->wanted_height(v, &c, size[1]) < 10000);
-				c.frozen = command % 2;
+				c.frozen = c.zoomed = command % 2;
 				free(draw_view(v, &c, size[0], size[1], command % 3 == 0));
 			}
 			view_free(v);
