@@ -246,6 +246,7 @@ static void slots_tell(struct world *w, int64_t hot_us)
 static void a_hot_shard_and_its_slot(void **state)
 {
 	struct shards s = shards_new();
+	struct slow_causes causes;
 
 	(void)state;
 	assert_string_equal(work(&s, 20, 30, 60).state, "OK");
@@ -258,6 +259,9 @@ static void a_hot_shard_and_its_slot(void **state)
 	assert_string_equal(work(&s, 2, 5, 60).brief, "hot slot 16382: 7003 is 60 % busy");
 	assert_string_equal(work(&s, 14, 5, 97).state, "SLOW");
 	assert_has(work(&s, 1, 5, 97).brief, "slot 16382 overloads 7003");
+	hot_shard_causes_of(s.w.m, node_at(&s.w, 7003), s.w.now, &causes);
+	assert_int_equal(causes.count, 1);
+	assert_int_equal(causes.items[0].kind, PROBLEM_SLOW_SHARD);
 	assert_string_equal(work(&s, 20, 5, 10).state, "OK");
 	world_end(&s.w);
 }
