@@ -83,6 +83,7 @@ libmodel_a_SOURCES = \
 	src/model/clients_judge.c src/model/clients_judge.h \
 	src/model/clients_leak.c src/model/clients_monitors.c src/model/clients_script.c src/model/clients_words.c \
 	src/model/problem_kinds_clients.h \
+	src/model/key_facts.h \
 	src/model/cluster_again.c src/model/cluster_again.h \
 	src/model/cluster_claims.c \
 	src/model/cluster_doubts.c src/model/cluster_doubts.h \
@@ -202,6 +203,7 @@ libredis_a_SOURCES = \
 	src/redis/census.c src/redis/census.h \
 	src/redis/culprits.c src/redis/culprits.h \
 	src/redis/applications.c src/redis/applications.h \
+	src/redis/hot_keys.c src/redis/hot_keys.h \
 	src/redis/clients.c \
 	src/redis/cluster.c src/redis/cluster.h \
 	src/redis/command.c \
@@ -276,6 +278,9 @@ libaction_a_SOURCES = \
 	src/action/replicate.c \
 	src/action/meet.c \
 	src/action/close_slot.c \
+	src/action/aimed.c src/action/aimed.h src/action/inquiry.h \
+	src/action/disconnect.c src/action/disconnect.h src/action/disconnect_say.c \
+	src/action/hot_keys.c src/action/look_at_key.c src/action/stop_script.c src/action/to_copy.c \
 	src/action/cluster_move.c src/action/cluster_move.h src/action/cluster_move_private.h \
 	src/action/cluster_move_say.c \
 	src/action/ping.c \
@@ -414,6 +419,7 @@ libapp_a_SOURCES = \
 	src/app/alert_runner.c src/app/alert_runner.h \
 	src/app/app.c src/app/app.h \
 	src/app/app_actions.c src/app/app_actions.h \
+	src/app/app_inquiry.c src/app/app_inquiry.h \
 	src/app/app_alerts.c src/app/app_alerts.h \
 	src/app/app_recordings.c src/app/app_recordings.h \
 	src/app/drain.c src/app/drain.h src/app/drain_private.h \
@@ -511,6 +517,7 @@ libui_a_SOURCES = \
 	src/ui/picture_command.c \
 	src/ui/report_command.c \
 	src/ui/ui.c src/ui/ui.h \
+	src/ui/ui_clients.c \
 	src/ui/ui_command.c \
 	src/ui/ui_drain.c \
 	src/ui/ui_give_back.c \

@@ -93,6 +93,7 @@ static enum health outcome_health(const struct sheet *s)
 	case SHEET_VALUE:
 	case SHEET_CONFIRM:
 	case SHEET_SENT:
+	case SHEET_ASKS:
 	case SHEET_UNKNOWN:
 		break;
 	}
@@ -107,6 +108,7 @@ static const char *const state_words[] = {
     [SHEET_DONE] = "Done",
     [SHEET_FAILED] = "Failed",
     [SHEET_UNKNOWN] = "Outcome unknown",
+    [SHEET_ASKS] = "Wait",
 };
 
 static void outcome_text(const struct sheet *s, char *out, size_t size)

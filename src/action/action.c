@@ -29,6 +29,12 @@ const struct action_kind *const action_kinds[] = {
 	&action_rewrite,
 	&action_bgsave,
 	&action_ping,
+	&action_stop_script,
+	&action_disconnect,
+	&action_end_monitor,
+	&action_look_at_key,
+	&action_hot_keys,
+	&action_to_copy,
 };
 const size_t action_kind_count = sizeof(action_kinds) / sizeof(action_kinds[0]);
 
@@ -167,7 +173,7 @@ static const struct action_bound *broken_bound(const struct action *a, const str
 
 bool action_conflicts(const struct action *running, const struct action_context *on)
 {
-	if (!running->kind->changes ||
+	if (!running->kind->changes || running->kind->yields ||
 	    (running->stage != ACTION_SENT && running->stage != ACTION_ACCEPTED))
 		return false;
 	if (on->group_id != 0 && running->on.group_id == on->group_id)
@@ -207,6 +213,8 @@ static void write_sheet(struct action *a, const struct model *m, int64_t now_ms)
 	bind_nodes(a, m);
 	a->kind->brief(a, m, now_ms);
 	a->sheet.state = !ready ? SHEET_BLOCKED : p != NULL && !a->has_value ? SHEET_VALUE : SHEET_CONFIRM;
+	if (ready && a->kind->only_tells)
+		a->sheet.state = SHEET_DONE;
 	if (p != NULL)
 		snprintf(a->sheet.value, sizeof(a->sheet.value), "%s, %lld to %lld %s", p->name,
 			 (long long)p->min, (long long)p->max, p->unit);

@@ -5,6 +5,7 @@
 #ifndef ACTION_ACTION_H
 #define ACTION_ACTION_H
 
+#include "action/inquiry.h"
 #include "model/aim.h"
 #include "model/census.h"
 #include "model/health.h"
@@ -101,6 +102,9 @@ struct action_kind {
 	bool live;            /* its sheet is kept up to date while it waits for the name */
 	bool in_turn;         /* to one target after the other: the kind says when the next is due */
 	bool about_link;      /* its sheet says how the node is reached */
+	bool is_aimed;        /* at something within the node: without a selection, at what line 2 is about */
+	bool yields;          /* no other action waits for it: a failover must not wait for a client to come back */
+	bool only_tells;      /* its sheet is all there is to it */
 	const struct action_param *param; /* NULL: nothing to type but the name */
 	/* Whether it makes sense for the selection at all; NULL: whenever a group is selected. Why it
 	 * cannot be done now is prepare's. */
@@ -140,6 +144,9 @@ struct action_kind {
 	void (*clients_are)(struct action *a, uint32_t node_id, const struct client_census *c, int64_t now_ms);
 	/* For how long writes waited for it, as its closing line says; FACT_UNKNOWN. NULL: they do not wait. */
 	int64_t (*waited_ms)(const struct action *a);
+	/* Its next inquiry, also before anything is sent; false: none is due. And the answer, or its absence. */
+	bool (*inquire)(struct action *a, const struct model *m, int64_t now_ms, struct inquiry *out);
+	void (*informed)(struct action *a, const struct model *m, const struct inquiry_answer *r, int64_t now_ms);
 };
 
 /* What is over of an action that was sent, for who prints it as it happens. */
@@ -216,7 +223,10 @@ extern const struct action_kind action_failover, action_ckquorum, action_reset, 
 	action_set_down_after, action_set_failover_timeout, action_set_parallel_syncs,
 	action_flushconfig, action_bgsave, action_ping, action_clear_ghost,
 	action_rewrite, action_demote, action_forget, action_replicate,
-	action_meet, action_close_slot;
+	action_meet, action_close_slot, action_disconnect, action_end_monitor, action_stop_script,
+	action_look_at_key, action_hot_keys, action_to_copy;
+/* Returns the action that fits the context's aim best; NULL: none does. */
+const struct action_kind *action_for_aim(const struct model *m, const struct action_context *on);
 /* The configuration file of a node has the role of before a master was moved: a reboot would bring the old
  * master back as one. A cluster's nodes write theirs themselves, and Sentinels have those written that they tell
  * whom to follow. unwritten: an old master that was told by the safe form, which could not have it written; or

@@ -10,6 +10,7 @@
 
 #include "app/action_guard.h"
 #include "app/app.h"
+#include "app/app_inquiry.h"
 #include "app/drain.h"
 #include "app/keeper.h"
 #include "app/run.h"
@@ -35,8 +36,9 @@ const char *app_action_refusal(const struct app *app, const struct action_kind *
 {
 	if (app->replay != NULL)
 		return "a replay: no action is possible";
+	/* Its picture must not have the name of a key. */
 	if (!kind->changes)
-		return NULL;
+		return kind->inquire != NULL && app->options->mode == RUN_DUMP ? "--dump sends nothing" : NULL;
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
 		const struct action *other = app->actions[i].action;
 		if (other == NULL || !action_conflicts(other, on) || action_goes_beside(kind, other))
@@ -81,7 +83,7 @@ static struct action *left_under_way(struct app *app, const struct action_kind *
 	return NULL;
 }
 
-static struct app_action *slot_of(struct app *app, uint32_t action_id)
+struct app_action *app_action_slot(struct app *app, uint32_t action_id)
 {
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++)
 		if (app->actions[i].action != NULL && app->actions[i].action->id == action_id)
@@ -146,7 +148,7 @@ static void permission_answered(uint32_t action_id, enum answer answer, enum ser
 				const char *text, void *owner)
 {
 	struct app *app = owner;
-	struct app_action *slot = slot_of(app, action_id);
+	struct app_action *slot = app_action_slot(app, action_id);
 	struct action_facts facts;
 	if (slot == NULL) /* left meanwhile */
 		return;
@@ -178,7 +180,7 @@ void app_action_ask(struct app *app, struct action *a)
 void app_action_order(struct app *app, uint32_t action_id, enum order_state state, const char *client_id,
 		      const char *why)
 {
-	struct app_action *slot = slot_of(app, action_id);
+	struct app_action *slot = app_action_slot(app, action_id);
 	if (slot == NULL)
 		return;
 	struct action_order *order = &slot->action->order;
@@ -206,7 +208,7 @@ static void keep_order(struct app *app, struct app_action *slot)
 static void clients_came(uint32_t action_id, const struct client_census *census, const char *why, void *owner)
 {
 	struct app *app = owner;
-	struct app_action *slot = slot_of(app, action_id);
+	struct app_action *slot = app_action_slot(app, action_id);
 	(void)why;
 	if (slot == NULL)
 		return;
@@ -281,6 +283,7 @@ struct action *app_action_open(struct app *app, const struct action_kind *kind,
 		app->actions[i] = (struct app_action){ .action = a, .open = true };
 		say_link(app, a);
 		app_action_ask(app, a);
+		app_inquire(app, &app->actions[i]);
 		return a;
 	}
 	app_notice(app, HEALTH_WARNING, "%d actions are already running", APP_ACTIONS_MAX);
@@ -315,6 +318,18 @@ static void action_report(struct app *app, const struct action *a)
 		       refused ? a->refused_words : NULL);
 }
 
+void app_action_informed(struct app *app, struct app_action *slot, const struct inquiry_answer *answer)
+{
+	struct action *a = slot->action;
+	enum action_stage before = a->stage;
+	if (action_is_over(a))
+		return;
+	a->kind->informed(a, app->model, answer, clock_mono_ms());
+	if (a->stage != before)
+		action_report(app, a);
+	app_redraw(app);
+}
+
 /* Tags carry the action's id and the target's index, never a pointer: a reply may come when the
  * action is gone. */
 static uint32_t action_tag(const struct action *a, size_t index)
@@ -325,7 +340,7 @@ static uint32_t action_tag(const struct action *a, size_t index)
 /* NULL: it has been left meanwhile. */
 static struct app_action *action_of_tag(struct app *app, uint32_t tag)
 {
-	return slot_of(app, tag / ACTION_REPLIES_MAX);
+	return app_action_slot(app, tag / ACTION_REPLIES_MAX);
 }
 
 static void take_reply(struct app *app, uint32_t tag, enum answer answer, enum server_error error,
@@ -356,7 +371,7 @@ static void action_done(uint32_t tag, enum answer answer, enum server_error erro
 	struct app *app = owner;
 	struct app_action *slot = action_of_tag(app, tag);
 	take_reply(app, tag, answer, error, text);
-	if (slot != NULL && slot->action->by_commands)
+	if (slot != NULL && slot->action->by_commands && !slot->action->kind->is_aimed)
 		watch_ask_roles_soon(app->watch);
 	app_actions_follow(app);
 }
@@ -449,6 +464,7 @@ void app_actions_follow(struct app *app)
 			continue;
 		if (sheet_follows(app, slot->action))
 			app_redraw(app);
+		app_inquire(app, slot);
 		send_due(app, slot);
 		send_commands(app, slot);
 		ask_clients(app, slot);
@@ -482,7 +498,7 @@ void app_action_send(struct app *app, struct action *a)
 	if (!action_is_held(a))
 		action_report(app, a);
 	/* It goes by what is so now, and whoever was lost is tried once more. */
-	if (a->by_commands && !a->wrapped)
+	if (a->by_commands && !a->wrapped && !a->kind->is_aimed)
 		watch_poll_now(app->watch);
 	app_actions_follow(app);
 }

@@ -23,6 +23,8 @@ struct app_action {
 	struct standing_order *order; /* NULL: none is wanted */
 	bool order_guarded; /* its connection is kept open as well */
 	uint32_t clients_of; /* whose clients were asked for; 0: there is no question */
+	struct inquiry inquiry; /* the last one */
+	bool inquires;          /* its answer is on its way */
 };
 
 /* Why it cannot be sent now, whatever the servers are like: a recording, read-only, another one on
@@ -36,6 +38,10 @@ struct action *app_action_open(struct app *app, const struct action_kind *kind,
 void app_action_ask(struct app *app, struct action *a);
 /* Checks again and sends. */
 void app_action_send(struct app *app, struct action *a);
+/* Returns the slot of that action; NULL: it was left meanwhile. */
+struct app_action *app_action_slot(struct app *app, uint32_t action_id);
+/* Hands an action the answer to its inquiry, and tells what comes of that. */
+void app_action_informed(struct app *app, struct app_action *slot, const struct inquiry_answer *answer);
 /* What has become of its standing order. */
 void app_action_order(struct app *app, uint32_t action_id, enum order_state state, const char *client_id,
 		      const char *why);

@@ -3,6 +3,19 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "model/slow.h"
+
+bool aim_is_empty(const struct aim *aim)
+{
+	return aim->whom == AIM_NOBODY && aim->cause == PROBLEM_NONE && !aim->has_key;
+}
+
+/* Two entries of the slow log by one client are the same client. */
+bool aim_is_same(const struct aim *a, const struct aim *b)
+{
+	return a->whom == b->whom && a->port == b->port && strcmp(a->name, b->name) == 0 &&
+	       strcmp(a->host, b->host) == 0 && a->cause == b->cause;
+}
 
 struct aim aim_at_application(const struct application *a)
 {
@@ -40,6 +53,23 @@ struct aim aim_at_slow_call(int64_t slow_id, bool has_key, const char *command, 
 	return aim;
 }
 
+static struct aim aim_at_blamed(const struct node *n, enum problem_kind kind)
+{
+	struct aim aim = {.whom = AIM_NOBODY};
+	struct blame b;
+
+	slow_blame(n, kind, &b);
+	if (b.client)
+		aim =
+		    aim_at_slow_call(0, false, b.client->command, b.client->client, b.client->addr);
+	else if (kind == PROBLEM_SLOW_COMMAND && n->load)
+		memcpy(aim.command, n->load->told.command, sizeof(aim.command));
+	aim.has_key = b.key != NULL;
+	aim.slow_id = b.key ? b.key->id : 0;
+	aim.is_large_reply = kind == PROBLEM_SLOW_REPLIES;
+	return aim;
+}
+
 struct aim aim_at_problem(const struct model *m, const struct problem *p)
 {
 	const struct node *n = model_node(m, p->node_id);
@@ -54,6 +84,8 @@ struct aim aim_at_problem(const struct model *m, const struct problem *p)
 		memcpy(aim.name, n->clients->leak.who.name, sizeof(aim.name));
 		memcpy(aim.host, n->clients->leak.who.host, sizeof(aim.host));
 		memcpy(aim.user, n->clients->leak.who.user, sizeof(aim.user));
+	} else if (n) {
+		aim = aim_at_blamed(n, p->kind);
 	}
 	aim.cause = p->kind;
 	return aim;

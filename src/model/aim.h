@@ -22,9 +22,12 @@ struct aim {
 	char command[COMMAND_NAME_BYTES]; /* by which that client does harm: "KEYS"; "": none */
 	bool has_key;                     /* the slow log's entry with slow_id names a key */
 	int64_t slow_id;
+	bool is_large_reply;     /* that entry is in Valkey's log of large replies */
 	enum problem_kind cause; /* PROBLEM_NONE: none is selected */
 };
 
+bool aim_is_empty(const struct aim *aim);
+bool aim_is_same(const struct aim *a, const struct aim *b);
 /* Sentinels, replicas and redoubt give an aim at nobody. */
 struct aim aim_at_application(const struct application *a);
 struct aim aim_at_connection(const struct application *a, const struct connection *c);

@@ -5,8 +5,6 @@
 #include "model/load.h"
 #include "model/model_private.h"
 
-#define AGE_MOST_S (INT64_C(1) << 31)
-
 bool clients_monitors_known(const struct node *n)
 {
 	const struct clients *c = n->clients;
@@ -46,11 +44,11 @@ static void end(struct model *m, struct node *n)
 	m->changed |= TOPIC_HEALTH;
 }
 
-/* A MONITOR sends nothing more, so it has run for as long as it is idle. Of several applications none is named. */
+/* The list does not tell since when a MONITOR runs. Of several applications none is named. */
 static void note_list(struct model *m, struct node *n, const struct applications_facts *f)
 {
 	struct monitors *o = &n->clients->monitors;
-	int64_t before = o->who.count, count = 0, idle_s = 0;
+	int64_t before = o->who.count, count = 0;
 	size_t applications = 0;
 
 	for (; applications < f->application_count; applications++) {
@@ -59,7 +57,6 @@ static void note_list(struct model *m, struct node *n, const struct applications
 		if (a->kind != CLIENT_MONITOR)
 			break;
 		count += a->count;
-		idle_s = a->idle_s > idle_s ? a->idle_s : idle_s;
 	}
 	o->listed_ms = m->now_ms;
 	o->clients = n->info.connected_clients;
@@ -70,10 +67,8 @@ static void note_list(struct model *m, struct node *n, const struct applications
 	o->who = applications == 1 ? client_name_of(f->applications) : (struct client_name){0};
 	o->who.count = count < CLIENT_FIGURE_MAX ? count : CLIENT_FIGURE_MAX;
 	m->changed |= before != count ? TOPIC_HEALTH : 0;
-	if (before > 0)
-		return;
-	o->since_ms =
-	    idle_s < AGE_MOST_S && idle_s * 1000 < m->now_ms ? m->now_ms - idle_s * 1000 : 0;
+	if (before == 0)
+		o->since_ms = node_said_since(n, m->now_ms);
 }
 
 void monitors_note(struct model *m, const struct observation *obs, struct node *n)

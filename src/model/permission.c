@@ -12,7 +12,8 @@
 /* Commands whose permission is given by subcommand. */
 static bool has_subcommands(const char *command, size_t len)
 {
-	static const char *const names[] = { "sentinel", "cluster", "pubsub", "config", "client" };
+	static const char *const names[] = { "sentinel", "cluster", "pubsub", "config", "client", "script", "function",
+					     "slowlog", "commandlog", "memory", "hotkeys" };
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
 		if (strlen(names[i]) == len && strncasecmp(command, names[i], len) == 0)
 			return true;

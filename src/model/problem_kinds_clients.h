@@ -12,7 +12,8 @@
 	    .words =                                                                               \
 		"serves no client{age}: {refusal}[, likely sent by {script sender}][: {todo}]",    \
 	    .line = "{node} serves no client{for}: {refusal}[, likely sent by {script sender}]",   \
-	    .brief = "{script} blocks {node}{for}", __VA_ARGS__)
+	    .brief = "{script} blocks {node}{for}", .load = LOAD_FOLLOWS, .cause = "{script}",     \
+	    __VA_ARGS__)
 
 SCRIPT(SCRIPT_RUNS, PRESS_A("stop it"),
        .todo = "{kill}[{in full}; if UNKILLABLE, SHUTDOWN NOSAVE and promote a replica]")
@@ -29,14 +30,15 @@ NODE_PROBLEM(BUFFERS, .name = "buffers", .is_logged = true, .health = HEALTH_WAR
 		      "does|clients do] not read[: it runs {monitor}][; {todo}]",
 	     .brief = "keeps {unread} unread[ by {its name}]",
 	     .todo = "[CLIENT KILL ADDR {client address}|close the client with the highest omem]",
-	     PRESS_A("disconnect {its name}"))
+	     .load = LOAD_FOLLOWS, .cause = "unread answers", PRESS_A("disconnect {its name}"))
 NODE_PROBLEM(LEAK, .name = "connection-leak", .is_logged = true, .health = HEALTH_WARNING,
 	     .words = "has {count} connections of {application}[, {more connections}], mostly "
 		      "unused: likely a leak[; {todo}]",
 	     .line = "{application} has {count} connections to {node}[, {more connections}], "
 		     "mostly unused: likely a leak",
 	     .brief = "{its name} has {count} connections[, {more connections}]",
-	     .todo = "restart {its name}[{in full}, and let it close or reuse its connections]")
+	     .todo = "restart {its name}[{in full}, and let it close or reuse its connections]",
+	     .load = LOAD_FOLLOWS, .cause = "the connections of {its name}")
 NODE_PROBLEM(MONITORED, .name = "monitored", .is_logged = true, .health = HEALTH_WARNING,
 	     .words =
 		 "copies every command to [{several} clients[ ({application})]|{application}|a "
@@ -45,7 +47,7 @@ NODE_PROBLEM(MONITORED, .name = "monitored", .is_logged = true, .health = HEALTH
 		     "every command of {node}{for} (MONITOR), which slows it down",
 	     .brief = "[{several} clients|{its name}|a client] {runs|run} MONITOR on {node}",
 	     .todo = "end {that MONITOR|those MONITORs}[{in full}: flags=O in CLIENT LIST]",
-	     PRESS_A("end {it|them}"))
+	     .load = LOAD_STAYS, .cause = "MONITOR[ by {its name}]", PRESS_A("end {it|them}"))
 
 #endif
 #undef PRESS_A

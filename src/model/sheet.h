@@ -15,6 +15,7 @@ enum sheet_state {
 	SHEET_DONE,     /* verified */
 	SHEET_FAILED,   /* refused, timed out, aborted */
 	SHEET_UNKNOWN,  /* it may have been done, or may be yet */
+	SHEET_ASKS,     /* waits for a server, before the name can be typed */
 };
 
 struct sheet_line {

@@ -46,7 +46,9 @@ void group_judge_writes(struct model *m, struct group *g)
 	bool refused = s.state == SERVICE_REFUSED;
 	if (refused != w->refused) {
 		const struct node *n = model_node(m, g->master_id);
-		int64_t since_ms = s.why != DENIED_PAUSE       ? m->now_ms
+		/* A script has run since the last answer, long before the server says BUSY. */
+		int64_t since_ms = s.why == DENIED_BUSY        ? n->info_at_ms
+				   : s.why != DENIED_PAUSE     ? m->now_ms
 				   : n->denials.paused_ms != 0 ? n->denials.paused_ms
 							       : n->link.last_reply_ms;
 		w->refused = refused;

@@ -8,6 +8,7 @@
 
 #include <ev.h>
 
+#include "base/buf.h"
 #include "model/census.h"
 #include "model/model.h"
 #include "net/socks.h"
@@ -60,6 +61,13 @@ typedef void watch_census_done(uint32_t tag, const struct client_census *census,
 			       void *owner);
 bool watch_ask_census(struct watch *w, uint32_t node_id, uint32_t tag, watch_census_done *done,
 		      void *owner);
+/* The same for any command, as the server reads it; reply is NULL where why is not. */
+struct reply;
+typedef void watch_reply_done(uint32_t tag, const struct reply *reply, const char *why, void *owner);
+bool watch_ask_reply(struct watch *w, uint32_t node_id, const struct buf *command, uint32_t tag,
+		     watch_reply_done *done, void *owner);
+/* Reads that node's CLIENT LIST, which may be empty, with clients of every kind. Free with census_done either way. */
+bool watch_read_clients(const struct watch *w, uint32_t node_id, const struct reply *reply, struct client_census *out);
 #define WATCH_ROLES_MAX 8
 struct watch_roles {
 	uint32_t group_id, sentinel_id; /* sentinel_id 0: none */

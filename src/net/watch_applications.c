@@ -116,10 +116,8 @@ const struct reply *watch_pick_applications(struct entry *e, const struct reply 
 	if (reply->type == REPLY_ERROR)
 		return reply;
 	buf_reset(picked);
-	if (reply->str && (census_parse_all(&census, reply->str, reply->len) || reply->len == 0)) {
-		link_mark_own(e->link, &census);
+	if (watch_read_clients(e->watch, e->id, reply, &census))
 		applications_pick(picked, &census);
-	}
 	census_done(&census);
 	*out = (struct reply){.type = REPLY_STRING, .str = buf_str(picked), .len = picked->len};
 	return out;

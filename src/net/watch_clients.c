@@ -1,4 +1,4 @@
-/* Asks a node for its CLIENT LIST. The answer goes to whoever asked, not into the model. */
+/* Asks a node for its CLIENT LIST, or any other long answer. That goes to whoever asked, not into the model. */
 #include "config.h"
 #include "net/watch_private.h"
 
@@ -12,6 +12,7 @@ struct pending_census {
 	struct pending_census *next;
 	uint32_t token, tag, node_id;
 	watch_census_done *done;
+	watch_reply_done *take_reply; /* in its place: the reply as it is */
 	void *owner;
 };
 
@@ -22,7 +23,19 @@ static void hand_over(struct pending_census **place, const struct client_census 
 	struct pending_census *p = *place;
 
 	*place = p->next;
-	p->done(p->tag, census, why, p->owner);
+	if (p->done)
+		p->done(p->tag, census, why, p->owner);
+	else
+		p->take_reply(p->tag, NULL, why, p->owner);
+	free(p);
+}
+
+static void hand_reply(struct pending_census **place, const struct reply *reply)
+{
+	struct pending_census *p = *place;
+
+	*place = p->next;
+	p->take_reply(p->tag, reply, NULL, p->owner);
 	free(p);
 }
 
@@ -50,7 +63,9 @@ bool watch_take_clients(struct watch *w, uint32_t token, const struct reply *rep
 		place = &(*place)->next;
 	if (!*place)
 		return false;
-	if (reply)
+	if (reply && (*place)->take_reply)
+		hand_reply(place, reply);
+	else if (reply)
 		take_list(place, reply);
 	else
 		hand_over(place, NULL,
@@ -84,24 +99,52 @@ void watch_forget_censuses(struct watch *w)
 	}
 }
 
+static struct pending_census *add_pending(struct entry *e, uint32_t tag, void *owner)
+{
+	struct watch *w = e->watch;
+	struct pending_census *p = mem_alloc(sizeof(*p));
+
+	*p = (struct pending_census){.next = w->censuses,
+				     .token = w->last_token,
+				     .tag = tag,
+				     .node_id = e->id,
+				     .owner = owner};
+	w->censuses = p;
+	return p;
+}
+
 bool watch_ask_census(struct watch *w, uint32_t node_id, uint32_t tag, watch_census_done *done,
 		      void *owner)
 {
 	static const char *const list[] = {"CLIENT", "LIST"};
 	struct entry *e = watch_find_up(w, node_id);
-	struct pending_census *p;
 
 	if (!e || !link_ask_argv(e->link, 2, list, ++w->last_token))
 		return false;
-	p = mem_alloc(sizeof(*p));
-	*p = (struct pending_census){
-	    .next = w->censuses,
-	    .token = w->last_token,
-	    .tag = tag,
-	    .node_id = e->id,
-	    .done = done,
-	    .owner = owner,
-	};
-	w->censuses = p;
+	add_pending(e, tag, owner)->done = done;
+	return true;
+}
+
+bool watch_ask_reply(struct watch *w, uint32_t node_id, const struct buf *command, uint32_t tag,
+		     watch_reply_done *done, void *owner)
+{
+	struct entry *e = watch_find_up(w, node_id);
+
+	if (!e || !link_ask_wire(e->link, command->data, command->len, ++w->last_token))
+		return false;
+	add_pending(e, tag, owner)->take_reply = done;
+	return true;
+}
+
+bool watch_read_clients(const struct watch *w, uint32_t node_id, const struct reply *reply,
+			struct client_census *out)
+{
+	const struct entry *e = watch_find_entry(w, node_id);
+
+	*out = (struct client_census){0};
+	if (!reply->str || (!census_parse_all(out, reply->str, reply->len) && reply->len > 0))
+		return false;
+	if (e && e->link)
+		link_mark_own(e->link, out);
 	return true;
 }

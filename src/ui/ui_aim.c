@@ -67,7 +67,9 @@ struct action_context ui_aim(struct ui *ui, enum headline_key key)
 
 	selected = model_group(ui->app->model, on.group_id);
 	ui->passed_over_id = 0;
+	/* The menu has line 2's action beside those of a client or key that was selected by hand. */
 	if (!g || g == selected ||
+	    (is_moved && key == HEADLINE_ACTIONS && !aim_is_empty(&on.aim)) ||
 	    (is_moved && on.deployment_id == g->deployment_id &&
 	     has_the_same_need(ui->app->model, selected, key)))
 		return on;

@@ -342,6 +342,7 @@ static const struct line_command line_commands[] = {
 	{ "ack", "TIME", KEYS_LIVE, run_ack, NULL },
 	{ "set", "NAME N", KEYS_ALWAYS, run_set, complete_set },
 	{ "probe", "[on|off]", KEYS_LIVE, run_probe, complete_probe },
+	{ "disconnect", "[CLIENT]", KEYS_LIVE, ui_disconnect, NULL },
 	{ "drain", "[HOST]", KEYS_LIVE, ui_drain_open, ui_drain_complete },
 	{ "home", "[HOST]", KEYS_LIVE, ui_drain_home, ui_drain_complete },
 	{ "give-back", "[NAME]", KEYS_LIVE, ui_give_back_open, ui_give_back_complete },
@@ -355,7 +356,8 @@ static const char *action_name_at(size_t index)
 {
 	const char *name;
 	for (size_t i = 0; (name = ui_action_name_at(i)) != NULL; i++)
-		if (key_binding_named(name, strlen(name)) == NULL && index-- == 0)
+		if (key_binding_named(name, strlen(name)) == NULL && strcmp(name, action_disconnect.name) != 0 &&
+		    index-- == 0)
 			return name;
 	return NULL;
 }

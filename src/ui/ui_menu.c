@@ -19,6 +19,8 @@ struct action_menu {
 	struct menu menu;
 	const struct action_kind *kinds[MENU_ENTRIES_MAX];
 	struct action_context on;
+	const struct action_kind *advised; /* by line 2, whatever is selected: the first entry; or NULL */
+	struct action_context advised_on;
 };
 
 /* --- entries ----------------------------------------------------------------------------------- */
@@ -85,42 +87,79 @@ static void add_give_back(const struct ui *ui, struct action_menu *am, bool sele
 	am->menu.count++;
 }
 
+static void add_action(const struct ui *ui, struct action_menu *am, const struct action_kind *kind,
+		       const struct action_context *on)
+{
+	const struct app *app = ui->app;
+	struct menu_entry *e = &am->menu.entries[am->menu.count];
+	char words[120];
+	const char *refusal = app_action_refusal(app, kind, on, words);
+	action_preview(kind, on, app->model, refusal, app_now_ms(app), e);
+	/* In a recording also what changes nothing is impossible. */
+	if (refusal != NULL)
+		snprintf(e->blocked, sizeof(e->blocked), "%s", refusal);
+	am->kinds[am->menu.count++] = kind;
+}
+
+/* True if the first entry offers that already. */
+static bool is_advised(const struct action_menu *am, const struct action_kind *kind)
+{
+	return kind == am->advised && (kind == &action_stop_script || (am->on.node_id == am->advised_on.node_id &&
+									aim_is_same(&am->on.aim, &am->advised_on.aim)));
+}
+
 /* Made anew for each frame: what is in the way comes and goes while it is looked at. */
 static void fill(struct ui *ui, struct action_menu *am)
 {
+	bool on_advised = am->advised != NULL && am->menu.selected == 0;
 	const struct action_kind *selected =
 		am->menu.count > 0 ? am->kinds[am->menu.selected] : NULL;
 	const struct app *app = ui->app;
-	char words[120];
 	const char *on_sheet = am->menu.count > 0 && selected == NULL ? am->menu.entries[am->menu.selected].name : "";
 	am->menu.count = am->menu.selected = 0;
+	if (am->advised != NULL)
+		add_action(ui, am, am->advised, &am->advised_on);
 	for (size_t i = 0; i < action_kind_count && am->menu.count < MENU_ENTRIES_MAX; i++) {
 		const struct action_kind *kind = action_kinds[i];
-		size_t at = am->menu.count;
-		if (!action_applies(kind, &am->on, app->model, app_now_ms(app)))
+		if (is_advised(am, kind) || !action_applies(kind, &am->on, app->model, app_now_ms(app)))
 			continue;
-		const char *refusal = app_action_refusal(app, kind, &am->on, words);
-		action_preview(kind, &am->on, app->model, refusal, app_now_ms(app), &am->menu.entries[at]);
-		/* In a recording also what changes nothing is impossible. */
-		if (refusal != NULL)
-			snprintf(am->menu.entries[at].blocked, sizeof(am->menu.entries[at].blocked), "%s",
-				 refusal);
-		am->kinds[at] = kind;
-		if (kind == selected)
-			am->menu.selected = at;
-		am->menu.count++;
+		if (kind == selected && !on_advised)
+			am->menu.selected = am->menu.count;
+		add_action(ui, am, kind, &am->on);
 	}
 	add_drain(ui, am, strcmp(on_sheet, DRAIN) == 0);
 	add_give_back(ui, am, strcmp(on_sheet, GIVE_BACK) == 0);
 	say_title(ui, am);
 }
 
-/* It applies only while a second master takes writes that will be lost: line 2 sends the reader here for it. */
-static void select_rescue(struct action_menu *am)
+static void select_kind(struct action_menu *am, const struct action_kind *kind)
 {
-	for (size_t i = 0; i < am->menu.count; i++)
-		if (am->kinds[i] == &action_demote)
+	for (size_t i = 0; kind != NULL && i < am->menu.count; i++)
+		if (am->kinds[i] == kind)
 			am->menu.selected = i;
+}
+
+/* Line 2 sends the reader here for the first entry, or for demote, which applies only while a second master takes writes that
+ * will be lost. A client or key that was selected by hand goes before both. */
+static void preselect(struct ui *ui, struct action_menu *am)
+{
+	const struct list *l = &ui_focused_view(ui)->list;
+	if (am->advised == NULL)
+		select_kind(am, &action_demote);
+	if ((l->chosen && !l->held) || (am->advised == NULL && am->menu.selected == 0))
+		select_kind(am, action_for_aim(ui->app->model, &am->on));
+}
+
+/* Without a selection of its own within the node, the menu has all that applies to what line 2 is about. */
+static void aim_menu(struct ui *ui, struct action_menu *am)
+{
+	am->on = ui_aim(ui, HEADLINE_ACTIONS);
+	am->advised = ui_advised_action(ui, am->on.deployment_id, &am->advised_on);
+	if (am->advised == NULL || !aim_is_empty(&am->on.aim) ||
+	    (am->on.node_id != 0 ? am->on.node_id != am->advised_on.node_id : am->on.group_id != am->advised_on.group_id))
+		return;
+	am->on.aim = am->advised_on.aim;
+	am->on.node_id = am->advised_on.node_id;
 }
 
 void ui_menu_open(struct ui *ui)
@@ -129,9 +168,9 @@ void ui_menu_open(struct ui *ui)
 	if (ui_refuses_past(ui))
 		return;
 	struct action_menu *am = mem_alloc(sizeof(*am));
-	am->on = ui_aim(ui, HEADLINE_ACTIONS);
+	aim_menu(ui, am);
 	fill(ui, am);
-	select_rescue(am);
+	preselect(ui, am);
 	if (am->menu.count == 0) {
 		app_notice(ui->app, HEALTH_UNKNOWN, "no action applies to this selection");
 		free(am);
@@ -173,7 +212,8 @@ static void open_other(struct ui *ui, const char *name, const struct action_cont
 /* The sheet is the one place from which something is sent. */
 static void open_selected(struct ui *ui)
 {
-	const struct action_context on = ui->menu->on;
+	const struct action_context on =
+		ui->menu->advised != NULL && ui->menu->menu.selected == 0 ? ui->menu->advised_on : ui->menu->on;
 	const struct action_kind *kind =
 		ui->menu->menu.count > 0 ? ui->menu->kinds[ui->menu->menu.selected] : NULL;
 	const char *name = ui->menu->menu.count > 0 ? ui->menu->menu.entries[ui->menu->menu.selected].name : "";

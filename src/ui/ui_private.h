@@ -177,6 +177,14 @@ void ui_command(struct ui *ui, enum command cmd);
  * at a time as well; redraw and suspend. False: the command is none of these. */
 bool ui_overlay_command(struct ui *ui, enum command cmd, int page, int last, int *at);
 
+/* --- ui_clients.c --- */
+
+/* Returns the action on clients, a script or a key that the deployment's worst problem calls for, and its context; NULL: none. */
+const struct action_kind *ui_advised_action(const struct ui *ui, uint32_t deployment_id, struct action_context *on);
+/* The selection; for a kind that needs an aim and has none there, what that problem is about. */
+struct action_context ui_aim_within(struct ui *ui, const struct action_kind *kind);
+bool ui_disconnect(struct ui *ui, const char *argument, struct buf *err); /* :disconnect [NAME|ADDRESS] */
+
 /* --- ui_aim.c --- */
 /* Returns what that key acts on: the set or shard for which line 2 names it, else the selection. A selection that needs the
  * same help comes first. */

@@ -114,7 +114,7 @@ static void open_on(struct ui *ui, const struct action_kind *kind, struct action
 void ui_open_action(struct ui *ui, const struct action_kind *kind)
 {
 	ui->passed_over_id = 0;
-	open_on(ui, kind, kind == &action_demote ? ui_aim_at_second_master(ui) : ui_action_context(ui));
+	open_on(ui, kind, kind == &action_demote ? ui_aim_at_second_master(ui) : ui_aim_within(ui, kind));
 }
 
 void ui_open_failover(struct ui *ui)
@@ -220,7 +220,7 @@ void ui_sheet_key(struct ui *ui, uint32_t key)
 	if (sheet->state != SHEET_CONFIRM && sheet->state != SHEET_VALUE) {
 		if (sheet->state == SHEET_BLOCKED && key == KEYC_ENTER)
 			say_not_sent(sheet);
-		else if (sheet->state != SHEET_BLOCKED && (key == KEYC_ENTER || key == 'q'))
+		else if (sheet->state != SHEET_BLOCKED && sheet->state != SHEET_ASKS && (key == KEYC_ENTER || key == 'q'))
 			close_sheet(ui);
 		return;
 	}

@@ -16,9 +16,9 @@ static void other_deployment(void **state)
 	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 1, "");
 	const struct node *mine = node_at(&w, 21001), *other = node_at(&w, 7001);
 	const struct action_context mixed[] = {
-		{ other->deployment_id, mine->group_id, 0 },
-		{ mine->deployment_id, mine->group_id, other->id },
-		{ other->deployment_id, mine->group_id, mine->id },
+		{ .deployment_id = other->deployment_id, .group_id = mine->group_id, .node_id = 0 },
+		{ .deployment_id = mine->deployment_id, .group_id = mine->group_id, .node_id = other->id },
+		{ .deployment_id = other->deployment_id, .group_id = mine->group_id, .node_id = mine->id },
 	};
 	const struct action_kind *const kinds[] = { &action_failover, &action_ckquorum };
 	for (size_t i = 0; i < 6; i++) {

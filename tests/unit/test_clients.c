@@ -1,6 +1,8 @@
-/* A server's clients by application, and the problems that they cause. */
+/* A server's clients by application, the problems that they cause, and the actions on them. */
 #include "told.h"
 
+#include "action/aimed.h"
+#include "actions.h"
 #include "client_lines.h"
 #include "model/clients_judge.h"
 
@@ -99,7 +101,7 @@ static void a_monitor_is_told_while_it_runs(void **state)
 	add_clients(&list, 1, 1, "profiler", "flags=O idle=7 cmd=monitor");
 	lists_all(&w, 21001, "monitors", &list);
 	assert_null(master_clients(&w));
-	assert_has(line_of(&w).text, "profiler at 10.0.0.7 reads every command of 21001 for 7 s");
+	assert_has(line_of(&w).text, "profiler at 10.0.0.7 reads every command of 21001");
 	assert_todo(&w, "press a to end it", "end that MONITOR");
 	add_clients(&list, 1, 1, "profiler", "flags=O");
 	add_clients(&list, 2, 3, "", "flags=O");
@@ -254,6 +256,138 @@ static void a_busy_server_tells_what_runs(void **state)
 	world_end(&w);
 }
 
+/* --- actions ------------------------------------------------------------------------------------- */
+
+static struct action *open_at(const struct world *w, const struct action_kind *kind, struct aim aim)
+{
+	const struct action_context on = {
+	    .deployment_id = master(w)->deployment_id, .group_id = master(w)->group_id, .aim = aim};
+
+	return action_open(kind, &on, w->m, NULL, w->now);
+}
+
+/* Its next inquiry begins with that word, and gets this answer. */
+static void tell(struct action *a, const struct world *w, const char *word, struct inquiry_answer r)
+{
+	struct inquiry q;
+
+	assert_true(a->kind->inquire(a, w->m, w->now, &q));
+	assert_string_equal(q.words[0], word);
+	r.len = r.bytes ? strlen(r.bytes) : 0;
+	a->kind->informed(a, w->m, &r, w->now);
+}
+
+static void tell_clients(struct action *a, const struct world *w, const char *name,
+			 const char *more)
+{
+	struct client_census census;
+	struct buf list = BUF_INIT;
+
+	add_clients(&list, 7, 1, name, more);
+	census_parse_all(&census, buf_str(&list), list.len);
+	tell(a, w, "CLIENT", (struct inquiry_answer){.clients = &census});
+	census_done(&census);
+	buf_free(&list);
+}
+
+static void disconnect_checks_again_before_it_closes(void **state)
+{
+	static const struct {
+		const char *more;
+		int run;
+		bool closes;
+	} cases[] = {{"", 21001, true},          {"", 5, false},
+		     {"name=web", 21001, false}, {"id=8", 21001, false},
+		     {"flags=S", 21001, false},  {"addr=10.0.0.7:8", 21001, false}};
+	struct world w = listed_world();
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct action *a =
+		    open_at(&w, &action_disconnect,
+			    aim_at_slow_call(1, false, "GET", "report", "10.0.0.7:7"));
+		struct action_command command;
+		char info[80];
+
+		tell_clients(a, &w, "report", "");
+		assert_string_equal(a->sheet.command, "CLIENT KILL ID 7");
+		sent(a, &w);
+		assert_false(action_next(a, w.m, w.now, &command) || action_conflicts(a, &a->on));
+		tell_clients(a, &w, "report", cases[i].more);
+		snprintf(info, sizeof(info), "# Server\r\nrun_id:%040d\r\n", cases[i].run);
+		if (!action_is_over(a))
+			tell(a, &w, "INFO", (struct inquiry_answer){.bytes = info});
+		assert_int_equal(action_next(a, w.m, w.now, &command), cases[i].closes);
+		if (cases[i].closes) {
+			action_replied(a, w.m, 0, ANSWER_OK, "1", w.now);
+			w.now += 10000;
+			tell_clients(a, &w, "report", "id=9 age=9");
+		}
+		assert_has(a->outcome, cases[i].closes ? "but it is back" : "nothing was closed");
+		action_free(a);
+	}
+	world_end(&w);
+}
+
+static void members_are_never_disconnected(void **state)
+{
+	static const char *const members[] = {"flags=S", "flags=M", "name=sentinel-ab-cmd",
+					      "name=redoubt-anna-failover",
+					      "cmd=client|list argv-mem=10"};
+	struct world w = listed_world();
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(members) / sizeof(members[0]); i++) {
+		struct action *a = open_at(&w, &action_disconnect,
+					   aim_at_slow_call(1, false, "GET", "", "10.0.0.7:7"));
+
+		tell_clients(a, &w, "", members[i]);
+		assert_int_equal(a->sheet.state, SHEET_BLOCKED);
+		assert_has(a->sheet.outcome, "never disconnected");
+		action_free(a);
+	}
+	world_end(&w);
+}
+
+static void an_error_that_quotes_a_key_stays_on_the_sheet(void **state)
+{
+	struct world w = listed_world();
+	struct action *a =
+	    open_at(&w, &action_look_at_key, aim_at_slow_call(1, true, "GET", "", ""));
+
+	(void)state;
+	assert_int_not_equal(a->target_ids[0], id_at(&w, 21001));
+	sent(a, &w);
+	tell(a, &w, "SLOWLOG", (struct inquiry_answer){.bytes = "secret \"$(x)"});
+	tell(a, &w, "INFO", (struct inquiry_answer){.bytes = ""});
+	tell(a, &w, "TYPE",
+	     (struct inquiry_answer){.answer = ANSWER_REFUSED,
+				     .why = "ERR unknown command, with args: secret"});
+	assert_string_equal(a->outcome, "TYPE was refused");
+	assert_true(has_line(a, "to copy", "TYPE \"secret\\x20\\x22\\x24\\x28x\\x29\""));
+	action_free(a);
+	world_end(&w);
+}
+
+static void hot_keys_leave_another_session_alone(void **state)
+{
+	const struct hot_keys_facts none = {0}, other = {.has_session = true};
+	struct world w = listed_world();
+	struct action_command command;
+	struct action *a;
+
+	(void)state;
+	master_adds(&w, "redis_version:8.6.0\r\n");
+	a = open_at(&w, &action_hot_keys, (struct aim){0});
+	tell(a, &w, "HOTKEYS", (struct inquiry_answer){.hot_keys = &none});
+	sent(a, &w);
+	tell(a, &w, "HOTKEYS", (struct inquiry_answer){.hot_keys = &other});
+	assert_has(a->outcome, "nothing was started");
+	assert_false(action_next(a, w.m, w.now, &command));
+	action_free(a);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -265,6 +399,10 @@ int main(void)
 	    cmocka_unit_test(a_leak_is_named_until_it_is_closed),
 	    cmocka_unit_test(doubled_clients_get_a_name),
 	    cmocka_unit_test(a_busy_server_tells_what_runs),
+	    cmocka_unit_test(disconnect_checks_again_before_it_closes),
+	    cmocka_unit_test(members_are_never_disconnected),
+	    cmocka_unit_test(an_error_that_quotes_a_key_stays_on_the_sheet),
+	    cmocka_unit_test(hot_keys_leave_another_session_alone),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -280,7 +280,7 @@ static void script_blocks(void **state)
 	(void)state;
 	w.now += 1000;
 	refuses_question(&w, 21001, ASK_INFO, ERROR_BUSY, "BUSY Redis is busy running a script.");
-	is_refused(&w, DENIED_BUSY, "serves no client 0 s: a script blocks it");
+	is_refused(&w, DENIED_BUSY, "serves no client 1 s: a script blocks it");
 	assert_int_equal(events_of(&w, EVENT_WRITES_REFUSED), 1);
 	says(&w, "# Errorstats\r\nerrorstat_BUSY:count=1\r\n"); /* that was our own question */
 	is_served(&w);

@@ -1,0 +1,196 @@
+/* stop-script: SCRIPT KILL or FUNCTION KILL, whichever the server's BUSY names. It refuses the other one. */
+#include "config.h"
+
+#include <string.h>
+
+#include "action/aimed.h"
+#include "base/text.h"
+#include "base/units.h"
+#include "model/clients_judge.h"
+
+#define ENDS_MS 10000
+
+struct plan {
+	char script[80];
+	bool is_listed; /* the clients were asked for, after its end */
+	char sender[160];
+};
+
+static bool is_blocked(const struct node *n)
+{
+	return n && node_script(n) && n->link.state == LINK_UP;
+}
+
+/* The selected server, else any of its deployment: the Sentinels may have replaced it, or it never told its role. */
+static const struct node *blocked_node(const struct model *m, const struct action_context *on)
+{
+	const struct node *n = aimed_node(m, on);
+	size_t cursor = 0;
+
+	if (is_blocked(n))
+		return n;
+	while ((n = model_next_member(m, on->deployment_id, &cursor)) && !is_blocked(n))
+		continue;
+	return n;
+}
+
+static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)
+{
+	(void)now_ms;
+	return blocked_node(m, on) != NULL;
+}
+
+static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
+{
+	const struct node *n = blocked_node(m, &a->on);
+	const struct script *s = n ? node_script(n) : NULL;
+	struct plan *p;
+
+	(void)now_ms;
+	if (!s)
+		return action_block(a, "no server answers BUSY. A script can be stopped only after "
+				       "busy-reply-threshold, by default 5 s");
+	a->on.node_id = n->id;
+	action_node_prepare(a, m);
+	if (s->kind == SCRIPT_OTHER)
+		return action_block(a, "a command of a module blocks it, which no KILL stops");
+	action_set_argv(
+	    a, 2,
+	    (const char *const[]){s->kind == SCRIPT_FUNCTION ? "FUNCTION" : "SCRIPT", "KILL"});
+	p = a->plan = mem_alloc(sizeof(*p));
+	script_words(n, p->script, sizeof(p->script));
+	return true;
+}
+
+static void say_what_is_left(struct action *a, const struct model *m)
+{
+	const struct deployment *d = model_deployment(m, a->on.deployment_id);
+
+	sheet_line_add(&a->sheet, HEALTH_WARNING, "wait", "if it ends by itself, nothing is lost");
+	sheet_line_add(&a->sheet, HEALTH_WARNING, "fail over", "%s",
+		       d && d->kind == KIND_SENTINEL
+			   ? "the Sentinels do that after down-after, or press f"
+			   : "press f: a replica has the data from before the script");
+	sheet_line_add(&a->sheet, HEALTH_WARNING, "to copy",
+		       "SHUTDOWN NOSAVE  ends the server. Keep its service from restarting it "
+		       "until a replica is master: it could come back with old data");
+}
+
+static void brief(struct action *a, const struct model *m, int64_t now_ms)
+{
+	const struct node *n = model_node(m, a->target_ids[0]);
+	const struct application *sender = n ? script_sender(n) : NULL;
+	const struct plan *p = a->plan;
+	char since[UNITS_FOR_BYTES], who[160];
+
+	if (!p || !n || !node_script(n))
+		return;
+	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "now", "%s blocks it%s: no client is served",
+		       p->script, units_for(now_ms, n->info_at_ms, since));
+	if (sender) {
+		client_words(sender->name, sender->user, sender->host, who, sizeof(who));
+		sheet_line_add(&a->sheet, HEALTH_OK, "sent by", "likely %s", who);
+	}
+	if (!node_script(n)->is_unkillable) {
+		sheet_line_add(&a->sheet, HEALTH_OK, "then",
+			       "its client gets an error. No data changes: the server refuses to "
+			       "stop a script that has written");
+		return;
+	}
+	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "UNKILLABLE",
+		       "the server has refused to stop it");
+	say_what_is_left(a, m);
+}
+
+static void replied(struct action *a, const struct model *m, size_t index, enum answer answer,
+		    const char *text, int64_t now_ms)
+{
+	(void)index;
+	a->replied_ms = now_ms;
+	if (answer != ANSWER_REFUSED) {
+		action_go_on(a, answer == ANSWER_OK ? ACTION_ACCEPTED : ACTION_SENT,
+			     "%.100s, waiting until it serves clients again", text);
+	} else if (strncmp(text, "NOTBUSY", strlen("NOTBUSY")) == 0) {
+		action_end(a, ACTION_VERIFIED, "nothing was stopped: it had ended by itself");
+	} else if (strncmp(text, "UNKILLABLE", strlen("UNKILLABLE")) == 0) {
+		action_end(
+		    a, ACTION_REFUSED,
+		    "it cannot be stopped (UNKILLABLE): it has written, or came from a master");
+		a->sheet.line_count = 0;
+		say_what_is_left(a, m);
+	} else {
+		action_end(a, ACTION_REFUSED, "refused: %.200s", text);
+	}
+}
+
+static bool serves_again(const struct action *a, const struct node *n)
+{
+	return n && a->replied_ms != 0 && node_answers(n) && n->info_at_ms >= a->replied_ms;
+}
+
+/* Right after the end the sender's last command is still the script. */
+static bool inquire(struct action *a, const struct model *m, int64_t now_ms, struct inquiry *out)
+{
+	const struct plan *p = a->plan;
+	const struct node *n = model_node(m, a->target_ids[0]);
+
+	(void)now_ms;
+	*out = (struct inquiry){
+	    .node_id = a->target_ids[0], .reads = READS_CLIENTS, .words = {"CLIENT", "LIST"}};
+	return p && a->stage == ACTION_ACCEPTED && !p->is_listed && serves_again(a, n);
+}
+
+static void informed(struct action *a, const struct model *m, const struct inquiry_answer *r,
+		     int64_t now_ms)
+{
+	struct plan *p = a->plan;
+	char who[sizeof(p->sender)];
+
+	(void)m;
+	(void)now_ms;
+	p->is_listed = true;
+	for (size_t i = 0; r->answer == ANSWER_OK && i < r->clients->count; i++) {
+		const struct census_client *c = &r->clients->clients[i];
+
+		if (!c->runs_script)
+			continue;
+		client_words(c->name, c->user, c->host, who, sizeof(who));
+		if (p->sender[0] && strcmp(p->sender, who) != 0) {
+			p->sender[0] = '\0';
+			return;
+		}
+		memcpy(p->sender, who, sizeof(who));
+	}
+}
+
+static void follow(struct action *a, const struct model *m, int64_t now_ms)
+{
+	const struct node *n = model_node(m, a->target_ids[0]);
+	const struct plan *p = a->plan;
+
+	if (serves_again(a, n) && (p->is_listed || a->stage == ACTION_SENT))
+		action_end(a, ACTION_VERIFIED, "%s has ended, and the server answers again%s%.70s",
+			   p->script, p->sender[0] ? "; likely sent by " : "", p->sender);
+	else if (now_ms - a->sent_ms > ENDS_MS && a->stage == ACTION_ACCEPTED && is_blocked(n))
+		action_end(a, ACTION_FAILED,
+			   "a script blocks it again: stop the program that sends it");
+	else if (now_ms - a->sent_ms > 2 * ENDS_MS)
+		action_end(a, ACTION_UNKNOWN, "the server still does not answer");
+}
+
+const struct action_kind action_stop_script = {
+    .name = "stop-script",
+    .label = "Stop the script",
+    .help = "ends the script or function that blocks the server, unless it has written",
+    .needs_confirm = true,
+    .changes = true,
+    .yields = true,
+    .is_aimed = true,
+    .applies = applies,
+    .prepare = prepare,
+    .brief = brief,
+    .replied = replied,
+    .follow = follow,
+    .inquire = inquire,
+    .informed = informed,
+};

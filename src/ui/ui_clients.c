@@ -1,0 +1,66 @@
+/* Finds the client, script or key that an action is for where none is selected: by line 2, or by what was typed. */
+#include "config.h"
+
+#include <string.h>
+
+#include "base/text.h"
+#include "ui/ui_private.h"
+
+const struct action_kind *ui_advised_action(const struct ui *ui, uint32_t deployment_id,
+					    struct action_context *on)
+{
+	const struct model *m = ui->app->model;
+	const struct deployment *d = model_deployment(m, deployment_id);
+	struct verdict v;
+
+	if (!d)
+		return NULL;
+	health_deployment(m, d, app_now_ms(ui->app), &v);
+	*on = (struct action_context){.deployment_id = d->id,
+				      .group_id = v.lead.group_id,
+				      .node_id = v.lead.node_id,
+				      .aim = aim_at_problem(m, &v.lead)};
+	return action_for_aim(m, on);
+}
+
+struct action_context ui_aim_within(struct ui *ui, const struct action_kind *kind)
+{
+	struct action_context on = ui_action_context(ui), advised;
+
+	if (aim_is_empty(&on.aim) && kind->is_aimed &&
+	    ui_advised_action(ui, on.deployment_id, &advised) &&
+	    action_applies(kind, &advised, ui->app->model, app_now_ms(ui->app)))
+		return advised;
+	return on;
+}
+
+/* A name, or an address with its port. A name may have colons too, so an address has to begin with a digit or a bracket. */
+static struct aim aim_of_typed(const char *typed)
+{
+	struct aim aim = {.whom = AIM_CONNECTION};
+
+	aim.port = client_address_split(typed, strlen(typed), aim.host);
+	if (aim.port != 0 && strchr("0123456789[", typed[0]))
+		return aim;
+	aim = (struct aim){.whom = AIM_APPLICATION};
+	text_format(aim.name, sizeof(aim.name), "%s", typed);
+	return aim;
+}
+
+bool ui_disconnect(struct ui *ui, const char *argument, struct buf *err)
+{
+	struct action_context on = ui_aim_within(ui, &action_disconnect);
+
+	if (strlen(argument) >= CLIENT_NAME_BYTES) {
+		buf_addstr(err, "that name is too long: select the client on the screen Load");
+		return false;
+	}
+	if (argument[0]) {
+		on.aim = aim_of_typed(argument);
+		/* Clients are at the master, wherever the cursor stands; on a node's own screen they are that node's. */
+		if (ui->current != SCREEN_NODE && on.group_id != 0)
+			on.node_id = 0;
+	}
+	ui_open_sheet(ui, &action_disconnect, &on, false);
+	return true;
+}
