@@ -770,7 +770,7 @@ bench_thinlink_LDADD =
 bench_timed_SOURCES = bench/timed.c
 bench_timed_LDADD =
 CLEANFILES += $(EXTRA_PROGRAMS)
-EXTRA_DIST += bench/large.sh bench/replay bench/run bench/scrape.sh bench/servers.sh bench/thin
+EXTRA_DIST += bench/large.sh bench/load bench/replay bench/run bench/scrape.sh bench/servers.sh bench/thin
 
 .PHONY: bench bench-thin
 bench: redoubt $(BENCH_TOOLS) tests/sim/sim
@@ -780,6 +780,9 @@ bench-thin: redoubt bench/pty bench/thinlink
 
 # Tools of the live tests.
 check_PROGRAMS += tests/tools/client tests/tools/gate tests/tools/hostile tests/tools/judge tests/tools/ptytool tests/tools/relay tests/tools/tail
+check_PROGRAMS += tests/tools/unpack
+tests_tools_unpack_SOURCES = tests/tools/unpack.c
+tests_tools_unpack_LDADD = $(ZSTD_LIBS)
 tests_tools_client_SOURCES = tests/tools/client.c
 tests_tools_client_LDADD =
 tests_tools_hostile_SOURCES = tests/tools/hostile.c

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "model/clients_judge.h"
 #include "model/health.h"
 #include "model/load_commands.h"
 
@@ -200,6 +201,9 @@ void slow_not_causes(const struct node *n, const struct slow_causes *causes, boo
 	     f->connections_received >= 0 && slow_a_second(s, LOAD_CONNECTIONS) < 20},
 	    {"big replies", PROBLEM_SLOW_REPLIES,
 	     f->net_output_bytes >= 0 && slow_a_second(s, LOAD_SENT_BYTES) < 10000000},
+	    {"MONITOR", PROBLEM_MONITORED,
+	     !briefly && clients_monitors_known(n) &&
+		 (!n->clients || n->clients->monitors.who.count == 0)},
 	};
 
 	/* While every answer is late nobody knows what the network takes. */

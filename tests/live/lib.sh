@@ -484,6 +484,7 @@ can_serve() {
 build_tool() {
 	local libs=()
 	[ "$1" != judge ] || libs=(-lhiredis)
+	[ "$1" != unpack ] || libs=(-lzstd)
 	TOOL=$(dirname "$REDOUBT")/tests/tools/$1
 	[ "$TOOL" -nt "$SRC/tests/tools/$1.c" ] && return
 	TOOL=$WORK/$1

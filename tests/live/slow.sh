@@ -6,11 +6,12 @@
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
 need_redoubt
+REDOUBT=$(realpath "$REDOUBT")
 
 free_ports 1
 M=${PORTS[0]}
-EVENTS=$WORK/events
 OUT=$WORK/out
+EVENTS=$OUT/events
 mkdir "$OUT"
 export XDG_STATE_HOME=$OUT/state
 if server_has 700; then start_node "$M" "enable-debug-command yes"; else start_node "$M"; fi
@@ -43,15 +44,34 @@ OTHER_PIDS+=("$SENDER")
 wait_equal 60 "a snapshot names command and client" "slow command DEBUG report" snapshot
 wait_check 60 "the event names the command" detail +slow '^is slow: DEBUG( by report)? takes [0-9]+ % of its time; clients wait up to '
 
-if command -v tmux >/dev/null; then
-	REMEMBERS=1 screen_redoubt 200x60 --log "$OUT/log" --record "$OUT/screen.rec" "127.0.0.1:$M"
+# The screen Load, a picture of it, a report, the log, a recording and the history.
+use_screen() {
+	cd "$OUT" || exit
+	REMEMBERS=1 screen_redoubt 200x60 --log log --record screen.rec "127.0.0.1:$M"
+	wait_screen SLOW 60
 	screen_keys L
-	shows_calls() { screen_text | tee "$OUT/screen" | grep -q 'SET user:'; }
-	wait_check 60 "the screen has a key up to its colon" shows_calls
+	check "the screen has a key up to its colon" wait_screen 'SET user:' 60
+	screen_text >screen
+	screen_keys p w
+	wait_check 60 "a report names the client" sh -c 'grep -q "| DEBUG by report" ./*.md'
+	check "a picture has the slow log" sh -c 'grep -q "SET user:" ./*.svg'
 	screen_keys q
 	wait_for 30 "the screen ends" screen_ended
-	check "there is a history" compgen -G "$XDG_STATE_HOME/redoubt/*"
-fi
+	check "the history has the slow log" has_log "$XDG_STATE_HOME"
+	cd "$WORK" || exit
+}
+
+# everything_in PATH: its files, and what is compressed in them.
+everything_in() {
+	find "$1" -type f -exec cat {} + && find "$1" -type f -name '*.rec' -exec "$TOOL" {} +
+}
+
+has_log() {
+	[ "$(everything_in "$1" | grep -ac 'user:')" -gt 0 ]
+}
+
+build_tool unpack
+if command -v tmux >/dev/null; then use_screen; else skip "the screen" "no tmux here"; fi
 signal_child TERM "$SENDER"
 wait_check 60 "it is over by itself" detail -slow '^after .*: DEBUG by report, longest stop '
 
@@ -61,5 +81,8 @@ wait_check 60 "a single command is an event" detail +stood-still '^busy for [0-9
 equal "and no more" "$told" "$(grep -c '"+slow"' "$EVENTS")"
 replayed() { "$REDOUBT" --replay "$OUT/slow.rec" --events | grep -q '+slow .*DEBUG.* takes'; }
 wait_check 30 "a recording tells the same" replayed
+
+check "the recordings can be unpacked, and have the slow log" has_log "$OUT/slow.rec"
+equal "the token is in nothing that was written" 0 "$(everything_in "$OUT" | grep -ac topsecret)"
 
 finish
