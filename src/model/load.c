@@ -64,6 +64,11 @@ int64_t load_way_ms(const struct load *l)
 	return l->quickest_ms < l->was_quickest_ms ? l->quickest_ms : l->was_quickest_ms;
 }
 
+bool load_lacks_counters(const struct load *l)
+{
+	return l->slow_ms != 0 && l->counted_ms == l->first_ms;
+}
+
 struct load_span *load_open_span(const struct load *l)
 {
 	return l->unjudged && l->span_count > 0 ? &l->spans[l->span_count - 1] : NULL;
@@ -86,16 +91,26 @@ static void note_late(struct load *l, int64_t late_ms, int64_t now_ms)
 		    (struct load_stop){.from_ms = now_ms - late_ms, .ms = late_ms, .is_open = true};
 }
 
+static bool is_about(int64_t ms, int64_t least_ms)
+{
+	return ms <= least_ms + least_ms / 4;
+}
+
 static void note_delay(struct load *l, int64_t ms, int64_t now_ms)
 {
 	if (ms < load_way_ms(l) + DELAY_MS || ms < 2 * load_way_ms(l)) {
 		l->delayed_ms = l->delay_ms = 0;
 		return;
 	}
-	if (l->delayed_ms == 0 || ms < l->delay_ms)
-		l->delay_ms = ms;
-	if (l->delayed_ms == 0)
+	if (l->delayed_ms == 0 || !is_about(l->delay_ms, ms)) {
 		l->delayed_ms = now_ms;
+		l->delay_ms = ms;
+		l->delayed_answers = l->even_answers = 0;
+	}
+	if (ms < l->delay_ms)
+		l->delay_ms = ms;
+	l->delayed_answers = load_bounded(l->delayed_answers + 1);
+	l->even_answers = load_bounded(l->even_answers + is_about(ms, l->delay_ms));
 }
 
 /* A far server is not slow: only what an answer takes beyond the quickest one counts. */
@@ -296,7 +311,7 @@ void load_info(const struct model *m, const struct observation *obs, struct node
 		note_round_trip(l, obs->rtt_us / 1000, now_ms);
 	if (l->detail && now_ms - l->detail->needed_ms > DETAIL_MS)
 		free_detail(l);
-	if (now_ms - l->counted_ms >= SPAN_MS ||
+	if (now_ms - l->counted_ms >= (load_lacks_counters(l) ? LOAD_HELD_MS : SPAN_MS) ||
 	    (l->late_ms >= LOAD_HELD_MS && now_ms > l->counted_ms))
 		l->commands_due |= wants_commands(m, l, end_span(m, l, &n->info));
 	l->commands_due |= l->stop.is_open;

@@ -109,6 +109,7 @@ struct load {
 	int64_t quickest_ms, was_quickest_ms, quickest_from_ms;
 	/* Each answer since then was late, and none took less than delay_ms; 0: the last one was not late. */
 	int64_t delayed_ms, delay_ms;
+	int64_t delayed_answers, even_answers; /* since then; those that took about delay_ms */
 	/* From the first span that looked slow on; owned. */
 	struct load_span *spans;
 	size_t span_count;
@@ -142,6 +143,8 @@ void load_info(const struct model *m, const struct observation *obs, struct node
 void load_drop_spans(struct load *l, size_t count);
 /* Returns the span that has just ended and waits for what its commands were; else NULL. */
 struct load_span *load_open_span(const struct load *l);
+/* The slow log has shown that the master is slow, and no span has ended yet: the first one may be short. */
+bool load_lacks_counters(const struct load *l);
 /* By the clock where the server tells that, else the larger of the times in commands and on a CPU. */
 int64_t load_busy_ms(const struct load_span *s);
 /* The usual time of a question and its answer. */

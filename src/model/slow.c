@@ -10,7 +10,8 @@
 
 #define MEAN_WAIT_GRAVE_MS 1000
 #define SUSPECT_MS         60000 /* a command that stopped the master may do so again */
-#define DELAYED_MS         8000
+#define DELAYED_MS         10000
+#define DELAYED_ANSWERS    8
 
 #define LOOK_LATE_MS 100
 #define LOOK_MOST_MS 20000
@@ -203,12 +204,14 @@ static bool find_standstill(const struct model *m, const struct node *n, int64_t
 	return true;
 }
 
+/* A longer way adds the same time to each answer. A busy machine adds any time. */
 bool slow_find_delay(const struct node *n, struct problem *out)
 {
 	const struct load *l = n->load;
 	int64_t busy;
 
-	if (l->delayed_ms == 0 || n->info_at_ms - l->delayed_ms < DELAYED_MS)
+	if (l->delayed_ms == 0 || n->info_at_ms - l->delayed_ms < DELAYED_MS ||
+	    l->delayed_answers < DELAYED_ANSWERS || l->even_answers * 4 < l->delayed_answers * 3)
 		return false;
 	busy = slow_percent(load_busy_ms(&l->told), l->told.ms);
 	if (l->told.crowded || l->told.grown[LOAD_CPU_MS] == 0 || busy >= 30)
@@ -266,9 +269,10 @@ bool slow_wants_look(const struct model *m, const struct node *n)
 {
 	const struct load *l = n->load;
 
-	if (!l || l->slow_ms != 0 || !node_answers(n) ||
-	    model_now_ms(m) - n->joined_ms > LOOK_MOST_MS)
+	if (!l || !node_answers(n) || model_now_ms(m) - n->joined_ms > LOOK_MOST_MS)
 		return false;
+	if (l->slow_ms != 0)
+		return load_lacks_counters(l);
 	if (waits_for_disk(&n->info) && model_now_ms(m) - n->joined_ms < LOOK_DISK_MS)
 		return true;
 	if (l->counted_ms == l->first_ms)

@@ -135,8 +135,9 @@ static bool confirm_if_slow(struct model *m, const struct node *n, const struct 
 	struct load_span sum;
 	bool logged = is_logged(m, n->load, &run);
 	bool lasts = slow_cause(last) != PROBLEM_NONE && slow_lasts(n->load, &sum);
+	bool adds_counters = n->load->slow_ms != 0 && last->from_ms == n->load->first_ms;
 
-	if (!lasts && !(logged && log_is_new))
+	if (!lasts && !(logged && (log_is_new || adds_counters)))
 		return false;
 	if (!lasts)
 		sum = *last;

@@ -187,7 +187,7 @@ bool slow_by_replies(const struct load_span *s)
 
 	if (slow_a_second(s, LOAD_SENT_BYTES) < BYTES_A_SECOND || s->syncs || slow_by_command(s))
 		return false;
-	return is_at_limit(s) || (are_big && is_busy(s, s->late_ms >= QUEUE_MS ? 25 : 40));
+	return is_at_limit(s) || (are_big && is_busy(s, 25));
 }
 
 /* DEBUG SLEEP, a fork and a slow disk keep the main thread off the CPU, too. */

@@ -78,6 +78,12 @@ void watch_ask_load(struct entry *e)
 		watch_ask_logs(e);
 }
 
+void watch_ask_with_look(struct entry *e)
+{
+	if (load_of(e) && load_lacks_counters(load_of(e)))
+		ask_commands(e);
+}
+
 /* A server that wakes answers all that waits in the socket at once; what is asked after that waits for its next stop. */
 void watch_ask_behind(struct entry *e)
 {

@@ -233,8 +233,8 @@ static void on_look(struct ev_loop *loop, ev_timer *t, int events)
 	(void)loop;
 	(void)events;
 	for (size_t i = 0; i < w->entry_count; i++) {
-		if (w->entries[i]->second_look == LOOK_WAITS)
-			watch_ask_once(w->entries[i], ASK_INFO);
+		if (w->entries[i]->second_look == LOOK_WAITS && watch_ask_once(w->entries[i], ASK_INFO))
+			watch_ask_with_look(w->entries[i]);
 		watch_ask_address(w->entries[i]);
 	}
 }

@@ -109,6 +109,8 @@ static const struct state_field fields_load[] = {
     TIME(load, quickest_from_ms),
     TIME(load, delayed_ms),
     FIGURE(load, delay_ms),
+    FIGURE(load, delayed_answers),
+    FIGURE(load, even_answers),
     SHORT_LIST(load, spans, span_count, load_span, LOAD_SPANS_MAX),
     BOOL(load, unjudged),
     SHORT_LIST(load, commands, command_count, command_stat, COMMAND_STATS_MAX),

@@ -144,7 +144,12 @@ static void the_log_tells_of_the_time_before_the_first_look(void **state)
 
 	(void)state;
 	assert_has(line_of(&s).text, "for 11 s: KEYS by report blocks 21001 6");
+	/* One more look, a second later, adds the main thread's times. */
+	assert_true(slow_wants_look(s.w.m, node_at(&s.w, MASTER)));
+	run(&s, &report, 1);
 	assert_false(slow_wants_look(s.w.m, node_at(&s.w, MASTER)));
+	assert_true(slow_times_of(node_at(&s.w, MASTER)).on_cpu > .5);
+	assert_has(line_of(&s).text, "for 12 s: KEYS by report blocks 21001 6");
 	world_end(&s.w);
 	s = first_look(4);
 	assert_string_equal(line_of(&s).state, "OK");
@@ -295,7 +300,7 @@ static void a_network_that_becomes_slow_is_a_warning(void **state)
 	struct slow_causes c;
 
 	(void)state;
-	run(&s, &far, 8);
+	run(&s, &far, 10);
 	assert_string_equal(line_of(&s).state, "OK");
 	run(&s, &far, 1);
 	assert_string_equal(line_of(&s).state, "WARNING");
@@ -306,6 +311,20 @@ static void a_network_that_becomes_slow_is_a_warning(void **state)
 	slow_causes_of(s.w.m, node_at(&s.w, MASTER), s.w.now, &c);
 	assert_int_equal(c.count, 1);
 	assert_has(cause_words(&s, &c.items[0]), "network: each answer takes 80 ms");
+	world_end(&s.w);
+}
+
+/* The times of a master on loopback, on a machine with a load of 14. */
+static void a_busy_machine_is_no_slow_network(void **state)
+{
+	static const int late[] = {348, 252, 330, 82, 515, 248, 101, 214, 209, 95};
+	struct stage s = stage_new();
+
+	(void)state;
+	for (size_t i = 0; i < 100; i++) {
+		run(&s, &(struct second){.late = late[i % 10], .cpu = 120, .commands = 400}, 1);
+		assert_string_equal(line_of(&s).state, "OK");
+	}
 	world_end(&s.w);
 }
 
@@ -357,6 +376,7 @@ int main(void)
 	    cmocka_unit_test(causes_go_by_the_time_that_they_explain),
 	    cmocka_unit_test(commands_have_a_table_and_a_past),
 	    cmocka_unit_test(a_network_that_becomes_slow_is_a_warning),
+	    cmocka_unit_test(a_busy_machine_is_no_slow_network),
 	    cmocka_unit_test(the_outputs_tell_it_after_a_key_frame),
 	};
 
