@@ -10,6 +10,7 @@
 /* Who is down in a plain set counts as gone that much later. */
 #define PLAIN_LEAVE_AFTER_MS 3600000
 #define RESET_LEAVES_AFTER_MS 3000
+#define NEWLY_LATE_MS 500 /* longer than from one tick to the next */
 #define SWEEP_EVERY_MS 1000
 
 /* --- time ------------------------------------------------------------------------------------ */
@@ -96,6 +97,20 @@ static void judge_states_due(struct model *m)
 	}
 }
 
+/* No observation says that a master has become late, and line 2 must not wait for the next frame of the clock. */
+static bool has_newly_late_master(const struct model *m, const struct deployment *d)
+{
+	for (size_t i = 0; i < d->group_count; i++) {
+		const struct node *n = model_node(m, d->groups[i]->master_id);
+		if (n == NULL || n->link.state != LINK_UP)
+			continue;
+		int64_t late_ms = m->now_ms - n->link.last_reply_ms - m->late_after_ms;
+		if (late_ms > 0 && late_ms <= NEWLY_LATE_MS)
+			return true;
+	}
+	return false;
+}
+
 unsigned model_tick(struct model *m, int64_t now_ms, int64_t wall_ms)
 {
 	m->changed = 0;
@@ -103,6 +118,9 @@ unsigned model_tick(struct model *m, int64_t now_ms, int64_t wall_ms)
 	m->now_ms = now_ms;
 	m->wall_ms = wall_ms;
 	judge_states_due(m);
+	for (size_t i = 0; m->late_after_ms != 0 && i < m->deployment_count; i++)
+		if (has_newly_late_master(m, m->deployments[i]))
+			m->changed |= TOPIC_HEALTH;
 	if (now_ms - m->swept_ms >= SWEEP_EVERY_MS) {
 		m->swept_ms = now_ms;
 		expire_all(m);

@@ -116,6 +116,9 @@ static void late(void **state)
 	verdict_is(of_node(&w, 21001), HEALTH_OK, "");
 	w.now += 1;
 	verdict_is(of_node(&w, 21001), HEALTH_WARNING, "no reply for 2 s");
+	model_tick(w.m, w.now, w.now);
+	assert_true(model_tick(w.m, w.now + 1, w.now + 1) & TOPIC_HEALTH);
+	w.now += 1;
 	verdict_is(of_node(&w, 21002), HEALTH_OK, "");
 	info_master(&w, 21001, 5000, LISTED(0, 21002, 5000));
 	verdict_is(of_node(&w, 21001), HEALTH_OK, "");
