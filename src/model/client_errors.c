@@ -223,6 +223,18 @@ static void note_errors(struct model *m, struct node *n, enum client_fault fault
 	r->count = r->count > 0 ? r->count : 1;
 }
 
+static int64_t growth(int64_t now, int64_t before)
+{
+	return before >= 0 && now > before ? now - before : 0;
+}
+
+/* A replica sends PING before its password (replication.c:syncWithMaster), so each new link counts as NOAUTH. */
+static int64_t new_links(const struct info_facts *f, const struct info_facts *before)
+{
+	return growth(f->sync_full, before->sync_full) +
+	       growth(f->sync_partial_ok, before->sync_partial_ok);
+}
+
 void client_errors_note(struct model *m, struct node *n, const struct info_facts *f)
 {
 	for (size_t fault = 0; n->info_at_ms != 0 && !n->is_sentinel && fault < KIND_COUNT;
@@ -232,6 +244,8 @@ void client_errors_note(struct model *m, struct node *n, const struct info_facts
 
 		if (fault == FAULT_FORBIDDEN)
 			more -= n->denials.own_forbidden;
+		if (more > 0 && fault == FAULT_NO_PASSWORD)
+			more -= new_links(f, &n->info);
 		if (more > 0 && kinds[fault].is_login)
 			more -= SHUT_OUT_PER_S * members_shut_out(m, n) *
 				(1 + (m->now_ms - n->info_at_ms) / 1000);

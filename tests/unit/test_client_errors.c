@@ -181,6 +181,23 @@ static void health_checks_need_no_password(void **state)
 	world_end(&w);
 }
 
+static void replicas_that_link_anew_have_a_password(void **state)
+{
+	struct world w = with_errors(21001, "NOAUTH", 0);
+	char lines[100];
+
+	(void)state;
+	for (int links = 0; links <= 15; links += 3) {
+		tick(&w, 1000);
+		snprintf(lines, sizeof(lines),
+			 "sync_partial_ok:%d\r\n# Errorstats\r\nerrorstat_NOAUTH:count=%d\r\n",
+			 links, links);
+		master_adds(&w, lines);
+		assert_null(client_errors_of(node_at(&w, 21001), FAULT_NO_PASSWORD));
+	}
+	world_end(&w);
+}
+
 static void a_health_check_neither_hides_nor_prolongs(void **state)
 {
 	struct world w = with_errors(21001, "NOAUTH", 0);
@@ -354,6 +371,7 @@ int main(void)
 	    cmocka_unit_test(a_client_that_tries_seldom_is_one_problem),
 	    cmocka_unit_test(two_looks_are_enough_at_the_start),
 	    cmocka_unit_test(health_checks_need_no_password),
+	    cmocka_unit_test(replicas_that_link_anew_have_a_password),
 	    cmocka_unit_test(a_health_check_neither_hides_nor_prolongs),
 	    cmocka_unit_test(an_address_with_errors_moves),
 	    cmocka_unit_test(a_replica_without_the_password_is_no_client),
