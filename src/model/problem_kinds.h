@@ -409,7 +409,7 @@ NODE_PROBLEM(KEYS_MISSING, .name = "keys-missing", .is_logged = true, .health = 
 PROBLEM(NEXT_IS_WORSE, .name = "next-is-worse", .is_logged = true, .health = HEALTH_WARNING,
 	.ready = READY_DOUBTFUL,
 	.words = "if {other} fails, {node} {takes|may take} over, but {its flaw}[; {todo}]",
-	.brief = "next master {node} would {harm}", .todo = "{its cure}")
+	.brief = "next master {node} would {harm}", .todo = "[{in full}at {node}: ]{its cure}")
 NODE_PROBLEM(REWRITE_FAILS, .name = "rewrite-fails", .is_logged = true, .health = HEALTH_WARNING,
 	     .words = "cannot rewrite its append-only file, which grows[: {bytes} now][; {todo}]",
 	     .brief = "cannot rewrite its append-only file",

@@ -39,7 +39,7 @@ static void the_next_master_is_too_small(void **state)
 	assert_told(&w,
 		    "if 21001 fails, 21002 takes over, but would refuse every write: its maxmemory "
 		    "is 21 MB (noeviction), the data 34 MB",
-		    "raise its maxmemory first");
+		    "at 21002: raise its maxmemory first");
 	assert_int_equal(ready_of(&w).verdict, READY_DOUBTFUL);
 	world_end(&w);
 }

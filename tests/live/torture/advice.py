@@ -7,7 +7,7 @@ from mending import WATCHED, free_disk
 
 RULES = []
 PORTS = r"((?:\d{4,5}(?:, | or | and )?)+)"
-FOR_A_PERSON = re.compile(r"(?i)(if |look at|check|see why|find|ACL LOG|restore a backup|copy the append|upgrade|spread the|decide|"
+FOR_A_PERSON = re.compile(r"(?i)(if |in its code|look at|check|see why|find|ACL LOG|restore a backup|copy the append|upgrade|spread the|decide|"
                           r"see ACL LOG|start or repair)")
 
 
@@ -119,7 +119,7 @@ def config_set(h, match):
     h.tell(ports, "config", "set", match[1] or match[3], match[2] or match[4])
 
 
-@rule(r"(raise|lower) (?:its |the |\d+'s )?(maxmemory|maxclients|min-replicas-to-write)")
+@rule(r"(?:at \d+: )?(raise|lower) (?:its |the |\d+'s )?(maxmemory|maxclients|min-replicas-to-write)")
 def change_limit(h, match):
     h.tell([h.server(match)], "config", "set", match[2], {"maxmemory": "128mb", "maxclients": 2000}.get(match[2], 0))
 
