@@ -47,10 +47,11 @@ def plain_outages(file, end):
 
 
 def application_outages(file, end):
-    """Of writers.py. The time before an application's first success counts only from its first error."""
+    """Of writers.py. The time before an application's first success counts only from its first error; a guest needs none to start."""
     outages, good, errors = [], None, []
     for at, text in [*timed(file), (end, "stopped")]:
         if text == "started":
+            good = at if "guest" in file.name else good
             continue
         if not text.isdigit() and text != "stopped":
             errors.append((at, text))
