@@ -6,8 +6,10 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "model/model_private.h"
+#include "model/series.h"
 
 #define LIST_KEPT_MS        300000
+#define MEMORY_CELLS        (30000 / SERIES_STEP_MS)
 #define BUFFERS_SMALL_BYTES 10000000
 
 const struct clients *node_clients(const struct node *n)
@@ -166,17 +168,25 @@ void apply_applications(struct model *m, const struct observation *obs, struct n
 	m->changed |= TOPIC_VALUES;
 }
 
+/* A server counts its clients' buffers a moment after it has filled them, so the last INFO may not be the one from before. */
+static int64_t least_memory_lately(const struct node *n)
+{
+	float cells[MEMORY_CELLS], least = (float)n->info.used_memory_bytes;
+
+	series_read(n->series, SERIES_MEMORY, n->info_at_ms, 0, 1, cells, MEMORY_CELLS);
+	for (size_t i = 0; i < MEMORY_CELLS; i++)
+		least = cells[i] < least ? cells[i] : least;
+	return least > 0 && least < (float)CLIENT_FIGURE_MAX ? (int64_t)least : 0;
+}
+
 void clients_note_memory(struct node *n, const struct info_facts *f)
 {
-	int64_t before = n->info.used_memory_bytes;
-
 	if (f->client_buffers_bytes < BUFFERS_SMALL_BYTES)
 		return;
 	if (n->info_at_ms == 0)
 		clients_keep(n);
 	else if (n->info.client_buffers_bytes < BUFFERS_SMALL_BYTES)
-		clients_keep(n)->unread.memory_before_bytes =
-		    before > 0 && before < CLIENT_FIGURE_MAX ? before : 0;
+		clients_keep(n)->unread.memory_before_bytes = least_memory_lately(n);
 }
 
 void clients_doubled(struct model *m, struct node *n, const char *detail)

@@ -11,6 +11,7 @@
 #include "redis/census.h"
 #include "redis/cluster.h"
 #include "redis/culprits.h"
+#include "redis/hot_keys.h"
 #include "redis/info.h"
 #include "redis/parse.h"
 #include "redis/sentinel.h"
@@ -31,6 +32,16 @@ static void check_picked(struct buf *lines)
 }
 
 /* Each entry that was stripped is one call, and nothing behind a key's first colon is left. */
+static void check_hot_keys(const struct reply *reply)
+{
+	struct hot_keys_facts f;
+
+	hot_keys_parse(&f, reply);
+	FUZZ_ASSERT(f.count <= HOT_KEYS_MAX);
+	for (size_t i = 0; i < f.count; i++)
+		FUZZ_CLEAN(f.items[i].name);
+}
+
 static void check_stripped(const struct reply *log)
 {
 	static const struct command_stat known[] = { { .name = "SET" }, { .name = "EVAL" }, { .name = "MEMORY USAGE" } };
@@ -105,6 +116,7 @@ void fuzz_answer(const uint8_t *data, size_t size)
 		struct buf picked = BUF_INIT;
 
 		check_stripped(r);
+		check_hot_keys(r);
 		culprits_pick_acl_log(&picked, r);
 		check_picked(&picked);
 		parse_reply(parser, r, &o);

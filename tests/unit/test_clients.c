@@ -135,6 +135,7 @@ static void unread_answers_have_to_stay_and_take_memory(void **state)
 	has_memory(&w, 9, 4000, 300);
 	assert_fine(&w);
 	has_memory(&w, 1, 4000, 0);
+	has_memory(&w, 1, 4300, 0); /* the server counts them late */
 	has_memory(&w, 2, 4300, 300);
 	assert_fine(&w);
 	has_memory(&w, 3, 4300, 300);

@@ -150,7 +150,7 @@ def monitor(h, _):
     h.tell(ports, "sentinel", "set", NAME, *WATCHED)
 
 
-@rule(r"(?:end it by )?(SCRIPT KILL|CLIENT KILL ADDR [\d.:]+|REPLICAOF NO ONE|CLIENT UNPAUSE|FAILOVER ABORT|BGSAVE|BGREWRITEAOF|CONFIG REWRITE)\b")
+@rule(r"(?:end it by )?(SCRIPT KILL|FUNCTION KILL|CLIENT KILL ADDR [\d.:]+|REPLICAOF NO ONE|CLIENT UNPAUSE|FAILOVER ABORT|BGSAVE|BGREWRITEAOF|CONFIG REWRITE)\b")
 def command(h, match):
     h.tell([h.server(match)], *re.sub(r"ADDR (\d+)$", rf"ADDR {HOST}:\1", match[1]).split())  # todo_of() drops the host
 

@@ -1,0 +1,89 @@
+#!/bin/bash
+# What clients do to a master is named, and ended from the screen, by a user with the lines of docs/acl.md. No key and no
+# argument gets into the log.
+# Functions are called through check and wait_for.
+# shellcheck disable=SC2317
+# shellcheck source-path=SCRIPTDIR source=lib.sh
+. "$(dirname "$0")/lib.sh"
+need_redoubt
+command -v tmux >/dev/null || skip_all "no tmux here"
+server_has 700 || skip_all "functions came with 7.0"
+
+free_ports 2
+M=${PORTS[0]} R=${PORTS[1]}
+LOG=$WORK/log
+start_node "$M" "busy-reply-threshold 100" "slowlog-log-slower-than -1"
+start_node "$R" "replicaof 127.0.0.1 $M"
+linked() {
+	[ "$(info_field "$R" replication master_link_status)" = up ]
+}
+wait_for 60 "the replica is linked" linked || bail "the replica synchronises"
+
+for block in 'operate replication' 'load data' 'clients data' 'keys data'; do
+	read -ra words < <(grep -A 1 -Fx "\`\`\`acl $block" "$SRC/docs/acl.md" | tail -n 1 |
+		sed "s/PASSWORD/$PASSWORD/; s/SETUSER redoubt /SETUSER redoubt-operator /")
+	equal "the line for $block is taken" "OK OK" "$(cli "$M" "${words[@]}") $(cli "$R" "${words[@]}")"
+done
+
+# client NAME COMMAND: stays connected, and reads nothing.
+client() {
+	exec {FD}<>"/dev/tcp/127.0.0.1/$M"
+	printf 'AUTH %s\r\nCLIENT SETNAME %s\r\n%s\r\n' "$PASSWORD" "$1" "$2" >&"$FD"
+}
+
+# by_menu CONFIRM: the first entry of the menu is opened and confirmed.
+by_menu() {
+	screen_keys a
+	wait_screen 'Enter opens its sheet' && screen_keys Enter && wait_screen "Type $1 to go ahead" &&
+		sheet_listens && answer "$1"
+}
+
+is_connected() {
+	cli "$M" client list | grep -q "name=$1 "
+}
+
+client profiler MONITOR
+client web PING
+screen_redoubt 120x40 --user redoubt-operator --timeout 20 --log "$LOG" "127.0.0.1:$M"
+check "a MONITOR is named" wait_screen 'profiler .*MONITOR.* press a'
+screen_keys 7 j
+check "a leads to its end, wherever the cursor is" by_menu profiler
+check "it is closed" wait_screen 'closed 1 connection of profiler'
+check "no other client is" eval 'is_connected web && ! is_connected profiler'
+leave_sheet
+check "line 2 is well again" wait_lacks 'every command of|runs MONITOR'
+
+address=$(cli "$M" client list | sed -n 's/.* addr=\([^ ]*\) .* flags=S .*/\1/p')
+check "a replica is not disconnected" wait_for 30 "that sheet" line_says "disconnect $address" 'never disconnected'
+leave_sheet
+
+cli "$M" function load $'#!lua name=reports\nredis.register_function("report_all", function() while true do end end)' >/dev/null
+client report 'FCALL report_all 0 topsecret'
+check "a function is named" wait_screen 'function report_all blocks.* press a to stop it'
+check "a leads to FUNCTION KILL" by_menu "127.0.0.1:$M"
+check "it has ended, and its sender is named" wait_screen 'Done: .*report_all has ended.* by report'
+leave_sheet
+
+# The only entry of the slow log.
+cli "$M" hset 'cart:topsecret' a 1 b 2 >/dev/null
+printf 'SLOWLOG RESET\nMULTI\nCONFIG SET slowlog-log-slower-than 0\nHGETALL cart:topsecret\nCONFIG SET slowlog-log-slower-than -1\nEXEC\n' |
+	cli "$M" >/dev/null
+screen_keys L
+check "the slow log has only the prefix" wait_screen 'HGETALL cart:\.\.\.'
+looks_at_key() {
+	screen_keys Tab g
+	line_says look-at-key 'Done: a hash of 2 fields'
+}
+check "the key is looked at" wait_for 90 "its sheet" looks_at_key
+check "its sheet has the whole name, and the replica" eval "screen_has cart:topsecret && screen_has 'goes to +127.0.0.1:$R'"
+leave_sheet
+
+check "the log tells that the MONITOR is not back" logged 'end-monitor verified: .* not back after'
+check "the log has the look" logged 'look-at-key verified'
+check "neither key nor argument is in the log" eval "! grep topsecret '$LOG'"
+refused() {
+	{ cli "$M" acl log && cli "$R" acl log; } | grep -A 1 '^object$' | grep -vFx -e object -e -- -e 'config|get' -e 'client|no-touch'
+}
+check "nothing was refused that the lines promise" eval '! refused'
+screen_stop
+finish
