@@ -14,7 +14,8 @@
 #define STOP_MS  2000
 #define FORK_MS  500
 
-#define LOG_AGAIN_MS 5000
+#define NEW_CAUSE_SPANS 3
+#define LOG_AGAIN_MS    5000
 
 static void say_slow(struct model *m, const struct node *n)
 {
@@ -86,6 +87,29 @@ static void drop_calm_spans(const struct model *m, struct load *l)
 		m->now_ms - l->spans[calm].from_ms - l->spans[calm].ms > stale_ms))
 		calm++;
 	load_drop_spans(l, calm);
+}
+
+static bool has_cause(const struct load_span *s, enum problem_kind kind)
+{
+	const struct slow_rule *found[SLOW_RULES_MAX];
+
+	for (size_t i = slow_rules_of(s, found); i-- > 0;)
+		if (found[i]->kind == kind)
+			return true;
+	return false;
+}
+
+/* Where the last spans are slow without the cause that is told, the older ones would keep it for long. */
+static void drop_old_cause(struct load *l)
+{
+	enum problem_kind told = slow_cause(&l->told);
+
+	if (l->slow_ms == 0 || l->span_count <= NEW_CAUSE_SPANS)
+		return;
+	for (size_t i = l->span_count - NEW_CAUSE_SPANS; i < l->span_count; i++)
+		if (slow_cause(&l->spans[i]) == PROBLEM_NONE || has_cause(&l->spans[i], told))
+			return;
+	load_drop_spans(l, l->span_count - NEW_CAUSE_SPANS);
 }
 
 /* run: the same calls in the slow log, or NULL. A cause that shows for a moment is not the one that the end is told with. */
@@ -178,6 +202,7 @@ static void judge(struct model *m, const struct node *n, bool log_is_new)
 	last = *load_open_span(l);
 	l->unjudged = false;
 	drop_calm_spans(m, l);
+	drop_old_cause(l);
 	if (!confirm_if_slow(m, n, &last, log_is_new) && l->slow_ms != 0 &&
 	    m->now_ms - l->confirmed_ms >= OVER_MS)
 		end_slow(m, n);

@@ -270,6 +270,17 @@ static void causes_go_by_the_time_that_they_explain(void **state)
 	world_end(&s.w);
 }
 
+static void a_new_cause_takes_the_place_of_the_old_one(void **state)
+{
+	struct stage s = stage_new();
+
+	(void)state;
+	run(&s, &keys, 20);
+	run(&s, &(struct second){.cpu = 300, .expired = 80000, .expiry = 250}, 6);
+	assert_has(line_of(&s).text, "for 26 s: 80k keys expire");
+	world_end(&s.w);
+}
+
 static void commands_have_a_table_and_a_past(void **state)
 {
 	struct stage s = stage_new();
@@ -374,6 +385,7 @@ int main(void)
 	    cmocka_unit_test(a_stop_is_not_put_down_to_ordinary_work),
 	    cmocka_unit_test(a_master_that_ran_scripts_likely_runs_one),
 	    cmocka_unit_test(causes_go_by_the_time_that_they_explain),
+	    cmocka_unit_test(a_new_cause_takes_the_place_of_the_old_one),
 	    cmocka_unit_test(commands_have_a_table_and_a_past),
 	    cmocka_unit_test(a_network_that_becomes_slow_is_a_warning),
 	    cmocka_unit_test(a_busy_machine_is_no_slow_network),
