@@ -133,7 +133,7 @@ static void add_hot_slot(const struct subject *s)
 	const struct load_past *past = s->n->load_past;
 	char slot[100], key[KEYMAP_HINT_BYTES], how[KEYMAP_HINT_BYTES + 12] = "";
 
-	text_format(slot, sizeof(slot), "%d, with %d %% of its time in commands",
+	text_format(slot, sizeof(slot), "%d, which takes %d %% of its time in commands",
 		    (int)past->hot_slot, (int)past->hot_slot_percent);
 	load_line_add(s->lines, NULL, STYLE_TEXT, "hot slot: %s",
 		      past->hot_slot_percent > 0 ? slot : why_no_slot(s))

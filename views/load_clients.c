@@ -136,7 +136,7 @@ static void add_connections(struct load_table *t, const struct clients *list, si
 		put_seconds(row, AGE, all[i].age_s);
 		put_counts(row, all[i].unread_bytes, all[i].commands, all[i].sent_bytes);
 	}
-	text_format(t->extra, sizeof(t->extra), "%.40s: %zu of %lld connections",
+	text_format(t->extra, sizeof(t->extra), "%.40s: %zu of %lld connected",
 		    application_label(a), count, (long long)a->count);
 	text_format(t->empty, sizeof(t->empty),
 		    "its connections were not kept: there are too many");
@@ -179,10 +179,10 @@ static void fill(struct load_table *t, const struct view_context *c, const struc
 	add_applications(t, c, n, list);
 	units_count(list->total, total);
 	if (c->now_ms - list->listed_ms > FRESH_MS)
-		text_format(t->extra, sizeof(t->extra), "%s connections, %s ago", total,
+		text_format(t->extra, sizeof(t->extra), "%s connected, %s ago", total,
 			    units_age(c->now_ms - list->listed_ms, age));
 	else
-		text_format(t->extra, sizeof(t->extra), "%s connections", total);
+		text_format(t->extra, sizeof(t->extra), "%s connected", total);
 }
 
 static void details(const struct load_row *row, const struct view_context *c, const struct node *n,

@@ -169,7 +169,7 @@ NODE_PROBLEM(SLOW_SHARD, .name = "slow-shard", .event = EVENT_SLOW, .state = "SL
 		     "others[, most of it for slot {needed}]",
 	     .brief = "[slot {needed} overloads {node}|{node} is a hot shard, {count} % busy]"
 		      "[  for {lasted}]",
-	     .todo = "find its hot keys[{in full} (screen L)]", .load = LOAD_FOLLOWS,
+	     .todo = "find its hot keys[{in full} (press L)]", .load = LOAD_FOLLOWS,
 	     .cause = "[the hot slot {needed}|a hot shard]",
 	     .detail = "hot shard: {node} is {count} % busy, the other masters {of} %")
 #include "model/problem_kinds_slow.h"
@@ -436,8 +436,8 @@ NODE_PROBLEM(HOT_SHARD, .name = "hot-shard", .health = HEALTH_WARNING,
 		      "[, most of it for slot {needed}][; {todo}]",
 	     .line = "{node} is a hot shard{for}: {count} % busy beside {of} % of the others"
 		     "[, most of it for slot {needed}]",
-	     .brief = "[hot slot {needed}: {node} is|{node} is a hot shard,] {count} % busy",
-	     .todo = "find its hot keys[{in full} (screen L)]", .load = LOAD_FOLLOWS,
+	     .brief = "{node} is[ {count} % busy with slot {needed}| a hot shard, {count} % busy]",
+	     .todo = "find its hot keys[{in full} (press L)]", .load = LOAD_FOLLOWS,
 	     .cause = "[the hot slot {needed}|a hot shard]",
 	     .detail = "hot shard: {node} is {count} % busy, the other masters {of} %")
 NODE_PROBLEM(MEMORY_ABOVE, .name = "memory-above", .health = HEALTH_WARNING,

@@ -256,7 +256,7 @@ static void a_hot_shard_and_its_slot(void **state)
 	slots_tell(&s.w, 0);
 	work(&s, 5, 5, 60);
 	slots_tell(&s.w, 2000000);
-	assert_string_equal(work(&s, 2, 5, 60).brief, "hot slot 16382: 7003 is 60 % busy");
+	assert_string_equal(work(&s, 2, 5, 60).brief, "7003 is 60 % busy with slot 16382");
 	assert_string_equal(work(&s, 14, 5, 97).state, "SLOW");
 	assert_has(work(&s, 1, 5, 97).brief, "slot 16382 overloads 7003");
 	hot_shard_causes_of(s.w.m, node_at(&s.w, 7003), s.w.now, &causes);
