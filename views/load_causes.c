@@ -73,7 +73,7 @@ static const char *offer_for(const struct problem *p, const struct aim *aim)
 					       : "look at the key, or to disconnect the client";
 	return aim->whom == AIM_NOBODY
 		   ? NULL
-		   : "disconnect it now; it can come back while its program runs";
+		   : "disconnect the client; it can come back while its program runs";
 }
 
 static void add_offer(const struct subject *s, const struct problem *p)
@@ -206,12 +206,15 @@ static void add_failover(const struct subject *s)
 static void add_cleared(const struct subject *s)
 {
 	char text[LOAD_LINE_BYTES];
+	struct load_line *line;
 
 	slow_not_causes(s->n, &s->causes, !s->c->zoomed, text, sizeof(text));
-	if (text[0])
-		load_line_add(s->lines, NULL, STYLE_DIM, "%s: %s",
-			      s->causes.is_slow ? "not the cause" : "fine", text)
-		    ->rank = RANK_CLEARED;
+	if (!text[0])
+		return;
+	line = load_line_add(s->lines, NULL, STYLE_DIM, "%s: %s",
+			     s->causes.is_slow ? "not the cause" : "fine", text);
+	line->rank = RANK_CLEARED;
+	line->is_list = true;
 }
 
 static void add_calm(const struct subject *s)

@@ -74,8 +74,11 @@ static int wrap(const struct pane *p, int y, int x, int columns, int most,
 			pane_text(p, y + rows - 1, x, columns, line->role, part);
 		text += bytes + strspn(text + bytes, " ");
 	}
-	if (p && text[0])
-		sentence_draw(p, y + rows - 1, x, columns, line->role, text);
+	text_format(part, sizeof(part), "%s", text);
+	while (line->is_list && text_width(part) > columns && strrchr(part, ','))
+		*strrchr(part, ',') = '\0';
+	if (p && part[0])
+		sentence_draw(p, y + rows - 1, x, columns, line->role, part);
 	return rows;
 }
 

@@ -35,6 +35,7 @@ struct load_line {
 	const char *label;  /* static; NULL: the text has the whole width */
 	enum health health; /* of the glyph before it */
 	bool has_glyph;
+	bool is_list; /* where it is cut, it loses its last items */
 	enum style_role role;
 	int rank; /* where there is no room for all, the highest goes first */
 	char text[LOAD_LINE_BYTES];
