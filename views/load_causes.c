@@ -146,6 +146,17 @@ static void add_hot_slot(const struct subject *s)
 	    ->rank = RANK_TODO;
 }
 
+static void add_reconnecting(const struct subject *s)
+{
+	const struct application *a = load_reconnecting(s->n);
+
+	if (a)
+		load_line_add(s->lines, NULL, STYLE_TEXT,
+			      "likely by %s at %s: all its %lld connections are new",
+			      a->name[0] ? a->name : "a client", a->host, (long long)a->count)
+		    ->rank = RANK_TODO;
+}
+
 static void add_cause(const struct subject *s, const struct problem *p, bool leads)
 {
 	char text[LOAD_LINE_BYTES];
@@ -158,6 +169,8 @@ static void add_cause(const struct subject *s, const struct problem *p, bool lea
 			   p->health == HEALTH_OK ? STYLE_TEXT : health_style(p->health), "%s",
 			   text),
 	     p->health, leads ? RANK_LEAD : RANK_OTHER);
+	if (p->kind == PROBLEM_SLOW_CONNECTIONS)
+		add_reconnecting(s);
 	if (is_hot_shard(p->kind))
 		add_hot_slot(s);
 	else if (p->health != HEALTH_OK)

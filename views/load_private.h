@@ -140,6 +140,10 @@ void load_table_selection(const struct view *v, struct selection *out);
 /* Returns the pane that shows most about the leading cause; LOAD_CAUSES: there is none. */
 enum load_pane load_causes_evidence(const struct view *v);
 
+/* --- load_clients.c --- */
+/* Returns the application with most connections of those that keep none open; NULL: the list shows none. */
+const struct application *load_reconnecting(const struct node *n);
+
 /* --- load_slow_log.c --- */
 /* Writes "HGETALL cart:...". Returns out. */
 char *load_call_text(const struct slow_call *call, char out[static LOAD_CELL_BYTES]);

@@ -134,6 +134,8 @@ void load_table_rebuild(struct view *v, const struct view_context *c)
 	t->is_stale = !t->marks_row && n && !node_answers(n);
 	if (n || t->marks_row)
 		t->kind->fill(t, c, n);
+	if (t->is_stale && t->count > 0)
+		text_format(t->extra, sizeof(t->extra), "from before it stopped answering");
 	t->node_id = c->node_id;
 	arrange(t);
 	list_begin(&v->list);

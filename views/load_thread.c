@@ -235,8 +235,8 @@ static void draw_line(const struct thread_pane *pane, const struct view_context 
 
 	pane_text(p, 0, 2, -1, STYLE_DIM, labels[line]);
 	draw_graph(pane, c, line, &graph);
-	pane_text_right(p, 0, p->width - 2 * FIGURE - 1, FIGURE,
-			pane->silent_ms > 0 ? STYLE_STALE : STYLE_STRONG, figure(line, now, text));
+	pane_text_right(p, 0, p->width - 2 * FIGURE - 1, FIGURE, STYLE_STRONG,
+			figure(line, pane->silent_ms > 0 ? NAN : now, text));
 	if (!isnan(most))
 		pane_text_right(p, 0, p->width - FIGURE - 1, FIGURE, STYLE_TEXT,
 				figure(line, most > now ? most : now, text));
