@@ -279,7 +279,7 @@ libaction_a_SOURCES = \
 	src/action/meet.c \
 	src/action/close_slot.c \
 	src/action/aimed.c src/action/aimed.h src/action/inquiry.h \
-	src/action/disconnect.c src/action/disconnect.h src/action/disconnect_say.c \
+	src/action/disconnect.c src/action/disconnect.h src/action/disconnect_say.c src/action/disconnect_whom.c \
 	src/action/hot_keys.c src/action/look_at_key.c src/action/stop_script.c src/action/to_copy.c \
 	src/action/cluster_move.c src/action/cluster_move.h src/action/cluster_move_private.h \
 	src/action/cluster_move_say.c \

@@ -14,83 +14,6 @@
 
 #define PENDING_MAX 64 /* a link takes 128, and polling goes on */
 
-/* --- whom ---------------------------------------------------------------------------------------- */
-
-static bool is_of_application(const struct aim *aim, const struct census_client *c)
-{
-	return strcmp(c->name, aim->name) == 0 &&
-	       (!aim->host[0] || strcmp(c->host, aim->host) == 0) &&
-	       (!aim->user[0] || strcmp(c->user, aim->user) == 0);
-}
-
-static bool is_that_connection(const struct aim *aim, const struct census_client *c)
-{
-	if (c->port != aim->port || strcmp(c->host, aim->host) != 0)
-		return false;
-	if (aim->client_id != 0)
-		return c->id == aim->client_id;
-	/* The slow log's copy of a name may be cut. Connections over a Unix socket have no port that tells them apart. */
-	return strncmp(c->name, aim->name, strlen(aim->name)) == 0 &&
-	       (aim->port != 0 || strcmp(c->name, aim->name) == 0);
-}
-
-static bool sent_the_command(const struct aim *aim, const struct census_client *c)
-{
-	char typed[COMMAND_NAME_BYTES];
-
-	command_as_typed(typed, c->command, strlen(c->command));
-	return aim->command[0] && strcmp(typed, aim->command) == 0;
-}
-
-/* A client of the slow log may have connected anew since. */
-static bool is_its_successor(const struct aim *aim, const struct census_client *c)
-{
-	return aim->whom == AIM_CONNECTION && is_of_application(aim, c) && sent_the_command(aim, c);
-}
-
-static bool is_aimed_at(const struct aim *aim, const struct census_client *c)
-{
-	switch (aim->whom) {
-	case AIM_APPLICATION:
-		return c->kind == CLIENT_APPLICATION && is_of_application(aim, c);
-	case AIM_CONNECTION:
-		return is_that_connection(aim, c) &&
-		       (aim->port != 0 || aim->client_id != 0 || sent_the_command(aim, c));
-	case AIM_MONITORS:
-		return c->kind == CLIENT_MONITOR && (!aim->host[0] || is_of_application(aim, c));
-	case AIM_READERS:
-		return c->unread_bytes >= CLIENT_UNREAD_BYTES;
-	case AIM_NOBODY:
-		break;
-	}
-	return false;
-}
-
-/* Another redoubt has no name either. Selected by itself, such a connection is closed all the same. */
-static bool may_be_redoubt(const struct aim *aim, const struct census_client *c)
-{
-	return aim->whom == AIM_APPLICATION && !c->name[0] &&
-	       (strcmp(c->command, "info") == 0 || strcmp(c->command, "cluster|info") == 0);
-}
-
-typedef bool client_test(const struct aim *aim, const struct census_client *c);
-
-static void gather(struct action *a, const struct client_census *census, client_test *fits)
-{
-	struct disconnect *d = a->plan;
-
-	d = a->plan = mem_realloc(d, sizeof(*d) + census->count * sizeof(d->clients[0]));
-	for (const struct census_client *c = census->clients; c < census->clients + census->count;
-	     c++) {
-		if (!client_kind_may_be_closed(c->kind) || !fits(&a->on.aim, c))
-			continue;
-		if (may_be_redoubt(&a->on.aim, c))
-			d->spared++;
-		else
-			d->clients[d->count++] = *c;
-	}
-}
-
 /* --- the sheet ----------------------------------------------------------------------------------- */
 
 static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)
@@ -146,44 +69,16 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	return true;
 }
 
-static bool is_protected(const struct aim *aim, const struct client_census *census)
-{
-	for (size_t i = 0; aim->whom <= AIM_CONNECTION && i < census->count; i++)
-		if (!client_kind_may_be_closed(census->clients[i].kind) &&
-		    (aim->whom == AIM_CONNECTION ? is_that_connection
-						 : is_of_application)(aim, &census->clients[i]))
-			return true;
-	return false;
-}
-
-static const char *why_nobody(const struct action *a, const struct client_census *census)
-{
-	const struct disconnect *d = a->plan;
-
-	if (is_protected(&a->on.aim, census))
-		return "that is a replica, a Sentinel or redoubt: these are never disconnected";
-	if (d->spared > 0)
-		return "they may be other redoubts: select a single connection";
-	if (census->left_out > 0)
-		return "it is not among the first 10,000 clients, and redoubt reads no more";
-	if (a->on.aim.whom == AIM_MONITORS)
-		return "no MONITOR runs there";
-	return a->on.aim.whom == AIM_READERS ? "no client has 2 MB of unread answers now"
-					     : "that client is not connected now";
-}
-
 static void found(struct action *a, const struct model *m, const struct client_census *census,
 		  int64_t now_ms)
 {
 	struct disconnect *d;
 
-	gather(a, census, is_aimed_at);
-	if (((struct disconnect *)a->plan)->count == 0)
-		gather(a, census, is_its_successor);
+	disconnect_find(a, m, census, now_ms);
 	d = a->plan;
 	d->step = DISCONNECT_WAITS;
 	if (d->count == 0) {
-		aimed_block(a, "%s", why_nobody(a, census));
+		aimed_block(a, "%s", disconnect_why_nobody(a, census));
 		return;
 	}
 	a->on.aim.client_id = d->count == 1 ? d->clients[0].id : 0;
@@ -264,7 +159,12 @@ static void look_back(struct action *a, const struct client_census *census, int6
 
 	while (i < census->count && !is_back(a->plan, &census->clients[i], now_ms))
 		i++;
-	disconnect_conclude(a, i < census->count ? &census->clients[i] : NULL, now_ms);
+	if (i == census->count && census->left_out > 0)
+		action_end(a, ACTION_UNKNOWN,
+			   "it was disconnected, and may be back: redoubt reads only the first "
+			   "10,000 clients");
+	else
+		disconnect_conclude(a, i < census->count ? &census->clients[i] : NULL, now_ms);
 }
 
 static bool is_due(const struct disconnect *d, int64_t now_ms)
@@ -279,7 +179,7 @@ static bool inquire(struct action *a, const struct model *m, int64_t now_ms, str
 	const struct node *n = model_node(m, a->target_ids[0]);
 	struct disconnect *d = a->plan;
 
-	if (!d || action_is_over(a))
+	if (!d || action_is_over(a) || a->sheet.state == SHEET_BLOCKED)
 		return false;
 	if (d->step == DISCONNECT_WAITS && a->stage == ACTION_SENT)
 		enter(d, DISCONNECT_CHECKS_CLIENTS, now_ms);

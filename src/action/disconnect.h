@@ -1,4 +1,4 @@
-/* disconnect and end-monitor: disconnect.c finds the clients and closes them, disconnect_say.c has the words. */
+/* disconnect and end-monitor: disconnect_whom.c finds the clients, disconnect.c closes them, disconnect_say.c has the words. */
 #ifndef ACTION_DISCONNECT_H
 #define ACTION_DISCONNECT_H
 
@@ -21,10 +21,17 @@ struct disconnect {
 	char id_text[24];
 	size_t sent, answered, closed;
 	size_t spared; /* fit the aim, but may be another redoubt */
+	bool
+	    are_successors; /* the connection of the aim has gone: these have its name and command */
 	size_t count;
 	struct census_client clients
 	    []; /* by id: those on the sheet; after the check, those of them that are still there */
 };
+
+/* Puts the clients that the aim names into the plan, which may move. */
+void disconnect_find(struct action *a, const struct model *m, const struct client_census *census,
+		     int64_t now_ms);
+const char *disconnect_why_nobody(const struct action *a, const struct client_census *census);
 
 /* Writes "report at 10.0.0.7", or "3 clients" where they differ. */
 #define DISCONNECT_WHOM_BYTES 140

@@ -67,6 +67,10 @@ static void say_clients(struct sheet *s, const struct disconnect *d)
 	bool is_one = disconnect_is_one_application(d);
 	char whom[DISCONNECT_WHOM_BYTES];
 
+	if (d->are_successors)
+		sheet_line_add(s, HEALTH_WARNING, "gone",
+			       "the connection that sent it is closed; these have the same name, "
+			       "host and last command");
 	if (is_one)
 		sheet_line_add(s, HEALTH_OK, "client", "%s: %zu connection%s%s%s%s%s",
 			       disconnect_whom(d, whom), d->count, d->count == 1 ? "" : "s",

@@ -6,6 +6,7 @@
 #include "action/aimed.h"
 #include "base/text.h"
 #include "base/units.h"
+#include "model/client_errors.h"
 #include "model/clients_judge.h"
 
 #define ENDS_MS 10000
@@ -62,11 +63,31 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	return true;
 }
 
+static bool has_replica(const struct model *m, const struct node *n)
+{
+	const struct group *g = n ? model_group(m, n->group_id) : NULL;
+
+	for (size_t i = 0; g && model_node_resolve(m, g->master_id) == n->id && i < g->member_count;
+	     i++) {
+		const struct node *member = model_node(m, g->member_ids[i]);
+
+		if (member && node_says_replica(member))
+			return true;
+	}
+	return false;
+}
+
 static void say_what_is_left(struct action *a, const struct model *m)
 {
 	const struct deployment *d = model_deployment(m, a->on.deployment_id);
 
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "wait", "if it ends by itself, nothing is lost");
+	if (!has_replica(m, model_node(m, a->target_ids[0]))) {
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "to copy",
+			       "SHUTDOWN NOSAVE  ends the server: what it has not saved or "
+			       "replicated is lost");
+		return;
+	}
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "fail over", "%s",
 		       d && d->kind == KIND_SENTINEL
 			   ? "the Sentinels do that after down-after, or press f"
@@ -137,7 +158,8 @@ static bool inquire(struct action *a, const struct model *m, int64_t now_ms, str
 	(void)now_ms;
 	*out = (struct inquiry){
 	    .node_id = a->target_ids[0], .reads = READS_CLIENTS, .words = {"CLIENT", "LIST"}};
-	return p && a->stage == ACTION_ACCEPTED && !p->is_listed && serves_again(a, n);
+	return p && a->stage == ACTION_ACCEPTED && !p->is_listed && serves_again(a, n) &&
+	       !client_list_is_long(n);
 }
 
 static void informed(struct action *a, const struct model *m, const struct inquiry_answer *r,
@@ -168,7 +190,8 @@ static void follow(struct action *a, const struct model *m, int64_t now_ms)
 	const struct node *n = model_node(m, a->target_ids[0]);
 	const struct plan *p = a->plan;
 
-	if (serves_again(a, n) && (p->is_listed || a->stage == ACTION_SENT))
+	if (serves_again(a, n) &&
+	    (p->is_listed || client_list_is_long(n) || a->stage == ACTION_SENT))
 		action_end(a, ACTION_VERIFIED, "%s has ended, and the server answers again%s%.70s",
 			   p->script, p->sender[0] ? "; likely sent by " : "", p->sender);
 	else if (now_ms - a->sent_ms > ENDS_MS && a->stage == ACTION_ACCEPTED && is_blocked(n))

@@ -18,7 +18,7 @@
 SCRIPT(SCRIPT_RUNS, PRESS_A("stop it"),
        .todo = "{kill}[{in full}; if UNKILLABLE, SHUTDOWN NOSAVE and promote a replica]")
 SCRIPT(SCRIPT_UNKILLABLE,
-       .todo = "wait, or SHUTDOWN NOSAVE[{in full} and promote a replica: it has written, so it "
+       .todo = "wait, or SHUTDOWN NOSAVE[{in full} and promote any replica: it has written, so it "
 	       "cannot be stopped]")
 
 #undef SCRIPT

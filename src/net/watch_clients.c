@@ -23,10 +23,10 @@ static void hand_over(struct pending_census **place, const struct client_census 
 	struct pending_census *p = *place;
 
 	*place = p->next;
-	if (p->done)
-		p->done(p->tag, census, why, p->owner);
-	else
+	if (p->take_reply)
 		p->take_reply(p->tag, NULL, why, p->owner);
+	else
+		p->done(p->tag, census, why, p->owner);
 	free(p);
 }
 

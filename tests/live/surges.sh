@@ -48,7 +48,7 @@ wait_for 30 "it stands still" is_stopped "$WATCHER"
 clients >/dev/null
 connect 80
 signal_child CONT "$WATCHER"
-check "clients: many more are told of" wait_for 60 "the event" detail +clients-doubled '^clients [0-9]+ -> [89][0-9] in [0-9]+ s$'
+check "clients: many more are told of" wait_for 60 "the event" detail +clients-doubled '^clients [0-9]+ -> [89][0-9] in [0-9]+ s; 8[0-9] are of a client at 127.0.0.1$'
 cli "$M" config set maxclients "$(($(clients) + 2))" >/dev/null
 connect 30
 check "refused clients are counted" wait_for 60 "the event" detail +clients-refused '^refused [0-9]+ new clients? in .* s: maxclients is'

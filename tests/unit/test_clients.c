@@ -224,7 +224,7 @@ static void doubled_clients_get_a_name(void **state)
 	clients = 210;
 	grows(&w, &clients, 6, 0, 1, "idle=9");
 	assert_int_equal(count_events(&w, EVENT_CLIENTS_DOUBLED, &e), 1);
-	assert_has(e->detail, "; 210 are of cart-api at 10.0.0.7");
+	assert_has(e ? e->detail : "", "; 210 are of cart-api at 10.0.0.7");
 	world_end(&w);
 }
 
@@ -330,6 +330,24 @@ static void disconnect_checks_again_before_it_closes(void **state)
 	world_end(&w);
 }
 
+static void only_a_name_leads_to_a_new_connection(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	for (int is_named = 0; is_named <= 1; is_named++) {
+		const char *name = is_named ? "report" : "";
+		struct action *a = open_at(&w, &action_disconnect,
+					   aim_at_slow_call(1, false, "GET", name, "10.0.0.7:5"));
+
+		tell_clients(a, &w, name, "");
+		assert_int_equal(a->sheet.state, is_named ? SHEET_CONFIRM : SHEET_BLOCKED);
+		assert_int_equal(has_line(a, "gone", "the same name"), is_named);
+		action_free(a);
+	}
+	world_end(&w);
+}
+
 static void members_are_never_disconnected(void **state)
 {
 	static const char *const members[] = {"flags=S", "flags=M", "name=sentinel-ab-cmd",
@@ -401,6 +419,7 @@ int main(void)
 	    cmocka_unit_test(doubled_clients_get_a_name),
 	    cmocka_unit_test(a_busy_server_tells_what_runs),
 	    cmocka_unit_test(disconnect_checks_again_before_it_closes),
+	    cmocka_unit_test(only_a_name_leads_to_a_new_connection),
 	    cmocka_unit_test(members_are_never_disconnected),
 	    cmocka_unit_test(an_error_that_quotes_a_key_stays_on_the_sheet),
 	    cmocka_unit_test(hot_keys_leave_another_session_alone),
