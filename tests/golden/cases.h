@@ -251,7 +251,7 @@ static const struct golden_case golden_cases[] = {
 	/* --- the screen Load: a client sends KEYS ----------------------------------------------------- */
 	{ "load-calm-80", "slow", NULL, 0, 7000, 80, 24, COLOUR, "L", 0 },
 	{ "load-80", "slow", "+slow", 1, 10000, 80, 24, COLOUR, "L", 0 },
-	{ "load-cut-80", "slow", "+slow", 1, 10000, 80, 26, COLOUR, "L", 0 },
+	{ "load-cut-70", "slow", "+slow", 1, 10000, 70, 26, COLOUR, "L", 0 },
 	{ "load-120", "slow", "+slow", 1, 10000, 120, 36, COLOUR, "L", 0 },
 	{ "load-200", "slow", "+slow", 1, 10000, 200, 60, COLOUR, ":load<Enter>", 0 },
 	{ "load-40-ascii", "slow", "+slow", 1, 10000, 40, 10, ASCII_MONO, "L", 0 },

@@ -519,7 +519,9 @@ slow() {
 		clients+=($!)
 	done
 	screen_redoubt 120x36 --record "$WORK/slow.rec" "127.0.0.1:${PORTS[2]}"
-	wait_screen 'clients can write' && screen_keys L && wait_screen 'is not slow' || bail "the screen Load"
+	wait_screen 'clients can write' || bail "all is well at first"
+	screen_keys L
+	wait_screen 'is not slow' || bail "the screen Load"
 	let_pass 8
 	sends report 0.05 'KEYS session:*:open'
 	clients+=($!)
