@@ -178,7 +178,7 @@ static bool by_connections(const struct load_span *s)
 	    rate >= 5000 || (rate >= 100 && slow_a_second(s, LOAD_COMMANDS) <= 10 * rate);
 
 	/* Each takes 0.05 ms or more. */
-	if (rate >= 2500 && s->late_ms >= QUEUE_MS && takes(around_commands(s), s->ms, 25) &&
+	if (rate >= 2500 && takes(around_commands(s), s->ms, 25) &&
 	    takes(s->grown[LOAD_CONNECTIONS] / 20, around_commands(s), 50))
 		return true;
 	return is_main_work && !takes(s->command_ms, s->measured_ms, 25) &&

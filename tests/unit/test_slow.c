@@ -76,7 +76,7 @@ static const struct {
     {{.busy = 740, .cpu = 380, .expired = 300000, .expiry = 250}, "300k keys expire each second"},
     {{.busy = 450, .cpu = 290, .connections = 5400, .commands = 5400},
      "5.4k new connections/s keep 21001 45 % busy"},
-    {{.late = 40, .cpu = 310, .connections = 4100, .commands = 9000}, "4.1k new connections/s"},
+    {{.cpu = 310, .connections = 4100, .commands = 9000}, "4.1k new connections/s"},
     {{.busy = 600, .cpu = 550, .connections = 130, .commands = 260}, "130 new connections/s"},
     {{.late = 400, .busy = 700, .cpu = 200}, "busy 70 % of the time, but on a CPU for only 20 %"},
     {{.cpu = 940, .commands = 81000}, "21001 is at its limit, 94 % busy with 81k commands/s"},

@@ -66,8 +66,8 @@ static void only_the_start_of_a_key_is_left(void **state)
 					       "memory usage cart:secret",
 					       "secret secret:",
 					       "set a-secret-that-is-too-long-for-a-prefix:1 x",
-					       "del 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 "
-					       "4 5 6 7 8 9 0 ..._(50_more_arguments)"};
+					       ("del 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 "
+						"4 5 6 7 8 9 0 ..._(50_more_arguments)")};
 	static const char *const left[] = {
 	    "SET user: 14 2 #1", "SET  6 2 #2",  "SET user: 14 2 #1",          "EVAL cart: 11 4 #4",
 	    "EVAL  0 3 #0",      "ECHO  0 1 #0", "MEMORY USAGE cart: 11 1 #4", "?  0 1 #0",
