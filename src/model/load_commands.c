@@ -36,6 +36,18 @@ bool command_is_script(const char *name)
 	return is_one_of(name, scripts);
 }
 
+bool command_takes_keys(const char *name)
+{
+	static const char *const many[] = {
+	    "BITOP",      "DEL",         "EXISTS",     "JSON.MGET",   "JSON.MSET",  "MGET",
+	    "MSET",       "MSETEX",      "MSETNX",     "PFCOUNT",     "PFMERGE",    "SDIFF",
+	    "SDIFFSTORE", "SINTER",      "SINTERCARD", "SINTERSTORE", "SUNION",     "SUNIONSTORE",
+	    "TOUCH",      "UNLINK",      "WATCH",      "ZDIFF",       "ZDIFFSTORE", "ZINTER",
+	    "ZINTERCARD", "ZINTERSTORE", "ZUNION",     "ZUNIONSTORE", NULL};
+
+	return is_one_of(name, many);
+}
+
 bool command_forks(const char *name)
 {
 	static const char *const forks[] = {"BGSAVE", "BGREWRITEAOF", "PSYNC", "SYNC", NULL};

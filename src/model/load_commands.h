@@ -14,6 +14,8 @@ void load_commands(const struct model *m, const struct observation *obs, struct 
 void load_blame_stop(const struct model *m, struct load *l, const struct command_stat *calls);
 /* EVAL, FCALL and their like. */
 bool command_is_script(const char *name);
+/* MGET, DEL and their like: more arguments are more keys. */
+bool command_takes_keys(const char *name);
 /* BGSAVE and its like: commandstats count the fork as their time. */
 bool command_forks(const char *name);
 

@@ -8,7 +8,8 @@
 #define BY_WHOLE "[ by {name} ({addr})| by {addr}| by {sender}]"
 #define OF_KEY   "{command} of [a {key} key|one key]"
 #define STOP_THEM                                                                                  \
-	"[stop {name}[{in full} ({addr})]|stop the {command} client[{in full}[ at {addr}|, which " \
+	"[stop[{in full} client] {name}[{in full} ({addr})]|stop the {command} client[{in full}[ " \
+	"at {addr}|, which "                                                                       \
 	"SLOWLOG GET there names]]]"
 
 /* is: after "is slow", where "it" is the server; told: the same for line 2; briefly: for 80 columns, in one clause. */
@@ -22,12 +23,13 @@
 SLOW(COMMAND, "command", "{command}" BY " takes {count} % of its time",
      "{command}" BY " blocks {node} {count} % of the time",
      "{command}[ by {name}] blocks {node}[ up to {wait}]",
-     STOP_THEM "[{in full}; in its code {instead} instead of {command}]", .load = LOAD_FOLLOWS,
+     STOP_THEM "[{in full}; in its code use {instead}]", .load = LOAD_FOLLOWS,
      .cause = "{command}" BY,
      .detail = "{command}" BY_WHOLE ": {count} % of the time[, up to {call} a call][, {rhythm}]")
 SLOW(BIG_KEY, "big-key", OF_KEY BY " takes {count} % of its time",
      OF_KEY BY " blocks {node} {count} % of the time", OF_KEY " blocks {node}",
-     "[stop {name}[{in full} ({addr}), or split that key]|split that key[{in full}, or stop the "
+     "[stop[{in full} client] {name}[{in full} ({addr}), or split that key]|split that key[{in "
+     "full}, or stop the "
      "client at {addr}]]"
      "[{in full}; {instead} instead of {command}]",
      .load = LOAD_FOLLOWS, .cause = OF_KEY BY,
@@ -41,14 +43,15 @@ SLOW(DISK, "disk", "it waits for its disk {count} % of the time",
      "{node} waits for its disk {count} % of the time", "{node} waits for its disk",
      "check its disk[{in full}, and appendfsync]", .load = LOAD_STAYS, .cause = "its disk",
      .detail = "slow disk: {node} waits for it {count} % of the time")
-SLOW(FORK, "fork", "forks for saves take {count} % of its time",
-     "forks for saves stop {node}[, {rhythm}]", "each save stops {node}[ up to {wait}]",
-     "save less often[{in full}, or on a replica]", .load = LOAD_STAYS, .cause = "its saves",
+SLOW(FORK, "fork", "forks for saves[ {or rewrites}] take {count} % of its time",
+     "forks for saves[ {or rewrites}] stop {node}[, {rhythm}]", "forks stop {node}[ up to {wait}]",
+     "save[ {and rewrite}] less often[{in full}, or save on a replica]", .load = LOAD_STAYS,
+     .cause = "its saves[ {or rewrites}]",
      .detail =
 	 "saving: forks stop {node} {count} % of the time[, for up to {wait} each][, {rhythm}]")
 SLOW(EVICTION, "eviction", "it evicts {rate} keys/s to get below maxmemory",
      "{node} evicts {rate} keys/s to get below maxmemory", "{node} evicts {rate} keys/s",
-     "raise maxmemory[{in full}; lower it in small steps only]", .load = LOAD_FOLLOWS,
+     "raise maxmemory[{in full}; to shrink it, go in small steps]", .load = LOAD_FOLLOWS,
      .cause = "eviction",
      .detail = "full memory: {node} evicts {rate} keys/s, and is {count} % busy")
 SLOW(EXPIRY, "expiry", "{rate} keys expire each second", "{rate} keys expire each second on {node}",
@@ -63,7 +66,8 @@ SLOW(CONNECTIONS, "connections", "{rate} new connections/s keep it {count} % bus
 SLOW(REPLIES, "replies", "it sends {speed}[, up to {reply} a reply][ to {sender}]",
      "{node} sends {speed}[, up to {reply} a reply][ to {sender}], and is {count} % busy",
      "{node} sends {speed}[ to {name}| in big replies]",
-     "[stop {name}[{in full} ({addr}), or let it read less]|let clients read less[{in full}: "
+     "[stop[{in full} client] {name}[{in full} ({addr}), or let it read less]|let clients read "
+     "less[{in full}: "
      "smaller values, or from replicas]]",
      .load = LOAD_FOLLOWS, .cause = "big replies[ to {sender}]",
      .detail =

@@ -59,6 +59,11 @@ static const char *latest_command(const struct load *l)
 	return l->spans[l->span_count - 1].command;
 }
 
+static bool is_one_call(const struct load_span *s)
+{
+	return s->command_stopped && s->calls == 1;
+}
+
 bool slow_lasts(const struct load *l, struct load_span *sum)
 {
 	size_t slow = 0, stops = 0;
@@ -77,7 +82,7 @@ bool slow_lasts(const struct load *l, struct load_span *sum)
 	cause = slow_cause(sum);
 	return cause != PROBLEM_NONE &&
 	       (slow >= (cause == PROBLEM_SLOW_STOPS ? VAGUE_SPANS_LEAST : SPANS_LEAST) ||
-		stops >= STOPS_LEAST || sum->overdue);
+		stops >= STOPS_LEAST || (sum->overdue && !is_one_call(sum)));
 }
 
 /* --- whose calls --------------------------------------------------------------------------------- */
@@ -119,14 +124,15 @@ int64_t slow_longest_ms(const struct node *n)
 	return slow_by_command(&n->load->told) && b.longest / 1000 > ms ? b.longest / 1000 : ms;
 }
 
-/* The time of KEYS and of a script does not depend on the size of their first argument. */
+/* The time of KEYS, of a script and of a call with many keys does not depend on the size of their first argument. */
 static bool is_about_one_key(const struct node *n)
 {
 	const char *command = n->load->told.command;
 	struct blame b;
 
 	slow_blame(n, PROBLEM_SLOW_COMMAND, &b);
-	return b.key && strcmp(command, "KEYS") != 0 && !command_is_script(command);
+	return b.key && strcmp(command, "KEYS") != 0 && !command_is_script(command) &&
+	       !(command_takes_keys(command) && b.key->arguments > 1);
 }
 
 /* --- problems ------------------------------------------------------------------------------------ */

@@ -144,6 +144,17 @@ static void write_replica(const struct telling *t)
 	}
 }
 
+/* A fork of a server with an append-only file may be for its rewrite. */
+static void write_or_rewrites(const struct telling *t)
+{
+	put(t, t->told->appends ? "or AOF rewrites" : "");
+}
+
+static void write_and_rewrite(const struct telling *t)
+{
+	put(t, t->told->appends ? "and rewrite" : "");
+}
+
 /* Before Redis 7.2 a wait for appendfsync always looks like the network. */
 static void write_or_disk(const struct telling *t)
 {
@@ -155,11 +166,23 @@ static const struct {
 	const char *word;
 	void (*write)(const struct telling *t);
 } writers[] = {
-    {"wait", write_wait},       {"call", write_call},       {"way", write_way},
-    {"rate", write_rate},       {"speed", write_speed},     {"reply", write_reply},
-    {"swapped", write_swapped}, {"command", write_command}, {"name", write_name},
-    {"sender", write_client},   {"addr", write_addr},       {"key", write_key},
-    {"instead", write_instead}, {"taker", write_replica},   {"or disk", write_or_disk},
+    {"wait", write_wait},
+    {"call", write_call},
+    {"way", write_way},
+    {"rate", write_rate},
+    {"speed", write_speed},
+    {"reply", write_reply},
+    {"swapped", write_swapped},
+    {"command", write_command},
+    {"name", write_name},
+    {"sender", write_client},
+    {"addr", write_addr},
+    {"key", write_key},
+    {"instead", write_instead},
+    {"taker", write_replica},
+    {"or disk", write_or_disk},
+    {"or rewrites", write_or_rewrites},
+    {"and rewrite", write_and_rewrite},
 };
 
 static bool is_ours(enum problem_kind kind)

@@ -55,7 +55,8 @@ static size_t key_place(const struct reply *words)
 	     "select shutdown slaveof slowlog spublish ssubscribe subscribe sunsubscribe swapdb "
 	     "unsubscribe wait waitaof xread xreadgroup",
 	     0},
-	    {"bitop lmpop memory object sintercard xgroup xinfo zdiff zinter zintercard zmpop "
+	    {"bitop lmpop memory msetex object sintercard xgroup xinfo zdiff zinter zintercard "
+	     "zmpop "
 	     "zunion",
 	     2},
 	    {"blmpop bzmpop eval eval_ro evalsha evalsha_ro fcall fcall_ro", 3},

@@ -17,7 +17,7 @@
 struct second {
 	int late, busy, in_commands, cpu, expiry, fork;
 	int commands, connections, evicted, expired, late_fsyncs;
-	int sent_mb, swapped_mb;
+	int more_keys, sent_mb, swapped_mb;
 	bool appends, io_threads, syncs, above_maxmemory;
 	const char *command;
 	int calls, command_ms, exec_ms;
@@ -84,9 +84,9 @@ static inline void log_call(struct stage *s, const struct second *d, int ago_s)
 		name[i] = (char)(d->command[i] - 'a' + 'A');
 	memcpy(older, s->log, sizeof(older));
 	text_format(
-	    s->log, sizeof(s->log), "7\t%lld\t%d000\t1\t6\t%d\t%s\t%s\t%s\t10.0.0.7:36866\n%s",
+	    s->log, sizeof(s->log), "7\t%lld\t%d000\t%d\t6\t%d\t%s\t%s\t%s\t10.0.0.7:36866\n%s",
 	    (long long)wall_s(s) - ago_s, d->logged_ms ? d->logged_ms : d->command_ms / d->calls,
-	    d->key != NULL, name, d->key ? d->key : "", d->client, older);
+	    1 + d->more_keys, d->key != NULL, name, d->key ? d->key : "", d->client, older);
 }
 
 static inline void count(struct stage *s, const struct second *d)

@@ -42,6 +42,15 @@ static const struct {
     {{.late = 83, .busy = 970, .cpu = 8, .appends = true},
      "21001 waits for its disk 97 % of the time; clients wait up to 80 ms"},
     {{.cpu = 400, .fork = 400}, "forks for saves stop 21001"},
+    {{.cpu = 400, .fork = 400, .appends = true}, "forks for saves or AOF rewrites stop 21001"},
+    {{.cpu = 600,
+      .command = "mget",
+      .calls = 1,
+      .command_ms = 620,
+      .client = "shop",
+      .key = "a:",
+      .more_keys = 9999},
+     "MGET by shop blocks 21001"},
     {{.cpu = 400, .fork = 400, .syncs = true}, "21001 sends all its data to 21002"},
     {{.late = 70, .busy = 600, .cpu = 500, .syncs = true}, "21001 sends all its data to 21002"},
     {{.busy = 540, .cpu = 400, .commands = 470, .sent_mb = 2300}, "21001 sends 2.3 GB/s"},
@@ -214,7 +223,9 @@ static void one_long_command_is_an_event(void **state)
 	(void)state;
 	tick(&s.w, 1000);
 	falls_silent(&s);
-	tick(&s.w, 6500);
+	link_up(&s.w, MASTER);
+	falls_silent(&s);
+	tick(&s.w, 4500);
 	link_up(&s.w, MASTER);
 	answer(&s, &(struct second){.command = "debug", .calls = 1, .command_ms = 8500});
 	assert_string_equal(line_of(&s).state, "SLOW");

@@ -97,7 +97,7 @@ static void the_client_is_named(void **state)
 	assert_has(line_of(&s).brief, "KEYS by report blocks 21001 up to 0.6 s  for 9 s");
 	assert_string_equal(line_of(&s).todo_brief, "stop report");
 	assert_string_equal(line_of(&s).todo,
-			    "stop report (10.0.0.7:36866); in its code SCAN instead of KEYS");
+			    "stop client report (10.0.0.7:36866); in its code use SCAN");
 	assert_has(last_detail(&s, EVENT_SLOW), "KEYS by report takes");
 	other.client = "export";
 	for (int i = 0; i < 16; i++)

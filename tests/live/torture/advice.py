@@ -184,6 +184,6 @@ def correct_password(h, _):
     h.stage.password = SECRETS["data"]
 
 
-@rule(r"stop (?:the KEYS client|report)")
+@rule(r"stop (?:the KEYS client|(?:client )?report)")
 def stop_report(h, _):
     h.stage.reports = False
