@@ -289,7 +289,8 @@ static void thread_draw(struct view *v, const struct view_context *c, const stru
 			bool focused)
 {
 	const struct thread_pane *pane = pane_of(v);
-	struct pane in = view_frame(v, p, "", focused), facts;
+	bool has_titles = p->height - LOAD_FRAME > LINES;
+	struct pane in = view_frame(v, p, has_titles ? "" : "now, and at most", focused), facts;
 	int room = in.height - facts_rows(pane, in.width) - 1, y;
 
 	pane_hot(&in, HOT_LIST, (uintptr_t)&v->list);

@@ -44,7 +44,7 @@ NODE_PROBLEM(MONITORED, .name = "monitored", .is_logged = true, .health = HEALTH
 		 "copies every command to [{several} clients[ ({application})]|{application}|a "
 		 "client]{for} (MONITOR)[; {todo}]",
 	     .line = "[{several} clients[ ({application})]|{application}|a client] {reads|read} "
-		     "every command of {node}{for} (MONITOR), which slows it down",
+		     "every command of {node}{for} (MONITOR), which costs it time",
 	     .brief = "[{several} clients|{its name}|a client] {runs|run} MONITOR on {node}",
 	     .todo = "end {that MONITOR|those MONITORs}[{in full}: flags=O in CLIENT LIST]",
 	     .load = LOAD_STAYS, .cause = "MONITOR[ by {its name}]", PRESS_A("end {it|them}"))
