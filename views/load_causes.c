@@ -395,7 +395,7 @@ static void causes_rebuild(struct view *v, const struct view_context *c)
 		return;
 	}
 	problem_name_node(&s.speech, s.n, s.name);
-	hot_shard_causes_of(c->model, s.n, c->now_ms, &s.causes);
+	slow_causes_of(c->model, s.n, c->now_ms, &s.causes);
 	if (s.causes.count > 0)
 		pane->selection.aim = aim_at_problem(c->model, &s.causes.items[0]);
 	pane->evidence = s.causes.count > 0 || node_answers(s.n)

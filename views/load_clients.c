@@ -132,7 +132,7 @@ static void add_applications(struct load_table *t, const struct view_context *c,
 {
 	struct slow_causes causes;
 
-	hot_shard_causes_of(c->model, n, c->now_ms, &causes);
+	slow_causes_of(c->model, n, c->now_ms, &causes);
 	for (int is_blamed = 1; is_blamed >= 0; is_blamed--)
 		for (size_t i = 0; i < list->application_count; i++) {
 			enum health blame = blame_of(c->model, &causes, &list->applications[i]);

@@ -60,7 +60,7 @@ static void put_state(struct load_row *row, const struct view_context *c, struct
 	struct slow_causes causes;
 	struct verdict v = {.health = HEALTH_OK};
 
-	hot_shard_causes_of(c->model, n, c->now_ms, &causes);
+	slow_causes_of(c->model, n, c->now_ms, &causes);
 	if (!node_answers(n))
 		health_node(c->model, n, c->now_ms, &v);
 	else if (causes.count > 0 && causes.items[0].health != HEALTH_OK)

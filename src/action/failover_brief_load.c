@@ -1,6 +1,6 @@
 /* The sheet's line on a slow master: whether the cause follows to the new one. */
 #include "action/failover_private.h"
-#include "model/hot_shard.h"
+#include "model/slow_causes.h"
 
 void failover_brief_load(struct action *a, const struct model *m, const struct group *g,
 			 int64_t now_ms)
@@ -13,7 +13,7 @@ void failover_brief_load(struct action *a, const struct model *m, const struct g
 
 	if (!master)
 		return;
-	hot_shard_causes_of(m, master, now_ms, &causes);
+	slow_causes_of(m, master, now_ms, &causes);
 	if (!causes.is_slow || causes.count == 0)
 		return;
 	slow_cause_name(&speech, &causes.items[0], cause, sizeof(cause));

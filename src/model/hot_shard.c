@@ -169,20 +169,3 @@ bool hot_shard_problem(const struct node *n, struct problem *out)
 	    .needed = p->hot_slot_percent > 0 ? p->hot_slot : FACT_UNKNOWN};
 	return true;
 }
-
-void hot_shard_causes_of(const struct model *m, const struct node *n, int64_t now_ms,
-			 struct slow_causes *out)
-{
-	struct slow_causes all;
-	struct problem hot;
-
-	slow_causes_of(m, n, now_ms, out);
-	if (!hot_shard_problem(n, &hot) || hot.kind != PROBLEM_SLOW_SHARD)
-		return;
-	all = *out;
-	out->items[0] = hot;
-	out->count = 1;
-	for (size_t i = 0; i < all.count && out->count < SLOW_CAUSES_MAX; i++)
-		if (all.items[i].kind != hot.kind && all.items[i].kind != PROBLEM_SLOW_LIMIT)
-			out->items[out->count++] = all.items[i];
-}

@@ -9,9 +9,6 @@
 void hot_shard_note(struct model *m, struct node *n);
 /* Writes the problem of a hot shard's master; else returns false. */
 bool hot_shard_problem(const struct node *n, struct problem *out);
-/* The same as slow_causes_of, with a hot shard in the place of "too many commands", whose advice would not help. */
-void hot_shard_causes_of(const struct model *m, const struct node *n, int64_t now_ms,
-			 struct slow_causes *out);
 /* Returns how often the master is to be asked for the figures of its slots; 0: not at all. */
 int64_t hot_shard_asks_every_ms(const struct model *m, const struct node *n);
 /* Finds the slot of n that takes most of its time in commands. False: the figures are not all there. */

@@ -259,7 +259,7 @@ static void a_hot_shard_and_its_slot(void **state)
 	assert_string_equal(work(&s, 2, 5, 60).brief, "7003 is 60 % busy with slot 16382");
 	assert_string_equal(work(&s, 14, 5, 97).state, "SLOW");
 	assert_has(work(&s, 1, 5, 97).brief, "slot 16382 overloads 7003");
-	hot_shard_causes_of(s.w.m, node_at(&s.w, 7003), s.w.now, &causes);
+	slow_causes_of(s.w.m, node_at(&s.w, 7003), s.w.now, &causes);
 	assert_int_equal(causes.count, 1);
 	assert_int_equal(causes.items[0].kind, PROBLEM_SLOW_SHARD);
 	assert_string_equal(work(&s, 20, 5, 10).state, "OK");
