@@ -106,16 +106,18 @@ static bool never_saves(const struct node *n)
 	       n->info.rdb_changes_since_last_save > 0;
 }
 
-/* No server tells whether there is a dump.rdb, so a server that is really new has this finding too. */
+/* No server tells whether there is a dump.rdb, so one that is really new has this finding too. Where there are replicas,
+ * loss.c has better evidence. */
 static bool began_new_file(const struct examined *e, const struct node *n, char *text)
 {
 	const struct info_facts *f = &n->info;
 	char age[UNITS_BYTES];
 
 	(void)e;
-	if (!examined_data_node(n) || f->role != ROLE_MASTER || f->aof_enabled != 1 ||
-	    f->aof_base_bytes != 0 || f->aof_rewrite_in_progress != 0 || f->rdb_saves > 0 ||
-	    f->uptime_s < 0 || f->uptime_s > NEW_FILE_MOST_S)
+	if (!examined_data_node(n) || f->role != ROLE_MASTER || f->connected_slaves != 0 ||
+	    f->mode == MODE_CLUSTER || f->aof_enabled != 1 || f->aof_base_bytes != 0 ||
+	    f->aof_rewrite_in_progress != 0 || f->rdb_saves > 0 || f->uptime_s < 0 ||
+	    f->uptime_s > NEW_FILE_MOST_S)
 		return false;
 	text_format(
 	    text, FINDING_TEXT_BYTES,
@@ -227,7 +229,8 @@ static const struct doctor_rule rules[] = {
      .of_group = saves_nothing},
     {.id = "aof-new",
      .severity = FINDING_INFO,
-     .what = "a master started less than 15 minutes ago, empty and with a new append-only file",
+     .what =
+	 "a lone master started less than 15 minutes ago, empty and with a new append-only file",
      .why =
 	 "If appendonly was switched on by that start, its keys are still in dump.rdb, until the "
 	 "next save overwrites it.",
