@@ -189,7 +189,7 @@ XDG_RUNTIME_DIR=$WORK/run2 start_redoubt --user redoubt --no-history
 wait_for 180 "it settles" settled
 fail_over
 cli "$old" eval 'for i = 1, 1000 do redis.call("SET", "fill", i) end' 0 >/dev/null
-for ((i = 1; i <= 100000; i++)); do printf 'INCR counted\r\n'; done | pipe_to "$old" >/dev/null
+yes $'INCR counted\r' | head -n 100000 | pipe_to "$old" >/dev/null
 wait_equal 60 "killed: both have kept the writes" complete kept state
 XDG_RUNTIME_DIR=$WORK/run2 wait_equal 60 "the other one as well" complete kept state
 give_back >/dev/null &

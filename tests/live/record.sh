@@ -218,7 +218,7 @@ done
 # --- what stops a recording -------------------------------------------------------------------------
 
 (
-	ulimit -f 8
+	ulimit -f 10 # the first key frame takes 8 kB
 	exec "$REDOUBT" --pass-file "$PASS_FILE" --events --record "$WORK/full.rec" "127.0.0.1:${PORTS[0]}" \
 		>"$WORK/full.out" 2>"$WORK/full.err" </dev/null
 ) &
