@@ -312,6 +312,13 @@ static void regroup_cluster(struct model *m, struct deployment *d, const uint32_
 {
 	bool *owns = slot_owners(m, d);
 	take_upstreams_of_members(m, d);
+	/* A master that still has slots was not replaced, also where one of its replicas has some now. */
+	for (size_t i = 0; i < d->member_count; i++) {
+		struct node *n = member_at(m, d, i);
+		const struct group *g = owns[i] ? group_by_id(m, d, old_groups[i]) : NULL;
+		if (g != NULL && g->master_id == n->id && n->member != NULL && (n->member->flags & CFLAG_MASTER))
+			group_for_master(m, d, n, old_groups[i]);
+	}
 	/* Masters with slots first: they lead the group that they were in. */
 	for (int with_slots = 1; with_slots >= 0; with_slots--) {
 		for (size_t i = 0; i < d->member_count; i++) {

@@ -2,6 +2,7 @@
 #include "told.h"
 
 #include "config_said.h"
+#include "model/failovers.h"
 #include "model/event_words.h"
 #include "model/readiness.h"
 
@@ -363,6 +364,23 @@ static void moved_nodes_are_heard_in_any_order(void **state)
 	}
 }
 
+/* The end of a reshard: the emptied master follows the other one, and an older word gives it its last slot back. */
+static void a_master_with_slots_keeps_its_shard(void **state)
+{
+	struct world w = cluster_of(2, LINE_SLAVE(CID1, 7001, "myself,", "", CID2, 2)
+					   LINE_MASTER(CID2, 7002, "", "", 2, " 0-16383"));
+	uint32_t shard = node_at(&w, 7002)->group_id;
+
+	(void)state;
+	assert_int_equal(node_at(&w, 7001)->group_id, shard);
+	cluster_nodes(&w, 7001,
+		      LINE_MASTER(CID1, 7001, "myself,", "", 3, " 0")
+			  LINE_MASTER(CID2, 7002, "", "", 2, " 1-16383"));
+	assert_int_equal(node_at(&w, 7002)->group_id, shard);
+	assert_int_equal(model_failover_count(w.m), 0);
+	world_end(&w);
+}
+
 static void masters_that_are_only_suspected_are_to_be_started(void **state)
 {
 	struct world w = cluster_of(3, MASTER_A("myself,") MASTER_B("") MASTER_C(""));
@@ -470,6 +488,7 @@ int main(void)
 	    cmocka_unit_test(a_replica_cannot_load_newer_data),
 	    cmocka_unit_test(all_nodes_have_new_addresses),
 	    cmocka_unit_test(moved_nodes_are_heard_in_any_order),
+	    cmocka_unit_test(a_master_with_slots_keeps_its_shard),
 	    cmocka_unit_test(masters_that_are_only_suspected_are_to_be_started),
 	    cmocka_unit_test(keys_are_served_again_but_not_all),
 	    cmocka_unit_test(a_replaced_master_that_loads_is_no_outage),
