@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/number.h"
-#include "base/text.h"
+#include "model/census.h"
 
 static bool skip(const char **at, const char *end, const char *word)
 {
@@ -26,22 +26,6 @@ static bool take_number(const char **at, const char *end, int64_t *out)
 	return number_parse(from, (size_t)(*at - from), 0, COMMAND_FIGURE_MAX, out);
 }
 
-/* "client|list" becomes "CLIENT LIST". */
-static void take_name(char out[static COMMAND_NAME_BYTES], const char *name, size_t len)
-{
-	char typed[COMMAND_NAME_BYTES];
-
-	len = len < sizeof(typed) ? len : sizeof(typed);
-	for (size_t i = 0; i < len; i++) {
-		typed[i] = name[i];
-		if (name[i] == '|')
-			typed[i] = ' ';
-		else if (name[i] >= 'a' && name[i] <= 'z')
-			typed[i] = (char)(name[i] - 'a' + 'A');
-	}
-	text_clean(out, COMMAND_NAME_BYTES, typed, len);
-}
-
 /* "cmdstat_keys:calls=21,usec=3831000,usec_per_call=..." */
 static bool take_line(struct command_stat *c, const char *at, const char *end)
 {
@@ -55,7 +39,7 @@ static bool take_line(struct command_stat *c, const char *at, const char *end)
 	    !take_number(&at, end, &c->calls) || !skip(&at, end, ",usec=") ||
 	    !take_number(&at, end, &c->us))
 		return false;
-	take_name(c->name, name, (size_t)(colon - name));
+	command_as_typed(c->name, name, (size_t)(colon - name));
 	return true;
 }
 
