@@ -1,4 +1,4 @@
-/* What the actions on a server's clients, scripts and keys share. */
+/* Functions that the actions on a server's clients, scripts and keys share. */
 #ifndef ACTION_AIMED_H
 #define ACTION_AIMED_H
 

@@ -32,7 +32,7 @@ static bool applies_to_monitors(const struct model *m, const struct action_conte
 	       (on->aim.whom == AIM_MONITORS || (n->clients && n->clients->monitors.who.count > 0));
 }
 
-/* What is found goes into the aim, so that the check before sending prepares the same command. */
+/* Builds the command from the aim alone, so that the check before sending prepares the same one. */
 static void write_command(struct action *a)
 {
 	const struct aim *aim = &a->on.aim;

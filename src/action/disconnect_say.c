@@ -1,4 +1,4 @@
-/* What the sheets of disconnect and end-monitor say. */
+/* The words of the sheets of disconnect and end-monitor. */
 #include "config.h"
 
 #include "action/disconnect.h"

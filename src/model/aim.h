@@ -1,4 +1,4 @@
-/* What an action is aimed at within a server: clients, a script, an entry of the slow log, or the cause of a problem. A view
+/* The target of an action within a server: clients, a script, an entry of the slow log, or the cause of a problem. A view
  * puts it into its selection, and the menu of actions offers what applies to it. All zeros: the server as such. */
 #ifndef MODEL_AIM_H
 #define MODEL_AIM_H

@@ -43,7 +43,7 @@ struct applications_facts {
 	int64_t total; /* connections */
 };
 
-/* Whom a problem names. host "": several, or nobody. */
+/* The client that a problem names. host "": several, or nobody. */
 struct client_name {
 	char name[CLIENT_NAME_BYTES], host[CLIENT_HOST_BYTES], user[48];
 	int64_t count; /* of connections */
@@ -93,7 +93,7 @@ struct script {
 	bool is_unkillable; /* it has written, and the server has refused to stop it */
 };
 
-/* What a node keeps; clients_judge.h has the problems. */
+/* The clients of one node; clients_judge.h has the problems. */
 struct clients {
 	char run_id[ID_BYTES];
 	int64_t listed_ms; /* 0: there is no list */

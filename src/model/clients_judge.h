@@ -15,7 +15,7 @@ enum problem_kind script_problem(const struct node *n);
 /* Returns the application that likely sent the script that runs; NULL: nothing points to one. */
 const struct application *script_sender(const struct node *n);
 
-/* What a problem, or a sign of one, needs to be told. */
+/* The list of clients that is needed to name the cause of a problem, or of a sign of one. */
 enum clients_need {
 	NEEDS_NO_LIST,
 	NEEDS_LIST_AGAIN, /* to see whether it goes on */

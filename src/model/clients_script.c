@@ -1,4 +1,4 @@
-/* What is known of a script while the server answers BUSY: its refusal names the command that stops it, and FUNCTION STATS
+/* A script that makes the server answer BUSY: the refusal names the command that stops it, and FUNCTION STATS
  * the function. */
 #include "model/clients_judge.h"
 

@@ -140,7 +140,7 @@ static void select_kind(struct action_menu *am, const struct action_kind *kind)
 }
 
 /* Line 2 sends the reader here for the first entry, or for demote, which applies only while a second master takes writes that
- * will be lost. A client or key that was selected by hand goes before both. */
+ * will be lost. A client or key that was selected by hand is preferred to both. */
 static void preselect(struct ui *ui, struct action_menu *am)
 {
 	const struct list *l = &ui_focused_view(ui)->list;
