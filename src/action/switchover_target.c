@@ -41,14 +41,41 @@ static const struct node *chosen_node(const struct action *a, const struct model
 											    : NULL;
 }
 
+static bool was_last_read_as_master(const struct model *m, const struct sentinel_view *v,
+				    uint32_t node_id)
+{
+	for (size_t i = 0; i < v->replica_count; i++)
+		if (model_node_resolve(m, v->replicas[i].node_id) == model_node_resolve(m, node_id))
+			return v->replicas[i].facts.role_reported == ROLE_MASTER;
+	return false;
+}
+
+/* A master's INFO has no priority, so the Sentinel lists a former master with the default until its
+ * next INFO. The server's own value counts then, unless it is one that a switchover sets. */
+static void take_own_priority(const struct model *m, struct forecast_replica *r)
+{
+	const struct node *n = model_node(m, r->node_id);
+
+	if (n == NULL || n->info_at_ms == 0 || n->info.priority == FACT_UNKNOWN ||
+	    n->info.priority == LOWEST || n->info.priority == LOWEST + 1)
+		return;
+	r->priority = n->info.priority;
+	if (r->priority == 0)
+		r->passed_over |= PASS_PRIORITY_0;
+}
+
 static void forecast_of(const struct action *a, const struct model *m, const struct group *g,
 			struct forecast *f)
 {
 	const struct sentinel_view *v = group_view_of(m, g, a->target_ids[0]);
 
 	*f = (struct forecast){.known = false};
-	if (v != NULL)
-		forecast_by_sentinel(m, g, v, FORECAST_MANUAL, model_now_ms(m), f);
+	if (v == NULL)
+		return;
+	forecast_by_sentinel(m, g, v, FORECAST_MANUAL, model_now_ms(m), f);
+	for (size_t i = 0; i < f->count; i++)
+		if (was_last_read_as_master(m, v, f->replicas[i].node_id))
+			take_own_priority(m, &f->replicas[i]);
 }
 
 static bool can_be_promoted(struct action *a, const struct model *m, const struct node *n,

@@ -87,7 +87,11 @@ for step in "${steps[@]}"; do
 	choose
 	count
 	start_switch "$WORK/steps"
-	check "killed behind '$step'" wait_for 60 "that step" grep -qF "$step" "$WORK/steps"
+	if wait_for 60 "that step" grep -qF "$step" "$WORK/steps"; then
+		pass "killed behind '$step'"
+	else
+		fail "killed behind '$step'" "$(cat "$WORK/steps")"
+	fi
 	signal_child KILL "$SWITCH"
 	wait_check 60 "killed behind '$step': every priority is as before" priorities_are_back
 	wait_check 180 "killed behind '$step': the set is whole again" settled

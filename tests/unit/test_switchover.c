@@ -390,6 +390,25 @@ static void changes_no_more_than_it_must(void **state)
 	finish(&r);
 }
 
+/* The Sentinels list the last master with the default priority for up to 10 s. */
+static void a_move_can_follow_the_last_one_at_once(void **state)
+{
+	struct run r = begin_with(21003, 20, 20);
+	struct sentinel_instance former = good(21002), chosen = good(21003);
+
+	(void)state;
+	action_free(r.a);
+	former.role_reported = ROLE_MASTER;
+	former.priority = 100;
+	chosen.priority = 20;
+	for (int sentinel = 26001; sentinel <= 26003; sentinel++)
+		lists(&r.w, sentinel, former, chosen);
+	r.a = open_on(&r.w, &action_failover, 21003);
+	assert_int_equal(r.a->sheet.state, SHEET_CONFIRM);
+	assert_true(has_line(r.a, "commands", "127.0.0.1:21003  CONFIG SET replica-priority 1"));
+	finish(&r);
+}
+
 static void refuses_whom_no_sentinel_would_take(void **state)
 {
 	struct run r = begin_with(21003, 0, 100);
@@ -466,6 +485,7 @@ int main(void)
 	    cmocka_unit_test(the_selected_replica_becomes_master),
 	    cmocka_unit_test(a_file_that_was_written_is_written_again),
 	    cmocka_unit_test(changes_no_more_than_it_must),
+	    cmocka_unit_test(a_move_can_follow_the_last_one_at_once),
 	    cmocka_unit_test(refuses_whom_no_sentinel_would_take),
 	    cmocka_unit_test(puts_back_what_a_refusal_leaves),
 	    cmocka_unit_test(another_failover_goes_first),
