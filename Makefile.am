@@ -165,6 +165,10 @@ libmodel_a_SOURCES = \
 	src/model/readiness_private.h \
 	src/model/readiness_sentinel.c \
 	src/model/restart.c src/model/restart.h \
+	src/model/restart_cost.c src/model/restart_cost.h \
+	src/model/node_settings.c src/model/node_settings.h src/model/node_settings_compare.c \
+	src/model/version.c src/model/version.h \
+	src/model/version_path.c src/model/version_path.h src/model/version_path_words.c \
 	src/model/second_master.c src/model/second_master.h \
 	src/model/second_named.c \
 	src/model/sentinels.c src/model/sentinels.h \
@@ -251,6 +255,7 @@ libnet_a_SOURCES = \
 	src/net/watch_clients.c \
 	src/net/watch_certificate.c \
 	src/net/watch_config.c \
+	src/net/watch_settings.c \
 	src/net/watch_groups.c \
 	src/net/watch_hurry.c \
 	src/net/watch_masters.c \

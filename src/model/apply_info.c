@@ -47,7 +47,7 @@ static void bound_numbers(struct info_facts *f)
 				     &f->maxmemory_bytes, &f->sync_full, &f->sync_partial_ok,
 				     &f->sync_partial_err, &f->keys, &f->loading_eta_s,
 				     &f->sync_read_bytes, &f->sync_total_bytes, &f->connected_slaves,
-				     &f->keys_ttl_ms, &f->expired_keys, &f->peak_memory_bytes,
+				     &f->keys_ttl_ms, &f->expired_keys, &f->peak_memory_bytes, &f->functions,
 				     &f->not_evicted_bytes, &f->volatile_keys, &f->cluster_connections,
 				     &f->good_replicas, &f->errors_oom, &f->errors_misconf,
 				     &f->errors_noreplicas, &f->errors_busy, &f->errors_loading,

@@ -87,6 +87,7 @@ struct info_facts {
 	char paused_reason[32], paused_actions[8]; /* "none"; Valkey 8.1+ */
 	int64_t keys_ttl_ms;    /* what these have left, on average; 0: not measured */
 	int64_t expired_keys, peak_memory_bytes;
+	int64_t functions;      /* 7.0+ */
 	int64_t loading;        /* 0, 1 */
 	double loading_percent;
 	int64_t loading_eta_s;

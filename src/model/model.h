@@ -133,6 +133,7 @@ struct sync_state {
 	int64_t down_ms;         /* its link is down since, as far as we saw; 0: it is up */
 	int64_t stuck_ms;        /* +replica-stuck was said then; 0: not, or it is over */
 	int64_t emptied;         /* keys that it had before a failed one threw them away; 0: none */
+	int64_t skipped, skipped_ms; /* commands of its master that it failed at, and when it did last; 0: none */
 };
 
 /* What a data node's answers, one after the other, say of commands that it refuses: writes.h judges it. */
@@ -260,6 +261,7 @@ struct node {
 	struct clients *clients;      /* model/clients.h; owned; NULL until something calls for it */
 	struct load *load;            /* a master's: model/load.h; owned, else NULL */
 	struct load_past *load_past;  /* a master's, and of one that was: model/load_past.h; owned, else NULL */
+	struct node_settings *settings; /* model/node_settings.h; owned; NULL until somebody wants them */
 	struct series *series;        /* the last ten minutes; owned, NULL until the first INFO */
 };
 

@@ -4,6 +4,7 @@
 #include "model/hot_shard.h"
 #include "model/judged_private.h"
 #include "model/model_private.h"
+#include "model/node_settings.h"
 #include "model/stops.h"
 #include "model/way.h"
 
@@ -234,6 +235,8 @@ unsigned model_apply(struct model *m, const struct observation *obs)
 			apply_culprits(m, obs, n);
 		if (obs->question == ASK_APPLICATIONS && obs->answer <= ANSWER_MALFORMED)
 			apply_applications(m, obs, n);
+		if (obs->question == ASK_SETTINGS || obs->question == ASK_USERS)
+			apply_settings(m, obs, n);
 		/* Of who answers in its place only INFO is looked at: whether that is over. */
 		if (obs->answer == ANSWER_OK && (n->leads_to == 0 || obs->question == ASK_INFO))
 			dispatch(m, obs, n);

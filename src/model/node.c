@@ -38,6 +38,8 @@ void node_release(struct node *n)
 	n->load = NULL;
 	load_past_free(n->load_past);
 	n->load_past = NULL;
+	free(n->settings);
+	n->settings = NULL;
 	free(n->series);
 	n->series = NULL;
 }

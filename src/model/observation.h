@@ -8,6 +8,7 @@
 
 struct reply; /* redis/reply.h: the model never looks inside */
 struct applications_facts; /* model/clients.h */
+struct node_settings;      /* model/node_settings.h */
 
 /* X(id, name): what was asked. The name is used in logs and recordings. */
 #define QUESTIONS(X)                                                                               \
@@ -45,7 +46,9 @@ struct applications_facts; /* model/clients.h */
 	X(ASK_APPLICATIONS, "client list, by application") /* with an arg: only those that run MONITOR */ \
 	X(ASK_FUNCTION, "function stats, picked")       /* which function blocks it? */ \
 	X(ASK_SLOW_LOG, "slowlog get, stripped")        /* which call, and whose? */ \
-	X(ASK_LARGE_REPLIES, "commandlog get, stripped") /* who gets large replies? */
+	X(ASK_LARGE_REPLIES, "commandlog get, stripped") /* who gets large replies? */ \
+	X(ASK_SETTINGS, "config get, harmless")         /* to compare after a restart; with an arg: only that one */ \
+	X(ASK_USERS, "acl users")
 
 enum question {
 #define X(id, name) id,
@@ -180,6 +183,7 @@ struct observation {
 		const struct culprits_facts *culprits;
 		const struct applications_facts *applications;
 		const char *function;         /* its name; "": none runs */
+		const struct node_settings *settings;
 		bool rewrites_fail;
 		const struct certificate_facts *certificate;
 	} u;

@@ -1,10 +1,13 @@
 #include "model/rdb_version.h"
 
+#include <limits.h>
+#include <string.h>
+
 #include "base/text.h"
 
 /* rdb.h:RDB_VERSION of each release, the newest first. */
 static const struct {
-	int64_t major, minor;
+	int major, minor;
 	int rdb;
 	bool valkey;
 } releases[] = {
@@ -19,27 +22,60 @@ static const struct {
 #define COMMON 11
 
 /* 0: not known. */
-static int rdb_version_of(const struct node *n)
+static int rdb_version_of(const struct version *v)
 {
-	if (n->info_at_ms == 0 || n->info.version[0] == '\0')
-		return 0;
 	for (size_t i = 0; i < sizeof(releases) / sizeof(releases[0]); i++)
-		if (releases[i].valkey == n->info.valkey &&
-		    node_version_from(n, releases[i].major, releases[i].minor))
+		if (releases[i].valkey == (v->product == PRODUCT_VALKEY) &&
+		    version_from(v, releases[i].major, releases[i].minor))
 			return releases[i].rdb;
 	return 0;
 }
 
+/* A bare major number stands for the newest release that has it. */
+static struct version release_of(const struct version *v)
+{
+	struct version release = *v;
+
+	if (release.minor == VERSION_ANY)
+		release.minor = INT_MAX;
+	return release;
+}
+
+static bool can_read(const struct version *reader, const struct version *writer, bool is_sent)
+{
+	const struct version reads = release_of(reader), writes = release_of(writer);
+	int own = rdb_version_of(&reads), written = rdb_version_of(&writes);
+
+	if (own == 0 || written == 0)
+		return true;
+	if (is_sent && written > FOREIGN_LAST)
+		written = own > FOREIGN_LAST ? own : COMMON;
+	if (reader->product == PRODUCT_VALKEY && written >= FOREIGN_FIRST &&
+	    written <= FOREIGN_LAST)
+		return false;
+	return written <= own;
+}
+
+bool rdb_can_copy(const struct version *replica, const struct version *master)
+{
+	return can_read(replica, master, true);
+}
+
+bool rdb_can_read_files(const struct version *reader, const struct version *writer)
+{
+	return can_read(reader, writer, false);
+}
+
 bool rdb_can_load(const struct node *replica, const struct node *master)
 {
-	int own = rdb_version_of(replica), sent = rdb_version_of(master);
-	if (own == 0 || sent == 0)
+	struct version own, other;
+
+	if (replica->info.valkey == master->info.valkey &&
+	    strcmp(replica->info.version, master->info.version) == 0)
 		return true;
-	if (sent > FOREIGN_LAST)
-		sent = own > FOREIGN_LAST ? own : COMMON;
-	if (replica->info.valkey && sent >= FOREIGN_FIRST && sent <= FOREIGN_LAST)
-		return false;
-	return sent <= own;
+	own = version_of(replica);
+	other = version_of(master);
+	return rdb_can_copy(&own, &other);
 }
 
 const char *server_text(const struct node *n, char out[SERVER_TEXT_BYTES])

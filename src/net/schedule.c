@@ -30,6 +30,8 @@ const struct poll polls[] = {
 	{ ASK_APPLICATIONS, POLL_IN_DOUBT, 10, false, "somebody looks at the clients, a MONITOR was started, or connections pile up" },
 	{ ASK_FUNCTION, POLL_IN_DOUBT, 1, false, "BUSY names FUNCTION KILL: which function is it? Once" },
 	{ ASK_ACL_LOG, POLL_IN_DOUBT, 5, false, "logins or commands are refused: whose?" },
+	{ ASK_SETTINGS, POLL_IN_DOUBT, 5, false, "restarts are planned: which settings does one change?" },
+	{ ASK_USERS, POLL_IN_DOUBT, 5, false, "restarts are planned: which users does one lose?" },
 	{ ASK_STARTERS, POLL_AT_FAILOVER, 1, false, "who started it, while that client is still there" },
 };
 

@@ -453,7 +453,7 @@ static bool entry_settled(const struct entry *e)
 	    link_has_pending(e->link, ASK_CLIENTS) || link_has_pending(e->link, ASK_MIGRATIONS) ||
 	    link_has_pending(e->link, ASK_APPLICATIONS) || link_has_pending(e->link, ASK_FUNCTION) ||
 	    link_has_pending(e->link, ASK_CULPRITS) || link_has_pending(e->link, ASK_ACL_LOG) ||
-	    link_has_pending(e->link, ASK_REWRITES) ||
+	    link_has_pending(e->link, ASK_REWRITES) || link_has_pending(e->link, ASK_USERS) ||
 	    link_has_pending(e->link, ASK_SLOT_KEYS) || link_has_pending(e->link, ASK_COMMANDS) ||
 	    link_has_pending(e->link, ASK_SLOW_LOG) || link_has_pending(e->link, ASK_LARGE_REPLIES) ||
 	    e->second_look == LOOK_WAITS)

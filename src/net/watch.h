@@ -84,6 +84,9 @@ void watch_want_clients(struct watch *w, uint32_t node_id, bool on_request);
 void watch_want_slot_stats(struct watch *w, uint32_t deployment_id);
 /* The load of that master is looked at: its commands and its slow log are asked for during the next seconds. */
 void watch_want_load(struct watch *w, uint32_t node_id);
+/* Settings and users of that deployment's data nodes (0: of all) are compared: to be asked for during the next 10 s.
+ * Before the first answers as well: watch_settled then waits for them. */
+void watch_want_settings(struct watch *w, uint32_t deployment_id);
 /* How a node is reached, in words: address, plain or TLS, as which user. No secrets. False: it has no
  * link. */
 bool watch_describe(const struct watch *w, uint32_t node_id, char *out, size_t size);

@@ -201,6 +201,10 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 		watch_look_for_monitor(e);
 	if (q == ASK_INFO || q == ASK_COMMANDS)
 		watch_ask_applications(e);
+	if (q == ASK_INFO)
+		watch_ask_settings(e);
+	if (q == ASK_SETTINGS || q == ASK_USERS)
+		watch_note_settings(e, &obs);
 	if (q == ASK_CONFIG)
 		watch_note_config(e, obs.answer);
 	if (q == ASK_INFO || q == ASK_CLUSTER_NODES)

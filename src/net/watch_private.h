@@ -50,6 +50,7 @@ struct entry { /* a node that is watched */
 	int64_t slot_keys_ms;     /* when it was asked for an open slot's keys; not before that again */
 	int64_t config_ms[CONFIG_COUNT]; /* when each setting was asked for, since the link came up */
 	int64_t config_refused_ms; /* 0: it was not */
+	int64_t settings_ms;     /* watch_settings.c asks not before that */
 	int64_t culprits_ms, acl_log_ms, rivals_ms; /* watch_culprits.c asks not before these */
 	int64_t connections;     /* total_connections_received when commandstats were asked for last */
 	bool listened;           /* to the hellos itself, when it last counted who does */
@@ -127,6 +128,8 @@ struct watch {
 	int64_t clients_until_ms; /* so long */
 	uint32_t load_of;        /* a master whose load is looked at */
 	int64_t load_until_ms;
+	uint32_t settings_of;    /* a deployment whose settings are compared; 0: all */
+	int64_t settings_until_ms;
 	struct buf picked;       /* the few lines of a long answer that are read */
 };
 
@@ -185,6 +188,11 @@ bool watch_address_is_due(const struct entry *e); /* for --once */
 
 void watch_ask_config(struct entry *e);
 void watch_note_config(struct entry *e, enum answer answer);
+
+/* watch_settings.c: settings and users, to be compared after a restart */
+
+void watch_ask_settings(struct entry *e); /* after each INFO */
+void watch_note_settings(struct entry *e, const struct observation *obs);
 
 /* watch_certificate.c: when certificates expire */
 

@@ -1,4 +1,5 @@
 /* What a key frame has of nodes, and of what they say. */
+#include "model/node_settings.h"
 #include "model/agreement.h"
 #include "model/agreement_cluster.h"
 #include "model/failovers.h"
@@ -28,7 +29,7 @@ static const struct state_field fields_info[] = {
 	TEXT(info_facts, version),
 	BOOL(info_facts, valkey),
 	TEXT(info_facts, os),
-	I(has_config_file), I(replicated_bytes), I(errors_err),
+	I(has_config_file), I(functions), I(replicated_bytes), I(errors_err),
 	ENUM(info_facts, mode, server_mode),
 	WIDE(info_facts, server_time_us),
 	I(uptime_s), I(connected_clients), I(blocked_clients), I(maxclients),
@@ -283,6 +284,8 @@ static const struct state_field fields_sync[] = {
 	TIME(sync_state, down_ms),
 	TIME(sync_state, stuck_ms),
 	INT(sync_state, emptied, 0, STATE_LIMIT),
+	INT(sync_state, skipped, 0, STATE_LIMIT),
+	TIME(sync_state, skipped_ms),
 };
 RECORD_OF(sync, sync_state, NULL);
 
@@ -358,6 +361,17 @@ static const struct state_field fields_capture[] = {
 	TEXT(capture, replid),
 };
 RECORD_OF(capture, capture, NULL);
+
+static const struct state_field fields_setting[] = { TEXT(setting, name), TEXT(setting, value) };
+RECORD_OF(setting, setting, NULL);
+
+static const struct state_field fields_node_settings[] = {
+	ARRAY(node_settings, items, count, setting),
+	TEXT(node_settings, users),
+	TEXT(node_settings, run_id),
+	TIME(node_settings, at_ms),
+};
+RECORD_OF(node_settings, node_settings, NULL);
 
 static const struct state_field fields_node[] = {
 	NOT_SAVED("id", "its place"),
@@ -438,6 +452,7 @@ static const struct state_field fields_node[] = {
 	RECORD(node, surges, node_surges),
 	OPTIONAL(node, load, load),
 	OPTIONAL(node, load_past, load_past),
+	OPTIONAL(node, settings, node_settings),
 	OPTIONAL(node, series, series),
 };
 RECORD_OF(node, node, NULL);

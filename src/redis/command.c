@@ -8,6 +8,7 @@
 
 #include "base/buf.h"
 #include "base/mem.h"
+#include "model/node_settings.h"
 #include "model/server_config.h"
 
 #define COMMAND_WORDS_MAX 4
@@ -32,6 +33,8 @@ static const struct {
 	[ASK_CLUSTER_INFO] = { { "CLUSTER", "INFO" }, false },
 	[ASK_CLUSTER_NODES] = { { "CLUSTER", "NODES" }, false },
 	[ASK_CONFIG] = { { "CONFIG", "GET" }, true }, /* append_split */
+	[ASK_SETTINGS] = { { "CONFIG", "GET" }, true },
+	[ASK_USERS] = { { "ACL", "USERS" }, false },
 	[ASK_PING] = { { "PING" }, false },
 	[ASK_CLIENTS] = { { "CLIENT", "LIST" }, false },
 	[ASK_CULPRITS] = { { "CLIENT", "LIST" }, false },
@@ -78,6 +81,16 @@ static void append_split(struct buf *out, enum question q, const char *words)
 	free(copy);
 }
 
+static void append_settings(struct buf *out)
+{
+	const char *argv[2 + SETTINGS_MAX] = { "CONFIG", "GET" };
+	int argc = 2;
+
+	for (size_t i = 0; settings_name(i); i++)
+		argv[argc++] = settings_name(i);
+	command_append_argv(out, argc, argv);
+}
+
 void command_append(struct buf *out, enum question q, const char *arg)
 {
 	static struct buf made[ASK_COUNT];
@@ -88,6 +101,10 @@ void command_append(struct buf *out, enum question q, const char *arg)
 		return;
 	if (q == ASK_CONFIG || q == ASK_SLOT_STATS) {
 		append_split(out, q, arg ? arg : "");
+		return;
+	}
+	if (q == ASK_SETTINGS && !(arg && arg[0])) {
+		append_settings(out);
 		return;
 	}
 	if (q == ASK_MIGRATIONS && arg && arg[0]) {

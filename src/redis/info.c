@@ -57,6 +57,7 @@ enum special {
 	X("io_threads_active", FIELD_COUNT, io_threads_active)                                     \
 	X("current_eviction_exceeded_time", FIELD_COUNT, above_maxmemory_ms)                       \
 	X("used_memory", FIELD_COUNT, used_memory_bytes)                                           \
+	X("number_of_functions", FIELD_COUNT, functions)                                           \
 	X("maxmemory", FIELD_COUNT, maxmemory_bytes)                                               \
 	X("sync_full", FIELD_COUNT, sync_full)                                                     \
 	X("sync_partial_ok", FIELD_COUNT, sync_partial_ok)                                         \

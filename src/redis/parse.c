@@ -43,6 +43,7 @@ struct parser {
 	struct starters_facts starters;
 	struct culprits_facts culprits;
 	struct applications_facts *applications; /* owned; NULL until the first list */
+	struct node_settings *settings;          /* owned; NULL until the first answer */
 	struct migrations_facts migrations;
 	struct slot_stats_facts slot_stats;
 	struct certificate_facts certificate;
@@ -66,6 +67,7 @@ void parser_free(struct parser *p)
 	cluster_scratch_done(&p->cluster_scratch);
 	free(p->list.items);
 	free(p->applications);
+	free(p->settings);
 	free(p);
 }
 
@@ -310,6 +312,15 @@ static void parse_config(struct parser *p, const struct reply *r, struct observa
 	}
 }
 
+static void parse_settings(struct parser *p, const struct reply *r, struct observation *obs)
+{
+	if (!p->settings)
+		p->settings = mem_alloc(sizeof(*p->settings));
+	obs->u.settings = p->settings;
+	if (!(obs->question == ASK_USERS ? settings_parse_users : settings_parse)(p->settings, r))
+		malformed(p, obs, "expected an array of strings, got %s", type_name(r));
+}
+
 /* ["message", channel, payload] */
 static void parse_hello(struct parser *p, const struct reply *r, struct observation *obs)
 {
@@ -452,6 +463,8 @@ static parse_function *const parsers[ASK_COUNT] = {
 	[ASK_ACTION] = parse_action,
 	[ASK_RESOLVED] = parse_resolved,
 	[ASK_CONFIG] = parse_config,
+	[ASK_SETTINGS] = parse_settings,
+	[ASK_USERS] = parse_settings,
 	[ASK_PING] = parse_pong,
 	[ASK_CLIENTS] = parse_clients,
 	[ASK_STARTERS] = parse_starters,

@@ -115,6 +115,67 @@ void settings_take(int64_t values[CONFIG_COUNT], const char *name, size_t name_l
 			values[c] = read_value(c, (struct word){value, value_len});
 }
 
+/* --- settings and users as text ------------------------------------------------------------------- */
+
+static bool is_list_of_strings(const struct reply *r)
+{
+	for (size_t i = 0; r->type == REPLY_ARRAY && i < r->element_count; i++)
+		if (r->elements[i]->type != REPLY_STRING)
+			return false;
+	return r->type == REPLY_ARRAY;
+}
+
+/* A semicolon separates the values of a stored line. */
+static size_t take_text(char *out, size_t size, const struct reply *r)
+{
+	size_t len = text_clean(out, size, r->str, r->len);
+
+	for (char *at = out; (at = strchr(at, ';'));)
+		*at = ',';
+	return len;
+}
+
+bool settings_parse(struct node_settings *out, const struct reply *r)
+{
+	out->count = 0;
+	if (!is_list_of_strings(r))
+		return false;
+	for (size_t i = 0; settings_name(i); i++) {
+		const struct reply *value = reply_value(r, settings_name(i));
+		struct setting *s = &out->items[out->count];
+
+		if (!value)
+			continue;
+		text_format(s->name, sizeof(s->name), "%s", settings_name(i));
+		take_text(s->value, sizeof(s->value), value);
+		out->count++;
+	}
+	return true;
+}
+
+/* A list that does not fit is left out whole: a part of it would name users as lost that are there. */
+bool settings_parse_users(struct node_settings *out, const struct reply *r)
+{
+	size_t len = 0;
+
+	out->users[0] = '\0';
+	if (!is_list_of_strings(r))
+		return false;
+	for (size_t i = 0; i < r->element_count; i++) {
+		char name[SETTING_VALUE_BYTES];
+		size_t more = take_text(name, sizeof(name), r->elements[i]) + (len > 0);
+
+		if (len + more >= sizeof(out->users)) {
+			out->users[0] = '\0';
+			break;
+		}
+		text_format(out->users + len, sizeof(out->users) - len, "%s%s", len > 0 ? " " : "",
+			    name);
+		len += more;
+	}
+	return true;
+}
+
 /* --- CONFIG REWRITE ------------------------------------------------------------------------------- */
 
 /* Takes what stands before the separator off *rest. */
