@@ -77,6 +77,22 @@ _redoubt() {
 	--drain | --drain=)
 		return 0
 		;;
+	--roll=)
+		mapfile -t COMPREPLY < <(compgen -W 'nodes hosts' -- "$cur")
+		return 0
+		;;
+	--ok-to-stop | --ok-to-stop=)
+		return 0
+		;;
+	--wait-ready | --wait-ready=)
+		return 0
+		;;
+	--since | --since=)
+		return 0
+		;;
+	--within | --within=)
+		return 0
+		;;
 	--give-back | --give-back=)
 		return 0
 		;;
@@ -132,6 +148,6 @@ _redoubt() {
 		;;
 	esac
 	[[ $cur == -* ]] || return 0
-	mapfile -t COMPREPLY < <(compgen -W '-c --config --print-config -i --interval --low-bandwidth --timeout --user --pass-file --askpass --sentinel-user --sentinel-pass-file --tls --cacert --cacertdir --cert --key --sni --insecure --map --proxy --read-only --probe --once --events --switchover --to --drain --lost-writes --give-back --yes --may-lose-writes --anyway --serve --format --log --record --record-max --no-history --no-keep-writes --replay --at --speed --dump --keys --color --theme --ascii --no-color --mouse --demo -h --help -V --version --man --completion' -- "$cur")
+	mapfile -t COMPREPLY < <(compgen -W '-c --config --print-config -i --interval --low-bandwidth --timeout --user --pass-file --askpass --sentinel-user --sentinel-pass-file --tls --cacert --cacertdir --cert --key --sni --insecure --map --proxy --read-only --probe --once --events --switchover --to --drain --roll --ok-to-stop --wait-ready --since --within --lost-writes --give-back --yes --may-lose-writes --anyway --serve --format --log --record --record-max --no-history --no-keep-writes --replay --at --speed --dump --keys --color --theme --ascii --no-color --mouse --demo -h --help -V --version --man --completion' -- "$cur")
 }
 complete -F _redoubt redoubt

@@ -38,7 +38,7 @@ struct option_info {
 static bool set_mode(struct options *o, enum run_mode mode, struct buf *err)
 {
 	if (o->mode != RUN_SCREEN && o->mode != mode)
-		buf_addstr(err, "only one of --once, --events, --dump, --serve, --switchover, --drain, --lost-writes and --give-back");
+		buf_addstr(err, "only one of --once, --events, --dump, --serve, --switchover, --drain, --roll, --ok-to-stop, --wait-ready, --lost-writes and --give-back");
 	o->mode = mode;
 	return err->len == 0;
 }
@@ -103,6 +103,7 @@ static int choose(const char *words, const char *value, struct buf *err)
 #define SPEED_LEAST  0.25
 #define SPEED_MOST   64.0
 #define DEMO_WORDS   "sentinel|cluster|all"  /* as enum demo_kind, behind DEMO_NONE */
+#define ROLL_WORDS   "nodes|hosts"
 #define SHELL_WORDS  "bash|zsh|fish"         /* as enum completion_shell, behind SHELL_NONE */
 
 static bool set_format(struct options *o, const char *value, struct buf *err)
@@ -132,6 +133,13 @@ static bool set_demo(struct options *o, const char *value, struct buf *err)
 	int place = choose(DEMO_WORDS, value != NULL ? value : "all", err);
 	o->demo = (enum demo_kind)(place + 1);
 	return place >= 0;
+}
+
+static bool set_roll(struct options *o, const char *value, struct buf *err)
+{
+	int place = choose(ROLL_WORDS, value != NULL ? value : "nodes", err);
+	o->roll_hosts = place == 1;
+	return place >= 0 && set_mode(o, RUN_ROLL, err);
 }
 
 static bool set_completion(struct options *o, const char *value, struct buf *err)
@@ -216,10 +224,20 @@ static const struct option_info options[] = {
 	  "print the merged events, one per line, until interrupted" },
 	{ 0, "switchover", OPTION_TEXT, "NAME", false, AT(switchover), 0, 0, NULL,
 	  "move a master, by the name of its set or by its address, to a replica, exit" },
-	{ 0, "to", OPTION_TEXT, "ADDRESS", false, AT(to), 0, 0, NULL,
-	  "with --switchover: the replica to promote" },
+	{ 0, "to", OPTION_TEXT, "ADDRESS|VERSION", false, AT(to), 0, 0, NULL,
+	  "with --switchover: the replica to promote; with --roll, --ok-to-stop and --wait-ready: the new version" },
 	{ 0, "drain", OPTION_TEXT, "HOST", false, AT(drain), 0, 0, NULL,
 	  "move every master off HOST, say whether it can be rebooted, exit" },
+	{ 0, "roll", OPTION_SPECIAL, ROLL_WORDS, true, 0, 0, 0, set_roll,
+	  "print the plan of a rolling restart, exit: 0 all done, 1 the next step is safe, 2 it is not, 3 unknown" },
+	{ 0, "ok-to-stop", OPTION_TEXT, "ADDRESS,...", false, AT(ok_to_stop), 0, 0, NULL,
+	  "say whether these nodes or hosts may stop now, together, exit: 0 yes, 1 with less safety, 2 no, 3 unknown" },
+	{ 0, "wait-ready", OPTION_TEXT, "ADDRESS,...", false, AT(wait_ready), 0, 0, NULL,
+	  "wait until these nodes or hosts are ready after a restart, exit: 0 ready, 2 late or stuck, 3 unknown" },
+	{ 0, "since", OPTION_TEXT, "TIME", false, AT(since), 0, 0, NULL,
+	  "with --roll and --wait-ready: only a start after TIME counts: HH:MM[:SS], ISO 8601 or -SECONDS" },
+	{ 0, "within", OPTION_SECONDS, "SECONDS", false, AT(within_ms), 1, 86400, NULL,
+	  "with --wait-ready: give up after so long, default 900; with --ok-to-stop: wait so long for a yes" },
 	{ 0, "lost-writes", OPTION_FLAG, NULL, false, AT(lost_writes), 0, 0, NULL,
 	  "list the writes that a running redoubt has kept of old masters, exit" },
 	{ 0, "give-back", OPTION_TEXT, "NAME", false, AT(give_back), 0, 0, NULL,
@@ -233,7 +251,7 @@ static const struct option_info options[] = {
 	{ 0, "serve", OPTION_SPECIAL, "ADDRESS:PORT", true, 0, 0, 0, set_serve,
 	  "watch without a screen, and answer http://ADDRESS:PORT/metrics, /snapshot and /healthz; default 127.0.0.1:9379" },
 	{ 0, "format", OPTION_SPECIAL, FORMAT_WORDS, false, 0, 0, 0, set_format,
-	  "output of --once, --events, --switchover, --drain, --lost-writes and --give-back: text or json; of --once also prometheus; of --dump: text or svg; default text" },
+	  "output of --once, --events, --switchover, --drain, --roll, --ok-to-stop, --wait-ready, --lost-writes and --give-back: text or json; of --once also prometheus; of --dump: text or svg; default text" },
 	{ 0, "log", OPTION_TEXT, "FILE", false, AT(log_file), 0, 0, NULL,
 	  "append events and operator actions to FILE" },
 	{ 0, "record", OPTION_TEXT, "FILE", false, AT(record_file), 0, 0, NULL,
@@ -447,9 +465,7 @@ static void check_replay(const struct options *o, struct buf *err)
 static void check_moves(const struct options *o, struct buf *err)
 {
 	bool moves = o->mode == RUN_SWITCHOVER || o->mode == RUN_DRAIN || o->give_back != NULL;
-	if (o->to != NULL && o->mode != RUN_SWITCHOVER)
-		buf_addstr(err, "--to: goes with --switchover");
-	else if (o->yes && !moves)
+	if (o->yes && !moves)
 		buf_addstr(err, "--yes: goes with --switchover, --drain or --give-back");
 	else if (o->may_lose_writes && (o->mode != RUN_SWITCHOVER || !o->yes))
 		buf_addstr(err, "--may-lose-writes: goes with --switchover and --yes");
@@ -464,9 +480,25 @@ static void check_moves(const struct options *o, struct buf *err)
 		buf_addstr(err, "--lost-writes: does not go with --replay, nothing is kept there");
 }
 
+static void check_restarts(const struct options *o, struct buf *err)
+{
+	bool is_gate = o->mode == RUN_OK_TO_STOP || o->mode == RUN_WAIT_READY;
+	if (o->to != NULL && o->mode != RUN_SWITCHOVER && o->mode != RUN_ROLL && !is_gate)
+		buf_addstr(err, "--to: goes with --switchover, --roll, --ok-to-stop or --wait-ready");
+	else if (o->since != NULL && o->mode != RUN_ROLL && o->mode != RUN_WAIT_READY)
+		buf_addstr(err, "--since: goes with --roll or --wait-ready");
+	else if (o->within_ms != 0 && !is_gate)
+		buf_addstr(err, "--within: goes with --ok-to-stop or --wait-ready");
+	else if (is_gate && o->replay_file != NULL)
+		buf_addf(err, "--%s: does not go with --replay, only servers can tell",
+			 o->mode == RUN_OK_TO_STOP ? "ok-to-stop" : "wait-ready");
+}
+
 static bool check_together(const struct options *o, struct buf *err)
 {
-	check_moves(o, err);
+	check_restarts(o, err);
+	if (err->len == 0)
+		check_moves(o, err);
 	if (err->len == 0)
 		check_replay(o, err);
 	if (err->len > 0)
@@ -480,7 +512,7 @@ static bool check_together(const struct options *o, struct buf *err)
 	else if (o->record_max_bytes > 0 && o->record_file == NULL)
 		buf_addstr(err, "--record-max: goes with --record");
 	else if (o->format_set && (o->mode == RUN_SCREEN || o->mode == RUN_SERVE || (o->mode == RUN_DUMP && o->format == FORMAT_JSON)))
-		buf_addstr(err, "--format: goes with --once, --events, --switchover, --drain, --lost-writes or --give-back");
+		buf_addstr(err, "--format: goes with --once, --events, --switchover, --drain, --roll, --ok-to-stop, --wait-ready, --lost-writes or --give-back");
 	else if (o->format == FORMAT_SVG && o->mode != RUN_DUMP)
 		buf_addstr(err, "--format: svg goes with --dump");
 	else if (o->format == FORMAT_PROMETHEUS && o->mode != RUN_ONCE)
@@ -513,6 +545,10 @@ bool options_parse(struct options *o, int argc, char **argv, struct buf *err)
 		ok = ok && set_mode(o, RUN_SWITCHOVER, err);
 	if (o->drain != NULL)
 		ok = ok && set_mode(o, RUN_DRAIN, err);
+	if (o->ok_to_stop != NULL)
+		ok = ok && set_mode(o, RUN_OK_TO_STOP, err);
+	if (o->wait_ready != NULL)
+		ok = ok && set_mode(o, RUN_WAIT_READY, err);
 	if (o->give_back != NULL || o->lost_writes)
 		ok = ok && set_mode(o, RUN_KEPT, err);
 	if (ok && o->give_back != NULL && o->lost_writes)

@@ -25,7 +25,8 @@
 #define EXIT_PARTLY      8
 #define EXIT_WORSE       9 /* nothing was sent: clients would be worse off with the new master */
 
-enum run_mode { RUN_SCREEN, RUN_ONCE, RUN_EVENTS, RUN_DUMP, RUN_SWITCHOVER, RUN_DRAIN, RUN_SERVE, RUN_KEPT };
+enum run_mode { RUN_SCREEN, RUN_ONCE, RUN_EVENTS, RUN_DUMP, RUN_SWITCHOVER, RUN_DRAIN, RUN_SERVE, RUN_KEPT,
+		RUN_ROLL, RUN_OK_TO_STOP, RUN_WAIT_READY };
 enum output_format { FORMAT_TEXT, FORMAT_JSON, FORMAT_SVG, FORMAT_PROMETHEUS };
 enum completion_shell { SHELL_NONE, SHELL_BASH, SHELL_ZSH, SHELL_FISH };
 
@@ -52,6 +53,10 @@ struct options {
 	char *switchover, *to;     /* the set or master; who is to be promoted, NULL: whoever is best */
 	char *drain;               /* the host */
 	char *give_back;           /* the set or master */
+	char *ok_to_stop, *wait_ready; /* addresses and hosts, with commas between; `to` is a version then, as with --roll */
+	char *since;               /* a time, as replay_parse_past reads it */
+	int64_t within_ms;         /* 0: not said */
+	bool roll_hosts;           /* --roll=hosts */
 	bool lost_writes;
 	bool yes, may_lose_writes, anyway;
 	char *record_file, *replay_file, *at; /* at: understood when the recording is open */

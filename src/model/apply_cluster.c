@@ -343,6 +343,7 @@ void apply_cluster_nodes(struct model *m, const struct observation *obs, struct 
 	const struct cluster_nodes_facts *f = obs->u.cluster_nodes;
 	struct deployment *d = deployment_get(m, n->deployment_id);
 	size_t nodes_before = m->node_count;
+	uint32_t unlinked = 0;
 	struct node *another = says_another(m, n, f);
 	if (d == NULL)
 		return;
@@ -388,7 +389,11 @@ void apply_cluster_nodes(struct model *m, const struct observation *obs, struct 
 		take_line(m, member, n, line);
 		claims_expire(m, member->member, n, f->count);
 		claims_judge(m, d, member);
+		if (!line->link_connected && !(line->flags & (CFLAG_PFAIL | CFLAG_FAIL)))
+			unlinked |= CLUSTER_UNLINKED_BIT(member->id);
 	}
+	if (n->member != NULL)
+		n->member->unlinked = unlinked;
 	d->listed_ms = d->cluster->nodes_at_ms = m->now_ms;
 	if (d->complete_ms == 0)
 		d->complete_ms = m->now_ms;

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "model/client_errors.h"
 #include "model/clients.h"
+#include "model/in_step.h"
 #include "model/model_private.h"
 #include "model/series.h"
 
@@ -346,6 +347,7 @@ void apply_info(struct model *m, const struct observation *obs, struct node *n)
 	if (!first)
 		apply_rates(n, f, m->now_ms);
 	sync_note(m, n, f);
+	in_step_note(m, n, f);
 	denials_info(n, f, m->now_ms);
 	client_errors_note(m, n, f);
 	clients_note_memory(n, f);

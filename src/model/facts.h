@@ -135,6 +135,7 @@ struct info_facts {
 	int64_t errors_clusterdown, errors_readonly, errors_masterdown;
 	int64_t errors_noauth, errors_wrongpass, errors_noperm;
 	int64_t errors_err;
+	int64_t unexpected_errors; /* replica: commands of its master that failed there; 7.0+ */
 	int64_t denied_channels; /* SUBSCRIBE and PUBLISH that a user's ACL forbids; 7.0+ */
 	/* Sentinel */
 	int64_t sentinel_tilt;

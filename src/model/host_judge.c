@@ -62,15 +62,10 @@ static void word(struct host_reason *r)
 
 /* --- what is left without it ------------------------------------------------------------------ */
 
-/* Masters of a cluster that can vote; cluster_legacy.c:clusterHandleSlaveFailover. */
-struct voters {
-	size_t all, here, elsewhere;
-};
-
-static void count_voters(const struct model *m, const struct host *h, const struct deployment *d,
-			 struct voters *out)
+void host_count_voters(const struct model *m, const struct host *h, const struct deployment *d,
+		       struct host_voters *out)
 {
-	*out = (struct voters){.all = 0};
+	*out = (struct host_voters){.all = 0};
 	for (size_t i = 0; d->kind == KIND_CLUSTER && i < d->group_count; i++) {
 		const struct node *n = model_node(m, d->groups[i]->master_id);
 		if (!n || !n->member || n->member->slot_count == 0)
@@ -105,7 +100,7 @@ static void count_members(const struct model *m, const struct host *h, const str
 
 /* Whether others would elect a new master while the host is away. */
 static bool can_elect(const struct model *m, const struct host *h, const struct group *g,
-		      enum deployment_kind kind, const struct voters *voters, int64_t now_ms,
+		      enum deployment_kind kind, const struct host_voters *voters, int64_t now_ms,
 		      char *why, size_t size)
 {
 	if (kind == KIND_SENTINEL) {
@@ -124,8 +119,8 @@ static bool can_elect(const struct model *m, const struct host *h, const struct 
 
 /* Its master runs there: never now, and how bad it would be differs. */
 static void judge_master(const struct model *m, const struct host *h, const struct group *g,
-			 enum deployment_kind kind, const struct voters *voters, int64_t now_ms,
-			 struct host_verdict *v)
+			 enum deployment_kind kind, const struct host_voters *voters,
+			 int64_t now_ms, struct host_verdict *v)
 {
 	char why[220] = "a plain set has none";
 	against(v, HEALTH_CRITICAL, host_master_here, g->name, "");
@@ -136,35 +131,50 @@ static void judge_master(const struct model *m, const struct host *h, const stru
 }
 
 /* replication.c:checkGoodReplicasStatus; the count is there only where the setting is not 0. */
-static void judge_writes(const struct group *g, const struct node *master,
-			 const struct members_here *here, struct host_verdict *v)
+enum health host_writes_left(const struct model *m, const struct host *h, const struct group *g,
+			     int64_t *left)
 {
+	const struct node *master = model_node(m, g->master_id);
+	struct members_here here;
 	bool told;
-	char why[100];
-	int64_t good = master->info.good_replicas;
-	if (!node_answers(master) || good == FACT_UNKNOWN || here->in_time == 0)
-		return;
+	if (!master || !node_answers(master) || master->info.good_replicas == FACT_UNKNOWN)
+		return HEALTH_OK;
+	count_members(m, h, g, &here);
+	if (here.in_time == 0)
+		return HEALTH_OK;
 	int64_t wanted = server_config_of(master, CONFIG_MIN_REPLICAS, &told);
-	good = good > (int64_t)here->in_time ? good - (int64_t)here->in_time : 0;
+	int64_t good = master->info.good_replicas;
+	*left = good > (int64_t)here.in_time ? good - (int64_t)here.in_time : 0;
+	if (*left == 0 || (told && *left < wanted))
+		return HEALTH_CRITICAL;
+	return told ? HEALTH_OK : HEALTH_WARNING;
+}
+
+static void judge_writes(const struct model *m, const struct host *h, const struct group *g,
+			 struct host_verdict *v)
+{
+	char why[100];
+	int64_t left;
+	enum health health = host_writes_left(m, h, g, &left);
+	if (health == HEALTH_OK)
+		return;
 	text_format(why, sizeof(why), "min-replicas-to-write, and %lld replica%s left",
-		    (long long)good, good == 1 ? "" : "s");
-	if (good == 0 || (told && good < wanted))
-		against(v, HEALTH_CRITICAL, "writes would be refused by", g->name, why);
-	else if (!told)
-		against(v, HEALTH_WARNING, "writes may be refused by", g->name, why);
+		    (long long)left, left == 1 ? "" : "s");
+	against(v, health,
+		health == HEALTH_CRITICAL ? "writes would be refused by"
+					  : "writes may be refused by",
+		g->name, why);
 }
 
 /* Its master runs elsewhere and stays: can it still fail over until the host is back? */
 static void judge_rest(const struct model *m, const struct host *h, const struct group *g,
-		       enum deployment_kind kind, const struct voters *voters, int64_t now_ms,
+		       enum deployment_kind kind, const struct host_voters *voters, int64_t now_ms,
 		       struct host_verdict *v)
 {
-	const struct node *master = model_node(m, g->master_id);
 	struct members_here here;
 	char why[220];
 	count_members(m, h, g, &here);
-	if (master)
-		judge_writes(g, master, &here, v);
+	judge_writes(m, h, g, v);
 	if (here.sentinels > 0 && !can_elect(m, h, g, kind, voters, now_ms, why, sizeof(why)))
 		against(v, HEALTH_WARNING, "no automatic failover meanwhile of", g->name, why);
 	if (here.replicas > 0 &&
@@ -207,8 +217,8 @@ static uint32_t *groups_here(const struct model *m, const struct host *h)
 static void judge_deployment(const struct model *m, const struct host *h,
 			     const struct deployment *d, int64_t now_ms, struct host_verdict *v)
 {
-	struct voters voters;
-	count_voters(m, h, d, &voters);
+	struct host_voters voters;
+	host_count_voters(m, h, d, &voters);
 	if (voters.here > 0 && voters.elsewhere <= voters.all / 2) {
 		char why[80];
 		text_format(why, sizeof(why), "%zu of its %zu masters run here", voters.here,

@@ -76,6 +76,8 @@ struct claim_echo {
 	int64_t at_ms; /* first heard */
 };
 
+#define CLUSTER_UNLINKED_BIT(node_id) (UINT32_C(1) << (node_id) % 32)
+
 /* What other cluster nodes say of a node, from the latest believed CLUSTER NODES. */
 struct cluster_member {
 	uint32_t flags;          /* enum cluster_flag without MYSELF; PFAIL and FAIL follow claims */
@@ -104,6 +106,7 @@ struct cluster_member {
 	size_t echo_count;
 	int64_t fail_since_ms;    /* 0: not flagged fail */
 	int64_t pfail_since_ms;
+	uint32_t unlinked;        /* CLUSTER_UNLINKED_BIT of those that it lists as disconnected, but not as failed */
 	int64_t misplaced_ms;     /* another node called it down at an address that is not its own; 0: never */
 };
 
@@ -134,6 +137,14 @@ struct sync_state {
 	int64_t stuck_ms;        /* +replica-stuck was said then; 0: not, or it is over */
 	int64_t emptied;         /* keys that it had before a failed one threw them away; 0: none */
 	int64_t skipped, skipped_ms; /* commands of its master that it failed at, and when it did last; 0: none */
+};
+
+/* Whether a replica keeps up with its master: model/in_step.h. */
+struct in_step {
+	bool kept, behind;       /* it reached the last mark in time, or it did not; neither: there was none yet */
+	bool errors_grew;        /* since its first INFO */
+	int64_t mark, mark_ms;   /* an offset of its master that it has to reach; mark_ms 0: none */
+	int64_t errors_ms;       /* unexpected_error_replies was first seen at its present count; 0: that is 0 */
 };
 
 /* What a data node's answers, one after the other, say of commands that it refuses: writes.h judges it. */
@@ -247,6 +258,7 @@ struct node {
 	int64_t lag_now_s;            /* silence on the link, from the master's view */
 	int64_t lag_at_ms;
 	struct sync_state sync;
+	struct in_step in_step;
 	struct streak restarts, relinks; /* relinks: its replicas lost their link, and went on */
 	enum restart_cause restart_cause; /* by the last INFO before the latest one */
 	struct streak failed_saves;

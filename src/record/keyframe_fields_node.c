@@ -81,6 +81,7 @@ static const struct state_field fields_info[] = {
 	I(good_replicas), I(errors_oom), I(errors_misconf), I(errors_noreplicas), I(errors_busy),
 	I(errors_loading), I(errors_clusterdown), I(errors_readonly), I(errors_masterdown),
 	I(errors_noauth), I(errors_wrongpass), I(errors_noperm), I(denied_channels),
+	WIDE(info_facts, unexpected_errors),
 	WIDE(info_facts, sentinel_tilt),
 	LIST(info_facts, replicas, replica_count, replica_cap, info_replica),
 };
@@ -223,6 +224,7 @@ static const struct state_field fields_member[] = {
 	SHORT_LIST(cluster_member, echoes, echo_count, claim_echo, FAILOVER_OBSERVERS_MAX),
 	TIME(cluster_member, fail_since_ms),
 	TIME(cluster_member, pfail_since_ms),
+	INT(cluster_member, unlinked, 0, UINT32_MAX),
 	TIME(cluster_member, misplaced_ms),
 };
 RECORD_OF(member, cluster_member, NULL);
@@ -288,6 +290,16 @@ static const struct state_field fields_sync[] = {
 	TIME(sync_state, skipped_ms),
 };
 RECORD_OF(sync, sync_state, NULL);
+
+static const struct state_field fields_in_step[] = {
+	BOOL(in_step, kept),
+	BOOL(in_step, behind),
+	BOOL(in_step, errors_grew),
+	FACT(in_step, mark),
+	TIME(in_step, mark_ms),
+	TIME(in_step, errors_ms),
+};
+RECORD_OF(in_step, in_step, NULL);
 
 static const struct state_field fields_streak[] = {
 	INT(streak, count, 0, STATE_LIMIT),
@@ -439,6 +451,7 @@ static const struct state_field fields_node[] = {
 	FACT(node, lag_now_s),
 	TIME(node, lag_at_ms),
 	RECORD(node, sync, sync),
+	RECORD(node, in_step, in_step),
 	RECORD(node, restarts, streak),
 	RECORD(node, relinks, streak),
 	INT(node, restart_cause, 0, RESTART_DISK),

@@ -108,6 +108,7 @@ enum special {
 	X("aof_base_size", FIELD_COUNT, aof_base_bytes)                                            \
 	X("aof_current_size", FIELD_COUNT, aof_size_bytes)                                         \
 	X("mem_clients_normal", FIELD_COUNT, client_buffers_bytes)                                 \
+	X("unexpected_error_replies", FIELD_COUNT, unexpected_errors) \
 	X("acl_access_denied_channel", FIELD_COUNT, denied_channels)                               \
 	X("min_slaves_good_slaves", FIELD_COUNT, good_replicas)
 

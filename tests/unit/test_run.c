@@ -49,23 +49,25 @@ static void options_of_a_move(void **state)
 	PARSES("--switchover mymaster h:1", NULL);
 	PARSES("--yes --to=h:2 --format json --switchover=mymaster --may-lose-writes", NULL);
 	PARSES("--yes h:1", "--yes: goes with --switchover, --drain or --give-back");
-	PARSES("--once --to h:2", "--to: goes with --switchover");
+	PARSES("--once --to h:2",
+	       "--to: goes with --switchover, --roll, --ok-to-stop or --wait-ready");
 	PARSES("--drain h --yes h:1", NULL);
-	PARSES("--drain h --to h:2", "--to: goes with --switchover");
+	PARSES("--drain h --to h:2",
+	       "--to: goes with --switchover, --roll, --ok-to-stop or --wait-ready");
 	PARSES("--drain h --yes --may-lose-writes",
 	       "--may-lose-writes: goes with --switchover and --yes");
 	PARSES("--switchover a --may-lose-writes",
 	       "--may-lose-writes: goes with --switchover and --yes");
 	PARSES("--switchover a --anyway", NULL);
 	PARSES("--drain a --anyway", "--anyway: goes with --switchover");
-	PARSES(
-	    "--switchover a --drain h",
-	    "only one of --once, --events, --dump, --serve, --switchover, --drain, --lost-writes "
-	    "and --give-back");
-	PARSES(
-	    "--once --switchover a",
-	    "only one of --once, --events, --dump, --serve, --switchover, --drain, --lost-writes "
-	    "and --give-back");
+	PARSES("--switchover a --drain h",
+	       "only one of --once, --events, --dump, --serve, --switchover, --drain, --roll, "
+	       "--ok-to-stop, --wait-ready, --lost-writes "
+	       "and --give-back");
+	PARSES("--once --switchover a",
+	       "only one of --once, --events, --dump, --serve, --switchover, --drain, --roll, "
+	       "--ok-to-stop, --wait-ready, --lost-writes "
+	       "and --give-back");
 	PARSES("--replay f --switchover a",
 	       "--switchover: does not go with --replay, nothing is sent");
 	PARSES("--switchover", "--switchover: needs a value");

@@ -1,0 +1,25 @@
+/* Between the files that judge whether nodes may stop. */
+#ifndef MODEL_STOP_PRIVATE_H
+#define MODEL_STOP_PRIVATE_H
+
+#include "model/host.h"
+#include "model/stop_gate.h"
+
+struct stopping {
+	const struct model *m;
+	struct host nodes; /* without a name */
+	const char *version;
+	int64_t now_ms;
+	struct stop_verdict *v;
+};
+
+/* Adds a reason, with its text. */
+__attribute__((format(printf, 3, 4))) void
+stop_against(struct stopping *s, struct stop_reason reason, const char *format, ...);
+/* Judges a set of which servers stop. */
+void stop_judge_copies(struct stopping *s, const struct deployment *d, const struct group *g);
+/* Judges who is left to elect a master. */
+void stop_judge_sentinels(struct stopping *s, const struct group *g);
+void stop_judge_cluster(struct stopping *s, const struct deployment *d, const struct node *first);
+
+#endif
