@@ -134,7 +134,7 @@ libmodel_a_SOURCES = \
 	src/model/rejoin.c src/model/rejoin.h src/model/rejoin_private.h \
 	src/model/rejoin_sentinel.c src/model/rejoin_words.c \
 	src/model/stop_gate.c src/model/stop_gate.h src/model/stop_private.h \
-	src/model/stop_copies.c src/model/stop_votes.c \
+	src/model/stop_copies.c src/model/stop_server.c src/model/stop_votes.c \
 	src/model/identity.c \
 	src/model/judged_private.h \
 	src/model/lag.c src/model/lag.h \

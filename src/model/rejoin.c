@@ -1,8 +1,6 @@
 /* Whether a server is ready. What Sentinels have to say is in rejoin_sentinel.c. */
 #include "model/rejoin_private.h"
 
-#include <string.h>
-
 #include "model/cluster_lists.h"
 #include "model/group_failover.h"
 #include "model/hearsay.h"
@@ -42,20 +40,13 @@ bool rejoin_started_after(const struct model *m, const struct node *n, int64_t w
 	return started_ms != FACT_UNKNOWN && model_wall_ms(m, started_ms) > wall_ms;
 }
 
-bool rejoin_runs_version(const struct node *n, const char *version)
-{
-	size_t len = strlen(version);
-	return strncmp(n->info.version, version, len) == 0 &&
-	       (n->info.version[len] == '\0' || n->info.version[len] == '.');
-}
-
 static void check_goal(const struct model *m, const struct node *n, const struct rejoin_goal *goal,
 		       struct rejoin *r)
 {
 	bool timed = goal->since_wall_ms != 0;
 	if (timed && !rejoin_started_after(m, n, goal->since_wall_ms))
 		rejoin_note(r, REJOIN_WAITS, WAIT_RESTART, NULL);
-	else if (goal->version && !rejoin_runs_version(n, goal->version))
+	else if (goal->version.major != 0 && !version_is_run_by(&goal->version, n))
 		rejoin_note(r, timed ? REJOIN_STUCK : REJOIN_WAITS, WAIT_VERSION, NULL);
 }
 

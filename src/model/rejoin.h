@@ -3,12 +3,12 @@
 #ifndef MODEL_REJOIN_H
 #define MODEL_REJOIN_H
 
-#include "model/model.h"
+#include "model/version.h"
 
 /* What the restart was for. */
 struct rejoin_goal {
-	int64_t since_wall_ms; /* the process must have started after this; 0: at any time */
-	const char *version;   /* as the operator typed it; NULL: any */
+	int64_t since_wall_ms;  /* the process must have started after this; 0: at any time */
+	struct version version; /* major 0: any */
 };
 
 enum rejoin_state {
@@ -60,9 +60,8 @@ struct rejoin {
 /* goal NULL: is it a full member now, whenever it was started? In a large cluster only a goal needs the word of every node. */
 void rejoin_of(const struct model *m, const struct node *n, const struct rejoin_goal *goal,
 	       struct rejoin *out);
-/* True if the process that answered last meets that part of the goal. */
+/* True if the process that answered last started after that moment. */
 bool rejoin_started_after(const struct model *m, const struct node *n, int64_t wall_ms);
-bool rejoin_runs_version(const struct node *n, const char *version);
 /* When that process started, at most a second too late; monotonic. FACT_UNKNOWN: it never answered. */
 int64_t rejoin_started_ms(const struct node *n);
 /* True if the CLUSTER NODES of `by` has yet to show n as connected. */

@@ -127,7 +127,7 @@ static void say_of_sentinel(const struct wording *w, enum rejoin_wait wait)
 char *rejoin_words(const struct model *m, const struct node *n, const struct rejoin_goal *goal,
 		   const struct rejoin *r, char out[static REJOIN_WORDS_BYTES])
 {
-	char addr[ENDPOINT_TEXT_BYTES], server[SERVER_TEXT_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES], server[SERVER_TEXT_BYTES], wanted[VERSION_TEXT_BYTES];
 	const struct node *other = model_node(m, r->other_id);
 	const struct group *g = model_group(m, r->group_id);
 	const struct wording *w =
@@ -150,7 +150,7 @@ char *rejoin_words(const struct model *m, const struct node *n, const struct rej
 		SAY("has not been restarted yet");
 	else if (r->wait == WAIT_VERSION)
 		SAY("%s %s, not %s", w->stuck ? "was started with" : "runs", server_text(n, server),
-		    goal && goal->version ? goal->version : "the new version");
+		    goal ? version_text(&goal->version, wanted) : "the new version");
 	else if (r->wait == WAIT_MASTER)
 		SAY(w->unproved ? "has a master that cannot be asked from here"
 				: "does not reach a master");

@@ -138,6 +138,15 @@ static void judge_deployment(struct stopping *s, const struct deployment *d)
 		stop_judge_cluster(s, d, first);
 }
 
+/* A master that has to hand over first is judged when it is a replica. */
+static bool must_hand_over(const struct stop_verdict *v, const struct node *n)
+{
+	for (size_t i = 0; i < v->count; i++)
+		if (v->reasons[i].kind == STOP_MOVE_FIRST && v->reasons[i].node_id == n->id)
+			return true;
+	return false;
+}
+
 /* Nothing is known of a node that never answered and that no set lists. */
 static void judge_node(struct stopping *s, const struct node *n)
 {
@@ -148,10 +157,12 @@ static void judge_node(struct stopping *s, const struct node *n)
 				 .kind = STOP_UNASKED, .answer = STOP_UNKNOWN, .node_id = n->id},
 			     "%s cannot be asked, and no set lists it",
 			     endpoint_format(&n->addr, addr));
+	else if (!n->is_sentinel && !must_hand_over(s->v, n))
+		stop_judge_server(s, n);
 }
 
-void stop_judge(const struct model *m, const uint32_t *ids, size_t count, const char *version,
-		int64_t now_ms, struct stop_verdict *out)
+void stop_judge(const struct model *m, const uint32_t *ids, size_t count,
+		const struct version *version, int64_t now_ms, struct stop_verdict *out)
 {
 	struct stopping s = {.m = m, .version = version, .now_ms = now_ms, .v = out};
 	const struct deployment *d;

@@ -24,6 +24,8 @@ enum stop_answer { STOP_YES, STOP_LESS_SAFE, STOP_UNKNOWN, STOP_NO }; /* the lat
 	X(STOP_CANNOT_COPY, "cannot-copy") /* after the restart */                                 \
 	X(STOP_MIXED_CLUSTER, "redis-and-valkey")                                                  \
 	X(STOP_VERSION_JUMP, "version-jump")                                                       \
+	X(STOP_STRANDS, "strands-replica")                                                         \
+	X(STOP_OWN_FILES, "own-files")                                                             \
 	X(STOP_NO_WAY_BACK, "no-way-back")                                                         \
 	X(STOP_NOTHING_SAVED, "nothing-saved")                                                     \
 	X(STOP_FULL_RESYNC, "full-resync")                                                         \
@@ -53,9 +55,9 @@ struct stop_verdict {
 	size_t count, more;                           /* more: milder ones that found no room */
 };
 
-/* ids: the nodes, in any order. version: what they will be started with, as the operator typed it; NULL: what they run now. */
-void stop_judge(const struct model *m, const uint32_t *ids, size_t count, const char *version,
-		int64_t now_ms, struct stop_verdict *out);
+/* ids: the nodes, in any order. version: what they will be started with; NULL: what they run now. */
+void stop_judge(const struct model *m, const uint32_t *ids, size_t count,
+		const struct version *version, int64_t now_ms, struct stop_verdict *out);
 /* The worst reason of that kind; NULL: there is none. */
 const struct stop_reason *stop_reason_of(const struct stop_verdict *v, enum stop_kind kind);
 
