@@ -187,6 +187,11 @@ libmodel_a_SOURCES = \
 	src/model/slots.c src/model/slots.h \
 	src/model/succession.c \
 	src/model/successor.c src/model/successor.h \
+	src/model/roll.c src/model/roll.h src/model/roll_private.h \
+	src/model/roll_advice.c src/model/roll_events.c src/model/roll_next.c src/model/roll_order.c \
+	src/model/roll_others.c src/model/roll_others.h \
+	src/model/roll_typed.c src/model/roll_words.c \
+	src/model/roll_goal.c src/model/roll_goal.h \
 	src/model/repeats.c \
 	src/model/surges.c \
 	src/model/failovers_busy.c \
@@ -396,6 +401,7 @@ libviews_a_SOURCES = \
 	views/replication.c views/replication_private.h \
 	views/replication_draw.c \
 	views/replication_words.c \
+	views/roll.c views/roll.h \
 	views/sheet.c \
 	views/slots.c views/slots_draw.c views/slots_find.c views/slots_heat.c views/slots_private.h views/slots_table.c \
 	views/timeline.c views/timeline.h \
@@ -442,10 +448,14 @@ libapp_a_SOURCES = \
 	src/app/look_back.c src/app/look_back.h \
 	src/app/network.c src/app/network.h \
 	src/app/replay.c src/app/replay.h \
+	src/app/roll_file.c src/app/roll_file.h \
+	src/app/roll_keeper.c src/app/roll_keeper.h \
+	src/app/roll_notes.c src/app/roll_notes.h \
 	src/app/run.c src/app/run.h \
 	src/app/run_confirm.c src/app/run_confirm.h \
 	src/app/run_find.c src/app/run_find.h \
 	src/app/run_lines.c src/app/run_lines.h \
+	src/app/run_roll.c src/app/run_roll.h \
 	src/app/run_switchover.c src/app/run_moves.h src/app/run_drain.c \
 	src/app/serve.c src/app/serve.h
 libapp_a_CFLAGS = $(AM_CFLAGS) $(JANSSON_CFLAGS)
@@ -481,6 +491,7 @@ liboutput_a_SOURCES = \
 	src/output/output_findings.c src/output/output_findings.h \
 	src/output/output_load.c src/output/output_load.h src/output/report_load.c \
 	src/output/output_json.c \
+	src/output/output_roll.c src/output/output_roll.h \
 	src/output/output_metrics.c src/output/output_metrics.h \
 	src/output/output_metrics_servers.c src/output/output_metrics_servers.h \
 	src/output/output_text.c \
@@ -500,6 +511,7 @@ librecord_a_SOURCES = \
 	src/record/keyframe_fields_failover.c \
 	src/record/keyframe_fields_clients.c \
 	src/record/keyframe_fields_group.c \
+	src/record/keyframe_fields_roll.c \
 	src/record/keyframe_fields_stops.c \
 	src/record/keyframe_fields_load.c \
 	src/record/keyframe_fields_node.c \
@@ -541,6 +553,7 @@ libui_a_SOURCES = \
 	src/ui/ui_private.h \
 	src/ui/ui_past.c src/ui/ui_past.h \
 	src/ui/ui_replay.c src/ui/ui_replay.h \
+	src/ui/ui_roll.c src/ui/ui_roll.h \
 	src/ui/ui_screens.c \
 	src/ui/ui_aim.c \
 	src/ui/ui_sheet.c \
@@ -732,6 +745,7 @@ UNIT_TESTS = \
 	tests/unit/test_takeover \
 	tests/unit/test_rescue \
 	tests/unit/test_restart \
+	tests/unit/test_roll \
 	tests/unit/test_returned \
 	tests/unit/test_takeover_answers \
 	tests/unit/test_takeover_silence \
@@ -830,7 +844,7 @@ FUZZ_SOURCES = tests/fuzz/fuzz.c tests/fuzz/fuzz.h tests/fuzz/fuzz_base.c tests/
 	tests/fuzz/fuzz_model.h tests/fuzz/fuzz_model_check.c tests/fuzz/fuzz_model_cluster.c \
 	tests/fuzz/fuzz_model_sentinel.c tests/fuzz/fuzz_model_steps.c \
 	tests/fuzz/fuzz_parsers.c tests/fuzz/fuzz_recording.c tests/fuzz/fuzz_reply.c tests/fuzz/fuzz_socks.c \
-	tests/fuzz/fuzz_state.c tests/fuzz/fuzz_tui.c tests/fuzz/fuzz_typed.c \
+	tests/fuzz/fuzz_roll.c tests/fuzz/fuzz_state.c tests/fuzz/fuzz_tui.c tests/fuzz/fuzz_typed.c \
 	tests/fuzz/fuzz_verdicts.c
 FUZZ_CFLAGS = $(AM_CFLAGS) $(JANSSON_CFLAGS) -I$(srcdir)/tests/fuzz
 FUZZ_LIBS = libui.a libapp.a liboutput.a libconfig.a libdemo.a libviews.a libdoctor.a libtui.a librecord.a libnet.a libkept.a libredis.a libmodel.a libbase.a $(CURSES_LIBS) $(INIH_LIBS) \

@@ -130,6 +130,13 @@ const struct key_binding key_bindings[] = {
      "acknowledge what is wrong: no bell, no on-alert for an hour",
      "Acting",
      KEYS_LIVE},
+    {{0},
+     CMD_ROLL,
+     "roll",
+     NULL,
+     "restart or upgrade every node, step by step",
+     "Acting",
+     BOTH},
 
     {{KEYC_SPACE}, CMD_PLAY, "play", "play", "play or pause", "Replay", KEYS_REPLAY},
     {{'n'}, CMD_NEXT_EVENT, "next", "event", "next event", "Replay", KEYS_REPLAY},

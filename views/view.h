@@ -18,6 +18,7 @@ struct timeline;
 struct view_settings {
 	const char *label;         /* shown as a badge; or NULL */
 	bool read_only;
+	const char *restart_command; /* or NULL */
 };
 
 /* The health of the deployment that is shown, judged once for all that want it: of 500 masters that takes a

@@ -21,7 +21,9 @@
 #include "app/neighbours.h"
 #include "app/look_back.h"
 #include "app/replay.h"
+#include "app/roll_keeper.h"
 #include "app/run_moves.h"
+#include "app/run_roll.h"
 #include "app/serve.h"
 #include "base/clock.h"
 #include "base/mem.h"
@@ -268,6 +270,7 @@ static void tick_world(struct app *app)
 	app_tick(app, clock_mono_ms(), clock_wall_ms());
 	app_actions_follow(app);
 	ack_keeper_tick(app->ack_keeper);
+	app_rolls_tick(app);
 	keeper_tick(app->keeper);
 	give_back_tick(app);
 	kept_door_tick(app->kept_door);
@@ -515,6 +518,7 @@ static void app_stop(struct app *app)
 	stop_keeper(app);
 	app_alerts_free(app->alerts);
 	ack_keeper_free(app->ack_keeper);
+	app_rolls_free(app);
 	app_pump_events(app, true);
 	app_recordings_close(app);
 	report_save_stop(app->report_save);
@@ -642,6 +646,7 @@ int app_run(const struct options *o, const struct network *network, const struct
 			 : o->mode == RUN_DUMP   ? run_dump(&app)
 			 : o->mode == RUN_SWITCHOVER ? run_switchover(&app)
 			 : o->mode == RUN_DRAIN	     ? run_drain(&app)
+			 : o->mode == RUN_ROLL	     ? run_roll(&app)
 			 : o->mode == RUN_SERVE	     ? run_serve(&app)
 						     : run_screen(&app);
 	else

@@ -28,6 +28,7 @@ struct prober;
 struct recorder;
 struct replay;
 struct report_save;
+struct roll_keeper;
 struct run;
 struct ui;
 
@@ -80,6 +81,7 @@ struct app {
 	struct app_action actions[APP_ACTIONS_MAX];
 	struct app_alerts *alerts;     /* on-alert; NULL: there is none */
 	struct drain *drain;           /* the last host that was emptied, or is being; NULL none */
+	struct roll_keeper *rolls;     /* of rolling restarts, a list; NULL none */
 	struct keeper *keeper;         /* of old masters' writes; NULL: none are kept */
 	struct give_back *give_back;   /* those that somebody decides on, or that go back; NULL none */
 	struct kept_door *kept_door;   /* where --give-back and --lost-writes ask; NULL: they cannot */

@@ -9,5 +9,7 @@
 
 /* Made where it is missing, for its owner only. False with the reason in err. */
 bool state_folder(char *out, size_t size, struct buf *err);
+/* Its path, for who only reads. False: there is none. */
+bool state_folder_path(char *out, size_t size);
 
 #endif

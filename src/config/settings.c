@@ -231,6 +231,8 @@ static const struct setting_info infos[] = {
 	{ "read-only", SETTING_FLAG, AT(read_only), NULL, "yes: disable actions" },
 	{ "theme", SETTING_TEXT, AT(theme), NULL, "a theme for this deployment" },
 	{ "label", SETTING_LABEL, AT(label), NULL, "a badge at the top, such as PRODUCTION" },
+	{ "restart-command", SETTING_LABEL, AT(restart_command), NULL,
+	  "what :roll shows to restart a node, with {host}, {port}, {name} and {kind}; never run" },
 };
 #define INFO_COUNT (sizeof(infos) / sizeof(infos[0]))
 _Static_assert(INFO_COUNT <= SETTINGS_KEYS_MAX, "lines[] has a place for each key");

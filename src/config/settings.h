@@ -42,6 +42,7 @@ struct settings {
 	struct target proxy;     /* its address is unset: none */
 	bool read_only;
 	char *theme, *label;
+	char *restart_command;   /* shown by a rolling restart, never run */
 };
 
 /* Sets one by its name; line: of the file, 0 for the command line. False with the reason in err;

@@ -111,8 +111,8 @@ static void apply_alert(struct model *m, const struct action_facts *a)
 void apply_action(struct model *m, const struct observation *obs, struct node *n)
 {
 	const struct action_facts *a = obs->u.action;
-	if (strcmp(a->name, ACTION_ACK) == 0)
-		return; /* acks_note has it */
+	if (strcmp(a->name, ACTION_ACK) == 0 || strcmp(a->name, ACTION_ROLL) == 0)
+		return; /* acks_note and roll_note have them */
 	if (strcmp(a->name, ACTION_WAITED) == 0) {
 		failovers_waited(m, a, n);
 		return;

@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "model/model_private.h"
+#include "model/roll_goal.h"
 
 void deployment_release(struct model *m, struct deployment *d)
 {
@@ -15,6 +16,8 @@ void deployment_release(struct model *m, struct deployment *d)
 	free(d->groups);
 	free(d->problem_log.items);
 	cluster_free(d->cluster);
+	roll_goal_free(d->roll);
+	d->roll = NULL;
 	d->groups = NULL;
 	d->cluster = NULL;
 	d->problem_log = (struct problem_log){ 0 };
@@ -214,6 +217,10 @@ void deployment_merge(struct model *m, uint32_t a_id, uint32_t b_id)
 	if (!keep->named && drop->named) {
 		keep->named = true;
 		memcpy(keep->name, drop->name, sizeof(keep->name));
+	}
+	if (keep->roll == NULL) {
+		keep->roll = drop->roll;
+		drop->roll = NULL;
 	}
 	event_log_redirect(m->events, drop->id, keep->id);
 	failovers_redirect(m, drop->id, keep->id);

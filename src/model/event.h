@@ -118,6 +118,9 @@ enum event_origin { ORIGIN_SENTINEL, ORIGIN_OWN };
 	X(EVENT_ACK_OVER, "-acknowledged", ORIGIN_OWN, SEVERITY_NOTICE, 0, "an acknowledgement ended") \
 	X(EVENT_ALERT_FAILED, "+alert-failed", ORIGIN_OWN, SEVERITY_WARNING, 0, "on-alert could not be run, or failed") \
 	X(EVENT_ALERT_WORKS, "-alert-failed", ORIGIN_OWN, SEVERITY_NOTICE, 0, "on-alert works again") \
+	X(EVENT_ROLL, "+roll", ORIGIN_OWN, SEVERITY_NOTICE, 0, "an operator began a rolling restart (:roll)") \
+	X(EVENT_ROLL_STEP, "+roll-step", ORIGIN_OWN, SEVERITY_NOTICE, 0, "a node of a rolling restart is done or skipped, or the masters are held") \
+	X(EVENT_ROLL_OVER, "-roll", ORIGIN_OWN, SEVERITY_NOTICE, 0, "a rolling restart is done, or an operator ended it") \
 	X(EVENT_BEFORE, "+before", ORIGIN_OWN, SEVERITY_NOTICE, 0, "something that happened before redoubt started, as far as the servers report it") \
 	X(EVENT_REPLICA_MOVED, "+replica-moved", ORIGIN_OWN, SEVERITY_NOTICE, EVENT_SECONDED_MS, "a cluster's replica follows the master of another shard") \
 	X(EVENT_ADDRESS_CHANGED, "+address-changed", ORIGIN_OWN, SEVERITY_WARNING, EVENT_SECONDED_MS, "a cluster node has another address") \

@@ -40,4 +40,7 @@ void acks_note(struct model *m, const struct observation *obs);
 /* What is over, or whose time is. */
 void acks_expire(struct model *m);
 
+/* --- the goal of a rolling restart (roll_events.c) --- */
+void roll_note(struct model *m, const struct observation *obs);
+
 #endif

@@ -491,6 +491,7 @@ struct deployment {
 	size_t member_count, member_cap;
 	bool full;                    /* more were listed than are watched: MEMBERS_MAX */
 	struct cluster *cluster;      /* owned; cluster only */
+	struct roll_goal *roll;       /* of a rolling restart: model/roll_goal.h; owned, NULL: none */
 	uint32_t seed_ids[2];         /* model_seed's; looked for once after each change */
 	uint64_t seeds_change;
 	bool found_answers;           /* a member that nobody named answers; found with the seeds */

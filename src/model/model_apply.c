@@ -250,6 +250,7 @@ unsigned model_apply(struct model *m, const struct observation *obs)
 	stops_note(measured);
 	hot_shard_note(m, measured);
 	acks_note(m, obs);
+	roll_note(m, obs);
 	adopted_note(m, obs);
 	failovers_settle(m, obs);
 	nodes_free_dead(m);

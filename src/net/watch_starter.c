@@ -101,6 +101,14 @@ void watch_name_link(struct entry *e, int argc, const char *const *argv)
 	e->watch->named_ms = clock_mono_ms();
 }
 
+void watch_call_link(struct watch *w, uint32_t node_id, const char *name)
+{
+	struct entry *e = watch_find_up(w, node_id);
+
+	if (e && !e->is_named)
+		set_name(e, name);
+}
+
 void watch_drop_names(struct watch *w)
 {
 	if (w->named_ms == 0 || clock_mono_ms() - w->named_ms < NAMED_MS)

@@ -269,6 +269,7 @@ static const struct state_field fields_deployment[] = {
 	NOT_SAVED("member_ids member_count member_cap", "the nodes say whose they are"),
 	BOOL(deployment, full),
 	OPTIONAL(deployment, cluster, cluster),
+	OPTIONAL(deployment, roll, roll_goal),
 	NOT_SAVED("seed_ids seeds_change found_answers", "found again"),
 };
 RECORD_OF(deployment, deployment, NULL);

@@ -12,6 +12,7 @@
 #include "base/text.h"
 #include "record/recorder.h"
 #include "record/keyframe.h"
+#include "views/roll.h"
 
 #define FRAME_MS         33   /* at most 30 frames a second */
 #define VALUES_GATHER_MS 60   /* the replies of one poll make one frame */
@@ -52,6 +53,7 @@ static struct view_settings settings_of(const void *owner, uint32_t deployment_i
 {
 	const struct app *app = owner;
 	return (struct view_settings){ .label = app_settings(app, deployment_id)->label,
+				       .restart_command = app_settings(app, deployment_id)->restart_command,
 				       .read_only = app_is_read_only(app, deployment_id) };
 }
 
@@ -274,6 +276,8 @@ static void draw_footer(struct ui *ui, const struct view_context *c, const struc
 		return; /* which says itself what its keys are */
 	else if (ui->help)
 		footer_help_draw(p, c);
+	else if (ui->current == SCREEN_ROLL)
+		roll_footer_draw(v, c, p);
 	else
 		footer_draw(p, c, v);
 }

@@ -7,6 +7,7 @@
 #include "ui/ui_menu.h"
 #include "ui/ui_mouse.h"
 #include "ui/ui_private.h"
+#include "ui/ui_roll.h"
 #include "ui/ui_theme.h"
 
 /* --- prompts ----------------------------------------------------------------------------------- */
@@ -227,6 +228,7 @@ static void (*const program_commands[CMD_COUNT])(struct ui *, enum command) = {
 	[CMD_FAILOVER] = open_action,
 	[CMD_CKQUORUM] = open_action,
 	[CMD_ACK] = ui_ack_key,
+	[CMD_ROLL] = ui_roll_command,
 	[CMD_REDRAW] = redraw,
 	[CMD_SUSPEND] = suspend,
 	[CMD_BACK] = go_back,
@@ -338,7 +340,9 @@ static void take_key(struct ui *ui, uint32_t key)
 		help_key(ui, key);
 		return;
 	}
-	ui_command(ui, keymap_command(&ui->app->options->config.keys, key, ui->replay != NULL));
+	enum command cmd = keymap_command(&ui->app->options->config.keys, key, ui->replay != NULL);
+	if (!ui_roll_key(ui, key, cmd))
+		ui_command(ui, cmd);
 }
 
 /* Whoever leaves the screen of events has seen them. */

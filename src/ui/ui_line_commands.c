@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "ui/ui_menu.h"
 #include "ui/ui_private.h"
+#include "ui/ui_roll.h"
 #include "ui/ui_theme.h"
 
 
@@ -345,6 +346,7 @@ static const struct line_command line_commands[] = {
 	{ "disconnect", "[CLIENT]", KEYS_LIVE, ui_disconnect, NULL },
 	{ "drain", "[HOST]", KEYS_LIVE, ui_drain_open, ui_drain_complete },
 	{ "home", "[HOST]", KEYS_LIVE, ui_drain_home, ui_drain_complete },
+	{ "roll", "[to VERSION] [since TIME] [hosts] [new|off]", KEYS_ALWAYS, ui_roll_open, ui_roll_complete },
 	{ "give-back", "[NAME]", KEYS_LIVE, ui_give_back_open, ui_give_back_complete },
 	{ "at", "TIME", KEYS_ALWAYS, ui_past_at, NULL },
 	{ "speed", "N", KEYS_REPLAY, ui_replay_speed, NULL },

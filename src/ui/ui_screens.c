@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "ui/ui_private.h"
+#include "views/roll.h"
 
 const struct ui_screen ui_screens[] = {
 	{ '1', CMD_SCREEN_1, "Dashboard", "Dash", NULL, false },
@@ -19,6 +20,7 @@ const struct ui_screen ui_screens[] = {
 	{ '0', CMD_SCREEN_0, "Fleet", "Fleet", &fleet_view, false },
 	{ '\0', CMD_NONE, "Node", "Node", &node_view, true }, /* SCREEN_NODE: of the node in the context */
 	{ '\0', CMD_NONE, "Last failover", "Failover", &last_failover_view, true }, /* a pane alone */
+	{ '\0', CMD_NONE, "Rolling restart", "Roll", &roll_view, false }, /* SCREEN_ROLL */
 	{ 'L', CMD_SCREEN_LOAD, "Load", "Load", NULL, false }, /* SCREEN_LOAD, and its panes */
 	{ '\0', CMD_NONE, "Masters", "", &load_masters_view, false },
 	{ '\0', CMD_NONE, "Causes", "", &load_causes_view, false },

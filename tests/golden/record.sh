@@ -534,6 +534,31 @@ slow() {
 	pass "slow: $(stat -c %s "$OUT/slow.rec") bytes"
 }
 
+# A rolling restart: both replicas are restarted, the first one loses a setting, and the master's move is next.
+roll() {
+	small_set
+	cli "$A" config set maxmemory 12gb >/dev/null
+	screen_redoubt 120x36 --record "$WORK/roll.rec" "127.0.0.1:${S[0]}"
+	wait_screen 'clients can write' || bail "all is well at first"
+	type_line roll
+	local port
+	for _ in 1 2; do
+		wait_screen 'now +restart [0-9]+' 60 || bail "a replica is next"
+		let_pass 3
+		port=$(screen_text | sed -n 's/.*now  *restart \([0-9]*\).*/\1/p')
+		kill_node "$port"
+		let_pass 3
+		restart_node "$port"
+		wait_screen "$port .*back after" 60 || bail "it is back"
+	done
+	let_pass 4
+	screen_keys q
+	wait_for 30 "redoubt ends" screen_ended
+	install -m 644 "$WORK/roll.rec" "$OUT/roll.rec"
+	pass "roll: $(stat -c %s "$OUT/roll.rec") bytes"
+	end_set
+}
+
 has_link() {
 	[ "$(info_field "$1" replication master_link_status)" = up ]
 }
@@ -552,12 +577,12 @@ is_covered() {
 
 if [ $# -eq 0 ]; then
 	set -- sentinel-crash sentinel-manual sentinel-lag sentinel-split cluster-crash plain-chain fleet refused \
-		valkey-crash valkey-cluster drills after shard kept
+		valkey-crash valkey-cluster drills after shard kept roll
 fi
 for name; do
 	case $name in
 	sentinel-crash | sentinel-manual | sentinel-lag | sentinel-split | cluster-crash | plain-chain | fleet | refused | \
-		valkey-crash | valkey-cluster | drills | after | shard | migration | heat | open-slot | kept | slow)
+		valkey-crash | valkey-cluster | drills | after | shard | migration | heat | open-slot | kept | slow | roll)
 		"${name//-/_}"
 		;;
 	*) bail "there is no recording $name" ;;

@@ -1,4 +1,4 @@
-"""judge.py FOLDER FROM UNTIL MASTER DATA: judges what applications noticed of a planned move between two times, in ms.
+"""judge.py FOLDER FROM UNTIL MASTER DATA [MOVES]: judges what applications noticed of one or more planned moves between two times, in ms.
 
 Prints a line with the longest wait of each writer and sender, and a line for each error and whatever must not happen. FOLDER
 has the output of each application (see clients.py) in a file whose name says what it does:
@@ -56,6 +56,7 @@ def master_had(task, data):
 
 def main():
     folder, begin, end, port, data = pathlib.Path(sys.argv[1]), int(sys.argv[2]), int(sys.argv[3]), int(sys.argv[4]), sys.argv[5]
+    moves = int(sys.argv[6]) if len(sys.argv) > 6 else 1
     master = redis.Redis(port=port, password=os.environ["PASSWORD"])
     all_of_them = {file.name: Application(file, begin, end) for file in sorted(folder.glob("*.*"))}
     waits, wrong, noted = [], [], []
@@ -73,7 +74,7 @@ def main():
             dropped = [number for number in undone if master_had(number, pathlib.Path(data))][:worker.closed()]
             if len(undone) > len(dropped):
                 wrong.append(f"{file}: {len(undone)} of {len(accepted)} tasks are undone, {len(dropped)} of them by Celery")
-        if one.closed() > 1:
+        if one.closed() > moves:
             wrong.append(f"{file}: {one.closed()} closed connections")
         for error in dict.fromkeys(one.errors):
             (noted if CLOSED.search(error) else wrong).append(f"{file}: {one.errors.count(error)} times {error[:300]}")

@@ -1,0 +1,106 @@
+#include "config.h"
+
+#include "app/run_roll.h"
+
+#include <errno.h>
+#include <stdio.h>
+
+#include "app/app.h"
+#include "app/replay.h"
+#include "app/roll_file.h"
+#include "app/roll_keeper.h"
+#include "base/clock.h"
+#include "output/output_roll.h"
+
+#define STATUS_UNKNOWN 3
+
+static struct roll_goal *kept_goal(const struct app *app, const struct deployment *d)
+{
+	struct buf text = BUF_INIT;
+	struct roll_goal *g = NULL;
+
+	if (roll_file_read(app->model, d, clock_wall_ms(), &text))
+		g = roll_goal_parse(buf_str(&text));
+	buf_free(&text);
+	return g;
+}
+
+/* Appends the deployment's plan, and returns its status. */
+static int add_plan(const struct app *app, const struct deployment *d, const struct roll_wish *wish,
+		    struct buf *out)
+{
+	const char *command = app_settings(app, d->id)->restart_command;
+	struct roll_goal wished, *kept = kept_goal(app, d);
+	struct roll_plan *p;
+	int status;
+
+	roll_goal_make(app->model, d, wish->to, wish->since_wall_ms, clock_wall_ms(), &wished);
+	wished.by_hosts = wish->by_hosts;
+	p = roll_plan_new(app->model, d, roll_wish_fits(wish, &wished, kept) ? kept : &wished,
+			  model_now_ms(app->model));
+	if (app->options->format == FORMAT_JSON)
+		output_roll_json(p, command, out);
+	else
+		output_roll_text(p, command, clock_wall_ms(), out);
+	status = output_roll_status(p);
+	roll_plan_free(p);
+	roll_goal_free(kept);
+	return status;
+}
+
+/* A step that is not safe weighs more than one that is not known. */
+static int worse(int a, int b)
+{
+	return a == 2 || b == 2 ? 2 : a > b ? a : b;
+}
+
+static int add_plans(const struct app *app, const struct roll_wish *wish, struct buf *out)
+{
+	const struct deployment *d;
+	size_t cursor = 0;
+	int status = 0;
+
+	while ((d = model_next_deployment(app->model, &cursor))) {
+		if (out->len > 0 && app->options->format != FORMAT_JSON)
+			buf_addch(out, '\n');
+		status = worse(status, add_plan(app, d, wish, out));
+	}
+	return out->len > 0 ? status : STATUS_UNKNOWN;
+}
+
+static bool read_wish(const struct options *o, struct roll_wish *wish)
+{
+	struct buf err = BUF_INIT;
+	struct version version;
+
+	*wish = (struct roll_wish){.to = o->to, .by_hosts = o->roll_hosts};
+	if (o->to && !version_parse(o->to, &version)) {
+		fprintf(stderr,
+			"redoubt: --to: must be a version such as 8.0.6 or \"valkey 9.1\"\n");
+		return false;
+	}
+	if (!o->since || replay_parse_past(o->since, clock_wall_ms(), &wish->since_wall_ms, &err))
+		return true;
+	fprintf(stderr, "redoubt: --since: %s\n", buf_str(&err));
+	buf_free(&err);
+	return false;
+}
+
+int run_roll(struct app *app)
+{
+	struct buf out = BUF_INIT;
+	struct roll_wish wish;
+	int status;
+
+	if (!read_wish(app->options, &wish))
+		return EXIT_USAGE;
+	watch_want_settings(app->watch, 0);
+	app_settle(app);
+	if (app->signal_number != 0)
+		return 128 + app->signal_number;
+	status = add_plans(app, &wish, &out);
+	if (fputs(buf_str(&out), stdout) == EOF || fflush(stdout) != 0)
+		status = output_failed("the plan", errno);
+	buf_free(&out);
+	return status;
+}

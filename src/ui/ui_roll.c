@@ -1,0 +1,274 @@
+#include "config.h"
+
+#include "ui/ui_roll.h"
+
+#include <string.h>
+
+#include "app/replay.h"
+#include "app/roll_keeper.h"
+#include "base/text.h"
+#include "model/roll.h"
+#include "ui/ui_private.h"
+#include "views/roll.h"
+
+/* --- :roll ---------------------------------------------------------------------------------------- */
+
+enum word { WORD_TO, WORD_SINCE, WORD_HOSTS, WORD_NEW, WORD_OFF, WORDS };
+static const char *const words[WORDS] = {"to", "since", "hosts", "new", "off"};
+
+struct typed {
+	bool has[WORDS];
+	char values[WORD_SINCE + 1][PROMPT_BYTES]; /* may have blanks: "valkey 9.1" */
+};
+
+static enum word word_at(const char *at, size_t len)
+{
+	enum word w = 0;
+
+	while (w < WORDS && (strlen(words[w]) != len || strncmp(words[w], at, len) != 0))
+		w++;
+	return w;
+}
+
+static bool split(const char *at, struct typed *out)
+{
+	char *value = NULL;
+
+	for (size_t len; *(at += strspn(at, " ")) != '\0'; at += len) {
+		enum word w = word_at(at, len = strcspn(at, " "));
+		size_t used = value ? strlen(value) : 0;
+
+		if (w < WORDS ? out->has[w] : !value)
+			return false;
+		if (w == WORDS) {
+			text_format(value + used, PROMPT_BYTES - used, "%s%.*s", used ? " " : "",
+				    (int)len, at);
+			continue;
+		}
+		out->has[w] = true;
+		value = w <= WORD_SINCE ? out->values[w] : NULL;
+	}
+	return true;
+}
+
+static bool read_wish(const struct typed *t, int64_t wall_ms, struct roll_wish *out,
+		      struct buf *err)
+{
+	*out = (struct roll_wish){.to = t->has[WORD_TO] ? t->values[WORD_TO] : NULL,
+				  .by_hosts = t->has[WORD_HOSTS],
+				  .is_new = t->has[WORD_NEW]};
+	return !t->has[WORD_SINCE] ||
+	       replay_parse_past(t->values[WORD_SINCE], wall_ms, &out->since_wall_ms, err);
+}
+
+/* A recording shows the plan that it has, else the one that could have been begun at its start. */
+static bool suppose(struct ui *ui, struct roll_wish *wish, struct buf *err)
+{
+	const struct app *shown = ui_shown_app(ui);
+	const struct player *player = shown->replay->player;
+	const struct deployment *d = model_deployment(shown->model, ui->deployment_id);
+	struct roll_goal goal = {0};
+
+	if (!roll_wish_goal(shown->model, d, wish, player_wall_ms(player, player_begin_ms(player)),
+			    &goal, err))
+		return false;
+	roll_view_suppose(ui->views[SCREEN_ROLL], d->id,
+			  roll_wish_fits(wish, &goal, d->roll) ? NULL : &goal);
+	return true;
+}
+
+static bool begin(struct ui *ui, const struct roll_wish *wish, struct buf *err)
+{
+	if (!app_roll_begin(ui->app, ui->deployment_id, wish, err))
+		return false;
+	roll_view_suppose(ui->views[SCREEN_ROLL], 0, NULL);
+	if (ui->frozen)
+		ui_unfreeze(ui);
+	return true;
+}
+
+static bool end(struct ui *ui, struct buf *err)
+{
+	if (ui_shown_app(ui)->replay)
+		buf_addstr(err, "not available in a replay");
+	else if (!app_roll_end(ui->app, ui->deployment_id))
+		buf_addstr(err, "there is no plan");
+	else
+		app_notice(ui->app, HEALTH_OK, "the plan is ended");
+	if (err->len == 0 && ui->current == SCREEN_ROLL)
+		ui_go_to(ui, SCREEN_DASHBOARD);
+	return err->len == 0;
+}
+
+bool ui_roll_open(struct ui *ui, const char *argument, struct buf *err)
+{
+	const struct app *shown = ui_shown_app(ui);
+	struct typed typed = {0};
+	struct roll_wish wish;
+	size_t index, count;
+
+	ui_shown_deployment(ui, &index, &count);
+	if (strcmp(argument, words[WORD_OFF]) == 0)
+		return end(ui, err);
+	if (!split(argument, &typed) || typed.has[WORD_OFF]) {
+		buf_addstr(err, "takes to VERSION, since TIME, hosts and new; or off");
+		return false;
+	}
+	if (!read_wish(&typed, app_wall_ms(shown), &wish, err) ||
+	    !(shown->replay ? suppose(ui, &wish, err) : begin(ui, &wish, err)))
+		return false;
+	ui_go_to(ui, SCREEN_ROLL);
+	return true;
+}
+
+void ui_roll_complete(struct ui *ui, const char *typed, struct line_candidates *out)
+{
+	const char *blank = strrchr(typed, ' '), *word = blank ? blank + 1 : typed;
+
+	(void)ui;
+	out->start += (size_t)(word - typed);
+	for (size_t i = 0; i < WORDS; i++)
+		line_candidates_add(out, words[i], word, strlen(word));
+}
+
+void ui_roll_command(struct ui *ui, enum command cmd)
+{
+	struct buf err = BUF_INIT;
+
+	(void)cmd;
+	if (!ui_roll_open(ui, "", &err))
+		app_notice(ui->app, HEALTH_UNKNOWN, "roll: %s", buf_str(&err));
+	buf_free(&err);
+}
+
+/* --- keys ----------------------------------------------------------------------------------------- */
+
+static struct action_context context_of(const struct node *n)
+{
+	return (struct action_context){
+	    .deployment_id = n->deployment_id, .group_id = n->group_id, .node_id = n->id};
+}
+
+/* The sheet opens in the form that loses no write, or not at all. */
+static void open_move(struct ui *ui, const struct action_context *on)
+{
+	ui_open_sheet(ui, &action_failover, on, false);
+	if (!ui->sheet || ui->sheet->stage != ACTION_NONE || !ui->sheet->loses_writes)
+		return;
+	app_notice(ui->app, HEALTH_WARNING, "no move without lost writes is possible%s%s",
+		   ui->sheet->instead[0] ? ": " : "", ui->sheet->instead);
+	ui_leave_sheet(ui);
+}
+
+/* The plan is made anew: the frame may be a second old. */
+static void take_next_step(struct ui *ui, const struct deployment *d)
+{
+	struct roll_plan *p = roll_plan_new(ui->app->model, d, d->roll, app_now_ms(ui->app));
+	enum roll_stance stance = p->stance;
+	enum roll_action action = p->next.action;
+	struct action_context on = {0};
+	struct buf err = BUF_INIT;
+
+	if (stance == ROLL_GO)
+		on = context_of(action == ROLL_MOVE ? p->next.to : p->next.node);
+	roll_plan_free(p);
+	ui->passed_over_id = 0;
+	if (stance == ROLL_ALL_DONE)
+		end(ui, &err);
+	else if (stance != ROLL_GO)
+		app_notice(ui->app, HEALTH_UNKNOWN, "there is no next step now");
+	else if (action == ROLL_MOVE)
+		open_move(ui, &on);
+	else if (action == ROLL_WRITE)
+		ui_open_sheet(ui, &action_rewrite, &on, false);
+	else
+		app_notice(ui->app, HEALTH_UNKNOWN,
+			   "redoubt restarts nothing: type the command yourself");
+	buf_free(&err);
+}
+
+static void skip(struct ui *ui)
+{
+	struct view *v = ui->views[SCREEN_ROLL];
+	struct buf lines = BUF_INIT;
+	char key[ROLL_KEY_BYTES];
+	bool is_skipped;
+
+	for (const char *at = roll_view_selected(v, &is_skipped); *at != '\0';
+	     at += strlen(key) + 1) {
+		text_format(key, sizeof(key), "%.*s", (int)strcspn(at, " "), at);
+		roll_line_skip(key, !is_skipped, &lines);
+	}
+	if (lines.len == 0)
+		app_notice(ui->app, HEALTH_UNKNOWN, "select a step first");
+	app_roll_change(ui->app, ui->deployment_id, buf_str(&lines));
+	list_forget(&v->list);
+	buf_free(&lines);
+}
+
+static void hold_masters(struct ui *ui, const struct deployment *d)
+{
+	struct buf line = BUF_INIT;
+
+	roll_line_hold(!d->roll->holds_masters, &line);
+	app_roll_change(ui->app, d->id, buf_str(&line));
+	buf_free(&line);
+}
+
+/* The selection is that of the last frame: the operator means the row that was drawn. */
+static void write_settings(struct ui *ui)
+{
+	const struct view *v = ui->views[SCREEN_ROLL];
+	struct selection s = {0};
+	struct action_context on;
+	const struct node *n;
+
+	v->ops->selection(v, &s);
+	n = model_node(ui->app->model, s.node_id);
+	if (!n || n->is_sentinel) {
+		app_notice(ui->app, HEALTH_UNKNOWN, "%s",
+			   n ? "a Sentinel writes its file by itself" : "select a node first");
+		return;
+	}
+	on = context_of(n);
+	ui_open_sheet(ui, &action_rewrite, &on, false);
+}
+
+static void say_how_to_return(struct ui *ui, const struct deployment *d)
+{
+	if (d->roll->over_wall_ms == 0)
+		app_notice(ui->app, HEALTH_OK,
+			   "the plan stays%s: :roll shows it, :roll off ends it",
+			   app_roll_is_kept(ui->app, d->id) ? ", also after a restart of redoubt"
+							    : " until redoubt ends");
+}
+
+bool ui_roll_key(struct ui *ui, uint32_t key, enum command cmd)
+{
+	const struct deployment *d = model_deployment(ui->app->model, ui->deployment_id);
+	bool is_letter = key == 's' || key == 'm' || key == 'w';
+	struct view_context c;
+
+	if (ui->current != SCREEN_ROLL || ui_shown_app(ui)->replay || !d || !d->roll)
+		return false;
+	if (cmd == CMD_BACK)
+		say_how_to_return(ui, d);
+	if (!is_letter && cmd != CMD_ENTER)
+		return false;
+	c = ui_context(ui);
+	if (ui->views[SCREEN_ROLL]->list.count == 0)
+		ui_refresh_view(ui, ui->views[SCREEN_ROLL], &c);
+	ui_drop_rows_of_another(ui, ui->views[SCREEN_ROLL], &c);
+	if (ui->frozen)
+		app_notice(ui->app, HEALTH_UNKNOWN, "the screen is frozen: unfreeze it first");
+	else if (key == 's')
+		skip(ui);
+	else if (key == 'm')
+		hold_masters(ui, d);
+	else if (key == 'w')
+		write_settings(ui);
+	else
+		take_next_step(ui, d);
+	ui_all_stale(ui);
+	return true;
+}
