@@ -189,6 +189,15 @@ static void add_role(const struct speech *s, const struct found *f, bool many, c
 		text_format(out + len, size - len, ")");
 }
 
+/* A client without a time-out waits at a master that hangs, also after its failover. */
+static bool is_replaced_master(const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+
+	return g && !n->is_sentinel && n->info.role == ROLE_MASTER &&
+	       model_node_resolve(m, g->master_id) != n->id;
+}
+
 bool start_words(const struct speech *s, const struct deployment *d, struct start_who who,
 		 char *out, size_t size)
 {
@@ -201,6 +210,10 @@ bool start_words(const struct speech *s, const struct deployment *d, struct star
 	if (f.count == 0) {
 		if (hung.count == 0)
 			return false;
+		if (hung.count == 1 && is_replaced_master(s->m, hung.first)) {
+			text_format(out, size, "look at %s: clients may hang on it", hung.names[0]);
+			return true;
+		}
 		text_format(out, size, "look at the host%s of ", hung.count > 1 ? "s" : "");
 		add_two_names(&hung, " and ", out, size);
 		return true;

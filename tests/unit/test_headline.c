@@ -136,6 +136,26 @@ static void the_new_master_is_alone(void **state)
 	world_end(&w);
 }
 
+static void clients_may_hang_on_the_replaced_master(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	tick(&w, 5000);
+	link_state(&w, id_at(&w, 21001), LINK_SILENT, "no reply within 2 s");
+	tick(&w, 5000);
+	for (int port = 26001; port <= 26003; port++) {
+		message(&w, port, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21002");
+		masters(&w, port, 21002, 1, 0);
+		replicas(&w, port, 21001, SFLAG_S_DOWN, 21003, 0);
+	}
+	info_master(&w, 21002, 5100, "");
+	tick(&w, 1000);
+	assert_has(said(&w, true), "RECOVERED | ");
+	assert_has(said(&w, true), "| look at 21001: clients may hang on it");
+	world_end(&w);
+}
+
 /* It cannot take over from itself. */
 static void the_new_master_dies_as_well(void **state)
 {
@@ -741,6 +761,7 @@ int main(void)
 	    cmocka_unit_test(the_sentinels_take_over),
 	    cmocka_unit_test(the_new_master_waits),
 	    cmocka_unit_test(the_new_master_is_alone),
+	    cmocka_unit_test(clients_may_hang_on_the_replaced_master),
 	    cmocka_unit_test(no_replica_is_left),
 	    cmocka_unit_test(the_new_master_dies_as_well),
 	    cmocka_unit_test(the_old_master_comes_back),
