@@ -287,7 +287,8 @@ PROBLEM(REDIRECTS_NOWHERE, .name = "redirects-nowhere", .is_logged = true,
 	.words =
 	    "clients are redirected to \"?\": {node}[ and {others} more] {prefers|prefer} host "
 	    "names, and {has|have} none[; {todo}]",
-	.todo = "set cluster-announce-hostname, or cluster-preferred-endpoint-type ip")
+	.todo = "set cluster-announce-hostname, or cluster-preferred-endpoint-type ip; restart "
+		"clients that still fail")
 PROBLEM(SLOT_HALF_OPEN, .name = "slot-half-open", .health = HEALTH_WARNING,
 	.words = "{half-open slot}[; to close it: {todo}]", .brief = "slot {count} is half-open",
 	.todo = "{its remedy}")

@@ -4,6 +4,7 @@ import time
 
 from demo import HOST, NAME, SECRETS
 from mending import WATCHED, free_disk
+from writers import FELT
 
 RULES = []
 PORTS = r"((?:\d{4,5}(?:, | or | and )?)+)"
@@ -177,6 +178,12 @@ def make_room(h, match):
 @rule(r"(?:send|point) .*?(?:to|at) (?:(\d{4,5})|the master)")
 def send_clients(h, match):
     h.stage.pinned = int(match[1]) if match[1] else h.demo.masters()[h.stage.tag]
+
+
+@rule(r"restart clients that still fail")
+def restart_clients(h, _):
+    time.sleep(1)
+    (FELT / f"restart-{h.demo.kind}").touch()
 
 
 @rule(r"correct the password|give it the password")

@@ -99,6 +99,12 @@ def cluster_writer(tag, name="redis-py"):
     return write
 
 
+def is_asked_to_restart(names, begun):
+    """Return whether the operator has followed the advice to restart failing clients, and this one fails."""
+    asked = FELT / f"restart-{names[0].partition('.')[0]}"
+    return asked.exists() and asked.stat().st_mtime * 1000 > max(begun, now_ms() - 3000) and now_ms() - min(map(last_success, names)) > 1000
+
+
 def supervise(names, command):
     """Keep a program running that writes to the files of these names."""
     while True:
@@ -107,7 +113,9 @@ def supervise(names, command):
             say(name, "started")
         with subprocess.Popen(["setpriv", "--pdeathsig", "KILL", *command], cwd=pathlib.Path(__file__).parent) as child:
             while child.poll() is None and now_ms() - max(begun, min(map(last_success, names))) < STANDSTILL_MS:
-                time.sleep(2)
+                time.sleep(0.5)
+                if is_asked_to_restart(names, begun):
+                    break
                 if any(now_ms() - last_success(re.sub(r"\..*\.", ".redis-py.", name)) > 2000 for name in names):
                     begun = now_ms()  # it is not the program's fault
             why = "stood still" if child.poll() is None else "ended"
