@@ -18,6 +18,7 @@ static const enum problem_kind kinds[] = {
     [DENIED_REPLICAS] = PROBLEM_REPLICAS_FEW,
     [DENIED_PAUSE] = PROBLEM_PAUSED,
     [DENIED_FULL] = PROBLEM_FULL,
+    [DENIED_CERTIFICATE] = PROBLEM_NONE,
 };
 
 static enum problem_kind kind_of(const struct node *n, enum denial why)

@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
+#include "model/certificate.h"
 #include "model/clients.h"
 #include "model/health_private.h"
 #include "model/sentinels.h"
@@ -256,6 +257,16 @@ static bool no_room(const struct node *n, struct service *s)
 	return true;
 }
 
+/* Connections that exist are served; new ones fail in the handshake. */
+static bool certificate_expired(const struct node *n, struct service *s)
+{
+	if (!certificate_has_expired(n))
+		return false;
+	refuse(s, DENIED_CERTIFICATE);
+	REASON(s, "no new clients: a certificate has expired");
+	return true;
+}
+
 /* It told us so when we came. */
 static bool full_for_us(const struct node *n, struct service *s)
 {
@@ -291,7 +302,7 @@ static void judge_silent(const struct model *m, const struct group *g, const str
 		REASON(s, "the master refuses our password");
 		return;
 	}
-	if (!full_for_us(n, s) &&
+	if (!full_for_us(n, s) && !certificate_expired(n, s) &&
 	    (n->said_down || (n->link.lost_ms != 0 && health_others_lost(m, n)))) {
 		refuse(s, DENIED_DOWN);
 		REASON(s, "the master is down");
@@ -357,7 +368,7 @@ static void judge_writes(const struct model *m, const struct group *g, struct se
 		return;
 	}
 	if (!out_of_memory(n, s) && !cannot_save(n, s) && !too_few_replicas(n, s) &&
-	    !writes_paused(n, g->view_count > 0, s))
+	    !writes_paused(n, g->view_count > 0, s) && !certificate_expired(n, s))
 		no_room(n, s);
 	if (s->state == SERVICE_REFUSED && has_no_slots(m, n))
 		*s = (struct service){.state = SERVICE_OK, .refused_per_s = s->refused_per_s};
@@ -402,7 +413,7 @@ void reads_of(const struct model *m, const struct group *g, int64_t now_ms, stru
 	if (!judge_both(m, g, n, out)) {
 		if (cluster_down(n, out))
 			judge_reads_when_down(n, out);
-		else
+		else if (!certificate_expired(n, out))
 			no_room(n, out);
 	}
 	if (out->state == SERVICE_REFUSED)

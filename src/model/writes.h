@@ -19,7 +19,8 @@
 	X(DENIED_REPLICAS, "NOREPLICAS")                                                           \
 	X(DENIED_STALE, "MASTERDOWN")                                                              \
 	X(DENIED_PAUSE, "")                                                                        \
-	X(DENIED_FULL, "ERR")
+	X(DENIED_FULL, "ERR")                                                                      \
+	X(DENIED_CERTIFICATE, "")
 
 enum denial {
 #define X(id, error) id,

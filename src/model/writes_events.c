@@ -9,7 +9,7 @@
 static bool has_own_event(enum denial why)
 {
 	return why != DENIED_NO_MASTER && why != DENIED_DOWN && why != DENIED_REPLICA &&
-	       why != DENIED_CLUSTER;
+	       why != DENIED_CLUSTER && why != DENIED_CERTIFICATE;
 }
 
 static void say_refused(struct model *m, struct group *g, const struct service *s)

@@ -65,6 +65,11 @@ screen_redoubt 150x30 "${TLS[@]}" --record "$WORK/run.rec" "$ONE" "127.0.0.1:$B_
 check "line 2 says that it has expired" wait_screen "EXPIRED .*takes no new clients: its certificate expired" 60
 wait_check 60 "--once, which cannot connect, says so too" \
 	json_has '.health == "critical" and (.headline | test("certificate expired")) and .nodes[0].certificate_left_seconds <= 0'
+is_no_writes() {
+	timeout 60 "$REDOUBT" --replay "$WORK/run.rec" --once --format json |
+		jq -e '.deployments[0].writes | .ok == false and (.reason | test("certificate"))'
+}
+wait_check 60 "and so does the field writes" is_no_writes
 wait_check 60 "but not with --insecure" json_has '.health == "ok"' --insecure
 # On a slow machine the first connections came too late.
 is_connected() { cli "$1" client list | grep -q 'cmd=info'; }
