@@ -48,6 +48,7 @@ int main(int argc, char **argv)
 				     .data = on_data,
 				     .ended = on_end,
 				     .owner = loop};
+	struct tail *tail;
 
 	if (argc != 4) {
 		fprintf(stderr, "usage: tail PORT REPLID OFFSET\n");
@@ -58,7 +59,10 @@ int main(int argc, char **argv)
 	config.node_id = add_node((struct model *)config.model, strtoll(argv[1], NULL, 10));
 	snprintf(config.replid, sizeof(config.replid), "%s", argv[2]);
 	config.offset = strtoll(argv[3], NULL, 10);
-	tail_new(&config);
+	tail = tail_new(&config);
 	ev_run(loop, 0);
+	tail_free(tail);
+	model_free((struct model *)config.model);
+	credentials_free(credentials);
 	return 0;
 }
