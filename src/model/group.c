@@ -268,13 +268,10 @@ static unsigned first_slot(const struct model *m, const struct group *g)
 static bool *slot_owners(const struct model *m, const struct deployment *d)
 {
 	bool *owns = mem_alloc((d->member_count + 1) * sizeof(*owns));
-	uint32_t last = 0;
 	for (unsigned slot = 0; d->cluster != NULL && slot < SLOT_COUNT; slot++) {
-		uint32_t owner = slot_owner(d, slot);
-		if (owner == last)
+		if (slot > 0 && d->cluster->owner[slot] == d->cluster->owner[slot - 1])
 			continue;
-		last = owner;
-		owner = model_node_resolve(m, owner);
+		uint32_t owner = model_node_resolve(m, slot_owner(d, slot));
 		size_t at = deployment_member_place(d, owner);
 		if (at < d->member_count && d->member_ids[at] == owner)
 			owns[at] = true;

@@ -49,8 +49,10 @@ static bool get_enum_schema(struct state_reader *r, struct wire_enum *e)
 		if (!get_name(r, name))
 			return false;
 		for (size_t k = 0; e->local != NULL && k < e->local->count; k++)
-			if (strcmp(e->local->values[k], name) == 0)
-				e->values[i] = (unsigned char)k;
+			if (strcmp(e->local->values[(i + k) % e->local->count], name) == 0) {
+				e->values[i] = (unsigned char)((i + k) % e->local->count);
+				break;
+			}
 	}
 	return true;
 }
@@ -63,16 +65,20 @@ static bool is_mapped(const struct wire_record *record, const struct state_field
 	return false;
 }
 
-static const struct state_field *field_named(const struct state_record *record, const char *name)
+/* Begins at `next`, the place behind the furthest field so far: a file mostly has the order of our
+ * tables. */
+static const struct state_field *field_named(const struct state_record *record, const char *name,
+					     size_t next)
 {
-	for (size_t i = 0; record != NULL && i < record->field_count; i++)
-		if (record->fields[i].type != STATE_NOT_SAVED &&
-		    strcmp(record->fields[i].name, name) == 0)
-			return &record->fields[i];
+	for (size_t i = 0; record != NULL && i < record->field_count; i++) {
+		const struct state_field *f = &record->fields[(next + i) % record->field_count];
+		if (f->type != STATE_NOT_SAVED && strcmp(f->name, name) == 0)
+			return f;
+	}
 	return NULL;
 }
 
-static bool get_field_schema(struct state_reader *r, struct wire_record *record)
+static bool get_field_schema(struct state_reader *r, struct wire_record *record, size_t *next)
 {
 	char name[NAMES_BYTES];
 	uint64_t kind, target = 0;
@@ -86,8 +92,10 @@ static bool get_field_schema(struct state_reader *r, struct wire_record *record)
 		return state_cut_short(r);
 	if (target >= (kind == 'e' ? r->enum_count : STATE_RECORDS_MAX))
 		return state_refuse(r, "its field %s leads nowhere", name);
-	const struct state_field *local = field_named(record->local, name);
-	if (local != NULL && is_mapped(record, local))
+	const struct state_field *local = field_named(record->local, name, *next);
+	if (local != NULL && local >= &record->local->fields[*next])
+		*next = (size_t)(local - record->local->fields) + 1;
+	else if (local != NULL && is_mapped(record, local))
 		return state_refuse(r, "its field %s is there twice", name);
 	/* Another meaning under the same name: as good as unknown. */
 	if (local != NULL && state_kind(local) != (char)kind)
@@ -100,13 +108,13 @@ static bool get_field_schema(struct state_reader *r, struct wire_record *record)
 static bool get_record_schema(struct state_reader *r, struct wire_record *record)
 {
 	char name[NAMES_BYTES];
-	size_t count;
+	size_t count, next = 0;
 	if (!get_name(r, name) || !state_get_count(r, FIELDS_MAX, &count))
 		return false;
 	record->local = record_named(name);
 	record->fields = mem_alloc((count + 1) * sizeof(*record->fields));
 	while (count-- > 0)
-		if (!get_field_schema(r, record))
+		if (!get_field_schema(r, record, &next))
 			return false;
 	return true;
 }
