@@ -448,11 +448,19 @@ static inline size_t events_of(const struct world *w, enum event_kind kind)
 	return count_events(w, kind, NULL);
 }
 
-static inline void assert_has(const char *text, const char *part)
+/* Ends with the part and the caller's line. The text goes round cmocka, which would cut it. */
+static inline void assert_part(const char *text, const char *part, bool wanted, const char *file,
+			       int line)
 {
-	if (strstr(text, part) == NULL)
-		fail_msg("\"%s\" lacks \"%s\"", text, part);
+	if ((strstr(text, part) != NULL) == wanted)
+		return;
+	fprintf(stderr, "%s\n", text);
+	print_error("ERROR: \"%s\" is %s the text above\n", part, wanted ? "not in" : "in");
+	_fail(file, line);
 }
+
+#define assert_has(text, part)   assert_part(text, part, true, __FILE__, __LINE__)
+#define assert_lacks(text, part) assert_part(text, part, false, __FILE__, __LINE__)
 
 /* Right before the end of our own failover of mymaster. */
 static inline void writes_waited(struct world *w, int port, const char *ms)

@@ -74,12 +74,6 @@ static const char *line_of(const char *frame, int n)
 	return line;
 }
 
-static void assert_lacks(const char *text, const char *part)
-{
-	if (strstr(text, part) != NULL)
-		fail_msg("\"%s\" in \"%s\"", part, text);
-}
-
 /* The ports stand in this order, one a line, from the line `from` on. */
 static void assert_order(const char *frame, int from, const int *ports, int count)
 {

@@ -468,12 +468,6 @@ static inline const char *line_with(const char *text, const char *word)
 	return line;
 }
 
-static inline void assert_lacks(const char *text, const char *word)
-{
-	if (strstr(text, word))
-		fail_msg("\"%s\" in:\n%s", word, text);
-}
-
 static const int sizes[][2] = {{22, 80}, {24, 80}, {60, 200}, {10, 40}, {5, 20}, {2, 7}, {1, 1}};
 
 #define SIZES (sizeof(sizes) / sizeof(sizes[0]))
