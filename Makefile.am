@@ -595,7 +595,12 @@ EXTRA_DIST = LICENSE NEWS README.md run scripts tests .clang-format .clang-forma
 
 # --- tests -------------------------------------------------------------------------------------
 check_PROGRAMS =
-TESTS = scripts/check-dist scripts/check-layers scripts/check-port scripts/check-words
+SOURCE_CHECKS = scripts/check-dist scripts/check-layers scripts/check-port scripts/check-words
+TESTS = $(SOURCE_CHECKS)
+# `./check quick` leaves these out: each computes or waits for several seconds.
+SLOW_TESTS = tests/unit/test_alerts tests/unit/test_keyframe tests/unit/test_large tests/unit/test_link \
+	tests/unit/test_menu_view tests/unit/test_outputs_agree tests/unit/test_probe tests/unit/test_recording_damage \
+	tests/unit/test_recording_file tests/unit/test_tls tests/unit/test_tls_link tests/unit/test_watch
 AM_TESTS_ENVIRONMENT = REDOUBT_SRCDIR='$(abs_srcdir)'; export REDOUBT_SRCDIR;
 
 # --- unit tests --------------------------------------------------------------------------------

@@ -30,7 +30,7 @@ build() {
 		echo "skipped: no clang with libFuzzer here"
 		return 77
 	fi
-	[ -f Makefile ] || "$src/configure" -q CC=clang CFLAGS="$flags" || return
+	[ -f Makefile ] || "$src/configure" -q CC=clang CFLAGS="$flags" --enable-werror || return
 	make -s -j "$jobs" tests/fuzz/fuzzer
 }
 

@@ -115,6 +115,8 @@ exec {SILENCE}<> <(:)
 # have stood still since the one before. What takes long is looked at less often: each look costs a process or more.
 wait_for() {
 	local text=$2 begun_ms=$((${EPOCHREALTIME/[^0-9]/} / 1000)) limit_ms=$(($1 * 1000)) waited_ms pause=0.1 over=
+	# Nobody would see a report of leaks here, and the search is half of a short run.
+	local -x ASAN_OPTIONS=${ASAN_OPTIONS:-}:detect_leaks=0
 	shift 2
 	until "$@" >/dev/null 2>&1; do
 		if [ "$over" ]; then
