@@ -51,7 +51,14 @@ static int rank_of(const struct problem *p)
 
 bool problem_leads(const struct problem *p, const struct problem *other)
 {
-	return p->health != other->health ? p->health > other->health : rank_of(p) < rank_of(other);
+	bool hurts = rows[p->kind].hurts;
+
+	if (p->health != other->health)
+		return p->health > other->health;
+	/* Any other warning would go on with "clients can write". */
+	if (p->health == HEALTH_WARNING && hurts != rows[other->kind].hurts)
+		return hurts;
+	return rank_of(p) < rank_of(other);
 }
 
 const struct problem *problems_lead(const struct problems *list)

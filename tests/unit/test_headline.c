@@ -156,6 +156,20 @@ static void clients_may_hang_on_the_replaced_master(void **state)
 	world_end(&w);
 }
 
+static void a_late_master_goes_before_other_warnings(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	model_set_interval(w.m, 1000);
+	link_lost(&w, 21003);
+	assert_has(said(&w, true), "clients can write");
+	w.now += 2001;
+	assert_has(said(&w, true), "no reply for 2 s");
+	assert_lacks(said(&w, true), "clients can write");
+	world_end(&w);
+}
+
 /* It cannot take over from itself. */
 static void the_new_master_dies_as_well(void **state)
 {
@@ -761,6 +775,7 @@ int main(void)
 	    cmocka_unit_test(the_sentinels_take_over),
 	    cmocka_unit_test(the_new_master_waits),
 	    cmocka_unit_test(the_new_master_is_alone),
+	    cmocka_unit_test(a_late_master_goes_before_other_warnings),
 	    cmocka_unit_test(clients_may_hang_on_the_replaced_master),
 	    cmocka_unit_test(no_replica_is_left),
 	    cmocka_unit_test(the_new_master_dies_as_well),
