@@ -28,12 +28,25 @@ static enum health promotion_health(const struct forecast *f)
 	return f->candidate_id != 0 ? HEALTH_OK : HEALTH_WARNING;
 }
 
+/* sentinel.c:sentinelSendPeriodicCommands asks each second once a replica has reported its link down. */
+static bool waits_for_info(const struct forecast *f)
+{
+	for (size_t i = 0; i < f->count; i++)
+		if (f->replicas[i].passed_over == PASS_OLD_INFO)
+			return true;
+	return false;
+}
+
 static void say_promoted(struct action *a, const struct model *m, const struct forecast *f,
 			 int64_t now_ms)
 {
 	char addr[ENDPOINT_TEXT_BYTES], by[ENDPOINT_TEXT_BYTES], ago[UNITS_BYTES];
 	if (!f->known)
 		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "promoted", "not known: %s", f->text);
+	else if (f->eligible == 0 && waits_for_info(f))
+		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "promoted",
+			       "none yet: wait up to 10 s for the Sentinel's next INFO, or the answer will be "
+			       "NOGOODSLAVE");
 	else if (f->eligible == 0)
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "promoted",
 			       "none: no replica can be promoted, the answer will be NOGOODSLAVE");

@@ -64,6 +64,10 @@ static void says_who_is_passed_over(void **state)
 	assert_has(text, "replica-priority 0");
 	assert_has(text, "no INFO for 41 s");
 	action_free(a);
+	lists(&w, 26001, 0, 100, 41000);
+	a = open_on(&w, &action_failover, 21001);
+	assert_true(has_line(a, "promoted", "none yet: wait up to 10 s"));
+	action_free(a);
 	lists(&w, 26001, 0, 0, 300);
 	a = open_on(&w, &action_failover, 21001);
 	assert_true(has_line(a, "promoted", "none: no replica can be promoted, the answer will be NOGOODSLAVE"));
