@@ -51,6 +51,8 @@ bool settings_add_target(struct settings *s, const char *word, struct buf *err)
 {
 	s->targets = mem_grow(s->targets, &s->target_cap, s->target_count + 1, sizeof(*s->targets));
 	struct target *t = &s->targets[s->target_count];
+	if (target_is_lone_port(word, s->target_count > 0 ? t - 1 : NULL, err))
+		return false;
 	if (!target_parse(t, word, err)) {
 		target_done(t);
 		return false;

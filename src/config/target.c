@@ -1,5 +1,7 @@
 #include "config/target.h"
 
+#include <arpa/inet.h>
+#include <netinet/in.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -108,7 +110,25 @@ static bool parse_unix(struct target *t, const char *path, struct buf *err)
 	return true;
 }
 
-bool target_parse(struct target *t, const char *text, struct buf *err)
+/* The resolver takes 26999 for 0.0.105.119, 10.1.2 for 10.1.0.2 and 010.0.0.1 for 8.0.0.1: strangers,
+ * who would get the password. Short forms of this host, as 0 and 127.1, reach nobody else. */
+static bool is_mistyped_address(const struct endpoint *e)
+{
+	struct in_addr a;
+	if (endpoint_is_numeric(e) || inet_aton(e->host, &a) == 0)
+		return false;
+	return a.s_addr != htonl(INADDR_ANY) && ntohl(a.s_addr) >> 24 != IN_LOOPBACKNET;
+}
+
+static bool check_address(struct target *t, struct buf *err)
+{
+	if (!is_mistyped_address(&t->addr))
+		return true;
+	buf_addstr(err, "no host name and no address, which has four numbers without leading zeros");
+	return false;
+}
+
+static bool parse_any(struct target *t, const char *text, struct buf *err)
 {
 	memset(t, 0, sizeof(*t));
 	if (strncmp(text, "redis://", 8) == 0 || strncmp(text, "valkey://", 9) == 0)
@@ -130,6 +150,23 @@ bool target_parse(struct target *t, const char *text, struct buf *err)
 	return true;
 }
 
+bool target_parse(struct target *t, const char *text, struct buf *err)
+{
+	return parse_any(t, text, err) && check_address(t, err);
+}
+
+bool target_is_lone_port(const char *text, const struct target *before, struct buf *err)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+	struct endpoint meant;
+	int64_t port;
+	const char *host = before != NULL && !endpoint_is_unix(&before->addr) ? before->addr.host : "127.0.0.1";
+	if (!number_parse(text, strlen(text), 1, 65535, &port) || !endpoint_set(&meant, host, strlen(host), port))
+		return false;
+	buf_addf(err, "a port without a host; did you mean %s?", endpoint_format(&meant, addr));
+	return true;
+}
+
 static bool fits(const char *text)
 {
 	return text == NULL || strlen(text) <= SOCKS_TEXT_MAX;
@@ -140,7 +177,8 @@ bool target_parse_proxy(struct target *t, const char *text, struct buf *err)
 	memset(t, 0, sizeof(*t));
 	if (strncmp(text, "socks5://", 9) != 0 && strncmp(text, "socks5h://", 10) != 0)
 		buf_addstr(err, "must be socks5://[USER:PASSWORD@]HOST[:PORT]");
-	else if (parse_uri(t, strchr(text, ':') + 3, SOCKS_PORT, err) && (!fits(t->user) || !fits(t->password)))
+	else if (parse_uri(t, strchr(text, ':') + 3, SOCKS_PORT, err) && check_address(t, err) &&
+		 (!fits(t->user) || !fits(t->password)))
 		buf_addf(err, "user and password have at most %d bytes", SOCKS_TEXT_MAX);
 	return err->len == 0;
 }

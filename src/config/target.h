@@ -18,6 +18,8 @@ struct target {
 
 /* False with the reason in err. text is not changed; a password is copied into t. */
 bool target_parse(struct target *t, const char *text, struct buf *err);
+/* True if the word is only a port. err then proposes it with the host of the target before, which may be NULL. */
+bool target_is_lone_port(const char *text, const struct target *before, struct buf *err);
 /* socks5://[user:password@]host[:port]; socks5h:// is the same. */
 bool target_parse_proxy(struct target *t, const char *text, struct buf *err);
 void target_done(struct target *t);

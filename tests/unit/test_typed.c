@@ -268,6 +268,38 @@ static void test_password_in_uri(void **state)
 	buf_free(&err);
 }
 
+static void refused_as(const char *before, const char *word, const char *why)
+{
+	struct settings s = {0};
+	struct buf err = BUF_INIT;
+
+	assert_true(!before || settings_add_target(&s, before, &err));
+	assert_int_equal(settings_add_target(&s, word, &err), why == NULL);
+	if (why && !strstr(buf_str(&err), why))
+		fail_msg("%s: %s", word, buf_str(&err));
+	settings_done(&s);
+	buf_free(&err);
+}
+
+/* The resolver would make a stranger's address of each refused one. */
+static void test_mistyped_addresses(void **state)
+{
+	static const char *const strangers[] = {"10.1.2",     "10.1.2:6379",       "010.0.0.1",
+						"0x0a.1.2.3", "redis://:pw@26999", "26999:6379",
+						"3232235777"};
+	static const char *const meant[] = {"10.0.0.1", "127.1:7000",   "0:6379", "0",
+					    "1a",       "6379.example", "::1"};
+
+	(void)state;
+	refused_as("db1", "26999", "did you mean db1:26999?");
+	refused_as("[::1]:26379", "26380", "did you mean [::1]:26380?");
+	refused_as(NULL, "6379", "did you mean 127.0.0.1:6379?");
+	for (size_t i = 0; i < sizeof(strangers) / sizeof(*strangers); i++)
+		refused_as(NULL, strangers[i], "four numbers");
+	for (size_t i = 0; i < sizeof(meant) / sizeof(*meant); i++)
+		refused_as(NULL, meant[i], NULL);
+}
+
 /* --- themes -------------------------------------------------------------------------------- */
 
 static void test_themes(void **state)
@@ -316,6 +348,7 @@ int main(void)
 	    cmocka_unit_test(test_credentials_of_masters),
 	    cmocka_unit_test(test_password_files),
 	    cmocka_unit_test(test_password_in_uri),
+	    cmocka_unit_test(test_mistyped_addresses),
 	    cmocka_unit_test(test_themes),
 	};
 
