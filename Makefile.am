@@ -190,7 +190,7 @@ libmodel_a_SOURCES = \
 	src/model/roll.c src/model/roll.h src/model/roll_private.h \
 	src/model/roll_advice.c src/model/roll_events.c src/model/roll_next.c src/model/roll_order.c \
 	src/model/roll_others.c src/model/roll_others.h \
-	src/model/roll_typed.c src/model/roll_words.c \
+	src/model/roll_settings.c src/model/roll_typed.c src/model/roll_words.c \
 	src/model/roll_goal.c src/model/roll_goal.h \
 	src/model/repeats.c \
 	src/model/surges.c \
@@ -900,7 +900,8 @@ nobase_dist_doc_DATA = LICENSE NEWS README.md docs/acl.md docs/actions.md docs/a
 	docs/architecture.md docs/bench.md docs/building.md docs/config.md docs/connecting.md docs/contributing.md \
 	docs/dashboard.svg docs/demo.md docs/deployments.md docs/doctor.md docs/failover.md docs/glossary.md \
 	docs/incidents.md docs/kubernetes.md docs/maintenance.md docs/options.md docs/packaging.md docs/probe.md docs/clients.md docs/slow.md \
-	docs/recording.md docs/redoubt.schema.json docs/report.md docs/scripting.md docs/screens.md docs/themes.md
+	docs/recording.md docs/redoubt.schema.json docs/report.md docs/scripting.md docs/screens.md docs/themes.md \
+	docs/upgrade.md
 EXTRA_DIST += completions contrib docs/options.md.in docs/redoubt.1.in
 TESTS += tests/install.sh tests/sources.sh
 

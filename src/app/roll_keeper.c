@@ -249,6 +249,7 @@ bool app_roll_begin(struct app *app, uint32_t deployment_id, const struct roll_w
 	k = k ? k : open_keeper(app, d);
 	if (!roll_wish_fits(wish, &wished, d->roll) || roll_goal_is_past(d->roll, clock_wall_ms()))
 		begin(app, k, &wished);
+	watch_want_settings(app->watch, deployment_id);
 	follow_file(app, k);
 	return true;
 }

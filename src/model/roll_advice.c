@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "model/node_settings.h"
 #include "model/restart.h"
 
 #define NAMED_MAX 3 /* nodes or findings of one kind; further ones are counted */
@@ -95,7 +94,9 @@ static void say_restart(const struct advice *a)
 	roll_step_name(p, s, name);
 	if (p->goal->by_hosts)
 		say(a, HEALTH_OK, "now", "reboot %s%s", name,
-		    s->masters == 0 ? ": no master runs there" : "");
+		    s->masters > 0 || stop_reason_of(&p->next.verdict, STOP_MASTER_STAYS)
+			? ""
+			: ": no master runs there");
 	else
 		say(a, HEALTH_OK, "now", "restart %s: %s", name, why_now(s->members));
 }
@@ -140,7 +141,7 @@ static void say_safety(const struct advice *a)
 	const struct roll_step *s = p->next.step;
 	const struct roll_member *first = s->members;
 
-	if (say_reasons(a, MEANWHILE, "meanwhile") > 0 || p->next.action == ROLL_MOVE)
+	if (say_reasons(a, MEANWHILE, "risk") > 0 || p->next.action == ROLL_MOVE)
 		return;
 	say(a, HEALTH_OK, "meanwhile", "%s%s",
 	    s->phase == ROLL_SENTINELS                       ? "enough Sentinels are left"
@@ -171,6 +172,22 @@ static void say_costs(const struct advice *a)
 	}
 }
 
+/* Only a running plan has the settings read, a second after it is opened. */
+static void say_unread(const struct advice *a)
+{
+	const struct roll_plan *p = a->plan;
+	const struct node *n = p->next.step->members->node;
+	char addr[ENDPOINT_TEXT_BYTES], text[SETTING_TEXT_BYTES];
+
+	if (n->is_sentinel || p->next.action == ROLL_MOVE)
+		return;
+	endpoint_format(&n->addr, addr);
+	if (!settings_are_read(n) && p->goal == p->deployment->roll)
+		say(a, HEALTH_UNKNOWN, "first", "let redoubt read the settings of %s", addr);
+	else if (settings_limit_text(n, text)[0] != '\0')
+		say(a, HEALTH_OK, "note", "%s %s", addr, text);
+}
+
 static void say_next(const struct advice *a)
 {
 	enum roll_action action = a->plan->next.action;
@@ -182,6 +199,7 @@ static void say_next(const struct advice *a)
 	else
 		say_restart(a);
 	say_reasons(a, BEFORE, "first");
+	say_unread(a);
 	say_command(a, action == ROLL_RESTART ? "type" : "then");
 	say_safety(a);
 	say_costs(a);
@@ -264,23 +282,39 @@ static void say_versions(const struct advice *a)
 		    path_text(&p->path.items[i], text));
 }
 
-/* --- warnings: each function returns how many it has, and says the first `room` of them ----------- */
+/* --- settings ------------------------------------------------------------------------------------- */
 
-static size_t warn_of_settings(const struct advice *a, const struct roll_member *member,
-			       size_t room)
+static void name_changes(const struct advice *a, const struct roll_changes *c, size_t from)
 {
-	char addr[ENDPOINT_TEXT_BYTES], text[SETTING_TEXT_BYTES];
-	struct setting_changes changes;
+	struct buf names = BUF_INIT;
 
-	if (member->mark->settings[0] == '\0' ||
-	    strcmp(member->mark->run_before, member->node->run_id) == 0)
-		return 0;
-	settings_compare(member->mark->settings, member->node, &changes);
-	for (size_t i = 0; i < changes.count && i < room; i++)
-		say(a, HEALTH_WARNING, "", "%s %s", roll_member_name(member, addr),
-		    setting_change_text(&changes.items[i], text));
-	return changes.count + changes.more;
+	for (size_t i = from; i < c->count; i++)
+		buf_addf(&names, "%s%s%s", i > from ? ", " : "",
+			 c->items[i].change.kind == SETTING_CHANGED ? "" : "user ",
+			 c->items[i].change.name);
+	say(a, HEALTH_WARNING, "", "also changed: %s%s", buf_str(&names),
+	    c->has_more ? ", and more" : "");
+	buf_free(&names);
 }
+
+static void warn_of_settings(const struct advice *a)
+{
+	char addr[ENDPOINT_TEXT_BYTES], text[SETTING_TEXT_BYTES], more[40];
+	struct roll_changes c;
+
+	roll_changes_of(a->plan, &c);
+	for (size_t i = 0; i < c.count && i < NAMED_MAX; i++) {
+		text_format(more, sizeof(more), " and %zu more", c.items[i].nodes - 1);
+		say(a, HEALTH_WARNING, "", "%s%s %s",
+		    endpoint_format(&c.items[i].first->addr, addr),
+		    c.items[i].nodes > 1 ? more : "",
+		    setting_change_text(&c.items[i].change, text));
+	}
+	if (c.count > NAMED_MAX)
+		name_changes(a, &c, NAMED_MAX);
+}
+
+/* --- warnings: each function returns how many it has, and says the first `room` of them ----------- */
 
 static size_t warn_of_version(const struct advice *a, const struct roll_member *member, size_t room)
 {
@@ -343,7 +377,7 @@ void roll_advise(const struct roll_plan *p, const struct roll_reader *reader, st
 	say_stance(&a);
 	say_versions(&a);
 	warn(&a, warn_of_version);
-	warn(&a, warn_of_settings);
+	warn_of_settings(&a);
 	warn(&a, warn_of_file);
 	if (p->goal->others[0])
 		say(&a, HEALTH_WARNING, "", "%s", p->goal->others);

@@ -160,6 +160,35 @@ static void judge_stop(const struct step *s, struct roll_next *next)
 	}
 }
 
+static bool is_given_up(const struct roll_plan *p, const struct node *n)
+{
+	const struct roll_mark *mark = n ? roll_mark_of(p->goal, n) : NULL;
+
+	return mark && mark->skipped && !node_answers(n) &&
+	       !host_leads(p->model, model_group(p->model, n->group_id), n);
+}
+
+/* The operator has skipped a replica that is down: its set must not wait for it for ever. */
+static void excuse_skipped(const struct roll_plan *p, struct stop_verdict *v)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	for (size_t i = v->count; i-- > 0;) {
+		struct stop_reason r = v->reasons[i];
+		const struct node *other = model_node(p->model, r.other_id);
+
+		if (r.kind != STOP_MEMBER_NOT_READY || !is_given_up(p, other))
+			continue;
+		r.answer = STOP_LESS_SAFE;
+		text_format(r.text, sizeof(r.text),
+			    "%s is skipped and down: the master may have the only copy",
+			    endpoint_format(&other->addr, addr));
+		memmove(v->reasons + i, v->reasons + i + 1, (v->count - i - 1) * sizeof(r));
+		v->reasons[v->count - 1] = r;
+		v->answer = v->reasons[0].answer;
+	}
+}
+
 /* A way that cannot be gone to its end is refused at its first step. */
 static void judge_path(const struct version_path *path, struct roll_next *next)
 {
@@ -216,6 +245,7 @@ void roll_judge_next(struct roll_plan *p, const struct roll_step *step, int64_t 
 		judge_stop(&s, next);
 		find_write(p, next);
 	}
+	excuse_skipped(p, &next->verdict);
 	judge_path(&p->path, next);
 	host_free(&s.nodes);
 }

@@ -2,6 +2,7 @@
 #ifndef MODEL_ROLL_PRIVATE_H
 #define MODEL_ROLL_PRIVATE_H
 
+#include "model/node_settings.h"
 #include "model/roll.h"
 
 /* roll_order.c: sorts the members, and makes the steps of them. */
@@ -15,5 +16,18 @@ struct version roll_wanted(const struct roll_goal *g);
 /* roll_words.c: writes what an away or returning member is waited for, to follow its name. */
 char *roll_wait_words(const struct roll_plan *p, const struct roll_member *member,
 		      char out[static REJOIN_WORDS_BYTES]);
+
+/* roll_settings.c: what restarted nodes have otherwise than before. Each change stands once, the rarest first. */
+#define ROLL_CHANGES_MAX 48
+struct roll_changes {
+	struct roll_changed {
+		struct setting_change change;
+		const struct node *first;
+		size_t nodes;
+	} items[ROLL_CHANGES_MAX];
+	size_t count;
+	bool has_more;
+};
+void roll_changes_of(const struct roll_plan *p, struct roll_changes *out);
 
 #endif

@@ -64,7 +64,7 @@ has_rows() {
 is_at_a_step() {
 	local screen
 	screen=$(screen_text)
-	grep -Eq "$STEP" <<<"$screen" && ! grep -Eq '[0-9] +done +│' <<<"$screen" && ! grep -qF "$DID" <<<"$screen"
+	grep -Eq "$STEP" <<<"$screen" && ! grep -Eq '[0-9] +done +│|let redoubt read' <<<"$screen" && ! grep -qF "$DID" <<<"$screen"
 }
 
 survives_a_kill() {
@@ -73,7 +73,7 @@ survives_a_kill() {
 	kill -KILL "$(cat "$WORK/pid")"
 	start_screen
 	type_line roll
-	wait_for 60 "the same rows" has_rows "$before" && wait_screen "$STEP" 60 && return
+	wait_for 60 "the same rows" has_rows "$before" && wait_for 60 "the step" is_at_a_step && return
 	printf '# before:\n%s\n# after:\n%s\n' "$before" "$(screen_text)"
 	return 1
 }
@@ -158,7 +158,6 @@ begin=$(now_ms)
 start_screen
 type_line "roll$GOAL"
 wait_screen "0 of $STEPS done" 60 || bail "the plan opens"
-wait_for 30 "the settings are noted" grep -rqs '^settings .*12884901888' "$HOME/.local/state/redoubt" --include='*.roll'
 wait_equal 60 "--roll says that the first step is safe" "1 0 $STEPS next" plan '"\(.status) \(.done) \(.total) \(.steps[0].state)"'
 follow_the_screen
 

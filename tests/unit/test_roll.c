@@ -291,6 +291,18 @@ static void a_master_moves_only_to_a_replica_that_is_done(void **state)
 	assert_ptr_equal(s->plan->next.to, node_of(s, 2));
 }
 
+static void a_skipped_replica_that_is_down_holds_nothing_up(void **state)
+{
+	struct set *s = *state;
+
+	begin(s, NULL, false);
+	stop(s, 1);
+	tell(s, "skip db2:21002 1\n");
+	assert_has(look(s), "db2:21002 is skipped and down");
+	assert_next(s, ROLL_RESTART, 2);
+	assert_int_equal(s->plan->next.verdict.answer, STOP_LESS_SAFE);
+}
+
 static void a_machine_is_one_step(void **state)
 {
 	struct set *s = *state;
@@ -442,6 +454,7 @@ int main(void)
 	    ON_A_SET(the_old_program_is_no_upgrade),
 	    ON_A_SET(a_way_that_cannot_be_gone_is_refused_at_once),
 	    ON_A_SET(a_master_moves_only_to_a_replica_that_is_done),
+	    ON_A_SET(a_skipped_replica_that_is_down_holds_nothing_up),
 	    ON_A_SET(a_machine_is_one_step),
 	    ON_A_SET(a_replica_that_nobody_lists_is_away),
 	    ON_A_SET(commands_are_filled_in),
