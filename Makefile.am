@@ -172,7 +172,7 @@ libmodel_a_SOURCES = \
 	src/model/restart.c src/model/restart.h \
 	src/model/restart_cost.c src/model/restart_cost.h \
 	src/model/node_settings.c src/model/node_settings.h src/model/node_settings_compare.c \
-	src/model/version.c src/model/version.h \
+	src/model/version.c src/model/version.h src/model/health_versions.c \
 	src/model/version_path.c src/model/version_path.h src/model/version_path_words.c \
 	src/model/second_master.c src/model/second_master.h \
 	src/model/second_named.c \
@@ -233,6 +233,7 @@ libredis_a_SOURCES = \
 	src/redis/parse.c src/redis/parse.h \
 	src/redis/reply.c src/redis/reply.h \
 	src/redis/sentinel.c src/redis/sentinel.h \
+	src/redis/bus_secret.c src/redis/bus_secret.h \
 	src/redis/settings.c src/redis/settings.h
 libredis_a_CFLAGS = $(AM_CFLAGS) $(HIREDIS_CFLAGS)
 
@@ -766,6 +767,7 @@ UNIT_TESTS = \
 	tests/unit/test_typed \
 	tests/unit/test_ui_line \
 	tests/unit/test_views \
+	tests/unit/test_versions \
 	tests/unit/test_way \
 	tests/unit/test_writer \
 	tests/unit/test_writes \

@@ -1,9 +1,11 @@
 /* rewrite: CONFIG REWRITE. Sentinels and a cluster's nodes write down who follows whom; a plain set does
- * not, so that a restart brings back the roles of before a failover. */
+ * not, so that a restart brings back the roles of before a failover. Before a planned restart it keeps
+ * what CONFIG SET has changed, on any data node. */
 #include <stdio.h>
 
 #include "action/nodes.h"
 #include "base/text.h"
+#include "model/node_settings.h"
 
 bool rewrite_is_due(const struct model *m, const struct node *n, const struct endpoint *unwritten)
 {
@@ -15,8 +17,9 @@ bool rewrite_is_due(const struct model *m, const struct node *n, const struct en
 static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)
 {
 	const struct deployment *d = model_deployment(m, on->deployment_id);
+	const struct node *n = action_node(m, on);
 	(void)now_ms;
-	return d && d->kind == KIND_REPLICATION && action_node(m, on);
+	return d && n && (d->kind == KIND_REPLICATION || settings_are_read(n));
 }
 
 static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
@@ -30,6 +33,29 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	return node_answers(n) || action_block(a, "it does not answer");
 }
 
+#define OWN_SETTINGS_SHOWN 4
+
+static void brief_settings(struct action *a, const struct model *m, const struct node *n)
+{
+	struct setting_changes own;
+	char text[SETTING_TEXT_BYTES];
+
+	sheet_line_add(&a->sheet, HEALTH_OK, "for what",
+		       "a restart keeps what CONFIG SET has changed, and its role");
+	settings_only_here(m, n, &own);
+	for (size_t i = 0; i < own.count && i < OWN_SETTINGS_SHOWN; i++)
+		sheet_line_add(&a->sheet, HEALTH_OK, "", "it %s",
+			       setting_change_text(&own.items[i], text));
+	sheet_line_add(&a->sheet, HEALTH_WARNING, "and also",
+		       "writes values that were meant for an emergency, too");
+	sheet_line_add(&a->sheet, HEALTH_OK, "users",
+		       "are written as well, unless it has an aclfile: then run ACL SAVE");
+	if (n->info.has_config_file == 0 || n->rewrites_fail)
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "will fail", "it %s",
+			       n->rewrites_fail ? "could not write its configuration file before"
+						: "has no configuration file");
+}
+
 static void brief(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *n = action_node(m, &a->on);
@@ -37,6 +63,10 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 	(void)now_ms;
 	if (!n)
 		return;
+	if (settings_are_read(n)) {
+		brief_settings(a, m, n);
+		return;
+	}
 	sheet_line_add(&a->sheet, HEALTH_OK, "for what",
 		       "after a restart it is still %s%.80s, whatever its file says now",
 		       n->info.role == ROLE_REPLICA ? "a replica of " : "master",
@@ -61,7 +91,7 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 const struct action_kind action_rewrite = {
     .name = "rewrite",
     .label = "Write its configuration",
-    .help = "the node keeps its role after a restart",
+    .help = "the node keeps its role and settings after a restart",
     .needs_confirm = true,
     .changes = true,
     .applies = applies,

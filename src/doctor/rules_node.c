@@ -135,7 +135,7 @@ static bool saves_nothing(const struct examined *e, const struct group *g, char 
 	if (!n || n->info.keys <= 0 || !examined_feeds_replicas(g, n) || !never_saves(n))
 		return false;
 	text_format(text, FINDING_TEXT_BYTES,
-		    "%s keys, and nothing is saved: if it restarts, its replicas are emptied too",
+		    "%s keys, and nothing is saved: a restart loses them, on its replicas too",
 		    units_count((double)n->info.keys, keys));
 	return true;
 }
@@ -221,10 +221,10 @@ static const struct doctor_rule rules[] = {
     {.id = "nothing-saved",
      .severity = FINDING_WARNING,
      .what = "a master saves nothing",
-     .why = "If it restarts faster than it is called down it is empty, and its replicas copy that.",
-     .advice =
-	 "CONFIG SET appendonly yes, then CONFIG REWRITE, or it starts empty all the same; or "
-	 "keep its supervisor from starting it again",
+     .why = "If it restarts faster than it is called down it comes back empty, or with the old "
+	    "file of its last full resync, and its replicas copy that.",
+     .advice = "CONFIG SET appendonly yes, then CONFIG REWRITE, or the setting is lost too; or "
+	       "keep its supervisor from starting it again, and stop it only with SHUTDOWN SAVE",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/",
      .of_group = saves_nothing},
     {.id = "aof-new",

@@ -355,6 +355,8 @@ void apply_cluster_nodes(struct model *m, const struct observation *obs, struct 
 	deployment_set_kind(m, d, KIND_CLUSTER);
 	if (d->kind != KIND_CLUSTER)
 		return;
+	if (!obs->again)
+		d->cluster->hides_members = false;
 	for (size_t i = 0; i < f->count; i++) {
 		const struct cluster_node_line *line = &f->lines[i];
 		if (line->flags & CFLAG_HANDSHAKE)
@@ -367,6 +369,7 @@ void apply_cluster_nodes(struct model *m, const struct observation *obs, struct 
 		if (member == NULL && endpoint_is_set(&line->addr))
 			member = node_obtain(m, d->id, &line->addr, false);
 		if (member == NULL) {
+			d->cluster->hides_members |= line->is_hidden;
 			note_dead_id(m, d->cluster, line);
 			continue;
 		}

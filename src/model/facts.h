@@ -349,6 +349,7 @@ struct cluster_node_line {
 	struct endpoint addr;   /* host empty: the asked node's own address */
 	char hostname[ENDPOINT_HOST_BYTES]; /* cluster-announce-hostname (7.0+); "" none */
 	uint16_t bus_port;      /* of the cluster bus; 0 not given */
+	bool is_hidden;         /* its host is empty because it was a secret: redis/bus_secret.h */
 	uint32_t flags;         /* enum cluster_flag */
 	char master_id[ID_BYTES]; /* "" for masters */
 	int64_t ping_sent_ms, pong_recv_ms, config_epoch;

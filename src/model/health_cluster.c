@@ -194,6 +194,7 @@ void find_cluster_problems(const struct model *m, const struct deployment *d, in
 	if (c->assigned < SLOT_COUNT)
 		problem_add(list, PROBLEM_SLOTS_UNCOVERED, NULL, 0)->count =
 		    (int64_t)(SLOT_COUNT - c->assigned);
+	find_version_clash(m, d, list);
 	find_nameless(m, d, list);
 	find_no_election(m, d, list);
 	find_replaced_replica(m, d, list);

@@ -81,4 +81,11 @@ void health_cluster(const struct model *m, const struct deployment *d, int64_t n
 /* A member has told something of itself; else what is wrong may be wrong with the way to it. */
 bool health_has_told(const struct model *m, const struct deployment *d);
 
+/* health_versions.c */
+
+/* Returns whether it was found: then nothing else is wrong with its replication. */
+bool find_cannot_load(const struct model *m, const struct node *n, struct problems *list);
+void find_skipped_commands(const struct model *m, const struct node *n, struct problems *list);
+void find_version_clash(const struct model *m, const struct deployment *d, struct problems *list);
+
 #endif

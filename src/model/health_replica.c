@@ -5,7 +5,6 @@
 #include "model/kept_writes.h"
 #include "model/loss.h"
 #include "model/outlook.h"
-#include "model/rdb_version.h"
 #include "model/second_master.h"
 #include "model/sync.h"
 #include "model/takeover.h"
@@ -30,18 +29,6 @@ void find_outlook(const struct model *m, const struct node *n, int64_t now_ms,
 		problem_add(list, outlook_problem(&o).kind, n, 0)->needed = o.in_ms;
 }
 
-/* A replica that cannot load its master's data tries for ever. */
-static bool find_version_apart(const struct model *m, const struct node *n, struct problems *list)
-{
-	const struct node *up = model_node(m, n->upstream_id);
-
-	if (n->info.role != ROLE_REPLICA || n->info.master_link_up == 1 || !up ||
-	    !node_answers(up) || rdb_can_load(n, up))
-		return false;
-	problem_add(list, PROBLEM_CANNOT_LOAD, n, 0)->other_id = up->id;
-	return true;
-}
-
 static void find_capture(const struct model *m, const struct node *n, int64_t now_ms,
 			 struct problems *list)
 {
@@ -62,8 +49,9 @@ void find_replica_problems(const struct model *m, const struct node *n, int64_t 
 	struct sync_trouble t;
 
 	find_capture(m, n, now_ms, list);
-	if (find_version_apart(m, n, list))
+	if (find_cannot_load(m, n, list))
 		return;
+	find_skipped_commands(m, n, list);
 	if (sync_trouble_of(m, n, now_ms, &t))
 		problem_add(list, sync_failures(n) > 0 ? PROBLEM_RESYNC_FAILS : PROBLEM_CUT_OFF, n,
 			    t.since_ms);

@@ -468,6 +468,7 @@ struct cluster {
 	int64_t epoch;                /* the highest that a node has told; 0: none yet */
 	char dead_id[ID_BYTES];       /* a member that failed and has no address, or one that another has now */
 	int64_t dead_id_ms;           /* a node listed it last */
+	bool hides_members;           /* the last whole CLUSTER NODES had a secret for the address of an unknown node */
 	uint32_t dead_id_master;      /* node whose replica it was, if another server has its address now; else 0 */
 };
 

@@ -282,6 +282,20 @@ PROBLEM(KEYS_DELETED, .name = "keys-deleted", .event = EVENT_FLUSHED, .health = 
 PROBLEM(
     DATA_DOUBTED, .name = "data-doubted", .health = HEALTH_WARNING, .words = "{lost}[: {todo}]",
     .todo = "check whether data is lost[{in full}, and whether the replica was meant to follow it]")
+PROBLEM(VERSIONS_CLASH, .name = "redis-with-valkey", .is_logged = true, .alert = TROUBLE_CRITICAL,
+	.health = HEALTH_CRITICAL,
+	.words = "clients are redirected to no address: {version} and {other version} share this "
+		 "cluster[; {todo}]",
+	.brief = "Redis 8 and Valkey share this cluster",
+	.todo = "run {other version} at {node}[{in full}; Valkey may need client-ipv4 taken out of "
+		"its nodes.conf to start]")
+PROBLEM(
+    MEMBERS_HIDDEN, .name = "redis-with-valkey", .is_logged = true, .alert = TROUBLE_CRITICAL,
+    .health = HEALTH_CRITICAL,
+    .words =
+	"clients are redirected to no address: Redis 8 and {version} share this cluster[; {todo}]",
+    .brief = "Redis 8 and Valkey share this cluster",
+    .todo = "name a Redis node as a target too: Valkey does not tell its address")
 PROBLEM(REDIRECTS_NOWHERE, .name = "redirects-nowhere", .is_logged = true,
 	.alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
 	.words =
@@ -376,7 +390,7 @@ NODE_PROBLEM(READS_REFUSED, .name = "reads-refused", .health = HEALTH_WARNING,
 NODE_PROBLEM(CANNOT_LOAD, .name = "cannot-load", .event = EVENT_REPLICA_STUCK,
 	     .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
 	     .words = "{version} cannot load the data of {other version}[; {todo}]",
-	     .todo = "run {other version} at {node}")
+	     .brief = "cannot load its master's data", .todo = "run {other version} at {node}")
 NODE_PROBLEM(RESYNC_FAILS, .name = "resync-fails", .event = EVENT_REPLICA_STUCK,
 	     .health = HEALTH_WARNING, .words = "{sync}", .brief = "full resync fails")
 NODE_PROBLEM(CUT_OFF, .name = "cut-off", .event = EVENT_REPLICA_STUCK, .health = HEALTH_WARNING,
@@ -384,6 +398,16 @@ NODE_PROBLEM(CUT_OFF, .name = "cut-off", .event = EVENT_REPLICA_STUCK, .health =
 	     .todo = "{sync advice}")
 NODE_PROBLEM(RESYNC_RUNS, .name = "resync-runs", .health = HEALTH_WARNING,
 	     .words = "full resync running")
+NODE_PROBLEM(SKIPS_COMMANDS, .name = "skips-commands", .is_logged = true, .health = HEALTH_WARNING,
+	     .words = "{version} skipped {count} {command|commands} of {other version}: its data "
+		      "can differ[; {todo}]",
+	     .brief = "skips commands of its master",
+	     .todo = "run {other version} at {node}, without its data files")
+NODE_PROBLEM(
+    FAILED_COMMANDS, .name = "failed-commands", .is_logged = true, .health = HEALTH_WARNING,
+    .words = "skipped {count} {command|commands} of its master: its data can differ[; {todo}]",
+    .brief = "skipped commands of its master",
+    .todo = "see its log, then restart {node} without its data files")
 NODE_PROBLEM(DISK_FAILS, .name = "disk-fails", .health = HEALTH_WARNING,
 	     .words = "its last save to disk failed[ ({failed saves})]; it takes writes",
 	     .brief = "its last save failed", .todo = "make room on its disk")

@@ -5,7 +5,6 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "model/rdb_version.h"
 #include "model/sync.h"
 #include "model/writes.h"
 
@@ -324,10 +323,9 @@ static void judge_restart(const struct node *n, struct successor *out)
 
 static bool is_not_ready(const struct model *m, const struct node *n, struct successor *out)
 {
-	const struct node *up = model_node(m, n->upstream_id);
 	char left[UNITS_BYTES];
 
-	if (n->info.master_link_up == 0 && up && !rdb_can_load(n, up) && sync_running(m, n))
+	if (sync_in_vain(m, n))
 		found(out, SUCCESSOR_WORSE, "", "cannot load the data of its master's version");
 	else if (n->info.loading == 1 && n->info.loading_eta_s > 0)
 		found(out, SUCCESSOR_WORSE, "wait for it", "still loads its data, %s left",

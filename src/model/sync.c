@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "model/model_private.h"
+#include "model/rdb_version.h"
 
 /* So many in a row, and it will not succeed by itself. */
 #define FAILS_AGAIN 3
@@ -30,7 +31,7 @@ bool sync_transfers(const struct info_facts *f)
 	       (f->sync_total_bytes >= 0 || f->sync_read_bytes > 0 || f->loading == 1);
 }
 
-bool sync_running(const struct model *m, const struct node *n)
+static bool is_busy(const struct model *m, const struct node *n)
 {
 	const struct info_facts *f = &n->info;
 	if (n->info_at_ms == 0 || f->role != ROLE_REPLICA || f->master_link_up == 1)
@@ -50,6 +51,35 @@ bool sync_running(const struct model *m, const struct node *n)
 	    n->info_at_ms - n->sync.told_ms < HOLDS_MS)
 		return true;
 	return sync_transfers(f);
+}
+
+/* replication.c:masterTryPartialResynchronization. One that loads its own file has not told its history yet. */
+static bool needs_full_one(const struct info_facts *f, const struct info_facts *up)
+{
+	bool same = strcmp(f->replid, up->replid) == 0;
+	if (f->loading == 1)
+		return false;
+	return (f->keys == 0 && up->keys > 0) || (!same && strcmp(f->replid, up->replid2) != 0) ||
+	       (f->slave_repl_offset >= 0 &&
+		f->slave_repl_offset < up->backlog_first_byte_offset - 1);
+}
+
+const struct node *sync_in_vain(const struct model *m, const struct node *n)
+{
+	if (n->info_at_ms == 0 || n->info.role != ROLE_REPLICA || n->info.master_link_up == 1)
+		return NULL;
+	const struct node *up = model_node(m, n->upstream_id);
+	if (up == NULL || !node_answers(up) || rdb_can_load(n, up))
+		return NULL;
+	return n->sync.tries > 0 || n->sync.listed_busy || sync_transfers(&n->info) ||
+		       needs_full_one(&n->info, &up->info)
+		   ? up
+		   : NULL;
+}
+
+bool sync_running(const struct model *m, const struct node *n)
+{
+	return is_busy(m, n) && sync_in_vain(m, n) == NULL;
 }
 
 int64_t sync_failures(const struct node *n)
@@ -75,6 +105,22 @@ static int64_t link_down_since(const struct node *n, const struct node *up)
 	return since_ms;
 }
 
+static void say_cannot_load(const struct node *n, const struct node *up, char *text)
+{
+	char own[SERVER_TEXT_BYTES], other[SERVER_TEXT_BYTES];
+	text_format(text, SYNC_TROUBLE_BYTES, "%s cannot load the data of %s", server_text(n, own),
+		    server_text(up, other));
+}
+
+/* Valkey 9 sends an older format until it has a key that this cannot hold, and says so in its own log. */
+static bool may_lack_a_type(const struct node *n, const struct node *up)
+{
+	if (up == NULL)
+		return false;
+	const struct version own = version_of(n), other = version_of(up);
+	return !rdb_can_read_files(&own, &other);
+}
+
 bool sync_trouble_of(const struct model *m, const struct node *n, int64_t now_ms,
 		     struct sync_trouble *out)
 {
@@ -85,10 +131,18 @@ bool sync_trouble_of(const struct model *m, const struct node *n, int64_t now_ms
 	*out = (struct sync_trouble){.advice = ""};
 	if (n->info_at_ms == 0 || f->role != ROLE_REPLICA)
 		return false;
+	if (sync_in_vain(m, n) != NULL) {
+		say_cannot_load(n, up, out->text);
+		out->advice = "run its master's version there";
+		return true;
+	}
 	if (sync_failures(n) > 0) {
 		text_format(out->text, sizeof(out->text),
-			    "full resync failed %lld times in a row; its log has the reason",
-			    (long long)sync_failures(n));
+			    "full resync failed %lld times in a row; %s",
+			    (long long)sync_failures(n),
+			    may_lack_a_type(n, up)
+				? "its master may have keys that need a newer version: upgrade it"
+				: "its log has the reason");
 		return true;
 	}
 	if (f->master_link_up != 0 || sync_running(m, n))
@@ -162,8 +216,14 @@ static void tell(struct model *m, const struct node *master, struct node *n, int
 	s->told_ms = m->now_ms;
 	s->took_ms = 0;
 	s->tries += count;
+	s->skipped = s->skipped_ms = 0;
 	if (s->stuck_ms != 0)
 		return;
+	if (master != NULL && n->info.master_link_up != 1 && !rdb_can_load(n, master)) {
+		say_cannot_load(n, master, text);
+		say_stuck(m, n, text);
+		return;
+	}
 	if (sync_failures(n) > 0 && sync_trouble(m, n, m->now_ms, text, &since_ms)) {
 		say_stuck(m, n, text);
 		return;
@@ -365,13 +425,35 @@ static void note_link(struct model *m, struct node *n, const struct info_facts *
 		say_stuck(m, n, text);
 }
 
+/* networking.c:afterErrorReply counts the commands of its master that failed. A partial resync after a restart does not
+ * bring them back, so only a full one ends the count. */
+static void note_skipped(struct model *m, struct node *n, const struct info_facts *f)
+{
+	bool same = n->info_at_ms != 0 && strcmp(n->info.run_id, f->run_id) == 0;
+	int64_t before = same && n->info.unexpected_errors > 0 ? n->info.unexpected_errors : 0;
+	if (f->role != ROLE_REPLICA) {
+		n->sync.skipped = n->sync.skipped_ms = 0;
+	} else if (f->unexpected_errors > before) {
+		int64_t more = f->unexpected_errors - before;
+		bound_number(&more);
+		n->sync.skipped += more;
+		bound_number(&n->sync.skipped);
+		if (same)
+			n->sync.skipped_ms = m->now_ms;
+		m->changed |= TOPIC_HEALTH;
+	}
+}
+
 void sync_note(struct model *m, struct node *n, const struct info_facts *f)
 {
 	if (n->is_sentinel)
 		return;
+	if (n->sync.tries > 0 && strcmp(n->info.version, f->version) != 0)
+		n->sync.tries = 0; /* those were another program's */
 	note_served(m, n, f);
 	if (f->role == ROLE_REPLICA)
 		note_taken(m, n, f);
+	note_skipped(m, n, f);
 	note_emptied(m, n, f);
 	note_link(m, n, f);
 }

@@ -9,6 +9,8 @@
 bool sync_transfers(const struct info_facts *f);
 /* A replica is taking one now, or waits for its master to make it. */
 bool sync_running(const struct model *m, const struct node *n);
+/* Returns the master of a replica that needs a full resync, and whose version cannot load it; else NULL. */
+const struct node *sync_in_vain(const struct model *m, const struct node *n);
 /* How often in a row one failed; 0: that is no loop. */
 int64_t sync_failures(const struct node *n);
 

@@ -9,6 +9,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "redis/bus_secret.h"
 #include "redis/parse.h"
 
 #define READ_BYTES          (64 * 1024)
@@ -105,6 +106,7 @@ static void take_reply(struct link *l, const struct reply *reply, int64_t now_us
 		return;
 	}
 	request = link_take_first(l);
+	bus_secret_hide(request.question, (struct reply *)reply);
 	end_silence(l);
 	if (l->freed)
 		return;

@@ -247,6 +247,7 @@ static const struct state_field fields_cluster[] = {
 	INT(cluster, epoch, 0, STATE_LIMIT),
 	TEXT(cluster, dead_id),
 	TIME(cluster, dead_id_ms),
+	BOOL(cluster, hides_members),
 	NODE(cluster, dead_id_master),
 };
 RECORD_OF(cluster, cluster, check_cluster);

@@ -16,6 +16,7 @@
 #include "record/keyframe.h"
 #include "record/recording.h"
 #include "record/recording_entry.h"
+#include "redis/bus_secret.h"
 #include "redis/parse.h"
 
 #define CHUNKS_MAX (64u * 1024 * 1024)
@@ -484,6 +485,7 @@ static bool parse_entry(struct player *p, struct observation *obs)
 		p->replies = reader_new();
 		return false;
 	}
+	bus_secret_hide(obs->question, (struct reply *)reply); /* older recordings have it */
 	obs->raw = reply;
 	parse_reply(p->parser, reply, obs);
 	return true;

@@ -9,6 +9,7 @@
 #include "base/number.h"
 #include "base/port.h"
 #include "base/text.h"
+#include "redis/bus_secret.h"
 #include "redis/field.h"
 
 /* Redis advises at most 1,000 nodes. A line becomes 500 bytes: 8 MB at most. */
@@ -96,8 +97,9 @@ static bool parse_addr(struct cluster_node_line *line, const struct token *t)
 	colon = memrchr(t->s, ':', len);
 	if (!colon || !number_parse(colon + 1, (size_t)(t->s + len - colon - 1), 0, UINT16_MAX, &port))
 		return false;
+	line->is_hidden = token_is(&(struct token){ t->s, (size_t)(colon - t->s) }, BUS_SECRET_HOST);
 	/* Empty before a node knows its own address, and with noaddr (":0@0"). */
-	if (colon == t->s || port == 0) {
+	if (colon == t->s || port == 0 || line->is_hidden) {
 		line->addr.port = (uint16_t)port;
 		return true;
 	}

@@ -7,7 +7,10 @@
 #include "base/mem.h"
 #include "fuzz.h"
 #include "fuzz_facts.h"
+#include "model/node_settings.h"
+#include "model/version.h"
 #include "redis/applications.h"
+#include "redis/bus_secret.h"
 #include "redis/census.h"
 #include "redis/cluster.h"
 #include "redis/culprits.h"
@@ -100,6 +103,46 @@ void fuzz_info(const uint8_t *data, size_t size)
 	free(text);
 }
 
+static void check_settings(const struct observation *o)
+{
+	const struct node_settings *s = o->u.settings;
+
+	if (o->answer != ANSWER_OK || (o->question != ASK_SETTINGS && o->question != ASK_USERS))
+		return;
+	FUZZ_CLEAN(s->users);
+	FUZZ_ASSERT(s->count <= SETTINGS_MAX && !strchr(s->users, ';'));
+	for (size_t i = 0; i < s->count; i++) {
+		FUZZ_CLEAN(s->items[i].value);
+		FUZZ_ASSERT(!strchr(s->items[i].value, ';'));
+	}
+}
+
+/* What is written of a version is read as the same one. */
+static void check_version(const struct reply *r)
+{
+	char text[VERSION_TEXT_BYTES];
+	struct version v, again;
+
+	if (!r->str || !version_parse(r->str, &v))
+		return;
+	FUZZ_ASSERT(version_parse(version_text(&v, text), &again));
+	FUZZ_ASSERT(version_meets(&v, &again) && version_meets(&again, &v));
+}
+
+/* Hiding never makes a reply longer, and leaves nothing to hide. */
+static void check_hidden(enum reply_type type, const uint8_t *data, size_t size)
+{
+	char *text = fuzz_copy(data, size);
+	struct reply r = { .type = type, .str = text, .len = size };
+	size_t len;
+
+	bus_secret_hide(ASK_CLUSTER_NODES, &r);
+	len = r.len;
+	bus_secret_hide(ASK_CLUSTER_NODES, &r);
+	FUZZ_ASSERT(len <= size && r.len == len);
+	free(text);
+}
+
 /* Questions by the first byte, and the ones after it for further replies in the input: they share
  * the parser's storage. */
 void fuzz_answer(const uint8_t *data, size_t size)
@@ -121,6 +164,8 @@ void fuzz_answer(const uint8_t *data, size_t size)
 		check_picked(&picked);
 		parse_reply(parser, r, &o);
 		fuzz_check_observation(&o);
+		check_settings(&o);
+		check_version(r);
 		question++;
 	}
 	parser_free(parser);
@@ -271,6 +316,8 @@ void fuzz_cluster_nodes(const uint8_t *data, size_t size)
 	bool a_ok = cluster_nodes_parse(&a_facts, &a_scratch, a, a_len);
 	bool b_ok = cluster_nodes_parse(&b_facts, &b_scratch, b, b_len);
 
+	check_hidden(REPLY_STRING, data, size);
+	check_hidden(REPLY_ERROR, data, size);
 	FUZZ_ASSERT(a_ok == (a_facts.count > 0) && b_ok == (b_facts.count > 0));
 	fuzz_check_cluster_nodes(&a_facts);
 	fuzz_check_cluster_nodes(&b_facts);
