@@ -458,6 +458,8 @@ libapp_a_SOURCES = \
 	src/app/run_lines.c src/app/run_lines.h \
 	src/app/run_roll.c src/app/run_roll.h \
 	src/app/run_switchover.c src/app/run_moves.h src/app/run_drain.c \
+	src/app/run_gate.c src/app/run_gate.h src/app/run_ok_to_stop.c src/app/run_wait_ready.c \
+	src/app/gate_nodes.c src/app/gate_nodes.h \
 	src/app/serve.c src/app/serve.h
 libapp_a_CFLAGS = $(AM_CFLAGS) $(JANSSON_CFLAGS)
 
@@ -489,6 +491,7 @@ liboutput_a_SOURCES = \
 	src/output/output_alerts.c src/output/output_alerts.h \
 	src/output/output_failovers.c src/output/output_failovers.h \
 	src/output/output_domains.c src/output/output_domains.h \
+	src/output/output_gate.c src/output/output_gate.h \
 	src/output/output_findings.c src/output/output_findings.h \
 	src/output/output_load.c src/output/output_load.h src/output/report_load.c \
 	src/output/output_json.c \

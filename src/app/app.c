@@ -22,6 +22,7 @@
 #include "app/look_back.h"
 #include "app/replay.h"
 #include "app/roll_keeper.h"
+#include "app/run_gate.h"
 #include "app/run_moves.h"
 #include "app/run_roll.h"
 #include "app/serve.h"
@@ -647,6 +648,8 @@ int app_run(const struct options *o, const struct network *network, const struct
 			 : o->mode == RUN_SWITCHOVER ? run_switchover(&app)
 			 : o->mode == RUN_DRAIN	     ? run_drain(&app)
 			 : o->mode == RUN_ROLL	     ? run_roll(&app)
+			 : o->mode == RUN_OK_TO_STOP ? run_ok_to_stop(&app)
+			 : o->mode == RUN_WAIT_READY ? run_wait_ready(&app)
 			 : o->mode == RUN_SERVE	     ? run_serve(&app)
 						     : run_screen(&app);
 	else

@@ -208,7 +208,9 @@ void rejoin_of(const struct model *m, const struct node *n, const struct rejoin_
 	const struct deployment *d = model_deployment(m, n->deployment_id);
 	*out = (struct rejoin){.state = REJOIN_READY};
 	if (!d || !node_answers(n)) {
-		if (refuses_us(n) || (node_is_out_of_reach(n) && hearsay_is_up(m, n)))
+		if (refuses_us(n))
+			rejoin_note(out, REJOIN_UNPROVED, WAIT_LOGIN, NULL);
+		else if (node_is_out_of_reach(n) && hearsay_is_up(m, n))
 			rejoin_note(out, REJOIN_UNPROVED, WAIT_ACCESS, NULL);
 		else
 			rejoin_note(out, REJOIN_WAITS, WAIT_ANSWER, NULL);

@@ -21,8 +21,10 @@ enum rejoin_state {
 /* X(id, name in JSON): what is waited for, in the order in which it is checked. */
 #define REJOIN_WAITS_FOR(X)                                                                        \
 	X(WAIT_NOTHING, "nothing")                                                                 \
+	X(WAIT_LISTING, "listing") /* no deployment has that address */                            \
+	X(WAIT_LOGIN, "login")     /* it refuses redoubt */                                        \
 	X(WAIT_ANSWER, "answer")                                                                   \
-	X(WAIT_ACCESS, "access") /* redoubt cannot ask it, though it may be well */                \
+	X(WAIT_ACCESS, "access") /* others reach it, but redoubt does not */                       \
 	X(WAIT_RESTART, "restart")                                                                 \
 	X(WAIT_VERSION, "version")                                                                 \
 	X(WAIT_LOADING, "loading")                                                                 \

@@ -143,7 +143,7 @@ char *rejoin_words(const struct model *m, const struct node *n, const struct rej
 		SAY("is ready");
 	else if (r->wait == WAIT_ANSWER)
 		SAY("does not answer");
-	else if (r->wait == WAIT_ACCESS)
+	else if (r->wait == WAIT_ACCESS || r->wait == WAIT_LOGIN)
 		SAY("cannot be asked from here: %s",
 		    n->link.reason[0] ? n->link.reason : n->refused_text);
 	else if (r->wait == WAIT_RESTART)

@@ -89,6 +89,8 @@ void watch_want_load(struct watch *w, uint32_t node_id);
 void watch_want_settings(struct watch *w, uint32_t deployment_id);
 /* Gives our connection to that node a name for CLIENT LIST; "": none. One that names a failover's operator stays. */
 void watch_call_link(struct watch *w, uint32_t node_id, const char *name);
+/* Asks a cluster node for CLUSTER NODES ahead of its turn; the answer counts even if it is unchanged. False: not sent. */
+bool watch_ask_list(struct watch *w, uint32_t node_id);
 /* How a node is reached, in words: address, plain or TLS, as which user. No secrets. False: it has no
  * link. */
 bool watch_describe(const struct watch *w, uint32_t node_id, char *out, size_t size);

@@ -122,3 +122,13 @@ bool watch_knows_nodes(struct entry *e, const struct reply *reply, struct observ
 	obs->again = digest.own != 0 && n && cluster_said(m, n, obs->recv_ms) == digest.all;
 	return false;
 }
+
+bool watch_ask_list(struct watch *w, uint32_t node_id)
+{
+	struct entry *e = watch_find_up(w, node_id);
+
+	if (!e || !watch_ask_once(e, ASK_CLUSTER_NODES))
+		return false;
+	e->nodes_applied_ms = 0;
+	return true;
+}

@@ -1,0 +1,103 @@
+/* --ok-to-stop: asks model/stop_gate.h once, or with --within until waiting cannot help any more. */
+#include "config.h"
+
+#include "app/run_gate.h"
+
+#include <stdlib.h>
+
+#include "app/gate_nodes.h"
+#include "base/clock.h"
+#include "base/mem.h"
+#include "base/text.h"
+#include "output/output_gate.h"
+
+static void say_unknown(struct stop_verdict *v, const char *start, const char *rest)
+{
+	v->answer = STOP_UNKNOWN;
+	v->count = 1;
+	v->more = 0;
+	v->reasons[0] = (struct stop_reason){.kind = STOP_UNASKED, .answer = STOP_UNKNOWN};
+	text_format(v->reasons[0].text, sizeof(v->reasons[0].text), "%s%s", start, rest);
+}
+
+static void judge(struct app *app, const struct version *to, struct gate_nodes *nodes,
+		  struct stop_verdict *v)
+{
+	const struct model *m = app->model;
+	bool refused;
+	const char *unreached = gate_unreached(m, &refused);
+
+	gate_nodes_find(m, app->options->ok_to_stop, nodes);
+	if (unreached)
+		say_unknown(v, "no node could be asked: ", unreached);
+	else if (nodes->missing[0] != '\0')
+		say_unknown(v, nodes->missing, " is in none of the deployments");
+	else
+		stop_judge(m, nodes->ids, nodes->count, to, model_now_ms(m), v);
+}
+
+static bool may_pass(const struct stop_reason *r)
+{
+	if (r->kind == STOP_MEMBER_NOT_READY || r->kind == STOP_NO_MAJORITY)
+		return r->member.state != REJOIN_STUCK &&
+		       (r->kind == STOP_MEMBER_NOT_READY || r->of > 2);
+	return r->kind == STOP_FAILOVER || r->kind == STOP_SLOTS_MOVE || r->answer == STOP_UNKNOWN;
+}
+
+/* True if a reason against the stop may pass by itself. */
+static bool ask_again(struct app *app, const struct stop_verdict *v)
+{
+	bool worth = false;
+
+	for (size_t i = 0; i < v->count && v->reasons[i].answer >= STOP_UNKNOWN; i++) {
+		const struct node *other = model_node(app->model, v->reasons[i].other_id);
+
+		worth |= may_pass(&v->reasons[i]);
+		if (other && v->reasons[i].member.wait == WAIT_CLUSTER_NODES)
+			gate_ask_lists(app, other);
+	}
+	return worth;
+}
+
+static int answer(struct app *app, const struct gate_nodes *nodes, const struct stop_verdict *v)
+{
+	static const int statuses[] = {[STOP_YES] = GATE_YES,
+				       [STOP_LESS_SAFE] = GATE_LESS_SAFE,
+				       [STOP_UNKNOWN] = GATE_UNKNOWN,
+				       [STOP_NO] = GATE_NO};
+	struct buf out = BUF_INIT;
+
+	if (app->signal_number != 0)
+		return 128 + app->signal_number;
+	if (app->options->format == FORMAT_JSON)
+		output_stop_json(app->model, nodes->ids, nodes->count, v, statuses[v->answer],
+				 &out);
+	else
+		output_stop_text(app->model, nodes->ids, nodes->count, v, &out);
+	return gate_print(&out, statuses[v->answer]);
+}
+
+int run_ok_to_stop(struct app *app)
+{
+	int64_t until_ms = clock_mono_ms() + app->options->within_ms;
+	struct gate_nodes nodes = {.count = 0};
+	struct rejoin_goal goal;
+
+	if (!gate_read_goal(app->options, &goal))
+		return EXIT_USAGE;
+	const struct version *to = goal.version.major != 0 ? &goal.version : NULL;
+	struct stop_verdict *v = mem_alloc(sizeof(*v));
+
+	gate_look(app);
+	judge(app, to, &nodes, v);
+	while (!app->quitting && clock_mono_ms() < until_ms && ask_again(app, v)) {
+		watch_want_settings(app->watch, 0);
+		gate_look_again(app);
+		judge(app, to, &nodes, v);
+	}
+	int status = answer(app, &nodes, v);
+
+	gate_nodes_free(&nodes);
+	free(v);
+	return status;
+}
