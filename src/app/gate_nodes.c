@@ -72,10 +72,9 @@ static bool add_name(const struct model *m, const char *name, struct gate_nodes 
 {
 	struct endpoint addr;
 
+	/* Without a default port only a whole address is read. */
 	if (!endpoint_parse(&addr, name, 0))
-		return false;
-	if (addr.port == 0 && !endpoint_is_unix(&addr))
-		return add_host(m, addr.host, 0, nodes);
+		return add_host(m, name, 0, nodes);
 	return add_address(m, &addr, nodes) ||
 	       (addr.port != 0 && add_host(m, addr.host, addr.port, nodes));
 }

@@ -39,8 +39,7 @@ static void judge(struct app *app, const struct version *to, struct gate_nodes *
 static bool may_pass(const struct stop_reason *r)
 {
 	if (r->kind == STOP_MEMBER_NOT_READY || r->kind == STOP_NO_MAJORITY)
-		return r->member.state != REJOIN_STUCK &&
-		       (r->kind == STOP_MEMBER_NOT_READY || r->of > 2);
+		return r->other_id != 0 && r->member.state != REJOIN_STUCK;
 	return r->kind == STOP_FAILOVER || r->kind == STOP_SLOTS_MOVE || r->answer == STOP_UNKNOWN;
 }
 

@@ -1,0 +1,52 @@
+#!/bin/bash
+# --ok-to-stop, --wait-ready and the hooks of a pod, around restarts in a Sentinel set. The long trials are run by hand:
+# gates/mistakes.sh, gates/kills.sh and gates/playbook.sh.
+# shellcheck disable=SC2317
+# shellcheck source-path=SCRIPTDIR source=gates/sets.sh
+. "$(dirname "$0")/gates/sets.sh"
+
+start_watched 3
+sentinels_hurry "${S[@]}"
+M=${DATA[0]} A=${DATA[1]} B=${DATA[2]}
+cli "$M" eval 'for i = 1, 200 do redis.call("set", "key" .. i, i) end' 0 >/dev/null
+
+expect "a replica may stop" 0 "^yes: $(at "$A") \(replica" --ok-to-stop "$(at "$A")"
+expect "the master may not" 2 '"kind":"master","verdict":"no"' --ok-to-stop "$(at "$M")" --format json
+expect "a host stands for its replica and its Sentinel" 1 "2 of 3 Sentinels left" --ok-to-stop 127.0.0.2
+expect "two Sentinels may not stop together" 2 "1 of 3 Sentinels left, 2 needed" --ok-to-stop "$(at "${S[0]}"),$(at "${S[1]}")"
+expect "an address that nobody lists is unknown" 3 "127.0.0.1:1 is in none" --ok-to-stop 127.0.0.1:1
+expect "a version must be one" 64 "must be a version" --wait-ready 127.0.0.2 --to new
+
+since=$(utc_now)
+expect "the old process is not ready" 2 "in time: .* has not been restarted" --wait-ready 127.0.0.2 --since "$since" --within 1
+stop "$A"
+stop "${S[1]}"
+expect "the next replica has to wait" 2 "$(at "$A") does not answer" --ok-to-stop "$(at "$B")"
+expect "so has the next Sentinel" 2 "1 of 3 Sentinels left" --ok-to-stop "$(at "${S[2]}")"
+cli "$M" set missed 1 >/dev/null
+start "$A" --key-load-delay 5000
+start "${S[1]}"
+check "the host becomes ready" answers 0 '"outcome":"ready"' --wait-ready 127.0.0.2 --since "$since" --within 60 --format json
+equal "then its replica has what it missed" 1 "$(cli "$A" get missed)"
+expect "another version than wanted is not waited for" 2 "waiting cannot help: .* was started with" \
+	--wait-ready "$(at "$A")" --since "$since" --to 99
+
+mkdir "$WORK/bin"
+ln -s "$REDOUBT" "$WORK/bin/redoubt"
+hook() {
+	local targets=${TARGETS[*]}
+	unset TARGETS # an array is not exported
+	PATH=$WORK/bin:$PATH REDIS_ADDRESS=$(at "$M") TARGETS=$targets "$SRC/contrib/kubernetes/roll-hook" "$1" >"$WORK/hook" 2>&1
+}
+run_hook() {
+	(hook "$1") && return
+	cat "$WORK/hook"
+	return 1
+}
+check "the stop hook of the master's pod succeeds" unhurried "$WORK/hook" run_hook stop
+equal "it has moved the master" slave "$(role_of "$M")"
+stop "$M"
+start "$M"
+wait_check 60 "the startup probe succeeds" run_hook ready
+check "then the server follows" is_linked "$M"
+finish
