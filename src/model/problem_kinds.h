@@ -146,6 +146,13 @@ PROBLEM(MASTER_CALLED_DOWN, .name = "master-called-down", .event = EVENT_SDOWN,
 	.words = "{count} of {of} Sentinels call it down{for}", .brief = "called down")
 PROBLEM(MASTER_STUCK, .name = "master-stuck", .alert = TROUBLE_NO_MASTER, .health = HEALTH_CRITICAL,
 	.words = "down{age}, and no automatic failover: {why}", .brief = "down")
+PROBLEM(
+    MEMBERS_HIDDEN, .name = "redis-with-valkey", .is_logged = true, .alert = TROUBLE_CRITICAL,
+    .health = HEALTH_CRITICAL,
+    .words =
+	"clients are redirected to no address: Redis 8 and {version} share this cluster[; {todo}]",
+    .brief = "Redis 8 and Valkey share this cluster",
+    .todo = "name a Redis node as a target too: Valkey does not tell its address")
 PROBLEM(SLOTS_LOST, .name = "slots-lost", .alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
 	.words = "keys of {count} slots are refused{owner}; the others are served")
 PROBLEM(NODES_REFUSE, .name = "nodes-refuse", .alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
@@ -289,13 +296,6 @@ PROBLEM(VERSIONS_CLASH, .name = "redis-with-valkey", .is_logged = true, .alert =
 	.brief = "Redis 8 and Valkey share this cluster",
 	.todo = "run {other version} at {node}[{in full}; Valkey may need client-ipv4 taken out of "
 		"its nodes.conf to start]")
-PROBLEM(
-    MEMBERS_HIDDEN, .name = "redis-with-valkey", .is_logged = true, .alert = TROUBLE_CRITICAL,
-    .health = HEALTH_CRITICAL,
-    .words =
-	"clients are redirected to no address: Redis 8 and {version} share this cluster[; {todo}]",
-    .brief = "Redis 8 and Valkey share this cluster",
-    .todo = "name a Redis node as a target too: Valkey does not tell its address")
 PROBLEM(REDIRECTS_NOWHERE, .name = "redirects-nowhere", .is_logged = true,
 	.alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
 	.words =
