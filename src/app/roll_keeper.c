@@ -237,17 +237,31 @@ static void begin(struct app *app, struct roll_keeper *k, struct roll_goal *goal
 		look(app, k, goal->since_wall_ms == goal->began_wall_ms);
 }
 
+static bool is_under_way(const struct roll_goal *g)
+{
+	for (size_t i = 0; g && g->over_wall_ms == 0 && i < g->mark_count; i++)
+		if (g->marks[i]->run_done[0] || g->marks[i]->skipped)
+			return true;
+	return false;
+}
+
 bool app_roll_begin(struct app *app, uint32_t deployment_id, const struct roll_wish *wish,
 		    struct buf *err)
 {
 	const struct deployment *d = model_deployment(app->model, deployment_id);
 	struct roll_keeper *k = keeper_of(app, deployment_id);
 	struct roll_goal wished = {0};
+	bool fits;
 
 	if (!roll_wish_goal(app->model, d, wish, clock_wall_ms(), &wished, err))
 		return false;
 	k = k ? k : open_keeper(app, d);
-	if (!roll_wish_fits(wish, &wished, d->roll) || roll_goal_is_past(d->roll, clock_wall_ms()))
+	fits = roll_wish_fits(wish, &wished, d->roll);
+	if (!fits && !wish->is_new && is_under_way(d->roll)) {
+		buf_addstr(err, "another plan is under way: :roll shows it; add new to replace it");
+		return false;
+	}
+	if (!fits || roll_goal_is_past(d->roll, clock_wall_ms()))
 		begin(app, k, &wished);
 	watch_want_settings(app->watch, deployment_id);
 	follow_file(app, k);

@@ -89,6 +89,8 @@ void roll_plan_free(struct roll_plan *p);
 bool roll_is_met(const struct model *m, const struct roll_goal *goal, const struct node *n);
 /* True in a plain set if the member's configuration file is taken to name another master than it has now. */
 bool roll_file_is_stale(const struct roll_plan *p, const struct roll_member *member);
+/* Finds what the next step's restart costs; of a machine, at its dearest data node. Returns that node; NULL: it has none. */
+const struct node *roll_cost(const struct roll_plan *p, struct restart_cost *out);
 
 /* Fills a goal that begins at wall_ms. since_wall_ms 0: then, unless there is a version. False: `to` is no version. */
 bool roll_goal_make(const struct model *m, const struct deployment *d, const char *to,

@@ -152,24 +152,15 @@ static void say_safety(const struct advice *a)
 
 static void say_costs(const struct advice *a)
 {
-	const struct roll_next *next = &a->plan->next;
 	char text[RESTART_TEXT_BYTES], addr[ENDPOINT_TEXT_BYTES] = "";
-	size_t said = 0;
+	struct restart_cost cost;
+	const struct node *n = roll_cost(a->plan, &cost);
 
-	for (size_t i = 0; i < next->step->count && said < NAMED_MAX; i++) {
-		const struct node *n = next->step->members[i].node;
-		struct restart_cost cost;
-
-		if (!n || n->is_sentinel)
-			continue;
-		restart_cost_of(a->plan->model, n, next->action == ROLL_MOVE, &cost);
-		if (restart_cost_text(&cost, text)[0] == '\0')
-			continue;
-		if (a->plan->goal->by_hosts)
-			endpoint_format(&n->addr, addr);
-		say(a, HEALTH_OK, "costs", "%s%s%s", addr, addr[0] ? ": " : "", text);
-		said++;
-	}
+	if (!n || restart_cost_text(&cost, text)[0] == '\0')
+		return;
+	if (a->plan->goal->by_hosts)
+		endpoint_format(&n->addr, addr);
+	say(a, HEALTH_OK, "costs", "%s%s%s", addr, addr[0] ? ": " : "", text);
 }
 
 /* Only a running plan has the settings read, a second after it is opened. */
@@ -183,7 +174,7 @@ static void say_unread(const struct advice *a)
 		return;
 	endpoint_format(&n->addr, addr);
 	if (!settings_are_read(n) && p->goal == p->deployment->roll)
-		say(a, HEALTH_UNKNOWN, "first", "let redoubt read the settings of %s", addr);
+		say(a, HEALTH_UNKNOWN, "but first", "let redoubt read the settings of %s", addr);
 	else if (settings_limit_text(n, text)[0] != '\0')
 		say(a, HEALTH_OK, "note", "%s %s", addr, text);
 }
@@ -199,10 +190,10 @@ static void say_next(const struct advice *a)
 	else
 		say_restart(a);
 	say_reasons(a, BEFORE, "first");
-	say_unread(a);
 	say_command(a, action == ROLL_RESTART ? "type" : "then");
 	say_safety(a);
 	say_costs(a);
+	say_unread(a);
 }
 
 /* --- no next step --------------------------------------------------------------------------------- */

@@ -221,6 +221,32 @@ static void find_write(const struct roll_plan *p, struct roll_next *next)
 	}
 }
 
+static bool is_dearer(const struct restart_cost *a, const struct restart_cost *b)
+{
+	if ((a->resync == RESYNC_FULL) != (b->resync == RESYNC_FULL))
+		return a->resync == RESYNC_FULL;
+	return a->bytes > b->bytes;
+}
+
+const struct node *roll_cost(const struct roll_plan *p, struct restart_cost *out)
+{
+	const struct node *dearest = NULL;
+
+	for (size_t i = 0; i < p->next.step->count; i++) {
+		const struct node *n = p->next.step->members[i].node;
+		struct restart_cost cost;
+
+		if (!n || n->is_sentinel)
+			continue;
+		restart_cost_of(p->model, n, p->next.action == ROLL_MOVE, &cost);
+		if (!dearest || is_dearer(&cost, out)) {
+			dearest = n;
+			*out = cost;
+		}
+	}
+	return dearest;
+}
+
 static void gather(struct step *s, const struct node *n)
 {
 	if (s->plan->goal->by_hosts) {

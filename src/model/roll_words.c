@@ -138,14 +138,14 @@ static void say_done(const struct roll_step *s, char *out)
 static void say_next(const struct roll_plan *p, char *out)
 {
 	const struct roll_next *next = &p->next;
-	char from[ENDPOINT_TEXT_BYTES] = "it", to[ENDPOINT_TEXT_BYTES];
+	char to[ENDPOINT_TEXT_BYTES];
 
-	if (p->goal->by_hosts)
-		endpoint_format(&next->node->addr, from);
-	if (next->action == ROLL_MOVE)
-		text_format(out, ROLL_TEXT_BYTES, "next: move %s to %s%s", from,
-			    endpoint_format(&next->to->addr, to),
-			    p->goal->by_hosts ? "" : ", then restart it");
+	if (next->action == ROLL_MOVE && p->goal->by_hosts)
+		text_format(out, ROLL_TEXT_BYTES, "next: move %s away, then reboot it",
+			    next->step->masters > 1 ? "its masters" : "its master");
+	else if (next->action == ROLL_MOVE)
+		text_format(out, ROLL_TEXT_BYTES, "next: move it to %s, then restart it",
+			    endpoint_format(&next->to->addr, to));
 	else
 		text_format(out, ROLL_TEXT_BYTES, "next: %s%s it",
 			    next->action == ROLL_WRITE ? "write its new role, then " : "",

@@ -142,9 +142,8 @@ static json_t *cost_json(const struct roll_plan *p)
 	struct restart_cost cost;
 	json_t *o;
 
-	if (p->next.node->is_sentinel)
+	if (!roll_cost(p, &cost))
 		return json_null();
-	restart_cost_of(p->model, p->next.node, p->next.action == ROLL_MOVE, &cost);
 	o = json_object();
 	set(o, "resync", value_text(resyncs[cost.resync]));
 	set(o, "bytes", value_number(cost.resync == RESYNC_FULL ? cost.bytes : FACT_UNKNOWN));

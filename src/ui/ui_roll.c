@@ -239,7 +239,7 @@ static void say_how_to_return(struct ui *ui, const struct deployment *d)
 	if (d->roll->over_wall_ms == 0)
 		app_notice(ui->app, HEALTH_OK,
 			   "the plan stays%s: :roll shows it, :roll off ends it",
-			   app_roll_is_kept(ui->app, d->id) ? ", also after a restart of redoubt"
+			   app_roll_is_kept(ui->app, d->id) ? ", also if redoubt ends"
 							    : " until redoubt ends");
 }
 
