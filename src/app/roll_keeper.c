@@ -9,6 +9,7 @@
 #include "app/app.h"
 #include "app/roll_file.h"
 #include "app/roll_notes.h"
+#include "app/run_gate.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
@@ -92,6 +93,16 @@ static void change(struct app *app, const struct roll_keeper *k, const char *lin
 		roll_file_add(k->file, lines);
 }
 
+/* Cluster nodes are asked for their lists in turn, which can take minutes. One round serves all that wait. */
+static void hurry_lists(struct app *app, const struct roll_plan *p)
+{
+	for (size_t i = 0; i < p->member_count; i++)
+		if (p->members[i].rejoin.wait == WAIT_CLUSTER_NODES) {
+			gate_ask_lists(app, p->members[i].node);
+			return;
+		}
+}
+
 static void look(struct app *app, struct roll_keeper *k, bool is_start)
 {
 	const struct deployment *d = model_deployment(app->model, k->deployment_id);
@@ -99,6 +110,7 @@ static void look(struct app *app, struct roll_keeper *k, bool is_start)
 	struct buf lines = BUF_INIT;
 
 	roll_notes(plan, k->watched_ms, is_start, &lines);
+	hurry_lists(app, plan);
 	roll_plan_free(plan);
 	change(app, k, buf_str(&lines));
 	buf_free(&lines);

@@ -2,17 +2,12 @@
 
 #include "app/run_roll.h"
 
-#include <errno.h>
-#include <stdio.h>
-
 #include "app/app.h"
-#include "app/replay.h"
 #include "app/roll_file.h"
 #include "app/roll_keeper.h"
+#include "app/run_gate.h"
 #include "base/clock.h"
 #include "output/output_roll.h"
-
-#define STATUS_UNKNOWN 3
 
 static struct roll_goal *kept_goal(const struct app *app, const struct deployment *d)
 {
@@ -65,42 +60,20 @@ static int add_plans(const struct app *app, const struct roll_wish *wish, struct
 			buf_addch(out, '\n');
 		status = worse(status, add_plan(app, d, wish, out));
 	}
-	return out->len > 0 ? status : STATUS_UNKNOWN;
-}
-
-static bool read_wish(const struct options *o, struct roll_wish *wish)
-{
-	struct buf err = BUF_INIT;
-	struct version version;
-
-	*wish = (struct roll_wish){.to = o->to, .by_hosts = o->roll_hosts};
-	if (o->to && !version_parse(o->to, &version)) {
-		fprintf(stderr,
-			"redoubt: --to: must be a version such as 8.0.6 or \"valkey 9.1\"\n");
-		return false;
-	}
-	if (!o->since || replay_parse_past(o->since, clock_wall_ms(), &wish->since_wall_ms, &err))
-		return true;
-	fprintf(stderr, "redoubt: --since: %s\n", buf_str(&err));
-	buf_free(&err);
-	return false;
+	return out->len > 0 ? status : GATE_UNKNOWN;
 }
 
 int run_roll(struct app *app)
 {
+	struct roll_wish wish = {.to = app->options->to, .by_hosts = app->options->roll_hosts};
 	struct buf out = BUF_INIT;
-	struct roll_wish wish;
-	int status;
+	struct rejoin_goal goal;
 
-	if (!read_wish(app->options, &wish))
+	if (!gate_read_goal(app->options, &goal))
 		return EXIT_USAGE;
-	watch_want_settings(app->watch, 0);
-	app_settle(app);
+	wish.since_wall_ms = goal.since_wall_ms;
+	gate_look(app);
 	if (app->signal_number != 0)
 		return 128 + app->signal_number;
-	status = add_plans(app, &wish, &out);
-	if (fputs(buf_str(&out), stdout) == EOF || fflush(stdout) != 0)
-		status = output_failed("the plan", errno);
-	buf_free(&out);
-	return status;
+	return gate_print(&out, add_plans(app, &wish, &out));
 }

@@ -127,8 +127,9 @@ struct roll_reader {
 /* Adds what to do now, what it costs and what is waited for, as lines with a label; then warnings, without one. */
 void roll_advise(const struct roll_plan *p, const struct roll_reader *reader, struct sheet *out);
 
-/* Writes what to type for the step's restart (roll_typed.c). Returns true if that deletes a pod. */
-bool roll_command(const struct roll_plan *p, const struct roll_step *s, const char *restart_command,
-		  char out[static ROLL_TEXT_BYTES]);
+enum roll_command_kind { ROLL_OWN_COMMAND, ROLL_ON_HOST, ROLL_DELETES_POD };
+/* Writes what to type for the step's restart (roll_typed.c). */
+enum roll_command_kind roll_command(const struct roll_plan *p, const struct roll_step *s,
+				    const char *restart_command, char out[static ROLL_TEXT_BYTES]);
 
 #endif

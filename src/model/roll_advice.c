@@ -34,12 +34,14 @@ static void say_command(const struct advice *a, const char *label)
 	const struct roll_plan *p = a->plan;
 	char command[ROLL_TEXT_BYTES], where[ENDPOINT_TEXT_BYTES + 8] = "";
 	char first[ROLL_TO_BYTES + 24] = "";
-	bool is_pod = roll_command(p, p->next.step, a->reader->restart_command, command);
+	enum roll_command_kind kind =
+	    roll_command(p, p->next.step, a->reader->restart_command, command);
+	bool is_pod = kind == ROLL_DELETES_POD;
 
-	if (!is_pod && !a->reader->restart_command)
+	if (kind == ROLL_ON_HOST)
 		text_format(where, sizeof(where),
 			    "on %s: ", p->next.step->members->node->addr.host);
-	if (p->goal->to[0] && !a->reader->restart_command)
+	if (p->goal->to[0] && kind != ROLL_OWN_COMMAND)
 		text_format(first, sizeof(first), "%s %s, then ",
 			    is_pod ? "set the image to" : "install", p->goal->to);
 	sheet_line_add(a->out, HEALTH_OK, label, "%s%s%s", where, first, command);

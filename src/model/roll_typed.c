@@ -73,15 +73,17 @@ static void add_unit(struct buf *out, const struct roll_goal *g, const struct no
 				: "-server");
 }
 
-bool roll_command(const struct roll_plan *p, const struct roll_step *s, const char *restart_command,
-		  char out[static ROLL_TEXT_BYTES])
+enum roll_command_kind roll_command(const struct roll_plan *p, const struct roll_step *s,
+				    const char *restart_command, char out[static ROLL_TEXT_BYTES])
 {
 	const struct node *n = s->members->node;
 	const char *space = pod_namespace(host_name(n));
+	/* A command for one port restarts no whole machine. */
+	bool is_own =
+	    restart_command && !(p->goal->by_hosts && text_contains(restart_command, "{port}"));
 	struct buf text = BUF_INIT;
 
-	/* A command for one port restarts no whole machine. */
-	if (restart_command && !(p->goal->by_hosts && text_contains(restart_command, "{port}"))) {
+	if (is_own) {
 		fill_in(&text, restart_command, n);
 	} else if (space) {
 		fill_in(&text, "kubectl delete pod {name} -n ", n);
@@ -93,5 +95,5 @@ bool roll_command(const struct roll_plan *p, const struct roll_step *s, const ch
 	}
 	text_clean(out, ROLL_TEXT_BYTES, buf_str(&text), text.len);
 	buf_free(&text);
-	return space && !restart_command;
+	return is_own ? ROLL_OWN_COMMAND : space ? ROLL_DELETES_POD : ROLL_ON_HOST;
 }

@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "model/node_settings.h"
+#include "output/output_gate.h"
 #include "output/output_values.h"
 
 int output_roll_status(const struct roll_plan *p)
@@ -120,21 +121,6 @@ static json_t *member_json(const struct roll_member *member)
 	return o;
 }
 
-static json_t *reasons_json(const struct stop_verdict *v)
-{
-	json_t *all = json_array();
-
-	for (const struct stop_reason *r = v->reasons; r < v->reasons + v->count; r++) {
-		json_t *o = json_object();
-
-		set(o, "reason", value_text(stop_kind_name(r->kind)));
-		set(o, "answer", value_text(stop_answer_name(r->answer)));
-		set(o, "text", value_text(r->text));
-		json_array_append_new(all, o);
-	}
-	return all;
-}
-
 static json_t *cost_json(const struct roll_plan *p)
 {
 	static const char *const resyncs[] = {
@@ -165,7 +151,7 @@ static void add_next(json_t *o, const struct roll_plan *p, const char *restart_c
 	set(o, "to", next->to ? value_endpoint(&next->to->addr) : json_null());
 	set(o, "command", value_text(command));
 	set(o, "verdict", value_text(stop_answer_name(next->verdict.answer)));
-	set(o, "reasons", reasons_json(&next->verdict));
+	set(o, "reasons", output_stop_reasons(p->model, &next->verdict));
 	set(o, "cost", cost_json(p));
 	set(o, "way_back",
 	    way_back == WAY_BACK_NONE ? json_null() : json_boolean(way_back != WAY_BACK_CLOSED));

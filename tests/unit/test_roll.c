@@ -341,7 +341,8 @@ static void commands_are_filled_in(void **state)
 	s->at[1].host = "redis-1.redis.shop.svc.cluster.local";
 	s->at[2].host = "z;$(x)";
 	begin(s, NULL, false);
-	assert_true(roll_command(s->plan, &s->plan->steps[0], NULL, command));
+	assert_int_equal(roll_command(s->plan, &s->plan->steps[0], NULL, command),
+			 ROLL_DELETES_POD);
 	assert_string_equal(command, "kubectl delete pod redis-1 -n shop");
 	roll_command(s->plan, &s->plan->steps[0], "{name} {kind}@{port} {other}", command);
 	assert_string_equal(command, "redis-1 server@21002 {other}");
