@@ -676,6 +676,7 @@ UNIT_TESTS = \
 	tests/unit/test_health \
 	tests/unit/test_hearsay \
 	tests/unit/test_history_limits \
+	tests/unit/test_gates \
 	tests/unit/test_host \
 	tests/unit/test_http_server \
 	tests/unit/test_info \

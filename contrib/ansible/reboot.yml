@@ -18,6 +18,8 @@
     targets: [10.0.0.1:26379, 10.0.0.2:26379]
     # How long the host may take until its servers are in sync again.
     back_within_seconds: 900
+    # In a delegated task a bare ansible_host is that of localhost.
+    host: "{{ hostvars[inventory_hostname].ansible_host | default(inventory_hostname) }}"
   tasks:
     - name: Look whether all is well before anything is touched
       ansible.builtin.command:
@@ -27,7 +29,7 @@
 
     - name: Move every master off the host
       ansible.builtin.command:
-        argv: "{{ [redoubt, '--drain', ansible_host | default(inventory_hostname), '--yes'] + targets }}"
+        argv: "{{ [redoubt, '--drain', host, '--yes'] + targets }}"
       delegate_to: localhost
       register: drained
       changed_when: "'  moved: ' in drained.stdout"

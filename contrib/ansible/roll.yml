@@ -24,7 +24,8 @@
     within_seconds: 900
     # false: a warning ends the playbook too. Then it needs five Sentinels, and two replicas for each master.
     accept_less_safety: true
-    host: "{{ ansible_host | default(inventory_hostname) }}"
+    # In a delegated task a bare ansible_host is that of localhost.
+    host: "{{ hostvars[inventory_hostname].ansible_host | default(inventory_hostname) }}"
     to: "{{ ['--to', version | string] if version is defined else [] }}"
   tasks:
     - name: Look at the host

@@ -91,11 +91,13 @@ static bool ask_for_proofs(struct app *app)
 	const struct rejoin_goal any = {.since_wall_ms = 0};
 	const struct node *n;
 	size_t cursor = 0;
+	/* A goal needs the list of every node of a large cluster. */
+	const struct rejoin_goal *goal = app->options->mode == RUN_ROLL ? &any : NULL;
 
 	while ((n = model_next_node(app->model, &cursor))) {
 		struct rejoin r;
 
-		rejoin_of(app->model, n, &any, &r);
+		rejoin_of(app->model, n, goal, &r);
 		if (r.state != REJOIN_UNPROVED || r.wait == WAIT_LOGIN || r.wait == WAIT_ACCESS)
 			continue;
 		gate_ask_lists(app, n);

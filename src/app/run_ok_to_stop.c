@@ -40,7 +40,8 @@ static bool may_pass(const struct stop_reason *r)
 {
 	if (r->kind == STOP_MEMBER_NOT_READY || r->kind == STOP_NO_MAJORITY)
 		return r->other_id != 0 && r->member.state != REJOIN_STUCK;
-	return r->kind == STOP_FAILOVER || r->kind == STOP_SLOTS_MOVE || r->answer == STOP_UNKNOWN;
+	return r->kind == STOP_FAILOVER || r->kind == STOP_SLOTS_MOVE ||
+	       r->kind == STOP_CANNOT_MOVE || r->answer == STOP_UNKNOWN;
 }
 
 /* True if a reason against the stop may pass by itself. */

@@ -107,7 +107,7 @@ static int say(struct waiting *w, enum waiting_outcome outcome)
 
 static bool has_news(const struct waiting *w)
 {
-	if (w->worst.state == REJOIN_READY ||
+	if (w->worst.state == REJOIN_READY || w->worst.state == REJOIN_STUCK ||
 	    (w->worst.state == REJOIN_UNPROVED && w->looks < STUCK_LOOKS))
 		return false;
 	return w->said_wait != w->worst.wait || w->said_id != (w->node ? w->node->id : 0) ||

@@ -1,12 +1,13 @@
 /* Whether a server is ready. What Sentinels have to say is in rejoin_sentinel.c. */
 #include "model/rejoin_private.h"
 
+#include <string.h>
+
 #include "model/cluster_lists.h"
 #include "model/group_failover.h"
 #include "model/hearsay.h"
 #include "model/in_step.h"
 #include "model/loss.h"
-#include "model/rdb_version.h"
 #include "model/sync.h"
 
 /* The start of a process is known to a second, and a reply takes its time. */
@@ -55,7 +56,7 @@ static void check_goal(const struct model *m, const struct node *n, const struct
 static void check_link(const struct model *m, const struct node *n, const struct node *master,
 		       struct rejoin *r)
 {
-	if (!rdb_can_load(n, master) && (sync_running(m, n) || n->sync.tries > 0))
+	if (sync_in_vain(m, n))
 		rejoin_note(r, REJOIN_STUCK, WAIT_UPGRADE, master);
 	else
 		rejoin_note(r, REJOIN_WAITS, sync_running(m, n) ? WAIT_SYNC : WAIT_LINK, master);
@@ -110,6 +111,34 @@ static void check_master(const struct model *m, const struct group *g, const str
 		rejoin_note(r, REJOIN_STUCK, WAIT_DATA, NULL);
 }
 
+/* A master that starts from a replica's file keeps the id of that history as its second one. */
+static bool has_parted_from(const struct node *n, const struct node *other)
+{
+	return n->info.second_repl_offset > 0 &&
+	       (strcmp(n->info.replid2, other->info.replid) == 0 ||
+		strcmp(n->info.replid2, other->info.replid2) == 0);
+}
+
+/* Nobody lists a plain set's replica that was started without replicaof: it looks like a set of its own. */
+static void check_loner(const struct model *m, const struct deployment *own, const struct node *n,
+			struct rejoin *r)
+{
+	const struct deployment *d;
+	size_t cursor = 0;
+	while ((d = model_next_deployment(m, &cursor))) {
+		const struct node *other =
+		    d->group_count > 0 ? model_node(m, d->groups[0]->master_id) : NULL;
+		if (d == own || d->kind != KIND_REPLICATION || d->profile != own->profile ||
+		    !other || !node_answers(other) ||
+		    rejoin_started_ms(other) > rejoin_started_ms(n))
+			continue;
+		if (has_parted_from(n, other))
+			rejoin_note(r, REJOIN_STUCK, WAIT_DEMOTION, other);
+		else if (n->info.keys == 0 && other->info.keys > 0)
+			rejoin_note(r, REJOIN_STUCK, WAIT_DATA, other);
+	}
+}
+
 /* --- a cluster -------------------------------------------------------------------------------- */
 
 /* A list from before its start shows the old process. */
@@ -162,7 +191,7 @@ static void check_server(const struct model *m, const struct deployment *d, cons
 {
 	const struct group *g = model_group(m, n->group_id);
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
-	if (n->info.loading == 1 && !sync_running(m, n))
+	if (n->info.loading == 1 && !sync_running(m, n) && !sync_in_vain(m, n))
 		rejoin_note(r, REJOIN_WAITS, WAIT_LOADING, NULL);
 	else if (g && group_failover_running(m, g, model_now_ms(m)))
 		rejoin_note(r, REJOIN_WAITS, WAIT_FAILOVER, NULL);
@@ -174,6 +203,8 @@ static void check_server(const struct model *m, const struct deployment *d, cons
 		rejoin_check_listed(m, g, n, r);
 	else if (d->kind == KIND_CLUSTER)
 		check_cluster(m, d, n, goal || d->member_count <= CLAIMS_KEPT_NODES, r);
+	else if (goal && master == n && d->member_count == 1)
+		check_loner(m, d, n, r);
 	r->group_id = n->group_id;
 }
 

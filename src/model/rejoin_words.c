@@ -83,6 +83,10 @@ static void say_of_server(const struct wording *w, enum rejoin_wait wait)
 		SAY("is not online yet in its master's list");
 	else if (wait == WAIT_OFFSET)
 		say_offset(w);
+	else if (wait == WAIT_DATA && w->other && w->stuck)
+		SAY("is an empty master beside %s: make it a replica, or leave that one out of the "
+		    "targets",
+		    w->addr);
 	else if (wait == WAIT_DATA)
 		SAY(w->other ? "is empty, and its master is not"
 			     : "came back without its data: promote a replica or restore it");

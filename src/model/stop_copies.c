@@ -72,8 +72,11 @@ static void judge_staying(struct stopping *s, struct copies *c)
 		rejoin_of(s->m, n, NULL, &r.member);
 		if (r.member.state == REJOIN_READY)
 			continue;
-		c->all_ready = false;
-		if (harmless && n != c->master)
+		/* A plain set may have replicas of replicas on purpose. */
+		bool chained = r.member.wait == WAIT_FOLLOWING && r.member.state == REJOIN_STUCK &&
+			       n->info.master_link_up == 1;
+		c->all_ready &= chained;
+		if (chained || (harmless && n != c->master))
 			r.answer = STOP_LESS_SAFE;
 		else if (r.member.state == REJOIN_UNPROVED)
 			r.answer = STOP_UNKNOWN;
@@ -84,7 +87,7 @@ static void judge_staying(struct stopping *s, struct copies *c)
 
 static void judge_master(struct stopping *s, const struct copies *c)
 {
-	char addr[ENDPOINT_TEXT_BYTES], other[ENDPOINT_TEXT_BYTES], why[220];
+	char addr[ENDPOINT_TEXT_BYTES], other[ENDPOINT_TEXT_BYTES], why[220], crash[220];
 	const struct node *to = host_replica_elsewhere(s->m, &s->nodes, c->g, FORECAST_MANUAL,
 						       s->now_ms, NULL, why, sizeof(why));
 	endpoint_format(&c->master->addr, addr);
@@ -96,6 +99,10 @@ static void judge_master(struct stopping *s, const struct copies *c)
 		stop_against(s, about(c, STOP_WITH_REPLICA, STOP_NO, c->replica),
 			     "%s is master and %s its replica: stop one at a time", addr,
 			     endpoint_format(&c->replica->addr, other));
+	else if (host_replica_elsewhere(s->m, &s->nodes, c->g, FORECAST_CRASH, s->now_ms, NULL,
+					crash, sizeof(crash)))
+		stop_against(s, about(c, STOP_CANNOT_MOVE, STOP_NO, NULL),
+			     "%s is master and cannot be moved now: %s", addr, why);
 	else if (c->all_ready)
 		stop_against(s, about(c, STOP_MASTER_STAYS, STOP_LESS_SAFE, NULL),
 			     "%s is master, and clients wait until it is back: %s", addr,

@@ -9,6 +9,7 @@ enum stop_answer { STOP_YES, STOP_LESS_SAFE, STOP_UNKNOWN, STOP_NO }; /* the lat
 /* X(id, name in JSON) */
 #define STOP_REASONS(X)                                                                            \
 	X(STOP_MOVE_FIRST, "master")           /* other_id can take over */                        \
+	X(STOP_CANNOT_MOVE, "cannot-move")     /* only a failover would replace it */              \
 	X(STOP_MASTER_STAYS, "no-successor")   /* a master that nobody can take over from */       \
 	X(STOP_WITH_REPLICA, "both-copies")    /* a master and its last replica, other_id */       \
 	X(STOP_MEMBER_NOT_READY, "not-ready")  /* other_id stays; `member` says how it is */       \

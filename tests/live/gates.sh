@@ -5,8 +5,7 @@
 # shellcheck source-path=SCRIPTDIR source=gates/sets.sh
 . "$(dirname "$0")/gates/sets.sh"
 
-start_watched 3
-sentinels_hurry "${S[@]}"
+HURRIED=1 start_watched 3
 M=${DATA[0]} A=${DATA[1]} B=${DATA[2]}
 cli "$M" eval 'for i = 1, 200 do redis.call("set", "key" .. i, i) end' 0 >/dev/null
 
@@ -27,6 +26,7 @@ cli "$M" set missed 1 >/dev/null
 start "$A" --key-load-delay 5000
 start "${S[1]}"
 check "the host becomes ready" answers 0 '"outcome":"ready"' --wait-ready 127.0.0.2 --since "$since" --within 60 --format json
+sentinels_hurry "${S[1]}"
 equal "then its replica has what it missed" 1 "$(cli "$A" get missed)"
 expect "another version than wanted is not waited for" 2 "waiting cannot help: .* was started with" \
 	--wait-ready "$(at "$A")" --since "$since" --to 99

@@ -49,10 +49,11 @@ for ((round = 1; round <= ROUNDS; round++)); do
 	way=${WAYS[(round - 1) % ${#WAYS[@]}]} options=()
 	cli "$master" del '{b}acked' >/dev/null
 	cli "$master" config set repl-backlog-size "$([ "$way" = small-backlog ] && echo 16kb || echo 64mb)" >/dev/null
+	: >"$WORK/acked"
 	python3 "$SRC/tests/live/gates/writer.py" "$master" >"$WORK/acked" &
 	writer=$!
 	OTHER_PIDS+=("$writer")
-	wait_for 30 "the first write" test -s "$WORK/acked"
+	wait_for 30 "the first write" test -s "$WORK/acked" || bail "the writer works"
 	since=$(utc_now)
 	stop "$replica"
 	case $way in

@@ -73,7 +73,7 @@ restart_host() {
 
 play() {
 	local host
-	ANSIBLE_NOCOLOR=1 ansible-playbook -v -i "$WORK/inventory" -e "@$WORK/vars.json" \
+	ANSIBLE_NOCOLOR=1 ANSIBLE_PIPELINING=1 ansible-playbook -v -i "$WORK/inventory" -e "@$WORK/vars.json" \
 		"$SRC/contrib/ansible/roll.yml" >"$WORK/played" 2>&1 </dev/null &
 	playbook=$!
 	OTHER_PIDS+=($!)

@@ -58,7 +58,7 @@ start_plain() {
 	for i in "${DATA[@]}"; do TARGETS+=("$(at "$i")"); done
 }
 
-# start_watched COUNT [LINE...]: the same, with a Sentinel on each host.
+# start_watched COUNT [LINE...]: the same, with a Sentinel on each host. With HURRIED they look more often.
 start_watched() {
 	local i
 	start_plain "$@"
@@ -67,6 +67,7 @@ start_watched() {
 	for i in 0 1 2; do
 		start_watcher $((i + 1)) "${S[i]}" "${DATA[0]}"
 		TARGETS+=("$(at "${S[i]}")")
+		[ -z "${HURRIED:-}" ] || sentinels_hurry "${S[i]}"
 	done
 	for i in "${S[@]}"; do
 		wait_for 60 "Sentinel $i knows all" sentinel_is_settled "$i" $((${#DATA[@]} - 1)) 2 || bail "the set settles"
