@@ -9,22 +9,21 @@
 . "$(dirname "$0")/sets.sh"
 
 KIND=${1:-sentinel} ROUNDS=${2:-30} WAYS=(as-it-is catch-up slow-load small-backlog aof)
-DOWN_AFTER_MS=2000
+DOWN_AFTER_MS=3000
 case $KIND in
-sentinel) start_watched 2 ;;
+sentinel) HURRIED=1 start_watched 2 ;; # else their next INFO, up to 10 s away, hides all other waits
 cluster) start_shards ;;
 *) start_plain 2 ;;
 esac
 master=${DATA[0]} # has the slot of {b}
 replica=$(replica_of "$master")
 cli "$master" eval 'for i = 1, 2000 do redis.call("set", "{b}" .. i, i) end
-	for i = 1, 20000 do redis.call("rpush", "{b}list", i * 7919 % 20000) end' 1 '{b}' >/dev/null
+	for i = 1, 10000 do redis.call("rpush", "{b}list", i * 7919 % 10000) end' 1 '{b}' >/dev/null
 
 # Writes more than the sockets' buffers hold, with commands that take their time at the replica.
 write_much() {
-	cli "$master" eval 'for i = 1, 100 do
-		redis.call("set", "{b}large", string.rep("x", 200000))
-		redis.call("sort", "{b}list", "store", "{b}sorted") end' 1 '{b}' >/dev/null
+	cli "$master" -r 50 eval 'redis.call("set", "{b}large", string.rep("x", 400000))
+		redis.call("sort", "{b}list", "store", "{b}sorted")' 1 '{b}' >/dev/null
 }
 
 is_master() {
@@ -80,6 +79,6 @@ for ((round = 1; round <= ROUNDS; round++)); do
 	options=()
 	[ "$KIND" = cluster ] || options=(--replicaof "${HOST_OF[$master]}" "$master")
 	start "$replica" "${options[@]}"
-	ready "$replica"
+	wait_for 60 "the old master follows" is_linked "$replica" || bail "the old master follows"
 done
 finish

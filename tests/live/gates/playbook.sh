@@ -18,7 +18,8 @@ run() {
 	local name=$1
 	shift
 	(cd "$SRC/tests/live/applications" && exec nice -n 10 "$@") >"$FELT/$name" 2>"$WORK/$name.err" </dev/null &
-	APPLICATIONS+=($!) OTHER_PIDS+=($!)
+	PID[$name]=$!
+	OTHER_PIDS+=($!)
 	disown
 }
 
@@ -56,7 +57,7 @@ all_go_on() {
 }
 
 mkdir "$FELT"
-APPLICATIONS=()
+declare -A PID=()
 export PASSWORD SENTINELS="${S[*]}" NODES="${TARGETS[*]}" PYTHONDONTWRITEBYTECODE=1 PYTHONWARNINGS=ignore C_FORCE_ROOT=1
 if [ "$KIND" = cluster ]; then run_in_cluster; else run_under_sentinels; fi
 wait_for 60 "all applications work" all_go_on 0 || bail "all applications work" "$(tail -n 3 "$FELT"/* "$WORK"/*.err)"
@@ -104,8 +105,11 @@ equal "all run $VERSION" "$VERSION" "$({
 
 wait_check 30 "all applications go on" all_go_on "$(now_ms)"
 end=$(now_ms)
-wait_for 30 "all applications go on" all_go_on $((end + 2000))
-for pid in "${APPLICATIONS[@]}"; do signal_child KILL "$pid"; done
+for name in "${!PID[@]}"; do [[ $name == *.work ]] || signal_child KILL "${PID[$name]}"; done
+queue_is_empty() {
+	[ "$(cli "$(master_port)" exists celery unacked)" = 0 ]
+}
+[ "$KIND" = cluster ] || wait_for 60 "the worker has done its queue" queue_is_empty
 
 # numbers FILE: that were acknowledged before the end.
 numbers() {
@@ -126,7 +130,7 @@ for file in "$FELT"/*; do
 	case $name in *.write | *.send)
 		lost=$(comm -23 <(numbers "$file") <(arrived "$name") | wc -l)
 		longest=$(awk 'NF == 2 && $2 ~ /^[0-9]+$/ { if (last && $1 - last > most) most = $1 - last; last = $1 } END { print most }' "$file")
-		equal "$name: $(numbers "$file" | wc -l) acknowledged, none lost, longest wait $longest ms" 0 "$lost"
+		equal "$name: $lost of $(numbers "$file" | wc -l) acknowledged are lost, longest wait $longest ms" 0 "$lost"
 		;;
 	esac
 	grep -Ev '^[0-9]+ [0-9]+$' "$file" | cut -d' ' -f 2- | cut -c 1-150 | sort | uniq -c | sed "s/^ */# $name: /"

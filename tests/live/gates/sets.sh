@@ -74,14 +74,14 @@ start_watched() {
 	done
 }
 
-# start_shards [LINE...]: three masters, and the replica of each on another host.
+# Starts three masters, and the replica of each on another host.
 start_shards() {
 	local i
 	free_ports 6
 	DATA=("${PORTS[@]}") S=() TARGETS=()
 	for i in {0..5}; do
 		start_on $((i % 3 + 1)) "${DATA[i]}" "cluster-enabled yes" "cluster-node-timeout $DOWN_AFTER_MS" \
-			"cluster-announce-ip 127.0.0.$((i % 3 + 1))" "$@"
+			"cluster-announce-ip 127.0.0.$((i % 3 + 1))"
 		TARGETS+=("$(at "${DATA[i]}")")
 	done
 	timeout 120 "$REDIS_CLI" --cluster create "${TARGETS[@]}" --cluster-replicas 1 --cluster-yes >"$WORK/create.log" 2>&1 ||
