@@ -65,7 +65,7 @@ static size_t check_members(const struct state_record *record, char *body)
 		assert_true(last > first && (size_t)(last - first) < sizeof(name));
 		snprintf(name, sizeof(name), "%.*s", (int)(last - first), first);
 		if (!covers(record, name, strlen(name)))
-			fail_msg("struct %s has a member %s that src/model/state_fields*.c does not "
+			fail_msg("struct %s has a member %s that src/record/keyframe_fields*.c does not "
 				 "know: say there how it is saved, or why not",
 				 record->name, name);
 		count++;
@@ -90,6 +90,13 @@ static void test_each_member_is_in_a_table(void **state)
 			fail_msg("no %s in the headers", begin.data);
 		body = strdup(body + begin.len);
 		*strchr(body, '}') = '\0';
+		/* A table of info_fields.h makes both the members and their rows. */
+		for (char *at; (at = strstr(body, "(FACT_")) != NULL;) {
+			char *end = strchr(at, ')');
+			while (is_word(at[-1]))
+				at--;
+			memset(at, ' ', (size_t)(end + 1 - at));
+		}
 		assert_true(check_members(record, body) > 0);
 		free(body);
 		buf_free(&begin);
@@ -130,11 +137,53 @@ static void test_tables_are_sound(void **state)
 		assert_int_equal(event_kind_find(event_kind_info((enum event_kind)kind)->name), kind);
 }
 
-int main(void)
+/* Lists "struct member kind", a line for each field that key frames have. */
+static struct buf names(void)
 {
+	struct buf text = BUF_INIT;
+	buf_addch(&text, '\n');
+	for (size_t i = 0; i < state_record_count; i++)
+		for (size_t k = 0; k < state_records[i]->field_count; k++) {
+			const struct state_field *f = &state_records[i]->fields[k];
+			if (f->type != STATE_NOT_SAVED)
+				buf_addf(&text, "%s %s %c\n", state_records[i]->name, f->name, state_kind(f));
+		}
+	return text;
+}
+
+/* A renamed member would be lost in older recordings without a word. */
+static void test_names_stay(void **state)
+{
+	const char *srcdir = getenv("REDOUBT_SRCDIR");
+	struct buf now = names();
+	char path[1024], line[200] = "\n";
+	size_t count = 0;
+	(void)state;
+	snprintf(path, sizeof(path), "%s/tests/unit/keyframe_names.txt", srcdir != NULL ? srcdir : ".");
+	FILE *f = fopen(path, "r");
+	assert_non_null(f);
+	for (; fgets(line + 1, sizeof(line) - 1, f) != NULL; count++)
+		if (strstr(now.data, line) == NULL)
+			fail_msg("key frames no longer have %.*s: keep that name in its table, as a string",
+				 (int)strlen(line) - 2, line + 1);
+	fclose(f);
+	assert_true(count > 0);
+	buf_free(&now);
+}
+
+/* With --names it prints what keyframe_names.txt has to be at a release. */
+int main(int argc, char **argv)
+{
+	if (argc == 2 && strcmp(argv[1], "--names") == 0) {
+		struct buf now = names();
+		fputs(now.data + 1, stdout);
+		buf_free(&now);
+		return 0;
+	}
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_each_member_is_in_a_table),
 		cmocka_unit_test(test_tables_are_sound),
+		cmocka_unit_test(test_names_stay),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
