@@ -94,7 +94,7 @@ libmodel_a_SOURCES = \
 	src/model/event_seconds.c \
 	src/model/event_words.c src/model/event_words.h \
 	src/model/event_private.h \
-	src/model/facts.h \
+	src/model/facts.h src/model/info_fields.h \
 	src/model/failovers.c src/model/failovers.h \
 	src/model/failovers_fate.c \
 	src/model/failovers_loss.c \
@@ -494,7 +494,7 @@ liboutput_a_SOURCES = \
 	src/output/output_gate.c src/output/output_gate.h \
 	src/output/output_findings.c src/output/output_findings.h \
 	src/output/output_load.c src/output/output_load.h src/output/report_load.c \
-	src/output/output_json.c \
+	src/output/output_info.h src/output/output_json.c \
 	src/output/output_roll.c src/output/output_roll.h \
 	src/output/output_metrics.c src/output/output_metrics.h \
 	src/output/output_metrics_servers.c src/output/output_metrics_servers.h \
@@ -888,7 +888,7 @@ check-valgrind:
 # options and the completions from the program's tables. They are committed; a test compares.
 check_PROGRAMS += redoubt-docs
 redoubt_docs_SOURCES = src/docs/docs.c src/docs/docs.h src/docs/docs_doctor.c src/docs/docs_markdown.c \
-	src/docs/docs_shells.c
+	src/docs/docs_lists.c src/docs/docs_shells.c
 redoubt_docs_LDADD = $(redoubt_LDADD)
 TESTS += tests/docs.sh tests/metrics.sh tests/schema.sh
 AM_TESTS_ENVIRONMENT += REDOUBT_BUILDDIR='$(abs_builddir)'; export REDOUBT_BUILDDIR;

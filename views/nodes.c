@@ -136,7 +136,7 @@ static void sort_rows(struct nodes *t, const struct view_context *c)
 		keys[i] = (struct sort_key){.address = row->address,
 					    .at = t->order[i],
 					    .falls = t->falls};
-		if (info->value)
+		if (info->has_value)
 			keys[i].value = node_row_value(row, t->sorted, c);
 		else
 			keys[i].text = node_row_text(row, t->sorted);

@@ -65,37 +65,6 @@ static int64_t said_rounded(const struct node *n, bool has, int64_t value)
 
 #define DATA(n) (!(n)->is_sentinel)
 
-static int64_t uptime_value(const struct view_context *c, const struct node *n)
-{
-	(void)c;
-	return said(n, true, n->info.uptime_s);
-}
-static int64_t ops_value(const struct view_context *c, const struct node *n)
-{
-	(void)c;
-	return said_rounded(n, true, n->info.ops_per_sec);
-}
-static int64_t clients_value(const struct view_context *c, const struct node *n)
-{
-	(void)c;
-	return said_rounded(n, true, n->info.connected_clients);
-}
-static int64_t blocked_value(const struct view_context *c, const struct node *n)
-{
-	(void)c;
-	return said_rounded(n, DATA(n), n->info.blocked_clients);
-}
-static int64_t memory_value(const struct view_context *c, const struct node *n)
-{
-	(void)c;
-	return said_rounded(n, DATA(n), n->info.used_memory_bytes);
-}
-static int64_t maxmemory_value(const struct view_context *c, const struct node *n)
-{
-	(void)c;
-	return said_rounded(n, DATA(n), n->info.maxmemory_bytes);
-}
-
 /* Without a limit there is no share. */
 static int64_t share_value(const struct view_context *c, const struct node *n)
 {
@@ -109,11 +78,6 @@ static int64_t share_value(const struct view_context *c, const struct node *n)
 			 : (int64_t)(units_percent((double)used, (double)most) + 0.5);
 }
 
-static int64_t evicted_value(const struct view_context *c, const struct node *n)
-{
-	(void)c;
-	return said_rounded(n, DATA(n), n->info.evicted_keys);
-}
 static int64_t hit_rate_value(const struct view_context *c, const struct node *n)
 {
 	(void)c;
@@ -139,11 +103,6 @@ static int64_t output_value(const struct view_context *c, const struct node *n)
 	(void)c;
 	return bytes_value(n, n->info.output_kbps);
 }
-static int64_t keys_value(const struct view_context *c, const struct node *n)
-{
-	(void)c;
-	return said_rounded(n, DATA(n), n->info.keys);
-}
 
 static int64_t slots_value(const struct view_context *c, const struct node *n)
 {
@@ -163,19 +122,9 @@ static int64_t lag_value(const struct view_context *c, const struct node *n)
 	return lag_bytes_of(c->model, n); /* as the other screens have it */
 }
 
-static int64_t offset_value(const struct view_context *c, const struct node *n)
-{
-	(void)c;
-	return said(n, DATA(n), n->info.master_repl_offset);
-}
 static int64_t priority_value(const struct view_context *c, const struct node *n)
 {
 	return said(n, node_role(c->model, n) == ROLE_REPLICA, n->info.priority);
-}
-static int64_t replicas_value(const struct view_context *c, const struct node *n)
-{
-	(void)c;
-	return said(n, DATA(n), n->info.connected_slaves);
 }
 
 /* Whole milliseconds, two digits of them. */
@@ -314,57 +263,45 @@ static void put_latency(const struct node_row *row, int64_t value, char *out)
 /* --- the table ----------------------------------------------------------------------------- */
 
 const char *const node_column_names[COLUMN_COUNT + 1] = {
-#define X(id, name, title, help) [id] = name,
+#define X(id, name, title, shape, help) [id] = name,
     NODE_COLUMNS(X)
 #undef X
 };
 
 /* Widths hold the title with the arrow of the sorted column: nothing moves when that changes. */
 const struct node_column_info node_columns[COLUMN_COUNT] = {
-#define TEXTUAL(id, least, most, prio, put)                                                        \
-	[id] = {.min = least, .max = most, .priority = prio, .left = true, .format = put}
-#define ORDERED(id, least, most, prio, fall, get, put)                                             \
-	[id] = {.min = least, .max = most, .priority = prio, .left = true, .falls = fall,           \
-		.value = get, .format = put}
-#define NUMERIC(id, width, prio, get, put)                                                         \
-	[id] = {.min = width, .max = width, .priority = prio, .falls = true, .value = get,          \
-		.format = put}
-    TEXTUAL(COLUMN_ADDRESS, 12, 48, 0, put_address),
-    ORDERED(COLUMN_ROLE, 9, 9, 1, false, role_value, put_role),
-    ORDERED(COLUMN_STATE, 11, 60, 2, true, state_value, put_state),
-    TEXTUAL(COLUMN_GROUP, 10, 24, 16, put_group),
-    ORDERED(COLUMN_VERSION, 10, 14, 8, false, version_value, put_version),
-    NUMERIC(COLUMN_UPTIME, 8, 10, uptime_value, put_age),
-    NUMERIC(COLUMN_OPS, 7, 3, ops_value, put_count),
-    NUMERIC(COLUMN_CLIENTS, 9, 6, clients_value, put_count),
-    NUMERIC(COLUMN_BLOCKED, 9, 18, blocked_value, put_count),
-    NUMERIC(COLUMN_MEMORY, 8, 4, memory_value, put_bytes),
-    NUMERIC(COLUMN_SHARE, 6, 7, share_value, put_percent),
-    NUMERIC(COLUMN_MAXMEMORY, 8, 19, maxmemory_value, put_limit),
-    NUMERIC(COLUMN_EVICTED, 9, 21, evicted_value, put_count),
-    NUMERIC(COLUMN_HIT_RATE, 6, 11, hit_rate_value, put_percent),
-    NUMERIC(COLUMN_INPUT, 8, 12, input_value, put_bytes),
-    NUMERIC(COLUMN_OUTPUT, 8, 13, output_value, put_bytes),
-    NUMERIC(COLUMN_KEYS, 7, 14, keys_value, put_count),
-    NUMERIC(COLUMN_SLOTS, 7, 17, slots_value, put_number),
-    NUMERIC(COLUMN_LAG, 8, 5, lag_value, put_bytes),
-    NUMERIC(COLUMN_OFFSET, 17, 24, offset_value, put_number),
-    NUMERIC(COLUMN_PRIORITY, 7, 23, priority_value, put_priority),
-    NUMERIC(COLUMN_REPLICAS, 10, 20, replicas_value, put_count),
-    TEXTUAL(COLUMN_FOLLOWS, 16, 24, 22, put_follows),
-    NUMERIC(COLUMN_LATENCY, 9, 9, latency_value, put_latency),
-    NUMERIC(COLUMN_LINK, 7, 15, link_value, put_age),
-    NUMERIC(COLUMN_HEARD, 8, 25, heard_value, put_heard),
-    TEXTUAL(COLUMN_RUN_ID, 10, 41, 26, put_run_id),
-#undef TEXTUAL
-#undef ORDERED
-#undef NUMERIC
+#define TEXTUAL(least, most, prio, put)                                                            \
+	.min = least, .max = most, .priority = prio, .left = true, .format = put
+#define ORDERED(least, most, prio, fall, get, put)                                                 \
+	TEXTUAL(least, most, prio, put), .falls = fall, .has_value = true, .value = get
+#define NUMERIC(width, prio, get, put)                                                             \
+	.min = width, .max = width, .priority = prio, .falls = true, .has_value = true,            \
+	.value = get, .format = put
+#define INFO(width, prio, member, how, put)                                                        \
+	NUMERIC(width, prio, NULL, put), .info_at = offsetof(struct info_facts, member),           \
+	.info_how = how
+#define X(id, name, title, shape, help) [id] = {shape},
+    NODE_COLUMNS(X)
+#undef X
 };
+
+int64_t node_column_value(enum node_column column, const struct view_context *c,
+			  const struct node *n)
+{
+	const struct node_column_info *info = &node_columns[column];
+	int64_t value;
+
+	if (info->value)
+		return info->value(c, n);
+	memcpy(&value, (const char *)&n->info + info->info_at, sizeof(value));
+	value = said(n, (info->info_how & OF_ALL) || DATA(n), value);
+	return info->info_how & ROUNDED ? units_calm(value) : value;
+}
 
 const char *node_column_title(enum node_column column)
 {
 	static const char *const titles[COLUMN_COUNT] = {
-#define X(id, name, title, help) [id] = title,
+#define X(id, name, title, shape, help) [id] = title,
 	    NODE_COLUMNS(X)
 #undef X
 	};
@@ -430,8 +367,8 @@ void node_row_fill(struct node_row *row, const struct view_context *c)
 			 endpoint_format(&n->info.master, addr));
 	memcpy(row->run_id, n->run_id, sizeof(row->run_id));
 	for (int i = 0; i < COLUMN_COUNT; i++)
-		if (node_columns[i].value && i != COLUMN_STATE)
-			row->values[i] = node_columns[i].value(c, n);
+		if (node_columns[i].has_value && i != COLUMN_STATE)
+			row->values[i] = node_column_value((enum node_column)i, c, n);
 }
 
 int64_t node_row_value(const struct node_row *row, enum node_column column,
@@ -442,7 +379,7 @@ int64_t node_row_value(const struct node_row *row, enum node_column column,
 	if (row->filled || !c || (row->judged && column == COLUMN_STATE))
 		return row->values[column];
 	n = model_node(c->model, (uint32_t)row->id);
-	return n ? node_columns[column].value(c, n) : FACT_UNKNOWN;
+	return n ? node_column_value(column, c, n) : FACT_UNKNOWN;
 }
 
 const char *node_row_text(const struct node_row *row, enum node_column column)
@@ -462,7 +399,7 @@ const char *node_row_text(const struct node_row *row, enum node_column column)
 void node_cell_text(const struct node_row *row, enum node_column column, char *out)
 {
 	const struct node_column_info *info = &node_columns[column];
-	int64_t value = info->value ? row->values[column] : 0;
+	int64_t value = info->has_value ? row->values[column] : 0;
 
 	out[0] = '\0';
 	if (value == FACT_UNKNOWN)

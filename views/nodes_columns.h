@@ -3,38 +3,70 @@
 #ifndef VIEWS_NODES_COLUMNS_H
 #define VIEWS_NODES_COLUMNS_H
 
-/* X(id, name, title, help), in the order on the screen. */
+/* X(id, name, title, shape, help), in the order on the screen. The functions are in nodes_columns.c. A shape is one of
+ *   INFO(width, rank, member of struct info_facts, how, format); how: OF_ALL if Sentinels have it too, ROUNDED
+ *   NUMERIC(width, rank, value, format)
+ *   ORDERED(least width, most, rank, largest first, value, format)
+ *   TEXTUAL(least width, most, rank, format)
+ * On a narrow screen the highest rank goes first. */
 #define NODE_COLUMNS(X)                                                                            \
-	X(COLUMN_ADDRESS, "address", "node", "address, always the first column")                   \
-	X(COLUMN_ROLE, "role", "role", "master, replica or sentinel")                              \
-	X(COLUMN_STATE, "state", "state", "its state in words")                                    \
-	X(COLUMN_GROUP, "group", "group", "the master or shard that it belongs to")                \
-	X(COLUMN_VERSION, "version", "version", "version of the server")                           \
-	X(COLUMN_UPTIME, "uptime", "uptime", "time since the server started")                      \
-	X(COLUMN_OPS, "ops", "ops/s", "commands per second")                                       \
-	X(COLUMN_CLIENTS, "clients", "clients", "connected clients, without replicas")             \
-	X(COLUMN_BLOCKED, "blocked", "blocked", "clients in a blocking command")                   \
-	X(COLUMN_MEMORY, "memory", "memory", "used memory")                                        \
-	X(COLUMN_SHARE, "memory-share", "mem%", "used memory as a share of maxmemory")             \
-	X(COLUMN_MAXMEMORY, "maxmemory", "maxmem", "memory limit; none: there is no limit")        \
-	X(COLUMN_EVICTED, "evicted", "evicted", "keys evicted since the server started")           \
-	X(COLUMN_HIT_RATE, "hit-rate", "hit%", "reads that found a key, in the last interval with reads") \
-	X(COLUMN_INPUT, "in", "in/s", "bytes per second to the server")                            \
-	X(COLUMN_OUTPUT, "out", "out/s", "bytes per second from the server")                       \
-	X(COLUMN_KEYS, "keys", "keys", "keys in all databases")                                    \
-	X(COLUMN_SLOTS, "slots", "slots", "cluster: slots that it owns")                           \
-	X(COLUMN_LAG, "lag", "lag", "replica: bytes behind, as its master reports")                \
-	X(COLUMN_OFFSET, "offset", "offset", "replication offset")                                 \
-	X(COLUMN_PRIORITY, "priority", "prio", "replica: priority for promotion; never: 0")        \
-	X(COLUMN_REPLICAS, "replicas", "replicas", "replicas that follow it")                      \
-	X(COLUMN_FOLLOWS, "follows", "follows", "replica: its master")                             \
-	X(COLUMN_LATENCY, "latency", "latency", "round trip of the last INFO")                     \
-	X(COLUMN_LINK, "link", "link", "how long the connection has been in its present state")    \
-	X(COLUMN_HEARD, "heard", "heard", "time since its last answer")                            \
-	X(COLUMN_RUN_ID, "run-id", "run id", "id of the server's process")
+	X(COLUMN_ADDRESS, "address", "node", TEXTUAL(12, 48, 0, put_address),                      \
+	  "address, always the first column")                                                      \
+	X(COLUMN_ROLE, "role", "role", ORDERED(9, 9, 1, false, role_value, put_role),              \
+	  "master, replica or sentinel")                                                           \
+	X(COLUMN_STATE, "state", "state", ORDERED(11, 60, 2, true, state_value, put_state),        \
+	  "its state in words")                                                                    \
+	X(COLUMN_GROUP, "group", "group", TEXTUAL(10, 24, 16, put_group),                          \
+	  "the master or shard that it belongs to")                                                \
+	X(COLUMN_VERSION, "version", "version", ORDERED(10, 14, 8, false, version_value, put_version), \
+	  "version of the server")                                                                 \
+	X(COLUMN_UPTIME, "uptime", "uptime", INFO(8, 10, uptime_s, OF_ALL, put_age),               \
+	  "time since the server started")                                                         \
+	X(COLUMN_OPS, "ops", "ops/s", INFO(7, 3, ops_per_sec, OF_ALL | ROUNDED, put_count),        \
+	  "commands per second")                                                                   \
+	X(COLUMN_CLIENTS, "clients", "clients", INFO(9, 6, connected_clients, OF_ALL | ROUNDED, put_count), \
+	  "connected clients, without replicas")                                                   \
+	X(COLUMN_BLOCKED, "blocked", "blocked", INFO(9, 18, blocked_clients, ROUNDED, put_count),  \
+	  "clients in a blocking command")                                                         \
+	X(COLUMN_MEMORY, "memory", "memory", INFO(8, 4, used_memory_bytes, ROUNDED, put_bytes),    \
+	  "used memory")                                                                           \
+	X(COLUMN_SHARE, "memory-share", "mem%", NUMERIC(6, 7, share_value, put_percent),           \
+	  "used memory as a share of maxmemory")                                                   \
+	X(COLUMN_MAXMEMORY, "maxmemory", "maxmem", INFO(8, 19, maxmemory_bytes, ROUNDED, put_limit), \
+	  "memory limit; none: there is no limit")                                                 \
+	X(COLUMN_EVICTED, "evicted", "evicted", INFO(9, 21, evicted_keys, ROUNDED, put_count),     \
+	  "keys evicted since the server started")                                                 \
+	X(COLUMN_HIT_RATE, "hit-rate", "hit%", NUMERIC(6, 11, hit_rate_value, put_percent),        \
+	  "reads that found a key, in the last interval with reads")                               \
+	X(COLUMN_INPUT, "in", "in/s", NUMERIC(8, 12, input_value, put_bytes),                      \
+	  "bytes per second to the server")                                                        \
+	X(COLUMN_OUTPUT, "out", "out/s", NUMERIC(8, 13, output_value, put_bytes),                  \
+	  "bytes per second from the server")                                                      \
+	X(COLUMN_KEYS, "keys", "keys", INFO(7, 14, keys, ROUNDED, put_count),                      \
+	  "keys in all databases")                                                                 \
+	X(COLUMN_SLOTS, "slots", "slots", NUMERIC(7, 17, slots_value, put_number),                 \
+	  "cluster: slots that it owns")                                                           \
+	X(COLUMN_LAG, "lag", "lag", NUMERIC(8, 5, lag_value, put_bytes),                           \
+	  "replica: bytes behind, as its master reports")                                          \
+	X(COLUMN_OFFSET, "offset", "offset", INFO(17, 24, master_repl_offset, 0, put_number),      \
+	  "replication offset")                                                                    \
+	X(COLUMN_PRIORITY, "priority", "prio", NUMERIC(7, 23, priority_value, put_priority),       \
+	  "replica: priority for promotion; never: 0")                                             \
+	X(COLUMN_REPLICAS, "replicas", "replicas", INFO(10, 20, connected_slaves, 0, put_count),   \
+	  "replicas that follow it")                                                               \
+	X(COLUMN_FOLLOWS, "follows", "follows", TEXTUAL(16, 24, 22, put_follows),                  \
+	  "replica: its master")                                                                   \
+	X(COLUMN_LATENCY, "latency", "latency", NUMERIC(9, 9, latency_value, put_latency),         \
+	  "round trip of the last INFO")                                                           \
+	X(COLUMN_LINK, "link", "link", NUMERIC(7, 15, link_value, put_age),                        \
+	  "how long the connection has been in its present state")                                 \
+	X(COLUMN_HEARD, "heard", "heard", NUMERIC(8, 25, heard_value, put_heard),                  \
+	  "time since its last answer")                                                            \
+	X(COLUMN_RUN_ID, "run-id", "run id", TEXTUAL(10, 41, 26, put_run_id),                      \
+	  "id of the server's process")
 
 enum node_column {
-#define X(id, name, title, help) id,
+#define X(id, name, title, shape, help) id,
 	NODE_COLUMNS(X)
 #undef X
 	COLUMN_COUNT

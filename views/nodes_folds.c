@@ -130,7 +130,9 @@ static void add_values(struct node_row *row, const struct view_context *c, uint3
 	const struct node *n = model_node(c->model, node_id);
 
 	for (int i = 0; n && node_answers(n) && i < COLUMN_COUNT; i++) {
-		int64_t value = is_summed((enum node_column)i) ? node_columns[i].value(c, n) : -1;
+		int64_t value = is_summed((enum node_column)i)
+				    ? node_column_value((enum node_column)i, c, n)
+				    : -1;
 
 		if (value >= 0)
 			row->values[i] = row->values[i] < 0 ? value : row->values[i] + value;

@@ -25,20 +25,27 @@ struct node_row {
 	int64_t values[COLUMN_COUNT];
 };
 
+enum { OF_ALL = 1, ROUNDED = 2 };
+
 struct node_column_info {
 	int min, max;         /* columns of the screen, with the gap before it */
 	int priority;         /* who gets room first; 0: always */
 	bool left;            /* aligned */
 	bool falls;           /* sorted with the largest first */
-	/* Number that is shown and sorted by, rounded as it is shown so that rows that look the same stay
-	 * where they are; NULL: sorted by its text. */
+	bool has_value;       /* else it is sorted by its text */
+	/* Finds the number; NULL: it stands in struct info_facts, at info_at. */
 	int64_t (*value)(const struct view_context *c, const struct node *n);
+	size_t info_at;
+	unsigned info_how; /* OF_ALL, ROUNDED */
 	/* Text of the cell; a number that is not known, or that it has not, never comes here. */
 	void (*format)(const struct node_row *row, int64_t value, char *out);
 };
 extern const struct node_column_info node_columns[COLUMN_COUNT];
 extern const char *const node_column_names[COLUMN_COUNT + 1];
 const char *node_column_title(enum node_column column);
+/* Returns the number that is shown and sorted by. It is rounded as shown, so rows that look the same stay in place. */
+int64_t node_column_value(enum node_column column, const struct view_context *c,
+			  const struct node *n);
 
 /* COLUMN_COUNT: there is no such column. */
 enum node_column node_column_find(const char *name, size_t len);

@@ -79,7 +79,7 @@ bool ui_key_is_text(enum ui_key_type type)
 static bool check_column(const char *name, size_t len, struct buf *err)
 {
 	static const char *const names[] = {
-#define X(id, name, title, help) name,
+#define X(id, name, title, shape, help) name,
 		NODE_COLUMNS(X)
 #undef X
 	};

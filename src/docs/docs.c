@@ -293,6 +293,8 @@ static bool make(int argc, char **argv, struct buf *out)
 		docs_doctor_page(out);
 		return true;
 	}
+	if (argc == 2 && strcmp(argv[1], "lists") == 0)
+		return docs_lists(out);
 	if (argc == 2 && strcmp(argv[1], "names") == 0) {
 		all_names(out);
 		return true;
@@ -303,7 +305,7 @@ static bool make(int argc, char **argv, struct buf *out)
 	}
 	bool ok = argc > 2 && docs_completion(argv[1], buf_str(&themes), out);
 	if (!ok)
-		fprintf(stderr, "usage: redoubt-docs man|options FILE | bash|zsh|fish THEME... | doctor | names\n");
+		fprintf(stderr, "usage: redoubt-docs man|options FILE | bash|zsh|fish THEME... | doctor | lists | names\n");
 	buf_free(&themes);
 	return ok;
 }

@@ -23,6 +23,8 @@ enum docs_value docs_next_word(const char **rest, const char **word, size_t *len
  * that come along, with blanks between them. */
 bool docs_completion(const char *shell, const char *themes, struct buf *out);
 
+/* Copies standard input with its lists of columns and JSON fields made anew; false with a line on standard error. */
+bool docs_lists(struct buf *out);
 /* docs/doctor.md */
 void docs_doctor_page(struct buf *out);
 /* Names, paths and keys among the words as code: `<` would be taken for HTML. */

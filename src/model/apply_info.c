@@ -38,28 +38,9 @@ static void copy_info(struct node *n, const struct info_facts *f)
 
 static void bound_numbers(struct info_facts *f)
 {
-	int64_t *const numbers[] = { &f->master_repl_offset, &f->slave_repl_offset,
-				     &f->second_repl_offset, &f->backlog_size_bytes,
-				     &f->backlog_first_byte_offset, &f->backlog_histlen_bytes,
-				     &f->master_link_down_s, &f->master_last_io_s, &f->uptime_s,
-				     &f->connected_clients, &f->blocked_clients, &f->maxclients,
-				     &f->rejected_connections, &f->ops_per_sec, &f->keyspace_hits,
-				     &f->keyspace_misses, &f->evicted_keys, &f->used_memory_bytes,
-				     &f->maxmemory_bytes, &f->sync_full, &f->sync_partial_ok,
-				     &f->sync_partial_err, &f->keys, &f->loading_eta_s,
-				     &f->sync_read_bytes, &f->sync_total_bytes, &f->connected_slaves,
-				     &f->keys_ttl_ms, &f->expired_keys, &f->peak_memory_bytes, &f->functions,
-				     &f->not_evicted_bytes, &f->volatile_keys, &f->cluster_connections,
-				     &f->good_replicas, &f->errors_oom, &f->errors_misconf,
-				     &f->errors_noreplicas, &f->errors_busy, &f->errors_loading,
-				     &f->errors_clusterdown, &f->errors_readonly, &f->errors_masterdown,
-				     &f->commands_processed, &f->net_input_bytes, &f->net_output_bytes,
-				     &f->errors_noauth, &f->errors_wrongpass, &f->errors_noperm, &f->fragmentation_bytes,
-				     &f->blocking_keys, &f->aof_size_bytes, &f->aof_base_bytes, &f->client_buffers_bytes,
-				     &f->replicated_bytes, &f->errors_err,
-				     &f->denied_channels };
-	for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++)
-		bound_number(numbers[i]);
+#define X(kind, member, name) bound_number(&f->member);
+	INFO_ALL_NUMBERS(X)
+#undef X
 }
 
 /* The run id is the process: a new one means a restart, one that we know at another address means

@@ -13,15 +13,9 @@
 
 static void bound_instance(struct sentinel_instance *f)
 {
-	int64_t *const numbers[] = { &f->last_ping_sent_ms, &f->last_ok_ping_reply_ms,
-				     &f->last_ping_reply_ms, &f->s_down_time_ms, &f->o_down_time_ms,
-				     &f->down_after_ms, &f->info_refresh_ms, &f->role_reported_time_ms,
-				     &f->config_epoch, &f->num_slaves, &f->num_other_sentinels, &f->quorum,
-				     &f->failover_timeout_ms, &f->parallel_syncs,
-				     &f->master_link_down_time_ms, &f->priority, &f->repl_offset,
-				     &f->last_hello_message_ms, &f->voted_leader_epoch };
-	for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++)
-		bound_number(numbers[i]);
+#define X(kind, member, name) bound_number(&f->member);
+	INSTANCE_NUMBERS(X)
+#undef X
 }
 
 /* By address, in which order whoever lists them finds them. */

@@ -1,4 +1,4 @@
-/* Inside the log: what event.c and state_events.c share. */
+/* Inside the log: what event.c and keyframe_events.c share. */
 #ifndef MODEL_EVENT_PRIVATE_H
 #define MODEL_EVENT_PRIVATE_H
 

@@ -8,6 +8,7 @@
 #include <stdint.h>
 
 #include "base/endpoint.h"
+#include "model/info_fields.h"
 
 #define FACT_UNKNOWN INT64_MIN
 #define FACT_UNKNOWN_DOUBLE (-1.0) /* for rates and ratios, which are never negative */
@@ -59,86 +60,22 @@ struct info_replica {
 	int64_t lag_s;          /* whole seconds since the last ACK: silence, not age of data */
 };
 
-/* INFO, default sections. replication.c:genRedisInfoString of each version. */
 struct slot_range { uint16_t first, last; };
 
+#define FACT_NUMBER(kind, member, name)      int64_t member;
+#define FACT_RATIO(member, name)             double member;
+#define FACT_TEXT(kind, member, bytes, name) char member[bytes];
+
+/* INFO, default sections. server.c:genRedisInfoString of each version. */
 struct info_facts {
-	char run_id[ID_BYTES];
 	char version[24];       /* valkey_version where given, else redis_version */
 	bool valkey;
-	char os[24];            /* its start: "Linux 6.1.0" */
-	int64_t has_config_file; /* 0, 1 */
 	enum server_mode mode;
-	int64_t server_time_us; /* of the server's clock, since 1970; 7.0+ */
-	int64_t uptime_s, connected_clients, blocked_clients, maxclients, rejected_connections;
-	int64_t ops_per_sec, keyspace_hits, keyspace_misses, evicted_keys;
-	double input_kbps, output_kbps;          /* KiB a second */
-	int64_t commands_processed, net_input_bytes, net_output_bytes; /* since its start */
-	int64_t used_memory_bytes, maxmemory_bytes; /* maxmemory 0: unlimited */
-	int64_t not_evicted_bytes;               /* of used memory, what maxmemory does not count */
-	char maxmemory_policy[20];
-	double fragmentation;                    /* memory of the process to what it uses */
-	int64_t fragmentation_bytes;
-	int64_t blocking_keys;                   /* for which clients wait; 7.2+ */
-	int64_t sync_full, sync_partial_ok, sync_partial_err;
-	int64_t keys;           /* sum over dbN; 0 when the section is there and empty */
-	int64_t volatile_keys;  /* of these, the ones that expire */
-	int64_t cluster_connections;
-	char paused_reason[32], paused_actions[8]; /* "none"; Valkey 8.1+ */
-	int64_t keys_ttl_ms;    /* what these have left, on average; 0: not measured */
-	int64_t expired_keys, peak_memory_bytes;
-	int64_t functions;      /* 7.0+ */
-	int64_t loading;        /* 0, 1 */
-	double loading_percent;
-	int64_t loading_eta_s;
-	char rdb_last_bgsave_status[8], aof_last_write_status[8];
-	int64_t aof_enabled;    /* 0, 1 */
-	char aof_last_bgrewrite_status[8];
-	int64_t aof_size_bytes; /* of the append-only file */
-	int64_t aof_base_bytes; /* its size when it was loaded or rewritten; 0: it never was */
-	int64_t client_buffers_bytes; /* of used memory, what waits for clients or came from them; 5.0+ */
-	int64_t rdb_bgsave_in_progress, aof_rewrite_in_progress; /* 0, 1 */
-	int64_t rdb_last_save_time;    /* of the server's clock, seconds since 1970 */
-	int64_t rdb_saves;             /* since its start; 7.0+ */
-	int64_t rdb_changes_since_last_save;
-	int64_t save_keys_processed, save_keys_total; /* of the save that runs; 6.2+ */
-	int64_t slot_export_bytes; /* sent by atomic migrations since its start; Valkey 9 */
-	/* of the main thread, since its start: model/load.h */
-	double cpu_user_s, cpu_system_s; /* 6.2+ */
-	int64_t busy_us, in_commands_us; /* 7.2+ */
-	int64_t connections_received, forks, late_fsyncs, expiry_ms;
-	int64_t fork_us;                 /* of the last one */
-	int64_t pending_fsyncs, io_threads_active;
-	int64_t above_maxmemory_ms;      /* by now; 7.0+ */
-	double stale_percent;            /* of keys that expire, those whose time is over */
-	/* replication */
 	enum role role;
 	struct endpoint master; /* replica: whom it follows; unset otherwise */
-	int64_t master_link_up; /* 0, 1 */
-	int64_t master_last_io_s;
-	int64_t sync_in_progress;
-	int64_t sync_read_bytes, sync_total_bytes; /* total unknown or 0 when diskless */
-	int64_t master_link_down_s; /* -1: never linked */
-	int64_t slave_repl_offset;
-	int64_t priority;
-	int64_t replica_announced;
-	int64_t read_only;      /* replica: 0, 1 */
-	int64_t replicated_bytes; /* received as a replica since its start; 7.0+ */
-	int64_t connected_slaves;
-	char replid[ID_BYTES], replid2[ID_BYTES];
-	int64_t master_repl_offset, second_repl_offset;
-	int64_t backlog_active, backlog_size_bytes, backlog_first_byte_offset, backlog_histlen_bytes;
-	char failover_state[24]; /* no-failover, waiting-for-sync, failover-in-progress; 6.2+ */
-	int64_t good_replicas;  /* given only where min-replicas-to-write is set */
-	/* commands refused since its start or CONFIG RESETSTAT, by the first word of the error; 6.2+ */
-	int64_t errors_oom, errors_misconf, errors_noreplicas, errors_busy, errors_loading;
-	int64_t errors_clusterdown, errors_readonly, errors_masterdown;
-	int64_t errors_noauth, errors_wrongpass, errors_noperm;
-	int64_t errors_err;
-	int64_t unexpected_errors; /* replica: commands of its master that failed there; 7.0+ */
-	int64_t denied_channels; /* SUBSCRIBE and PUBLISH that a user's ACL forbids; 7.0+ */
-	/* Sentinel */
-	int64_t sentinel_tilt;
+	INFO_TEXTS(FACT_TEXT)
+	INFO_ALL_NUMBERS(FACT_NUMBER)
+	INFO_RATIOS(FACT_RATIO)
 	struct info_replica *replicas; /* owned by whoever owns the struct's storage; see parsers */
 	size_t replica_count;
 	size_t replica_cap;
@@ -172,21 +109,11 @@ struct sentinel_instance {
 	struct endpoint addr;   /* host empty: its name does not resolve at the Sentinel */
 	char run_id[ID_BYTES];
 	uint32_t flags;         /* enum sentinel_flag */
-	int64_t last_ping_sent_ms, last_ok_ping_reply_ms, last_ping_reply_ms;
-	int64_t s_down_time_ms, o_down_time_ms;
-	int64_t down_after_ms, info_refresh_ms;
-	int64_t role_reported_time_ms;
 	enum role role_reported;
-	/* masters */
-	char failover_state[24];
-	int64_t config_epoch, num_slaves, num_other_sentinels, quorum, failover_timeout_ms, parallel_syncs;
-	/* replicas */
-	int64_t master_link_down_time_ms; /* -1000: never linked */
-	int64_t master_link_ok;           /* 0, 1 */
-	struct endpoint master;           /* unset while '?' */
-	int64_t priority, repl_offset, replica_announced;
-	/* sentinels */
-	int64_t last_hello_message_ms, voted_leader_epoch;
+	INSTANCE_NUMBERS(FACT_NUMBER)
+	char failover_state[24]; /* of a master */
+	int64_t master_link_ok;  /* of a replica: 0, 1 */
+	struct endpoint master;  /* of a replica; unset while '?' */
 	char voted_leader[ID_BYTES];
 };
 

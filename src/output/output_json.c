@@ -12,6 +12,7 @@
 #include "output/output_failovers.h"
 #include "output/output_domains.h"
 #include "output/output_findings.h"
+#include "output/output_info.h"
 #include "output/output_load.h"
 #include "output/output_values.h"
 #include "output/output_verdicts.h"
@@ -382,15 +383,12 @@ static json_t *node_json(const struct model *m, const struct node *n, int64_t no
 	json_object_set_new(o, "status", value_string(node_status_name(node_status(n))));
 	set_error(o, n);
 	set_server(o, n);
-	json_object_set_new(o, "uptime_seconds", known ? value_number(f->uptime_s) : json_null());
-	json_object_set_new(o, "clients", known ? value_number(f->connected_clients) : json_null());
-	json_object_set_new(o, "ops_per_sec", known ? value_number(f->ops_per_sec) : json_null());
-	json_object_set_new(o, "used_memory", known ? value_number(f->used_memory_bytes) : json_null());
-	json_object_set_new(o, "maxmemory", known ? value_number(f->maxmemory_bytes) : json_null());
+#define X(field, member, meaning) json_object_set_new(o, field, known ? value_number(f->member) : json_null());
+	INFO_IN_JSON(X)
+#undef X
 	json_object_set_new(o, "hit_rate", known ? value_real(hit_rate) : json_null());
 	json_object_set_new(o, "input_kbps", known ? value_real(f->input_kbps) : json_null());
 	json_object_set_new(o, "output_kbps", known ? value_real(f->output_kbps) : json_null());
-	json_object_set_new(o, "keys", known ? value_number(f->keys) : json_null());
 	json_object_set_new(o, "certificate_left_seconds", value_number(certificate_left_s(m, certificate_of(n), now_ms)));
 	json_object_set_new(o, "load", load_json(n, now_ms));
 	json_object_set_new(o, "latency_ms", known ? value_real(n->link.rtt_us / 1000.0) : json_null());

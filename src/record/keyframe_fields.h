@@ -1,4 +1,4 @@
-/* How the tables of state_fields*.c are written: a line for each member of a struct. */
+/* How the tables of keyframe_fields*.c are written: a line for each member of a struct. */
 #ifndef RECORD_KEYFRAME_FIELDS_H
 #define RECORD_KEYFRAME_FIELDS_H
 

@@ -23,92 +23,40 @@ static const struct state_field fields_info_replica[] = {
 };
 RECORD_OF(info_replica, info_replica, NULL);
 
-#define I(m) FACT(info_facts, m)
 static const struct state_field fields_info[] = {
-	TEXT(info_facts, run_id),
 	TEXT(info_facts, version),
 	BOOL(info_facts, valkey),
-	TEXT(info_facts, os),
-	I(has_config_file), I(functions), I(replicated_bytes), I(errors_err),
 	ENUM(info_facts, mode, server_mode),
-	WIDE(info_facts, server_time_us),
-	I(uptime_s), I(connected_clients), I(blocked_clients), I(maxclients),
-	I(rejected_connections), I(ops_per_sec), I(keyspace_hits), I(keyspace_misses),
-	I(evicted_keys),
-	DOUBLE(info_facts, input_kbps),
-	DOUBLE(info_facts, output_kbps),
-	I(commands_processed), I(net_input_bytes), I(net_output_bytes),
-	I(used_memory_bytes), I(maxmemory_bytes), I(not_evicted_bytes),
-	TEXT(info_facts, maxmemory_policy),
-	DOUBLE(info_facts, fragmentation),
-	I(fragmentation_bytes), I(blocking_keys),
-	I(sync_full), I(sync_partial_ok), I(sync_partial_err), I(keys), I(volatile_keys),
-	I(cluster_connections), I(keys_ttl_ms), I(expired_keys), I(peak_memory_bytes),
-	TEXT(info_facts, paused_reason),
-	TEXT(info_facts, paused_actions),
-	WIDE(info_facts, loading),
-	DOUBLE(info_facts, loading_percent),
-	I(loading_eta_s),
-	TEXT(info_facts, rdb_last_bgsave_status),
-	TEXT(info_facts, aof_last_write_status),
-	WIDE(info_facts, aof_enabled),
-	TEXT(info_facts, aof_last_bgrewrite_status),
-	I(aof_size_bytes), I(aof_base_bytes), I(client_buffers_bytes),
-	WIDE(info_facts, rdb_bgsave_in_progress),
-	WIDE(info_facts, aof_rewrite_in_progress),
-	I(rdb_last_save_time), I(rdb_saves), I(rdb_changes_since_last_save),
-	I(save_keys_processed), I(save_keys_total), I(slot_export_bytes),
-	DOUBLE(info_facts, cpu_user_s), DOUBLE(info_facts, cpu_system_s), DOUBLE(info_facts, stale_percent),
-	WIDE(info_facts, busy_us), WIDE(info_facts, in_commands_us), WIDE(info_facts, connections_received),
-	WIDE(info_facts, forks), WIDE(info_facts, late_fsyncs), WIDE(info_facts, expiry_ms), WIDE(info_facts, fork_us),
-	WIDE(info_facts, pending_fsyncs), WIDE(info_facts, io_threads_active), WIDE(info_facts, above_maxmemory_ms),
 	ENUM(info_facts, role, role),
 	RECORD(info_facts, master, endpoint),
-	WIDE(info_facts, master_link_up),
-	I(master_last_io_s),
-	WIDE(info_facts, sync_in_progress),
-	I(sync_read_bytes), I(sync_total_bytes), I(master_link_down_s), I(slave_repl_offset),
-	WIDE(info_facts, priority),
-	WIDE(info_facts, replica_announced),
-	WIDE(info_facts, read_only),
-	I(connected_slaves),
-	TEXT(info_facts, replid),
-	TEXT(info_facts, replid2),
-	I(master_repl_offset), I(second_repl_offset),
-	WIDE(info_facts, backlog_active),
-	I(backlog_size_bytes), I(backlog_first_byte_offset), I(backlog_histlen_bytes),
-	TEXT(info_facts, failover_state),
-	I(good_replicas), I(errors_oom), I(errors_misconf), I(errors_noreplicas), I(errors_busy),
-	I(errors_loading), I(errors_clusterdown), I(errors_readonly), I(errors_masterdown),
-	I(errors_noauth), I(errors_wrongpass), I(errors_noperm), I(denied_channels),
-	WIDE(info_facts, unexpected_errors),
-	WIDE(info_facts, sentinel_tilt),
+#define X(kind, member, bytes, name) TEXT(info_facts, member),
+	INFO_TEXTS(X)
+#undef X
+#define X(kind, member, name) FACT(info_facts, member),
+	INFO_ALL_NUMBERS(X)
+#undef X
+#define X(member, name) DOUBLE(info_facts, member),
+	INFO_RATIOS(X)
+#undef X
 	LIST(info_facts, replicas, replica_count, replica_cap, info_replica),
 };
-#undef I
 RECORD_OF(info, info_facts, NULL);
 
-#define S(m) FACT(sentinel_instance, m)
 static const struct state_field fields_instance[] = {
 	TEXT(sentinel_instance, name),
 	BOOL(sentinel_instance, name_cleaned),
 	RECORD(sentinel_instance, addr, endpoint),
 	TEXT(sentinel_instance, run_id),
 	INT(sentinel_instance, flags, 0, UINT32_MAX),
-	S(last_ping_sent_ms), S(last_ok_ping_reply_ms), S(last_ping_reply_ms), S(s_down_time_ms),
-	S(o_down_time_ms), S(down_after_ms), S(info_refresh_ms), S(role_reported_time_ms),
+#define X(kind, member, name) FACT(sentinel_instance, member),
+	INSTANCE_NUMBERS(X)
+#undef X
 	ENUM(sentinel_instance, role_reported, role),
 	TEXT(sentinel_instance, failover_state),
-	S(config_epoch), S(num_slaves), S(num_other_sentinels), S(quorum), S(failover_timeout_ms),
-	S(parallel_syncs), S(master_link_down_time_ms),
 	WIDE(sentinel_instance, master_link_ok),
 	RECORD(sentinel_instance, master, endpoint),
-	S(priority), S(repl_offset),
-	WIDE(sentinel_instance, replica_announced),
-	S(last_hello_message_ms), S(voted_leader_epoch),
 	TEXT(sentinel_instance, voted_leader),
 };
-#undef S
 RECORD_OF(instance, sentinel_instance, NULL);
 
 static const struct state_field fields_ckquorum[] = {

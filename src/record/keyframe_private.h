@@ -9,7 +9,7 @@
  *   numbers   LEB128, signed ones in zigzag; times as the distance from the base time
  * A reader maps names to its own tables once, and skips by kind what it does not know.
  *
- * Who adds a member to the model adds a line to state_fields*.c: test_keyframe fails until then. */
+ * A new member of the model needs a line in keyframe_fields*.c: test_keyframe_tables fails until then. */
 #ifndef RECORD_KEYFRAME_PRIVATE_H
 #define RECORD_KEYFRAME_PRIVATE_H
 
@@ -107,7 +107,7 @@ struct event_changes {
 	const struct event_log *log;
 };
 
-/* --- state_wire.c, state_read.c and state_schema.c --------------------------------------------- */
+/* --- keyframe_wire.c, keyframe_read.c and keyframe_schema.c --------------------------------------------- */
 
 #define STATE_MAGIC       "redoubt state 1\n"
 #define STATE_RECORDS_MAX 128
@@ -149,14 +149,14 @@ bool state_charge(struct state_reader *r, size_t bytes);
 /* Gives the reason; false. */
 bool state_refuse(struct state_reader *r, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 
-/* --- state_hooks.c ----------------------------------------------------------------------------- */
+/* --- keyframe_hooks.c ----------------------------------------------------------------------------- */
 
 extern const struct state_hook state_hook_node_ids, state_hook_forwards, state_hook_nodes,
     state_hook_failovers, state_hook_event_capacity, state_hook_keys, state_hook_history,
     state_hook_slot_owners, state_hook_slot_figures, state_hook_series_line;
-extern const struct state_hook state_hook_event_changes; /* state_events.c */
+extern const struct state_hook state_hook_event_changes; /* keyframe_events.c */
 
-/* --- state_check.c ----------------------------------------------------------------------------- */
+/* --- keyframe_check.c ----------------------------------------------------------------------------- */
 
 /* What the rest of the model relies on: ids, members, groups; makes what is derived from them. */
 bool state_settle(struct model *m, struct buf *err);

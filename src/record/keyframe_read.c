@@ -161,7 +161,10 @@ static bool get_int(struct state_reader *r, const struct state_field *f, void *a
 	if (!state_get_signed(&r->in, &value))
 		return state_cut_short(r);
 	int64_t high = f->type == STATE_NODE_ID && r->m != NULL ? (int64_t)r->m->node_count : f->high;
-	if (value < f->low || value > high)
+	/* Older versions wrote a server's nonsense as it came. */
+	if ((value < f->low || value > high) && f->fallback == FACT_UNKNOWN)
+		value = FACT_UNKNOWN;
+	else if (value < f->low || value > high)
 		return out_of_range(r, f);
 	state_store(at, f->size, (uint64_t)value);
 	return true;

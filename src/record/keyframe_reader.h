@@ -1,4 +1,4 @@
-/* Inside the reader: what state_read.c and state_schema.c share. */
+/* Inside the reader: what keyframe_read.c and keyframe_schema.c share. */
 #ifndef RECORD_KEYFRAME_READER_H
 #define RECORD_KEYFRAME_READER_H
 
@@ -41,7 +41,7 @@ struct state_reader {
 	size_t record_count, enum_count;
 };
 
-/* state_schema.c: magic, base time and schema, mapped to the tables here. */
+/* keyframe_schema.c: magic, base time and schema, mapped to the tables here. */
 bool state_read_head(struct state_reader *r);
 /* Gives the reason; false. */
 bool state_cut_short(struct state_reader *r);

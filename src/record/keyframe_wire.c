@@ -1,4 +1,4 @@
-/* The encoding of key frames: members by table, and from tables to bytes. state_read.c is the way
+/* The encoding of key frames: members by table, and from tables to bytes. keyframe_read.c is the way
  * back. */
 #include "config.h"
 

@@ -21,115 +21,15 @@ enum special {
 	SPECIAL_ERRORS, /* and more: where the count goes */
 };
 
-/* X(name, kind, member) */
-#define INFO_FIELDS(X)                                                                             \
-	X("run_id", FIELD_ID, run_id)                                                              \
-	X("os", FIELD_TEXT, os)                                                                    \
-	X("total_net_repl_input_bytes", FIELD_COUNT, replicated_bytes)                             \
-	X("server_time_usec", FIELD_COUNT, server_time_us)                                         \
-	X("uptime_in_seconds", FIELD_COUNT, uptime_s)                                              \
-	X("connected_clients", FIELD_COUNT, connected_clients)                                     \
-	X("blocked_clients", FIELD_COUNT, blocked_clients)                                         \
-	X("maxclients", FIELD_COUNT, maxclients)                                                   \
-	X("rejected_connections", FIELD_COUNT, rejected_connections)                               \
-	X("instantaneous_ops_per_sec", FIELD_COUNT, ops_per_sec)                                   \
-	X("keyspace_hits", FIELD_COUNT, keyspace_hits)                                             \
-	X("keyspace_misses", FIELD_COUNT, keyspace_misses)                                         \
-	X("expired_keys", FIELD_COUNT, expired_keys)                                               \
-	X("used_memory_peak", FIELD_COUNT, peak_memory_bytes)                                      \
-	X("evicted_keys", FIELD_COUNT, evicted_keys)                                               \
-	X("instantaneous_input_kbps", FIELD_RATIO, input_kbps)                                     \
-	X("instantaneous_output_kbps", FIELD_RATIO, output_kbps)                                   \
-	X("total_commands_processed", FIELD_COUNT, commands_processed)                             \
-	X("total_net_input_bytes", FIELD_COUNT, net_input_bytes)                                   \
-	X("total_net_output_bytes", FIELD_COUNT, net_output_bytes)                                 \
-	X("used_cpu_user_main_thread", FIELD_RATIO, cpu_user_s)                                    \
-	X("used_cpu_sys_main_thread", FIELD_RATIO, cpu_system_s)                                   \
-	X("eventloop_duration_sum", FIELD_COUNT, busy_us)                                          \
-	X("eventloop_duration_cmd_sum", FIELD_COUNT, in_commands_us)                               \
-	X("total_connections_received", FIELD_COUNT, connections_received)                         \
-	X("total_forks", FIELD_COUNT, forks)                                                       \
-	X("latest_fork_usec", FIELD_COUNT, fork_us)                                                \
-	X("aof_delayed_fsync", FIELD_COUNT, late_fsyncs)                                           \
-	X("aof_pending_bio_fsync", FIELD_COUNT, pending_fsyncs)                                    \
-	X("expire_cycle_cpu_milliseconds", FIELD_COUNT, expiry_ms)                                 \
-	X("expired_stale_perc", FIELD_RATIO, stale_percent)                                        \
-	X("io_threads_active", FIELD_COUNT, io_threads_active)                                     \
-	X("current_eviction_exceeded_time", FIELD_COUNT, above_maxmemory_ms)                       \
-	X("used_memory", FIELD_COUNT, used_memory_bytes)                                           \
-	X("number_of_functions", FIELD_COUNT, functions)                                           \
-	X("maxmemory", FIELD_COUNT, maxmemory_bytes)                                               \
-	X("sync_full", FIELD_COUNT, sync_full)                                                     \
-	X("sync_partial_ok", FIELD_COUNT, sync_partial_ok)                                         \
-	X("sync_partial_err", FIELD_COUNT, sync_partial_err)                                       \
-	X("loading", FIELD_COUNT, loading)                                                         \
-	X("loading_loaded_perc", FIELD_RATIO, loading_percent)                                     \
-	X("loading_eta_seconds", FIELD_COUNT, loading_eta_s)                                       \
-	X("rdb_last_bgsave_status", FIELD_TEXT, rdb_last_bgsave_status)                            \
-	X("aof_last_write_status", FIELD_TEXT, aof_last_write_status)                              \
-	X("rdb_bgsave_in_progress", FIELD_COUNT, rdb_bgsave_in_progress)                           \
-	X("aof_rewrite_in_progress", FIELD_COUNT, aof_rewrite_in_progress)                         \
-	X("rdb_last_save_time", FIELD_COUNT, rdb_last_save_time)                                   \
-	X("rdb_saves", FIELD_COUNT, rdb_saves)                                                     \
-	X("rdb_changes_since_last_save", FIELD_COUNT, rdb_changes_since_last_save)                 \
-	X("current_save_keys_processed", FIELD_COUNT, save_keys_processed)                         \
-	X("current_save_keys_total", FIELD_COUNT, save_keys_total)                                 \
-	X("total_net_cluster_slot_export_bytes", FIELD_COUNT, slot_export_bytes)                   \
-	X("master_last_io_seconds_ago", FIELD_SIGNED, master_last_io_s)                            \
-	X("master_sync_in_progress", FIELD_COUNT, sync_in_progress)                                \
-	X("master_sync_read_bytes", FIELD_COUNT, sync_read_bytes)                                  \
-	X("master_sync_total_bytes", FIELD_COUNT, sync_total_bytes) /* -1 when diskless */         \
-	X("master_link_down_since_seconds", FIELD_SIGNED, master_link_down_s)                      \
-	X("slave_repl_offset", FIELD_SIGNED, slave_repl_offset)                                    \
-	X("slave_priority", FIELD_COUNT, priority)                                                 \
-	X("replica_announced", FIELD_COUNT, replica_announced)                                     \
-	X("connected_slaves", FIELD_COUNT, connected_slaves)                                       \
-	X("master_replid", FIELD_ID, replid)                                                       \
-	X("master_replid2", FIELD_ID, replid2)                                                     \
-	X("master_repl_offset", FIELD_SIGNED, master_repl_offset)                                  \
-	X("second_repl_offset", FIELD_SIGNED, second_repl_offset)                                  \
-	X("repl_backlog_active", FIELD_COUNT, backlog_active)                                      \
-	X("repl_backlog_size", FIELD_COUNT, backlog_size_bytes)                                    \
-	X("repl_backlog_first_byte_offset", FIELD_SIGNED, backlog_first_byte_offset)               \
-	X("repl_backlog_histlen", FIELD_COUNT, backlog_histlen_bytes)                              \
-	X("master_failover_state", FIELD_TEXT, failover_state)                                     \
-	X("slave_read_only", FIELD_COUNT, read_only)                                               \
-	X("mem_fragmentation_ratio", FIELD_RATIO, fragmentation)                                   \
-	X("mem_fragmentation_bytes", FIELD_SIGNED, fragmentation_bytes)                            \
-	X("total_blocking_keys", FIELD_COUNT, blocking_keys)                                       \
-	X("sentinel_tilt", FIELD_COUNT, sentinel_tilt)                                             \
-	X("mem_not_counted_for_evict", FIELD_COUNT, not_evicted_bytes)                             \
-	X("maxmemory_policy", FIELD_TEXT, maxmemory_policy)                                        \
-	X("cluster_connections", FIELD_COUNT, cluster_connections)                                 \
-	X("paused_reason", FIELD_TEXT, paused_reason)                                              \
-	X("paused_actions", FIELD_TEXT, paused_actions)                                            \
-	X("aof_enabled", FIELD_COUNT, aof_enabled)                                                 \
-	X("aof_last_bgrewrite_status", FIELD_TEXT, aof_last_bgrewrite_status)                      \
-	X("aof_base_size", FIELD_COUNT, aof_base_bytes)                                            \
-	X("aof_current_size", FIELD_COUNT, aof_size_bytes)                                         \
-	X("mem_clients_normal", FIELD_COUNT, client_buffers_bytes)                                 \
-	X("unexpected_error_replies", FIELD_COUNT, unexpected_errors) \
-	X("acl_access_denied_channel", FIELD_COUNT, denied_channels)                               \
-	X("min_slaves_good_slaves", FIELD_COUNT, good_replicas)
-
-/* X(first word of an error, member): "errorstat_OOM:count=12" */
-#define INFO_ERRORS(X)                                                                             \
-	X("ERR", errors_err)                                                                       \
-	X("OOM", errors_oom)                                                                       \
-	X("MISCONF", errors_misconf)                                                               \
-	X("NOREPLICAS", errors_noreplicas)                                                         \
-	X("BUSY", errors_busy)                                                                     \
-	X("LOADING", errors_loading)                                                               \
-	X("CLUSTERDOWN", errors_clusterdown)                                                       \
-	X("READONLY", errors_readonly)                                                             \
-	X("MASTERDOWN", errors_masterdown)                                                         \
-	X("NOAUTH", errors_noauth)                                                                 \
-	X("WRONGPASS", errors_wrongpass)                                                           \
-	X("NOPERM", errors_noperm)
-
 static const struct field fields[] = {
-#define X(name, kind, member) FIELD_MEMBER(info_facts, name, kind, member),
-	INFO_FIELDS(X)
+#define X(kind, member, name) FIELD_MEMBER(info_facts, name, FIELD_##kind, member),
+	INFO_NUMBERS(X)
+#undef X
+#define X(member, name) FIELD_MEMBER(info_facts, name, FIELD_RATIO, member),
+	INFO_RATIOS(X)
+#undef X
+#define X(kind, member, bytes, name) FIELD_MEMBER(info_facts, name, FIELD_##kind, member),
+	INFO_TEXTS(X)
 #undef X
 	{ "redis_version", FIELD_SPECIAL, SPECIAL_VERSION, 0 },
 	{ "valkey_version", FIELD_SPECIAL, SPECIAL_VALKEY_VERSION, 0 },
@@ -142,7 +42,7 @@ static const struct field fields[] = {
 	{ "master_port", FIELD_SPECIAL, SPECIAL_MASTER_PORT, 0 },
 	{ "master_link_status", FIELD_SPECIAL, SPECIAL_MASTER_LINK, 0 },
 	{ "shutdown_in_milliseconds", FIELD_SPECIAL, SPECIAL_SHUTDOWN, 0 },
-#define X(word, member)                                                                            \
+#define X(kind, member, word)                                                                      \
 	{ "errorstat_" word, FIELD_SPECIAL,                                                        \
 	  SPECIAL_ERRORS + offsetof(struct info_facts, member), 0 },
 	INFO_ERRORS(X)
@@ -376,7 +276,7 @@ static bool numbered_line(struct info_facts *out, const char *key, size_t key_le
 
 static void errors_set(struct info_facts *out, int64_t count)
 {
-#define X(word, member) out->member = count;
+#define X(kind, member, word) out->member = count;
 	INFO_ERRORS(X)
 #undef X
 }
@@ -517,9 +417,9 @@ static const struct info_facts *nothing_known(void)
 	if (f.keys == FACT_UNKNOWN)
 		return &f;
 	field_reset(&table, &f);
-	f.keys = f.volatile_keys = f.keys_ttl_ms = FACT_UNKNOWN;
-	f.master_link_up = f.has_config_file = FACT_UNKNOWN;
-	errors_set(&f, FACT_UNKNOWN);
+#define X(kind, member, name) f.member = FACT_UNKNOWN;
+	INFO_ERRORS(X) INFO_DERIVED(X)
+#undef X
 	return &f;
 }
 

@@ -19,36 +19,13 @@ enum special {
 	SPECIAL_MASTER_PORT, SPECIAL_VOTED_LEADER,
 };
 
-/* X(name, kind, member) */
-#define INSTANCE_FIELDS(X)                                                                         \
-	X("name", FIELD_TEXT, name)                                                                \
-	X("runid", FIELD_ID, run_id)                                                               \
-	X("last-ping-sent", FIELD_COUNT, last_ping_sent_ms)                                        \
-	X("last-ok-ping-reply", FIELD_COUNT, last_ok_ping_reply_ms)                                \
-	X("last-ping-reply", FIELD_COUNT, last_ping_reply_ms)                                      \
-	X("s-down-time", FIELD_COUNT, s_down_time_ms)                                              \
-	X("o-down-time", FIELD_COUNT, o_down_time_ms)                                              \
-	X("down-after-milliseconds", FIELD_COUNT, down_after_ms)                                   \
-	X("info-refresh", FIELD_COUNT, info_refresh_ms)                                            \
-	X("role-reported-time", FIELD_COUNT, role_reported_time_ms)                                \
-	X("failover-state", FIELD_TEXT, failover_state)                                            \
-	X("config-epoch", FIELD_COUNT, config_epoch)                                               \
-	X("num-slaves", FIELD_COUNT, num_slaves)                                                   \
-	X("num-other-sentinels", FIELD_COUNT, num_other_sentinels)                                 \
-	X("quorum", FIELD_COUNT, quorum)                                                           \
-	X("failover-timeout", FIELD_COUNT, failover_timeout_ms)                                    \
-	X("parallel-syncs", FIELD_COUNT, parallel_syncs)                                           \
-	X("master-link-down-time", FIELD_SIGNED, master_link_down_time_ms)                         \
-	X("slave-priority", FIELD_COUNT, priority)                                                 \
-	X("slave-repl-offset", FIELD_SIGNED, repl_offset)                                          \
-	X("replica-announced", FIELD_COUNT, replica_announced)                                     \
-	X("last-hello-message", FIELD_COUNT, last_hello_message_ms)                                \
-	X("voted-leader-epoch", FIELD_COUNT, voted_leader_epoch)
-
 static const struct field fields[] = {
-#define X(name, kind, member) FIELD_MEMBER(sentinel_instance, name, kind, member),
-	INSTANCE_FIELDS(X)
+#define X(kind, member, name) FIELD_MEMBER(sentinel_instance, name, FIELD_##kind, member),
+	INSTANCE_NUMBERS(X)
 #undef X
+	FIELD_MEMBER(sentinel_instance, "name", FIELD_TEXT, name),
+	FIELD_MEMBER(sentinel_instance, "runid", FIELD_ID, run_id),
+	FIELD_MEMBER(sentinel_instance, "failover-state", FIELD_TEXT, failover_state),
 	/* FIELD_ID here would take "?" for an id. */
 	{ "voted-leader", FIELD_SPECIAL, SPECIAL_VOTED_LEADER, 0 },
 	{ "ip", FIELD_SPECIAL, SPECIAL_IP, 0 },

@@ -23,6 +23,14 @@ static void check_id(const char id[ID_BYTES])
 	FUZZ_CLEAN_TEXT(id);
 }
 
+#define CHECK_COUNT                             check_count
+#define CHECK_SIGNED                            (void)
+#define CHECK_TEXT                              FUZZ_CLEAN
+#define CHECK_ID                                check_id
+#define CHECK_NUMBER(kind, member, name)        CHECK_##kind(f->member);
+#define CHECK_RATIO(member, name)               check_ratio(f->member);
+#define CHECK_STRING(kind, member, bytes, name) CHECK_##kind(f->member);
+
 static void check_replicas(const struct info_facts *f)
 {
 	FUZZ_ASSERT(f->replica_count <= f->replica_cap && f->replica_count <= 4096);
@@ -39,28 +47,10 @@ static void check_replicas(const struct info_facts *f)
 
 void fuzz_check_info(const struct info_facts *f)
 {
-	const int64_t counts[] = {
-		f->uptime_s, f->connected_clients, f->blocked_clients, f->maxclients,
-		f->rejected_connections, f->ops_per_sec, f->keyspace_hits, f->keyspace_misses,
-		f->evicted_keys, f->used_memory_bytes, f->maxmemory_bytes, f->sync_full,
-		f->sync_partial_ok, f->sync_partial_err, f->keys, f->loading, f->loading_eta_s,
-		f->master_link_up, f->sync_in_progress, f->sync_read_bytes, f->sync_total_bytes,
-		f->priority, f->replica_announced, f->connected_slaves, f->backlog_active,
-		f->backlog_size_bytes, f->backlog_histlen_bytes, f->sentinel_tilt,
-	};
-
-	for (size_t i = 0; i < sizeof(counts) / sizeof(counts[0]); i++)
-		check_count(counts[i]);
-	check_ratio(f->input_kbps);
-	check_ratio(f->output_kbps);
-	check_ratio(f->loading_percent);
-	check_id(f->run_id);
-	check_id(f->replid);
-	check_id(f->replid2);
+	INFO_ALL_NUMBERS(CHECK_NUMBER)
+	INFO_RATIOS(CHECK_RATIO)
+	INFO_TEXTS(CHECK_STRING)
 	FUZZ_CLEAN(f->version);
-	FUZZ_CLEAN(f->rdb_last_bgsave_status);
-	FUZZ_CLEAN(f->aof_last_write_status);
-	FUZZ_CLEAN(f->failover_state);
 	fuzz_check_endpoint(&f->master);
 	FUZZ_ASSERT(f->role <= ROLE_SENTINEL && f->mode <= MODE_SENTINEL);
 	FUZZ_ASSERT(f->role == ROLE_REPLICA || !endpoint_is_set(&f->master));
@@ -70,16 +60,8 @@ void fuzz_check_info(const struct info_facts *f)
 
 void fuzz_check_instance(const struct sentinel_instance *f)
 {
-	const int64_t counts[] = {
-		f->last_ping_sent_ms, f->last_ok_ping_reply_ms, f->last_ping_reply_ms,
-		f->s_down_time_ms, f->o_down_time_ms, f->down_after_ms, f->info_refresh_ms,
-		f->role_reported_time_ms, f->config_epoch, f->num_slaves, f->num_other_sentinels,
-		f->quorum, f->failover_timeout_ms, f->parallel_syncs, f->master_link_ok, f->priority,
-		f->replica_announced, f->last_hello_message_ms, f->voted_leader_epoch,
-	};
-
-	for (size_t i = 0; i < sizeof(counts) / sizeof(counts[0]); i++)
-		check_count(counts[i]);
+	INSTANCE_NUMBERS(CHECK_NUMBER)
+	check_count(f->master_link_ok);
 	FUZZ_CLEAN(f->name);
 	FUZZ_CLEAN(f->failover_state);
 	check_id(f->run_id);

@@ -504,6 +504,28 @@ static bool try_load(const char *data, size_t len)
 	return ok;
 }
 
+/* Neither what a server says now nor what an older redoubt wrote of it makes a key frame useless. */
+static void test_nonsense_of_a_server(void **state)
+{
+	struct world w = sentinel_world();
+	struct model *copy;
+	(void)state;
+#define X(kind, member, name) name ":9000000000000000000\r\n"
+	infof(&w, id_at(&w, 21001), "role:master\r\n%s", INFO_NUMBERS(X));
+#undef X
+	struct node *n = (struct node *)node_at(&w, 21001);
+#define X(kind, member, name) assert_true(n->info.member == FACT_UNKNOWN); n->info.member = INT64_MAX;
+	INFO_NUMBERS(X)
+#undef X
+	copy = loaded(w.m);
+#define X(kind, member, name) assert_true(model_node(copy, n->id)->info.member == FACT_UNKNOWN);
+	INFO_NUMBERS(X)
+#undef X
+	model_free(copy);
+	world_end(&w);
+	twin_end();
+}
+
 static void test_cut(void **state)
 {
 	struct world w = cluster_world();
@@ -618,7 +640,6 @@ static void test_ids(void **state)
 	ASSERT_REFUSED_WITH(g->first_slot, SLOT_COUNT + 1, "first_slot is out of range");
 	ASSERT_REFUSED_WITH(d->kind, KIND_CLUSTER, "not what its kind says");
 	ASSERT_REFUSED_WITH(d->gone, true, "is gone");
-	ASSERT_REFUSED_WITH(n->info.uptime_s, INT64_MAX, "uptime_s is out of range");
 	ASSERT_REFUSED_WITH(n->info_at_ms, INT64_MAX, "info_at_ms is out of range");
 	ASSERT_REFUSED_WITH(n->link.state, (enum link_state)99, "state is out of range");
 	ASSERT_REFUSED_WITH(m->forwards[n->id - 1], 1, "forwards is out of range");
@@ -652,6 +673,7 @@ int main(void)
 		cmocka_unit_test(test_small_log),
 		cmocka_unit_test(test_settings),
 		cmocka_unit_test(test_fields_unknown_here),
+		cmocka_unit_test(test_nonsense_of_a_server),
 		cmocka_unit_test(test_cut),
 		cmocka_unit_test(test_each_byte_damaged),
 		cmocka_unit_test(test_events_damaged),

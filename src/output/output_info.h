@@ -1,0 +1,14 @@
+/* The numbers of INFO that a node has in the JSON. `make docs` writes them into the schema and the page. */
+#ifndef OUTPUT_OUTPUT_INFO_H
+#define OUTPUT_OUTPUT_INFO_H
+
+/* X(field, member of struct info_facts, meaning) */
+#define INFO_IN_JSON(X)                                                                            \
+	X("uptime_seconds", uptime_s, "time since its start")                                      \
+	X("clients", connected_clients, "connected clients")                                       \
+	X("ops_per_sec", ops_per_sec, "commands per second")                                       \
+	X("used_memory", used_memory_bytes, "bytes in use")                                        \
+	X("maxmemory", maxmemory_bytes, "its limit in bytes; 0: none")                             \
+	X("keys", keys, "keys in all databases")
+
+#endif
