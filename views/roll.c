@@ -12,7 +12,7 @@
 #include "views/parts.h"
 
 #define LABEL       10
-#define ROWS_LEAST  4
+#define GAP_ABOVE   8  /* rows; with fewer, no blank one parts steps and advice */
 #define FOLDS_ABOVE 12 /* steps; with fewer, those that find no room are scrolled to */
 #define NAME_MOST   40
 
@@ -32,7 +32,8 @@ struct roll {
 	struct view view;
 	struct row *rows; /* owned */
 	size_t count, cap;
-	int room; /* rows that the last frame had for steps */
+	int room;       /* rows that the last frame had for steps */
+	uint64_t at_id; /* of the row that the plan is at */
 	struct sheet advice;
 	char title[NAME_BYTES + ROLL_WORDS_BYTES + 24], progress[2 * ROLL_WORDS_BYTES];
 	const char *enter; /* what that key does; static; NULL: nothing of its own */
@@ -167,7 +168,7 @@ static void add_rows(struct roll *r, const struct roll_plan *p, const struct sho
 			add_step(r, p, &p->steps[i], names);
 }
 
-/* Until the operator chooses a row, the one that the plan is at is selected. */
+/* The row that the plan is at is selected. The operator's choice holds until the plan goes on. */
 static void list_rows(struct roll *r)
 {
 	struct list *l = &r->view.list;
@@ -180,6 +181,10 @@ static void list_rows(struct roll *r)
 	list_end(l);
 	while (at < r->count && (r->rows[at].is_phase || r->rows[at].state <= ROLL_SKIPPED))
 		at++;
+	if (at < r->count && r->rows[at].id != r->at_id) {
+		r->at_id = r->rows[at].id;
+		l->chosen = false;
+	}
 	if (!l->chosen && at < r->count) {
 		l->selected = at;
 		l->selected_id = r->rows[at].id;
@@ -388,11 +393,11 @@ static void roll_draw(struct view *v, const struct view_context *c, const struct
 		roll_rebuild(v, c);
 	}
 	rows = in.height - advice_height(&r->advice, in.width) - 1;
-	rows = rows >= ROWS_LEAST ? rows : in.height / 3 < ROWS_LEAST ? in.height / 3 : ROWS_LEAST;
+	rows = rows > in.height / 3 ? rows : in.height / 3;
 	rows = rows < (int)r->count ? rows : (int)r->count;
 	part = pane_sub(&in, 0, 0, rows, in.width);
 	draw_rows(r, &part, focused);
-	rows += in.height > 2 * ROWS_LEAST;
+	rows += in.height > GAP_ABOVE;
 	part = pane_sub(&in, rows, 0, in.height - rows, in.width);
 	draw_advice(&r->advice, &part);
 }
@@ -443,7 +448,7 @@ const char *roll_view_selected(const struct view *v, bool *is_skipped)
 	const struct row *row = selected_row(v);
 
 	*is_skipped = row && row->state == ROLL_SKIPPED;
-	return row && row->keys ? row->keys : "";
+	return row && row->keys && row->state != ROLL_DONE ? row->keys : "";
 }
 
 static unsigned roll_act(struct view *v, const struct view_context *c, enum command cmd)

@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "model/host_private.h"
+#include "model/second_master.h"
 
 /* To prove a cluster node ready takes the word of every other one. In a large cluster only so many get that proof. */
 #define PROVED_MAX 8
@@ -99,6 +100,23 @@ static bool lacks_data(const struct model *m, const struct node *n)
 	return n->info.role == ROLE_REPLICA && !host_replica_is_ready(m, n, why, sizeof(why));
 }
 
+/* A stop would lose the writes that a second master has taken, and it would come back as master again. */
+static void hold_second_master(const struct model *m, struct roll_member *member)
+{
+	const struct node *n = member->node, *master = NULL;
+
+	if (!node_says_master(n) || node_is_former_master(n))
+		return;
+	if (left_behind_by(m, n, &master)) {
+		member->state = ROLL_RETURNING;
+		member->rejoin =
+		    (struct rejoin){REJOIN_STUCK, WAIT_DEMOTION, master->id, n->group_id};
+	} else if (member->phase == ROLL_REPLICAS) {
+		member->state = ROLL_RETURNING;
+		rejoin_of(m, n, NULL, &member->rejoin);
+	}
+}
+
 static struct roll_member member_of(const struct roll_plan *p, const struct node *n)
 {
 	const struct model *m = p->model;
@@ -116,6 +134,8 @@ static struct roll_member member_of(const struct roll_plan *p, const struct node
 	out.depth = n->info.role == ROLE_REPLICA ? depth_of(m, n) : 0;
 	if (out.state == ROLL_AWAY)
 		rejoin_of(m, n, NULL, &out.rejoin);
+	else if (out.state != ROLL_SKIPPED)
+		hold_second_master(m, &out);
 	return out;
 }
 

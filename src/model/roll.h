@@ -15,7 +15,7 @@ enum roll_state {
 	ROLL_DONE,
 	ROLL_SKIPPED,
 	ROLL_AWAY,      /* it does not answer */
-	ROLL_RETURNING, /* it meets the goal, and is not ready */
+	ROLL_RETURNING, /* it meets the goal and is not ready, or it runs as a second master */
 	ROLL_NEXT,
 	ROLL_BLOCKED, /* it would be next */
 	ROLL_WAITS,
@@ -99,7 +99,7 @@ bool roll_goal_make(const struct model *m, const struct deployment *d, const cha
 /* --- words (roll_words.c); addresses are whole --- */
 const char *roll_state_name(enum roll_state state);
 const char *roll_action_name(enum roll_action action);
-const char *roll_role_name(const struct roll_member *member); /* master replica sentinel */
+const char *roll_role_name(const struct roll_member *member); /* master replica sentinel, or "" */
 #define ROLL_TEXT_BYTES 300
 char *roll_member_name(const struct roll_member *member, char out[static ENDPOINT_TEXT_BYTES]);
 /* Writes the address, or the machine's name. */

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "model/rdb_version.h"
 #include "model/restart.h"
 
 #define NAMED_MAX 3 /* nodes or findings of one kind; further ones are counted */
@@ -61,6 +62,9 @@ static void say_move(const struct advice *a)
 	    endpoint_format(&next->to->addr, to));
 	if (a->reader->cannot_act)
 		say(a, HEALTH_UNKNOWN, "not here", "%s", a->reader->cannot_act);
+	if (!rdb_can_load(next->node, next->to))
+		say(a, HEALTH_WARNING, "hurry",
+		    "upgrade %s right after it: a full resync would empty it", from);
 	if (next->moves_again)
 		say(a, HEALTH_OK, "later", "it moves again, when the host of %s has its turn", to);
 }
@@ -233,6 +237,8 @@ static void say_away(const struct advice *a)
 		say(a, HEALTH_CRITICAL, "now",
 		    "STOP: %zu %s are away at once; restart nothing else", away,
 		    p->goal->by_hosts ? "hosts" : "nodes");
+	else if (p->stance == ROLL_UNSURE && away > 0)
+		say(a, HEALTH_UNKNOWN, "now", "no next step is known: not every node can be asked");
 	else
 		say(a, HEALTH_OK, "now", "wait: restart nothing else");
 	say_waits(a);
@@ -268,9 +274,11 @@ static void say_versions(const struct advice *a)
 		       stop_reason_of(&p->next.verdict, STOP_NO_WAY_BACK);
 	char text[PATH_TEXT_BYTES];
 
-	if (way_back_text(p->model, w, text)[0] != '\0' && p->stance != ROLL_REFUSED)
+	if (p->stance != ROLL_GO && p->stance != ROLL_HELD && p->stance != ROLL_ALL_DONE)
+		return;
+	if (way_back_text(p->model, w, text)[0] != '\0')
 		say(a, is_last ? HEALTH_WARNING : HEALTH_OK, "way back", "%s", text);
-	for (size_t i = 0; p->done == 0 && p->stance != ROLL_REFUSED && i < p->path.count; i++)
+	for (size_t i = 0; p->done == 0 && i < p->path.count; i++)
 		say(a, path_health(p->path.items[i].kind), "versions", "%s",
 		    path_text(&p->path.items[i], text));
 }

@@ -93,9 +93,9 @@ static void add_who(struct buf *out, const char *name, size_t more)
 char *roll_others_words(const struct client_census *census, const char *own_name,
 			char out[static ROLL_OTHERS_BYTES])
 {
-	const char *named = NULL, *own_goal = goal_in(own_name);
+	const char *named = NULL, *other_goal = NULL, *own_goal = goal_in(own_name);
 	struct buf text = BUF_INIT;
-	bool has_own = false, differs = false;
+	bool has_own = false;
 	size_t count = 0;
 
 	for (size_t i = 0; own_goal && i < census->count; i++) {
@@ -103,17 +103,18 @@ char *roll_others_words(const struct client_census *census, const char *own_name
 
 		if (!has_own && strcmp(name, own_name) == 0) {
 			has_own = true;
-		} else if (goal && (count++ == 0 || !differs)) {
+		} else if (goal && (count++ == 0 || !other_goal)) {
 			named = name;
-			differs = strcmp(goal, own_goal) != 0;
+			other_goal = strcmp(goal, own_goal) != 0 ? goal : NULL;
 		}
 	}
 	if (named) {
 		add_who(&text, named, count - 1);
-		buf_addstr(&text, differs ? ", follows another plan" : ", follows this plan too");
+		buf_addstr(&text,
+			   other_goal ? ", follows another plan" : ", follows this plan too");
 	}
-	if (differs)
-		add_command(&text, goal_in(named));
+	if (other_goal)
+		add_command(&text, other_goal);
 	text_clean(out, ROLL_OTHERS_BYTES, buf_str(&text), text.len);
 	buf_free(&text);
 	return out;

@@ -22,11 +22,19 @@ const char *roll_action_name(enum roll_action action)
 	return action == ROLL_MOVE ? "move" : action == ROLL_WRITE ? "write" : "restart";
 }
 
+/* A target that never answered may be anything. */
+static bool has_role(const struct roll_member *member)
+{
+	const struct node *n = member->node;
+
+	return !n || n->is_sentinel || n->info_at_ms != 0 || !n->is_target || member->group;
+}
+
 const char *roll_role_name(const struct roll_member *member)
 {
 	static const char *const names[] = {"replica", "master", "sentinel"};
 
-	return names[member->phase];
+	return has_role(member) ? names[member->phase] : "";
 }
 
 char *roll_since_words(const struct roll_goal *g, int64_t wall_ms,
@@ -62,7 +70,10 @@ char *roll_step_roles(const struct roll_plan *p, const struct roll_step *s,
 	static const enum roll_phase shown[] = {ROLL_MASTERS, ROLL_REPLICAS, ROLL_SENTINELS};
 	size_t counts[ROLL_PHASES] = {0};
 
-	text_format(out, ROLL_WORDS_BYTES, "%s", p->goal->by_hosts ? "" : names[s->phase]);
+	text_format(out, ROLL_WORDS_BYTES, "%s",
+		    p->goal->by_hosts      ? ""
+		    : has_role(s->members) ? names[s->phase]
+					   : "?");
 	for (size_t i = 0; p->goal->by_hosts && i < s->count; i++)
 		counts[s->members[i].phase]++;
 	for (size_t i = 0; i < ROLL_PHASES; i++) {
@@ -163,7 +174,8 @@ char *roll_step_words(const struct roll_plan *p, const struct roll_step *s,
 	else if (s->state == ROLL_NEXT)
 		say_next(p, out);
 	else if (s->state == ROLL_BLOCKED)
-		text_format(out, ROLL_TEXT_BYTES, "not now: %s", p->next.verdict.reasons[0].text);
+		text_format(out, ROLL_TEXT_BYTES, "next, but not %s",
+			    p->stance == ROLL_REFUSED ? "safe now" : "yet");
 	else if (s->state == ROLL_SKIPPED)
 		text_format(out, ROLL_TEXT_BYTES, "skipped");
 	else if (s->masters > 0 && p->goal->holds_masters)

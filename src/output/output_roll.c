@@ -112,7 +112,7 @@ static json_t *member_json(const struct roll_member *member)
 	set(o, "role", value_text(roll_role_name(member)));
 	set(o, "version", value_text(n && node_answers(n) ? n->info.version : ""));
 	set(o, "state", value_text(roll_state_name(member->state)));
-	if (member->state == ROLL_DONE)
+	if (n && member->state == ROLL_DONE)
 		add_done(o, member);
 	if (member->state == ROLL_AWAY || member->state == ROLL_RETURNING) {
 		set(o, "waits_for", value_text(rejoin_wait_name(member->rejoin.wait)));

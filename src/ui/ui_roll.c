@@ -79,6 +79,7 @@ static bool suppose(struct ui *ui, struct roll_wish *wish, struct buf *err)
 
 static bool begin(struct ui *ui, const struct roll_wish *wish, struct buf *err)
 {
+	ui->app->notice[0] = '\0'; /* of an earlier try */
 	if (!app_roll_begin(ui->app, ui->deployment_id, wish, err))
 		return false;
 	roll_view_suppose(ui->views[SCREEN_ROLL], 0, NULL);
@@ -200,7 +201,7 @@ static void skip(struct ui *ui)
 		roll_line_skip(key, !is_skipped, &lines);
 	}
 	if (lines.len == 0)
-		app_notice(ui->app, HEALTH_UNKNOWN, "select a step first");
+		app_notice(ui->app, HEALTH_UNKNOWN, "select a step that is not done");
 	app_roll_change(ui->app, ui->deployment_id, buf_str(&lines));
 	list_forget(&v->list);
 	buf_free(&lines);

@@ -262,6 +262,11 @@ static const struct golden_case golden_cases[] = {
 	{ "load-sheet-100", "slow", "+slow", 1, 10000, 100, 30, COLOUR, "", SHEET },
 	{ "load-shards-80", "cluster-crash", "+link-lost", 1, 1500, 80, 24, COLOUR, "L", 0 },
 	{ "load-shards-chosen-120", "cluster-crash", "+link-lost", 1, 1500, 120, 36, COLOUR, "Lj", 0 },
+
+	/* --- a rolling restart -------------------------------------------------------------------------- */
+	{ "roll-away-80", "roll", "+link-lost", 2, 2000, 80, 24, COLOUR, ":roll<Enter>", 0 },
+	{ "roll-move-200", "roll", "+roll-step", 2, 3000, 200, 60, COLOUR, ":roll<Enter>", 0 },
+	{ "roll-supposed-80-ascii", "cluster-crash", NULL, 0, 3000, 80, 24, ASCII_MONO, ":roll to valkey 9.1<Enter>", 0 },
 };
 
 #endif

@@ -17,7 +17,8 @@
 struct server {
 	const char *host, *version;
 	int run, priority;
-	int follows; /* index; -1: it is master */
+	int promotions; /* that its data has been through */
+	int follows;    /* index; -1: it is master */
 	int64_t started_ms;
 	bool is_down, is_syncing;
 };
@@ -61,9 +62,10 @@ static void answer(struct set *s, int index)
 		 "# Server\r\nredis_version:%s\r\nredis_mode:standalone\r\nrun_id:%040d\r\n"
 		 "config_file:/etc/redis.conf\r\nuptime_in_seconds:%lld\r\n# Persistence\r\n"
 		 "aof_enabled:1\r\n# Replication\r\nrole:%s\r\nmaster_replid:%040d\r\n"
-		 "master_repl_offset:500\r\n",
+		 "master_replid2:%040d\r\nmaster_repl_offset:500\r\nsecond_repl_offset:%d\r\n",
 		 v->version, v->run, (long long)(s->w.now - v->started_ms) / 1000,
-		 v->follows < 0 ? "master" : "slave", 1);
+		 v->follows < 0 ? "master" : "slave", v->promotions + 1, v->promotions,
+		 v->promotions ? 501 : -1);
 	if (v->follows >= 0)
 		buf_addf(
 		    &info,
@@ -158,8 +160,10 @@ static void restart(struct set *s, int index, const char *version)
 
 static void move_master(struct set *s, int to)
 {
-	for (int i = 0; i < SERVERS; i++)
+	for (int i = 0; i < SERVERS; i++) {
 		s->at[i].follows = i == to ? -1 : to;
+		s->at[i].promotions++;
+	}
 }
 
 static void assert_next(const struct set *s, enum roll_action action, int index)
@@ -177,8 +181,12 @@ static int set_up(void **state)
 
 	s->w = world_new();
 	for (int i = 0; i < SERVERS; i++)
-		s->at[i] =
-		    (struct server){hosts[i], "7.0.15", i + 1, 100, i == 0 ? -1 : 0, 1000, 0, 0};
+		s->at[i] = (struct server){.host = hosts[i],
+					   .version = "7.0.15",
+					   .run = i + 1,
+					   .priority = 100,
+					   .follows = i == 0 ? -1 : 0,
+					   .started_ms = 1000};
 	return 0;
 }
 
@@ -301,6 +309,21 @@ static void a_skipped_replica_that_is_down_holds_nothing_up(void **state)
 	assert_has(look(s), "db2:21002 is skipped and down");
 	assert_next(s, ROLL_RESTART, 2);
 	assert_int_equal(s->plan->next.verdict.answer, STOP_LESS_SAFE);
+}
+
+static void a_second_master_is_waited_for(void **state)
+{
+	struct set *s = *state;
+
+	begin(s, "8.0", false);
+	stop(s, 0);
+	move_master(s, 1);
+	look(s);
+	restart(s, 0, "7.0.15");
+	s->at[0].follows = -1;
+	s->at[0].promotions = 0;
+	assert_has(look(s), "db1:21001 runs as a second master");
+	assert_null(s->plan->next.step);
 }
 
 static void a_machine_is_one_step(void **state)
@@ -456,6 +479,7 @@ int main(void)
 	    ON_A_SET(a_way_that_cannot_be_gone_is_refused_at_once),
 	    ON_A_SET(a_master_moves_only_to_a_replica_that_is_done),
 	    ON_A_SET(a_skipped_replica_that_is_down_holds_nothing_up),
+	    ON_A_SET(a_second_master_is_waited_for),
 	    ON_A_SET(a_machine_is_one_step),
 	    ON_A_SET(a_replica_that_nobody_lists_is_away),
 	    ON_A_SET(commands_are_filled_in),
