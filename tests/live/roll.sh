@@ -88,11 +88,19 @@ restart() {
 	done
 }
 
-# Types the name that the sheet asks for. A move that a busy machine made too slow is the next step again.
+# Types the name that the sheet asks for. On a busy machine a proof may be late just then, or the move too slow: it is
+# the next step again.
 confirm() {
 	local name
 	screen_keys Enter
-	wait_screen 'to go ahead' 30 && sheet_listens || return
+	wait_screen 'to go ahead|Cannot be done|no next step now|no move without' 30 || return
+	if screen_has 'no next step now'; then
+		screen_text | sed 's/^/# /'
+		DID=$NOTHING
+		wait_lacks 'no next step now' 30
+		return
+	fi
+	screen_has 'to go ahead' && sheet_listens || return
 	name=$(screen_text | sed -n 's/.*[Tt]ype \([^ ]*\) .*to go ahead.*/\1/p')
 	answer "$name" && wait_screen 'Done|Failed|[Nn]ot sent' 90 || return
 	screen_has Done || { screen_text | sed 's/^/# /' && DID=$NOTHING; }
@@ -106,7 +114,7 @@ take_step() {
 	[ -z "${ROLL_SHOW:-}" ] || echo "$screen"
 	DID=$(grep -Eo 'now +(restart|reboot) [^ ]+|now +Enter (moves master|writes the file of) [^ ]+' <<<"$screen")
 	case $DID in
-	*"Enter moves"*) MOVES=$((MOVES + 1)) && confirm ;;
+	*"Enter moves"*) confirm && { [ "$DID" = "$NOTHING" ] || MOVES=$((MOVES + 1)); } ;;
 	*Enter*) confirm ;;
 	*reboot*)
 		host=${DID##* }
@@ -151,7 +159,7 @@ mkdir "$FELT"
 export PASSWORD SENTINELS="${S[*]}" DATA_PORTS="${DATA[*]}" NODE_PATH=$MODULES/node_modules PYTHONDONTWRITEBYTECODE=1 \
 	PYTHONWARNINGS=ignore C_FORCE_ROOT=1
 "run_${KIND}_applications"
-wait_for 60 "all applications work" all_go_on 0 || bail "all applications work" "$(tail -n 3 "$FELT"/* "$WORK"/*.err 2>&1)"
+wait_for 180 "all applications work" all_go_on 0 || bail "all applications work" "$(tail -n 3 "$FELT"/* "$WORK"/*.err 2>&1)"
 cli "${DATA[1]}" config set maxmemory 12gb >/dev/null
 
 begin=$(now_ms)
@@ -174,7 +182,7 @@ check "the state folder has no password" eval '! grep -rqF "$PASSWORD" "$HOME/.l
 
 wait_for 30 "all applications go on" all_go_on "$(now_ms)"
 if all_live >"$WORK/ended"; then pass "all applications are alive"; else fail "all applications are alive" "$(cat "$WORK/ended")"; fi
-wait_check 60 "no acknowledged write is lost, and only the $MOVES moves were noticed" "judge_$KIND" "$begin" "$(now_ms)"
+wait_check 60 "no acknowledged write is lost, and only the moves ($MOVES) were noticed" "judge_$KIND" "$begin" "$(now_ms)"
 sed 's/^/# /' "$WORK/judged"
 
 screen_keys Enter

@@ -26,10 +26,10 @@ CLOSED = re.compile(r"clos|reset by peer|broken pipe|connection (to broker )?los
 
 
 class Application:
-    def __init__(self, file, begin, end):
+    def __init__(self, file, begin, end, early=EARLY_MS):
         self.name, self.work = file.stem, file.suffix
         lines = [(int(at), text.strip()) for at, text in LINE.findall(file.read_text(errors="replace"))]
-        since = begin - (EARLY_MS if self.work == ".work" else 0)
+        since = begin - (early if self.work == ".work" else 0)
         self.done = {int(text): at for at, text in lines if text.isdigit() and since <= at}
         self.errors = [text for at, text in lines if not text.isdigit() and begin <= at <= end]
 
@@ -57,8 +57,9 @@ def master_had(task, data):
 def main():
     folder, begin, end, port, data = pathlib.Path(sys.argv[1]), int(sys.argv[2]), int(sys.argv[3]), int(sys.argv[4]), sys.argv[5]
     moves = int(sys.argv[6]) if len(sys.argv) > 6 else 1
+    early = begin if len(sys.argv) > 6 else EARLY_MS  # no application was started again, so no number comes twice
     master = redis.Redis(port=port, password=os.environ["PASSWORD"])
-    all_of_them = {file.name: Application(file, begin, end) for file in sorted(folder.glob("*.*"))}
+    all_of_them = {file.name: Application(file, begin, end, early) for file in sorted(folder.glob("*.*"))}
     waits, wrong, noted = [], [], []
     for file, one in all_of_them.items():
         accepted = [number for number, at in one.done.items() if at <= end]
@@ -73,7 +74,8 @@ def main():
             undone = [number for number in accepted if number not in worker.done]
             dropped = [number for number in undone if master_had(number, pathlib.Path(data))][:worker.closed()]
             if len(undone) > len(dropped):
-                wrong.append(f"{file}: {len(undone)} of {len(accepted)} tasks are undone, {len(dropped)} of them by Celery")
+                wrong.append(f"{file}: {len(undone)} of {len(accepted)} tasks are undone, {len(dropped)} of them by Celery; "
+                             f"the first was accepted after {one.done[undone[0]] - begin} ms")
         if one.closed() > moves:
             wrong.append(f"{file}: {one.closed()} closed connections")
         for error in dict.fromkeys(one.errors):
