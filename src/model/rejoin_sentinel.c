@@ -141,7 +141,9 @@ void rejoin_check_sentinel(const struct model *m, const struct group *g, const s
 	const struct sentinel_view *own = group_view_of(m, g, n->id);
 	if (!own || own->at_ms < n->link.since_ms) {
 		if (is_listed_by_peers(m, g, n))
-			rejoin_note(r, REJOIN_STUCK, WAIT_SETS, NULL);
+			rejoin_note(
+			    r, is_of_now(n->masters_at_ms, n, n) ? REJOIN_STUCK : REJOIN_UNPROVED,
+			    WAIT_SETS, NULL);
 		return;
 	}
 	for (size_t i = 0; i < g->view_count; i++) {

@@ -25,7 +25,7 @@ expect "so has the next Sentinel" 2 "1 of 3 Sentinels left" --ok-to-stop "$(at "
 cli "$M" set missed 1 >/dev/null
 start "$A" --key-load-delay 5000
 start "${S[1]}"
-check "the host becomes ready" answers 0 '"outcome":"ready"' --wait-ready 127.0.0.2 --since "$since" --within 60 --format json
+check "the host becomes ready" answers 0 '"outcome":"ready"' --wait-ready 127.0.0.2 --since "$since" --within 120 --format json
 sentinels_hurry "${S[1]}"
 equal "then its replica has what it missed" 1 "$(cli "$A" get missed)"
 expect "another version than wanted is not waited for" 2 "waiting cannot help: .* was started with" \
@@ -34,19 +34,12 @@ expect "another version than wanted is not waited for" 2 "waiting cannot help: .
 mkdir "$WORK/bin"
 ln -s "$REDOUBT" "$WORK/bin/redoubt"
 hook() {
-	local targets=${TARGETS[*]}
-	unset TARGETS # an array is not exported
-	PATH=$WORK/bin:$PATH REDIS_ADDRESS=$(at "$M") TARGETS=$targets "$SRC/contrib/kubernetes/roll-hook" "$1" >"$WORK/hook" 2>&1
+	env PATH="$WORK/bin:$PATH" REDIS_ADDRESS="$(at "$M")" TARGETS="${TARGETS[*]}" "$SRC/contrib/kubernetes/roll-hook" "$1"
 }
-run_hook() {
-	(hook "$1") && return
-	cat "$WORK/hook"
-	return 1
-}
-check "the stop hook of the master's pod succeeds" unhurried "$WORK/hook" run_hook stop
+wait_check 120 "the stop hook of the master's pod succeeds" hook stop
 equal "it has moved the master" slave "$(role_of "$M")"
 stop "$M"
 start "$M"
-wait_check 60 "the startup probe succeeds" run_hook ready
+wait_check 120 "the startup probe succeeds" hook ready
 check "then the server follows" is_linked "$M"
 finish

@@ -164,6 +164,14 @@ static void sentinels_must_hear_each_other(void **state)
 	assert_waits(&w, second, REJOIN_WAITS, WAIT_PEERS);
 	first_hears_second(&w, 0, 300);
 	assert_ready(&w, second);
+	/* Its INFO comes before its list of masters. */
+	link_state(&w, second, LINK_LOST, "closed");
+	tick(&w, 100);
+	link_state(&w, second, LINK_UP, NULL);
+	info_sentinel(&w, second, 99);
+	assert_stop(&w, id_in(&w, C, 26003), STOP_UNKNOWN,
+		    "perhaps no automatic failover of mymaster: 0 of 3 Sentinels left, 2 needed; "
+		    "10.0.0.1:26001 is not confirmed by 10.0.0.2:26002 yet");
 	world_end(&w);
 }
 
