@@ -3,7 +3,6 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "model/lag.h"
 #include "model/rdb_version.h"
 #include "model/sync.h"
 
@@ -47,10 +46,13 @@ static void say_link(const struct wording *w)
 		SAY("has no link to its master yet");
 }
 
+/* After a partial resync the master lists the offset 0 until the first acknowledgement: the replica's own one counts. */
 static void say_offset(const struct wording *w)
 {
 	char size[UNITS_BYTES];
-	int64_t bytes = lag_bytes_of(w->m, w->n);
+	int64_t own = w->n->info.slave_repl_offset,
+		theirs = w->other ? w->other->info.master_repl_offset : 0;
+	int64_t bytes = own >= 0 && theirs > own ? theirs - own : 0;
 	if (w->unproved || bytes <= 0)
 		SAY("has not shown yet that it has all writes");
 	else

@@ -67,7 +67,7 @@ static void a_link_that_is_up_proves_nothing(void **state)
 		replica_at(&w, 2, 100 + look, INFO_LINKED);
 	}
 	assert_waits(&w, id, REJOIN_WAITS, WAIT_OFFSET);
-	assert_stop(&w, id_at(&w, 6379), STOP_NO, "127.0.0.1:6380 catches up, 5.0 kB behind");
+	assert_stop(&w, id_at(&w, 6379), STOP_NO, "127.0.0.1:6380 catches up, 4.9 kB behind");
 	/* Under writes it is always a little behind the master's latest answer. */
 	tick(&w, 1000);
 	master_at(&w, 6000);

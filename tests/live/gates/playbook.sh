@@ -130,7 +130,11 @@ for file in "$FELT"/*; do
 	case $name in *.write | *.send)
 		lost=$(comm -23 <(numbers "$file") <(arrived "$name") | wc -l)
 		longest=$(awk 'NF == 2 && $2 ~ /^[0-9]+$/ { if (last && $1 - last > most) most = $1 - last; last = $1 } END { print most }' "$file")
-		equal "$name: $lost of $(numbers "$file" | wc -l) acknowledged are lost, longest wait $longest ms" 0 "$lost"
+		# Celery can drop the task in its hand when its connection closes: see applications/judge.py.
+		allowed=0
+		[[ $name != *.send ]] || allowed=$(grep -c 'Connection to broker lost' "$FELT/${name%.*}.work")
+		check "$name: $lost of $(numbers "$file" | wc -l) acknowledged are lost, longest wait $longest ms" \
+			[ "$lost" -le "$allowed" ]
 		;;
 	esac
 	grep -Ev '^[0-9]+ [0-9]+$' "$file" | cut -d' ' -f 2- | cut -c 1-150 | sort | uniq -c | sed "s/^ */# $name: /"
