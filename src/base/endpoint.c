@@ -124,6 +124,15 @@ bool endpoint_is_numeric(const struct endpoint *ep)
 	return inet_pton(AF_INET, ep->host, &addr) == 1 || is_ipv6(ep->host, strlen(ep->host));
 }
 
+bool endpoint_is_mistyped(const struct endpoint *ep)
+{
+	struct in_addr addr;
+
+	if (endpoint_is_numeric(ep) || inet_aton(ep->host, &addr) == 0)
+		return false;
+	return addr.s_addr != htonl(INADDR_ANY) && ntohl(addr.s_addr) >> 24 != IN_LOOPBACKNET;
+}
+
 bool endpoint_equal(const struct endpoint *a, const struct endpoint *b)
 {
 	return a->port == b->port && strcmp(a->host, b->host) == 0;

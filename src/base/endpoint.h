@@ -24,6 +24,9 @@ bool endpoint_parse(struct endpoint *ep, const char *text, uint16_t default_port
 bool endpoint_is_set(const struct endpoint *ep);
 bool endpoint_is_unix(const struct endpoint *ep);
 bool endpoint_is_numeric(const struct endpoint *ep); /* an address, and no name */
+/* True for numbers that the resolver would turn into a stranger's address: 26999 into 0.0.105.119, 10.1.2 into 10.1.0.2,
+ * 010.0.0.1 into 8.0.0.1. Short forms of this host, as 0 and 127.1, reach nobody else. */
+bool endpoint_is_mistyped(const struct endpoint *ep);
 bool endpoint_equal(const struct endpoint *a, const struct endpoint *b);
 int endpoint_compare(const struct endpoint *a, const struct endpoint *b); /* as of strcmp */
 /* Writes "host:port" (IPv6 in brackets) or the path; out holds ENDPOINT_TEXT_BYTES. Returns out;

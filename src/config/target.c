@@ -1,7 +1,5 @@
 #include "config/target.h"
 
-#include <arpa/inet.h>
-#include <netinet/in.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -110,19 +108,9 @@ static bool parse_unix(struct target *t, const char *path, struct buf *err)
 	return true;
 }
 
-/* The resolver takes 26999 for 0.0.105.119, 10.1.2 for 10.1.0.2 and 010.0.0.1 for 8.0.0.1: strangers,
- * who would get the password. Short forms of this host, as 0 and 127.1, reach nobody else. */
-static bool is_mistyped_address(const struct endpoint *e)
-{
-	struct in_addr a;
-	if (endpoint_is_numeric(e) || inet_aton(e->host, &a) == 0)
-		return false;
-	return a.s_addr != htonl(INADDR_ANY) && ntohl(a.s_addr) >> 24 != IN_LOOPBACKNET;
-}
-
 static bool check_address(struct target *t, struct buf *err)
 {
-	if (!is_mistyped_address(&t->addr))
+	if (!endpoint_is_mistyped(&t->addr))
 		return true;
 	buf_addstr(err, "no host name and no address, which has four numbers without leading zeros");
 	return false;
