@@ -97,6 +97,17 @@ static void say_what_is_left(struct action *a, const struct model *m)
 		       "until a replica is master: it could come back with old data");
 }
 
+/* A master that serves again while it is being replaced is a second master until the Sentinels demote it. */
+static void say_failover(struct action *a, const struct model *m, const struct node *n)
+{
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+
+	if (d && d->kind == KIND_SENTINEL && n->info.role == ROLE_MASTER)
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "failover",
+			       "the Sentinels replace it after down-after. If they have begun, it "
+			       "comes back as a second master: then :demote");
+}
+
 static void brief(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *n = model_node(m, a->target_ids[0]);
@@ -116,6 +127,7 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 		sheet_line_add(&a->sheet, HEALTH_OK, "then",
 			       "its client gets an error. No data changes: the server refuses to "
 			       "stop a script that has written");
+		say_failover(a, m, n);
 		return;
 	}
 	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "UNKILLABLE",
