@@ -74,8 +74,8 @@ void watch_ask_config(struct entry *e)
 	buf_free(&names);
 }
 
-void watch_note_config(struct entry *e, enum answer answer)
+void watch_note_config(struct entry *e, bool is_barred)
 {
-	if (answer == ANSWER_REFUSED)
+	if (is_barred)
 		e->config_refused_ms = clock_mono_ms();
 }

@@ -58,7 +58,7 @@ void watch_ask_culprits(struct entry *e)
 		ask_when_due(e, ASK_SENTINEL_WATCHERS, &e->rivals_ms, RIVALS_AGAIN_MS);
 }
 
-void watch_note_culprits(struct entry *e, enum question q, enum answer answer)
+void watch_note_culprits(struct entry *e, enum question q, bool is_barred)
 {
 	int64_t *due_ms = q == ASK_CULPRITS            ? &e->culprits_ms
 			  : q == ASK_ACL_LOG           ? &e->acl_log_ms
@@ -67,7 +67,7 @@ void watch_note_culprits(struct entry *e, enum question q, enum answer answer)
 
 	if (q == ASK_SENTINEL_WATCHERS)
 		e->listened = e->events && link_is_up(e->events);
-	if (due_ms && answer == ANSWER_REFUSED)
+	if (due_ms && is_barred)
 		*due_ms = clock_mono_ms() + BARRED_MS;
 }
 

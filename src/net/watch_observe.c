@@ -142,6 +142,13 @@ static void before_apply(struct entry *e, const struct observation *obs)
 		after_cluster_info(e, obs->u.cluster_info);
 }
 
+/* True for a refusal that asking again would not end. A script or a load ends by itself. */
+static bool is_barred(const struct observation *obs)
+{
+	return obs->answer == ANSWER_REFUSED && obs->error != ERROR_BUSY && obs->error != ERROR_LOADING &&
+	       obs->error != ERROR_MASTERDOWN && obs->error != ERROR_CLUSTERDOWN;
+}
+
 static void on_reply(struct link *l, enum question q, const char *arg, uint32_t tag,
 		     const struct reply *reply, enum answer failure, int64_t sent_us, int64_t recv_us,
 		     void *owner)
@@ -196,7 +203,7 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 		watch_ask_in_doubt(e);
 	if (q == ASK_INFO)
 		watch_ask_culprits(e);
-	watch_note_culprits(e, q, obs.answer);
+	watch_note_culprits(e, q, is_barred(&obs));
 	if (q == ASK_INFO)
 		watch_look_for_monitor(e);
 	if (q == ASK_INFO || q == ASK_COMMANDS)
@@ -206,19 +213,19 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 	if (q == ASK_SETTINGS || q == ASK_USERS)
 		watch_note_settings(e, &obs);
 	if (q == ASK_CONFIG)
-		watch_note_config(e, obs.answer);
+		watch_note_config(e, is_barred(&obs));
 	if (q == ASK_INFO || q == ASK_CLUSTER_NODES)
 		watch_count_open_slot(e);
 	if (q == ASK_SLOT_KEYS)
-		watch_note_slot_keys(e, obs.answer);
+		watch_note_slot_keys(e, is_barred(&obs));
 	if (q == ASK_INFO)
 		watch_ask_slot_stats(e);
 	if (q == ASK_CLUSTER_INFO)
 		watch_ask_migrations(e);
 	if (q == ASK_MIGRATIONS)
-		watch_note_migrations(e, obs.answer);
+		watch_note_migrations(e, is_barred(&obs));
 	if (q == ASK_SLOT_STATS)
-		watch_note_slot_stats(e, obs.answer);
+		watch_note_slot_stats(e, is_barred(&obs));
 	if (q == ASK_COMMANDS && obs.answer == ANSWER_OK)
 		watch_ask_logs(e);
 	if (q == ASK_CLIENTS || (q == ASK_COMMANDS && !(e->link && link_has_pending(e->link, ASK_SLOW_LOG))) || q == ASK_SLOW_LOG)

@@ -187,7 +187,7 @@ bool watch_address_is_due(const struct entry *e); /* for --once */
 /* watch_config.c: settings, while they matter */
 
 void watch_ask_config(struct entry *e);
-void watch_note_config(struct entry *e, enum answer answer);
+void watch_note_config(struct entry *e, bool is_barred);
 
 /* watch_settings.c: settings and users, to be compared after a restart */
 
@@ -202,11 +202,11 @@ void watch_look_at_certificate(struct entry *e);                  /* after each 
 /* watch_slots.c: keys of slots, while that matters */
 
 void watch_count_open_slot(struct entry *e); /* after each INFO, and each list of its slots */
-void watch_note_slot_keys(struct entry *e, enum answer answer);
+void watch_note_slot_keys(struct entry *e, bool is_barred);
 void watch_ask_slot_stats(struct entry *e); /* after each INFO */
-void watch_note_slot_stats(struct entry *e, enum answer answer);
+void watch_note_slot_stats(struct entry *e, bool is_barred);
 void watch_ask_migrations(struct entry *e); /* after each CLUSTER INFO, which follows INFO */
-void watch_note_migrations(struct entry *e, enum answer answer);
+void watch_note_migrations(struct entry *e, bool is_barred);
 
 /* watch_load.c: what a master spends its time on */
 
@@ -221,7 +221,7 @@ const struct reply *watch_strip_log(struct entry *e, const struct reply *reply, 
 /* watch_culprits.c: which client is at fault */
 
 void watch_ask_culprits(struct entry *e); /* after each INFO */
-void watch_note_culprits(struct entry *e, enum question q, enum answer answer);
+void watch_note_culprits(struct entry *e, enum question q, bool is_barred);
 /* Returns the few lines of that reply that matter, in *out; or the reply itself if it is an error. */
 const struct reply *watch_pick_culprits(struct watch *w, enum question q, const struct reply *reply,
 					struct reply *out);

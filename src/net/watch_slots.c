@@ -33,9 +33,9 @@ void watch_count_open_slot(struct entry *e)
 	e->slot_keys_ms = now_ms + OPEN_EVERY_MS;
 }
 
-void watch_note_slot_keys(struct entry *e, enum answer answer)
+void watch_note_slot_keys(struct entry *e, bool is_barred)
 {
-	if (answer == ANSWER_REFUSED)
+	if (is_barred)
 		e->slot_keys_ms = clock_mono_ms() + BARRED_MS;
 }
 
@@ -52,12 +52,9 @@ void watch_ask_migrations(struct entry *e)
 		e->migrations_mark = migrations_mark(n);
 }
 
-void watch_note_migrations(struct entry *e, enum answer answer)
+void watch_note_migrations(struct entry *e, bool is_barred)
 {
-	const struct node *n = model_node(e->watch->config.model, e->id);
-
-	/* A server that loads its data refuses for the moment only. */
-	if (answer == ANSWER_REFUSED && n && n->info.loading != 1 && node_answers(n))
+	if (is_barred)
 		e->migrations_ms = clock_mono_ms() + BARRED_MS;
 }
 
@@ -112,9 +109,9 @@ void watch_ask_slot_stats(struct entry *e)
 		e->stats_from = last + 1;
 }
 
-void watch_note_slot_stats(struct entry *e, enum answer answer)
+void watch_note_slot_stats(struct entry *e, bool is_barred)
 {
-	if (answer != ANSWER_REFUSED)
+	if (!is_barred)
 		return;
 	e->stats_from = 0;
 	e->stats_ms = clock_mono_ms() + BARRED_MS;

@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "live.h"
+#include "model/clients.h"
 #include "net/link_private.h"
 #include "net/watch_private.h"
 #include "run_until.h"
@@ -31,6 +32,7 @@ struct asker {
 	struct live_server server;
 	unsigned lists; /* observations that are a list of clients */
 	unsigned calls;
+	enum server_error config_error; /* of the last CONFIG GET */
 	uint32_t tag;
 	bool heard; /* the last call had a census */
 	size_t clients, own;
@@ -42,6 +44,8 @@ static unsigned on_observation(const struct observation *o, void *owner)
 	struct asker *a = owner;
 
 	a->lists += o->question == ASK_CLIENTS || o->question == ASK_STARTERS;
+	if (o->question == ASK_CONFIG)
+		a->config_error = o->error;
 	return model_apply(a->model, o);
 }
 
@@ -184,11 +188,37 @@ static void without_answer(void **state)
 	end(&a);
 }
 
+static void a_script_bars_no_question(void **state)
+{
+	static const char script[] = "EVAL \"while true do end\" 0\r\n";
+	struct asker a;
+	struct entry *e;
+	char reply[64];
+	int fd;
+
+	(void)state;
+	if (!live_available())
+		skip();
+	start(&a);
+	e = watch_find_entry(a.watch, only_node(&a)->id);
+	live_command(a.server.port, "CONFIG SET lua-time-limit 1", reply, sizeof(reply));
+	fd = connect_as(a.server.port, "script");
+	assert_int_equal(write(fd, script, strlen(script)), strlen(script));
+	RUN_UNTIL(&a, node_script(only_node(&a)) != NULL);
+	assert_true(link_ask(e->link, ASK_CONFIG, "save", 0));
+	RUN_UNTIL(&a, a.config_error == ERROR_BUSY);
+	live_command(a.server.port, "SCRIPT KILL", reply, sizeof(reply));
+	assert_int_equal(e->config_refused_ms, 0);
+	close(fd);
+	end(&a);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(hands_over),
 	    cmocka_unit_test(without_answer),
+	    cmocka_unit_test(a_script_bars_no_question),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
