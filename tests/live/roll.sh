@@ -10,7 +10,7 @@
 #   ROLL_SHOW=1                           prints the screen at each step
 #
 # Functions are called through check and wait_for.
-# shellcheck disable=SC2317
+# shellcheck disable=SC2317,SC2016,SC2153 source-path=SCRIPTDIR
 if [ -n "${ROLL:-}" ] && [ -z "${ROLL_ONE:-}" ]; then
 	status=0
 	read -ra folders <<<"${ROLL_TO:-}"
@@ -48,7 +48,7 @@ STEP='│ now +(restart|reboot|Enter|all done)'
 
 start_screen() {
 	# shellcheck disable=SC2016
-	screen_start 100x30 sh -c 'echo $$ >"$0"; exec "$@"' "$WORK/pid" "$REDOUBT" --config "$WORK/config.ini" --log "$LOG" "$@"
+	screen_start 100x30 sh -c 'echo $$ >"$0"; exec "$@"' "$WORK/pid" "$REDOUBT" --config "$WORK/config.ini" --log "$LOG"
 	wait_screen "$NODES/$NODES nodes" 60 || bail "redoubt finds all nodes"
 }
 

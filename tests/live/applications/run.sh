@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2317
+# shellcheck shell=bash disable=SC2317,SC2153
 # Starts the real applications of this folder, and looks whether they go on. The test has master_port.
 
 HERE=$SRC/tests/live/applications
