@@ -298,11 +298,11 @@ static bool must_lead_again(const struct takeover_run *t, const struct model *m,
 	       n->role_fast_at_ms > t->since_ms && n->role_fast.role == ROLE_REPLICA;
 }
 
-/* redoubt was held up: what it has read since may be of before, and the master takes writes again. */
+/* True if the master may take writes again: the offsets that were read prove nothing then. */
 static bool pause_ran_out(const struct takeover_run *t, int64_t now_ms)
 {
 	return (t->step == TAKE_DRAIN || t->step == TAKE_FREEZE) && !t->sent &&
-	       now_ms - t->renewed_ms >= TAKEOVER_PAUSE_MS;
+	       now_ms > t->held_until_ms;
 }
 
 /* The one that is to lead is not listed any more. */
@@ -350,9 +350,12 @@ bool takeover_next(struct action *a, const struct model *m, int64_t now_ms,
 				     ? "the replica is gone, and the old master takes writes again"
 				     : "nothing was changed: the replica is gone");
 	if (pause_ran_out(t, now_ms))
-		takeover_give_up(
-		    a, now_ms,
-		    "nothing was changed: redoubt was delayed, and the pause of writes ran out");
+		takeover_give_up(a, now_ms,
+				 now_ms - t->renewed_ms >= TAKEOVER_PAUSE_MS
+				     ? "nothing was changed: redoubt was delayed, and the pause of "
+				       "writes ran out"
+				     : "nothing was changed: the master did not answer when the "
+				       "pause had to be renewed");
 	if (!action_is_over(a) && t->step != TAKE_END)
 		look(a, m, g, now_ms);
 	if (action_is_over(a) || t->step == TAKE_END)

@@ -40,6 +40,8 @@ static void pause_answered(struct action *a, const struct model *m, enum answer 
 	struct takeover_run *t = a->plan;
 
 	t->pause_unheard = is_unheard(answer);
+	if (answer == ANSWER_OK)
+		t->held_until_ms = t->renewed_ms + TAKEOVER_PAUSE_MS;
 	if (t->step != TAKE_PAUSE) {
 		t->renewals -= t->renewals > 0;
 	} else if (t->pause_unheard) {

@@ -54,6 +54,7 @@ struct takeover_run {
 	int64_t paused_ms, released_ms;
 	size_t renewals; /* pauses renewed that have no answer yet */
 	int64_t renewed_ms;
+	int64_t held_until_ms; /* by the last pause that was answered */
 	bool pause_unheard; /* the last one had none: it may begin yet, when the master goes on */
 	bool lead_unheard;  /* the same of the command that makes it master */
 	int64_t offset;     /* of the master, when no write came any more */

@@ -308,6 +308,28 @@ static void names_the_permission_that_is_missing(void **state)
 	finish(&r);
 }
 
+/* The master may never have read the second pause, and takes writes again when the first one ends. */
+static void a_renewal_without_an_answer_holds_nothing(void **state)
+{
+	struct run r = begin(plain_world(), OLD);
+	struct action_command c;
+
+	(void)state;
+	assert_true(action_next(r.a, r.w.m, r.w.now, &c));
+	r.w.now += 1400;
+	action_replied(r.a, r.w.m, 0, ANSWER_OK, "OK", r.w.now);
+	r.w.now += 200;
+	role_at(&r, OLD, ROLE_MASTER, 0, 5100);
+	command_is(&r, OLD, "CLIENT PAUSE 3000 WRITE", ANSWER_LOST, NULL);
+	r.w.now += 1450;
+	role_at(&r, NEW, ROLE_REPLICA, OLD, 5100);
+	command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_OK, "OK");
+	command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_OK, "OK");
+	assert_int_equal(r.a->stage, ACTION_FAILED);
+	assert_has(r.a->outcome, "the master did not answer when the pause had to be renewed");
+	finish(&r);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -322,6 +344,7 @@ int main(void)
 	    cmocka_unit_test(without_a_new_master_the_old_one_goes_on),
 	    cmocka_unit_test(the_way_back_is_sent_until_it_is_taken),
 	    cmocka_unit_test(goes_back_when_the_replica_is_gone),
+	    cmocka_unit_test(a_renewal_without_an_answer_holds_nothing),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
