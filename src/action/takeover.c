@@ -203,7 +203,7 @@ static void wait_for_others(struct action *a, const struct model *m, int64_t now
 	struct takeover_run *t = a->plan;
 	const struct node *master = model_node(m, t->new_id);
 	int64_t last_ms = t->since_ms;
-	bool all = true;
+	bool all = true, counted;
 
 	for (size_t i = 0; i < t->other_count; i++) {
 		struct takeover_other *o = &t->others[i];
@@ -219,9 +219,14 @@ static void wait_for_others(struct action *a, const struct model *m, int64_t now
 		all = all && !is_awaited(o, n);
 		last_ms = o->linked_ms > last_ms ? o->linked_ms : last_ms;
 	}
-	/* Its INFO counts full synchronisations. */
-	if ((all && master && master->info_at_ms > last_ms) || now_ms - t->since_ms > FOLLOW_MS)
-		takeover_done(t, now_ms);
+	/* The new master counts full resyncs: its first INFO after the last link has them all. */
+	counted = master && master->info_at_ms > last_ms;
+	if (!(all && counted) && now_ms - t->since_ms <= FOLLOW_MS)
+		return;
+	if (counted && master->info.sync_full != FACT_UNKNOWN &&
+	    t->full_syncs_before != FACT_UNKNOWN)
+		t->full_syncs = master->info.sync_full - t->full_syncs_before;
+	takeover_done(t, now_ms);
 }
 
 /* REPLICAOF may be sent twice: a replica that follows already changes nothing. */
@@ -341,6 +346,8 @@ bool takeover_next(struct action *a, const struct model *m, int64_t now_ms,
 	takeover_find_both(a, m);
 	if (t->since_ms == 0) {
 		t->since_ms = a->sent_ms;
+		to = model_node(m, t->new_id);
+		t->full_syncs_before = to ? to->info.sync_full : FACT_UNKNOWN;
 		if (g)
 			takeover_list_others(t, m, g);
 	}

@@ -40,8 +40,10 @@ static void pause_answered(struct action *a, const struct model *m, enum answer 
 	struct takeover_run *t = a->plan;
 
 	t->pause_unheard = is_unheard(answer);
-	if (answer == ANSWER_OK)
+	if (answer == ANSWER_OK) {
+		t->lapsed |= !t->frozen && t->held_until_ms != 0 && now_ms > t->held_until_ms;
 		t->held_until_ms = t->renewed_ms + TAKEOVER_PAUSE_MS;
+	}
 	if (t->step != TAKE_PAUSE) {
 		t->renewals -= t->renewals > 0;
 	} else if (t->pause_unheard) {
@@ -138,6 +140,7 @@ static void step_down_answered(struct action *a, size_t part, enum answer answer
 		return;
 	switch (step_down_replied(&t->freeze, part, answer, text)) {
 	case STEP_DOWN_YES:
+		t->lapsed |= now_ms > t->held_until_ms;
 		t->frozen = true;
 		felt_closed(a, now_ms);
 		takeover_done(t, now_ms);

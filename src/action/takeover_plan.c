@@ -139,6 +139,8 @@ void takeover_plan(struct action *a, const struct model *m, const struct group *
 	    .new_id = new->id,
 	    .loss_bytes = of->loss_bytes,
 	    .offset = FACT_UNKNOWN,
+	    .full_syncs_before = FACT_UNKNOWN,
+	    .full_syncs = FACT_UNKNOWN,
 	};
 	t->step = takeover_steps(t->way)[0];
 	snprintf(t->replid, sizeof(t->replid), "%s", master->info.replid);

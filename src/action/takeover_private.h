@@ -60,6 +60,8 @@ struct takeover_run {
 	int64_t offset;     /* of the master, when no write came any more */
 	struct step_down freeze;
 	bool frozen;
+	bool lapsed; /* the pause ended before the old master had stepped down */
+	int64_t full_syncs_before, full_syncs; /* that the new master served; since; FACT_UNKNOWN */
 	int64_t given_up_ms;
 	char why[200]; /* it was given up */
 	struct takeover_other others[TAKEOVER_OTHERS_MAX];

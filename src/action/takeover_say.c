@@ -262,13 +262,17 @@ static void say_other(struct action *a, const struct model *m, const struct take
 
 /* --- the end ---------------------------------------------------------------------------------- */
 
-/* Who goes on with a partial resync had nothing that the new master lacks. */
+/* True if the old master had nothing that the new one lacks, and follows it. */
 static bool nothing_lost(const struct takeover_run *t, const struct node *new)
 {
+	bool proved = t->replid[0] != '\0' && strcmp(new->info.replid2, t->replid) == 0 &&
+		      (t->offset == FACT_UNKNOWN ? t->full_syncs == 0
+						 : new->info.second_repl_offset > t->offset &&
+						       (!t->lapsed || t->full_syncs == 0));
+
 	for (size_t i = 0; i < t->other_count; i++)
 		if (t->others[i].is_old)
-			return t->others[i].linked_ms != 0 && t->replid[0] != '\0' &&
-			       strcmp(new->info.replid2, t->replid) == 0 && !t->others[i].copied;
+			return proved && t->others[i].linked_ms != 0 && !t->others[i].copied;
 	return false;
 }
 

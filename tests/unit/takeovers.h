@@ -20,7 +20,8 @@ static inline struct world plain_world(void)
 	info_master(&w, OLD, 5000, LISTED(0, 21002, 5000) LISTED(1, 21003, 4000));
 	for (int port = NEW; port <= OTHER; port++) {
 		link_up(&w, port);
-		info_replica(&w, port, OLD, 5000);
+		info_replica_as(&w, id_at(&w, port), "standalone", port, HOST, OLD, 5000,
+				INFO_LINKED "sync_full:0\r\n");
 	}
 	return w;
 }
@@ -122,6 +123,41 @@ static inline void steps_down(struct run *r, enum answer answer, const char *tex
 	command_is(r, OLD, "CLIENT KILL TYPE normal SKIPME yes", before, "QUEUED");
 	command_is(r, OLD, "CLIENT KILL TYPE pubsub", before, "QUEUED");
 	command_is(r, OLD, "EXEC", answer, text);
+}
+
+static inline void new_leads(struct run *r)
+{
+	r->w.now += 100;
+	role_at(r, NEW, ROLE_MASTER, 0, 5100);
+}
+
+static inline void new_counts(struct run *r, int full_syncs)
+{
+	infof(&r->w, id_at(&r->w, NEW),
+	      INFO_HEAD "role:master\r\n" LISTED(
+		  0, 21003, 5100) "master_replid:%040d\r\nmaster_replid2:%040d\r\n"
+				  "master_repl_offset:5100\r\nsecond_repl_offset:5101\r\n"
+				  "sync_full:%d\r\n",
+	      "standalone", NEW, 2, 1, full_syncs);
+}
+
+/* Those that were told follow the new master, which has served so many full resyncs by then. */
+static inline void all_follow_after(struct run *r, bool old, int full_syncs)
+{
+	r->w.now += 100;
+	if (old)
+		role_at(r, OLD, ROLE_REPLICA, NEW, 5100);
+	role_at(r, OTHER, ROLE_REPLICA, NEW, 5100);
+	no_command(r);
+	r->w.now += 100;
+	new_counts(r, full_syncs);
+	no_command(r);
+	action_follow(r->a, r->w.m, r->w.now);
+}
+
+static inline void all_follow(struct run *r, bool old)
+{
+	all_follow_after(r, old, 0);
 }
 
 #define NO_PAUSE "NOPERM this user has no permissions to run the 'client|pause' command"

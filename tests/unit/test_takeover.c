@@ -7,30 +7,6 @@
 
 #include "action/felt.h"
 
-static void new_leads(struct run *r)
-{
-	r->w.now += 100;
-	role_at(r, NEW, ROLE_MASTER, 0, 5100);
-}
-
-/* Who was told follows it, and its INFO counts no full synchronisation. */
-static void all_follow(struct run *r, bool old)
-{
-	r->w.now += 100;
-	if (old)
-		role_at(r, OLD, ROLE_REPLICA, NEW, 5100);
-	role_at(r, OTHER, ROLE_REPLICA, NEW, 5100);
-	no_command(r);
-	r->w.now += 100;
-	infof(&r->w, id_at(&r->w, NEW),
-	      INFO_HEAD "role:master\r\n" LISTED(
-		  0, 21003, 5100) "master_replid:%040d\r\nmaster_replid2:%040d\r\n"
-				  "master_repl_offset:5100\r\nsecond_repl_offset:5101\r\n",
-	      "standalone", NEW, 2, 1);
-	no_command(r);
-	action_follow(r->a, r->w.m, r->w.now);
-}
-
 /* --- the master answers ----------------------------------------------------------------------- */
 
 static void hands_over(void **state)

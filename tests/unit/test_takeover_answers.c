@@ -330,6 +330,49 @@ static void a_renewal_without_an_answer_holds_nothing(void **state)
 	finish(&r);
 }
 
+static void ends_with(struct run *r, int full_syncs, const char *words)
+{
+	command_is(r, OTHER, "REPLICAOF 127.0.0.1 21002", ANSWER_OK, "OK");
+	all_follow_after(r, true, full_syncs);
+	assert_has(r->a->outcome, words);
+	finish(r);
+}
+
+/* late_ms: so long the old master takes to step down. */
+static struct run moved_with_pause(int64_t late_ms)
+{
+	struct run r = begin_with_pause();
+	struct action_command c;
+
+	while (action_next(r.a, r.w.m, r.w.now, &c))
+		continue;
+	r.w.now += late_ms;
+	action_replied(r.a, r.w.m, r.a->command_count - 1, ANSWER_OK, "OK 4 1", r.w.now);
+	if (late_ms > 1500)
+		command_is(&r, OLD, "CLIENT PAUSE 3000 WRITE", ANSWER_OK, "OK");
+	command_is(&r, NEW, "REPLICAOF NO ONE", ANSWER_OK, "OK");
+	new_leads(&r);
+	command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_OK, "OK");
+	return r;
+}
+
+/* A small data set is copied between two polls. Only offsets that were read within a pause prove more. */
+static void a_full_resync_that_no_poll_saw_counts(void **state)
+{
+	struct run r = begin_with_failover(plain_world(), OLD);
+
+	(void)state;
+	command_is(&r, OLD, "FAILOVER TO 127.0.0.1 21002 TIMEOUT 10000", ANSWER_OK, "OK");
+	new_leads(&r);
+	ends_with(&r, 1, "; it can't be proved that no write was lost");
+	r = moved_with_pause(3100);
+	ends_with(&r, 1, "; it can't be proved that no write was lost");
+	r = moved_with_pause(3100);
+	ends_with(&r, 0, "; no write was lost");
+	r = moved_with_pause(5);
+	ends_with(&r, 1, "; no write was lost");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -345,6 +388,7 @@ int main(void)
 	    cmocka_unit_test(the_way_back_is_sent_until_it_is_taken),
 	    cmocka_unit_test(goes_back_when_the_replica_is_gone),
 	    cmocka_unit_test(a_renewal_without_an_answer_holds_nothing),
+	    cmocka_unit_test(a_full_resync_that_no_poll_saw_counts),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
