@@ -182,6 +182,7 @@ void switchover_give_up(struct switchover *s, int64_t now_ms, const char *fmt, .
 	va_start(ap, fmt);
 	vsnprintf(s->why, sizeof(s->why), fmt, ap);
 	va_end(ap);
+	s->given_up_ms = now_ms;
 	switch_target_put_back(&s->target, now_ms);
 	switchover_skip_to(s,
 			   s->ordered  ? SWITCH_TAKE_BACK

@@ -57,6 +57,7 @@ static void pause_answered(struct action *a, const struct model *m, enum answer 
 	struct switchover *s = a->plan;
 	const struct node *old = model_node(m, s->master_id);
 
+	s->pause_unheard = answer == ANSWER_LOST || answer == ANSWER_TIMEOUT;
 	if (s->stage != SWITCH_PAUSE) {
 		s->renewals -= s->renewals > 0;
 		if (answer == ANSWER_OK)
@@ -108,6 +109,24 @@ static void thaw_answered(struct switchover *s, enum answer answer, int64_t now_
 			 "REPLICAOF NO ONE");
 	}
 	switchover_enter(s, SWITCH_GIVE_UP, now_ms);
+}
+
+static void unpause_answered(struct switchover *s, enum answer answer, int64_t now_ms)
+{
+	bool is_over =
+	    !s->pause_unheard && (answer == ANSWER_OK || now_ms - s->renewed_ms >= s->limit_ms);
+
+	/* A master that was silent meanwhile may have restarted: nobody knows what it has. */
+	if (s->unpauses++ == 0 && answer == ANSWER_OK)
+		s->released_ms = now_ms;
+	if (!is_over && answer == ANSWER_OK) {
+		s->pause_unheard = s->sent = false;
+	} else if (!is_over && now_ms - s->given_up_ms < THAW_MS) {
+		s->sent = false;
+		s->retry_ms = now_ms + THAW_RETRY_MS;
+	} else {
+		switchover_enter(s, SWITCH_TIDY, now_ms);
+	}
 }
 
 static void target_answered(struct switchover *s, const struct model *m, size_t index,
@@ -251,10 +270,7 @@ void switchover_replied(struct action *a, const struct model *m, size_t index, e
 		file_answered(a, answer, text, now_ms);
 		break;
 	case SWITCH_GIVE_UP:
-		/* Of one that died nobody knows what it had. */
-		if (answer == ANSWER_OK)
-			s->released_ms = now_ms;
-		switchover_enter(s, SWITCH_TIDY, now_ms);
+		unpause_answered(s, answer, now_ms);
 		break;
 	default:
 		break;

@@ -102,7 +102,9 @@ struct switchover {
 	size_t renewals;               /* pauses renewed that have no answer yet */
 	int64_t paused_ms, renewed_ms; /* first pause was answered; last one was sent */
 	int64_t held_until_ms;         /* by the last one that was answered */
-	int64_t released_ms;
+	int64_t released_ms, given_up_ms;
+	bool pause_unheard; /* the last one had no answer: it may begin yet */
+	size_t unpauses;    /* answers to CLIENT UNPAUSE after giving up, or their absence */
 	bool lapsed; /* it ended before the old master was read-only, which may have taken writes */
 	bool read_only;   /* the old master has answered that it is; it stays so */
 	bool frozen;      /* the old master may be a replica, of nobody yet */

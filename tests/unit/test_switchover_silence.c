@@ -114,6 +114,8 @@ static void of_a_master_that_died_nothing_is_promised(void **state)
 	waits(&r, 2000);
 	r.w.now += 100;
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_LOST, NULL);
+	r.w.now += 2000; /* the pause has run out */
+	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_LOST, NULL);
 	assert_int_equal(r.a->stage, ACTION_FAILED);
 	assert_string_equal(r.a->outcome, "nothing was changed: the master did not answer in time");
 	finish(&r);
@@ -253,6 +255,38 @@ static void a_pause_that_lapsed_proves_nothing(void **state)
 	finish(&r);
 }
 
+static void the_end_of_a_pause_is_sent_until_it_is_answered(void **state)
+{
+	struct run r = begin();
+
+	(void)state;
+	command_is(&r, MASTER, "CLIENT PAUSE 2500 WRITE", ANSWER_OK, "OK");
+	assert_true(action_stop(r.a, r.w.now));
+	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_LOST, NULL);
+	no_command(&r); /* not at once */
+	r.w.now += 600;
+	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
+	assert_int_equal(r.a->stage, ACTION_FAILED);
+	assert_null(strstr(r.a->outcome, "no write was lost")); /* it may have restarted */
+	finish(&r);
+	/* A master that hung may read the pause after the first CLIENT UNPAUSE. */
+	r = begin();
+	command_is(&r, MASTER, "CLIENT PAUSE 2500 WRITE", ANSWER_TIMEOUT, NULL);
+	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
+	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
+	assert_int_equal(r.a->stage, ACTION_FAILED);
+	finish(&r);
+	/* A master that never answers is not waited for without end. */
+	r = begin();
+	command_is(&r, MASTER, "CLIENT PAUSE 2500 WRITE", ANSWER_TIMEOUT, NULL);
+	r.w.now += 14000;
+	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_LOST, NULL);
+	r.w.now += 1100;
+	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_LOST, NULL);
+	assert_int_equal(r.a->stage, ACTION_FAILED);
+	finish(&r);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -265,6 +299,7 @@ int main(void)
 	    cmocka_unit_test(a_new_master_that_hangs_unseen_is_none),
 	    cmocka_unit_test(writes_go_on_when_the_set_is_removed),
 	    cmocka_unit_test(a_pause_that_lapsed_proves_nothing),
+	    cmocka_unit_test(the_end_of_a_pause_is_sent_until_it_is_answered),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
