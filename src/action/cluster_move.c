@@ -9,6 +9,7 @@
 #include "action/cluster_move_private.h"
 #include "action/failover_private.h"
 #include "action/felt.h"
+#include "action/steps.h"
 #include "base/mem.h"
 
 #define PAUSE_MS       1000
@@ -105,9 +106,7 @@ static bool command(struct action *a, uint32_t node_id, const char *const *argv,
 {
 	struct cluster_move *v = a->plan;
 
-	*out = (struct action_command){.node_id = node_id};
-	for (; argv[out->argc]; out->argc++)
-		snprintf(out->argv[out->argc], NAME_BYTES, "%s", argv[out->argc]);
+	steps_command(out, node_id, argv);
 	v->sent++;
 	v->unanswered++;
 	a->command_count++;

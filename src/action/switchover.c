@@ -16,19 +16,6 @@
 #define PAUSE_MIN_MS 600
 #define PAUSE_MAX_MS 3000
 
-/* What is sent in it; the others wait for something. STEP_DOWN has several. */
-static bool has_command(enum switch_stage stage)
-{
-	static const bool commands[SWITCH_STAGES] = {
-	    [SWITCH_PAUSE] = true,     [SWITCH_ASK] = true,       [SWITCH_FREEZE] = true,
-	    [SWITCH_RELEASE] = true,   [SWITCH_SEND_AWAY] = true, [SWITCH_WRITE] = true,
-	    [SWITCH_TAKE_BACK] = true, [SWITCH_THAW] = true,      [SWITCH_GIVE_UP] = true,
-	    [SWITCH_ASK_OTHER] = true,
-	};
-
-	return commands[stage];
-}
-
 static bool answers(const struct node *n)
 {
 	return n != NULL && n->link.state == LINK_UP && n->info_at_ms != 0;
@@ -97,64 +84,41 @@ bool switchover_is_planned(const struct action *a)
 /* --- the commands -------------------------------------------------------------------------------
  */
 
-void switchover_command(struct action_command *out, uint32_t node_id, int argc,
-			const char *const *argv)
-{
-	*out = (struct action_command){.node_id = node_id, .argc = argc};
-	for (int i = 0; i < argc; i++)
-		snprintf(out->argv[i], sizeof(out->argv[i]), "%s", argv[i]);
-}
-
 static void pause_command(const struct switchover *s, struct action_command *out)
 {
 	char limit[24];
-	const char *const argv[] = {"CLIENT", "PAUSE", limit, "WRITE"};
 
 	snprintf(limit, sizeof(limit), "%lld", (long long)s->limit_ms);
-	switchover_command(out, s->master_id, 4, argv);
+	STEPS_COMMAND(out, s->master_id, "CLIENT", "PAUSE", limit, "WRITE");
 }
 
-void switchover_stage_command(const struct action *a, const struct switchover *s,
-			      enum switch_stage stage, const struct endpoint *to,
-			      struct action_command *out)
+bool switchover_command(const struct action *a, const struct model *m, enum switch_stage stage,
+			struct action_command *out)
 {
-	char port[8];
-	const char *const no_one[] = {"REPLICAOF", "NO", "ONE"};
-	const char *const failover[] = {"SENTINEL", "FAILOVER", a->subject};
-	const char *const replicaof[] = {"REPLICAOF", to->host, port};
-	const char *const unpause[] = {"CLIENT", "UNPAUSE"};
-	const char *const rewrite[] = {"CONFIG", "REWRITE"};
-	const char *const send_away[] = {"CLIENT", "KILL", "TYPE", "normal", "SKIPME", "yes"};
-	const char *const take_back[] = {"CLIENT", "KILL", "ID", a->order.client_id};
+	const struct switchover *s = a->plan;
+	const struct node *old = model_node(m, s->master_id);
 
-	snprintf(port, sizeof(port), "%u", to->port);
-	switch (stage) {
-	case SWITCH_PAUSE:
+	if (stage == SWITCH_PAUSE)
 		pause_command(s, out);
-		break;
-	case SWITCH_ASK:
-	case SWITCH_ASK_OTHER:
-		switchover_command(out, s->sentinel_id, 3, failover);
-		break;
-	case SWITCH_FREEZE:
-		switchover_command(out, s->master_id, 3, replicaof);
-		break;
-	case SWITCH_THAW:
-		switchover_command(out, s->master_id, 3, no_one);
-		break;
-	case SWITCH_TAKE_BACK:
-		switchover_command(out, s->master_id, 4, take_back);
-		break;
-	case SWITCH_SEND_AWAY:
-		switchover_command(out, s->master_id, 6, send_away);
-		break;
-	case SWITCH_WRITE:
-		switchover_command(out, s->master_id, 2, rewrite);
-		break;
-	default: /* SWITCH_RELEASE, SWITCH_GIVE_UP */
-		switchover_command(out, s->master_id, 2, unpause);
-		break;
-	}
+	else if (stage == SWITCH_ASK || stage == SWITCH_ASK_OTHER)
+		STEPS_COMMAND(out, s->sentinel_id, "SENTINEL", "FAILOVER", a->subject);
+	else if (stage == SWITCH_FREEZE)
+		steps_follow_command(out, s->master_id,
+				     old ? &old->addr : &(struct endpoint){.port = 0});
+	else if (stage == SWITCH_THAW)
+		STEPS_COMMAND(out, s->master_id, "REPLICAOF", "NO", "ONE");
+	else if (stage == SWITCH_TAKE_BACK)
+		STEPS_COMMAND(out, s->master_id, "CLIENT", "KILL", "ID", a->order.client_id);
+	else if (stage == SWITCH_SEND_AWAY)
+		STEPS_COMMAND(out, s->master_id, "CLIENT", "KILL", "TYPE", "normal", "SKIPME",
+			      "yes");
+	else if (stage == SWITCH_WRITE)
+		STEPS_COMMAND(out, s->master_id, "CONFIG", "REWRITE");
+	else if (stage == SWITCH_RELEASE || stage == SWITCH_GIVE_UP)
+		STEPS_COMMAND(out, s->master_id, "CLIENT", "UNPAUSE");
+	else
+		return false;
+	return true;
 }
 
 /* --- the engine ---------------------------------------------------------------------------------
@@ -227,9 +191,8 @@ static bool next_of_stage(struct action *a, const struct model *m, int64_t now_m
 			  struct action_command *out)
 {
 	struct switchover *s = a->plan;
-	const struct node *old = model_node(m, s->master_id);
 
-	if (s->sent || now_ms < s->retry_ms || !has_command(s->stage) ||
+	if (s->sent || now_ms < s->retry_ms || !switchover_command(a, m, s->stage, out) ||
 	    !note_command(a, s->stage, 0))
 		return false;
 	s->sent = true;
@@ -237,8 +200,6 @@ static bool next_of_stage(struct action *a, const struct model *m, int64_t now_m
 		s->renewed_ms = now_ms;
 	if (s->stage == SWITCH_ASK)
 		s->ordered = a->order.state == ORDER_READY;
-	switchover_stage_command(a, s, s->stage,
-				 old != NULL ? &old->addr : &(struct endpoint){.port = 0}, out);
 	return true;
 }
 

@@ -2,8 +2,6 @@
  * the old master would put them ahead of the new one's history, and they would need a full resync. */
 #include "config.h"
 
-#include <stdio.h>
-
 #include "action/switchover_private.h"
 
 void switch_others_list(struct switchover *s, const struct model *m, const struct group *g)
@@ -32,15 +30,11 @@ bool switch_others_next(struct switchover *s, const struct model *m, struct acti
 	for (size_t i = 0; i < s->other_count; i++) {
 		struct switch_other *o = &s->others[i];
 		const struct node *to = model_node(m, upstream_of(s, o));
-		char port[8];
 
 		if (to == NULL || to->id == o->told_id || to->id == o->id)
 			continue;
-		const char *const argv[] = {"REPLICAOF", to->addr.host, port};
-
-		snprintf(port, sizeof(port), "%u", to->addr.port);
 		o->told_id = to->id;
-		switchover_command(out, o->id, 3, argv);
+		steps_follow_command(out, o->id, &to->addr);
 		return true;
 	}
 	return false;

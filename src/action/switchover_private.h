@@ -2,7 +2,7 @@
 #ifndef ACTION_SWITCHOVER_PRIVATE_H
 #define ACTION_SWITCHOVER_PRIVATE_H
 
-#include "action/step_down.h"
+#include "action/steps.h"
 #include "action/switchover.h"
 #include "model/forecast.h"
 
@@ -142,8 +142,6 @@ struct switchover {
 /* --- switchover.c --- */
 /* What waits at the master would be lost if it went on there. */
 bool switchover_holds_writes(const struct switchover *s);
-void switchover_command(struct action_command *out, uint32_t node_id, int argc,
-			const char *const *argv);
 /* The stage has done what it is for, and is told as a step. */
 void switchover_enter(struct switchover *s, enum switch_stage stage, int64_t now_ms);
 /* It has not, and is none. */
@@ -151,10 +149,9 @@ void switchover_skip_to(struct switchover *s, enum switch_stage stage, int64_t n
 /* Goes back to where it was, and says why at the end. */
 void switchover_give_up(struct switchover *s, int64_t now_ms, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));
-/* That of a stage. to: whom the old master is to follow, where that is what it says. */
-void switchover_stage_command(const struct action *a, const struct switchover *s,
-			      enum switch_stage stage, const struct endpoint *to,
-			      struct action_command *out);
+/* Writes the command of a stage. False: the stage only waits, or has several commands. */
+bool switchover_command(const struct action *a, const struct model *m, enum switch_stage stage,
+			struct action_command *out);
 
 /* Nothing is different from before for the moment only any more. */
 bool switchover_is_tidy(const struct switchover *s);

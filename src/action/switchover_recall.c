@@ -49,10 +49,10 @@ void switch_recall_command(const struct action *a, int64_t timeout_ms, struct ac
 {
 	const struct switchover *s = a->plan;
 	char value[24];
-	const char *const argv[] = {"SENTINEL", "SET", a->subject, "failover-timeout", value};
 
 	snprintf(value, sizeof(value), "%lld", (long long)timeout_ms);
-	switchover_command(out, s->recall.sentinel_id, 5, argv);
+	STEPS_COMMAND(out, s->recall.sentinel_id, "SENTINEL", "SET", a->subject, "failover-timeout",
+		      value);
 }
 
 /* Until it lists the new master. */

@@ -38,10 +38,9 @@ static void say_priorities(struct action *a, const struct model *m, bool back)
 static void say_stage(struct action *a, const struct model *m, enum switch_stage stage,
 		      const char *note)
 {
-	const struct switchover *s = a->plan;
 	struct action_command c;
 
-	switchover_stage_command(a, s, stage, &(struct endpoint){.port = 0}, &c);
+	switchover_command(a, m, stage, &c);
 	say_command(a, m, &c, note);
 }
 

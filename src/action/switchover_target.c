@@ -292,10 +292,9 @@ void switch_target_command(const struct priority_change *c, int64_t priority,
 			   struct action_command *out)
 {
 	char text[24];
-	const char *const argv[] = {"CONFIG", "SET", "replica-priority", text};
 
 	snprintf(text, sizeof(text), "%lld", (long long)priority);
-	switchover_command(out, c->node_id, 4, argv);
+	STEPS_COMMAND(out, c->node_id, "CONFIG", "SET", "replica-priority", text);
 }
 
 void switch_target_look(struct switch_target *t, const struct model *m)
@@ -314,8 +313,6 @@ void switch_target_look(struct switch_target *t, const struct model *m)
 static bool next_of(struct switch_target *t, struct priority_change *c, int64_t now_ms,
 		    struct action_command *out, enum switch_stage *stage)
 {
-	const char *const rewrite[] = {"CONFIG", "REWRITE"};
-
 	if (now_ms < c->retry_ms)
 		return false;
 	if (c->state == PRIORITY_PLANNED && t->back_ms == 0) {
@@ -332,7 +329,7 @@ static bool next_of(struct switch_target *t, struct priority_change *c, int64_t 
 	}
 	if (c->state == PRIORITY_STALE) {
 		*stage = SWITCH_FILE;
-		switchover_command(out, c->node_id, 2, rewrite);
+		STEPS_COMMAND(out, c->node_id, "CONFIG", "REWRITE");
 		c->state = PRIORITY_ASKED_FILE;
 		return true;
 	}

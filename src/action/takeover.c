@@ -5,7 +5,6 @@
 
 #include "action/failover_private.h"
 #include "action/felt.h"
-#include "action/step_down.h"
 #include "action/takeover_private.h"
 #include "base/units.h"
 #include "model/lag.h"
@@ -252,8 +251,7 @@ static bool tell_others(struct action *a, const struct model *m, int64_t now_ms,
 		o->unheard = false;
 		if (o->is_old)
 			continue;
-		takeover_command(t, TAKE_OTHERS, &master->addr, out);
-		out->node_id = n->id;
+		steps_follow_command(out, n->id, &master->addr);
 		t->asked[a->command_count].step = TAKE_OTHERS;
 		t->asked[a->command_count++].part = i;
 		return true;

@@ -25,50 +25,27 @@ const enum takeover_step *takeover_steps(enum takeover_way way)
 	return steps[way];
 }
 
-static void set_command(struct action_command *out, uint32_t node_id, int argc,
-			const char *const *argv)
-{
-	*out = (struct action_command){.node_id = node_id, .argc = argc};
-	for (int i = 0; i < argc; i++)
-		snprintf(out->argv[i], sizeof(out->argv[i]), "%s", argv[i]);
-}
-
 bool takeover_command(const struct takeover_run *t, enum takeover_step step,
 		      const struct endpoint *to, struct action_command *out)
 {
 	char port[8], pause[16];
-	const char *const failover[] = {"FAILOVER", "TO",      to->host,
-					port,       "TIMEOUT", FAILOVER_PLAIN_TIMEOUT_TEXT};
-	const char *const pause_writes[] = {"CLIENT", "PAUSE", pause, "WRITE"};
-	const char *const unpause[] = {"CLIENT", "UNPAUSE"};
-	const char *const follow[] = {"REPLICAOF", to->host, port};
-	const char *const no_one[] = {"REPLICAOF", "NO", "ONE"};
 
 	snprintf(port, sizeof(port), "%u", to->port);
 	snprintf(pause, sizeof(pause), "%d", TAKEOVER_PAUSE_MS);
-	switch (step) {
-	case TAKE_HAND_OVER:
-		set_command(out, t->old_id, 6, failover);
-		return true;
-	case TAKE_PAUSE:
-		set_command(out, t->old_id, 4, pause_writes);
-		return true;
-	case TAKE_PROMOTE:
-		set_command(out, t->new_id, 3, no_one);
-		return true;
-	case TAKE_THAW:
-		set_command(out, t->old_id, 3, no_one);
-		return true;
-	case TAKE_RELEASE:
-	case TAKE_GIVE_UP:
-		set_command(out, t->old_id, 2, unpause);
-		return true;
-	case TAKE_OTHERS: /* the caller says whose */
-		set_command(out, 0, 3, follow);
-		return true;
-	default:
+	if (step == TAKE_HAND_OVER)
+		STEPS_COMMAND(out, t->old_id, "FAILOVER", "TO", to->host, port, "TIMEOUT",
+			      FAILOVER_PLAIN_TIMEOUT_TEXT);
+	else if (step == TAKE_PAUSE)
+		STEPS_COMMAND(out, t->old_id, "CLIENT", "PAUSE", pause, "WRITE");
+	else if (step == TAKE_PROMOTE)
+		STEPS_COMMAND(out, t->new_id, "REPLICAOF", "NO", "ONE");
+	else if (step == TAKE_THAW)
+		STEPS_COMMAND(out, t->old_id, "REPLICAOF", "NO", "ONE");
+	else if (step == TAKE_RELEASE || step == TAKE_GIVE_UP)
+		STEPS_COMMAND(out, t->old_id, "CLIENT", "UNPAUSE");
+	else
 		return false;
-	}
+	return true;
 }
 
 void takeover_list_others(struct takeover_run *t, const struct model *m, const struct group *g)

@@ -2,7 +2,7 @@
 #ifndef ACTION_TAKEOVER_PRIVATE_H
 #define ACTION_TAKEOVER_PRIVATE_H
 
-#include "action/step_down.h"
+#include "action/steps.h"
 #include "action/takeover.h"
 
 #define TAKEOVER_OTHERS_MAX 40
@@ -76,7 +76,7 @@ struct takeover_run {
 
 /* Its steps, ended by TAKE_END. */
 const enum takeover_step *takeover_steps(enum takeover_way way);
-/* The command of a step, where it has one; TAKE_FREEZE has several. to: whom it names, where it names one. */
+/* The command of a step, where it has one; TAKE_FREEZE and TAKE_OTHERS have several. to: whom it names, where it names one. */
 bool takeover_command(const struct takeover_run *t, enum takeover_step step,
 		      const struct endpoint *to, struct action_command *out);
 

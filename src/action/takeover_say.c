@@ -54,8 +54,7 @@ static void say_others(struct action *a, const struct model *m, const struct end
 
 		if (!n || t->others[i].is_old)
 			continue;
-		takeover_command(t, TAKE_OTHERS, to, &c);
-		c.node_id = n->id;
+		steps_follow_command(&c, n->id, to);
 		if (n->link.state == LINK_UP)
 			say_command(a, m, &c, first);
 		else
@@ -227,10 +226,10 @@ static const char *follow_text(const struct takeover_run *t, const struct model 
 	const struct node *new = model_node(m, t->new_id);
 	struct action_command c;
 
-	out[0] = '\0';
-	if (new &&takeover_command(t, TAKE_OTHERS, &new->addr, &c))
-		action_words(c.argc, c.argv, out, 160);
-	return out;
+	if (!new)
+		return "";
+	steps_follow_command(&c, 0, &new->addr);
+	return action_words(c.argc, c.argv, out, 160);
 }
 
 static void say_other(struct action *a, const struct model *m, const struct takeover_other *o)
