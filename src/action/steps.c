@@ -2,7 +2,43 @@
 
 #include "action/steps.h"
 
+#include <stdarg.h>
 #include <stdio.h>
+
+void steps_plan(struct steps *r, const struct node *old, int64_t limit_ms,
+		void (*go_back)(struct action *a, int64_t now_ms))
+{
+	r->old_id = old->id;
+	snprintf(r->replid, sizeof(r->replid), "%s", old->info.replid);
+	r->limit_ms = limit_ms;
+	r->go_back = go_back;
+	r->offset = r->full_syncs_before = r->full_syncs = FACT_UNKNOWN;
+}
+
+void steps_enter(struct steps *r, int step, int64_t now_ms)
+{
+	r->step = step;
+	r->since_ms = now_ms;
+	steps_again(r, 0);
+}
+
+void steps_done(struct steps *r, int next, int64_t now_ms)
+{
+	r->over_ms[r->step] = now_ms;
+	steps_enter(r, next, now_ms);
+}
+
+void steps_give_up(struct action *a, int64_t now_ms, const char *fmt, ...)
+{
+	struct steps *r = a->plan;
+	va_list ap;
+
+	va_start(ap, fmt);
+	vsnprintf(r->why, sizeof(r->why), fmt, ap);
+	va_end(ap);
+	r->given_up_ms = now_ms;
+	r->go_back(a, now_ms);
+}
 
 void steps_command(struct action_command *out, uint32_t node_id, const char *const *words)
 {
@@ -18,4 +54,38 @@ void steps_follow_command(struct action_command *out, uint32_t node_id,
 
 	snprintf(port, sizeof(port), "%u", master->port);
 	STEPS_COMMAND(out, node_id, "REPLICAOF", master->host, port);
+}
+
+bool steps_note(struct action *a, int step, size_t part)
+{
+	struct steps *r = a->plan;
+
+	if (a->command_count == ACTION_COMMANDS_MAX)
+		return false;
+	r->asked[a->command_count].step = (uint8_t)step;
+	r->asked[a->command_count++].part = (uint8_t)part;
+	return true;
+}
+
+bool steps_is_due(const struct steps *r, int64_t now_ms)
+{
+	return !r->sent && now_ms >= r->retry_ms;
+}
+
+void steps_again(struct steps *r, int64_t at_ms)
+{
+	r->sent = false;
+	r->retry_ms = at_ms;
+}
+
+bool steps_step_down(struct action *a, int step, const struct node *to, int64_t now_ms,
+		     struct action_command *out)
+{
+	struct steps *r = a->plan;
+	bool has_room = a->command_count + STEP_DOWN_COMMANDS < ACTION_COMMANDS_MAX;
+
+	if (!r->down.under_way && (!to || !steps_is_due(r, now_ms) || !has_room))
+		return false;
+	r->sent |= !r->down.under_way;
+	return steps_note(a, step, step_down_next(&r->down, r->old_id, to ? &to->addr : NULL, out));
 }

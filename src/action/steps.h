@@ -4,6 +4,58 @@
 
 #include "action/step_down.h"
 
+#define STEPS_MAX 24
+
+/* The first member of a move's plan, so that a->plan points to it as well. */
+struct steps {
+	int step;                   /* of the move's own enum */
+	int64_t since_ms;           /* when the step began */
+	bool sent;                  /* its command has no answer yet */
+	int64_t retry_ms;           /* its command is not sent again before that */
+	int64_t over_ms[STEPS_MAX]; /* when each step was done; 0: it was not */
+	struct {
+		uint8_t step, part;
+	} asked[ACTION_COMMANDS_MAX]; /* what each command was sent for */
+
+	uint32_t old_id, new_id; /* the two masters */
+	struct step_down down;
+	bool frozen; /* the old master may be a replica */
+
+	int64_t limit_ms;               /* of one pause */
+	int64_t paused_ms, released_ms; /* when the first pause, and its end, were answered */
+	int64_t renewed_ms;             /* when the last pause was sent */
+	int64_t held_until_ms;          /* by the last pause that the master confirmed */
+	size_t renewals;                /* without an answer so far */
+	bool
+	    pause_unheard; /* the last pause had no answer: it may begin yet, when the master wakes up */
+	bool
+	    order_holds; /* the old master has a standing order, and takes no write after the pause */
+	bool read_only; /* the old master has answered that it is */
+	bool lapsed;    /* the pause ended before that, so it may have taken writes */
+
+	char replid[ID_BYTES]; /* the old master's history */
+	int64_t offset;        /* its offset within the pause; FACT_UNKNOWN */
+	int64_t full_syncs_before,
+	    full_syncs; /* served by the new master; since then; FACT_UNKNOWN */
+
+	void (*go_back)(struct action *a,
+			int64_t now_ms); /* enters the first step of the way back */
+	int64_t given_up_ms;
+	char why[200]; /* "": it was not given up */
+};
+
+/* --- from step to step ------------------------------------------------------------------------ */
+
+void steps_plan(struct steps *r, const struct node *old, int64_t limit_ms,
+		void (*go_back)(struct action *a, int64_t now_ms));
+/* Leaves the current step undone. */
+void steps_enter(struct steps *r, int step, int64_t now_ms);
+/* Marks the current step as done, so that the sheet lists it, and enters the next one. */
+void steps_done(struct steps *r, int next, int64_t now_ms);
+/* Goes back to where the move began; the reason is told at the end. */
+void steps_give_up(struct action *a, int64_t now_ms, const char *fmt, ...)
+    __attribute__((format(printf, 3, 4)));
+
 /* --- commands --------------------------------------------------------------------------------- */
 
 /* Writes a command to *out. words ends with NULL. */
@@ -13,5 +65,13 @@ void steps_command(struct action_command *out, uint32_t node_id, const char *con
 /* Writes REPLICAOF, with the address of master. */
 void steps_follow_command(struct action_command *out, uint32_t node_id,
 			  const struct endpoint *master);
+/* Counts a command that is handed out, and notes what its answer belongs to. False: there is no room, it must not be sent. */
+bool steps_note(struct action *a, int step, size_t part);
+/* True if the step's command is to be sent now: once, and again after steps_again. */
+bool steps_is_due(const struct steps *r, int64_t now_ms);
+void steps_again(struct steps *r, int64_t at_ms);
+/* Hands out the next command that makes the old master follow `to`. Nothing else may be sent while down.under_way. */
+bool steps_step_down(struct action *a, int step, const struct node *to, int64_t now_ms,
+		     struct action_command *out);
 
 #endif

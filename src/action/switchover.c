@@ -2,7 +2,6 @@
 
 #include "action/switchover.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -52,21 +51,26 @@ bool switchover_possible(const struct model *m, const struct group *g, char *why
 	return why[0] == '\0';
 }
 
+static void go_back(struct action *a, int64_t now_ms)
+{
+	struct switchover *s = a->plan;
+	bool may_pause = s->run.paused_ms != 0 || (s->run.step == SWITCH_PAUSE && s->run.sent);
+
+	switch_target_put_back(&s->target, now_ms);
+	steps_enter(&s->run,
+		    s->ordered      ? SWITCH_TAKE_BACK
+		    : s->run.frozen ? SWITCH_THAW
+		    : may_pause     ? SWITCH_GIVE_UP
+				    : SWITCH_TIDY,
+		    now_ms);
+}
+
 bool switchover_plan(struct action *a, const struct model *m, const struct group *g)
 {
 	struct switchover *s = mem_alloc(sizeof(*s));
-	const struct node *master = model_node(m, a->old_master_id);
 
-	*s = (struct switchover){
-	    .master_id = a->old_master_id,
-	    .sentinel_id = a->target_ids[0],
-	    .limit_ms = pause_limit(g),
-	    .offset = FACT_UNKNOWN,
-	    .full_syncs_before = FACT_UNKNOWN,
-	    .full_syncs = FACT_UNKNOWN,
-	};
-	if (master != NULL)
-		snprintf(s->replid, sizeof(s->replid), "%s", master->info.replid);
+	*s = (struct switchover){.sentinel_id = a->target_ids[0]};
+	steps_plan(&s->run, model_node(m, a->old_master_id), pause_limit(g), go_back);
 	a->plan = s;
 	a->by_commands = true;
 	switch_recall_plan(&s->recall, group_view_of(m, g, a->target_ids[0]));
@@ -88,34 +92,34 @@ static void pause_command(const struct switchover *s, struct action_command *out
 {
 	char limit[24];
 
-	snprintf(limit, sizeof(limit), "%lld", (long long)s->limit_ms);
-	STEPS_COMMAND(out, s->master_id, "CLIENT", "PAUSE", limit, "WRITE");
+	snprintf(limit, sizeof(limit), "%lld", (long long)s->run.limit_ms);
+	STEPS_COMMAND(out, s->run.old_id, "CLIENT", "PAUSE", limit, "WRITE");
 }
 
 bool switchover_command(const struct action *a, const struct model *m, enum switch_stage stage,
 			struct action_command *out)
 {
 	const struct switchover *s = a->plan;
-	const struct node *old = model_node(m, s->master_id);
+	const struct node *old = model_node(m, s->run.old_id);
 
 	if (stage == SWITCH_PAUSE)
 		pause_command(s, out);
 	else if (stage == SWITCH_ASK || stage == SWITCH_ASK_OTHER)
 		STEPS_COMMAND(out, s->sentinel_id, "SENTINEL", "FAILOVER", a->subject);
 	else if (stage == SWITCH_FREEZE)
-		steps_follow_command(out, s->master_id,
+		steps_follow_command(out, s->run.old_id,
 				     old ? &old->addr : &(struct endpoint){.port = 0});
 	else if (stage == SWITCH_THAW)
-		STEPS_COMMAND(out, s->master_id, "REPLICAOF", "NO", "ONE");
+		STEPS_COMMAND(out, s->run.old_id, "REPLICAOF", "NO", "ONE");
 	else if (stage == SWITCH_TAKE_BACK)
-		STEPS_COMMAND(out, s->master_id, "CLIENT", "KILL", "ID", a->order.client_id);
+		STEPS_COMMAND(out, s->run.old_id, "CLIENT", "KILL", "ID", a->order.client_id);
 	else if (stage == SWITCH_SEND_AWAY)
-		STEPS_COMMAND(out, s->master_id, "CLIENT", "KILL", "TYPE", "normal", "SKIPME",
+		STEPS_COMMAND(out, s->run.old_id, "CLIENT", "KILL", "TYPE", "normal", "SKIPME",
 			      "yes");
 	else if (stage == SWITCH_WRITE)
-		STEPS_COMMAND(out, s->master_id, "CONFIG", "REWRITE");
+		STEPS_COMMAND(out, s->run.old_id, "CONFIG", "REWRITE");
 	else if (stage == SWITCH_RELEASE || stage == SWITCH_GIVE_UP)
-		STEPS_COMMAND(out, s->master_id, "CLIENT", "UNPAUSE");
+		STEPS_COMMAND(out, s->run.old_id, "CLIENT", "UNPAUSE");
 	else
 		return false;
 	return true;
@@ -124,53 +128,10 @@ bool switchover_command(const struct action *a, const struct model *m, enum swit
 /* --- the engine ---------------------------------------------------------------------------------
  */
 
-void switchover_skip_to(struct switchover *s, enum switch_stage stage, int64_t now_ms)
-{
-	s->stage = stage;
-	s->since_ms = now_ms;
-	s->retry_ms = 0;
-	s->sent = false;
-}
-
-void switchover_enter(struct switchover *s, enum switch_stage stage, int64_t now_ms)
-{
-	s->over_ms[s->stage] = now_ms;
-	switchover_skip_to(s, stage, now_ms);
-}
-
-void switchover_give_up(struct switchover *s, int64_t now_ms, const char *fmt, ...)
-{
-	bool may_pause = s->paused_ms != 0 || (s->stage == SWITCH_PAUSE && s->sent);
-	va_list ap;
-
-	va_start(ap, fmt);
-	vsnprintf(s->why, sizeof(s->why), fmt, ap);
-	va_end(ap);
-	s->given_up_ms = now_ms;
-	switch_target_put_back(&s->target, now_ms);
-	switchover_skip_to(s,
-			   s->ordered  ? SWITCH_TAKE_BACK
-			   : s->frozen ? SWITCH_THAW
-			   : may_pause ? SWITCH_GIVE_UP
-				       : SWITCH_TIDY,
-			   now_ms);
-}
-
 bool switchover_holds_writes(const struct switchover *s)
 {
-	return s->paused_ms != 0 && s->released_ms == 0 && s->stage >= SWITCH_DRAIN &&
-	       s->stage <= SWITCH_HOLD;
-}
-
-static bool note_command(struct action *a, enum switch_stage stage, size_t change)
-{
-	struct switchover *s = a->plan;
-
-	if (a->command_count == ACTION_COMMANDS_MAX)
-		return false;
-	s->asked[a->command_count].stage = (uint8_t)stage;
-	s->asked[a->command_count++].change = (uint8_t)change;
-	return true;
+	return s->run.paused_ms != 0 && s->run.released_ms == 0 && s->run.step >= SWITCH_DRAIN &&
+	       s->run.step <= SWITCH_HOLD;
 }
 
 /* Half of the pause is over, and what it is for is not: once more. */
@@ -178,11 +139,11 @@ static bool renew_pause(struct action *a, int64_t now_ms, struct action_command 
 {
 	struct switchover *s = a->plan;
 
-	if (!switchover_holds_writes(s) || s->renewals > 0 ||
-	    now_ms - s->renewed_ms <= s->limit_ms / 2 || !note_command(a, SWITCH_PAUSE, 0))
+	if (!switchover_holds_writes(s) || s->run.renewals > 0 ||
+	    now_ms - s->run.renewed_ms <= s->run.limit_ms / 2 || !steps_note(a, SWITCH_PAUSE, 0))
 		return false;
-	s->renewed_ms = now_ms;
-	s->renewals++;
+	s->run.renewed_ms = now_ms;
+	s->run.renewals++;
 	pause_command(s, out);
 	return true;
 }
@@ -192,31 +153,17 @@ static bool next_of_stage(struct action *a, const struct model *m, int64_t now_m
 {
 	struct switchover *s = a->plan;
 
-	if (s->sent || now_ms < s->retry_ms || !switchover_command(a, m, s->stage, out) ||
-	    !note_command(a, s->stage, 0))
+	if (s->run.step == SWITCH_STEP_DOWN)
+		return steps_step_down(a, SWITCH_STEP_DOWN, model_node(m, s->run.new_id), now_ms,
+				       out);
+	if (!steps_is_due(&s->run, now_ms) || !switchover_command(a, m, s->run.step, out) ||
+	    !steps_note(a, s->run.step, 0))
 		return false;
-	s->sent = true;
-	if (s->stage == SWITCH_PAUSE)
-		s->renewed_ms = now_ms;
-	if (s->stage == SWITCH_ASK)
+	s->run.sent = true;
+	if (s->run.step == SWITCH_PAUSE)
+		s->run.renewed_ms = now_ms;
+	if (s->run.step == SWITCH_ASK)
 		s->ordered = a->order.state == ORDER_READY;
-	return true;
-}
-
-/* All in one write: nothing else may come between them. */
-static bool next_of_step_down(struct action *a, const struct model *m, int64_t now_ms,
-			      struct action_command *out)
-{
-	struct switchover *s = a->plan;
-	const struct node *to = model_node(m, s->new_id);
-
-	if (s->stage != SWITCH_STEP_DOWN || s->sent || now_ms < s->retry_ms || to == NULL ||
-	    (!s->down.under_way && a->command_count + STEP_DOWN_COMMANDS >= ACTION_COMMANDS_MAX))
-		return false;
-	note_command(a, SWITCH_STEP_DOWN, 0);
-	s->asked[a->command_count - 1].change =
-	    (uint8_t)step_down_next(&s->down, s->master_id, &to->addr, out);
-	s->sent = !s->down.under_way;
 	return true;
 }
 
@@ -224,14 +171,14 @@ static bool next_of_step_down(struct action *a, const struct model *m, int64_t n
 static bool next_of_recall(struct action *a, int64_t now_ms, struct action_command *out)
 {
 	return a->command_count < ACTION_COMMANDS_MAX - 1 && switch_recall_next(a, now_ms, out) &&
-	       note_command(a, SWITCH_TIMEOUT, 0);
+	       steps_note(a, SWITCH_TIMEOUT, 0);
 }
 
 /* What is sent to a replica must not take the last places from what clients wait for. */
 static bool next_of_others(struct action *a, const struct model *m, struct action_command *out)
 {
 	return a->command_count < ACTION_COMMANDS_MAX / 2 && switch_others_next(a->plan, m, out) &&
-	       note_command(a, SWITCH_OTHERS, 0);
+	       steps_note(a, SWITCH_OTHERS, 0);
 }
 
 /* Beside the stages: they wait for the changes, and for nothing of their way back but at the end. */
@@ -244,7 +191,7 @@ static bool next_of_target(struct action *a, int64_t now_ms, struct action_comma
 	/* Never at the cost of those that clients wait for. */
 	return a->command_count < ACTION_COMMANDS_MAX / 4 &&
 	       switch_target_next(&s->target, now_ms, out, &stage, &change) &&
-	       note_command(a, stage, change);
+	       steps_note(a, stage, change);
 }
 
 bool switchover_next(struct action *a, const struct model *m, int64_t now_ms,
@@ -252,24 +199,23 @@ bool switchover_next(struct action *a, const struct model *m, int64_t now_ms,
 {
 	struct switchover *s = a->plan;
 	const struct group *g = model_group(m, a->on.group_id);
-	enum switch_stage before;
+	int before;
 
-	if (action_is_over(a) || s->stage == SWITCH_THROUGH)
+	if (action_is_over(a) || s->run.step == SWITCH_THROUGH)
 		return false;
-	if (s->down.under_way)
-		return next_of_step_down(a, m, now_ms, out);
+	if (s->run.down.under_way)
+		return steps_step_down(a, SWITCH_STEP_DOWN, NULL, now_ms, out);
 	switchover_note_order(a, now_ms);
 	switch_target_look(&s->target, m);
 	do {
-		before = s->stage;
+		before = s->run.step;
 		switchover_look(a, m, g, now_ms);
-	} while (s->stage != before && !action_is_over(a));
+	} while (s->run.step != before && !action_is_over(a));
 	if (renew_pause(a, now_ms, out))
 		return true;
 	return !action_is_over(a) &&
-	       (next_of_stage(a, m, now_ms, out) || next_of_step_down(a, m, now_ms, out) ||
-		next_of_recall(a, now_ms, out) || next_of_others(a, m, out) ||
-		next_of_target(a, now_ms, out));
+	       (next_of_stage(a, m, now_ms, out) || next_of_recall(a, now_ms, out) ||
+		next_of_others(a, m, out) || next_of_target(a, now_ms, out));
 }
 
 /* --- its end ------------------------------------------------------------------------------------
@@ -279,24 +225,24 @@ bool switchover_stop(struct action *a, int64_t now_ms)
 {
 	struct switchover *s = a->plan;
 
-	if (s->stage <= SWITCH_DRAIN)
-		switchover_give_up(
-		    s, now_ms,
-		    s->stage < SWITCH_PAUSE
-			? "nothing was changed: stopped before writes were paused"
-			: "nothing was changed: stopped before the Sentinel was asked");
-	if (s->stage == SWITCH_TIDY && s->why[0] != '\0' && switchover_is_tidy(s))
-		action_end(a, ACTION_FAILED, "%s", s->why);
+	if (s->run.step <= SWITCH_DRAIN)
+		steps_give_up(a, now_ms,
+			      s->run.step < SWITCH_PAUSE
+				  ? "nothing was changed: stopped before writes were paused"
+				  : "nothing was changed: stopped before the Sentinel was asked");
+	if (s->run.step == SWITCH_TIDY && s->run.why[0] != '\0' && switchover_is_tidy(s))
+		action_end(a, ACTION_FAILED, "%s", s->run.why);
 	return !action_is_over(a) &&
-	       (switchover_holds_writes(s) || s->stage == SWITCH_TAKE_BACK ||
-		s->stage == SWITCH_THAW || s->stage == SWITCH_GIVE_UP || !switchover_is_tidy(s));
+	       (switchover_holds_writes(s) || s->run.step == SWITCH_TAKE_BACK ||
+		s->run.step == SWITCH_THAW || s->run.step == SWITCH_GIVE_UP ||
+		!switchover_is_tidy(s));
 }
 
 bool switchover_is_through(const struct action *a)
 {
 	const struct switchover *s = a->plan;
 
-	return s->stage == SWITCH_THROUGH;
+	return s->run.step == SWITCH_THROUGH;
 }
 
 bool switchover_is_tidy(const struct switchover *s)
@@ -308,7 +254,7 @@ bool switchover_is_tidy(const struct switchover *s)
 size_t switchover_temporary(const struct action *a, struct action_setting out[ACTION_SETTINGS_MAX])
 {
 	const struct switchover *s = a->plan;
-	bool holds = s->stage >= SWITCH_PAUSE && s->stage <= SWITCH_GIVE_UP;
+	bool holds = s->run.step >= SWITCH_PAUSE && s->run.step <= SWITCH_GIVE_UP;
 	size_t count;
 
 	if (a->stage < ACTION_SENT || (!holds && switchover_is_tidy(s)))
@@ -322,9 +268,9 @@ enum order_wish switchover_order(const struct action *a, uint32_t *node_id)
 {
 	const struct switchover *s = a->plan;
 
-	*node_id = s->master_id;
-	if (s->stage < SWITCH_LEVEL || s->stage > SWITCH_TAKE_BACK)
+	*node_id = s->run.old_id;
+	if (s->run.step < SWITCH_LEVEL || s->run.step > SWITCH_TAKE_BACK)
 		return ORDER_UNWANTED;
-	return s->stage > SWITCH_ASK || (s->stage == SWITCH_ASK && s->sent) ? ORDER_NOW
-									    : ORDER_SOON;
+	return s->run.step > SWITCH_ASK || (s->run.step == SWITCH_ASK && s->run.sent) ? ORDER_NOW
+										      : ORDER_SOON;
 }

@@ -28,7 +28,7 @@ static bool may_lead(const struct action *a, const struct model *m, const struct
 
 	return n != NULL && n->link.state == LINK_UP && n->info.sentinel_tilt != 1 &&
 	       v->facts.config_epoch == a->epoch &&
-	       group_named(m, g, v) == model_node(m, s->master_id) &&
+	       group_named(m, g, v) == model_node(m, s->run.old_id) &&
 	       node_action_refusal(n, "+sentinel|failover") == NULL;
 }
 
@@ -36,7 +36,7 @@ uint32_t switchover_clients_of(struct action *a, const struct model *m, const st
 {
 	struct switchover *s = a->plan;
 
-	for (size_t i = 0; s->stage < SWITCH_PAUSE && i < g->view_count; i++) {
+	for (size_t i = 0; s->run.step < SWITCH_PAUSE && i < g->view_count; i++) {
 		const struct sentinel_view *v = &g->views[i];
 
 		if (s->leader_count == SWITCH_LEADERS_MAX || place_of(s, v->sentinel_id) != NULL ||

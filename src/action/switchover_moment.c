@@ -35,7 +35,7 @@ static int64_t look_age_ms(const struct action *a, const struct model *m, const 
 static int64_t lead_ms(const struct action *a, const struct model *m)
 {
 	const struct switchover *s = a->plan;
-	const struct node *master = model_node(m, s->master_id);
+	const struct node *master = model_node(m, s->run.old_id);
 	int64_t rtt_us = master != NULL && master->link.rtt_us > 0 ? master->link.rtt_us : 0;
 
 	return DRAIN_MS + rtt_us * 5 / 2000;
@@ -45,7 +45,7 @@ void switchover_wait_for_moment(struct action *a, const struct model *m, const s
 				int64_t now_ms)
 {
 	struct switchover *s = a->plan;
-	int64_t waited_ms = now_ms - s->since_ms, age_ms, asked_ms;
+	int64_t waited_ms = now_ms - s->run.since_ms, age_ms, asked_ms;
 
 	if (a->order.state == ORDER_NONE && waited_ms < ORDER_MS)
 		return;
@@ -54,7 +54,7 @@ void switchover_wait_for_moment(struct action *a, const struct model *m, const s
 	asked_ms = age_ms + lead_ms(a, m);
 	if (age_ms == FACT_UNKNOWN || waited_ms > MOMENT_MS ||
 	    (asked_ms >= ASKED_FROM_MS && asked_ms <= ASKED_UNTIL_MS)) {
-		switchover_enter(s, SWITCH_PAUSE, now_ms);
+		steps_done(&s->run, SWITCH_PAUSE, now_ms);
 		return;
 	}
 	snprintf(a->sheet.outcome, sizeof(a->sheet.outcome),

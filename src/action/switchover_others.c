@@ -10,8 +10,8 @@ void switch_others_list(struct switchover *s, const struct model *m, const struc
 	for (size_t i = 0; i < g->member_count && s->other_count < FORECAST_REPLICAS_MAX; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
 
-		if (n != NULL && n->id != s->new_id && n->id != s->master_id &&
-		    n->upstream_id == s->master_id && n->link.state == LINK_UP)
+		if (n != NULL && n->id != s->run.new_id && n->id != s->run.old_id &&
+		    n->upstream_id == s->run.old_id && n->link.state == LINK_UP)
 			s->others[s->other_count++] = (struct switch_other){.id = n->id};
 	}
 }
@@ -20,9 +20,9 @@ void switch_others_list(struct switchover *s, const struct model *m, const struc
  * follows the right one. */
 static uint32_t upstream_of(const struct switchover *s, const struct switch_other *o)
 {
-	if (s->why[0] != '\0')
-		return o->told_id != 0 ? s->master_id : 0;
-	return s->stage >= SWITCH_NAMED ? s->new_id : 0;
+	if (s->run.why[0] != '\0')
+		return o->told_id != 0 ? s->run.old_id : 0;
+	return s->run.step >= SWITCH_NAMED ? s->run.new_id : 0;
 }
 
 bool switch_others_next(struct switchover *s, const struct model *m, struct action_command *out)

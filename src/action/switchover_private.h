@@ -37,6 +37,8 @@ enum switch_stage {
 	SWITCH_OTHERS,
 };
 
+_Static_assert(SWITCH_STAGES <= STEPS_MAX, "each stage has a place in over_ms");
+
 /* One replica-priority that is another one for the moment. */
 struct priority_change {
 	uint32_t node_id;
@@ -92,33 +94,15 @@ struct switch_other {
 };
 
 struct switchover {
-	enum switch_stage stage;
-	uint32_t master_id, sentinel_id;
-	char replid[ID_BYTES];         /* the master's history */
-	int64_t limit_ms;              /* of one pause */
-	int64_t since_ms;              /* the stage began */
-	int64_t retry_ms;              /* its command is not sent again before that */
-	bool sent;                     /* its command; there is no answer yet */
-	size_t renewals;               /* pauses renewed that have no answer yet */
-	int64_t paused_ms, renewed_ms; /* first pause was answered; last one was sent */
-	int64_t held_until_ms;         /* by the last one that was answered */
-	int64_t released_ms, given_up_ms;
-	bool pause_unheard; /* the last one had no answer: it may begin yet */
-	size_t unpauses;    /* answers to CLIENT UNPAUSE after giving up, or their absence */
-	bool lapsed; /* it ended before the old master was read-only, which may have taken writes */
-	bool read_only;   /* the old master has answered that it is; it stays so */
-	bool frozen;      /* the old master may be a replica, of nobody yet */
-	bool ordered;     /* it may have its standing order */
-	bool order_holds; /* it has */
-	struct step_down down;
-	int64_t offset;                            /* of the master, when no write came any more */
+	struct steps run;
+	uint32_t sentinel_id;
+	bool ordered;    /* the old master may have its standing order */
+	size_t unpauses; /* answers to CLIENT UNPAUSE after giving up, or their absence */
 	uint32_t whole_ids[FORECAST_REPLICAS_MAX]; /* replicas that had every write then */
 	size_t whole_count;
-	uint32_t new_id;
-	int64_t full_syncs_before, full_syncs; /* that the new master served; since; FACT_UNKNOWN */
-	int64_t linked_ms;                     /* since when all follow it; 0: not yet */
-	int64_t taken_ms;                      /* a Sentinel knows that it is master; 0: none yet */
-	bool led;                              /* the one that leads lists it as well */
+	int64_t linked_ms; /* since when all follow it; 0: not yet */
+	int64_t taken_ms;  /* a Sentinel knows that it is master; 0: none yet */
+	bool led;          /* the one that leads lists it as well */
 	struct switch_leader leaders[SWITCH_LEADERS_MAX];
 	size_t leader_count;
 	struct switch_other others[FORECAST_REPLICAS_MAX];
@@ -132,23 +116,11 @@ struct switchover {
 	uint32_t hung_id; /* one that was asked before, and may go on with it; 0: none */
 	int64_t other_asked_ms;
 	bool in_doubt; /* given up, and who is master may change all the same */
-	char why[200]; /* it was given up */
-	struct {
-		uint8_t stage, change; /* which stage each command is of, and which change */
-	} asked[ACTION_COMMANDS_MAX];
-	int64_t over_ms[SWITCH_STAGES];
 };
 
 /* --- switchover.c --- */
 /* What waits at the master would be lost if it went on there. */
 bool switchover_holds_writes(const struct switchover *s);
-/* The stage has done what it is for, and is told as a step. */
-void switchover_enter(struct switchover *s, enum switch_stage stage, int64_t now_ms);
-/* It has not, and is none. */
-void switchover_skip_to(struct switchover *s, enum switch_stage stage, int64_t now_ms);
-/* Goes back to where it was, and says why at the end. */
-void switchover_give_up(struct switchover *s, int64_t now_ms, const char *fmt, ...)
-    __attribute__((format(printf, 3, 4)));
 /* Writes the command of a stage. False: the stage only waits, or has several commands. */
 bool switchover_command(const struct action *a, const struct model *m, enum switch_stage stage,
 			struct action_command *out);

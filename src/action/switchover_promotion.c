@@ -68,11 +68,11 @@ static const struct node *switched_to(const struct action *a, const struct model
 {
 	const struct switchover *s = a->plan;
 	const struct node *n = group_named(m, g, v);
-	int64_t since_ms = s->over_ms[SWITCH_DRAIN];
+	int64_t since_ms = s->run.over_ms[SWITCH_DRAIN];
 	bool is_news =
 	    v->switched_ms > since_ms || (v->at_ms > since_ms && v->facts.config_epoch > a->epoch);
 
-	return is_news && n != NULL && n->id != model_node_resolve(m, s->master_id) ? n : NULL;
+	return is_news && n != NULL && n->id != model_node_resolve(m, s->run.old_id) ? n : NULL;
 }
 
 /* One that has the old master still; NULL as well when another one has the new master, and will tell the rest. */
@@ -80,7 +80,7 @@ static const struct node *another_sentinel(const struct action *a, const struct 
 					   const struct group *g)
 {
 	const struct switchover *s = a->plan;
-	const struct node *old = model_node(m, s->master_id), *found = NULL;
+	const struct node *old = model_node(m, s->run.old_id), *found = NULL;
 
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct node *n = model_node(m, g->views[i].sentinel_id);
@@ -107,13 +107,13 @@ static bool ask_another(struct action *a, const struct model *m, const struct gr
 
 	s->orphaned |= is_gone(model_node(m, s->sentinel_id), now_ms);
 	if (!s->orphaned || n == NULL || now_ms - s->other_asked_ms < OTHER_MS ||
-	    now_ms - s->over_ms[SWITCH_DRAIN] > HELD_MS)
+	    now_ms - s->run.over_ms[SWITCH_DRAIN] > HELD_MS)
 		return false;
 	s->other_asked_ms = now_ms;
 	if (s->hung_id == 0 && !is_dead(model_node(m, s->sentinel_id), now_ms))
 		s->hung_id = s->sentinel_id;
 	s->sentinel_id = a->target_ids[0] = n->id;
-	switchover_skip_to(s, SWITCH_ASK_OTHER, now_ms);
+	steps_enter(&s->run, SWITCH_ASK_OTHER, now_ms);
 	return true;
 }
 
@@ -137,8 +137,8 @@ static const struct node *promoted_by_sentinels(const struct action *a, const st
  * back, or one that was restarted without its data. */
 static bool leads_since(const struct switchover *s, const struct node *n)
 {
-	return n != NULL && n->role_fast_at_ms > s->over_ms[SWITCH_DRAIN] &&
-	       n->role_fast.role == ROLE_MASTER && n->role_fast.offset >= s->offset;
+	return n != NULL && n->role_fast_at_ms > s->run.over_ms[SWITCH_DRAIN] &&
+	       n->role_fast.role == ROLE_MASTER && n->role_fast.offset >= s->run.offset;
 }
 
 /* The replica that says master since the Sentinel was asked. It closes all connections then: if we do not get to it
@@ -148,7 +148,7 @@ static const struct node *promoted(const struct action *a, const struct model *m
 {
 	const struct switchover *s = a->plan;
 
-	for (size_t i = 0; i < s->whole_count && s->stage == SWITCH_PROMOTION; i++) {
+	for (size_t i = 0; i < s->whole_count && s->run.step == SWITCH_PROMOTION; i++) {
 		const struct node *n = model_node(m, s->whole_ids[i]);
 
 		if (leads_since(s, n))
@@ -162,8 +162,8 @@ static void take_promoted(struct action *a, const struct node *n)
 	struct switchover *s = a->plan;
 
 	felt_promoted(a, n->id, true);
-	s->new_id = n->id;
-	s->full_syncs_before = n->info.sync_full;
+	s->run.new_id = n->id;
+	s->run.full_syncs_before = n->info.sync_full;
 }
 
 static bool selected_is_dead(const struct model *m, const struct failover_record *f, int64_t now_ms)
@@ -173,41 +173,43 @@ static bool selected_is_dead(const struct model *m, const struct failover_record
 }
 
 /* It neither promotes nor gives up, or does not answer. */
-static void give_up_in_doubt(struct switchover *s, const struct model *m, uint32_t sentinel_id,
+static void give_up_in_doubt(struct action *a, const struct model *m, uint32_t sentinel_id,
 			     int64_t now_ms)
 {
+	struct switchover *s = a->plan;
 	const struct node *n = model_node(m, sentinel_id);
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	s->in_doubt = true;
-	switchover_give_up(s, now_ms,
-			   "no replica was promoted in time, and the old master takes writes "
-			   "again. THEY WILL BE LOST if "
-			   "Sentinel %.60s still promotes one",
-			   n != NULL ? endpoint_format(&n->addr, addr) : "?");
+	steps_give_up(a, now_ms,
+		      "no replica was promoted in time, and the old master takes writes "
+		      "again. THEY WILL BE LOST if "
+		      "Sentinel %.60s still promotes one",
+		      n != NULL ? endpoint_format(&n->addr, addr) : "?");
 }
 
-static void give_up(struct switchover *s, const struct model *m, const struct group *g,
+static void give_up(struct action *a, const struct model *m, const struct group *g,
 		    const struct failover_record *f, int64_t now_ms)
 {
+	struct switchover *s = a->plan;
 	bool aborted = f != NULL && f->step_ms[STEP_ABORTED] != 0;
 
 	if (s->hung_id != 0 && !is_idle(s, m, g, s->hung_id) &&
 	    !is_dead(model_node(m, s->hung_id), now_ms))
-		give_up_in_doubt(s, m, s->hung_id, now_ms);
+		give_up_in_doubt(a, m, s->hung_id, now_ms);
 	else if (is_dead(model_node(m, s->sentinel_id), now_ms))
-		switchover_give_up(
-		    s, now_ms, "the Sentinel that was asked died before a replica was promoted");
+		steps_give_up(a, now_ms,
+			      "the Sentinel that was asked died before a replica was promoted");
 	else
-		switchover_give_up(s, now_ms, "the Sentinel gave up: %s",
-				   abort_cause_text(aborted ? f->abort_cause : ABORT_NO_PROMOTION));
+		steps_give_up(a, now_ms, "the Sentinel gave up: %s",
+			      abort_cause_text(aborted ? f->abort_cause : ABORT_NO_PROMOTION));
 }
 
 static void recall(struct switchover *s, const struct model *m, const struct group *g,
 		   int64_t now_ms)
 {
 	switch_recall_begin(&s->recall, group_view_of(m, g, s->sentinel_id));
-	switchover_skip_to(s, SWITCH_RECALL, now_ms);
+	steps_enter(&s->run, SWITCH_RECALL, now_ms);
 }
 
 void switchover_wait_for_promotion(struct action *a, const struct model *m, const struct group *g,
@@ -223,17 +225,17 @@ void switchover_wait_for_promotion(struct action *a, const struct model *m, cons
 	if (n != NULL) {
 		take_promoted(a, n);
 		switch_others_list(s, m, g);
-		switchover_enter(s, SWITCH_NAMED, now_ms);
+		steps_done(&s->run, SWITCH_NAMED, now_ms);
 	} else if (has_given_up(s, m, g, f)) {
-		give_up(s, m, g, f, now_ms);
+		give_up(a, m, g, f, now_ms);
 	} else if (ask_another(a, m, g, now_ms)) {
 		return;
 	} else if (is_dead(model_node(m, s->sentinel_id), now_ms)) {
-		give_up(s, m, g, f, now_ms);
-	} else if (now_ms - s->over_ms[SWITCH_DRAIN] > HELD_MS) {
-		give_up_in_doubt(s, m, s->sentinel_id, now_ms);
-	} else if (s->stage == SWITCH_PROMOTION &&
-		   (now_ms - s->since_ms > PROMOTION_MS || selected_is_dead(m, f, now_ms))) {
+		give_up(a, m, g, f, now_ms);
+	} else if (now_ms - s->run.over_ms[SWITCH_DRAIN] > HELD_MS) {
+		give_up_in_doubt(a, m, s->sentinel_id, now_ms);
+	} else if (s->run.step == SWITCH_PROMOTION &&
+		   (now_ms - s->run.since_ms > PROMOTION_MS || selected_is_dead(m, f, now_ms))) {
 		recall(s, m, g, now_ms);
 	}
 }
@@ -248,7 +250,7 @@ static const struct node *listed_by_all(const struct action *a, const struct mod
 					const struct group *g)
 {
 	struct switchover *s = a->plan;
-	const struct node *old = model_node(m, s->master_id), *listed = NULL;
+	const struct node *old = model_node(m, s->run.old_id), *listed = NULL;
 	bool is_alone = s->taken_ms != 0 && switch_leader_is_alone(s);
 
 	for (size_t i = 0; i < g->view_count; i++) {
@@ -259,7 +261,7 @@ static const struct node *listed_by_all(const struct action *a, const struct mod
 		by = group_named(m, g, &g->views[i]) == old ? old
 							    : switched_to(a, m, g, &g->views[i]);
 		if (by == old && is_alone && n->id == s->sentinel_id)
-			by = model_node(m, s->new_id);
+			by = model_node(m, s->run.new_id);
 		if (by == NULL || (listed != NULL && by != listed))
 			return NULL;
 		listed = by;
@@ -274,7 +276,7 @@ static bool is_unseen(const struct action *a, const struct model *m, const struc
 	const struct switchover *s = a->plan;
 
 	return promoted_by_sentinels(a, m, g, record_of(a, m, g)) == NULL &&
-	       is_gone(model_node(m, s->new_id), now_ms);
+	       is_gone(model_node(m, s->run.new_id), now_ms);
 }
 
 void switchover_note_led(struct action *a, const struct model *m, const struct group *g)
@@ -316,15 +318,15 @@ void switchover_wait_for_names(struct action *a, const struct model *m, const st
 
 	note_taken(a, m, g, now_ms);
 	listed = listed_by_all(a, m, g);
-	if (listed != NULL && listed->id != model_node_resolve(m, s->master_id)) {
-		if (listed->id != model_node_resolve(m, s->new_id))
+	if (listed != NULL && listed->id != model_node_resolve(m, s->run.old_id)) {
+		if (listed->id != model_node_resolve(m, s->run.new_id))
 			take_promoted(a, listed);
-		switchover_enter(s, SWITCH_STEP_DOWN, now_ms);
+		steps_done(&s->run, SWITCH_STEP_DOWN, now_ms);
 	} else if (is_long_enough(s, now_ms)) {
-		switchover_skip_to(s, SWITCH_STEP_DOWN, now_ms);
+		steps_enter(&s->run, SWITCH_STEP_DOWN, now_ms);
 	} else if (!ask_another(a, m, g, now_ms) && is_unseen(a, m, g, now_ms)) {
 		recall(s, m, g, now_ms);
-	} else if (now_ms - s->over_ms[SWITCH_DRAIN] > HELD_MS) {
-		switchover_skip_to(s, SWITCH_STEP_DOWN, now_ms);
+	} else if (now_ms - s->run.over_ms[SWITCH_DRAIN] > HELD_MS) {
+		steps_enter(&s->run, SWITCH_STEP_DOWN, now_ms);
 	}
 }

@@ -66,7 +66,7 @@ bool switch_recall_next(struct action *a, int64_t now_ms, struct action_command 
 	struct switchover *s = a->plan;
 	struct switch_recall *r = &s->recall;
 	bool is_needed =
-	    r->during == SWITCH_END_MS ? is_ending(s, now_ms) : s->stage == SWITCH_RECALL;
+	    r->during == SWITCH_END_MS ? is_ending(s, now_ms) : s->run.step == SWITCH_RECALL;
 
 	if (r->asked || now_ms < r->retry_ms || (is_needed ? !r->wanted : !r->changed))
 		return false;

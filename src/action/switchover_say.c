@@ -48,11 +48,11 @@ static void say_stage(struct action *a, const struct model *m, enum switch_stage
 static void say_step_down(struct action *a, const struct model *m)
 {
 	const struct switchover *s = a->plan;
-	const struct node *n = model_node(m, s->master_id), *to = model_node(m, s->target.id);
+	const struct node *n = model_node(m, s->run.old_id), *to = model_node(m, s->target.id);
 	const struct endpoint new_master = {.host = "NEW-MASTER"};
 	char text[220], addr[ENDPOINT_TEXT_BYTES];
 
-	step_down_text(&s->down, to != NULL ? &to->addr : &new_master, text, sizeof(text));
+	step_down_text(&s->run.down, to != NULL ? &to->addr : &new_master, text, sizeof(text));
 	sheet_line_add(&a->sheet, HEALTH_OK, "", "%.60s  %s",
 		       n != NULL ? endpoint_format(&n->addr, addr) : "?", text);
 }
@@ -80,7 +80,7 @@ void switchover_brief(struct action *a, const struct model *m)
 	/* Before the commands: what it costs must not be below the end of a small screen. */
 	sheet_line_add(&a->sheet, HEALTH_OK, "writes",
 		       "wait 0.5 s (%.1f s at most if redoubt dies); none is lost",
-		       (double)s->limit_ms / 1000.);
+		       (double)s->run.limit_ms / 1000.);
 	sheet_line_add(&a->sheet, HEALTH_OK, "clients",
 		       "see one closed connection, and ask the Sentinels again");
 	sheet_line_add(&a->sheet, HEALTH_OK, "start",
@@ -131,7 +131,7 @@ static bool is_told(const struct switchover *s, int stage)
 {
 	bool of_choice = stage == SWITCH_CHOOSE || stage == SWITCH_SEEN;
 
-	return s->over_ms[stage] != 0 && stage_words[stage] != NULL &&
+	return s->run.over_ms[stage] != 0 && stage_words[stage] != NULL &&
 	       (!of_choice || s->target.count > 0);
 }
 
@@ -144,11 +144,11 @@ static void say_steps(struct action *a)
 	for (int stage = 0; stage < SWITCH_STAGES; stage++) {
 		if (!is_told(s, stage))
 			continue;
-		action_step(a, s->over_ms[stage], "%s", stage_words[stage]);
+		action_step(a, s->run.over_ms[stage], "%s", stage_words[stage]);
 		sheet_line_add(&a->sheet, HEALTH_OK, first ? "steps" : "", "%5lld ms (+%lld)  %s",
-			       (long long)(s->over_ms[stage] - a->sent_ms),
-			       (long long)(s->over_ms[stage] - before), stage_words[stage]);
-		before = s->over_ms[stage];
+			       (long long)(s->run.over_ms[stage] - a->sent_ms),
+			       (long long)(s->run.over_ms[stage] - before), stage_words[stage]);
+		before = s->run.over_ms[stage];
 		first = false;
 	}
 }
@@ -172,17 +172,17 @@ static void count_full_syncs(struct action *a, const struct model *m, int64_t no
 {
 	struct switchover *s = a->plan;
 	const struct group *g = model_group(m, a->on.group_id);
-	const struct node *n = model_node(m, s->new_id);
+	const struct node *n = model_node(m, s->run.new_id);
 
-	if (g == NULL || n == NULL || s->full_syncs != FACT_UNKNOWN)
+	if (g == NULL || n == NULL || s->run.full_syncs != FACT_UNKNOWN)
 		return;
 	if (!all_linked(m, g, n))
 		s->linked_ms = 0;
 	else if (s->linked_ms == 0)
 		s->linked_ms = now_ms;
 	else if (n->info_at_ms > s->linked_ms && n->info.sync_full != FACT_UNKNOWN &&
-		 s->full_syncs_before != FACT_UNKNOWN)
-		s->full_syncs = n->info.sync_full - s->full_syncs_before;
+		 s->run.full_syncs_before != FACT_UNKNOWN)
+		s->run.full_syncs = n->info.sync_full - s->run.full_syncs_before;
 }
 
 void switchover_say_left(const struct action *a, const struct model *m, char *out, size_t size)
@@ -201,13 +201,13 @@ void switchover_say(struct action *a, const struct model *m, int64_t now_ms)
 	char left[200];
 
 	count_full_syncs(a, m, now_ms);
-	if (s->full_syncs > 0)
+	if (s->run.full_syncs > 0)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "resync",
-			       "%lld replicas needed a full resync", (long long)s->full_syncs);
-	else if (s->full_syncs == 0)
+			       "%lld replicas needed a full resync", (long long)s->run.full_syncs);
+	else if (s->run.full_syncs == 0)
 		sheet_line_add(&a->sheet, HEALTH_OK, "resync", "no replica needed a full resync");
 	switchover_say_left(a, m, left, sizeof(left));
-	if (s->stage >= SWITCH_TIDY && left[0] != '\0')
+	if (s->run.step >= SWITCH_TIDY && left[0] != '\0')
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "settings", "%s", left + 2);
 	if (s->unwritten[0] != '\0')
 		sheet_line_add(
@@ -224,7 +224,7 @@ void switchover_say(struct action *a, const struct model *m, int64_t now_ms)
 	say_steps(a);
 	if (switchover_holds_writes(s))
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "writes", "wait for %.1f s",
-			       (double)(now_ms - s->paused_ms) / 1000.);
+			       (double)(now_ms - s->run.paused_ms) / 1000.);
 }
 
 /* --- at the end ----------------------------------------------------------------------------------
@@ -237,13 +237,13 @@ int64_t switchover_waited_ms(const struct action *a)
 
 	if (!s)
 		return FACT_UNKNOWN;
-	if (s->why[0] != '\0')
-		return !s->in_doubt && s->paused_ms != 0 && s->released_ms != 0
-			   ? s->released_ms - s->paused_ms
+	if (s->run.why[0] != '\0')
+		return !s->in_doubt && s->run.paused_ms != 0 && s->run.released_ms != 0
+			   ? s->run.released_ms - s->run.paused_ms
 			   : FACT_UNKNOWN;
 	/* Where nobody may look at the clients: until they could find the new master. */
-	if (!felt_waited(a, &ms) && s->over_ms[SWITCH_RELEASE] != 0)
-		ms = s->over_ms[SWITCH_RELEASE] - s->over_ms[SWITCH_PAUSE];
+	if (!felt_waited(a, &ms) && s->run.over_ms[SWITCH_RELEASE] != 0)
+		ms = s->run.over_ms[SWITCH_RELEASE] - s->run.over_ms[SWITCH_PAUSE];
 	return ms;
 }
 
@@ -273,19 +273,20 @@ bool switchover_missed(const struct action *a, const struct model *m, const stru
 bool switchover_proof(const struct action *a, const struct model *m, char *out, size_t size)
 {
 	const struct switchover *s = a->plan;
-	const struct node *n = model_node(m, s->new_id);
+	const struct node *n = model_node(m, s->run.new_id);
 	bool same_history =
-	    n != NULL && s->replid[0] != '\0' && strcmp(n->info.replid2, s->replid) == 0;
+	    n != NULL && s->run.replid[0] != '\0' && strcmp(n->info.replid2, s->run.replid) == 0;
 	/* Without a full resync the old master had no write that the new one has not. */
-	bool whole = same_history && s->offset != FACT_UNKNOWN &&
-		     n->info.second_repl_offset > s->offset && (!s->lapsed || s->full_syncs == 0);
+	bool whole = same_history && s->run.offset != FACT_UNKNOWN &&
+		     n->info.second_repl_offset > s->run.offset &&
+		     (!s->run.lapsed || s->run.full_syncs == 0);
 	char waited[160] = "", left[200];
 
 	say_waited(a, m, waited, sizeof(waited));
 	switchover_say_left(a, m, left, sizeof(left));
 	text_format(out, size, "%s%s%s%s%s",
 		    whole ? "no write was lost" : "it can't be proved that no write was lost",
-		    s->full_syncs == 0 ? ", no full resync" : "", waited[0] != '\0' ? ", " : "",
+		    s->run.full_syncs == 0 ? ", no full resync" : "", waited[0] != '\0' ? ", " : "",
 		    waited, left);
 	return whole;
 }

@@ -30,14 +30,14 @@ static bool is_overtaken(struct action *a, const struct model *m, const struct g
 	const struct node *master = model_node(m, g->master_id);
 	char addr[ENDPOINT_TEXT_BYTES];
 
-	if (master != NULL && master->id != model_node_resolve(m, s->master_id))
-		switchover_give_up(
-		    s, now_ms,
+	if (master != NULL && master->id != model_node_resolve(m, s->run.old_id))
+		steps_give_up(
+		    a, now_ms,
 		    "nothing was sent: %.70s is master now, by another failover" TAKES_WRITES,
 		    endpoint_format(&master->addr, addr));
 	else if (group_failover_running(m, g, now_ms))
-		switchover_give_up(s, now_ms,
-				   "nothing was sent: another failover has started" TAKES_WRITES);
+		steps_give_up(a, now_ms,
+			      "nothing was sent: another failover has started" TAKES_WRITES);
 	else
 		return false;
 	return true;
@@ -47,7 +47,7 @@ static bool is_overtaken(struct action *a, const struct model *m, const struct g
 static void go_on_without(struct switchover *s, int64_t now_ms)
 {
 	switch_target_drop(&s->target, now_ms);
-	switchover_skip_to(s, SWITCH_LEVEL, now_ms);
+	steps_enter(&s->run, SWITCH_LEVEL, now_ms);
 }
 
 static void wait_until_seen(struct action *a, const struct model *m, const struct group *g,
@@ -56,13 +56,13 @@ static void wait_until_seen(struct action *a, const struct model *m, const struc
 	struct switchover *s = a->plan;
 
 	if (s->target.count == 0 || switch_target_is_seen(a, m, g, &s->target))
-		switchover_enter(s, SWITCH_LEVEL, now_ms);
-	else if (now_ms - s->since_ms > SEEN_MS && s->target.is_ours)
+		steps_done(&s->run, SWITCH_LEVEL, now_ms);
+	else if (now_ms - s->run.since_ms > SEEN_MS && s->target.is_ours)
 		go_on_without(s, now_ms);
-	else if (now_ms - s->since_ms > SEEN_MS)
-		switchover_give_up(s, now_ms,
-				   "nothing was changed: the Sentinel has not read the new "
-				   "replica-priority within 15 s");
+	else if (now_ms - s->run.since_ms > SEEN_MS)
+		steps_give_up(a, now_ms,
+			      "nothing was changed: the Sentinel has not read the new "
+			      "replica-priority within 15 s");
 	else
 		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome),
 			 "waiting until the Sentinel has read the new replica-priority (10 s at "
@@ -83,9 +83,9 @@ static bool may_be_chosen(const struct switchover *s, const struct model *m,
 /* Its word since writes stand still. */
 static bool has_all(const struct switchover *s, const struct node *n)
 {
-	return n != NULL && n->role_fast_at_ms > s->paused_ms &&
+	return n != NULL && n->role_fast_at_ms > s->run.paused_ms &&
 	       n->role_fast.role == ROLE_REPLICA && n->role_fast.offset != FACT_UNKNOWN &&
-	       n->role_fast.offset >= s->offset;
+	       n->role_fast.offset >= s->run.offset;
 }
 
 /* The first that is not level; NULL: all are, or there is none (count 0). */
@@ -104,9 +104,9 @@ static const struct node *who_lacks(const struct action *a, const struct model *
 		if (!may_be_chosen(s, m, &f, i) || n == NULL)
 			continue;
 		(*count)++;
-		*bytes = lag_bytes_since(m, n, s->since_ms);
-		if (s->stage == SWITCH_LEVEL ? *bytes > LEVEL_BYTES || *bytes == FACT_UNKNOWN
-					     : !has_all(s, n))
+		*bytes = lag_bytes_since(m, n, s->run.since_ms);
+		if (s->run.step == SWITCH_LEVEL ? *bytes > LEVEL_BYTES || *bytes == FACT_UNKNOWN
+						: !has_all(s, n))
 			return n;
 	}
 	return NULL;
@@ -122,23 +122,23 @@ static void wait_for_level(struct action *a, const struct model *m, const struct
 	char addr[ENDPOINT_TEXT_BYTES], behind[UNITS_BYTES];
 
 	if (count == 0) {
-		if (now_ms - s->since_ms > LEVEL_WAIT_MS)
-			switchover_give_up(s, now_ms,
-					   "nothing was changed: no replica can be promoted now");
+		if (now_ms - s->run.since_ms > LEVEL_WAIT_MS)
+			steps_give_up(a, now_ms,
+				      "nothing was changed: no replica can be promoted now");
 		return;
 	}
 	if (n == NULL) {
-		switchover_enter(s, SWITCH_MOMENT, now_ms);
+		steps_done(&s->run, SWITCH_MOMENT, now_ms);
 		return;
 	}
 	endpoint_format(&n->addr, addr);
 	units_bytes(bytes, behind);
-	if (now_ms - s->since_ms <= LEVEL_WAIT_MS) {
+	if (now_ms - s->run.since_ms <= LEVEL_WAIT_MS) {
 		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome), "waiting for %.70s, %s behind",
 			 addr, behind);
 		return;
 	}
-	switchover_give_up(s, now_ms, "nothing was changed: %.70s is %s behind", addr, behind);
+	steps_give_up(a, now_ms, "nothing was changed: %.70s is %s behind", addr, behind);
 }
 
 /* --- while writes wait ---------------------------------------------------------------------------
@@ -156,25 +156,25 @@ static void wait_for_drain(struct action *a, const struct model *m, const struct
 			   int64_t now_ms)
 {
 	struct switchover *s = a->plan;
-	const struct node *master = model_node(m, s->master_id);
+	const struct node *master = model_node(m, s->run.old_id);
 	int64_t bytes;
 	size_t count;
 
-	if (master != NULL && master->role_fast_at_ms > s->paused_ms &&
+	if (master != NULL && master->role_fast_at_ms > s->run.paused_ms &&
 	    master->role_fast.role == ROLE_MASTER)
-		s->offset = master->role_fast.offset;
-	if (now_ms > s->held_until_ms)
-		switchover_give_up(s, now_ms,
-				   "nothing was changed: the master did not answer when the pause "
-				   "had to be renewed");
-	else if (s->offset != FACT_UNKNOWN && who_lacks(a, m, g, now_ms, &bytes, &count) == NULL &&
-		 count > 0) {
+		s->run.offset = master->role_fast.offset;
+	if (now_ms > s->run.held_until_ms)
+		steps_give_up(a, now_ms,
+			      "nothing was changed: the master did not answer when the pause "
+			      "had to be renewed");
+	else if (s->run.offset != FACT_UNKNOWN &&
+		 who_lacks(a, m, g, now_ms, &bytes, &count) == NULL && count > 0) {
 		note_whole(s, m, g);
-		switchover_enter(s, SWITCH_ASK, now_ms);
-	} else if (now_ms - s->paused_ms > DRAIN_MS)
-		switchover_give_up(s, now_ms, "nothing was changed: %s",
-				   s->offset != FACT_UNKNOWN ? "no replica had every write in time"
-							     : "the master did not answer in time");
+		steps_done(&s->run, SWITCH_ASK, now_ms);
+	} else if (now_ms - s->run.paused_ms > DRAIN_MS)
+		steps_give_up(a, now_ms, "nothing was changed: %s",
+			      s->run.offset != FACT_UNKNOWN ? "no replica had every write in time"
+							    : "the master did not answer in time");
 }
 
 /* --- after the promotion -------------------------------------------------------------------------
@@ -182,7 +182,7 @@ static void wait_for_drain(struct action *a, const struct model *m, const struct
 
 static bool is_demoted(const struct switchover *s, const struct model *m)
 {
-	const struct node *n = model_node(m, s->master_id);
+	const struct node *n = model_node(m, s->run.old_id);
 
 	return n == NULL || n->role_fast.role == ROLE_REPLICA || node_says_replica(n);
 }
@@ -192,10 +192,10 @@ static void wait_for_demotion(struct switchover *s, const struct model *m, int64
 {
 	if (is_demoted(s, m)) {
 		switchover_note_read_only(s, now_ms);
-		switchover_enter(s, SWITCH_TIDY, now_ms);
-	} else if (now_ms - s->since_ms > HOLD_MS) {
-		s->lapsed = true; /* the pause is not renewed any more */
-		switchover_skip_to(s, SWITCH_TIDY, now_ms);
+		steps_done(&s->run, SWITCH_TIDY, now_ms);
+	} else if (now_ms - s->run.since_ms > HOLD_MS) {
+		s->run.lapsed = true; /* the pause is not renewed any more */
+		steps_enter(&s->run, SWITCH_TIDY, now_ms);
 	}
 }
 
@@ -210,18 +210,19 @@ static void end_given_up(struct action *a, const struct model *m)
 	if (waited_ms != FACT_UNKNOWN)
 		snprintf(waited, sizeof(waited), "; no write was lost, writes waited %.1f s",
 			 (double)waited_ms / 1000.);
-	action_end(a, s->in_doubt ? ACTION_UNKNOWN : ACTION_FAILED, "%s%s%s", s->why, waited, left);
+	action_end(a, s->in_doubt ? ACTION_UNKNOWN : ACTION_FAILED, "%s%s%s", s->run.why, waited,
+		   left);
 }
 
 static void tidy_up(struct action *a, const struct model *m, int64_t now_ms)
 {
 	struct switchover *s = a->plan;
 
-	if ((!switchover_is_tidy(s) && now_ms - s->since_ms <= TIDY_MS) ||
-	    (s->why[0] == '\0' && !felt_is_over(a, now_ms)))
+	if ((!switchover_is_tidy(s) && now_ms - s->run.since_ms <= TIDY_MS) ||
+	    (s->run.why[0] == '\0' && !felt_is_over(a, now_ms)))
 		return;
-	if (s->why[0] == '\0')
-		switchover_enter(s, SWITCH_THROUGH, now_ms);
+	if (s->run.why[0] == '\0')
+		steps_done(&s->run, SWITCH_THROUGH, now_ms);
 	else
 		end_given_up(a, m);
 }
@@ -231,15 +232,15 @@ static void go_on_alone(struct action *a, const struct model *m, int64_t now_ms)
 {
 	struct switchover *s = a->plan;
 
-	if (s->stage <= SWITCH_RECALL)
-		switchover_give_up(s, now_ms,
-				   "the Sentinels no longer watch %.60s, its master is as before",
-				   a->subject);
-	else if (s->stage == SWITCH_NAMED || s->stage == SWITCH_ASK_OTHER)
-		switchover_skip_to(s, SWITCH_STEP_DOWN, now_ms);
-	else if (s->stage == SWITCH_HOLD)
+	if (s->run.step <= SWITCH_RECALL)
+		steps_give_up(a, now_ms,
+			      "the Sentinels no longer watch %.60s, its master is as before",
+			      a->subject);
+	else if (s->run.step == SWITCH_NAMED || s->run.step == SWITCH_ASK_OTHER)
+		steps_enter(&s->run, SWITCH_STEP_DOWN, now_ms);
+	else if (s->run.step == SWITCH_HOLD)
 		wait_for_demotion(s, m, now_ms);
-	else if (s->stage == SWITCH_TIDY)
+	else if (s->run.step == SWITCH_TIDY)
 		tidy_up(a, m, now_ms);
 }
 
@@ -247,8 +248,8 @@ void switchover_look(struct action *a, const struct model *m, const struct group
 {
 	struct switchover *s = a->plan;
 
-	if (s->since_ms == 0) {
-		s->since_ms = now_ms;
+	if (s->run.since_ms == 0) {
+		s->run.since_ms = now_ms;
 		if (g != NULL)
 			switch_target_choose(a, m, g);
 	}
@@ -257,28 +258,28 @@ void switchover_look(struct action *a, const struct model *m, const struct group
 		return;
 	}
 	switchover_note_led(a, m, g);
-	if (s->stage <= SWITCH_MOMENT && is_overtaken(a, m, g, now_ms))
+	if (s->run.step <= SWITCH_MOMENT && is_overtaken(a, m, g, now_ms))
 		return;
-	if (s->stage == SWITCH_CHOOSE && s->target.is_ours && s->target.refusal[0] != '\0')
+	if (s->run.step == SWITCH_CHOOSE && s->target.is_ours && s->target.refusal[0] != '\0')
 		go_on_without(s, now_ms);
-	else if (s->stage == SWITCH_CHOOSE && switch_target_is_set(&s->target))
-		switchover_enter(s, SWITCH_SEEN, now_ms);
-	else if (s->stage == SWITCH_SEEN)
+	else if (s->run.step == SWITCH_CHOOSE && switch_target_is_set(&s->target))
+		steps_done(&s->run, SWITCH_SEEN, now_ms);
+	else if (s->run.step == SWITCH_SEEN)
 		wait_until_seen(a, m, g, now_ms);
-	else if (s->stage == SWITCH_LEVEL)
+	else if (s->run.step == SWITCH_LEVEL)
 		wait_for_level(a, m, g, now_ms);
-	else if (s->stage == SWITCH_MOMENT)
+	else if (s->run.step == SWITCH_MOMENT)
 		switchover_wait_for_moment(a, m, g, now_ms);
-	else if (s->stage == SWITCH_FREEZE && s->order_holds)
-		switchover_skip_to(s, SWITCH_PROMOTION, now_ms);
-	else if (s->stage == SWITCH_DRAIN)
+	else if (s->run.step == SWITCH_FREEZE && s->run.order_holds)
+		steps_enter(&s->run, SWITCH_PROMOTION, now_ms);
+	else if (s->run.step == SWITCH_DRAIN)
 		wait_for_drain(a, m, g, now_ms);
-	else if (s->stage == SWITCH_PROMOTION || s->stage == SWITCH_RECALL)
+	else if (s->run.step == SWITCH_PROMOTION || s->run.step == SWITCH_RECALL)
 		switchover_wait_for_promotion(a, m, g, now_ms);
-	else if (s->stage == SWITCH_NAMED)
+	else if (s->run.step == SWITCH_NAMED)
 		switchover_wait_for_names(a, m, g, now_ms);
-	else if (s->stage == SWITCH_HOLD)
+	else if (s->run.step == SWITCH_HOLD)
 		wait_for_demotion(s, m, now_ms);
-	else if (s->stage == SWITCH_TIDY)
+	else if (s->run.step == SWITCH_TIDY)
 		tidy_up(a, m, now_ms);
 }

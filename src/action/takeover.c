@@ -20,40 +20,17 @@
 
 /* --- going on --------------------------------------------------------------------------------- */
 
-void takeover_enter(struct takeover_run *t, enum takeover_step step, int64_t now_ms)
-{
-	t->step = step;
-	t->since_ms = now_ms;
-	t->retry_ms = 0;
-	t->sent = false;
-}
-
 void takeover_done(struct takeover_run *t, int64_t now_ms)
 {
-	if (t->step < TAKE_STEPS)
-		t->over_ms[t->step] = now_ms;
-	t->at++;
-	takeover_enter(t, takeover_steps(t->way)[t->at], now_ms);
-}
-
-void takeover_give_up(struct action *a, int64_t now_ms, const char *why)
-{
-	struct takeover_run *t = a->plan;
-
-	snprintf(t->why, sizeof(t->why), "%s", why);
-	t->given_up_ms = now_ms;
-	if (t->paused_ms == 0)
-		action_end(a, ACTION_FAILED, "%s", why);
-	else
-		takeover_enter(t, t->frozen ? TAKE_THAW : TAKE_GIVE_UP, now_ms);
+	steps_done(&t->run, takeover_steps(t->way)[++t->at], now_ms);
 }
 
 static void wait_for_level(struct action *a, const struct model *m, int64_t now_ms)
 {
 	struct takeover_run *t = a->plan;
-	const struct node *n = model_node(m, t->new_id);
-	int64_t bytes = n ? lag_bytes_since(m, n, t->since_ms) : FACT_UNKNOWN;
-	char addr[ENDPOINT_TEXT_BYTES] = "?", behind[UNITS_BYTES], why[160];
+	const struct node *n = model_node(m, t->run.new_id);
+	int64_t bytes = n ? lag_bytes_since(m, n, t->run.since_ms) : FACT_UNKNOWN;
+	char addr[ENDPOINT_TEXT_BYTES] = "?", behind[UNITS_BYTES];
 
 	if (bytes != FACT_UNKNOWN && bytes <= LEVEL_BYTES) {
 		takeover_done(t, now_ms);
@@ -62,9 +39,8 @@ static void wait_for_level(struct action *a, const struct model *m, int64_t now_
 	if (n)
 		endpoint_format(&n->addr, addr);
 	units_bytes(bytes, behind);
-	snprintf(why, sizeof(why), "nothing was changed: %.70s is %s behind", addr, behind);
-	if (now_ms - t->since_ms > LEVEL_WAIT_MS)
-		takeover_give_up(a, now_ms, why);
+	if (now_ms - t->run.since_ms > LEVEL_WAIT_MS)
+		steps_give_up(a, now_ms, "nothing was changed: %.70s is %s behind", addr, behind);
 	else
 		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome), "waiting for %.70s, %s behind",
 			 addr, behind);
@@ -73,12 +49,12 @@ static void wait_for_level(struct action *a, const struct model *m, int64_t now_
 /* Who answers was asked since: whether it reaches the master, and how far it has come. */
 static bool all_asked(const struct takeover_run *t, const struct model *m)
 {
-	const struct node *n = model_node(m, t->new_id);
-	bool all = n && n->info_at_ms > t->since_ms;
+	const struct node *n = model_node(m, t->run.new_id);
+	bool all = n && n->info_at_ms > t->run.since_ms;
 
 	for (size_t i = 0; i < t->other_count; i++) {
 		n = model_node(m, t->others[i].id);
-		all = all && (!n || n->link.state != LINK_UP || n->info_at_ms > t->since_ms);
+		all = all && (!n || n->link.state != LINK_UP || n->info_at_ms > t->run.since_ms);
 	}
 	return all;
 }
@@ -87,18 +63,16 @@ static void wait_for_check(struct action *a, const struct model *m, const struct
 			   int64_t now_ms)
 {
 	struct takeover_run *t = a->plan;
-	const struct node *n = model_node(m, t->new_id);
+	const struct node *n = model_node(m, t->run.new_id);
 	struct takeover again;
-	char why[220];
 
-	takeover_of(m, g, t->new_id, now_ms, &again);
+	takeover_of(m, g, t->run.new_id, now_ms, &again);
 	if (again.how == TAKEOVER_HANDOVER) {
-		takeover_give_up(a, now_ms, "nothing was changed: the master answers again");
+		steps_give_up(a, now_ms, "nothing was changed: the master answers again");
 	} else if (again.how == TAKEOVER_NONE) {
-		snprintf(why, sizeof(why), "nothing was changed: %.170s", again.why);
-		takeover_give_up(a, now_ms, why);
+		steps_give_up(a, now_ms, "nothing was changed: %.170s", again.why);
 	} else if (again.how == TAKEOVER_EMPTIED || all_asked(t, m) ||
-		   (now_ms - t->since_ms > CHECK_MS && n->info_at_ms > t->since_ms)) {
+		   (now_ms - t->run.since_ms > CHECK_MS && n->info_at_ms > t->run.since_ms)) {
 		t->loss_bytes = again.loss_bytes;
 		takeover_done(t, now_ms);
 		/* Back without its data: it takes writes, and must be told to follow. */
@@ -107,35 +81,35 @@ static void wait_for_check(struct action *a, const struct model *m, const struct
 			t->at = 0;
 			takeover_list_others(t, m, g);
 		}
-	} else if (now_ms - t->since_ms > CHECK_MS) {
-		takeover_give_up(a, now_ms, "nothing was changed: the replica no longer answers");
+	} else if (now_ms - t->run.since_ms > CHECK_MS) {
+		steps_give_up(a, now_ms, "nothing was changed: the replica no longer answers");
 	}
 }
 
 static void wait_for_drain(struct action *a, const struct model *m, int64_t now_ms)
 {
 	struct takeover_run *t = a->plan;
-	const struct node *old = model_node(m, t->old_id), *n = model_node(m, t->new_id);
+	const struct node *old = model_node(m, t->run.old_id), *n = model_node(m, t->run.new_id);
 
-	if (old && old->role_fast_at_ms > t->paused_ms && old->role_fast.role == ROLE_MASTER)
-		t->offset = old->role_fast.offset;
-	if (t->offset != FACT_UNKNOWN && n && n->role_fast_at_ms > t->paused_ms &&
-	    n->role_fast.role == ROLE_REPLICA && n->role_fast.offset >= t->offset)
+	if (old && old->role_fast_at_ms > t->run.paused_ms && old->role_fast.role == ROLE_MASTER)
+		t->run.offset = old->role_fast.offset;
+	if (t->run.offset != FACT_UNKNOWN && n && n->role_fast_at_ms > t->run.paused_ms &&
+	    n->role_fast.role == ROLE_REPLICA && n->role_fast.offset >= t->run.offset)
 		takeover_done(t, now_ms);
-	else if (now_ms - t->since_ms > DRAIN_MS)
-		takeover_give_up(
-		    a, now_ms, "nothing was changed: the replica did not have every write in time");
+	else if (now_ms - t->run.since_ms > DRAIN_MS)
+		steps_give_up(a, now_ms,
+			      "nothing was changed: the replica did not have every write in time");
 }
 
 static void wait_for_master(struct action *a, const struct model *m, int64_t now_ms)
 {
 	struct takeover_run *t = a->plan;
-	const struct node *n = model_node(m, t->new_id), *old = model_node(m, t->old_id);
+	const struct node *n = model_node(m, t->run.new_id), *old = model_node(m, t->run.old_id);
 	int64_t asked_ms = t->way == WAY_ORPHANED || t->way == WAY_EMPTIED
 			       ? a->sent_ms
-			       : t->over_ms[t->way == WAY_HANDOVER ? TAKE_LEVEL
-					    : t->way == WAY_DEAD   ? TAKE_CHECK
-								   : TAKE_FREEZE];
+			       : t->run.over_ms[t->way == WAY_HANDOVER ? TAKE_LEVEL
+						: t->way == WAY_DEAD   ? TAKE_CHECK
+								       : TAKE_FREEZE];
 	bool handed = t->way == WAY_HANDOVER;
 	int64_t limit_ms = handed ? FAILOVER_PLAIN_TIMEOUT_MS + FAILOVER_GRACE_MS : PROMOTION_MS;
 
@@ -146,26 +120,27 @@ static void wait_for_master(struct action *a, const struct model *m, int64_t now
 			felt_closed(a, now_ms);
 		takeover_done(t, now_ms);
 	} else if (handed && old && node_says_master(old) &&
-		   old->role_fast_at_ms > t->since_ms + FAILOVER_PLAIN_TIMEOUT_MS + 500) {
-		takeover_give_up(
+		   old->role_fast_at_ms > t->run.since_ms + FAILOVER_PLAIN_TIMEOUT_MS + 500) {
+		steps_give_up(
 		    a, now_ms,
 		    a->replied_ms != 0
 			? "the master gave up: the replica did not have every write within 10 "
 			  "s; it is "
 			  "master as before"
 			: "the master did not answer FAILOVER; it is master as before");
-	} else if (now_ms - t->since_ms > limit_ms && t->way == WAY_PAUSE && a->replied_ms != 0) {
+	} else if (now_ms - t->run.since_ms > limit_ms && t->way == WAY_PAUSE &&
+		   a->replied_ms != 0) {
 		/* It took REPLICAOF NO ONE before it fell silent: the old one would be a second master. */
 		a->promoted_ms = a->replied_ms;
-		a->new_master_id = t->new_id;
+		a->new_master_id = t->run.new_id;
 		takeover_done(t, now_ms);
-	} else if (now_ms - t->since_ms > limit_ms && t->way == WAY_PAUSE) {
-		takeover_give_up(
+	} else if (now_ms - t->run.since_ms > limit_ms && t->way == WAY_PAUSE) {
+		steps_give_up(
 		    a, now_ms,
 		    "the replica did not answer, and the old master takes writes again. Check "
 		    "that the replica "
 		    "is not master as well");
-	} else if (now_ms - t->since_ms > limit_ms) {
+	} else if (now_ms - t->run.since_ms > limit_ms) {
 		action_end(a, ACTION_UNKNOWN, "the replica was not master within %lld s%s",
 			   (long long)limit_ms / 1000,
 			   failover_node_is_up(n) ? "" : ": it does not answer");
@@ -200,8 +175,8 @@ static bool is_copying(const struct takeover_other *o, const struct node *n,
 static void wait_for_others(struct action *a, const struct model *m, int64_t now_ms)
 {
 	struct takeover_run *t = a->plan;
-	const struct node *master = model_node(m, t->new_id);
-	int64_t last_ms = t->since_ms;
+	const struct node *master = model_node(m, t->run.new_id);
+	int64_t last_ms = t->run.since_ms;
 	bool all = true, counted;
 
 	for (size_t i = 0; i < t->other_count; i++) {
@@ -213,18 +188,18 @@ static void wait_for_others(struct action *a, const struct model *m, int64_t now
 			o->linked_ms = now_ms;
 		if (is_copying(o, n, master)) {
 			o->copied = true;
-			t->since_ms = now_ms;
+			t->run.since_ms = now_ms;
 		}
 		all = all && !is_awaited(o, n);
 		last_ms = o->linked_ms > last_ms ? o->linked_ms : last_ms;
 	}
 	/* The new master counts full resyncs: its first INFO after the last link has them all. */
 	counted = master && master->info_at_ms > last_ms;
-	if (!(all && counted) && now_ms - t->since_ms <= FOLLOW_MS)
+	if (!(all && counted) && now_ms - t->run.since_ms <= FOLLOW_MS)
 		return;
 	if (counted && master->info.sync_full != FACT_UNKNOWN &&
-	    t->full_syncs_before != FACT_UNKNOWN)
-		t->full_syncs = master->info.sync_full - t->full_syncs_before;
+	    t->run.full_syncs_before != FACT_UNKNOWN)
+		t->run.full_syncs = master->info.sync_full - t->run.full_syncs_before;
 	takeover_done(t, now_ms);
 }
 
@@ -239,7 +214,7 @@ static bool tell_others(struct action *a, const struct model *m, int64_t now_ms,
 			struct action_command *out)
 {
 	struct takeover_run *t = a->plan;
-	const struct node *master = model_node(m, t->new_id);
+	const struct node *master = model_node(m, t->run.new_id);
 
 	for (size_t i = 0; master && i < t->other_count; i++) {
 		struct takeover_other *o = &t->others[i];
@@ -252,9 +227,7 @@ static bool tell_others(struct action *a, const struct model *m, int64_t now_ms,
 		if (o->is_old)
 			continue;
 		steps_follow_command(out, n->id, &master->addr);
-		t->asked[a->command_count].step = TAKE_OTHERS;
-		t->asked[a->command_count++].part = i;
-		return true;
+		return steps_note(a, TAKE_OTHERS, i);
 	}
 	return false;
 }
@@ -265,15 +238,15 @@ static void look(struct action *a, const struct model *m, const struct group *g,
 {
 	struct takeover_run *t = a->plan;
 
-	if (t->step == TAKE_LEVEL)
+	if (t->run.step == TAKE_LEVEL)
 		wait_for_level(a, m, now_ms);
-	else if (t->step == TAKE_CHECK && g)
+	else if (t->run.step == TAKE_CHECK && g)
 		wait_for_check(a, m, g, now_ms);
-	else if (t->step == TAKE_DRAIN)
+	else if (t->run.step == TAKE_DRAIN)
 		wait_for_drain(a, m, now_ms);
-	else if (t->step == TAKE_MASTER)
+	else if (t->run.step == TAKE_MASTER)
 		wait_for_master(a, m, now_ms);
-	else if (t->step == TAKE_OTHERS)
+	else if (t->run.step == TAKE_OTHERS)
 		wait_for_others(a, m, now_ms);
 }
 
@@ -281,48 +254,38 @@ static bool renew_pause(struct action *a, int64_t now_ms, struct action_command 
 {
 	struct takeover_run *t = a->plan;
 
-	if (t->paused_ms == 0 || t->released_ms != 0 || t->step == TAKE_RELEASE ||
-	    t->step == TAKE_GIVE_UP || t->renewals > 0 ||
-	    now_ms - t->renewed_ms <= TAKEOVER_PAUSE_MS / 2 ||
+	if (t->run.paused_ms == 0 || t->run.released_ms != 0 || t->run.step == TAKE_RELEASE ||
+	    t->run.step == TAKE_GIVE_UP || t->run.renewals > 0 ||
+	    now_ms - t->run.renewed_ms <= TAKEOVER_PAUSE_MS / 2 ||
 	    a->command_count == ACTION_COMMANDS_MAX)
 		return false;
-	t->renewed_ms = now_ms;
-	t->renewals++;
-	t->asked[a->command_count++].step = TAKE_PAUSE;
+	t->run.renewed_ms = now_ms;
+	t->run.renewals++;
+	steps_note(a, TAKE_PAUSE, 0);
 	return takeover_command(t, TAKE_PAUSE, &(struct endpoint){.port = 0}, out);
 }
 
 /* It may not have heard that it is to lead: it says since that it is a replica. */
 static bool must_lead_again(const struct takeover_run *t, const struct model *m, int64_t now_ms)
 {
-	const struct node *n = model_node(m, t->new_id);
+	const struct node *n = model_node(m, t->run.new_id);
 
-	return t->step == TAKE_MASTER && t->lead_unheard && now_ms >= t->retry_ms && n &&
-	       n->role_fast_at_ms > t->since_ms && n->role_fast.role == ROLE_REPLICA;
+	return t->run.step == TAKE_MASTER && t->lead_unheard && now_ms >= t->run.retry_ms && n &&
+	       n->role_fast_at_ms > t->run.since_ms && n->role_fast.role == ROLE_REPLICA;
 }
 
 /* True if the master may take writes again: the offsets that were read prove nothing then. */
 static bool pause_ran_out(const struct takeover_run *t, int64_t now_ms)
 {
-	return (t->step == TAKE_DRAIN || t->step == TAKE_FREEZE) && !t->sent &&
-	       now_ms > t->held_until_ms;
+	return (t->run.step == TAKE_DRAIN || t->run.step == TAKE_FREEZE) && !t->run.sent &&
+	       now_ms > t->run.held_until_ms;
 }
 
 /* The one that is to lead is not listed any more. */
 static bool is_pointless(const struct takeover_run *t)
 {
-	return t->new_id == 0 && !t->sent && t->step != TAKE_MASTER && t->step < TAKE_RELEASE;
-}
-
-/* All of them leave in one write, with nothing between them. */
-static bool step_down(struct action *a, const struct endpoint *to, struct action_command *out)
-{
-	struct takeover_run *t = a->plan;
-
-	t->sent |= !t->freeze.under_way;
-	t->asked[a->command_count].step = TAKE_FREEZE;
-	t->asked[a->command_count++].part = step_down_next(&t->freeze, t->old_id, to, out);
-	return true;
+	return t->run.new_id == 0 && !t->run.sent && t->run.step != TAKE_MASTER &&
+	       t->run.step < TAKE_RELEASE;
 }
 
 static bool is_full(const struct action *a)
@@ -339,61 +302,60 @@ bool takeover_next(struct action *a, const struct model *m, int64_t now_ms,
 	const struct node *to;
 	enum takeover_step step;
 
-	if (t->freeze.under_way)
-		return step_down(a, &nobody, out);
+	if (t->run.down.under_way)
+		return steps_step_down(a, TAKE_FREEZE, NULL, now_ms, out);
 	takeover_find_both(a, m);
-	if (t->since_ms == 0) {
-		t->since_ms = a->sent_ms;
-		to = model_node(m, t->new_id);
-		t->full_syncs_before = to ? to->info.sync_full : FACT_UNKNOWN;
+	if (t->run.since_ms == 0) {
+		t->run.since_ms = a->sent_ms;
+		to = model_node(m, t->run.new_id);
+		t->run.full_syncs_before = to ? to->info.sync_full : FACT_UNKNOWN;
 		if (g)
 			takeover_list_others(t, m, g);
 	}
-	if (!action_is_over(a) && t->step != TAKE_END && is_pointless(t))
-		takeover_give_up(a, now_ms,
-				 t->frozen
-				     ? "the replica is gone, and the old master takes writes again"
-				     : "nothing was changed: the replica is gone");
+	if (!action_is_over(a) && t->run.step != TAKE_END && is_pointless(t))
+		steps_give_up(a, now_ms,
+			      t->run.frozen
+				  ? "the replica is gone, and the old master takes writes again"
+				  : "nothing was changed: the replica is gone");
 	if (pause_ran_out(t, now_ms))
-		takeover_give_up(a, now_ms,
-				 now_ms - t->renewed_ms >= TAKEOVER_PAUSE_MS
-				     ? "nothing was changed: redoubt was delayed, and the pause of "
-				       "writes ran out"
-				     : "nothing was changed: the master did not answer when the "
-				       "pause had to be renewed");
-	if (!action_is_over(a) && t->step != TAKE_END)
+		steps_give_up(a, now_ms,
+			      now_ms - t->run.renewed_ms >= TAKEOVER_PAUSE_MS
+				  ? "nothing was changed: redoubt was delayed, and the pause of "
+				    "writes ran out"
+				  : "nothing was changed: the master did not answer when the "
+				    "pause had to be renewed");
+	if (!action_is_over(a) && t->run.step != TAKE_END)
 		look(a, m, g, now_ms);
-	if (action_is_over(a) || t->step == TAKE_END)
+	if (action_is_over(a) || t->run.step == TAKE_END)
 		return false;
 	if (renew_pause(a, now_ms, out))
 		return true;
-	if (t->step == TAKE_OTHERS)
+	if (t->run.step == TAKE_OTHERS)
 		return tell_others(a, m, now_ms, out);
-	to = model_node(m, t->new_id);
-	step = t->way != WAY_HANDOVER && must_lead_again(t, m, now_ms) ? TAKE_PROMOTE : t->step;
-	if (t->sent || now_ms < t->retry_ms || is_full(a))
+	to = model_node(m, t->run.new_id);
+	step = t->way != WAY_HANDOVER && must_lead_again(t, m, now_ms) ? TAKE_PROMOTE : t->run.step;
+	if (!steps_is_due(&t->run, now_ms) || is_full(a))
 		return false;
 	if (step == TAKE_FREEZE)
-		return to && step_down(a, &to->addr, out);
+		return steps_step_down(a, TAKE_FREEZE, to, now_ms, out);
 	if (!takeover_command(t, step, to ? &to->addr : &nobody, out))
 		return false;
-	t->sent = true;
-	t->renewed_ms = step == TAKE_PAUSE ? now_ms : t->renewed_ms;
-	t->asked[a->command_count++].step = step;
-	return true;
+	t->run.sent = true;
+	t->run.renewed_ms = step == TAKE_PAUSE ? now_ms : t->run.renewed_ms;
+	return steps_note(a, step, 0);
 }
 
 /* What is told already is finished: a set without a master would be worse. */
 bool takeover_stop(struct action *a, int64_t now_ms)
 {
 	struct takeover_run *t = a->plan;
-	bool asked = a->stage == ACTION_ACCEPTED || t->sent;
+	bool asked = a->stage == ACTION_ACCEPTED || t->run.sent;
 
-	if (t->paused_ms == 0 && !asked)
+	if (t->run.paused_ms == 0 && !asked)
 		action_end(a, ACTION_FAILED,
 			   "nothing was changed: stopped before anything was sent");
-	else if (t->step == TAKE_DRAIN)
-		takeover_give_up(a, now_ms,
-				 "nothing was changed: stopped before the replica was promoted");
-	return !action_is_over(a) && t->step != TAKE_END;
+	else if (t->run.step == TAKE_DRAIN)
+		steps_give_up(a, now_ms,
+			      "nothing was changed: stopped before the replica was promoted");
+	return !action_is_over(a) && t->run.step != TAKE_END;
 }

@@ -16,22 +16,16 @@ static bool is_unheard(enum answer answer)
 	return answer == ANSWER_LOST || answer == ANSWER_TIMEOUT;
 }
 
-static void send_again(struct takeover_run *t, int64_t now_ms)
-{
-	t->sent = false;
-	t->retry_ms = now_ms + RETRY_MS;
-}
-
 /* Begins to watch the clients, as writes are held from now on: by a pause, or by FAILOVER. */
 static void look_at_clients(struct action *a, const struct model *m, int64_t since_ms)
 {
 	const struct takeover_run *t = a->plan;
-	const struct node *old = model_node(m, t->old_id);
+	const struct node *old = model_node(m, t->run.old_id);
 
 	if (!old || a->felt)
 		return;
 	felt_begin(a, old, since_ms, false);
-	felt_promoted(a, t->new_id, true);
+	felt_promoted(a, t->run.new_id, true);
 }
 
 static void pause_answered(struct action *a, const struct model *m, enum answer answer,
@@ -39,23 +33,24 @@ static void pause_answered(struct action *a, const struct model *m, enum answer 
 {
 	struct takeover_run *t = a->plan;
 
-	t->pause_unheard = is_unheard(answer);
+	t->run.pause_unheard = is_unheard(answer);
 	if (answer == ANSWER_OK) {
-		t->lapsed |= !t->frozen && t->held_until_ms != 0 && now_ms > t->held_until_ms;
-		t->held_until_ms = t->renewed_ms + TAKEOVER_PAUSE_MS;
+		t->run.lapsed |=
+		    !t->run.frozen && t->run.held_until_ms != 0 && now_ms > t->run.held_until_ms;
+		t->run.held_until_ms = t->run.renewed_ms + TAKEOVER_PAUSE_MS;
 	}
-	if (t->step != TAKE_PAUSE) {
-		t->renewals -= t->renewals > 0;
-	} else if (t->pause_unheard) {
-		snprintf(t->why, sizeof(t->why), "the master did not answer CLIENT PAUSE");
-		t->given_up_ms = now_ms;
-		takeover_enter(t, TAKE_GIVE_UP, now_ms);
+	if (t->run.step != TAKE_PAUSE) {
+		t->run.renewals -= t->run.renewals > 0;
+	} else if (t->run.pause_unheard) {
+		snprintf(t->run.why, sizeof(t->run.why), "the master did not answer CLIENT PAUSE");
+		t->run.given_up_ms = now_ms;
+		steps_enter(&t->run, TAKE_GIVE_UP, now_ms);
 	} else if (answer != ANSWER_OK) {
 		action_end(a, ACTION_FAILED,
 			   "nothing was changed: the master does not pause writes: %.120s", text);
 	} else {
-		t->paused_ms = now_ms;
-		look_at_clients(a, m, t->renewed_ms);
+		t->run.paused_ms = now_ms;
+		look_at_clients(a, m, t->run.renewed_ms);
 		takeover_done(t, now_ms);
 	}
 }
@@ -65,18 +60,16 @@ static void pause_answered(struct action *a, const struct model *m, enum answer 
 static void asked_to_lead(struct action *a, enum answer answer, const char *text, int64_t now_ms)
 {
 	struct takeover_run *t = a->plan;
-	char why[sizeof(t->why)];
 
 	if (answer == ANSWER_REFUSED) {
-		snprintf(why, sizeof(why), "nothing was changed: refused: %.150s", text);
-		takeover_give_up(a, now_ms, why);
+		steps_give_up(a, now_ms, "nothing was changed: refused: %.150s", text);
 		return;
 	}
 	if (answer == ANSWER_OK)
 		a->replied_ms = now_ms;
 	t->lead_unheard = is_unheard(answer);
-	if (t->step == TAKE_MASTER) {
-		send_again(t, now_ms);
+	if (t->run.step == TAKE_MASTER) {
+		steps_again(&t->run, now_ms + RETRY_MS);
 		return;
 	}
 	action_go_on(a, ACTION_ACCEPTED, "%s", text);
@@ -87,16 +80,16 @@ static void asked_to_lead(struct action *a, enum answer answer, const char *text
  * command is sent again. */
 static void thaw_answered(struct takeover_run *t, enum answer answer, int64_t now_ms)
 {
-	if (answer != ANSWER_OK && now_ms - t->given_up_ms < THAW_MS) {
-		send_again(t, now_ms);
+	if (answer != ANSWER_OK && now_ms - t->run.given_up_ms < THAW_MS) {
+		steps_again(&t->run, now_ms + RETRY_MS);
 		return;
 	}
 	if (answer != ANSWER_OK)
-		snprintf(t->why, sizeof(t->why),
+		snprintf(t->run.why, sizeof(t->run.why),
 			 "the replica was not promoted, and the old master may refuse writes: it "
 			 "did not answer "
 			 "REPLICAOF NO ONE");
-	takeover_enter(t, TAKE_GIVE_UP, now_ms);
+	steps_enter(&t->run, TAKE_GIVE_UP, now_ms);
 }
 
 /* Handles the answer to CLIENT UNPAUSE. A pause that was confirmed ends by itself soon, but one without an answer may still
@@ -104,23 +97,24 @@ static void thaw_answered(struct takeover_run *t, enum answer answer, int64_t no
 static void unpause_answered(struct action *a, enum answer answer, int64_t now_ms)
 {
 	struct takeover_run *t = a->plan;
-	bool is_over = !t->pause_unheard &&
-		       (answer == ANSWER_OK || now_ms - t->renewed_ms >= TAKEOVER_PAUSE_MS);
+	bool is_over = !t->run.pause_unheard &&
+		       (answer == ANSWER_OK || now_ms - t->run.renewed_ms >= TAKEOVER_PAUSE_MS);
 
 	if (is_over) {
-		action_end(a, ACTION_FAILED, "%s%s", t->why,
-			   t->paused_ms == 0 ? ": the pause was ended, and it takes writes again"
-					     : "");
+		action_end(a, ACTION_FAILED, "%s%s", t->run.why,
+			   t->run.paused_ms == 0
+			       ? ": the pause was ended, and it takes writes again"
+			       : "");
 	} else if (answer == ANSWER_OK) {
 		/* A master that hung may have read the pause after this command. It will read another one after both. */
-		t->pause_unheard = false;
-		t->sent = false;
-	} else if (now_ms - t->given_up_ms < THAW_MS) {
-		send_again(t, now_ms);
+		t->run.pause_unheard = false;
+		t->run.sent = false;
+	} else if (now_ms - t->run.given_up_ms < THAW_MS) {
+		steps_again(&t->run, now_ms + RETRY_MS);
 	} else {
 		action_end(a, ACTION_UNKNOWN,
-			   "%.150s; when it answers again, writes may wait there for %d s", t->why,
-			   TAKEOVER_PAUSE_MS / 1000);
+			   "%.150s; when it answers again, writes may wait there for %d s",
+			   t->run.why, TAKEOVER_PAUSE_MS / 1000);
 	}
 }
 
@@ -134,28 +128,27 @@ static void step_down_answered(struct action *a, size_t part, enum answer answer
 			       int64_t now_ms)
 {
 	struct takeover_run *t = a->plan;
-	char why[sizeof(t->why)];
 
-	if (t->step != TAKE_FREEZE) /* an earlier answer has decided already */
+	if (t->run.step != TAKE_FREEZE) /* an earlier answer has decided already */
 		return;
-	switch (step_down_replied(&t->freeze, part, answer, text)) {
+	switch (step_down_replied(&t->run.down, part, answer, text)) {
 	case STEP_DOWN_YES:
-		t->lapsed |= now_ms > t->held_until_ms;
-		t->frozen = true;
+		t->run.lapsed |= now_ms > t->run.held_until_ms;
+		t->run.frozen = true;
 		felt_closed(a, now_ms);
 		takeover_done(t, now_ms);
 		break;
 	case STEP_DOWN_AGAIN:
-		t->sent = false;
+		t->run.sent = false;
 		break;
 	case STEP_DOWN_NO:
-		snprintf(why, sizeof(why),
-			 "nothing was changed: the old master does not step down: %.120s", text);
-		takeover_give_up(a, now_ms, why);
+		steps_give_up(a, now_ms,
+			      "nothing was changed: the old master does not step down: %.120s",
+			      text);
 		break;
 	case STEP_DOWN_PERHAPS:
-		t->frozen = true;
-		takeover_give_up(
+		t->run.frozen = true;
+		steps_give_up(
 		    a, now_ms,
 		    "nothing was changed: the old master did not answer when it was to step down");
 		break;
@@ -180,29 +173,29 @@ void takeover_replied(struct action *a, const struct model *m, size_t index, enu
 		      const char *text, int64_t now_ms)
 {
 	struct takeover_run *t = a->plan;
-	enum takeover_step step = index < a->command_count ? t->asked[index].step : TAKE_END;
+	enum takeover_step step = index < a->command_count ? t->run.asked[index].step : TAKE_END;
 
 	switch (step) {
 	case TAKE_PAUSE:
 		pause_answered(a, m, answer, text, now_ms);
 		break;
 	case TAKE_FREEZE:
-		step_down_answered(a, t->asked[index].part, answer, text, now_ms);
+		step_down_answered(a, t->run.asked[index].part, answer, text, now_ms);
 		break;
 	case TAKE_HAND_OVER:
 		if (answer == ANSWER_OK)
-			look_at_clients(a, m, t->over_ms[TAKE_LEVEL]);
+			look_at_clients(a, m, t->run.over_ms[TAKE_LEVEL]);
 		asked_to_lead(a, answer, text, now_ms);
 		break;
 	case TAKE_PROMOTE:
 		asked_to_lead(a, answer, text, now_ms);
 		break;
 	case TAKE_RELEASE:
-		t->released_ms = now_ms;
+		t->run.released_ms = now_ms;
 		takeover_done(t, now_ms);
 		break;
 	case TAKE_OTHERS:
-		other_answered(t, t->asked[index].part, answer, text, now_ms);
+		other_answered(t, t->run.asked[index].part, answer, text, now_ms);
 		break;
 	case TAKE_THAW:
 		thaw_answered(t, answer, now_ms);

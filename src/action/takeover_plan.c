@@ -33,16 +33,16 @@ bool takeover_command(const struct takeover_run *t, enum takeover_step step,
 	snprintf(port, sizeof(port), "%u", to->port);
 	snprintf(pause, sizeof(pause), "%d", TAKEOVER_PAUSE_MS);
 	if (step == TAKE_HAND_OVER)
-		STEPS_COMMAND(out, t->old_id, "FAILOVER", "TO", to->host, port, "TIMEOUT",
+		STEPS_COMMAND(out, t->run.old_id, "FAILOVER", "TO", to->host, port, "TIMEOUT",
 			      FAILOVER_PLAIN_TIMEOUT_TEXT);
 	else if (step == TAKE_PAUSE)
-		STEPS_COMMAND(out, t->old_id, "CLIENT", "PAUSE", pause, "WRITE");
+		STEPS_COMMAND(out, t->run.old_id, "CLIENT", "PAUSE", pause, "WRITE");
 	else if (step == TAKE_PROMOTE)
-		STEPS_COMMAND(out, t->new_id, "REPLICAOF", "NO", "ONE");
+		STEPS_COMMAND(out, t->run.new_id, "REPLICAOF", "NO", "ONE");
 	else if (step == TAKE_THAW)
-		STEPS_COMMAND(out, t->old_id, "REPLICAOF", "NO", "ONE");
+		STEPS_COMMAND(out, t->run.old_id, "REPLICAOF", "NO", "ONE");
 	else if (step == TAKE_RELEASE || step == TAKE_GIVE_UP)
-		STEPS_COMMAND(out, t->old_id, "CLIENT", "UNPAUSE");
+		STEPS_COMMAND(out, t->run.old_id, "CLIENT", "UNPAUSE");
 	else
 		return false;
 	return true;
@@ -53,11 +53,11 @@ void takeover_list_others(struct takeover_run *t, const struct model *m, const s
 	t->other_count = t->more = 0;
 	for (size_t i = 0; i < g->member_count && t->way != WAY_ORPHANED; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
-		bool old = n && n->id == t->old_id && t->way != WAY_DEAD;
+		bool old = n && n->id == t->run.old_id && t->way != WAY_DEAD;
 		/* Nothing else makes an emptied one follow. */
 		bool is_old = old && t->way != WAY_EMPTIED;
 
-		if (!n || n->id == t->new_id || (!old && n->upstream_id != t->old_id))
+		if (!n || n->id == t->run.new_id || (!old && n->upstream_id != t->run.old_id))
 			continue;
 		if (t->other_count < TAKEOVER_OTHERS_MAX)
 			t->others[t->other_count++] = (struct takeover_other){
@@ -73,11 +73,11 @@ void takeover_find_both(struct action *a, const struct model *m)
 	const struct node *old = failover_bound_node(m, a->on.deployment_id, &a->old_master);
 	const struct node *new = failover_bound_node(m, a->on.deployment_id, &a->candidate);
 
-	t->old_id = old ? old->id : 0;
-	t->new_id = new ? new->id : 0;
+	t->run.old_id = old ? old->id : 0;
+	t->run.new_id = new ? new->id : 0;
 	for (size_t i = 0; i < t->other_count; i++)
 		if (t->others[i].is_old)
-			t->others[i].id = t->old_id;
+			t->others[i].id = t->run.old_id;
 }
 
 /* Which of the ways while the master answers, and what is left if the user may not go it. */
@@ -96,6 +96,16 @@ static enum takeover_way choose_way(struct action *a, const struct node *master)
 	return a->form == FORM_HAND_OVER ? WAY_HANDOVER : WAY_PAUSE;
 }
 
+static void go_back(struct action *a, int64_t now_ms)
+{
+	struct steps *r = a->plan;
+
+	if (r->paused_ms == 0)
+		action_end(a, ACTION_FAILED, "%s", r->why);
+	else
+		steps_enter(r, r->frozen ? TAKE_THAW : TAKE_GIVE_UP, now_ms);
+}
+
 void takeover_plan(struct action *a, const struct model *m, const struct group *g,
 		   const struct takeover *of)
 {
@@ -111,16 +121,12 @@ void takeover_plan(struct action *a, const struct model *m, const struct group *
 		   : of->how == TAKEOVER_ORPHANED ? WAY_ORPHANED
 		   : of->how == TAKEOVER_EMPTIED  ? WAY_EMPTIED
 						  : choose_way(a, master),
-	    .freeze.how = a->form == FORM_BARE ? STEP_DOWN_BARE : STEP_DOWN_WHOLE,
-	    .old_id = master->id,
-	    .new_id = new->id,
+	    .run.down.how = a->form == FORM_BARE ? STEP_DOWN_BARE : STEP_DOWN_WHOLE,
+	    .run.new_id = new->id,
 	    .loss_bytes = of->loss_bytes,
-	    .offset = FACT_UNKNOWN,
-	    .full_syncs_before = FACT_UNKNOWN,
-	    .full_syncs = FACT_UNKNOWN,
 	};
-	t->step = takeover_steps(t->way)[0];
-	snprintf(t->replid, sizeof(t->replid), "%s", master->info.replid);
+	steps_plan(&t->run, master, TAKEOVER_PAUSE_MS, go_back);
+	t->run.step = takeover_steps(t->way)[0];
 	takeover_list_others(t, m, g);
 	/* What stands at the head of the sheet: the one that decides. */
 	takeover_command(t, t->way == WAY_HANDOVER ? TAKE_HAND_OVER : TAKE_PROMOTE, &new->addr, &c);
@@ -156,9 +162,9 @@ int takeover_ask(const struct action *a, size_t questions, const char *word, uin
 	const char *const *words = questions < 5 ? asked[t->way][questions].words : NULL;
 	int argc = 0;
 
-	if (!words || !words[0] || (words[2] && t->freeze.how == STEP_DOWN_BARE))
+	if (!words || !words[0] || (words[2] && t->run.down.how == STEP_DOWN_BARE))
 		return 0;
-	*node_id = asked[t->way][questions].of_new ? t->new_id : t->old_id;
+	*node_id = asked[t->way][questions].of_new ? t->run.new_id : t->run.old_id;
 	for (; argc < 3 && words[argc]; argc++)
 		snprintf(argv[argc], NAME_BYTES, "%s", words[argc]);
 	snprintf(argv[argc++], NAME_BYTES, "%s", word);

@@ -42,36 +42,13 @@ struct takeover_other {
 };
 
 struct takeover_run {
+	struct steps run;
 	enum takeover_way way;
-	uint32_t old_id, new_id;
-	char replid[ID_BYTES]; /* the master's history */
-	int64_t loss_bytes;    /* WAY_DEAD; at most */
-	size_t at;             /* step of the way */
-	enum takeover_step step;
-	int64_t since_ms; /* it began */
-	int64_t retry_ms; /* its command is not sent again before that */
-	bool sent;        /* its command; there is no answer yet */
-	int64_t paused_ms, released_ms;
-	size_t renewals; /* pauses renewed that have no answer yet */
-	int64_t renewed_ms;
-	int64_t held_until_ms; /* by the last pause that was answered */
-	bool pause_unheard; /* the last one had none: it may begin yet, when the master goes on */
-	bool lead_unheard;  /* the same of the command that makes it master */
-	int64_t offset;     /* of the master, when no write came any more */
-	struct step_down freeze;
-	bool frozen;
-	bool lapsed; /* the pause ended before the old master had stepped down */
-	int64_t full_syncs_before, full_syncs; /* that the new master served; since; FACT_UNKNOWN */
-	int64_t given_up_ms;
-	char why[200]; /* it was given up */
+	size_t at;          /* step of the way */
+	int64_t loss_bytes; /* WAY_DEAD; at most */
+	bool lead_unheard;  /* the command that makes the new master had no answer */
 	struct takeover_other others[TAKEOVER_OTHERS_MAX];
 	size_t other_count, more;
-	int64_t over_ms[TAKE_STEPS];
-	/* What each command was of: a step, with a place in others (TAKE_OTHERS) or in step_down.h (TAKE_FREEZE). */
-	struct {
-		enum takeover_step step;
-		size_t part;
-	} asked[ACTION_COMMANDS_MAX];
 };
 
 /* Its steps, ended by TAKE_END. */
@@ -81,11 +58,8 @@ bool takeover_command(const struct takeover_run *t, enum takeover_step step,
 		      const struct endpoint *to, struct action_command *out);
 
 /* --- takeover.c --- */
-void takeover_enter(struct takeover_run *t, enum takeover_step step, int64_t now_ms);
 /* The step has come true: on to the next one of the way. */
 void takeover_done(struct takeover_run *t, int64_t now_ms);
-/* Writes go on where they were. */
-void takeover_give_up(struct action *a, int64_t now_ms, const char *why);
 
 /* --- takeover_plan.c --- */
 /* A moving address takes its id along to another process: who is who now. */

@@ -36,9 +36,9 @@ static void say_step_down(struct action *a, const struct model *m, const struct 
 	const struct takeover_run *t = a->plan;
 	char addr[ENDPOINT_TEXT_BYTES], text[220];
 
-	step_down_text(&t->freeze, to, text, sizeof(text));
+	step_down_text(&t->run.down, to, text, sizeof(text));
 	sheet_line_add(&a->sheet, HEALTH_OK, *first ? "commands" : "", "%.60s  %s",
-		       addr_of(m, t->old_id, addr), text);
+		       addr_of(m, t->run.old_id, addr), text);
 	*first = false;
 }
 
@@ -97,7 +97,7 @@ static void say_instead(struct action *a, const struct takeover_run *t)
 /* While the master answers. */
 static void say_clients(struct action *a, const struct takeover_run *t)
 {
-	if (t->way == WAY_PAUSE && t->freeze.how != STEP_DOWN_BARE)
+	if (t->way == WAY_PAUSE && t->run.down.how != STEP_DOWN_BARE)
 		sheet_line_add(
 		    &a->sheet, HEALTH_OK, "writes",
 		    "wait for a moment; none is lost. Clients see one closed connection");
@@ -116,17 +116,17 @@ static void say_address(struct action *a, const struct model *m)
 
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "to do",
 		       "point DNS, proxy, virtual IP or applications at %.70s%s",
-		       addr_of(m, t->new_id, addr),
+		       addr_of(m, t->run.new_id, addr),
 		       answers ? ". Until then they can only read" : "");
 }
 
 static void say_dead(struct action *a, const struct model *m, const struct group *g, int64_t now_ms)
 {
 	struct takeover_run *t = a->plan;
-	const struct node *old = model_node(m, t->old_id);
+	const struct node *old = model_node(m, t->run.old_id);
 	struct takeover of;
 
-	takeover_of(m, g, t->new_id, now_ms, &of);
+	takeover_of(m, g, t->run.new_id, now_ms, &of);
 	t->loss_bytes = of.loss_bytes;
 	if (old && old->link.state == LINK_SILENT)
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "not dead",
@@ -171,7 +171,7 @@ void takeover_brief(struct action *a, const struct model *m, int64_t now_ms)
 {
 	struct takeover_run *t = a->plan;
 	const struct group *g = model_group(m, a->on.group_id);
-	const struct node *new = model_node(m, t->new_id), *old = model_node(m, t->old_id);
+	const struct node *new = model_node(m, t->run.new_id), *old = model_node(m, t->run.old_id);
 
 	if (!g || !new || !old)
 		return;
@@ -209,13 +209,13 @@ static void say_steps(struct action *a)
 	bool first = true;
 
 	for (const enum takeover_step *step = takeover_steps(t->way); *step != TAKE_END; step++) {
-		if (t->over_ms[*step] == 0 || !step_words[*step])
+		if (t->run.over_ms[*step] == 0 || !step_words[*step])
 			continue;
 		sheet_line_add(&a->sheet, HEALTH_OK, first ? "steps" : "", "%5lld ms (+%lld)  %s",
-			       (long long)(t->over_ms[*step] - a->sent_ms),
-			       (long long)(t->over_ms[*step] - before), step_words[*step]);
-		action_step(a, t->over_ms[*step], "%s", step_words[*step]);
-		before = t->over_ms[*step];
+			       (long long)(t->run.over_ms[*step] - a->sent_ms),
+			       (long long)(t->run.over_ms[*step] - before), step_words[*step]);
+		action_step(a, t->run.over_ms[*step], "%s", step_words[*step]);
+		before = t->run.over_ms[*step];
 		first = false;
 	}
 }
@@ -223,7 +223,7 @@ static void say_steps(struct action *a)
 /* What is left to be typed there. */
 static const char *follow_text(const struct takeover_run *t, const struct model *m, char out[160])
 {
-	const struct node *new = model_node(m, t->new_id);
+	const struct node *new = model_node(m, t->run.new_id);
 	struct action_command c;
 
 	if (!new)
@@ -239,7 +239,7 @@ static void say_other(struct action *a, const struct model *m, const struct take
 	char addr[ENDPOINT_TEXT_BYTES], text[160];
 
 	addr_of(m, o->id, addr);
-	if (o->linked_ms == 0 && t->step == TAKE_END)
+	if (o->linked_ms == 0 && t->run.step == TAKE_END)
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "to do", "type at %.60s: %s", addr,
 			       follow_text(t, m, text));
 	if (o->linked_ms != 0) {
@@ -264,10 +264,11 @@ static void say_other(struct action *a, const struct model *m, const struct take
 /* True if the old master had nothing that the new one lacks, and follows it. */
 static bool nothing_lost(const struct takeover_run *t, const struct node *new)
 {
-	bool proved = t->replid[0] != '\0' && strcmp(new->info.replid2, t->replid) == 0 &&
-		      (t->offset == FACT_UNKNOWN ? t->full_syncs == 0
-						 : new->info.second_repl_offset > t->offset &&
-						       (!t->lapsed || t->full_syncs == 0));
+	bool proved =
+	    t->run.replid[0] != '\0' && strcmp(new->info.replid2, t->run.replid) == 0 &&
+	    (t->run.offset == FACT_UNKNOWN ? t->run.full_syncs == 0
+					   : new->info.second_repl_offset > t->run.offset &&
+						 (!t->run.lapsed || t->run.full_syncs == 0));
 
 	for (size_t i = 0; i < t->other_count; i++)
 		if (t->others[i].is_old)
@@ -281,11 +282,12 @@ int64_t takeover_waited_ms(const struct action *a)
 	const struct takeover_run *t = a->plan;
 	int64_t ms;
 
-	if (!t || (t->way != WAY_HANDOVER && t->way != WAY_PAUSE) || t->over_ms[TAKE_MASTER] == 0)
+	if (!t || (t->way != WAY_HANDOVER && t->way != WAY_PAUSE) ||
+	    t->run.over_ms[TAKE_MASTER] == 0)
 		return FACT_UNKNOWN;
 	if (!felt_waited(a, &ms))
-		ms = t->over_ms[TAKE_MASTER] -
-		     t->over_ms[t->way == WAY_HANDOVER ? TAKE_LEVEL : TAKE_PAUSE];
+		ms = t->run.over_ms[TAKE_MASTER] -
+		     t->run.over_ms[t->way == WAY_HANDOVER ? TAKE_LEVEL : TAKE_PAUSE];
 	return ms;
 }
 
@@ -359,7 +361,7 @@ static void say_whom_to_tell(char *said, size_t size)
 static void end(struct action *a, const struct model *m)
 {
 	const struct takeover_run *t = a->plan;
-	const struct node *new = model_node(m, t->new_id);
+	const struct node *new = model_node(m, t->run.new_id);
 	size_t linked = 0, of = t->other_count + t->more;
 	char addr[ENDPOINT_TEXT_BYTES], writes[170], others[80] = "", said[sizeof(a->outcome)];
 	char todo[sizeof(a->outcome)];
@@ -368,14 +370,14 @@ static void end(struct action *a, const struct model *m)
 		linked += t->others[i].linked_ms != 0;
 	if (!new || !node_says_master(new)) {
 		action_end(a, ACTION_UNKNOWN, "%.70s was promoted, but is no longer master",
-			   addr_of(m, t->new_id, addr));
+			   addr_of(m, t->run.new_id, addr));
 		return;
 	}
 	writes_text(a, m, new, writes, sizeof(writes));
 	if (of > 0)
 		snprintf(others, sizeof(others), ", %zu of %zu others follow it", linked, of);
 	todo_text(t, m, todo, sizeof(todo));
-	text_format(said, sizeof(said), "%.60s is master%s; %s", addr_of(m, t->new_id, addr),
+	text_format(said, sizeof(said), "%.60s is master%s; %s", addr_of(m, t->run.new_id, addr),
 		    others, writes);
 	if (t->way != WAY_ORPHANED)
 		say_whom_to_tell(said, sizeof(said) - strlen(todo));
@@ -395,7 +397,7 @@ static void say_who_came_back(struct action *a, const struct model *m)
 		    &a->sheet, HEALTH_WARNING, "reconnect",
 		    "once your applications' address leads to the new master, send CLIENT "
 		    "KILL TYPE normal to %.70s",
-		    addr_of(m, t->old_id, addr));
+		    addr_of(m, t->run.old_id, addr));
 }
 
 void takeover_follow(struct action *a, const struct model *m, int64_t now_ms)
@@ -404,14 +406,14 @@ void takeover_follow(struct action *a, const struct model *m, int64_t now_ms)
 
 	a->sheet.line_count = 0;
 	say_steps(a);
-	if (t->over_ms[TAKE_MASTER] != 0)
+	if (t->run.over_ms[TAKE_MASTER] != 0)
 		for (size_t i = 0; i < t->other_count; i++)
 			say_other(a, m, &t->others[i]);
-	if (t->paused_ms != 0 && t->released_ms == 0)
+	if (t->run.paused_ms != 0 && t->run.released_ms == 0)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "writes", "wait for %.1f s",
-			       (double)(now_ms - t->paused_ms) / 1000.);
+			       (double)(now_ms - t->run.paused_ms) / 1000.);
 	felt_say_lines(a, m);
-	if (t->step != TAKE_END || !felt_is_over(a, now_ms))
+	if (t->run.step != TAKE_END || !felt_is_over(a, now_ms))
 		return;
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "restart",
 		       "each comes back in its old role until its file is written: CONFIG REWRITE, "
