@@ -78,6 +78,11 @@ void steps_again(struct steps *r, int64_t at_ms)
 	r->retry_ms = at_ms;
 }
 
+bool steps_is_unheard(enum answer answer)
+{
+	return answer == ANSWER_LOST || answer == ANSWER_TIMEOUT;
+}
+
 bool steps_step_down(struct action *a, int step, const struct node *to, int64_t now_ms,
 		     struct action_command *out)
 {
@@ -88,4 +93,50 @@ bool steps_step_down(struct action *a, int step, const struct node *to, int64_t 
 		return false;
 	r->sent |= !r->down.under_way;
 	return steps_note(a, step, step_down_next(&r->down, r->old_id, to ? &to->addr : NULL, out));
+}
+
+/* --- the pause -------------------------------------------------------------------------------- */
+
+void steps_pause_command(const struct steps *r, struct action_command *out)
+{
+	char limit[24];
+
+	snprintf(limit, sizeof(limit), "%lld", (long long)r->limit_ms);
+	STEPS_COMMAND(out, r->old_id, "CLIENT", "PAUSE", limit, "WRITE");
+}
+
+bool steps_renew_pause(struct action *a, int step, int64_t now_ms, struct action_command *out)
+{
+	struct steps *r = a->plan;
+
+	if (r->renews || now_ms - r->renewed_ms <= r->limit_ms / 2 || !steps_note(a, step, 0))
+		return false;
+	r->renewed_ms = now_ms;
+	r->renews = true;
+	steps_pause_command(r, out);
+	return true;
+}
+
+static void note_lapse(struct steps *r, int64_t now_ms)
+{
+	r->lapsed |=
+	    !r->read_only && !r->order_holds && r->held_until_ms != 0 && now_ms > r->held_until_ms;
+}
+
+void steps_pause_answered(struct steps *r, bool is_first, enum answer answer, int64_t now_ms)
+{
+	r->pause_unheard = steps_is_unheard(answer);
+	r->renews = false;
+	if (answer != ANSWER_OK)
+		return;
+	if (is_first)
+		r->paused_ms = now_ms;
+	note_lapse(r, now_ms);
+	r->held_until_ms = r->renewed_ms + r->limit_ms; /* it began after it was sent */
+}
+
+void steps_note_read_only(struct steps *r, int64_t now_ms)
+{
+	note_lapse(r, now_ms);
+	r->read_only = true;
 }

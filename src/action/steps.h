@@ -25,7 +25,7 @@ struct steps {
 	int64_t paused_ms, released_ms; /* when the first pause, and its end, were answered */
 	int64_t renewed_ms;             /* when the last pause was sent */
 	int64_t held_until_ms;          /* by the last pause that the master confirmed */
-	size_t renewals;                /* without an answer so far */
+	bool renews;                    /* a renewal has no answer yet */
 	bool
 	    pause_unheard; /* the last pause had no answer: it may begin yet, when the master wakes up */
 	bool
@@ -70,8 +70,19 @@ bool steps_note(struct action *a, int step, size_t part);
 /* True if the step's command is to be sent now: once, and again after steps_again. */
 bool steps_is_due(const struct steps *r, int64_t now_ms);
 void steps_again(struct steps *r, int64_t at_ms);
+/* True if nobody knows whether the command was carried out. */
+bool steps_is_unheard(enum answer answer);
 /* Hands out the next command that makes the old master follow `to`. Nothing else may be sent while down.under_way. */
 bool steps_step_down(struct action *a, int step, const struct node *to, int64_t now_ms,
 		     struct action_command *out);
+
+/* --- the pause: short, and renewed while the move goes on, so that it ends by itself if redoubt dies --- */
+
+void steps_pause_command(const struct steps *r, struct action_command *out);
+/* Hands out the next pause when half of the last one is over. step: what its answer belongs to. */
+bool steps_renew_pause(struct action *a, int step, int64_t now_ms, struct action_command *out);
+void steps_pause_answered(struct steps *r, bool is_first, enum answer answer, int64_t now_ms);
+/* Notes that the old master takes no write any more, and whether the pause held until now. */
+void steps_note_read_only(struct steps *r, int64_t now_ms);
 
 #endif

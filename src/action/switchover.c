@@ -88,14 +88,6 @@ bool switchover_is_planned(const struct action *a)
 /* --- the commands -------------------------------------------------------------------------------
  */
 
-static void pause_command(const struct switchover *s, struct action_command *out)
-{
-	char limit[24];
-
-	snprintf(limit, sizeof(limit), "%lld", (long long)s->run.limit_ms);
-	STEPS_COMMAND(out, s->run.old_id, "CLIENT", "PAUSE", limit, "WRITE");
-}
-
 bool switchover_command(const struct action *a, const struct model *m, enum switch_stage stage,
 			struct action_command *out)
 {
@@ -103,7 +95,7 @@ bool switchover_command(const struct action *a, const struct model *m, enum swit
 	const struct node *old = model_node(m, s->run.old_id);
 
 	if (stage == SWITCH_PAUSE)
-		pause_command(s, out);
+		steps_pause_command(&s->run, out);
 	else if (stage == SWITCH_ASK || stage == SWITCH_ASK_OTHER)
 		STEPS_COMMAND(out, s->sentinel_id, "SENTINEL", "FAILOVER", a->subject);
 	else if (stage == SWITCH_FREEZE)
@@ -132,20 +124,6 @@ bool switchover_holds_writes(const struct switchover *s)
 {
 	return s->run.paused_ms != 0 && s->run.released_ms == 0 && s->run.step >= SWITCH_DRAIN &&
 	       s->run.step <= SWITCH_HOLD;
-}
-
-/* Half of the pause is over, and what it is for is not: once more. */
-static bool renew_pause(struct action *a, int64_t now_ms, struct action_command *out)
-{
-	struct switchover *s = a->plan;
-
-	if (!switchover_holds_writes(s) || s->run.renewals > 0 ||
-	    now_ms - s->run.renewed_ms <= s->run.limit_ms / 2 || !steps_note(a, SWITCH_PAUSE, 0))
-		return false;
-	s->run.renewed_ms = now_ms;
-	s->run.renewals++;
-	pause_command(s, out);
-	return true;
 }
 
 static bool next_of_stage(struct action *a, const struct model *m, int64_t now_ms,
@@ -211,7 +189,7 @@ bool switchover_next(struct action *a, const struct model *m, int64_t now_ms,
 		before = s->run.step;
 		switchover_look(a, m, g, now_ms);
 	} while (s->run.step != before && !action_is_over(a));
-	if (renew_pause(a, now_ms, out))
+	if (switchover_holds_writes(s) && steps_renew_pause(a, SWITCH_PAUSE, now_ms, out))
 		return true;
 	return !action_is_over(a) &&
 	       (next_of_stage(a, m, now_ms, out) || next_of_recall(a, now_ms, out) ||

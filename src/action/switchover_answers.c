@@ -23,20 +23,6 @@ static void go_on(struct switchover *s, enum answer answer, enum switch_stage st
 		steps_enter(&s->run, stage, now_ms);
 }
 
-/* It holds from when it was sent on, at least. With a standing order the old master takes no write after its end. */
-static void note_pause(struct switchover *s, int64_t now_ms)
-{
-	s->run.lapsed |= !s->run.read_only && !s->run.order_holds && s->run.held_until_ms != 0 &&
-			 now_ms > s->run.held_until_ms;
-	s->run.held_until_ms = s->run.renewed_ms + s->run.limit_ms;
-}
-
-void switchover_note_read_only(struct switchover *s, int64_t now_ms)
-{
-	s->run.lapsed |= !s->run.read_only && !s->run.order_holds && now_ms > s->run.held_until_ms;
-	s->run.read_only = true;
-}
-
 void switchover_note_order(struct action *a, int64_t now_ms)
 {
 	struct switchover *s = a->plan;
@@ -45,7 +31,7 @@ void switchover_note_order(struct action *a, int64_t now_ms)
 		return;
 	s->run.order_holds = a->order.state == ORDER_PLACED || a->order.state == ORDER_CARRIED_OUT;
 	if (a->order.state == ORDER_CARRIED_OUT) {
-		switchover_note_read_only(s, now_ms);
+		steps_note_read_only(&s->run, now_ms);
 		s->run.frozen = true;
 	}
 }
@@ -57,22 +43,18 @@ static void pause_answered(struct action *a, const struct model *m, enum answer 
 	struct switchover *s = a->plan;
 	const struct node *old = model_node(m, s->run.old_id);
 
-	s->run.pause_unheard = answer == ANSWER_LOST || answer == ANSWER_TIMEOUT;
-	if (s->run.step != SWITCH_PAUSE) {
-		s->run.renewals -= s->run.renewals > 0;
-		if (answer == ANSWER_OK)
-			note_pause(s, now_ms);
-	} else if (answer != ANSWER_OK) {
+	steps_pause_answered(&s->run, s->run.step == SWITCH_PAUSE, answer, now_ms);
+	if (s->run.step != SWITCH_PAUSE)
+		return;
+	if (answer != ANSWER_OK) {
 		/* Nor is a pause ended that somebody else may have made. */
 		s->run.sent = answer != ANSWER_REFUSED;
 		steps_give_up(a, now_ms,
 			      "nothing was changed: the master does not pause writes: %.120s",
 			      text);
 	} else {
-		s->run.paused_ms = now_ms;
 		if (old != NULL)
 			felt_begin(a, old, s->run.renewed_ms, false);
-		note_pause(s, now_ms);
 		steps_done(&s->run, SWITCH_DRAIN, now_ms);
 	}
 }
@@ -151,7 +133,7 @@ static void target_answered(struct action *a, const struct model *m, size_t inde
 static void freeze_answered(struct switchover *s, enum answer answer, int64_t now_ms)
 {
 	if (answer == ANSWER_OK)
-		switchover_note_read_only(s, now_ms);
+		steps_note_read_only(&s->run, now_ms);
 	s->run.frozen = answer != ANSWER_REFUSED;
 	go_on(s, answer, SWITCH_PROMOTION, now_ms);
 }
@@ -175,7 +157,7 @@ static void step_down_answered(struct action *a, size_t index, enum answer answe
 		return;
 	if (result == STEP_DOWN_YES) {
 		a->unwritten = true;
-		switchover_note_read_only(s, now_ms);
+		steps_note_read_only(&s->run, now_ms);
 		felt_closed(a, now_ms);
 		steps_done(&s->run, SWITCH_RELEASE, now_ms);
 	} else if (result == STEP_DOWN_NO && s->run.down.how == STEP_DOWN_BARE) {

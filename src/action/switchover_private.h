@@ -143,8 +143,6 @@ void switch_others_list(struct switchover *s, const struct model *m, const struc
 bool switch_others_next(struct switchover *s, const struct model *m, struct action_command *out);
 
 /* --- switchover_answers.c --- */
-/* The old master takes no write any more: whether it may have taken some since the pause ended shows now. */
-void switchover_note_read_only(struct switchover *s, int64_t now_ms);
 /* What has become of the old master's standing order. */
 void switchover_note_order(struct action *a, int64_t now_ms);
 

@@ -191,7 +191,7 @@ static bool is_demoted(const struct switchover *s, const struct model *m)
 static void wait_for_demotion(struct switchover *s, const struct model *m, int64_t now_ms)
 {
 	if (is_demoted(s, m)) {
-		switchover_note_read_only(s, now_ms);
+		steps_note_read_only(&s->run, now_ms);
 		steps_done(&s->run, SWITCH_TIDY, now_ms);
 	} else if (now_ms - s->run.since_ms > HOLD_MS) {
 		s->run.lapsed = true; /* the pause is not renewed any more */

@@ -250,19 +250,10 @@ static void look(struct action *a, const struct model *m, const struct group *g,
 		wait_for_others(a, m, now_ms);
 }
 
-static bool renew_pause(struct action *a, int64_t now_ms, struct action_command *out)
+static bool holds_writes(const struct steps *r)
 {
-	struct takeover_run *t = a->plan;
-
-	if (t->run.paused_ms == 0 || t->run.released_ms != 0 || t->run.step == TAKE_RELEASE ||
-	    t->run.step == TAKE_GIVE_UP || t->run.renewals > 0 ||
-	    now_ms - t->run.renewed_ms <= TAKEOVER_PAUSE_MS / 2 ||
-	    a->command_count == ACTION_COMMANDS_MAX)
-		return false;
-	t->run.renewed_ms = now_ms;
-	t->run.renewals++;
-	steps_note(a, TAKE_PAUSE, 0);
-	return takeover_command(t, TAKE_PAUSE, &(struct endpoint){.port = 0}, out);
+	return r->paused_ms != 0 && r->released_ms == 0 && r->step != TAKE_RELEASE &&
+	       r->step != TAKE_GIVE_UP;
 }
 
 /* It may not have heard that it is to lead: it says since that it is a replica. */
@@ -328,7 +319,7 @@ bool takeover_next(struct action *a, const struct model *m, int64_t now_ms,
 		look(a, m, g, now_ms);
 	if (action_is_over(a) || t->run.step == TAKE_END)
 		return false;
-	if (renew_pause(a, now_ms, out))
+	if (holds_writes(&t->run) && steps_renew_pause(a, TAKE_PAUSE, now_ms, out))
 		return true;
 	if (t->run.step == TAKE_OTHERS)
 		return tell_others(a, m, now_ms, out);

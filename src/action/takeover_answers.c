@@ -10,12 +10,6 @@
 #define THAW_MS  15000
 #define RETRY_MS 500
 
-/* True if nobody knows whether the command was carried out. */
-static bool is_unheard(enum answer answer)
-{
-	return answer == ANSWER_LOST || answer == ANSWER_TIMEOUT;
-}
-
 /* Begins to watch the clients, as writes are held from now on: by a pause, or by FAILOVER. */
 static void look_at_clients(struct action *a, const struct model *m, int64_t since_ms)
 {
@@ -33,15 +27,10 @@ static void pause_answered(struct action *a, const struct model *m, enum answer 
 {
 	struct takeover_run *t = a->plan;
 
-	t->run.pause_unheard = is_unheard(answer);
-	if (answer == ANSWER_OK) {
-		t->run.lapsed |=
-		    !t->run.frozen && t->run.held_until_ms != 0 && now_ms > t->run.held_until_ms;
-		t->run.held_until_ms = t->run.renewed_ms + TAKEOVER_PAUSE_MS;
-	}
-	if (t->run.step != TAKE_PAUSE) {
-		t->run.renewals -= t->run.renewals > 0;
-	} else if (t->run.pause_unheard) {
+	steps_pause_answered(&t->run, t->run.step == TAKE_PAUSE, answer, now_ms);
+	if (t->run.step != TAKE_PAUSE)
+		return;
+	if (t->run.pause_unheard) {
 		snprintf(t->run.why, sizeof(t->run.why), "the master did not answer CLIENT PAUSE");
 		t->run.given_up_ms = now_ms;
 		steps_enter(&t->run, TAKE_GIVE_UP, now_ms);
@@ -49,7 +38,6 @@ static void pause_answered(struct action *a, const struct model *m, enum answer 
 		action_end(a, ACTION_FAILED,
 			   "nothing was changed: the master does not pause writes: %.120s", text);
 	} else {
-		t->run.paused_ms = now_ms;
 		look_at_clients(a, m, t->run.renewed_ms);
 		takeover_done(t, now_ms);
 	}
@@ -67,7 +55,7 @@ static void asked_to_lead(struct action *a, enum answer answer, const char *text
 	}
 	if (answer == ANSWER_OK)
 		a->replied_ms = now_ms;
-	t->lead_unheard = is_unheard(answer);
+	t->lead_unheard = steps_is_unheard(answer);
 	if (t->run.step == TAKE_MASTER) {
 		steps_again(&t->run, now_ms + RETRY_MS);
 		return;
@@ -133,7 +121,7 @@ static void step_down_answered(struct action *a, size_t part, enum answer answer
 		return;
 	switch (step_down_replied(&t->run.down, part, answer, text)) {
 	case STEP_DOWN_YES:
-		t->run.lapsed |= now_ms > t->run.held_until_ms;
+		steps_note_read_only(&t->run, now_ms);
 		t->run.frozen = true;
 		felt_closed(a, now_ms);
 		takeover_done(t, now_ms);
@@ -162,7 +150,7 @@ static void other_answered(struct takeover_run *t, size_t index, enum answer ans
 {
 	struct takeover_other *o = &t->others[index];
 
-	o->unheard = is_unheard(answer) || (answer == ANSWER_REFUSED && is_busy(text));
+	o->unheard = steps_is_unheard(answer) || (answer == ANSWER_REFUSED && is_busy(text));
 	o->retry_ms = now_ms + RETRY_MS;
 	o->refused = answer == ANSWER_REFUSED && !o->unheard;
 	if (o->refused)

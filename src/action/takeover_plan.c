@@ -28,15 +28,14 @@ const enum takeover_step *takeover_steps(enum takeover_way way)
 bool takeover_command(const struct takeover_run *t, enum takeover_step step,
 		      const struct endpoint *to, struct action_command *out)
 {
-	char port[8], pause[16];
+	char port[8];
 
 	snprintf(port, sizeof(port), "%u", to->port);
-	snprintf(pause, sizeof(pause), "%d", TAKEOVER_PAUSE_MS);
 	if (step == TAKE_HAND_OVER)
 		STEPS_COMMAND(out, t->run.old_id, "FAILOVER", "TO", to->host, port, "TIMEOUT",
 			      FAILOVER_PLAIN_TIMEOUT_TEXT);
 	else if (step == TAKE_PAUSE)
-		STEPS_COMMAND(out, t->run.old_id, "CLIENT", "PAUSE", pause, "WRITE");
+		steps_pause_command(&t->run, out);
 	else if (step == TAKE_PROMOTE)
 		STEPS_COMMAND(out, t->run.new_id, "REPLICAOF", "NO", "ONE");
 	else if (step == TAKE_THAW)
