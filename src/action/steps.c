@@ -5,6 +5,11 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "base/units.h"
+#include "model/lag.h"
+
+#define LEVEL_BYTES (1024 * 1024)
+
 void steps_plan(struct steps *r, const struct node *old, int64_t limit_ms,
 		void (*go_back)(struct action *a, int64_t now_ms))
 {
@@ -139,4 +144,48 @@ void steps_note_read_only(struct steps *r, int64_t now_ms)
 {
 	note_lapse(r, now_ms);
 	r->read_only = true;
+}
+
+/* --- level and drain -------------------------------------------------------------------------- */
+
+bool steps_is_level(const struct steps *r, const struct model *m, const struct node *n)
+{
+	int64_t bytes = n ? lag_bytes_since(m, n, r->since_ms) : FACT_UNKNOWN;
+
+	return bytes != FACT_UNKNOWN && bytes <= LEVEL_BYTES;
+}
+
+void steps_wait_for_level(struct action *a, const struct model *m, const struct node *n,
+			  int64_t now_ms)
+{
+	const struct steps *r = a->plan;
+	char addr[ENDPOINT_TEXT_BYTES] = "?", behind[UNITS_BYTES];
+
+	if (n)
+		endpoint_format(&n->addr, addr);
+	units_bytes(n ? lag_bytes_since(m, n, r->since_ms) : FACT_UNKNOWN, behind);
+	if (now_ms - r->since_ms > STEPS_LEVEL_MS)
+		steps_give_up(a, now_ms, "nothing was changed: %.70s is %s behind", addr, behind);
+	else
+		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome), "waiting for %.70s, %s behind",
+			 addr, behind);
+}
+
+static bool says_in_pause(const struct steps *r, const struct node *n, enum role role)
+{
+	return n && n->role_fast_at_ms > r->paused_ms && n->role_fast.role == role;
+}
+
+void steps_note_offset(struct steps *r, const struct model *m)
+{
+	const struct node *old = model_node(m, r->old_id);
+
+	if (says_in_pause(r, old, ROLE_MASTER))
+		r->offset = old->role_fast.offset;
+}
+
+bool steps_has_all(const struct steps *r, const struct node *n)
+{
+	return r->offset != FACT_UNKNOWN && says_in_pause(r, n, ROLE_REPLICA) &&
+	       n->role_fast.offset >= r->offset;
 }

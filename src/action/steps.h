@@ -85,4 +85,21 @@ void steps_pause_answered(struct steps *r, bool is_first, enum answer answer, in
 /* Notes that the old master takes no write any more, and whether the pause held until now. */
 void steps_note_read_only(struct steps *r, int64_t now_ms);
 
+/* --- level before the pause, and every write within it ---------------------------------------- */
+
+#define STEPS_LEVEL_MS 10000
+#define STEPS_DRAIN_MS 2000
+#define STEPS_NOT_RENEWED                                                                          \
+	"nothing was changed: the master did not answer when the pause had to be renewed"
+
+/* True if the replica is so near to its master that the pause will be short. */
+bool steps_is_level(const struct steps *r, const struct model *m, const struct node *n);
+/* Says how far a replica is behind that is not level, and gives up after STEPS_LEVEL_MS. */
+void steps_wait_for_level(struct action *a, const struct model *m, const struct node *n,
+			  int64_t now_ms);
+/* Takes the old master's offset, if it has reported one since the pause began. */
+void steps_note_offset(struct steps *r, const struct model *m);
+/* True if the replica has reached that offset, by its own word since the pause began. */
+bool steps_has_all(const struct steps *r, const struct node *n);
+
 #endif

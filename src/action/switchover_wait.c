@@ -7,15 +7,10 @@
 #include "action/failover_private.h"
 #include "action/felt.h"
 #include "action/switchover_private.h"
-#include "base/units.h"
-#include "model/lag.h"
 
-#define LEVEL_BYTES   (1024 * 1024)
-#define LEVEL_WAIT_MS 10000
-#define SEEN_MS       15000 /* a Sentinel reads a replica's INFO every 10 s */
-#define DRAIN_MS      2000
-#define HOLD_MS       30000 /* they demote within 20 s */
-#define TIDY_MS       15000
+#define SEEN_MS 15000 /* a Sentinel reads a replica's INFO every 10 s */
+#define HOLD_MS 30000 /* they demote within 20 s */
+#define TIDY_MS 15000
 
 /* --- before writes are paused --------------------------------------------------------------------
  */
@@ -80,18 +75,9 @@ static bool may_be_chosen(const struct switchover *s, const struct model *m,
 	       f->replicas[i].priority == f->replicas[0].priority;
 }
 
-/* Its word since writes stand still. */
-static bool has_all(const struct switchover *s, const struct node *n)
-{
-	return n != NULL && n->role_fast_at_ms > s->run.paused_ms &&
-	       n->role_fast.role == ROLE_REPLICA && n->role_fast.offset != FACT_UNKNOWN &&
-	       n->role_fast.offset >= s->run.offset;
-}
-
 /* The first that is not level; NULL: all are, or there is none (count 0). */
 static const struct node *who_lacks(const struct action *a, const struct model *m,
-				    const struct group *g, int64_t now_ms, int64_t *bytes,
-				    size_t *count)
+				    const struct group *g, int64_t now_ms, size_t *count)
 {
 	const struct switchover *s = a->plan;
 	struct forecast f;
@@ -104,9 +90,8 @@ static const struct node *who_lacks(const struct action *a, const struct model *
 		if (!may_be_chosen(s, m, &f, i) || n == NULL)
 			continue;
 		(*count)++;
-		*bytes = lag_bytes_since(m, n, s->run.since_ms);
-		if (s->run.step == SWITCH_LEVEL ? *bytes > LEVEL_BYTES || *bytes == FACT_UNKNOWN
-						: !has_all(s, n))
+		if (s->run.step == SWITCH_LEVEL ? !steps_is_level(&s->run, m, n)
+						: !steps_has_all(&s->run, n))
 			return n;
 	}
 	return NULL;
@@ -115,30 +100,16 @@ static const struct node *who_lacks(const struct action *a, const struct model *
 static void wait_for_level(struct action *a, const struct model *m, const struct group *g,
 			   int64_t now_ms)
 {
-	struct switchover *s = a->plan;
-	int64_t bytes = 0;
+	struct steps *r = a->plan;
 	size_t count;
-	const struct node *n = who_lacks(a, m, g, now_ms, &bytes, &count);
-	char addr[ENDPOINT_TEXT_BYTES], behind[UNITS_BYTES];
+	const struct node *n = who_lacks(a, m, g, now_ms, &count);
 
-	if (count == 0) {
-		if (now_ms - s->run.since_ms > LEVEL_WAIT_MS)
-			steps_give_up(a, now_ms,
-				      "nothing was changed: no replica can be promoted now");
-		return;
-	}
-	if (n == NULL) {
-		steps_done(&s->run, SWITCH_MOMENT, now_ms);
-		return;
-	}
-	endpoint_format(&n->addr, addr);
-	units_bytes(bytes, behind);
-	if (now_ms - s->run.since_ms <= LEVEL_WAIT_MS) {
-		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome), "waiting for %.70s, %s behind",
-			 addr, behind);
-		return;
-	}
-	steps_give_up(a, now_ms, "nothing was changed: %.70s is %s behind", addr, behind);
+	if (n != NULL)
+		steps_wait_for_level(a, m, n, now_ms);
+	else if (count > 0)
+		steps_done(r, SWITCH_MOMENT, now_ms);
+	else if (now_ms - r->since_ms > STEPS_LEVEL_MS)
+		steps_give_up(a, now_ms, "nothing was changed: no replica can be promoted now");
 }
 
 /* --- while writes wait ---------------------------------------------------------------------------
@@ -148,7 +119,7 @@ static void note_whole(struct switchover *s, const struct model *m, const struct
 {
 	s->whole_count = 0;
 	for (size_t i = 0; i < g->member_count && s->whole_count < FORECAST_REPLICAS_MAX; i++)
-		if (has_all(s, model_node(m, g->member_ids[i])))
+		if (steps_has_all(&s->run, model_node(m, g->member_ids[i])))
 			s->whole_ids[s->whole_count++] = g->member_ids[i];
 }
 
@@ -156,22 +127,15 @@ static void wait_for_drain(struct action *a, const struct model *m, const struct
 			   int64_t now_ms)
 {
 	struct switchover *s = a->plan;
-	const struct node *master = model_node(m, s->run.old_id);
-	int64_t bytes;
 	size_t count;
 
-	if (master != NULL && master->role_fast_at_ms > s->run.paused_ms &&
-	    master->role_fast.role == ROLE_MASTER)
-		s->run.offset = master->role_fast.offset;
+	steps_note_offset(&s->run, m);
 	if (now_ms > s->run.held_until_ms)
-		steps_give_up(a, now_ms,
-			      "nothing was changed: the master did not answer when the pause "
-			      "had to be renewed");
-	else if (s->run.offset != FACT_UNKNOWN &&
-		 who_lacks(a, m, g, now_ms, &bytes, &count) == NULL && count > 0) {
+		steps_give_up(a, now_ms, STEPS_NOT_RENEWED);
+	else if (who_lacks(a, m, g, now_ms, &count) == NULL && count > 0) {
 		note_whole(s, m, g);
 		steps_done(&s->run, SWITCH_ASK, now_ms);
-	} else if (now_ms - s->run.paused_ms > DRAIN_MS)
+	} else if (now_ms - s->run.paused_ms > STEPS_DRAIN_MS)
 		steps_give_up(a, now_ms, "nothing was changed: %s",
 			      s->run.offset != FACT_UNKNOWN ? "no replica had every write in time"
 							    : "the master did not answer in time");

@@ -6,17 +6,12 @@
 #include "action/failover_private.h"
 #include "action/felt.h"
 #include "action/takeover_private.h"
-#include "base/units.h"
-#include "model/lag.h"
 #include "model/rdb_version.h"
 #include "model/sync.h"
 
-#define LEVEL_BYTES   (1024 * 1024)
-#define LEVEL_WAIT_MS 10000
-#define CHECK_MS      5000
-#define DRAIN_MS      2000
-#define PROMOTION_MS  8000
-#define FOLLOW_MS     20000
+#define CHECK_MS     5000
+#define PROMOTION_MS 8000
+#define FOLLOW_MS    20000
 
 /* --- going on --------------------------------------------------------------------------------- */
 
@@ -29,21 +24,11 @@ static void wait_for_level(struct action *a, const struct model *m, int64_t now_
 {
 	struct takeover_run *t = a->plan;
 	const struct node *n = model_node(m, t->run.new_id);
-	int64_t bytes = n ? lag_bytes_since(m, n, t->run.since_ms) : FACT_UNKNOWN;
-	char addr[ENDPOINT_TEXT_BYTES] = "?", behind[UNITS_BYTES];
 
-	if (bytes != FACT_UNKNOWN && bytes <= LEVEL_BYTES) {
+	if (steps_is_level(&t->run, m, n))
 		takeover_done(t, now_ms);
-		return;
-	}
-	if (n)
-		endpoint_format(&n->addr, addr);
-	units_bytes(bytes, behind);
-	if (now_ms - t->run.since_ms > LEVEL_WAIT_MS)
-		steps_give_up(a, now_ms, "nothing was changed: %.70s is %s behind", addr, behind);
 	else
-		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome), "waiting for %.70s, %s behind",
-			 addr, behind);
+		steps_wait_for_level(a, m, n, now_ms);
 }
 
 /* Who answers was asked since: whether it reaches the master, and how far it has come. */
@@ -89,14 +74,11 @@ static void wait_for_check(struct action *a, const struct model *m, const struct
 static void wait_for_drain(struct action *a, const struct model *m, int64_t now_ms)
 {
 	struct takeover_run *t = a->plan;
-	const struct node *old = model_node(m, t->run.old_id), *n = model_node(m, t->run.new_id);
 
-	if (old && old->role_fast_at_ms > t->run.paused_ms && old->role_fast.role == ROLE_MASTER)
-		t->run.offset = old->role_fast.offset;
-	if (t->run.offset != FACT_UNKNOWN && n && n->role_fast_at_ms > t->run.paused_ms &&
-	    n->role_fast.role == ROLE_REPLICA && n->role_fast.offset >= t->run.offset)
+	steps_note_offset(&t->run, m);
+	if (steps_has_all(&t->run, model_node(m, t->run.new_id)))
 		takeover_done(t, now_ms);
-	else if (now_ms - t->run.since_ms > DRAIN_MS)
+	else if (now_ms - t->run.since_ms > STEPS_DRAIN_MS)
 		steps_give_up(a, now_ms,
 			      "nothing was changed: the replica did not have every write in time");
 }
@@ -313,8 +295,7 @@ bool takeover_next(struct action *a, const struct model *m, int64_t now_ms,
 			      now_ms - t->run.renewed_ms >= TAKEOVER_PAUSE_MS
 				  ? "nothing was changed: redoubt was delayed, and the pause of "
 				    "writes ran out"
-				  : "nothing was changed: the master did not answer when the "
-				    "pause had to be renewed");
+				  : STEPS_NOT_RENEWED);
 	if (!action_is_over(a) && t->run.step != TAKE_END)
 		look(a, m, g, now_ms);
 	if (action_is_over(a) || t->run.step == TAKE_END)
