@@ -9,6 +9,7 @@
 #include "model/lag.h"
 
 #define LEVEL_BYTES (1024 * 1024)
+#define WAY_BACK_MS 15000
 
 void steps_plan(struct steps *r, const struct node *old, int64_t limit_ms,
 		void (*go_back)(struct action *a, int64_t now_ms))
@@ -188,4 +189,39 @@ bool steps_has_all(const struct steps *r, const struct node *n)
 {
 	return r->offset != FACT_UNKNOWN && says_in_pause(r, n, ROLE_REPLICA) &&
 	       n->role_fast.offset >= r->offset;
+}
+
+/* --- the way back ----------------------------------------------------------------------------- */
+
+bool steps_retry(struct steps *r, int64_t since_ms, int64_t now_ms)
+{
+	if (now_ms - since_ms >= WAY_BACK_MS)
+		return false;
+	steps_again(r, now_ms + STEPS_RETRY_MS);
+	return true;
+}
+
+enum unpause steps_unpause_answered(struct steps *r, enum answer answer, int64_t now_ms)
+{
+	if (!r->pause_unheard && (answer == ANSWER_OK || now_ms - r->renewed_ms >= r->limit_ms))
+		return UNPAUSE_OVER;
+	if (answer != ANSWER_OK)
+		return steps_retry(r, r->given_up_ms, now_ms) ? UNPAUSE_AGAIN : UNPAUSE_UNKNOWN;
+	/* A master that hung may have read the pause after this command. It will read another one after both. */
+	r->pause_unheard = r->sent = false;
+	return UNPAUSE_AGAIN;
+}
+
+bool steps_thaw_answered(struct steps *r, enum answer answer, const char *lead, int next,
+			 int64_t now_ms)
+{
+	if (answer != ANSWER_OK && steps_retry(r, r->since_ms, now_ms))
+		return false;
+	if (answer != ANSWER_OK)
+		snprintf(
+		    r->why, sizeof(r->why),
+		    "%s, and the old master may refuse writes: it did not answer REPLICAOF NO ONE",
+		    lead);
+	steps_enter(r, next, now_ms);
+	return answer != ANSWER_OK;
 }

@@ -4,7 +4,8 @@
 
 #include "action/step_down.h"
 
-#define STEPS_MAX 24
+#define STEPS_MAX      24
+#define STEPS_RETRY_MS 500
 
 /* The first member of a move's plan, so that a->plan points to it as well. */
 struct steps {
@@ -101,5 +102,19 @@ void steps_wait_for_level(struct action *a, const struct model *m, const struct 
 void steps_note_offset(struct steps *r, const struct model *m);
 /* True if the replica has reached that offset, by its own word since the pause began. */
 bool steps_has_all(const struct steps *r, const struct node *n);
+
+/* --- the way back ----------------------------------------------------------------------------- */
+
+/* Has the step's command sent again in a moment. False: it was tried long enough, counted from since_ms. */
+bool steps_retry(struct steps *r, int64_t since_ms, int64_t now_ms);
+
+enum unpause { UNPAUSE_AGAIN, UNPAUSE_OVER, UNPAUSE_UNKNOWN };
+/* Handles the answer to CLIENT UNPAUSE after giving up. A confirmed pause ends by itself soon, but one without an answer may
+ * still begin when the master wakes up. */
+enum unpause steps_unpause_answered(struct steps *r, enum answer answer, int64_t now_ms);
+/* Handles the answer to REPLICAOF NO ONE at the old master, and goes on to step `next`. Nobody is master until then, so it is
+ * repeated. True: it was never confirmed, which becomes the reason, behind `lead`. */
+bool steps_thaw_answered(struct steps *r, enum answer answer, const char *lead, int next,
+			 int64_t now_ms);
 
 #endif

@@ -8,8 +8,6 @@
 #include "action/switchover_private.h"
 #include "base/text.h"
 
-#define THAW_MS            15000
-#define THAW_RETRY_MS      500
 #define STEP_DOWN_RETRY_MS 200
 #define STEP_DOWN_MS       1500
 #define ORDER_WAIT_MS      200 /* a standing order leaves together with the question */
@@ -75,38 +73,13 @@ static void sentinel_answered(struct action *a, enum answer answer, const char *
 	steps_give_up(a, now_ms, "nothing was changed: the Sentinel refused: %.130s", text);
 }
 
-/* Until then it follows itself, and nobody is master: a lost command is sent again. */
-static void thaw_answered(struct switchover *s, enum answer answer, int64_t now_ms)
-{
-	if (answer != ANSWER_OK && now_ms - s->run.since_ms < THAW_MS) {
-		steps_again(&s->run, now_ms + THAW_RETRY_MS);
-		return;
-	}
-	if (answer != ANSWER_OK) {
-		s->in_doubt = true;
-		snprintf(s->run.why, sizeof(s->run.why),
-			 "no replica was promoted, and the old master may refuse writes: it did "
-			 "not answer "
-			 "REPLICAOF NO ONE");
-	}
-	steps_done(&s->run, SWITCH_GIVE_UP, now_ms);
-}
-
 static void unpause_answered(struct switchover *s, enum answer answer, int64_t now_ms)
 {
-	bool is_over = !s->run.pause_unheard &&
-		       (answer == ANSWER_OK || now_ms - s->run.renewed_ms >= s->run.limit_ms);
-
 	/* A master that was silent meanwhile may have restarted: nobody knows what it has. */
 	if (s->unpauses++ == 0 && answer == ANSWER_OK)
 		s->run.released_ms = now_ms;
-	if (!is_over && answer == ANSWER_OK) {
-		s->run.pause_unheard = s->run.sent = false;
-	} else if (!is_over && now_ms - s->run.given_up_ms < THAW_MS) {
-		steps_again(&s->run, now_ms + THAW_RETRY_MS);
-	} else {
+	if (steps_unpause_answered(&s->run, answer, now_ms) != UNPAUSE_AGAIN)
 		steps_done(&s->run, SWITCH_TIDY, now_ms);
-	}
 }
 
 static void target_answered(struct action *a, const struct model *m, size_t index,
@@ -170,14 +143,11 @@ static void step_down_answered(struct action *a, size_t index, enum answer answe
 	}
 }
 
-/* Without an answer it may still hold. */
-static void take_back_answered(struct switchover *s, enum answer answer, int64_t now_ms)
+/* The standing order may still hold if there is no answer. */
+static void take_back_answered(struct steps *r, enum answer answer, int64_t now_ms)
 {
-	if (answer != ANSWER_OK && answer != ANSWER_REFUSED && now_ms - s->run.since_ms < THAW_MS) {
-		steps_again(&s->run, now_ms + THAW_RETRY_MS);
-		return;
-	}
-	steps_enter(&s->run, SWITCH_THAW, now_ms);
+	if (answer == ANSWER_OK || answer == ANSWER_REFUSED || !steps_retry(r, r->since_ms, now_ms))
+		steps_enter(r, SWITCH_THAW, now_ms);
 }
 
 static void timeout_answered(struct switchover *s, enum answer answer, int64_t now_ms)
@@ -225,7 +195,7 @@ void switchover_replied(struct action *a, const struct model *m, size_t index, e
 		step_down_answered(a, s->run.asked[index].part, answer, text, now_ms);
 		break;
 	case SWITCH_TAKE_BACK:
-		take_back_answered(s, answer, now_ms);
+		take_back_answered(&s->run, answer, now_ms);
 		break;
 	case SWITCH_TIMEOUT:
 		timeout_answered(s, answer, now_ms);
@@ -236,7 +206,8 @@ void switchover_replied(struct action *a, const struct model *m, size_t index, e
 		go_on(s, answer, s->run.new_id != 0 ? SWITCH_NAMED : SWITCH_PROMOTION, now_ms);
 		break;
 	case SWITCH_THAW:
-		thaw_answered(s, answer, now_ms);
+		s->in_doubt |= steps_thaw_answered(&s->run, answer, "no replica was promoted",
+						   SWITCH_GIVE_UP, now_ms);
 		break;
 	case SWITCH_RELEASE:
 		s->run.released_ms = now_ms;

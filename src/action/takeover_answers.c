@@ -7,9 +7,6 @@
 #include "action/felt.h"
 #include "action/takeover_private.h"
 
-#define THAW_MS  15000
-#define RETRY_MS 500
-
 /* Begins to watch the clients, as writes are held from now on: by a pause, or by FAILOVER. */
 static void look_at_clients(struct action *a, const struct model *m, int64_t since_ms)
 {
@@ -57,53 +54,26 @@ static void asked_to_lead(struct action *a, enum answer answer, const char *text
 		a->replied_ms = now_ms;
 	t->lead_unheard = steps_is_unheard(answer);
 	if (t->run.step == TAKE_MASTER) {
-		steps_again(&t->run, now_ms + RETRY_MS);
+		steps_again(&t->run, now_ms + STEPS_RETRY_MS);
 		return;
 	}
 	action_go_on(a, ACTION_ACCEPTED, "%s", text);
 	takeover_done(t, now_ms);
 }
 
-/* Handles the answer to REPLICAOF NO ONE at the old master. It is a replica until then, and nobody is master, so a lost
- * command is sent again. */
-static void thaw_answered(struct takeover_run *t, enum answer answer, int64_t now_ms)
-{
-	if (answer != ANSWER_OK && now_ms - t->run.given_up_ms < THAW_MS) {
-		steps_again(&t->run, now_ms + RETRY_MS);
-		return;
-	}
-	if (answer != ANSWER_OK)
-		snprintf(t->run.why, sizeof(t->run.why),
-			 "the replica was not promoted, and the old master may refuse writes: it "
-			 "did not answer "
-			 "REPLICAOF NO ONE");
-	steps_enter(&t->run, TAKE_GIVE_UP, now_ms);
-}
-
-/* Handles the answer to CLIENT UNPAUSE. A pause that was confirmed ends by itself soon, but one without an answer may still
- * begin when the master wakes up. */
 static void unpause_answered(struct action *a, enum answer answer, int64_t now_ms)
 {
-	struct takeover_run *t = a->plan;
-	bool is_over = !t->run.pause_unheard &&
-		       (answer == ANSWER_OK || now_ms - t->run.renewed_ms >= TAKEOVER_PAUSE_MS);
+	struct steps *r = a->plan;
+	enum unpause result = steps_unpause_answered(r, answer, now_ms);
 
-	if (is_over) {
-		action_end(a, ACTION_FAILED, "%s%s", t->run.why,
-			   t->run.paused_ms == 0
-			       ? ": the pause was ended, and it takes writes again"
-			       : "");
-	} else if (answer == ANSWER_OK) {
-		/* A master that hung may have read the pause after this command. It will read another one after both. */
-		t->run.pause_unheard = false;
-		t->run.sent = false;
-	} else if (now_ms - t->run.given_up_ms < THAW_MS) {
-		steps_again(&t->run, now_ms + RETRY_MS);
-	} else {
+	if (result == UNPAUSE_OVER)
+		action_end(a, ACTION_FAILED, "%s%s", r->why,
+			   r->paused_ms == 0 ? ": the pause was ended, and it takes writes again"
+					     : "");
+	else if (result == UNPAUSE_UNKNOWN)
 		action_end(a, ACTION_UNKNOWN,
-			   "%.150s; when it answers again, writes may wait there for %d s",
-			   t->run.why, TAKEOVER_PAUSE_MS / 1000);
-	}
+			   "%.150s; when it answers again, writes may wait there for %d s", r->why,
+			   TAKEOVER_PAUSE_MS / 1000);
 }
 
 /* True for the errors of a server that reads its data or runs a script. */
@@ -151,7 +121,7 @@ static void other_answered(struct takeover_run *t, size_t index, enum answer ans
 	struct takeover_other *o = &t->others[index];
 
 	o->unheard = steps_is_unheard(answer) || (answer == ANSWER_REFUSED && is_busy(text));
-	o->retry_ms = now_ms + RETRY_MS;
+	o->retry_ms = now_ms + STEPS_RETRY_MS;
 	o->refused = answer == ANSWER_REFUSED && !o->unheard;
 	if (o->refused)
 		snprintf(o->why, sizeof(o->why), "%s", text);
@@ -186,7 +156,8 @@ void takeover_replied(struct action *a, const struct model *m, size_t index, enu
 		other_answered(t, t->run.asked[index].part, answer, text, now_ms);
 		break;
 	case TAKE_THAW:
-		thaw_answered(t, answer, now_ms);
+		steps_thaw_answered(&t->run, answer, "the replica was not promoted", TAKE_GIVE_UP,
+				    now_ms);
 		break;
 	case TAKE_GIVE_UP:
 		unpause_answered(a, answer, now_ms);
