@@ -324,7 +324,7 @@ libaction_a_SOURCES = \
 	src/action/failover_sentinel.c \
 	src/action/failover_successor.c \
 	src/action/step_down.c src/action/step_down.h \
-	src/action/steps.c src/action/steps.h \
+	src/action/steps.c src/action/steps.h src/action/steps_say.c \
 	src/action/felt.c src/action/felt.h \
 	src/action/switchover.c src/action/switchover.h src/action/switchover_private.h \
 	src/action/switchover_answers.c \

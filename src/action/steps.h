@@ -117,4 +117,21 @@ enum unpause steps_unpause_answered(struct steps *r, enum answer answer, int64_t
 bool steps_thaw_answered(struct steps *r, enum answer answer, const char *lead, int next,
 			 int64_t now_ms);
 
+/* --- what is proved and said: steps_say.c ----------------------------------------------------- */
+
+/* Counts the full resyncs that the new master has served. Its INFO must be newer than the last replica's link. */
+void steps_count_full_syncs(struct steps *r, const struct node *new);
+/* True if it is proved that the new master has every write of the old one. */
+bool steps_lost_nothing(const struct steps *r, const struct node *new);
+/* Returns the node's address, or "?". */
+const char *steps_addr(const struct model *m, uint32_t id, char out[ENDPOINT_TEXT_BYTES]);
+/* Add a line to the sheet, with the node and its command. */
+void steps_say_command(struct action *a, const struct model *m, const struct action_command *c,
+		       const char *note);
+void steps_say_step_down(struct action *a, const struct model *m, const struct endpoint *to);
+/* Labels the sheet's line number `first`, if there is one. */
+void steps_label(struct action *a, size_t first, const char *label);
+/* Lists the steps from `first` on that are done, with their times. A step without words is left out. */
+void steps_say_done(struct action *a, int first, const char *const words[STEPS_MAX]);
+
 #endif

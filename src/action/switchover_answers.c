@@ -87,7 +87,6 @@ static void target_answered(struct action *a, const struct model *m, size_t inde
 {
 	struct switchover *s = a->plan;
 	size_t change = s->run.asked[index].part;
-	const struct node *n = model_node(m, s->target.changes[change].node_id);
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	if (switch_target_replied(&s->target, (enum switch_stage)s->run.asked[index].step, change,
@@ -99,7 +98,7 @@ static void target_answered(struct action *a, const struct model *m, size_t inde
 		return;
 	}
 	steps_give_up(a, now_ms, "nothing was changed: replica-priority of %.60s: %.100s",
-		      n != NULL ? endpoint_format(&n->addr, addr) : "?", text);
+		      steps_addr(m, s->target.changes[change].node_id, addr), text);
 }
 
 /* No answer is no refusal. */

@@ -177,7 +177,6 @@ static void give_up_in_doubt(struct action *a, const struct model *m, uint32_t s
 			     int64_t now_ms)
 {
 	struct switchover *s = a->plan;
-	const struct node *n = model_node(m, sentinel_id);
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	s->in_doubt = true;
@@ -185,7 +184,7 @@ static void give_up_in_doubt(struct action *a, const struct model *m, uint32_t s
 		      "no replica was promoted in time, and the old master takes writes "
 		      "again. THEY WILL BE LOST if "
 		      "Sentinel %.60s still promotes one",
-		      n != NULL ? endpoint_format(&n->addr, addr) : "?");
+		      steps_addr(m, sentinel_id, addr));
 }
 
 static void give_up(struct action *a, const struct model *m, const struct group *g,

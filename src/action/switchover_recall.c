@@ -105,12 +105,11 @@ bool switch_recall_setting(const struct action *a, bool soon, struct action_sett
 void switch_recall_say_left(const struct action *a, const struct model *m, char *out, size_t size)
 {
 	const struct switchover *s = a->plan;
-	const struct node *n = model_node(m, s->recall.sentinel_id);
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	out[0] = '\0';
 	if (s->recall.changed)
 		text_format(out, size, "; %.60s may still have failover-timeout %lld, it was %lld",
-			    n != NULL ? endpoint_format(&n->addr, addr) : "?",
-			    (long long)s->recall.during, (long long)s->recall.before);
+			    steps_addr(m, s->recall.sentinel_id, addr), (long long)s->recall.during,
+			    (long long)s->recall.before);
 }

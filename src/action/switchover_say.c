@@ -11,17 +11,6 @@
 /* --- before anything is sent ---------------------------------------------------------------------
  */
 
-static void say_command(struct action *a, const struct model *m, const struct action_command *c,
-			const char *note)
-{
-	const struct node *n = model_node(m, c->node_id);
-	char addr[ENDPOINT_TEXT_BYTES], text[256];
-
-	sheet_line_add(&a->sheet, HEALTH_OK, "", "%.60s  %s%s",
-		       n != NULL ? endpoint_format(&n->addr, addr) : "?",
-		       action_words(c->argc, c->argv, text, sizeof(text)), note);
-}
-
 static void say_priorities(struct action *a, const struct model *m, bool back)
 {
 	const struct switchover *s = a->plan;
@@ -31,7 +20,7 @@ static void say_priorities(struct action *a, const struct model *m, bool back)
 		struct action_command c;
 
 		switch_target_command(p, back ? p->before : p->during, &c);
-		say_command(a, m, &c, back ? "  (back)" : "  (for a moment)");
+		steps_say_command(a, m, &c, back ? "  (back)" : "  (for a moment)");
 	}
 }
 
@@ -41,20 +30,7 @@ static void say_stage(struct action *a, const struct model *m, enum switch_stage
 	struct action_command c;
 
 	switchover_command(a, m, stage, &c);
-	say_command(a, m, &c, note);
-}
-
-/* "MULTI; REPLICAOF ...; EXEC": the new master, where the operator chose it. */
-static void say_step_down(struct action *a, const struct model *m)
-{
-	const struct switchover *s = a->plan;
-	const struct node *n = model_node(m, s->run.old_id), *to = model_node(m, s->target.id);
-	const struct endpoint new_master = {.host = "NEW-MASTER"};
-	char text[220], addr[ENDPOINT_TEXT_BYTES];
-
-	step_down_text(&s->run.down, to != NULL ? &to->addr : &new_master, text, sizeof(text));
-	sheet_line_add(&a->sheet, HEALTH_OK, "", "%.60s  %s",
-		       n != NULL ? endpoint_format(&n->addr, addr) : "?", text);
+	steps_say_command(a, m, &c, note);
 }
 
 static void say_timeout(struct action *a, const struct model *m)
@@ -65,14 +41,15 @@ static void say_timeout(struct action *a, const struct model *m)
 	if (s->recall.before == 0)
 		return;
 	switch_recall_command(a, SWITCH_END_MS, &c);
-	say_command(a, m, &c, "  (for a moment)");
+	steps_say_command(a, m, &c, "  (for a moment)");
 	switch_recall_command(a, s->recall.before, &c);
-	say_command(a, m, &c, "  (back)");
+	steps_say_command(a, m, &c, "  (back)");
 }
 
 void switchover_brief(struct action *a, const struct model *m)
 {
 	const struct switchover *s = a->plan;
+	const struct node *chosen;
 	size_t first;
 
 	if (!switchover_is_planned(a))
@@ -92,22 +69,22 @@ void switchover_brief(struct action *a, const struct model *m)
 	say_priorities(a, m, true);
 	sheet_line_add(&a->sheet, HEALTH_OK, "", "other replicas  REPLICAOF NEW-MASTER PORT");
 	say_timeout(a, m);
-	say_step_down(a, m);
+	chosen = model_node(m, s->target.id);
+	steps_say_step_down(a, m,
+			    chosen ? &chosen->addr : &(struct endpoint){.host = "NEW-MASTER"});
 	say_stage(a, m, SWITCH_RELEASE, "");
 	say_stage(a, m, SWITCH_WRITE, "");
 	if (s->target.id == 0)
 		sheet_line_add(&a->sheet, HEALTH_OK, "",
 			       "one replica  CONFIG SET replica-priority 1  (for a moment, if the "
 			       "Sentinel looks at them at different times)");
-	if (first < a->sheet.line_count)
-		snprintf(a->sheet.lines[first].label, sizeof(a->sheet.lines[first].label),
-			 "commands");
+	steps_label(a, first, "commands");
 }
 
 /* --- on its way ----------------------------------------------------------------------------------
  */
 
-static const char *const stage_words[SWITCH_STAGES] = {
+static const char *const stage_words[STEPS_MAX] = {
     [SWITCH_CHOOSE] = "replica-priority set",
     [SWITCH_SEEN] = "the Sentinel has read it",
     [SWITCH_LEVEL] = "replicas nearly level",
@@ -126,32 +103,6 @@ static const char *const stage_words[SWITCH_STAGES] = {
     [SWITCH_WRITE] = "old master's file says replica",
     [SWITCH_HOLD] = "old master demoted by the Sentinels",
 };
-
-static bool is_told(const struct switchover *s, int stage)
-{
-	bool of_choice = stage == SWITCH_CHOOSE || stage == SWITCH_SEEN;
-
-	return s->run.over_ms[stage] != 0 && stage_words[stage] != NULL &&
-	       (!of_choice || s->target.count > 0);
-}
-
-static void say_steps(struct action *a)
-{
-	const struct switchover *s = a->plan;
-	int64_t before = a->sent_ms;
-	bool first = true;
-
-	for (int stage = 0; stage < SWITCH_STAGES; stage++) {
-		if (!is_told(s, stage))
-			continue;
-		action_step(a, s->run.over_ms[stage], "%s", stage_words[stage]);
-		sheet_line_add(&a->sheet, HEALTH_OK, first ? "steps" : "", "%5lld ms (+%lld)  %s",
-			       (long long)(s->run.over_ms[stage] - a->sent_ms),
-			       (long long)(s->run.over_ms[stage] - before), stage_words[stage]);
-		before = s->run.over_ms[stage];
-		first = false;
-	}
-}
 
 /* All others follow the new master by their own word. */
 static bool all_linked(const struct model *m, const struct group *g, const struct node *master)
@@ -180,9 +131,8 @@ static void count_full_syncs(struct action *a, const struct model *m, int64_t no
 		s->linked_ms = 0;
 	else if (s->linked_ms == 0)
 		s->linked_ms = now_ms;
-	else if (n->info_at_ms > s->linked_ms && n->info.sync_full != FACT_UNKNOWN &&
-		 s->run.full_syncs_before != FACT_UNKNOWN)
-		s->run.full_syncs = n->info.sync_full - s->run.full_syncs_before;
+	else if (n->info_at_ms > s->linked_ms)
+		steps_count_full_syncs(&s->run, n);
 }
 
 void switchover_say_left(const struct action *a, const struct model *m, char *out, size_t size)
@@ -221,7 +171,7 @@ void switchover_say(struct action *a, const struct model *m, int64_t now_ms)
 			       "needs " SWITCHOVER_QUIET_PERMISSIONS " (%.80s)",
 			       a->order.why);
 	felt_say_lines(a, m);
-	say_steps(a);
+	steps_say_done(a, s->target.count > 0 ? SWITCH_CHOOSE : SWITCH_LEVEL, stage_words);
 	if (switchover_holds_writes(s))
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "writes", "wait for %.1f s",
 			       (double)(now_ms - s->run.paused_ms) / 1000.);
@@ -273,13 +223,7 @@ bool switchover_missed(const struct action *a, const struct model *m, const stru
 bool switchover_proof(const struct action *a, const struct model *m, char *out, size_t size)
 {
 	const struct switchover *s = a->plan;
-	const struct node *n = model_node(m, s->run.new_id);
-	bool same_history =
-	    n != NULL && s->run.replid[0] != '\0' && strcmp(n->info.replid2, s->run.replid) == 0;
-	/* Without a full resync the old master had no write that the new one has not. */
-	bool whole = same_history && s->run.offset != FACT_UNKNOWN &&
-		     n->info.second_repl_offset > s->run.offset &&
-		     (!s->run.lapsed || s->run.full_syncs == 0);
+	bool whole = steps_lost_nothing(&s->run, model_node(m, s->run.new_id));
 	char waited[160] = "", left[200];
 
 	say_waited(a, m, waited, sizeof(waited));

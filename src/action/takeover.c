@@ -179,9 +179,8 @@ static void wait_for_others(struct action *a, const struct model *m, int64_t now
 	counted = master && master->info_at_ms > last_ms;
 	if (!(all && counted) && now_ms - t->run.since_ms <= FOLLOW_MS)
 		return;
-	if (counted && master->info.sync_full != FACT_UNKNOWN &&
-	    t->run.full_syncs_before != FACT_UNKNOWN)
-		t->run.full_syncs = master->info.sync_full - t->run.full_syncs_before;
+	if (counted)
+		steps_count_full_syncs(&t->run, master);
 	takeover_done(t, now_ms);
 }
 

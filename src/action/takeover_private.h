@@ -10,6 +10,7 @@
 
 enum takeover_way { WAY_HANDOVER, WAY_PAUSE, WAY_DEAD, WAY_ORPHANED, WAY_EMPTIED, WAYS };
 
+/* Each way takes its steps in this order. */
 enum takeover_step {
 	TAKE_END, /* of the list of a way's steps */
 	TAKE_CHECK,
@@ -22,9 +23,8 @@ enum takeover_step {
 	TAKE_MASTER, /* until it says so */
 	TAKE_RELEASE,
 	TAKE_OTHERS,
-	TAKE_STEPS,
 	/* given up: the old master is one again, and writes go on there */
-	TAKE_THAW = TAKE_STEPS,
+	TAKE_THAW,
 	TAKE_GIVE_UP,
 };
 

@@ -10,40 +10,9 @@
 #include "base/text.h"
 #include "base/units.h"
 
-static const char *addr_of(const struct model *m, uint32_t id, char out[ENDPOINT_TEXT_BYTES])
-{
-	const struct node *n = model_node(m, id);
-
-	return n ? endpoint_format(&n->addr, out) : "?";
-}
-
 /* --- before ----------------------------------------------------------------------------------- */
 
-static void say_command(struct action *a, const struct model *m, const struct action_command *c,
-			bool *first)
-{
-	char addr[ENDPOINT_TEXT_BYTES], text[256];
-
-	sheet_line_add(&a->sheet, HEALTH_OK, *first ? "commands" : "", "%.60s  %s",
-		       addr_of(m, c->node_id, addr),
-		       action_words(c->argc, c->argv, text, sizeof(text)));
-	*first = false;
-}
-
-static void say_step_down(struct action *a, const struct model *m, const struct endpoint *to,
-			  bool *first)
-{
-	const struct takeover_run *t = a->plan;
-	char addr[ENDPOINT_TEXT_BYTES], text[220];
-
-	step_down_text(&t->run.down, to, text, sizeof(text));
-	sheet_line_add(&a->sheet, HEALTH_OK, *first ? "commands" : "", "%.60s  %s",
-		       addr_of(m, t->run.old_id, addr), text);
-	*first = false;
-}
-
-static void say_others(struct action *a, const struct model *m, const struct endpoint *to,
-		       bool *first)
+static void say_others(struct action *a, const struct model *m, const struct endpoint *to)
 {
 	const struct takeover_run *t = a->plan;
 	char addr[ENDPOINT_TEXT_BYTES];
@@ -56,7 +25,7 @@ static void say_others(struct action *a, const struct model *m, const struct end
 			continue;
 		steps_follow_command(&c, n->id, to);
 		if (n->link.state == LINK_UP)
-			say_command(a, m, &c, first);
+			steps_say_command(a, m, &c, "");
 		else
 			sheet_line_add(&a->sheet, HEALTH_WARNING, "",
 				       "%.60s does not answer: it must be told later",
@@ -116,7 +85,7 @@ static void say_address(struct action *a, const struct model *m)
 
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "to do",
 		       "point DNS, proxy, virtual IP or applications at %.70s%s",
-		       addr_of(m, t->run.new_id, addr),
+		       steps_addr(m, t->run.new_id, addr),
 		       answers ? ". Until then they can only read" : "");
 }
 
@@ -156,15 +125,16 @@ static void say_commands(struct action *a, const struct model *m, const struct e
 {
 	const struct takeover_run *t = a->plan;
 	struct action_command c;
-	bool first = true;
+	size_t first = a->sheet.line_count;
 
 	for (const enum takeover_step *step = takeover_steps(t->way); *step != TAKE_END; step++)
 		if (*step == TAKE_OTHERS)
-			say_others(a, m, to, &first);
+			say_others(a, m, to);
 		else if (*step == TAKE_FREEZE)
-			say_step_down(a, m, to, &first);
+			steps_say_step_down(a, m, to);
 		else if (takeover_command(t, *step, to, &c))
-			say_command(a, m, &c, &first);
+			steps_say_command(a, m, &c, "");
+	steps_label(a, first, "commands");
 }
 
 void takeover_brief(struct action *a, const struct model *m, int64_t now_ms)
@@ -190,7 +160,7 @@ void takeover_brief(struct action *a, const struct model *m, int64_t now_ms)
 
 /* --- as it happens ---------------------------------------------------------------------------- */
 
-static const char *const step_words[TAKE_STEPS] = {
+static const char *const step_words[STEPS_MAX] = {
     [TAKE_CHECK] = "asked again: no replica hears from the master",
     [TAKE_LEVEL] = "replica nearly level",
     [TAKE_HAND_OVER] = "master hands over",
@@ -201,24 +171,6 @@ static const char *const step_words[TAKE_STEPS] = {
     [TAKE_MASTER] = "it is master",
     [TAKE_RELEASE] = "pause ended",
 };
-
-static void say_steps(struct action *a)
-{
-	const struct takeover_run *t = a->plan;
-	int64_t before = a->sent_ms;
-	bool first = true;
-
-	for (const enum takeover_step *step = takeover_steps(t->way); *step != TAKE_END; step++) {
-		if (t->run.over_ms[*step] == 0 || !step_words[*step])
-			continue;
-		sheet_line_add(&a->sheet, HEALTH_OK, first ? "steps" : "", "%5lld ms (+%lld)  %s",
-			       (long long)(t->run.over_ms[*step] - a->sent_ms),
-			       (long long)(t->run.over_ms[*step] - before), step_words[*step]);
-		action_step(a, t->run.over_ms[*step], "%s", step_words[*step]);
-		before = t->run.over_ms[*step];
-		first = false;
-	}
-}
 
 /* What is left to be typed there. */
 static const char *follow_text(const struct takeover_run *t, const struct model *m, char out[160])
@@ -238,7 +190,7 @@ static void say_other(struct action *a, const struct model *m, const struct take
 	const struct node *n = model_node(m, o->id);
 	char addr[ENDPOINT_TEXT_BYTES], text[160];
 
-	addr_of(m, o->id, addr);
+	steps_addr(m, o->id, addr);
 	if (o->linked_ms == 0 && t->run.step == TAKE_END)
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "to do", "type at %.60s: %s", addr,
 			       follow_text(t, m, text));
@@ -264,15 +216,10 @@ static void say_other(struct action *a, const struct model *m, const struct take
 /* True if the old master had nothing that the new one lacks, and follows it. */
 static bool nothing_lost(const struct takeover_run *t, const struct node *new)
 {
-	bool proved =
-	    t->run.replid[0] != '\0' && strcmp(new->info.replid2, t->run.replid) == 0 &&
-	    (t->run.offset == FACT_UNKNOWN ? t->run.full_syncs == 0
-					   : new->info.second_repl_offset > t->run.offset &&
-						 (!t->run.lapsed || t->run.full_syncs == 0));
-
 	for (size_t i = 0; i < t->other_count; i++)
 		if (t->others[i].is_old)
-			return proved && t->others[i].linked_ms != 0 && !t->others[i].copied;
+			return steps_lost_nothing(&t->run, new) && t->others[i].linked_ms != 0 &&
+			       !t->others[i].copied;
 	return false;
 }
 
@@ -338,7 +285,7 @@ static void todo_text(const struct takeover_run *t, const struct model *m, char 
 		return;
 	if (behind > 1)
 		snprintf(more, sizeof(more), " (%zu more likewise)", behind - 1);
-	snprintf(out, size, ", and at %s type %s%s", addr_of(m, first->id, addr),
+	snprintf(out, size, ", and at %s type %s%s", steps_addr(m, first->id, addr),
 		 follow_text(t, m, command), more);
 }
 
@@ -370,14 +317,14 @@ static void end(struct action *a, const struct model *m)
 		linked += t->others[i].linked_ms != 0;
 	if (!new || !node_says_master(new)) {
 		action_end(a, ACTION_UNKNOWN, "%.70s was promoted, but is no longer master",
-			   addr_of(m, t->run.new_id, addr));
+			   steps_addr(m, t->run.new_id, addr));
 		return;
 	}
 	writes_text(a, m, new, writes, sizeof(writes));
 	if (of > 0)
 		snprintf(others, sizeof(others), ", %zu of %zu others follow it", linked, of);
 	todo_text(t, m, todo, sizeof(todo));
-	text_format(said, sizeof(said), "%.60s is master%s; %s", addr_of(m, t->run.new_id, addr),
+	text_format(said, sizeof(said), "%.60s is master%s; %s", steps_addr(m, t->run.new_id, addr),
 		    others, writes);
 	if (t->way != WAY_ORPHANED)
 		say_whom_to_tell(said, sizeof(said) - strlen(todo));
@@ -397,7 +344,7 @@ static void say_who_came_back(struct action *a, const struct model *m)
 		    &a->sheet, HEALTH_WARNING, "reconnect",
 		    "once your applications' address leads to the new master, send CLIENT "
 		    "KILL TYPE normal to %.70s",
-		    addr_of(m, t->run.old_id, addr));
+		    steps_addr(m, t->run.old_id, addr));
 }
 
 void takeover_follow(struct action *a, const struct model *m, int64_t now_ms)
@@ -405,7 +352,7 @@ void takeover_follow(struct action *a, const struct model *m, int64_t now_ms)
 	const struct takeover_run *t = a->plan;
 
 	a->sheet.line_count = 0;
-	say_steps(a);
+	steps_say_done(a, takeover_steps(t->way)[0], step_words);
 	if (t->run.over_ms[TAKE_MASTER] != 0)
 		for (size_t i = 0; i < t->other_count; i++)
 			say_other(a, m, &t->others[i]);
