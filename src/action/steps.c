@@ -11,8 +11,7 @@
 #define LEVEL_BYTES (1024 * 1024)
 #define WAY_BACK_MS 15000
 
-void steps_plan(struct steps *r, const struct node *old, int64_t limit_ms,
-		void (*go_back)(struct action *a, int64_t now_ms))
+void steps_plan(struct steps *r, const struct node *old, int64_t limit_ms, steps_back *go_back)
 {
 	r->old_id = old->id;
 	snprintf(r->replid, sizeof(r->replid), "%s", old->info.replid);
@@ -76,6 +75,16 @@ bool steps_note(struct action *a, int step, size_t part)
 bool steps_is_due(const struct steps *r, int64_t now_ms)
 {
 	return !r->sent && now_ms >= r->retry_ms;
+}
+
+bool steps_send(struct action *a, int step, bool is_pause, int64_t now_ms)
+{
+	struct steps *r = a->plan;
+
+	r->sent = steps_note(a, step, 0);
+	if (r->sent && is_pause)
+		r->renewed_ms = now_ms;
+	return r->sent;
 }
 
 void steps_again(struct steps *r, int64_t at_ms)

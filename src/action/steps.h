@@ -1,4 +1,9 @@
-/* What the planned moves of a master share. */
+/* The step runner of a switchover (under Sentinels) and a takeover (in a plain set). Each has its own steps and says which
+ * one comes next. The rules that both must keep are here: when a command is sent and sent again, how long a pause holds,
+ * when a replica has every write, the way back, and what proves that no write was lost.
+ *
+ * A cluster's move only writes its commands here: the servers drain and promote by themselves, and its pause is never
+ * renewed, nor ended twice (cluster_move.h). */
 #ifndef ACTION_STEPS_H
 #define ACTION_STEPS_H
 
@@ -6,6 +11,9 @@
 
 #define STEPS_MAX      24
 #define STEPS_RETRY_MS 500
+
+/* Enters the first step of the way back, or ends the action if nothing was changed. */
+typedef void steps_back(struct action *a, int64_t now_ms);
 
 /* The first member of a move's plan, so that a->plan points to it as well. */
 struct steps {
@@ -27,28 +35,24 @@ struct steps {
 	int64_t renewed_ms;             /* when the last pause was sent */
 	int64_t held_until_ms;          /* by the last pause that the master confirmed */
 	bool renews;                    /* a renewal has no answer yet */
-	bool
-	    pause_unheard; /* the last pause had no answer: it may begin yet, when the master wakes up */
-	bool
-	    order_holds; /* the old master has a standing order, and takes no write after the pause */
-	bool read_only; /* the old master has answered that it is */
-	bool lapsed;    /* the pause ended before that, so it may have taken writes */
+	bool pause_unheard;             /* the last one had no answer, and may begin yet */
+	bool order_holds;               /* a standing order refuses writes after the pause */
+	bool read_only;                 /* the old master has answered that it is */
+	bool lapsed;                    /* the pause ended before that: it may have taken writes */
 
-	char replid[ID_BYTES]; /* the old master's history */
-	int64_t offset;        /* its offset within the pause; FACT_UNKNOWN */
-	int64_t full_syncs_before,
-	    full_syncs; /* served by the new master; since then; FACT_UNKNOWN */
+	char replid[ID_BYTES];     /* the old master's history */
+	int64_t offset;            /* its offset within the pause; FACT_UNKNOWN */
+	int64_t full_syncs_before; /* served by the new master before the move; FACT_UNKNOWN */
+	int64_t full_syncs;        /* served since then; FACT_UNKNOWN */
 
-	void (*go_back)(struct action *a,
-			int64_t now_ms); /* enters the first step of the way back */
+	steps_back *go_back;
 	int64_t given_up_ms;
 	char why[200]; /* "": it was not given up */
 };
 
 /* --- from step to step ------------------------------------------------------------------------ */
 
-void steps_plan(struct steps *r, const struct node *old, int64_t limit_ms,
-		void (*go_back)(struct action *a, int64_t now_ms));
+void steps_plan(struct steps *r, const struct node *old, int64_t limit_ms, steps_back *go_back);
 /* Leaves the current step undone. */
 void steps_enter(struct steps *r, int step, int64_t now_ms);
 /* Marks the current step as done, so that the sheet lists it, and enters the next one. */
@@ -70,6 +74,8 @@ void steps_follow_command(struct action_command *out, uint32_t node_id,
 bool steps_note(struct action *a, int step, size_t part);
 /* True if the step's command is to be sent now: once, and again after steps_again. */
 bool steps_is_due(const struct steps *r, int64_t now_ms);
+/* Does as steps_note for the command that was due. */
+bool steps_send(struct action *a, int step, bool is_pause, int64_t now_ms);
 void steps_again(struct steps *r, int64_t at_ms);
 /* True if nobody knows whether the command was carried out. */
 bool steps_is_unheard(enum answer answer);
@@ -77,7 +83,7 @@ bool steps_is_unheard(enum answer answer);
 bool steps_step_down(struct action *a, int step, const struct node *to, int64_t now_ms,
 		     struct action_command *out);
 
-/* --- the pause: short, and renewed while the move goes on, so that it ends by itself if redoubt dies --- */
+/* --- the pause: short and renewed, so that it ends by itself if redoubt dies ------------------ */
 
 void steps_pause_command(const struct steps *r, struct action_command *out);
 /* Hands out the next pause when half of the last one is over. step: what its answer belongs to. */

@@ -130,17 +130,14 @@ static bool next_of_stage(struct action *a, const struct model *m, int64_t now_m
 			  struct action_command *out)
 {
 	struct switchover *s = a->plan;
+	enum switch_stage stage = s->run.step;
 
-	if (s->run.step == SWITCH_STEP_DOWN)
-		return steps_step_down(a, SWITCH_STEP_DOWN, model_node(m, s->run.new_id), now_ms,
-				       out);
-	if (!steps_is_due(&s->run, now_ms) || !switchover_command(a, m, s->run.step, out) ||
-	    !steps_note(a, s->run.step, 0))
+	if (stage == SWITCH_STEP_DOWN)
+		return steps_step_down(a, stage, model_node(m, s->run.new_id), now_ms, out);
+	if (!steps_is_due(&s->run, now_ms) || !switchover_command(a, m, stage, out) ||
+	    !steps_send(a, stage, stage == SWITCH_PAUSE, now_ms))
 		return false;
-	s->run.sent = true;
-	if (s->run.step == SWITCH_PAUSE)
-		s->run.renewed_ms = now_ms;
-	if (s->run.step == SWITCH_ASK)
+	if (stage == SWITCH_ASK)
 		s->ordered = a->order.state == ORDER_READY;
 	return true;
 }

@@ -94,7 +94,7 @@ struct switch_other {
 };
 
 struct switchover {
-	struct steps run;
+	struct steps run; /* must be the first member */
 	uint32_t sentinel_id;
 	bool ordered;    /* the old master may have its standing order */
 	size_t unpauses; /* answers to CLIENT UNPAUSE after giving up, or their absence */

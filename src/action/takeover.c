@@ -309,11 +309,8 @@ bool takeover_next(struct action *a, const struct model *m, int64_t now_ms,
 		return false;
 	if (step == TAKE_FREEZE)
 		return steps_step_down(a, TAKE_FREEZE, to, now_ms, out);
-	if (!takeover_command(t, step, to ? &to->addr : &nobody, out))
-		return false;
-	t->run.sent = true;
-	t->run.renewed_ms = step == TAKE_PAUSE ? now_ms : t->run.renewed_ms;
-	return steps_note(a, step, 0);
+	return takeover_command(t, step, to ? &to->addr : &nobody, out) &&
+	       steps_send(a, step, step == TAKE_PAUSE, now_ms);
 }
 
 /* What is told already is finished: a set without a master would be worse. */

@@ -42,7 +42,7 @@ struct takeover_other {
 };
 
 struct takeover_run {
-	struct steps run;
+	struct steps run; /* must be the first member */
 	enum takeover_way way;
 	size_t at;          /* step of the way */
 	int64_t loss_bytes; /* WAY_DEAD; at most */
