@@ -110,6 +110,9 @@ static void wait_for_master(struct action *a, const struct model *m, int64_t now
 			  "s; it is "
 			  "master as before"
 			: "the master did not answer FAILOVER; it is master as before");
+	} else if (t->way == WAY_PAUSE && t->run.sent) {
+		/* REPLICAOF NO ONE is on its way again: to thaw the old master now could make two. */
+		return;
 	} else if (now_ms - t->run.since_ms > limit_ms && t->way == WAY_PAUSE &&
 		   a->replied_ms != 0) {
 		/* It took REPLICAOF NO ONE before it fell silent: the old one would be a second master. */

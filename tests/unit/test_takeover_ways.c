@@ -113,9 +113,33 @@ static void who_does_not_step_down_stays_master(void **state)
 	finish(&r);
 }
 
+static void waits_for_the_answer_to_a_repeated_promotion(void **state)
+{
+	struct run r = begin_with_pause();
+	struct action_command c;
+	size_t promotion;
+
+	(void)state;
+	steps_down(&r, ANSWER_OK, "OK 4 1");
+	command_is(&r, NEW, "REPLICAOF NO ONE", ANSWER_LOST, NULL);
+	r.w.now += 7900;
+	role_at(&r, NEW, ROLE_REPLICA, OLD, 5100);
+	command_is(&r, OLD, "CLIENT PAUSE 3000 WRITE", ANSWER_OK, "OK");
+	assert_true(action_next(r.a, r.w.m, r.w.now, &c));
+	promotion = r.a->command_count - 1;
+	r.w.now += 200;
+	assert_false(action_next(r.a, r.w.m, r.w.now, &c));
+	action_replied(r.a, r.w.m, promotion, ANSWER_OK, "OK", r.w.now);
+	command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_OK, "OK");
+	assert_int_equal(r.a->new_master_id, id_at(&r.w, NEW));
+	action_free(r.a);
+	world_end(&r.w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(waits_for_the_answer_to_a_repeated_promotion),
 	    cmocka_unit_test(without_client_kill_and_failover_the_old_master_follows_alone),
 	    cmocka_unit_test(no_pause_where_it_may_never_end),
 	    cmocka_unit_test(a_transaction_that_may_not_end_is_discarded),
