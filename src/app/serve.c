@@ -75,6 +75,11 @@ int run_serve(struct app *app)
 
 	if (!server) {
 		fprintf(stderr, "redoubt: --serve: %s\n", buf_str(&err));
+		if (app->options->cli.target_count == 0)
+			fprintf(stderr,
+				"redoubt: --serve takes the address to listen at. If that is a "
+				"server: to watch it, type --serve=127.0.0.1:9379 %s\n",
+				endpoint_format(&app->options->serve, addr));
 		buf_free(&err);
 		return EXIT_UNAVAILABLE;
 	}

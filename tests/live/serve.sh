@@ -47,6 +47,10 @@ check "no traversal" grep -q '^HTTP/1.[01] 404' <(request GET "/../../etc/passwd
 redoubt --serve="127.0.0.1:$HTTP" "127.0.0.1:$M" >"$WORK/second" 2>&1 </dev/null
 equal "a second one at that port says so" 69 $?
 check "with the reason" grep -q "cannot listen at 127.0.0.1:$HTTP" "$WORK/second"
+check "a server's address behind --serve gets a proposal" grep -qF "to watch it, type --serve=127.0.0.1:9379 127.0.0.1:$M" \
+	<(redoubt --serve "127.0.0.1:$M" 2>&1 </dev/null)
+check "so does a port behind a blank" grep -qF "did you mean 127.0.0.1:$M?" <(redoubt --once 127.0.0.1 "$M" 2>&1)
+check "and redis-cli's way" grep -qF "did you mean 127.0.0.1:$M?" <(redoubt --once -h 127.0.0.1 -p "$M" 2>&1)
 
 kill_node "$M"
 check "the master is down" wait_for 60 "it is told" metric_is redoubt_master_writable "$M" 0
