@@ -58,6 +58,10 @@ while read -r kind name; do
 	grep -Eq -e "$pattern" "$src/$file" || fail "$file does not name $name"
 done <<<"$names"
 
+help=$("$build/redoubt" --help)
+[ "$(grep -c '^[A-Z].*:$' <<<"$help")" = "$(grep -c '^## ' "$src/docs/options.md")" ] || fail "--help lacks a heading of docs/options.md"
+! grep '.\{81\}' <<<"$help" || fail "--help has lines of more than 80 columns"
+
 # And what the pages have is there.
 while read -r name; do
 	grep -Eqx "(command|bound) $name" <<<"$names" || fail "a page has :$name, which is no command"

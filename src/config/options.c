@@ -384,6 +384,28 @@ static bool is_serve_address(const struct option_info *info, const char *next)
 	       !endpoint_is_unix(&e) && e.port != 0 && endpoint_is_numeric(&e);
 }
 
+/* Refuses redis-cli's -h HOST -p PORT with the target that it means. Without -p, -h is --help. */
+static bool check_host_and_port(int argc, char **argv, struct buf *err)
+{
+	const char *host = NULL, *port = NULL;
+	char text[2 * ENDPOINT_TEXT_BYTES], meant[ENDPOINT_TEXT_BYTES];
+	struct endpoint e;
+	for (int i = 1; i + 1 < argc && strcmp(argv[i], "--") != 0; i++)
+		if (strcmp(argv[i], "-h") == 0 && argv[i + 1][0] != '-')
+			host = argv[i + 1];
+		else if (strcmp(argv[i], "-p") == 0)
+			port = argv[i + 1];
+	if (port == NULL)
+		return true;
+	host = host != NULL ? host : "127.0.0.1";
+	snprintf(text, sizeof(text), strchr(host, ':') != NULL ? "[%s]:%s" : "%s:%s", host, port);
+	/* What is no port may be a password, as for mysql. */
+	if (!endpoint_parse(&e, text, 0))
+		return true;
+	buf_addf(err, "-p: a target is one word; did you mean %s?", endpoint_format(&e, meant));
+	return false;
+}
+
 /* Takes argv[*i] and, where the option needs one, the next as its value. */
 static bool parse_option(struct options *o, int argc, char **argv, int *i, struct buf *err)
 {
@@ -529,7 +551,7 @@ static bool check_together(const struct options *o, struct buf *err)
 bool options_parse(struct options *o, int argc, char **argv, struct buf *err)
 {
 	*o = (struct options){ .cli = { .tls = TLS_USE_NONE } };
-	bool only_targets = false, ok = true;
+	bool only_targets = false, ok = check_host_and_port(argc, argv, err);
 	for (int i = 1; i < argc; i++) {
 		char *arg = argv[i];
 		if (!ok)
@@ -570,29 +592,4 @@ void options_free(struct options *o)
 		if (options[i].type == OPTION_TEXT)
 			free_text((char *)o + options[i].offset);
 	options_free_ui(o);
-}
-
-void options_print_help(void)
-{
-	printf("Usage: redoubt [OPTION]... [TARGET]...\n"
-	       "Watches Redis and Valkey high availability: Sentinel deployments, Clusters and plain\n"
-	       "master/replica sets. A TARGET is any one member; the rest is discovered.\n\n"
-	       "TARGET   host[:port] | redis[s]://[[user]:password@]host[:port] | unix:///path\n"
-	       "         default: the config file's deployments, else 127.0.0.1:26379, else 127.0.0.1:6379\n\n");
-	for (size_t i = 0; i < OPTION_COUNT; i++) {
-		const struct option_info *info = &options[i];
-		char left[64], dash[5] = "    ";
-		if (info->short_name != 0)
-			snprintf(dash, sizeof(dash), "-%c, ", info->short_name);
-		snprintf(left, sizeof(left), "%s--%s%s%s%s%s", dash, info->name,
-			 info->value_optional ? "[" : "",
-			 info->value_name == NULL ? "" : info->value_optional ? "=" : " ",
-			 info->value_name != NULL ? info->value_name : "",
-			 info->value_optional ? "]" : "");
-		if (strlen(left) > 29)
-			printf("  %s\n  %-29s %s\n", left, "", info->help);
-		else
-			printf("  %-29s %s\n", left, info->help);
-	}
-	printf("\nKeys: press ? on the screen.\n");
 }
