@@ -5,6 +5,7 @@
 #include "base/units.h"
 #include "model/cluster_doubts.h"
 #include "model/slots.h"
+#include "model/rdb_version.h"
 
 #define OPEN_LONG_MS 600000
 #define MOST_PERCENT 90
@@ -229,6 +230,27 @@ static bool keeps_spares(const struct examined *e, const struct group *g, char *
 	return told;
 }
 
+static bool far_apart(const struct examined *e, char *text)
+{
+	const struct node *n, *old = NULL, *new = NULL;
+	char a[SERVER_TEXT_BYTES], b[SERVER_TEXT_BYTES];
+
+	for (size_t at = 0; (n = model_next_member(e->m, e->d->id, &at));) {
+		if (!examined_data_node(n) || n->info.mode != MODE_CLUSTER ||
+		    version_of(n).major == 0)
+			continue;
+		if (!node_version_from(n, 7, 0))
+			old = n;
+		else if (node_version_from(n, 7, 2))
+			new = n;
+	}
+	if (!old || !new)
+		return false;
+	text_format(text, FINDING_TEXT_BYTES, "%s and %s share this cluster: go to Redis 7.0 first",
+		    server_text(old, a), server_text(new, b));
+	return true;
+}
+
 static const struct doctor_rule rules[] = {
     {.id = "slots-uncovered",
      .severity = FINDING_CRITICAL,
@@ -238,6 +260,14 @@ static const struct doctor_rule rules[] = {
 	       "--cluster fix <node>",
      .source = "cluster_legacy.c:clusterUpdateState",
      .of_all = uncovered},
+    {.id = "versions-far-apart",
+     .severity = FINDING_WARNING,
+     .what = "a cluster has nodes from before 7.0, and nodes of 7.2 or later",
+     .why = "The newer nodes extend the messages of the cluster bus. Older ones can drop such "
+	    "messages, and then each side takes the other for failed.",
+     .advice = "run Redis 7.0 at the newer nodes, upgrade all others to it, and only then go on",
+     .source = "cluster_legacy.c:clusterProcessPacket",
+     .of_all = far_apart},
     {.id = "master-alone",
      .severity = FINDING_WARNING,
      .what = "a master without a replica",

@@ -235,7 +235,7 @@ unsigned model_apply(struct model *m, const struct observation *obs)
 			apply_culprits(m, obs, n);
 		if (obs->question == ASK_APPLICATIONS && obs->answer <= ANSWER_MALFORMED)
 			apply_applications(m, obs, n);
-		if (obs->question == ASK_SETTINGS || obs->question == ASK_USERS)
+		if (obs->question == ASK_SETTINGS || obs->question == ASK_USERS || obs->question == ASK_UNWRITTEN)
 			apply_settings(m, obs, n);
 		/* Of who answers in its place only INFO is looked at: whether that is over. */
 		if (obs->answer == ANSWER_OK && (n->leads_to == 0 || obs->question == ASK_INFO))

@@ -130,6 +130,9 @@ void apply_settings(struct model *m, const struct observation *obs, struct node 
 	if (obs->question == ASK_USERS) {
 		text_format(s->users, sizeof(s->users), "%s", barred ? "" : obs->u.settings->users);
 		s->at_ms = m->now_ms;
+	} else if (obs->question == ASK_UNWRITTEN) {
+		s->sets = barred ? 0 : obs->u.settings->sets;
+		s->user_sets = barred ? 0 : obs->u.settings->user_sets;
 	} else if (barred) {
 		s->count = 0;
 	} else {

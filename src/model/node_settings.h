@@ -20,8 +20,10 @@ struct node_settings {
 	struct setting items[SETTINGS_MAX];
 	size_t count;
 	char users[USERS_BYTES]; /* with blanks between; "": not told, or too many */
-	char run_id[ID_BYTES];   /* of the process that was asked */
-	int64_t at_ms;           /* when its last answer of a round came; 0: not yet */
+	int64_t sets,
+	    user_sets; /* CONFIG SET and changes of users at a server that never wrote its file; 7.0+ */
+	char run_id[ID_BYTES]; /* of the process that was asked */
+	int64_t at_ms;         /* when its last answer of a round came; 0: not yet */
 };
 
 /* Returns the names that are asked for, one by one; NULL behind the last. */
@@ -40,6 +42,7 @@ enum setting_change_kind {
 	SETTING_USER_NEW,
 	SETTING_ONLY_HERE, /* name: now here, before at the others */
 	SETTING_USER_ONLY_HERE,
+	SETTING_UNWRITTEN, /* name: the command; now: how often it ran */
 };
 
 struct setting_change {
@@ -55,7 +58,8 @@ struct setting_changes {
 
 /* Compares a stored line with what the node has now. A setting that only one of two versions has is no change. */
 void settings_compare(const char *stored, const struct node *n, struct setting_changes *out);
-/* Finds settings and users that no other member of its set has: those were likely set by hand. */
+/* Finds settings and users that no other member of its set has: those were likely set by hand. Then the
+ * commands that have changed some since its start, if it never wrote its file. */
 void settings_only_here(const struct model *m, const struct node *n, struct setting_changes *out);
 
 #define SETTING_TEXT_BYTES 320
@@ -66,7 +70,7 @@ const char *setting_change_text(const struct setting_change *c,
  * ...". "": they can. */
 const char *settings_limit_text(const struct node *n, char out[static SETTING_TEXT_BYTES]);
 
-/* The model's: takes an answer to ASK_SETTINGS or ASK_USERS, or its refusal. */
+/* The model's: takes an answer to ASK_SETTINGS, ASK_UNWRITTEN or ASK_USERS, or its refusal. */
 void apply_settings(struct model *m, const struct observation *obs, struct node *n);
 
 #endif

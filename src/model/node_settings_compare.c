@@ -162,10 +162,21 @@ static bool user_is_only_here(const struct model *m, const struct node *n, const
 	return told;
 }
 
+static void add_unwritten(struct setting_changes *out, const char *command, int64_t count)
+{
+	char times[UNITS_BYTES + 8] = "once", number[UNITS_BYTES];
+
+	if (count > 1)
+		text_format(times, sizeof(times), "%s times", units_count(count, number));
+	if (count > 0)
+		add(out, SETTING_UNWRITTEN, command, "", times);
+}
+
 void settings_only_here(const struct model *m, const struct node *n, struct setting_changes *out)
 {
 	char user[SETTING_VALUE_BYTES];
 	const char *name;
+	size_t users;
 
 	out->count = out->more = 0;
 	if (!settings_are_read(n))
@@ -173,12 +184,17 @@ void settings_only_here(const struct model *m, const struct node *n, struct sett
 	for (const char *list = n->settings->users; next_user(&list, user);)
 		if (user_is_only_here(m, n, user))
 			add(out, SETTING_USER_ONLY_HERE, user, "", "");
+	users = out->count;
 	for (size_t i = 0; (name = settings_name(i)); i++) {
 		const char *other = value_elsewhere(m, n, name);
 
 		if (other)
 			add(out, SETTING_ONLY_HERE, name, other, settings_value(n, name));
 	}
+	if (out->count == users)
+		add_unwritten(out, "CONFIG SET", n->settings->sets);
+	if (users == 0)
+		add_unwritten(out, "ACL SETUSER or DELUSER", n->settings->user_sets);
 }
 
 /* --- words ---------------------------------------------------------------------------------------- */
@@ -222,6 +238,8 @@ const char *setting_change_text(const struct setting_change *c, char out[static 
 		SAY("came back without the user %s", c->name);
 	else if (c->kind == SETTING_USER_NEW)
 		SAY("came back with a new user %s", c->name);
+	else if (c->kind == SETTING_UNWRITTEN)
+		SAY("ran %s %s and never wrote its file: a restart can undo that", c->name, c->now);
 	else if (c->kind == SETTING_ONLY_HERE)
 		SAY("has its own %s (%s, elsewhere %s), which may be in no file", c->name, now,
 		    before);

@@ -48,7 +48,8 @@ struct node_settings;      /* model/node_settings.h */
 	X(ASK_SLOW_LOG, "slowlog get, stripped")        /* which call, and whose? */ \
 	X(ASK_LARGE_REPLIES, "commandlog get, stripped") /* who gets large replies? */ \
 	X(ASK_SETTINGS, "config get, harmless")         /* to compare after a restart; with an arg: only that one */ \
-	X(ASK_USERS, "acl users")
+	X(ASK_USERS, "acl users")                                                                  \
+	X(ASK_UNWRITTEN, "info commandstats, unwritten") /* was anything set, and no file written? */
 
 enum question {
 #define X(id, name) id,

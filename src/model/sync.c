@@ -219,7 +219,7 @@ static void tell(struct model *m, const struct node *master, struct node *n, int
 	s->skipped = s->skipped_ms = 0;
 	if (s->stuck_ms != 0)
 		return;
-	if (master != NULL && n->info.master_link_up != 1 && !rdb_can_load(n, master)) {
+	if (master != NULL && node_answers(n) && !rdb_can_load(n, master)) {
 		say_cannot_load(n, master, text);
 		say_stuck(m, n, text);
 		return;

@@ -31,6 +31,7 @@ const struct poll polls[] = {
 	{ ASK_FUNCTION, POLL_IN_DOUBT, 1, false, "BUSY names FUNCTION KILL: which function is it? Once" },
 	{ ASK_ACL_LOG, POLL_IN_DOUBT, 5, false, "logins or commands are refused: whose?" },
 	{ ASK_SETTINGS, POLL_IN_DOUBT, 5, false, "restarts are planned: which settings does one change?" },
+	{ ASK_UNWRITTEN, POLL_IN_DOUBT, 5, false, "restarts are planned: was anything set, and never written?" },
 	{ ASK_USERS, POLL_IN_DOUBT, 5, false, "restarts are planned: which users does one lose?" },
 	{ ASK_STARTERS, POLL_AT_FAILOVER, 1, false, "who started it, while that client is still there" },
 };

@@ -328,6 +328,8 @@ RECORD_OF(setting, setting, NULL);
 static const struct state_field fields_node_settings[] = {
 	ARRAY(node_settings, items, count, setting),
 	TEXT(node_settings, users),
+	INT(node_settings, sets, 0, STATE_LIMIT),
+	INT(node_settings, user_sets, 0, STATE_LIMIT),
 	TEXT(node_settings, run_id),
 	TIME(node_settings, at_ms),
 };

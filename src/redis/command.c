@@ -34,6 +34,7 @@ static const struct {
 	[ASK_CLUSTER_NODES] = { { "CLUSTER", "NODES" }, false },
 	[ASK_CONFIG] = { { "CONFIG", "GET" }, true }, /* append_split */
 	[ASK_SETTINGS] = { { "CONFIG", "GET" }, true },
+	[ASK_UNWRITTEN] = { { "INFO", "commandstats" }, false },
 	[ASK_USERS] = { { "ACL", "USERS" }, false },
 	[ASK_PING] = { { "PING" }, false },
 	[ASK_CLIENTS] = { { "CLIENT", "LIST" }, false },

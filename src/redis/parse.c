@@ -317,8 +317,12 @@ static void parse_settings(struct parser *p, const struct reply *r, struct obser
 	if (!p->settings)
 		p->settings = mem_alloc(sizeof(*p->settings));
 	obs->u.settings = p->settings;
-	if (!(obs->question == ASK_USERS ? settings_parse_users : settings_parse)(p->settings, r))
+	if (obs->question == ASK_UNWRITTEN) {
+		if (expect_text(p, r, obs, "INFO text"))
+			settings_parse_unwritten(p->settings, r->str, r->len);
+	} else if (!(obs->question == ASK_USERS ? settings_parse_users : settings_parse)(p->settings, r)) {
 		malformed(p, obs, "expected an array of strings, got %s", type_name(r));
+	}
 }
 
 /* ["message", channel, payload] */
@@ -464,6 +468,7 @@ static parse_function *const parsers[ASK_COUNT] = {
 	[ASK_RESOLVED] = parse_resolved,
 	[ASK_CONFIG] = parse_config,
 	[ASK_SETTINGS] = parse_settings,
+	[ASK_UNWRITTEN] = parse_settings,
 	[ASK_USERS] = parse_settings,
 	[ASK_PING] = parse_pong,
 	[ASK_CLIENTS] = parse_clients,

@@ -203,17 +203,45 @@ static int64_t count_of(struct word counts, const char *name)
 	return FACT_UNKNOWN;
 }
 
-bool settings_rewrites_fail(const char *text, size_t len)
+/* Finds the counts of one command in INFO commandstats; empty if it never ran. */
+static struct word counts_of(struct word rest, const char *command)
 {
-	struct word rest = {text, len};
-
 	while (rest.len > 0) {
 		struct word line = next_part(&rest, '\n');
-		const struct word name = next_part(&line, ':'), counts = next_part(&line, '\r');
+		const struct word name = next_part(&line, ':');
 
-		if (is(&name, "cmdstat_config|rewrite"))
-			return count_of(counts, "calls") > 0 &&
-			       count_of(counts, "calls") == count_of(counts, "failed_calls");
+		if (is(&name, command))
+			return next_part(&line, '\r');
 	}
-	return false;
+	return rest;
+}
+
+bool settings_rewrites_fail(const char *text, size_t len)
+{
+	const struct word counts = counts_of((struct word){text, len}, "cmdstat_config|rewrite");
+
+	return count_of(counts, "calls") > 0 &&
+	       count_of(counts, "calls") == count_of(counts, "failed_calls");
+}
+
+static int64_t successes_of(struct word all, const char *command)
+{
+	const struct word counts = counts_of(all, command);
+	int64_t calls = count_of(counts, "calls"), failed = count_of(counts, "failed_calls");
+
+	return failed >= 0 && calls > failed && calls <= INT32_MAX ? calls - failed : 0;
+}
+
+/* The counts do not tell which came last, so one written file is taken to have all. */
+void settings_parse_unwritten(struct node_settings *out, const char *text, size_t len)
+{
+	const struct word all = {text, len};
+
+	out->sets = out->user_sets = 0;
+	if (successes_of(all, "cmdstat_config|rewrite") > 0)
+		return;
+	out->sets = successes_of(all, "cmdstat_config|set");
+	if (successes_of(all, "cmdstat_acl|save") == 0)
+		out->user_sets = successes_of(all, "cmdstat_acl|setuser") +
+				 successes_of(all, "cmdstat_acl|deluser");
 }

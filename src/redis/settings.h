@@ -19,6 +19,8 @@ void settings_take(int64_t values[CONFIG_COUNT], const char *name, size_t name_l
 bool settings_parse(struct node_settings *out, const struct reply *r);
 /* Reads ACL USERS. */
 bool settings_parse_users(struct node_settings *out, const struct reply *r);
+/* Reads the counts `sets` and `user_sets` from INFO commandstats. */
+void settings_parse_unwritten(struct node_settings *out, const char *text, size_t len);
 /* Reads INFO commandstats. True if CONFIG REWRITE was called, and has failed every time. */
 bool settings_rewrites_fail(const char *text, size_t len);
 

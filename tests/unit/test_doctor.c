@@ -382,6 +382,7 @@ static void real_servers_make_each_condition(void **state)
 		    !makes("../live/doctor_rules.sh", rule->id) &&
 		    !makes("../live/doctor_ahead.sh", rule->id) &&
 		    !makes("../live/load.sh", rule->id) &&
+		    !makes("../live/mistakes.sh", rule->id) &&
 		    !makes("../live/certificates.sh", rule->id) &&
 		    !makes("../live/data.sh", rule->id))
 			fail_msg("%s: no live test makes its condition", rule->id);

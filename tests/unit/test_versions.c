@@ -2,6 +2,7 @@
 #include "config.h"
 
 #include "config_said.h"
+#include "findings.h"
 #include "told.h"
 
 #include "model/node_settings.h"
@@ -41,7 +42,7 @@ static void runs(struct world *w, int port, const char *version, int master)
 }
 
 /* Returns the names of what is found for that node, or with port 0 for the whole way. */
-static const char *found(const struct world *w, int port, const char *wanted)
+static const char *judged(const struct world *w, int port, const char *wanted)
 {
 	static char names[200];
 	const struct version v = wanted ? typed(wanted) : (struct version){0};
@@ -100,23 +101,23 @@ static void a_set_is_upgraded(void **state)
 	struct world w = sentinel_world();
 
 	(void)state;
-	assert_string_equal(found(&w, 0, "8.0"), "copies-one-way");
-	assert_string_equal(found(&w, 0, "7.0.16"), "copies-both-ways");
-	assert_string_equal(found(&w, 0, "6.2"), "cannot-copy");
-	assert_string_equal(found(&w, 21002, "8.0"), "");
-	assert_string_equal(found(&w, 21001, "8.0"), "strands-replica");
+	assert_string_equal(judged(&w, 0, "8.0"), "copies-one-way");
+	assert_string_equal(judged(&w, 0, "7.0.16"), "copies-both-ways");
+	assert_string_equal(judged(&w, 0, "6.2"), "cannot-copy");
+	assert_string_equal(judged(&w, 21002, "8.0"), "");
+	assert_string_equal(judged(&w, 21001, "8.0"), "strands-replica");
 	assert_has(way_back(&w, "7.0.16"), "also afterwards");
 	assert_has(way_back(&w, "8.0"), "to Redis 7.0.15 while");
 	runs(&w, 21002, "8.0.6", 21001);
 	runs(&w, 21003, "8.0.6", 21001);
-	assert_string_equal(found(&w, 21001, "8.0"), "ends-way-back");
+	assert_string_equal(judged(&w, 21001, "8.0"), "ends-way-back");
 	assert_has(way_back(&w, "8.0"), "until 127.0.0.1:21001 is upgraded");
-	assert_string_equal(found(&w, 0, "7.0"), "cannot-read-files");
+	assert_string_equal(judged(&w, 0, "7.0"), "cannot-read-files");
 	runs(&w, 21001, "8.0.6", 0);
 	assert_has(way_back(&w, "8.0"), "none to Redis 7.0.15");
-	assert_string_equal(found(&w, 0, "9.1"), "cannot-copy");
+	assert_string_equal(judged(&w, 0, "9.1"), "cannot-copy");
 	runs(&w, 21003, "7.0.15", 21001);
-	assert_string_equal(found(&w, 21003, NULL), "cannot-copy");
+	assert_string_equal(judged(&w, 21003, NULL), "cannot-copy");
 	world_end(&w);
 }
 
@@ -125,13 +126,16 @@ static void a_cluster_is_upgraded(void **state)
 	struct world w = cluster_world();
 
 	(void)state;
-	assert_string_equal(found(&w, 0, "9.1"), "copies-one-way no-resharding");
+	assert_string_equal(judged(&w, 0, "9.1"), "copies-one-way no-resharding");
 	runs(&w, 7006, "6.2.6", 7003);
-	assert_string_equal(found(&w, 7004, "7.2"), "needs-7.0-first");
-	assert_string_equal(found(&w, 7006, "7.0"), "");
+	assert_string_equal(judged(&w, 7004, "7.2"), "needs-7.0-first");
+	assert_string_equal(judged(&w, 7006, "7.0"), "");
+	is_quiet(&w, "versions-far-apart");
+	runs(&w, 7005, "7.2.4", 7002);
+	says(&w, "versions-far-apart", "Redis 6.2.6 and Redis 7.2.4 share this cluster");
 	runs(&w, 7006, "8.0.6", 7003);
-	assert_string_equal(found(&w, 7004, "9.1"), "redis-with-valkey");
-	assert_string_equal(found(&w, 7004, "valkey 7.2"), "");
+	assert_string_equal(judged(&w, 7004, "9.1"), "redis-with-valkey");
+	assert_string_equal(judged(&w, 7004, "valkey 7.2"), "");
 	assert_int_not_equal(line_of(&w).health, HEALTH_CRITICAL);
 	runs(&w, 7004, "valkey 9.1.2", 7001);
 	assert_int_equal(line_of(&w).health, HEALTH_CRITICAL);
@@ -354,13 +358,55 @@ static void settings_before_and_after(void **state)
 	world_end(&w);
 }
 
+#define STATS(command, calls, failed)                                                              \
+	"cmdstat_" command ":calls=" #calls ",usec=9,failed_calls=" #failed "\r\n"
+
+static size_t unwritten(struct world *w, const char *stats, struct setting_changes *c)
+{
+	const struct reply reply = {.type = REPLY_STRING, .str = stats, .len = strlen(stats)};
+	struct observation o = observe(w, ASK_UNWRITTEN, id_at(w, 21001));
+	struct parser *parser = parser_new();
+
+	parse_reply(parser, &reply, &o);
+	apply(w, &o);
+	parser_free(parser);
+	settings_only_here(w->m, node_at(w, 21001), c);
+	return c->count;
+}
+
+static void set_everywhere_and_never_written(void **state)
+{
+	struct world w = sentinel_world();
+	char text[SETTING_TEXT_BYTES];
+	struct setting_changes c;
+
+	(void)state;
+	has(&w, 21001, "hz,20", "default");
+	has(&w, 21002, "hz,20", "default");
+	assert_int_equal(unwritten(&w, STATS("config|set", 1, 1), &c), 0);
+	assert_int_equal(unwritten(&w, STATS("config|set", 3, 1) STATS("config|rewrite", 1, 1), &c),
+			 1);
+	assert_has(setting_change_text(&c.items[0], text),
+		   "ran CONFIG SET 2 times and never wrote");
+	assert_int_equal(unwritten(&w, STATS("config|set", 3, 1) STATS("config|rewrite", 1, 0), &c),
+			 0);
+	assert_int_equal(unwritten(&w, STATS("acl|setuser", 1, 0), &c), 1);
+	assert_int_equal(unwritten(&w, STATS("acl|setuser", 1, 0) STATS("acl|save", 1, 0), &c), 0);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(versions_as_typed),        cmocka_unit_test(a_set_is_upgraded),
-	    cmocka_unit_test(a_cluster_is_upgraded),    cmocka_unit_test(a_replica_tries_in_vain),
-	    cmocka_unit_test(a_replica_skips_commands), cmocka_unit_test(the_secret_is_hidden),
-	    cmocka_unit_test(what_a_restart_costs),     cmocka_unit_test(settings_before_and_after),
+	    cmocka_unit_test(versions_as_typed),
+	    cmocka_unit_test(a_set_is_upgraded),
+	    cmocka_unit_test(a_cluster_is_upgraded),
+	    cmocka_unit_test(a_replica_tries_in_vain),
+	    cmocka_unit_test(a_replica_skips_commands),
+	    cmocka_unit_test(the_secret_is_hidden),
+	    cmocka_unit_test(what_a_restart_costs),
+	    cmocka_unit_test(settings_before_and_after),
+	    cmocka_unit_test(set_everywhere_and_never_written),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
