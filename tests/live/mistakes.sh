@@ -1,6 +1,6 @@
 #!/bin/bash
 # The usual mistakes of a rolling restart, each made on purpose: redoubt refuses it or warns of it before, and names it
-# afterwards. Those with one version run always. All of them, in some five minutes:
+# afterwards. One short one runs always. All of them, in some five minutes:
 #
 #   REDIS_6=.../redis-server REDIS_8=.../redis-server VALKEY=.../valkey-server tests/live/mistakes.sh [NAME...]
 #
@@ -251,8 +251,9 @@ lost_setting() {
 		for port in "$M" "$A" "$B"; do cli "$port" config set timeout 3600 >/dev/null; done
 		before 1 "never wrote its file" "$H:$B"
 	fi
-	screen_redoubt 120x36 --record "$WORK/$MISTAKE.rec" "${TARGETS[@]}"
+	REMEMBERS=1 screen_redoubt 120x36 --record "$WORK/$MISTAKE.rec" "${TARGETS[@]}"
 	wait_screen "$M is master" && type_line roll && wait_screen "may be in no file"
+	check "$MISTAKE: the plan has stored them" wait_for 30 "the settings" grep -rqs 12884901888 "$WORK/.local"
 	restart "$A" "$USUAL"
 	check "$MISTAKE: after, the setting" wait_screen "another maxmemory: 13 GB before, no limit now"
 	! server_has 600 || check "$MISTAKE: after, the user" wait_screen "without the user app"
@@ -329,7 +330,7 @@ if [ $# -gt 0 ]; then
 	MISTAKES=("$@")
 elif [ -z "${REDIS_6:-}" ] || [ -z "${REDIS_8:-}" ] || [ -z "${VALKEY:-}" ]; then
 	skip "mistakes that take long or need other versions: set REDIS_6, REDIS_8 and VALKEY"
-	MISTAKES=(lost_setting old_file)
+	MISTAKES=(old_file)
 fi
 build_tool unpack
 for MISTAKE in "${MISTAKES[@]}"; do
