@@ -136,7 +136,7 @@ libmodel_a_SOURCES = \
 	src/model/stop_gate.c src/model/stop_gate.h src/model/stop_private.h \
 	src/model/stop_copies.c src/model/stop_server.c src/model/stop_votes.c \
 	src/model/identity.c \
-	src/model/judged_private.h \
+	src/model/hooks.h \
 	src/model/lag.c src/model/lag.h \
 	src/model/loss.c src/model/loss.h \
 	src/model/menu.h \
@@ -209,7 +209,7 @@ libmodel_a_SOURCES = \
 	src/model/takeover.c src/model/takeover.h \
 	src/model/trouble.c src/model/trouble.h \
 	src/model/way.c src/model/way.h \
-	src/model/zone.h \
+	src/model/zone.h src/model/agreement_fields.h src/model/down_since.c src/model/down_since.h \
 	src/model/writes.c src/model/writes.h \
 	src/model/writes_events.c
 

@@ -7,7 +7,7 @@
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
-#include "model/judged_private.h"
+#include "model/hooks.h"
 #include "model/kept_acks.h"
 #include "model/model_private.h"
 

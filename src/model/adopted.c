@@ -11,7 +11,7 @@
 #include "model/adopted_private.h"
 #include "model/event_private.h"
 #include "model/failovers.h"
-#include "model/judged_private.h"
+#include "model/hooks.h"
 #include "model/model_private.h"
 #include "model/series.h"
 

@@ -7,7 +7,6 @@
 
 #include "base/mem.h"
 #include "model/cluster_private.h"
-#include "model/failovers.h"
 
 /* A record of a failover may be opened this much later than the first node named the new master. */
 #define CLAIM_NEWS_MS 60000

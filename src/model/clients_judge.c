@@ -4,6 +4,7 @@
 
 #include "model/health.h"
 #include "model/model_private.h"
+#include "model/hooks.h"
 
 /* Buffers take this much of maxmemory where clients do not read their answers: the server throws keys away for them
  * (evict.c:getMaxmemoryState). */

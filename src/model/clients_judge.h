@@ -26,8 +26,6 @@ enum clients_need clients_need_for_growth(const struct node *n);
 /* True while a second INFO would tell whether answers stay unread. */
 bool clients_want_second_look(const struct node *n);
 
-/* For model_apply, after any observation. */
-void clients_note(struct model *m, const struct observation *obs);
 /* For problem_words.c. */
 enum word clients_word(const struct speech *s, const struct problem *p, const char *word, char *out,
 		       size_t size);

@@ -11,7 +11,6 @@
 
 #define FAILOVERS_MAX          256 /* of the fleet; the oldest go first */
 #define FAILOVER_REPLICAS_MAX  32  /* further ones are counted, not timed */
-#define FAILOVER_OBSERVERS_MAX 32
 #define FAILOVER_ADDR_BYTES    80
 #define FAILOVER_OPERATOR_BYTES 96
 

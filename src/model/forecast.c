@@ -11,7 +11,6 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "model/health.h"
 #include "model/lag.h"
 #include "model/second_master.h"
 

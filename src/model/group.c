@@ -8,7 +8,6 @@
 #include "base/text.h"
 #include "model/model_private.h"
 #include "model/slots.h"
-#include "model/second_master.h"
 
 /* Longer chains of replicas than this are cycles. */
 #define CHAIN_MAX 16

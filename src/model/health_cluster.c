@@ -94,7 +94,7 @@ static bool find_moved(const struct model *m, const struct deployment *d, int64_
 	}
 	if (count < (stays ? 1 : 2))
 		return false;
-	problem_add(list, PROBLEM_NODES_MOVED, NULL, health_cluster_since(m, d))->other_id =
+	problem_add(list, PROBLEM_NODES_MOVED, NULL, cluster_down_since(m, d))->other_id =
 	    stays ? stays->id : first->id;
 	return true;
 }
@@ -137,46 +137,6 @@ static void find_doubt(const struct model *m, const struct deployment *d, int64_
 		}
 }
 
-/* The others flag a master after cluster-node-timeout without an answer, and then the cluster goes down
- * (cluster_legacy.c:clusterCron, clusterUpdateState). Its replicas are asked for that setting. */
-static int64_t flagged_since(const struct model *m, const struct group *g, const struct node *owner)
-{
-	for (size_t i = 0; owner->member->ping_ms != 0 && i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-		bool told = false;
-		int64_t timeout_ms = n ? server_config_of(n, CONFIG_NODE_TIMEOUT, &told) : 0;
-
-		if (told)
-			return owner->member->ping_ms + timeout_ms;
-	}
-	return 0;
-}
-
-static void take_earlier(int64_t *first_ms, int64_t since_ms)
-{
-	if (since_ms != 0 && (*first_ms == 0 || since_ms < *first_ms))
-		*first_ms = since_ms;
-}
-
-/* An outage has one age: since the first master failed, as we saw it or as the servers' clocks have it. It does not begin
- * anew when the other masters refuse their clients as well. 0: not known. */
-int64_t health_cluster_since(const struct model *m, const struct deployment *d)
-{
-	int64_t first_ms = deployment_saw_since(d, d->cluster->down_since_ms);
-	bool seen = first_ms != 0;
-
-	for (size_t i = 0; i < d->group_count; i++) {
-		const struct node *n = model_node(m, d->groups[i]->master_id);
-
-		if (!n || !n->member || n->member->fail_since_ms == 0)
-			continue;
-		take_earlier(&first_ms, node_down_since(m, n));
-		if (!seen && n->member->slot_count > 0)
-			take_earlier(&first_ms, flagged_since(m, d->groups[i], n));
-	}
-	return first_ms;
-}
-
 void find_cluster_problems(const struct model *m, const struct deployment *d, int64_t now_ms,
 			   struct problems *list)
 {
@@ -186,7 +146,7 @@ void find_cluster_problems(const struct model *m, const struct deployment *d, in
 		return;
 	if (c->down) {
 		if (!find_moved(m, d, now_ms, list))
-			problem_add(list, PROBLEM_CLUSTER_DOWN, NULL, health_cluster_since(m, d));
+			problem_add(list, PROBLEM_CLUSTER_DOWN, NULL, cluster_down_since(m, d));
 	} else {
 		find_lost_slots(m, d, list);
 		find_refusing_nodes(m, d, list);

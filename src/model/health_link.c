@@ -15,36 +15,6 @@ static bool may_be_back(const struct node *n, int64_t now_ms)
 	return n->link.state == LINK_LOST && now_ms - n->link.since_ms < RECONNECT_MS;
 }
 
-bool health_others_lost(const struct model *m, const struct node *n)
-{
-	struct hearsay h;
-
-	hearsay_of(m, n, &h);
-	return h.word == HEARSAY_DOWN;
-}
-
-/* A server that hangs is noticed a time-out later; its stop counts from its last answer. */
-static int64_t away_since(const struct node *n)
-{
-	int64_t lost_ms = node_lost_since(n);
-
-	return lost_ms != 0 && n->link.fell_silent && n->link.last_reply_ms != 0 &&
-		       n->link.last_reply_ms < lost_ms
-		   ? n->link.last_reply_ms
-		   : lost_ms;
-}
-
-int64_t node_down_since(const struct model *m, const struct node *n)
-{
-	struct hearsay h;
-	int64_t lost_ms = away_since(n);
-
-	if (lost_ms != 0)
-		return lost_ms;
-	hearsay_of(m, n, &h);
-	return h.since_ms;
-}
-
 /* Without a master clients are worse off than without a replica. */
 static struct problem *add_loss(struct problems *list, enum problem_kind kind, const struct node *n,
 				bool is_master, int64_t since_ms)
@@ -80,7 +50,7 @@ static void find_out_of_reach(const struct model *m, const struct node *n, const
 static void find_lost(const struct model *m, const struct node *n, bool is_master, int64_t now_ms,
 		      struct problems *list)
 {
-	int64_t lost_ms = away_since(n);
+	int64_t lost_ms = node_away_since(n);
 	struct hearsay h;
 
 	hearsay_of(m, n, &h);

@@ -3,13 +3,10 @@
 #define MODEL_HEALTH_PRIVATE_H
 
 #include "model/agreement_verdict.h"
+#include "model/down_since.h"
 #include "model/health.h"
 
 /* --- one node --- */
-/* Somebody else lost it as well. */
-bool health_others_lost(const struct model *m, const struct node *n);
-/* Since then it is away: as we saw it, else by the servers' clocks; 0 where neither is known. */
-int64_t node_down_since(const struct model *m, const struct node *n);
 /* Of one that does not answer us. */
 void find_link_problems(const struct model *m, const struct node *n, bool is_master, int64_t now_ms,
 			struct problems *list);
@@ -62,8 +59,6 @@ void find_sentinel_problems(const struct model *m, const struct group *g, const 
 			    int64_t now_ms, struct problems *list);
 
 /* --- a cluster --- */
-/* Clients are refused since then; 0: not known. */
-int64_t health_cluster_since(const struct model *m, const struct deployment *d);
 /* What no node's own problems have. */
 void find_cluster_problems(const struct model *m, const struct deployment *d, int64_t now_ms,
 			   struct problems *list);

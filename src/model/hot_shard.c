@@ -6,6 +6,7 @@
 #include "model/model_private.h"
 #include "model/slot_heat.h"
 #include "model/slow.h"
+#include "model/hooks.h"
 
 #define HOT_PERCENT     50
 #define COOL_PERCENT    35 /* over below this */

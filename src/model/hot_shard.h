@@ -5,8 +5,6 @@
 #include "model/load_past.h"
 #include "model/slow_causes.h"
 
-/* Judges a master whose span has just ended; n may be NULL. */
-void hot_shard_note(struct model *m, struct node *n);
 /* Writes the problem of a hot shard's master; else returns false. */
 bool hot_shard_problem(const struct node *n, struct problem *out);
 /* Returns how often the master is to be asked for the figures of its slots; 0: not at all. */

@@ -4,7 +4,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "model/judged_private.h"
+#include "model/hooks.h"
 #include "model/model_private.h"
 
 /* Whoever has not brought the data back by then has to live without it: it stays in the log. */

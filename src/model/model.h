@@ -37,6 +37,7 @@ enum deployment_kind { KIND_UNKNOWN, KIND_SENTINEL, KIND_CLUSTER, KIND_REPLICATI
 enum health { HEALTH_OK, HEALTH_UNKNOWN, HEALTH_WARNING, HEALTH_CRITICAL }; /* by badness */
 
 /* A ring of samples for sparklines and trends. */
+#define FAILOVER_OBSERVERS_MAX 32 /* nodes whose word on one failover is told apart */
 #define HISTORY_SAMPLES 64
 struct history {
 	int64_t at_ms[HISTORY_SAMPLES];
@@ -626,5 +627,9 @@ const struct member_view *group_replica_answering(const struct model *m, const s
 						  uint32_t node_id);
 
 const char *deployment_kind_name(enum deployment_kind k); /* sentinel cluster replication unknown */
+
+/* True for a former master that never followed the one that took over (*master): it takes writes of its own, or will when
+ * it is back. Only of plain sets: elsewhere somebody demotes it. In succession.c. */
+bool left_behind_by(const struct model *m, const struct node *n, const struct node **master);
 
 #endif

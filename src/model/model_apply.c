@@ -1,11 +1,10 @@
 /* Time and the one way in: what is learnt is stored, then judged where a verdict has events. */
 #include "model/client_errors.h"
-#include "model/clients_judge.h"
-#include "model/hot_shard.h"
-#include "model/judged_private.h"
+#include "model/clients.h"
+#include "model/hooks.h"
+#include "model/load_past.h"
 #include "model/model_private.h"
 #include "model/node_settings.h"
-#include "model/stops.h"
 #include "model/way.h"
 
 /* Who is down in a plain set counts as gone that much later. */

@@ -6,7 +6,7 @@
 
 #include "base/clock.h"
 #include "base/mem.h"
-#include "model/judged_private.h"
+#include "model/hooks.h"
 #include "model/model_private.h"
 
 /* Servers of one set are started one after the other; who started after the promotion came back. */

@@ -5,7 +5,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "model/health_private.h"
-#include "model/judged_private.h"
+#include "model/hooks.h"
 #include "model/model_private.h"
 #include "model/problem_words.h"
 

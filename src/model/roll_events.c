@@ -3,7 +3,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "model/judged_private.h"
+#include "model/hooks.h"
 #include "model/model_private.h"
 #include "model/roll_goal.h"
 

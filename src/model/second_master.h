@@ -38,8 +38,4 @@ enum stray_word {
 enum stray_word stray_word_of(const struct model *m, const struct group *g, const struct node *stray,
 			      const struct node *master, const struct sentinel_view **by);
 
-/* It was the master, another one took over, and it never followed that one: it takes writes of its own, or will when
- * it is back. Only of plain sets: elsewhere somebody demotes it. *master: who took over. */
-bool left_behind_by(const struct model *m, const struct node *n, const struct node **master);
-
 #endif

@@ -4,7 +4,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "model/failovers.h"
-#include "model/judged_private.h"
+#include "model/hooks.h"
 #include "model/load_commands.h"
 #include "model/model_private.h"
 #include "model/slow_causes.h"

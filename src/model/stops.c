@@ -5,6 +5,7 @@
 
 #include "base/text.h"
 #include "model/slow.h"
+#include "model/hooks.h"
 
 #define GAPS        4
 #define GAP_PERCENT 5

@@ -8,8 +8,6 @@
 
 #define STOPS_TEXT_BYTES 120
 
-/* Notes the short stops of a slow master whose span has just ended; n may be NULL. */
-void stops_note(const struct node *n);
 /* Returns the node's longest stop of the last 24 hours; NULL: it had none. */
 const struct past_stop *stops_longest(const struct node *n);
 /* The same of a set's members, of which *who had it. */

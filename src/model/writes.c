@@ -6,7 +6,7 @@
 #include "base/units.h"
 #include "model/certificate.h"
 #include "model/clients.h"
-#include "model/health_private.h"
+#include "model/down_since.h"
 #include "model/sentinels.h"
 #include "model/slots.h"
 
@@ -303,7 +303,7 @@ static void judge_silent(const struct model *m, const struct group *g, const str
 		return;
 	}
 	if (!full_for_us(n, s) && !certificate_expired(n, s) &&
-	    (n->said_down || (n->link.lost_ms != 0 && health_others_lost(m, n)))) {
+	    (n->said_down || (n->link.lost_ms != 0 && node_others_lost(m, n)))) {
 		refuse(s, DENIED_DOWN);
 		REASON(s, "the master is down");
 	}
@@ -382,7 +382,7 @@ static int64_t refused_since(const struct model *m, const struct group *g, enum 
 	if (why == DENIED_DOWN && master != NULL)
 		return node_down_since(m, master);
 	if (why == DENIED_CLUSTER && d != NULL && d->cluster != NULL && d->cluster->down)
-		return health_cluster_since(m, d);
+		return cluster_down_since(m, d);
 	return g->writes.refused ? g->writes.since_ms : 0;
 }
 

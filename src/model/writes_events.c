@@ -1,7 +1,7 @@
 /* Since when a master refuses writes, and the events of that. */
 #include "base/text.h"
 #include "base/units.h"
-#include "model/judged_private.h"
+#include "model/hooks.h"
 #include "model/model_private.h"
 #include "model/writes.h"
 

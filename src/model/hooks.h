@@ -1,6 +1,6 @@
-/* Verdicts that have events: model_apply and model_tick have them looked at. */
-#ifndef MODEL_JUDGED_PRIVATE_H
-#define MODEL_JUDGED_PRIVATE_H
+/* The calls upwards: model_apply and model_tick tell the rooms above of what was learnt, where a verdict has events. */
+#ifndef MODEL_HOOKS_H
+#define MODEL_HOOKS_H
 
 #include "model/model.h"
 
@@ -16,6 +16,14 @@ void loss_note(struct model *m, const struct observation *obs);
 /* --- does a master let its clients wait (slow_events.c) --- */
 /* After an answer was applied. */
 void slow_note(struct model *m, const struct observation *obs);
+
+/* --- its clients, its shard, its stops (clients_judge.c, hot_shard.c, stops.c) --- */
+/* After any observation. */
+void clients_note(struct model *m, const struct observation *obs);
+/* Judges a master whose span has just ended; n may be NULL. */
+void hot_shard_note(struct model *m, struct node *n);
+/* Notes the short stops of a slow master whose span has just ended; n may be NULL. */
+void stops_note(const struct node *n);
 
 /* --- lasting problems without an event of their own (problem_log.c) --- */
 /* Once a second. */
