@@ -54,164 +54,88 @@ libkept_a_SOURCES = \
 	src/kept/pages.c src/kept/pages.h \
 	src/kept/words.h
 
+# The rooms of the model are one library, since the store calls upwards (src/model/hooks.h).
 libmodel_a_SOURCES = \
-	src/model/ack.c src/model/ack.h \
-	src/model/kept_acks.c src/model/kept_acks.h \
-	src/model/adopted.c src/model/adopted.h src/model/adopted_private.h \
-	src/model/adopted_changes.c src/model/adopted_deployments.c src/model/adopted_graphs.c src/model/adopted_joined.c \
-	src/model/adopted_kept.c src/model/adopted_nodes.c src/model/adopted_slots.c src/model/adopted_strangers.c \
-	src/model/agreement.c src/model/agreement.h src/model/agreement_private.h \
-	src/model/agreement_cluster.c src/model/agreement_cluster.h \
-	src/model/agreement_set.c src/model/agreement_set.h \
-	src/model/agreement_verdict.c src/model/agreement_verdict.h \
-	src/model/alert_book.c src/model/alert_book.h \
-	src/model/alerts.h \
-	src/model/apply.c \
-	src/model/apply_cluster.c \
-	src/model/apply_denials.c \
-	src/model/apply_info.c \
-	src/model/apply_link.c \
-	src/model/apply_message.c \
-	src/model/apply_sentinel.c \
-	src/model/by_hand.c src/model/by_hand.h \
-	src/model/capture.c \
-	src/model/census.h \
-	src/model/client_errors.c src/model/client_errors.h \
-	src/model/aim.c src/model/aim.h \
-	src/model/census.c \
-	src/model/clients.c src/model/clients.h \
-	src/model/clients_judge.c src/model/clients_judge.h \
-	src/model/clients_leak.c src/model/clients_monitors.c src/model/clients_script.c src/model/clients_words.c \
-	src/model/problem_kinds_clients.h \
-	src/model/key_facts.h \
-	src/model/cluster_again.c src/model/cluster_again.h \
-	src/model/cluster_claims.c \
-	src/model/cluster_doubts.c src/model/cluster_doubts.h \
-	src/model/cluster_private.h \
-	src/model/cluster_state.c src/model/cluster_state.h \
-	src/model/deployment.c \
-	src/model/event.c src/model/event.h src/model/event_crowd.c src/model/event_notable.c \
-	src/model/event_seconds.c \
-	src/model/event_words.c src/model/event_words.h \
-	src/model/event_private.h \
-	src/model/facts.h src/model/info_fields.h \
-	src/model/failovers.c src/model/failovers.h \
-	src/model/failovers_fate.c \
-	src/model/failovers_loss.c \
-	src/model/outages.c src/model/outages.h \
-	src/model/failovers_members.c \
-	src/model/failovers_private.h \
-	src/model/failovers_sentinel.c \
-	src/model/failovers_starter.c \
-	src/model/forecast.c src/model/forecast.h \
-	src/model/forecast_cost.c \
-	src/model/forecast_members.c \
-	src/model/forecast_private.h \
-	src/model/group.c \
-	src/model/group_failover.c src/model/group_failover.h \
-	src/model/group_merge.c \
-	src/model/group_sentinel.c \
-	src/model/group_views.c \
-	src/model/headline.c src/model/headline.h src/model/headline_private.h \
-	src/model/headline_many.c src/model/headline_outage.c src/model/headline_past.c src/model/headline_todos.c \
-	src/model/health.c src/model/health.h \
-	src/model/health_cluster.c \
-	src/model/health_link.c \
-	src/model/health_private.h \
-	src/model/health_replica.c \
-	src/model/health_repeats.c \
-	src/model/health_sentinel.c \
-	src/model/health_certificate.c \
-	src/model/health_storage.c \
-	src/model/health_writes.c \
-	src/model/hearsay.c src/model/hearsay.h \
-	src/model/domains.c src/model/domains.h \
-	src/model/host.c src/model/host.h \
-	src/model/host_judge.c \
-	src/model/host_moves.c \
-	src/model/host_private.h \
-	src/model/in_step.c src/model/in_step.h \
-	src/model/rejoin.c src/model/rejoin.h src/model/rejoin_private.h \
-	src/model/rejoin_sentinel.c src/model/rejoin_words.c \
-	src/model/stop_gate.c src/model/stop_gate.h src/model/stop_private.h \
-	src/model/stop_copies.c src/model/stop_server.c src/model/stop_votes.c \
-	src/model/identity.c \
-	src/model/hooks.h \
-	src/model/lag.c src/model/lag.h \
-	src/model/loss.c src/model/loss.h \
-	src/model/menu.h \
-	src/model/model.c src/model/model.h \
-	src/model/model_apply.c \
-	src/model/certificate.c src/model/certificate.h \
-	src/model/migrations.c src/model/migrations.h \
-	src/model/model_event.c \
-	src/model/model_private.h \
-	src/model/node.c \
-	src/model/observation.c src/model/observation.h \
-	src/model/outlook.c src/model/outlook.h \
-	src/model/cluster_lists.c src/model/cluster_lists.h \
-	src/model/spares.c src/model/spares.h \
-	src/model/apply_slot_keys.c \
-	src/model/apply_slot_stats.c \
-	src/model/slot_heat.c src/model/slot_heat.h \
-	src/model/open_slots.c src/model/open_slots.h \
-	src/model/past.c src/model/past.h \
-	src/model/latest_failover.c src/model/latest_failover.h \
-	src/model/problem.c src/model/problem_log.c src/model/problem.h src/model/problem_kinds.h \
-	src/model/problem_details.c src/model/problem_words.c src/model/problem_words.h \
-	src/model/start.c src/model/start.h src/model/trouble_kinds.h \
-	src/model/permission.c src/model/permission.h \
-	src/model/probe.c src/model/probe.h \
-	src/model/kept_facts.h src/model/kept_writes.c src/model/kept_writes.h \
-	src/model/apply_kept.c src/model/headline_kept.c src/model/kept_advice.c src/model/kept_advice.h \
-	src/model/rdb_version.c src/model/rdb_version.h \
-	src/model/readiness.c src/model/readiness.h \
-	src/model/readiness_cluster.c \
-	src/model/readiness_private.h \
-	src/model/readiness_sentinel.c \
-	src/model/restart.c src/model/restart.h \
-	src/model/restart_cost.c src/model/restart_cost.h \
-	src/model/node_settings.c src/model/node_settings.h src/model/node_settings_compare.c \
-	src/model/version.c src/model/version.h src/model/health_versions.c \
-	src/model/version_path.c src/model/version_path.h src/model/version_path_words.c \
-	src/model/second_master.c src/model/second_master.h \
-	src/model/second_named.c \
-	src/model/sentinels.c src/model/sentinels.h \
-	src/model/series.c src/model/series.h \
-	src/model/streak.h \
-	src/model/server_config.c src/model/server_config.h \
-	src/model/sheet.c src/model/sheet.h \
-	src/model/short_names.c src/model/short_names.h \
-	src/model/slot_map.c src/model/slot_shares.c \
-	src/model/slot_text.c src/model/slot_text.h \
-	src/model/slots.c src/model/slots.h \
-	src/model/succession.c \
-	src/model/successor.c src/model/successor.h \
-	src/model/roll.c src/model/roll.h src/model/roll_private.h \
-	src/model/roll_advice.c src/model/roll_events.c src/model/roll_next.c src/model/roll_order.c \
-	src/model/roll_others.c src/model/roll_others.h \
-	src/model/roll_settings.c src/model/roll_typed.c src/model/roll_words.c \
-	src/model/roll_goal.c src/model/roll_goal.h \
-	src/model/repeats.c \
-	src/model/surges.c \
-	src/model/failovers_busy.c \
-	src/model/headline_stop.c \
-	src/model/hot_shard.c src/model/hot_shard.h \
-	src/model/load_past.c src/model/load_past.h \
-	src/model/stops.c src/model/stops.h \
-	src/model/load.c src/model/load.h src/model/load_facts.h \
-	src/model/load_commands.c src/model/load_commands.h src/model/load_uses.c \
-	src/model/load_log.c src/model/load_log.h \
-	src/model/problem_kinds_slow.h \
-	src/model/slow.c src/model/slow.h src/model/slow_events.c src/model/slow_words.c \
-	src/model/slow_causes.c src/model/slow_causes.h src/model/slow_rules.c src/model/slow_rules.h \
-	src/model/sync.c src/model/sync.h \
-	src/model/takeover.c src/model/takeover.h \
-	src/model/trouble.c src/model/trouble.h \
-	src/model/way.c src/model/way.h \
-	src/model/zone.h src/model/agreement_fields.h src/model/down_since.c src/model/down_since.h \
-	src/model/writes.c src/model/writes.h \
-	src/model/writes_events.c
+	src/facts/agreement_fields.h src/facts/alerts.h src/facts/event.c src/facts/event.h \
+	src/facts/event_crowd.c src/facts/event_notable.c src/facts/event_private.h src/facts/facts.h \
+	src/facts/info_fields.h src/facts/kept_facts.h src/facts/key_facts.h src/facts/load_facts.h \
+	src/facts/observation.c src/facts/observation.h src/facts/permission.c src/facts/permission.h \
+	src/facts/slot_text.c src/facts/slot_text.h src/facts/trouble_kinds.h src/facts/zone.h \
+	src/model/apply.c src/model/apply_cluster.c src/model/apply_denials.c src/model/apply_info.c \
+	src/model/apply_link.c src/model/apply_message.c src/model/apply_sentinel.c src/model/apply_slot_keys.c \
+	src/model/apply_slot_stats.c src/model/census.c src/model/census.h src/model/certificate.c \
+	src/model/certificate.h src/model/client_errors.c src/model/client_errors.h src/model/clients.c \
+	src/model/clients.h src/model/cluster_again.c src/model/cluster_again.h src/model/cluster_claims.c \
+	src/model/cluster_private.h src/model/cluster_state.c src/model/cluster_state.h src/model/deployment.c \
+	src/model/group.c src/model/group_merge.c src/model/group_sentinel.c src/model/group_views.c \
+	src/model/hooks.h src/model/identity.c src/model/in_step.c src/model/in_step.h src/model/load.c \
+	src/model/load.h src/model/load_commands.c src/model/load_commands.h src/model/load_log.c \
+	src/model/load_log.h src/model/load_past.c src/model/load_past.h src/model/load_uses.c src/model/menu.h \
+	src/model/model.c src/model/model.h src/model/model_apply.c src/model/model_event.c \
+	src/model/model_private.h src/model/node.c src/model/node_settings.c src/model/node_settings.h \
+	src/model/rdb_version.c src/model/rdb_version.h src/model/roll_goal.c src/model/roll_goal.h \
+	src/model/series.c src/model/series.h src/model/server_config.c src/model/server_config.h \
+	src/model/sheet.c src/model/sheet.h src/model/short_names.c src/model/short_names.h src/model/slot_map.c \
+	src/model/slot_shares.c src/model/slots.c src/model/slots.h src/model/streak.h src/model/version.c \
+	src/model/version.h src/model/way.c src/model/way.h \
+	src/episodes/agreement.c src/episodes/agreement.h src/episodes/agreement_cluster.c \
+	src/episodes/agreement_cluster.h src/episodes/agreement_private.h src/episodes/apply_kept.c \
+	src/episodes/capture.c src/episodes/event_seconds.c src/episodes/failovers.c src/episodes/failovers.h \
+	src/episodes/failovers_busy.c src/episodes/failovers_fate.c src/episodes/failovers_loss.c \
+	src/episodes/failovers_members.c src/episodes/failovers_private.h src/episodes/failovers_sentinel.c \
+	src/episodes/failovers_starter.c src/episodes/group_failover.c src/episodes/group_failover.h \
+	src/episodes/kept_writes.c src/episodes/kept_writes.h src/episodes/migrations.c src/episodes/migrations.h \
+	src/episodes/probe.c src/episodes/probe.h src/episodes/repeats.c src/episodes/second_master.c \
+	src/episodes/second_master.h src/episodes/succession.c src/episodes/surges.c src/episodes/sync.c \
+	src/episodes/sync.h \
+	src/last_session/adopted.c src/last_session/adopted.h src/last_session/adopted_changes.c \
+	src/last_session/adopted_deployments.c src/last_session/adopted_graphs.c src/last_session/adopted_joined.c \
+	src/last_session/adopted_kept.c src/last_session/adopted_nodes.c src/last_session/adopted_private.h \
+	src/last_session/adopted_slots.c src/last_session/adopted_strangers.c \
+	src/verdict/agreement_verdict.c src/verdict/agreement_verdict.h src/verdict/cluster_doubts.c \
+	src/verdict/cluster_doubts.h src/verdict/cluster_lists.c src/verdict/cluster_lists.h \
+	src/verdict/down_since.c src/verdict/down_since.h src/verdict/hearsay.c src/verdict/hearsay.h \
+	src/verdict/lag.c src/verdict/lag.h src/verdict/latest_failover.c src/verdict/latest_failover.h \
+	src/verdict/loss.c src/verdict/loss.h src/verdict/open_slots.c src/verdict/open_slots.h \
+	src/verdict/outages.c src/verdict/outages.h src/verdict/past.c src/verdict/past.h src/verdict/problem.c \
+	src/verdict/problem.h src/verdict/problem_kinds.h src/verdict/problem_kinds_clients.h \
+	src/verdict/problem_kinds_slow.h src/verdict/restart.c src/verdict/restart.h src/verdict/second_named.c \
+	src/verdict/sentinels.c src/verdict/sentinels.h src/verdict/slot_heat.c src/verdict/slot_heat.h \
+	src/verdict/writes.c src/verdict/writes.h src/verdict/writes_events.c \
+	src/forecast/by_hand.c src/forecast/by_hand.h src/forecast/forecast.c src/forecast/forecast.h \
+	src/forecast/forecast_cost.c src/forecast/forecast_members.c src/forecast/forecast_private.h \
+	src/forecast/node_settings_compare.c src/forecast/restart_cost.c src/forecast/restart_cost.h \
+	src/forecast/successor.c src/forecast/successor.h src/forecast/takeover.c src/forecast/takeover.h \
+	src/forecast/version_path.c src/forecast/version_path.h src/forecast/version_path_words.c \
+	src/health/agreement_set.c src/health/agreement_set.h src/health/aim.c src/health/aim.h \
+	src/health/clients_judge.c src/health/clients_judge.h src/health/clients_leak.c \
+	src/health/clients_monitors.c src/health/clients_script.c src/health/clients_words.c src/health/health.c \
+	src/health/health.h src/health/health_certificate.c src/health/health_cluster.c src/health/health_link.c \
+	src/health/health_private.h src/health/health_repeats.c src/health/health_replica.c \
+	src/health/health_sentinel.c src/health/health_storage.c src/health/health_versions.c \
+	src/health/health_writes.c src/health/hot_shard.c src/health/hot_shard.h src/health/kept_advice.c \
+	src/health/kept_advice.h src/health/outlook.c src/health/outlook.h src/health/problem_log.c \
+	src/health/problem_words.c src/health/problem_words.h src/health/slow.c src/health/slow.h \
+	src/health/slow_causes.c src/health/slow_causes.h src/health/slow_events.c src/health/slow_rules.c \
+	src/health/slow_rules.h src/health/slow_words.c src/health/start.c src/health/start.h src/health/stops.c \
+	src/health/stops.h \
+	src/readiness/domains.c src/readiness/domains.h src/readiness/host.c src/readiness/host.h \
+	src/readiness/host_judge.c src/readiness/host_moves.c src/readiness/host_private.h \
+	src/readiness/readiness.c src/readiness/readiness.h src/readiness/readiness_cluster.c \
+	src/readiness/readiness_private.h src/readiness/readiness_sentinel.c src/readiness/rejoin.c \
+	src/readiness/rejoin.h src/readiness/rejoin_private.h src/readiness/rejoin_sentinel.c \
+	src/readiness/rejoin_words.c src/readiness/spares.c src/readiness/spares.h src/readiness/stop_copies.c \
+	src/readiness/stop_gate.c src/readiness/stop_gate.h src/readiness/stop_private.h \
+	src/readiness/stop_server.c src/readiness/stop_votes.c \
+	src/headline/ack.c src/headline/ack.h src/headline/alert_book.c src/headline/alert_book.h \
+	src/headline/event_words.c src/headline/event_words.h src/headline/headline.c src/headline/headline.h \
+	src/headline/headline_kept.c src/headline/headline_many.c src/headline/headline_outage.c \
+	src/headline/headline_past.c src/headline/headline_private.h src/headline/headline_stop.c \
+	src/headline/headline_todos.c src/headline/kept_acks.c src/headline/kept_acks.h \
+	src/headline/problem_details.c src/headline/trouble.c src/headline/trouble.h \
+	src/roll/roll.c src/roll/roll.h src/roll/roll_advice.c src/roll/roll_events.c src/roll/roll_next.c \
+	src/roll/roll_order.c src/roll/roll_others.c src/roll/roll_others.h src/roll/roll_private.h \
+	src/roll/roll_settings.c src/roll/roll_typed.c src/roll/roll_words.c
 
 libredis_a_SOURCES = \
 	src/redis/census.c src/redis/census.h \

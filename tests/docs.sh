@@ -74,7 +74,7 @@ done < <(sed -n '/^## Keys/,/^## Commands/p' "$src/docs/screens.md" | sed '1,/^|
 # Each state that the second line of the screen can have.
 while read -r state; do
 	grep -Fq "\`$state\`" "$src/docs/screens.md" || fail "docs/screens.md has no state $state"
-done < <(grep -ohE '"[A-Z][A-Z ]+"' "$src"/src/model/headline*.c | tr -d '"' | sort -u)
+done < <(grep -ohE '"[A-Z][A-Z ]+"' "$src"/src/headline/headline*.c | tr -d '"' | sort -u)
 
 # --- links -----------------------------------------------------------------------------------------
 

@@ -9,10 +9,10 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "model/agreement_cluster.h"
-#include "model/kept_writes.h"
-#include "model/readiness.h"
-#include "model/successor.h"
+#include "episodes/agreement_cluster.h"
+#include "episodes/kept_writes.h"
+#include "forecast/successor.h"
+#include "readiness/readiness.h"
 #include "views/agreement_private.h"
 
 #define DISSENT_LINES 12 /* of a cluster; the table has them all */

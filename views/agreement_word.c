@@ -8,7 +8,7 @@
 
 #include "base/mem.h"
 #include "base/units.h"
-#include "model/forecast.h"
+#include "forecast/forecast.h"
 #include "views/agreement_private.h"
 
 #define LISTED_MAX 200

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "model/ack.h"
+#include "headline/ack.h"
 #include "views/header_private.h"
 
 #define HINT_PLAIN 100 /* columns; below, what they are is left out */

@@ -2,7 +2,7 @@
 #ifndef VIEWS_EVENT_ROWS_H
 #define VIEWS_EVENT_ROWS_H
 
-#include "model/event_words.h"
+#include "headline/event_words.h"
 #include "views/parts.h"
 
 /* The ids of the list are the events' numbers. */

@@ -2,7 +2,7 @@
 #ifndef VIEWS_FAILOVERS_PRIVATE_H
 #define VIEWS_FAILOVERS_PRIVATE_H
 
-#include "model/failovers.h"
+#include "episodes/failovers.h"
 #include "views/parts.h"
 
 #define FAILOVER_OUTCOME_BYTES 200

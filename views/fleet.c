@@ -9,10 +9,10 @@
 #include "base/mem.h"
 #include "base/port.h"
 #include "base/text.h"
-#include "model/headline.h"
-#include "model/hearsay.h"
-#include "model/lag.h"
-#include "model/writes.h"
+#include "headline/headline.h"
+#include "verdict/hearsay.h"
+#include "verdict/lag.h"
+#include "verdict/writes.h"
 #include "views/fleet_private.h"
 
 #define SINCE_JITTER_MS 3000 /* servers count whole seconds: a "since" of theirs wobbles */

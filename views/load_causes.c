@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#include "model/slot_heat.h"
-#include "model/stops.h"
+#include "health/stops.h"
+#include "verdict/slot_heat.h"
 #include "views/load_private.h"
 
 #define WAIT_LEAST_MS 20

@@ -4,7 +4,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "model/hot_shard.h"
+#include "health/hot_shard.h"
 #include "tui/table.h"
 #include "views/load.h"
 #include "views/parts.h"

@@ -9,8 +9,8 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "model/hearsay.h"
-#include "model/restart.h"
+#include "verdict/hearsay.h"
+#include "verdict/restart.h"
 #include "views/node_private.h"
 #include "views/topology_private.h"
 

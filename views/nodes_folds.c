@@ -8,7 +8,7 @@
 #include "base/mem.h"
 #include "base/port.h"
 #include "base/units.h"
-#include "model/domains.h"
+#include "readiness/domains.h"
 #include "views/nodes_private.h"
 
 #define FOLDED_FROM 100 /* nodes; fewer are shown one by one unless somebody says otherwise */

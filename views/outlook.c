@@ -4,7 +4,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "model/problem_words.h"
+#include "health/problem_words.h"
 
 const char *outlook_write(const struct outlook *o, bool brief, char out[OUTLOOK_BYTES])
 {

@@ -2,7 +2,7 @@
 #ifndef VIEWS_OUTLOOK_H
 #define VIEWS_OUTLOOK_H
 
-#include "model/outlook.h"
+#include "health/outlook.h"
 
 #define OUTLOOK_BYTES 80
 

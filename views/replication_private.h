@@ -3,8 +3,8 @@
 #define VIEWS_REPLICATION_PRIVATE_H
 
 #include "base/units.h"
-#include "model/lag.h"
 #include "tui/table.h"
+#include "verdict/lag.h"
 #include "views/outlook.h"
 #include "views/parts.h"
 

@@ -8,8 +8,8 @@
 
 #include "base/text.h"
 #include "base/units.h"
+#include "episodes/sync.h"
 #include "model/series.h"
-#include "model/sync.h"
 #include "views/replication_private.h"
 
 #define SPARK_MIN 10000.0          /* a flat line must not look like a mountain range */

@@ -2,9 +2,9 @@
 #ifndef VIEWS_SLOTS_PRIVATE_H
 #define VIEWS_SLOTS_PRIVATE_H
 
-#include "model/slot_heat.h"
 #include "model/slots.h"
 #include "tui/table.h"
+#include "verdict/slot_heat.h"
 #include "views/parts.h"
 
 #define SLOTS_CELLS_A_RUN 8 /* of the map, for each stretch with one owner */

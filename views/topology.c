@@ -11,11 +11,11 @@
 
 #include "base/mem.h"
 #include "base/port.h"
-#include "model/hearsay.h"
-#include "model/kept_writes.h"
-#include "model/probe.h"
-#include "model/second_master.h"
+#include "episodes/kept_writes.h"
+#include "episodes/probe.h"
+#include "episodes/second_master.h"
 #include "model/slots.h"
+#include "verdict/hearsay.h"
 #include "views/topology_private.h"
 #include "views/worst.h"
 

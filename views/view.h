@@ -2,8 +2,8 @@
 #ifndef VIEWS_VIEW_H
 #define VIEWS_VIEW_H
 
-#include "model/aim.h"
-#include "model/health.h"
+#include "health/aim.h"
+#include "health/health.h"
 #include "model/model.h"
 #include "tui/graph.h"
 #include "tui/keys.h"

@@ -6,12 +6,12 @@
 #define ACTION_ACTION_H
 
 #include "action/inquiry.h"
-#include "model/aim.h"
+#include "facts/permission.h"
+#include "health/aim.h"
+#include "health/health.h"
 #include "model/census.h"
-#include "model/health.h"
 #include "model/menu.h"
 #include "model/model.h"
-#include "model/permission.h"
 #include "model/sheet.h"
 
 #define ACTION_ARGV_MAX    8

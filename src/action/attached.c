@@ -5,7 +5,7 @@
 
 #include "action/failover_private.h"
 #include "base/units.h"
-#include "model/sync.h"
+#include "episodes/sync.h"
 
 /* To be linked, or to begin to copy. */
 #define LINK_MS 20000

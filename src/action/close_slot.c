@@ -17,9 +17,9 @@
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/units.h"
-#include "model/cluster_lists.h"
-#include "model/open_slots.h"
 #include "model/slots.h"
+#include "verdict/cluster_lists.h"
+#include "verdict/open_slots.h"
 
 #define HALF_MAX 64
 /* A reshard opens one side right after the other. */

@@ -3,7 +3,7 @@
 #define ACTION_DEMOTE_PRIVATE_H
 
 #include "action/step_down.h"
-#include "model/second_master.h"
+#include "episodes/second_master.h"
 
 enum demote_step {
 	DEMOTE_LOOK, /* CLIENT LIST: some clients may stay there afterwards */

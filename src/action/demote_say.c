@@ -8,7 +8,7 @@
 #include "action/failover_private.h"
 #include "action/nodes.h"
 #include "base/units.h"
-#include "model/kept_writes.h"
+#include "episodes/kept_writes.h"
 #include "model/rdb_version.h"
 
 /* Says how much is lost, by how far the server's replication stream went on after the two masters parted. A server that was

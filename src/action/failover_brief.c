@@ -6,9 +6,9 @@
 #include "action/switchover.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "model/migrations.h"
-#include "model/open_slots.h"
-#include "model/readiness.h"
+#include "episodes/migrations.h"
+#include "readiness/readiness.h"
+#include "verdict/open_slots.h"
 
 #define SENTINELS_LISTED 9
 

@@ -1,6 +1,6 @@
 /* The sheet's line on a slow master: whether the cause follows to the new one. */
 #include "action/failover_private.h"
-#include "model/slow_causes.h"
+#include "health/slow_causes.h"
 
 void failover_brief_load(struct action *a, const struct model *m, const struct group *g,
 			 int64_t now_ms)

@@ -7,9 +7,9 @@
 #include "action/switchover.h"
 #include "action/takeover.h"
 #include "base/units.h"
-#include "model/lag.h"
 #include "model/rdb_version.h"
 #include "model/slots.h"
+#include "verdict/lag.h"
 
 #define REPLICAS_LISTED 12
 

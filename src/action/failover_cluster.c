@@ -1,11 +1,11 @@
 /* A failover of a cluster's shard: CLUSTER FAILOVER goes to the replica that is to take over. Of its forms
- * only those are offered that can work now, the one that may lose least first (model/by_hand.h). */
+ * only those are offered that can work now, the one that may lose least first (forecast/by_hand.h). */
 #include <stdio.h>
 #include <string.h>
 
 #include "action/failover_private.h"
-#include "model/hearsay.h"
 #include "model/server_config.h"
+#include "verdict/hearsay.h"
 
 /* An election may follow, and the others have to hear of it. */
 #define ELECTION_MS 10000

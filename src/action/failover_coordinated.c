@@ -7,7 +7,7 @@
 #include "action/failover_private.h"
 #include "base/mem.h"
 #include "base/units.h"
-#include "model/writes.h"
+#include "verdict/writes.h"
 
 /* It pauses writes as soon as it is told to: an INFO of so much later has that. */
 #define BEGUN_MS 2000

@@ -6,7 +6,7 @@
 #include "action/failover_private.h"
 #include "action/switchover.h"
 #include "base/units.h"
-#include "model/second_master.h"
+#include "episodes/second_master.h"
 
 /* sentinel.c: demoted after 8 s of grace and one INFO, 20 s at most; who is not by then is another story. */
 #define DEMOTION_MAX_MS 60000

@@ -3,11 +3,11 @@
 #define ACTION_FAILOVER_PRIVATE_H
 
 #include "action/action.h"
-#include "model/by_hand.h"
-#include "model/failovers.h"
-#include "model/forecast.h"
-#include "model/loss.h"
-#include "model/takeover.h"
+#include "episodes/failovers.h"
+#include "forecast/by_hand.h"
+#include "forecast/forecast.h"
+#include "forecast/takeover.h"
+#include "verdict/loss.h"
 
 /* replication.c: FAILOVER without TIMEOUT pauses writes for as long as it takes. */
 #define FAILOVER_PLAIN_TIMEOUT_TEXT "10000"

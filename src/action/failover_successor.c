@@ -4,7 +4,7 @@
 
 #include "action/failover_private.h"
 #include "base/text.h"
-#include "model/successor.h"
+#include "forecast/successor.h"
 
 static bool lives(const struct model *m, const struct group *g)
 {

@@ -16,7 +16,7 @@
 #include "action/sentinels.h"
 #include "base/mem.h"
 #include "base/units.h"
-#include "model/cluster_lists.h"
+#include "verdict/cluster_lists.h"
 
 #define RETRY_MS          1000
 #define TELL_FOR_MS       40000 /* of the 60 s: later may be too late */

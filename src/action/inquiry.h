@@ -3,9 +3,9 @@
 #ifndef ACTION_INQUIRY_H
 #define ACTION_INQUIRY_H
 
+#include "facts/key_facts.h"
+#include "facts/observation.h"
 #include "model/census.h"
-#include "model/key_facts.h"
-#include "model/observation.h"
 
 #define INQUIRY_WORDS_MAX 4
 

@@ -11,8 +11,8 @@
 
 #include "action/failover_private.h"
 #include "base/units.h"
-#include "model/cluster_lists.h"
-#include "model/spares.h"
+#include "readiness/spares.h"
+#include "verdict/cluster_lists.h"
 
 /* What a server takes when none is named: cluster.h:CLUSTER_PORT_INCR. */
 #define BUS_PORT_ABOVE 10000

@@ -7,7 +7,7 @@
 #include "action/failover_private.h"
 #include "action/nodes.h"
 #include "base/units.h"
-#include "model/spares.h"
+#include "readiness/spares.h"
 
 /* The bare shard that the selection is about, and who is to help. False: `why` not. */
 static bool choose(const struct model *m, const struct action_context *on,

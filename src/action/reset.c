@@ -11,7 +11,7 @@
 #include "action/sentinels.h"
 #include "base/mem.h"
 #include "base/units.h"
-#include "model/agreement_verdict.h"
+#include "verdict/agreement_verdict.h"
 
 /* Of the others at least so many must know everything while one is blind. */
 #define SIGHTED_MIN 2

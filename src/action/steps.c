@@ -6,7 +6,7 @@
 #include <stdio.h>
 
 #include "base/units.h"
-#include "model/lag.h"
+#include "verdict/lag.h"
 
 #define LEVEL_BYTES (1024 * 1024)
 #define WAY_BACK_MS 15000

@@ -6,8 +6,8 @@
 #include "action/aimed.h"
 #include "base/text.h"
 #include "base/units.h"
+#include "health/clients_judge.h"
 #include "model/client_errors.h"
-#include "model/clients_judge.h"
 
 #define ENDS_MS 10000
 

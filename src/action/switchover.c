@@ -9,7 +9,7 @@
 #include "action/switchover_private.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "model/takeover.h"
+#include "forecast/takeover.h"
 
 /* A pause also holds back the Sentinels' hellos, so it is a good deal shorter than down-after. */
 #define PAUSE_MIN_MS 600

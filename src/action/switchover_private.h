@@ -4,7 +4,7 @@
 
 #include "action/steps.h"
 #include "action/switchover.h"
-#include "model/forecast.h"
+#include "forecast/forecast.h"
 
 enum switch_stage {
 	SWITCH_CHOOSE,

@@ -6,8 +6,8 @@
 #include "action/failover_private.h"
 #include "action/felt.h"
 #include "action/takeover_private.h"
+#include "episodes/sync.h"
 #include "model/rdb_version.h"
-#include "model/sync.h"
 
 #define CHECK_MS     5000
 #define PROMOTION_MS 8000

@@ -19,7 +19,7 @@
 #define ACTION_TAKEOVER_H
 
 #include "action/action.h"
-#include "model/takeover.h"
+#include "forecast/takeover.h"
 
 /* Makes it the action's plan. */
 void takeover_plan(struct action *a, const struct model *m, const struct group *g,

@@ -18,7 +18,7 @@
 #include "base/mem.h"
 #include "base/state_folder.h"
 #include "base/writer.h"
-#include "model/kept_acks.h"
+#include "headline/kept_acks.h"
 
 #define LOOK_MS    1000
 #define AT_ONCE    20

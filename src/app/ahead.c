@@ -10,8 +10,8 @@
 #include "app/keeper.h"
 #include "base/mem.h"
 #include "base/number.h"
+#include "episodes/group_failover.h"
 #include "kept/pages.h"
-#include "model/group_failover.h"
 #include "net/tail.h"
 
 #define REST_MS 10000 /* how long the bytes stay after a failover: INFO may come late */

@@ -3,7 +3,7 @@
 #define APP_ALERT_ENV_H
 
 #include "config/options.h"
-#include "model/alert_book.h"
+#include "headline/alert_book.h"
 
 /* That of redoubt, without what may be a password, and with the message. Ends with NULL. since_wall_ms: 0 unknown. */
 char **alert_env_new(const struct alert_message *message, int64_t since_wall_ms,

@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "model/event.h"
+#include "facts/event.h"
 #include "model/model.h"
 
 #define ONE_IN   5

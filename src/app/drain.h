@@ -11,7 +11,7 @@
 #define APP_DRAIN_H
 
 #include "action/action.h"
-#include "model/host.h"
+#include "readiness/host.h"
 
 struct app;
 

@@ -7,7 +7,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "model/forecast.h"
+#include "forecast/forecast.h"
 
 /* --- the plan --------------------------------------------------------------------------------- */
 

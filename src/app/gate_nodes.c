@@ -7,7 +7,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "model/host.h"
+#include "readiness/host.h"
 
 static bool was_seen(const struct gate_nodes *nodes, uint32_t id)
 {

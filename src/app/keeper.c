@@ -13,8 +13,8 @@
 #include "app/stream_db.h"
 #include "base/clock.h"
 #include "base/mem.h"
-#include "model/group_failover.h"
-#include "model/kept_writes.h"
+#include "episodes/group_failover.h"
+#include "episodes/kept_writes.h"
 
 #define LOOK_MS    1000 /* how often to look for old masters if the model has not changed */
 #define TELL_MS    1000

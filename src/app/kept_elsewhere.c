@@ -8,7 +8,7 @@
 #include "app/app.h"
 #include "app/keeper.h"
 #include "app/neighbours.h"
-#include "model/kept_writes.h"
+#include "episodes/kept_writes.h"
 
 #define ENDED "the redoubt that kept them has ended"
 

@@ -11,7 +11,7 @@
 #include "base/clock.h"
 #include "base/units.h"
 #include "config/target.h"
-#include "model/kept_writes.h"
+#include "episodes/kept_writes.h"
 #include "output/output_values.h"
 
 static bool is_of(const struct app *app, const struct kept_set *s, const char *target)

@@ -12,7 +12,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "model/kept_writes.h"
+#include "episodes/kept_writes.h"
 #include "net/tail.h"
 
 #define LEAD_BYTES    (64 * 1024)

@@ -4,8 +4,8 @@
 
 #include "app/parting.h"
 #include "base/buf.h"
+#include "facts/kept_facts.h"
 #include "kept/kept.h"
-#include "model/kept_facts.h"
 
 #define DOOR_NAME_BYTES 40
 

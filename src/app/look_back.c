@@ -11,7 +11,7 @@
 #include "app/replay.h"
 #include "base/clock.h"
 #include "base/mem.h"
-#include "model/adopted.h"
+#include "last_session/adopted.h"
 #include "record/recording_writer.h"
 
 #define NEWS_MS       86400000

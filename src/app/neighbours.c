@@ -18,7 +18,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "model/kept_writes.h"
+#include "episodes/kept_writes.h"
 #include "net/local.h"
 
 #define FIRST_MS       2000 /* the model knows the masters by then */

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "model/second_master.h"
+#include "episodes/second_master.h"
 
 struct finding {
 	const struct model *m;

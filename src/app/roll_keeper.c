@@ -13,9 +13,9 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "model/roll_others.h"
 #include "redis/census.h"
 #include "redis/reply.h"
+#include "roll/roll_others.h"
 
 #define LOOK_MS     500
 #define MEET_MS     5000

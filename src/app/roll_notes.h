@@ -2,7 +2,7 @@
 #ifndef APP_ROLL_NOTES_H
 #define APP_ROLL_NOTES_H
 
-#include "model/roll.h"
+#include "roll/roll.h"
 
 /* Appends lines of roll_goal.h for all that the goal has not yet. watched_ms: since when this session follows the plan.
  * is_start: it begins at this moment, so no process can have been restarted for it. */

@@ -7,7 +7,7 @@
 #include "app/run_confirm.h"
 #include "base/clock.h"
 #include "base/text.h"
-#include "model/successor.h"
+#include "forecast/successor.h"
 
 /* --- what is printed ------------------------------------------------------------------------ */
 

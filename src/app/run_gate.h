@@ -3,7 +3,7 @@
 #define APP_RUN_GATE_H
 
 #include "app/app.h"
-#include "model/rejoin.h"
+#include "readiness/rejoin.h"
 
 enum gate_status { GATE_YES, GATE_LESS_SAFE, GATE_NO, GATE_UNKNOWN };
 

@@ -1,4 +1,4 @@
-/* --ok-to-stop: asks model/stop_gate.h once, or with --within until waiting cannot help any more. */
+/* --ok-to-stop: asks readiness/stop_gate.h once, or with --within until waiting cannot help any more. */
 #include "config.h"
 
 #include "app/run_gate.h"

@@ -7,7 +7,7 @@
 #include "app/run_find.h"
 #include "base/clock.h"
 #include "base/text.h"
-#include "model/takeover.h"
+#include "forecast/takeover.h"
 
 #define REPLICAS_DEADLINES 3
 

@@ -1,4 +1,4 @@
-/* --wait-ready: asks model/rejoin.h after each look, and prints what is waited for. */
+/* --wait-ready: asks readiness/rejoin.h after each look, and prints what is waited for. */
 #include "config.h"
 
 #include "app/run_gate.h"

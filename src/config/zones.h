@@ -6,7 +6,7 @@
 #include <stddef.h>
 
 #include "base/buf.h"
-#include "model/zone.h"
+#include "facts/zone.h"
 
 struct zones {
 	struct zone *items; /* owned; a zone with several patterns is there as often */

@@ -16,7 +16,7 @@
 #include <string.h>
 
 #include "config/configfile.h"
-#include "model/event.h"
+#include "facts/event.h"
 #include "tui/keys.h"
 #include "ui/ui_private.h"
 #include "views/keymap.h"

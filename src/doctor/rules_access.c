@@ -5,7 +5,7 @@
 #include <strings.h>
 
 #include "base/text.h"
-#include "model/sync.h"
+#include "episodes/sync.h"
 
 #define STILL_REFUSED_MS 15000
 

@@ -3,7 +3,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "model/cluster_doubts.h"
+#include "verdict/cluster_doubts.h"
 #include "model/slots.h"
 #include "model/rdb_version.h"
 

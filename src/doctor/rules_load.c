@@ -5,8 +5,8 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "model/failovers.h"
-#include "model/stops.h"
+#include "episodes/failovers.h"
+#include "health/stops.h"
 
 #define SLOW_LOG_MOST_US  100000
 #define FAILOVERS_LEAST   2

@@ -7,7 +7,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "model/rdb_version.h"
-#include "model/writes.h"
+#include "verdict/writes.h"
 
 #define HIT_RATE_LEAST  80 /* percent */
 #define READS_LEAST     10000

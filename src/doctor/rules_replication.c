@@ -6,9 +6,9 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "model/lag.h"
+#include "episodes/sync.h"
 #include "model/rdb_version.h"
-#include "model/sync.h"
+#include "verdict/lag.h"
 
 #define BEHIND_BYTES    (10 * 1000 * 1000)
 #define BEHIND_S        10

@@ -5,9 +5,9 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "model/agreement_verdict.h"
-#include "model/forecast.h"
-#include "model/sentinels.h"
+#include "forecast/forecast.h"
+#include "verdict/agreement_verdict.h"
+#include "verdict/sentinels.h"
 
 #define NOTICED_LATE_MS    30000
 #define NOTICED_HASTILY_MS 1000

@@ -3,9 +3,9 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "facts/permission.h"
 #include "model/load.h"
 #include "model/model_private.h"
-#include "model/permission.h"
 #include "model/series.h"
 
 static bool is_trouble(enum link_state s)

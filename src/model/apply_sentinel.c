@@ -7,7 +7,7 @@
 
 #include "base/mem.h"
 #include "base/port.h"
-#include "model/agreement_fields.h"
+#include "facts/agreement_fields.h"
 #include "model/model_private.h"
 #include "model/way.h"
 

@@ -3,7 +3,7 @@
 #ifndef MODEL_CENSUS_H
 #define MODEL_CENSUS_H
 
-#include "model/facts.h"
+#include "facts/facts.h"
 
 #define CENSUS_CLIENTS_MAX 10000 /* more than these are only counted */
 /* A server with more clients than this is not asked while writes are held: the answer keeps it busy for 8 to 16 ms. */

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "model/agreement_fields.h"
+#include "facts/agreement_fields.h"
 #include "model/model_private.h"
 
 void view_release(struct sentinel_view *v)

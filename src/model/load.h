@@ -2,7 +2,7 @@
 #ifndef MODEL_LOAD_H
 #define MODEL_LOAD_H
 
-#include "model/load_facts.h"
+#include "facts/load_facts.h"
 #include "model/model.h"
 
 /* X(id, its name in recordings). Times are milliseconds of the main thread. */

@@ -2,7 +2,7 @@
 #ifndef MODEL_MENU_H
 #define MODEL_MENU_H
 
-#include "model/facts.h"
+#include "facts/facts.h"
 
 struct menu_entry {
 	const char *name;     /* as typed behind `:` */

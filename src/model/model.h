@@ -14,13 +14,13 @@
 #ifndef MODEL_MODEL_H
 #define MODEL_MODEL_H
 
-#include "model/alerts.h"
-#include "model/event.h"
-#include "model/facts.h"
-#include "model/observation.h"
+#include "facts/alerts.h"
+#include "facts/event.h"
+#include "facts/facts.h"
+#include "facts/observation.h"
+#include "facts/zone.h"
 #include "model/server_config.h"
 #include "model/streak.h"
-#include "model/zone.h"
 
 /* What changed, as returned by model_apply and model_tick. */
 enum topic {
@@ -120,10 +120,10 @@ struct refusal {
 	char text[128];        /* in its words */
 };
 
-/* What CLUSTER INFO says of the whole: model/agreement_cluster.h names the fields. */
+/* What CLUSTER INFO says of the whole: episodes/agreement_cluster.h names the fields. */
 #define CLUSTER_DISSENT_MAX 10
 
-/* Full synchronisations, by the count of the node that serves them: model/sync.h. */
+/* Full synchronisations, by the count of the node that serves them: episodes/sync.h. */
 struct sync_state {
 	/* of who serves them */
 	int64_t due;             /* counted, but nobody knows yet whose they were */
@@ -286,7 +286,7 @@ struct member_view {
 	struct sentinel_instance facts;
 };
 
-/* Binding and other fields in which a Sentinel may stand alone: model/agreement.h names them. */
+/* Binding and other fields in which a Sentinel may stand alone: episodes/agreement.h names them. */
 #define AGREEMENT_FIELDS_MAX 16
 
 /* One Sentinel's word on one master, and on whom it lists there. */
@@ -337,7 +337,7 @@ enum loss_cause {
 	LOSS_HINT,     /* empty since a restart, when we came; a replica has held much */
 };
 
-/* The keys that a group's master had last, and what became of them: model/loss.h. */
+/* The keys that a group's master had last, and what became of them: verdict/loss.h. */
 struct loss {
 	uint32_t master_id;
 	char run_id[ID_BYTES];
@@ -389,8 +389,8 @@ struct group {
 	struct failover failover;
 	struct loss loss;
 	uint32_t led_by;              /* the last master known, also while there is none */
-	struct probe *probe;          /* the probe: model/probe.h; owned, NULL until it is on */
-	struct kept_writes *kept;     /* of old masters: model/kept_writes.h; owned, latest last */
+	struct probe *probe;          /* the probe: episodes/probe.h; owned, NULL until it is on */
+	struct kept_writes *kept;     /* of old masters: episodes/kept_writes.h; owned, latest last */
 	size_t kept_count;
 	int64_t disagreement_ms;      /* +disagreement on settings was said then; 0: not, or it is over */
 	int64_t epoch_ms;             /* the same on the epoch; each has its own end */
@@ -419,7 +419,7 @@ struct slot_move {
 	int64_t since_ms, last_ms;
 };
 
-/* An atomic migration of slots: see model/migrations.h. */
+/* An atomic migration of slots: see episodes/migrations.h. */
 struct slot_migration {
 	char name[ID_BYTES];
 	uint32_t from, to;            /* nodes; 0: no member that is known */
@@ -434,7 +434,7 @@ struct slot_migration {
 	int64_t first_keys, first_keys_ms, last_keys, last_keys_ms;
 };
 
-/* What each slot has and costs, while somebody looks: see model/slot_heat.h. FACT_UNKNOWN: not told. */
+/* What each slot has and costs, while somebody looks: see verdict/slot_heat.h. FACT_UNKNOWN: not told. */
 enum heat_figure { HEAT_KEYS, HEAT_LOAD, HEAT_CPU, HEAT_TOLD_MS, HEAT_FIGURES };
 struct slot_heat {
 	int64_t at_ms;                /* of the last answer */
@@ -499,7 +499,7 @@ struct deployment {
 	bool found_answers;           /* a member that nobody named answers; found with the seeds */
 };
 
-/* An operator knows of a trouble: model/ack.h. */
+/* An operator knows of a trouble: headline/ack.h. */
 struct ack {
 	uint32_t deployment_id, group_id, node_id; /* whose trouble it is: struct trouble_subject */
 	char kind[24];                /* trouble_name */

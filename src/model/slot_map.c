@@ -12,7 +12,7 @@
 
 #include "base/mem.h"
 #include "base/units.h"
-#include "model/slot_text.h"
+#include "facts/slot_text.h"
 
 #define OWNER_NONE 0xffff
 /* Who was just given a slot may have answered right before it knew. */

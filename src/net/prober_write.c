@@ -9,7 +9,7 @@
 #include "base/number.h"
 #include "base/port.h"
 #include "base/text.h"
-#include "model/permission.h"
+#include "facts/permission.h"
 #include "net/prober_private.h"
 #include "net/reach.h"
 #include "redis/parse.h"

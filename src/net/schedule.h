@@ -3,7 +3,7 @@
 #ifndef NET_SCHEDULE_H
 #define NET_SCHEDULE_H
 
-#include "model/observation.h"
+#include "facts/observation.h"
 
 enum poll_whom {
 	POLL_EVERY_NODE,          /* each node, each time */

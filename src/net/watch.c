@@ -18,9 +18,9 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "model/open_slots.h"
 #include "net/resolver.h"
 #include "redis/parse.h"
+#include "verdict/open_slots.h"
 
 unsigned watch_give(struct watch *w, const struct observation *obs)
 {

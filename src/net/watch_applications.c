@@ -3,8 +3,8 @@
 #include "net/watch_private.h"
 
 #include "base/clock.h"
+#include "health/clients_judge.h"
 #include "model/client_errors.h"
-#include "model/clients_judge.h"
 #include "model/load.h"
 #include "redis/applications.h"
 #include "redis/census.h"

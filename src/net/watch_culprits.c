@@ -4,8 +4,8 @@
 #include "net/watch_private.h"
 
 #include "base/clock.h"
+#include "health/health.h"
 #include "model/client_errors.h"
-#include "model/health.h"
 #include "redis/culprits.h"
 
 #define AGAIN_MS           5000

@@ -7,7 +7,7 @@
 
 #include "base/clock.h"
 #include "base/mem.h"
-#include "model/health.h"
+#include "health/health.h"
 
 #define SCAN_EVERY_MS 20
 

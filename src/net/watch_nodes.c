@@ -6,8 +6,8 @@
 #include <string.h>
 
 #include "model/cluster_again.h"
-#include "model/open_slots.h"
 #include "redis/reply.h"
+#include "verdict/open_slots.h"
 
 #define NODES_FRESH_MS 5000 /* an unchanged CLUSTER NODES is applied again after this */
 #define PRIME          0x9fb21c651e98df25u

@@ -6,12 +6,12 @@
 #include "net/watch_private.h"
 
 #include "base/clock.h"
+#include "episodes/failovers.h"
+#include "health/clients_judge.h"
+#include "health/slow.h"
 #include "model/client_errors.h"
-#include "model/clients_judge.h"
-#include "model/failovers.h"
-#include "model/open_slots.h"
-#include "model/slow.h"
-#include "model/writes.h"
+#include "verdict/open_slots.h"
+#include "verdict/writes.h"
 
 #define AWAITED_LINES_MAX 3300 /* of CLUSTER NODES, a round: 33 nodes of a hundred, 3 of a thousand */
 #define SECOND_LOOK_MS 900 /* after the first INFO; beyond a failover's pause, and a writer's next try */

@@ -6,10 +6,10 @@
 #include <stdio.h>
 
 #include "base/clock.h"
-#include "model/hot_shard.h"
-#include "model/migrations.h"
-#include "model/open_slots.h"
-#include "model/slot_heat.h"
+#include "episodes/migrations.h"
+#include "health/hot_shard.h"
+#include "verdict/open_slots.h"
+#include "verdict/slot_heat.h"
 
 #define OPEN_EVERY_MS  1900 /* each other round */
 #define STATS_EVERY_MS 20000

@@ -8,7 +8,7 @@
 
 #include "base/buf.h"
 #include "base/clock.h"
-#include "model/failovers.h"
+#include "episodes/failovers.h"
 #include "redis/parse.h"
 
 #define NAMED_MS 30000 /* others may look only now and then */

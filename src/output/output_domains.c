@@ -2,8 +2,8 @@
 
 #include <stdlib.h>
 
-#include "model/domains.h"
 #include "output/output_values.h"
+#include "readiness/domains.h"
 
 static const char *loss_name(enum health loss)
 {

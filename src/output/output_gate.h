@@ -5,7 +5,7 @@
 #include <jansson.h>
 
 #include "base/buf.h"
-#include "model/stop_gate.h"
+#include "readiness/stop_gate.h"
 
 /* The reasons as an array; a new reference. */
 json_t *output_stop_reasons(const struct model *m, const struct stop_verdict *v);

@@ -16,16 +16,16 @@
 #include "output/output_load.h"
 #include "output/output_values.h"
 #include "output/output_verdicts.h"
-#include "model/agreement_cluster.h"
-#include "model/cluster_doubts.h"
+#include "episodes/agreement_cluster.h"
+#include "verdict/cluster_doubts.h"
 #include "model/cluster_state.h"
 #include "model/certificate.h"
-#include "model/headline.h"
-#include "model/lag.h"
-#include "model/migrations.h"
-#include "model/open_slots.h"
+#include "headline/headline.h"
+#include "verdict/lag.h"
+#include "episodes/migrations.h"
+#include "verdict/open_slots.h"
 #include "model/slots.h"
-#include "model/sync.h"
+#include "episodes/sync.h"
 
 #define RANGES_MAX 4096
 

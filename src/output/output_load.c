@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "base/units.h"
-#include "model/health.h"
+#include "health/health.h"
+#include "health/slow_causes.h"
 #include "model/load_commands.h"
-#include "model/slow_causes.h"
 #include "output/output_values.h"
 
 #define COMMANDS_LISTED 10

@@ -7,17 +7,17 @@
 
 #include "base/mem.h"
 #include "doctor/doctor.h"
-#include "model/ack.h"
-#include "model/agreement_verdict.h"
-#include "model/failovers.h"
-#include "model/forecast.h"
-#include "model/health.h"
-#include "model/kept_writes.h"
-#include "model/readiness.h"
-#include "model/writes.h"
+#include "episodes/failovers.h"
+#include "episodes/kept_writes.h"
+#include "forecast/forecast.h"
+#include "headline/ack.h"
+#include "health/health.h"
 #include "output/metric_lines.h"
 #include "output/output_load.h"
 #include "output/output_metrics_servers.h"
+#include "readiness/readiness.h"
+#include "verdict/agreement_verdict.h"
+#include "verdict/writes.h"
 
 /* --- masters: what only redoubt knows -------------------------------------------------------------- */
 

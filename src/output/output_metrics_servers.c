@@ -4,9 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "health/health.h"
 #include "model/certificate.h"
-#include "model/health.h"
-#include "model/lag.h"
+#include "verdict/lag.h"
 
 static const struct info_metric {
 	const char *name, *type, *help;

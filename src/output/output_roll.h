@@ -2,7 +2,7 @@
 #ifndef OUTPUT_OUTPUT_ROLL_H
 #define OUTPUT_OUTPUT_ROLL_H
 
-#include "model/roll.h"
+#include "roll/roll.h"
 
 /* restart_command: of the deployment's settings, or NULL. */
 void output_roll_text(const struct roll_plan *p, const char *restart_command, int64_t wall_ms,

@@ -3,18 +3,18 @@
 #include <string.h>
 
 #include "base/clock.h"
-#include "model/agreement_cluster.h"
-#include "model/agreement_verdict.h"
-#include "model/forecast.h"
-#include "model/health.h"
-#include "model/kept_writes.h"
-#include "model/loss.h"
-#include "model/probe.h"
-#include "model/problem_words.h"
-#include "model/readiness.h"
-#include "model/sentinels.h"
-#include "model/successor.h"
+#include "episodes/agreement_cluster.h"
+#include "episodes/kept_writes.h"
+#include "episodes/probe.h"
+#include "forecast/forecast.h"
+#include "forecast/successor.h"
+#include "health/health.h"
+#include "health/problem_words.h"
 #include "output/output_values.h"
+#include "readiness/readiness.h"
+#include "verdict/agreement_verdict.h"
+#include "verdict/loss.h"
+#include "verdict/sentinels.h"
 
 static json_t *reason_ids(unsigned passed_over)
 {

@@ -9,8 +9,8 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "model/event_words.h"
-#include "model/health.h"
+#include "headline/event_words.h"
+#include "health/health.h"
 #include "output/report_private.h"
 
 #define EVENTS_MAX    2000 /* rows; the newest are kept */

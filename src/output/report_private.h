@@ -2,8 +2,8 @@
 #ifndef OUTPUT_REPORT_PRIVATE_H
 #define OUTPUT_REPORT_PRIVATE_H
 
-#include "model/failovers.h"
-#include "model/health.h"
+#include "episodes/failovers.h"
+#include "health/health.h"
 #include "output/report.h"
 
 struct report {

@@ -5,11 +5,11 @@
 #include <string.h>
 
 #include "base/units.h"
-#include "model/health.h"
-#include "model/lag.h"
-#include "model/probe.h"
+#include "episodes/probe.h"
+#include "health/health.h"
 #include "model/slots.h"
 #include "output/report_private.h"
+#include "verdict/lag.h"
 
 #define DEPTH_MAX  16
 #define RANGES_MAX 64

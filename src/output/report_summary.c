@@ -1,10 +1,10 @@
 /* What a report begins with: four numbers, and a paragraph for the ticket. */
 #include "base/clock.h"
 #include "base/units.h"
-#include "model/headline.h"
-#include "model/kept_writes.h"
-#include "model/outages.h"
+#include "episodes/kept_writes.h"
+#include "headline/headline.h"
 #include "output/report_private.h"
+#include "verdict/outages.h"
 
 #define OUTAGES_LISTED 50
 

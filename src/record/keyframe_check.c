@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "model/failovers.h"
+#include "episodes/failovers.h"
 #include "record/keyframe_private.h"
 
 static bool refuse(struct buf *err, const char *fmt, ...) __attribute__((format(printf, 2, 3)));

@@ -1,6 +1,6 @@
 /* What is in a key frame: every member of every struct of the model, with how it is written or why it
  * is not. The names are the format: a member that is renamed is another one. */
-#include "model/failovers.h"
+#include "episodes/failovers.h"
 #include "record/keyframe_fields.h"
 
 /* --- enums ------------------------------------------------------------------------------------- */

@@ -1,5 +1,5 @@
 /* What a key frame has of failovers' records. */
-#include "model/failovers.h"
+#include "episodes/failovers.h"
 #include "record/keyframe_fields.h"
 
 static const struct state_field fields_failover_replica[] = {

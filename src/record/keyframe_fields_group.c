@@ -1,7 +1,7 @@
 /* What a key frame has of groups and deployments. */
-#include "model/agreement.h"
-#include "model/kept_writes.h"
-#include "model/probe.h"
+#include "episodes/agreement.h"
+#include "episodes/kept_writes.h"
+#include "episodes/probe.h"
 #include "record/keyframe_fields.h"
 
 static const struct state_field fields_member_view[] = {

@@ -1,8 +1,8 @@
 /* What a key frame has of nodes, and of what they say. */
 #include "model/node_settings.h"
-#include "model/agreement.h"
-#include "model/agreement_cluster.h"
-#include "model/failovers.h"
+#include "episodes/agreement.h"
+#include "episodes/agreement_cluster.h"
+#include "episodes/failovers.h"
 #include "model/series.h"
 #include "record/keyframe_fields.h"
 #include "record/older_words.h"

@@ -5,7 +5,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "model/failovers.h"
+#include "episodes/failovers.h"
 #include "model/series.h"
 #include "record/keyframe_private.h"
 

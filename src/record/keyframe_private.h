@@ -15,7 +15,7 @@
 
 #include "base/buf.h"
 #include "base/text.h"
-#include "model/event_private.h"
+#include "facts/event_private.h"
 #include "model/model_private.h"
 
 /* Ids are never reused: the index by id grows with every node that ever was. */

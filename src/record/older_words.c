@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "model/slot_text.h"
+#include "facts/slot_text.h"
 
 /* --- events ------------------------------------------------------------------------------------ */
 

@@ -2,8 +2,8 @@
 #ifndef RECORD_OLDER_WORDS_H
 #define RECORD_OLDER_WORDS_H
 
-#include "model/event.h"
-#include "model/observation.h"
+#include "facts/event.h"
+#include "facts/observation.h"
 
 /* Fills in what and n from the detail. */
 void older_event(struct event *e);

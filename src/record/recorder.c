@@ -8,7 +8,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "model/adopted.h"
+#include "last_session/adopted.h"
 #include "record/keyframe.h"
 #include "record/recording_entry.h"
 #include "record/recording_writer.h"

@@ -9,7 +9,7 @@
 #define RECORD_RECORDING_ENTRY_H
 
 #include "base/buf.h"
-#include "model/observation.h"
+#include "facts/observation.h"
 
 enum entry_kind { ENTRY_TICK, ENTRY_OBSERVATION, ENTRY_INTERVAL };
 

@@ -4,7 +4,7 @@
 #ifndef REDIS_BUS_SECRET_H
 #define REDIS_BUS_SECRET_H
 
-#include "model/observation.h"
+#include "facts/observation.h"
 #include "redis/reply.h"
 
 /* Stands in the place of such a host. */

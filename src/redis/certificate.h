@@ -2,7 +2,7 @@
 #ifndef REDIS_CERTIFICATE_H
 #define REDIS_CERTIFICATE_H
 
-#include "model/facts.h"
+#include "facts/facts.h"
 #include "redis/reply.h"
 
 #define CERTIFICATE_NUMBERS 7

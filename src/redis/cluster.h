@@ -2,7 +2,7 @@
 #ifndef REDIS_CLUSTER_H
 #define REDIS_CLUSTER_H
 
-#include "model/facts.h"
+#include "facts/facts.h"
 
 struct cluster_scratch { /* storage of the lines; zero to begin with */
 	struct cluster_node_line *lines;

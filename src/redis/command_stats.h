@@ -2,7 +2,7 @@
 #ifndef REDIS_COMMAND_STATS_H
 #define REDIS_COMMAND_STATS_H
 
-#include "model/facts.h"
+#include "facts/facts.h"
 
 /* Keeps the commands that have taken most time. Lines that cannot be read are passed over. */
 void command_stats_parse(struct commands_facts *out, const char *text, size_t len);

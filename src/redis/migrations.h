@@ -2,7 +2,7 @@
 #ifndef REDIS_MIGRATIONS_H
 #define REDIS_MIGRATIONS_H
 
-#include "model/facts.h"
+#include "facts/facts.h"
 #include "redis/reply.h"
 
 /* Each migration is a map. False: the reply is no list of them. */

@@ -2,7 +2,7 @@
 #ifndef REDIS_SLOT_STATS_H
 #define REDIS_SLOT_STATS_H
 
-#include "model/facts.h"
+#include "facts/facts.h"
 #include "redis/reply.h"
 
 /* False: it is no such list. */

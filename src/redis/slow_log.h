@@ -4,7 +4,7 @@
 #define REDIS_SLOW_LOG_H
 
 #include "base/buf.h"
-#include "model/load_facts.h"
+#include "facts/load_facts.h"
 #include "redis/reply.h"
 
 /* Appends a line for each entry, without users' data. Only commands that commandstats have are named, and only their

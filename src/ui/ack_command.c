@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/number.h"
-#include "model/ack.h"
+#include "headline/ack.h"
 #include "ui/ui_private.h"
 
 #define STANDARD_S 3600

@@ -7,8 +7,8 @@
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "model/ack.h"
-#include "model/problem_words.h"
+#include "headline/ack.h"
+#include "health/problem_words.h"
 
 /* A deployment is pieced together from the answers of many: until then anything may look wrong. */
 #define GRACE_MS   5000

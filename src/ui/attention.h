@@ -7,7 +7,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "model/health.h"
+#include "health/health.h"
 
 #define ATTENTION_BYTES 120
 #define ATTENTION_NAME  "redoubt" /* begins the title */

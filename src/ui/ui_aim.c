@@ -4,11 +4,11 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "model/by_hand.h"
-#include "model/headline.h"
-#include "model/hearsay.h"
-#include "model/second_master.h"
+#include "episodes/second_master.h"
+#include "forecast/by_hand.h"
+#include "headline/headline.h"
 #include "ui/ui_private.h"
+#include "verdict/hearsay.h"
 
 /* Returns the set or shard for which the deployment's line 2 names that key; NULL: it does not name it. */
 static const struct group *advised(const struct ui *ui, uint32_t deployment_id,

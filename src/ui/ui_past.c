@@ -10,7 +10,7 @@
 #include "app/replay.h"
 #include "base/clock.h"
 #include "base/mem.h"
-#include "model/adopted.h"
+#include "last_session/adopted.h"
 #include "ui/ui_private.h"
 
 #define GROWN_S 10 /* what a file that is written to has more by now than when it was opened */

@@ -7,7 +7,7 @@
 #include "app/replay.h"
 #include "app/roll_keeper.h"
 #include "base/text.h"
-#include "model/roll.h"
+#include "roll/roll.h"
 #include "ui/ui_private.h"
 #include "views/roll.h"
 

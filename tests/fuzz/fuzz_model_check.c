@@ -6,13 +6,13 @@
 
 #include "fuzz_facts.h"
 #include "fuzz_model.h"
-#include "model/event_words.h"
-#include "model/failovers.h"
-#include "model/health.h"
-#include "model/lag.h"
+#include "episodes/failovers.h"
+#include "headline/event_words.h"
+#include "health/health.h"
 #include "model/slots.h"
 #include "output/output.h"
 #include "output/report.h"
+#include "verdict/lag.h"
 
 /* --- what must hold ---------------------------------------------------------------------------- */
 

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "fuzz.h"
-#include "model/event_words.h"
+#include "headline/event_words.h"
 #include "record/keyframe.h"
 #include "record/keyframe_private.h"
 

@@ -5,9 +5,9 @@
 
 #include "fuzz.h"
 #include "fuzz_facts.h"
-#include "model/agreement_verdict.h"
-#include "model/forecast.h"
-#include "model/readiness.h"
+#include "forecast/forecast.h"
+#include "readiness/readiness.h"
+#include "verdict/agreement_verdict.h"
 
 #define GHOSTS_MAX 5
 

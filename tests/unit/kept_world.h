@@ -4,7 +4,7 @@
 
 #include "observe.h"
 
-#include "model/kept_writes.h"
+#include "episodes/kept_writes.h"
 
 static inline void follows_new_master(struct world *w)
 {

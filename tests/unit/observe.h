@@ -4,7 +4,7 @@
 #define TESTS_OBSERVE_H
 
 #include "captured.h"
-#include "model/health.h"
+#include "health/health.h"
 #include "model/model.h"
 #include "redis/cluster.h"
 #include "redis/info.h"

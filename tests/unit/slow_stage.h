@@ -4,10 +4,10 @@
 
 #include "candidates.h"
 
-#include "model/failovers.h"
-#include "model/headline.h"
-#include "model/slow_causes.h"
-#include "model/trouble.h"
+#include "episodes/failovers.h"
+#include "headline/headline.h"
+#include "headline/trouble.h"
+#include "health/slow_causes.h"
 #include "redis/command_stats.h"
 #include "redis/slow_log.h"
 

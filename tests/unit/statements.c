@@ -3,7 +3,7 @@
 #include "statements.h"
 
 #include "base/mem.h"
-#include "model/alert_book.h"
+#include "headline/alert_book.h"
 #include "output/output.h"
 #include "output/output_metrics.h"
 #include "output/report.h"

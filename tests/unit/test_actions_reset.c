@@ -2,7 +2,7 @@
 #include "config.h"
 
 #include "actions.h"
-#include "model/agreement_verdict.h"
+#include "verdict/agreement_verdict.h"
 
 static void sheet(void **state)
 {

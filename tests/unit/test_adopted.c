@@ -3,9 +3,9 @@
 
 #include <math.h>
 
-#include "model/adopted.h"
-#include "model/failovers.h"
-#include "model/kept_writes.h"
+#include "episodes/failovers.h"
+#include "episodes/kept_writes.h"
+#include "last_session/adopted.h"
 #include "model/series.h"
 #include "observe.h"
 #include "record/keyframe.h"

@@ -2,8 +2,8 @@
 #include "config.h"
 
 #include "base/clock.h"
-#include "model/adopted.h"
-#include "model/event_words.h"
+#include "headline/event_words.h"
+#include "last_session/adopted.h"
 #include "observe.h"
 
 #define HOUR_MS 3600000

@@ -2,9 +2,9 @@
 #include "told.h"
 
 #include "config_said.h"
-#include "model/failovers.h"
-#include "model/event_words.h"
-#include "model/readiness.h"
+#include "episodes/failovers.h"
+#include "headline/event_words.h"
+#include "readiness/readiness.h"
 
 #define KEYS(count) "# Keyspace\r\ndb0:keys=" #count ",expires=0\r\n"
 

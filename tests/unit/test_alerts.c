@@ -3,8 +3,8 @@
 
 #include <stdio.h>
 
-#include "model/ack.h"
-#include "model/alert_book.h"
+#include "headline/ack.h"
+#include "headline/alert_book.h"
 #include "worlds.h"
 
 struct scene {

@@ -4,7 +4,7 @@
 #include "action/aimed.h"
 #include "actions.h"
 #include "client_lines.h"
-#include "model/clients_judge.h"
+#include "health/clients_judge.h"
 
 static const struct clients *master_clients(const struct world *w)
 {

@@ -4,8 +4,8 @@
 #include "candidates.h"
 #include "config_said.h"
 #include "findings.h"
+#include "forecast/successor.h"
 #include "model/certificate.h"
-#include "model/successor.h"
 #include "redis/settings.h"
 
 #define REDIS(version)  "redis_version:" version "\r\n"

@@ -4,7 +4,7 @@
 #include "base/address_pattern.h"
 #include "config/zones.h"
 #include "findings.h"
-#include "model/domains.h"
+#include "readiness/domains.h"
 #include "places.h"
 
 /* --- patterns ---------------------------------------------------------------------------------- */

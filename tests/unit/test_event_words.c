@@ -1,7 +1,7 @@
 /* Events as an operator reads them, and addresses as short as they can be. */
 #include "config.h"
 
-#include "model/event_words.h"
+#include "headline/event_words.h"
 #include "model/short_names.h"
 #include "observe.h"
 #include "record/older_words.h"

@@ -1,7 +1,7 @@
 /* What three Sentinels published during real failovers: the model must follow each to its end. */
 #include "config.h"
 
-#include "model/failovers.h"
+#include "episodes/failovers.h"
 #include "published.h"
 
 static void says(struct play *p, enum failover_phase phase, int master)

@@ -2,9 +2,9 @@
 #include "config.h"
 
 #include "actions.h"
-#include "model/failovers.h"
-#include "model/readiness.h"
-#include "model/second_master.h"
+#include "episodes/failovers.h"
+#include "episodes/second_master.h"
+#include "readiness/readiness.h"
 #include "published.h"
 #include "redis/parse.h"
 

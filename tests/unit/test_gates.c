@@ -1,5 +1,5 @@
 /* May nodes stop, and is one ready again? Moments that real servers pass too quickly, or that need many of them. */
-#include "model/stop_gate.h"
+#include "readiness/stop_gate.h"
 #include "places.h"
 
 static const struct places apart = {{A, B, C}, A, {B, C}};

@@ -2,7 +2,7 @@
 #include "candidates.h"
 #include "config_said.h"
 
-#include "model/headline.h"
+#include "headline/headline.h"
 #include "worlds.h"
 
 /* "NO MASTER | for 8 s | no master for 8 s | start 6380" */

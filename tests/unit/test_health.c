@@ -1,9 +1,9 @@
 /* Verdicts: each kind of trouble in its words, with its since, and nothing when all is well. */
 #include "config.h"
 
-#include "model/permission.h"
-#include "model/readiness.h"
-#include "model/writes.h"
+#include "facts/permission.h"
+#include "readiness/readiness.h"
+#include "verdict/writes.h"
 #include "observe.h"
 
 static struct verdict of_node(const struct world *w, int port)

@@ -2,8 +2,8 @@
  * there is, and what is well by their word is not called down. */
 #include "config.h"
 
-#include "model/hearsay.h"
-#include "model/readiness.h"
+#include "readiness/readiness.h"
+#include "verdict/hearsay.h"
 #include "observe.h"
 
 static void refused(struct world *w, int port)

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 
 #include "actions.h"
-#include "model/host.h"
+#include "readiness/host.h"
 #include "places.h"
 
 static struct host_verdict judged(const struct world *w, const char *host)

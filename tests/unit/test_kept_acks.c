@@ -4,7 +4,7 @@
 #include <stdio.h>
 
 #include "base/buf.h"
-#include "model/kept_acks.h"
+#include "headline/kept_acks.h"
 #include "worlds.h"
 
 static struct kept_ack acks[KEPT_ACKS_MAX];

@@ -1,9 +1,9 @@
 /* Tests what headline, events, alerts and recordings say of the writes that an old master took after it was replaced. */
 #include "kept_world.h"
 
-#include "model/ack.h"
-#include "model/headline.h"
-#include "model/trouble.h"
+#include "headline/ack.h"
+#include "headline/headline.h"
+#include "headline/trouble.h"
 #include "record/keyframe.h"
 #include "record/recording_entry.h"
 

@@ -13,10 +13,10 @@ static unsigned watched_tick(struct model *m, int64_t now_ms, int64_t wall_ms);
 #undef model_tick
 
 #include "base/mem.h"
-#include "model/failovers.h"
-#include "model/lag.h"
+#include "episodes/failovers.h"
 #include "record/keyframe.h"
 #include "record/keyframe_private.h"
+#include "verdict/lag.h"
 
 #define DELTAS_MAX 64
 #define DELTA_EVERY 7 /* observations between two key frames' events */

@@ -8,10 +8,10 @@
 
 static struct buf headers(void)
 {
-	static const char *const names[] = { "base/endpoint.h", "model/roll_goal.h", "model/facts.h", "model/model.h",
-					     "model/load_past.h", "model/event.h", "model/failovers.h", "model/probe.h", "model/kept_facts.h", "model/kept_writes.h", "model/series.h", "model/streak.h",
-					     "model/model_private.h", "model/zone.h", "model/load.h",
-					     "model/node_settings.h", "model/clients.h", "model/load_facts.h" };
+	static const char *const names[] = { "base/endpoint.h", "model/roll_goal.h", "facts/facts.h", "model/model.h",
+					     "model/load_past.h", "facts/event.h", "episodes/failovers.h", "episodes/probe.h", "facts/kept_facts.h", "episodes/kept_writes.h", "model/series.h", "model/streak.h",
+					     "model/model_private.h", "facts/zone.h", "model/load.h",
+					     "model/node_settings.h", "model/clients.h", "facts/load_facts.h" };
 	const char *srcdir = getenv("REDOUBT_SRCDIR");
 	struct buf text = BUF_INIT;
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {

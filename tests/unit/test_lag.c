@@ -1,8 +1,8 @@
 /* Lag, where it goes, and how far the backlog reaches. */
 #include "config.h"
 
-#include "model/lag.h"
 #include "model/series.h"
+#include "verdict/lag.h"
 #include "observe.h"
 
 static struct world plain_world(void)

@@ -3,7 +3,7 @@
 
 #include "link_owner.h"
 #include "live.h"
-#include "model/permission.h"
+#include "facts/permission.h"
 
 static void hostile_reason_is_cleaned(void **state)
 {

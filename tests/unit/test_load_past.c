@@ -3,9 +3,9 @@
 #include "config_said.h"
 #include "findings.h"
 
-#include "model/headline.h"
-#include "model/hot_shard.h"
-#include "model/stops.h"
+#include "headline/headline.h"
+#include "health/hot_shard.h"
+#include "health/stops.h"
 #include "redis/command_stats.h"
 
 #define MASTER  21001

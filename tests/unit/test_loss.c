@@ -4,7 +4,7 @@
 
 #include "observe.h"
 
-#include "model/loss.h"
+#include "verdict/loss.h"
 
 struct says {
 	int port, run, uptime_s, keys, expiring, ttl_ms, expired;

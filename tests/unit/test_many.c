@@ -2,8 +2,8 @@
 #include "config.h"
 
 #include "base/buf.h"
-#include "model/event_words.h"
-#include "model/headline.h"
+#include "headline/event_words.h"
+#include "headline/headline.h"
 #include "observe.h"
 #include "worlds.h"
 

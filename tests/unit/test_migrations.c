@@ -1,7 +1,7 @@
 /* Atomic slot migrations, from real replies of Valkey 9 to events, progress and what a sheet says. */
 #include "config.h"
 
-#include "model/migrations.h"
+#include "episodes/migrations.h"
 #include "observe.h"
 
 #define RUNNING "cluster-valkey-9.1.2-migrations-running.resp"

@@ -1,7 +1,7 @@
 /* The nodes of a cluster: found, moved, replaced, forgotten. */
 #include "config.h"
 
-#include "model/failovers.h"
+#include "episodes/failovers.h"
 #include "model/slots.h"
 #include "observe.h"
 

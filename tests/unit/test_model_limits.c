@@ -1,7 +1,7 @@
 /* Very many nodes, and numbers that are made to overflow. */
 #include "config.h"
 
-#include "model/lag.h"
+#include "verdict/lag.h"
 #include "observe.h"
 
 /* --- many --------------------------------------------------------------------------------------- */

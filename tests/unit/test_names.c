@@ -2,8 +2,8 @@
  * entries of lists that have no address at all. */
 #include "config.h"
 
-#include "model/agreement_verdict.h"
-#include "model/forecast.h"
+#include "forecast/forecast.h"
+#include "verdict/agreement_verdict.h"
 #include "observe.h"
 
 /* The Sentinel names the master by its host name, and the others by its address. */

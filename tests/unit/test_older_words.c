@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "model/event_words.h"
+#include "headline/event_words.h"
 #include "model/model_private.h"
 #include "record/keyframe.h"
 #include "record/older_words.h"

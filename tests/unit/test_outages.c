@@ -3,9 +3,9 @@
 #include "config.h"
 
 #include "failover_records.h"
-#include "model/headline.h"
-#include "model/outages.h"
+#include "headline/headline.h"
 #include "output/report.h"
+#include "verdict/outages.h"
 #include "worlds.h"
 
 #define OLD 21001

@@ -1,7 +1,7 @@
 /* A full resync ahead, or catching up. */
 #include "config.h"
 
-#include "model/outlook.h"
+#include "health/outlook.h"
 #include "observe.h"
 
 /* 10 MB behind, with as much of the backlog left. */

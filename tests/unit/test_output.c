@@ -11,9 +11,9 @@
 
 #include "app/logfile.h"
 #include "base/file.h"
-#include "model/agreement.h"
-#include "model/failovers.h"
-#include "model/probe.h"
+#include "episodes/agreement.h"
+#include "episodes/failovers.h"
+#include "episodes/probe.h"
 #include "observe.h"
 #include "output/output.h"
 

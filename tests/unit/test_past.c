@@ -1,8 +1,8 @@
 /* What happened before redoubt looked: only what the servers know for certain. */
 #include "config.h"
 
-#include "model/headline.h"
-#include "model/past.h"
+#include "headline/headline.h"
+#include "verdict/past.h"
 #include "observe.h"
 
 #define AGO_MS 200000

@@ -1,9 +1,9 @@
 /* The table of problems, the writer of its sentences, and which of several problems leads. */
 #include "candidates.h"
 
-#include "model/problem_words.h"
-#include "model/readiness.h"
-#include "model/trouble.h"
+#include "headline/trouble.h"
+#include "health/problem_words.h"
+#include "readiness/readiness.h"
 
 /* --- the table ---------------------------------------------------------------------------------- */
 

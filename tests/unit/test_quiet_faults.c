@@ -2,7 +2,7 @@
 #include "findings.h"
 #include "told.h"
 
-#include "model/failovers.h"
+#include "episodes/failovers.h"
 
 /* --- memory and disk ---------------------------------------------------------------------------- */
 

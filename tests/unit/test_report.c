@@ -10,7 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "model/failovers.h"
+#include "episodes/failovers.h"
 #include "output/report.h"
 #include "output/report_save.h"
 #include "published.h"

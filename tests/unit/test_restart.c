@@ -1,8 +1,8 @@
 /* Tests the advice on how to start a server that is down: a replaced master must not come back as one. */
 #include "config.h"
 
-#include "model/headline.h"
-#include "model/restart.h"
+#include "headline/headline.h"
+#include "verdict/restart.h"
 #include "observe.h"
 
 static const char *todo(struct world *w)

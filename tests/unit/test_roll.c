@@ -8,9 +8,9 @@
 #include "app/roll_file.h"
 #include "app/roll_notes.h"
 #include "base/mem.h"
-#include "model/roll_others.h"
 #include "output/output_roll.h"
 #include "record/keyframe.h"
+#include "roll/roll_others.h"
 
 #define SERVERS 3
 

@@ -2,7 +2,7 @@
  * knows it. */
 #include "config.h"
 
-#include "model/second_master.h"
+#include "episodes/second_master.h"
 #include "takeovers.h"
 
 #define HISTORY                                                                                    \

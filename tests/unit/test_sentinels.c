@@ -2,9 +2,9 @@
 #include "candidates.h"
 #include "told.h"
 
-#include "model/problem_words.h"
-#include "model/readiness.h"
-#include "model/sentinels.h"
+#include "health/problem_words.h"
+#include "readiness/readiness.h"
+#include "verdict/sentinels.h"
 
 #define ONE_ID "1234567890123456789012345678901234567890"
 

@@ -1,7 +1,7 @@
 /* Keys and load of each slot: from real replies of Valkey 9 to what the map is made of. */
 #include "config.h"
 
-#include "model/slot_heat.h"
+#include "verdict/slot_heat.h"
 #include "observe.h"
 
 #define STATS  "cluster-valkey-9.1.2-slot-stats.resp"

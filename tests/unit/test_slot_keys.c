@@ -1,7 +1,7 @@
 /* How many keys an open slot has left, and for how long. */
 #include "config.h"
 
-#include "model/open_slots.h"
+#include "verdict/open_slots.h"
 #include "observe.h"
 
 #define OPEN_AT_1 LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-5460 [42->-" CID2 "]")

@@ -2,7 +2,7 @@
 #include "config.h"
 
 #include "observe.h"
-#include "model/slot_text.h"
+#include "facts/slot_text.h"
 
 #define MOST 4
 

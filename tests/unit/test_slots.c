@@ -2,12 +2,12 @@
 #include "config.h"
 
 #include "findings.h"
-#include "model/cluster_doubts.h"
-#include "model/event_words.h"
-#include "model/failovers.h"
-#include "model/headline.h"
-#include "model/open_slots.h"
+#include "episodes/failovers.h"
+#include "headline/event_words.h"
+#include "headline/headline.h"
 #include "model/slots.h"
+#include "verdict/cluster_doubts.h"
+#include "verdict/open_slots.h"
 #include "observe.h"
 
 /* As CLUSTER KEYSLOT of Redis 7.0.15 answers. */

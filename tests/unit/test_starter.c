@@ -2,7 +2,7 @@
  * said where nobody can be named. */
 #include "config.h"
 
-#include "model/failovers.h"
+#include "episodes/failovers.h"
 #include "observe.h"
 
 #define ANNA "127.0.0.1:5001"

@@ -2,8 +2,8 @@
 #include "config.h"
 
 #include "config_said.h"
-#include "model/successor.h"
-#include "model/writes.h"
+#include "forecast/successor.h"
+#include "verdict/writes.h"
 
 /* Parts of the INFO of a master and its two replicas. */
 #define HEAD "# Server\r\nredis_version:7.0.15\r\nredis_mode:standalone\r\nrun_id:%040d\r\n"

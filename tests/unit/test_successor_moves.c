@@ -6,7 +6,7 @@
 
 #include "actions.h"
 #include "candidates.h"
-#include "model/host.h"
+#include "readiness/host.h"
 #include "places.h"
 
 #define SMALL                                                                                      \

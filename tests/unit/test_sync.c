@@ -4,7 +4,7 @@
 #include "findings.h"
 #include "observe.h"
 
-#include "model/sync.h"
+#include "episodes/sync.h"
 
 #define MASTER_COUNTS                                                                              \
 	"# Stats\r\nsync_full:%d\r\n# Replication\r\nrole:master\r\n%smaster_replid:%040d\r\n"

@@ -1,8 +1,8 @@
 /* Another master for a plain set: which command goes where, when, and what becomes of it when a step fails. */
 #include "config.h"
 
-#include "model/readiness.h"
-#include "model/second_master.h"
+#include "episodes/second_master.h"
+#include "readiness/readiness.h"
 #include "takeovers.h"
 
 #include "action/felt.h"

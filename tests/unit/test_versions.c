@@ -5,10 +5,10 @@
 #include "findings.h"
 #include "told.h"
 
+#include "episodes/sync.h"
+#include "forecast/restart_cost.h"
+#include "forecast/version_path.h"
 #include "model/node_settings.h"
-#include "model/restart_cost.h"
-#include "model/sync.h"
-#include "model/version_path.h"
 #include "redis/bus_secret.h"
 
 static struct version typed(const char *text)

@@ -15,7 +15,7 @@
 
 #include "base/clock.h"
 #include "live.h"
-#include "model/health.h"
+#include "health/health.h"
 #include "net/link_private.h"
 #include "net/watch_private.h"
 #include "run_until.h"

@@ -1,7 +1,7 @@
 /* Can clients write? What a master says of itself, and each thing that only looks like it. */
 #include "config.h"
 
-#include "model/writes.h"
+#include "verdict/writes.h"
 #include "observe.h"
 #include "redis/parse.h"
 #include "redis/settings.h"

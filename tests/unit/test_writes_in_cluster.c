@@ -1,7 +1,7 @@
 /* Tests what is said of writes that a cluster's master pauses for the replica that is to take over. */
 #include "config.h"
 
-#include "model/writes.h"
+#include "verdict/writes.h"
 #include "observe.h"
 
 static void says(struct world *w, const char *more)

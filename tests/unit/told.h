@@ -3,7 +3,7 @@
 #define TESTS_TOLD_H
 
 #include "candidates.h"
-#include "model/headline.h"
+#include "headline/headline.h"
 
 /* One node of a set answers, with lines of INFO beside those that it always has. */
 static inline void master_adds(struct world *w, const char *lines)

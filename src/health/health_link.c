@@ -1,0 +1,131 @@
+/* A node that does not answer us: what that means. */
+#include "health/health_private.h"
+
+#include "episodes/group_failover.h"
+#include "verdict/hearsay.h"
+#include "verdict/latest_failover.h"
+#include "verdict/writes.h"
+
+/* A server that closes its clients and lives (a promotion, CLIENT KILL) takes a new connection at once, one
+ * that died refuses it. Until one of the two is known clients may be served. */
+#define RECONNECT_MS 1000
+
+static bool may_be_back(const struct node *n, int64_t now_ms)
+{
+	return n->link.state == LINK_LOST && now_ms - n->link.since_ms < RECONNECT_MS;
+}
+
+/* Without a master clients are worse off than without a replica. */
+static struct problem *add_loss(struct problems *list, enum problem_kind kind, const struct node *n,
+				bool is_master, int64_t since_ms)
+{
+	struct problem *p = problem_add(list, kind, n, since_ms);
+
+	p->of_master = is_master;
+	p->health = is_master ? HEALTH_CRITICAL : HEALTH_WARNING;
+	return p;
+}
+
+static size_t announced_there(const struct node *upstream, const struct node *n)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; upstream && i < upstream->info.replica_count; i++)
+		count += endpoint_equal(&upstream->info.replicas[i].addr, &n->addr);
+	return count;
+}
+
+/* It never answered here, and the others have not lost it. */
+static void find_out_of_reach(const struct model *m, const struct node *n, const struct hearsay *h,
+			      struct problems *list)
+{
+	if (h->link_down)
+		problem_add(list, PROBLEM_LINK_DOWN, n, h->link_since_ms);
+	if (node_is_well_out_of_reach(m, n))
+		problem_add(list, PROBLEM_OUT_OF_REACH, n, 0)->health = HEALTH_OK;
+	else
+		problem_add(list, PROBLEM_OUT_OF_REACH, n, 0);
+}
+
+static void find_lost(const struct model *m, const struct node *n, bool is_master, int64_t now_ms,
+		      struct problems *list)
+{
+	int64_t lost_ms = node_away_since(n);
+	struct hearsay h;
+
+	hearsay_of(m, n, &h);
+	/* A replica behind a gateway: its master sees it at an address that leads nowhere. It follows, and no Sentinel
+	 * can promote it. */
+	if (h.word == HEARSAY_DOWN && h.is_fed && node_is_out_of_reach(n))
+		problem_add(list, PROBLEM_HIDDEN, n, 0)->count =
+		    (int64_t)announced_there(model_node(m, n->upstream_id), n);
+	else if (n->said_down)
+		add_loss(list, PROBLEM_DOWN, n, is_master, lost_ms != 0 ? lost_ms : h.since_ms);
+	else if (n->link.state == LINK_SILENT)
+		add_loss(list, PROBLEM_SILENT, n, is_master, lost_ms);
+	else if (lost_ms != 0)
+		add_loss(list, PROBLEM_LOST, n, is_master && !may_be_back(n, now_ms), lost_ms)
+		    ->of_master = is_master;
+	else if (h.word == HEARSAY_DOWN)
+		add_loss(list, PROBLEM_UNREACHABLE, n, is_master, h.since_ms);
+	else if (n->link.error == ERROR_TLS)
+		problem_add(list, PROBLEM_TLS_FAILS, n, 0);
+	else
+		find_out_of_reach(m, n, &h, list);
+}
+
+/* Clients that have the password are served, until the Sentinels replace a master that does not let them in. */
+static enum problem_kind refusal_of(const struct model *m, const struct node *n, bool is_master,
+				    int64_t now_ms)
+{
+	const struct group *g = model_group(m, n->group_id);
+
+	if (is_master && g->view_count > 0 && n->said_down && refuses_our_password(n) &&
+	    !group_failover_running(m, g, now_ms))
+		return PROBLEM_PASSWORD_CHANGED;
+	return n->link.error == ERROR_WRONGPASS ? PROBLEM_PASSWORD_WRONG
+	       : n->link.error == ERROR_NOAUTH  ? PROBLEM_PASSWORD_MISSING
+						: PROBLEM_LOGIN_FAILS;
+}
+
+/* Nobody can demote an old master without its password, and clients that are logged in go on writing. */
+static void find_locked_master(const struct model *m, const struct node *n, struct problems *list)
+{
+	const struct group *g = model_group(m, n->group_id);
+	const struct failover_record *f = g ? failover_latest(m, g) : NULL;
+	struct hearsay h;
+
+	if (!f || f->step_ms[STEP_ROLE_MASTER] == 0 || f->demoted_ms != 0 ||
+	    model_node_resolve(m, f->old_master_id) != n->id ||
+	    model_node_resolve(m, g->master_id) == n->id || !refuses_our_password(n))
+		return;
+	hearsay_of(m, n, &h);
+	if (!h.is_fed && h.word == HEARSAY_DOWN)
+		problem_add(list, PROBLEM_OLD_MASTER_LOCKED, n, f->step_ms[STEP_ROLE_MASTER])
+		    ->other_id = g->master_id;
+}
+
+void find_link_problems(const struct model *m, const struct node *n, bool is_master, int64_t now_ms,
+			struct problems *list)
+{
+	switch (n->link.state) {
+	case LINK_AUTH_ERROR:
+		problem_add(list, refusal_of(m, n, is_master, now_ms), n, node_lost_since(n));
+		find_locked_master(m, n, list);
+		return;
+	case LINK_PROTOCOL:
+		problem_add(list, PROBLEM_NOT_REDIS, n, node_lost_since(n));
+		return;
+	case LINK_NONE:
+	case LINK_RESOLVING:
+	case LINK_CONNECTING:
+	case LINK_UP:
+		if (n->said_down)
+			add_loss(list, PROBLEM_DOWN_UNCHECKED, n, is_master, node_down_since(m, n));
+		else
+			problem_add(list, PROBLEM_NOT_ASKED, n, 0);
+		return;
+	default:
+		find_lost(m, n, is_master, now_ms, list);
+	}
+}

@@ -1,0 +1,86 @@
+/* Between the files that look for what is wrong. Each find_* function looks at one thing, and adds what it found. */
+#ifndef HEALTH_HEALTH_PRIVATE_H
+#define HEALTH_HEALTH_PRIVATE_H
+
+#include "health/health.h"
+#include "verdict/agreement_verdict.h"
+#include "verdict/down_since.h"
+
+/* --- one node --- */
+/* Of one that does not answer us. */
+void find_link_problems(const struct model *m, const struct node *n, bool is_master, int64_t now_ms,
+			struct problems *list);
+/* Its replication, and the role that it says of itself. */
+void find_replica_problems(const struct model *m, const struct node *n, int64_t now_ms,
+			   struct problems *list);
+/* A full resync that lies ahead, also while it does not answer. */
+void find_outlook(const struct model *m, const struct node *n, int64_t now_ms,
+		  struct problems *list);
+void find_wrong_role(const struct model *m, const struct group *g, const struct node *n,
+		     int64_t now_ms, struct problems *list);
+/* Its memory and its disk, while it serves its clients. */
+void find_storage_problems(const struct model *m, const struct group *g, const struct node *n,
+			   struct problems *list);
+/* True if the Sentinels call a replica down that answers us, and cannot write to its disk. n may be NULL. */
+bool node_is_barred_by_disk(const struct node *n);
+/* Its TLS certificate has expired, or is refused. */
+void find_bad_certificate(const struct model *m, const struct node *n, bool is_master,
+			  int64_t now_ms, struct problems *list);
+/* Restarts, lost replicas and failed saves that happen again and again. */
+void find_node_repeats(const struct node *n, int64_t now_ms, struct problems *list);
+/* Some of its clients get errors. */
+void find_client_errors(const struct model *m, const struct group *g, const struct node *n,
+			struct problems *list);
+/* What clients are refused, though it answers. */
+void find_refusals(const struct model *m, const struct group *g, const struct node *n,
+		   int64_t now_ms, struct problems *list);
+
+/* --- a master and its replicas --- */
+/* All of them, with those of its members. */
+void find_group_problems(const struct model *m, const struct group *g, int64_t now_ms,
+			 struct problems *list);
+/* Its keys are gone, or about to be. */
+void find_data_loss(const struct model *m, const struct group *g, const struct node *master,
+		    int64_t now_ms, struct problems *list);
+/* Its master is replaced again and again. */
+void find_failover_repeats(const struct model *m, const struct group *g, int64_t now_ms,
+			   struct problems *list);
+/* The replica that would take over would refuse writes, or lose keys. */
+void find_worse_master(const struct model *m, const struct group *g, int64_t now_ms,
+		       struct problems *list);
+/* An old master that no Sentinel lists as a replica yet. */
+void find_left_behind(const struct model *m, const struct group *g, struct problems *list);
+/* What others say of a master is bad for clients: it does not answer us either, or will be replaced. */
+bool health_claim_is_grave(const struct model *m, const struct group *g);
+/* True while other Sentinels watch its master under another name. */
+bool group_has_rivals(const struct group *g, int64_t now_ms);
+/* What the Sentinels say of the master, and what keeps them from their work. */
+void find_sentinel_problems(const struct model *m, const struct group *g, const struct agreement *a,
+			    int64_t now_ms, struct problems *list);
+
+/* --- a cluster --- */
+/* What no node's own problems have. */
+void find_cluster_problems(const struct model *m, const struct deployment *d, int64_t now_ms,
+			   struct problems *list);
+/* A node that refuses its clients while the cluster as a whole serves. */
+void find_cluster_refusal(const struct model *m, const struct node *n, bool is_master,
+			  struct problems *list);
+
+/* --- a deployment --- */
+/* Of a node that belongs to no master. */
+void health_loose_node(const struct model *m, const struct node *n, int64_t now_ms,
+		       struct verdict *out);
+/* Of a cluster as a whole, without its nodes. */
+void health_cluster(const struct model *m, const struct deployment *d, int64_t now_ms,
+		    struct verdict *out);
+/* A member has told something of itself; else what is wrong may be wrong with the way to it. */
+bool health_has_told(const struct model *m, const struct deployment *d);
+
+/* health_versions.c */
+
+/* Returns whether it was found: then nothing else is wrong with its replication. */
+bool find_cannot_load(const struct model *m, const struct node *n, struct problems *list);
+void find_skipped_commands(const struct model *m, const struct node *n, struct problems *list);
+void find_version_clash(const struct model *m, const struct deployment *d, struct problems *list);
+
+#endif

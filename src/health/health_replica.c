@@ -1,0 +1,138 @@
+/* What a data node says of its role and its replication, against what its deployment says it is. */
+#include "health/health_private.h"
+
+#include "episodes/kept_writes.h"
+#include "episodes/second_master.h"
+#include "episodes/sync.h"
+#include "forecast/takeover.h"
+#include "health/outlook.h"
+#include "model/cluster_state.h"
+#include "verdict/loss.h"
+
+/* A change of masters goes through this. */
+#define ORPHANED_IS_NEWS_MS 2000
+/* As long as lost keys are shown. */
+#define CAPTURE_STANDS_MS 3600000
+
+/* One that runs already is told as that. */
+void find_outlook(const struct model *m, const struct node *n, int64_t now_ms,
+		  struct problems *list)
+{
+	struct outlook o;
+	struct lag lag;
+
+	if (n->info_at_ms == 0 || n->info.role != ROLE_REPLICA)
+		return;
+	lag_of(m, n, now_ms, &lag);
+	outlook_of(m, n, &lag, &o);
+	if (!lag.syncing && outlook_is_resync(&o))
+		problem_add(list, outlook_problem(&o).kind, n, 0)->needed = o.in_ms;
+}
+
+static void find_capture(const struct model *m, const struct node *n, int64_t now_ms,
+			 struct problems *list)
+{
+	const struct capture *c = &n->capture;
+	const struct node *up = model_node(m, n->upstream_id);
+	struct problem *p;
+
+	if (!c->said || now_ms - c->since_ms > CAPTURE_STANDS_MS || !up)
+		return;
+	p = problem_add(list, PROBLEM_CAPTURED, n, c->since_ms);
+	p->other_id = up->id;
+	p->count = c->keys;
+}
+
+void find_replica_problems(const struct model *m, const struct node *n, int64_t now_ms,
+			   struct problems *list)
+{
+	struct sync_trouble t;
+
+	find_capture(m, n, now_ms, list);
+	if (find_cannot_load(m, n, list))
+		return;
+	find_skipped_commands(m, n, list);
+	if (sync_trouble_of(m, n, now_ms, &t))
+		problem_add(list, sync_failures(n) > 0 ? PROBLEM_RESYNC_FAILS : PROBLEM_CUT_OFF, n,
+			    t.since_ms);
+	else if (sync_running(m, n))
+		problem_add(list, PROBLEM_RESYNC_RUNS, n, 0);
+}
+
+void find_data_loss(const struct model *m, const struct group *g, const struct node *master,
+		    int64_t now_ms, struct problems *list)
+{
+	static const enum problem_kind kinds[] = {[LOSS_RESTART] = PROBLEM_DATA_LOST,
+						  [LOSS_FAILOVER] = PROBLEM_DATA_LOST,
+						  [LOSS_DELETED] = PROBLEM_KEYS_DELETED,
+						  [LOSS_HINT] = PROBLEM_DATA_DOUBTED};
+	struct data_loss loss;
+	enum problem_kind kind;
+
+	if (!loss_of(m, g, now_ms, &loss))
+		return;
+	kind = loss.in_dump ? PROBLEM_DUMP_UNREAD : kinds[loss.cause];
+	if (loss.at_master)
+		kind = PROBLEM_DATA_AT_OLD_MASTER;
+	if (loss_is_at_stake(m, g, now_ms, &loss))
+		kind = PROBLEM_DATA_AT_STAKE;
+	problem_add(list, kind, master, loss.since_ms)->other_id = loss.still_has_id;
+}
+
+/* A node whose own word contradicts what its deployment says it is. */
+static void find_second_master(const struct model *m, const struct group *g, const struct node *n,
+			       struct problems *list)
+{
+	enum problem_kind kind = PROBLEM_SECOND_MASTER;
+	struct stray_master stray;
+	struct problem *p;
+
+	if (!stray_master_of(m, g, &stray) || stray.node_id != n->id) {
+		problem_add(list, kind, n, 0)->other_id = g->master_id;
+		return;
+	}
+	if (kept_grows_at(m, g, n->id))
+		kind = PROBLEM_SECOND_MASTER_KEPT;
+	else if (stray.refuses)
+		kind = PROBLEM_SECOND_MASTER_REFUSES;
+	p = problem_add(list, kind, n, stray.since_ms);
+	p->other_id = stray.master_id;
+	p->count = stray.bytes;
+}
+
+/* A cluster's replica that was just elected says master in INFO before its next CLUSTER NODES does. */
+static bool is_listed_as_replica(const struct node *n)
+{
+	return n->member->flags & CFLAG_SLAVE &&
+	       (n->member->self_ms == 0 || n->member->self_ms >= n->role_ms);
+}
+
+void find_wrong_role(const struct model *m, const struct group *g, const struct node *n,
+		     int64_t now_ms, struct problems *list)
+{
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+	bool is_master;
+
+	if (!g || n->info.role == ROLE_UNKNOWN || cluster_is_alone(d, n))
+		return;
+	is_master = model_node_resolve(m, g->master_id) == n->id;
+	if (is_master && n->info.role == ROLE_REPLICA && d->kind == KIND_SENTINEL)
+		problem_add(list, PROBLEM_NOT_MASTER, n, 0);
+	if (is_master && now_ms - deployment_saw_since(d, n->role_ms) >= ORPHANED_IS_NEWS_MS &&
+	    takeover_is_orphaned(m, g))
+		problem_add(list, PROBLEM_ORPHANED, n, 0);
+	if (is_master || n->info.role != ROLE_MASTER || group_promotes(m, g, n) ||
+	    (d->kind == KIND_CLUSTER && n->member && !is_listed_as_replica(n)))
+		return;
+	find_second_master(m, g, n, list);
+}
+
+void find_left_behind(const struct model *m, const struct group *g, struct problems *list)
+{
+	struct stray_master stray;
+	const struct node *n;
+
+	n = stray_master_of(m, g, &stray) ? model_node(m, stray.node_id) : NULL;
+	if (n && n->group_id != g->id)
+		find_second_master(m, g, n, list);
+}

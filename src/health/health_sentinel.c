@@ -1,0 +1,100 @@
+/* What the Sentinels of a master say of it, and whether they can do their work. */
+#include "health/health_private.h"
+
+#include "episodes/group_failover.h"
+#include "verdict/sentinels.h"
+
+/* Sentinels say hello every 2 s (sentinel.c:SENTINEL_PUBLISH_PERIOD). */
+#define RIVALS_SILENT_MS 10000
+
+bool health_claim_is_grave(const struct model *m, const struct group *g)
+{
+	return !g || g->view_count == 0 || !sentinels_err(m, g) || sentinels_may_depose(m, g);
+}
+
+/* Its master is down for some of them, or for all. */
+static void find_called_down(const struct model *m, const struct group *g, int64_t now_ms,
+			     struct problems *list)
+{
+	size_t sdown = group_sdown_count(m, g), odown = group_odown_count(m, g);
+	const struct node *master = model_node(m, g->master_id);
+	enum problem_kind kind = PROBLEM_MASTER_CALLED_DOWN;
+	struct problem *p;
+
+	if (!master || !group_master_is_down(m, g) || sdown + odown == 0)
+		return;
+	if (!health_claim_is_grave(m, g))
+		kind = PROBLEM_MASTER_DISPUTED;
+	else if (sentinels_err(m, g))
+		kind = PROBLEM_MASTER_DEPOSED;
+	else if (odown > 0 && master->link.state != LINK_UP)
+		kind = PROBLEM_MASTER_DOWN;
+	else if (sentinels_stuck(m, g, now_ms))
+		kind = PROBLEM_MASTER_STUCK;
+	p = problem_add(list, kind, master, node_down_since(m, master));
+	p->of_master = master->link.state != LINK_UP;
+	p->count = (int64_t)sdown;
+	p->of = (int64_t)g->view_count;
+}
+
+/* Of two masters one loses its writes, and nothing else need look wrong. */
+static void find_split_brain(const struct model *m, const struct group *g,
+			     const struct agreement *a, struct problems *list)
+{
+	const struct node *master = model_node(m, g->master_id), *other = NULL;
+	struct problem *p;
+	int64_t count = 0;
+
+	if (!a->two_named)
+		return;
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct sentinel_view *v = &g->views[i];
+		const struct node *n = model_find_node(m, g->deployment_id, &v->facts.addr);
+
+		if (!group_view_answers(m, v) || !n || n == master || (other && n != other))
+			continue;
+		other = n;
+		count++;
+	}
+	p = problem_add(list, PROBLEM_SPLIT_BRAIN, master, a->split_since_ms);
+	p->other_id = other ? other->id : 0;
+	p->count = count;
+	p->of = (int64_t)g->view_count;
+}
+
+/* Each name is failed over by itself, and the first takes the other's master away. */
+static void find_two_names(const struct model *m, const struct group *g, struct problems *list)
+{
+	const struct group *other = group_namesake(m, g);
+
+	if (other)
+		problem_add(list, PROBLEM_TWO_NAMES, NULL, 0)->other_id = other->id;
+}
+
+bool group_has_rivals(const struct group *g, int64_t now_ms)
+{
+	return g->rival_ms != 0 && now_ms - g->rival_ms <= RIVALS_SILENT_MS;
+}
+
+static void find_no_quorum(const struct model *m, const struct group *g, struct problems *list)
+{
+	if (g->ckquorum_at_ms != 0 && !g->ckquorum.ok)
+		problem_add(list, PROBLEM_CKQUORUM_FAILS, model_node(m, g->ckquorum_from), 0);
+	if (g->view_count > 0 && group_sentinels_reachable(m, g) == 0)
+		problem_add(list, PROBLEM_NO_SENTINEL, NULL, 0);
+}
+
+void find_sentinel_problems(const struct model *m, const struct group *g, const struct agreement *a,
+			    int64_t now_ms, struct problems *list)
+{
+	find_split_brain(m, g, a, list);
+	sentinels_find_faults(m, g, list);
+	find_called_down(m, g, now_ms, list);
+	find_two_names(m, g, list);
+	if (group_has_rivals(g, now_ms))
+		problem_add(list, PROBLEM_RIVALS, model_node(m, g->master_id), 0);
+	find_no_quorum(m, g, list);
+	/* A time-out or quorum that differs bites at the next failover. */
+	if (a->dissenting > 0 && !a->passing && !a->split_brain)
+		problem_add(list, PROBLEM_DISAGREEMENT, model_node(m, a->sentinel_id), a->since_ms);
+}

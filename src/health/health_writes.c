@@ -1,0 +1,120 @@
+/* A server that answers, and yet refuses what clients want of it. */
+#include "health/health_private.h"
+
+#include <string.h>
+
+#include "base/units.h"
+#include "health/clients_judge.h"
+#include "model/client_errors.h"
+#include "verdict/latest_failover.h"
+#include "verdict/writes.h"
+
+/* PROBLEM_NONE: others say more of it. */
+static const enum problem_kind kinds[] = {
+    [DENIED_BUSY] = PROBLEM_BLOCKED,
+    [DENIED_LOADING] = PROBLEM_LOADING,
+    [DENIED_MEMORY] = PROBLEM_OUT_OF_MEMORY,
+    [DENIED_DISK] = PROBLEM_CANNOT_SAVE,
+    [DENIED_REPLICAS] = PROBLEM_REPLICAS_FEW,
+    [DENIED_PAUSE] = PROBLEM_PAUSED,
+    [DENIED_FULL] = PROBLEM_FULL,
+    [DENIED_CERTIFICATE] = PROBLEM_NONE,
+};
+
+static enum problem_kind kind_of(const struct node *n, enum denial why)
+{
+	return why == DENIED_BUSY ? script_problem(n) : kinds[why];
+}
+
+static void find_loading(const struct node *n, int64_t since_ms, enum health health,
+			 struct problems *list)
+{
+	struct problem *p;
+
+	if (n->info.loading != 1)
+		return;
+	p = problem_add(list, PROBLEM_LOADING, n, since_ms);
+	p->health = health;
+	p->needed = n->info.loading_eta_s > 1 ? n->info.loading_eta_s * 1000 : FACT_UNKNOWN;
+	if (n->info.loading_percent >= 0)
+		p->count = (int64_t)(units_percent(n->info.loading_percent, 100) + .5);
+}
+
+static void find_replica_refusals(const struct node *n, struct problems *list)
+{
+	struct service s;
+
+	replica_reads_of(n, &s);
+	if (s.why == DENIED_BUSY || s.why == DENIED_FULL)
+		/* Who never answered INFO may well be the master. */
+		problem_add(list, kind_of(n, s.why), n, s.since_ms)->health =
+		    turns_all_away(n) ? HEALTH_CRITICAL : HEALTH_WARNING;
+	else if (s.why == DENIED_STALE)
+		problem_add(list, PROBLEM_READS_REFUSED, n, 0);
+	find_loading(n, 0, HEALTH_WARNING, list);
+}
+
+/* Whoever has just taken over, and refuses writes as yet: clients are without since the old master's end. */
+static int64_t no_writes_since(const struct model *m, const struct group *g,
+			       const struct service *s)
+{
+	const struct failover_record *f = failover_latest(m, g);
+	int64_t from_ms = f ? failover_unwritable_from_ms(f) : 0;
+
+	if (from_ms == 0 || f->served_ms != 0 || f->step_ms[STEP_ROLE_MASTER] == 0 ||
+	    s->since_ms < from_ms || s->since_ms > f->step_ms[STEP_ROLE_MASTER])
+		return s->since_ms;
+	return from_ms;
+}
+
+void find_refusals(const struct model *m, const struct group *g, const struct node *n,
+		   int64_t now_ms, struct problems *list)
+{
+	int percent = writes_memory_short(n);
+	struct service s;
+
+	if (n->is_sentinel)
+		return;
+	if (!g || model_node_resolve(m, g->master_id) != n->id ||
+	    (n->info.loading == 1 && node_is_former_master(n))) {
+		find_replica_refusals(n, list);
+		return;
+	}
+	writes_of(m, g, now_ms, &s);
+	if (s.state == SERVICE_REFUSED && s.why == DENIED_LOADING)
+		find_loading(n, no_writes_since(m, g, &s), HEALTH_CRITICAL, list);
+	else if (s.state == SERVICE_REFUSED && kinds[s.why] != PROBLEM_NONE)
+		problem_add(list, kind_of(n, s.why), n, no_writes_since(m, g, &s));
+	else if (s.state == SERVICE_SHAKY)
+		problem_add(
+		    list, s.why == DENIED_PAUSE ? PROBLEM_PAUSE_BEGINS : PROBLEM_NEARLY_FULL, n, 0);
+	if (s.state == SERVICE_OK && strcmp(n->info.rdb_last_bgsave_status, "err") == 0)
+		problem_add(list, PROBLEM_DISK_FAILS, n, 0);
+	if (s.state == SERVICE_OK && percent > 0)
+		problem_add(list, PROBLEM_MEMORY_SHORT, n, 0)->count = percent;
+}
+
+void find_client_errors(const struct model *m, const struct group *g, const struct node *n,
+			struct problems *list)
+{
+	static const enum problem_kind of_fault[] = {
+	    [FAULT_WRITES_TO_REPLICA] = PROBLEM_WRITES_TO_REPLICA,
+	    [FAULT_WRONG_PASSWORD] = PROBLEM_WRONG_LOGINS,
+	    [FAULT_NO_PASSWORD] = PROBLEM_NO_LOGINS,
+	    [FAULT_FORBIDDEN] = PROBLEM_COMMANDS_FORBIDDEN,
+	};
+	uint32_t master_id = g ? model_node_resolve(m, g->master_id) : 0;
+
+	for (size_t i = 0; i < n->error_run_count; i++) {
+		const struct error_run *r = &n->error_runs[i];
+		struct problem *p;
+
+		if (!r->said)
+			continue;
+		p = problem_add(list, of_fault[r->fault], n,
+				r->begin_ms < r->last_ms - 1000 ? r->begin_ms : r->last_ms - 1000);
+		p->what = (uint8_t)r->fault;
+		p->count = r->count;
+		p->other_id = master_id != n->id ? master_id : 0;
+	}
+}

@@ -1,0 +1,39 @@
+/* Can this master fail over now? One verdict, with every reason against it. */
+#ifndef READINESS_READINESS_H
+#define READINESS_READINESS_H
+
+#include "forecast/forecast.h"
+#include "verdict/problem.h"
+
+#define READINESS_REASONS_MAX 12
+/* verdict READY_YES: nothing against it, but worth knowing */
+struct readiness_reason {
+	struct problem problem;
+	enum ready verdict;
+	char text[180];
+};
+struct readiness {
+	enum ready verdict;          /* the worst reason's */
+	bool by_hand;                /* an operator's failover works, none comes by itself */
+	bool is_plain;               /* a set that never has one by itself */
+	bool differs_by_hand;        /* then it need not be whom a crash would promote */
+	bool running;                /* one is: no further one now, and that is no bad news */
+	struct readiness_reason reasons[READINESS_REASONS_MAX];
+	size_t reason_count;
+	size_t lead;                 /* the reason that `text` has; reason_count: none */
+	int64_t possible_in_ms;      /* when only time stands against it; FACT_UNKNOWN otherwise */
+	char text[260];              /* one line: "failover ok: 3 of 3 Sentinels, 2 needed, 10.0.0.2:6379 next" */
+};
+
+/* After a crash now. A reason that stands only against an operator's command says so. */
+void readiness_of(const struct model *m, const struct group *g, int64_t now_ms, struct readiness *out);
+const char *ready_name(enum ready r); /* "yes" "unknown" "doubtful" "no" */
+enum health ready_health(enum ready r);
+/* Of the whole verdict. What is bad about a failover that runs is why it runs. */
+enum health readiness_health(const struct readiness *r);
+/* The verdict as it is said everywhere: "failover ok", "NO failover", "failover running". */
+const char *ready_words(const struct readiness *r);
+/* Why nobody would replace the master; NULL: somebody may. That a failover runs already is no reason. */
+const struct readiness_reason *readiness_blocker(const struct readiness *r);
+
+#endif

@@ -1,0 +1,47 @@
+/* Between the files that judge whether a master can fail over. */
+#ifndef READINESS_READINESS_PRIVATE_H
+#define READINESS_READINESS_PRIVATE_H
+
+#include "readiness/host.h"
+#include "readiness/readiness.h"
+
+/* One look at a master; the reasons are collected in r. */
+struct weighing {
+	const struct model *m;
+	const struct deployment *d;
+	const struct group *g;
+	int64_t now_ms;
+	struct readiness *r;
+	struct forecast f; /* of a crash; of a plain set by hand */
+};
+
+/* Adds a reason, as bad as its row says; p.ready may only be worse. said: what {said} in its words stands for, or NULL. */
+void readiness_against(struct weighing *w, struct problem p, const char *said);
+
+struct votes {
+	size_t known;  /* voters: every Sentinel ever known, ghosts as well */
+	size_t usable; /* answer redoubt and are not in TILT, or are up by their peers' word */
+	size_t tilted;
+	int64_t quorum; /* the highest that one has; FACT_UNKNOWN */
+	size_t needed;  /* of the votes: sentinel.c:sentinelGetLeader */
+	size_t ckquorum_ok, ckquorum_bad;
+	const struct sentinel_view *bad; /* one that says no */
+};
+
+/* --- Sentinels --- */
+/* Usable are those that are left without that machine; NULL: all. */
+void readiness_count_votes(const struct model *m, const struct group *g, const struct host *without,
+			   int64_t now_ms, struct votes *out);
+void readiness_judge_votes(struct weighing *w, const struct votes *v);
+/* What keeps them from their work: sentinels.h. */
+void readiness_judge_faults(struct weighing *w);
+/* A failover that runs, or one that ended a moment ago. */
+void readiness_judge_last(struct weighing *w);
+
+/* --- a cluster --- */
+/* None of the replicas would be elected: whom an operator can promote all the same. */
+void readiness_judge_unelected(struct weighing *w);
+/* Writes how many masters can vote. */
+void readiness_judge_cluster(struct weighing *w, char *who, size_t size);
+
+#endif

@@ -1,0 +1,158 @@
+/* Which copies of a set's data are left when servers of it stop. */
+#include "readiness/stop_private.h"
+
+#include "episodes/group_failover.h"
+#include "readiness/host_private.h"
+
+struct copies {
+	const struct group *g;
+	const struct node *master;  /* NULL: there is none */
+	const struct node *first;   /* of those that stop */
+	const struct node *replica; /* one that stops, and has the data; NULL: none */
+	size_t staying;             /* replicas */
+	bool all_ready;             /* of the members that stay */
+};
+
+static struct stop_reason about(const struct copies *c, enum stop_kind kind,
+				enum stop_answer answer, const struct node *other)
+{
+	return (struct stop_reason){.kind = kind,
+				    .answer = answer,
+				    .node_id = c->first->id,
+				    .other_id = other ? other->id : 0,
+				    .group_id = c->g->id};
+}
+
+static void count_copies(const struct stopping *s, const struct group *g, struct copies *c)
+{
+	*c = (struct copies){.g = g, .master = model_node(s->m, g->master_id), .all_ready = true};
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *n = model_node(s->m, g->member_ids[i]);
+		if (!n)
+			continue;
+		bool stops = host_has(&s->nodes, n->id);
+		if (stops && !c->first)
+			c->first = n;
+		if (n == c->master)
+			continue;
+		c->staying += !stops;
+		if (stops && node_answers(n) && n->info.master_link_up == 1)
+			c->replica = n;
+	}
+}
+
+/* True if those that stop are of no use to the set now: replicas that are down, or have no link to a master that answers. A
+ * restart may be their cure, and two of them must not wait for each other. */
+static bool only_useless_stop(const struct stopping *s, const struct copies *c)
+{
+	if (!c->master || !node_answers(c->master) || c->replica ||
+	    host_has(&s->nodes, c->master->id))
+		return false;
+	for (size_t i = 0; i < c->g->member_count; i++) {
+		const struct node *n = model_node(s->m, c->g->member_ids[i]);
+		struct rejoin r;
+		if (!n || !host_has(&s->nodes, n->id))
+			continue;
+		rejoin_of(s->m, n, NULL, &r);
+		if (r.state != REJOIN_STUCK && r.wait != WAIT_ANSWER)
+			return false;
+	}
+	return true;
+}
+
+static void judge_staying(struct stopping *s, struct copies *c)
+{
+	bool harmless = only_useless_stop(s, c);
+	for (size_t i = 0; i < c->g->member_count; i++) {
+		const struct node *n = model_node(s->m, c->g->member_ids[i]);
+		char addr[ENDPOINT_TEXT_BYTES], words[REJOIN_WORDS_BYTES];
+		if (!n || host_has(&s->nodes, n->id))
+			continue;
+		struct stop_reason r = about(c, STOP_MEMBER_NOT_READY, STOP_NO, n);
+		rejoin_of(s->m, n, NULL, &r.member);
+		if (r.member.state == REJOIN_READY)
+			continue;
+		/* A plain set may have replicas of replicas on purpose. */
+		bool chained = r.member.wait == WAIT_FOLLOWING && r.member.state == REJOIN_STUCK &&
+			       n->info.master_link_up == 1;
+		c->all_ready &= chained;
+		if (chained || (harmless && n != c->master))
+			r.answer = STOP_LESS_SAFE;
+		else if (r.member.state == REJOIN_UNPROVED)
+			r.answer = STOP_UNKNOWN;
+		stop_against(s, r, "%s %s", endpoint_format(&n->addr, addr),
+			     rejoin_words(s->m, n, NULL, &r.member, words));
+	}
+}
+
+static void judge_master(struct stopping *s, const struct copies *c)
+{
+	char addr[ENDPOINT_TEXT_BYTES], other[ENDPOINT_TEXT_BYTES], why[220], crash[220];
+	const struct node *to = host_replica_elsewhere(s->m, &s->nodes, c->g, FORECAST_MANUAL,
+						       s->now_ms, NULL, why, sizeof(why));
+	endpoint_format(&c->master->addr, addr);
+	if (to)
+		stop_against(s, about(c, STOP_MOVE_FIRST, STOP_NO, to),
+			     "%s is master: move it to %s first", addr,
+			     endpoint_format(&to->addr, other));
+	else if (c->replica)
+		stop_against(s, about(c, STOP_WITH_REPLICA, STOP_NO, c->replica),
+			     "%s is master and %s its replica: stop one at a time", addr,
+			     endpoint_format(&c->replica->addr, other));
+	else if (host_replica_elsewhere(s->m, &s->nodes, c->g, FORECAST_CRASH, s->now_ms, NULL,
+					crash, sizeof(crash)))
+		stop_against(s, about(c, STOP_CANNOT_MOVE, STOP_NO, NULL),
+			     "%s is master and cannot be moved now: %s", addr, why);
+	else if (c->all_ready)
+		stop_against(s, about(c, STOP_MASTER_STAYS, STOP_LESS_SAFE, NULL),
+			     "%s is master, and clients wait until it is back: %s", addr,
+			     c->staying > 0 ? why : "no replica can take over");
+}
+
+static void judge_writes(struct stopping *s, const struct copies *c)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+	struct stop_reason r = about(c, STOP_MIN_REPLICAS, STOP_NO, c->master);
+	enum health health = host_writes_left(s->m, &s->nodes, c->g, &r.count);
+	if (health == HEALTH_OK)
+		return;
+	r.answer = health == HEALTH_CRITICAL ? STOP_NO : STOP_UNKNOWN;
+	stop_against(s, r, "%s %s refuse writes: min-replicas-to-write, and %lld replica%s left",
+		     endpoint_format(&c->master->addr, addr), r.answer == STOP_NO ? "would" : "may",
+		     (long long)r.count, r.count == 1 ? "" : "s");
+}
+
+static void judge_replicas(struct stopping *s, const struct copies *c)
+{
+	char addr[ENDPOINT_TEXT_BYTES], why[220];
+	endpoint_format(&c->master->addr, addr);
+	judge_writes(s, c);
+	if (c->staying == 0)
+		stop_against(s, about(c, STOP_LAST_REPLICA, STOP_LESS_SAFE, c->master),
+			     "%s has the only copy meanwhile; another replica would help", addr);
+	else if (c->all_ready && !host_replica_elsewhere(s->m, &s->nodes, c->g, FORECAST_CRASH,
+							 s->now_ms, NULL, why, sizeof(why)))
+		stop_against(s, about(c, STOP_NO_TAKEOVER, STOP_LESS_SAFE, c->master),
+			     "no replica takes over from %s meanwhile: %s", addr, why);
+}
+
+void stop_judge_copies(struct stopping *s, const struct deployment *d, const struct group *g)
+{
+	struct copies c;
+	count_copies(s, g, &c);
+	if (!c.first || (c.master && d->kind == KIND_CLUSTER && node_is_former_master(c.master)))
+		return;
+	if (group_failover_running(s->m, g, s->now_ms)) {
+		stop_against(s, about(&c, STOP_FAILOVER, STOP_NO, NULL),
+			     "a failover of %s is running", g->name);
+		return;
+	}
+	judge_staying(s, &c);
+	if (!c.master)
+		stop_against(s, about(&c, STOP_FAILOVER, STOP_NO, NULL), "%s has no master",
+			     g->name);
+	else if (host_has(&s->nodes, c.master->id))
+		judge_master(s, &c);
+	else
+		judge_replicas(s, &c);
+}

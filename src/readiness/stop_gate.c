@@ -1,0 +1,180 @@
+/* Collects the reasons against a stop. */
+#include "readiness/stop_private.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/text.h"
+
+const char *stop_kind_name(enum stop_kind kind)
+{
+#define X(id, name) name,
+	static const char *const names[] = {STOP_REASONS(X)};
+#undef X
+	return names[kind];
+}
+
+const char *stop_answer_name(enum stop_answer answer)
+{
+	static const char *const names[] = {"yes", "less-safe", "unknown", "no"};
+	return names[answer];
+}
+
+const char *stop_answer_words(enum stop_answer answer)
+{
+	static const char *const words[] = {"yes", "yes, with less safety", "unknown", "NO"};
+	return words[answer];
+}
+
+const struct stop_reason *stop_reason_of(const struct stop_verdict *v, enum stop_kind kind)
+{
+	for (size_t i = 0; i < v->count; i++)
+		if (v->reasons[i].kind == kind)
+			return &v->reasons[i];
+	return NULL;
+}
+
+/* Sentinels may watch hundreds of sets, and mostly the same is true of all. */
+static struct stop_reason *same_reason(struct stop_verdict *v, const struct stop_reason *r)
+{
+	for (size_t i = 0; i < v->count; i++) {
+		struct stop_reason *old = &v->reasons[i];
+		if (old->kind == r->kind && old->answer == r->answer &&
+		    old->node_id == r->node_id && old->other_id == r->other_id &&
+		    old->count == r->count && old->of == r->of && old->group_id != r->group_id)
+			return old;
+	}
+	return NULL;
+}
+
+/* Returns the place for a reason; NULL: all that are kept are as bad. */
+static struct stop_reason *make_room(struct stop_verdict *v, enum stop_answer answer)
+{
+	size_t at = v->count;
+	while (at > 0 && v->reasons[at - 1].answer < answer)
+		at--;
+	v->more += v->count == STOP_REASONS_MAX;
+	if (at == STOP_REASONS_MAX)
+		return NULL;
+	size_t last = v->count < STOP_REASONS_MAX ? v->count++ : STOP_REASONS_MAX - 1;
+	memmove(&v->reasons[at + 1], &v->reasons[at], (last - at) * sizeof(v->reasons[0]));
+	return &v->reasons[at];
+}
+
+void stop_against(struct stopping *s, struct stop_reason reason, const char *format, ...)
+{
+	struct stop_reason *r = same_reason(s->v, &reason);
+	char text[2 * STOP_TEXT_BYTES];
+	va_list args;
+	if (reason.answer > s->v->answer)
+		s->v->answer = reason.answer;
+	if (r) {
+		r->more++;
+		return;
+	}
+	r = make_room(s->v, reason.answer);
+	if (!r)
+		return;
+	*r = reason;
+	va_start(args, format);
+	vsnprintf(text, sizeof(text), format, args);
+	va_end(args);
+	text_format(r->text, sizeof(r->text), "%s", text);
+}
+
+static void say_more_sets(struct stop_reason *r)
+{
+	size_t len = strlen(r->text);
+	if (r->more > 0)
+		text_format(r->text + len, sizeof(r->text) - len, "; the same in %zu more set%s",
+			    r->more, r->more == 1 ? "" : "s");
+}
+
+static int by_id(const void *a, const void *b)
+{
+	uint32_t x = *(const uint32_t *)a, y = *(const uint32_t *)b;
+	return (x > y) - (x < y);
+}
+
+static void take_nodes(struct stopping *s, const uint32_t *ids, size_t count)
+{
+	struct host *h = &s->nodes;
+	h->ids = mem_alloc((count + 1) * sizeof(*h->ids));
+	for (size_t i = 0; i < count; i++)
+		h->ids[i] = model_node_resolve(s->m, ids[i]);
+	qsort(h->ids, count, sizeof(*h->ids), by_id);
+	for (size_t i = 0; i < count; i++)
+		if (h->ids[i] != 0 && (h->count == 0 || h->ids[h->count - 1] != h->ids[i]))
+			h->ids[h->count++] = h->ids[i];
+}
+
+/* Returns the first node to stop that is in the deployment, and in the group unless that is NULL. */
+static const struct node *first_in(const struct stopping *s, const struct deployment *d,
+				   const struct group *g)
+{
+	for (size_t i = 0; i < s->nodes.count; i++) {
+		const struct node *n = model_node(s->m, s->nodes.ids[i]);
+		if (n && n->deployment_id == d->id && (!g || n->group_id == g->id))
+			return n;
+	}
+	return NULL;
+}
+
+static void judge_deployment(struct stopping *s, const struct deployment *d)
+{
+	const struct node *first = first_in(s, d, NULL);
+	if (!first)
+		return;
+	for (size_t i = 0; i < d->group_count; i++) {
+		if (first_in(s, d, d->groups[i]))
+			stop_judge_copies(s, d, d->groups[i]);
+		if (d->kind == KIND_SENTINEL)
+			stop_judge_sentinels(s, d->groups[i]);
+	}
+	if (d->kind == KIND_CLUSTER)
+		stop_judge_cluster(s, d, first);
+}
+
+/* A master that has to hand over first is judged when it is a replica. */
+static bool must_hand_over(const struct stop_verdict *v, const struct node *n)
+{
+	for (size_t i = 0; i < v->count; i++)
+		if (v->reasons[i].kind == STOP_MOVE_FIRST && v->reasons[i].node_id == n->id)
+			return true;
+	return false;
+}
+
+/* Nothing is known of a node that never answered and that no set lists. */
+static void judge_node(struct stopping *s, const struct node *n)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+	if (n->info_at_ms == 0 && n->group_id == 0 && !n->is_sentinel)
+		stop_against(s,
+			     (struct stop_reason){
+				 .kind = STOP_UNASKED, .answer = STOP_UNKNOWN, .node_id = n->id},
+			     "%s cannot be asked, and no set lists it",
+			     endpoint_format(&n->addr, addr));
+	else if (!n->is_sentinel && !must_hand_over(s->v, n))
+		stop_judge_server(s, n);
+}
+
+void stop_judge(const struct model *m, const uint32_t *ids, size_t count,
+		const struct version *version, int64_t now_ms, struct stop_verdict *out)
+{
+	struct stopping s = {.m = m, .version = version, .now_ms = now_ms, .v = out};
+	const struct deployment *d;
+	size_t cursor = 0;
+	out->answer = STOP_YES;
+	out->count = out->more = 0;
+	take_nodes(&s, ids, count);
+	while ((d = model_next_deployment(m, &cursor)))
+		judge_deployment(&s, d);
+	for (size_t i = 0; i < s.nodes.count; i++)
+		judge_node(&s, model_node(m, s.nodes.ids[i]));
+	for (size_t i = 0; i < out->count; i++)
+		say_more_sets(&out->reasons[i]);
+	host_free(&s.nodes);
+}

@@ -1,0 +1,69 @@
+/* May these servers and Sentinels stop now, together? */
+#ifndef READINESS_STOP_GATE_H
+#define READINESS_STOP_GATE_H
+
+#include "readiness/rejoin.h"
+
+enum stop_answer { STOP_YES, STOP_LESS_SAFE, STOP_UNKNOWN, STOP_NO }; /* the later, the worse */
+
+/* X(id, name in JSON) */
+#define STOP_REASONS(X)                                                                            \
+	X(STOP_MOVE_FIRST, "master")           /* other_id can take over */                        \
+	X(STOP_CANNOT_MOVE, "cannot-move")     /* only a failover would replace it */              \
+	X(STOP_MASTER_STAYS, "no-successor")   /* a master that nobody can take over from */       \
+	X(STOP_WITH_REPLICA, "both-copies")    /* a master and its last replica, other_id */       \
+	X(STOP_MEMBER_NOT_READY, "not-ready")  /* other_id stays; `member` says how it is */       \
+	X(STOP_LAST_REPLICA, "no-other-copy")  /* only the master is left */                       \
+	X(STOP_NO_TAKEOVER, "no-takeover")     /* replicas are left, but none would be promoted */ \
+	X(STOP_NO_MAJORITY, "no-majority")     /* count of `of` voters are left, too few */        \
+	X(STOP_BARE_MAJORITY, "bare-majority") /* just enough are */                               \
+	X(STOP_MIN_REPLICAS, "min-replicas")   /* count replicas are left */                       \
+	X(STOP_FAILOVER, "failover")                                                               \
+	X(STOP_SLOTS_MOVE, "slots-move")                                                           \
+	X(STOP_SLOT_HALF_OPEN, "slot-half-open")                                                   \
+	X(STOP_UNASKED, "unasked")         /* node_id cannot be asked from here */                 \
+	X(STOP_CANNOT_COPY, "cannot-copy") /* after the restart */                                 \
+	X(STOP_MIXED_CLUSTER, "redis-and-valkey")                                                  \
+	X(STOP_VERSION_JUMP, "version-jump")                                                       \
+	X(STOP_STRANDS, "strands-replica")                                                         \
+	X(STOP_OWN_FILES, "own-files")                                                             \
+	X(STOP_NO_WAY_BACK, "no-way-back")                                                         \
+	X(STOP_NOTHING_SAVED, "nothing-saved")                                                     \
+	X(STOP_FULL_RESYNC, "full-resync")                                                         \
+	X(STOP_OWN_SETTINGS, "settings")
+
+#define X(id, name) id,
+enum stop_kind { STOP_REASONS(X) };
+#undef X
+
+#define STOP_TEXT_BYTES 300
+struct stop_reason {
+	enum stop_kind kind;
+	enum stop_answer answer;
+	uint32_t node_id;  /* the one to stop that it is about */
+	uint32_t other_id; /* 0: none */
+	uint32_t group_id; /* 0: it is about no single set */
+	size_t more;       /* further sets of which the same is true */
+	int64_t count, of, needed;
+	struct rejoin member;
+	char text[STOP_TEXT_BYTES]; /* for people; with whole addresses */
+};
+
+#define STOP_REASONS_MAX 16
+struct stop_verdict {
+	enum stop_answer answer;
+	struct stop_reason reasons[STOP_REASONS_MAX]; /* the worst first */
+	size_t count, more;                           /* more: milder ones that found no room */
+};
+
+/* ids: the nodes, in any order. version: what they will be started with; NULL: what they run now. */
+void stop_judge(const struct model *m, const uint32_t *ids, size_t count,
+		const struct version *version, int64_t now_ms, struct stop_verdict *out);
+/* The worst reason of that kind; NULL: there is none. */
+const struct stop_reason *stop_reason_of(const struct stop_verdict *v, enum stop_kind kind);
+
+const char *stop_kind_name(enum stop_kind kind);
+const char *stop_answer_name(enum stop_answer answer);  /* yes less-safe unknown no */
+const char *stop_answer_words(enum stop_answer answer); /* "yes, with less safety" */
+
+#endif

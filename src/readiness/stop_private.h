@@ -1,0 +1,27 @@
+/* Between the files that judge whether nodes may stop. */
+#ifndef READINESS_STOP_PRIVATE_H
+#define READINESS_STOP_PRIVATE_H
+
+#include "readiness/host.h"
+#include "readiness/stop_gate.h"
+
+struct stopping {
+	const struct model *m;
+	struct host nodes; /* without a name */
+	const struct version *version;
+	int64_t now_ms;
+	struct stop_verdict *v;
+};
+
+/* Adds a reason, with its text. */
+__attribute__((format(printf, 3, 4))) void
+stop_against(struct stopping *s, struct stop_reason reason, const char *format, ...);
+/* Judges a set of which servers stop. */
+void stop_judge_copies(struct stopping *s, const struct deployment *d, const struct group *g);
+/* Judges a server that stops. */
+void stop_judge_server(struct stopping *s, const struct node *n);
+/* Judges who is left to elect a master. */
+void stop_judge_sentinels(struct stopping *s, const struct group *g);
+void stop_judge_cluster(struct stopping *s, const struct deployment *d, const struct node *first);
+
+#endif

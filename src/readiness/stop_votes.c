@@ -1,0 +1,168 @@
+/* Who is left to elect a master when nodes stop, and what a cluster is in the middle of. */
+#include "readiness/stop_private.h"
+
+#include "episodes/group_failover.h"
+#include "readiness/host_private.h"
+#include "readiness/readiness_private.h"
+#include "readiness/rejoin_private.h"
+#include "verdict/open_slots.h"
+#include "verdict/sentinels.h"
+
+/* --- Sentinels -------------------------------------------------------------------------------- */
+
+struct tally {
+	const struct node *first; /* Sentinel that stops */
+	size_t ready, unproved;   /* of those that stay */
+	const struct node *late;  /* one of those that is not ready; NULL: all are */
+	struct rejoin how;
+};
+
+/* A Sentinel that knows fewer dead members than the others votes like them. */
+static void judge_voter(const struct model *m, const struct group *g, const struct node *n,
+			struct rejoin *r)
+{
+	*r = (struct rejoin){.state = REJOIN_READY, .group_id = g->id};
+	if (!node_answers(n))
+		rejoin_of(m, n, NULL, r);
+	else if (n->info.sentinel_tilt == 1)
+		rejoin_note(r, REJOIN_WAITS, WAIT_TILT, NULL);
+	else
+		rejoin_check_sentinel(m, g, n, r);
+	if (r->state == REJOIN_STUCK && r->wait == WAIT_MEMBERS)
+		r->state = REJOIN_READY;
+	r->group_id = g->id;
+}
+
+static void count_voter(const struct stopping *s, const struct group *g, const struct node *n,
+			struct tally *t)
+{
+	struct rejoin r;
+	if (!n)
+		return;
+	if (host_has(&s->nodes, n->id)) {
+		t->first = t->first ? t->first : n;
+		return;
+	}
+	judge_voter(s->m, g, n, &r);
+	t->ready += r.state == REJOIN_READY;
+	t->unproved += r.state == REJOIN_UNPROVED;
+	if (r.state > t->how.state) {
+		t->late = n;
+		t->how = r;
+	}
+}
+
+static bool stops_sentinel(const struct stopping *s)
+{
+	for (size_t i = 0; i < s->nodes.count; i++)
+		if (model_node(s->m, s->nodes.ids[i])->is_sentinel)
+			return true;
+	return false;
+}
+
+static void count_voters(const struct stopping *s, const struct group *g, struct tally *t)
+{
+	for (size_t i = 0; i < g->view_count; i++)
+		if (!sentinels_is_double(s->m, g, i))
+			count_voter(s, g, model_node(s->m, g->views[i].sentinel_id), t);
+	for (size_t i = 0; i < g->peer_count; i++)
+		if (!group_view_of(s->m, g, g->peers[i].node_id))
+			count_voter(s, g, model_node(s->m, g->peers[i].node_id), t);
+}
+
+static void say_too_few(struct stopping *s, const struct group *g, const struct tally *t,
+			struct stop_reason r)
+{
+	char addr[ENDPOINT_TEXT_BYTES] = "", words[REJOIN_WORDS_BYTES] = "";
+	if (t->late) {
+		r.other_id = t->late->id;
+		r.member = t->how;
+		endpoint_format(&t->late->addr, addr);
+		rejoin_words(s->m, t->late, NULL, &t->how, words);
+	}
+	stop_against(
+	    s, r, "%s automatic failover of %s: %lld of %lld Sentinels left, %lld needed%s%s%s%s",
+	    r.answer == STOP_NO ? "no" : "perhaps no", g->name, (long long)r.count, (long long)r.of,
+	    (long long)r.needed, t->late ? "; " : "", addr, t->late ? " " : "", words);
+}
+
+void stop_judge_sentinels(struct stopping *s, const struct group *g)
+{
+	struct tally t = {.first = NULL};
+	struct votes votes;
+	if (stops_sentinel(s))
+		count_voters(s, g, &t);
+	if (!t.first)
+		return;
+	readiness_count_votes(s->m, g, &s->nodes, s->now_ms, &votes);
+	struct stop_reason r = {.kind = STOP_NO_MAJORITY,
+				.answer = STOP_NO,
+				.node_id = t.first->id,
+				.group_id = g->id,
+				.count = (int64_t)t.ready,
+				.of = (int64_t)votes.known,
+				.needed = (int64_t)votes.needed};
+	if (group_failover_running(s->m, g, s->now_ms)) {
+		r.kind = STOP_FAILOVER;
+		if (!stop_reason_of(s->v, STOP_FAILOVER))
+			stop_against(s, r, "a failover of %s is running", g->name);
+	} else if (t.ready < votes.needed) {
+		r.answer = t.ready + t.unproved < votes.needed ? STOP_NO : STOP_UNKNOWN;
+		say_too_few(s, g, &t, r);
+	} else if (t.ready == votes.needed) {
+		r.kind = STOP_BARE_MAJORITY;
+		r.answer = STOP_LESS_SAFE;
+		stop_against(s, r,
+			     "%zu of %zu Sentinels left: one more failure, and %s has no "
+			     "automatic failover",
+			     t.ready, votes.known, g->name);
+	}
+}
+
+/* --- a cluster -------------------------------------------------------------------------------- */
+
+static bool slots_move(const struct model *m, const struct deployment *d)
+{
+	const struct node *n;
+	size_t cursor = 0;
+	for (size_t i = 0; d->cluster && i < d->cluster->migration_count; i++)
+		if (d->cluster->migrations[i].over_ms == 0)
+			return true;
+	while ((n = model_next_member(m, d->id, &cursor)))
+		if (n->member && n->member->open_count > 0)
+			return true;
+	return false;
+}
+
+static void judge_slots(struct stopping *s, const struct deployment *d, struct stop_reason r)
+{
+	struct half_open_slot half;
+	char text[HALF_OPEN_BYTES];
+	if (half_open_slots(s->m, d, &half, 1) > 0) {
+		r.kind = STOP_SLOT_HALF_OPEN;
+		stop_against(s, r, "%s: close it first", half_open_text(&half, text, sizeof(text)));
+	} else if (slots_move(s->m, d)) {
+		r.kind = STOP_SLOTS_MOVE;
+		stop_against(s, r, "slots are being moved: let that finish first");
+	}
+}
+
+void stop_judge_cluster(struct stopping *s, const struct deployment *d, const struct node *first)
+{
+	struct stop_reason r = {.kind = STOP_FAILOVER, .answer = STOP_NO, .node_id = first->id};
+	struct host_voters voters;
+	for (size_t i = 0; i < d->group_count && !stop_reason_of(s->v, STOP_FAILOVER); i++)
+		if (group_failover_running(s->m, d->groups[i], s->now_ms))
+			stop_against(s, r, "a failover of %s is running", d->groups[i]->name);
+	judge_slots(s, d, r);
+	host_count_voters(s->m, &s->nodes, d, &voters);
+	/* The only master of a cluster has nobody to outvote. */
+	if (voters.here == 0 || voters.all == 1 || voters.elsewhere > voters.all / 2)
+		return;
+	r.kind = STOP_NO_MAJORITY;
+	r.count = (int64_t)voters.elsewhere;
+	r.of = (int64_t)voters.all;
+	r.needed = r.of / 2 + 1;
+	stop_against(s, r, "all keys would be refused: %zu of %zu masters left, %lld needed",
+		     voters.elsewhere, voters.all, (long long)r.needed);
+}
