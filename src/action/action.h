@@ -1,7 +1,11 @@
 /* What an operator can do: a table of actions; and one action on its way.
  *
  * An action knows nothing of sockets: it is given a way to send, and is told of replies and of the
- * model's changes. Every stage is reported as action_facts, which become an ASK_ACTION observation. */
+ * model's changes. Every stage is reported as action_facts, which become an ASK_ACTION observation.
+ *
+ * Right before sending, action_recheck prepares the action again: with another master, epoch, command or `fingerprint`, or
+ * a running failover, nothing is sent. An OK is only an acceptance: `follow` reads the outcome back. Commands go to all
+ * targets at once, `in_turn` to one after the other, or `by_commands` as the kind names them (action_next). */
 #ifndef ACTION_ACTION_H
 #define ACTION_ACTION_H
 

@@ -1,4 +1,8 @@
-/* The history that a `redoubt --serve` on this host keeps, for those whom it lets read its files. */
+/* The history that a `redoubt --serve` on this host keeps, for those whom it lets read its files.
+ *
+ * There is no protocol: whoever can read a file has its past. A folder and its files are believed only if nobody but root,
+ * the reader and the folder's owner can write them. A start takes over one file, the one that reaches nearest to now, so
+ * nothing is there twice. */
 #ifndef APP_ARCHIVE_SHARED_H
 #define APP_ARCHIVE_SHARED_H
 

@@ -3,7 +3,10 @@
  *
  * With Sentinels a record is one attempt of one leader: of two that try at once each has its own, and
  * what led to it (last reply, sdown, odown) is in both. struct failover in a group is made from the
- * group's records (failovers.c, show_in_group) and written nowhere else. */
+ * group's records (failovers.c, show_in_group) and written nowhere else.
+ *
+ * A record is opened when somebody acts; what led to it is looked up in the log. In a cluster the new master's own line
+ * opens it, and claim_echo keeps who listed it before that. */
 #ifndef EPISODES_FAILOVERS_H
 #define EPISODES_FAILOVERS_H
 

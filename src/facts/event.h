@@ -1,5 +1,8 @@
 /* The event log: one bounded ring for the whole fleet, in order of arrival. The same event from
- * several Sentinels is one event with several sources. */
+ * several Sentinels is one event with several sources.
+ *
+ * A message joins an entry within its kind's window (EVENT_KINDS), unless the opposite was said in between. Each different
+ * string is kept once (base/pool.h), so a further event costs little. */
 #ifndef FACTS_EVENT_H
 #define FACTS_EVENT_H
 

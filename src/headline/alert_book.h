@@ -1,5 +1,9 @@
 /* When an alert fires and when it is over: bookkeeping on what trouble.h finds. It has no queue. What could not be told in
- * time is told by what is true when there is room. */
+ * time is told by what is true when there is room.
+ *
+ * A thing fires when it has lasted for its `for` time, and again if it gets worse. What is hidden behind something as bad
+ * is not gone. The end is told after a while, four times as long each time the thing comes back, so what flaps is one
+ * alert. */
 #ifndef HEADLINE_ALERT_BOOK_H
 #define HEADLINE_ALERT_BOOK_H
 

@@ -2,7 +2,10 @@
  * that is left out of core dumps.
  *
  * They are users' data. Only counts and names of commands may be logged, recorded or shown; keys and values
- * only on the sheet of a give-back. */
+ * only on the sheet of a give-back.
+ *
+ * A stream lacks two things. Redis before 7.0 replicates how long a key lives, so the time of arrival makes that absolute.
+ * And a server does not repeat its SELECT: the first greeting of a Sentinel shows the database, or the keeper says it. */
 #ifndef KEPT_KEPT_H
 #define KEPT_KEPT_H
 

@@ -1,4 +1,7 @@
-/* What the Sentinels of a group say of it, and whom of them to believe. */
+/* What the Sentinels of a group say of it, and whom of them to believe.
+ *
+ * The best view has announced a switch, else has the highest epoch, else leads no failover: a leader holds the new epoch,
+ * but names the old master until the end. */
 #include <stdio.h>
 #include <string.h>
 

@@ -1,5 +1,9 @@
 /* Ways to members whose announced addresses lead nowhere from here: containers, port-forwards, tunnels. A target that
- * leads to one is known by the run id that the Sentinels list with the address. */
+ * leads to one is known by the run id that the Sentinels list with the address.
+ *
+ * A new run id is a restart, unless that process was already running while the old one still answered, or the Sentinels see
+ * another one at the address. Then the way leads elsewhere, and the target is opened anew. In a plain set, and right after
+ * a restart, nobody lists the id: src/net/watch_address.c asks for the address. */
 #include <stdio.h>
 #include <string.h>
 

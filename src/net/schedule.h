@@ -1,5 +1,12 @@
 /* The poll schedule, as a table: what is asked of whom how often.
- * Cost grows linearly with the nodes: what is long is asked of one node in turn. */
+ * Cost grows linearly with the nodes: what is long is asked of one node in turn.
+ *
+ * All questions to one node in one tick leave in one write. What is wrong is asked five times as often until 30 s after it
+ * is well, within 500 extra requests a second. After each subscription the state is read in full, since Sentinels do not
+ * repeat their messages.
+ *
+ * Any member leads to the rest. A data node leads to its Sentinels too: where somebody listens to their hello channel, it
+ * is subscribed until a hello names one. */
 #ifndef NET_SCHEDULE_H
 #define NET_SCHEDULE_H
 

@@ -1,5 +1,8 @@
 /* Is a server or a Sentinel ready after a restart, so that the next one may stop? Only answers prove that: never an open port,
- * CKQUORUM or the time that has passed. */
+ * CKQUORUM or the time that has passed.
+ *
+ * The proof for a cluster node takes the word of every other node. So above 64 nodes a plan gets it only for the eight
+ * youngest processes, and for those that show trouble. */
 #ifndef READINESS_REJOIN_H
 #define READINESS_REJOIN_H
 
