@@ -831,7 +831,7 @@ nobase_dist_doc_DATA = LICENSE NEWS README.md docs/acl.md docs/actions.md docs/a
 	docs/architecture.md docs/bench.md docs/building.md docs/config.md docs/connecting.md docs/contributing.md \
 	docs/dashboard.svg docs/demo.md docs/deployments.md docs/doctor.md docs/failover.md docs/glossary.md \
 	docs/incidents.md docs/kubernetes.md docs/maintenance.md docs/options.md docs/packaging.md docs/probe.md docs/clients.md docs/slow.md \
-	docs/recording.md docs/redoubt.schema.json docs/report.md docs/scripting.md docs/screens.md docs/themes.md \
+	docs/questions.md docs/recording.md docs/redoubt.schema.json docs/report.md docs/scripting.md docs/screens.md docs/themes.md \
 	docs/upgrade.md
 EXTRA_DIST += completions contrib docs/options.md.in docs/redoubt.1.in
 TESTS += tests/install.sh tests/sources.sh
