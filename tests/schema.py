@@ -82,6 +82,16 @@ class Checker:
             self.check("nobody listens", "snapshot", [json.loads(self.run("--once", target))])
             lines = self.run("--switchover", "mymaster", "--yes", target).splitlines()
             self.check("nobody listens", "move", [json.loads(line) for line in lines])
+            self.check("nobody listens", "stop", [json.loads(self.run("--ok-to-stop", target, target))])
+            lines = self.run("--wait-ready", target, "--within", "1", target).splitlines()
+            self.check("nobody listens", "waiting", [json.loads(line) for line in lines])
+
+    def plans(self, path):
+        """Checks the plan when nodes go and are back, by nodes and by hosts."""
+        events = [json.loads(line) for line in self.run("--replay", path, "--events").splitlines()]
+        times = [event["time"] for event in events if event["event"] in ("+link-lost", "+roll-step")]
+        self.check(path.name, "roll", [json.loads(self.run("--replay", path, "--at", moment, how))
+                                       for moment in times[:MOMENTS] for how in ("--roll", "--roll=hosts")])
 
 
 def main(redoubt, sources):
@@ -90,6 +100,7 @@ def main(redoubt, sources):
     for path in sorted((sources / "tests/golden").glob("*.rec")):
         checker.recording(path)
     checker.nobody()
+    checker.plans(sources / "tests/golden/roll.rec")
     checker.sources([*(sources / "src/output").glob("*.c"), sources / "src/app/run_lines.c"])
     return checker.failed
 
