@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "readiness/host.h"
 
 #define PLAIN "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._:-"
 
@@ -73,6 +74,22 @@ static void add_unit(struct buf *out, const struct roll_goal *g, const struct no
 				: "-server");
 }
 
+/* True if a usual command could stop a node that was not judged: any other in its pod, or one of its kind on its host. */
+static bool has_neighbour(const struct model *m, const struct node *n, bool is_pod)
+{
+	struct host h;
+	bool found = false;
+
+	host_of(m, n, &h);
+	for (size_t i = 0; i < h.count; i++) {
+		const struct node *other = model_node(m, h.ids[i]);
+
+		found |= other && other != n && (is_pod || other->is_sentinel == n->is_sentinel);
+	}
+	host_free(&h);
+	return found;
+}
+
 enum roll_command_kind roll_command(const struct roll_plan *p, const struct roll_step *s,
 				    const char *restart_command, char out[static ROLL_TEXT_BYTES])
 {
@@ -85,6 +102,10 @@ enum roll_command_kind roll_command(const struct roll_plan *p, const struct roll
 
 	if (is_own) {
 		fill_in(&text, restart_command, n);
+	} else if (!p->goal->by_hosts && has_neighbour(p->model, n, space != NULL)) {
+		buf_addf(&text, "restart only the process at port %u%s", n->addr.port,
+			 space ? "; to delete whole pods, use :roll hosts" : "");
+		space = NULL;
 	} else if (space) {
 		fill_in(&text, "kubectl delete pod {name} -n ", n);
 		add_plain(&text, space, strcspn(space, "."));

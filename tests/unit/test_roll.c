@@ -373,6 +373,21 @@ static void commands_are_filled_in(void **state)
 	assert_string_equal(command, "ssh z___x_");
 }
 
+static void no_command_stops_a_neighbour(void **state)
+{
+	struct set *s = *state;
+	char command[ROLL_TEXT_BYTES];
+
+	s->at[0].host = s->at[1].host = "redis-0.redis.shop.svc";
+	begin(s, NULL, false);
+	for (size_t i = 0; i < s->plan->step_count; i++) {
+		roll_command(s->plan, &s->plan->steps[i], NULL, command);
+		assert_has(command, s->plan->steps[i].members->node == node_of(s, 2)
+					? "systemctl"
+					: "only the process at port");
+	}
+}
+
 /* --- what is kept --------------------------------------------------------------------------------- */
 
 static void a_key_frame_has_the_plan(void **state)
@@ -483,6 +498,7 @@ int main(void)
 	    ON_A_SET(a_machine_is_one_step),
 	    ON_A_SET(a_replica_that_nobody_lists_is_away),
 	    ON_A_SET(commands_are_filled_in),
+	    ON_A_SET(no_command_stops_a_neighbour),
 	    ON_A_SET(a_key_frame_has_the_plan),
 	    ON_A_SET(two_sessions_share_the_file),
 	    cmocka_unit_test(others_are_named),
