@@ -73,8 +73,10 @@ static bool add_name(const struct model *m, const char *name, struct gate_nodes 
 	struct endpoint addr;
 
 	/* Without a default port only a whole address is read. */
-	if (!endpoint_parse(&addr, name, 0))
+	if (!endpoint_parse(&addr, name, 0)) {
+		nodes->has_host = true;
 		return add_host(m, name, 0, nodes);
+	}
 	return add_address(m, &addr, nodes) ||
 	       (addr.port != 0 && add_host(m, addr.host, addr.port, nodes));
 }

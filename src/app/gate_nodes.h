@@ -13,6 +13,7 @@ struct gate_seen {
 struct gate_nodes {
 	uint32_t *ids; /* each once */
 	size_t count, cap;
+	bool has_host;                     /* a name stands for all nodes of a host */
 	char missing[ENDPOINT_TEXT_BYTES]; /* the first name that no deployment lists; "": none */
 	struct gate_seen *seen;            /* at earlier calls */
 	size_t seen_count, seen_cap;

@@ -24,7 +24,7 @@
 
 enum change { APPEND, REPLACE, REMOVE };
 
-/* The writer's. The loop reads it only while no job is on its way. */
+/* The writer thread owns this; the loop reads it only between jobs. */
 struct disk {
 	char path[ARCHIVE_PATH_BYTES];
 	struct buf text; /* after the last job */

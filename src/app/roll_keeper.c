@@ -20,7 +20,7 @@
 #define LOOK_MS     500
 #define MEET_MS     5000
 #define BARRED_MS   600000 /* each refusal is an entry in the ACL LOG there */
-#define FINISHED_MS 60000  /* so long the servers are still asked for their settings */
+#define FINISHED_MS 60000  /* settings are still read for this long after the end */
 
 struct roll_keeper {
 	struct roll_keeper *next;

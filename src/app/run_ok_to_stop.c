@@ -20,10 +20,30 @@ static void say_unknown(struct stop_verdict *v, const char *start, const char *r
 	text_format(v->reasons[0].text, sizeof(v->reasons[0].text), "%s%s", start, rest);
 }
 
+/* Returns a node of a deployment in which nobody answers; NULL: there is none. Its other members may be on any host. */
+static const struct node *silent_deployment(const struct model *m)
+{
+	const struct deployment *d;
+	size_t deployments = 0;
+
+	while ((d = model_next_deployment(m, &deployments))) {
+		const struct node *n, *last = NULL;
+		size_t members = 0;
+
+		while ((n = model_next_member(m, d->id, &members)) && !node_answers(n))
+			last = n;
+		if (!n && last)
+			return last;
+	}
+	return NULL;
+}
+
 static void judge(struct app *app, const struct version *to, struct gate_nodes *nodes,
 		  struct stop_verdict *v)
 {
 	const struct model *m = app->model;
+	const struct node *silent;
+	char addr[ENDPOINT_TEXT_BYTES];
 	bool refused;
 	const char *unreached = gate_unreached(m, &refused);
 
@@ -34,6 +54,9 @@ static void judge(struct app *app, const struct version *to, struct gate_nodes *
 		say_unknown(v, nodes->missing, " is in none of the deployments");
 	else
 		stop_judge(m, nodes->ids, nodes->count, to, model_now_ms(m), v);
+	if (v->answer < STOP_UNKNOWN && nodes->has_host && (silent = silent_deployment(m)))
+		say_unknown(v, endpoint_format(&silent->addr, addr),
+			    " cannot be asked: its deployment may have nodes on that host");
 }
 
 static bool may_pass(const struct stop_reason *r)

@@ -37,7 +37,7 @@ static void judge_node(struct waiting *w, const struct node *n)
 	struct rejoin r;
 
 	rejoin_of(m, n, &w->goal, &r);
-	/* Without --since the old process may still answer. This one is new. */
+	/* A wrong version is final if the process has started during this wait. */
 	if (r.wait == WAIT_VERSION && rejoin_started_after(m, n, w->began_wall_ms + 1000))
 		r.state = REJOIN_STUCK;
 	if (r.wait == WAIT_CLUSTER_NODES)

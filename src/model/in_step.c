@@ -53,7 +53,7 @@ static void note_errors(struct node *n, const struct info_facts *f, bool same, i
 	}
 }
 
-/* The two are asked one after the other while writes go on: an offset of the master is kept until the replica can have it. */
+/* Remembers the master's offset until the replica has had time to reach it: the two are never asked at one moment. */
 void in_step_note(struct model *m, struct node *n, const struct info_facts *f)
 {
 	struct in_step *s = &n->in_step;

@@ -279,7 +279,7 @@ static enum roll_change take_settings(struct roll_mark *mark, const char *at)
 	return ROLL_LINE_QUIET;
 }
 
-/* The first line on a process holds: two redoubts that share the file then show the same. */
+/* Keeps the first "done" line for each run id, so that sessions that share the file agree. */
 static enum roll_change take_done(struct roll_mark *mark, const char *at)
 {
 	char run[ID_BYTES];

@@ -136,12 +136,14 @@ static void check_loner(const struct model *m, const struct deployment *own, con
 			rejoin_note(r, REJOIN_STUCK, WAIT_DEMOTION, other);
 		else if (n->info.keys == 0 && other->info.keys > 0)
 			rejoin_note(r, REJOIN_STUCK, WAIT_DATA, other);
+		else if (other->info.keys > 0) /* an append-only file keeps no replication id */
+			rejoin_note(r, REJOIN_UNPROVED, WAIT_DEMOTION, other);
 	}
 }
 
 /* --- a cluster -------------------------------------------------------------------------------- */
 
-/* A list from before its start shows the old process. */
+/* True if the list was read before n started, and so describes its old process. */
 static bool list_is_older(const struct node *by, const struct node *n)
 {
 	return by->member->self_ms == 0 || by->member->self_ms < by->link.since_ms ||
@@ -249,7 +251,7 @@ void rejoin_of(const struct model *m, const struct node *n, const struct rejoin_
 	}
 	if (goal)
 		check_goal(m, n, goal, out);
-	/* The trouble of the old process ends with it. */
+	/* Skips the other checks: the old process's faults end with its restart. */
 	if (out->state != REJOIN_READY)
 		return;
 	if (n->is_sentinel)

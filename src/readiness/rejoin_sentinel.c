@@ -69,7 +69,7 @@ void rejoin_check_listed(const struct model *m, const struct group *g, const str
 
 /* --- a Sentinel ------------------------------------------------------------------------------- */
 
-/* sentinel.c:createInstanceLink starts with a ping and an answer at the same moment, though neither was there. */
+/* A new link has equal times of ping and reply (sentinel.c:createInstanceLink), so those prove no answer. */
 static bool has_answered(const struct sentinel_instance *f)
 {
 	return !(f->flags & DOWN_FLAGS) && f->last_ok_ping_reply_ms >= 0 &&

@@ -73,6 +73,8 @@ static void say_of_server(const struct wording *w, enum rejoin_wait wait)
 		say_loading(w);
 	else if (wait == WAIT_FAILOVER)
 		SAY("waits for the end of a failover");
+	else if (wait == WAIT_DEMOTION && w->unproved)
+		SAY("runs as a master of its own; it may have been a replica of %s", w->addr);
 	else if (wait == WAIT_DEMOTION)
 		SAY("runs as a second master beside %s%s", w->addr, cure);
 	else if (wait == WAIT_FOLLOWING)

@@ -7,7 +7,7 @@
 struct copies {
 	const struct group *g;
 	const struct node *master;  /* NULL: there is none */
-	const struct node *first;   /* of those that stop */
+	const struct node *first;   /* the master if it stops, else the first that does */
 	const struct node *replica; /* one that stops, and has the data; NULL: none */
 	size_t staying;             /* replicas */
 	bool all_ready;             /* of the members that stay */
@@ -41,8 +41,7 @@ static void count_copies(const struct stopping *s, const struct group *g, struct
 	}
 }
 
-/* True if those that stop are of no use to the set now: replicas that are down, or have no link to a master that answers. A
- * restart may be their cure, and two of them must not wait for each other. */
+/* True if only replicas stop that are down or stuck. A restart may cure them, so they need not wait for each other. */
 static bool only_useless_stop(const struct stopping *s, const struct copies *c)
 {
 	if (!c->master || !node_answers(c->master) || c->replica ||

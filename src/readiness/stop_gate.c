@@ -147,17 +147,53 @@ static bool must_hand_over(const struct stop_verdict *v, const struct node *n)
 	return false;
 }
 
-/* Nothing is known of a node that never answered and that no set lists. */
+/* Returns why nobody knows what the node's stop would cost; NULL: that is known. */
+static const char *why_unknown(const struct model *m, const struct node *n)
+{
+	struct rejoin r;
+	if (n->info_at_ms == 0 && n->group_id == 0 && !n->is_sentinel)
+		return "cannot be asked, and no set lists it";
+	if (node_answers(n))
+		return n->is_sentinel && n->masters_at_ms == 0 ? "has not told what it watches"
+							       : NULL;
+	rejoin_of(m, n, NULL, &r);
+	return r.state == REJOIN_UNPROVED ? "runs, but cannot be asked from here" : NULL;
+}
+
+/* Returns the master beside which n takes writes of its own; NULL: it is no second master. */
+static const struct node *first_master(const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+	if (!node_says_master(n) || node_is_former_master(n))
+		return NULL;
+	if (master && master != n)
+		return master;
+	return left_behind_by(m, n, &master) ? master : NULL;
+}
+
 static void judge_node(struct stopping *s, const struct node *n)
 {
-	char addr[ENDPOINT_TEXT_BYTES];
-	if (n->info_at_ms == 0 && n->group_id == 0 && !n->is_sentinel)
+	const struct node *master = first_master(s->m, n);
+	const char *why = why_unknown(s->m, n);
+	char addr[ENDPOINT_TEXT_BYTES], other[ENDPOINT_TEXT_BYTES];
+	endpoint_format(&n->addr, addr);
+	if (why)
 		stop_against(s,
 			     (struct stop_reason){
 				 .kind = STOP_UNASKED, .answer = STOP_UNKNOWN, .node_id = n->id},
-			     "%s cannot be asked, and no set lists it",
-			     endpoint_format(&n->addr, addr));
-	else if (!n->is_sentinel && !must_hand_over(s->v, n))
+			     "%s %s", addr, why);
+	if (master)
+		stop_against(s,
+			     (struct stop_reason){.kind = STOP_SECOND_MASTER,
+						  .answer = STOP_NO,
+						  .node_id = n->id,
+						  .other_id = master->id},
+			     "%s is a second master beside %s, and may have writes of its own: "
+			     "demote it first",
+			     addr, endpoint_format(&master->addr, other));
+	else if (!n->is_sentinel && !must_hand_over(s->v, n) &&
+		 (n->info_at_ms != 0 || n->group_id != 0))
 		stop_judge_server(s, n);
 }
 

@@ -18,6 +18,7 @@ enum stop_answer { STOP_YES, STOP_LESS_SAFE, STOP_UNKNOWN, STOP_NO }; /* the lat
 	X(STOP_NO_MAJORITY, "no-majority")     /* count of `of` voters are left, too few */        \
 	X(STOP_BARE_MAJORITY, "bare-majority") /* just enough are */                               \
 	X(STOP_MIN_REPLICAS, "min-replicas")   /* count replicas are left */                       \
+	X(STOP_SECOND_MASTER, "second-master") /* beside other_id */                               \
 	X(STOP_FAILOVER, "failover")                                                               \
 	X(STOP_SLOTS_MOVE, "slots-move")                                                           \
 	X(STOP_SLOT_HALF_OPEN, "slot-half-open")                                                   \

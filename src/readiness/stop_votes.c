@@ -17,7 +17,7 @@ struct tally {
 	struct rejoin how;
 };
 
-/* A Sentinel that knows fewer dead members than the others votes like them. */
+/* Counts a Sentinel as a voter even if its lists lack dead members. */
 static void judge_voter(const struct model *m, const struct group *g, const struct node *n,
 			struct rejoin *r)
 {

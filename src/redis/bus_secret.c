@@ -84,7 +84,7 @@ static const char *find_ports(const char *at, const char *end)
 	return NULL;
 }
 
-/* Returns where the part of a line begins that is kept as it is; NULL: it is no line of a node. Memory that looks like
+/* Returns where the line's safe part begins; NULL: it is no line of a node. Memory that looks like
  * ports leaves the real ones behind in a line without an id, or in one that has ports twice. */
 static const char *kept_part(const char *line, const char *end)
 {

@@ -27,7 +27,7 @@ static int by_id(const void *a, const void *b)
 	return (x > y) - (x < y);
 }
 
-/* Asks the rules for a machine that is emptied, with all other members taken to be on it. */
+/* Tests one replica by treating all other members as stopping. */
 static bool can_take_over(struct step *s, const struct group *g, const struct node *n)
 {
 	const struct model *m = s->plan->model;
@@ -62,7 +62,7 @@ static bool is_candidate(const struct step *s, const struct node *n, bool upgrad
 	       is_upgraded(s, n) == upgraded;
 }
 
-/* Members stand by address. Of those the one with the lowest priority is taken, as the Sentinels would. */
+/* Picks the replica with the lowest priority, as Sentinels do; ties go by address. */
 static const struct node *pick(struct step *s, const struct group *g, bool upgraded)
 {
 	const struct node *best = NULL;
@@ -89,8 +89,8 @@ static bool has_candidate(const struct step *s, const struct group *g, bool upgr
 	return false;
 }
 
-/* Where every machine has masters, some must go to a replica whose turn is still to come. In an upgrade a set's master goes to
- * such a one as long as there is any, since an old replica may be unable to copy a new master. */
+/* Where every machine has masters, some must go to a replica whose turn is still to come. An upgrade prefers such an old
+ * replica, because it may be unable to copy a new master. */
 static const struct node *successor(struct step *s, const struct group *g)
 {
 	const struct roll_goal *goal = s->plan->goal;

@@ -120,6 +120,9 @@ static void a_replica_started_as_an_empty_master_is_stuck(void **state)
 	}
 	assert_ready(&w, id_at(&w, 6379));
 	assert_waits(&w, id_at(&w, 6380), REJOIN_STUCK, WAIT_DATA);
+	infof(&w, id_at(&w, 6380), INFO_HEAD "role:master\r\n# Keyspace\r\ndb0:keys=4\r\n",
+	      "standalone", 6380);
+	assert_waits(&w, id_at(&w, 6380), REJOIN_UNPROVED, WAIT_DEMOTION);
 	world_end(&w);
 }
 
@@ -136,6 +139,38 @@ static void sentinels_must_know_the_new_process(void **state)
 	assert_waits(&w, id, REJOIN_WAITS, WAIT_SENTINELS);
 	assert_stop(&w, id_in(&w, C, 21003), STOP_NO,
 		    "10.0.0.2:21002 is not listed as running by Sentinel 10.0.0.1:26001 yet");
+	world_end(&w);
+}
+
+static void a_second_master_may_not_stop(void **state)
+{
+	(void)state;
+	struct world w = set_at(&apart);
+	uint32_t id = id_in(&w, B, 21002);
+	info_master_as(&w, id, "standalone", 21002, 10, "");
+	assert_stop(&w, id, STOP_NO,
+		    "10.0.0.2:21002 is a second master beside 10.0.0.1:21001, and may have writes "
+		    "of its own: demote it first");
+	world_end(&w);
+}
+
+static void what_cannot_be_asked_gets_no_yes(void **state)
+{
+	(void)state;
+	struct world w = set_at(&apart);
+	uint32_t id = id_in(&w, B, 21002);
+	struct observation o = observe(&w, ASK_LINK, id);
+	struct link_facts refused = {.state = LINK_AUTH_ERROR};
+	o.u.link = &refused;
+	o.error = ERROR_WRONGPASS;
+	o.text = "WRONGPASS";
+	apply(&w, &o);
+	assert_stop(&w, id, STOP_UNKNOWN, "10.0.0.2:21002 runs, but cannot be asked from here");
+	target(&w, 26009);
+	link_up(&w, 26009);
+	info_sentinel(&w, id_at(&w, 26009), 26009);
+	assert_stop(&w, id_at(&w, 26009), STOP_UNKNOWN,
+		    "127.0.0.1:26009 has not told what it watches");
 	world_end(&w);
 }
 
@@ -240,6 +275,8 @@ int main(void)
 	    cmocka_unit_test(the_start_is_told_by_the_uptime),
 	    cmocka_unit_test(a_replica_started_as_an_empty_master_is_stuck),
 	    cmocka_unit_test(sentinels_must_know_the_new_process),
+	    cmocka_unit_test(a_second_master_may_not_stop),
+	    cmocka_unit_test(what_cannot_be_asked_gets_no_yes),
 	    cmocka_unit_test(sentinels_must_hear_each_other),
 	    cmocka_unit_test(the_same_of_many_sets_is_said_once),
 	    cmocka_unit_test(every_node_of_a_cluster_must_reach_it),
