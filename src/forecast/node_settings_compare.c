@@ -85,6 +85,12 @@ static void add_users_missing(struct setting_changes *out, enum setting_change_k
 			add(out, kind, name, "", "");
 }
 
+/* A cluster ignores `databases`: Redis 8 reports 1 there, and older ones what their file says. */
+static bool has_effect(const struct node *n, const char *name)
+{
+	return n->info.mode != MODE_CLUSTER || strcmp(name, "databases") != 0;
+}
+
 void settings_compare(const char *stored, const struct node *n, struct setting_changes *out)
 {
 	char before[SETTING_VALUE_BYTES], users[USERS_BYTES] = "";
@@ -99,7 +105,8 @@ void settings_compare(const char *stored, const struct node *n, struct setting_c
 	     (name = settings_name(i)) && next_stored(&stored, before, sizeof(before)); i++) {
 		const char *now = settings_value(n, name);
 
-		if (now && strcmp(before, NOT_TOLD) != 0 && strcmp(before, now) != 0)
+		if (now && has_effect(n, name) && strcmp(before, NOT_TOLD) != 0 &&
+		    strcmp(before, now) != 0)
 			add(out, SETTING_CHANGED, name, before, now);
 	}
 	add_users_missing(out, SETTING_USER_NEW, n->settings->users, users);
@@ -188,7 +195,7 @@ void settings_only_here(const struct model *m, const struct node *n, struct sett
 	for (size_t i = 0; (name = settings_name(i)); i++) {
 		const char *other = value_elsewhere(m, n, name);
 
-		if (other)
+		if (other && has_effect(n, name))
 			add(out, SETTING_ONLY_HERE, name, other, settings_value(n, name));
 	}
 	if (out->count == users)

@@ -358,6 +358,25 @@ static void settings_before_and_after(void **state)
 	world_end(&w);
 }
 
+static void databases_mean_nothing_in_a_cluster(void **state)
+{
+	struct world w = cluster_world();
+	const struct node *n = node_at(&w, 7004);
+	char line[SETTINGS_LINE_BYTES];
+	struct setting_changes c;
+
+	(void)state;
+	has(&w, 7001, "databases,1,hz,10", "default");
+	has(&w, 7004, "databases,16,hz,20", "default");
+	settings_only_here(w.m, n, &c);
+	assert_int_equal(c.count, 1);
+	assert_true(settings_store(n, line));
+	has(&w, 7004, "databases,1,hz,20", "default");
+	settings_compare(line, n, &c);
+	assert_int_equal(c.count, 0);
+	world_end(&w);
+}
+
 #define STATS(command, calls, failed)                                                              \
 	"cmdstat_" command ":calls=" #calls ",usec=9,failed_calls=" #failed "\r\n"
 
@@ -406,6 +425,7 @@ int main(void)
 	    cmocka_unit_test(the_secret_is_hidden),
 	    cmocka_unit_test(what_a_restart_costs),
 	    cmocka_unit_test(settings_before_and_after),
+	    cmocka_unit_test(databases_mean_nothing_in_a_cluster),
 	    cmocka_unit_test(set_everywhere_and_never_written),
 	};
 
