@@ -80,7 +80,7 @@ static struct row *new_row(struct roll *r)
 	return memset(&r->rows[r->count++], 0, sizeof(*r->rows));
 }
 
-/* One node that is away is what the plan is for, and no trouble. */
+/* A single node that is away is part of the plan, and no trouble. */
 static enum health health_of_step(const struct roll_plan *p, const struct roll_step *s)
 {
 	for (size_t i = 0; i < s->count; i++)

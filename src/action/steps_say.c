@@ -1,4 +1,4 @@
-/* What is proved and said of any planned move. */
+/* Proves and reports the outcome of any planned move. */
 #include "config.h"
 
 #include <stdio.h>

@@ -7,7 +7,7 @@
 
 struct app;
 
-/* What an operator has typed behind :roll. */
+/* The words that an operator has typed behind :roll. */
 struct roll_wish {
 	const char *to;        /* NULL: not said */
 	int64_t since_wall_ms; /* 0: not said */

@@ -399,7 +399,7 @@ static bool check_host_and_port(int argc, char **argv, struct buf *err)
 		return true;
 	host = host != NULL ? host : "127.0.0.1";
 	snprintf(text, sizeof(text), strchr(host, ':') != NULL ? "[%s]:%s" : "%s:%s", host, port);
-	/* What is no port may be a password, as for mysql. */
+	/* A value that is no port is not repeated: it may be a password, as for mysql. */
 	if (!endpoint_parse(&e, text, 0))
 		return true;
 	buf_addf(err, "-p: a target is one word; did you mean %s?", endpoint_format(&e, meant));

@@ -110,7 +110,7 @@ enum action_stage { ACTION_NONE, ACTION_SENT, ACTION_ACCEPTED, ACTION_REFUSED, A
 #define ACTION_ALERT "on-alert" /* how that command does; VERIFIED: it works again */
 /* For how long writes waited for a failover of ours, told right before its end; command: ms */
 #define ACTION_WAITED "waited"
-/* Of a rolling restart; command: a line (roll_goal.h). ACCEPTED: it is from a session before, and no news. */
+/* A line of a rolling restart's goal (roll_goal.h), in `command`. ACCEPTED: an earlier session wrote it. */
 #define ACTION_ROLL "roll"
 struct action_facts {
 	uint32_t action_id;          /* of this run, from 1 */

@@ -5,7 +5,7 @@
 
 #include "forecast/forecast.h"
 
-/* What a server has on its disk after an orderly stop. */
+/* The data that a server has on its disk after an orderly stop. */
 enum restart_store {
 	STORE_UNKNOWN, /* no append-only file, and its save points were not told */
 	STORE_AOF,

@@ -6,7 +6,7 @@
 #include "base/text.h"
 #include "model/model_private.h"
 
-/* What operators change with CONFIG SET, the most harmful loss first. None holds a password, a path or an address.
+/* Settings that operators change by CONFIG SET, the worst to lose first. None holds a password, a path or an address.
  * Stored lines have the values in this order: add new names at the end. */
 static const char *const names[] = {
     "maxmemory",

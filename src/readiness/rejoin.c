@@ -1,4 +1,4 @@
-/* Whether a server is ready. What Sentinels have to say is in rejoin_sentinel.c. */
+/* Judges whether a server is ready. The Sentinels' part is in rejoin_sentinel.c. */
 #include "readiness/rejoin_private.h"
 
 #include <string.h>

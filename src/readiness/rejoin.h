@@ -8,7 +8,7 @@
 
 #include "model/version.h"
 
-/* What the restart was for. */
+/* The purpose of a restart. */
 struct rejoin_goal {
 	int64_t since_wall_ms;  /* the process must have started after this; 0: at any time */
 	struct version version; /* major 0: any */

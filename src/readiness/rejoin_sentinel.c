@@ -1,4 +1,4 @@
-/* What Sentinels must say of a server or of one another before it is ready. */
+/* Checks that the Sentinels confirm a restarted server or Sentinel. */
 #include "readiness/rejoin_private.h"
 
 #include <string.h>

@@ -1,4 +1,4 @@
-/* What is waited for, in words. */
+/* Says in words what a restarted node still waits for. */
 #include "readiness/rejoin.h"
 
 #include "base/text.h"

@@ -1,4 +1,4 @@
-/* Which copies of a set's data are left when servers of it stop. */
+/* Finds which copies of a set's data are left when servers of it stop. */
 #include "readiness/stop_private.h"
 
 #include "episodes/group_failover.h"

@@ -1,4 +1,4 @@
-/* What speaks against the restart of one server: its version, its data, its settings. */
+/* Finds the reasons against the restart of one server: its version, its data, its settings. */
 #include "readiness/stop_private.h"
 
 #include "base/text.h"

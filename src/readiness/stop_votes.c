@@ -1,4 +1,4 @@
-/* Who is left to elect a master when nodes stop, and what a cluster is in the middle of. */
+/* Counts the voters that are left when nodes stop, and finds a cluster's unfinished work. */
 #include "readiness/stop_private.h"
 
 #include "episodes/group_failover.h"

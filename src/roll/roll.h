@@ -34,7 +34,7 @@ struct roll_member {
 	unsigned depth;       /* replicas between it and the master */
 };
 
-/* One node, or all that the deployment has on one machine. */
+/* A step restarts one node, or all that the deployment has on one machine. */
 struct roll_step {
 	struct roll_member *members;
 	size_t count;

@@ -1,4 +1,4 @@
-/* What a rolling restart tells its operator: what to do now, what it costs, and what to look at. */
+/* Writes the advice of a rolling restart: what to do now, what it costs, and what to look at. */
 #include "roll/roll_private.h"
 
 #include <string.h>

@@ -1,4 +1,4 @@
-/* What the next step of a rolling restart is: a move and to which replica, or a restart; and whether it is safe now. */
+/* Finds the next step of a rolling restart, a move or a restart, and judges whether it is safe now. */
 #include "roll/roll_private.h"
 
 #include <stdlib.h>

@@ -89,7 +89,7 @@ static void add_who(struct buf *out, const char *name, size_t more)
 		buf_addf(out, " (and %zu more)", more);
 }
 
-/* One with another goal is named first: its ticks differ from ours. */
+/* A redoubt with another goal comes first: its ticks differ from ours. */
 char *roll_others_words(const struct client_census *census, const char *own_name,
 			char out[static ROLL_OTHERS_BYTES])
 {

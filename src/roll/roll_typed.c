@@ -1,4 +1,4 @@
-/* What the operator types to restart a node. It is text to copy: redoubt never runs it. */
+/* Writes the command that restarts a node. It is text to copy: redoubt never runs it. */
 #include "roll/roll_private.h"
 
 #include <string.h>
