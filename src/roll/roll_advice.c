@@ -30,6 +30,14 @@ say(const struct advice *a, enum health health, const char *label, const char *f
 
 /* --- the next step -------------------------------------------------------------------------------- */
 
+static bool has_sentinel(const struct roll_step *s)
+{
+	for (size_t i = 0; i < s->count; i++)
+		if (s->members[i].node && s->members[i].node->is_sentinel)
+			return true;
+	return false;
+}
+
 static void say_command(const struct advice *a, const char *label)
 {
 	const struct roll_plan *p = a->plan;
@@ -46,6 +54,8 @@ static void say_command(const struct advice *a, const char *label)
 		text_format(first, sizeof(first), "%s %s, then ",
 			    is_pod ? "set the image to" : "install", p->goal->to);
 	sheet_line_add(a->out, HEALTH_OK, label, "%s%s%s", where, first, command);
+	if (has_sentinel(p->next.step))
+		say(a, HEALTH_OK, "keep", "the Sentinel's file: without it, it is counted twice");
 	if (is_pod)
 		say(a, HEALTH_WARNING, "not",
 		    "kubectl rollout restart: it does not wait for replicas to sync");

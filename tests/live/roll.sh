@@ -113,6 +113,8 @@ take_step() {
 	screen=$(screen_text)
 	[ -z "${ROLL_SHOW:-}" ] || echo "$screen"
 	DID=$(grep -Eo 'now +(restart|reboot) [^ ]+|now +Enter (moves master|writes the file of) [^ ]+' <<<"$screen")
+	[[ $DID != *restart* ]] || ! grep -Eq '→ [^ ]+ +Sentinel' <<<"$screen" || grep -q "keep  *the Sentinel's file" <<<"$screen" ||
+		fail "a Sentinel's step says that its file must stay" "$screen"
 	case $DID in
 	*"Enter moves"*) confirm && { [ "$DID" = "$NOTHING" ] || MOVES=$((MOVES + 1)); } ;;
 	*Enter*) confirm ;;
