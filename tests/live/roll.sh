@@ -60,15 +60,16 @@ has_rows() {
 	[ "$(rows)" = "$1" ]
 }
 
-# The line says how a node came back half a second after its tick.
 is_at_a_step() {
 	local screen
 	screen=$(screen_text)
-	grep -Eq "$STEP" <<<"$screen" && ! grep -Eq '[0-9] +done +│|let redoubt read' <<<"$screen" && ! grep -qF "$DID" <<<"$screen"
+	grep -Eq "$STEP" <<<"$screen" && ! grep -Eq 'let redoubt read' <<<"$screen" && ! grep -qF "$DID" <<<"$screen"
 }
 
 survives_a_kill() {
 	local before
+	# A row says how its node came back a moment after the tick; never, if the node went before redoubt had seen it.
+	wait_for 10 "how each came back" screen_lacks '[0-9] +done +│' >/dev/null
 	before=$(rows)
 	kill -KILL "$(cat "$WORK/pid")"
 	start_screen
