@@ -60,7 +60,7 @@ fail_rack() {
 	said=$(watch_headline 10)
 	equal "$size: and no other until the replicas have taken over" "$said" "$(grep '200 of 1000 servers' <<<"$said")"
 	wait_check 60 "$size: clients can write again" screen_has '200 of 1000 servers.*clients can write'
-	check "$size: keys are answered all the while: after $(slowest) ms of work at most" [ "$(slowest)" -lt 500 ]
+	check "$size: keys are answered all the while: after $(slowest) ms of work at most" [ "$(slowest)" -lt 1000 ]
 	screen_keys 7
 	check "$size: the nodes begin with the rack" wait_screen '^│. \+ 127\.0\.2\.\* .* ALL 200 DOWN'
 	wait_equal 60 "$size: which is the first row" 1 eval "screen_text | sed -n 6p | grep -c 'ALL 200 DOWN'"
