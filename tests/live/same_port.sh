@@ -23,7 +23,7 @@ start_set "${PORTS[@]:1:3}"
 screen_redoubt 120x40 "$ONE"
 check "staging is well" wait_screen "OK  clients can write\. ${PORTS[1]} is master; if it fails, ${PORTS[2]} takes over" 60
 kill_node "${PORTS[1]}"
-check "it has a failover" wait_screen "${PORTS[2]} is master since" 60
+check "it has a failover" wait_screen "${PORTS[2]} is master (since|\(was)" 60
 check "which is in the log" wait_screen "clients are sent to ${PORTS[2]}" 60
 screen_stop
 for port in "${PORTS[2]}" "${PORTS[3]}" "$PORT"; do kill_node "$port"; done
