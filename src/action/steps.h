@@ -106,7 +106,7 @@ void steps_wait_for_level(struct action *a, const struct model *m, const struct 
 			  int64_t now_ms);
 /* Takes the old master's offset, if it has reported one since the pause began. */
 void steps_note_offset(struct steps *r, const struct model *m);
-/* True if the replica has reached that offset, by its own word since the pause began. */
+/* True if the replica has reported that offset since the pause began. */
 bool steps_has_all(const struct steps *r, const struct node *n);
 
 /* --- the way back ----------------------------------------------------------------------------- */

@@ -1,4 +1,4 @@
-/* What each Sentinel believes of one master, cell by cell, and who dissents. */
+/* Compares what each Sentinel says of one master, value by value. */
 #ifndef EPISODES_AGREEMENT_H
 #define EPISODES_AGREEMENT_H
 
@@ -17,10 +17,10 @@ struct agreement_cell {
 const char *agreement_name(enum agreement_field f);
 const char *agreement_title(enum agreement_field f);
 const char *agreement_help(enum agreement_field f);
-/* What one Sentinel says, and whether it stands alone with it. */
+/* A value that one Sentinel reports, and whether the others differ. */
 void agreement_cell(const struct model *m, const struct group *g, const struct sentinel_view *v,
 		    enum agreement_field f, struct agreement_cell *out);
-/* What most of those that answer say in that field, "" when none has said it. */
+/* Gives the value that most answering Sentinels report; "" if none has. */
 void agreement_most_say(const struct model *m, const struct group *g, enum agreement_field f, char *out,
 			size_t size);
 /* Its last vote, told by the others: an address, or the begin of an id that none of them has, or "" for

@@ -132,7 +132,7 @@ enum probe_news {
 	PROBE_BARRED,  /* nothing can be written at all, and it is not the clients' trouble; text: why */
 };
 
-/* Of one group, as a client of it has it: see episodes/probe.h. */
+/* The probe's result for one group: see episodes/probe.h. */
 struct probe_facts {
 	enum probe_news news;
 	uint32_t group_id;

@@ -1,4 +1,4 @@
-/* What the Sentinels of a group say of it, and whom of them to believe.
+/* Keeps each Sentinel's view of a group, and picks the one to believe.
  *
  * The best view has announced a switch, else has the highest epoch, else leads no failover: a leader holds the new epoch,
  * but names the old master until the end. */

@@ -120,7 +120,7 @@ struct refusal {
 	char text[128];        /* in its words */
 };
 
-/* What CLUSTER INFO says of the whole: episodes/agreement_cluster.h names the fields. */
+/* The cluster's state by CLUSTER INFO: episodes/agreement_cluster.h names the fields. */
 #define CLUSTER_DISSENT_MAX 10
 
 /* Full synchronisations, by the count of the node that serves them: episodes/sync.h. */
@@ -434,7 +434,7 @@ struct slot_migration {
 	int64_t first_keys, first_keys_ms, last_keys, last_keys_ms;
 };
 
-/* What each slot has and costs, while somebody looks: see verdict/slot_heat.h. FACT_UNKNOWN: not told. */
+/* Keys and load of each slot, while somebody looks: see verdict/slot_heat.h. FACT_UNKNOWN: not told. */
 enum heat_figure { HEAT_KEYS, HEAT_LOAD, HEAT_CPU, HEAT_TOLD_MS, HEAT_FIGURES };
 struct slot_heat {
 	int64_t at_ms;                /* of the last answer */

@@ -65,7 +65,7 @@ static bool is_mapped(const struct wire_record *record, const struct state_field
 	return false;
 }
 
-/* Begins at `next`, the place behind the furthest field so far: a file mostly has the order of our
+/* Searches from `next`, the first field that was not passed yet: a file mostly has the order of our
  * tables. */
 static const struct state_field *field_named(const struct state_record *record, const char *name,
 					     size_t next)
