@@ -3,7 +3,7 @@
 %bcond_without check
 
 Name:           redoubt
-Version:        0.1.0
+Version:        1.0.0
 Release:        1%{?dist}
 Summary:        Terminal dashboard for Redis and Valkey high availability
 License:        BSD-3-Clause
