@@ -162,6 +162,16 @@ void text_format(char *dst, size_t size, const char *fmt, ...)
 	va_end(ap);
 }
 
+void text_append(char *dst, size_t size, const char *fmt, ...)
+{
+	size_t len = strlen(dst);
+	va_list ap;
+
+	va_start(ap, fmt);
+	text_vformat(dst + len, size - len, fmt, ap);
+	va_end(ap);
+}
+
 uint32_t text_next(const char **s)
 {
 	const unsigned char *p = (const unsigned char *)*s;

@@ -574,6 +574,10 @@ const struct refusal *node_refusal(const struct node *n, enum question q);
 bool node_says_master(const struct node *n);
 /* The same of a replica. */
 bool node_says_replica(const struct node *n);
+/* True if its deployment takes n for the master of g. Both may be NULL. */
+bool node_is_master_of(const struct model *m, const struct node *n, const struct group *g);
+/* True if a cluster's node claims slots. n may be NULL. */
+bool node_has_slots(const struct node *n);
 /* A cluster's master without slots: a failover or a migration took them, or it never had any. */
 bool node_is_former_master(const struct node *n);
 /* The server is of that version or a later one, by its own word. Valkey began at 7.2. */

@@ -619,6 +619,16 @@ bool node_says_replica(const struct node *n)
 	return says_role(n, ROLE_REPLICA);
 }
 
+bool node_is_master_of(const struct model *m, const struct node *n, const struct group *g)
+{
+	return n != NULL && g != NULL && model_node_resolve(m, g->master_id) == n->id;
+}
+
+bool node_has_slots(const struct node *n)
+{
+	return n != NULL && n->member != NULL && n->member->slot_count > 0;
+}
+
 bool node_is_former_master(const struct node *n)
 {
 	return n->member != NULL && (n->member->flags & CFLAG_MASTER) && n->member->slot_count == 0;
