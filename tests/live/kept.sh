@@ -188,8 +188,16 @@ mkdir -m 700 "$WORK/run2"
 XDG_RUNTIME_DIR=$WORK/run2 start_redoubt --user redoubt --no-history
 wait_for 180 "it settles" settled
 fail_over
+# The demotion ends the stream, so the Sentinels are kept from it until both have read all, however slow the machine is.
+cli "$old" acl setuser default -slaveof -replicaof >/dev/null
 cli "$old" eval 'for i = 1, 1000 do redis.call("SET", "fill", i) end' 0 >/dev/null
 yes $'INCR counted\r' | head -n 100000 | pipe_to "$old" >/dev/null
+has_all() {
+	[ "$(kept writes)" -ge 101000 ]
+}
+wait_for 60 "the first has all writes" has_all
+XDG_RUNTIME_DIR=$WORK/run2 wait_for 60 "the other has all writes" has_all
+cli "$old" acl setuser default +slaveof +replicaof >/dev/null
 wait_equal 60 "killed: both have kept the writes" complete kept state
 XDG_RUNTIME_DIR=$WORK/run2 wait_equal 60 "the other one as well" complete kept state
 give_back >/dev/null &
