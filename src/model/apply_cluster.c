@@ -407,7 +407,7 @@ void apply_cluster_nodes(struct model *m, const struct observation *obs, struct 
 	if (m->node_count != nodes_before)
 		list_replicas_again(m, d);
 	claims_take_missing(m, d, n, f);
-	if (slot_map_take(m, d, n, f)) {
+	if (slot_map_take(m, d, n, f, obs->sent_ms)) {
 		d->regroup = true;
 		cluster_judge_state(m, d);
 	}

@@ -16,7 +16,7 @@ bool slot_map_confirms(const struct model *m, const struct cluster *c,
 		       const struct cluster_nodes_facts *f);
 /* One whole answer, after each line of it was taken: true when a slot has another owner now. */
 bool slot_map_take(struct model *m, struct deployment *d, const struct node *by,
-		   const struct cluster_nodes_facts *f);
+		   const struct cluster_nodes_facts *f, int64_t asked_ms);
 
 /* --- what they say of each other (cluster_claims.c) --- */
 /* The flags that `by` gives a node. */

@@ -452,7 +452,7 @@ struct cluster {
 	struct slot_shares *shares;   /* what each of them has: slot_shares.c; owned; NULL: nobody asked since the last change */
 	int64_t nodes_at_ms;          /* last CLUSTER NODES applied */
 	bool mapped;                  /* the slot map was filled once */
-	int64_t given_ms;             /* an owner gave a slot away, by its own word */
+	int64_t given_ms;             /* a move was told by another than the new owner */
 	struct slot_move *moves;      /* of the last minutes; owned */
 	size_t move_count;
 	struct slot_migration *migrations; /* atomic ones that run, or ended lately; owned */

@@ -15,7 +15,7 @@
 #include "facts/slot_text.h"
 
 #define OWNER_NONE 0xffff
-/* Who was just given a slot may have answered right before it knew. */
+/* A node that was just given a slot may have answered right before it knew. */
 #define GIVEN_SETTLES_MS 1000
 /* Different (from, to) pairs that one change of the map reports one by one. */
 #define MOVES_MAX 32
@@ -341,9 +341,10 @@ static bool claims(const struct cluster_member *cm, unsigned slot)
 	return false;
 }
 
-/* Who has a slot that another one had, or nobody. */
-static uint32_t owner_now(const struct cluster *c, const struct node *by, const struct node *had,
-			  const struct party *p, unsigned slot, int64_t now_ms)
+/* Decides who has a slot of which an answer names another owner. settled: the answer is newer than
+ * the last move that a node other than the new owner has told. */
+static uint32_t owner_now(const struct node *by, const struct node *had, const struct party *p,
+			  unsigned slot, bool settled)
 {
 	int64_t epoch = p && p->node->member ? p->node->member->config_epoch : 0;
 
@@ -351,7 +352,7 @@ static uint32_t owner_now(const struct cluster *c, const struct node *by, const 
 		return p && p->backed ? p->node->id : 0;
 	/* cluster.c:clusterCommand, SETSLOT NODE: the old owner redirects clients to the new one.
 	 */
-	if (had == by && now_ms - c->given_ms >= GIVEN_SETTLES_MS)
+	if (had == by && settled)
 		return p ? p->node->id : 0;
 	/* cluster.c:clusterUpdateSlotsConfigWith: the higher epoch has it. */
 	if (had != by && p && p->backed &&
@@ -392,7 +393,7 @@ bool slot_map_confirms(const struct model *m, const struct cluster *c,
 }
 
 bool slot_map_take(struct model *m, struct deployment *d, const struct node *by,
-		   const struct cluster_nodes_facts *f)
+		   const struct cluster_nodes_facts *f, int64_t asked_ms)
 {
 	struct cluster *c = d->cluster;
 	if (slot_map_confirms(m, c, f))
@@ -402,6 +403,7 @@ bool slot_map_take(struct model *m, struct deployment *d, const struct node *by,
 	uint32_t *before = owners_by_slot(m, c), *now = mem_alloc(SLOT_COUNT * sizeof(*now));
 	struct party *parties = read_answer(m, by, f, named);
 	bool changed = !c->mapped, given = false;
+	bool settled = asked_ms >= c->given_ms && m->now_ms - c->given_ms >= GIVEN_SETTLES_MS;
 
 	for (unsigned slot = 0; slot < SLOT_COUNT; slot++) {
 		const struct party *p = named[slot] ? &parties[named[slot] - 1] : NULL;
@@ -409,9 +411,10 @@ bool slot_map_take(struct model *m, struct deployment *d, const struct node *by,
 		now[slot] = before[slot];
 		if ((p ? p->node->id : 0) == before[slot])
 			continue;
-		now[slot] = owner_now(c, by, node_get(m, before[slot]), p, slot, m->now_ms);
+		now[slot] = owner_now(by, node_get(m, before[slot]), p, slot, settled);
 		changed |= now[slot] != before[slot];
-		given |= before[slot] == by->id && now[slot] != by->id && now[slot] != 0;
+		given |= before[slot] != 0 && now[slot] != before[slot] && now[slot] != by->id &&
+			 now[slot] != 0;
 	}
 	if (changed)
 		map_store(m, d, before, now);

@@ -473,6 +473,37 @@ static void older_word_of_the_new_owner(void **state)
 	world_end(&w);
 }
 
+/* A third node may be the first to tell of a move, and the new owner's answer from before it may be read long after. */
+static void late_word_of_the_new_owner(void **state)
+{
+	static const char before[] = LINE_MASTER(CID2, 7002, "myself,", "", 2, " 5461-10922")
+	    LINE_MASTER(CID1, 7001, "", "", 1, " 0-5460");
+	struct world w = cluster_world();
+	(void)state;
+	w.now += 5000;
+	cluster_nodes(&w, 7003, LINE_MASTER(CID3, 7003, "myself,", "", 3, " 10923-16383")
+					LINE_MASTER(CID1, 7001, "", "", 1, " 1-5460")
+					    LINE_MASTER(CID2, 7002, "", "", 4, " 0 5461-10922"));
+	assert_int_equal(owner_port(&w, 0), 7002);
+	w.now += 5;
+	cluster_nodes(&w, 7002, before);
+	assert_int_equal(owner_port(&w, 0), 7002);
+	w.now += 2000;
+	struct cluster_scratch scratch = { 0 };
+	struct cluster_nodes_facts facts = { 0 };
+	struct observation late = observe(&w, ASK_CLUSTER_NODES, id_at(&w, 7002));
+	assert_true(cluster_nodes_parse(&facts, &scratch, before, strlen(before)));
+	late.u.cluster_nodes = &facts;
+	late.sent_ms -= 2500;
+	apply(&w, &late);
+	cluster_scratch_done(&scratch);
+	assert_int_equal(owner_port(&w, 0), 7002);
+	assert_int_equal(events_of(&w, EVENT_SLOTS_MOVED), 1);
+	cluster_nodes(&w, 7002, before);
+	assert_int_equal(owner_port(&w, 0), 7001);
+	world_end(&w);
+}
+
 /* --- who fails ---------------------------------------------------------------------------------- */
 
 #define SEEN_BY_2(flags)                                                                           \
@@ -788,6 +819,7 @@ int main(void)
 		cmocka_unit_test(own_line_in_a_handshake),
 		cmocka_unit_test(last_slots_given_away),
 		cmocka_unit_test(older_word_of_the_new_owner),
+		cmocka_unit_test(late_word_of_the_new_owner),
 		cmocka_unit_test(fail_claims),
 		cmocka_unit_test(fail_ends_over_pfail),
 		cmocka_unit_test(claims_of_the_silent),
