@@ -54,15 +54,14 @@ libkept_a_SOURCES = \
 	src/kept/pages.c src/kept/pages.h \
 	src/kept/words.h
 
-# The rooms of the model are one library, since the store calls upwards (src/model/hooks.h).
+# The rooms of the model are one library; scripts/check-calls holds their order.
 libmodel_a_SOURCES = \
 	src/facts/agreement_fields.h src/facts/alerts.h src/facts/event.c src/facts/event.h \
 	src/facts/event_crowd.c src/facts/event_notable.c src/facts/event_private.h src/facts/facts.h \
 	src/facts/info_fields.h src/facts/kept_facts.h src/facts/key_facts.h src/facts/load_facts.h \
 	src/facts/observation.c src/facts/observation.h src/facts/permission.c src/facts/permission.h \
 	src/facts/slot_text.c src/facts/slot_text.h src/facts/trouble_kinds.h src/facts/zone.h \
-	src/model/apply.c src/model/apply_cluster.c src/model/apply_denials.c src/model/apply_info.c \
-	src/model/apply_link.c src/model/apply_message.c src/model/apply_sentinel.c src/model/apply_slot_keys.c \
+	src/model/apply_denials.c src/model/apply_link.c src/model/apply_slot_keys.c \
 	src/model/apply_slot_stats.c src/model/census.c src/model/census.h src/model/certificate.c \
 	src/model/certificate.h src/model/client_errors.c src/model/client_errors.h src/model/clients.c \
 	src/model/clients.h src/model/cluster_again.c src/model/cluster_again.h src/model/cluster_claims.c \
@@ -71,7 +70,7 @@ libmodel_a_SOURCES = \
 	src/model/hooks.h src/model/identity.c src/model/in_step.c src/model/in_step.h src/model/load.c \
 	src/model/load.h src/model/load_commands.c src/model/load_commands.h src/model/load_log.c \
 	src/model/load_log.h src/model/load_past.c src/model/load_past.h src/model/load_uses.c src/model/menu.h \
-	src/model/model.c src/model/model.h src/model/model_apply.c src/model/model_event.c \
+	src/model/model.c src/model/model.h src/model/model_event.c \
 	src/model/model_private.h src/model/node.c src/model/node_settings.c src/model/node_settings.h \
 	src/model/rdb_version.c src/model/rdb_version.h src/model/roll_goal.c src/model/roll_goal.h \
 	src/model/series.c src/model/series.h src/model/server_config.c src/model/server_config.h \
@@ -135,7 +134,9 @@ libmodel_a_SOURCES = \
 	src/headline/problem_details.c src/headline/trouble.c src/headline/trouble.h \
 	src/roll/roll.c src/roll/roll.h src/roll/roll_advice.c src/roll/roll_events.c src/roll/roll_next.c \
 	src/roll/roll_order.c src/roll/roll_others.c src/roll/roll_others.h src/roll/roll_private.h \
-	src/roll/roll_settings.c src/roll/roll_typed.c src/roll/roll_words.c
+	src/roll/roll_settings.c src/roll/roll_typed.c src/roll/roll_words.c \
+	src/intake/apply.c src/intake/apply_cluster.c src/intake/apply_info.c src/intake/apply_message.c \
+	src/intake/apply_sentinel.c src/intake/model_apply.c
 
 libredis_a_SOURCES = \
 	src/redis/census.c src/redis/census.h \
@@ -524,7 +525,7 @@ EXTRA_DIST = LICENSE NEWS README.md run scripts tests .clang-format .clang-forma
 
 # --- tests -------------------------------------------------------------------------------------
 check_PROGRAMS =
-SOURCE_CHECKS = scripts/check-dist scripts/check-layers scripts/check-port scripts/check-words
+SOURCE_CHECKS = scripts/check-calls scripts/check-dist scripts/check-layers scripts/check-port scripts/check-words
 TESTS = $(SOURCE_CHECKS)
 # `./check quick` leaves these out: each computes or waits for several seconds.
 SLOW_TESTS = tests/unit/test_alerts tests/unit/test_keyframe tests/unit/test_large tests/unit/test_link \

@@ -84,7 +84,7 @@ static struct kept_writes *add(struct group *g)
 	return &list[g->kept_count++];
 }
 
-struct group *kept_heir(const struct model *m, const struct group *g)
+static struct group *kept_heir(const struct model *m, const struct group *g)
 {
 	for (size_t i = g->kept_count; i-- > 0;) {
 		struct group *heir = group_of(m, &g->kept[i].facts);
@@ -97,6 +97,10 @@ struct group *kept_heir(const struct model *m, const struct group *g)
 
 void kept_move(const struct model *m, struct group *from, struct group *to)
 {
+	if (!to)
+		to = kept_heir(m, from);
+	if (!to)
+		return;
 	for (size_t i = 0; i < from->kept_count; i++)
 		if (find(m, to, &from->kept[i].facts) == to->kept_count)
 			*add(to) = from->kept[i];

@@ -205,3 +205,14 @@ void claims_judge(struct model *m, const struct deployment *d, struct node *n)
 	node_set_said_down(m, n, now != 0, 0);
 	m->changed |= TOPIC_HEALTH;
 }
+
+void cluster_member_free(struct cluster_member *cm)
+{
+	if (cm == NULL)
+		return;
+	free(cm->slots);
+	free(cm->open);
+	free(cm->claims);
+	free(cm->echoes);
+	free(cm);
+}

@@ -223,7 +223,7 @@ void deployment_merge(struct model *m, uint32_t a_id, uint32_t b_id)
 		drop->roll = NULL;
 	}
 	event_log_redirect(m->events, drop->id, keep->id);
-	failovers_redirect(m, drop->id, keep->id);
+	m->listener->deployments_merged(m, drop->id, keep->id);
 	deployment_take_groups(m, keep, drop);
 	deployment_release(m, drop);
 	drop->gone = true;

@@ -215,9 +215,7 @@ static void clear_groups(struct model *m, struct deployment *d)
 
 static void drop_group(struct model *m, struct deployment *d, size_t at)
 {
-	struct group *heir = kept_heir(m, d->groups[at]);
-	if (heir != NULL)
-		kept_move(m, d->groups[at], heir);
+	m->listener->group_goes(m, d->groups[at], NULL);
 	/* What a Sentinel no longer watches is in no group, but still there. */
 	for (size_t i = 0; i < d->groups[at]->member_count; i++) {
 		struct node *n = node_get(m, d->groups[at]->member_ids[i]);
@@ -348,7 +346,7 @@ static bool stands_alone(const struct model *m, const struct deployment *d, cons
 	const struct node *master = node_get(m, g->master_id);
 	const struct node *successor;
 	if (!node_says_master(n) || n->info.replica_count > 0 || master == n || is_followed(m, d, n) ||
-	    left_behind_by(m, n, &successor))
+	    m->listener->left_behind_by(m, n, &successor))
 		return false;
 	if (m->now_ms - n->role_ms >= ALONE_AFTER_MS)
 		return true;
@@ -382,7 +380,7 @@ static bool is_succeeded(const struct model *m, const struct deployment *d, cons
 	const struct node *successor;
 	bool succeeded = false;
 	/* Back again, its last word is of before. */
-	if (left_behind_by(m, n, &successor) && node_says_master(successor))
+	if (m->listener->left_behind_by(m, n, &successor) && node_says_master(successor))
 		return true;
 	if (n->link.lost_ms == 0 || old_group_id == 0)
 		return false;
@@ -413,7 +411,7 @@ static enum lead_rank lead_rank(const struct model *m, const struct deployment *
 static struct group *successors_group(const struct model *m, const struct deployment *d, const struct node *n)
 {
 	const struct node *successor;
-	return left_behind_by(m, n, &successor) ? group_by_id(m, d, successor->group_id) : NULL;
+	return m->listener->left_behind_by(m, n, &successor) ? group_by_id(m, d, successor->group_id) : NULL;
 }
 
 static size_t count_followers(const struct model *m, const struct deployment *d, const struct node *n)
@@ -538,6 +536,6 @@ void deployment_regroup(struct model *m, struct deployment *d)
 		qsort(d->groups, d->group_count, sizeof(*d->groups), group_order);
 	cluster_letter_shards(d);
 	for (size_t i = 0; i < d->group_count; i++)
-		failovers_master_changed(m, d->groups[i]);
+		m->listener->master_changed(m, d->groups[i]);
 	name_deployment(m, d);
 }

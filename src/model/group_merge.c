@@ -42,7 +42,7 @@ void deployment_take_groups(struct model *m, struct deployment *keep, struct dep
 			  &from->replica_count, &from->replica_cap);
 		take_list(&to->peers, &to->peer_count, &to->peer_cap, &from->peers,
 			  &from->peer_count, &from->peer_cap);
-		kept_move(m, from, to);
+		m->listener->group_goes(m, from, to);
 		if (to->ckquorum_at_ms < from->ckquorum_at_ms) {
 			to->ckquorum = from->ckquorum;
 			to->ckquorum_from = from->ckquorum_from;

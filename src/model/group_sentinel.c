@@ -56,7 +56,7 @@ static void judge_names(struct model *m, struct group *g)
 {
 	for (size_t i = 1; i < g->view_count; i++)
 		if (!endpoint_equal(&g->views[i].facts.addr, &g->views[0].facts.addr)) {
-			group_judge_agreement(m, g);
+			m->listener->views_differ(m, g);
 			return;
 		}
 }

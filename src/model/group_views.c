@@ -2,9 +2,12 @@
  *
  * The best view has announced a switch, else has the highest epoch, else leads no failover: a leader holds the new epoch,
  * but names the old master until the end. */
+#include "config.h"
+
 #include <stdio.h>
 #include <string.h>
 
+#include "base/mem.h"
 #include "base/text.h"
 #include "facts/agreement_fields.h"
 #include "model/model_private.h"
@@ -224,4 +227,32 @@ bool group_view_is_refused(const struct sentinel_view *v)
 {
 	int64_t any_ms = v->facts.last_ping_reply_ms, good_ms = v->facts.last_ok_ping_reply_ms;
 	return any_ms != FACT_UNKNOWN && any_ms <= SENTINEL_REPLIES_MS && good_ms > any_ms + 1000;
+}
+
+/* Orders views by their Sentinels' addresses, as they are listed. */
+static bool is_behind(const struct model *m, const struct sentinel_view *v,
+		      const struct node *sentinel)
+{
+	const struct node *n = model_node(m, v->sentinel_id);
+	char ours[ENDPOINT_TEXT_BYTES], other[ENDPOINT_TEXT_BYTES];
+	return n == NULL || strverscmp(endpoint_format(&n->addr, other),
+				       endpoint_format(&sentinel->addr, ours)) > 0;
+}
+
+struct sentinel_view *group_view_obtain(const struct model *m, struct group *g,
+					const struct node *sentinel)
+{
+	struct sentinel_view *known = group_view(g, sentinel->id);
+	size_t at = 0;
+	if (known != NULL)
+		return known;
+	while (at < g->view_count && !is_behind(m, &g->views[at], sentinel))
+		at++;
+	g->views = mem_grow(g->views, &g->view_cap, g->view_count + 1, sizeof(*g->views));
+	struct sentinel_view *v = &g->views[at];
+	memmove(v + 1, v, (g->view_count - at) * sizeof(*v));
+	g->view_count++;
+	memset(v, 0, sizeof(*v));
+	v->sentinel_id = sentinel->id;
+	return v;
 }

@@ -1,4 +1,4 @@
-/* The calls upwards: model_apply and model_tick tell the rooms above of what was learnt, where a verdict has events. */
+/* The notes that src/intake gives to the rooms after something was learnt, where a verdict has events. */
 #ifndef MODEL_HOOKS_H
 #define MODEL_HOOKS_H
 

@@ -10,9 +10,10 @@
 /* A member counts as gone when the others were listed again this much later without it. */
 #define LEAVE_AFTER_MS 30000
 
-struct model *model_new(size_t event_capacity)
+struct model *store_new(size_t event_capacity, const struct store_listener *listener)
 {
 	struct model *m = mem_alloc(sizeof(*m));
+	m->listener = listener;
 	m->events = event_log_new(event_capacity);
 	m->leave_after_ms = LEAVE_AFTER_MS;
 	m->alerts = ALERTS_DEFAULT;
@@ -52,10 +53,8 @@ int64_t model_late_after(const struct model *m)
 	return m->late_after_ms;
 }
 
-void model_free(struct model *m)
+void store_free(struct model *m)
 {
-	if (m == NULL)
-		return;
 	struct node_key *key, *next;
 	HASH_ITER(hh, m->keys, key, next)
 	{
@@ -64,7 +63,6 @@ void model_free(struct model *m)
 	}
 	lost_addrs_free(m);
 	free(m->zones);
-	adopted_free(m->adopted);
 	for (size_t i = 0; i < m->node_count; i++) {
 		if (m->nodes[i] != NULL)
 			node_release(m->nodes[i]);
@@ -81,6 +79,12 @@ void model_free(struct model *m)
 	free(m->deployments);
 	free(m->acks);
 	event_log_free(m->events);
-	failovers_free(m);
 	free(m);
+}
+
+void bound_number(int64_t *value)
+{
+	const int64_t limit = INT64_C(1) << 53;
+	if (*value < -limit || *value > limit)
+		*value = FACT_UNKNOWN;
 }

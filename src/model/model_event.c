@@ -37,7 +37,7 @@ uint64_t model_event(struct model *m, const struct event_args *args)
 	};
 	uint64_t seq = event_log_add(m->events, &draft);
 
-	failovers_event(m, args, seq);
+	m->listener->event(m, args, seq);
 	m->changed |= TOPIC_EVENTS;
 	return seq;
 }

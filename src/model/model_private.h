@@ -1,4 +1,4 @@
-/* Inside the model: what its .c files share. Nothing outside src/model includes this. */
+/* Inside the model: what the files of its rooms share, and what src/record saves. */
 #ifndef MODEL_MODEL_PRIVATE_H
 #define MODEL_MODEL_PRIVATE_H
 
@@ -31,7 +31,22 @@ struct group_key {
 	UT_hash_handle hh;
 };
 
+/* The store is below the episodes and calls nothing of them: model_new gives it these, for what happens in the middle
+ * of its own work. */
+struct event_args;
+struct store_listener {
+	void (*event)(struct model *m, const struct event_args *args, uint64_t seq);
+	void (*master_changed)(struct model *m, struct group *g);
+	void (*views_differ)(struct model *m, struct group *g);
+	void (*deployments_merged)(struct model *m, uint32_t from_id, uint32_t to_id);
+	void (*group_goes)(const struct model *m, struct group *from, struct group *heir); /* heir may be NULL */
+	bool (*left_behind_by)(const struct model *m, const struct node *n, const struct node **master);
+};
+struct model *store_new(size_t event_capacity, const struct store_listener *listener);
+void store_free(struct model *m);
+
 struct model {
+	const struct store_listener *listener;
 	struct node **nodes;          /* index: id - 1; NULL: gone */
 	size_t node_count, node_cap;
 	uint32_t *forwards;           /* index: id - 1; != 0: that id means this one now */
@@ -199,9 +214,8 @@ void apply_kept(struct model *m, const struct observation *obs);
 /* As it was in the session before: no event tells it again. */
 struct kept_writes;
 void kept_adopt(const struct model *m, uint32_t group_id, const struct kept_writes *k);
-/* A group goes: what is kept of its old masters is the concern of the one that has the new master now. */
+/* Hands what is kept of a group's old masters to another group; NULL: to the one that has the new master now. */
 void kept_move(const struct model *m, struct group *from, struct group *to);
-struct group *kept_heir(const struct model *m, const struct group *g); /* or NULL */
 /* --- what clients are refused (apply_denials.c) --- */
 /* Each answer, before its facts are taken; INFO with what it says now. */
 void denials_answer(struct node *n, const struct observation *obs);

@@ -75,6 +75,7 @@ static const struct state_field fields_model[] = {
 	NOT_SAVED("dead dead_count dead_cap", "empty between two observations"),
 	POINTERS(model, deployments, deployment_count, deployment_cap, deployment),
 	INT(model, next_group_id, 0, INT32_MAX),
+	NOT_SAVED("listener", "the same in every model"),
 	NOT_SAVED("groups", "an index"),
 	NOT_SAVED("keys", "an index; the keys are their nodes'"),
 	NOT_SAVED("lost_addrs", "an index; the nodes' addresses and keys say it"),

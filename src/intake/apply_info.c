@@ -12,13 +12,6 @@
 #include "model/series.h"
 
 /* Offsets and ages are added and multiplied: what no server can mean counts as not given. */
-void bound_number(int64_t *value)
-{
-	const int64_t limit = INT64_C(1) << 53;
-	if (*value < -limit || *value > limit)
-		*value = FACT_UNKNOWN;
-}
-
 /* Keeps the node's own copy; the replicas array is reused. */
 static void copy_info(struct node *n, const struct info_facts *f)
 {

@@ -18,32 +18,6 @@ static void bound_instance(struct sentinel_instance *f)
 #undef X
 }
 
-/* By address, in which order whoever lists them finds them. */
-static bool is_behind(const struct model *m, const struct sentinel_view *v, const struct node *sentinel)
-{
-	const struct node *n = model_node(m, v->sentinel_id);
-	char ours[ENDPOINT_TEXT_BYTES], other[ENDPOINT_TEXT_BYTES];
-	return n == NULL || strverscmp(endpoint_format(&n->addr, other),
-				       endpoint_format(&sentinel->addr, ours)) > 0;
-}
-
-struct sentinel_view *group_view_obtain(const struct model *m, struct group *g, const struct node *sentinel)
-{
-	struct sentinel_view *known = group_view(g, sentinel->id);
-	size_t at = 0;
-	if (known != NULL)
-		return known;
-	while (at < g->view_count && !is_behind(m, &g->views[at], sentinel))
-		at++;
-	g->views = mem_grow(g->views, &g->view_cap, g->view_count + 1, sizeof(*g->views));
-	struct sentinel_view *v = &g->views[at];
-	memmove(v + 1, v, (g->view_count - at) * sizeof(*v));
-	g->view_count++;
-	memset(v, 0, sizeof(*v));
-	v->sentinel_id = sentinel->id;
-	return v;
-}
-
 /* A merged node may leave two views of one Sentinel behind. */
 static void views_compact(struct model *m, struct group *g, uint32_t sentinel_id)
 {

@@ -13,6 +13,28 @@
 #define NEWLY_LATE_MS 500 /* longer than from one tick to the next */
 #define SWEEP_EVERY_MS 1000
 
+struct model *model_new(size_t event_capacity)
+{
+	static const struct store_listener episodes = {
+		.event = failovers_event,
+		.master_changed = failovers_master_changed,
+		.views_differ = group_judge_agreement,
+		.deployments_merged = failovers_redirect,
+		.group_goes = kept_move,
+		.left_behind_by = left_behind_by,
+	};
+	return store_new(event_capacity, &episodes);
+}
+
+void model_free(struct model *m)
+{
+	if (m == NULL)
+		return;
+	adopted_free(m->adopted);
+	failovers_free(m);
+	store_free(m);
+}
+
 /* --- time ------------------------------------------------------------------------------------ */
 
 /* A node that nobody lists any more has left; targets stay, since the operator named them. */

@@ -12,17 +12,6 @@
 #define CLAIM_NEWS_MS 60000
 #define DEAD_ID_KEPT_MS 60000
 
-void cluster_member_free(struct cluster_member *cm)
-{
-	if (cm == NULL)
-		return;
-	free(cm->slots);
-	free(cm->open);
-	free(cm->claims);
-	free(cm->echoes);
-	free(cm);
-}
-
 /* --- claims on slots --------------------------------------------------------------------------- */
 
 static bool echoes_already(const struct cluster_member *cm, uint32_t by)
