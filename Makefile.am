@@ -330,6 +330,8 @@ libviews_a_SOURCES = \
 	views/replication_words.c \
 	views/roll.c views/roll.h \
 	views/sheet.c \
+	views/signs.c \
+	views/signs.h \
 	views/slots.c views/slots_draw.c views/slots_find.c views/slots_heat.c views/slots_private.h views/slots_table.c \
 	views/timeline.c views/timeline.h \
 	views/topology.c \

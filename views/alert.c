@@ -9,6 +9,8 @@
 #include "headline/ack.h"
 #include "views/header_private.h"
 
+#define NOTICE_LINES 3
+#define NOTICE_ROOM 12 /* rows; with fewer, a notice has one line */
 #define HINT_PLAIN 100 /* columns; below, what they are is left out */
 #define HINT_SHORT 72  /* columns; below, the hint is a few words */
 
@@ -34,18 +36,27 @@ static const char *const alert_words[] = {
     [HEALTH_CRITICAL] = "CRITICAL",
 };
 
-void notice_draw(const struct pane *line, const struct view_context *c)
+void notice_draw(const struct pane *p, const struct view_context *c)
 {
 	/* "UNKNOWN  only a cluster has slots": nobody's health is meant. */
 	bool plain = c->notice_health == HEALTH_OK || c->notice_health == HEALTH_UNKNOWN;
 	enum style_role role = plain ? STYLE_NOTICE : alert_style(c->notice_health);
+	char text[256];
+	struct pane place;
+	int lines;
 
-	pane_fill(line, role);
-	if (plain)
-		pane_text(line, 0, 1, -1, role, c->notice);
+	if (!c->notice || !c->notice[0])
+		return;
+	text_format(text, sizeof(text), "%s%s%s", plain ? "" : alert_words[c->notice_health],
+		    plain ? "" : "  ", c->notice);
+	lines = text_wrap_draw(NULL, 0, 1, p->width - 1, p->height < NOTICE_ROOM ? 1 : NOTICE_LINES,
+			       role, text);
+	place = pane_sub(p, p->height - lines, 0, lines, p->width);
+	pane_fill(&place, role);
+	if (lines == 1)
+		pane_text(&place, 0, 1, -1, role, text);
 	else
-		pane_textf(line, 0, 1, -1, role, "%s  %s", alert_words[c->notice_health],
-			   c->notice);
+		text_wrap_draw(&place, 0, 1, p->width - 1, lines, role, text);
 }
 
 /* The panes may be frozen, the alert line never is: it is judged by the clock that goes on. */
@@ -72,25 +83,6 @@ static void judge(const struct view_context *live, const struct deployment *d, s
 	health_deployment(live->model, d, live->now_ms, out);
 	if (judged)
 		*judged = (struct judged){.deployment_id = d->id, .verdict = *out};
-}
-
-/* A notice stands on the alert line for a while, but never in the place of a warning or a critical
- * alert: then, and where there is no alert line, it is in the footer. */
-bool notice_is_in_footer(const struct pane *p, const struct view_context *c,
-			 const struct deployment *d)
-{
-	struct view_context live = live_context(c);
-	struct verdict verdict;
-
-	if (!c->notice || !c->notice[0])
-		return false;
-	if (screen_height(p->screen) < 5)
-		return true;
-	d = d ? model_deployment(live.model, d->id) : NULL;
-	if (!d)
-		return false;
-	judge(&live, d, &verdict);
-	return verdict.health >= HEALTH_WARNING;
 }
 
 /* How the deployments are that are not shown. */
@@ -284,8 +276,7 @@ static void draw_headline(const struct pane *line, const struct view_context *c,
 	pane_text(line, 0, x, -1, well ? STYLE_TEXT : role, words);
 }
 
-void alert_draw(const struct pane *p, const struct view_context *shown, const struct deployment *d,
-		bool notice)
+void alert_draw(const struct pane *p, const struct view_context *shown, const struct deployment *d)
 {
 	const struct view_context live = live_context(shown), *c = &live;
 	struct headline h = {
@@ -299,12 +290,8 @@ void alert_draw(const struct pane *p, const struct view_context *shown, const st
 		headline_of(c->model, d, &verdict, c->now_ms, true, &h);
 		say_members(c, &h);
 	}
-	pane_fill(&line, notice || h.health == HEALTH_OK ? STYLE_TEXT : alert_style(h.health));
+	pane_fill(&line, h.health == HEALTH_OK ? STYLE_TEXT : alert_style(h.health));
 	line = draw_hint(&line, c, h.health);
-	if (notice) {
-		notice_draw(&line, c);
-		return;
-	}
 	if (d)
 		line = draw_ack(&line, c, d, &verdict);
 	if (c->frozen) {

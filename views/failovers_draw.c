@@ -451,9 +451,9 @@ void failovers_draw(struct view *v, const struct view_context *c, const struct p
 	int used = 0, rows;
 
 	if (f->count != f->total)
-		snprintf(extra, sizeof(extra), "%zu of %zu", f->count, f->total);
+		snprintf(extra, sizeof(extra), "%zu of %zu match", f->count, f->total);
 	else if (f->full && f->count > 0)
-		snprintf(extra, sizeof(extra), "%zu of %zu", v->list.selected + 1, f->count);
+		snprintf(extra, sizeof(extra), "failover %zu of %zu", v->list.selected + 1, f->count);
 	else if (f->sort != BY_TIME || f->reversed)
 		snprintf(extra, sizeof(extra), "%s%s", sort_titles[f->sort],
 			 f->reversed ? ", reversed" : "");

@@ -85,7 +85,7 @@ static void put_watch(const struct fleet_row *row, int64_t now_ms, char *out)
 {
 	(void)now_ms;
 	if (row->kind == KIND_SENTINEL)
-		snprintf(out, UNITS_BYTES, "%zu/%zu watch", row->sentinels_up,
+		snprintf(out, UNITS_BYTES, "%zu/%zu Sentinels", row->sentinels_up,
 			 row->sentinels);
 	else if (row->kind != KIND_CLUSTER)
 		snprintf(out, UNITS_BYTES, "-");
@@ -168,11 +168,11 @@ static const struct table_column all_columns[COLUMNS] = {
     [COL_NAME] = {.title = "deployment", .sort = SORT_NAME + 1},
     [COL_BADGE] = {.title = "", .paint = paint_badges},
     [COL_KIND] = {.title = "kind", .least = 8, .rank = 7, .sort = SORT_KIND + 1},
-    [COL_GROUPS] = {.title = "masters", .least = 8, .rank = 2, .right = true},
-    [COL_NODES] = {.title = "nodes", .least = 7, .rank = 3, .right = true, .sort = SORT_NODES + 1},
-    [COL_WATCH] = {.title = "watch/slots", .least = 11, .rank = 5, .right = true},
+    [COL_GROUPS] = {.title = "masters ok", .least = 10, .rank = 2, .right = true},
+    [COL_NODES] = {.title = "nodes up", .least = 9, .rank = 3, .right = true, .sort = SORT_NODES + 1},
+    [COL_WATCH] = {.title = "up or served", .least = 13, .rank = 5, .right = true},
     [COL_LAG] = {.title = "lag", .least = 7, .rank = 6, .right = true, .sort = SORT_LAG + 1},
-    [COL_EVENT] = {.title = "event", .least = 6, .rank = 8, .right = true, .sort = SORT_EVENT + 1},
+    [COL_EVENT] = {.title = "last event", .least = 11, .rank = 8, .right = true, .sort = SORT_EVENT + 1},
     [COL_SINCE] = {.title = "since", .least = 5, .rank = 4, .right = true},
     [COL_VERDICT] = {.title = "what",
 		     .least = VERDICT_LEAST,
@@ -314,11 +314,11 @@ static void draw_details(const struct pane *p, const struct fleet_row *row,
 	put_groups(row, c->now_ms, groups);
 	put_nodes(row, c->now_ms, nodes);
 	if (row->kind == KIND_SENTINEL)
-		snprintf(watch, sizeof(watch), ", %zu/%zu Sentinels", row->sentinels_up,
+		snprintf(watch, sizeof(watch), ", %zu/%zu Sentinels up", row->sentinels_up,
 			 row->sentinels);
 	else if (row->slots_known)
 		snprintf(watch, sizeof(watch), ", %zu slots served", row->slots);
-	snprintf(text, sizeof(text), "%s: %s; %s, %s masters, %s nodes%s%s%s%s", word,
+	snprintf(text, sizeof(text), "%s: %s; %s, %s masters ok, %s nodes up%s%s%s%s", word,
 		 row->verdict[0] ? row->verdict : "all well", kind, groups, nodes, watch,
 		 row->read_only ? "; read-only" : "", row->badge[0] ? "; " : "", row->badge);
 	text_wrap_draw(p, y, 0, p->width, p->height - y, health_style(row->health), text);

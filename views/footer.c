@@ -14,12 +14,12 @@ static const struct {
 } hints[] = {
     {CMD_PLAY, 2}, {CMD_NEXT_EVENT, 3}, {CMD_NEXT_CRITICAL, 4}, {CMD_FORWARD, 6},
     {CMD_PLAY_FASTER, 5},
-    {CMD_ACTIONS, 2}, {CMD_FAILOVER, 2}, {CMD_CKQUORUM, 6},  {CMD_ENTER, 3}, {CMD_BACK, 4},  {CMD_FILTER, 4},
+    {CMD_FAILOVER, 2}, {CMD_ACTIONS, 2}, {CMD_CKQUORUM, 6},  {CMD_ENTER, 3}, {CMD_BACK, 4},  {CMD_FILTER, 4},
     {CMD_SORT_NEXT, 5}, {CMD_BY, 7}, {CMD_LINE, 6},      {CMD_NEXT_PANE, 4}, {CMD_ZOOM, 7}, {CMD_FREEZE, 8},
-    {CMD_NEXT_DEPLOYMENT, 9}, {CMD_HELP, 0}, {CMD_QUIT, 1},
+    {CMD_NEXT_DEPLOYMENT, 3}, {CMD_HELP, 0}, {CMD_QUIT, 1},
 };
 #define HINTS     (sizeof(hints) / sizeof(hints[0]))
-#define RANK_LAST 9
+#define RANK_LAST 8
 
 struct hint {
 	char key[16];
@@ -36,7 +36,7 @@ static bool hint_applies(enum command command, const struct view_context *c, con
 		return false;
 	switch (command) {
 	case CMD_ACTIONS:
-		return v && view_takes(v, command) && !c->replay;
+		return d && !c->replay && !c->past;
 	case CMD_FAILOVER:
 		return d && !c->read_only && !c->replay && !(v && view_takes(v, CMD_ACTIONS));
 	case CMD_CKQUORUM:
@@ -65,7 +65,7 @@ static const char *hint_label(enum command command, const struct view_context *c
 	if (command == CMD_FILTER && v->ops->filter_help)
 		return v->ops->filter_help;
 	if (command == CMD_FREEZE && c->frozen)
-		return "go on";
+		return "unfreeze";
 	if (command == CMD_PLAY && c->timeline && c->timeline->state == TIMELINE_PLAYING)
 		return "pause";
 	if (command == CMD_ENTER && v->ops == &fleet_view)
@@ -115,6 +115,7 @@ void footer_help_draw(const struct pane *p, const struct view_context *c)
 
 	pane_fill(p, STYLE_KEY_LABEL);
 	x = hint_put(p, x, keys, CMD_BACK, "back");
+	x = hint_put(p, x, keys, CMD_NEXT_PANE, "keys, commands");
 	x = hint_put(p, x, keys, CMD_DOWN, "row");
 	x = hint_put(p, x, keys, CMD_PAGE_DOWN, "page");
 	x = hint_put(p, x, keys, CMD_TOP, "first");
@@ -128,10 +129,6 @@ void footer_draw(const struct pane *p, const struct view_context *c, const struc
 	int room = p->width - 1 + 2, x = 1; /* the last needs no blanks behind it */
 
 	pane_fill(p, STYLE_KEY_LABEL);
-	if (notice_is_in_footer(p, c, model_deployment(c->model, c->deployment_id))) {
-		notice_draw(p, c);
-		return;
-	}
 	for (size_t i = 0; i < HINTS; i++)
 		all[i] = hint_make(hints[i].command, c, focused);
 	for (int rank = 0; rank <= RANK_LAST; rank++)

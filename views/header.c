@@ -15,6 +15,8 @@
 #define REPLAY_NAME_LEAST 100 /* columns of a screen that has room for it */
 #define PROGRAM_NAME   "redoubt"
 #define PROGRAM_LEAST  60   /* columns; below, the name of what is watched has its room */
+#define PLACE_LEAST    80   /* columns; below, "1 of 3" does not say of what */
+#define PLACE_WIDE     100  /* below, it does so in place of the program's name */
 #define STALE_LEAST_MS 3000 /* as for a node: three intervals, but not less */
 
 /* A piece of line 0 that stands at the right; the lowest rank goes first when room is short. Those
@@ -24,6 +26,7 @@ struct part {
 	enum style_role role;
 	int rank;
 	bool dropped;
+	bool counts;    /* "3/4 nodes", to which " up" is added where there is room */
 	char brief[16]; /* instead of it, before others give way; "": there is none */
 };
 #define PARTS_MAX 12
@@ -190,11 +193,13 @@ static size_t parts_of_numbers(const struct view_context *c, const struct member
 		part = part_add(parts, &count, RANK_SENTINELS,
 				n->sentinels_up < n->sentinels ? STYLE_HEADER_STRONG : STYLE_HEADER);
 		count_text(part->text, n->sentinels_up, n->sentinels, "sentinel", "sentinels");
+		part->counts = true;
 	}
 	if (!c->frozen) {
 		part = part_add(parts, &count, 4,
 				n->nodes_up < n->nodes ? STYLE_HEADER_STRONG : STYLE_HEADER);
 		count_text(part->text, n->nodes_up, n->nodes, "node", "nodes");
+		part->counts = true;
 	}
 	part = part_add(parts, &count, 6, STYLE_HEADER);
 	snprintf(part->text, PART_BYTES, "%.*s", c->low_bandwidth ? 5 : 8, clock_format_hms(c->wall_ms, clock));
@@ -242,6 +247,22 @@ static void parts_shorten(struct part *parts, size_t count, int columns)
 			memcpy(parts[i].text, parts[i].brief, sizeof(parts[i].brief));
 }
 
+/* Adds " up" to all counts or to none. */
+static void parts_say_up(struct part *parts, size_t count, int columns)
+{
+	static const char up[] = " up";
+	int width = parts_width(parts, count);
+
+	for (size_t i = 0; i < count; i++)
+		width += parts[i].counts && !parts[i].dropped ? (int)strlen(up) : 0;
+	for (size_t i = 0; i < count && width <= columns; i++) {
+		size_t len = strlen(parts[i].text);
+
+		if (parts[i].counts)
+			snprintf(parts[i].text + len, PART_BYTES - len, "%s", up);
+	}
+}
+
 static void parts_fit(struct part *parts, size_t count, int columns)
 {
 	parts_drop(parts, count, columns, RANK_SENTINELS);
@@ -251,19 +272,21 @@ static void parts_fit(struct part *parts, size_t count, int columns)
 
 /* --- what is watched ----------------------------------------------------------------------- */
 
-/* "prod-cache  mymaster  1/3" */
+/* "prod-cache  mymaster  deployment 1 of 3" */
 struct title {
 	const char *name;
-	char what[NAME_BYTES + 2], place[32];
+	char what[NAME_BYTES + 2], place[64];
 };
 
-static void title_make(const struct view_context *c, const struct deployment *d, struct title *t)
+static void title_make(const struct view_context *c, const struct deployment *d, int width,
+		       struct title *t)
 {
 	const char *what = "";
 
 	*t = (struct title){.name = d ? d->name : "nothing to show yet"};
 	if (c->deployment_count > 1)
-		snprintf(t->place, sizeof(t->place), "  %zu/%zu", c->deployment_index + 1,
+		snprintf(t->place, sizeof(t->place), "  %s%zu of %zu",
+			 width < PLACE_LEAST ? "" : "deployment ", c->deployment_index + 1,
 			 c->deployment_count);
 	if (!d)
 		return;
@@ -294,7 +317,7 @@ static void title_draw(const struct pane *line, int x, int columns, enum style_r
 
 	if (columns < 4)
 		return;
-	if (place > columns / 2)
+	if (place > columns / 2 && title_least(t) > columns)
 		place = 0;
 	if (text_width(t->name) + text_width(t->what) + place <= columns) {
 		x = pane_text(line, 0, x, -1, role, t->name);
@@ -313,13 +336,14 @@ static void line_top(const struct pane *p, const struct view_context *c, const s
 	struct member_counts n = members_count(c);
 	struct part parts[PARTS_MAX];
 	struct title title;
-	int left, x, name_at = p->width < PROGRAM_LEAST ? 0 : (int)strlen(PROGRAM_NAME) + 2;
+	bool crowded = c->deployment_count > 1 && p->width >= PLACE_LEAST && p->width < PLACE_WIDE;
+	int left, x, name_at = p->width < PROGRAM_LEAST || crowded ? 0 : (int)strlen(PROGRAM_NAME) + 2;
 	size_t count = parts_of_time(c, &n, parts);
 
 	count += parts_of_settings(c, d, p->width, screen_is_ascii(p->screen), parts + count);
 	count += parts_of_numbers(c, &n, parts + count);
 	pane_fill(&line, role);
-	title_make(c, d, &title);
+	title_make(c, d, p->width, &title);
 	left = name_at + title_least(&title) + 1;
 	if (left > p->width / 2)
 		left = p->width / 2;
@@ -327,6 +351,7 @@ static void line_top(const struct pane *p, const struct view_context *c, const s
 	if (c->frozen && text_width(parts[0].text) + 2 > p->width - left)
 		left = 0;
 	parts_fit(parts, count, p->width - left);
+	parts_say_up(parts, count, p->width - name_at - title_least(&title) - text_width(title.what) - 1);
 	x = p->width - parts_width(parts, count) + 1;
 	if (name_at > 0)
 		pane_text(&line, 0, 0, x - 1, c->frozen ? role : STYLE_HEADER_STRONG, PROGRAM_NAME);
@@ -393,7 +418,7 @@ static const char *tabs_note(const struct view_context *c, enum style_role *role
 	if (said(c->recording_error))
 		return c->recording_error;
 	*role = STYLE_BADGE;
-	return c->past ? " Esc: now " : c->frozen ? " Space goes on " : NULL;
+	return c->past ? " Esc: now " : c->frozen ? " Space unfreezes " : NULL;
 }
 
 static void line_tabs(const struct pane *p, const struct view_context *c, const struct tab *tabs,
@@ -449,7 +474,7 @@ int header_draw(const struct pane *p, const struct view_context *c, const struct
 	if (height < 5)
 		return 1;
 	line = pane_sub(p, 1, 0, 1, p->width);
-	alert_draw(&line, c, d, said(c->notice) && !notice_is_in_footer(p, c, d));
+	alert_draw(&line, c, d);
 	if (height < 10)
 		return 2;
 	line_tabs(p, c, tabs, tab_count, active);

@@ -13,8 +13,7 @@ struct member_counts {
 struct member_counts members_count(const struct view_context *c);
 
 /* Line 1: the worst thing of the deployment that is shown, the failover that runs, and whether
- * another deployment is worse. A notice for the operator stands there for a while. */
-void alert_draw(const struct pane *line, const struct view_context *c, const struct deployment *d,
-		bool notice);
+ * another deployment is worse. */
+void alert_draw(const struct pane *line, const struct view_context *c, const struct deployment *d);
 
 #endif

@@ -483,7 +483,7 @@ static void draw_more_columns(const struct nodes *t, const struct pane *p)
 static void frame_words(const struct nodes *t, const struct screen *s, char *out, size_t size)
 {
 	size_t len;
-	bool seen = t->sorted == COLUMN_ADDRESS;
+	bool seen = t->sorted == COLUMN_ADDRESS, wide = screen_width(s) >= 80;
 
 	if (t->matching == t->total)
 		snprintf(out, size, "%zu node%s", t->total, t->total == 1 ? "" : "s");
@@ -500,8 +500,9 @@ static void frame_words(const struct nodes *t, const struct screen *s, char *out
 			 glyph_text(s, t->falls ? GLYPH_MORE_DOWN : GLYPH_MORE_UP));
 	len = strlen(out);
 	if (t->shown < t->column_count)
-		snprintf(out + len, size - len, "  columns %zu-%zu of %zu", t->first + 1,
-			 t->first + t->shown, t->column_count);
+		snprintf(out + len, size - len, "  %scolumns %zu-%zu of %zu%s", wide ? "shows " : "",
+			 t->first + 1, t->first + t->shown, t->column_count,
+			 wide ? ", Left and Right scroll" : "");
 }
 
 static void nodes_draw(struct view *v, const struct view_context *c, const struct pane *p,
@@ -510,7 +511,7 @@ static void nodes_draw(struct view *v, const struct view_context *c, const struc
 	struct nodes *t = nodes_of(v);
 	struct drawing d = {.t = t, .context = c};
 	int frame = view_is_framed(p->height, p->width) ? 2 : 0;
-	char extra[100];
+	char extra[150];
 	struct pane in;
 
 	lay_out(&d, p->height - frame, p->width - frame);

@@ -223,6 +223,8 @@ static bool is_crowded(const struct replication *r, const struct view_context *c
 	return d && r->replicas + d->group_count > (size_t)r->view.list.page;
 }
 
+#define TITLE_WIDE 44 /* columns that the whole title needs */
+
 static void replication_draw(struct view *v, const struct view_context *c, const struct pane *p,
 			     bool focused)
 {
@@ -236,7 +238,8 @@ static void replication_draw(struct view *v, const struct view_context *c, const
 
 	while ((scale /= 1000) >= 1000)
 		unit++;
-	snprintf(extra, sizeof(extra), "bars 0..%lld %cB", (long long)scale, *unit);
+	snprintf(extra, sizeof(extra), "full bar: %lld %cB%s", (long long)scale, *unit,
+		 p->width < TITLE_WIDE ? "" : " behind");
 	in = view_frame(v, p, r->replicas > 0 ? extra : "", focused);
 	replication_lay_out(&d, &v->list, in.height, in.width);
 	crowded = is_crowded(r, c);

@@ -417,8 +417,7 @@ void roll_footer_draw(const struct view *v, const struct view_context *c, const 
 	bool is_skipped;
 	int x = 1;
 
-	if (!r->has_plan || c->replay ||
-	    notice_is_in_footer(p, c, model_deployment(c->model, c->deployment_id))) {
+	if (!r->has_plan || c->replay) {
 		footer_draw(p, c, v);
 		return;
 	}

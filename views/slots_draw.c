@@ -234,7 +234,7 @@ static void draw_summary(struct slots *s, const struct view_context *c, const st
 		draw_heat_legend(s, p, x);
 		return;
 	}
-	snprintf(text, sizeof(text), "cell = %u slot%s", per, per > 1 ? "s" : "");
+	snprintf(text, sizeof(text), "1 cell = %u slot%s", per, per > 1 ? "s" : "");
 	summary_say(p, x, STYLE_DIM, text);
 }
 

@@ -28,6 +28,12 @@ struct judged {
 	struct verdict verdict;
 };
 
+/* A command of the `:` line that takes an argument or has no key. */
+struct typed_command {
+	const char *name, *argument, *help;
+	enum key_use use;
+};
+
 /* What the views may look at; filled by the app before each rebuild. */
 struct view_context {
 	const struct model *model;
@@ -58,6 +64,7 @@ struct view_context {
 	const char *replay_name;   /* of its file */
 	const struct timeline *timeline; /* of a replay; NULL live */
 	const struct keymap *keys; /* in force; NULL: as built in */
+	bool (*typed_command_at)(size_t index, struct typed_command *out); /* false behind the last; or NULL */
 	struct judged *judged;     /* NULL: each judges for itself */
 	enum graph_style graph;    /* of [ui] */
 	const char *muted_findings; /* of the doctor; or NULL */
@@ -160,10 +167,15 @@ struct tab {
 int header_draw(const struct pane *p, const struct view_context *c, const struct tab *tabs,
 		size_t tab_count, size_t active);
 void footer_draw(const struct pane *p, const struct view_context *c, const struct view *focused);
-/* Of the page of keys, which has no other focus. */
+/* Draws the notice for the operator, if there is one, over the last lines of p. */
+void notice_draw(const struct pane *p, const struct view_context *c);
+/* Of the help, which has no other focus. */
 void footer_help_draw(const struct pane *p, const struct view_context *c);
-/* Returns how far it can be scrolled. */
-int help_draw(const struct pane *p, const struct view_context *c, int scroll);
+/* How far the help can be scrolled, and where its next part begins: signs, keys, commands. */
+struct help_places {
+	int most, next;
+};
+struct help_places help_draw(const struct pane *p, const struct view_context *c, int scroll);
 /* All of it, with its frame, on a screen of that width. */
 int help_height(const struct view_context *c, int width);
 struct sheet;

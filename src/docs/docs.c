@@ -145,13 +145,14 @@ static void man_keys(struct buf *out)
 
 static void man_commands(struct buf *out)
 {
-	const char *name, *argument;
-	for (size_t i = 0; ui_line_command_at(i, &name, &argument); i++) {
-		buf_addstr(out, i > 0 ? ".br\n" : "");
-		roff_bold(out, name);
+	struct typed_command t;
+	for (size_t i = 0; ui_line_command_at(i, &t); i++) {
+		buf_addstr(out, ".TP\n");
+		roff_bold(out, t.name);
 		buf_addstr(out, " \\fI");
-		roff_bytes(out, argument, strlen(argument));
+		roff_bytes(out, t.argument, strlen(t.argument));
 		buf_addstr(out, "\\fR\n");
+		roff_text(out, t.help);
 	}
 }
 
@@ -272,10 +273,10 @@ static void all_names(struct buf *out)
 {
 	struct option_doc o;
 	struct config_key k;
-	const char *name, *argument;
+	struct typed_command t;
 	key_names(out);
-	for (size_t i = 0; ui_line_command_at(i, &name, &argument); i++)
-		buf_addf(out, "command %s\n", name);
+	for (size_t i = 0; ui_line_command_at(i, &t); i++)
+		buf_addf(out, "command %s\n", t.name);
 	for (size_t i = 0; option_at(i, &o); i++)
 		buf_addf(out, "option --%s\n", o.name);
 	for (size_t i = 0; config_key_at(i, &k); i++)

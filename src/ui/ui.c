@@ -103,6 +103,7 @@ struct view_context ui_context(struct ui *ui)
 		.settings = settings_of,
 		.settings_owner = app,
 		.keys = &app->options->config.keys,
+		.typed_command_at = ui_line_command_at,
 		.dashboard = ui_has_panes(ui) && !ui->help,
 		.zoomed = ui_has_panes(ui) && ui->zoomed,
 		.missing_screens = ui_screens_missing(),
@@ -248,7 +249,7 @@ static void draw_dashboard(struct ui *ui, const struct view_context *frame, cons
 static void draw_body(struct ui *ui, const struct view_context *c, const struct pane *body)
 {
 	if (ui->help)
-		ui->help_scroll_max = help_draw(body, c, ui->help_scroll);
+		ui->help_places = help_draw(body, c, ui->help_scroll);
 	else if (ui->current == SCREEN_LOAD)
 		ui_load_draw(ui, c, body);
 	else if (ui->current == SCREEN_DASHBOARD && !ui->zoomed)
@@ -290,6 +291,8 @@ static void draw_sheet(struct ui *ui, const struct view_context *c, const struct
 	ui->typed.unseen = false;
 }
 
+#define NOTICE_ABOVE_KEYS 6 /* rows of the body */
+
 static void draw(struct ui *ui)
 {
 	struct view_context c = ui_context(ui);
@@ -314,6 +317,9 @@ static void draw(struct ui *ui)
 	}
 	if (bottom > 0)
 		draw_footer(ui, &c, &foot);
+	/* A notice never takes line 2, and the keys only where the screen is very low. */
+	if (body.height >= NOTICE_ABOVE_KEYS || !typing)
+		notice_draw(body.height >= NOTICE_ABOVE_KEYS ? &body : &foot, &c);
 	if (ui->sheet != NULL)
 		draw_sheet(ui, &c, &whole);
 	if (ui->drain != NULL)

@@ -296,7 +296,9 @@ static void help_key(struct ui *ui, uint32_t key)
 {
 	enum command cmd = keymap_command(&ui->app->options->config.keys, key, ui->replay != NULL);
 	int page = screen_height(ui->screen) > 6 ? screen_height(ui->screen) - 6 : 1;
-	if (!ui_overlay_command(ui, cmd, page, ui->help_scroll_max, &ui->help_scroll))
+	if (cmd == CMD_NEXT_PANE)
+		ui->help_scroll = ui->help_places.next < ui->help_places.most ? ui->help_places.next : ui->help_places.most;
+	else if (!ui_overlay_command(ui, cmd, page, ui->help_places.most, &ui->help_scroll))
 		ui->help = false;
 }
 

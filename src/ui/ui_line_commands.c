@@ -14,7 +14,7 @@
 
 
 struct line_command {
-	const char *name, *argument;
+	const char *name, *argument, *help;
 	enum key_use use;
 	/* argument is empty only where it may be left out, in brackets. False with the reason in err. */
 	bool (*run)(struct ui *ui, const char *argument, struct buf *err);
@@ -327,53 +327,54 @@ static bool run_ack(struct ui *ui, const char *argument, struct buf *err)
 }
 
 static const struct line_command line_commands[] = {
-	{ "screen", "NAME", KEYS_ALWAYS, run_screen, complete_screen },
-	{ "deployment", "NAME", KEYS_ALWAYS, run_deployment, complete_deployment },
-	{ "node", "ADDRESS", KEYS_ALWAYS, run_node, complete_node },
-	{ "filter", "TEXT", KEYS_ALWAYS, run_filter, NULL },
-	{ "slot", "KEY", KEYS_ALWAYS, run_slot, NULL },
-	{ "sort", "COLUMN", KEYS_ALWAYS, run_sort, complete_sort },
-	{ "by", "WHAT", KEYS_ALWAYS, run_by, complete_by },
-	{ "columns", "A,B,...", KEYS_ALWAYS, run_columns, complete_columns },
-	{ "interval", "SECONDS", KEYS_LIVE, run_interval, NULL },
-	{ "theme", "NAME", KEYS_ALWAYS, run_theme, complete_theme },
-	{ "write", "FILE", KEYS_ALWAYS, run_write, NULL },
-	{ "picture", "FILE", KEYS_ALWAYS, run_picture, NULL },
-	{ "note", "TEXT", KEYS_LIVE, run_note, NULL },
-	{ "ack", "TIME", KEYS_LIVE, run_ack, NULL },
-	{ "set", "NAME N", KEYS_ALWAYS, run_set, complete_set },
-	{ "probe", "[on|off]", KEYS_LIVE, run_probe, complete_probe },
-	{ "disconnect", "[CLIENT]", KEYS_LIVE, ui_disconnect, NULL },
-	{ "drain", "[HOST]", KEYS_LIVE, ui_drain_open, ui_drain_complete },
-	{ "home", "[HOST]", KEYS_LIVE, ui_drain_home, ui_drain_complete },
-	{ "roll", "[to VERSION] [since TIME] [hosts] [new|off]", KEYS_ALWAYS, ui_roll_open, ui_roll_complete },
-	{ "give-back", "[NAME]", KEYS_LIVE, ui_give_back_open, ui_give_back_complete },
-	{ "at", "TIME", KEYS_ALWAYS, ui_past_at, NULL },
-	{ "speed", "N", KEYS_REPLAY, ui_replay_speed, NULL },
+	{ "screen", "NAME", "show that screen", KEYS_ALWAYS, run_screen, complete_screen },
+	{ "deployment", "NAME", "show that deployment", KEYS_ALWAYS, run_deployment, complete_deployment },
+	{ "node", "ADDRESS", "show that node; a port is enough", KEYS_ALWAYS, run_node, complete_node },
+	{ "filter", "TEXT", "filter the focused pane", KEYS_ALWAYS, run_filter, NULL },
+	{ "slot", "KEY", "find a key, a slot or a shard", KEYS_ALWAYS, run_slot, NULL },
+	{ "sort", "COLUMN", "sort by it; again: in reverse", KEYS_ALWAYS, run_sort, complete_sort },
+	{ "by", "WHAT", "group nodes, or weigh slots, by it", KEYS_ALWAYS, run_by, complete_by },
+	{ "columns", "A,B,...", "choose the columns of the nodes", KEYS_ALWAYS, run_columns, complete_columns },
+	{ "interval", "SECONDS", "poll that often", KEYS_LIVE, run_interval, NULL },
+	{ "theme", "NAME", "use that theme", KEYS_ALWAYS, run_theme, complete_theme },
+	{ "write", "FILE", "write an incident report to it", KEYS_ALWAYS, run_write, NULL },
+	{ "picture", "FILE", "save this screen to it (SVG)", KEYS_ALWAYS, run_picture, NULL },
+	{ "note", "TEXT", "add a remark to the events", KEYS_LIVE, run_note, NULL },
+	{ "ack", "TIME", "acknowledge for that long, or off", KEYS_LIVE, run_ack, NULL },
+	{ "set", "NAME N", "change a setting of the Sentinels", KEYS_ALWAYS, run_set, complete_set },
+	{ "probe", "[on|off]", "test writes to each master", KEYS_LIVE, run_probe, complete_probe },
+	{ "disconnect", "[CLIENT]", "close the connections of a client", KEYS_LIVE, ui_disconnect, NULL },
+	{ "drain", "[HOST]", "move all masters off a host", KEYS_LIVE, ui_drain_open, ui_drain_complete },
+	{ "home", "[HOST]", "move them back to it", KEYS_LIVE, ui_drain_home, ui_drain_complete },
+	{ "roll", "[to VERSION] [since TIME] [hosts] [new|off]", "restart or upgrade every node",
+	  KEYS_ALWAYS, ui_roll_open, ui_roll_complete },
+	{ "give-back", "[NAME]", "replay or save kept writes", KEYS_LIVE, ui_give_back_open, ui_give_back_complete },
+	{ "at", "TIME", "go to that time", KEYS_ALWAYS, ui_past_at, NULL },
+	{ "speed", "N", "play N times as fast", KEYS_REPLAY, ui_replay_speed, NULL },
 };
 #define LINE_COMMANDS (sizeof(line_commands) / sizeof(line_commands[0]))
 
 /* Actions that have no key of their own. NULL behind the last one. */
-static const char *action_name_at(size_t index)
+static const struct action_kind *action_at(size_t index)
 {
-	const char *name;
-	for (size_t i = 0; (name = ui_action_name_at(i)) != NULL; i++)
-		if (key_binding_named(name, strlen(name)) == NULL && strcmp(name, action_disconnect.name) != 0 &&
-		    index-- == 0)
-			return name;
+	const struct action_kind *kind;
+	for (size_t i = 0; (kind = ui_action_at(i)) != NULL; i++)
+		if (key_binding_named(kind->name, strlen(kind->name)) == NULL && kind != &action_disconnect && index-- == 0)
+			return kind;
 	return NULL;
 }
 
-bool ui_line_command_at(size_t index, const char **name, const char **argument)
+bool ui_line_command_at(size_t index, struct typed_command *out)
 {
-	if (index >= LINE_COMMANDS) {
-		*name = action_name_at(index - LINE_COMMANDS);
-		*argument = "";
-		return *name != NULL;
+	const struct action_kind *kind;
+	if (index < LINE_COMMANDS) {
+		const struct line_command *c = &line_commands[index];
+		*out = (struct typed_command){ c->name, c->argument, c->help, c->use };
+		return true;
 	}
-	*name = line_commands[index].name;
-	*argument = line_commands[index].argument;
-	return true;
+	if ((kind = action_at(index - LINE_COMMANDS)) != NULL)
+		*out = (struct typed_command){ kind->name, "", kind->label, KEYS_LIVE };
+	return kind != NULL;
 }
 
 /* --- names ------------------------------------------------------------------------------------- */
@@ -400,8 +401,8 @@ static size_t all_names(const struct ui *ui, const char *out[NAMES_MAX])
 	for (size_t i = 0; i < key_binding_count && count < NAMES_MAX; i++)
 		if (is_there(ui, &key_bindings[i]))
 			out[count++] = key_bindings[i].name;
-	for (size_t i = 0; action_name_at(i) != NULL && count < NAMES_MAX; i++)
-		out[count++] = action_name_at(i);
+	for (size_t i = 0; action_at(i) != NULL && count < NAMES_MAX; i++)
+		out[count++] = action_at(i)->name;
 	return count;
 }
 

@@ -261,10 +261,9 @@ static const struct action_kind *nth(size_t index, bool setting)
 	return NULL;
 }
 
-const char *ui_action_name_at(size_t index)
+const struct action_kind *ui_action_at(size_t index)
 {
-	const struct action_kind *kind = nth(index, false);
-	return kind != NULL ? kind->name : NULL;
+	return nth(index, false);
 }
 
 const char *ui_action_setting_at(size_t index)

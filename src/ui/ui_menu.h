@@ -20,7 +20,7 @@ void ui_menu_key(struct ui *ui, uint32_t key); /* while it is open */
 void ui_menu_draw(struct ui *ui, const struct pane *whole);
 
 /* Actions that are typed by their name alone: NULL behind the last one. */
-const char *ui_action_name_at(size_t index);
+const struct action_kind *ui_action_at(size_t index);
 /* "quorum 3": a setting of the Sentinels and its value. False with the reason in err. */
 bool ui_action_set(struct ui *ui, const char *argument, struct buf *err);
 /* What may stand behind `:set`; NULL behind the last one. */

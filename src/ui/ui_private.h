@@ -73,7 +73,8 @@ struct ui {
 	bool picture_due;         /* the next frame is saved ... */
 	char picture_path[REPORT_PATH_BYTES]; /* ... there; "": under a name of its own */
 	bool help;
-	int help_scroll, help_scroll_max;
+	int help_scroll;
+	struct help_places help_places;
 	bool prompting;
 	struct prompt prompt;
 	bool lining;              /* the `:` line is open */
@@ -253,7 +254,7 @@ void ui_give_back_close(struct ui *ui);
 /* --- ui_line_commands.c --- */
 void ui_line_run(struct ui *ui, const char *text);
 void ui_line_complete(void *user, const char *text, struct line_candidates *out);
-/* The commands that take an argument, for the manual; false behind the last one. */
-bool ui_line_command_at(size_t index, const char **name, const char **argument);
+/* The commands that take an argument or have no key, for the help and the manual; false behind the last one. */
+bool ui_line_command_at(size_t index, struct typed_command *out);
 
 #endif

@@ -189,7 +189,7 @@ done
 # help_is_over: what was typed before has been taken, since keys are taken in their order.
 help_is_over() {
 	screen_keys '?'
-	wait_screen 'Keys +\(Esc closes\)' 60 || return 1
+	wait_screen 'Help.* \(Esc closes\)' 60 || return 1
 	screen_is_clean || return 1
 	screen_keys Escape
 	wait_lacks 'Esc closes' 60
@@ -293,7 +293,7 @@ check "the master is shown" wait_screen "127.0.0.1:$M +master +up" 60
 check "the stopped node: no reply for N s" wait_screen "127.0.0.1:$R1 +replica no reply for $AGE" 60
 check "the other replica is up" wait_screen "127.0.0.1:$R2 +replica up" 60
 screen_keys '?'
-check "keys are answered: help opens" wait_screen 'Keys +\(Esc closes\)' 60
+check "keys are answered: help opens" wait_screen 'Help.* \(Esc closes\)' 60
 screen_keys Escape
 check "keys are answered: help closes" wait_screen "127.0.0.1:$M +master +up" 60
 # other_deployment REGEX: the one that shows it, one ] at a time: each is taken before the next.

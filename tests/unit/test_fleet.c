@@ -253,7 +253,7 @@ static void test_kinds(void **state)
 
 	(void)state;
 	assert_has(line_with(text, "mymaster"), "sentinel");
-	assert_has(line_with(text, "mymaster"), "3/3 watch");
+	assert_has(line_with(text, "mymaster"), "3/3 Sentinels");
 	assert_has(line_with(text, "mymaster"), "4/4");
 	assert_has(line_with(text, "mymaster"), "584 kB");
 	free(text);
@@ -269,7 +269,7 @@ static void test_kinds(void **state)
 	assert_has(text, "FAILOVER");
 	assert_has(text, "no master for 6 s");
 	free(text);
-	text = draw_fresh(&fleet_view, &cl, "", 12, 160);
+	text = draw_fresh(&fleet_view, &cl, "", 12, 170);
 	/* the cluster is down: every key is refused */
 	assert_has(line_with(text, "cluster 127.0.0.1:7000"), "0/3");
 	assert_has(line_with(text, "cluster 127.0.0.1:7000"), "5/6");

@@ -10,7 +10,7 @@ static void test_replication_words(void **state)
 
 	(void)state;
 	text = draw_fresh(&replication_view, &w, "", 22, 80);
-	assert_has(text, "bars 0..1 MB");
+	assert_has(text, "full bar: 1 MB behind");
 	assert_has(line_with(text, "10.0.0.4:6379"), "584 kB");
 	assert_has(text, "full resync risk in");
 	free(text);

@@ -1,6 +1,7 @@
 /* The views over models that are built from observations: what an operator must find on the screen. */
 #include "config.h"
 
+#include "views/signs.h"
 #include "worlds.h"
 
 #include "views/load.h"
@@ -278,7 +279,7 @@ static void check_help(bool replay)
 			assert_null(strstr(buf_str(&out), b->help));
 			continue;
 		}
-		const char *line = line_with(buf_str(&out), b->help);
+		const char *line = line_with(strstr(buf_str(&out), "Screens"), b->help);
 
 		for (size_t k = 0; k < KEYS_A_COMMAND && b->keys[k]; k++) {
 			char name[16];
@@ -298,7 +299,7 @@ static void check_help_words(int width)
 	struct pane p = pane_whole(s);
 	struct buf out = BUF_INIT;
 
-	assert_int_equal(help_draw(&p, &c, 0), 0);
+	assert_int_equal(help_draw(&p, &c, 0).most, 0);
 	screen_frame_end(s);
 	screen_dump(s, &out, false);
 	for (size_t i = 0; i < key_binding_count && width >= 40; i++) {
@@ -316,6 +317,16 @@ static void check_help_words(int width)
 	buf_free(&out);
 }
 
+/* Each glyph of the screens has a sign in the help, with the same stand-in for ASCII. */
+static void check_sign(const char *utf8, const char *ascii)
+{
+	for (size_t i = 0; i < sign_count; i++)
+		if (strstr(signs[i].utf8, utf8) && signs[i].ascii && strstr(signs[i].ascii, ascii))
+			return;
+	if (strcmp(utf8, "│") != 0) /* a plain line */
+		fail_msg("the help does not explain %s", utf8);
+}
+
 static void test_help_lists_every_key(void **state)
 {
 	struct screen *s;
@@ -324,6 +335,9 @@ static void test_help_lists_every_key(void **state)
 	struct buf out = BUF_INIT;
 
 	(void)state;
+#define X(id, utf8, ascii) check_sign(utf8, ascii);
+	GLYPHS(X)
+#undef X
 	check_help(false);
 	check_help(true);
 	for (int width = 8; width <= 260; width++)
