@@ -9,11 +9,9 @@
 #include "action/cluster_move_private.h"
 #include "action/failover_private.h"
 #include "action/felt.h"
-#include "action/steps.h"
 #include "base/mem.h"
 
 #define PAUSE_MS       1000
-#define PAUSE_TEXT     "1000"
 #define LOOKS_MAX      3    /* the first one, and one after each pause that ran out */
 #define CLOSED_AT_ONCE 64   /* commands without an answer; a connection takes a few more */
 #define GIVEN_UP_MS    1000 /* added to the server's own limit, which it checks every 0.1 s */
@@ -24,8 +22,7 @@ static void enter(struct action *a, enum move_step step, int64_t now_ms)
 {
 	struct cluster_move *v = a->plan;
 
-	v->step = step;
-	v->since_ms = now_ms;
+	steps_enter(&v->run, (int)step, now_ms);
 	v->first = a->command_count;
 	v->sent = v->unanswered = 0;
 }
@@ -35,10 +32,16 @@ static void look(struct action *a, int64_t now_ms)
 	struct cluster_move *v = a->plan;
 
 	v->looks++;
-	v->paused_ms = 0;
+	v->run.paused_ms = 0;
 	v->blocked.count = v->blocked.sent = v->blocked.left_out = 0;
 	v->listeners.count = v->listeners.sent = v->listeners.left_out = 0;
 	enter(a, MOVE_LOOK, now_ms);
+}
+
+/* Lets writes go on before the action ends. */
+static void go_back(struct action *a, int64_t now_ms)
+{
+	enter(a, MOVE_RELEASE, now_ms);
 }
 
 static void begin(struct action *a, const struct model *m, int64_t now_ms)
@@ -47,6 +50,7 @@ static void begin(struct action *a, const struct model *m, int64_t now_ms)
 	struct cluster_move *v = mem_alloc(sizeof(*v));
 
 	*v = (struct cluster_move){.holds = old && !cluster_move_redirects(old)};
+	steps_plan(&v->run, old, PAUSE_MS, go_back);
 	a->plan = v;
 	look(a, now_ms);
 }
@@ -56,18 +60,8 @@ static void finish(struct action *a, int64_t now_ms)
 	struct cluster_move *v = a->plan;
 
 	enter(a, MOVE_END, now_ms);
-	if (v->end != ACTION_NONE)
-		action_end(a, v->end, "%s", v->why);
-}
-
-/* Gives up the move, but lets writes go on before the action ends. */
-static void give_up(struct action *a, enum action_stage end, const char *why, int64_t now_ms)
-{
-	struct cluster_move *v = a->plan;
-
-	v->end = end;
-	snprintf(v->why, sizeof(v->why), "%s", why);
-	enter(a, MOVE_RELEASE, now_ms);
+	if (v->run.why[0] != '\0')
+		action_end(a, v->refused ? ACTION_REFUSED : ACTION_FAILED, "%s", v->run.why);
 }
 
 /* True if the old master has said since then that it is a replica. */
@@ -89,7 +83,7 @@ static void wait_for_master(struct action *a, const struct model *m, int64_t now
 	/* A replica that did not answer may still begin the failover, so it is not given up. */
 	bool gave_up = !promoted && a->replied_ms != 0 && now_ms - a->replied_ms > limit_ms;
 
-	v->moved = old && stepped_down(old, v->since_ms);
+	v->moved = old && stepped_down(old, v->run.since_ms);
 	if (v->moved)
 		felt_closed(a, now_ms);
 	if (v->moved || gave_up)
@@ -101,12 +95,11 @@ static void wait_for_master(struct action *a, const struct model *m, int64_t now
 
 /* --- commands --------------------------------------------------------------------------------- */
 
-static bool command(struct action *a, uint32_t node_id, const char *const *argv,
-		    struct action_command *out)
+/* Counts the command that was just written. Unlike the steps of other moves, one step here may have thousands. */
+static bool count_sent(struct action *a)
 {
 	struct cluster_move *v = a->plan;
 
-	steps_command(out, node_id, argv);
 	v->sent++;
 	v->unanswered++;
 	a->command_count++;
@@ -122,26 +115,29 @@ static bool close_next(struct action *a, uint32_t node_id, struct move_clients *
 	if (c->sent == c->count || v->unanswered >= CLOSED_AT_ONCE)
 		return false;
 	snprintf(id, sizeof(id), "%" PRId64, c->ids[c->sent++]);
-	return command(a, node_id, (const char *const[]){"CLIENT", "KILL", "ID", id, NULL}, out);
+	STEPS_COMMAND(out, node_id, "CLIENT", "KILL", "ID", id);
+	return count_sent(a);
 }
 
 static bool list_clients(struct action *a, uint32_t node_id, struct action_command *out)
 {
-	command(a, node_id, (const char *const[]){"CLIENT", "LIST", NULL}, out);
+	STEPS_COMMAND(out, node_id, "CLIENT", "LIST");
 	out->lists_clients = true;
-	return true;
+	return count_sent(a);
 }
 
 /* Sends CLIENT LIST and CLIENT PAUSE in one write, so that the list shows no client that the pause holds. */
-static bool look_next(struct action *a, uint32_t node_id, struct action_command *out)
+static bool look_next(struct action *a, int64_t now_ms, struct action_command *out)
 {
-	const struct cluster_move *v = a->plan;
+	struct cluster_move *v = a->plan;
 
 	if (v->sent == 0)
-		return list_clients(a, node_id, out);
-	return v->sent == 1 && v->holds &&
-	       command(a, node_id,
-		       (const char *const[]){"CLIENT", "PAUSE", PAUSE_TEXT, "WRITE", NULL}, out);
+		return list_clients(a, v->run.old_id, out);
+	if (v->sent > 1 || !v->holds)
+		return false;
+	steps_pause_command(&v->run, out);
+	v->run.renewed_ms = now_ms;
+	return count_sent(a);
 }
 
 /* Hands out CLUSTER FAILOVER. False: it was sent already, the move was given up, or the clients have to be looked at
@@ -156,23 +152,23 @@ static bool hand_over(struct action *a, const struct model *m, int64_t now_ms,
 	if (v->sent > 0)
 		return false;
 	if (!new || (old && node_says_replica(old))) {
-		give_up(a, ACTION_FAILED,
-			new ? "not sent: somebody else has moved it meanwhile"
-			    : "not sent: the replica is gone",
-			now_ms);
+		steps_give_up(a, now_ms,
+			      new ? "not sent: somebody else has moved it meanwhile"
+				  : "not sent: the replica is gone");
 		return false;
 	}
 	/* redoubt was too slow: the pause ran out, and clients that were disconnected are blocked again. */
-	if (v->paused_ms != 0 && now_ms - v->paused_ms >= PAUSE_MS && v->looks < LOOKS_MAX) {
+	if (v->run.paused_ms != 0 && now_ms >= v->run.held_until_ms && v->looks < LOOKS_MAX) {
 		look(a, now_ms);
 		return false;
 	}
 	/* The master holds writes by itself from this command on. */
 	if (old) {
-		felt_begin(a, old, v->paused_ms != 0 ? v->paused_ms : now_ms, true);
+		felt_begin(a, old, v->run.paused_ms != 0 ? v->run.paused_ms : now_ms, true);
 		felt_promoted(a, new->id, false);
 	}
-	return command(a, new->id, (const char *const[]){"CLUSTER", "FAILOVER", NULL}, out);
+	STEPS_COMMAND(out, new->id, "CLUSTER", "FAILOVER");
+	return count_sent(a);
 }
 
 static bool release_next(struct action *a, uint32_t node_id, struct action_command *out)
@@ -181,10 +177,11 @@ static bool release_next(struct action *a, uint32_t node_id, struct action_comma
 
 	if (v->moved && v->listeners.sent < v->listeners.count)
 		return close_next(a, node_id, &v->listeners, out);
-	if (v->paused_ms == 0)
+	if (v->run.paused_ms == 0)
 		return false;
-	v->paused_ms = 0;
-	return command(a, node_id, (const char *const[]){"CLIENT", "UNPAUSE", NULL}, out);
+	v->run.paused_ms = 0;
+	STEPS_COMMAND(out, node_id, "CLIENT", "UNPAUSE");
+	return count_sent(a);
 }
 
 static bool step_next(struct action *a, const struct model *m, int64_t now_ms,
@@ -192,11 +189,11 @@ static bool step_next(struct action *a, const struct model *m, int64_t now_ms,
 {
 	struct cluster_move *v = a->plan;
 	const struct node *old = failover_old_master(a, m, a->on.deployment_id);
-	uint32_t old_id = old ? old->id : 0;
+	uint32_t old_id = v->run.old_id = old ? old->id : 0;
 
-	switch (v->step) {
+	switch (v->run.step) {
 	case MOVE_LOOK:
-		return look_next(a, old_id, out);
+		return look_next(a, now_ms, out);
 	case MOVE_LOOK_AGAIN:
 		return v->looks_again && v->sent == 0 && list_clients(a, old_id, out);
 	case MOVE_CLOSE:
@@ -219,21 +216,21 @@ bool cluster_move_next(struct action *a, const struct model *m, int64_t now_ms,
 	if (!a->plan)
 		begin(a, m, now_ms);
 	v = a->plan;
-	if (v->step == MOVE_MASTER)
+	if (v->run.step == MOVE_MASTER)
 		wait_for_master(a, m, now_ms);
 	for (;;) {
-		enum move_step before = v->step;
+		int before = v->run.step;
 
 		if (step_next(a, m, now_ms, out))
 			return true;
-		if (v->step != before)
+		if (v->run.step != before)
 			continue;
-		if (v->unanswered > 0 || v->step == MOVE_MASTER || v->step == MOVE_END)
+		if (v->unanswered > 0 || v->run.step == MOVE_MASTER || v->run.step == MOVE_END)
 			return false;
-		if (v->step == MOVE_RELEASE)
+		if (v->run.step == MOVE_RELEASE)
 			finish(a, now_ms);
 		else
-			enter(a, v->step + 1, now_ms);
+			enter(a, v->run.step + 1, now_ms);
 	}
 }
 
@@ -242,10 +239,9 @@ bool cluster_move_stop(struct action *a, int64_t now_ms)
 {
 	struct cluster_move *v = a->plan;
 
-	if (!v || v->step < MOVE_HAND_OVER || (v->step == MOVE_HAND_OVER && v->sent == 0)) {
-		if (v && v->paused_ms != 0)
-			give_up(a, ACTION_FAILED, "not sent: stopped before the replica was asked",
-				now_ms);
+	if (!v || v->run.step < MOVE_HAND_OVER || (v->run.step == MOVE_HAND_OVER && v->sent == 0)) {
+		if (v && v->run.paused_ms != 0)
+			steps_give_up(a, now_ms, "not sent: stopped before the replica was asked");
 		else
 			action_end(a, ACTION_FAILED,
 				   "not sent: stopped before the replica was asked");
@@ -257,7 +253,7 @@ bool cluster_move_is_through(const struct action *a)
 {
 	const struct cluster_move *v = a->plan;
 
-	return !a->by_commands || (v && v->step == MOVE_END);
+	return !a->by_commands || (v && v->run.step == MOVE_END);
 }
 
 /* --- answers ---------------------------------------------------------------------------------- */
@@ -280,7 +276,7 @@ static bool is_answer_of(const struct action *a, size_t index, enum move_step st
 {
 	const struct cluster_move *v = a->plan;
 
-	return v && v->step == step && index >= v->first;
+	return v && v->run.step == (int)step && index >= v->first;
 }
 
 /* CLIENT LIST shows held and blocked clients alike, so the blocked ones are taken from the first look, before any is held. */
@@ -314,14 +310,15 @@ void cluster_move_listed(struct action *a, size_t index, const struct client_cen
 
 static void handed_over(struct action *a, enum answer answer, const char *text, int64_t now_ms)
 {
-	char lacks[200], why[200];
+	struct cluster_move *v = a->plan;
+	char lacks[200];
 
 	if (answer == ANSWER_REFUSED) {
 		if (a->refused == ERROR_NOPERM)
 			permission_format(lacks, sizeof(lacks), a->sheet.command, text);
-		snprintf(why, sizeof(why), "refused: %.180s",
-			 a->refused == ERROR_NOPERM ? lacks : text);
-		give_up(a, ACTION_REFUSED, why, now_ms);
+		v->refused = true;
+		steps_give_up(a, now_ms, "refused: %.180s",
+			      a->refused == ERROR_NOPERM ? lacks : text);
 		return;
 	}
 	enter(a, MOVE_MASTER, now_ms);
@@ -346,10 +343,10 @@ void cluster_move_replied(struct action *a, size_t index, enum answer answer, co
 	if (!v || index < v->first)
 		return;
 	v->unanswered--;
-	if (v->step != MOVE_LOOK || index == v->first)
+	if (v->run.step != MOVE_LOOK || index == v->first)
 		return;
-	if (answer == ANSWER_OK)
-		v->paused_ms = now_ms;
-	else /* without a pause a disconnected client would block again at once */
+	steps_pause_answered(&v->run, true, answer, now_ms);
+	/* Without a pause a disconnected client would block again at once. */
+	if (answer != ANSWER_OK)
 		v->blocked.count = v->looks_again = 0;
 }

@@ -3,6 +3,7 @@
 #define ACTION_CLUSTER_MOVE_PRIVATE_H
 
 #include "action/cluster_move.h"
+#include "action/steps.h"
 #include "model/census.h"
 
 /* Clients are not listed if there are more than this: the list costs the master 4 us for each. */
@@ -30,18 +31,15 @@ struct move_clients {
 
 /* The state of a move, kept as the action's plan. */
 struct cluster_move {
-	enum move_step step;
-	int64_t since_ms;
+	struct steps run;
 	size_t first; /* index of the step's first command: the answer to an earlier one is late */
 	size_t sent, unanswered; /* commands of this step */
 	size_t looks;
 	bool looks_again;
-	bool holds;        /* writes are paused, and blocked clients disconnected first */
-	int64_t paused_ms; /* when the master confirmed the pause; 0: it did not */
-	bool moved;        /* the old master says that it is a replica */
+	bool holds; /* writes are paused, and blocked clients disconnected first */
+	bool moved; /* the old master says that it is a replica */
 	struct move_clients blocked, listeners;
-	enum action_stage end; /* outcome of a move that was given up; ACTION_NONE: it was not */
-	char why[200];
+	bool refused; /* the replica refused CLUSTER FAILOVER */
 };
 
 /* True if the server redirects blocked clients to the new master by itself. */

@@ -13,8 +13,8 @@
 
 void steps_plan(struct steps *r, const struct node *old, int64_t limit_ms, steps_back *go_back)
 {
-	r->old_id = old->id;
-	snprintf(r->replid, sizeof(r->replid), "%s", old->info.replid);
+	r->old_id = old ? old->id : 0;
+	snprintf(r->replid, sizeof(r->replid), "%s", old ? old->info.replid : "");
 	r->limit_ms = limit_ms;
 	r->go_back = go_back;
 	r->offset = r->full_syncs_before = r->full_syncs = FACT_UNKNOWN;

@@ -1,9 +1,8 @@
-/* The step runner of a switchover (under Sentinels) and a takeover (in a plain set). Each has its own steps and says which
- * one comes next. The rules that both must keep are here: when a command is sent and sent again, how long a pause holds,
- * when a replica has every write, the way back, and what proves that no write was lost.
+/* The step runner of all moves: a switchover (under Sentinels), a takeover (in a plain set) and a cluster's move. Each has
+ * its own steps and says which one comes next. The rules that they must keep are here: when a command is sent and sent again,
+ * how long a pause holds, when a replica has every write, the way back, and what proves that no write was lost.
  *
- * A cluster's move only writes its commands here: the servers drain and promote by themselves, and its pause is never
- * renewed, nor ended twice (cluster_move.h). */
+ * A cluster's move needs only the steps, the pause and giving up: its servers drain and promote by themselves. */
 #ifndef ACTION_STEPS_H
 #define ACTION_STEPS_H
 

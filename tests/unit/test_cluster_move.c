@@ -230,6 +230,21 @@ static void a_pause_that_ran_out_begins_anew(void **state)
 	finish(&r);
 }
 
+/* The pause began when the master read it, however late redoubt has read the answer. */
+static void a_pause_counts_from_when_it_was_sent(void **state)
+{
+	struct run r = begun();
+	size_t list = next_is(&r, MASTER, "CLIENT LIST");
+	size_t pause = next_is(&r, MASTER, "CLIENT PAUSE 1000 WRITE");
+
+	(void)state;
+	r.w.now += 1000;
+	answered(&r, list, ANSWER_REFUSED, "ERR no list");
+	answered(&r, pause, ANSWER_OK, "OK");
+	next_is(&r, MASTER, "CLIENT LIST");
+	finish(&r);
+}
+
 static void somebody_else_was_faster(void **state)
 {
 	struct run r = paused();
@@ -345,6 +360,7 @@ int main(void)
 	    cmocka_unit_test(a_refused_pause_closes_nobody),
 	    cmocka_unit_test(a_silent_master_is_no_reason_to_wait),
 	    cmocka_unit_test(a_pause_that_ran_out_begins_anew),
+	    cmocka_unit_test(a_pause_counts_from_when_it_was_sent),
 	    cmocka_unit_test(somebody_else_was_faster),
 	    cmocka_unit_test(whoever_leaves_early_changes_nothing),
 	    cmocka_unit_test(a_missing_permission_is_no_obstacle),
