@@ -6,9 +6,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <unistd.h>
 
 #include "base/file.h"
 #include "base/mem.h"
+#include "base/port.h"
 #include "base/text.h"
 #include "base/textfile.h"
 #include "tui/theme_private.h"
@@ -21,15 +23,38 @@
 
 #define THEME_NAMES_MAX 256
 
-#define FOLDERS 2 /* the user's, then what the system's administrator has put beside ours */
+/* In the order of the search. The themes that are compiled in come after the user's. */
+enum { FOLDER_USER, FOLDER_NEAR_PROGRAM, FOLDER_CONFIGURED, FOLDERS };
+
+/* Adds the folder beside a static program, or below the prefix that the program was moved to. */
+static void add_folder_near_program(struct buf *path)
+{
+	char program[4096];
+	ssize_t len = readlink("/proc/self/exe", program, sizeof(program) - 1);
+
+	program[len > 0 ? len : 0] = '\0';
+	char *name = strrchr(program, '/');
+	if (!name)
+		return;
+	*name = '\0';
+	const char *folder = strrchr(program, '/');
+	if (folder && strcmp(folder, "/bin") == 0)
+		buf_addf(path, "%.*s/share/redoubt/themes", (int)(folder - program), program);
+	else if (port_is_static())
+		buf_addf(path, "%s/themes", program);
+	if (strcmp(buf_str(path), THEME_DIR) == 0)
+		buf_reset(path);
+}
 
 static bool theme_folder(int which, struct buf *path)
 {
 	const char *config = getenv("XDG_CONFIG_HOME"), *home = getenv("HOME");
 
 	buf_reset(path);
-	if (which == 1)
+	if (which == FOLDER_CONFIGURED)
 		buf_addstr(path, THEME_DIR);
+	else if (which == FOLDER_NEAR_PROGRAM)
+		add_folder_near_program(path);
 	else if (config && *config)
 		buf_addf(path, "%s/redoubt/themes", config);
 	else if (home && *home)
@@ -65,10 +90,10 @@ static void say_not_found(const char *name, struct buf *err)
 	for (size_t i = 0; theme_builtin_names[i]; i++)
 		buf_addf(err, "%s %s", i ? "," : "", theme_builtin_names[i]);
 	buf_addstr(err, "; looked for a file of the name in");
-	for (int i = 0; i < FOLDERS; i++)
+	for (int i = 0, named = 0; i < FOLDERS; i++)
 		if (theme_folder(i, &path)) {
 			text_clean(place, sizeof(place), path.data, path.len);
-			buf_addf(err, "%s %s", i ? "," : "", place);
+			buf_addf(err, "%s %s", named++ ? "," : "", place);
 		}
 	buf_free(&path);
 }
@@ -146,11 +171,12 @@ bool theme_load(struct theme *t, const char *name_or_path, struct buf *err)
 			ok = load_text(t, &path, &text, err);
 		else
 			say_unread(name_or_path, errno, err);
-	} else if (read_named(0, name_or_path, &path, &text)) {
+	} else if (read_named(FOLDER_USER, name_or_path, &path, &text)) {
 		ok = load_text(t, &path, &text, err);
 	} else if (theme_compiled_in(t, name_or_path)) {
 		ok = true;
-	} else if (read_named(1, name_or_path, &path, &text)) {
+	} else if (read_named(FOLDER_NEAR_PROGRAM, name_or_path, &path, &text) ||
+		   read_named(FOLDER_CONFIGURED, name_or_path, &path, &text)) {
 		ok = load_text(t, &path, &text, err);
 	} else if (strstr(name_or_path, ".theme") && file_read(name_or_path, THEME_FILE_BYTES, &text, NULL)) {
 		buf_reset(&path); /* "my.theme" beside the caller */
