@@ -836,6 +836,15 @@ nobase_dist_doc_DATA = LICENSE NEWS README.md docs/acl.md docs/actions.md docs/a
 	docs/incidents.md docs/kubernetes.md docs/maintenance.md docs/options.md docs/packaging.md docs/probe.md docs/clients.md docs/slow.md \
 	docs/questions.md docs/recording.md docs/redoubt.schema.json docs/report.md docs/scripting.md docs/screens.md docs/themes.md \
 	docs/upgrade.md
+# The examples lie beside the pages as they do in the source, so the paths in the pages hold there too.
+examplesdir = $(docdir)
+nobase_examples_DATA = contrib/Containerfile contrib/ansible/reboot.yml contrib/ansible/roll.yml \
+	contrib/compose/cluster.yaml contrib/compose/sentinel.yaml contrib/grafana/redoubt.json \
+	contrib/kubernetes/pre-stop.yaml contrib/kubernetes/redoubt.yaml contrib/kubernetes/roll-hook.yaml \
+	contrib/prometheus/redoubt.rules.yml contrib/prometheus/redoubt.test.yml \
+	contrib/systemd/redoubt.service contrib/systemd/shared-history.conf
+nobase_examples_SCRIPTS = contrib/alerts/chat contrib/alerts/mail contrib/kubernetes/forward \
+	contrib/kubernetes/pre-stop contrib/kubernetes/roll-hook scripts/demo-break
 EXTRA_DIST += completions contrib docs/options.md.in docs/redoubt.1.in
 TESTS += tests/install.sh tests/sources.sh
 
@@ -850,12 +859,17 @@ install-data-local:
 	$(INSTALL_DATA) $(srcdir)/completions/_redoubt '$(DESTDIR)$(zshcompdir)/_redoubt'
 	$(INSTALL_DATA) $(srcdir)/completions/redoubt.fish '$(DESTDIR)$(fishcompdir)/redoubt.fish'
 
+install-data-hook:
+	$(SHELL) $(srcdir)/scripts/put-paths '$(pkgdatadir)' '$(docdir)' '$(DESTDIR)$(mandir)/man1/redoubt.1' \
+		'$(DESTDIR)$(docdir)/README.md' '$(DESTDIR)$(docdir)'/docs/*.md
+
 # Folders of ours go too when nothing is left in them; those of others stay.
 uninstall-hook:
 	rm -f '$(DESTDIR)$(bashcompdir)/redoubt' '$(DESTDIR)$(zshcompdir)/_redoubt' \
 		'$(DESTDIR)$(fishcompdir)/redoubt.fish'
-	for dir in '$(docdir)/docs' '$(docdir)' '$(themesdir)' '$(pkgdatadir)'; do \
-		test ! -d "$(DESTDIR)$$dir" || rmdir "$(DESTDIR)$$dir" 2>/dev/null || true; \
+	rmdir '$(DESTDIR)$(docdir)'/contrib/*/ 2>/dev/null || true
+	for dir in '$(docdir)/contrib' '$(docdir)/scripts' '$(docdir)/docs' '$(docdir)' '$(themesdir)' '$(pkgdatadir)'; do \
+		rmdir "$(DESTDIR)$$dir" 2>/dev/null || true; \
 	done
 
 # check is a file and a target: in EXTRA_DIST it would run the tests. A build leaves its products in folders of

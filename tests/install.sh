@@ -32,6 +32,8 @@ expected() {
 		/usr/share/doc/redoubt/LICENSE
 		/usr/share/doc/redoubt/NEWS
 		/usr/share/doc/redoubt/README.md
+		/usr/share/doc/redoubt/contrib/Containerfile
+		/usr/share/doc/redoubt/scripts/demo-break
 		/usr/share/fish/vendor_completions.d/redoubt.fish
 		/usr/share/man/man1/redoubt.1
 		/usr/share/redoubt/demo-break
@@ -40,6 +42,8 @@ expected() {
 	for file in "$src"/docs/*.md "$src"/docs/*.svg "$src"/docs/*.json; do
 		echo "/usr/share/doc/redoubt/docs/${file##*/}"
 	done
+	# All of contrib but the recipes of the packages.
+	(cd "$src" && printf '/usr/share/doc/redoubt/%s\n' contrib/*/*) | grep -Ev '/contrib/(alpine|arch|debian|fedora)/'
 	for file in "$src"/themes/*.theme; do
 		echo "/usr/share/redoubt/themes/${file##*/}"
 	done
@@ -66,38 +70,40 @@ done
 }
 echo "ok - the installed program runs"
 
-# links_of FILE: to other files.
-links_of() {
-	grep -o ']([^)#]*' "$1" | sed 's/^](//' | grep -v '^https*:' | grep . | sort -u
+# pages_hold ROOT WHAT
+pages_hold() {
+	"$src/tests/pages.sh" "$1/usr/share/doc/redoubt" "$1" || {
+		echo "not ok - $2: the pages name what is not there"
+		exit 1
+	}
+	echo "ok - $2: links and paths in the pages lead somewhere"
 }
-# links_hold ROOT WHAT
-links_hold() {
-	cd "$1/usr/share/doc/redoubt"
-	for file in README.md docs/*.md; do
-		for link in $(links_of "$file"); do
-			[ -f "$(dirname "$file")/$link" ] || {
-				echo "not ok - $2: $file links to $link, which is not there"
-				exit 1
-			}
-		done
-	done
-	cd "$work"
-	echo "ok - $2: links between documents lead somewhere"
-}
-links_hold "$work/root" "make install"
+pages_hold "$work/root" "make install"
 
-# The Debian package compresses some of what is installed.
+# The program was built for another prefix than the one that it lies in.
+if [ -e /proc/self/exe ]; then
+	echo 'ok = 34' >"$work/root/usr/share/redoubt/themes/team.theme"
+	"$work/root/usr/bin/redoubt" -c /dev/null --theme team --replay "$src/tests/golden/sentinel-crash.rec" --dump 80x24 \
+		>/dev/null || {
+		echo "not ok - a theme below the program's prefix is not found"
+		exit 1
+	}
+	rm "$work/root/usr/share/redoubt/themes/team.theme"
+	echo "ok - a theme below the program's prefix is found"
+fi
+
+# The Debian package compresses some of what is installed, and changes modes.
 if command -v dh_compress >/dev/null; then
 	mkdir "$work/package"
 	cp -R "$src/contrib/debian" "$work/package/debian"
 	chmod -R u+w "$work/package"
 	cp -R "$work/root" "$work/package/debian/redoubt"
-	make -C "$work/package" -f debian/rules override_dh_compress >"$work/log" 2>&1 || {
+	make -C "$work/package" -f debian/rules override_dh_compress override_dh_fixperms >"$work/log" 2>&1 || {
 		cat "$work/log"
 		echo "not ok - dh_compress"
 		exit 1
 	}
-	links_hold "$work/package/debian/redoubt" "the Debian package"
+	pages_hold "$work/package/debian/redoubt" "the Debian package"
 	rm -rf "$work/package"
 fi
 
