@@ -24,9 +24,10 @@ mkdir -p "$ROOT/dev" "$ROOT/etc"
 
 # --- what is in the archive ------------------------------------------------------------------------
 
-FILES="LICENSE THIRD-PARTY completions/_redoubt completions/redoubt.bash completions/redoubt.fish demo-break redoubt redoubt.1"
-equal "the files of $NAME" "$FILES" "$(cd "$NAME" && find . -type f | sed 's,^\./,,' | LC_ALL=C sort | paste -s -d ' ')"
-check "demo-break runs" "$NAME/demo-break" --help
+FILES="LICENSE NEWS README.md THIRD-PARTY completions contrib docs redoubt redoubt.1 scripts themes"
+equal "the files of $NAME" "$FILES" "$(cd "$NAME" && printf '%s\n' * | LC_ALL=C sort | paste -s -d ' ')"
+check "the pages' links and paths" "$SRC/tests/pages.sh" "$NAME"
+check "demo-break runs" "$NAME/scripts/demo-break" --help
 for word in musl ncurses openssl hiredis jansson libev libmicrohttpd libzstd libinih uthash "Apache License"; do
 	grep -q "$word" "$NAME/THIRD-PARTY" || fail "THIRD-PARTY says nothing of $word"
 done
@@ -81,6 +82,10 @@ for name in C en_US.ISO-8859-1; do
 	check "lines with LC_ALL=$name" both --replay sentinel-crash.rec --dump 80x24
 done
 KNOWN[2]=LC_ALL=C.UTF-8
+
+# The program finds its own place through /proc, which that root has not.
+echo 'ok = 34' >"$NAME/themes/team.theme"
+check "a theme beside the program" ${qemu:+"$qemu"} "$NAME/redoubt" -c /dev/null --theme team --replay sentinel-crash.rec --dump 80x24
 
 # --- servers ---------------------------------------------------------------------------------------
 
