@@ -51,7 +51,6 @@ struct agree_table {
 	int name_width;
 	int widths[24];             /* of each field, with mark and gap */
 };
-#define AGREE_CHOSEN_NONE SIZE_MAX
 
 struct agree_view {
 	struct view view;

@@ -28,7 +28,6 @@
 #define LOW            14 /* rows; below, a wide screen has its panes side by side */
 #define SIDE_COLUMNS   48 /* of each of them */
 #define ALL_IT_CAN     10000
-#define FRAME          3 /* with the titles of the columns */
 
 enum place { PLACE_TREE, PLACE_COLUMN, PLACE_EVENTS, PLACE_FAILOVER, PLACE_NODE };
 
