@@ -833,8 +833,8 @@ dist_pkgdata_SCRIPTS = scripts/demo-break
 nobase_dist_doc_DATA = LICENSE NEWS README.md docs/acl.md docs/actions.md docs/agreement.md docs/alerts.md \
 	docs/architecture.md docs/bench.md docs/building.md docs/config.md docs/connecting.md docs/contributing.md \
 	docs/dashboard.svg docs/demo.md docs/deployments.md docs/doctor.md docs/failover.md docs/glossary.md \
-	docs/incidents.md docs/kubernetes.md docs/maintenance.md docs/options.md docs/packaging.md docs/probe.md docs/clients.md docs/slow.md \
-	docs/questions.md docs/recording.md docs/redoubt.schema.json docs/report.md docs/scripting.md docs/screens.md docs/themes.md \
+	docs/incidents.md docs/kubernetes.md docs/options.md docs/packaging.md docs/probe.md docs/clients.md docs/slow.md \
+	docs/questions.md docs/recording.md docs/redoubt.schema.json docs/scripting.md docs/screens.md docs/themes.md \
 	docs/upgrade.md
 # The examples lie beside the pages as they do in the source, so the paths in the pages hold there too.
 examplesdir = $(docdir)

@@ -24,7 +24,7 @@ enum ui_key_type { UI_SECONDS, UI_FLAG, UI_TEXT, UI_TRUECOLOR, UI_NOTIFY, UI_GRA
 #define UI_KEYS(X)                                                                                 \
 	X(UI_SECONDS, "interval", interval_ms, "1", "seconds between two polls, 0.1 to 60")        \
 	X(UI_SECONDS, "timeout", timeout_ms, "2", "connect and reply deadline in seconds, 0.1 to 60") \
-	X(UI_FLAG, "low-bandwidth", low_bandwidth, "no", "ask and draw less often, for thin links and huge clusters: every 5 s unless interval says otherwise") \
+	X(UI_FLAG, "low-bandwidth", low_bandwidth, "no", "ask and draw less often, for slow connections and huge clusters: every 5 s unless interval says otherwise") \
 	X(UI_FLAG, "read-only", read_only, "no", "disable actions in every deployment")   \
 	X(UI_FLAG, "ascii", ascii, "no", "draw with ASCII only")                                   \
 	X(UI_FLAG, "no-color", no_color, "no", "no colours")                                       \

@@ -8,10 +8,10 @@
 static const char intro[] =
     "<!-- Made by `make docs` from the rules in src/doctor: change them, not this file. -->\n"
     "# Doctor\n\n"
-    "The doctor looks for what will bite next, while all may be well now. Its findings are on "
+    "The doctor looks for what will bite next, even if all is well now. Its findings are on "
     "screen `8`, in\n"
     "`--once`, and as `findings` in JSON. They never change the health or the exit status.\n\n"
-    "It judges what redoubt knows anyway. Once a minute it also reads the few "
+    "It uses the replies that redoubt has anyway. Once a minute it also reads the few "
     "[settings](acl.md#settings-of-the-servers)\n"
     "that its rules need, never a password. Where it may not, these rules are silent, and "
     "`settings-hidden` tells you.\n\n"

@@ -303,7 +303,7 @@ static const struct doctor_rule rules[] = {
     {.id = "master-empty",
      .severity = FINDING_INFO,
      .what = "a master has no slots",
-     .why = "A node that joins gets none by itself, and a plain rebalance passes it over.",
+     .why = "A node that joins gets none by itself, and a plain rebalance skips it.",
      .advice =
 	 "redis-cli --cluster rebalance <node> --cluster-use-empty-masters; if it was meant as a "
 	 "replica, CLUSTER REPLICATE <id> there; if it is to leave, redis-cli --cluster del-node",

@@ -212,14 +212,14 @@ static const struct doctor_rule rules[] = {
     {.id = "no-candidate",
      .severity = FINDING_CRITICAL,
      .what = "the master has no replica, or none that can be promoted",
-     .why = "When it dies nobody takes over.",
+     .why = "When it dies, no server takes over.",
      .advice = "add a replica, or see Agreement (6) for what is wrong with those that are there",
      .source = "sentinel.c:sentinelSelectSlave",
      .of_group = nobody_to_promote},
     {.id = "sentinels-few",
      .severity = FINDING_WARNING,
      .what = "fewer than three Sentinels",
-     .why = "A failover needs the votes of most of them. Of two, both.",
+     .why = "A failover needs the votes of most of them: with two Sentinels, both must be up.",
      .advice = "run three, each on a host of its own",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/",
      .of_group = few},
@@ -271,9 +271,8 @@ static const struct doctor_rule rules[] = {
     {.id = "quorum-no-majority",
      .severity = FINDING_INFO,
      .what = "the quorum is not a majority of the Sentinels",
-     .why = "Below it, few Sentinels with a bad network can call a healthy master down. Above it, "
-	    "a failover needs "
-	    "more of them than its vote does.",
+     .why = "With a lower quorum, a few Sentinels with a bad network can call a healthy master "
+	    "down. With a higher one, a failover needs more Sentinels than its election does.",
      .advice = "SENTINEL SET <name> quorum <majority> on each Sentinel",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/",
      .of_group = quorum_no_majority},

@@ -47,13 +47,14 @@ static const struct doctor_rule rules[] = {
 	     "the last quarter of its life",
      .why = "Open connections go on after that, but new ones fail: those of clients, replicas and "
 	    "Sentinels.",
-     .advice = "replace its files, then CONFIG SET tls-cert-file <the same path>: that reads them "
-	       "anew. A Sentinel must be restarted",
+     .advice = "replace its files, then CONFIG SET tls-cert-file <path> with the same path, which "
+	       "reloads them. A Sentinel must be restarted",
      .source = "tls.c:tlsConfigure",
      .of_node = server_ends},
     {.id = "own-certificate-ends",
      .severity = FINDING_WARNING,
-     .what = "the client certificate of redoubt expires as soon",
+     .what = "the client certificate of redoubt expires within 14 days, and is in the last quarter "
+	     "of its life",
      .why =
 	 "Servers that ask for it refuse redoubt's next connection, such as that after a failover.",
      .advice = "renew the file of --cert, then restart redoubt",
