@@ -122,7 +122,12 @@ for file in README.md docs/*.md; do
 	} | sort -u)
 done
 
-# So is each name of the code, as `model_apply` or `UI_KEYS`, in the pages on how it works.
+# A script that a page gives as a command, with variables or arguments, can be run as it stands.
+while read -r path; do
+	[ ! -f "$path" ] || [ -x "$path" ] || fail "a page runs $path, which is not executable"
+done < <(cat README.md docs/*.md | grep -oE '=[^ `]* tests/[a-z_/]+\.sh|`tests/[a-z_/]+\.sh ' | grep -oE 'tests/[a-z_/]+\.sh' | sort -u)
+
+# Each name of the code, as `model_apply` or `UI_KEYS`, that the pages on how it works have is there too.
 find src tui views tests/unit tests/live Makefile.am -type f -exec cat {} + | tr -cs 'A-Za-z0-9_' '\n' | sort -u >"$work/words"
 for file in docs/architecture.md docs/contributing.md; do
 	while read -r name; do

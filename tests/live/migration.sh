@@ -58,7 +58,7 @@ load_shows() {
 }
 wait_check 90 "which is measured once the servers do" load_shows
 screen_keys b
-check "and then the owners again" wait_screen '  cell = [0-9]+ slots'
+check "and then the owners again" wait_screen '  1 cell = [0-9]+ slots'
 
 # --- one that succeeds -------------------------------------------------------------------------------
 
