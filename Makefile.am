@@ -109,9 +109,9 @@ libmodel_a_SOURCES = \
 	src/health/agreement_set.c src/health/agreement_set.h src/health/aim.c src/health/aim.h \
 	src/health/clients_judge.c src/health/clients_judge.h src/health/clients_leak.c \
 	src/health/clients_monitors.c src/health/clients_script.c src/health/clients_words.c src/health/health.c \
-	src/health/health.h src/health/health_certificate.c src/health/health_cluster.c src/health/health_link.c \
+	src/health/health.h src/health/health_cluster.c src/health/health_link.c \
 	src/health/health_private.h src/health/health_repeats.c src/health/health_replica.c \
-	src/health/health_sentinel.c src/health/health_storage.c src/health/health_versions.c \
+	src/health/health_sentinel.c src/health/health_storage.c \
 	src/health/health_writes.c src/health/hot_shard.c src/health/hot_shard.h src/health/kept_advice.c \
 	src/health/kept_advice.h src/health/outlook.c src/health/outlook.h src/health/problem_log.c \
 	src/health/problem_words.c src/health/problem_words.h src/health/slow.c src/health/slow.h \
@@ -120,17 +120,17 @@ libmodel_a_SOURCES = \
 	src/health/stops.h \
 	src/readiness/domains.c src/readiness/domains.h src/readiness/host.c src/readiness/host.h \
 	src/readiness/host_judge.c src/readiness/host_moves.c src/readiness/host_private.h \
-	src/readiness/readiness.c src/readiness/readiness.h src/readiness/readiness_cluster.c \
-	src/readiness/readiness_private.h src/readiness/readiness_sentinel.c src/readiness/rejoin.c \
+	src/readiness/readiness.c src/readiness/readiness.h \
+	src/readiness/readiness_private.h src/readiness/readiness_votes.c src/readiness/rejoin.c \
 	src/readiness/rejoin.h src/readiness/rejoin_private.h src/readiness/rejoin_sentinel.c \
 	src/readiness/rejoin_words.c src/readiness/spares.c src/readiness/spares.h src/readiness/stop_copies.c \
 	src/readiness/stop_gate.c src/readiness/stop_gate.h src/readiness/stop_private.h \
 	src/readiness/stop_server.c src/readiness/stop_votes.c \
 	src/headline/ack.c src/headline/ack.h src/headline/alert_book.c src/headline/alert_book.h \
 	src/headline/event_words.c src/headline/event_words.h src/headline/headline.c src/headline/headline.h \
-	src/headline/headline_kept.c src/headline/headline_many.c src/headline/headline_outage.c \
-	src/headline/headline_past.c src/headline/headline_private.h src/headline/headline_stop.c \
-	src/headline/headline_todos.c src/headline/kept_acks.c src/headline/kept_acks.h \
+	src/headline/headline_lines.h src/headline/headline_many.c src/headline/headline_outage.c \
+	src/headline/headline_news.c src/headline/headline_private.h \
+	src/headline/kept_acks.c src/headline/kept_acks.h \
 	src/headline/problem_details.c src/headline/trouble.c src/headline/trouble.h \
 	src/roll/roll.c src/roll/roll.h src/roll/roll_advice.c src/roll/roll_events.c src/roll/roll_next.c \
 	src/roll/roll_order.c src/roll/roll_others.c src/roll/roll_others.h src/roll/roll_private.h \

@@ -1,4 +1,4 @@
-/* Rules on TLS certificates. One that clients refuse already is a problem: health/health_certificate.c. */
+/* Rules on TLS certificates. One that clients refuse already is a problem: health/health_writes.c. */
 #include "doctor/doctor_private.h"
 
 #include "base/text.h"

@@ -1,183 +1,176 @@
 #include "headline/headline_private.h"
 
-#include <stdio.h>
-#include <string.h>
-
-#include "base/text.h"
-#include "forecast/forecast.h"
-#include "readiness/readiness.h"
 #include "verdict/writes.h"
 
-char *headline_name(const struct telling *t, const struct node *n,
-		    char out[static PROBLEM_NAME_BYTES])
-{
-	return problem_name_node(&t->speech, n, out);
-}
+/* --- the writer ------------------------------------------------------------------------------------ */
 
-void headline_shorten(const struct telling *t, char *text)
-{
-	if (t->speech.names)
-		short_names_use(t->speech.names, text);
-}
+static const struct line {
+	const char *state; /* NULL: the word for the health */
+	enum health least; /* the verdict may be worse */
+	enum headline_topic topic;
+	const char *brief, *more; /* the text is both of them, */
+	const char *text;         /* unless it has words of its own */
+	const char *outage, *todo;
+} lines[] = {
+#define LINE(id, ...) [LINE_##id] = {__VA_ARGS__},
+#include "headline/headline_lines.h"
+#undef LINE
+};
+
+#define WRITE(t, template, text)                                                                   \
+	problem_write(&(t)->speech, &(t)->about, template, text, sizeof(text))
 
 void headline_state(struct headline *h, const char *state, enum health health)
 {
-	static const char *const words[] = {[HEALTH_OK] = "OK",
-					    [HEALTH_UNKNOWN] = "UNKNOWN",
-					    [HEALTH_WARNING] = "WARNING",
-					    [HEALTH_CRITICAL] = "CRITICAL"};
+	static const char *const words[] = {"OK", "UNKNOWN", "WARNING", "CRITICAL"};
 
-	snprintf(h->state, sizeof(h->state), "%s", state ? state : words[health]);
+	PUT(h->state, "%s", state ? state : words[health]);
 	h->health = health;
 	h->is_health = !state;
 }
 
-bool headline_start(const struct telling *t, enum start_which which, uint32_t id,
-		    struct headline *h)
+bool headline_say(struct telling *t, enum line_id id)
 {
+	const struct line *line = &lines[id];
+	struct headline *h = t->h;
+	char rest[sizeof(h->text)];
+
+	headline_state(h, line->state, health_worse(t->verdict->health, line->least));
+	h->topic = line->topic;
+	WRITE(t, line->brief, h->brief);
+	WRITE(t, line->text ? line->text : line->more, rest);
+	PUT(h->text, "%s%s", line->text ? "" : h->brief, rest);
+	WRITE(t, line->outage, h->outage);
+	if (line->todo)
+		WRITE(t, line->todo, h->todo);
+	return true;
+}
+
+bool headline_start(struct telling *t, enum start_which which, uint32_t id)
+{
+	struct headline *h = t->h;
+
 	h->todo_names_it =
 	    start_words(&t->speech, t->d, (struct start_who){which, id}, h->todo, sizeof(h->todo));
 	return h->todo_names_it;
 }
 
-/* --- all is well --------------------------------------------------------------------------------- */
-
-/* Only a replica that is known for certain is named. */
-static void say_master(const struct telling *t, struct headline *h)
+void headline_offer(struct telling *t, const char *does)
 {
-	char master[PROBLEM_NAME_BYTES], next[PROBLEM_NAME_BYTES] = "a replica";
-	struct readiness r;
-	struct forecast f;
-
-	headline_name(t, model_node(t->m, t->g->master_id), master);
-	text_format(h->brief, sizeof(h->brief), "clients can write. %s is master", master);
-	text_format(h->text, sizeof(h->text), "%s", h->brief);
-	if (t->d->kind == KIND_REPLICATION)
-		return;
-	readiness_of(t->m, t->g, t->now_ms, &r);
-	forecast_group(t->m, t->g, FORECAST_CRASH, t->now_ms, &f, NULL);
-	if (r.verdict != READY_YES || (f.candidate_id == 0 && !f.tie))
-		return;
-	if (f.candidate_id != 0)
-		headline_name(t, model_node(t->m, f.candidate_id), next);
-	text_format(h->text, sizeof(h->text), "%s; if it fails, %s takes over", h->brief, next);
+	if (WRITE(t, does, t->h->key_does))
+		t->h->key = HEADLINE_FAILOVER;
 }
 
-/* A cluster's master without slots serves no key. */
-static size_t masters_serving(const struct deployment *d)
-{
-	return d->cluster && d->cluster->mapped ? d->cluster->owner_count : d->group_count;
-}
-
-static bool all_well(const struct telling *t, struct headline *h)
+void headline_served(struct telling *t)
 {
 	struct service writes;
-	const char *masters = t->d->kind == KIND_CLUSTER ? "all keys are served by %zu master%s"
-							 : "clients can write to all %zu master%s";
+
+	writes_of_all(t->m, t->d, t->now_ms, &writes);
+	if (writes.state == SERVICE_OK)
+		PUT(t->h->outage, "clients can write");
+}
+
+const struct readiness *headline_readiness(struct telling *t, const struct group *g)
+{
+	if (t->weighed != g)
+		readiness_of(t->m, g, t->now_ms, &t->ready);
+	t->weighed = g;
+	return &t->ready;
+}
+
+/* --- all is well ------------------------------------------------------------------------------------ */
+
+static bool all_well(struct telling *t)
+{
+	const struct deployment *d = t->d;
+	const struct readiness *r;
+	struct service writes;
 
 	if (t->verdict->health != HEALTH_OK)
 		return false;
-	headline_state(h, NULL, HEALTH_OK);
-	h->topic = HEADLINE_WELL;
-	writes_of_all(t->m, t->d, t->now_ms, &writes);
-	if (t->verdict->text[0] != '\0' || writes.state != SERVICE_OK || t->d->group_count == 0)
-		text_format(h->text, sizeof(h->text), "%s", t->verdict->text);
-	else if (t->g && t->d->group_count == 1)
-		say_master(t, h);
-	else
-		text_format(h->text, sizeof(h->text), masters, masters_serving(t->d),
-			    masters_serving(t->d) == 1 ? "" : "s");
-	return true;
+	writes_of_all(t->m, d, t->now_ms, &writes);
+	PUT(t->said, "%s", t->verdict->text);
+	if (t->said[0] || writes.state != SERVICE_OK || d->group_count == 0)
+		return headline_say(t, LINE_ALL_WELL);
+	/* A cluster's master without slots serves no key. */
+	t->about.count =
+	    d->cluster && d->cluster->mapped ? d->cluster->owner_count : d->group_count;
+	if (d->group_count > 1)
+		return headline_say(t, d->kind == KIND_CLUSTER ? LINE_CLUSTER_WELL
+							       : LINE_MASTERS_WELL);
+	if (d->kind == KIND_REPLICATION)
+		return headline_say(t, LINE_MASTER_WELL);
+	r = headline_readiness(t, t->g);
+	t->about.other_id = r->next_id;
+	return headline_say(t, r->verdict == READY_YES && r->has_next ? LINE_MASTER_GUARDED
+								      : LINE_MASTER_WELL);
 }
 
 /* --- a problem, in the words of its kind ------------------------------------------------------------ */
 
-static void write_todo(const struct telling *t, const struct problem *p, const char *template,
-		       struct headline *h)
-{
-	struct speech brief = t->speech;
-
-	brief.briefly = true;
-	problem_write(&t->speech, p, template, h->todo, sizeof(h->todo));
-	problem_write(&brief, p, template, h->todo_brief, sizeof(h->todo_brief));
-}
-
-void headline_advise(const struct telling *t, const struct problem *p, struct headline *h)
+void headline_advise(struct telling *t, const struct problem *p)
 {
 	const struct problem_row *row = problem_row(p->kind);
+	struct speech brief = t->speech;
+	struct headline *h = t->h;
 
-	if (row->todo)
-		write_todo(t, p, row->todo, h);
-	else if (p->health >= HEALTH_WARNING && row->of_node)
-		headline_start(t, START_NODE, p->node_id, h);
+	brief.briefly = true;
+	if (row->todo) {
+		problem_write(&t->speech, p, row->todo, h->todo, sizeof(h->todo));
+		problem_write(&brief, p, row->todo, h->todo_brief, sizeof(h->todo_brief));
+	} else if (p->health >= HEALTH_WARNING && row->of_node) {
+		headline_start(t, START_NODE, p->node_id);
+	}
 	if (row->key != HEADLINE_NO_KEY &&
 	    problem_write(&t->speech, p, row->key_does, h->key_does, sizeof(h->key_does)))
 		h->key = row->key;
 	h->key_is_todo = row->key_is_todo && h->key == row->key;
 }
 
-static void say_problem(const struct telling *t, struct headline *h)
+static void say_problem(struct telling *t)
 {
 	const struct problem *p = &t->verdict->lead;
 	const struct problem_row *row = problem_row(p->kind);
 	/* A cluster has many masters, and no other name for them. */
 	enum problem_scope scope = t->d->kind == KIND_CLUSTER ? SCOPE_ALL : SCOPE_SET;
 	bool has_state = t->verdict->health == row->health || row->alert == TROUBLE_SLOW;
+	struct headline *h = t->h;
 
 	headline_state(h, has_state ? row->state : NULL, t->verdict->health);
-	if (row->line)
-		problem_write(&t->speech, p, row->line, h->text, sizeof(h->text));
-	else
-		problem_tell(&t->speech, p, scope, NULL, h->text, sizeof(h->text));
+	problem_tell(&t->speech, p, row->line ? SCOPE_ROW : scope, row->line, h->text,
+		     sizeof(h->text));
 	/* The role of a server is worth less than what to do. */
 	if (row->brief)
 		problem_tell_briefly(&t->speech, p, row->todo ? SCOPE_NAME : SCOPE_SET, h->brief,
 				     sizeof(h->brief));
-	headline_advise(t, p, h);
+	headline_advise(t, p);
 }
 
 /* Sentinels do not replace a master that loads. Its replicas have the newer data until it is done. */
-static void say_loading(const struct telling *t, struct headline *h)
+static void say_loading(struct telling *t)
 {
+	struct headline *h = t->h;
 	struct forecast f;
-	char name[PROBLEM_NAME_BYTES];
 
-	say_problem(t, h);
-	if (t->d->kind == KIND_SENTINEL)
-		problem_write(
-		    &t->speech, &t->verdict->lead,
-		    "{node} loads its data{for}[, {count} %], and no automatic failover comes",
-		    h->text, sizeof(h->text));
-	problem_write(&t->speech, &t->verdict->lead, "wait[ {left}]", h->todo, sizeof(h->todo));
+	say_problem(t);
+	WRITE(t, "wait[ {left}]", h->todo);
+	if (t->d->kind != KIND_SENTINEL)
+		return;
+	WRITE(t, "{node} loads its data{for}[, {count} %], and no automatic failover comes",
+	      h->text);
 	forecast_group(t->m, t->g, FORECAST_MANUAL, t->now_ms, &f, NULL);
-	if (t->d->kind != KIND_SENTINEL || f.eligible == 0)
+	if (f.eligible == 0)
 		return;
 	/* Else it would be a second master once it has loaded. */
-	problem_write(&t->speech, &t->verdict->lead, "wait[ {left}], or stop {node}", h->todo,
-		      sizeof(h->todo));
-	h->key = HEADLINE_FAILOVER;
+	WRITE(t, "wait[ {left}], or stop {node}", h->todo);
 	h->key_follows = true;
-	if (f.candidate_id != 0)
-		text_format(h->key_does, sizeof(h->key_does), "promote %s",
-			    headline_name(t, model_node(t->m, f.candidate_id), name));
+	t->about.other_id = f.candidate_id;
+	headline_offer(t, "[promote {other}]");
 }
 
 /* --- which of them ------------------------------------------------------------------------------------ */
 
-/* Else a warning leaves the reader to guess. */
-static void say_served(const struct telling *t, struct headline *h)
-{
-	struct service writes;
-
-	if (h->health != HEALTH_WARNING || h->topic != HEADLINE_TROUBLE || h->outage[0] ||
-	    problem_row(t->verdict->lead.kind)->hurts || t->verdict->lead.kind == PROBLEM_LOADING)
-		return;
-	writes_of_all(t->m, t->d, t->now_ms, &writes);
-	if (writes.state == SERVICE_OK)
-		text_format(h->outage, sizeof(h->outage), "clients can write");
-}
-
-/* Whom the verdict is about; when all is well, the master that was changed last. */
+/* Returns the master that the verdict is about; when all is well, the one that was changed last. */
 static const struct group *subject_of(const struct model *m, const struct deployment *d,
 				      const struct verdict *v)
 {
@@ -189,93 +182,89 @@ static const struct group *subject_of(const struct model *m, const struct deploy
 	return g || d->group_count != 1 ? g : d->groups[0];
 }
 
-/* Of several masters it says which: "cache: for 8 s, ...". */
-static void name_master(const struct telling *t, struct headline *h)
+/* Says which of several masters is meant: "cache: for 8 s, ...". */
+static void name_master(const struct telling *t, char *text, size_t size)
 {
-	char text[sizeof(h->text)];
+	char rest[sizeof(t->h->text)];
 
 	if (!t->g || t->d->kind != KIND_SENTINEL || t->d->group_count < 2 ||
-	    h->health < HEALTH_WARNING)
+	    t->h->health < HEALTH_WARNING || !text[0])
 		return;
-	text_format(text, sizeof(text), "%.60s: %s", t->g->name, h->text);
-	text_format(h->text, sizeof(h->text), "%s", text);
-	if (!h->brief[0])
-		return;
-	text_format(text, sizeof(text), "%.60s: %s", t->g->name, h->brief);
-	text_format(h->brief, sizeof(h->brief), "%s", text);
+	PUT(rest, "%s", text);
+	text_format(text, size, "%.60s: %s", t->g->name, rest);
 }
 
-/* Data is at stake, whatever else is wrong. */
-static bool is_about_data(enum problem_kind kind)
-{
-	return problem_row(kind)->alert == TROUBLE_DATA_LOSS ||
-	       problem_row(kind)->alert == TROUBLE_SPLIT_BRAIN;
-}
-
-/* An outage first, then the news, then what else is wrong. */
-static void tell(const struct telling *t, bool with_news, struct headline *h)
+/* Data at stake and outages come first, then the news, then what else is wrong. */
+static void choose(struct telling *t, bool with_news)
 {
 	const struct verdict *v = t->verdict;
-	struct many many;
+	const struct problem_row *row = problem_row(v->lead.kind);
+	bool of_data = row->alert == TROUBLE_DATA_LOSS || row->alert == TROUBLE_SPLIT_BRAIN;
 
-	*h = (struct headline){.health = v->health, .since_ms = v->lead.since_ms};
 	if (v->lead.kind == PROBLEM_CLUSTER_DOWN)
-		headline_cluster_down(t, h);
-	else if (v->health >= HEALTH_WARNING && !is_about_data(v->lead.kind) &&
-		 headline_many_gone(t, &many))
-		headline_many(t, &many, h);
+		headline_cluster_down(t);
+	else if (v->health >= HEALTH_WARNING && !of_data && headline_many_gone(t))
+		return;
 	else if (t->g && v->lead.of_master)
-		headline_master_down(t, h);
+		headline_master_down(t);
 	else if (v->lead.kind == PROBLEM_LOADING && v->health == HEALTH_CRITICAL && t->g)
-		say_loading(t, h);
-	else if (is_about_data(v->lead.kind) || problem_row(v->lead.kind)->hurts ||
-		 (v->health == HEALTH_CRITICAL && problem_row(v->lead.kind)->state))
-		say_problem(t, h);
-	else if (!headline_change(t, h) &&
-		 !(with_news && (headline_recovered(t, h) || headline_before(t, h))) &&
-		 !headline_unprotected(t, h) && !all_well(t, h) && !headline_several_down(t, h))
-		say_problem(t, h);
-	say_served(t, h);
-	name_master(t, h);
-	if (with_news)
-		headline_add_unprotected(t, h);
+		say_loading(t);
+	else if (of_data || row->hurts || (v->health == HEALTH_CRITICAL && row->state))
+		say_problem(t);
+	else if (!headline_change(t) &&
+		 !(with_news && (headline_recovered(t) || headline_before(t))) &&
+		 !headline_unprotected(t) && !all_well(t) && !headline_several_down(t))
+		say_problem(t);
 }
 
-static void begin(const struct model *m, const struct deployment *d, const struct verdict *v,
-		  int64_t now_ms, struct telling *out)
+/* Takes m, d, verdict, now_ms, the speech's names and h from t, and fills in the rest. */
+static void tell(struct telling *t, bool with_news)
 {
-	*out = (struct telling){.m = m,
-				.d = d,
-				.g = subject_of(m, d, v),
-				.verdict = v,
-				.now_ms = now_ms,
-				.speech = {.m = m, .now_ms = now_ms}};
+	const struct problem *lead = &t->verdict->lead;
+	struct headline *h = t->h;
+
+	t->g = subject_of(t->m, t->d, t->verdict);
+	t->speech = (struct speech){
+	    .m = t->m, .now_ms = t->now_ms, .names = t->speech.names, .said = t->said};
+	t->about = *lead;
+	t->about.deployment_id = t->d->id;
+	t->about.group_id = t->g ? t->g->id : 0;
+	*h = (struct headline){.health = t->verdict->health, .since_ms = lead->since_ms};
+	choose(t, with_news);
+	/* A warning alone leaves the reader to guess. */
+	if (h->health == HEALTH_WARNING && h->topic == HEADLINE_TROUBLE && !h->outage[0] &&
+	    !problem_row(lead->kind)->hurts && lead->kind != PROBLEM_LOADING)
+		headline_served(t);
+	name_master(t, h->text, sizeof(h->text));
+	name_master(t, h->brief, sizeof(h->brief));
 }
 
 void headline_of(const struct model *m, const struct deployment *d, const struct verdict *verdict,
 		 int64_t now_ms, bool short_names, struct headline *out)
 {
 	const struct verdict well = {.lead.group_id = verdict->lead.group_id};
+	struct telling t = {.m = m, .d = d, .verdict = verdict, .now_ms = now_ms, .h = out};
 	struct short_names names;
-	struct telling t;
 
-	begin(m, d, verdict->lead.kind == PROBLEM_WRITES_KEPT ? &well : verdict, now_ms, &t);
+	if (verdict->lead.kind == PROBLEM_WRITES_KEPT)
+		t.verdict = &well;
 	if (short_names) {
 		short_names_of(m, d, &names);
 		t.speech.names = &names;
 	}
-	tell(&t, true, out);
-	headline_add_kept(&t, model_group(m, verdict->kept_group_id), out);
+	tell(&t, true);
+	headline_add_unprotected(&t);
+	headline_add_kept(&t, model_group(m, verdict->kept_group_id));
 }
 
 void headline_of_alert(const struct model *m, const struct deployment *d,
 		       const struct verdict *verdict, int64_t now_ms, struct headline *out)
 {
-	struct telling t;
-
-	begin(m, d, verdict, now_ms, &t);
-	tell(&t, false, out);
+	tell(&(struct telling){.m = m, .d = d, .verdict = verdict, .now_ms = now_ms, .h = out},
+	     false);
 }
+
+/* --- what to do, with its key ------------------------------------------------------------------------- */
 
 static const char *key_link(const struct headline *h)
 {

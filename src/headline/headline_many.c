@@ -1,18 +1,16 @@
 /* Servers that are down at the same time: their number says more than the name of one. A rack or a switch takes many. */
 #include "headline/headline_private.h"
 
-#include <stdio.h>
 #include <string.h>
 
-#include "base/text.h"
-#include "base/units.h"
 #include "forecast/by_hand.h"
 #include "health/health_private.h"
+#include "model/slots.h"
 #include "readiness/domains.h"
-#include "readiness/readiness.h"
-#include "verdict/writes.h"
 
-#define SHARE 20 /* one in so many of all members, and MANY_LEAST */
+#define MANY_LEAST 10
+#define SHARE      20   /* one in so many of all members, and MANY_LEAST */
+#define STARTED_MS 1100 /* INFO counts whole seconds */
 
 static bool does_not_answer(const struct node *n)
 {
@@ -48,147 +46,162 @@ static void narrow(char *prefix, const char *host)
 	prefix[same] = '\0';
 }
 
-/* Where all are, if others are elsewhere. */
-static void say_where(const struct telling *t, const char *prefix, struct many *out)
+/* Writes where all are, if others are elsewhere. */
+static void say_where(struct telling *t, const char *prefix)
 {
 	const struct node *n;
 	size_t cursor = 0, len = strlen(prefix);
 
-	while (len > 0 && (n = model_next_member(t->m, t->d->id, &cursor)))
-		if (strncmp(n->addr.host, prefix, len) != 0) {
-			text_format(out->where, sizeof(out->where), " at %s%s", prefix,
-				    prefix[len - 1] == '.' ? "*" : "");
-			return;
-		}
+	while (len > 0 && !t->said[0] && (n = model_next_member(t->m, t->d->id, &cursor)))
+		if (strncmp(n->addr.host, prefix, len) != 0)
+			PUT(t->said, " at %.55s%s", prefix, prefix[len - 1] == '.' ? "*" : "");
 }
 
-/* Of all of them, as the operator named it; NULL: they are in several, or in none. */
-static const struct zone *common_zone(const struct telling *t)
+/* True if many do not answer. Then t->about counts them, all members and the masters among them, and t->said has the zone
+ * or the network that they have in common. */
+static bool count_gone(struct telling *t)
 {
-	const struct zone *common = NULL;
-	const struct node *n;
-	size_t cursor = 0;
-
-	while ((n = model_next_member(t->m, t->d->id, &cursor))) {
-		const struct zone *z;
-
-		if (!does_not_answer(n))
-			continue;
-		z = zone_of(t->m, n);
-		if (!z || (common && strcmp(z->name, common->name) != 0))
-			return NULL;
-		common = z;
-	}
-	return common;
-}
-
-bool headline_many_gone(const struct telling *t, struct many *out)
-{
-	const struct zone *zone;
-	int64_t since[MANY_LEAST] = {0};
+	int64_t since[MANY_LEAST] = {0}, gone = 0, members = 0, masters = 0;
 	char prefix[ENDPOINT_HOST_BYTES] = "";
+	const struct zone *zone = NULL, *own;
 	const struct node *n;
-	size_t cursor = 0;
 
-	*out = (struct many){0};
-	while ((n = model_next_member(t->m, t->d->id, &cursor))) {
-		const struct group *g = model_group(t->m, n->group_id);
-
-		out->members++;
+	for (size_t cursor = 0; (n = model_next_member(t->m, t->d->id, &cursor)); members++) {
 		if (!does_not_answer(n))
 			continue;
-		if (out->gone == 0)
-			text_format(prefix, sizeof(prefix), "%s", n->addr.host);
+		own = gone == 0 || zone ? zone_of(t->m, n) : NULL;
+		zone = own && (gone == 0 || strcmp(own->name, zone->name) == 0) ? own : NULL;
+		if (gone == 0)
+			PUT(prefix, "%s", n->addr.host);
 		narrow(prefix, n->addr.host);
-		note_time(since, out->gone++, node_down_since(t->m, n));
-		out->masters += g && model_node_resolve(t->m, g->master_id) == n->id;
+		note_time(since, gone++, node_down_since(t->m, n));
+		masters += node_is_master_of(t->m, n, model_group(t->m, n->group_id));
 	}
-	if (out->gone < MANY_LEAST || out->gone * SHARE < out->members)
+	if (gone < MANY_LEAST || gone * SHARE < members)
 		return false;
-	out->since_ms = since[MANY_LEAST - 1];
-	zone = common_zone(t);
+	t->about = (struct problem){.count = gone,
+				    .of = members,
+				    .needed = masters > 0 ? masters : FACT_UNKNOWN,
+				    .since_ms = since[MANY_LEAST - 1]};
 	if (zone)
-		text_format(out->where, sizeof(out->where), " in %s", zone->name);
+		PUT(t->said, " in %s", zone->name);
 	else
-		say_where(t, prefix, out);
+		say_where(t, prefix);
 	return true;
 }
 
-void headline_many(const struct telling *t, const struct many *many, struct headline *h)
+bool headline_many_gone(struct telling *t)
 {
-	char age[UNITS_FOR_BYTES];
-	struct service writes;
-
-	headline_state(h, "NO ANSWER", health_worse(t->verdict->health, HEALTH_WARNING));
-	units_for(t->now_ms, many->since_ms, age);
-	text_format(h->brief, sizeof(h->brief), "from %zu of %zu servers%s%s", many->gone,
-		    many->members, many->where, age);
-	text_format(h->text, sizeof(h->text), "%s", h->brief);
-	if (many->masters > 0)
-		text_format(h->text, sizeof(h->text), "%s: %zu of them are masters", h->brief,
-			    many->masters);
-	writes_of_all(t->m, t->d, t->now_ms, &writes);
-	if (writes.state == SERVICE_OK)
-		text_format(h->outage, sizeof(h->outage), "clients can write");
-	text_format(h->todo, sizeof(h->todo), "look at their network and hosts");
+	if (!count_gone(t))
+		return false;
+	headline_say(t, LINE_MANY_GONE);
+	headline_served(t);
+	return true;
 }
 
-bool headline_several_down(const struct telling *t, struct headline *h)
+bool headline_several_down(struct telling *t)
 {
 	const struct node *n = model_node(t->m, t->verdict->lead.node_id);
-	char age[UNITS_FOR_BYTES], todo[sizeof(h->todo)];
-	int64_t since_ms;
-	size_t count;
 
 	if (t->verdict->health != HEALTH_WARNING || t->verdict->bad_groups == 0 || !n ||
 	    !start_is_due(t->m, n, t->now_ms))
 		return false;
-	count = start_all_words(&t->speech, t->d, &since_ms, todo, sizeof(todo));
-	if (count < 2)
+	t->about.count =
+	    start_all_words(&t->speech, t->d, &t->about.since_ms, t->said, sizeof(t->said));
+	if (t->about.count < 2)
 		return false;
-	headline_state(h, NULL, HEALTH_WARNING);
-	h->since_ms = since_ms;
-	text_format(h->text, sizeof(h->text), "%zu servers are down%s", count,
-		    units_for(t->now_ms, since_ms, age));
-	text_format(h->todo, sizeof(h->todo), "%s", todo);
-	return true;
+	t->h->since_ms = t->about.since_ms;
+	return headline_say(t, LINE_SEVERAL_DOWN);
+}
+
+/* --- a cluster -------------------------------------------------------------------------------------- */
+
+static bool a_replica_waits(const struct telling *t)
+{
+	const struct group *first;
+
+	return by_hand_waiting(t->m, t->d, NULL, &first) > 0;
 }
 
 /* A cluster's masters are replaced one by one, at much the same time. */
-bool headline_masters_down(const struct telling *t, const char *since, struct headline *h)
+bool headline_masters_down(struct telling *t)
 {
-	size_t down = 0, lost = 0, waiting;
-	const struct group *first;
+	int64_t down = 0, lost = 0;
+	bool waits;
 
 	for (size_t i = 0; t->d->kind == KIND_CLUSTER && i < t->d->group_count; i++) {
 		const struct node *n = model_node(t->m, t->d->groups[i]->master_id);
-		struct readiness r;
+		const struct readiness *r;
 
 		if (!n || !start_is_due(t->m, n, t->now_ms))
 			continue;
-		readiness_of(t->m, t->d->groups[i], t->now_ms, &r);
+		r = headline_readiness(t, t->d->groups[i]);
 		down++;
-		lost += r.verdict == READY_NO || r.by_hand;
+		lost += r->verdict == READY_NO || r->by_hand;
 	}
 	if (down < 2)
 		return false;
-	waiting = lost > 0 ? by_hand_waiting(t->m, t->d, NULL, &first) : 0;
-	if (lost > 0)
-		headline_start(t, START_MASTERS, 0, h);
-	if (waiting > 0) {
-		h->key = HEADLINE_FAILOVER;
-		text_format(h->key_does, sizeof(h->key_does), "promote a replica");
-	}
-	text_format(h->brief, sizeof(h->brief), "%s%s%zu masters are down", since,
-		    since[0] ? ": " : "", down);
+	t->about.count = down;
+	t->about.needed = lost;
 	if (lost == 0)
-		text_format(h->text, sizeof(h->text), "%s, replicas are about to take over",
-			    h->brief);
-	else if (lost == down)
-		text_format(h->text, sizeof(h->text), "%s, and no replica %s", h->brief,
-			    waiting > 0 ? "takes over by itself" : "can take over");
-	else
-		text_format(h->text, sizeof(h->text),
-			    "%s, %zu without a replica that can take over", h->brief, lost);
-	return true;
+		return headline_say(t, LINE_REPLICAS_ACT);
+	headline_start(t, START_MASTERS, 0);
+	waits = a_replica_waits(t);
+	if (waits)
+		headline_offer(t, "promote a replica");
+	return headline_say(t, lost < down ? LINE_REPLICAS_SOME
+			       : waits     ? LINE_REPLICAS_WAIT
+					   : LINE_REPLICAS_NONE);
+}
+
+/* Returns FACT_UNKNOWN for none, so that it is left unsaid. */
+static int64_t slots_without_master(const struct telling *t)
+{
+	int64_t count = SLOT_COUNT - t->d->cluster->assigned;
+
+	for (size_t i = 0; i < t->d->group_count; i++) {
+		const struct node *n = model_node(t->m, t->d->groups[i]->master_id);
+
+		if (n && n->member && n->member->fail_since_ms != 0)
+			count += slot_count_of(t->d, n->id);
+	}
+	return count > 0 ? count : FACT_UNKNOWN;
+}
+
+/* True if a node that answers has heard of no lost master since its own start: all were restarted, perhaps elsewhere. A node
+ * takes its start for the time of their last answer (cluster_legacy.c:clusterLoadConfig). */
+static bool may_have_moved(const struct telling *t)
+{
+	for (size_t i = 0; i < t->d->group_count; i++) {
+		const struct node *n = model_node(t->m, t->d->groups[i]->master_id);
+		const struct node *by =
+		    n && n->member ? model_node(t->m, n->member->claimed_by) : NULL;
+
+		if (by && !node_answers(n) && n->member->pong_ms != 0 && by->info.uptime_s >= 0 &&
+		    n->member->pong_ms <= by->info_at_ms - by->info.uptime_s * 1000 + STARTED_MS)
+			return true;
+	}
+	return false;
+}
+
+void headline_cluster_down(struct telling *t)
+{
+	bool waits = a_replica_waits(t), many = count_gone(t), mends;
+	struct headline *h = t->h;
+	char advice[60];
+
+	by_hand_advice(t->m, t->d, t->now_ms, advice, sizeof(advice));
+	mends = waits && !advice[0];
+	t->about.since_ms = h->since_ms;
+	if (!many)
+		t->about.count = slots_without_master(t);
+	headline_say(t, many ? LINE_CLUSTER_GONE : mends ? LINE_CLUSTER_MENDS : LINE_CLUSTER_DOWN);
+	if (mends || (many && !waits))
+		return;
+	if (headline_start(t, START_FAILED, 0) && may_have_moved(t)) {
+		PUT(h->todo_brief, "%.150s, or CLUSTER MEET", h->todo);
+		ADD(h->todo, "; if they run at new addresses, CLUSTER MEET them");
+	}
+	if (waits)
+		headline_offer(t, "promote a replica");
 }

@@ -1,426 +1,241 @@
-/* Headlines of what clients feel: a cluster that refuses all keys, or no master. */
+/* Headlines of a master that is gone, or that nobody would replace. */
 #include "headline/headline_private.h"
 
 #include <string.h>
 
-#include "base/text.h"
-#include "base/units.h"
-#include "forecast/by_hand.h"
 #include "forecast/takeover.h"
 #include "health/health_private.h"
-#include "model/slots.h"
-#include "readiness/readiness.h"
+#include "health/slow.h"
 #include "verdict/hearsay.h"
 #include "verdict/writes.h"
 
-#define STARTED_MS       1100 /* INFO counts whole seconds */
 #define OTHERS_LOOKED_AT 8    /* masters in trouble, for one line */
+#define OTHERS_KNOW_MS   5000 /* each of the others has missed an answer by then, if it is gone */
+#define PING_OWED_MS     1000
+#define NOTICE_MS        2000 /* Sentinels count from their next PING, and are asked once a second */
 
-/* --- the cluster as a whole ---------------------------------------------------------------------- */
-
-static size_t slots_without_master(const struct telling *t)
+/* Writes into t->said what keeps a replica from taking over, and into t->h what to do. */
+static void say_blocker(struct telling *t, const struct readiness_reason *why)
 {
-	size_t count = SLOT_COUNT - t->d->cluster->assigned;
+	const struct problem_row *row = problem_row(why->problem.kind);
+	struct headline *h = t->h;
+	char todo[200];
 
-	for (size_t i = 0; i < t->d->group_count; i++) {
-		const struct node *n = model_node(t->m, t->d->groups[i]->master_id);
-
-		if (n && n->member && n->member->fail_since_ms != 0)
-			count += slot_count_of(t->d, n->id);
-	}
-	return count;
-}
-
-/* What its outage comes from, behind h->brief. True: many servers went at once, and the rest follows from that. */
-static bool say_cause(const struct telling *t, struct headline *h)
-{
-	size_t slots = slots_without_master(t);
-	struct many many;
-
-	if (headline_many_gone(t, &many)) {
-		text_format(h->text, sizeof(h->text), "%s: no answer from %zu of %zu servers",
-			    h->brief, many.gone, many.members);
-		text_format(h->brief, sizeof(h->brief), "%s", h->text);
-		text_format(h->text, sizeof(h->text), "%s%s", h->brief, many.where);
-		return true;
-	}
-	text_format(h->text, sizeof(h->text), "%s", h->brief);
-	if (slots > 0)
-		text_format(h->text, sizeof(h->text), "%s: %zu slot%s no master", h->brief, slots,
-			    slots == 1 ? " has" : "s have");
-	return false;
-}
-
-/* True if a node that answers has heard of no lost master since its own start: all were restarted, perhaps elsewhere. A node
- * takes its start for the time of their last answer (cluster_legacy.c:clusterLoadConfig). */
-static bool may_have_moved(const struct telling *t)
-{
-	for (size_t i = 0; i < t->d->group_count; i++) {
-		const struct node *n = model_node(t->m, t->d->groups[i]->master_id);
-		const struct node *by =
-		    n && n->member ? model_node(t->m, n->member->claimed_by) : NULL;
-
-		if (by && !node_answers(n) && n->member->pong_ms != 0 && by->info.uptime_s >= 0 &&
-		    n->member->pong_ms <= by->info_at_ms - by->info.uptime_s * 1000 + STARTED_MS)
-			return true;
-	}
-	return false;
-}
-
-void headline_cluster_down(const struct telling *t, struct headline *h)
-{
-	const struct group *waiting;
-	bool replica_waits = by_hand_waiting(t->m, t->d, NULL, &waiting) > 0, many;
-	char age[UNITS_FOR_BYTES], advice[60], text[sizeof(h->text)];
-
-	by_hand_advice(t->m, t->d, t->now_ms, advice, sizeof(advice));
-	headline_state(h, "CLUSTER DOWN", HEALTH_CRITICAL);
-	units_for(t->now_ms, h->since_ms, age);
-	text_format(h->brief, sizeof(h->brief), "%s%sall keys refused", age[0] ? age + 1 : "",
-		    age[0] ? ", " : "");
-	many = say_cause(t, h);
-	if (replica_waits && !advice[0]) {
-		if (many)
-			return;
-		text_format(h->brief, sizeof(h->brief), "%s", h->text);
-		text_format(h->text, sizeof(h->text), "%s; a replica is about to take over",
-			    h->brief);
-		return;
-	}
-	if (many && !replica_waits)
-		return;
-	if (headline_start(t, START_FAILED, 0, h) && may_have_moved(t)) {
-		text_format(h->todo_brief, sizeof(h->todo_brief), "%.150s, or CLUSTER MEET",
-			    h->todo);
-		text_format(text, sizeof(text), "%s", h->todo);
-		text_format(h->todo, sizeof(h->todo),
-			    "%s; if they run at new addresses, CLUSTER MEET them", text);
-	}
-	if (replica_waits) {
-		h->key = HEADLINE_FAILOVER;
-		text_format(h->key_does, sizeof(h->key_does), "promote a replica");
-	}
+	t->said[0] = '\0';
+	/* Only the reason itself has what another part of the program said. */
+	if (!problem_write(&t->speech, &why->problem, row->line ? row->line : row->words, t->said,
+			   sizeof(t->said)))
+		problem_quote(&t->speech, why->text, t->said, sizeof(t->said));
+	/* Started again, a master ends the outage whatever is wrong with the Sentinels. */
+	if (row->means[0])
+		headline_start(t, START_MASTER, why->problem.group_id);
+	problem_write(&t->speech, &why->problem, row->todo, todo, sizeof(todo));
+	ADD(h->todo, "%s%s", todo[0] && h->todo[0] ? ", or " : "", todo);
 }
 
 /* --- no master ----------------------------------------------------------------------------------- */
 
-/* What keeps a replica from taking over, and what to do. */
-static void say_blocker(const struct telling *t, const struct readiness_reason *why, char *out,
-			size_t size, struct headline *h)
-{
-	const struct problem_row *row = problem_row(why->problem.kind);
-	char todo[200] = "";
-
-	/* Only the reason itself has what another part of the program said. */
-	if (!problem_write(&t->speech, &why->problem, row->line ? row->line : row->words, out,
-			   size)) {
-		text_format(out, size, "%s", why->text);
-		headline_shorten(t, out);
-	}
-	/* Started again, a master ends the outage whatever is wrong with the Sentinels. */
-	if (row->means[0])
-		headline_start(t, START_MASTER, t->g->id, h);
-	if (row->todo)
-		problem_write(&t->speech, &why->problem, row->todo, todo, sizeof(todo));
-	if (todo[0] && h->todo[0])
-		text_format(h->todo + strlen(h->todo), sizeof(h->todo) - strlen(h->todo), ", or %s",
-			    todo);
-	else if (todo[0])
-		text_format(h->todo, sizeof(h->todo), "%s", todo);
-	h->key_follows = row->key != HEADLINE_NO_KEY;
-}
-
 /* An operator's failover asks neither for votes nor for time. */
-static bool helps_by_hand(const struct telling *t, const struct readiness *r,
-			  const struct readiness_reason *why)
+static bool say_stuck(struct telling *t, const struct readiness *r,
+		      const struct readiness_reason *why)
 {
 	struct forecast f;
 
-	if (r->by_hand || problem_row(why->problem.kind)->key != HEADLINE_NO_KEY)
-		return true;
-	if (why->problem.kind != PROBLEM_LAST_FAILED)
-		return false;
-	forecast_group(t->m, t->g, FORECAST_MANUAL, t->now_ms, &f, NULL);
-	return f.eligible > 0;
+	say_blocker(t, why);
+	t->h->key_follows = problem_row(why->problem.kind)->key != HEADLINE_NO_KEY;
+	f.eligible = 0;
+	if (why->problem.kind == PROBLEM_LAST_FAILED)
+		forecast_group(t->m, t->g, FORECAST_MANUAL, t->now_ms, &f, NULL);
+	if (r->by_hand || t->h->key_follows || f.eligible > 0)
+		t->h->key = HEADLINE_FAILOVER;
+	return headline_say(t, LINE_STUCK);
 }
 
-/* since: "for 8 s", or "". False: somebody may replace it. */
-static bool say_stuck(const struct telling *t, const char *since, const struct readiness *r,
-		      struct headline *h)
+/* Says who brings a replica in its place, where that is sure; else what is against it, or what an operator can do. */
+static bool say_successor(struct telling *t, const struct readiness *r)
 {
-	const struct readiness_reason *why = readiness_blocker(r);
-	char words[200];
+	enum deployment_kind kind = t->d->kind;
 
-	if (t->d->kind != KIND_SENTINEL || !why)
-		return false;
-	headline_state(h, "NO MASTER", HEALTH_CRITICAL);
-	say_blocker(t, why, words, sizeof(words), h);
-	text_format(h->brief, sizeof(h->brief), "%s%sno automatic failover", since,
-		    since[0] ? ", and " : "");
-	text_format(h->text, sizeof(h->text), "%s: %s", h->brief, words);
-	if (helps_by_hand(t, r, why))
-		h->key = HEADLINE_FAILOVER;
-	return true;
-}
-
-static void say_failover(const struct telling *t, const char *master, const char *age,
-			 struct headline *h)
-{
-	const struct failover_record *f = failover_latest(t->m, t->g);
-	uint32_t new_id = f ? model_node_resolve(t->m, f->new_master_id) : 0;
-	char new[PROBLEM_NAME_BYTES] = "a replica";
-
-	headline_state(h, "FAILOVER", HEALTH_CRITICAL);
-	h->topic = HEADLINE_CHANGE;
-	/* One that was promoted, and died before the failover had ended, does not take over from itself. */
-	if (new_id != 0 && new_id != model_node_resolve(t->m, t->g->master_id))
-		headline_name(t, model_node(t->m, new_id), new);
-	text_format(h->text, sizeof(h->text), "%s is down, %s takes over", master, new);
-	if (age[0])
-		text_format(h->outage, sizeof(h->outage), "no master%s", age);
-}
-
-/* Who brings a replica in its place, where that is sure; else what is against it. False: nobody does. */
-static bool say_successor(const struct telling *t, const struct readiness *r, char *out,
-			  size_t size)
-{
-	char who[PROBLEM_NAME_BYTES] = "a replica";
-	struct forecast f;
-
-	if (r->verdict == READY_NO || r->by_hand || t->d->kind == KIND_REPLICATION)
-		return false;
-	if (r->verdict != READY_YES) {
-		text_format(out, size, "; %s", r->text);
-		headline_shorten(t, out);
-		return true;
+	t->about.other_id = r->next_id;
+	if (r->verdict == READY_NO || r->by_hand || kind == KIND_REPLICATION) {
+		if (kind == KIND_REPLICATION)
+			headline_offer(t, "promote {next}");
+		else if (start_replicas_up(t->m, t->g) > 0)
+			t->h->key = HEADLINE_FAILOVER;
+		headline_start(t, START_MASTER, t->g->id);
+	} else if (r->verdict == READY_YES) {
+		return headline_say(t,
+				    kind == KIND_SENTINEL ? LINE_SENTINELS_ACT : LINE_REPLICA_ACTS);
+	} else {
+		problem_quote(&t->speech, r->text, t->said, sizeof(t->said));
 	}
-	if (t->d->kind == KIND_SENTINEL) {
-		text_format(out, size, ", the Sentinels are about to replace it");
-		return true;
-	}
-	forecast_group(t->m, t->g, FORECAST_CRASH, t->now_ms, &f, NULL);
-	if (f.candidate_id != 0)
-		headline_name(t, model_node(t->m, f.candidate_id), who);
-	text_format(out, size, ", %s is about to take over", who);
-	return true;
+	return headline_say(t, LINE_DOWN);
 }
 
-/* Nobody promotes a replica by itself in a plain set. */
-static void offer_takeover(const struct telling *t, struct headline *h)
-{
-	char name[PROBLEM_NAME_BYTES];
-	struct takeover take;
-
-	takeover_of(t->m, t->g, 0, t->now_ms, &take);
-	if (take.candidate_id == 0)
-		return;
-	h->key = HEADLINE_FAILOVER;
-	text_format(h->key_does, sizeof(h->key_does), "promote %s",
-		    headline_name(t, model_node(t->m, take.candidate_id), name));
-}
-
-static void say_no_master(const struct telling *t, const char *master, const char *since,
-			  const struct readiness *r, struct headline *h)
-{
-	char successor[200];
-
-	headline_state(h, "NO MASTER", HEALTH_CRITICAL);
-	text_format(h->brief, sizeof(h->brief), "%s%s%s is down", since, since[0] ? ": " : "",
-		    master);
-	text_format(h->text, sizeof(h->text), "%s", h->brief);
-	if (headline_masters_down(t, since, h))
-		return;
-	if (say_successor(t, r, successor, sizeof(successor))) {
-		text_format(h->text, sizeof(h->text), "%s%s", h->brief, successor);
-		return;
-	}
-	if (t->d->kind == KIND_REPLICATION)
-		offer_takeover(t, h);
-	else if (start_replicas_up(t->m, t->g) > 0)
-		h->key = HEADLINE_FAILOVER;
-	headline_start(t, START_MASTER, t->g->id, h);
-}
-
-static void say_down(const struct telling *t, struct headline *h)
+static bool say_down(struct telling *t)
 {
 	const struct node *n = model_node(t->m, t->g->master_id);
 	const struct failover_record *f = failover_latest(t->m, t->g);
-	char master[PROBLEM_NAME_BYTES], age[UNITS_FOR_BYTES];
-	bool runs = group_failover_running(t->m, t->g, t->now_ms);
-	struct readiness r;
+	const struct readiness *r = headline_readiness(t, t->g);
+	const struct readiness_reason *why = readiness_blocker(r);
+	uint32_t new_id = f ? f->new_master_id : 0;
 
-	h->since_ms = n ? node_down_since(t->m, n) : 0;
-	headline_name(t, n, master);
-	units_for(t->now_ms, h->since_ms, age);
-	readiness_of(t->m, t->g, t->now_ms, &r);
+	t->h->since_ms = t->about.since_ms = n ? node_down_since(t->m, n) : 0;
 	/* Where no replica can be promoted the Sentinels try again and again. */
-	if (!(runs && f && f->new_master_id != 0) && say_stuck(t, age + (age[0] == ' '), &r, h))
-		return;
-	if (runs)
-		say_failover(t, master, age, h);
-	else
-		say_no_master(t, master, age + (age[0] == ' '), &r, h);
+	if (t->d->kind == KIND_SENTINEL && why && !(r->running && new_id != 0))
+		return say_stuck(t, r, why);
+	if (!r->running)
+		return headline_masters_down(t) || say_successor(t, headline_readiness(t, t->g));
+	/* One that was promoted, and died before the failover had ended, does not take over from itself. */
+	t->about.other_id = model_node(t->m, new_id) != n ? new_id : 0;
+	return headline_say(t, LINE_REPLACING);
 }
 
 /* --- only we have lost it, as far as is known ----------------------------------------------------- */
 
-/* Each of the others has missed an answer by then, if it is gone. */
-#define OTHERS_KNOW_MS 5000
-
-static bool others_reach(const struct telling *t, const struct node *n)
+/* True if a Sentinel also waits for the master's PONG: then our own link is not the cause. */
+static bool sentinels_wait(const struct telling *t)
 {
-	struct hearsay said;
-
-	if (t->now_ms - n->link.lost_ms < OTHERS_KNOW_MS)
-		return false;
-	hearsay_of(t->m, n, &said);
-	return said.word == HEARSAY_WELL;
+	for (size_t i = 0; i < t->g->view_count; i++)
+		if (group_view_answers(t->m, &t->g->views[i]) &&
+		    t->g->views[i].facts.last_ping_sent_ms >= PING_OWED_MS)
+			return true;
+	return false;
 }
 
-static void say_no_answer(const struct telling *t, const struct node *n, struct headline *h)
+/* True if the Sentinels will replace the master after t->about.needed. */
+static bool counts_down(struct telling *t)
 {
-	char master[PROBLEM_NAME_BYTES], age[UNITS_FOR_BYTES];
+	const struct sentinel_view *v = group_best_answering(t->m, t->g);
 
-	headline_state(h, "NO ANSWER", HEALTH_CRITICAL);
-	text_format(h->brief, sizeof(h->brief), "from master %s%s", headline_name(t, n, master),
-		    units_for(t->now_ms, h->since_ms, age));
-	if (headline_stands_still(t, n, h))
-		return;
-	if (others_reach(t, n)) {
-		text_format(h->brief, sizeof(h->brief), "from master %s%s, but others reach it",
-			    master, age);
-		text_format(h->todo, sizeof(h->todo), "check the network from here to %s", master);
-	} else if (t->d->kind == KIND_REPLICATION) {
-		offer_takeover(t, h);
-	}
-	text_format(h->text, sizeof(h->text), "%s: %s", h->brief, n->link.reason);
+	t->about.needed = v ? v->facts.down_after_ms : 0;
+	return t->about.needed >= PING_OWED_MS && t->about.since_ms != 0 &&
+	       t->now_ms - t->about.since_ms - NOTICE_MS <= t->about.needed && sentinels_wait(t) &&
+	       headline_readiness(t, t->g)->verdict == READY_YES;
 }
 
-/* A plain set's master whose connections stand is not dead: a replica that is promoted would be a second master. */
-static bool hangs(const struct telling *t)
+/* Tells of a silent master of which more is known than that: its Sentinels wait for it as well, or it is slow. */
+static bool say_silent(struct telling *t, const struct node *n)
 {
-	struct takeover take;
+	/* A master that wakes between its stops answers the Sentinels then. */
+	bool wakes = n->load && n->load->timeouts > 1;
+	const char *suspect = slow_suspect(n, t->now_ms);
+	struct speech ageless = t->speech;
+	struct problem slow;
 
-	if (t->d->kind != KIND_REPLICATION)
-		return false;
-	takeover_of(t->m, t->g, 0, t->now_ms, &take);
-	return take.hangs_ms != 0;
+	PUT(t->said, "%s", suspect ? suspect : "");
+	if (!wakes && counts_down(t))
+		return headline_say(t, suspect ? LINE_STANDS_STILL_BY : LINE_STANDS_STILL);
+	if (!slow_problem(n, &slow))
+		return (wakes || suspect) && headline_say(t, wakes ? LINE_LATE : LINE_HELD_UP);
+	ageless.without_ages = true;
+	problem_tell(&ageless, &slow, SCOPE_ROW, NULL, t->said, sizeof(t->said));
+	headline_advise(t, &slow);
+	return headline_say(t, LINE_SLOW);
 }
 
-static void say_hang(const struct telling *t, const struct node *n, struct headline *h)
+static bool say_no_answer(struct telling *t, const struct node *n)
 {
-	char master[PROBLEM_NAME_BYTES], age[UNITS_FOR_BYTES];
+	struct hearsay others;
 
-	headline_state(h, "NO ANSWER", HEALTH_CRITICAL);
-	text_format(h->brief, sizeof(h->brief), "%s hangs%s", headline_name(t, n, master),
-		    units_for(t->now_ms, h->since_ms, age));
-	text_format(h->text, sizeof(h->text), "master %s; its replicas are still linked to it",
-		    h->brief);
-	text_format(h->todo, sizeof(h->todo), "wait, or stop it before you promote");
+	if (n->link.state == LINK_SILENT && n->link.error != ERROR_PAUSED && say_silent(t, n))
+		return true;
+	hearsay_of(t->m, n, &others);
+	if (t->now_ms - n->link.lost_ms >= OTHERS_KNOW_MS && others.word == HEARSAY_WELL)
+		return headline_say(t, LINE_LOST_HERE);
+	if (t->d->kind == KIND_REPLICATION)
+		headline_offer(t, "promote {next}");
+	return headline_say(t, LINE_LOST);
 }
 
-void headline_master_down(const struct telling *t, struct headline *h)
+void headline_master_down(struct telling *t)
 {
 	const struct node *n = model_node(t->m, t->verdict->lead.node_id);
+	struct takeover take = {0};
 	struct service s;
 
 	writes_of(t->m, t->g, t->now_ms, &s);
-	if (n && hangs(t))
-		say_hang(t, n, h);
+	if (t->d->kind == KIND_REPLICATION)
+		takeover_of(t->m, t->g, 0, t->now_ms, &take);
+	/* A plain set's master whose connections stand is not dead: a replica that is promoted would be a second master. */
+	if (n && take.hangs_ms != 0)
+		headline_say(t, LINE_HANGS);
 	else if (s.why == DENIED_DOWN || s.why == DENIED_NO_MASTER || !n || n->link.lost_ms == 0)
-		say_down(t, h);
+		say_down(t);
 	else
-		say_no_answer(t, n, h);
+		say_no_answer(t, n);
 }
 
-/* A fault of the Sentinels that leads explains what else is missing: they list no replica of a master that they do not
- * reach. */
-static const struct readiness_reason *cause_of(const struct telling *t, const struct readiness *r,
-					       const struct readiness_reason *why)
-{
-	enum problem_kind lead = t->verdict->lead.kind;
+/* --- the master is there, and nobody would replace it --------------------------------------------- */
 
-	for (size_t i = 0; i < r->reason_count; i++)
-		if (r->reasons[i].problem.kind == lead && problem_row(lead)->means[0])
-			return &r->reasons[i];
-	return why;
-}
-
-bool headline_unprotected(const struct telling *t, struct headline *h)
-{
-	const struct node *n = model_node(t->m, t->verdict->lead.node_id);
-	const struct readiness_reason *why;
-	struct readiness r;
-	char words[200];
-
-	/* What is wrong with the master itself comes first. */
-	if (t->d->kind != KIND_SENTINEL || !t->g || t->verdict->health != HEALTH_WARNING ||
-	    (n && n->id == model_node_resolve(t->m, t->g->master_id) &&
-	     problem_row(t->verdict->lead.kind)->of_node))
-		return false;
-	readiness_of(t->m, t->g, t->now_ms, &r);
-	why = r.running ? NULL : readiness_blocker(&r);
-	h->unprotected = why && why->problem.kind != PROBLEM_LAST_FAILED;
-	/* They may still reach each other. */
-	if (!why && r.lead < r.reason_count &&
-	    r.reasons[r.lead].problem.kind == PROBLEM_SENTINELS_FEW)
-		why = &r.reasons[r.lead];
-	if (!why || why->problem.kind == PROBLEM_LAST_FAILED)
-		return false;
-	why = cause_of(t, &r, why);
-	headline_state(h, NULL, HEALTH_WARNING);
-	h->since_ms = why->problem.since_ms;
-	say_blocker(t, why, words, sizeof(words), h);
-	text_format(h->text, sizeof(h->text), "%s: %s",
-		    h->unprotected ? "no automatic failover" : ready_words(&r), words);
-	h->key_follows = false;
-	if (!h->todo[0] && h->key == HEADLINE_NO_KEY)
-		headline_advise(t, &t->verdict->lead, h);
-	return true;
-}
-
-/* Returns why nobody would replace that master, or NULL. A cluster's shard that has no replica was set up so. */
-static const struct readiness_reason *lasting_blocker(const struct telling *t,
-						      const struct group *g, struct readiness *r)
+/* Returns why nobody would, or NULL. A cluster's shard that has no replica was set up so. */
+static const struct readiness_reason *lasting_blocker(struct telling *t, const struct group *g)
 {
 	const struct readiness_reason *why;
 
-	if (t->d->kind == KIND_CLUSTER && g->member_count < 2)
+	if ((t->d->kind == KIND_CLUSTER && g->member_count < 2) ||
+	    headline_readiness(t, g)->running)
 		return NULL;
-	readiness_of(t->m, g, t->now_ms, r);
-	why = r->running ? NULL : readiness_blocker(r);
+	why = readiness_blocker(&t->ready);
 	return why && why->problem.kind != PROBLEM_LAST_FAILED ? why : NULL;
 }
 
-/* Returns the master that the line is about if it is unprotected, else another one in trouble that is; or NULL. */
-static const struct group *find_unprotected(const struct telling *t, struct readiness *r,
-					    const struct readiness_reason **why)
+bool headline_unprotected(struct telling *t)
 {
+	const struct problem *lead = &t->verdict->lead;
+	const struct readiness *r = &t->ready;
+	const struct readiness_reason *why, *cause;
+	struct headline *h = t->h;
+
+	/* What is wrong with the master itself comes first. */
+	if (t->d->kind != KIND_SENTINEL || !t->g || t->verdict->health != HEALTH_WARNING ||
+	    (problem_row(lead->kind)->of_node &&
+	     node_is_master_of(t->m, model_node(t->m, lead->node_id), t->g)))
+		return false;
+	why = lasting_blocker(t, t->g);
+	h->unprotected = why != NULL;
+	/* Too few Sentinels answer here, but they may still reach each other. */
+	if (!why && readiness_lead_is(r, PROBLEM_SENTINELS_FEW))
+		why = &r->reasons[r->lead];
+	if (!why)
+		return false;
+	/* A fault of the Sentinels that leads explains what else is missing: they list no replica of a master that they do not
+	 * reach. */
+	cause = problem_row(lead->kind)->means[0] ? readiness_reason(r, lead->kind) : NULL;
+	why = cause ? cause : why;
+	headline_state(h, NULL, HEALTH_WARNING);
+	h->since_ms = why->problem.since_ms;
+	say_blocker(t, why);
+	PUT(h->text, "%s: %s", h->unprotected ? "no automatic failover" : ready_words(r), t->said);
+	if (!h->todo[0])
+		headline_advise(t, lead);
+	return true;
+}
+
+/* Returns why the master that the line is about is unprotected, else another one that is in trouble; or NULL. */
+static const struct readiness_reason *find_unprotected(struct telling *t)
+{
+	const struct readiness_reason *why = t->g ? lasting_blocker(t, t->g) : NULL;
 	size_t left =
 	    t->verdict->bad_groups < OTHERS_LOOKED_AT ? t->verdict->bad_groups : OTHERS_LOOKED_AT;
 
-	*why = t->g ? lasting_blocker(t, t->g, r) : NULL;
-	for (size_t i = 0; !*why && left > 0 && i < t->d->group_count; i++) {
-		const struct group *g = t->d->groups[i];
+	for (size_t i = 0; !why && left > 0 && i < t->d->group_count; i++) {
 		struct verdict v;
 
-		health_group(t->m, g, t->now_ms, &v);
-		if (v.health < HEALTH_WARNING)
-			continue;
-		left--;
-		*why = g != t->g ? lasting_blocker(t, g, r) : NULL;
-		if (*why)
-			return g;
+		health_group(t->m, t->d->groups[i], t->now_ms, &v);
+		left -= v.health >= HEALTH_WARNING;
+		if (v.health >= HEALTH_WARNING && t->d->groups[i] != t->g)
+			why = lasting_blocker(t, t->d->groups[i]);
 	}
-	return *why ? t->g : NULL;
+	return why;
 }
 
-static bool tells_of_failovers(const struct telling *t, const struct headline *h)
+static bool tells_of_failovers(const struct telling *t)
 {
 	const struct problem_row *row = problem_row(t->verdict->lead.kind);
 
-	return h->unprotected || h->topic == HEADLINE_CHANGE || t->verdict->lead.of_master ||
-	       (t->verdict->lead.kind == PROBLEM_LOADING && h->health == HEALTH_CRITICAL) ||
+	return t->h->unprotected || t->h->topic == HEADLINE_CHANGE || t->verdict->lead.of_master ||
+	       (t->verdict->lead.kind == PROBLEM_LOADING && t->h->health == HEALTH_CRITICAL) ||
 	       row->event == EVENT_CLUSTER_DOWN || row->alert == TROUBLE_NO_FAILOVER;
 }
 
@@ -428,47 +243,45 @@ static bool tells_of_failovers(const struct telling *t, const struct headline *h
 static void put_beside(struct headline *h, const char *none, const char *why, bool is_cured)
 {
 	bool is_news = h->topic == HEADLINE_WELL;
-	char brief[sizeof(h->brief)], text[sizeof(h->text)];
 
-	text_format(brief, sizeof(brief), "%s", h->brief[0] ? h->brief : h->text);
-	text_format(text, sizeof(text), "%s; %s%s%s", is_news ? brief : h->text, none,
-		    why[0] ? ": " : "", why);
-	text_format(h->text, sizeof(h->text), "%s", text);
+	if (!h->brief[0])
+		PUT(h->brief, "%s", h->text);
+	if (is_news)
+		PUT(h->text, "%s", h->brief);
+	ADD(h->text, "; %s%s%s", none, why[0] ? ": " : "", why);
 	/* A trouble with a word of its own is no smaller one, and keeps its room. */
-	if (!is_news && (h->health == HEALTH_CRITICAL || !h->is_health)) {
-		text_format(h->brief, sizeof(h->brief), "%s", brief);
+	if (!is_news && (h->health == HEALTH_CRITICAL || !h->is_health))
 		return;
-	}
-	text_format(h->brief, sizeof(h->brief), "%.90s; %s", brief, none);
-	text_format(h->least, sizeof(h->least), "%s%s%s", none, is_news || is_cured ? "" : "; ",
-		    is_news || is_cured ? "" : brief);
+	PUT(h->least, "%s", none);
+	if (!is_news && !is_cured)
+		ADD(h->least, "; %s", h->brief);
+	h->brief[text_fit(h->brief, 90)] = '\0';
+	ADD(h->brief, "; %s", none);
 }
 
-void headline_add_unprotected(const struct telling *t, struct headline *h)
+void headline_add_unprotected(struct telling *t)
 {
+	struct headline *h = t->h, cure = {0};
+	bool is_news = h->topic == HEADLINE_WELL;
 	const struct readiness_reason *why;
-	struct headline next = {0};
-	struct telling of = *t;
-	struct readiness r;
-	char words[200], none[100] = "no automatic failover";
+	char none[100] = "no automatic failover", name[61];
 
 	if ((t->d->kind != KIND_SENTINEL && t->d->kind != KIND_CLUSTER) ||
-	    h->health == HEALTH_UNKNOWN || !h->text[0] || tells_of_failovers(t, h))
+	    h->health == HEALTH_UNKNOWN || !h->text[0] || tells_of_failovers(t) ||
+	    !(why = find_unprotected(t)))
 		return;
-	of.g = find_unprotected(t, &r, &why);
-	if (!of.g)
-		return;
-	say_blocker(&of, why, words, sizeof(words), &next);
+	t->h = &cure;
+	say_blocker(t, why);
+	t->h = h;
 	/* The line has said that cause already. */
-	if (of.g == t->g && h->topic != HEADLINE_WELL && why->problem.kind == t->verdict->lead.kind)
-		words[0] = '\0';
-	if (of.g != t->g || (t->d->kind == KIND_CLUSTER && h->topic != HEADLINE_WELL)) {
-		text_format(none, sizeof(none), "no automatic failover of %.60s", of.g->name);
-		headline_shorten(t, none);
+	if (t->weighed == t->g && !is_news && why->problem.kind == t->verdict->lead.kind)
+		t->said[0] = '\0';
+	if (t->weighed != t->g || (t->d->kind == KIND_CLUSTER && !is_news))
+		ADD(none, " of %s",
+		    problem_quote(&t->speech, t->weighed->name, name, sizeof(name)));
+	if (is_news && cure.todo[0] && strcmp(cure.todo, h->todo) != 0) {
+		PUT(h->todo, "%s", cure.todo);
+		h->todo_names_it = cure.todo_names_it;
 	}
-	if (h->topic == HEADLINE_WELL && next.todo[0] && strcmp(next.todo, h->todo) != 0) {
-		text_format(h->todo, sizeof(h->todo), "%s", next.todo);
-		h->todo_names_it = next.todo_names_it;
-	}
-	put_beside(h, none, words, next.todo[0] && strcmp(next.todo, h->todo) == 0);
+	put_beside(h, none, t->said, cure.todo[0] && strcmp(cure.todo, h->todo) == 0);
 }

@@ -6,31 +6,24 @@
 #include "episodes/kept_writes.h"
 #include "health/health_private.h"
 
-static const struct {
-	const char *name, *help;
-} kinds[] = {
-#define X(id, name, help) {name, help},
+static const char *const names[] = {
+#define X(id, name, help) name,
     TROUBLES(X)
 #undef X
 };
 
 const char *trouble_name(enum trouble_kind kind)
 {
-	return kinds[kind].name;
+	return names[kind];
 }
 
 enum trouble_kind trouble_find(const char *name)
 {
 	enum trouble_kind kind = 0;
 
-	while (kind < TROUBLE_COUNT && strcmp(kinds[kind].name, name) != 0)
+	while (kind < TROUBLE_COUNT && strcmp(names[kind], name) != 0)
 		kind++;
 	return kind;
-}
-
-const char *trouble_help(enum trouble_kind kind)
-{
-	return kinds[kind].help;
 }
 
 bool trouble_same_subject(const struct trouble_subject *a, const struct trouble_subject *b)
@@ -151,77 +144,111 @@ static void say(struct looking *l, const struct verdict *v)
 	l->said_unprotected |= t.kind == TROUBLE_NO_FAILOVER;
 }
 
-static void say_kept(struct looking *l, const struct group *g)
+static void say_kept(struct looking *l, const struct group *g, const struct kept_writes *k)
 {
-	const struct kept_writes *k = kept_open_of(g, NULL);
 	struct verdict v = {.health = HEALTH_WARNING,
 			    .lead = {.kind = PROBLEM_WRITES_KEPT,
 				     .health = HEALTH_WARNING,
 				     .deployment_id = l->d->id,
-				     .group_id = g->id}};
+				     .group_id = g->id,
+				     .since_ms = k->facts.since_ms}};
 	struct trouble t;
 
-	if (!k)
-		return;
-	v.lead.since_ms = k->facts.since_ms;
 	trouble_of(l->m, l->d, &v, l->now_ms, &t);
 	t.about_id = model_node_resolve(l->m, k->facts.old_master_id);
 	l->take(l->owner, &t);
 }
 
-static void say_groups(struct looking *l)
-{
-	struct verdict v;
-
-	for (size_t i = 0; i < l->d->group_count; i++) {
-		const struct group *g = l->d->groups[i];
-
-		health_group(l->m, g, l->now_ms, &v);
-		if (v.lead.kind != PROBLEM_WRITES_KEPT)
-			say(l, &v);
-		say_kept(l, g);
-	}
-}
-
-static void say_loose_nodes(struct looking *l)
+static void say_parts(struct looking *l)
 {
 	const struct node *n;
 	struct verdict v;
-	size_t cursor = 0;
 
-	while ((n = model_next_member(l->m, l->d->id, &cursor))) {
-		if (n->group_id != 0)
-			continue;
-		health_loose_node(l->m, n, l->now_ms, &v);
-		say(l, &v);
+	for (size_t i = 0; i < l->d->group_count; i++) {
+		const struct kept_writes *k = kept_open_of(l->d->groups[i], NULL);
+
+		health_group(l->m, l->d->groups[i], l->now_ms, &v);
+		if (v.lead.kind != PROBLEM_WRITES_KEPT)
+			say(l, &v);
+		if (k)
+			say_kept(l, l->d->groups[i], k);
 	}
+	for (size_t cursor = 0; (n = model_next_member(l->m, l->d->id, &cursor));)
+		if (n->group_id == 0) {
+			health_loose_node(l->m, n, l->now_ms, &v);
+			say(l, &v);
+		}
 }
 
 void troubles_each(const struct model *m, const struct deployment *d, int64_t now_ms,
 		   void (*take)(void *owner, const struct trouble *t), void *owner)
 {
 	struct looking l = {.m = m, .d = d, .now_ms = now_ms, .take = take, .owner = owner};
+	bool has_told = health_has_told(m, d);
 	struct verdict whole;
 	struct trouble t;
 
-	if (!health_has_told(m, d)) {
+	if (has_told) {
+		health_cluster(m, d, now_ms, &whole);
+	} else { /* that is the deployment's trouble, whoever it begins with */
 		health_deployment(m, d, now_ms, &whole);
-		/* That is the deployment's trouble, whoever it begins with. */
 		whole.lead.group_id = 0;
-		trouble_of(m, d, &whole, now_ms, &t);
-		t.of.node_id = t.about_id = 0;
-		if (whole.health != HEALTH_OK)
-			take(owner, &t);
-		return;
 	}
-	health_cluster(m, d, now_ms, &whole);
 	if (whole.health != HEALTH_OK) {
 		trouble_of(m, d, &whole, now_ms, &t);
 		t.of.node_id = 0;
+		t.about_id = has_told ? t.about_id : 0;
 		take(owner, &t);
 	}
-	if (d->cluster && d->cluster->down)
+	if (has_told && !(d->cluster && d->cluster->down))
+		say_parts(&l);
+}
+
+/* --- what there is to do ------------------------------------------------------------------------ */
+
+struct collecting {
+	const struct model *m;
+	const struct deployment *d;
+	struct headline_todos *todos;
+};
+
+static void add_todo(const struct collecting *c, const struct headline *h, uint32_t group_id)
+{
+	const struct group *g =
+	    h->todo_names_it || c->d->group_count < 2 ? NULL : model_group(c->m, group_id);
+	struct headline_todos *todos = c->todos;
+	char text[HEADLINE_TODO_BYTES], *out;
+
+	headline_todo(h, NULL, text, sizeof(text));
+	if (!text[0] || todos->count == HEADLINE_TODOS_MAX)
 		return;
-	say_groups(&l);
-	say_loose_nodes(&l);
+	out = todos->text[todos->count];
+	text_format(out, sizeof(todos->text[0]), "%.100s%s%s", g ? g->name : "", g ? ": " : "",
+		    text);
+	for (size_t i = 0; i < todos->count; i++)
+		if (strcmp(todos->text[i], out) == 0)
+			return;
+	todos->count++;
+}
+
+static void add_todo_of(void *owner, const struct trouble *t)
+{
+	if (t->health >= HEALTH_WARNING)
+		add_todo(owner, &t->headline, t->of.group_id);
+}
+
+/* What the headline advises, then what each alert does. */
+void headline_todos_of(const struct model *m, const struct deployment *d, int64_t now_ms,
+		       struct headline_todos *out)
+{
+	struct collecting c = {m, d, out};
+	struct verdict v;
+	struct headline h;
+
+	out->count = 0;
+	health_deployment(m, d, now_ms, &v);
+	v.bad_groups = 0; /* each has an alert of its own */
+	headline_of(m, d, &v, now_ms, false, &h);
+	add_todo(&c, &h, v.lead.group_id);
+	troubles_each(m, d, now_ms, add_todo_of, &c);
 }

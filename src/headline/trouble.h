@@ -23,7 +23,6 @@ struct trouble {
 
 const char *trouble_name(enum trouble_kind kind);
 enum trouble_kind trouble_find(const char *name); /* TROUBLE_COUNT: there is none */
-const char *trouble_help(enum trouble_kind kind);
 bool trouble_same_subject(const struct trouble_subject *a, const struct trouble_subject *b);
 /* "mymaster", an address, or the deployment's name. */
 void trouble_subject_text(const struct model *m, const struct trouble_subject *s, char *out,

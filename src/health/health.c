@@ -80,7 +80,7 @@ enum role node_role(const struct model *m, const struct node *n)
 		return n->info.role;
 	const struct group *g = model_group(m, n->group_id);
 	if (g != NULL)
-		return model_node_resolve(m, g->master_id) == n->id ? ROLE_MASTER : ROLE_REPLICA;
+		return node_is_master_of(m, n, g) ? ROLE_MASTER : ROLE_REPLICA;
 	return n->info_at_ms != 0 ? n->info.role : ROLE_UNKNOWN;
 }
 
@@ -177,11 +177,10 @@ void problems_of_node(const struct model *m, const struct node *n, int64_t now_m
 {
 	const struct group *g = model_group(m, n->group_id);
 	const struct node *other = model_node(m, n->leads_to);
-	bool is_master = g != NULL && model_node_resolve(m, g->master_id) == n->id;
+	bool is_master = node_is_master_of(m, n, g);
 	list->deployment_id = n->deployment_id;
 	list->group_id = n->group_id;
 	find_refusals(m, g, n, now_ms, list);
-	find_bad_certificate(m, n, is_master, now_ms, list);
 	if (is_master)
 		find_data_loss(m, g, n, now_ms, list);
 	if (n->link.state != LINK_UP) {
@@ -244,7 +243,7 @@ static void find_members(const struct model *m, const struct group *g, int64_t n
 				problem_take(list, &of_node.items[k]);
 		}
 		problems_free(&of_node);
-		bool is_master = n->id == model_node_resolve(m, g->master_id);
+		bool is_master = node_is_master_of(m, n, g);
 		replicas += !is_master;
 		online += !is_master && worst == HEALTH_OK;
 	}
@@ -256,9 +255,7 @@ void find_group_problems(const struct model *m, const struct group *g, int64_t n
 {
 	const struct probe_outage *o = probe_outage_now(g);
 	const struct kept_writes *kept = kept_open_of(g, NULL);
-	struct agreement agreement;
-	agreement_of(m, g, now_ms, &agreement);
-	find_sentinel_problems(m, g, &agreement, now_ms, list);
+	find_sentinel_problems(m, g, now_ms, list);
 	if (model_node(m, g->master_id) == NULL)
 		problem_add(list, PROBLEM_MASTER_UNKNOWN, NULL, 0);
 	find_members(m, g, now_ms, list);
@@ -384,14 +381,12 @@ void health_deployment(const struct model *m, const struct deployment *d, int64_
 	struct problems list = { .deployment_id = d->id };
 	struct verdict parts = { .health = HEALTH_OK };
 	find_cluster_problems(m, d, now_ms, &list);
-	/* Who refuses its clients says so itself, and is counted there. */
+	if (d->full)
+		problem_add(&list, PROBLEM_NOT_ALL_WATCHED, NULL, 0)->count = MEMBERS_MAX;
+	/* A node that refuses its clients says so itself, and is counted there. */
 	size_t bad = list.count;
 	for (size_t i = 0; i < list.count; i++)
 		bad -= list.items[i].kind == PROBLEM_NODES_REFUSE || list.items[i].kind == PROBLEM_SLOTS_LOST;
-	if (d->full) {
-		problem_add(&list, PROBLEM_NOT_ALL_WATCHED, NULL, 0)->count = MEMBERS_MAX;
-		bad++;
-	}
 	bad += find_worst(m, d, now_ms, &list, &parts);
 	if (list.count == 0)
 		find_out_of_reach(m, d, &list);
@@ -401,20 +396,15 @@ void health_deployment(const struct model *m, const struct deployment *d, int64_
 	/* Nobody there has told anything: what is wrong with it may be wrong with the way to it. */
 	if (out->health == HEALTH_WARNING && !health_has_told(m, d))
 		out->health = out->lead.health = HEALTH_UNKNOWN;
-	size_t len = strlen(out->text);
-	if (bad > 1 && len + 16 < sizeof(out->text))
-		text_format(out->text + len, sizeof(out->text) - len, "  (+%zu more)", bad - 1);
+	if (bad > 1 && strlen(out->text) + 16 < sizeof(out->text))
+		text_append(out->text, sizeof(out->text), "  (+%zu more)", bad - 1);
 }
 
 /* --- for the poll schedule --------------------------------------------------------------------- */
 
 static bool node_in_trouble(const struct node *n, int64_t now_ms)
 {
-	if (n == NULL)
-		return false;
-	if (n->said_down)
-		return true;
-	return n->link.lost_ms != 0 && now_ms - n->link.lost_ms < UNREACHABLE_IS_NEWS_MS;
+	return n != NULL && (n->said_down || (n->link.lost_ms != 0 && now_ms - n->link.lost_ms < UNREACHABLE_IS_NEWS_MS));
 }
 
 bool group_in_trouble(const struct model *m, const struct group *g, int64_t now_ms)

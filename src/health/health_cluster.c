@@ -2,6 +2,7 @@
 #include "health/health_private.h"
 
 #include "model/cluster_state.h"
+#include "model/rdb_version.h"
 #include "model/server_config.h"
 #include "verdict/cluster_doubts.h"
 #include "verdict/cluster_lists.h"
@@ -40,41 +41,48 @@ static void find_lost_slots(const struct model *m, const struct deployment *d,
 		}
 }
 
-/* cluster_legacy.c:getPreferredEndpoint: a master without the name that it prefers sends clients to "?". */
-static void find_nameless(const struct model *m, const struct deployment *d, struct problems *list)
+/* Looks at the masters with slots. One without the name that it prefers sends clients to "?"
+ * (cluster_legacy.c:getPreferredEndpoint); of two the one that is left is no majority (clusterHandleSlaveFailover). */
+static void find_in_masters(const struct model *m, const struct deployment *d,
+			    struct problems *list)
 {
 	const struct node *first = NULL;
-	int64_t count = 0;
+	int64_t nameless = 0, voting = 0, replicas = 0;
 
 	for (size_t i = 0; i < d->group_count; i++) {
 		const struct node *n = model_node(m, d->groups[i]->master_id);
 
-		if (!n || !n->member || n->member->hostname[0] || n->member->slot_count == 0 ||
-		    server_config_of(n, CONFIG_ENDPOINTS, NULL) != 1)
-			continue;
-		first = first ? first : n;
-		count++;
-	}
-	if (first)
-		problem_add(list, PROBLEM_REDIRECTS_NOWHERE, first, 0)->count = count;
-}
-
-/* cluster_legacy.c:clusterHandleSlaveFailover: of two masters with slots the one that is left is no majority. */
-static void find_no_election(const struct model *m, const struct deployment *d,
-			     struct problems *list)
-{
-	int64_t voting = 0, replicas = 0;
-
-	for (size_t i = 0; i < d->group_count; i++) {
-		const struct node *n = model_node(m, d->groups[i]->master_id);
-
-		if (!n || !n->member || n->member->slot_count == 0)
+		if (!node_has_slots(n))
 			continue;
 		voting++;
 		replicas += (int64_t)d->groups[i]->member_count - 1;
+		if (!n->member->hostname[0] && server_config_of(n, CONFIG_ENDPOINTS, NULL) == 1 &&
+		    nameless++ == 0)
+			first = n;
 	}
-	if (voting > 0 && voting < 3 && replicas > 0)
+	if (first)
+		problem_add(list, PROBLEM_REDIRECTS_NOWHERE, first, 0)->count = nameless;
+	if (voting < 3 && replicas > 0)
 		problem_add(list, PROBLEM_NO_ELECTION, NULL, 0)->count = voting;
+}
+
+/* A Redis 8 that only Valkey nodes list has no address, so it is no member. */
+static void find_version_clash(const struct model *m, const struct deployment *d,
+			       struct problems *list)
+{
+	const struct node *n, *of[2] = {NULL, NULL};
+	size_t counts[2] = {0, 0};
+
+	for (size_t at = 0; (n = model_next_member(m, d->id, &at));)
+		if (node_version_from(n, 8, 0) && node_answers(n) && counts[n->info.valkey]++ == 0)
+			of[n->info.valkey] = n;
+	if (of[0] && of[1]) {
+		bool fewer = counts[1] <= counts[0];
+
+		problem_add(list, PROBLEM_VERSIONS_CLASH, of[fewer], 0)->other_id = of[!fewer]->id;
+	} else if (of[1] && d->cluster->hides_members) {
+		problem_add(list, PROBLEM_MEMBERS_HIDDEN, of[1], 0);
+	}
 }
 
 /* The nodes look for each other at the addresses in their nodes.conf, and all of those are old. */
@@ -110,17 +118,6 @@ static void find_replaced_replica(const struct model *m, const struct deployment
 		problem_add(list, PROBLEM_REPLICA_REPLACED, master, 0);
 }
 
-static void find_half_open(const struct model *m, const struct deployment *d, struct problems *list)
-{
-	struct half_open_slot first;
-
-	if (half_open_slots(m, d, &first, 1) > 0)
-		problem_add(list, PROBLEM_SLOT_HALF_OPEN, NULL, first.slot->since_ms)->count =
-		    first.slot->slot;
-}
-
-#define DOUBTS_LOOKED_AT 16
-
 /* Of who refuses its clients that is told, and why stands below it. */
 static void find_doubt(const struct model *m, const struct deployment *d, int64_t now_ms,
 		       struct problems *list)
@@ -141,6 +138,7 @@ void find_cluster_problems(const struct model *m, const struct deployment *d, in
 			   struct problems *list)
 {
 	const struct cluster *c = d->cluster;
+	struct half_open_slot open;
 
 	if (!c || c->nodes_at_ms == 0)
 		return;
@@ -155,10 +153,11 @@ void find_cluster_problems(const struct model *m, const struct deployment *d, in
 		problem_add(list, PROBLEM_SLOTS_UNCOVERED, NULL, 0)->count =
 		    (int64_t)(SLOT_COUNT - c->assigned);
 	find_version_clash(m, d, list);
-	find_nameless(m, d, list);
-	find_no_election(m, d, list);
+	find_in_masters(m, d, list);
 	find_replaced_replica(m, d, list);
-	find_half_open(m, d, list);
+	if (half_open_slots(m, d, &open, 1) > 0)
+		problem_add(list, PROBLEM_SLOT_HALF_OPEN, NULL, open.slot->since_ms)->count =
+		    open.slot->slot;
 	find_doubt(m, d, now_ms, list);
 }
 
@@ -170,10 +169,9 @@ void find_cluster_refusal(const struct model *m, const struct node *n, bool is_m
 	/* While the cluster is down all say so, and it is told once. */
 	if (!d || !d->cluster || d->cluster->down || !node_refuses_clients(n))
 		return;
-	if (cluster_is_alone(d, n)) {
+	if (cluster_is_alone(d, n))
 		problem_add(list, PROBLEM_ALONE, n, 0);
-		return;
-	}
-	problem_add(list, PROBLEM_REFUSES_ALL, n, 0)->health =
-	    is_master && n->member && n->member->slot_count > 0 ? HEALTH_CRITICAL : HEALTH_WARNING;
+	else
+		problem_add(list, PROBLEM_REFUSES_ALL, n, 0)->health =
+		    is_master && node_has_slots(n) ? HEALTH_CRITICAL : HEALTH_WARNING;
 }

@@ -10,11 +10,6 @@
  * that died refuses it. Until one of the two is known clients may be served. */
 #define RECONNECT_MS 1000
 
-static bool may_be_back(const struct node *n, int64_t now_ms)
-{
-	return n->link.state == LINK_LOST && now_ms - n->link.since_ms < RECONNECT_MS;
-}
-
 /* Without a master clients are worse off than without a replica. */
 static struct problem *add_loss(struct problems *list, enum problem_kind kind, const struct node *n,
 				bool is_master, int64_t since_ms)
@@ -35,21 +30,10 @@ static size_t announced_there(const struct node *upstream, const struct node *n)
 	return count;
 }
 
-/* It never answered here, and the others have not lost it. */
-static void find_out_of_reach(const struct model *m, const struct node *n, const struct hearsay *h,
-			      struct problems *list)
-{
-	if (h->link_down)
-		problem_add(list, PROBLEM_LINK_DOWN, n, h->link_since_ms);
-	if (node_is_well_out_of_reach(m, n))
-		problem_add(list, PROBLEM_OUT_OF_REACH, n, 0)->health = HEALTH_OK;
-	else
-		problem_add(list, PROBLEM_OUT_OF_REACH, n, 0);
-}
-
 static void find_lost(const struct model *m, const struct node *n, bool is_master, int64_t now_ms,
 		      struct problems *list)
 {
+	bool may_be_back = n->link.state == LINK_LOST && now_ms - n->link.since_ms < RECONNECT_MS;
 	int64_t lost_ms = node_away_since(n);
 	struct hearsay h;
 
@@ -64,14 +48,18 @@ static void find_lost(const struct model *m, const struct node *n, bool is_maste
 	else if (n->link.state == LINK_SILENT)
 		add_loss(list, PROBLEM_SILENT, n, is_master, lost_ms);
 	else if (lost_ms != 0)
-		add_loss(list, PROBLEM_LOST, n, is_master && !may_be_back(n, now_ms), lost_ms)
-		    ->of_master = is_master;
+		add_loss(list, PROBLEM_LOST, n, is_master && !may_be_back, lost_ms)->of_master =
+		    is_master;
 	else if (h.word == HEARSAY_DOWN)
 		add_loss(list, PROBLEM_UNREACHABLE, n, is_master, h.since_ms);
 	else if (n->link.error == ERROR_TLS)
 		problem_add(list, PROBLEM_TLS_FAILS, n, 0);
-	else
-		find_out_of_reach(m, n, &h, list);
+	else { /* it never answered here, and the others have not lost it */
+		if (h.link_down)
+			problem_add(list, PROBLEM_LINK_DOWN, n, h.link_since_ms);
+		problem_add(list, PROBLEM_OUT_OF_REACH, n, 0)->health =
+		    node_is_well_out_of_reach(m, n) ? HEALTH_OK : HEALTH_WARNING;
+	}
 }
 
 /* Clients that have the password are served, until the Sentinels replace a master that does not let them in. */
@@ -96,8 +84,8 @@ static void find_locked_master(const struct model *m, const struct node *n, stru
 	struct hearsay h;
 
 	if (!f || f->step_ms[STEP_ROLE_MASTER] == 0 || f->demoted_ms != 0 ||
-	    model_node_resolve(m, f->old_master_id) != n->id ||
-	    model_node_resolve(m, g->master_id) == n->id || !refuses_our_password(n))
+	    model_node_resolve(m, f->old_master_id) != n->id || node_is_master_of(m, n, g) ||
+	    !refuses_our_password(n))
 		return;
 	hearsay_of(m, n, &h);
 	if (!h.is_fed && h.word == HEARSAY_DOWN)
@@ -108,24 +96,18 @@ static void find_locked_master(const struct model *m, const struct node *n, stru
 void find_link_problems(const struct model *m, const struct node *n, bool is_master, int64_t now_ms,
 			struct problems *list)
 {
-	switch (n->link.state) {
-	case LINK_AUTH_ERROR:
+	enum link_state state = n->link.state;
+
+	if (state == LINK_AUTH_ERROR) {
 		problem_add(list, refusal_of(m, n, is_master, now_ms), n, node_lost_since(n));
 		find_locked_master(m, n, list);
-		return;
-	case LINK_PROTOCOL:
+	} else if (state == LINK_PROTOCOL) {
 		problem_add(list, PROBLEM_NOT_REDIS, n, node_lost_since(n));
-		return;
-	case LINK_NONE:
-	case LINK_RESOLVING:
-	case LINK_CONNECTING:
-	case LINK_UP:
-		if (n->said_down)
-			add_loss(list, PROBLEM_DOWN_UNCHECKED, n, is_master, node_down_since(m, n));
-		else
-			problem_add(list, PROBLEM_NOT_ASKED, n, 0);
-		return;
-	default:
+	} else if (state != LINK_NONE && state != LINK_RESOLVING && state != LINK_CONNECTING) {
 		find_lost(m, n, is_master, now_ms, list);
+	} else if (n->said_down) {
+		add_loss(list, PROBLEM_DOWN_UNCHECKED, n, is_master, node_down_since(m, n));
+	} else {
+		problem_add(list, PROBLEM_NOT_ASKED, n, 0);
 	}
 }

@@ -3,7 +3,6 @@
 #define HEALTH_HEALTH_PRIVATE_H
 
 #include "health/health.h"
-#include "verdict/agreement_verdict.h"
 #include "verdict/down_since.h"
 
 /* --- one node --- */
@@ -23,15 +22,12 @@ void find_storage_problems(const struct model *m, const struct group *g, const s
 			   struct problems *list);
 /* True if the Sentinels call a replica down that answers us, and cannot write to its disk. n may be NULL. */
 bool node_is_barred_by_disk(const struct node *n);
-/* Its TLS certificate has expired, or is refused. */
-void find_bad_certificate(const struct model *m, const struct node *n, bool is_master,
-			  int64_t now_ms, struct problems *list);
 /* Restarts, lost replicas and failed saves that happen again and again. */
 void find_node_repeats(const struct node *n, int64_t now_ms, struct problems *list);
 /* Some of its clients get errors. */
 void find_client_errors(const struct model *m, const struct group *g, const struct node *n,
 			struct problems *list);
-/* What clients are refused, though it answers. */
+/* What clients are refused, though it answers; also because of its TLS certificate. */
 void find_refusals(const struct model *m, const struct group *g, const struct node *n,
 		   int64_t now_ms, struct problems *list);
 
@@ -52,13 +48,15 @@ void find_worse_master(const struct model *m, const struct group *g, int64_t now
 void find_left_behind(const struct model *m, const struct group *g, struct problems *list);
 /* What others say of a master is bad for clients: it does not answer us either, or will be replaced. */
 bool health_claim_is_grave(const struct model *m, const struct group *g);
-/* True while other Sentinels watch its master under another name. */
-bool group_has_rivals(const struct group *g, int64_t now_ms);
+/* Its master is watched under another name as well, by these Sentinels or by others. */
+void find_rivals(const struct model *m, const struct group *g, int64_t now_ms,
+		 struct problems *list);
 /* What the Sentinels say of the master, and what keeps them from their work. */
-void find_sentinel_problems(const struct model *m, const struct group *g, const struct agreement *a,
-			    int64_t now_ms, struct problems *list);
+void find_sentinel_problems(const struct model *m, const struct group *g, int64_t now_ms,
+			    struct problems *list);
 
 /* --- a cluster --- */
+#define DOUBTS_LOOKED_AT 16
 /* What no node's own problems have. */
 void find_cluster_problems(const struct model *m, const struct deployment *d, int64_t now_ms,
 			   struct problems *list);
@@ -75,12 +73,5 @@ void health_cluster(const struct model *m, const struct deployment *d, int64_t n
 		    struct verdict *out);
 /* A member has told something of itself; else what is wrong may be wrong with the way to it. */
 bool health_has_told(const struct model *m, const struct deployment *d);
-
-/* health_versions.c */
-
-/* Returns whether it was found: then nothing else is wrong with its replication. */
-bool find_cannot_load(const struct model *m, const struct node *n, struct problems *list);
-void find_skipped_commands(const struct model *m, const struct node *n, struct problems *list);
-void find_version_clash(const struct model *m, const struct deployment *d, struct problems *list);
 
 #endif

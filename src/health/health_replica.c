@@ -7,6 +7,7 @@
 #include "forecast/takeover.h"
 #include "health/outlook.h"
 #include "model/cluster_state.h"
+#include "model/rdb_version.h"
 #include "verdict/loss.h"
 
 /* A change of masters goes through this. */
@@ -43,14 +44,39 @@ static void find_capture(const struct model *m, const struct node *n, int64_t no
 	p->count = c->keys;
 }
 
+/* A count from before redoubt looked may be older than the last full resync, and is trusted only under a newer master. */
+static void find_skipped_commands(const struct model *m, const struct node *n,
+				  struct problems *list)
+{
+	const struct node *up = n->sync.skipped > 0 ? model_node(m, n->upstream_id) : NULL;
+	struct version own, other;
+	bool is_older;
+	struct problem *p;
+
+	if (!up || n->info.role != ROLE_REPLICA)
+		return;
+	own = version_of(n);
+	other = version_of(up);
+	is_older = other.major != 0 &&
+		   (own.product != other.product || !version_from(&own, other.major, other.minor));
+	if (!is_older && n->sync.skipped_ms == 0)
+		return;
+	p = problem_add(list, is_older ? PROBLEM_SKIPS_COMMANDS : PROBLEM_FAILED_COMMANDS, n, 0);
+	p->other_id = up->id;
+	p->count = n->sync.skipped;
+}
+
 void find_replica_problems(const struct model *m, const struct node *n, int64_t now_ms,
 			   struct problems *list)
 {
+	const struct node *newer = sync_in_vain(m, n);
 	struct sync_trouble t;
 
 	find_capture(m, n, now_ms, list);
-	if (find_cannot_load(m, n, list))
+	if (newer) { /* explains all else that is wrong with its replication */
+		problem_add(list, PROBLEM_CANNOT_LOAD, n, 0)->other_id = newer->id;
 		return;
+	}
 	find_skipped_commands(m, n, list);
 	if (sync_trouble_of(m, n, now_ms, &t))
 		problem_add(list, sync_failures(n) > 0 ? PROBLEM_RESYNC_FAILS : PROBLEM_CUT_OFF, n,
@@ -111,11 +137,10 @@ void find_wrong_role(const struct model *m, const struct group *g, const struct 
 		     int64_t now_ms, struct problems *list)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
-	bool is_master;
+	bool is_master = node_is_master_of(m, n, g);
 
 	if (!g || n->info.role == ROLE_UNKNOWN || cluster_is_alone(d, n))
 		return;
-	is_master = model_node_resolve(m, g->master_id) == n->id;
 	if (is_master && n->info.role == ROLE_REPLICA && d->kind == KIND_SENTINEL)
 		problem_add(list, PROBLEM_NOT_MASTER, n, 0);
 	if (is_master && now_ms - deployment_saw_since(d, n->role_ms) >= ORPHANED_IS_NEWS_MS &&
@@ -130,9 +155,8 @@ void find_wrong_role(const struct model *m, const struct group *g, const struct 
 void find_left_behind(const struct model *m, const struct group *g, struct problems *list)
 {
 	struct stray_master stray;
-	const struct node *n;
+	const struct node *n = stray_master_of(m, g, &stray) ? model_node(m, stray.node_id) : NULL;
 
-	n = stray_master_of(m, g, &stray) ? model_node(m, stray.node_id) : NULL;
 	if (n && n->group_id != g->id)
 		find_second_master(m, g, n, list);
 }

@@ -2,6 +2,7 @@
 #include "health/health_private.h"
 
 #include "episodes/group_failover.h"
+#include "verdict/agreement_verdict.h"
 #include "verdict/sentinels.h"
 
 /* Sentinels say hello every 2 s (sentinel.c:SENTINEL_PUBLISH_PERIOD). */
@@ -38,15 +39,13 @@ static void find_called_down(const struct model *m, const struct group *g, int64
 }
 
 /* Of two masters one loses its writes, and nothing else need look wrong. */
-static void find_split_brain(const struct model *m, const struct group *g,
-			     const struct agreement *a, struct problems *list)
+static void find_split_brain(const struct model *m, const struct group *g, int64_t since_ms,
+			     struct problems *list)
 {
 	const struct node *master = model_node(m, g->master_id), *other = NULL;
 	struct problem *p;
 	int64_t count = 0;
 
-	if (!a->two_named)
-		return;
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct sentinel_view *v = &g->views[i];
 		const struct node *n = model_find_node(m, g->deployment_id, &v->facts.addr);
@@ -56,45 +55,40 @@ static void find_split_brain(const struct model *m, const struct group *g,
 		other = n;
 		count++;
 	}
-	p = problem_add(list, PROBLEM_SPLIT_BRAIN, master, a->split_since_ms);
+	p = problem_add(list, PROBLEM_SPLIT_BRAIN, master, since_ms);
 	p->other_id = other ? other->id : 0;
 	p->count = count;
 	p->of = (int64_t)g->view_count;
 }
 
 /* Each name is failed over by itself, and the first takes the other's master away. */
-static void find_two_names(const struct model *m, const struct group *g, struct problems *list)
+void find_rivals(const struct model *m, const struct group *g, int64_t now_ms,
+		 struct problems *list)
 {
 	const struct group *other = group_namesake(m, g);
 
 	if (other)
 		problem_add(list, PROBLEM_TWO_NAMES, NULL, 0)->other_id = other->id;
+	if (g->rival_ms != 0 && now_ms - g->rival_ms <= RIVALS_SILENT_MS)
+		problem_add(list, PROBLEM_RIVALS, model_node(m, g->master_id), 0);
 }
 
-bool group_has_rivals(const struct group *g, int64_t now_ms)
+void find_sentinel_problems(const struct model *m, const struct group *g, int64_t now_ms,
+			    struct problems *list)
 {
-	return g->rival_ms != 0 && now_ms - g->rival_ms <= RIVALS_SILENT_MS;
-}
+	struct agreement a;
 
-static void find_no_quorum(const struct model *m, const struct group *g, struct problems *list)
-{
+	agreement_of(m, g, now_ms, &a);
+	if (a.two_named)
+		find_split_brain(m, g, a.split_since_ms, list);
+	sentinels_find_faults(m, g, list);
+	find_called_down(m, g, now_ms, list);
+	find_rivals(m, g, now_ms, list);
 	if (g->ckquorum_at_ms != 0 && !g->ckquorum.ok)
 		problem_add(list, PROBLEM_CKQUORUM_FAILS, model_node(m, g->ckquorum_from), 0);
 	if (g->view_count > 0 && group_sentinels_reachable(m, g) == 0)
 		problem_add(list, PROBLEM_NO_SENTINEL, NULL, 0);
-}
-
-void find_sentinel_problems(const struct model *m, const struct group *g, const struct agreement *a,
-			    int64_t now_ms, struct problems *list)
-{
-	find_split_brain(m, g, a, list);
-	sentinels_find_faults(m, g, list);
-	find_called_down(m, g, now_ms, list);
-	find_two_names(m, g, list);
-	if (group_has_rivals(g, now_ms))
-		problem_add(list, PROBLEM_RIVALS, model_node(m, g->master_id), 0);
-	find_no_quorum(m, g, list);
 	/* A time-out or quorum that differs bites at the next failover. */
-	if (a->dissenting > 0 && !a->passing && !a->split_brain)
-		problem_add(list, PROBLEM_DISAGREEMENT, model_node(m, a->sentinel_id), a->since_ms);
+	if (a.dissenting > 0 && !a.passing && !a.split_brain)
+		problem_add(list, PROBLEM_DISAGREEMENT, model_node(m, a.sentinel_id), a.since_ms);
 }

@@ -5,6 +5,7 @@
 
 #include "base/units.h"
 #include "health/clients_judge.h"
+#include "model/certificate.h"
 #include "model/client_errors.h"
 #include "verdict/latest_failover.h"
 #include "verdict/writes.h"
@@ -67,19 +68,12 @@ static int64_t no_writes_since(const struct model *m, const struct group *g,
 	return from_ms;
 }
 
-void find_refusals(const struct model *m, const struct group *g, const struct node *n,
-		   int64_t now_ms, struct problems *list)
+static void find_master_refusals(const struct model *m, const struct group *g, const struct node *n,
+				 int64_t now_ms, struct problems *list)
 {
 	int percent = writes_memory_short(n);
 	struct service s;
 
-	if (n->is_sentinel)
-		return;
-	if (!g || model_node_resolve(m, g->master_id) != n->id ||
-	    (n->info.loading == 1 && node_is_former_master(n))) {
-		find_replica_refusals(n, list);
-		return;
-	}
 	writes_of(m, g, now_ms, &s);
 	if (s.state == SERVICE_REFUSED && s.why == DENIED_LOADING)
 		find_loading(n, no_writes_since(m, g, &s), HEALTH_CRITICAL, list);
@@ -92,6 +86,51 @@ void find_refusals(const struct model *m, const struct group *g, const struct no
 		problem_add(list, PROBLEM_DISK_FAILS, n, 0);
 	if (s.state == SERVICE_OK && percent > 0)
 		problem_add(list, PROBLEM_MEMORY_SHORT, n, 0)->count = percent;
+}
+
+/* True while new clients can ask some Sentinel for the master. */
+static bool some_sentinel_serves(const struct model *m, uint32_t deployment_id)
+{
+	const struct node *n;
+	size_t cursor = 0;
+
+	while ((n = model_next_member(m, deployment_id, &cursor)))
+		if (n->is_sentinel && node_answers(n) && !certificate_has_expired(n))
+			return true;
+	return false;
+}
+
+/* A server whose certificate has expired, or was replaced by a wrong one, serves the connections that it has; new ones fail. */
+static void find_bad_certificate(const struct model *m, const struct node *n, bool is_master,
+				 int64_t now_ms, struct problems *list)
+{
+	struct problem *p;
+
+	if (n->link.state == LINK_UP && n->certificate.refused)
+		problem_add(list, PROBLEM_CERTIFICATE_REFUSED, n, 0);
+	if (!certificate_has_expired(n))
+		return;
+	p = problem_add(list,
+			n->certificate.of_issuer ? PROBLEM_AUTHORITY_EXPIRED
+						 : PROBLEM_CERTIFICATE_EXPIRED,
+			n, 0);
+	p->needed = -1000 * certificate_left_s(m, certificate_of(n), now_ms);
+	/* A server that never got to tell its role may be the master. */
+	if (n->is_sentinel ? some_sentinel_serves(m, n->deployment_id)
+			   : !is_master && n->group_id != 0)
+		p->health = HEALTH_WARNING;
+}
+
+void find_refusals(const struct model *m, const struct group *g, const struct node *n,
+		   int64_t now_ms, struct problems *list)
+{
+	bool is_master = node_is_master_of(m, n, g);
+
+	if (!n->is_sentinel && is_master && !(n->info.loading == 1 && node_is_former_master(n)))
+		find_master_refusals(m, g, n, now_ms, list);
+	else if (!n->is_sentinel)
+		find_replica_refusals(n, list);
+	find_bad_certificate(m, n, is_master, now_ms, list);
 }
 
 void find_client_errors(const struct model *m, const struct group *g, const struct node *n,

@@ -19,15 +19,20 @@ struct writing {
 	size_t len;
 };
 
+char *problem_quote(const struct speech *s, const char *text, char *out, size_t size)
+{
+	text_format(out, size, "%s", text);
+	if (s->names)
+		short_names_use(s->names, out);
+	return out;
+}
+
 char *problem_name_node(const struct speech *s, const struct node *n,
 			char out[static PROBLEM_NAME_BYTES])
 {
 	char addr[ENDPOINT_TEXT_BYTES];
 
-	text_format(out, PROBLEM_NAME_BYTES, "%s", n ? endpoint_format(&n->addr, addr) : "?");
-	if (s->names)
-		short_names_use(s->names, out);
-	return out;
+	return problem_quote(s, n ? endpoint_format(&n->addr, addr) : "?", out, PROBLEM_NAME_BYTES);
 }
 
 /* --- words that the problem itself knows ----------------------------------------------------------- */
@@ -48,83 +53,64 @@ static enum word name_word(const struct speech *s, const struct problem *p, cons
 		     {"one", p->count == 1 ? p->node_id : 0, 0}, /* of several nobody is named */
 		     {"group", 0, p->group_id},
 		     {"other set", 0, p->other_id}};
-	char name[PROBLEM_NAME_BYTES];
 
-	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-		const struct node *n;
-		const struct group *g;
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+		if (is(word, names[i].word)) {
+			const struct node *n = s->m ? model_node(s->m, names[i].node_id) : NULL;
+			const struct group *g = s->m ? model_group(s->m, names[i].group_id) : NULL;
 
-		if (!is(word, names[i].word))
-			continue;
-		n = s->m ? model_node(s->m, names[i].node_id) : NULL;
-		g = s->m ? model_group(s->m, names[i].group_id) : NULL;
-		if (n || g)
-			text_format(out, size, "%s", g ? g->name : problem_name_node(s, n, name));
-		return n || g ? WORD_WRITTEN : WORD_MISSING;
-	}
-	return WORD_UNKNOWN;
-}
-
-static enum word number_word(const struct speech *s, const struct problem *p, const char *word,
-			     char *out, size_t size)
-{
-	int64_t known = p->count != FACT_UNKNOWN ? p->count : 0;
-	const struct {
-		const char *word;
-		int64_t value, least; /* smaller ones are not said */
-	} numbers[] = {{"count", p->count, 0},
-		       {"several", known, 2},
-		       {"others", known - 1, 1},
-		       {"of", p->of, 0},
-		       {"down", fact_add(p->of, -known), 0},
-		       {"needed", p->needed, 0}};
-
-	(void)s;
-	for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++)
-		if (is(word, numbers[i].word)) {
-			snprintf(out, size, "%lld", (long long)numbers[i].value);
-			return numbers[i].value >= numbers[i].least ? WORD_WRITTEN : WORD_MISSING;
+			if (n)
+				problem_name_node(s, n, out);
+			else if (g)
+				text_format(out, size, "%s", g->name);
+			return n || g ? WORD_WRITTEN : WORD_MISSING;
 		}
 	return WORD_UNKNOWN;
 }
 
-/* " 8 s" and " for 8 s" are nothing while nobody knows since when; "8 s" is always something. */
-static enum word time_word(const struct speech *s, const struct problem *p, const char *word,
-			   char *out, size_t size)
+/* {age} and {for} are " 8 s" and " for 8 s", and nothing while nobody knows since when; {duration} is missing then, and {time}
+ * is "0 s". */
+static enum word number_word(const struct speech *s, const struct problem *p, const char *word,
+			     char *out, size_t size)
 {
-	int64_t age_ms = p->since_ms != 0 && s->now_ms > p->since_ms ? s->now_ms - p->since_ms : 0;
-	bool is_known = p->since_ms != 0 && !s->without_ages;
-	char age[UNITS_BYTES];
-
-	units_age(age_ms, age);
-	if (is(word, "time"))
-		text_format(out, size, "%s", age);
-	else if (is(word, "age") || is(word, "for"))
-		text_format(out, size, "%s%s",
-			    !is_known         ? ""
-			    : is(word, "for") ? " for "
-					      : " ",
-			    is_known ? age : "");
-	else
-		return WORD_UNKNOWN;
-	return WORD_WRITTEN;
-}
-
-static enum word unit_word(const struct speech *s, const struct problem *p, const char *word,
-			   char *out, size_t size)
-{
-	bool is_bytes = is(word, "bytes");
+	int64_t known = p->count != FACT_UNKNOWN ? p->count : 0;
+	int64_t time_ms = p->since_ms != 0 && s->now_ms > p->since_ms ? s->now_ms - p->since_ms : 0;
+	int64_t age_ms = p->since_ms != 0 && !s->without_ages ? time_ms : FACT_UNKNOWN;
+	const struct {
+		const char *word;
+		int64_t value, least; /* smaller ones are not said */
+		char *(*unit)(int64_t, char *);
+		const char *before; /* a word that has this is never missing */
+	} numbers[] = {{"count", p->count, 0, NULL, NULL},
+		       {"several", known, 2, NULL, NULL},
+		       {"others", known - 1, 1, NULL, NULL},
+		       {"of", p->of, 0, NULL, NULL},
+		       {"down", fact_add(p->of, -known), 0, NULL, NULL},
+		       {"needed", p->needed, 0, NULL, NULL},
+		       {"bytes", p->count, 1, units_bytes, NULL},
+		       {"left", p->needed, 1, units_age, NULL},
+		       {"time", time_ms, 0, units_age, NULL},
+		       {"duration", age_ms, 0, units_age, NULL},
+		       {"age", age_ms, 0, units_age, " "},
+		       {"for", age_ms, 0, units_age, " for "}};
 	char text[UNITS_BYTES];
 
-	(void)s;
-	if (!is_bytes && !is(word, "left"))
-		return WORD_UNKNOWN;
-	text_format(out, size, "%s",
-		    is_bytes ? units_bytes(p->count, text) : units_age(p->needed, text));
-	return (is_bytes ? p->count : p->needed) > 0 ? WORD_WRITTEN : WORD_MISSING;
+	for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++) {
+		if (!is(word, numbers[i].word))
+			continue;
+		if (numbers[i].value < numbers[i].least)
+			return numbers[i].before ? WORD_WRITTEN : WORD_MISSING;
+		if (numbers[i].unit)
+			text_format(out, size, "%s%s", numbers[i].before ? numbers[i].before : "",
+				    numbers[i].unit(numbers[i].value, text));
+		else
+			snprintf(out, size, "%lld", (long long)numbers[i].value);
+		return WORD_WRITTEN;
+	}
+	return WORD_UNKNOWN;
 }
 
-/* What whoever speaks wants there, or leaves out. "in full" is nothing in itself: where there is little room, the part
+/* The speaker wants these words, or leaves them out. "in full" is nothing in itself: where there is little room, the part
  * that has it goes. */
 static enum word wanted_word(const struct speech *s, const struct problem *p, const char *word,
 			     char *out, size_t size)
@@ -135,13 +121,13 @@ static enum word wanted_word(const struct speech *s, const struct problem *p, co
 	plain.with_todo = false;
 	if (is(word, "in full"))
 		return s->briefly ? WORD_MISSING : WORD_WRITTEN;
-	if (is(word, "said") && s->said)
-		text_format(out, size, "%s", s->said);
-	else if (is(word, "means") && s->with_means)
-		text_format(out, size, "%s", row->means[p->what]);
-	else if (is(word, "todo") && s->with_todo && row->todo)
-		problem_write(&plain, p, row->todo, out, size);
-	else if (!is(word, "said") && !is(word, "means") && !is(word, "todo"))
+	if (is(word, "said"))
+		text_format(out, size, "%s", s->said ? s->said : "");
+	else if (is(word, "means"))
+		text_format(out, size, "%s", s->with_means ? row->means[p->what] : "");
+	else if (is(word, "todo"))
+		problem_write(&plain, p, s->with_todo ? row->todo : NULL, out, size);
+	else
 		return WORD_UNKNOWN;
 	return out[0] ? WORD_WRITTEN : WORD_MISSING;
 }
@@ -174,8 +160,8 @@ static bool append_word(struct writing *w)
 {
 	static enum word (*const writers[])(const struct speech *, const struct problem *,
 					    const char *, char *, size_t) = {
-	    name_word,  number_word, time_word,    unit_word,     wanted_word,
-	    stops_word, slow_word,   clients_word, problem_detail};
+	    name_word, number_word,  wanted_word,   stops_word,
+	    slow_word, clients_word, problem_detail};
 	const char *begin = w->at;
 	size_t len = strcspn(begin, "}");
 	char word[32], text[SENTENCE_BYTES] = "";
@@ -238,7 +224,7 @@ static bool append_part(struct writing *w)
 bool problem_write(const struct speech *s, const struct problem *p, const char *template, char *out,
 		   size_t size)
 {
-	struct writing w = {.s = s, .p = p, .at = template};
+	struct writing w = {.s = s, .p = p, .at = template ? template : ""};
 	bool known = append_part(&w);
 
 	text_format(out, size, "%s", w.text);
@@ -251,7 +237,7 @@ static const char *role_of(const struct model *m, const struct group *g, const s
 {
 	if (!g)
 		return n->is_sentinel ? "Sentinel " : "";
-	if (n->id == model_node_resolve(m, g->master_id))
+	if (node_is_master_of(m, n, g))
 		return "master ";
 	/* One that says that it is no replica is called as its sentence calls it. */
 	return n->link.state == LINK_UP && n->info.role == ROLE_MASTER ? "" : "replica ";
@@ -265,25 +251,21 @@ static void write_subject(const struct speech *s, const struct problem *p, enum 
 	const struct group *g = model_group(s->m, p->group_id);
 	const struct deployment *d = g ? model_deployment(s->m, g->deployment_id) : NULL;
 	bool has_name = scope == SCOPE_ALL && d && d->kind == KIND_SENTINEL;
-	bool is_node = problem_row(p->kind)->of_node && n;
-	char name[PROBLEM_NAME_BYTES], set[PROBLEM_NAME_BYTES] = "";
+	char name[PROBLEM_NAME_BYTES], set[61] = "";
 
-	if (g && scope == SCOPE_ALL) {
-		text_format(set, sizeof(set), "%.60s", g->name);
-		if (s->names && !has_name)
-			short_names_use(s->names, set);
-	}
-	out[0] = '\0';
-	/* The words of some begin with the master, whose name the set has. */
-	if (!is_node && set[0] && (has_name || p->other_id != g->master_id))
+	if (has_name)
+		text_format(out, size, "%.60s: ", g->name);
+	else if (g && scope == SCOPE_ALL)
+		problem_quote(s, g->name, set, sizeof(set));
+	if (n && problem_row(p->kind)->of_node) {
+		text_append(out, size, "%s%s ", scope == SCOPE_NAME ? "" : role_of(s->m, g, n),
+			    problem_name_node(s, n, name));
+		if (set[0] && !node_is_master_of(s->m, n, g))
+			text_append(out, size, "of %s ", set);
+	} else if (set[0] &&
+		   p->other_id != g->master_id) { /* else its words begin with that master */
 		text_format(out, size, "%s: ", set);
-	if (!is_node)
-		return;
-	text_format(
-	    out, size, "%s%s%s%s%s%s ", has_name ? set : "", has_name ? ": " : "",
-	    scope == SCOPE_NAME ? "" : role_of(s->m, g, n), problem_name_node(s, n, name),
-	    set[0] && !has_name && n->id != model_node_resolve(s->m, g->master_id) ? " of " : "",
-	    set[0] && !has_name && n->id != model_node_resolve(s->m, g->master_id) ? set : "");
+	}
 }
 
 void problem_tell(const struct speech *s, const struct problem *p, enum problem_scope scope,
@@ -303,8 +285,5 @@ void problem_tell_briefly(const struct speech *s, const struct problem *p, enum 
 	const struct problem_row *row = problem_row(p->kind);
 
 	/* Beside a line of its own, the brief form has the server's name as well. */
-	if (row->line && row->brief)
-		problem_write(s, p, row->brief, out, size);
-	else
-		problem_tell(s, p, scope, row->brief, out, size);
+	problem_tell(s, p, row->line && row->brief ? SCOPE_ROW : scope, row->brief, out, size);
 }

@@ -21,7 +21,7 @@ struct speech {
  *   {word}     what the problem, or the model, knows; problem_words.c and problem_details.c list them
  *   [a|b]      the first of these of which every {word} is known; else nothing
  *   {one|many} a or b, by the number that the problem counts
- * False: a {word} that is not in brackets is not known. */
+ * False: a {word} that is not in brackets is not known. A template that is NULL writes nothing. */
 bool problem_write(const struct speech *s, const struct problem *p, const char *template, char *out,
 		   size_t size);
 
@@ -41,7 +41,10 @@ void problem_tell_briefly(const struct speech *s, const struct problem *p, enum 
 char *problem_name_node(const struct speech *s, const struct node *n,
 			char out[static PROBLEM_NAME_BYTES]);
 
-/* For problem_words.c: the details that the model is asked for. */
+/* Copies a text that was written elsewhere, with its addresses as line 2 has them. Returns out. */
+char *problem_quote(const struct speech *s, const char *text, char *out, size_t size);
+
+/* For problem_words.c: the details that the model is asked for. out is empty, and has room for a sentence. */
 enum word {
 	WORD_UNKNOWN, /* there is no such word */
 	WORD_MISSING, /* there is nothing to say now */

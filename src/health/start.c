@@ -1,7 +1,5 @@
 #include "health/start.h"
 
-#include <string.h>
-
 #include "base/text.h"
 #include "forecast/by_hand.h"
 #include "verdict/hearsay.h"
@@ -32,25 +30,20 @@ size_t start_replicas_up(const struct model *m, const struct group *g)
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
 
-		count += n && n->id != model_node_resolve(m, g->master_id) &&
+		count += n && !node_is_master_of(m, n, g) &&
 			 (node_answers(n) || hearsay_is_up(m, n)) && !by_hand_is_empty(m, g, n);
 	}
 	return count;
 }
 
-/* A save from before the last writes is none: the replicas have those. */
-static bool has_saved_all(const struct node *n)
+/* A master that has not saved everything comes back without it, and its replicas copy that: false while one of them has the
+ * data. A save from before the last writes is none. */
+static bool is_safe(const struct model *m, const struct group *g, const struct node *master)
 {
-	const struct info_facts *f = &n->info;
+	const struct info_facts *f = &master->info;
 
-	return f->aof_enabled == 1 || (f->rdb_saves > 0 && f->rdb_changes_since_last_save == 0);
-}
-
-bool start_is_safe(const struct model *m, const struct node *n)
-{
-	const struct group *g = model_group(m, n->group_id);
-
-	return has_saved_all(n) || !g || start_replicas_up(m, g) == 0;
+	return f->aof_enabled == 1 || (f->rdb_saves > 0 && f->rdb_changes_since_last_save == 0) ||
+	       start_replicas_up(m, g) == 0;
 }
 
 static bool is_gone(const struct node *n)
@@ -80,7 +73,7 @@ static bool is_first_to_start(const struct model *m, const struct group *g, cons
 static bool is_wanted(const struct model *m, const struct node *n, struct start_who who)
 {
 	const struct group *g = model_group(m, n->group_id);
-	bool is_master = g && model_node_resolve(m, g->master_id) == n->id;
+	bool is_master = node_is_master_of(m, n, g);
 
 	switch (who.which) {
 	case START_ALL:
@@ -92,15 +85,15 @@ static bool is_wanted(const struct model *m, const struct node *n, struct start_
 	case START_MEMBERS:
 		return n->group_id == who.id && is_first_to_start(m, g, n);
 	case START_MASTER:
-		return is_master && g->id == who.id && start_is_safe(m, n);
+		return is_master && g->id == who.id && is_safe(m, g, n);
 	case START_MASTERS:
-		return is_master && start_is_safe(m, n);
+		return is_master && is_safe(m, g, n);
 	case START_FAILED:
 		/* A replica brings no slots back: after a restart it has no data of an age that it could be elected
 		 * with (cluster_legacy.c:clusterHandleSlaveFailover). */
-		return is_master && n->member && n->member->slot_count > 0 &&
+		return is_master && node_has_slots(n) &&
 		       (n->member->fail_since_ms != 0 || n->member->pfail_since_ms != 0) &&
-		       start_is_safe(m, n);
+		       is_safe(m, g, n);
 	}
 	return false;
 }
@@ -150,43 +143,39 @@ static void find(const struct speech *s, const struct deployment *d, struct star
 	}
 }
 
-/* "6380 or 6381", "6380, 6381, ..." */
+/* Adds "6380 or 6381", "6380, 6381, ..." */
 static void add_two_names(const struct found *f, const char *last_gap, char *out, size_t size)
 {
-	const char *gap = f->count > 2 ? ", " : f->count == 2 ? last_gap : "";
-	size_t len = strlen(out);
-
-	text_format(out + len, size - len, "%s%s%s%s", f->names[0], gap, f->names[1],
-		    f->count > 2 ? ", ..." : "");
+	text_append(out, size, "%s", f->names[0]);
+	if (f->count > 1)
+		text_append(out, size, f->count > 2 ? "%s%s, ..." : "%s%s",
+			    f->count > 2 ? ", " : last_gap, f->names[1]);
 }
 
-/* " as a replica of 6380", for those that would come back as masters. */
+/* Adds " as a replica of 6380", for those that would come back as masters. */
 static void add_role(const struct speech *s, const struct found *f, bool many, char *out,
 		     size_t size)
 {
-	char master[PROBLEM_NAME_BYTES], way[RESTART_WAY_BYTES] = "";
-	size_t len = strlen(out);
+	char name[PROBLEM_NAME_BYTES], way[RESTART_WAY_BYTES] = "";
+	bool of_some = f->below_count < f->count; /* only the old masters among them are meant */
 
+	if (!f->below)
+		return;
 	/* The screen has no room for it. */
-	if (!s->names && f->below)
+	if (!s->names)
 		restart_way(f->below, way);
-	/* Of several only the old masters are meant. */
-	if (f->below && f->below_count < f->count) {
-		text_format(out + len, size - len, " (%s",
-			    f->below_count > 1 ? "old masters"
-					       : problem_name_node(s, f->old, master));
-		len = strlen(out);
+	if (of_some) {
 		many = f->below_count > 1;
+		text_append(out, size, " (%s",
+			    many ? "old masters" : problem_name_node(s, f->old, name));
 	}
 	if (f->differs)
-		text_format(out + len, size - len, " as replicas");
-	else if (f->below)
-		text_format(out + len, size - len, " as %s of %s%s%s",
-			    many ? "replicas" : "a replica", problem_name_node(s, f->below, master),
-			    way[0] ? ": " : "", way);
-	len = strlen(out);
-	if (f->below && f->below_count < f->count)
-		text_format(out + len, size - len, ")");
+		text_append(out, size, " as replicas");
+	else
+		text_append(out, size, " as %s of %s%s%s", many ? "replicas" : "a replica",
+			    problem_name_node(s, f->below, name), way[0] ? ": " : "", way);
+	if (of_some)
+		text_append(out, size, ")");
 }
 
 /* A client without a time-out waits at a master that hangs, also after its failover. */
@@ -194,8 +183,7 @@ static bool is_replaced_master(const struct model *m, const struct node *n)
 {
 	const struct group *g = model_group(m, n->group_id);
 
-	return g && !n->is_sentinel && n->info.role == ROLE_MASTER &&
-	       model_node_resolve(m, g->master_id) != n->id;
+	return g && !n->is_sentinel && n->info.role == ROLE_MASTER && !node_is_master_of(m, n, g);
 }
 
 bool start_words(const struct speech *s, const struct deployment *d, struct start_who who,
@@ -207,43 +195,31 @@ bool start_words(const struct speech *s, const struct deployment *d, struct star
 
 	out[0] = '\0';
 	find(s, d, who, &f, &hung);
-	if (f.count == 0) {
-		if (hung.count == 0)
-			return false;
-		if (hung.count == 1 && is_replaced_master(s->m, hung.first)) {
-			text_format(out, size, "look at %s: clients may hang on it", hung.names[0]);
-			return true;
-		}
+	if (f.count > 0) {
+		text_format(out, size, "start %s", f.first->is_sentinel ? "Sentinel " : "");
+		add_two_names(&f, all ? " and " : " or ", out, size);
+		add_role(s, &f, all && f.count > 1, out, size);
+	} else if (hung.count == 1 && is_replaced_master(s->m, hung.first)) {
+		text_format(out, size, "look at %s: clients may hang on it", hung.names[0]);
+	} else if (hung.count > 0) {
 		text_format(out, size, "look at the host%s of ", hung.count > 1 ? "s" : "");
 		add_two_names(&hung, " and ", out, size);
-		return true;
 	}
-	text_format(out, size, "start %s", f.first->is_sentinel ? "Sentinel " : "");
-	add_two_names(&f, all ? " and " : " or ", out, size);
-	add_role(s, &f, all && f.count > 1, out, size);
-	return true;
+	return out[0] != '\0';
 }
 
 size_t start_all_words(const struct speech *s, const struct deployment *d, int64_t *since_ms,
 		       char *out, size_t size)
 {
 	struct found f, hung;
-	size_t len;
 
 	find(s, d, (struct start_who){START_ALL, 0}, &f, &hung);
 	*since_ms = f.since_ms;
-	text_format(out, size, "start ");
-	for (size_t i = 0; i < f.count && i < NAMED_MOST; i++) {
-		len = strlen(out);
-		text_format(out + len, size - len, "%s%s",
-			    i == 0             ? ""
-			    : i + 1 == f.count ? " and "
-					       : ", ",
-			    f.names[i]);
-	}
-	len = strlen(out);
+	text_format(out, size, "start %s", f.names[0]);
+	for (size_t i = 1; i < f.count && i < NAMED_MOST; i++)
+		text_append(out, size, "%s%s", i + 1 == f.count ? " and " : ", ", f.names[i]);
 	if (f.count > NAMED_MOST)
-		text_format(out + len, size - len, " and %zu more", f.count - NAMED_MOST);
+		text_append(out, size, " and %zu more", f.count - NAMED_MOST);
 	add_role(s, &f, true, out, size);
 	return f.count;
 }

@@ -6,9 +6,6 @@
 
 /* It has to be started: redoubt has lost it, or its deployment has, and no other server feeds it. */
 bool start_is_due(const struct model *m, const struct node *n, int64_t now_ms);
-/* A master that has not saved everything comes back without it, and its replicas copy that: false while one of them has the
- * data. */
-bool start_is_safe(const struct model *m, const struct node *n);
 /* Replicas that are up and have data. */
 size_t start_replicas_up(const struct model *m, const struct group *g);
 

@@ -1,9 +1,7 @@
 #include "readiness/readiness_private.h"
 
-#include <string.h>
-
 #include "base/text.h"
-#include "base/units.h"
+#include "forecast/by_hand.h"
 #include "forecast/takeover.h"
 #include "health/health_private.h"
 #include "health/problem_words.h"
@@ -31,12 +29,17 @@ enum health readiness_health(const struct readiness *r)
 	return r->running ? HEALTH_WARNING : ready_health(r->verdict);
 }
 
-static bool has_reason(const struct readiness *r, enum problem_kind kind)
+const struct readiness_reason *readiness_reason(const struct readiness *r, enum problem_kind kind)
 {
 	for (size_t i = 0; i < r->reason_count; i++)
 		if (r->reasons[i].problem.kind == kind)
-			return true;
-	return false;
+			return &r->reasons[i];
+	return NULL;
+}
+
+bool readiness_lead_is(const struct readiness *r, enum problem_kind kind)
+{
+	return r->lead < r->reason_count && r->reasons[r->lead].problem.kind == kind;
 }
 
 const char *ready_words(const struct readiness *r)
@@ -45,7 +48,7 @@ const char *ready_words(const struct readiness *r)
 	if (r->running)
 		return "failover running";
 	bool works = r->verdict == READY_YES ||
-		     (r->verdict == READY_DOUBTFUL && !has_reason(r, PROBLEM_REFUSED_BY_HAND));
+		     (r->verdict == READY_DOUBTFUL && !readiness_reason(r, PROBLEM_REFUSED_BY_HAND));
 	if (r->verdict == READY_NO && !r->is_plain)
 		return "NO automatic failover";
 	if (!r->by_hand || !works)
@@ -106,12 +109,13 @@ const struct readiness_reason *readiness_blocker(const struct readiness *r)
 
 /* --- what is against it -------------------------------------------------------------------------- */
 
-static void judge_agreement(struct weighing *w)
+/* Takes what a finder of health*.c has found, and frees the list. all: also what does not bar a failover. */
+static void take_found(struct weighing *w, struct problems *list, bool all)
 {
-	struct agreement a;
-	agreement_of(w->m, w->g, w->now_ms, &a);
-	if (a.known && !a.agree && !a.passing)
-		readiness_against(w, (struct problem){ .kind = PROBLEM_DISAGREEMENT, .node_id = a.sentinel_id }, NULL);
+	for (size_t i = 0; i < list->count; i++)
+		if (all || list->items[i].ready != READY_YES)
+			readiness_against(w, list->items[i], NULL);
+	problems_free(list);
 }
 
 /* A failover by hand was refused here before, for want of a permission. */
@@ -120,8 +124,7 @@ static void judge_own_refusal(struct weighing *w, uint32_t node_id, const char *
 	const struct node *n = model_node(w->m, node_id);
 	const struct refusal *refusal = n != NULL ? node_action_refusal(n, permission) : NULL;
 	if (refusal != NULL)
-		readiness_against(w, (struct problem){ .kind = PROBLEM_REFUSED_BY_HAND, .node_id = n->id,
-						       .since_ms = refusal->at_ms }, permission);
+		AGAINST(w, permission, PROBLEM_REFUSED_BY_HAND, .node_id = n->id, .since_ms = refusal->at_ms);
 }
 
 static void judge_own_refusals(struct weighing *w)
@@ -191,8 +194,8 @@ static void judge_versions(struct weighing *w)
 	if (s.promoted == NULL)
 		forecast_strands(w->m, w->g, &w->f, w->f.candidate_id, true, &s);
 	if (s.promoted != NULL)
-		readiness_against(w, (struct problem){ .kind = PROBLEM_CANNOT_FOLLOW, .ready = ready, .node_id = s.first->id,
-						       .other_id = s.promoted->id, .count = (int64_t)s.count }, NULL);
+		AGAINST(w, NULL, PROBLEM_CANNOT_FOLLOW, .ready = ready, .node_id = s.first->id,
+			.other_id = s.promoted->id, .count = (int64_t)s.count);
 }
 
 /* --- whom ------------------------------------------------------------------------------------------ */
@@ -228,8 +231,7 @@ static bool judge_late(struct weighing *w)
 	}
 	if (least_ms == FACT_UNKNOWN)
 		return false;
-	readiness_against(w, (struct problem){ .kind = PROBLEM_REPLICAS_LATE,
-					       .count = (least_ms / ALLOWED_TIMES / MINUTE_MS + 1) * MINUTE_MS }, NULL);
+	AGAINST(w, NULL, PROBLEM_REPLICAS_LATE, .count = (least_ms / ALLOWED_TIMES / MINUTE_MS + 1) * MINUTE_MS);
 	return true;
 }
 
@@ -254,22 +256,38 @@ static bool all_refuse_password(const struct weighing *w)
 	return true;
 }
 
+/* None of a cluster's replicas would be elected: finds whom an operator can promote all the same. */
+static void judge_unelected(struct weighing *w)
+{
+	for (size_t i = 0; i < w->f.count; i++) {
+		const struct forecast_replica *one = &w->f.replicas[i];
+		const struct node *n = model_node(w->m, one->node_id);
+		char why[FORECAST_REASONS_BYTES];
+		if (n == NULL || (one->passed_over & ~PASS_BY_HAND) != 0)
+			continue;
+		enum cluster_form form = cluster_form_for(w->m, w->g, n);
+		if (form == CLUSTER_SAFE && (master_is_gone(w) || forecast_needs_force(one)))
+			form = CLUSTER_FORCE;
+		w->r->by_hand = true;
+		AGAINST(w, forecast_reasons(one, why), PROBLEM_NEEDS_FORCE, .node_id = n->id, .what = form);
+	}
+}
+
 /* No replica can be promoted: one reason for all of them, else that of each. */
 static void judge_candidates(struct weighing *w)
 {
-	if (has_reason(w->r, PROBLEM_NO_CANDIDATE) || judge_late(w))
+	if (readiness_reason(w->r, PROBLEM_NO_CANDIDATE) || judge_late(w))
 		return;
 	if (all_refuse_password(w))
-		readiness_against(w, (struct problem){ .kind = PROBLEM_REPLICAS_LOCKED }, NULL);
+		AGAINST(w, NULL, PROBLEM_REPLICAS_LOCKED);
 	else if (start_replicas_up(w->m, w->g) == 0)
-		readiness_against(w, (struct problem){ .kind = PROBLEM_REPLICAS_DOWN, .since_ms = last_replica_lost_ms(w) },
-				  NULL);
+		AGAINST(w, NULL, PROBLEM_REPLICAS_DOWN, .since_ms = last_replica_lost_ms(w));
 	for (size_t i = 0; i < w->f.count && i < 4; i++) {
 		char why[FORECAST_REASONS_BYTES];
 		uint32_t id = w->f.replicas[i].node_id;
 		bool by_disk = node_is_barred_by_disk(model_node(w->m, id));
-		readiness_against(w, (struct problem){ .kind = by_disk ? PROBLEM_DISK_BARS : PROBLEM_NOT_PROMOTABLE, .node_id = id },
-				  forecast_reasons(&w->f.replicas[i], why));
+		AGAINST(w, forecast_reasons(&w->f.replicas[i], why),
+			by_disk ? PROBLEM_DISK_BARS : PROBLEM_NOT_PROMOTABLE, .node_id = id);
 	}
 }
 
@@ -281,54 +299,19 @@ static void judge_forecast(struct weighing *w)
 	forecast_group(w->m, w->g, w->d->kind == KIND_REPLICATION ? FORECAST_MANUAL : FORECAST_CRASH, w->now_ms, f,
 		       &differ);
 	if (!f->known) {
-		readiness_against(w, (struct problem){ .kind = PROBLEM_CHOICE_UNKNOWN }, f->text);
+		AGAINST(w, f->text, PROBLEM_CHOICE_UNKNOWN);
 		return;
 	}
 	if (differ)
-		readiness_against(w, (struct problem){ .kind = PROBLEM_CHOICES_DIFFER }, f->text);
-	if (f->eligible > 0)
+		AGAINST(w, f->text, PROBLEM_CHOICES_DIFFER);
+	if (f->count == 0)
+		AGAINST(w, NULL, PROBLEM_NO_REPLICA);
+	if (f->count == 0 || f->eligible > 0)
 		return;
-	if (f->count == 0) {
-		readiness_against(w, (struct problem){ .kind = PROBLEM_NO_REPLICA }, NULL);
-		return;
-	}
 	if (w->d->kind == KIND_CLUSTER)
-		readiness_judge_unelected(w);
+		judge_unelected(w);
 	if (!w->r->by_hand)
 		judge_candidates(w);
-}
-
-/* A failover by hand acts on the last INFO as it is; after a crash all replicas are asked again. "" where
- * both take the same one, or it is not known. */
-static void by_hand_text(const struct model *m, const struct group *g, int64_t now_ms, uint32_t after_crash,
-			 char *out, size_t size)
-{
-	struct forecast f;
-	char addr[ENDPOINT_TEXT_BYTES];
-	out[0] = '\0';
-	forecast_group(m, g, FORECAST_MANUAL, now_ms, &f, NULL);
-	const struct node *n = model_node(m, f.candidate_id);
-	if (!f.known || after_crash == 0 || f.candidate_id == after_crash)
-		return;
-	if (n != NULL)
-		text_format(out, size, "%.60s by hand", endpoint_format(&n->addr, addr));
-	else if (f.tie)
-		text_format(out, size, "one of %zu by hand", f.rivals);
-	else
-		text_format(out, size, "by hand not certain");
-}
-
-static void candidate_text(const struct model *m, const struct forecast *f, const char *by_hand, char *out,
-			   size_t size)
-{
-	const struct node *n = model_node(m, f->candidate_id);
-	char addr[ENDPOINT_TEXT_BYTES];
-	if (n != NULL && by_hand[0] != '\0')
-		text_format(out, size, "%.60s next after a crash, %s", endpoint_format(&n->addr, addr), by_hand);
-	else if (n != NULL)
-		text_format(out, size, "%.60s next", endpoint_format(&n->addr, addr));
-	else
-		text_format(out, size, "%zu replica%s to choose from", f->eligible, f->eligible == 1 ? "" : "s");
 }
 
 static bool loads(const struct node *n)
@@ -344,13 +327,12 @@ static void judge_loading(struct weighing *w)
 	if (w->d->kind != KIND_SENTINEL)
 		return;
 	if (loads(next))
-		readiness_against(w, (struct problem){ .kind = PROBLEM_NEXT_LOADS, .node_id = next->id,
-						       .needed = next->info.loading_eta_s > 1 ? next->info.loading_eta_s * 1000 : 0 },
-				  NULL);
+		AGAINST(w, NULL, PROBLEM_NEXT_LOADS, .node_id = next->id,
+			.needed = next->info.loading_eta_s > 1 ? next->info.loading_eta_s * 1000 : 0);
 	if (!loads(model_node(w->m, w->g->master_id)))
 		return;
 	w->r->by_hand |= w->r->verdict != READY_NO;
-	readiness_against(w, (struct problem){ .kind = PROBLEM_MASTER_LOADS }, NULL);
+	AGAINST(w, NULL, PROBLEM_MASTER_LOADS);
 }
 
 /* What is wrong with the next master, and no reason for the servers to take another one. */
@@ -365,37 +347,29 @@ static void judge_candidate(struct weighing *w)
 		found |= list.items[i].ready != READY_YES;
 	if (!found)
 		find_worse_master(w->m, w->g, w->now_ms, &list);
-	for (size_t i = 0; i < list.count; i++)
-		if (list.items[i].ready != READY_YES)
-			readiness_against(w, list.items[i], NULL);
-	problems_free(&list);
+	take_found(w, &list, false);
 }
 
 /* --- each kind of set ------------------------------------------------------------------------------ */
 
-/* All have called the master down for longer than it takes them to agree, and they did not. */
-static void judge_stuck(struct weighing *w, const struct votes *v)
-{
-	if (!sentinels_stuck(w->m, w->g, w->now_ms))
-		return;
-	if (w->r->verdict < READY_DOUBTFUL)
-		readiness_against(w, (struct problem){ .kind = PROBLEM_SENTINELS_STUCK }, NULL);
-	w->r->by_hand |= v->usable > 0;
-}
-
 static void judge_sentinels(struct weighing *w, char *who, size_t size)
 {
-	const struct group *other = group_namesake(w->m, w->g);
+	struct problems rivals = { 0 };
+	struct agreement a;
 	struct votes votes;
 	readiness_count_votes(w->m, w->g, NULL, w->now_ms, &votes);
 	readiness_judge_votes(w, &votes);
-	if (other != NULL)
-		readiness_against(w, (struct problem){ .kind = PROBLEM_TWO_NAMES, .other_id = other->id }, NULL);
-	if (group_has_rivals(w->g, w->now_ms))
-		readiness_against(w, (struct problem){ .kind = PROBLEM_RIVALS, .node_id = w->g->master_id }, NULL);
-	judge_agreement(w);
-	judge_stuck(w, &votes);
 	text_format(who, size, "%zu of %zu Sentinels up, %zu needed", votes.usable, votes.known, votes.needed);
+	find_rivals(w->m, w->g, w->now_ms, &rivals);
+	take_found(w, &rivals, true);
+	agreement_of(w->m, w->g, w->now_ms, &a);
+	if (a.known && !a.agree && !a.passing)
+		AGAINST(w, NULL, PROBLEM_DISAGREEMENT, .node_id = a.sentinel_id);
+	if (!sentinels_stuck(w->m, w->g, w->now_ms))
+		return;
+	if (w->r->verdict < READY_DOUBTFUL)
+		AGAINST(w, NULL, PROBLEM_SENTINELS_STUCK);
+	w->r->by_hand |= votes.usable > 0;
 }
 
 /* What an operator's command would do, and nothing else. */
@@ -406,51 +380,78 @@ static void judge_plain(struct weighing *w)
 	w->f.candidate_id = t.candidate_id;
 	w->r->by_hand = w->r->is_plain = true;
 	if (t.how == TAKEOVER_NONE && w->r->verdict != READY_NO)
-		readiness_against(w, (struct problem){ .kind = PROBLEM_NO_TAKEOVER }, t.why);
+		AGAINST(w, t.why, PROBLEM_NO_TAKEOVER);
 }
 
 /* --- the verdict ----------------------------------------------------------------------------------- */
 
-static void sum_up(const struct weighing *w, const char *by_hand, const char *who)
+#define ADD(r, ...) text_append((r)->text, sizeof((r)->text), __VA_ARGS__)
+
+/* Sentinels that fail over by hand act on the last INFO as it is; after a crash they ask all replicas again. */
+static void add_by_hand(const struct weighing *w)
+{
+	struct forecast f;
+	char addr[ENDPOINT_TEXT_BYTES];
+	forecast_group(w->m, w->g, FORECAST_MANUAL, w->now_ms, &f, NULL);
+	const struct node *n = model_node(w->m, f.candidate_id);
+	if (!f.known || f.candidate_id == w->f.candidate_id)
+		return;
+	if (n != NULL)
+		ADD(w->r, " after a crash, %.60s by hand", endpoint_format(&n->addr, addr));
+	else if (f.tie)
+		ADD(w->r, " after a crash, one of %zu by hand", f.rivals);
+	else
+		ADD(w->r, " after a crash, by hand not certain");
+}
+
+/* who: how many can vote, or "" */
+static void sum_up(const struct weighing *w, const char *who)
 {
 	struct readiness *r = w->r;
-	char candidate[180];
-	candidate_text(w->m, &w->f, by_hand, candidate, sizeof(candidate));
+	const struct node *next = model_node(w->m, w->f.candidate_id);
+	char addr[ENDPOINT_TEXT_BYTES];
+	r->next_id = w->f.candidate_id;
+	r->has_next = w->f.candidate_id != 0 || w->f.tie;
 	r->lead = r->running ? 0 : r->verdict == READY_YES ? r->reason_count : find_lead(r, false);
-	if (r->running) /* the first reason, and worded as the verdict */
-		text_format(r->text, sizeof(r->text), "%s", r->reasons[0].text);
-	else if (r->lead < r->reason_count)
-		text_format(r->text, sizeof(r->text), "%s: %s", ready_words(r), r->reasons[r->lead].text);
+	if (!r->running) /* else the first reason is worded as the verdict */
+		ADD(r, "%s: ", ready_words(r));
+	if (r->lead < r->reason_count) {
+		ADD(r, "%s", r->reasons[r->lead].text);
+		return;
+	}
+	ADD(r, "%s%s", who, who[0] != '\0' ? ", " : "");
+	if (next != NULL)
+		ADD(r, "%.60s next", endpoint_format(&next->addr, addr));
 	else
-		text_format(r->text, sizeof(r->text), "%s: %s%s%s", ready_words(r), who, who[0] != '\0' ? ", " : "",
-			    candidate);
+		ADD(r, "%zu replica%s to choose from", w->f.eligible, w->f.eligible == 1 ? "" : "s");
+	if (next != NULL && w->d->kind == KIND_SENTINEL)
+		add_by_hand(w);
 }
 
 void readiness_of(const struct model *m, const struct group *g, int64_t now_ms, struct readiness *out)
 {
 	struct weighing w = { .m = m, .d = model_deployment(m, g->deployment_id), .g = g, .now_ms = now_ms, .r = out };
-	char who[80] = "", by_hand[100] = "";
-	*out = (struct readiness){ .verdict = READY_YES, .possible_in_ms = FACT_UNKNOWN };
+	struct problems faults = { 0 };
+	char who[80] = "";
+	*out = (struct readiness){ .verdict = READY_YES };
 	if (w.d == NULL)
 		return;
 	readiness_judge_last(&w);
-	readiness_judge_faults(&w);
+	sentinels_find_faults(m, g, &faults);
+	take_found(&w, &faults, true);
 	/* Where the master itself is to lead again, no replica need be fit for it. */
 	if (!takeover_is_orphaned(m, g))
 		judge_forecast(&w);
-	if (w.d->kind == KIND_SENTINEL) {
-		by_hand_text(m, g, now_ms, w.f.candidate_id, by_hand, sizeof(by_hand));
+	if (w.d->kind == KIND_SENTINEL)
 		judge_sentinels(&w, who, sizeof(who));
-	} else if (w.d->kind == KIND_CLUSTER) {
+	else if (w.d->kind == KIND_CLUSTER)
 		readiness_judge_cluster(&w, who, sizeof(who));
-	} else {
+	else
 		judge_plain(&w);
-	}
-	out->differs_by_hand = by_hand[0] != '\0';
 	judge_loading(&w);
 	judge_candidate(&w);
 	judge_versions(&w);
 	judge_permissions(&w);
 	judge_own_refusals(&w);
-	sum_up(&w, by_hand, who);
+	sum_up(&w, who);
 }

@@ -16,12 +16,12 @@ struct readiness {
 	enum ready verdict;          /* the worst reason's */
 	bool by_hand;                /* an operator's failover works, none comes by itself */
 	bool is_plain;               /* a set that never has one by itself */
-	bool differs_by_hand;        /* then it need not be whom a crash would promote */
 	bool running;                /* one is: no further one now, and that is no bad news */
 	struct readiness_reason reasons[READINESS_REASONS_MAX];
 	size_t reason_count;
 	size_t lead;                 /* the reason that `text` has; reason_count: none */
-	int64_t possible_in_ms;      /* when only time stands against it; FACT_UNKNOWN otherwise */
+	bool has_next;               /* the rules choose a replica, or one of several that are equal */
+	uint32_t next_id;            /* that replica; 0: none for certain */
 	char text[260];              /* one line: "failover ok: 3 of 3 Sentinels, 2 needed, 10.0.0.2:6379 next" */
 };
 
@@ -33,6 +33,10 @@ enum health ready_health(enum ready r);
 enum health readiness_health(const struct readiness *r);
 /* The verdict as it is said everywhere: "failover ok", "NO failover", "failover running". */
 const char *ready_words(const struct readiness *r);
+/* Returns the first reason of that kind, or NULL. */
+const struct readiness_reason *readiness_reason(const struct readiness *r, enum problem_kind kind);
+/* True if the reason that `text` has is of that kind. */
+bool readiness_lead_is(const struct readiness *r, enum problem_kind kind);
 /* Why nobody would replace the master; NULL: somebody may. That a failover runs already is no reason. */
 const struct readiness_reason *readiness_blocker(const struct readiness *r);
 

@@ -17,6 +17,8 @@ struct weighing {
 
 /* Adds a reason, as bad as its row says; p.ready may only be worse. said: what {said} in its words stands for, or NULL. */
 void readiness_against(struct weighing *w, struct problem p, const char *said);
+/* The same for the members of a problem, of which the kind comes first. */
+#define AGAINST(w, said, ...) readiness_against(w, (struct problem){.kind = __VA_ARGS__}, said)
 
 struct votes {
 	size_t known;  /* voters: every Sentinel ever known, ghosts as well */
@@ -28,20 +30,14 @@ struct votes {
 	const struct sentinel_view *bad; /* one that says no */
 };
 
-/* --- Sentinels --- */
+/* --- readiness_votes.c --- */
 /* Usable are those that are left without that machine; NULL: all. */
 void readiness_count_votes(const struct model *m, const struct group *g, const struct host *without,
 			   int64_t now_ms, struct votes *out);
 void readiness_judge_votes(struct weighing *w, const struct votes *v);
-/* What keeps them from their work: sentinels.h. */
-void readiness_judge_faults(struct weighing *w);
 /* A failover that runs, or one that ended a moment ago. */
 void readiness_judge_last(struct weighing *w);
-
-/* --- a cluster --- */
-/* None of the replicas would be elected: whom an operator can promote all the same. */
-void readiness_judge_unelected(struct weighing *w);
-/* Writes how many masters can vote. */
+/* Writes how many masters of a cluster can vote. */
 void readiness_judge_cluster(struct weighing *w, char *who, size_t size);
 
 #endif

@@ -137,7 +137,6 @@ static void check_readiness(const struct model *m, const struct group *g, int64_
 	}
 	FUZZ_ASSERT(r.verdict == worst || (r.reason_count == READINESS_REASONS_MAX && r.verdict > worst));
 	FUZZ_ASSERT(strlen(ready_name(r.verdict)) > 0);
-	FUZZ_ASSERT(r.possible_in_ms > 0 || r.possible_in_ms == FACT_UNKNOWN);
 }
 
 void fuzz_check_verdicts(const struct model *m, const struct group *g, int64_t now_ms)

@@ -10,6 +10,14 @@ static struct readiness look(const struct world *w)
 	return r;
 }
 
+/* Returns how long no Sentinel can start a failover; FACT_UNKNOWN: some can. */
+static int64_t possible_in_ms(struct world *w)
+{
+	struct readiness r = look(w);
+	const struct readiness_reason *wait = readiness_reason(&r, PROBLEM_LAST_FAILED);
+	return wait != NULL ? wait->problem.needed : FACT_UNKNOWN;
+}
+
 /* The only reason, its weight and its words; the verdict is its. */
 static void assert_only(const struct world *w, enum ready verdict, const char *words)
 {
@@ -38,10 +46,8 @@ static void ready(void **state)
 	(void)state;
 	assert_int_equal(r.verdict, READY_YES);
 	assert_int_equal(r.reason_count, 0);
-	assert_true(r.possible_in_ms == FACT_UNKNOWN);
 	assert_string_equal(r.text, "failover ok: 3 of 3 Sentinels up, 2 needed, 127.0.0.1:21002 next after a "
 			"crash, one of 2 by hand");
-	assert_true(r.differs_by_hand);
 	world_end(&w);
 }
 
@@ -234,12 +240,12 @@ static void given_up(void **state)
 	message(&w, 26001, "-failover-abort-not-elected", "master mymaster 127.0.0.1 21001");
 	assert_only(&w, READY_DOUBTFUL,
 		    "the last failover started 5 s ago and failed: no automatic one for another 15 s");
-	assert_int_equal(look(&w).possible_in_ms, 15000);
+	assert_int_equal(possible_in_ms(&w), 15000);
 	tick(&w, 14999);
-	assert_int_equal(look(&w).possible_in_ms, 1);
+	assert_int_equal(possible_in_ms(&w), 1);
 	tick(&w, 1);
 	assert_int_equal(look(&w).reason_count, 0);
-	assert_true(look(&w).possible_in_ms == FACT_UNKNOWN);
+	assert_true(possible_in_ms(&w) == FACT_UNKNOWN);
 	world_end(&w);
 }
 
@@ -255,13 +261,13 @@ static void given_up_by_hand(void **state)
 	message(&w, 26001, "-failover-abort-slave-timeout", ABOUT_MASTER);
 	assert_only(&w, READY_YES, "the last failover failed 5 s ago: Sentinel 127.0.0.1:26001 starts no other "
 			"one for 15 s, the others can");
-	assert_true(look(&w).possible_in_ms == FACT_UNKNOWN);
+	assert_true(possible_in_ms(&w) == FACT_UNKNOWN);
 	/* With the others gone it is the only one. */
 	link_lost(&w, 26002);
 	link_lost(&w, 26003);
-	assert_int_equal(look(&w).possible_in_ms, 15000);
+	assert_int_equal(possible_in_ms(&w), 15000);
 	message(&w, 26001, "+reset-master", ABOUT_MASTER);
-	assert_true(look(&w).possible_in_ms == FACT_UNKNOWN);
+	assert_true(possible_in_ms(&w) == FACT_UNKNOWN);
 	world_end(&w);
 }
 
@@ -286,7 +292,7 @@ static void done(void **state)
 		lists(&w, port, good(21001), good(21003));
 	assert_only(&w, READY_YES, "the last failover ended 4 s ago");
 	assert_has(look(&w).text, "failover ok: 3 of 3 Sentinels");
-	assert_true(look(&w).possible_in_ms == FACT_UNKNOWN);
+	assert_true(possible_in_ms(&w) == FACT_UNKNOWN);
 	tick(&w, 16000);
 	assert_int_equal(look(&w).reason_count, 0);
 	world_end(&w);

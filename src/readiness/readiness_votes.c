@@ -1,7 +1,10 @@
-/* Whether the Sentinels can fail a master over: votes, quorum, and what is left of the last try. */
+/* Whether a failover gets its votes: those of the Sentinels, with quorum and what is left of their last try, or those of a
+ * cluster's masters. */
 #include "readiness/readiness_private.h"
 
+#include "base/text.h"
 #include "episodes/failovers.h"
+#include "forecast/by_hand.h"
 #include "health/health.h"
 #include "model/model_private.h"
 #include "verdict/hearsay.h"
@@ -110,16 +113,6 @@ void readiness_judge_votes(struct weighing *w, const struct votes *v)
 		votes_against(w, v, PROBLEM_CKQUORUM_FAILS, v->ckquorum_bad);
 }
 
-/* Why no replica can be promoted is said of each. */
-void readiness_judge_faults(struct weighing *w)
-{
-	struct problems faults = {.deployment_id = w->d->id, .group_id = w->g->id};
-	sentinels_find_faults(w->m, w->g, &faults);
-	for (size_t i = 0; i < faults.count; i++)
-		readiness_against(w, faults.items[i], NULL);
-	problems_free(&faults);
-}
-
 /* Who switched begins anew (sentinel.c:sentinelResetMaster, "We can failover again ASAP"). */
 static bool last_one_switched(const struct model *m, const struct group *g)
 {
@@ -177,19 +170,15 @@ static void judge_waits(struct weighing *w)
 		int64_t wait_ms =
 		    since_ms == 0 ? 0 : since_ms + 2 * v->facts.failover_timeout_ms - w->now_ms;
 		free += wait_ms <= 0;
-		if (wait_ms <= 0)
-			continue;
-		if (p.count++ == 0)
+		if (wait_ms > 0 && p.count++ == 0)
 			p.node_id = v->sentinel_id;
-		p.needed = wait_ms < p.needed ? wait_ms : p.needed;
+		if (wait_ms > 0 && wait_ms < p.needed)
+			p.needed = wait_ms;
 	}
-	if (p.count == 0)
-		return;
-	if (free == 0) {
-		w->r->possible_in_ms = p.needed;
+	if (free == 0)
 		p.kind = PROBLEM_LAST_FAILED;
-	}
-	readiness_against(w, p, NULL);
+	if (p.count > 0)
+		readiness_against(w, p, NULL);
 }
 
 /* SENTINEL FAILOVER does not wait. */
@@ -199,15 +188,34 @@ void readiness_judge_last(struct weighing *w)
 	const struct failover *f = &w->g->failover;
 	if (group_failover_running(w->m, w->g, w->now_ms)) {
 		w->r->running = true;
-		readiness_against(w, (struct problem){.kind = PROBLEM_FAILOVER_RUNS}, NULL);
+		AGAINST(w, NULL, PROBLEM_FAILOVER_RUNS);
 		return;
 	}
 	if (best == NULL || best->facts.failover_timeout_ms == FACT_UNKNOWN || f->started_ms == 0 ||
 	    f->started_ms + 2 * best->facts.failover_timeout_ms <= w->now_ms)
 		return;
 	if (last_one_switched(w->m, w->g))
-		readiness_against(
-		    w, (struct problem){.kind = PROBLEM_LAST_ENDED, .since_ms = f->ended_ms}, NULL);
+		AGAINST(w, NULL, PROBLEM_LAST_ENDED, .since_ms = f->ended_ms);
 	else
 		judge_waits(w);
+}
+
+/* A majority of the masters with slots must vote, the lost one counted but unable to
+ * (cluster_legacy.c:clusterHandleSlaveFailover). TAKEOVER asks for no votes. */
+void readiness_judge_cluster(struct weighing *w, char *who, size_t size)
+{
+	const struct node *own = model_node(w->m, w->g->master_id);
+	bool is_up = node_has_slots(own) && hearsay_is_up(w->m, own);
+	struct cluster_votes v;
+	cluster_votes_of(w->m, w->d, NULL, &v);
+	text_format(who, size, "%zu of %zu others can vote", v.up - is_up,
+		    v.voting > 0 ? v.voting - 1 : 0);
+	if (!node_has_slots(own)) {
+		AGAINST(w, NULL, PROBLEM_NO_SLOTS);
+	} else if (v.up - is_up < v.needed) {
+		w->r->by_hand = v.up >= v.needed;
+		AGAINST(w, NULL, w->r->by_hand ? PROBLEM_VOTE_NEEDED : PROBLEM_VOTES_FEW,
+			.count = v.up - w->r->by_hand, .of = v.voting, .needed = v.needed,
+			.what = !is_up && w->f.count > 0);
+	}
 }
