@@ -20,6 +20,9 @@
 #define CHOICES       16 /* Sentinels whose own choice is said */
 #define CHOICE_BYTES  300
 
+/* Writes a node's address into a buffer that lasts to the end of the block. */
+#define ADDR(c, id) agree_addr((c)->model, id, (char[ENDPOINT_TEXT_BYTES]){ 0 })
+
 /* --- split brain --------------------------------------------------------------------------- */
 
 static bool is_named(const struct model *m, const struct group *g, const struct node *n)
@@ -30,88 +33,70 @@ static bool is_named(const struct model *m, const struct group *g, const struct 
 	return false;
 }
 
-/* Who names this address; false when a Sentinel before it named it as well. */
-static bool named_by(const struct model *m, const struct group *g, size_t at, char *out, size_t size)
+/* Adds a line of all that name the same master as that Sentinel, unless one before it does. */
+static void named_by_add(struct agree_view *t, const struct view_context *c, const struct group *g, size_t at)
 {
-	const struct sentinel_view *v = &g->views[at];
-	const struct node *named;
-	char addr[ENDPOINT_TEXT_BYTES];
-	size_t len, count = 0;
+	const struct endpoint *master = &g->views[at].facts.addr;
+	const struct node *named = model_find_node(c->model, g->deployment_id, master);
+	char who[900] = "", addr[ENDPOINT_TEXT_BYTES];
 
-	for (size_t i = 0; i < at; i++)
-		if (group_view_answers(m, &g->views[i]) &&
-		    model_same_node(m, g->deployment_id, &g->views[i].facts.addr, &v->facts.addr))
-			return false;
-	named = model_find_node(m, g->deployment_id, &v->facts.addr);
-	len = (size_t)snprintf(out, size, "%.90s%s: master for", endpoint_format(&v->facts.addr, addr),
-			       named && node_says_master(named) ? " (runs as master)" : "");
-	for (size_t i = at; i < g->view_count && len + 100 < size; i++) {
-		if (!group_view_answers(m, &g->views[i]) ||
-		    !model_same_node(m, g->deployment_id, &g->views[i].facts.addr, &v->facts.addr))
+	for (size_t i = 0; i < g->view_count && strlen(who) + 100 < sizeof(who); i++) {
+		if (!group_view_answers(c->model, &g->views[i]) ||
+		    !model_same_node(c->model, g->deployment_id, &g->views[i].facts.addr, master))
 			continue;
-		len += (size_t)snprintf(out + len, size - len, "%s %.90s", count++ ? "," : "",
-					agree_addr(m, g->views[i].sentinel_id, addr));
+		if (i < at)
+			return;
+		text_append(who, sizeof(who), "%s %.90s", who[0] ? "," : "", ADDR(c, g->views[i].sentinel_id));
 	}
-	return true;
+	agree_text_add(t, ABOUT_SPLIT, g->id, g->views[at].sentinel_id, STYLE_CRITICAL, -1, 2, "%.90s%s: master for%s",
+		       endpoint_format(master, addr), named && node_says_master(named) ? " (runs as master)" : "", who);
 }
 
 static void split_add(struct agree_view *t, const struct view_context *c, const struct group *g,
 		      const struct agreement *a)
 {
-	char text[1024], addr[ENDPOINT_TEXT_BYTES];
-
 	agree_text_add(t, ABOUT_SPLIT, g->id, g->master_id, STYLE_CRITICAL, GLYPH_DOWN, 0,
 		       "SPLIT BRAIN: %s", a->text);
 	for (size_t i = 0; i < g->view_count && i < 64; i++)
-		if (group_view_answers(c->model, &g->views[i]) &&
-		    named_by(c->model, g, i, text, sizeof(text)))
-			agree_text_add(t, ABOUT_SPLIT, g->id, g->views[i].sentinel_id,
-				       STYLE_CRITICAL, -1, 2, "%s", text);
+		if (group_view_answers(c->model, &g->views[i]))
+			named_by_add(t, c, g, i);
 	for (size_t i = 0; i < g->member_count && i < 1000; i++) {
 		const struct node *n = model_node(c->model, g->member_ids[i]);
 
-		if (!n || !node_says_master(n) || is_named(c->model, g, n))
-			continue;
-		agree_text_add(t, ABOUT_SPLIT, g->id, n->id, STYLE_CRITICAL, -1, 2, "%s runs as master%s",
-			       endpoint_format(&n->addr, addr),
-			       n->id == model_node_resolve(c->model, g->master_id) ? ""
-			       : kept_grows_at(c->model, g, n->id) ? ": writes to it are kept here"
-								   : ": writes to it WILL BE LOST");
+		if (n && node_says_master(n) && !is_named(c->model, g, n))
+			agree_text_add(t, ABOUT_SPLIT, g->id, n->id, STYLE_CRITICAL, -1, 2, "%s runs as master%s", ADDR(c, n->id),
+				       node_is_master_of(c->model, n, g)   ? ""
+				       : kept_grows_at(c->model, g, n->id) ? ": writes to it are kept here"
+									   : ": writes to it WILL BE LOST");
 	}
 }
 
 /* --- can it fail over, and to whom --------------------------------------------------------- */
+
+/* A line in the colour and with the mark of a health. */
+static void judged_add(struct agree_view *t, const struct group *g, enum health h, int indent, const char *text)
+{
+	agree_text_add(t, ABOUT_READINESS, g->id, g->master_id, health_style(h), (int)health_glyph(h), indent, "%s", text);
+}
 
 /* has_split: that the Sentinels disagree is said above already. */
 static void readiness_add(struct agree_view *t, const struct view_context *c, const struct group *g,
 			  bool has_split)
 {
 	struct readiness r;
-	enum health whole;
-	bool above;
 
 	readiness_of(c->model, g, c->now_ms, &r);
-	above = has_split && r.lead < r.reason_count &&
-		r.reasons[r.lead].problem.kind == PROBLEM_DISAGREEMENT;
-	whole = readiness_health(&r);
-	agree_text_add(t, ABOUT_READINESS, g->id, g->master_id, health_style(whole),
-		       (int)health_glyph(whole), 0, "%s", above ? ready_words(&r) : r.text);
-	for (size_t i = 0; i < r.reason_count; i++) {
-		enum health h = ready_health(r.reasons[i].verdict);
-
-		if (i == r.lead ||
-		    (has_split && r.reasons[i].problem.kind == PROBLEM_DISAGREEMENT))
-			continue;
-		agree_text_add(t, ABOUT_READINESS, g->id, g->master_id, health_style(h),
-			       (int)health_glyph(h), 2, "%s", r.reasons[i].text);
-	}
+	judged_add(t, g, readiness_health(&r), 0,
+		   has_split && readiness_lead_is(&r, PROBLEM_DISAGREEMENT) ? ready_words(&r) : r.text);
+	for (size_t i = 0; i < r.reason_count; i++)
+		if (i != r.lead && !(has_split && r.reasons[i].problem.kind == PROBLEM_DISAGREEMENT))
+			judged_add(t, g, ready_health(r.reasons[i].verdict), 2, r.reasons[i].text);
 }
 
 static void at_risk(const struct forecast *f, char *out, size_t size)
 {
 	char bytes[UNITS_BYTES], seconds[UNITS_BYTES];
 
-	out[0] = '\0';
 	if (f->loss_bytes == FACT_UNKNOWN)
 		snprintf(out, size, ". Could lose writes, size unknown");
 	else if (f->loss_ms < 100 /* or not known */)
@@ -125,55 +110,43 @@ static void at_risk(const struct forecast *f, char *out, size_t size)
 static void choices_add(struct agree_view *t, const struct view_context *c, const struct group *g,
 			struct forecast *f)
 {
-	char *texts = mem_alloc(CHOICES * CHOICE_BYTES);
-	char who[CHOICES][ENDPOINT_TEXT_BYTES];
-	uint32_t ids[CHOICES];
+	struct {
+		char text[CHOICE_BYTES];
+		uint32_t first_id;
+		struct buf who;
+	} choices[CHOICES] = { 0 };
 	size_t count = 0;
 
-	for (size_t i = 0; i < g->view_count && count < CHOICES; i++) {
-		char *text = texts + count * CHOICE_BYTES;
-		char whom[ENDPOINT_TEXT_BYTES];
+	for (size_t i = 0, said = 0; i < g->view_count && said < CHOICES; i++) {
+		size_t same = 0;
 
 		if (!group_view_answers(c->model, &g->views[i]))
 			continue;
 		forecast_by_sentinel(c->model, g, &g->views[i], FORECAST_CRASH, c->now_ms, f);
-		text_format(text, CHOICE_BYTES, "would promote %.90s: %.180s",
-			    f->candidate_id ? agree_addr(c->model, f->candidate_id, whom)
-			    : f->tie	    ? "one of several"
-					    : "none",
-			    f->text);
-		ids[count] = g->views[i].sentinel_id;
-		agree_addr(c->model, ids[count], who[count]);
-		count++;
+		text_format(choices[count].text, CHOICE_BYTES, "would promote %.90s: %.180s",
+			    f->candidate_id ? ADDR(c, f->candidate_id) : f->tie ? "one of several" : "none", f->text);
+		choices[count].first_id = g->views[i].sentinel_id;
+		while (strcmp(choices[same].text, choices[count].text) != 0)
+			same++;
+		buf_addf(&choices[same].who, "%s%s", same < count ? ", " : "", ADDR(c, g->views[i].sentinel_id));
+		count += same == count;
+		said++;
 	}
 	for (size_t i = 0; i < count; i++) {
-		const char *text = texts + i * CHOICE_BYTES;
-		struct buf line = BUF_INIT;
-		bool said = false;
-
-		for (size_t k = 0; k < i; k++)
-			said |= strcmp(texts + k * CHOICE_BYTES, text) == 0;
-		for (size_t k = i; k < count && !said; k++)
-			if (strcmp(texts + k * CHOICE_BYTES, text) == 0)
-				buf_addf(&line, "%s%s", k == i ? "" : ", ", who[k]);
-		if (!said)
-			agree_text_add(t, ABOUT_FORECAST, g->id, ids[i], STYLE_WARNING, GLYPH_DIFFERS, 2,
-				       "%s %s", buf_str(&line), text);
-		buf_free(&line);
+		agree_text_add(t, ABOUT_FORECAST, g->id, choices[i].first_id, STYLE_WARNING, GLYPH_DIFFERS, 2, "%s %s",
+			       buf_str(&choices[i].who), choices[i].text);
+		buf_free(&choices[i].who);
 	}
-	free(texts);
 }
 
 /* A failover by hand does not ask the replicas again. */
 static void by_hand_add(struct agree_view *t, const struct view_context *c, const struct group *g,
 			uint32_t after_crash, struct forecast *f)
 {
-	char addr[ENDPOINT_TEXT_BYTES];
-
 	forecast_group(c->model, g, FORECAST_MANUAL, c->now_ms, f, NULL);
 	if (f->known && f->candidate_id != after_crash && g->view_count > 0)
 		agree_text_add(t, ABOUT_FORECAST, g->id, 0, STYLE_TEXT, GLYPH_ARROW, 2, "by hand: %s%s%s",
-			       f->candidate_id ? agree_addr(c->model, f->candidate_id, addr) : "",
+			       f->candidate_id ? ADDR(c, f->candidate_id) : "",
 			       f->candidate_id ? ", " : "", f->text);
 }
 
@@ -192,7 +165,7 @@ static void drawbacks_add(struct agree_view *t, const struct view_context *c, co
 static void forecast_add(struct agree_view *t, const struct view_context *c, const struct group *g)
 {
 	struct forecast *f = mem_alloc(sizeof(*f));
-	char addr[ENDPOINT_TEXT_BYTES], risk[100] = "";
+	char risk[100] = "";
 	const char *why = f->text;
 	bool differ;
 
@@ -209,7 +182,7 @@ static void forecast_add(struct agree_view *t, const struct view_context *c, con
 		       : f->candidate_id ? STYLE_STRONG
 					 : STYLE_TEXT,
 		       GLYPH_ARROW, 0, "next: %s%s%s%s",
-		       f->candidate_id ? agree_addr(c->model, f->candidate_id, addr) : "",
+		       f->candidate_id ? ADDR(c, f->candidate_id) : "",
 		       f->candidate_id ? ", " : "", why, risk);
 	drawbacks_add(t, c, g, f);
 	if (differ)
@@ -221,6 +194,25 @@ static void forecast_add(struct agree_view *t, const struct view_context *c, con
 
 /* --- who stands alone ---------------------------------------------------------------------- */
 
+/* Says that those agree that are up. g: NULL for a cluster's nodes, else they are its Sentinels. */
+static void unity_add(struct agree_view *t, const struct group *g, bool known, size_t up, size_t all)
+{
+	enum health h = !known ? HEALTH_UNKNOWN : up == all ? HEALTH_OK : HEALTH_WARNING;
+	const char *who = g ? "Sentinels" : "nodes";
+	char text[200];
+
+	if (!known)
+		snprintf(text, sizeof(text), "no %s is up: these are their last answers", g ? "Sentinel" : "node of the cluster");
+	else if (up != all)
+		snprintf(text, sizeof(text), "%zu of %zu %s up%s", up, all, who, g && up == 1 ? "" : ", and they agree");
+	else if (g && up == 1)
+		snprintf(text, sizeof(text), "the only Sentinel is up");
+	else
+		snprintf(text, sizeof(text), "all %zu %s agree", up, who);
+	agree_text_add(t, g ? ABOUT_DISSENT : ABOUT_MASTER, g ? g->id : 0, g ? g->master_id : 0,
+		       h == HEALTH_OK ? STYLE_OK : STYLE_WARNING, (int)health_glyph(h), 0, "%s", text);
+}
+
 /* All that one of them stands alone with, and since when the first of it; or that it is only not there
  * yet, right after a switch. */
 static size_t dissents_add(struct agree_view *t, const struct view_context *c, const struct group *g,
@@ -230,7 +222,7 @@ static size_t dissents_add(struct agree_view *t, const struct view_context *c, c
 	int64_t since_ms = 0;
 	bool grave = false, passing = true;
 	size_t count = 0;
-	char addr[ENDPOINT_TEXT_BYTES], age[UNITS_FOR_BYTES];
+	char age[UNITS_FOR_BYTES];
 
 	for (enum agreement_field f = 0; f < AGREE_COUNT; f++) {
 		struct agreement_cell cell;
@@ -254,7 +246,7 @@ static size_t dissents_add(struct agree_view *t, const struct view_context *c, c
 	if (count > 0)
 		agree_text_add(t, ABOUT_DISSENT, g->id, v->sentinel_id,
 			       grave ? STYLE_CRITICAL : STYLE_WARNING, GLYPH_DIFFERS, 0, "%s %s%s:%s",
-			       agree_addr(c->model, v->sentinel_id, addr),
+			       ADDR(c, v->sentinel_id),
 			       passing ? "switching" : "disagrees", units_for(c->now_ms, since_ms, age),
 			       buf_str(&what));
 	buf_free(&what);
@@ -267,63 +259,35 @@ static void silent_add(struct agree_view *t, const struct view_context *c, const
 	for (size_t i = 0; i < g->view_count && i < 64; i++) {
 		const struct sentinel_view *v = &g->views[i];
 		const struct node *n = model_node(c->model, v->sentinel_id);
-		char addr[ENDPOINT_TEXT_BYTES], age[UNITS_BYTES];
+		char age[UNITS_BYTES];
 
 		if (!n || group_view_answers(c->model, v))
 			continue;
-		endpoint_format(&n->addr, addr);
 		if (v->at_ms == 0)
 			agree_text_add(t, ABOUT_DISSENT, g->id, n->id, STYLE_STALE, GLYPH_UNKNOWN, 0,
-				       "%s never answered: %s", addr, n->link.reason);
+				       "%s never answered: %s", ADDR(c, n->id), n->link.reason);
 		else
 			agree_text_add(t, ABOUT_DISSENT, g->id, n->id, STYLE_STALE, GLYPH_UNKNOWN, 0,
-				       "%s is silent, its last answer is %s old", addr,
-				       units_age(c->now_ms > v->at_ms ? c->now_ms - v->at_ms : 0, age));
+				       "%s is silent, its last answer is %s old", ADDR(c, n->id), units_age(c->now_ms - v->at_ms, age));
 	}
-}
-
-static void sentinels_add(struct agree_view *t, const struct view_context *c, const struct group *g,
-			  const struct agreement *a)
-{
-	size_t count = 0;
-	char text[200];
-
-	for (size_t i = 0; i < g->view_count && i < 64; i++)
-		if (group_view_answers(c->model, &g->views[i]))
-			count += dissents_add(t, c, g, &g->views[i]);
-	silent_add(t, c, g);
-	if (count > 0)
-		return;
-	if (!a->known)
-		snprintf(text, sizeof(text), "no Sentinel is up: these are their last answers");
-	else if (a->answering < g->view_count && a->answering == 1)
-		snprintf(text, sizeof(text), "1 of %zu Sentinels up", g->view_count);
-	else if (a->answering < g->view_count)
-		snprintf(text, sizeof(text), "%zu of %zu Sentinels up, and they agree", a->answering,
-			 g->view_count);
-	else if (a->answering == 1)
-		snprintf(text, sizeof(text), "the only Sentinel is up");
-	else
-		snprintf(text, sizeof(text), "all %zu Sentinels agree", a->answering);
-	agree_text_add(t, ABOUT_DISSENT, g->id, g->master_id,
-		       a->known && a->answering == g->view_count ? STYLE_OK : STYLE_WARNING,
-		       (int)health_glyph(!a->known			   ? HEALTH_UNKNOWN
-					 : a->answering == g->view_count ? HEALTH_OK
-									   : HEALTH_WARNING),
-		       0, "%s", text);
 }
 
 void agree_verdicts_add(struct agree_view *t, const struct view_context *c, const struct group *g)
 {
 	struct agreement a;
+	size_t dissents = 0;
 
 	agreement_of(c->model, g, c->now_ms, &a);
 	if (a.split_brain)
 		split_add(t, c, g, &a);
 	readiness_add(t, c, g, a.split_brain);
 	forecast_add(t, c, g);
-	if (g->view_count > 0)
-		sentinels_add(t, c, g, &a);
+	for (size_t i = 0; i < g->view_count && i < 64; i++)
+		if (group_view_answers(c->model, &g->views[i]))
+			dissents += dissents_add(t, c, g, &g->views[i]);
+	silent_add(t, c, g);
+	if (g->view_count > 0 && dissents == 0)
+		unity_add(t, g, a.known, a.answering, g->view_count);
 }
 
 /* --- replicas ------------------------------------------------------------------------------ */
@@ -353,7 +317,7 @@ static void other_reasons_add(struct agree_view *t, const struct view_context *c
 			      const struct group *g, const struct forecast_replica *said,
 			      struct forecast *f)
 {
-	char addr[ENDPOINT_TEXT_BYTES], why[FORECAST_REASONS_BYTES];
+	char why[FORECAST_REASONS_BYTES];
 
 	for (size_t i = 0; i < g->view_count && i < 64; i++) {
 		if (!group_view_answers(c->model, &g->views[i]))
@@ -366,7 +330,7 @@ static void other_reasons_add(struct agree_view *t, const struct view_context *c
 				continue;
 			agree_text_add(t, ABOUT_REPLICAS, g->id, g->views[i].sentinel_id,
 				       STYLE_WARNING, GLYPH_DIFFERS, 4, "%s: %s",
-				       agree_addr(c->model, g->views[i].sentinel_id, addr),
+				       ADDR(c, g->views[i].sentinel_id),
 				       r->passed_over ? forecast_reasons(r, why) : "can be promoted");
 		}
 	}
@@ -376,17 +340,16 @@ static void replica_add(struct agree_view *t, const struct view_context *c, cons
 			const struct forecast *all, size_t at, struct forecast *scratch)
 {
 	const struct forecast_replica *r = &all->replicas[at];
-	char addr[ENDPOINT_TEXT_BYTES], why[FORECAST_REASONS_BYTES], rank[200];
+	char why[FORECAST_REASONS_BYTES], rank[200];
 	bool is_next = r->node_id == all->candidate_id;
 
-	agree_addr(c->model, r->node_id, addr);
 	rank_text(all, at, rank, sizeof(rank));
 	if (r->passed_over)
 		agree_text_add(t, ABOUT_REPLICAS, g->id, r->node_id, STYLE_WARNING, GLYPH_WARNING, 2,
-			       "%s  cannot be promoted: %s", addr, forecast_reasons(r, why));
+			       "%s  cannot be promoted: %s", ADDR(c, r->node_id), forecast_reasons(r, why));
 	else
 		agree_text_add(t, ABOUT_REPLICAS, g->id, r->node_id, is_next ? STYLE_STRONG : STYLE_TEXT,
-			       is_next ? GLYPH_ARROW : GLYPH_OK, 2, "%s  %s", addr, rank);
+			       is_next ? GLYPH_ARROW : GLYPH_OK, 2, "%s  %s", ADDR(c, r->node_id), rank);
 	if (g->view_count > 0)
 		other_reasons_add(t, c, g, r, scratch);
 }
@@ -396,11 +359,10 @@ static void second_master_add(struct agree_view *t, const struct view_context *c
 			      const struct forecast *all, size_t at)
 {
 	const struct forecast_replica *r = &all->replicas[at];
-	char addr[ENDPOINT_TEXT_BYTES];
 
 	agree_text_add(t, ABOUT_REPLICAS, g->id, r->node_id, STYLE_CRITICAL, GLYPH_DOWN, 2,
 		       "%s runs as a second master. The Sentinels list it as a replica and %s",
-		       agree_addr(c->model, r->node_id, addr),
+		       ADDR(c, r->node_id),
 		       r->passed_over			 ? "would not promote it"
 		       : r->node_id == all->candidate_id ? "would PROMOTE IT NEXT"
 							 : "could promote it after those above");
@@ -436,19 +398,19 @@ void agree_replicas_add(struct agree_view *t, const struct view_context *c, cons
 static void ghost_add(struct agree_view *t, const struct view_context *c, const struct group *g,
 		      const struct ghost *ghost)
 {
-	char addr[ENDPOINT_TEXT_BYTES], age[UNITS_BYTES] = "?";
+	char age[UNITS_BYTES] = "?";
 	size_t shown = ghost->listed_count < 8 ? ghost->listed_count : 8;
 	struct buf by = BUF_INIT;
 
 	if (ghost->since_ms != 0)
-		units_age(c->now_ms > ghost->since_ms ? c->now_ms - ghost->since_ms : 0, age);
+		units_age(c->now_ms - ghost->since_ms, age);
 	for (size_t i = 0; i < shown; i++)
-		buf_addf(&by, "%s %s", i ? "," : "", agree_addr(c->model, ghost->listed_by[i], addr));
+		buf_addf(&by, "%s %s", i ? "," : "", ADDR(c, ghost->listed_by[i]));
 	if (ghost->listed_count > shown)
 		buf_addf(&by, " and %zu more", ghost->listed_count - shown);
 	agree_text_add(t, ABOUT_GHOSTS, g->id, ghost->node_id, STYLE_WARNING, GLYPH_UNKNOWN, 2,
 		       "%s %s: down for %s, still listed by%s", ghost->is_sentinel ? "Sentinel" : "replica",
-		       agree_addr(c->model, ghost->node_id, addr), age, buf_str(&by));
+		       ADDR(c, ghost->node_id), age, buf_str(&by));
 	buf_free(&by);
 }
 
@@ -479,14 +441,14 @@ static size_t node_dissents_add(struct agree_view *t, const struct view_context 
 {
 	for (enum cluster_agreement_field f = 0; f < CLUSTER_AGREE_COUNT; f++) {
 		struct agreement_cell cell;
-		char addr[ENDPOINT_TEXT_BYTES], age[UNITS_FOR_BYTES];
+		char age[UNITS_FOR_BYTES];
 
 		agreement_cluster_cell(n, f, &cell);
 		if (!cell.dissents || had++ >= DISSENT_LINES)
 			continue;
 		agree_text_add(t, ABOUT_DISSENT, 0, n->id,
 			       f == CLUSTER_AGREE_STATE ? STYLE_CRITICAL : STYLE_WARNING, GLYPH_DIFFERS, 0,
-			       "%s has %s %s, most have %s%s", endpoint_format(&n->addr, addr),
+			       "%s has %s %s, most have %s%s", ADDR(c, n->id),
 			       agreement_cluster_title(f), cell.text, a->most[f],
 			       units_for(c->now_ms, cell.since_ms, age));
 	}
@@ -498,26 +460,13 @@ void agree_cluster_add(struct agree_view *t, const struct view_context *c, const
 	struct agreement_cluster a;
 	const struct node *n;
 	size_t cursor = 0, count = 0;
-	bool all;
-	char text[200];
 
 	agreement_cluster_of(c->model, d, &a);
-	all = a.answering == d->member_count;
-	if (!a.known)
-		snprintf(text, sizeof(text), "no node of the cluster is up: these are their last answers");
-	else if (a.agree && all)
-		snprintf(text, sizeof(text), "all %zu nodes agree", a.answering);
-	else if (a.agree)
-		snprintf(text, sizeof(text), "%zu of %zu nodes up, and they agree", a.answering,
-			 d->member_count);
+	if (!a.known || a.agree)
+		unity_add(t, NULL, a.known, a.answering, d->member_count);
 	else
-		snprintf(text, sizeof(text), "%zu of %zu nodes disagree with the others",
-			 a.dissenting, a.answering);
-	agree_text_add(t, ABOUT_MASTER, 0, 0, a.known && a.agree && all ? STYLE_OK : STYLE_WARNING,
-		       (int)health_glyph(!a.known	       ? HEALTH_UNKNOWN
-					 : a.agree && all ? HEALTH_OK
-							       : HEALTH_WARNING),
-		       0, "%s", text);
+		agree_text_add(t, ABOUT_MASTER, 0, 0, STYLE_WARNING, (int)health_glyph(HEALTH_WARNING), 0,
+			       "%zu of %zu nodes disagree with the others", a.dissenting, a.answering);
 	while (!a.agree && (n = model_next_member(c->model, d->id, &cursor)))
 		count = node_dissents_add(t, c, &a, n, count);
 	if (count > DISSENT_LINES)

@@ -2,7 +2,6 @@
  * about the selected one. */
 #include "config.h"
 
-#include <stddef.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -24,46 +23,28 @@ static void uptime_text(int64_t seconds, char *out)
 		snprintf(out, UNITS_BYTES, "%lld d", (long long)(seconds / 86400));
 }
 
-static void put_lag(const struct topo_row *row, char *out)
-{
-	if (row->role == ROLE_REPLICA)
-		units_bytes(row->lag_bytes, out);
-	else
-		out[0] = '\0';
-}
-static void put_ops(const struct topo_row *row, char *out)
-{
-	units_count(units_calm(row->ops), out); /* as in the table of nodes */
-}
-static void put_memory(const struct topo_row *row, char *out)
-{
-	units_bytes(units_calm(row->memory_bytes), out);
-}
-static void put_clients(const struct topo_row *row, char *out)
-{
-	units_count(units_calm(row->clients), out);
-}
-static void put_version(const struct topo_row *row, char *out)
-{
-	snprintf(out, UNITS_BYTES, "%.23s", row->version[0] ? row->version : "?");
-}
-static void put_uptime(const struct topo_row *row, char *out)
-{
-	uptime_text(row->uptime_s, out);
-}
-
 /* In the order in which they are given room, which is the order on the screen as well. */
+enum column { COL_VERSION, COL_LAG, COL_OPS, COL_MEMORY, COL_CLIENTS, COL_UPTIME, COLUMNS };
 static const struct {
 	const char *title;
 	int width;
-	bool of_sentinels;
-	void (*put)(const struct topo_row *row, char *out);
-} columns[] = {
-    {"version", 9, true, put_version},  {"lag", 8, false, put_lag},
-    {"ops/s", 7, false, put_ops},       {"memory", 8, false, put_memory},
-    {"clients", 8, false, put_clients}, {"uptime", 7, true, put_uptime},
-};
-#define COLUMNS (sizeof(columns) / sizeof(columns[0]))
+} columns[COLUMNS] = {{"version", 9}, {"lag", 8}, {"ops/s", 7}, {"memory", 8}, {"clients", 8}, {"uptime", 7}};
+
+/* Numbers are calmed as in the table of nodes. A Sentinel has only a version and an uptime. */
+static void cell_text(const struct topo_row *row, enum column column, char out[static UNITS_BYTES])
+{
+	out[0] = '\0';
+	if (column == COL_VERSION)
+		snprintf(out, UNITS_BYTES, "%.23s", row->version[0] ? row->version : "?");
+	else if (column == COL_UPTIME)
+		uptime_text(row->uptime_s, out);
+	else if (column == COL_LAG && row->role == ROLE_REPLICA)
+		units_bytes(row->lag_bytes, out);
+	else if (column == COL_MEMORY && row->role != ROLE_SENTINEL)
+		units_bytes(units_calm(row->memory_bytes), out);
+	else if (column != COL_LAG && row->role != ROLE_SENTINEL)
+		units_count(units_calm(column == COL_OPS ? row->ops : row->clients), out);
+}
 
 #define ROLE_WIDTH     8
 #define STATE_WIDTH    30 /* words before numbers: below this no column is shown */
@@ -154,23 +135,13 @@ static void draw_node(const struct pane *p, int y, const struct topo_row *row,
 	if (l->columns > 0)
 		at++;
 	for (size_t i = 0; i < l->columns; i++) {
-		char text[UNITS_BYTES] = "";
+		char text[UNITS_BYTES];
 
-		if (row->role != ROLE_SENTINEL || columns[i].of_sentinels)
-			columns[i].put(row, text);
+		cell_text(row, (enum column)i, text);
 		pane_text_right(p, y, at, columns[i].width, row->stale ? STYLE_STALE : STYLE_TEXT,
 				text);
 		at += columns[i].width;
 	}
-}
-
-/* All of it but the tree's lines. */
-static void tint_node(const struct pane *p, int y, const struct topo_row *row)
-{
-	int x = 2 * row->depth;
-	struct pane node = pane_sub(p, y, x, 1, p->width - x);
-
-	pane_tint(&node, 0, health_tint(row->health));
 }
 
 /* One fact or both, as there is room. */
@@ -213,27 +184,22 @@ static void draw_heading(const struct pane *p, int y, const struct topo_row *row
 static void draw_row(const struct pane *p, int y, const struct topo_row *full,
 		     const struct layout *l)
 {
-	struct topo_row brief = *full;
-	const struct topo_row *row = &brief;
-	int x;
+	struct topo_row row = *full;
+	enum style_role style = health_style(row.health);
+	struct pane node = pane_sub(p, y, 2 * row.depth, 1, p->width - 2 * row.depth); /* all but the tree's lines */
 
-	short_names_use(&l->names, brief.name);
-	short_names_use(&l->names, brief.state);
+	short_names_use(&l->names, row.name);
+	short_names_use(&l->names, row.state);
 	for (size_t i = 0; i < READY_FORMS; i++)
-		short_names_use(&l->names, brief.ready[i]);
-	switch (row->kind) {
-	case ROW_NODE:
-		draw_node(p, y, row, l);
-		break;
-	case ROW_NOTE:
-		x = pane_glyph(p, y, 0, health_style(row->health), health_glyph(row->health)) + 1;
-		sentence_draw(p, y, x, -1, health_style(row->health), row->state);
-		break;
-	case ROW_GROUP:
-	case ROW_HEADING:
-		draw_heading(p, y, row);
-		break;
-	}
+		short_names_use(&l->names, row.ready[i]);
+	if (row.kind == ROW_NODE)
+		draw_node(p, y, &row, l);
+	else if (row.kind == ROW_NOTE)
+		sentence_draw(p, y, pane_glyph(p, y, 0, style, health_glyph(row.health)) + 1, -1, style, row.state);
+	else
+		draw_heading(p, y, &row);
+	if (row.kind == ROW_NODE && row.health >= HEALTH_WARNING)
+		pane_tint(&node, 0, health_tint(row.health));
 }
 
 static void draw_titles(const struct pane *p, const struct layout *l)
@@ -266,23 +232,19 @@ static int detail_sentinels(const struct pane *p, int y, const struct view_conte
 	const struct group *g = model_group(c->model, n->group_id);
 	const struct member_view *said = g ? group_replica_view(g, n->id) : NULL;
 	char text[256] = "", addr[ENDPOINT_TEXT_BYTES];
-	const struct node *who;
+	const struct node *who = said ? model_node(c->model, said->sentinel_id) : NULL;
 
-	if (!g)
-		return y;
-	if (model_node_resolve(c->model, g->master_id) == n->id && g->view_count > 0) {
+	if (node_is_master_of(c->model, n, g) && g->view_count > 0)
 		snprintf(
 		    text, sizeof(text), "%zu of %zu call it down (s_down), %zu agreed (o_down)",
 		    group_sdown_count(c->model, g), g->view_count, group_odown_count(c->model, g));
-	} else if (said) {
-		who = model_node(c->model, said->sentinel_id);
+	else if (said)
 		snprintf(text, sizeof(text), "for %.80s:%s%s link to its master %s, priority %lld",
 			 who ? endpoint_format(&who->addr, addr) : "one",
 			 said->facts.flags & SFLAG_S_DOWN ? " down (s_down)," : "",
 			 said->facts.flags & SFLAG_DISCONNECTED ? " disconnected," : "",
 			 said->facts.master_link_ok == 1 ? "up" : "down",
 			 (long long)said->facts.priority);
-	}
 	return detail_line(p, y, "Sentinels", STYLE_TEXT, text);
 }
 
@@ -295,17 +257,11 @@ static void detail_values(const struct node *n, char *out, size_t size)
 	if (n->info_at_ms == 0)
 		return;
 	uptime_text(n->info.uptime_s, up);
-	if (n->is_sentinel)
-		snprintf(out, size, "version %s  up %s", n->info.version[0] ? n->info.version : "?",
-			 up);
-	else
-		snprintf(out, size, "version %s  up %s  %s clients  %s ops/s  memory %s of %s",
-			 n->info.version[0] ? n->info.version : "?", up,
-			 units_count(n->info.connected_clients, clients),
-			 units_count(n->info.ops_per_sec, ops),
-			 units_bytes(n->info.used_memory_bytes, used),
-			 n->info.maxmemory_bytes == 0 ? "unlimited"
-						      : units_bytes(n->info.maxmemory_bytes, most));
+	text_format(out, size, "version %s  up %s", n->info.version[0] ? n->info.version : "?", up);
+	if (!n->is_sentinel)
+		text_append(out, size, "  %s clients  %s ops/s  memory %s of %s", units_count(n->info.connected_clients, clients),
+			    units_count(n->info.ops_per_sec, ops), units_bytes(n->info.used_memory_bytes, used),
+			    n->info.maxmemory_bytes == 0 ? "unlimited" : units_bytes(n->info.maxmemory_bytes, most));
 }
 
 static void draw_details(const struct pane *p, const struct view_context *c,
@@ -332,7 +288,7 @@ static void draw_details(const struct pane *p, const struct view_context *c,
 	y = detail_sentinels(p, y, c, n);
 	detail_values(n, text, sizeof(text));
 	y = detail_line(p, y, "values", row->stale ? STYLE_STALE : STYLE_TEXT, text);
-	units_age(c->now_ms > n->info_at_ms ? c->now_ms - n->info_at_ms : 0, age);
+	units_age(c->now_ms - n->info_at_ms, age);
 	snprintf(text, sizeof(text), "%s%s%s%s%s", n->info_at_ms ? "last answer " : "never answered",
 		 n->info_at_ms ? age : "", n->info_at_ms ? " ago" : "", row->silent ? ": " : "",
 		 row->silent ? n->link.reason : "");
@@ -344,19 +300,13 @@ static void draw_details(const struct pane *p, const struct view_context *c,
 
 /* --- the pane ------------------------------------------------------------------------------ */
 
-/* Judged by what stands still, not by rows that come with a trouble. */
-static bool is_crowded(const struct view_context *c, int height)
-{
-	const struct deployment *d = model_deployment(c->model, c->deployment_id);
-
-	return d && d->member_count + d->group_count + 1 > (size_t)height;
-}
-
 /* How high it is shows only now: all reasons where they fit, else the first; and the worst first where
- * not all nodes do. */
+ * not all nodes do. That is judged by what stands still, not by rows that come with a trouble. */
 static void make_room(struct topology *t, const struct view_context *c, int height)
 {
-	bool fits = (int)(t->count + t->reasons) <= height, crowded = is_crowded(c, height);
+	const struct deployment *d = model_deployment(c->model, c->deployment_id);
+	bool fits = (int)(t->count + t->reasons) <= height;
+	bool crowded = d && d->member_count + d->group_count + 1 > (size_t)height;
 
 	if (crowded == t->crowded && (t->roomy == fits || (!t->roomy && t->reasons == 0)))
 		return;
@@ -403,8 +353,6 @@ void topology_draw(struct view *v, const struct view_context *c, const struct pa
 
 		topology_fill_row(t, row, c);
 		draw_row(&room, y, row, &l);
-		if (row->kind == ROW_NODE && row->health >= HEALTH_WARNING)
-			tint_node(&room, y, row);
 		if (focused && first + (size_t)y == v->list.selected)
 			pane_restyle(&rows, y, 0, rows.width, STYLE_SELECTED);
 	}

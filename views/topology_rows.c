@@ -55,13 +55,6 @@ static void fill_sentinel_heading(struct topo_row *row, const struct model *m,
 		 !asked ? "?" : asked->ok ? "ok" : "NOT OK");
 }
 
-static void fill_shard_heading(struct topo_row *row, const struct owned *owned)
-{
-	say(row, HEALTH_OK, "%zu slots", owned ? owned->slots : 0);
-	if (owned)
-		owned_text(owned, 6, row->more, sizeof(row->more));
-}
-
 void topology_weigh(struct topology *t, const struct view_context *c, const struct group *g)
 {
 	struct forecast f;
@@ -75,25 +68,21 @@ void topology_weigh(struct topology *t, const struct view_context *c, const stru
 	t->chance.harm = successor_harm(c->model, g, &f, &t->chance.certain);
 }
 
-static bool only_next_is_worse(const struct readiness *r)
-{
-	return r->lead < r->reason_count && r->reasons[r->lead].problem.kind == PROBLEM_NEXT_IS_WORSE;
-}
-
 /* The verdict in a few words; the reasons are notes below it, and on the agreement screen. */
 static void fill_ready(struct topology *t, struct topo_row *row, const struct view_context *c,
 		       const struct group *g)
 {
+	const struct readiness *r = &t->chance.ready;
 	const size_t size = sizeof(*row->ready);
 	const struct node *master = model_node(c->model, g->master_id), *next;
 	bool lost = master && master->link.lost_ms != 0 && !hearsay_is_up(c->model, master);
 	char addr[ENDPOINT_TEXT_BYTES], does[40] = "takes over";
 
 	topology_weigh(t, c, g);
-	row->ready_style = health_style(readiness_health(&t->chance.ready));
+	row->ready_style = health_style(readiness_health(r));
 	row->ready_least = READY_FORMS - 1;
-	text_format(row->ready[2], size, "%s", ready_words(&t->chance.ready));
-	if ((t->chance.ready.verdict != READY_YES && !only_next_is_worse(&t->chance.ready)) || t->chance.ready.running)
+	text_format(row->ready[2], size, "%s", ready_words(r));
+	if ((r->verdict != READY_YES && !readiness_lead_is(r, PROBLEM_NEXT_IS_WORSE)) || r->running)
 		return;
 	if (t->chance.harm[0]) {
 		snprintf(does, sizeof(does), "%s %s", t->chance.certain ? "would" : "might", t->chance.harm);
@@ -123,42 +112,13 @@ static void fill_group(struct topology *t, struct topo_row *row, const struct vi
 	if (d->kind == KIND_SENTINEL)
 		fill_sentinel_heading(row, c->model, g);
 	else if (d->kind == KIND_CLUSTER)
-		fill_shard_heading(row, row->owner != NONE ? &t->owned[row->owner] : NULL);
+		say(row, HEALTH_OK, "%zu slots", row->owner != NONE ? t->owned[row->owner].slots : 0);
 	else
 		say(row, HEALTH_OK, "no automatic failover");
+	if (d->kind == KIND_CLUSTER && row->owner != NONE)
+		owned_text(&t->owned[row->owner], 6, row->more, sizeof(row->more));
 	if (d->kind != KIND_REPLICATION)
 		fill_ready(t, row, c, g);
-}
-
-static void fill_reason(struct topology *t, struct topo_row *row, const struct view_context *c,
-			const struct group *g)
-{
-	size_t nth = (size_t)((row->id - ID_REASON) >> 32);
-	const struct readiness_reason *reason = &t->chance.ready.reasons[nth];
-
-	topology_weigh(t, c, g);
-	if (nth < t->chance.ready.reason_count)
-		say(row, ready_health(reason->verdict), "%s", reason->text);
-}
-
-/* What a client feels. */
-static void fill_client(struct topo_row *row, const struct view_context *c, const struct group *g)
-{
-	char words[PROBE_WORDS_BYTES];
-	enum health health = probe_text(g, c->now_ms, words);
-
-	say(row, health, "client: %s", words);
-}
-
-static void fill_kept(struct topo_row *row, const struct group *g)
-{
-	const struct kept_writes *k = kept_open_of(g, NULL);
-	char words[KEPT_WORDS_BYTES];
-
-	if (!k)
-		return;
-	kept_words(&k->facts, k->old_master, words);
-	say(row, HEALTH_WARNING, "%s", words);
 }
 
 /* How long a step takes stands with the last failover: here it would be taken for the outage's age. */
@@ -176,33 +136,36 @@ static void fill_failover(struct topo_row *row, const struct view_context *c, co
 static void fill_note(struct topology *t, struct topo_row *row, const struct view_context *c)
 {
 	const struct group *g = model_group(c->model, row->group_id);
+	const struct readiness *r = &t->chance.ready;
 
 	if (!g)
 		return;
-	if (row->id >= ID_REASON)
-		fill_reason(t, row, c, g);
-	else if (row->id >= ID_KEPT)
-		fill_kept(row, g);
-	else if (row->id >= ID_CLIENT)
-		fill_client(row, c, g);
-	else if (row->id >= ID_CKQUORUM)
+	if (row->id >= ID_REASON) {
+		size_t nth = (size_t)((row->id - ID_REASON) >> 32);
+
+		topology_weigh(t, c, g);
+		if (nth < r->reason_count)
+			say(row, ready_health(r->reasons[nth].verdict), "%s", r->reasons[nth].text);
+	} else if (row->id >= ID_KEPT) {
+		const struct kept_writes *k = kept_open_of(g, NULL);
+		char words[KEPT_WORDS_BYTES];
+
+		if (k) {
+			kept_words(&k->facts, k->old_master, words);
+			say(row, HEALTH_WARNING, "%s", words);
+		}
+	} else if (row->id >= ID_CLIENT) {
+		char words[PROBE_WORDS_BYTES];
+
+		say(row, probe_text(g, c->now_ms, words), "client: %s", words);
+	} else if (row->id >= ID_CKQUORUM) {
 		say(row, HEALTH_CRITICAL, "%s", g->ckquorum.message);
-	else
+	} else {
 		fill_failover(row, c, g);
+	}
 }
 
 /* --- what a node's row says ---------------------------------------------------------------- */
-
-static bool is_promoted_now(const struct model *m, const struct node *n, const struct group *g,
-			    int64_t now_ms)
-{
-	const struct member_view *seen = group_replica_view(g, n->id);
-
-	return (group_failover_running(m, g, now_ms) &&
-		model_node_resolve(m, g->failover.selected_id) == n->id) ||
-	       (seen && (seen->facts.flags & SFLAG_PROMOTED) &&
-		model_node_resolve(m, g->master_id) != n->id);
-}
 
 /* What it said before it fell silent may be long over. */
 static enum role own_role(const struct node *n)
@@ -214,31 +177,25 @@ static enum role own_role(const struct node *n)
  * back, or a replica turned by hand. */
 static bool has_odd_role(const struct model *m, const struct node *n, const struct group *g)
 {
-	enum role expected = model_node_resolve(m, g->master_id) == n->id ? ROLE_MASTER : ROLE_REPLICA;
+	enum role expected = node_is_master_of(m, n, g) ? ROLE_MASTER : ROLE_REPLICA;
 
 	return g->master_id != 0 && own_role(n) != ROLE_UNKNOWN && own_role(n) != expected;
 }
 
-/* INFO and CLUSTER NODES are asked at different times, and an election spreads by gossip: that one
- * of them is ahead of the other is no contradiction. */
-static bool is_changing_role(const struct model *m, const struct node *n)
-{
-	const struct deployment *d = model_deployment(m, n->deployment_id);
-
-	if (!d || d->kind != KIND_CLUSTER || !n->member)
-		return false;
-	return (n->info.role == ROLE_MASTER) == ((n->member->flags & CFLAG_SLAVE) != 0);
-}
-
-/* "" where it stays what it is. */
+/* Returns "" where it stays what it is. INFO and CLUSTER NODES are asked at different times, and an election spreads by
+ * gossip: that one of them is ahead of the other is no contradiction. */
 static const char *role_change(const struct model *m, const struct node *n, const struct group *g,
 			       int64_t now_ms)
 {
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+	const struct member_view *seen = group_replica_view(g, n->id);
 	bool is_master = own_role(n) == ROLE_MASTER;
 
-	if (is_promoted_now(m, n, g, now_ms))
+	if ((group_failover_running(m, g, now_ms) && model_node_resolve(m, g->failover.selected_id) == n->id) ||
+	    (seen && (seen->facts.flags & SFLAG_PROMOTED) && !node_is_master_of(m, n, g)))
 		return is_master ? "promoted" : "promoting";
-	if (!has_odd_role(m, n, g) || !is_changing_role(m, n))
+	if (!has_odd_role(m, n, g) || !d || d->kind != KIND_CLUSTER || !n->member ||
+	    is_master != ((n->member->flags & CFLAG_SLAVE) != 0))
 		return "";
 	return is_master ? "changing role, now master" : "changing role, now replica";
 }
@@ -248,23 +205,6 @@ static bool is_about_role(enum problem_kind kind)
 	return kind == PROBLEM_SECOND_MASTER || kind == PROBLEM_SECOND_MASTER_KEPT ||
 	       kind == PROBLEM_SECOND_MASTER_REFUSES || kind == PROBLEM_NOT_MASTER ||
 	       kind == PROBLEM_ALONE;
-}
-
-static void fill_odd_role(struct topo_row *row, const struct model *m, const struct node *n,
-			  const struct group *g, enum problem_kind lead)
-{
-	struct stray_master stray;
-
-	/* Until the Sentinels list it as a replica nobody says what it should be. */
-	if (row->old_master)
-		row->odd_role = stray_master_of(m, g, &stray) && stray.node_id == n->id;
-	else
-		row->odd_role = has_odd_role(m, n, g);
-	if (row->odd_role && !is_about_role(lead))
-		say(row, HEALTH_CRITICAL, "%s",
-		    row->old_master               ? "still takes writes"
-		    : n->info.role == ROLE_MASTER ? "is master, should be a replica"
-						  : "is a replica, should be master");
 }
 
 static void fill_values(struct topo_row *row, const struct model *m, const struct node *n)
@@ -290,26 +230,6 @@ static bool is_stale(const struct node *n, const struct view_context *c)
 	       node_is_stale(n, c->now_ms, c->interval_ms);
 }
 
-/* Where its trouble does not say since when already. */
-static void state_say_age(struct topo_row *row, const struct node *n, int64_t now_ms)
-{
-	int64_t heard_ms = n->is_sentinel ? n->link.last_reply_ms : n->info_at_ms;
-	char age[UNITS_BYTES];
-
-	say(row, HEALTH_UNKNOWN, "last answer %s ago", units_age(now_ms - heard_ms, age));
-}
-
-/* Whom a failover would promote now. */
-static void fill_candidate(struct topology *t, struct topo_row *row, const struct view_context *c,
-			   const struct group *g)
-{
-	if (!t || row->role != ROLE_REPLICA || row->silent || group_failover_running(c->model, g, c->now_ms))
-		return;
-	topology_weigh(t, c, g);
-	if (t->chance.candidate_id == row->node_id)
-		say(row, HEALTH_OK, "candidate");
-}
-
 static const struct problem *find_resync(const struct problems *list)
 {
 	for (size_t i = 0; i < list->count; i++)
@@ -317,13 +237,6 @@ static const struct problem *find_resync(const struct problems *list)
 		    list->items[i].kind == PROBLEM_RESYNC_RISK)
 			return &list->items[i];
 	return NULL;
-}
-
-static void add_reason(struct topo_row *row, const char *reason)
-{
-	size_t len = strlen(row->state);
-
-	text_format(row->state + len, sizeof(row->state) - len, ": %s", reason);
 }
 
 static void say_problem(struct topo_row *row, const struct view_context *c, const struct problem *p,
@@ -357,7 +270,7 @@ static void fill_trouble(struct topo_row *row, const struct view_context *c, con
 	if (!resync || !row->silent || !brief)
 		say_problem(row, c, lead, NULL);
 	else if (lead->kind != PROBLEM_SILENT)
-		add_reason(row, n->link.reason);
+		text_append(row->state, sizeof(row->state), ": %s", n->link.reason);
 }
 
 static void fill_state(struct topo_row *row, const struct view_context *c, const struct node *n,
@@ -365,13 +278,22 @@ static void fill_state(struct topo_row *row, const struct view_context *c, const
 {
 	const char *change = row->old_master ? "" : role_change(c->model, n, g, c->now_ms);
 	const struct problem *lead = problems_lead(list);
-	enum problem_kind kind = lead ? lead->kind : PROBLEM_NONE;
+	bool tells_role = lead && is_about_role(lead->kind);
+	struct stray_master stray;
 
 	say(row, HEALTH_OK, "%s", row->old_master ? "old master" : change);
-	if (!change[0] || !is_about_role(kind)) /* else that explains that there are two masters */
+	if (!change[0] || !tells_role) /* else that explains that there are two masters */
 		fill_trouble(row, c, n, list);
-	if (!change[0])
-		fill_odd_role(row, c->model, n, g, kind);
+	/* Until the Sentinels list it as a replica nobody says what it should be. */
+	if (row->old_master)
+		row->odd_role = stray_master_of(c->model, g, &stray) && stray.node_id == n->id;
+	else
+		row->odd_role = !change[0] && has_odd_role(c->model, n, g);
+	if (row->odd_role && !tells_role)
+		say(row, HEALTH_CRITICAL, "%s",
+		    row->old_master               ? "still takes writes"
+		    : n->info.role == ROLE_MASTER ? "is master, should be a replica"
+						  : "is a replica, should be master");
 }
 
 static void fill_node(struct topology *t, struct topo_row *row, const struct view_context *c)
@@ -379,6 +301,7 @@ static void fill_node(struct topology *t, struct topo_row *row, const struct vie
 	const struct node *n = model_node(c->model, row->node_id);
 	const struct group *g = model_group(c->model, row->group_id);
 	struct problems list = {0};
+	char age[UNITS_BYTES];
 	struct lag lag;
 
 	if (!n)
@@ -399,10 +322,14 @@ static void fill_node(struct topology *t, struct topo_row *row, const struct vie
 	problems_free(&list);
 	if (!row->state[0])
 		say(row, HEALTH_OK, "%s", node_status_name(node_status(n)));
-	if (g)
-		fill_candidate(t, row, c, g);
+	if (t && g && row->role == ROLE_REPLICA && !row->silent && !group_failover_running(c->model, g, c->now_ms)) {
+		topology_weigh(t, c, g);
+		say(row, HEALTH_OK, "%s", t->chance.candidate_id == row->node_id ? "candidate" : "");
+	}
+	/* The trouble of a lost one says since when already. */
 	if (row->stale && n->link.lost_ms == 0)
-		state_say_age(row, n, c->now_ms);
+		say(row, HEALTH_UNKNOWN, "last answer %s ago",
+		    units_age(c->now_ms - (n->is_sentinel ? n->link.last_reply_ms : n->info_at_ms), age));
 }
 
 void topology_fill_row(struct topology *t, struct topo_row *row, const struct view_context *c)

@@ -1,14 +1,13 @@
 #include "headline/event_words.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "base/text.h"
 #include "episodes/failovers.h"
 #include "facts/slot_text.h"
 
-/* "@": the server that it is about; "=": "is", or "are" of several; "#": the event's detail. What is in brackets is
- * left out without one. */
+/* "@": the server that it is about; "{is|are}": of one, and of several; "#": the event's detail. What is in brackets is left
+ * out without one. */
 static const char *const sentences[EVENT_KIND_COUNT] = {
     [EVENT_UNKNOWN] = "a message unknown to redoubt[: #]",
     [EVENT_MONITOR] = "a Sentinel now watches master @",
@@ -56,9 +55,9 @@ static const char *const sentences[EVENT_KIND_COUNT] = {
     [EVENT_LINK_LOST] = "@ lost[: #]",
     [EVENT_LINK_BACK] = "@ reached again",
     [EVENT_NODE_PFAIL] = "@ may be down[: #]",
-    [EVENT_NODE_PFAIL_OVER] = "@ = no longer suspected",
-    [EVENT_NODE_FAIL] = "@ = down[: #]",
-    [EVENT_NODE_FAIL_OVER] = "@ = back in the cluster",
+    [EVENT_NODE_PFAIL_OVER] = "@ {is|are} no longer suspected",
+    [EVENT_NODE_FAIL] = "@ {is|are} down[: #]",
+    [EVENT_NODE_FAIL_OVER] = "@ {is|are} back in the cluster",
     [EVENT_SLOTS_MOVED] = "#",
     [EVENT_CLUSTER_DOWN] = "cluster down[: #]",
     [EVENT_CLUSTER_UP] = "the cluster serves keys again[, #]",
@@ -70,7 +69,7 @@ static const char *const sentences[EVENT_KIND_COUNT] = {
     [EVENT_STARTED_BY] = "failover started by #",
     [EVENT_RESTARTED] = "@ restarted",
     [EVENT_NODE_JOINED] = "@ joined",
-    [EVENT_NODE_LEFT] = "@ = no longer listed",
+    [EVENT_NODE_LEFT] = "@ {is|are} no longer listed",
     [EVENT_DISAGREEMENT_OVER] = "#",
     [EVENT_CLIENT_OUTAGE] = "#",
     [EVENT_CLIENT_OUTAGE_OVER] = "clients can write again[: #]",
@@ -98,6 +97,12 @@ static const char *const sentences[EVENT_KIND_COUNT] = {
     [EVENT_ACK_OVER] = "@ no longer acknowledged: #",
     [EVENT_ALERT_FAILED] = "on-alert failed: #",
     [EVENT_ALERT_WORKS] = "on-alert works again",
+    [EVENT_OWN_ROLE_CHANGED] = "@ became {a replica|replicas}",
+    [EVENT_SWITCH_MASTER] = "clients are sent to # (was @)",
+    [EVENT_RESYNC] = "@ needs a #",
+    [EVENT_DISAGREEMENT] = "@ is #",
+    [EVENT_WRITES_REFUSED] = "@ refuses writes: #",
+    [EVENT_UNWATCHED] = "not watched from #",
     [EVENT_ROLL] = "#",
     [EVENT_ROLL_STEP] = "rolling restart: @ #",
     [EVENT_ROLL_OVER] = "#",
@@ -113,6 +118,33 @@ static const char *const sentences[EVENT_KIND_COUNT] = {
     [EVENT_WRITES_SAVED] = "#",
     [EVENT_WRITES_DISMISSED] = "#",
 };
+
+/* These go before the sentence of their kind. */
+static const struct {
+	enum event_kind kind;
+	enum event_what what;
+	const char *sentence;
+} variants[] = {
+    {EVENT_OWN_ROLE_CHANGED, WHAT_RESET,
+     "@ left the cluster: reset, {it knows|they know} no other node"},
+    {EVENT_OWN_ROLE_CHANGED, WHAT_PROMOTION, "@ became {master|masters}"},
+    {EVENT_RESYNC, WHAT_SERVED, "@ #"},
+    {EVENT_DISAGREEMENT, WHAT_LONE_SENTINEL, "@ #"},
+    {EVENT_WRITES_REFUSED, WHAT_NEW_CLIENTS, "@ refuses new clients: #"},
+    {EVENT_UNWATCHED, WHAT_CHANGE, "#"},
+};
+
+static const char *sentence_of(const struct event *e)
+{
+	if (e->kind == EVENT_RESYNC && e->servers > 1)
+		return "@ needed or served a full resync";
+	if (e->kind == EVENT_FAILOVER_END_FOR_TIMEOUT && e->severity != SEVERITY_WARNING)
+		return "a Sentinel ends the failover at once, for a planned move";
+	for (size_t i = 0; i < sizeof(variants) / sizeof(variants[0]); i++)
+		if (variants[i].kind == e->kind && variants[i].what == e->what)
+			return variants[i].sentence;
+	return sentences[e->kind];
+}
 
 /* "Sentinel 127.0.0.1:26380" */
 static void name_of(const struct model *m, const struct event *e, char *out, size_t size)
@@ -141,11 +173,16 @@ static const char *skip(const char *s, int64_t bytes)
 	return s;
 }
 
-/* Without the kind of server that a Sentinel's message begins with, and with few ranges of slots. */
+/* Returns the detail without the words that name its subject, and with few ranges of slots. */
 static const char *detail_of(const struct event *e, char out[static EVENT_WORDS_BYTES])
 {
+	const char *master = skip(e->detail, strlen(EVENT_DETAIL_NEW_MASTER));
 	char others[32];
 
+	if (e->kind == EVENT_SWITCH_MASTER)
+		return master[0] ? master : "another master";
+	if (e->what == WHAT_LONE_SENTINEL)
+		return skip(e->detail, strlen(EVENT_DETAIL_LONE_SENTINEL));
 	if (e->what == WHAT_REPLICA)
 		return skip(e->detail, strlen("replica "));
 	if (e->what == WHAT_SENTINEL)
@@ -158,187 +195,82 @@ static const char *detail_of(const struct event *e, char out[static EVENT_WORDS_
 	return out;
 }
 
-static void fill_in(const char *sentence, const char *name, const char *is, const char *detail,
-		    char *out)
+#define ADD(out, ...) text_append(out, EVENT_WORDS_BYTES, __VA_ARGS__)
+
+static void fill_in(const char *s, const char *name, bool several, const char *detail, char *out)
 {
-	char part[2] = "";
-	size_t len = 0;
+	for (;; s++) {
+		size_t plain = strcspn(s, "@#[]{|}");
 
-	for (const char *s = sentence; *s && len + 1 < EVENT_WORDS_BYTES; s++) {
-		const char *add = part;
-
-		if (*s == '[' && !detail[0]) {
+		ADD(out, "%.*s", (int)plain, s);
+		s += plain;
+		if (*s == '\0')
+			return;
+		if (*s == '@' || *s == '#')
+			ADD(out, "%s", *s == '@' ? name : detail);
+		else if (*s == '[' && !detail[0])
 			s = strchr(s, ']');
-			continue;
-		}
-		part[0] = *s;
-		if (*s == '@')
-			add = name;
-		else if (*s == '=')
-			add = is;
-		else if (*s == '#')
-			add = detail;
-		else if (*s == '[' || *s == ']')
-			add = "";
-		text_format(out + len, EVENT_WORDS_BYTES - len, "%s", add);
-		len += strlen(out + len);
+		else if (*s == '{' && several)
+			s = strchr(s, '|');
+		else if (*s == '|')
+			s = strchr(s, '}');
 	}
 }
 
 /* --- what takes more than the event's own words -------------------------------------------------- */
 
-struct saying {
-	const struct model *m;
-	const struct event *e;
-	const char *name;
-	char *out; /* EVENT_WORDS_BYTES */
-};
-
-static void say_down(const struct saying *s)
+static void say_down(const struct event *e, const char *name, char *out)
 {
-	bool several = s->e->source_total > 1;
-	char who[32] = "a Sentinel";
-
-	if (several)
-		snprintf(who, sizeof(who), "%u Sentinels", s->e->source_total);
-	if (s->e->kind == EVENT_SDOWN)
-		text_format(s->out, EVENT_WORDS_BYTES, "%s cannot reach %s", who, s->name);
-	else
-		text_format(s->out, EVENT_WORDS_BYTES, "%s %s %s again", who,
-			    several ? "reach" : "reaches", s->name);
+	if (e->source_total > 1)
+		ADD(out, "%u ", e->source_total);
+	fill_in(e->kind == EVENT_SDOWN ? "{a Sentinel|Sentinels} cannot reach @"
+				       : "{a Sentinel reaches|Sentinels reach} @ again",
+		name, e->source_total > 1, "", out);
 }
 
-static void say_agreed(const struct saying *s)
+static void say_agreed(const struct event *e, const char *name, char *out)
 {
-	long long agree = s->e->n[ODOWN_AGREE], needed = s->e->n[ODOWN_NEEDED];
+	long long agree = e->n[ODOWN_AGREE], needed = e->n[ODOWN_NEEDED];
 
 	if (needed > 0)
-		text_format(s->out, EVENT_WORDS_BYTES, "%s is down: %lld Sentinel%s, %lld needed",
-			    s->name, agree, agree == 1 ? " agrees" : "s agree", needed);
+		ADD(out, "%s is down: %lld Sentinel%s, %lld needed", name, agree,
+		    agree == 1 ? " agrees" : "s agree", needed);
 	else
-		text_format(s->out, EVENT_WORDS_BYTES, "%s is down: enough Sentinels agree",
-			    s->name);
-}
-
-static void say_role(const struct saying *s)
-{
-	bool several = s->e->servers > 1;
-
-	if (s->e->what == WHAT_RESET)
-		text_format(s->out, EVENT_WORDS_BYTES,
-			    "%s left the cluster: reset, %s no other node", s->name,
-			    several ? "they know" : "it knows");
-	else if (s->e->what == WHAT_PROMOTION)
-		text_format(s->out, EVENT_WORDS_BYTES, "%s became %s", s->name,
-			    several ? "masters" : "master");
-	else
-		text_format(s->out, EVENT_WORDS_BYTES, "%s became %s", s->name,
-			    several ? "replicas" : "a replica");
+		ADD(out, "%s is down: enough Sentinels agree", name);
 }
 
 /* The message names the old master alone. */
-static void say_end(const struct saying *s)
+static void say_end(const struct model *m, const struct event *e, const char *name, char *out)
 {
-	for (size_t i = model_failover_count(s->m); i-- > 0;) {
-		const struct failover_record *f = model_failover_at(s->m, i);
+	for (size_t i = model_failover_count(m); !out[0] && i-- > 0;) {
+		const struct failover_record *f = model_failover_at(m, i);
 
-		if (f->group_id != s->e->group_id || f->first_seq > s->e->seq || !f->new_master[0])
-			continue;
-		text_format(s->out, EVENT_WORDS_BYTES, "failover done: %s -> %s", f->old_master,
-			    f->new_master);
-		return;
+		if (f->group_id == e->group_id && f->first_seq <= e->seq && f->new_master[0])
+			ADD(out, "failover done: %s -> %s", f->old_master, f->new_master);
 	}
-	text_format(s->out, EVENT_WORDS_BYTES, "failover done: %s was replaced", s->name);
-}
-
-static void say_switch(const struct saying *s)
-{
-	const char *new = skip(s->e->detail, strlen(EVENT_DETAIL_NEW_MASTER));
-
-	text_format(s->out, EVENT_WORDS_BYTES, "clients are sent to %s (was %s)",
-		    new[0] ? new : "another master", s->name);
-}
-
-/* "full resync from its master", "served a full resync to ..." */
-static void say_resync(const struct saying *s)
-{
-	if (s->e->servers > 1) {
-		text_format(s->out, EVENT_WORDS_BYTES, "%s needed or served a full resync",
-			    s->name);
-		return;
-	}
-	text_format(s->out, EVENT_WORDS_BYTES, "%s %s%s", s->name,
-		    s->e->what == WHAT_SERVED ? "" : "needs a ", s->e->detail);
-}
-
-static void say_disagreement(const struct saying *s)
-{
-	if (s->e->what == WHAT_LONE_SENTINEL)
-		text_format(s->out, EVENT_WORDS_BYTES, "%s %s", s->name,
-			    skip(s->e->detail, strlen(EVENT_DETAIL_LONE_SENTINEL)));
-	else
-		text_format(s->out, EVENT_WORDS_BYTES, "%s is %s", s->name, s->e->detail);
-}
-
-static void say_refused(const struct saying *s)
-{
-	text_format(s->out, EVENT_WORDS_BYTES, "%s refuses %s: %s", s->name,
-		    s->e->what == WHAT_NEW_CLIENTS ? "new clients" : "writes", s->e->detail);
-}
-
-static void say_end_for_timeout(const struct saying *s)
-{
-	text_format(s->out, EVENT_WORDS_BYTES, "%s",
-		    s->e->severity == SEVERITY_WARNING
-			? sentences[s->e->kind]
-			: "a Sentinel ends the failover at once, for a planned move");
-}
-
-static void say_unwatched(const struct saying *s)
-{
-	text_format(s->out, EVENT_WORDS_BYTES, "%s%s",
-		    s->e->what == WHAT_CHANGE ? "" : "not watched from ", s->e->detail);
-}
-
-static void (*const sayers[EVENT_KIND_COUNT])(const struct saying *) = {
-    [EVENT_SDOWN] = say_down,
-    [EVENT_SDOWN_OVER] = say_down,
-    [EVENT_ODOWN] = say_agreed,
-    [EVENT_OWN_ROLE_CHANGED] = say_role,
-    [EVENT_FAILOVER_END] = say_end,
-    [EVENT_FAILOVER_END_FOR_TIMEOUT] = say_end_for_timeout,
-    [EVENT_SWITCH_MASTER] = say_switch,
-    [EVENT_RESYNC] = say_resync,
-    [EVENT_DISAGREEMENT] = say_disagreement,
-    [EVENT_WRITES_REFUSED] = say_refused,
-    [EVENT_UNWATCHED] = say_unwatched,
-};
-
-/* Of many servers. What is said of each in other words is said of the first. */
-static void say_many(const struct saying *s)
-{
-	const char *sentence = sentences[s->e->kind];
-	bool has_own_words = strchr(sentence, '#') && !strchr(sentence, '[');
-	char text[EVENT_WORDS_BYTES], detail[EVENT_WORDS_BYTES];
-
-	if (!has_own_words) {
-		fill_in(sentence, s->name, "are", "", s->out);
-		return;
-	}
-	fill_in(sentence, s->e->addr, "is", detail_of(s->e, detail), text);
-	text_format(s->out, EVENT_WORDS_BYTES, "%s, and %u more", text, s->e->servers - 1);
+	if (!out[0])
+		ADD(out, "failover done: %s was replaced", name);
 }
 
 void event_words(const struct model *m, const struct event *e, char out[static EVENT_WORDS_BYTES])
 {
 	char name[ENDPOINT_TEXT_BYTES + 16], detail[EVENT_WORDS_BYTES];
-	const struct saying saying = {.m = m, .e = e, .name = name, .out = out};
+	const char *sentence = sentence_of(e);
 
 	name_of(m, e, name, sizeof(name));
-	if (sayers[e->kind])
-		sayers[e->kind](&saying);
-	else if (e->servers > 1)
-		say_many(&saying);
-	else
-		fill_in(sentences[e->kind], name, "is", detail_of(e, detail), out);
+	out[0] = '\0';
+	if (e->kind == EVENT_SDOWN || e->kind == EVENT_SDOWN_OVER) {
+		say_down(e, name, out);
+	} else if (e->kind == EVENT_ODOWN) {
+		say_agreed(e, name, out);
+	} else if (e->kind == EVENT_FAILOVER_END) {
+		say_end(m, e, name, out);
+	} else if (e->servers <= 1) {
+		fill_in(sentence, name, false, detail_of(e, detail), out);
+	} else if (!strchr(sentence, '#') || strchr(sentence, '[')) {
+		fill_in(sentence, name, true, "", out);
+	} else { /* what is said of each in other words is said of the first */
+		fill_in(sentence, e->addr, false, detail_of(e, detail), out);
+		ADD(out, ", and %u more", e->servers - 1);
+	}
 }

@@ -3,7 +3,6 @@
 #include "ui/attention.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "base/mem.h"
 #include "base/text.h"
@@ -46,7 +45,7 @@ static struct attention_subject *subject_of(struct attention *a, uint32_t id, bo
 }
 
 /* Without what changes from second to second: "mymaster: master 127.0.0.1:6379 down". */
-static void name_words(char *out, size_t size, const char *name, const struct model *m, int64_t now_ms,
+static void name_words(char *out, const char *name, const struct model *m, int64_t now_ms,
 		       const struct verdict *verdict)
 {
 	const struct speech speech = { .m = m, .now_ms = now_ms, .without_ages = true };
@@ -54,21 +53,7 @@ static void name_words(char *out, size_t size, const char *name, const struct mo
 
 	if (verdict->health != HEALTH_OK)
 		problem_tell_briefly(&speech, &verdict->lead, SCOPE_SET, words, sizeof(words));
-	text_format(out, size, "%.40s%s%s", name, name[0] && words[0] ? ": " : "", words);
-}
-
-static bool is_news(const struct attention *a, struct attention_subject *s, enum health health,
-		    int64_t now_ms)
-{
-	bool settled = now_ms - s->seen_ms >= GRACE_MS;
-
-	s->round = a->round;
-	if (health != HEALTH_CRITICAL) {
-		/* Unknown is no all-clear: what was critical may be so all the while. */
-		s->calm |= settled && health != HEALTH_UNKNOWN;
-		return false;
-	}
-	return s->calm && (s->told_ms == 0 || now_ms - s->told_ms >= REPEAT_MS);
+	text_format(out, ATTENTION_BYTES, "%.40s%s%s", name, name[0] && words[0] ? ": " : "", words);
 }
 
 /* An operator knows of it. */
@@ -78,86 +63,68 @@ static bool is_acknowledged(const struct model *m, const struct deployment *d, c
 	struct trouble t;
 	size_t any = 0;
 
-	if (verdict->health != HEALTH_CRITICAL || ack_next(m, d->id, &any) == NULL)
+	if (ack_next(m, d->id, &any) == NULL)
 		return false;
 	trouble_of(m, d, verdict, now_ms, &t);
 	return ack_covers(ack_of(m, &t), &t);
 }
 
-static void look_at(struct attention *a, const struct model *m, uint32_t id, bool whole, const char *name,
-		    const struct verdict *verdict, bool known, int64_t now_ms, struct attention_news *out)
+/* g: NULL is the deployment as a whole. news: "" until there is some. */
+static void look_at(struct attention *a, const struct model *m, const struct deployment *d, const struct group *g,
+		    const struct verdict *verdict, int64_t now_ms, char *news)
 {
-	struct attention_subject *s = subject_of(a, id, whole, now_ms);
+	struct attention_subject *s = subject_of(a, g != NULL ? g->id : d->id, g == NULL, now_ms);
 
+	s->round = a->round;
 	/* What is so when nobody knows of it any more is news. */
-	if (!is_news(a, s, known ? HEALTH_WARNING : verdict->health, now_ms))
-		return;
-	/* A deployment is critical because of one of its masters: that has been told. */
-	if (whole && out->text[0] != '\0') {
-		s->calm = false;
-		s->told_ms = now_ms;
+	if (verdict->health != HEALTH_CRITICAL || is_acknowledged(m, d, verdict, now_ms)) {
+		/* Unknown is no all-clear: what was critical may be so all the while. */
+		s->calm |= now_ms - s->seen_ms >= GRACE_MS && verdict->health != HEALTH_UNKNOWN;
 		return;
 	}
-	if (out->text[0] != '\0' || (a->told_ms != 0 && now_ms - a->told_ms < GAP_MS))
+	if (!s->calm || (s->told_ms != 0 && now_ms - s->told_ms < REPEAT_MS))
 		return;
-	name_words(out->text, sizeof(out->text), name, m, now_ms, verdict);
+	if (news[0] == '\0' && (a->told_ms == 0 || now_ms - a->told_ms >= GAP_MS)) {
+		name_words(news, g != NULL ? g->name : d->name, m, now_ms, verdict);
+		a->told_ms = now_ms;
+	} else if (g != NULL || news[0] == '\0') { /* else it is critical because of the master that was told of */
+		return;
+	}
 	s->calm = false;
 	s->told_ms = now_ms;
-}
-
-static void forget_gone(struct attention *a)
-{
-	size_t kept = 0;
-
-	for (size_t i = 0; i < a->count; i++)
-		if (a->subjects[i].round == a->round)
-			a->subjects[kept++] = a->subjects[i];
-	a->count = kept;
-}
-
-static void make_title(char *out, size_t size, size_t count, const char *name, const struct model *m,
-		       int64_t now_ms, const struct verdict *worst)
-{
-	static const char *const words[] = { [HEALTH_OK] = "ok", [HEALTH_UNKNOWN] = "unknown",
-					     [HEALTH_WARNING] = "WARNING",
-					     [HEALTH_CRITICAL] = "CRITICAL" };
-	char text[ATTENTION_BYTES];
-
-	if (count == 0) {
-		text_format(out, size, ATTENTION_NAME);
-		return;
-	}
-	/* All well with several: no one of them is meant. */
-	name_words(text, sizeof(text), worst->health == HEALTH_OK && count > 1 ? "" : name, m, now_ms, worst);
-	text_format(out, size, ATTENTION_NAME ": %s%s%s", words[worst->health], text[0] ? " " : "", text);
 }
 
 void attention_look(struct attention *a, const struct model *m, int64_t now_ms,
 		    struct attention_news *out)
 {
+	static const char *const words[] = { "ok", "unknown", "WARNING", "CRITICAL" };
 	const struct deployment *d;
 	struct verdict worst = { .health = HEALTH_OK }, verdict;
 	const char *name = "";
-	size_t cursor = 0, count = 0;
+	char text[ATTENTION_BYTES];
+	size_t cursor = 0, count = 0, kept = 0;
 
-	out->text[0] = '\0';
+	*out = (struct attention_news){ .title = ATTENTION_NAME };
 	a->round++;
 	while ((d = model_next_deployment(m, &cursor)) != NULL) {
 		for (size_t i = 0; i < d->group_count; i++) {
 			health_group(m, d->groups[i], now_ms, &verdict);
-			look_at(a, m, d->groups[i]->id, false, d->groups[i]->name, &verdict,
-				is_acknowledged(m, d, &verdict, now_ms), now_ms, out);
+			look_at(a, m, d, d->groups[i], &verdict, now_ms, out->text);
 		}
 		health_deployment(m, d, now_ms, &verdict);
-		look_at(a, m, d->id, true, d->name, &verdict, is_acknowledged(m, d, &verdict, now_ms), now_ms, out);
-		if (count == 0 || verdict.health > worst.health) {
+		look_at(a, m, d, NULL, &verdict, now_ms, out->text);
+		if (count++ == 0 || verdict.health > worst.health) {
 			worst = verdict;
 			name = d->name;
 		}
-		count++;
 	}
-	if (out->text[0] != '\0')
-		a->told_ms = now_ms;
-	forget_gone(a);
-	make_title(out->title, sizeof(out->title), count, name, m, now_ms, &worst);
+	/* Forgets the subjects that are gone. */
+	for (size_t i = 0; i < a->count; i++)
+		if (a->subjects[i].round == a->round)
+			a->subjects[kept++] = a->subjects[i];
+	a->count = kept;
+	/* All well with several: no one of them is meant. */
+	name_words(text, worst.health == HEALTH_OK && count > 1 ? "" : name, m, now_ms, &worst);
+	if (count > 0)
+		text_append(out->title, sizeof(out->title), ": %s%s%s", words[worst.health], text[0] ? " " : "", text);
 }
