@@ -113,15 +113,15 @@ libmodel_a_SOURCES = \
 	src/health/health_private.h src/health/health_repeats.c src/health/health_replica.c \
 	src/health/health_sentinel.c src/health/health_storage.c \
 	src/health/health_writes.c src/health/hot_shard.c src/health/hot_shard.h src/health/kept_advice.c \
-	src/health/kept_advice.h src/health/outlook.c src/health/outlook.h src/health/problem_log.c \
+	src/health/kept_advice.h src/health/outlook.c src/health/outlook.h src/health/problem_details.c src/health/problem_log.c \
 	src/health/problem_words.c src/health/problem_words.h src/health/slow.c src/health/slow.h \
+	src/health/readiness.c src/health/readiness.h src/health/readiness_private.h src/health/readiness_votes.c \
 	src/health/slow_causes.c src/health/slow_causes.h src/health/slow_events.c src/health/slow_rules.c \
 	src/health/slow_rules.h src/health/slow_words.c src/health/start.c src/health/start.h src/health/stops.c \
 	src/health/stops.h \
 	src/readiness/domains.c src/readiness/domains.h src/readiness/host.c src/readiness/host.h \
 	src/readiness/host_judge.c src/readiness/host_moves.c src/readiness/host_private.h \
-	src/readiness/readiness.c src/readiness/readiness.h \
-	src/readiness/readiness_private.h src/readiness/readiness_votes.c src/readiness/rejoin.c \
+	src/readiness/rejoin.c \
 	src/readiness/rejoin.h src/readiness/rejoin_private.h src/readiness/rejoin_sentinel.c \
 	src/readiness/rejoin_words.c src/readiness/spares.c src/readiness/spares.h src/readiness/stop_copies.c \
 	src/readiness/stop_gate.c src/readiness/stop_gate.h src/readiness/stop_private.h \
@@ -131,7 +131,7 @@ libmodel_a_SOURCES = \
 	src/headline/headline_lines.h src/headline/headline_many.c src/headline/headline_outage.c \
 	src/headline/headline_news.c src/headline/headline_private.h \
 	src/headline/kept_acks.c src/headline/kept_acks.h \
-	src/headline/problem_details.c src/headline/trouble.c src/headline/trouble.h \
+	src/headline/trouble.c src/headline/trouble.h \
 	src/roll/roll.c src/roll/roll.h src/roll/roll_advice.c src/roll/roll_events.c src/roll/roll_next.c \
 	src/roll/roll_order.c src/roll/roll_others.c src/roll/roll_others.h src/roll/roll_private.h \
 	src/roll/roll_settings.c src/roll/roll_typed.c src/roll/roll_words.c \

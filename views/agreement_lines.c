@@ -7,7 +7,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "readiness/readiness.h"
+#include "health/readiness.h"
 #include "views/agreement_private.h"
 
 #define LINES_MAX 20000 /* of servers that list without end */

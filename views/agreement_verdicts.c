@@ -12,7 +12,7 @@
 #include "episodes/agreement_cluster.h"
 #include "episodes/kept_writes.h"
 #include "forecast/successor.h"
-#include "readiness/readiness.h"
+#include "health/readiness.h"
 #include "views/agreement_private.h"
 
 #define DISSENT_LINES 12 /* of a cluster; the table has them all */

@@ -8,7 +8,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/units.h"
-#include "readiness/readiness.h"
+#include "health/readiness.h"
 #include "views/node_private.h"
 
 #define SENTINELS_ASKED 16

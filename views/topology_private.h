@@ -2,7 +2,7 @@
 #ifndef VIEWS_TOPOLOGY_PRIVATE_H
 #define VIEWS_TOPOLOGY_PRIVATE_H
 
-#include "readiness/readiness.h"
+#include "health/readiness.h"
 #include "views/outlook.h"
 #include "views/parts.h"
 

@@ -7,7 +7,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "episodes/migrations.h"
-#include "readiness/readiness.h"
+#include "health/readiness.h"
 #include "verdict/open_slots.h"
 
 #define SENTINELS_LISTED 9

@@ -5,8 +5,8 @@
 
 #include "base/text.h"
 #include "headline/headline.h"
+#include "health/readiness.h"
 #include "health/start.h"
-#include "readiness/readiness.h"
 #include "verdict/latest_failover.h"
 
 enum line_id {

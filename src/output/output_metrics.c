@@ -12,10 +12,10 @@
 #include "forecast/forecast.h"
 #include "headline/ack.h"
 #include "health/health.h"
+#include "health/readiness.h"
 #include "output/metric_lines.h"
 #include "output/output_load.h"
 #include "output/output_metrics_servers.h"
-#include "readiness/readiness.h"
 #include "verdict/agreement_verdict.h"
 #include "verdict/writes.h"
 

@@ -14,7 +14,7 @@
 #include "episodes/kept_writes.h"
 #include "verdict/lag.h"
 #include "verdict/open_slots.h"
-#include "readiness/readiness.h"
+#include "health/readiness.h"
 #include "forecast/successor.h"
 #include "model/slots.h"
 #include "output/output.h"

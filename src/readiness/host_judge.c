@@ -6,8 +6,8 @@
 #include "base/text.h"
 #include "episodes/probe.h"
 #include "health/health.h"
+#include "health/readiness_private.h"
 #include "readiness/host_private.h"
-#include "readiness/readiness_private.h"
 #include "verdict/hearsay.h"
 
 const char host_master_here[] = "master here:";
@@ -105,7 +105,7 @@ static bool can_elect(const struct model *m, const struct host *h, const struct 
 {
 	if (kind == KIND_SENTINEL) {
 		struct votes votes;
-		readiness_count_votes(m, g, h, now_ms, &votes);
+		readiness_count_votes(m, g, h->ids, h->count, now_ms, &votes);
 		text_format(why, size, "%zu of %zu Sentinels left, %zu needed", votes.usable,
 			    votes.known, votes.needed);
 		return votes.usable >= votes.needed;
@@ -252,7 +252,7 @@ static int64_t clients_of(const struct model *m, const struct node *n, int64_t n
 		return FACT_UNKNOWN;
 	if (g && g->view_count > 0) {
 		struct votes votes;
-		readiness_count_votes(m, g, NULL, now_ms, &votes);
+		readiness_count_votes(m, g, NULL, 0, now_ms, &votes);
 		others += 2 * (int64_t)(votes.usable + votes.tilted);
 	}
 	others += n->info.role == ROLE_REPLICA && n->info.master_link_up == 1;

@@ -2,8 +2,8 @@
 #include "readiness/stop_private.h"
 
 #include "episodes/group_failover.h"
+#include "health/readiness_private.h"
 #include "readiness/host_private.h"
-#include "readiness/readiness_private.h"
 #include "readiness/rejoin_private.h"
 #include "verdict/open_slots.h"
 #include "verdict/sentinels.h"
@@ -94,7 +94,7 @@ void stop_judge_sentinels(struct stopping *s, const struct group *g)
 		count_voters(s, g, &t);
 	if (!t.first)
 		return;
-	readiness_count_votes(s->m, g, &s->nodes, s->now_ms, &votes);
+	readiness_count_votes(s->m, g, s->nodes.ids, s->nodes.count, s->now_ms, &votes);
 	struct stop_reason r = {.kind = STOP_NO_MAJORITY,
 				.answer = STOP_NO,
 				.node_id = t.first->id,

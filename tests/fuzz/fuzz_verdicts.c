@@ -6,7 +6,7 @@
 #include "fuzz.h"
 #include "fuzz_facts.h"
 #include "forecast/forecast.h"
-#include "readiness/readiness.h"
+#include "health/readiness.h"
 #include "verdict/agreement_verdict.h"
 
 #define GHOSTS_MAX 5

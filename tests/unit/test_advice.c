@@ -4,7 +4,7 @@
 #include "config_said.h"
 #include "episodes/failovers.h"
 #include "headline/event_words.h"
-#include "readiness/readiness.h"
+#include "health/readiness.h"
 
 #define KEYS(count) "# Keyspace\r\ndb0:keys=" #count ",expires=0\r\n"
 

@@ -4,7 +4,7 @@
 #include "actions.h"
 #include "episodes/failovers.h"
 #include "episodes/second_master.h"
-#include "readiness/readiness.h"
+#include "health/readiness.h"
 #include "published.h"
 #include "redis/parse.h"
 

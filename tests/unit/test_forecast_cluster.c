@@ -1,7 +1,7 @@
 /* Who can be elected in a cluster, by the servers' own rule and their own settings. */
 #include "candidates.h"
 #include "config_said.h"
-#include "readiness/readiness.h"
+#include "health/readiness.h"
 
 static void lost_its_master(struct world *w, int port, int master, const char *more)
 {

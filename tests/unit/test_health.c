@@ -2,7 +2,7 @@
 #include "config.h"
 
 #include "facts/permission.h"
-#include "readiness/readiness.h"
+#include "health/readiness.h"
 #include "verdict/writes.h"
 #include "observe.h"
 

@@ -2,7 +2,7 @@
  * there is, and what is well by their word is not called down. */
 #include "config.h"
 
-#include "readiness/readiness.h"
+#include "health/readiness.h"
 #include "verdict/hearsay.h"
 #include "observe.h"
 

@@ -3,7 +3,7 @@
 
 #include "headline/trouble.h"
 #include "health/problem_words.h"
-#include "readiness/readiness.h"
+#include "health/readiness.h"
 
 /* --- the table ---------------------------------------------------------------------------------- */
 

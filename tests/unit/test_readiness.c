@@ -1,7 +1,7 @@
 /* Can it fail over now? Each reason against it, what it weighs, and the one line. */
 #include "candidates.h"
 
-#include "readiness/readiness.h"
+#include "health/readiness.h"
 
 static struct readiness look(const struct world *w)
 {

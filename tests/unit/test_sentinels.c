@@ -3,7 +3,7 @@
 #include "told.h"
 
 #include "health/problem_words.h"
-#include "readiness/readiness.h"
+#include "health/readiness.h"
 #include "verdict/sentinels.h"
 
 #define ONE_ID "1234567890123456789012345678901234567890"

@@ -2,7 +2,7 @@
 #include "config.h"
 
 #include "episodes/second_master.h"
-#include "readiness/readiness.h"
+#include "health/readiness.h"
 #include "takeovers.h"
 
 #include "action/felt.h"

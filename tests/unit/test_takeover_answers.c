@@ -1,7 +1,7 @@
 /* A takeover whose commands are refused, or have no answer, and whose replica goes: the old master is one again. */
 #include "config.h"
 
-#include "readiness/readiness.h"
+#include "health/readiness.h"
 #include "takeovers.h"
 
 /* The replica dies meanwhile: the old master is one again before writes go on there. */

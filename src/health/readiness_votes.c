@@ -1,6 +1,6 @@
 /* Whether a failover gets its votes: those of the Sentinels, with quorum and what is left of their last try, or those of a
  * cluster's masters. */
-#include "readiness/readiness_private.h"
+#include "health/readiness_private.h"
 
 #include "base/text.h"
 #include "episodes/failovers.h"
@@ -15,14 +15,22 @@
 #define CKQUORUM_FRESH_MS 60000
 #define CKQUORUM_LEAVES   2
 
+static bool is_among(const uint32_t *ids, size_t count, uint32_t id)
+{
+	while (count > 0 && ids[count - 1] != id)
+		count--;
+	return count > 0;
+}
+
 /* Who votes does not ask whether we reach it: the others' word counts. */
-static size_t heard_of(const struct model *m, const struct group *g, const struct host *without)
+static size_t heard_of(const struct model *m, const struct group *g, const uint32_t *gone,
+		       size_t gone_count)
 {
 	size_t count = 0;
 	for (size_t i = 0; i < g->peer_count; i++) {
 		const struct node *n = model_node(m, g->peers[i].node_id);
 		count += n != NULL && n->link.state != LINK_UP && hearsay_is_up(m, n) &&
-			 !(without != NULL && host_has(without, n->id));
+			 !is_among(gone, gone_count, n->id);
 	}
 	return count;
 }
@@ -39,8 +47,8 @@ static int64_t last_loss_ms(const struct model *m, const struct group *g)
 	return last_ms;
 }
 
-void readiness_count_votes(const struct model *m, const struct group *g, const struct host *without,
-			   int64_t now_ms, struct votes *out)
+void readiness_count_votes(const struct model *m, const struct group *g, const uint32_t *gone,
+			   size_t gone_count, int64_t now_ms, struct votes *out)
 {
 	int64_t loss_ms = last_loss_ms(m, g);
 	int64_t fresh_ms = CKQUORUM_LEAVES * (int64_t)g->view_count * m->leave_after_ms;
@@ -60,8 +68,8 @@ void readiness_count_votes(const struct model *m, const struct group *g, const s
 		if (v->facts.quorum > out->quorum)
 			out->quorum = v->facts.quorum;
 		out->tilted += n->info.sentinel_tilt == 1;
-		out->usable += n->info.sentinel_tilt != 1 && !is_double &&
-			       !(without != NULL && host_has(without, n->id));
+		out->usable +=
+		    n->info.sentinel_tilt != 1 && !is_double && !is_among(gone, gone_count, n->id);
 		if (v->ckquorum_at_ms == 0 || now_ms - v->ckquorum_at_ms > fresh_ms)
 			continue;
 		/* A Sentinel counts on a dead peer until it calls it down. */
@@ -71,7 +79,7 @@ void readiness_count_votes(const struct model *m, const struct group *g, const s
 		if (!v->ckquorum.ok)
 			out->bad = v;
 	}
-	out->usable += heard_of(m, g, without);
+	out->usable += heard_of(m, g, gone, gone_count);
 	out->needed = out->known / 2 + 1;
 	if (out->quorum > 0 && (uint64_t)out->quorum > out->needed)
 		out->needed = (size_t)out->quorum;

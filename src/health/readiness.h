@@ -1,6 +1,6 @@
 /* Can this master fail over now? One verdict, with every reason against it. */
-#ifndef READINESS_READINESS_H
-#define READINESS_READINESS_H
+#ifndef HEALTH_READINESS_H
+#define HEALTH_READINESS_H
 
 #include "forecast/forecast.h"
 #include "verdict/problem.h"

@@ -1,9 +1,8 @@
 /* Between the files that judge whether a master can fail over. */
-#ifndef READINESS_READINESS_PRIVATE_H
-#define READINESS_READINESS_PRIVATE_H
+#ifndef HEALTH_READINESS_PRIVATE_H
+#define HEALTH_READINESS_PRIVATE_H
 
-#include "readiness/host.h"
-#include "readiness/readiness.h"
+#include "health/readiness.h"
 
 /* One look at a master; the reasons are collected in r. */
 struct weighing {
@@ -31,9 +30,9 @@ struct votes {
 };
 
 /* --- readiness_votes.c --- */
-/* Usable are those that are left without that machine; NULL: all. */
-void readiness_count_votes(const struct model *m, const struct group *g, const struct host *without,
-			   int64_t now_ms, struct votes *out);
+/* Usable are those that are left without the nodes in `gone`. */
+void readiness_count_votes(const struct model *m, const struct group *g, const uint32_t *gone,
+			   size_t gone_count, int64_t now_ms, struct votes *out);
 void readiness_judge_votes(struct weighing *w, const struct votes *v);
 /* A failover that runs, or one that ended a moment ago. */
 void readiness_judge_last(struct weighing *w);

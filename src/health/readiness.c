@@ -1,4 +1,4 @@
-#include "readiness/readiness_private.h"
+#include "health/readiness_private.h"
 
 #include "base/text.h"
 #include "forecast/by_hand.h"
@@ -357,7 +357,7 @@ static void judge_sentinels(struct weighing *w, char *who, size_t size)
 	struct problems rivals = { 0 };
 	struct agreement a;
 	struct votes votes;
-	readiness_count_votes(w->m, w->g, NULL, w->now_ms, &votes);
+	readiness_count_votes(w->m, w->g, NULL, 0, w->now_ms, &votes);
 	readiness_judge_votes(w, &votes);
 	text_format(who, size, "%zu of %zu Sentinels up, %zu needed", votes.usable, votes.known, votes.needed);
 	find_rivals(w->m, w->g, w->now_ms, &rivals);
