@@ -56,12 +56,10 @@ void action_set_argv(struct action *a, int argc, const char *const *argv)
 
 char *action_words(int argc, const char (*argv)[NAME_BYTES], char *out, size_t size)
 {
-	size_t len = 0;
 	out[0] = '\0';
-	for (int i = 0; i < argc && len < size; i++) {
+	for (int i = 0; i < argc; i++) {
 		const char *quote = argv[i][0] == '\0' || strchr(argv[i], ' ') ? "\"" : "";
-		int n = snprintf(out + len, size - len, "%s%s%s%s", i > 0 ? " " : "", quote, argv[i], quote);
-		len += n > 0 ? (size_t)n : 0;
+		text_append(out, size, "%s%s%s%s", i > 0 ? " " : "", quote, argv[i], quote);
 	}
 	return out;
 }
@@ -434,7 +432,7 @@ static void words_of(char (*argv)[NAME_BYTES], int argc, char *out, size_t size)
 {
 	out[0] = '\0';
 	for (int i = 0; i < argc; i++)
-		text_format(out + strlen(out), size - strlen(out), "%s%s", i > 0 ? " " : "", argv[i]);
+		text_append(out, size, "%s%s", i > 0 ? " " : "", argv[i]);
 }
 
 void action_brief_again(struct action *a, const struct model *m, int64_t now_ms)

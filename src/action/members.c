@@ -38,10 +38,3 @@ int member_ask(const struct node *n, const char *subcommand, size_t words,
 		snprintf(argv[argc++], NAME_BYTES, ASK_WORD);
 	return argc;
 }
-
-char *member_cli(const struct node *n, char *out, size_t size)
-{
-	snprintf(out, size, "%s -h %.70s -p %u", n->info.valkey ? "valkey-cli" : "redis-cli",
-		 n->addr.host, n->addr.port);
-	return out;
-}

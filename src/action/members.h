@@ -12,7 +12,5 @@ void member_is_subject(struct action *a, const struct node *n);
  * 0: there are no permissions at that node. */
 int member_ask(const struct node *n, const char *subcommand, size_t words,
 	       char argv[ACTION_ASK_ARGV][NAME_BYTES]);
-/* "redis-cli -h 10.0.0.1 -p 7001" */
-char *member_cli(const struct node *n, char *out, size_t size);
 
 #endif

@@ -3,6 +3,8 @@
 #include "action/step_down.h"
 
 #include <stdio.h>
+
+#include "base/text.h"
 #include <string.h>
 
 #define REPLICAOF 1 /* index of the command that decides without a transaction */
@@ -91,12 +93,11 @@ void step_down_text(const struct step_down *d, const struct endpoint *to, char *
 {
 	struct action_command c;
 	char words[256];
-	size_t len = 0;
 
 	out[0] = '\0';
-	for (size_t i = ways[d->how].first; i <= ways[d->how].last && len < size; i++) {
+	for (size_t i = ways[d->how].first; i <= ways[d->how].last; i++) {
 		step_down_command(0, to, i, &c);
-		len += (size_t)snprintf(out + len, size - len, "%s%s", len > 0 ? "; " : "",
-					action_words(c.argc, c.argv, words, sizeof(words)));
+		text_append(out, size, "%s%s", out[0] ? "; " : "",
+			    action_words(c.argc, c.argv, words, sizeof(words)));
 	}
 }

@@ -52,12 +52,9 @@ static void say_kept(const struct give_back *g, const struct kept_set *s, struct
 		       clock_format_hms(s->last_wall_ms, to));
 	if (s->facts.state == KEPT_PARTLY)
 		sheet_line_add(out, HEALTH_CRITICAL, "lost", "all after them: %s", s->facts.why);
-	for (size_t i = 0; i < c->command_count; i++) {
-		size_t len = strlen(commands);
-
-		text_format(commands + len, sizeof(commands) - len, "%s%s %zu", i > 0 ? ", " : "",
+	for (size_t i = 0; i < c->command_count; i++)
+		text_append(commands, sizeof(commands), "%s%s %zu", i > 0 ? ", " : "",
 			    c->commands[i].name, c->commands[i].count);
-	}
 	if (commands[0])
 		sheet_line_add(out, HEALTH_OK, "commands", "%s", commands);
 }
@@ -66,13 +63,11 @@ static void say_kept(const struct give_back *g, const struct kept_set *s, struct
 static void format_write(const struct kept_write *w, char *out, size_t size)
 {
 	char word[WORD_BYTES];
-	size_t len = 0;
 
 	out[0] = '\0';
-	for (size_t i = 0; i < w->argc && len + WORD_BYTES < size; i++) {
+	for (size_t i = 0; i < w->argc && strlen(out) + WORD_BYTES < size; i++) {
 		text_clean(word, sizeof(word), w->argv[i].data, w->argv[i].len);
-		text_format(out + len, size - len, "%s%s", i > 0 ? " " : "", word);
-		len = strlen(out);
+		text_append(out, size, "%s%s", i > 0 ? " " : "", word);
 	}
 }
 

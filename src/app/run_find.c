@@ -89,11 +89,6 @@ static void search_addresses(const struct model *m, const char *name, struct sea
 	}
 }
 
-static bool is_master(const struct model *m, const struct group *g, const struct node *n)
-{
-	return model_node_resolve(m, g->master_id) == n->id;
-}
-
 static void list_replicas(const struct model *m, const struct group *g, struct buf *words)
 {
 	char text[ENDPOINT_TEXT_BYTES];
@@ -102,7 +97,7 @@ static void list_replicas(const struct model *m, const struct group *g, struct b
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
 
-		if (!n || is_master(m, g, n) || ++listed > LISTED)
+		if (!n || node_is_master_of(m, n, g) || ++listed > LISTED)
 			continue;
 		buf_addf(words, "%s%s", listed > 1 ? ", " : "", endpoint_format(&n->addr, text));
 	}
@@ -128,7 +123,7 @@ static bool find_replica(const struct model *m, const struct group *g, const cha
 		return false;
 	}
 	out->on.node_id = n->id;
-	out->already = is_master(m, g, n);
+	out->already = node_is_master_of(m, n, g);
 	if (out->already)
 		buf_addf(words, "%s is already master", clean);
 	return true;
@@ -174,7 +169,7 @@ bool run_find(const struct model *m, const char *name, const char *to, struct ru
 	out->on.group_id = s.group->id;
 	if (to && !find_replica(m, s.group, to, out, words))
 		return false;
-	if (out->already || !s.node || is_master(m, s.group, s.node))
+	if (out->already || !s.node || node_is_master_of(m, s.node, s.group))
 		return true;
 	say_no_master(m, &s, clean, words);
 	out->already = !to && !node_says_master(s.node);

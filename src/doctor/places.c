@@ -42,7 +42,7 @@ void examined_crowd(const struct examined *e, place_of *place, struct crowd *out
 	for (size_t i = 0; i < e->d->group_count; i++) {
 		const struct node *n = model_node(e->m, e->d->groups[i]->master_id);
 
-		if (!n || !n->member || n->member->slot_count == 0)
+		if (!node_has_slots(n))
 			continue;
 		out->masters++;
 		places[known] = place(e, n);

@@ -75,7 +75,7 @@ static json_t *replicas_json(const struct model *m, const struct group *g, int64
 	json_t *list = json_array();
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
-		if (n != NULL && n->id != model_node_resolve(m, g->master_id))
+		if (n != NULL && !node_is_master_of(m, n, g))
 			json_array_append_new(list, replica_json(m, g, n, now_ms));
 	}
 	return list;
@@ -302,7 +302,7 @@ static json_t *shard_replicas_json(const struct model *m, const struct group *g,
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
 		struct lag lag;
-		if (n == NULL || n->id == model_node_resolve(m, g->master_id))
+		if (n == NULL || node_is_master_of(m, n, g))
 			continue;
 		lag_of_now(m, n, now_ms, &lag);
 		json_t *o = identified(n);

@@ -52,13 +52,13 @@ static void add_node(const struct model *m, const struct group *g, const struct 
 		 endpoint_format(&n->addr, addr), role_name(node_role(m, n)),
 		 node_status_name(node_status(n)));
 	buf_addf(out, "  %-8s", node_answers(n) ? n->info.version : "?");
-	if (g != NULL && n->id != model_node_resolve(m, g->master_id)) {
+	if (g != NULL && !node_is_master_of(m, n, g)) {
 		if (lag.bytes != FACT_UNKNOWN)
 			buf_addf(out, "  lag %s %s s", units_bytes(lag.bytes, bytes), known(lag.seconds, seconds));
 		else
 			buf_addstr(out, "  lag ?");
 		const struct node *up = model_node(m, n->upstream_id);
-		if (up != NULL && up->id != model_node_resolve(m, g->master_id))
+		if (up != NULL && !node_is_master_of(m, up, g))
 			buf_addf(out, "  follows %s", endpoint_format(&up->addr, addr));
 	}
 	add_verdict(out, &v);
@@ -221,7 +221,7 @@ static void add_group(const struct model *m, const struct deployment *d, const s
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
 		if (n != NULL)
-			add_node(m, g, n, n->id == model_node_resolve(m, g->master_id) ? 0 : 1, now_ms,
+			add_node(m, g, n, node_is_master_of(m, n, g) ? 0 : 1, now_ms,
 				 out);
 	}
 }

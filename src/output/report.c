@@ -55,6 +55,14 @@ const char *report_time(int64_t wall_ms, char out[16])
 	return out;
 }
 
+const char *report_number(int64_t value, char *out)
+{
+	if (value == FACT_UNKNOWN)
+		return "?";
+	snprintf(out, UNITS_BYTES, "%lld", (long long)value);
+	return out;
+}
+
 int64_t report_wall(const struct report *r, int64_t mono_ms)
 {
 	return r->o->wall_ms - (r->o->now_ms - mono_ms);

@@ -14,14 +14,6 @@
 #define DEPTH_MAX  16
 #define RANGES_MAX 64
 
-static const char *number(int64_t value, char out[UNITS_BYTES])
-{
-	if (value == FACT_UNKNOWN)
-		return "?";
-	snprintf(out, UNITS_BYTES, "%lld", (long long)value);
-	return out;
-}
-
 /* --- the tree ---------------------------------------------------------------------------------------- */
 
 static void node_line(struct report *r, const struct group *g, const struct node *n, const char *prefix)
@@ -29,13 +21,13 @@ static void node_line(struct report *r, const struct group *g, const struct node
 	char addr[ENDPOINT_TEXT_BYTES], offset[UNITS_BYTES], lag_text[UNITS_BYTES], age[UNITS_BYTES];
 	const struct info_facts *f = &n->info;
 	struct lag lag;
-	bool master = model_node_resolve(r->m, g->master_id) == n->id;
+	bool master = node_is_master_of(r->m, n, g);
 	buf_addstr(r->out, prefix);
 	report_code(r, endpoint_format(&n->addr, addr));
 	buf_addf(r->out, "  %s  %s", role_name(node_role(r->m, n)), node_status_name(node_status(n)));
 	if (n->info_at_ms != 0)
 		buf_addf(r->out, "  offset %s",
-			 number(f->role == ROLE_REPLICA ? f->slave_repl_offset : f->master_repl_offset,
+			 report_number(f->role == ROLE_REPLICA ? f->slave_repl_offset : f->master_repl_offset,
 				offset));
 	if (n->info_at_ms != 0 && !node_answers(n))
 		buf_addf(r->out, " %s ago", units_age(r->o->now_ms - n->info_at_ms, age));
@@ -50,7 +42,7 @@ static void node_line(struct report *r, const struct group *g, const struct node
 static bool is_below(const struct model *m, const struct group *g, const struct node *n, uint32_t above)
 {
 	return n != NULL && n->id != above && model_node_resolve(m, n->upstream_id) == above &&
-	       n->id != model_node_resolve(m, g->master_id);
+	       !node_is_master_of(m, n, g);
 }
 
 /* Replicas of replicas below whom they follow. */
@@ -77,7 +69,7 @@ static void branch(struct report *r, const struct group *g, uint32_t above, cons
 static bool hangs_on(const struct model *m, const struct group *g, const struct node *n)
 {
 	for (int step = 0; step < DEPTH_MAX && n != NULL; step++) {
-		if (n->id == model_node_resolve(m, g->master_id))
+		if (node_is_master_of(m, n, g))
 			return true;
 		n = model_node(m, n->upstream_id);
 	}
@@ -92,7 +84,7 @@ static void group_tree(struct report *r, const struct group *g)
 	report_code(r, g->name);
 	if (best != NULL)
 		buf_addf(r->out, "  %s  epoch %s  quorum %s of %zu", group_status(r->m, g),
-			 number(best->facts.config_epoch, epoch), number(best->facts.quorum, quorum),
+			 report_number(best->facts.config_epoch, epoch), report_number(best->facts.quorum, quorum),
 			 group_sentinels_known(r->m, g));
 	if (r->d->kind == KIND_CLUSTER)
 		buf_addf(r->out, "  %zu slots", slot_count_of(r->d, g->master_id));
@@ -152,7 +144,7 @@ static void replica_row(struct report *r, const struct node *n)
 	report_text(r, up != NULL ? endpoint_format(&up->addr, text) : "?");
 	buf_addf(r->out, " | %s | %s | %s | ",
 		 lag.syncing ? "full resync" : !lag.link_known ? "?" : lag.link_up ? "up" : "down",
-		 units_bytes(lag.bytes, bytes), number(lag.seconds, seconds));
+		 units_bytes(lag.bytes, bytes), report_number(lag.seconds, seconds));
 	if (lag.off_backlog)
 		buf_addf(r->out, "none: full resync %s |\n", lag.link_up ? "if the link drops" : "when it reconnects");
 	else if (lag.backlog_off_ms != FACT_UNKNOWN)
@@ -170,7 +162,7 @@ void report_replication(struct report *r)
 		const struct group *g = r->d->groups[i];
 		for (size_t k = 0; k < g->member_count; k++) {
 			const struct node *n = model_node(r->m, g->member_ids[k]);
-			if (n == NULL || n->id == model_node_resolve(r->m, g->master_id))
+			if (n == NULL || node_is_master_of(r->m, n, g))
 				continue;
 			if (!any)
 				buf_addstr(r->out, "| Replica | Follows | Link | Behind | Seconds since it last "
@@ -207,7 +199,7 @@ static void owner_row(struct report *r, const struct node *n)
 	buf_addf(r->out, " | %zu | ", slot_count_of(r->d, n->id));
 	ranges(r, list, count);
 	buf_addf(r->out, " | %s | %s |\n",
-		 n->member != NULL ? number(n->member->config_epoch, epoch) : "?",
+		 n->member != NULL ? report_number(n->member->config_epoch, epoch) : "?",
 		 node_status_name(node_status(n)));
 }
 

@@ -68,7 +68,7 @@ void host_count_voters(const struct model *m, const struct host *h, const struct
 	*out = (struct host_voters){.all = 0};
 	for (size_t i = 0; d->kind == KIND_CLUSTER && i < d->group_count; i++) {
 		const struct node *n = model_node(m, d->groups[i]->master_id);
-		if (!n || !n->member || n->member->slot_count == 0)
+		if (!node_has_slots(n))
 			continue;
 		bool here = host_has(h, n->id);
 		out->all++;
@@ -87,7 +87,7 @@ static void count_members(const struct model *m, const struct host *h, const str
 	*out = (struct members_here){.replicas = 0};
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
-		if (!n || !host_has(h, n->id) || model_node_resolve(m, g->master_id) == n->id)
+		if (!n || !host_has(h, n->id) || node_is_master_of(m, n, g))
 			continue;
 		out->replicas++;
 		out->in_time += node_answers(n) && n->info.master_link_up == 1;
@@ -283,9 +283,8 @@ static void count_nodes(const struct model *m, const struct host *h, int64_t now
 
 static void add_count(char *out, size_t size, size_t count, const char *what)
 {
-	size_t len = strlen(out);
 	if (count > 0)
-		text_format(out + len, size - len, "%s%zu %s%s", len > 0 ? ", " : "", count, what,
+		text_append(out, size, "%s%zu %s%s", out[0] ? ", " : "", count, what,
 			    count == 1 ? "" : "s");
 }
 
@@ -296,11 +295,10 @@ static void sum_up(const struct host *h, struct host_verdict *v)
 	add_count(here, sizeof(v->here), v->replicas, "replica");
 	add_count(here, sizeof(v->here), v->sentinels, "Sentinel");
 	if (v->clients != FACT_UNKNOWN)
-		text_format(here + strlen(here), sizeof(v->here) - strlen(here), ", %lld client%s",
-			    (long long)v->clients, v->clients == 1 ? "" : "s");
+		text_append(here, sizeof(v->here), ", %lld client%s", (long long)v->clients,
+			    v->clients == 1 ? "" : "s");
 	if (v->silent > 0)
-		text_format(here + strlen(here), sizeof(v->here) - strlen(here),
-			    "; %zu of %zu down", v->silent, h->count);
+		text_append(here, sizeof(v->here), "; %zu of %zu down", v->silent, h->count);
 	for (size_t i = 0; i < v->reason_count; i++)
 		word(&v->reasons[i]);
 	if (v->health == HEALTH_CRITICAL && v->masters > 0)

@@ -27,7 +27,7 @@ bool host_replica_is_ready(const struct model *m, const struct node *n, char *wh
 
 bool host_leads(const struct model *m, const struct group *g, const struct node *n)
 {
-	return g && model_node_resolve(m, g->master_id) == n->id && !node_is_former_master(n);
+	return node_is_master_of(m, n, g) && !node_is_former_master(n);
 }
 
 /* The rules' reasons go before ours: they are what the server will say. */

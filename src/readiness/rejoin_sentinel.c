@@ -38,7 +38,7 @@ static enum rejoin_state listing_of(const struct model *m, const struct group *g
 				    const struct sentinel_view *v, const struct node *by,
 				    const struct node *n)
 {
-	bool leads = model_node_resolve(m, g->master_id) == n->id;
+	bool leads = node_is_master_of(m, n, g);
 	const struct member_view *listed = member_view_find(v->replicas, v->replica_count, n->id);
 	const struct sentinel_instance *f = leads ? &v->facts : listed ? &listed->facts : NULL;
 	/* Sentinels leave a replica with replica-announced no out of their answers. */

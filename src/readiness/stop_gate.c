@@ -87,10 +87,9 @@ void stop_against(struct stopping *s, struct stop_reason reason, const char *for
 
 static void say_more_sets(struct stop_reason *r)
 {
-	size_t len = strlen(r->text);
 	if (r->more > 0)
-		text_format(r->text + len, sizeof(r->text) - len, "; the same in %zu more set%s",
-			    r->more, r->more == 1 ? "" : "s");
+		text_append(r->text, sizeof(r->text), "; the same in %zu more set%s", r->more,
+			    r->more == 1 ? "" : "s");
 }
 
 static int by_id(const void *a, const void *b)
