@@ -113,7 +113,8 @@ libmodel_a_SOURCES = \
 	src/health/health_private.h src/health/health_repeats.c src/health/health_replica.c \
 	src/health/health_sentinel.c src/health/health_storage.c \
 	src/health/health_writes.c src/health/hot_shard.c src/health/hot_shard.h src/health/kept_advice.c \
-	src/health/kept_advice.h src/health/outlook.c src/health/outlook.h src/health/problem_details.c src/health/problem_log.c \
+	src/health/kept_advice.h src/health/outlook.c src/health/outlook.h \
+	src/health/problem_details.c src/health/problem_log.c \
 	src/health/problem_words.c src/health/problem_words.h src/health/slow.c src/health/slow.h \
 	src/health/readiness.c src/health/readiness.h src/health/readiness_private.h src/health/readiness_votes.c \
 	src/health/slow_causes.c src/health/slow_causes.h src/health/slow_events.c src/health/slow_rules.c \

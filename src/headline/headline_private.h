@@ -13,6 +13,7 @@ enum line_id {
 #define LINE(id, ...) LINE_##id,
 #include "headline/headline_lines.h"
 #undef LINE
+	LINE_COUNT
 };
 
 struct telling {

@@ -2,6 +2,7 @@
 #include "candidates.h"
 
 #include "headline/trouble.h"
+#include "headline/headline_private.h"
 #include "health/problem_words.h"
 #include "health/readiness.h"
 
@@ -49,6 +50,49 @@ static void every_row_can_be_said(void **state)
 			check_template(&w, &full, templates[i]);
 		}
 	}
+	world_end(&w);
+}
+
+/* Returns the text of that row of line 2, of which each form is whole. */
+static const char *line_said(struct world *w, enum line_id id)
+{
+	static struct headline h;
+	const struct node *master = node_at(w, 21001);
+	const struct verdict verdict = {0};
+	struct telling t = {.verdict = &verdict,
+			    .speech = {.m = w->m, .now_ms = w->now, .said = "X"},
+			    .about = {.deployment_id = master->deployment_id,
+				      .group_id = master->group_id,
+				      .node_id = master->id,
+				      .since_ms = w->now - 8000,
+				      .count = 12,
+				      .of = 30,
+				      .needed = 5000},
+			    .h = &h};
+	const char *const forms[] = {h.text, h.brief, h.outage, h.todo};
+
+	headline_say(&t, id);
+	for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++)
+		assert_null(strpbrk(forms[i], "{}[]|"));
+	return h.text;
+}
+
+static void every_line_can_be_said(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	for (enum line_id id = 0; id < LINE_COUNT; id++)
+		assert_true(line_said(&w, id)[0] != '\0');
+	assert_string_equal(line_said(&w, LINE_MASTERS_WELL),
+			    "clients can write to all 12 masters");
+	assert_string_equal(line_said(&w, LINE_REPLICAS_ACT),
+			    "for 8 s: 12 masters are down, replicas are about to take over");
+	assert_string_equal(line_said(&w, LINE_CLUSTER_GONE),
+			    "for 8 s, all keys refused: no answer from 12 of 30 serversX");
+	assert_string_equal(line_said(&w, LINE_STANDS_STILL_BY),
+			    "127.0.0.1:21001 stands still for 8 s; after 5 s the Sentinels replace "
+			    "it; the cause is likely X");
 	world_end(&w);
 }
 
@@ -144,6 +188,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(every_row_can_be_said),
+	    cmocka_unit_test(every_line_can_be_said),
 	    cmocka_unit_test(parts_that_are_not_known_are_left_out),
 	    cmocka_unit_test(the_worst_leads),
 	    cmocka_unit_test(the_disk_of_a_replica_is_full),
