@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "base/port.h"
 #include "facts/agreement_fields.h"
 #include "model/model_private.h"
 #include "model/way.h"

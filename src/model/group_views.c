@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/port.h"
 #include "base/text.h"
 #include "facts/agreement_fields.h"
 #include "model/model_private.h"
