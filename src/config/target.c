@@ -112,7 +112,7 @@ static bool check_address(struct target *t, struct buf *err)
 {
 	if (!endpoint_is_mistyped(&t->addr))
 		return true;
-	buf_addstr(err, "no host name and no address, which has four numbers without leading zeros");
+	buf_addstr(err, "not a host name, nor an address (four numbers without leading zeros)");
 	return false;
 }
 
