@@ -30,7 +30,9 @@ HARMS = {
 }
 PROMISE = re.compile(r"to do: wait\b|\babout to\b|^FAILOVER .*(takes over|being chosen)|will replace it|(?<!reply )within \d+ s|can start in|"
                      r"for another \d+ s|\d+ s left")
-NAMED_TIME = re.compile(r"(?:within|start in|another|wait) (\d+) s|(\d+) s left")
+TIME = r"(?:(\d+) m )?(\d+) s"
+NAMED_TIME = re.compile(rf"(?:within|start in|another|wait) {TIME}|{TIME} left")
+LOADED = re.compile(r"\bload.*?(\d+) %")
 PATIENCE_S = 25  # with a promise that names no time; five times the demo's down-after
 WATCH_S = (5, 22)  # after an advice: at least, and while not all is well
 ADVICE_MOST = 4  # in one period of an incident
@@ -78,7 +80,11 @@ def acknowledged(kind, tag, since, until):
 
 def patience_with(promise):
     named = NAMED_TIME.search(promise)
-    return max(PATIENCE_S, int(named[1] or named[2]) + 15 if named else 0)
+    return max(PATIENCE_S, 60 * int(named[1] or named[3] or 0) + int(named[2] or named[4]) + 15 if named else 0)
+
+
+def loaded(line):
+    return int(percent[1]) if (percent := LOADED.search(line)) else 0
 
 
 def failing(kind, for_ms):
@@ -105,7 +111,8 @@ class Call:
         if not self.promised and not served and not other_advice and PROMISE.search(self.line):
             self.promised = (now_ms(), self.line, patience_with(self.line))
         elif self.promised:
-            if NAMED_TIME.search(self.line) and not NAMED_TIME.search(self.promised[1]):  # a server that loads needs a moment to tell
+            # A server that loads needs a moment to name a time, and that is an estimate. While it gets on, waiting is right.
+            if (NAMED_TIME.search(self.line) and not NAMED_TIME.search(self.promised[1])) or loaded(self.line) > loaded(self.promised[1]):
                 self.promised = (now_ms(), self.line, patience_with(self.line))
             at, line, seconds = self.promised
             if served or re.search("^● |^RECOVERED|clients can write", self.line):

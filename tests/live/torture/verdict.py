@@ -47,7 +47,10 @@ def plain_outages(file, end):
 
 
 def application_outages(file, end):
-    """Of writers.py. The time before an application's first success counts only from its first error; a guest needs none to start."""
+    """Of writers.py. The time before an application's first success counts only from its first error; a guest needs none to start.
+
+    An outage begins with the first error, or when a write has waited for JOIN_MS: until then it may still succeed.
+    """
     outages, good, errors = [], None, []
     for at, text in [*timed(file), (end, "stopped")]:
         if text == "started":
@@ -56,9 +59,10 @@ def application_outages(file, end):
         if not text.isdigit() and text != "stopped":
             errors.append((at, text))
             continue
-        begin = good + 100 if good else errors[0][0] if errors else at
-        if errors or at - begin > JOIN_MS:
-            if outages and begin - outages[-1].end < JOIN_MS:
+        sent = good + 100 if good else errors[0][0] if errors else at
+        if errors or at - sent > JOIN_MS:
+            begin = min(sent + JOIN_MS, errors[0][0] if errors else at)
+            if outages and sent - outages[-1].end < JOIN_MS:
                 earlier = outages.pop()
                 begin, errors = earlier.begin, earlier.errors + errors
             outages.append(Outage(file.name, begin, at, errors))
@@ -82,8 +86,8 @@ def is_back_off(outage, begin, end, plain, looks):
     """A failure is the library's own if real trouble began it, and the servers refused neither it nor a plain client afterwards."""
     refused = any(other is not outage and other.begin < end and other.end - TURN_MS > begin + LIMIT_MS for other in plain)
     answers = [at for at, text in outage.errors if begin + LIMIT_MS < at <= end and FROM_A_SERVER.search(text)]
-    trouble = any(other.begin <= begin and outage.begin - LIMIT_MS <= other.end for other in plain) or any(
-        outage.begin - LIMIT_MS <= at < begin and not WELL.match(line) for at, line in looks)
+    trouble = any(other.begin <= begin and outage.begin - LIMIT_MS - JOIN_MS <= other.end for other in plain) or any(
+        outage.begin - LIMIT_MS - JOIN_MS <= at < begin and not WELL.match(line) for at, line in looks)
     closed = bool(outage.errors) and outage.errors[-1][0] <= begin + JOIN_MS  # it lost a connection, and sleeps since
     return not refused and not answers and (trouble or closed) and "guest" not in outage.who
 
@@ -109,8 +113,8 @@ def wrongly_well(screen, looks, plain, applications):
 
 def wrongly_alarmed(screen, looks, outages):
     for stretch in stretches(looks, lambda line: REFUSING.match(line) and not UNFELT.search(line)):
-        near = [one for one in outages if one.begin - LIMIT_MS <= stretch[-1][0] and stretch[0][0] <= one.end + LIMIT_MS]
-        unfelt = [look for look in stretch if not any(one.begin - LIMIT_MS <= look[0] <= one.end + LIMIT_MS for one in near)]
+        near = [one for one in outages if one.begin - LIMIT_MS - JOIN_MS <= stretch[-1][0] and stretch[0][0] <= one.end + LIMIT_MS]
+        unfelt = [look for look in stretch if not any(one.begin - LIMIT_MS - JOIN_MS <= look[0] <= one.end + LIMIT_MS for one in near)]
         if unfelt:
             yield Moment("alarm", unfelt[0][0], screen, unfelt[0][1], f"all were served, in {len(unfelt)} looks", [])
 
