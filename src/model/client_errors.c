@@ -13,6 +13,7 @@
 /* A change of masters, or a slip at a prompt, gives a few errors within a moment. */
 #define LASTS_MS     900
 #define ERRORS_LEAST 3
+#define LOGINS_MANY  20
 /* Errors are over after three of their usual gaps, within these bounds. */
 #define OVER_LEAST_MS 2500
 #define OVER_MOST_MS  30000
@@ -97,6 +98,25 @@ static int64_t members_shut_out(const struct model *m, const struct node *n)
 	return count;
 }
 
+/* A replica without masterauth tries again without a pause, dozens of times a second. */
+static bool has_knocking_replica(const struct model *m, const struct node *n,
+				 const struct info_facts *f)
+{
+	const struct group *g = model_group(m, n->group_id);
+	int64_t unlinked = 0, replicas = 0;
+
+	for (size_t i = 0; g && f->role == ROLE_MASTER && i < g->member_count; i++) {
+		const struct node *replica = model_node(m, g->member_ids[i]);
+
+		if (!replica || replica == n || !node_answers(replica) ||
+		    replica->info.role != ROLE_REPLICA)
+			continue;
+		replicas++;
+		unlinked += replica->info.master_link_up == 0 && replica->info.loading != 1;
+	}
+	return unlinked > 0 && f->connected_slaves < replicas;
+}
+
 /* Sentinels without their channel or password do not find each other, and are told as that. A client whose login was
  * refused goes on without one. */
 static bool is_explained(const struct model *m, const struct node *n, enum client_fault fault)
@@ -119,8 +139,12 @@ static bool is_problem(const struct model *m, const struct node *n, const struct
 {
 	bool from_before =
 	    r->first_ms - n->joined_ms < ARRIVAL_MS && counter_of(&n->info, r->fault) > r->count;
+	/* A client that tries seldom has a single error between two looks. */
+	bool is_old = from_before && r->fault == FAULT_WRONG_PASSWORD &&
+		      counter_of(&n->info, r->fault) >= LOGINS_MANY;
 
-	return r->count >= ERRORS_LEAST && (from_before || r->last_ms - r->first_ms >= LASTS_MS) &&
+	return (r->count >= ERRORS_LEAST || is_old) &&
+	       (from_before || r->last_ms - r->first_ms >= LASTS_MS) &&
 	       !is_explained(m, n, r->fault);
 }
 
@@ -245,7 +269,7 @@ void client_errors_note(struct model *m, struct node *n, const struct info_facts
 		if (fault == FAULT_FORBIDDEN)
 			more -= n->denials.own_forbidden;
 		if (more > 0 && fault == FAULT_NO_PASSWORD)
-			more -= new_links(f, &n->info);
+			more -= has_knocking_replica(m, n, f) ? more : new_links(f, &n->info);
 		if (more > 0 && kinds[fault].is_login)
 			more -= SHUT_OUT_PER_S * members_shut_out(m, n) *
 				(1 + (m->now_ms - n->info_at_ms) / 1000);
