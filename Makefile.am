@@ -98,7 +98,8 @@ libmodel_a_SOURCES = \
 	src/verdict/loss.c src/verdict/loss.h src/verdict/open_slots.c src/verdict/open_slots.h \
 	src/verdict/outages.c src/verdict/outages.h src/verdict/past.c src/verdict/past.h src/verdict/problem.c \
 	src/verdict/problem.h src/verdict/problem_kinds.h src/verdict/problem_kinds_clients.h \
-	src/verdict/problem_kinds_slow.h src/verdict/restart.c src/verdict/restart.h src/verdict/second_named.c \
+	src/verdict/problem_kinds_slow.h src/verdict/restart.c src/verdict/restart.h src/verdict/script_race.c src/verdict/script_race.h \
+	src/verdict/second_named.c \
 	src/verdict/sentinels.c src/verdict/sentinels.h src/verdict/slot_heat.c src/verdict/slot_heat.h \
 	src/verdict/writes.c src/verdict/writes.h src/verdict/writes_events.c \
 	src/forecast/by_hand.c src/forecast/by_hand.h src/forecast/forecast.c src/forecast/forecast.h \
@@ -203,7 +204,7 @@ libnet_a_SOURCES = \
 	src/net/watch_slots.c \
 	src/net/link_own.c \
 	src/net/watch_applications.c \
-	src/net/watch_culprits.c \
+	src/net/watch_culprits.c src/net/watch_dump.c \
 	src/net/watch_load.c \
 	src/net/watch_starter.c
 libnet_a_CFLAGS = $(AM_CFLAGS) $(OPENSSL_CFLAGS)

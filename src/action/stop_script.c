@@ -8,6 +8,8 @@
 #include "base/units.h"
 #include "health/clients_judge.h"
 #include "model/client_errors.h"
+#include "verdict/restart.h"
+#include "verdict/script_race.h"
 
 #define ENDS_MS 10000
 
@@ -47,7 +49,6 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	const struct script *s = n ? node_script(n) : NULL;
 	struct plan *p;
 
-	(void)now_ms;
 	if (!s)
 		return action_block(a, "no server answers BUSY. A script can be stopped only after "
 				       "busy-reply-threshold, by default 5 s");
@@ -55,6 +56,10 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	action_node_prepare(a, m);
 	if (s->kind == SCRIPT_OTHER)
 		return action_block(a, "a command of a module blocks it, which no KILL stops");
+	if (script_is_overtaken(m, n, now_ms))
+		return action_block(
+		    a, "the Sentinels are about to replace it: if it served clients "
+		       "again now, their writes would be lost. Wait for the new master");
 	action_set_argv(
 	    a, 2,
 	    (const char *const[]){s->kind == SCRIPT_FUNCTION ? "FUNCTION" : "SCRIPT", "KILL"});
@@ -97,15 +102,13 @@ static void say_what_is_left(struct action *a, const struct model *m)
 		       "until a replica is master: it could come back with old data");
 }
 
-/* A master that serves again while it is being replaced is a second master until the Sentinels demote it. */
+/* A replaced master that serves again is a second master until it is demoted. */
 static void say_failover(struct action *a, const struct model *m, const struct node *n)
 {
-	const struct deployment *d = model_deployment(m, n->deployment_id);
-
-	if (d && d->kind == KIND_SENTINEL && n->info.role == ROLE_MASTER)
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "failover",
-			       "the Sentinels replace it after down-after. If they have begun, it "
-			       "comes back as a second master: then :demote");
+	if (n->info.role == ROLE_MASTER && restart_below(m, n))
+		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "replaced",
+			       "it comes back as a second master, whose writes will be lost: type "
+			       ":demote at once");
 }
 
 static void brief(struct action *a, const struct model *m, int64_t now_ms)

@@ -13,7 +13,6 @@
 #define READS_LEAST     10000
 #define CLIENTS_MOST    90 /* percent of maxclients */
 #define UNSAVED_LEAST_S 3600
-#define NEW_FILE_MOST_S 900
 #define CLOCKS_APART_MS 1000
 
 static bool memory_short(const struct examined *e, const struct node *n, char *text)
@@ -114,10 +113,7 @@ static bool began_new_file(const struct examined *e, const struct node *n, char 
 	char age[UNITS_BYTES];
 
 	(void)e;
-	if (!examined_data_node(n) || f->role != ROLE_MASTER || f->connected_slaves != 0 ||
-	    f->mode == MODE_CLUSTER || f->aof_enabled != 1 || f->aof_base_bytes != 0 ||
-	    f->aof_rewrite_in_progress != 0 || f->rdb_saves > 0 || f->uptime_s < 0 ||
-	    f->uptime_s > NEW_FILE_MOST_S)
+	if (!examined_data_node(n) || !server_began_new_file(n))
 		return false;
 	text_format(
 	    text, FINDING_TEXT_BYTES,

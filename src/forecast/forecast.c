@@ -13,6 +13,7 @@
 #include "base/units.h"
 #include "episodes/second_master.h"
 #include "verdict/lag.h"
+#include "verdict/sentinels.h"
 
 /* sentinel.c: SENTINEL_PING_PERIOD and SENTINEL_INFO_PERIOD; 30 s is three times the latter. */
 #define PING_PERIOD_MS        1000
@@ -204,6 +205,10 @@ static void judge_listed(const struct model *m, const struct group *g, const str
 	r->passed_over = pass_over(r, f, which == FORECAST_MANUAL || is_asked_anew(by, v));
 	if (n == NULL)
 		return;
+	if (which == FORECAST_CRASH && priority_was_raised(n, v)) {
+		r->priority = n->info.priority;
+		r->passed_over &= ~(unsigned)PASS_PRIORITY_0;
+	}
 	if (which == FORECAST_CRASH && is_lost(n, v))
 		r->passed_over |= PASS_UNREACHABLE;
 	r->says_master = is_second_master(m, g, n, f);

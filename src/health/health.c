@@ -14,6 +14,7 @@
 #include "verdict/hearsay.h"
 #include "verdict/lag.h"
 #include "verdict/latest_failover.h"
+#include "verdict/script_race.h"
 
 /* A node that only we cannot reach (NAT, firewall) is no incident for ever. */
 #define UNREACHABLE_IS_NEWS_MS 300000
@@ -181,6 +182,7 @@ void problems_of_node(const struct model *m, const struct node *n, int64_t now_m
 	list->deployment_id = n->deployment_id;
 	list->group_id = n->group_id;
 	find_refusals(m, g, n, now_ms, list);
+	script_race_revise(m, n, now_ms, list);
 	if (is_master)
 		find_data_loss(m, g, n, now_ms, list);
 	if (n->link.state != LINK_UP) {

@@ -37,6 +37,16 @@ static void find_full_disk(const struct node *n, struct problems *list)
 		problem_add(list, PROBLEM_REWRITE_FAILS, n, 0)->count = f->aof_size_bytes;
 }
 
+/* Where redoubt saw the restart, loss.c tells it with the number of keys. */
+static void find_unread_dump(const struct group *g, const struct node *n, struct problems *list)
+{
+	int64_t bytes = server_config_of(n, CONFIG_UNREAD_DUMP, NULL);
+
+	if (bytes > 0 && server_began_new_file(n) && !(g && g->loss.since_ms != 0))
+		problem_add(list, PROBLEM_DUMP_LEFT, n, n->info_at_ms - n->info.uptime_s * 1000)
+		    ->count = bytes;
+}
+
 static void find_missing_keys(const struct model *m, const struct group *g, const struct node *n,
 			      struct problems *list)
 {
@@ -50,6 +60,7 @@ void find_storage_problems(const struct model *m, const struct group *g, const s
 			   struct problems *list)
 {
 	find_full_disk(n, list);
+	find_unread_dump(g, n, list);
 	clients_problems(n, list);
 	find_missing_keys(m, g, n, list);
 }

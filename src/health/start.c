@@ -13,7 +13,8 @@ bool start_is_due(const struct model *m, const struct node *n, int64_t now_ms)
 {
 	struct hearsay h;
 
-	if (n->link.state == LINK_UP || n->link.state == LINK_SILENT || n->link.error > ERROR_OTHER)
+	if (n->link.state == LINK_UP || n->link.state == LINK_SILENT ||
+	    n->link.error > ERROR_OTHER || !endpoint_is_set(&n->addr))
 		return false;
 	/* It runs where nobody can start it from here: behind a gateway, or out of our reach alone. */
 	hearsay_of(m, n, &h);

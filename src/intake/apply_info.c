@@ -326,6 +326,10 @@ void apply_info(struct model *m, const struct observation *obs, struct node *n)
 	client_errors_note(m, n, f);
 	clients_note_memory(n, f);
 	repeats_note(m, n, f);
+	/* A Sentinel that hung publishes +tilt before we listen again. */
+	if (n->info.sentinel_tilt == 0 && f->sentinel_tilt == 1 &&
+	    (n->event_link.state != LINK_UP || n->event_link.since_ms > n->info_at_ms))
+		model_node_event(m, EVENT_TILT, n, "");
 	bool succeeds = first || succession_changes(&n->info, f);
 	copy_info(n, f);
 	n->info_at_ms = m->now_ms;

@@ -80,6 +80,17 @@ static bool may_buffer_at_replica(const struct node *n)
 	       (n->info.role == ROLE_REPLICA || n->info.connected_slaves > 0);
 }
 
+#define NEW_FILE_MOST_S 900
+
+bool server_began_new_file(const struct node *n)
+{
+	const struct info_facts *f = &n->info;
+
+	return f->role == ROLE_MASTER && f->connected_slaves == 0 && f->mode != MODE_CLUSTER &&
+	       f->aof_enabled == 1 && f->aof_base_bytes == 0 && f->aof_rewrite_in_progress == 0 &&
+	       f->rdb_saves <= 0 && f->uptime_s >= 0 && f->uptime_s <= NEW_FILE_MOST_S;
+}
+
 bool server_config_matters(const struct model *m, const struct node *n, enum server_config c)
 {
 	if (n->info_at_ms == 0 || n->is_sentinel)
@@ -127,6 +138,8 @@ bool server_config_matters(const struct model *m, const struct node *n, enum ser
 	case CONFIG_ENDPOINTS:
 		return n->info.mode == MODE_CLUSTER && n->info.role == ROLE_MASTER &&
 		       node_version_from(n, 7, 0);
+	case CONFIG_UNREAD_DUMP:
+		return server_began_new_file(n);
 	case CONFIG_PROTECTED:
 	case CONFIG_LOOPBACK:
 		return n->link.open;

@@ -35,6 +35,7 @@
 	X(CONFIG_IGNORES_MAXMEMORY, "replica-ignore-maxmemory", "", 1)                             \
 	X(CONFIG_SLOW_LOG_US, "slowlog-log-slower-than", "", 10000) /* negative: off */            \
 	X(CONFIG_LATENCY_MS, "latency-monitor-threshold", "", 0)    /* 0: off */                   \
+	X(CONFIG_UNREAD_DUMP, "dir", "", 0) /* bytes of a dump.rdb there: net/watch_dump.c */      \
 	/* a verdict's, asked for last */                                                          \
 	X(CONFIG_ENDPOINTS, "cluster-preferred-endpoint-type", "", 0) /* 1: host names; 7.0+ */
 
@@ -53,6 +54,8 @@ bool server_config_matters(const struct model *m, const struct node *n, enum ser
 int64_t server_config_every_ms(const struct model *m, const struct node *n, enum server_config c);
 /* As the node said last; else the servers' default, and *told (may be NULL) is false. */
 int64_t server_config_of(const struct node *n, enum server_config c, bool *told);
+/* True if a lone master started empty in the last 15 minutes with a new append-only file, and has not saved since. */
+bool server_began_new_file(const struct node *n);
 /* Says why a server outside a cluster cannot write down whom it follows: "it has no configuration file". NULL: nothing
  * speaks against it. A cluster has nodes.conf for that. */
 const char *server_config_unkept(const struct node *n);

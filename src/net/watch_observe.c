@@ -160,6 +160,7 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 				   .rtt_us = -1 };
 	bool first = !(e->done & QUESTION_BIT(q));
 	struct reply picked;
+	struct picked_dump dump;
 	unsigned topics;
 
 	(void)l;
@@ -183,6 +184,8 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 			reply = watch_pick_applications(e, reply, &picked);
 		if (q == ASK_SLOW_LOG || q == ASK_LARGE_REPLIES)
 			reply = watch_strip_log(e, reply, &picked);
+		if (q == ASK_CONFIG)
+			reply = watch_pick_dump(e, reply, &dump);
 		if (q == ASK_FUNCTION)
 			reply = watch_pick_function(reply, &picked);
 		obs.raw = reply;

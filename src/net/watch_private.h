@@ -284,4 +284,11 @@ bool watch_knows_nodes(struct entry *e, const struct reply *reply, struct observ
 /* Of such a reply the line of who was asked, in *out. */
 const struct reply *watch_own_line(const struct reply *reply, struct reply *out);
 
+/* watch_dump.c: returns the answer to CONFIG GET with the value of CONFIG_UNREAD_DUMP in place of the server's folder. */
+struct picked_dump {
+	struct reply whole, value, *elements[2 * CONFIG_COUNT];
+	char text[24];
+};
+const struct reply *watch_pick_dump(const struct entry *e, const struct reply *reply, struct picked_dump *out);
+
 #endif

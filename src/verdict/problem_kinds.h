@@ -131,6 +131,14 @@ PROBLEM(DUMP_UNREAD, .name = "dump-unread", .event = EVENT_DATA_LOST, .state = "
 	.brief = "{node} did not load dump.rdb",
 	.todo = "copy dump.rdb away NOW[{in full}, before {node} saves or is stopped]")
 NODE_PROBLEM(
+    DUMP_LEFT, .name = "dump-unread", .is_logged = true, .state = "DATA LOSS",
+    .alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL,
+    .words = "started empty with appendonly yes, and did not load its dump.rdb ({bytes})[; {todo}]",
+    .line = "{node} started empty {time} ago with appendonly yes, and did not load its dump.rdb "
+	    "({bytes})",
+    .brief = "{node} did not load dump.rdb",
+    .todo = "copy dump.rdb away NOW[{in full}, before {node} saves or is stopped]")
+NODE_PROBLEM(
     OLD_MASTER_LOCKED, .name = "old-master-locked", .is_logged = true, .alert = TROUBLE_DATA_LOSS,
     .health = HEALTH_CRITICAL,
     .words = "was replaced, but refuses our password: it may still take writes[; {todo}]",
@@ -155,7 +163,8 @@ PROBLEM(
     .todo = "name a Redis node as a target too: Valkey does not tell its address")
 PROBLEM(SLOTS_LOST, .name = "slots-lost", .alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
 	.words = "keys of {count} slots are refused{owner}; the others are served")
-PROBLEM(NODES_REFUSE, .name = "nodes-refuse", .alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
+PROBLEM(NODES_REFUSE, .name = "nodes-refuse", .is_logged = true, .alert = TROUBLE_CRITICAL,
+	.health = HEALTH_CRITICAL,
 	.words = "{count} of {of} nodes ({node}[ and {others} more]) {says|say} "
 		 "cluster_state:fail: clients that ask "
 		 "{it|them} are refused")
@@ -271,10 +280,15 @@ PROBLEM(FAILOVERS_NEEDLESS, .name = "failovers-needless", .is_logged = true,
 	.words = "{count} failovers in {time}, and no master had crashed[; {todo}]",
 	.brief = "{count} failovers in {time}, and no crash",
 	.todo = "raise {patience}[{in full}: the masters pause for longer]")
+PROBLEM(FAILOVERS_BEFORE, .name = "failovers-needless", .is_logged = true, .health = HEALTH_WARNING,
+	.words = "likely {count} failovers in {time}: commands held {node} up {of} times for "
+		 "longer than down-after[; {todo}]",
+	.brief = "likely {count} failovers in {time}",
+	.todo = "raise down-after[{in full}, or stop these commands (SLOWLOG GET)]")
 PROBLEM(FAILOVERS_REPEAT, .name = "failovers-repeat", .is_logged = true,
 	.event = EVENT_SWITCH_MASTER, .health = HEALTH_WARNING,
 	.words = "{count} failovers in {time}[; {todo}]",
-	.todo = "see why each master was lost (screen 9)")
+	.todo = "see why[{in full} each master was lost] (screen 9)")
 NODE_PROBLEM(
     SECOND_MASTER_REFUSES, .name = "second-master-refuses", .alert = TROUBLE_DATA_LOSS,
     .health = HEALTH_WARNING, .words = "second master{age}: refuses writes",
@@ -303,7 +317,7 @@ PROBLEM(REDIRECTS_NOWHERE, .name = "redirects-nowhere", .is_logged = true,
 	    "names, and {has|have} none[; {todo}]",
 	.todo = "set cluster-announce-hostname, or cluster-preferred-endpoint-type ip; restart "
 		"clients that still fail")
-PROBLEM(SLOT_HALF_OPEN, .name = "slot-half-open", .health = HEALTH_WARNING,
+PROBLEM(SLOT_HALF_OPEN, .name = "slot-half-open", .is_logged = true, .health = HEALTH_WARNING,
 	.words = "{half-open slot}[; to close it: {todo}]", .brief = "slot {count} is half-open",
 	.todo = "{its remedy}")
 PROBLEM(NODE_DOUBTED, .name = "node-doubted", .health = HEALTH_WARNING, .words = "{doubt}")
@@ -387,7 +401,7 @@ NODE_PROBLEM(NO_EVENTS, .name = "no-events", .health = HEALTH_WARNING,
 	     .words = "no events from it: {event reason}", .brief = "no events from it")
 NODE_PROBLEM(READS_REFUSED, .name = "reads-refused", .health = HEALTH_WARNING,
 	     .words = "refuses reads: {refusal}", .brief = "refuses reads")
-NODE_PROBLEM(CANNOT_LOAD, .name = "cannot-load", .event = EVENT_REPLICA_STUCK,
+NODE_PROBLEM(CANNOT_LOAD, .name = "cannot-load", .is_logged = true, .event = EVENT_REPLICA_STUCK,
 	     .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
 	     .words = "{version} cannot load the data of {other version}[; {todo}]",
 	     .brief = "cannot load its master's data", .todo = "run {other version} at {node}")
@@ -428,6 +442,11 @@ NODE_PROBLEM(SAVES_FAIL, .name = "saves-fail", .event = EVENT_SAVE_FAILED, .heal
 NODE_PROBLEM(RELINKS, .name = "relinks", .event = EVENT_LINK_FLAPS, .health = HEALTH_WARNING,
 	     .words = "lost its replicas {count} times in {time}[; {todo}]",
 	     .brief = "lost its replicas {count} times", .todo = "check the network between them")
+NODE_PROBLEM(RELINKS_BEFORE, .name = "relinks", .health = HEALTH_WARNING,
+	     .words = "lost its replicas {count} times since its start {time} ago[, and {other} "
+		      "was just restarted][; {todo}]",
+	     .brief = "lost its replicas {count} times",
+	     .todo = "[look at what kills {other}|check the network between them]")
 NODE_PROBLEM(KEYS_MISSING, .name = "keys-missing", .is_logged = true, .health = HEALTH_WARNING,
 	     .ready = READY_DOUBTFUL, .words = "{missing keys}[; {todo}]",
 	     .brief = "lacks keys of its master", .todo = "{cure of that}")

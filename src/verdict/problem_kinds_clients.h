@@ -20,23 +20,31 @@ SCRIPT(SCRIPT_RUNS, PRESS_A("stop it"),
 SCRIPT(SCRIPT_UNKILLABLE,
        .todo = "wait, or SHUTDOWN NOSAVE[{in full} and promote any replica: it has written, so it "
 	       "cannot be stopped]")
+SCRIPT(SCRIPT_OVERTAKEN, .todo = "wait: the Sentinels are about to replace it")
+SCRIPT(
+    SCRIPT_REPLACED,
+    .todo = "stop {node}[{in full} by SHUTDOWN NOSAVE], then start {node} as a replica of {other}")
 
 #undef SCRIPT
 
 #else
 
-NODE_PROBLEM(BUFFERS, .name = "buffers", .is_logged = true, .health = HEALTH_WARNING,
-	     .words = "spends {count} % of its memory[ ({unread})] on answers that [{client} "
-		      "does|clients do] not read[: it runs {monitor}][; {todo}]",
-	     .brief = "keeps {unread} unread[ by {its name}]",
-	     .todo = "[CLIENT KILL ADDR {client address}|close the client with the highest omem]",
-	     .load = LOAD_FOLLOWS, .cause = "unread answers", PRESS_A("disconnect {its name}"))
+NODE_PROBLEM(
+    BUFFERS, .name = "buffers", .is_logged = true, .health = HEALTH_WARNING,
+    .words = "spends {count} % of its memory[ ({unread})] on answers that [{client} "
+	     "does|clients do] not read[: it runs {monitor}][; {todo}]",
+    .brief = "keeps {unread} unread[ by {its name}]",
+    .todo = "[CLIENT KILL ADDR {client address}|close the client with the highest omem]",
+    .load = LOAD_FOLLOWS, .cause = "unread answers",
+    .detail =
+	"unread answers: {node} keeps {unread} for [{client}|clients], {count} % of its memory",
+    PRESS_A("disconnect {its name}"))
 NODE_PROBLEM(LEAK, .name = "connection-leak", .is_logged = true, .health = HEALTH_WARNING,
 	     .words = "has {count} connections of {application}[, {more connections}], mostly "
 		      "unused: likely a leak[; {todo}]",
 	     .line = "{application} has {count} connections to {node}[, {more connections}], "
 		     "mostly unused: likely a leak",
-	     .brief = "{its name} has {count} connections[, {more connections}]",
+	     .brief = "{its name} likely leaks connections ({count})",
 	     .todo = "restart {its name}[{in full}, and let it close or reuse its connections]",
 	     .load = LOAD_FOLLOWS, .cause = "the connections of {its name}")
 NODE_PROBLEM(MONITORED, .name = "monitored", .is_logged = true, .health = HEALTH_WARNING,

@@ -48,7 +48,7 @@ bool sentinels_err(const struct model *m, const struct group *g)
 	return true;
 }
 
-static bool has_candidate(const struct sentinel_view *v)
+bool sentinel_has_candidate(const struct sentinel_view *v)
 {
 	for (size_t i = 0; i < v->replica_count; i++)
 		if (!(v->replicas[i].facts.flags &
@@ -62,7 +62,8 @@ bool sentinels_may_depose(const struct model *m, const struct group *g)
 {
 	for (size_t i = 0; i < g->view_count; i++)
 		if (group_view_answers(m, &g->views[i]) &&
-		    (g->views[i].facts.flags & SFLAG_O_DOWN) && has_candidate(&g->views[i]))
+		    (g->views[i].facts.flags & SFLAG_O_DOWN) &&
+		    sentinel_has_candidate(&g->views[i]))
 			return true;
 	return false;
 }
@@ -323,12 +324,23 @@ static void find_not_watching(const struct model *m, const struct group *g, stru
 
 /* --- whom they could promote ---------------------------------------------------------------------- */
 
+/* The two answers may have been on their way for different times. */
+#define SURELY_NEWER_MS 2000
+
+bool priority_was_raised(const struct node *n, const struct member_view *v)
+{
+	return v->facts.priority == 0 && v->facts.info_refresh_ms > 0 && node_answers(n) &&
+	       n->info.priority > 0 &&
+	       n->info_at_ms - v->at_ms > SURELY_NEWER_MS - v->facts.info_refresh_ms;
+}
+
 /* Who is not announced is not listed, and may be chosen all the same. */
 static int64_t priority_of(const struct group *g, const struct node *n)
 {
 	const struct member_view *v = group_replica_view(g, n->id);
-	return v != NULL && v->facts.priority != FACT_UNKNOWN ? v->facts.priority
-							      : n->info.priority;
+	return v != NULL && v->facts.priority != FACT_UNKNOWN && !priority_was_raised(n, v)
+		   ? v->facts.priority
+		   : n->info.priority;
 }
 
 /* Names the one with the most data: who is promoted is up to whoever follows the advice. */

@@ -10,6 +10,11 @@ void sentinels_find_faults(const struct model *m, const struct group *g, struct 
 
 /* The master answers redoubt, and did so after the Sentinels called it down: clients can reach it. */
 bool sentinels_err(const struct model *m, const struct group *g);
+/* True if that Sentinel lists a replica that it could promote. */
+bool sentinel_has_candidate(const struct sentinel_view *v);
+/* True if the replica has left priority 0 since the Sentinel's last INFO. A Sentinel asks every 10 s, and anew before it
+ * chooses after a crash (sentinel.c:sentinelSendPeriodicCommands). */
+bool priority_was_raised(const struct node *n, const struct member_view *v);
 /* Sentinels that call it down all the same are about to replace it: it is down for enough of them,
  * and they have a replica to promote. */
 bool sentinels_may_depose(const struct model *m, const struct group *g);

@@ -267,6 +267,42 @@ static struct action *open_at(const struct world *w, const struct action_kind *k
 	return action_open(kind, &on, w->m, NULL, w->now);
 }
 
+static void sentinels_wait(struct world *w, int64_t for_ms)
+{
+	struct sentinel_instance item = instance("mymaster", 21001, SFLAG_MASTER);
+
+	item.last_ping_sent_ms = for_ms;
+	for (int port = 26001; port <= 26003; port++)
+		listed(w, ASK_SENTINEL_MASTERS, id_at(w, port), NULL, &item, 1);
+}
+
+static void a_script_is_not_stopped_under_a_failover(void **state)
+{
+	struct world w = listed_world();
+	struct action *a;
+
+	(void)state;
+	answers(&w, 21001, ASK_INFO, NULL, REPLY_ERROR, BUSY_WITH("SCRIPT"));
+	sentinels_wait(&w, 3000);
+	assert_todo(&w, "press a to stop it", "SCRIPT KILL");
+	a = open_at(&w, &action_stop_script, (struct aim){0});
+	assert_string_equal(a->blocked, "");
+	tick(&w, 1000);
+	assert_false(action_recheck(a, w.m, w.now));
+	assert_has(line_of(&w).todo, "wait: the Sentinels");
+	action_free(a);
+	/* No failover has come of it. */
+	sentinels_wait(&w, 12000);
+	assert_todo(&w, "press a to stop it", "SCRIPT KILL");
+	for (int port = 26001; port <= 26003; port++) {
+		masters(&w, port, 21002, 1, 0);
+		lists(&w, port, good(21001), good(21003));
+	}
+	info_master(&w, 21002, 5000, LISTED(0, 21003, 5000));
+	assert_lacks(line_of(&w).key_does, "stop it");
+	world_end(&w);
+}
+
 /* Its next inquiry begins with that word, and gets this answer. */
 static void tell(struct action *a, const struct world *w, const char *word, struct inquiry_answer r)
 {
@@ -418,6 +454,7 @@ int main(void)
 	    cmocka_unit_test(a_leak_is_named_until_it_is_closed),
 	    cmocka_unit_test(doubled_clients_get_a_name),
 	    cmocka_unit_test(a_busy_server_tells_what_runs),
+	    cmocka_unit_test(a_script_is_not_stopped_under_a_failover),
 	    cmocka_unit_test(disconnect_checks_again_before_it_closes),
 	    cmocka_unit_test(only_a_name_leads_to_a_new_connection),
 	    cmocka_unit_test(members_are_never_disconnected),

@@ -1,6 +1,7 @@
 /* What happened before redoubt looked: only what the servers know for certain. */
 #include "config.h"
 
+#include "facts/load_facts.h"
 #include "headline/headline.h"
 #include "verdict/past.h"
 #include "observe.h"
@@ -117,10 +118,35 @@ static void the_old_master_is_the_only_replica(void **state)
 	world_end(&w);
 }
 
+static void failovers_are_told_by_the_slow_log(void **state)
+{
+	struct world w = later_by(10000, 0, 2);
+	struct sentinel_instance item = instance("mymaster", 21001, SFLAG_MASTER);
+	struct observation o = observe(&w, ASK_SLOW_LOG, id_at(&w, 21001));
+	struct slow_log_facts log = {.count = 2};
+
+	(void)state;
+	for (int i = 0; i < 2; i++)
+		log.items[i] = (struct slow_call){.wall_s = o.wall_ms / 1000 - 30 - 40LL * i,
+						  .amount = 8000000};
+	o.u.slow_log = &log;
+	apply(&w, &o);
+	/* The epoch says that the calls cost no failover. */
+	assert_int_equal(headline(&w).health, HEALTH_OK);
+	item.role_reported_time_ms = 13000;
+	item.config_epoch = 4;
+	for (int port = 26001; port <= 26003; port++)
+		listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, port), NULL, &item, 1);
+	assert_has(headline(&w).text, "likely 4 failovers in 1 m 1");
+	assert_has(headline(&w).todo, "raise down-after");
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(a_promotion_is_told),
+	    cmocka_unit_test(failovers_are_told_by_the_slow_log),
 	    cmocka_unit_test(no_failover_is_no_news),
 	    cmocka_unit_test(a_reset_is_none),
 	    cmocka_unit_test(the_old_master_is_the_only_replica),

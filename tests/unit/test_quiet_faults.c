@@ -1,4 +1,5 @@
 /* Faults with which every server answers, and takes writes: only its numbers tell. */
+#include "config_said.h"
 #include "findings.h"
 #include "told.h"
 
@@ -244,6 +245,91 @@ static void a_master_that_never_crashed(void **state)
 	world_end(&w);
 }
 
+static void a_dump_that_was_left_before_we_came(void **state)
+{
+	static const char started[] =
+	    "connected_slaves:0\r\nuptime_in_seconds:20\r\naof_enabled:1\r\n"
+	    "aof_base_size:0\r\naof_rewrite_in_progress:0\r\nrdb_saves:%d\r\n";
+	struct world w = world_new();
+	char lines[sizeof(started)];
+
+	(void)state;
+	target(&w, 21001);
+	link_up(&w, 21001);
+	snprintf(lines, sizeof(lines), started, 0);
+	master_adds(&w, lines);
+	config_said(&w, 21001, "dir", "0");
+	assert_fine(&w);
+	config_said(&w, 21001, "dir", "54000");
+	assert_critical(&w, "DATA LOSS", "did not load its dump.rdb (54 kB)", "copy dump.rdb away");
+	snprintf(lines, sizeof(lines), started, 1);
+	master_adds(&w, lines);
+	assert_fine(&w);
+	world_end(&w);
+}
+
+static void a_raised_priority_counts_at_once(void **state)
+{
+	struct world w = listed_world();
+	struct sentinel_instance a = good(21002), b = good(21003);
+
+	(void)state;
+	tick(&w, 1000);
+	a.priority = b.priority = 0;
+	for (int port = 26001; port <= 26003; port++)
+		lists(&w, port, a, b);
+	assert_has(line_of(&w).todo, "replica-priority 100");
+	tick(&w, 100);
+	replica_adds(&w, "");
+	assert_has(line_of(&w).text, "if it fails, 21002 takes over");
+	world_end(&w);
+}
+
+static void lost_links_before_we_came(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	master_adds(&w, "uptime_in_seconds:40\r\nsync_full:2\r\nsync_partial_ok:16\r\n");
+	assert_told(&w, "master 21001 lost its replicas 8 times since its start 40 s ago",
+		    "check the network between them");
+	replica_adds(&w, "uptime_in_seconds:3\r\n");
+	assert_has(line_of(&w).todo, "look at what kills 21002");
+	tick(&w, 15000);
+	master_adds(&w, "uptime_in_seconds:55\r\nsync_full:2\r\nsync_partial_ok:16\r\n");
+	assert_fine(&w);
+	world_end(&w);
+}
+
+static void a_replica_without_masterauth_is_no_client(void **state)
+{
+	struct world w = listed_world();
+	char lines[80];
+
+	(void)state;
+	for (int second = 0; second < 4; second++) {
+		tick(&w, 1000);
+		info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
+				INFO_UNLINKED);
+		snprintf(lines, sizeof(lines),
+			 "connected_slaves:1\r\nerrorstat_NOAUTH:count=%d\r\n", 50 * second);
+		master_adds(&w, lines);
+	}
+	assert_int_equal(events_of(&w, EVENT_CLIENT_ERRORS), 0);
+	world_end(&w);
+}
+
+static void tilt_is_in_the_log_though_nobody_listened(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	tick(&w, 1000);
+	infof(&w, id_at(&w, 26002), INFO_HEAD "sentinel_tilt:1\r\n", "sentinel", 26002);
+	assert_int_equal(events_of(&w, EVENT_TILT), 1);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -257,6 +343,11 @@ int main(void)
 	    cmocka_unit_test(failed_saves_are_counted),
 	    cmocka_unit_test(lost_links_are_counted),
 	    cmocka_unit_test(a_master_that_never_crashed),
+	    cmocka_unit_test(lost_links_before_we_came),
+	    cmocka_unit_test(a_replica_without_masterauth_is_no_client),
+	    cmocka_unit_test(tilt_is_in_the_log_though_nobody_listened),
+	    cmocka_unit_test(a_dump_that_was_left_before_we_came),
+	    cmocka_unit_test(a_raised_priority_counts_at_once),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
