@@ -8,6 +8,7 @@
 #include "health/outlook.h"
 #include "model/cluster_state.h"
 #include "model/rdb_version.h"
+#include "model/clients.h"
 #include "verdict/loss.h"
 
 /* A change of masters goes through this. */
@@ -146,7 +147,7 @@ void find_wrong_role(const struct model *m, const struct group *g, const struct 
 	if (is_master && now_ms - deployment_saw_since(d, n->role_ms) >= ORPHANED_IS_NEWS_MS &&
 	    takeover_is_orphaned(m, g))
 		problem_add(list, PROBLEM_ORPHANED, n, 0);
-	if (is_master || n->info.role != ROLE_MASTER || group_promotes(m, g, n) ||
+	if (is_master || n->info.role != ROLE_MASTER || group_promotes(m, g, n) || node_script(n) ||
 	    (d->kind == KIND_CLUSTER && n->member && !is_listed_as_replica(n)))
 		return;
 	find_second_master(m, g, n, list);

@@ -123,6 +123,7 @@ static bool is_explained(const struct model *m, const struct node *n, enum clien
 {
 	const struct group *g = model_group(m, n->group_id);
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+	const struct error_run *logins = run_of(n, FAULT_WRONG_PASSWORD);
 	bool sentinels_apart = master && node_is_watched_master(m, master) &&
 			       g->views[0].facts.num_other_sentinels == 0 &&
 			       g->views[0].facts.quorum > 1;
@@ -132,7 +133,10 @@ static bool is_explained(const struct model *m, const struct node *n, enum clien
 	if (kinds[fault].is_login && sentinels_apart &&
 	    (g->views[0].facts.flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED)) != 0)
 		return true;
-	return fault == FAULT_NO_PASSWORD && run_of(n, FAULT_WRONG_PASSWORD);
+	/* A single refused login is never told, so it must not hide the commands that follow it. */
+	return fault == FAULT_NO_PASSWORD && logins &&
+	       (logins->said || m->now_ms - logins->last_ms <= LASTS_MS ||
+		logins->count >= ERRORS_LEAST);
 }
 
 static bool is_problem(const struct model *m, const struct node *n, const struct error_run *r)

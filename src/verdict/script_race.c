@@ -41,6 +41,15 @@ bool script_is_overtaken(const struct model *m, const struct node *n, int64_t no
 				  2 * answering > best->facts.num_other_sentinels + 1));
 }
 
+/* A master that was blocked all along has told its role neither to us nor, since its failover, to the Sentinels. */
+static bool was_master(const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+	const struct member_view *v = g ? group_replica_view(g, n->id) : NULL;
+
+	return n->info_at_ms != 0 ? n->info.role == ROLE_MASTER : v && !v->facts.run_id[0];
+}
+
 void script_race_revise(const struct model *m, const struct node *n, int64_t now_ms,
 			struct problems *list)
 {
@@ -51,7 +60,7 @@ void script_race_revise(const struct model *m, const struct node *n, int64_t now
 		if (p->node_id != n->id ||
 		    (p->kind != PROBLEM_SCRIPT_RUNS && p->kind != PROBLEM_SCRIPT_UNKILLABLE))
 			continue;
-		successor = n->info.role == ROLE_MASTER ? restart_below(m, n) : NULL;
+		successor = was_master(m, n) ? restart_below(m, n) : NULL;
 		if (successor) {
 			p->kind = PROBLEM_SCRIPT_REPLACED;
 			p->other_id = successor->id;

@@ -299,7 +299,7 @@ static void a_script_is_not_stopped_under_a_failover(void **state)
 		lists(&w, port, good(21001), good(21003));
 	}
 	info_master(&w, 21002, 5000, LISTED(0, 21003, 5000));
-	assert_lacks(line_of(&w).key_does, "stop it");
+	assert_has(line_of(&w).todo, "then start 21001 as a replica of 21002");
 	world_end(&w);
 }
 

@@ -330,6 +330,23 @@ static void tilt_is_in_the_log_though_nobody_listened(void **state)
 	world_end(&w);
 }
 
+static void one_refused_login_hides_nothing(void **state)
+{
+	struct world w = listed_world();
+	char lines[80];
+
+	(void)state;
+	for (int second = 0; second < 4; second++) {
+		tick(&w, 1000);
+		snprintf(lines, sizeof(lines),
+			 "errorstat_WRONGPASS:count=%d\r\nerrorstat_NOAUTH:count=%d\r\n",
+			 second > 0, 10 * second);
+		master_adds(&w, lines);
+	}
+	assert_has(line_of(&w).text, "a client has no password");
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -343,6 +360,7 @@ int main(void)
 	    cmocka_unit_test(failed_saves_are_counted),
 	    cmocka_unit_test(lost_links_are_counted),
 	    cmocka_unit_test(a_master_that_never_crashed),
+	    cmocka_unit_test(one_refused_login_hides_nothing),
 	    cmocka_unit_test(lost_links_before_we_came),
 	    cmocka_unit_test(a_replica_without_masterauth_is_no_client),
 	    cmocka_unit_test(tilt_is_in_the_log_though_nobody_listened),
