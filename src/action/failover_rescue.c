@@ -45,4 +45,8 @@ void failover_brief_rescue(struct action *a, const struct model *m, const struct
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "lost", "what %.60s took in the last %s",
 			       endpoint_format(&master->addr, addr),
 			       units_age(model_now_ms(m) - loss->since_ms, age));
+	if (master && g->view_count > 0)
+		sheet_line_add(&a->sheet, HEALTH_OK, "then",
+			       "redoubt makes %.60s a replica, as :demote does",
+			       endpoint_format(&master->addr, addr));
 }

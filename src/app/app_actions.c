@@ -456,6 +456,33 @@ static bool sheet_follows(struct app *app, struct action *a)
 	return changed;
 }
 
+static bool is_rescue_by_sentinels(const struct app *app, const struct action *a)
+{
+	const struct deployment *d = a != NULL ? model_deployment(app->model, a->on.deployment_id) : NULL;
+	return d != NULL && d->kind == KIND_SENTINEL && a->kind == &action_failover && a->loses_writes &&
+	       a->stage == ACTION_ACCEPTED && action_goes_beside(&action_demote, a);
+}
+
+/* The emptied master would take writes until the Sentinels demote it, 8 to 20 s later. The sheet has announced this. */
+static void demote_after_rescue(struct app *app, struct app_action *slot)
+{
+	if (slot->has_demoted || !is_rescue_by_sentinels(app, slot->action))
+		return;
+	struct action_context on = slot->action->on;
+	struct menu_entry preview;
+	char words[120];
+	on.node_id = model_node_resolve(app->model, slot->action->old_master_id);
+	action_preview(&action_demote, &on, app->model, NULL, clock_mono_ms(), &preview);
+	if (preview.blocked[0] != '\0' || app_action_refusal(app, &action_demote, &on, words) != NULL)
+		return;
+	slot->has_demoted = true;
+	struct action *demote = app_action_open(app, &action_demote, &on);
+	if (demote == NULL)
+		return;
+	app_action_send(app, demote);
+	app_action_close(app, demote);
+}
+
 void app_actions_follow(struct app *app)
 {
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
@@ -479,6 +506,8 @@ void app_actions_follow(struct app *app)
 			free_slot(app, slot);
 		}
 	}
+	for (size_t i = 0; i < APP_ACTIONS_MAX; i++)
+		demote_after_rescue(app, &app->actions[i]);
 	follow_roles(app);
 	drain_follow(app);
 }

@@ -24,6 +24,7 @@ struct app_action {
 	bool order_guarded; /* its connection is kept open as well */
 	uint32_t clients_of; /* whose clients were asked for; 0: there is no question */
 	struct inquiry inquiry; /* the last one */
+	bool has_demoted;       /* a rescue has begun to demote the emptied master */
 	bool inquires;          /* its answer is on its way */
 };
 

@@ -80,6 +80,7 @@ screen_redoubt 120x40 "127.0.0.1:${SENTINELS[0]}"
 wait_screen "${SET[0]} +master" 60 || bail "it is watched"
 comes_back_empty "${SET[0]}"
 rescue "Sentinels" mymaster "${SET[@]}"
+check "Sentinels: redoubt has demoted the emptied master" grep -Eq 'REPLICAOF .* enabled .* name=(redoubt| )' "$WORK/${SET[0]}/node.log"
 
 # --- a cluster -----------------------------------------------------------------------------------------
 

@@ -16,7 +16,7 @@ import traceback
 import advice
 from demo import Demo, note, now_ms, wait_for
 from incidents import INCIDENTS, Stage
-from mending import all_served, applications, ballast, mend
+from mending import BALLAST, all_served, applications, ballast, mend
 from screen import Screen
 from writers import FELT, last_success
 
@@ -173,6 +173,8 @@ class Call:
             excused.add("new writes")
         if "press f" in step:
             excused.discard("two masters")
+        if before["emptied"] and "keys" not in found:  # such a master is not healthy, and its writes are the price of the other keys
+            excused |= {"master", "new writes"}
         own = [HARMS[harm].format(what) for harm, what in found.items() if harm not in excused]
         outcome = "worse" if own else "harm by the fault" if found else "no help" if advice.todo_of(self.line) == todo else "followed"
         self.report(outcome, line, at, step=step, after=self.line, sheets=hands.sheets,
@@ -188,7 +190,9 @@ class Call:
         held, demo = self.holdings, self.demo
         held.look()
         healthy = {tag: port for tag, port in held.masters.items() if held.claims[tag] == [port] and self.is_healthy(tag, port)}
-        return {"held": {tag: held.of_all(tag) for tag in demo.tags}, "claims": held.claims, "healthy": healthy,
+        emptied = any(sum(isinstance(key, int) for key in held.of_all(tag) - there) > BALLAST / 4
+                      for tag in demo.tags if (there := held.of_master(tag)) is not None)
+        return {"emptied": emptied, "held": {tag: held.of_all(tag) for tag in demo.tags}, "claims": held.claims, "healthy": healthy,
                 "masters": held.masters, "failing": failing(demo.kind, 1000)}
 
     def harm(self, before, at, moves_master, fails_over):
