@@ -26,7 +26,8 @@ const struct action_kind *action_for_aim(const struct model *m, const struct act
 {
 	const struct aim *aim = &on->aim;
 
-	if (aim->cause == PROBLEM_SCRIPT_RUNS)
+	/* A reader who comes a moment too late must find why, and not a failover under the cursor. */
+	if (aim->cause == PROBLEM_SCRIPT_RUNS || aim->cause == PROBLEM_SCRIPT_OVERTAKEN)
 		return &action_stop_script;
 	if (aim->cause == PROBLEM_HOT_SHARD)
 		return &action_hot_keys;

@@ -290,6 +290,8 @@ static void a_script_is_not_stopped_under_a_failover(void **state)
 	tick(&w, 1000);
 	assert_false(action_recheck(a, w.m, w.now));
 	assert_has(line_of(&w).todo, "wait: the Sentinels");
+	a->on.aim.cause = PROBLEM_SCRIPT_OVERTAKEN;
+	assert_ptr_equal(action_for_aim(w.m, &a->on), &action_stop_script);
 	action_free(a);
 	/* No failover has come of it. */
 	sentinels_wait(&w, 12000);
