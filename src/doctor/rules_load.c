@@ -116,10 +116,28 @@ static bool slow_log_off(const struct examined *e, const struct group *g, char *
 	return true;
 }
 
+static const struct past_stop *unexplained_stop(const struct node *n)
+{
+	const struct load_past *p = n ? n->load_past : NULL;
+
+	for (size_t i = p ? p->stop_count : 0; i-- > 0;)
+		if (!p->stops[i].command[0] && p->stops[i].fork == FORK_NONE)
+			return &p->stops[i];
+	return NULL;
+}
+
+/* The monitor is off by default, and is only missed where it would have told something. */
 static bool latency_monitor_off(const struct examined *e, const struct group *g, char *text)
 {
-	text_format(text, FINDING_TEXT_BYTES, "the latency monitor is off");
-	return setting_of(e, g, CONFIG_LATENCY_MS) == 0;
+	const struct past_stop *stop = unexplained_stop(examined_master(e, g));
+	char took[UNITS_BYTES];
+
+	if (!stop || setting_of(e, g, CONFIG_LATENCY_MS) != 0)
+		return false;
+	text_format(text, FINDING_TEXT_BYTES,
+		    "stood still for %s without a long command, and the latency monitor is off",
+		    units_duration(stop->ms, took));
+	return true;
 }
 
 static const struct doctor_rule rules[] = {
@@ -155,8 +173,9 @@ static const struct doctor_rule rules[] = {
      .of_group = slow_log_off},
     {.id = "latency-monitor-off",
      .severity = FINDING_INFO,
-     .what = "a master's latency-monitor-threshold is 0, as it is by default",
-     .why = "Stops by a fork, the disk, expiry or eviction are not in the slow log. With the "
+     .what = "a master had a stop that no command or fork explains, and its "
+	     "latency-monitor-threshold is 0",
+     .why = "Stops by the disk, expiry or eviction are not in the slow log. With the "
 	    "monitor on, LATENCY LATEST names them afterwards.",
      .advice = "CONFIG SET latency-monitor-threshold 100 on each data node",
      .source = "latency.h:latencyAddSampleIfNeeded",

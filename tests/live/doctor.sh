@@ -9,7 +9,7 @@
 . "$(dirname "$0")/doctor/findings.sh"
 need_redoubt
 
-printf '[ui]\nmute-findings = memory-unlimited, latency-monitor-off\n' >"$WORK/muted.conf"
+printf '[ui]\nmute-findings = memory-unlimited\n' >"$WORK/muted.conf"
 
 OPTIONS=(-c "$WORK/muted.conf")
 

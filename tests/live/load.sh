@@ -20,7 +20,7 @@ sentinels_hurry "$S"
 wait_for 60 "the Sentinel sees all" sentinel_is_settled "$S" 1 0 || bail "the Sentinel sees all"
 
 ONE=127.0.0.1:$S
-wait_check 60 "latency-monitor-off is found" found latency-monitor-off
+wait_check 60 "latency-monitor-off is silent without a stop" is_quiet latency-monitor-off
 rule slow-log-off cli "$M" config set slowlog-log-slower-than -1
 cli "$M" config set slowlog-log-slower-than 10000 >/dev/null
 

@@ -159,6 +159,10 @@ static void a_late_answer_needs_a_witness(void **state)
 
 	(void)state;
 	rests(&w, &c, 10);
+	config_said(&w, MASTER, "latency-monitor-threshold", "0");
+	runs_keys(&w, &c, 1200);
+	is_quiet(&w, "latency-monitor-off");
+	rests(&w, &c, 20);
 	tick(&w, 60000); /* redoubt itself was suspended */
 	answers(&w, &c, 60000);
 	is_quiet(&w, "stops-long");
@@ -168,6 +172,9 @@ static void a_late_answer_needs_a_witness(void **state)
 	tick(&w, 1000);
 	answers(&w, &c, 4000);
 	says(&w, "stops-long", "stood still for 4.0 s (down-after");
+	says(&w, "latency-monitor-off", "4.0 s without a long command");
+	config_said(&w, MASTER, "latency-monitor-threshold", "100");
+	is_quiet(&w, "latency-monitor-off");
 	world_end(&w);
 }
 
@@ -186,9 +193,6 @@ static void settings_that_hide_causes(void **state)
 	struct world w = listed_world();
 
 	(void)state;
-	is_quiet(&w, "latency-monitor-off");
-	config_said(&w, MASTER, "latency-monitor-threshold", "0");
-	says(&w, "latency-monitor-off", "is off");
 	config_said(&w, MASTER, "slowlog-log-slower-than", "100000");
 	is_quiet(&w, "slow-log-off");
 	config_said(&w, MASTER, "slowlog-log-slower-than", "500000");
