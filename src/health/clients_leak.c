@@ -6,14 +6,18 @@
 
 #include "model/model_private.h"
 
-#define WATCHED_FROM 32 /* clients */
-#define STEPS        4  /* in a row, each with more clients than the one before */
-#define MORE_LEAST   100
-#define FULL_SOON_MS 600000
-#define OVER_MS      60000  /* without growth, at least */
-#define SETTLE_MS    120000 /* after a failover everybody comes to the new master */
+#define WATCHED_FROM      24 /* clients */
+#define FULL_SOON_MINUTES 10
+#define FULL_MINUTES      90
+#define LONG_MS           60000  /* of growth */
+#define OVER_MS           60000  /* without growth, at least */
+#define BRIEF_OVER_MS     10000  /* the same after less than LONG_MS of it: that was a pool */
+#define SETTLE_MS         120000 /* after a failover everybody comes to the new master */
 
-static const int64_t steps_ms[LEAK_PACES] = {2750, 15000, 150000};
+/* So many looks in a row each find more clients than the one before, and so many more in all. */
+static const struct {
+	int64_t step_ms, steps, more;
+} paces[LEAK_PACES] = {{1750, 5, 20}, {15000, 4, 100}, {150000, 4, 100}};
 
 static int64_t clients_now(const struct node *n)
 {
@@ -31,21 +35,26 @@ static void step(struct client_growth *g, int64_t clients, int64_t now_ms)
 {
 	if (g->at_ms == 0 || clients <= g->clients)
 		*g = (struct client_growth){.from = clients, .from_ms = now_ms};
-	else if (g->steps < STEPS)
+	else if (g->steps < INT32_MAX)
 		g->steps++;
 	g->clients = clients;
 	g->at_ms = now_ms;
 }
 
-/* Some seconds of growth count only where the server would be full within minutes. */
+static bool fills_up(const struct node *n, const struct client_growth *g, int minutes)
+{
+	int64_t most = n->info.maxclients > 0 ? n->info.maxclients : 10000;
+
+	return per_minute(g) * minutes >= most - g->clients;
+}
+
+/* Some seconds of growth count only where the server would be full before long. */
 static bool is_steady(const struct node *n, size_t pace)
 {
 	const struct client_growth *g = &n->clients->growth[pace];
-	int64_t most = n->info.maxclients > 0 ? n->info.maxclients : 10000;
 
-	if (g->steps < STEPS || g->clients - g->from < MORE_LEAST)
-		return false;
-	return pace > 0 || per_minute(g) * (FULL_SOON_MS / 60000) >= most - g->clients;
+	return g->steps >= paces[pace].steps && g->clients - g->from >= paces[pace].more &&
+	       (pace > 0 || fills_up(n, g, FULL_MINUTES));
 }
 
 /* Returns the quickest pace at which the clients grow steadily; LEAK_PACES: none. */
@@ -78,17 +87,23 @@ static void end(struct model *m, struct clients *c)
 	m->changed |= TOPIC_HEALTH;
 }
 
+static int64_t over_ms(const struct leak *l)
+{
+	if (l->pace == 0 && l->grew_ms - l->since_ms < LONG_MS)
+		return BRIEF_OVER_MS;
+	return 2 * paces[l->pace].step_ms > OVER_MS ? 2 * paces[l->pace].step_ms : OVER_MS;
+}
+
 /* A leak that has filled the server cannot grow any more. */
 static void follow(struct model *m, struct node *n)
 {
 	struct leak *l = &n->clients->leak;
 	int64_t clients = clients_now(n), most = n->info.maxclients;
-	int64_t over_ms = 2 * steps_ms[l->pace] > OVER_MS ? 2 * steps_ms[l->pace] : OVER_MS;
 
 	if (clients > l->most || (most > 0 && clients >= most - most / 10))
 		l->grew_ms = m->now_ms;
 	l->most = clients > l->most ? clients : l->most;
-	if (clients <= (l->from + l->most) / 2 || m->now_ms - l->grew_ms >= over_ms)
+	if (clients <= (l->from + l->most) / 2 || m->now_ms - l->grew_ms >= over_ms(l))
 		end(m, n->clients);
 }
 
@@ -105,7 +120,7 @@ void leak_note_info(struct model *m, struct node *n)
 
 		/* Growth is counted from the last look at which there was none. */
 		if (g->at_ms == 0 || (g->steps == 0 && clients_now(n) <= g->clients) ||
-		    m->now_ms - g->at_ms >= steps_ms[pace]) {
+		    m->now_ms - g->at_ms >= paces[pace].step_ms) {
 			step(g, clients_now(n), m->now_ms);
 			stepped[pace] = true;
 		}
@@ -117,12 +132,23 @@ void leak_note_info(struct model *m, struct node *n)
 		clients_say_doubled(m, n);
 }
 
-static const struct application *leaking(const struct clients *c, const struct client_growth *g)
+/* A pool opens a connection when all others are in use; a leak leaves all but its newest ones alone. */
+static bool uses_only_new_ones(const struct application *a, const struct client_growth *g)
 {
-	const struct application *a = clients_largest(c);
+	int64_t newest = per_minute(g) * (CLIENT_UNUSED_S + 1) / 60;
 
-	return a && a->count >= (g->clients - g->from) * 3 / 4 && a->unused * 2 >= a->count ? a
-											    : NULL;
+	return (a->unused + newest) * 10 >= (g->clients - g->from) * 9 &&
+	       a->youngest_s <= CLIENT_UNUSED_S;
+}
+
+static const struct application *leaking(const struct node *n, size_t pace)
+{
+	const struct client_growth *g = &n->clients->growth[pace];
+	const struct application *a = clients_largest(n->clients);
+
+	if (!a || a->count < (g->clients - g->from) * 3 / 4 || a->unused * 2 < a->count)
+		return NULL;
+	return pace > 0 || fills_up(n, g, FULL_SOON_MINUTES) || uses_only_new_ones(a, g) ? a : NULL;
 }
 
 static void update(struct leak *l, const struct clients *c, int64_t rate)
@@ -139,7 +165,7 @@ void leak_note_list(struct model *m, struct node *n)
 	struct clients *c = n->clients;
 	size_t pace = steady_pace(n);
 	const struct client_growth *g = pace < LEAK_PACES ? &c->growth[pace] : NULL;
-	const struct application *a = g && c->refused == ERROR_NONE ? leaking(c, g) : NULL;
+	const struct application *a = g && c->refused == ERROR_NONE ? leaking(n, pace) : NULL;
 
 	if (c->doubled[0])
 		clients_say_doubled(m, n);
@@ -156,6 +182,6 @@ void leak_note_list(struct model *m, struct node *n)
 					.per_minute = per_minute(g)};
 		m->changed |= TOPIC_HEALTH;
 	} else if (g) {
-		c->leak.cleared_until_ms = m->now_ms + steps_ms[1];
+		c->leak.cleared_until_ms = m->now_ms + paces[1].step_ms;
 	}
 }

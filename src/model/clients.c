@@ -5,9 +5,12 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "model/load.h"
 #include "model/model_private.h"
 #include "model/series.h"
 
+#define PAUSE_MS_PER_CLIENT 20 /* a line takes 4 us of CPU, and up to 17 us on a busy host */
+#define PAUSE_MOST_MS       240000
 #define LIST_KEPT_MS        300000
 #define MEMORY_CELLS        (30000 / SERIES_STEP_MS)
 #define BUFFERS_SMALL_BYTES 10000000
@@ -15,6 +18,27 @@
 const struct clients *node_clients(const struct node *n)
 {
 	return n->clients && n->clients->listed_ms != 0 ? n->clients : NULL;
+}
+
+/* What a list has taken on average, by the server's clock; 0: not known. */
+static int64_t list_us(const struct load *l)
+{
+	for (size_t i = 0; l && i < l->command_count; i++)
+		if (l->commands[i].calls > 0 && strcmp(l->commands[i].name, "CLIENT LIST") == 0)
+			return l->commands[i].us / l->commands[i].calls;
+	return 0;
+}
+
+/* The pause pays for the last list. The average may be of times with more clients, so it only counts up to a limit. */
+int64_t clients_list_pause_ms(const struct node *n)
+{
+	int64_t count = load_bounded(n->info.connected_clients), least_ms, ms = list_us(n->load);
+
+	if (node_clients(n) && n->clients->total < count)
+		count = n->clients->total;
+	least_ms = PAUSE_MS_PER_CLIENT * count;
+	ms = ms < least_ms ? least_ms : ms < 3 * least_ms ? ms : 3 * least_ms;
+	return ms < PAUSE_MOST_MS ? ms : PAUSE_MOST_MS;
 }
 
 enum clients_state clients_state(const struct node *n)

@@ -126,6 +126,8 @@ enum clients_state {
 /* Returns the node's list; NULL: there is none. It is forgotten after some minutes: listed_ms tells its age. */
 const struct clients *node_clients(const struct node *n);
 enum clients_state clients_state(const struct node *n);
+/* Returns the pause after a CLIENT LIST that keeps these lists below 0.1 % of the server's time. */
+int64_t clients_list_pause_ms(const struct node *n);
 /* Returns why there is no list: "needs +client|list". "" for CLIENTS_LISTED. */
 const char *clients_why_unknown(enum clients_state state);
 /* Returns the listed connections of that application. It may have more: see its count. */

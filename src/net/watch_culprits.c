@@ -6,12 +6,12 @@
 #include "base/clock.h"
 #include "health/health.h"
 #include "model/client_errors.h"
+#include "model/clients.h"
 #include "redis/culprits.h"
 
-#define AGAIN_MS           5000
-#define RIVALS_AGAIN_MS    30000
-#define BARRED_MS          600000 /* each refusal is an entry in the ACL LOG there */
-#define LIST_MS_PER_CLIENT 5      /* a long list is asked for less often */
+#define AGAIN_MS        5000
+#define RIVALS_AGAIN_MS 30000
+#define BARRED_MS       600000 /* each refusal is an entry in the ACL LOG there */
 
 static bool wants_clients(const struct node *n)
 {
@@ -48,10 +48,7 @@ void watch_ask_culprits(struct entry *e)
 	    client_errors_await_culprit(m, n, FAULT_FORBIDDEN))
 		watch_ask_once(e, ASK_ACL_LOG);
 	if (wants_clients(n))
-		ask_when_due(e, ASK_CULPRITS, &e->culprits_ms,
-			     AGAIN_MS + LIST_MS_PER_CLIENT * (n->info.connected_clients > 0
-								  ? n->info.connected_clients
-								  : 0));
+		ask_when_due(e, ASK_CULPRITS, &e->culprits_ms, AGAIN_MS + clients_list_pause_ms(n));
 	if (wants_acl_log(m, n))
 		ask_when_due(e, ASK_ACL_LOG, &e->acl_log_ms, AGAIN_MS);
 	if (node_is_watched_master(m, n) && !watch_is_plain(e))

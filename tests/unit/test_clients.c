@@ -183,8 +183,9 @@ static int leak_is_told_after(int seconds, int each, int every_s, const char *mo
 static void the_slower_a_leak_the_later_it_is_told(void **state)
 {
 	(void)state;
-	assert_in_range(leak_is_told_after(20, 47, 1, "idle=9"), 10, 13);
-	assert_in_range(leak_is_told_after(90, 3, 1, "idle=9"), 50, 62);
+	assert_in_range(leak_is_told_after(20, 47, 1, "idle=9"), 9, 12);
+	assert_in_range(leak_is_told_after(20, 3, 1, "idle=9 age=1"), 9, 12);
+	assert_in_range(leak_is_told_after(150, 1, 1, "idle=9"), 100, 120);
 	assert_in_range(leak_is_told_after(700, 1, 5, "idle=9"), 500, 610);
 	/* A pool that fills at once, one that is used, workers that wait, subscribers. */
 	assert_int_equal(leak_is_told_after(50, 200, 40, "idle=9"), 0);
@@ -210,6 +211,32 @@ static void a_leak_is_named_until_it_is_closed(void **state)
 	clients = 40;
 	grows(&w, &clients, 1, 0, 1, "");
 	assert_fine(&w);
+	world_end(&w);
+}
+
+static void a_pool_that_has_filled_up_is_no_leak(void **state)
+{
+	struct world w = listed_world();
+	int clients = 40;
+
+	(void)state;
+	grows(&w, &clients, 10, 0, 1, "");
+	assert_int_not_equal(grows(&w, &clients, 20, 50, 1, "idle=9"), 0);
+	for (int second = 0; second < 11; second++)
+		grows(&w, &clients, 1, 0, 1, "");
+	assert_fine(&w);
+	world_end(&w);
+}
+
+static void a_long_list_is_asked_for_rarely(void **state)
+{
+	struct world w = listed_world();
+	int clients = 2000;
+
+	(void)state;
+	grows(&w, &clients, 1, 0, 1, "");
+	/* A busy host has taken 33 ms for such a list. */
+	assert_true(clients_list_pause_ms(master(&w)) >= 33000);
 	world_end(&w);
 }
 
@@ -454,6 +481,8 @@ int main(void)
 	    cmocka_unit_test(unread_answers_have_to_stay_and_take_memory),
 	    cmocka_unit_test(the_slower_a_leak_the_later_it_is_told),
 	    cmocka_unit_test(a_leak_is_named_until_it_is_closed),
+	    cmocka_unit_test(a_pool_that_has_filled_up_is_no_leak),
+	    cmocka_unit_test(a_long_list_is_asked_for_rarely),
 	    cmocka_unit_test(doubled_clients_get_a_name),
 	    cmocka_unit_test(a_busy_server_tells_what_runs),
 	    cmocka_unit_test(a_script_is_not_stopped_under_a_failover),
