@@ -118,6 +118,7 @@ libmodel_a_SOURCES = \
 	src/health/problem_details.c src/health/problem_log.c \
 	src/health/problem_words.c src/health/problem_words.h src/health/slow.c src/health/slow.h \
 	src/health/readiness.c src/health/readiness.h src/health/readiness_private.h src/health/readiness_votes.c \
+	src/health/slow_clients.c src/health/slow_clients.h \
 	src/health/slow_causes.c src/health/slow_causes.h src/health/slow_events.c src/health/slow_rules.c \
 	src/health/slow_rules.h src/health/slow_words.c src/health/start.c src/health/start.h src/health/stops.c \
 	src/health/stops.h \

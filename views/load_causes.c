@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "health/slow_clients.h"
 #include "health/stops.h"
 #include "verdict/slot_heat.h"
 #include "views/load_private.h"
@@ -146,15 +147,29 @@ static void add_hot_slot(const struct subject *s)
 	    ->rank = RANK_TODO;
 }
 
-static void add_reconnecting(const struct subject *s)
+static void add_likely_client(const struct subject *s, const struct problem *p)
 {
-	const struct application *a = load_reconnecting(s->n);
+	const struct application *a = slow_likely_client(s->n, p->kind);
+	char who[LOAD_LINE_BYTES];
+	struct blame logged;
 
-	if (a)
+	slow_blame(s->n, p->kind, &logged);
+	if (!a || logged.client)
+		return;
+	client_words(a->name, a->user, a->host, who, sizeof(who));
+	load_line_add(s->lines, NULL, STYLE_TEXT, "likely by %s: %s", who,
+		      p->kind == PROBLEM_SLOW_CONNECTIONS ? "all its connections are new"
+		      : p->kind == PROBLEM_SLOW_REPLIES   ? "large replies go to it"
+							  : "it sends most commands")
+	    ->rank = RANK_TODO;
+}
+
+static void add_no_sender(const struct subject *s)
+{
+	if (!script_sender(s->n))
 		load_line_add(s->lines, NULL, STYLE_TEXT,
-			      "likely by %s at %s: all its %lld connections are new",
-			      a->name[0] ? a->name : "a client", a->host, (long long)a->count)
-		    ->rank = RANK_TODO;
+			      "the server tells who sent it only after its end, in the slow log")
+		    ->rank = RANK_CLEARED;
 }
 
 static void add_cause(const struct subject *s, const struct problem *p, bool leads)
@@ -169,12 +184,13 @@ static void add_cause(const struct subject *s, const struct problem *p, bool lea
 			   p->health == HEALTH_OK ? STYLE_TEXT : health_style(p->health), "%s",
 			   text),
 	     p->health, leads ? RANK_LEAD : RANK_OTHER);
-	if (p->kind == PROBLEM_SLOW_CONNECTIONS)
-		add_reconnecting(s);
+	add_likely_client(s, p);
 	if (is_hot_shard(p->kind))
 		add_hot_slot(s);
 	else if (p->health != HEALTH_OK)
 		add_todo(s, p, leads);
+	if (p->kind == PROBLEM_SCRIPT_RUNS || p->kind == PROBLEM_SCRIPT_UNKILLABLE)
+		add_no_sender(s);
 }
 
 /* --- what it means ------------------------------------------------------------------------------- */

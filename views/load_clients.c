@@ -3,12 +3,10 @@
 
 #include <string.h>
 
-#include "model/clients.h"
+#include "health/slow_clients.h"
 #include "views/load_private.h"
 
 #define FRESH_MS     15000
-#define NEW_S        1
-#define NEW_LEAST    2      /* connections: a single new one may be anybody's */
 #define UNREAD_LEAST 100000 /* bytes; less is on its way */
 
 enum { GLYPH, NAME, FROM, COUNT, IDLE, LAST, AGE, UNREAD, COMMANDS, SENT, COLUMNS };
@@ -93,23 +91,12 @@ static void add_application(struct load_table *t, const struct application *a, s
 		row->cells[i].is_dim = true;
 }
 
-const struct application *load_reconnecting(const struct node *n)
-{
-	const struct clients *list = node_clients(n);
-
-	for (size_t i = 0; list && i < list->application_count; i++) {
-		const struct application *a = &list->applications[i];
-
-		if (a->kind == CLIENT_APPLICATION && a->count >= NEW_LEAST && a->oldest_s <= NEW_S)
-			return a;
-	}
-	return NULL;
-}
-
 static bool is_suspect(const struct model *m, const struct problem *p, const struct application *a)
 {
-	if (p->kind == PROBLEM_SLOW_CONNECTIONS)
-		return a == load_reconnecting(model_node(m, p->node_id));
+	const struct node *n = model_node(m, p->node_id);
+
+	if (n && a == slow_likely_client(n, p->kind))
+		return true;
 	return a->scripts > 0 &&
 	       (p->kind == PROBLEM_SCRIPT_RUNS || p->kind == PROBLEM_SCRIPT_UNKILLABLE);
 }

@@ -141,8 +141,6 @@ void load_table_selection(const struct view *v, struct selection *out);
 enum load_pane load_causes_evidence(const struct view *v);
 
 /* --- load_clients.c --- */
-/* Returns the application with most connections of those that keep none open; NULL: the list shows none. */
-const struct application *load_reconnecting(const struct node *n);
 
 /* --- load_slow_log.c --- */
 /* Writes "HGETALL cart:...". Returns out. */

@@ -17,7 +17,9 @@ char *load_percent(double percent, char out[static UNITS_BYTES])
 
 char *load_time(double us, char out[static UNITS_BYTES])
 {
-	if (us < 999.5)
+	if (us < 0.5)
+		text_format(out, UNITS_BYTES, "<1 us");
+	else if (us < 999.5)
 		text_format(out, UNITS_BYTES, "%.0f us", us);
 	else if (us < 999500)
 		text_format(out, UNITS_BYTES, "%.*f ms", us < 9950, us / 1000);

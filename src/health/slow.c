@@ -28,6 +28,8 @@ static void add(int64_t *sum, int64_t more)
 static void add_span(struct load_span *sum, const struct load_span *s)
 {
 	add(&sum->ms, s->ms);
+	add(&sum->answers, s->answers);
+	add(&sum->queued, s->queued);
 	add(&sum->fork_ms, s->fork_ms);
 	add(&sum->measured_ms, s->measured_ms);
 	add(&sum->mean_late_ms, s->mean_late_ms);
@@ -68,6 +70,7 @@ bool slow_lasts(const struct load *l, struct load_span *sum)
 {
 	size_t slow = 0, stops = 0;
 	enum problem_kind cause;
+	bool is_vague;
 
 	if (l->span_count == 0)
 		return false;
@@ -80,9 +83,23 @@ bool slow_lasts(const struct load *l, struct load_span *sum)
 	}
 	sum->mean_late_ms /= (int64_t)l->span_count;
 	cause = slow_cause(sum);
+	is_vague =
+	    cause == PROBLEM_SLOW_STOPS || (cause == PROBLEM_SLOW_LIMIT && slow_by_queue(sum));
 	return cause != PROBLEM_NONE &&
-	       (slow >= (cause == PROBLEM_SLOW_STOPS ? VAGUE_SPANS_LEAST : SPANS_LEAST) ||
-		stops >= STOPS_LEAST || (sum->overdue && !is_one_call(sum)));
+	       (slow >= (is_vague ? VAGUE_SPANS_LEAST : SPANS_LEAST) || stops >= STOPS_LEAST ||
+		(sum->overdue && !is_one_call(sum)));
+}
+
+bool slow_wants_answers(const struct node *n)
+{
+	const struct load *l = n ? n->load : NULL;
+	const struct load_span *s;
+
+	if (!l)
+		return false;
+	s = l->slow_ms == 0 && l->span_count > 0 ? l->spans : &l->told;
+	return slow_may_queue(s) && (slow_cause(s) == PROBLEM_NONE ||
+				     (slow_cause(s) == PROBLEM_SLOW_LIMIT && slow_by_queue(s)));
 }
 
 /* --- whose calls --------------------------------------------------------------------------------- */

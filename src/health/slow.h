@@ -27,6 +27,8 @@ void slow_blame(const struct node *n, enum problem_kind kind, struct blame *out)
 const char *slow_command_of(const struct node *n, enum problem_kind kind);
 /* The longest stop that is known of what n->load->told shows. */
 int64_t slow_longest_ms(const struct node *n);
+/* A master shows signs that only more answers can bear out. n may be NULL. */
+bool slow_wants_answers(const struct node *n);
 /* A snapshot has seen signs, and needs more INFOs to tell. */
 bool slow_wants_look(const struct model *m, const struct node *n);
 

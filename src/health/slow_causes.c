@@ -198,9 +198,11 @@ void slow_not_causes(const struct node *n, const struct slow_causes *causes, boo
 	    {"expiry", PROBLEM_SLOW_EXPIRY,
 	     f->expiry_ms >= 0 && slow_percent(s->grown[LOAD_EXPIRY_MS], s->ms) < 5},
 	    {"connections", PROBLEM_SLOW_CONNECTIONS,
-	     f->connections_received >= 0 && slow_a_second(s, LOAD_CONNECTIONS) < 20},
+	     f->connections_received >= 0 && !has_cause(causes, PROBLEM_LEAK) &&
+		 slow_a_second(s, LOAD_CONNECTIONS) < 20},
 	    {"big replies", PROBLEM_SLOW_REPLIES,
-	     f->net_output_bytes >= 0 && slow_a_second(s, LOAD_SENT_BYTES) < 10000000},
+	     f->net_output_bytes >= 0 && !has_cause(causes, PROBLEM_BUFFERS) &&
+		 slow_a_second(s, LOAD_SENT_BYTES) < 10000000},
 	    {"MONITOR", PROBLEM_MONITORED,
 	     !briefly && clients_monitors_known(n) &&
 		 (!n->clients || n->clients->monitors.who.count == 0)},

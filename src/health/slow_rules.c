@@ -6,13 +6,15 @@
 
 #include "model/load_commands.h"
 
-#define MEAN_WAIT_MS   15
-#define QUEUE_MS       30 /* late, while the main thread has no break */
-#define LATE_MS        250
-#define FORK_MS        200
-#define KEYS_A_SECOND  10000
-#define BYTES_A_SECOND 100000000
-#define REPLY_BYTES    100000
+#define MEAN_WAIT_MS    15
+#define QUEUE_MS        30 /* late, while the main thread has no break */
+#define SAMPLE_ANSWERS  6
+#define LATE_MS         250
+#define FORK_MS         200
+#define SWAPPED_CALL_MS 100
+#define KEYS_A_SECOND   10000
+#define BYTES_A_SECOND  100000000
+#define REPLY_BYTES     100000
 
 static bool takes(int64_t part_ms, int64_t ms, int percent)
 {
@@ -109,6 +111,25 @@ static bool is_at_limit(const struct load_span *s)
 	return (takes(s->grown[LOAD_CPU_MS], s->ms, 85) ||
 		(takes(s->grown[LOAD_BUSY_MS], s->ms, 90) && !lacks_cpu(s))) &&
 	       (!s->io_threads || s->late_ms >= QUEUE_MS);
+}
+
+bool slow_may_queue(const struct load_span *s)
+{
+	return takes(s->queued, s->answers, 75) && takes(s->grown[LOAD_CPU_MS], s->ms, 25) &&
+	       slow_a_second(s, LOAD_COMMANDS) >= LOAD_MANY_COMMANDS;
+}
+
+/* Before Redis 7.2 no counter has the time that the main thread waits for a CPU. The share of our questions that find it at
+ * work is a sample of its busy time. */
+bool slow_by_queue(const struct load_span *s)
+{
+	return slow_may_queue(s) && s->answers >= SAMPLE_ANSWERS &&
+	       takes(s->queued, s->answers, 85) && !is_at_limit(s);
+}
+
+static bool by_limit(const struct load_span *s)
+{
+	return is_at_limit(s) || slow_by_queue(s);
 }
 
 static bool has_long_forks(const struct load_span *s)
@@ -250,12 +271,21 @@ static const struct slow_rule rules[] = {
     {PROBLEM_SLOW_SWAP, by_swap, with_swap, off_cpu, LOAD_COMMANDS, false},
     {PROBLEM_SLOW_HOST, by_host, with_host, off_cpu, LOAD_COMMANDS, false},
     {PROBLEM_SLOW_BUSY, by_work, NULL, load_busy_ms, LOAD_COMMANDS, true},
-    {PROBLEM_SLOW_LIMIT, is_at_limit, NULL, load_busy_ms, LOAD_COMMANDS, true},
+    {PROBLEM_SLOW_LIMIT, by_limit, NULL, load_busy_ms, LOAD_COMMANDS, true},
     {PROBLEM_SLOW_STOPS, stood_still, NULL, load_busy_ms, LOAD_COMMANDS, true},
 };
 #define RULE_COUNT (sizeof(rules) / sizeof(rules[0]))
 
-/* A host that lacks CPU only stretches the work of the other causes: they stay before it. */
+/* A command that waits for its pages is not at fault, unless its calls are very long. */
+static bool goes_before(const struct load_span *s, const struct slow_rule *rule,
+			const struct slow_rule *other)
+{
+	if (rule->kind == PROBLEM_SLOW_SWAP && other->kind == PROBLEM_SLOW_COMMAND)
+		return call_ms(s) < SWAPPED_CALL_MS;
+	/* A host that lacks CPU only stretches the work of the other causes. */
+	return rule->kind != PROBLEM_SLOW_HOST && other->took_ms(s) < rule->took_ms(s);
+}
+
 static size_t rank(const struct load_span *s, const struct slow_rule *rule,
 		   const struct slow_rule **list, size_t count)
 {
@@ -263,9 +293,7 @@ static size_t rank(const struct load_span *s, const struct slow_rule *rule,
 
 	if (count == SLOW_RULES_MAX)
 		return count;
-	for (; at > 0 && rule->kind != PROBLEM_SLOW_HOST &&
-	       list[at - 1]->took_ms(s) < rule->took_ms(s);
-	     at--)
+	for (; at > 0 && goes_before(s, rule, list[at - 1]); at--)
 		list[at] = list[at - 1];
 	list[at] = rule;
 	return count + 1;

@@ -21,6 +21,9 @@ size_t slow_rules_of(const struct load_span *s, const struct slow_rule *out[stat
 enum problem_kind slow_cause(const struct load_span *s);
 bool slow_by_command(const struct load_span *s);
 bool slow_by_replies(const struct load_span *s);
+/* The few answers of the span hint at a main thread without a break; enough of them show it. */
+bool slow_may_queue(const struct load_span *s);
+bool slow_by_queue(const struct load_span *s);
 /* The span has a stop that the server's own figures bear out. */
 bool slow_has_stop(const struct load_span *s);
 

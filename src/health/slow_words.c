@@ -5,6 +5,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
+#include "health/slow_clients.h"
 
 #define WAIT_LEAST_MS  20 /* less is within what a busy machine adds */
 #define CLIENT_COLUMNS 24
@@ -87,12 +88,16 @@ static void write_command(const struct telling *t)
 	put(t, slow_command_of(t->n, t->p->kind));
 }
 
-static void write_name(const struct telling *t)
+static void put_name(const struct telling *t, const char *name)
 {
-	const char *name = t->blame.client ? t->blame.client->client : "";
 	size_t fits = text_fit(name, CLIENT_COLUMNS);
 
 	text_format(t->out, t->size, "%.*s%s", (int)fits, name, name[fits] ? "..." : "");
+}
+
+static void write_name(const struct telling *t)
+{
+	put_name(t, t->blame.client ? t->blame.client->client : "");
 }
 
 static void write_client(const struct telling *t)
@@ -162,6 +167,28 @@ static void write_or_disk(const struct telling *t)
 		put(t, "or its disk");
 }
 
+/* Where the log names the client, no guess is needed. */
+static void write_likely(const struct telling *t)
+{
+	const struct application *a = slow_likely_client(t->n, t->p->kind);
+
+	if (a && !t->blame.client)
+		put_name(t, a->name[0] ? a->name : a->host);
+}
+
+static void write_mostly(const struct telling *t)
+{
+	if (t->told->measured_ms > 0 && t->told->calls * 1000 / t->told->measured_ms * 2 >
+					    slow_a_second(t->told, LOAD_COMMANDS))
+		put(t, t->told->command);
+}
+
+static void write_cpu_given(const struct telling *t)
+{
+	if (slow_by_queue(t->told))
+		text_format(t->out, t->size, "%d %% of a CPU", (int)t->p->of);
+}
+
 static const struct {
 	const char *word;
 	void (*write)(const struct telling *t);
@@ -180,6 +207,9 @@ static const struct {
     {"key", write_key},
     {"instead", write_instead},
     {"taker", write_replica},
+    {"likely by", write_likely},
+    {"mostly", write_mostly},
+    {"cpu given", write_cpu_given},
     {"or disk", write_or_disk},
     {"or rewrites", write_or_rewrites},
     {"and rewrite", write_and_rewrite},

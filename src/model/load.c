@@ -8,6 +8,7 @@
 #define SPAN_MS     1750 /* two polls, also where the first was answered a little late */
 #define QUICKEST_MS 300000
 #define DELAY_MS    50
+#define QUEUED_MS   2
 #define DETAIL_MS   600000
 
 /* When commandstats are asked for. */
@@ -130,6 +131,23 @@ static void note_round_trip(struct load *l, int64_t ms, int64_t now_ms)
 	note_late(l, ms, now_ms);
 }
 
+/* A prompt answer of another server shows that neither redoubt nor its own network took that time. */
+static bool has_waited_in_queue(const struct model *m, const struct node *n, int64_t rtt_us)
+{
+	const struct node *other;
+	size_t cursor = 0;
+
+	if (n->info.busy_us > 0 || n->info.ops_per_sec < LOAD_MANY_COMMANDS ||
+	    rtt_us / 1000 < 2 * load_way_ms(n->load) + QUEUED_MS ||
+	    model_node_count(m) > LOAD_MANY_NODES)
+		return false;
+	while ((other = model_next_member(m, n->deployment_id, &cursor)))
+		if (node_answers(other) && other->link.rtt_us >= 0 &&
+		    other->link.rtt_us < rtt_us / 2)
+			return true;
+	return false;
+}
+
 static void note_timeout(struct load *l, const struct observation *obs, int64_t now_ms)
 {
 	if (l->owed_ms == 0)
@@ -211,7 +229,7 @@ static void begin_span(struct load *l, const struct info_facts *f, int64_t now_m
 {
 	read_counters(f, l->counts);
 	l->counted_ms = now_ms;
-	l->late_ms = l->late_sum_ms = l->answers = 0;
+	l->late_ms = l->late_sum_ms = l->answers = l->queued = 0;
 	l->overdue = false;
 }
 
@@ -250,6 +268,8 @@ static const struct load_span *end_span(const struct model *m, struct load *l,
 			      .ms = load_bounded(now_ms - l->counted_ms),
 			      .late_ms = l->late_ms,
 			      .mean_late_ms = l->answers > 0 ? l->late_sum_ms / l->answers : 0,
+			      .answers = l->answers,
+			      .queued = l->queued,
 			      .swapped_bytes = swapped_bytes(f),
 			      .syncs = serves_full_sync(f),
 			      .above_maxmemory = f->above_maxmemory_ms >= ABOVE_MS,
@@ -309,6 +329,8 @@ void load_info(const struct model *m, const struct observation *obs, struct node
 	}
 	if (obs->rtt_us >= 0)
 		note_round_trip(l, obs->rtt_us / 1000, now_ms);
+	if (has_waited_in_queue(m, n, obs->rtt_us))
+		l->queued = load_bounded(l->queued + 1);
 	if (l->detail && now_ms - l->detail->needed_ms > DETAIL_MS)
 		free_detail(l);
 	if (now_ms - l->counted_ms >= (load_lacks_counters(l) ? LOAD_HELD_MS : SPAN_MS) ||

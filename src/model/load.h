@@ -36,6 +36,8 @@ struct load_span {
 	int64_t grown[LOAD_COUNTER_COUNT]; /* 0 where the server does not count it */
 	int64_t late_ms;                   /* the latest answer, beyond the link's usual time */
 	int64_t mean_late_ms;
+	int64_t answers,
+	    queued; /* to INFO; those that waited behind other work, before Redis 7.2 */
 	int64_t fork_ms;
 	int64_t swapped_bytes; /* of its memory, what is not resident; 0: little */
 	bool overdue;          /* two INFOs in a row timed out: it woke between them */
@@ -95,13 +97,15 @@ struct load_detail {
 /* An answer that is so late ends its span, so that the span shows what held it up. */
 #define LOAD_HELD_MS 850
 #define LOAD_STOP_MS 1000
+/* With fewer commands a second, an answer is not taken to have waited behind them. */
+#define LOAD_MANY_COMMANDS 10000
 
 struct load {
 	char run_id[ID_BYTES];
 	int64_t first_ms;
 	/* The span that runs. */
 	int64_t counts[LOAD_COUNTER_COUNT], counted_ms;
-	int64_t late_ms, late_sum_ms, answers;
+	int64_t late_ms, late_sum_ms, answers, queued;
 	bool overdue;
 	int64_t owed_ms; /* a question that was sent then has timed out, and nothing came since */
 	int64_t timeouts, timeout_ms; /* of INFO in a row; when the last one was */

@@ -11,6 +11,7 @@
 #define FELT_MS        250    /* a question that comes during a stop waits for a part of it only */
 #define SPAN_SLACK_MS  1750
 #define DETAIL_PERCENT 5
+#define SURE_US        (INT64_C(5) * LOAD_COMMAND_LEAST_US)
 
 /* What the commands grew by since the last commandstats. */
 struct growth {
@@ -212,6 +213,26 @@ static void keep_commands(struct load *l, const struct commands_facts *f, int64_
 	l->commands_whole = whole;
 }
 
+static bool was_kept(const struct load *l, const char *name)
+{
+	for (size_t i = 0; i < l->command_count; i++)
+		if (strcmp(l->commands[i].name, name) == 0)
+			return true;
+	return l->commands_whole;
+}
+
+/* The growth of a command that was too small to be kept includes calls from before, which only a large one can hide. */
+static void note_uses(const struct model *m, struct load *l, const struct growth *g)
+{
+	struct command_stat sure[COMMAND_STATS_MAX];
+	size_t count = 0;
+
+	for (size_t i = 0; i < g->count; i++)
+		if (g->items[i].us >= SURE_US || was_kept(l, g->items[i].name))
+			sure[count++] = g->items[i];
+	load_note_uses(l->detail, sure, count, model_now_ms(m), g->ms);
+}
+
 static void compare(const struct model *m, struct load *l, const struct growth *g,
 		    const struct command_stat *most)
 {
@@ -224,7 +245,7 @@ static void compare(const struct model *m, struct load *l, const struct growth *
 	    thousandths(most->us, g->ms) >= DETAIL_PERCENT * 10)
 		load_need_detail(l, model_now_ms(m));
 	if (l->detail && g->ms > 0)
-		load_note_uses(l->detail, g->items, g->count, model_now_ms(m), g->ms);
+		note_uses(m, l, g);
 }
 
 void load_commands(const struct model *m, const struct observation *obs, struct node *n)

@@ -3,18 +3,17 @@
 #include "net/watch_private.h"
 
 #include "base/clock.h"
-#include "health/clients_judge.h"
+#include "health/slow_clients.h"
 #include "model/client_errors.h"
 #include "model/load.h"
 #include "redis/applications.h"
 #include "redis/census.h"
 
-#define EVERY_MS           10000
-#define REQUESTS_MS        1000 /* a key that is held down asks no more often */
-#define LOOKED_AT_MS       3000
-#define MONITOR_LOOK_MS    8000
-#define LIST_MS_PER_CLIENT 5
-#define BARRED_MS          600000 /* each refusal is an entry in the ACL LOG there */
+#define EVERY_MS        10000
+#define REQUESTS_MS     1000 /* a key that is held down asks no more often */
+#define LOOKED_AT_MS    3000
+#define MONITOR_LOOK_MS 8000
+#define BARRED_MS       600000 /* each refusal is an entry in the ACL LOG there */
 
 static bool is_due(const struct node *n, int64_t every_ms)
 {
@@ -37,17 +36,14 @@ static bool is_looked_at(const struct watch *w, const struct node *n)
 		return false;
 	if (n->clients && n->clients->refused != ERROR_NONE)
 		return is_due(n, EVERY_MS);
-	return !c || now_ms - c->listed_ms >= EVERY_MS;
+	return !c || (now_ms - c->listed_ms >= EVERY_MS &&
+		      now_ms - c->listed_ms >= clients_list_pause_ms(n));
 }
 
-/* A long list is asked for less often, so that it takes a server 0.1 % of its time at most. */
 static bool is_needed(const struct node *n, enum clients_need need)
 {
-	int64_t pause_ms =
-	    LIST_MS_PER_CLIENT * (n->info.connected_clients > 0 ? n->info.connected_clients : 0);
-
 	return need != NEEDS_NO_LIST && !client_list_is_long(n) &&
-	       is_due(n, need == NEEDS_LIST_NOW ? pause_ms : EVERY_MS + pause_ms);
+	       is_due(n, clients_list_pause_ms(n) + (need == NEEDS_LIST_NOW ? 0 : EVERY_MS));
 }
 
 /* Valkey 9 filters the list, which then costs next to nothing. */
@@ -73,7 +69,8 @@ void watch_ask_applications(struct entry *e)
 		watch_ask_once(e, ASK_FUNCTION);
 	if (!n || n->is_sentinel || !node_answers(n) || !e->link)
 		return;
-	if (is_looked_at(e->watch, n) || is_needed(n, clients_need_for_growth(n)))
+	if (is_looked_at(e->watch, n) || is_needed(n, clients_need_for_growth(n)) ||
+	    is_needed(n, clients_need_for_load(n)))
 		watch_ask_once(e, ASK_APPLICATIONS);
 	ask_monitors(e, n);
 }

@@ -225,7 +225,7 @@ void watch_scan_groups(struct watch *w)
 
 			if (group_in_trouble(w->config.model, d->groups[i], now_ms))
 				ge->trouble_ms = now_ms;
-			hurry |= watch_hurries(ge, now_ms);
+			hurry |= watch_hurries(ge, now_ms) || watch_samples(w, d->groups[i]);
 			if (d->kind != KIND_SENTINEL)
 				continue;
 			w->sentinel_groups++;

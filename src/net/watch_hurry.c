@@ -53,6 +53,8 @@ static void hurry_groups(struct watch *w, int64_t now_ms)
 
 		if (g && watch_hurries(ge, now_ms))
 			hurry_group(w, g, ge);
+		else if (g && watch_samples(w, g))
+			watch_take_sample(w, g);
 		if (ge == first)
 			w->hurry_first = next->id;
 		ge = next != first ? next : NULL;

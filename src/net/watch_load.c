@@ -3,6 +3,7 @@
 #include "net/watch_private.h"
 
 #include "base/clock.h"
+#include "health/slow.h"
 #include "model/load_commands.h"
 #include "model/load_log.h"
 #include "redis/slow_log.h"
@@ -76,6 +77,20 @@ void watch_ask_load(struct entry *e)
 		ask_for_screen(e, l);
 	if (l->commands_due)
 		watch_ask_logs(e);
+}
+
+bool watch_samples(const struct watch *w, const struct group *g)
+{
+	return !w->config.low_bandwidth &&
+	       slow_wants_answers(model_node(w->config.model, g->master_id));
+}
+
+void watch_take_sample(struct watch *w, const struct group *g)
+{
+	struct entry *e = watch_find_up(w, g->master_id);
+
+	if (e && watch_take_hurry_token(w, ASK_INFO))
+		watch_ask_once(e, ASK_INFO);
 }
 
 void watch_ask_with_look(struct entry *e)

@@ -210,6 +210,9 @@ void watch_note_migrations(struct entry *e, bool is_barred);
 
 /* watch_load.c: what a master spends its time on */
 
+/* A master whose answers may queue is asked for INFO as often as in a hurry. */
+bool watch_samples(const struct watch *w, const struct group *g);
+void watch_take_sample(struct watch *w, const struct group *g);
 void watch_ask_load(struct entry *e);   /* after each INFO */
 void watch_ask_logs(struct entry *e);   /* after commandstats */
 void watch_ask_behind(struct entry *e); /* while an INFO waits for its answer */

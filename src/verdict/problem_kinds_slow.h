@@ -7,6 +7,11 @@
 #define BY       "[ by {sender}]"
 #define BY_WHOLE "[ by {name} ({addr})| by {addr}| by {sender}]"
 #define OF_KEY   "{command} of [a {key} key|one key]"
+#define LIKELY   "[ (likely by {likely by})]"
+#define TO_WHOM  "[ to {sender}|, likely to {likely by}]"
+#define AT_LIMIT                                                                                   \
+	"[: {rate} commands/s queue, and it gets {cpu given}|, {count} % busy with {rate} "        \
+	"commands/s]"
 #define STOP_THEM                                                                                  \
 	"[stop[{in full} client] {name}[{in full} ({addr})]|stop the {command} client[{in full}[ " \
 	"at {addr}|, which "                                                                       \
@@ -58,17 +63,18 @@ SLOW(EXPIRY, "expiry", "{rate} keys expire each second", "{rate} keys expire eac
      "{rate} keys/s expire on {node}", "spread expiry times[{in full}; this wave ends by itself]",
      .load = LOAD_FOLLOWS, .cause = "expiry",
      .detail = "expiry: {rate} keys expire each second, and {node} is {count} % busy")
-SLOW(CONNECTIONS, "connections", "{rate} new connections/s keep it {count} % busy",
-     "{rate} new connections/s keep {node} {count} % busy", "{node} gets {rate} new connections/s",
-     "use a pool[{in full} of connections in the clients]", .load = LOAD_FOLLOWS,
+SLOW(CONNECTIONS, "connections", "{rate} new connections/s" LIKELY " keep it {count} % busy",
+     "{rate} new connections/s" LIKELY " keep {node} {count} % busy",
+     "{node} gets {rate} connections/s",
+     "use a pool[{in full} of connections][ in {likely by}| in the clients]", .load = LOAD_FOLLOWS,
      .cause = "new connections",
      .detail = "new connections: {rate} a second keep {node} {count} % busy")
-SLOW(REPLIES, "replies", "it sends {speed}[, up to {reply} a reply][ to {sender}]",
-     "{node} sends {speed}[, up to {reply} a reply][ to {sender}], and is {count} % busy",
-     "{node} sends {speed}[ to {name}| in big replies]",
-     "[stop[{in full} client] {name}[{in full} ({addr}), or let it read less]|let clients read "
-     "less[{in full}: "
-     "smaller values, or from replicas]]",
+SLOW(REPLIES, "replies", "it sends {speed}[, up to {reply} a reply]" TO_WHOM,
+     "{node} sends {speed}[, up to {reply} a reply]" TO_WHOM ", and is {count} % busy",
+     "{node} sends {speed}[ to {name}]",
+     "[stop[{in full} client] {name}[{in full} ({addr}), or let it read less]|let [{likely "
+     "by}|clients] read "
+     "less[{in full}: smaller values, or from replicas]]",
      .load = LOAD_FOLLOWS, .cause = "big replies[ to {sender}]",
      .detail =
 	 "big replies[ to {sender}]: {speed}[, up to {reply} each][, for {command} of a {key} key]")
@@ -95,11 +101,13 @@ SLOW(BUSY, "busy", "busy {count} % of the time, with long stops",
      .load = LOAD_FOLLOWS, .cause = "its work",
      .detail =
 	 "{node} is busy {count} % of the time, with long stops; no single command explains it")
-SLOW(LIMIT, "limit", "at its limit, {count} % busy with {rate} commands/s",
-     "{node} is at its limit, {count} % busy with {rate} commands/s", "{node} is at its limit",
-     "take load off it[{in full}: read from replicas, add a shard]", .load = LOAD_FOLLOWS,
-     .cause = "too many commands",
-     .detail = "too many commands: {rate} a second keep {node} {count} % busy")
+SLOW(LIMIT, "limit", "at its limit" AT_LIMIT LIKELY, "{node} is at its limit" AT_LIMIT LIKELY,
+     "{rate} [{mostly}|commands]/s overload {node}",
+     "[slow down {likely by}[{in full}, or add a shard]|add a shard][{in full}, or read from "
+     "replicas][{in full}; give it more than {cpu given}]",
+     .load = LOAD_FOLLOWS, .cause = "too many commands",
+     .detail = "too many commands[, mostly {mostly}]: {rate} a second [queue at {node}, which gets "
+	       "{cpu given}|keep {node} {count} % busy]")
 SLOW(STOPS, "stops", "it answers late again and again", "{node} answers late again and again",
      "{node} answers[ up to {wait}] late",
      "check its host[{in full}, the network to it, and SLOWLOG GET]", .load = LOAD_STAYS,
@@ -132,6 +140,9 @@ NODE_PROBLEM(
 #undef STILL
 #undef SLOW
 #undef STOP_THEM
+#undef AT_LIMIT
+#undef TO_WHOM
+#undef LIKELY
 #undef OF_KEY
 #undef BY_WHOLE
 #undef BY

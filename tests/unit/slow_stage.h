@@ -122,21 +122,23 @@ static inline void answer(struct stage *s, const struct second *d)
 	count(s, d);
 	if (d->client)
 		log_call(s, d, 0);
-	snprintf(
-	    text, sizeof(text),
-	    INFO_HEAD
-	    "role:master\r\nused_memory:2000000000\r\neventloop_duration_sum:%d000\r\n"
-	    "eventloop_duration_cmd_sum:%d000\r\nused_cpu_sys_main_thread:0.0\r\n"
-	    "used_cpu_user_main_thread:%f\r\nexpire_cycle_cpu_milliseconds:%d\r\n"
-	    "total_commands_processed:%d\r\ntotal_connections_received:%d\r\n"
-	    "evicted_keys:%d\r\nexpired_keys:%d\r\naof_delayed_fsync:%d\r\n"
-	    "total_forks:%d\r\nlatest_fork_usec:%d000\r\naof_enabled:%d\r\n"
-	    "io_threads_active:%d\r\ntotal_net_output_bytes:%d000001\r\n"
-	    "mem_fragmentation_bytes:-%d000000\r\ncurrent_eviction_exceeded_time:%d000\r\n%s",
-	    "standalone", MASTER, sum->busy, sum->in_commands, sum->cpu / 1000., sum->expiry,
-	    sum->commands, sum->connections, sum->evicted, sum->expired, sum->late_fsyncs, s->forks,
-	    sum->fork, d->appends, d->io_threads, sum->sent_mb, d->swapped_mb, d->above_maxmemory,
-	    d->syncs ? "slave0:ip=127.0.0.1,port=21002,state=wait_bgsave,offset=0,lag=0\r\n" : "");
+	snprintf(text, sizeof(text),
+		 INFO_HEAD
+		 "role:master\r\nused_memory:2000000000\r\neventloop_duration_sum:%d000\r\n"
+		 "eventloop_duration_cmd_sum:%d000\r\nused_cpu_sys_main_thread:0.0\r\n"
+		 "used_cpu_user_main_thread:%f\r\nexpire_cycle_cpu_milliseconds:%d\r\n"
+		 "total_commands_processed:%d\r\ntotal_connections_received:%d\r\n"
+		 "evicted_keys:%d\r\nexpired_keys:%d\r\naof_delayed_fsync:%d\r\n"
+		 "total_forks:%d\r\nlatest_fork_usec:%d000\r\naof_enabled:%d\r\n"
+		 "io_threads_active:%d\r\ntotal_net_output_bytes:%d000001\r\n"
+		 "mem_fragmentation_bytes:-%d000000\r\ncurrent_eviction_exceeded_time:%d000\r\n"
+		 "instantaneous_ops_per_sec:%d\r\n%s",
+		 "standalone", MASTER, sum->busy, sum->in_commands, sum->cpu / 1000., sum->expiry,
+		 sum->commands, sum->connections, sum->evicted, sum->expired, sum->late_fsyncs,
+		 s->forks, sum->fork, d->appends, d->io_threads, sum->sent_mb, d->swapped_mb,
+		 d->above_maxmemory, d->commands,
+		 d->syncs ? "slave0:ip=127.0.0.1,port=21002,state=wait_bgsave,offset=0,lag=0\r\n"
+			  : "");
 	assert_true(info_parse(&facts, text, strlen(text)));
 	o.u.info = &facts;
 	o.sent_ms -= d->late;

@@ -1,6 +1,9 @@
 /* A master that answers, and lets its clients wait: each cause, what is none, and the one clock of a stop. */
 #include "slow_stage.h"
 
+#include "client_lines.h"
+#include "health/slow_clients.h"
+
 /* --- causes -------------------------------------------------------------------------------------- */
 
 static void a_command_from_its_start_to_its_end(void **state)
@@ -56,6 +59,13 @@ static const struct {
     {{.busy = 540, .cpu = 400, .commands = 470, .sent_mb = 2300}, "21001 sends 2.3 GB/s"},
     {{.late = 400, .busy = 700, .cpu = 200, .swapped_mb = 900},
      "900 MB of 21001 are likely swapped out"},
+    {{.late = 900,
+      .cpu = 150,
+      .command = "get",
+      .calls = 1300,
+      .command_ms = 980,
+      .swapped_mb = 530},
+     "530 MB of 21001 are likely swapped out"},
     {{.cpu = 600,
       .command = "keys",
       .calls = 1,
@@ -99,7 +109,7 @@ static void each_cause_is_named(void **state)
 		struct stage s = stage_new();
 		struct headline h;
 
-		run(&s, &causes[i].second, 12);
+		run(&s, &causes[i].second, 14);
 		h = line_of(&s);
 		assert_has(h.text, causes[i].says);
 		assert_string_equal(h.state, "SLOW");
@@ -121,6 +131,70 @@ static void our_own_waits_tell_without_commandstats(void **state)
 	run(&s, &keys, 8);
 	assert_has(line_of(&s).text, "21001 is busy 60 % of the time, with long stops");
 	world_end(&s.w);
+}
+
+/* Returns after how many seconds the master is slow, or 0. It answers five times a second where the watch would ask so often;
+ * of ten answers `queued` are 9 ms late. */
+static int queues(struct stage *s, int queued, int seconds)
+{
+	for (int ms = 0, answers = 0; ms < seconds * 1000; answers++) {
+		int step = slow_wants_answers(node_at(&s->w, MASTER)) ? 200 : 1000;
+
+		tick(&s->w, step);
+		ms += step;
+		answer(s, &(struct second){.late = answers % 10 < queued ? 9 : 0,
+					   .cpu = step / 2,
+					   .commands = 280 * step});
+		if (events_of(&s->w, EVENT_SLOW) > 0)
+			return ms / 1000;
+	}
+	return 0;
+}
+
+static void an_old_server_with_half_a_cpu_is_at_its_limit(void **state)
+{
+	struct stage s = stage_new();
+
+	(void)state;
+	info_replica(&s.w, 21002, MASTER, 5000);
+	assert_int_equal(queues(&s, 0, 20), 0);
+	assert_false(slow_wants_answers(node_at(&s.w, MASTER)));
+	assert_int_equal(queues(&s, 7, 60), 0);
+	assert_int_equal(queues(&s, 0, 20), 0);
+	assert_in_range(queues(&s, 10, 20), 8, 13);
+	assert_has(line_of(&s).text,
+		   "at its limit: 280k commands/s queue, and it gets 50 % of a CPU");
+	run(&s, &calm, 14);
+	assert_false(slow_wants_answers(node_at(&s.w, MASTER)));
+	world_end(&s.w);
+}
+
+static void the_list_of_clients_gives_a_hint(void **state)
+{
+	static const struct {
+		struct second second;
+		const char *fields, *todo;
+	} cases[] = {
+	    {{.cpu = 600, .connections = 8000, .commands = 9000}, "age=0", "use a pool in feed"},
+	    {{.cpu = 600, .connections = 8000, .commands = 9000}, "", "use a pool in the clients"},
+	    {{.cpu = 400, .commands = 470, .sent_mb = 900}, "omem=5000000", "let feed read less"},
+	    {{.cpu = 940, .commands = 81000}, "tot-cmds=2000000", "slow down feed"},
+	    {{.cpu = 940, .commands = 81000}, "tot-cmds=2000", "add a shard"},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct stage s = stage_new();
+		struct buf list = BUF_INIT;
+
+		assert_int_equal(clients_need_for_load(node_at(&s.w, MASTER)), NEEDS_NO_LIST);
+		run(&s, &cases[i].second, 8);
+		add_clients(&list, 1, 20, "web", "");
+		add_clients(&list, 100, 4, "feed", cases[i].fields);
+		lists_all(&s.w, MASTER, NULL, &list);
+		assert_string_equal(line_of(&s).todo_brief, cases[i].todo);
+		world_end(&s.w);
+	}
 }
 
 /* --- what is not slow ---------------------------------------------------------------------------- */
@@ -358,6 +432,8 @@ int main(void)
 	    cmocka_unit_test(a_command_from_its_start_to_its_end),
 	    cmocka_unit_test(each_cause_is_named),
 	    cmocka_unit_test(our_own_waits_tell_without_commandstats),
+	    cmocka_unit_test(an_old_server_with_half_a_cpu_is_at_its_limit),
+	    cmocka_unit_test(the_list_of_clients_gives_a_hint),
 	    cmocka_unit_test(hard_work_and_a_busy_machine_are_not_slow),
 	    cmocka_unit_test(in_a_large_fleet_lateness_alone_may_be_our_own),
 	    cmocka_unit_test(a_far_master_is_not_slow),

@@ -1,0 +1,86 @@
+#include "health/slow_clients.h"
+
+#include <string.h>
+
+#include "health/slow.h"
+
+#define NEW_S        1
+#define NEW_LEAST    2      /* connections: a single new one may be anybody's */
+#define UNREAD_LEAST 100000 /* bytes; less is on its way */
+
+/* Its average since it connected is half of what the server does now, or more. */
+static bool has_half(int64_t count, const struct application *a, int64_t per_second)
+{
+	return count > 0 && per_second > 0 && count / (a->oldest_s + 1) >= per_second / 2;
+}
+
+static bool keeps_none_open(const struct node *n, const struct application *a)
+{
+	(void)n;
+	return a->count >= NEW_LEAST && a->oldest_s <= NEW_S;
+}
+
+static bool reads_most(const struct node *n, const struct application *a)
+{
+	if (a->sent_bytes != FACT_UNKNOWN &&
+	    has_half(a->sent_bytes, a, slow_a_second(&n->load->told, LOAD_SENT_BYTES)))
+		return true;
+	return a->unread_bytes >= UNREAD_LEAST && a->unused < a->count;
+}
+
+static bool sends_most(const struct node *n, const struct application *a)
+{
+	return has_half(a->commands, a, slow_a_second(&n->load->told, LOAD_COMMANDS));
+}
+
+typedef bool sign(const struct node *n, const struct application *a);
+
+static sign *sign_of(enum problem_kind kind)
+{
+	if (kind == PROBLEM_SLOW_CONNECTIONS)
+		return keeps_none_open;
+	if (kind == PROBLEM_SLOW_REPLIES)
+		return reads_most;
+	return kind == PROBLEM_SLOW_LIMIT ? sends_most : NULL;
+}
+
+const struct application *slow_likely_client(const struct node *n, enum problem_kind kind)
+{
+	const struct clients *list = node_clients(n);
+	const struct application *found = NULL;
+	sign *shows = sign_of(kind);
+
+	if (!shows || !list || !n->load || n->load->slow_ms == 0 ||
+	    list->listed_ms < n->load->slow_ms)
+		return NULL;
+	for (size_t i = 0; i < list->application_count; i++) {
+		const struct application *a = &list->applications[i];
+
+		if (a->kind != CLIENT_APPLICATION || !shows(n, a))
+			continue;
+		/* A connection that has not sent its name yet may be of the same application. */
+		if (found && ((found->name[0] && a->name[0]) || strcmp(found->host, a->host) != 0))
+			return NULL;
+		if (!found || a->name[0])
+			found = a;
+	}
+	return found;
+}
+
+/* The list is asked for one span before the verdict, so that its first words have the name. */
+enum clients_need clients_need_for_load(const struct node *n)
+{
+	const struct load *l = n->load;
+	const struct clients *list = node_clients(n);
+	enum problem_kind kind;
+
+	if (!l || (l->slow_ms == 0 && l->span_count < 2))
+		return NEEDS_NO_LIST;
+	kind = slow_cause(&l->told);
+	/* Older servers do not count a client's commands. */
+	if (!sign_of(kind) || (kind == PROBLEM_SLOW_LIMIT && !node_version_from(n, 8, 1)))
+		return NEEDS_NO_LIST;
+	if (!list || list->listed_ms < (l->slow_ms != 0 ? l->slow_ms : l->spans[0].from_ms))
+		return NEEDS_LIST_NOW;
+	return NEEDS_LIST_AGAIN;
+}
