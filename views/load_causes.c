@@ -348,6 +348,13 @@ static void add_stops(const struct subject *s)
 
 /* --- the view ------------------------------------------------------------------------------------ */
 
+static bool may_wait_for_disk(const struct subject *s)
+{
+	struct problem p;
+
+	return s->n->load && slow_hides_disk(&s->n->load->told) && slow_find_delay(s->n, &p);
+}
+
 static void add_lines(const struct subject *s)
 {
 	bool has_trouble = add_trouble(s) || !node_answers(s->n) ||
@@ -356,7 +363,7 @@ static void add_lines(const struct subject *s)
 
 	for (size_t i = 0; i < s->causes.count; i++)
 		add_cause(s, &s->causes.items[i], i == 0);
-	if (!s->causes.is_slow && !has_trouble)
+	if (!s->causes.is_slow && !has_trouble && !may_wait_for_disk(s))
 		add_calm(s);
 	add_waits(s);
 	add_rhythm(s);

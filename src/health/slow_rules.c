@@ -177,6 +177,11 @@ static bool by_each_fsync(const struct load_span *s)
 	       !takes(s->grown[LOAD_COMMANDS_MS], s->ms, 10);
 }
 
+bool slow_hides_disk(const struct load_span *s)
+{
+	return s->appends && s->grown[LOAD_BUSY_MS] == 0;
+}
+
 /* A cache that is merely full evicts about one key for each write. */
 static bool by_eviction(const struct load_span *s)
 {
@@ -238,6 +243,12 @@ static bool with_swap(const struct load_span *s)
 	return s->swapped_bytes > 0 && is_held_up(s);
 }
 
+/* A command that waits for its pages is not at fault, unless its calls are very long. */
+static bool by_command(const struct load_span *s)
+{
+	return slow_by_command(s) && !(by_swap(s) && call_ms(s) < SWAPPED_CALL_MS);
+}
+
 static bool by_host(const struct load_span *s)
 {
 	return s->swapped_bytes == 0 && is_held_long(s);
@@ -260,7 +271,7 @@ static bool by_work(const struct load_span *s)
 
 static const struct slow_rule rules[] = {
     {PROBLEM_SLOW_FORK, by_fork, NULL, in_forks, LOAD_FORKS, false},
-    {PROBLEM_SLOW_COMMAND, slow_by_command, NULL, in_command, LOAD_COMMANDS, false},
+    {PROBLEM_SLOW_COMMAND, by_command, NULL, in_command, LOAD_COMMANDS, false},
     {PROBLEM_SLOW_FSYNC, by_late_fsync, NULL, at_disk, LOAD_LATE_FSYNCS, false},
     {PROBLEM_SLOW_DISK, by_each_fsync, NULL, load_busy_ms, LOAD_COMMANDS, false},
     {PROBLEM_SLOW_EVICTION, by_eviction, NULL, around_commands, LOAD_EVICTED, false},
@@ -276,16 +287,7 @@ static const struct slow_rule rules[] = {
 };
 #define RULE_COUNT (sizeof(rules) / sizeof(rules[0]))
 
-/* A command that waits for its pages is not at fault, unless its calls are very long. */
-static bool goes_before(const struct load_span *s, const struct slow_rule *rule,
-			const struct slow_rule *other)
-{
-	if (rule->kind == PROBLEM_SLOW_SWAP && other->kind == PROBLEM_SLOW_COMMAND)
-		return call_ms(s) < SWAPPED_CALL_MS;
-	/* A host that lacks CPU only stretches the work of the other causes. */
-	return rule->kind != PROBLEM_SLOW_HOST && other->took_ms(s) < rule->took_ms(s);
-}
-
+/* A host that lacks CPU only stretches the work of the other causes: they stay before it. */
 static size_t rank(const struct load_span *s, const struct slow_rule *rule,
 		   const struct slow_rule **list, size_t count)
 {
@@ -293,7 +295,9 @@ static size_t rank(const struct load_span *s, const struct slow_rule *rule,
 
 	if (count == SLOW_RULES_MAX)
 		return count;
-	for (; at > 0 && goes_before(s, rule, list[at - 1]); at--)
+	for (; at > 0 && rule->kind != PROBLEM_SLOW_HOST &&
+	       list[at - 1]->took_ms(s) < rule->took_ms(s);
+	     at--)
 		list[at] = list[at - 1];
 	list[at] = rule;
 	return count + 1;

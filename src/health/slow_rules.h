@@ -24,6 +24,8 @@ bool slow_by_replies(const struct load_span *s);
 /* The few answers of the span hint at a main thread without a break; enough of them show it. */
 bool slow_may_queue(const struct load_span *s);
 bool slow_by_queue(const struct load_span *s);
+/* Before Redis 7.2 a wait for appendfsync always looks like the network. */
+bool slow_hides_disk(const struct load_span *s);
 /* The span has a stop that the server's own figures bear out. */
 bool slow_has_stop(const struct load_span *s);
 

@@ -160,11 +160,14 @@ static void write_and_rewrite(const struct telling *t)
 	put(t, t->told->appends ? "and rewrite" : "");
 }
 
-/* Before Redis 7.2 a wait for appendfsync always looks like the network. */
 static void write_or_disk(const struct telling *t)
 {
-	if (t->told->appends && t->told->grown[LOAD_BUSY_MS] == 0)
-		put(t, "or its disk");
+	put(t, slow_hides_disk(t->told) ? "or its disk" : "");
+}
+
+static void write_both(const struct telling *t)
+{
+	put(t, slow_hides_disk(t->told) ? "both" : "");
 }
 
 /* Where the log names the client, no guess is needed. */
@@ -210,6 +213,7 @@ static const struct {
     {"likely by", write_likely},
     {"mostly", write_mostly},
     {"cpu given", write_cpu_given},
+    {"both", write_both},
     {"or disk", write_or_disk},
     {"or rewrites", write_or_rewrites},
     {"and rewrite", write_and_rewrite},

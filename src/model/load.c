@@ -5,11 +5,12 @@
 
 #include "base/mem.h"
 
-#define SPAN_MS     1750 /* two polls, also where the first was answered a little late */
-#define QUICKEST_MS 300000
-#define DELAY_MS    50
-#define QUEUED_MS   2
-#define DETAIL_MS   600000
+#define SPAN_MS       1750 /* two polls, also where the first was answered a little late */
+#define QUICKEST_MS   300000
+#define DELAY_MS      50
+#define DISK_DELAY_MS 25
+#define QUEUED_MS     2
+#define DETAIL_MS     600000
 
 /* When commandstats are asked for. */
 #define LATE_MS       100
@@ -92,18 +93,40 @@ static void note_late(struct load *l, int64_t late_ms, int64_t now_ms)
 		    (struct load_stop){.from_ms = now_ms - late_ms, .ms = late_ms, .is_open = true};
 }
 
-static bool is_about(int64_t ms, int64_t least_ms)
+/* A prompt answer of another server shows that neither redoubt nor its own network took that time. */
+static bool others_are_prompt(const struct model *m, const struct node *n, int64_t ms)
 {
-	return ms <= least_ms + least_ms / 4;
+	const struct node *other;
+	size_t cursor = 0;
+
+	if (model_node_count(m) > LOAD_MANY_NODES)
+		return false;
+	while ((other = model_next_member(m, n->deployment_id, &cursor)))
+		if (other != n && node_answers(other) && other->link.rtt_us >= 0 &&
+		    other->link.rtt_us / 500 < ms)
+			return true;
+	return false;
 }
 
-static void note_delay(struct load *l, int64_t ms, int64_t now_ms)
+/* With appendfsync always an answer waits for one fsync or two. Before Redis 7.2 no counter shows that. */
+static bool may_be_disk(const struct model *m, const struct node *n, int64_t ms)
 {
-	if (ms < load_way_ms(l) + DELAY_MS || ms < 2 * load_way_ms(l)) {
+	return ms >= load_way_ms(n->load) + DISK_DELAY_MS && n->info.aof_enabled == 1 &&
+	       n->info.busy_us <= 0 && others_are_prompt(m, n, ms);
+}
+
+static bool is_about(int64_t ms, int64_t least_ms, bool is_disk)
+{
+	return ms <= (is_disk ? 2 : 1) * (least_ms + least_ms / 4);
+}
+
+static void note_delay(struct load *l, int64_t ms, int64_t now_ms, bool is_disk)
+{
+	if ((!is_disk && ms < load_way_ms(l) + DELAY_MS) || ms < 2 * load_way_ms(l)) {
 		l->delayed_ms = l->delay_ms = 0;
 		return;
 	}
-	if (l->delayed_ms == 0 || !is_about(l->delay_ms, ms)) {
+	if (l->delayed_ms == 0 || !is_about(l->delay_ms, ms, is_disk)) {
 		l->delayed_ms = now_ms;
 		l->delay_ms = ms;
 		l->delayed_answers = l->even_answers = 0;
@@ -111,11 +134,11 @@ static void note_delay(struct load *l, int64_t ms, int64_t now_ms)
 	if (ms < l->delay_ms)
 		l->delay_ms = ms;
 	l->delayed_answers = load_bounded(l->delayed_answers + 1);
-	l->even_answers = load_bounded(l->even_answers + is_about(ms, l->delay_ms));
+	l->even_answers = load_bounded(l->even_answers + is_about(ms, l->delay_ms, is_disk));
 }
 
 /* A far server is not slow: only what an answer takes beyond the quickest one counts. */
-static void note_round_trip(struct load *l, int64_t ms, int64_t now_ms)
+static void note_round_trip(struct load *l, int64_t ms, int64_t now_ms, bool is_disk)
 {
 	if (now_ms - l->quickest_from_ms >= QUICKEST_MS) {
 		l->was_quickest_ms = l->quickest_ms;
@@ -124,28 +147,17 @@ static void note_round_trip(struct load *l, int64_t ms, int64_t now_ms)
 	}
 	if (ms < l->quickest_ms)
 		l->quickest_ms = ms;
-	note_delay(l, ms, now_ms);
+	note_delay(l, ms, now_ms, is_disk);
 	ms -= load_way_ms(l);
 	l->late_sum_ms = load_bounded(l->late_sum_ms + ms);
 	l->answers = load_bounded(l->answers + 1);
 	note_late(l, ms, now_ms);
 }
 
-/* A prompt answer of another server shows that neither redoubt nor its own network took that time. */
-static bool has_waited_in_queue(const struct model *m, const struct node *n, int64_t rtt_us)
+static bool has_waited_in_queue(const struct model *m, const struct node *n, int64_t ms)
 {
-	const struct node *other;
-	size_t cursor = 0;
-
-	if (n->info.busy_us > 0 || n->info.ops_per_sec < LOAD_MANY_COMMANDS ||
-	    rtt_us / 1000 < 2 * load_way_ms(n->load) + QUEUED_MS ||
-	    model_node_count(m) > LOAD_MANY_NODES)
-		return false;
-	while ((other = model_next_member(m, n->deployment_id, &cursor)))
-		if (node_answers(other) && other->link.rtt_us >= 0 &&
-		    other->link.rtt_us < rtt_us / 2)
-			return true;
-	return false;
+	return n->info.busy_us <= 0 && n->info.ops_per_sec >= LOAD_MANY_COMMANDS &&
+	       ms >= 2 * load_way_ms(n->load) + QUEUED_MS && others_are_prompt(m, n, ms);
 }
 
 static void note_timeout(struct load *l, const struct observation *obs, int64_t now_ms)
@@ -328,8 +340,9 @@ void load_info(const struct model *m, const struct observation *obs, struct node
 		return;
 	}
 	if (obs->rtt_us >= 0)
-		note_round_trip(l, obs->rtt_us / 1000, now_ms);
-	if (has_waited_in_queue(m, n, obs->rtt_us))
+		note_round_trip(l, obs->rtt_us / 1000, now_ms,
+				may_be_disk(m, n, obs->rtt_us / 1000));
+	if (has_waited_in_queue(m, n, obs->rtt_us / 1000))
 		l->queued = load_bounded(l->queued + 1);
 	if (l->detail && now_ms - l->detail->needed_ms > DETAIL_MS)
 		free_detail(l);

@@ -135,7 +135,7 @@ NODE_PROBLEM(
 	    "{count} % busy",
     .brief = "the network to {node}[ {or disk}] takes {way}",
     .detail = "network[ {or disk}]: each answer takes {way}, and {node} is only {count} % busy",
-    .todo = "check the network[{in full}, any proxy, and that its host has a free CPU]")
+    .todo = "check [{both}|the network][{in full}, any proxy, and that its host has a free CPU]")
 
 #undef STILL
 #undef SLOW

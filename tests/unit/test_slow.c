@@ -169,6 +169,23 @@ static void an_old_server_with_half_a_cpu_is_at_its_limit(void **state)
 	world_end(&s.w);
 }
 
+static void an_old_server_waits_for_one_fsync_or_two(void **state)
+{
+	(void)state;
+	for (int appends = 0; appends < 2; appends++) {
+		struct stage s = stage_new();
+
+		info_replica(&s.w, 21002, MASTER, 5000);
+		for (int i = 0; i < 12; i++)
+			run(&s,
+			    &(struct second){.late = 80 - i % 3 * 20, .cpu = 9, .appends = appends},
+			    1);
+		assert_has(line_of(&s).text,
+			   appends ? "21001 or its disk takes 40 ms" : "clients can write");
+		world_end(&s.w);
+	}
+}
+
 static void the_list_of_clients_gives_a_hint(void **state)
 {
 	static const struct {
@@ -434,6 +451,7 @@ int main(void)
 	    cmocka_unit_test(our_own_waits_tell_without_commandstats),
 	    cmocka_unit_test(an_old_server_with_half_a_cpu_is_at_its_limit),
 	    cmocka_unit_test(the_list_of_clients_gives_a_hint),
+	    cmocka_unit_test(an_old_server_waits_for_one_fsync_or_two),
 	    cmocka_unit_test(hard_work_and_a_busy_machine_are_not_slow),
 	    cmocka_unit_test(in_a_large_fleet_lateness_alone_may_be_our_own),
 	    cmocka_unit_test(a_far_master_is_not_slow),
