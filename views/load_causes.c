@@ -157,10 +157,10 @@ static void add_likely_client(const struct subject *s, const struct problem *p)
 	if (!a || logged.client)
 		return;
 	client_words(a->name, a->user, a->host, who, sizeof(who));
-	load_line_add(s->lines, NULL, STYLE_TEXT, "likely by %s: %s", who,
-		      p->kind == PROBLEM_SLOW_CONNECTIONS ? "all its connections are new"
-		      : p->kind == PROBLEM_SLOW_REPLIES   ? "large replies go to it"
-							  : "it sends most commands")
+	load_line_add(s->lines, NULL, STYLE_TEXT, "likely by %s%s", who,
+		      p->kind == PROBLEM_SLOW_CONNECTIONS ? ": all its connections are new"
+		      : p->kind == PROBLEM_SLOW_REPLIES   ? ""
+							  : ": it sends most commands")
 	    ->rank = RANK_TODO;
 }
 

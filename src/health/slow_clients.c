@@ -5,7 +5,8 @@
 #include "health/slow.h"
 
 #define NEW_S        1
-#define NEW_LEAST    2      /* connections: a single new one may be anybody's */
+#define NEW_LEAST    2 /* connections: a single new one may be anybody's */
+#define COPY_PERCENT 10
 #define UNREAD_LEAST 100000 /* bytes; less is on its way */
 
 /* Its average since it connected is half of what the server does now, or more. */
@@ -28,6 +29,15 @@ static bool reads_most(const struct node *n, const struct application *a)
 	return a->unread_bytes >= UNREAD_LEAST && a->unused < a->count;
 }
 
+/* A server that copies each reply spends that time in the command. */
+static bool sent_that_command(const struct node *n, const struct application *a)
+{
+	const struct load_span *s = &n->load->told;
+
+	return slow_percent(s->command_ms, s->measured_ms) >= COPY_PERCENT && a->idle_s <= NEW_S &&
+	       strcmp(a->command, s->command) == 0;
+}
+
 static bool sends_most(const struct node *n, const struct application *a)
 {
 	return has_half(a->commands, a, slow_a_second(&n->load->told, LOAD_COMMANDS));
@@ -44,15 +54,11 @@ static sign *sign_of(enum problem_kind kind)
 	return kind == PROBLEM_SLOW_LIMIT ? sends_most : NULL;
 }
 
-const struct application *slow_likely_client(const struct node *n, enum problem_kind kind)
+static const struct application *only_one(const struct node *n, sign *shows)
 {
-	const struct clients *list = node_clients(n);
+	const struct clients *list = n->clients;
 	const struct application *found = NULL;
-	sign *shows = sign_of(kind);
 
-	if (!shows || !list || !n->load || n->load->slow_ms == 0 ||
-	    list->listed_ms < n->load->slow_ms)
-		return NULL;
 	for (size_t i = 0; i < list->application_count; i++) {
 		const struct application *a = &list->applications[i];
 
@@ -65,6 +71,18 @@ const struct application *slow_likely_client(const struct node *n, enum problem_
 			found = a;
 	}
 	return found;
+}
+
+const struct application *slow_likely_client(const struct node *n, enum problem_kind kind)
+{
+	const struct clients *list = node_clients(n);
+	const struct application *a;
+
+	if (!sign_of(kind) || !list || !n->load || n->load->slow_ms == 0 ||
+	    list->listed_ms < n->load->slow_ms)
+		return NULL;
+	a = only_one(n, sign_of(kind));
+	return !a && kind == PROBLEM_SLOW_REPLIES ? only_one(n, sent_that_command) : a;
 }
 
 /* The list is asked for one span before the verdict, so that its first words have the name. */

@@ -230,7 +230,8 @@ static void note_uses(const struct model *m, struct load *l, const struct growth
 	for (size_t i = 0; i < g->count; i++)
 		if (g->items[i].us >= SURE_US || was_kept(l, g->items[i].name))
 			sure[count++] = g->items[i];
-	load_note_uses(l->detail, sure, count, model_now_ms(m), g->ms);
+	if (count > 0 || l->commands_whole)
+		load_note_uses(l->detail, sure, count, model_now_ms(m), g->ms);
 }
 
 static void compare(const struct model *m, struct load *l, const struct growth *g,

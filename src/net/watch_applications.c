@@ -40,10 +40,18 @@ static bool is_looked_at(const struct watch *w, const struct node *n)
 		      now_ms - c->listed_ms >= clients_list_pause_ms(n));
 }
 
+/* A list of MONITORs alone is an answer too, but costs next to nothing: the pause counts from the last whole one. */
 static bool is_needed(const struct node *n, enum clients_need need)
 {
-	return need != NEEDS_NO_LIST && !client_list_is_long(n) &&
-	       is_due(n, clients_list_pause_ms(n) + (need == NEEDS_LIST_NOW ? 0 : EVERY_MS));
+	const struct clients *c = node_clients(n);
+	int64_t pause_ms;
+
+	if (need == NEEDS_NO_LIST || client_list_is_long(n))
+		return false;
+	pause_ms = clients_list_pause_ms(n) + (need == NEEDS_LIST_NOW ? 0 : EVERY_MS);
+	if (n->clients && n->clients->refused != ERROR_NONE)
+		return is_due(n, pause_ms);
+	return !c || clock_mono_ms() - c->listed_ms >= pause_ms;
 }
 
 /* Valkey 9 filters the list, which then costs next to nothing. */
