@@ -7,6 +7,7 @@
 #define NEW_S        1
 #define NEW_LEAST    2 /* connections: a single new one may be anybody's */
 #define COPY_PERCENT 10
+#define SOUGHT_MS    20000
 #define UNREAD_LEAST 100000 /* bytes; less is on its way */
 
 /* Its average since it connected is half of what the server does now, or more. */
@@ -99,6 +100,10 @@ enum clients_need clients_need_for_load(const struct node *n)
 	if (!sign_of(kind) || (kind == PROBLEM_SLOW_LIMIT && !node_version_from(n, 8, 1)))
 		return NEEDS_NO_LIST;
 	if (!list || list->listed_ms < (l->slow_ms != 0 ? l->slow_ms : l->spans[0].from_ms))
+		return NEEDS_LIST_NOW;
+	/* A list is a single moment, at which the client may have had no connection or reply. */
+	if (l->slow_ms != 0 && n->info_at_ms - l->slow_ms < SOUGHT_MS &&
+	    !slow_likely_client(n, kind))
 		return NEEDS_LIST_NOW;
 	return NEEDS_LIST_AGAIN;
 }

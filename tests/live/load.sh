@@ -43,6 +43,30 @@ start_events "$EVENTS" --record "$WORK/load.rec" "$ONE"
 OPTIONS=(--replay "$WORK/load.rec") ONE=
 wait_check 60 "stops-long and failovers-needless are silent" is_quiet stops-long failovers-needless
 
+lost_links() {
+	grep -c "\"[-+]link-lost\"" "$EVENTS"
+}
+
+has_more_lost_links() {
+	[ "$(lost_links)" -gt "$1" ]
+}
+
+# A stop only counts if another server answered promptly meanwhile, so a busy machine may need several.
+is_found_after_a_stop() {
+	local before
+	before=$(lost_links)
+	pause_node "$M"
+	wait_for 20 "the master is silent" has_more_lost_links "$before"
+	resume_node "$M"
+	wait_for 20 "it answers again" has_more_lost_links $((before + 1))
+	for _ in 1 2 3 4 5 6 7 8 9 10; do
+		found latency-monitor-off && return
+		sleep 0.3
+	done
+	return 1
+}
+wait_check 90 "latency-monitor-off is found" is_found_after_a_stop
+
 follows() {
 	[ "$(info_field "$1" replication master_link_status)" = up ] && sentinel_is_settled "$S" 1 0
 }
