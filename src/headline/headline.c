@@ -209,7 +209,8 @@ static void choose(struct telling *t, bool with_news)
 		headline_master_down(t);
 	else if (v->lead.kind == PROBLEM_LOADING && v->health == HEALTH_CRITICAL && t->g)
 		say_loading(t);
-	else if (of_data || row->hurts || (v->health == HEALTH_CRITICAL && row->state))
+	else if (of_data || row->hurts || v->lead.kind == PROBLEM_REPLICA_WATCHED ||
+		 (v->health == HEALTH_CRITICAL && row->state))
 		say_problem(t);
 	else if (!headline_change(t) &&
 		 !(with_news && (headline_recovered(t) || headline_before(t))) &&

@@ -68,7 +68,7 @@ static void find_failovers_before(const struct model *m, const struct group *g, 
 	int64_t promoted_ms;
 	struct streak s;
 
-	if (!v || v->facts.down_after_ms <= 0 || v->facts.role_reported_time_ms <= 0 ||
+	if (!master || !v || v->facts.down_after_ms <= 0 || v->facts.role_reported_time_ms <= 0 ||
 	    master->info.second_repl_offset <= 0)
 		return;
 	promoted_ms = v->at_ms - v->facts.role_reported_time_ms;
