@@ -172,6 +172,7 @@ int main(int argc, char **argv)
 	/* Before anything is read: a password may be among the arguments already. */
 	keep_memory_private();
 	keep_standard_descriptors();
+	port_return_large_blocks();
 	locale_use();
 	if (!options_parse(&o, argc, argv, &err))
 		status = usage_error(buf_str(&err));

@@ -9,12 +9,18 @@
 
 #include "base/mem.h"
 
-static void buf_reserve(struct buf *b, size_t more)
+static void buf_grow(struct buf *b, size_t more)
 {
 	/* A sum that wraps becomes a need of zero; asking for all of memory ends the program. */
 	size_t need = more > SIZE_MAX - b->len - 1 ? SIZE_MAX : b->len + more + 1;
 
 	b->data = mem_grow(b->data, &b->cap, need, 1);
+}
+
+static inline void buf_reserve(struct buf *b, size_t more)
+{
+	if (more >= b->cap - b->len)
+		buf_grow(b, more);
 }
 
 void buf_reset(struct buf *b)

@@ -11,17 +11,14 @@ static bool is_digit(char c)
 
 #define SAFE_DIGITS 18 /* so many cannot overflow */
 
-bool number_parse(const char *s, size_t len, int64_t min, int64_t max, int64_t *out)
+static bool parse_any(const char *s, size_t len, int64_t min, int64_t max, int64_t *out)
 {
 	bool negative = len > 0 && s[0] == '-';
 	size_t i = negative ? 1 : 0;
-	size_t safe_len = len < SAFE_DIGITS ? len : SAFE_DIGITS;
 	int64_t value = 0;
 
 	if (i == len)
 		return false;
-	for (; !negative && i < safe_len && is_digit(s[i]); i++)
-		value = value * 10 + (s[i] - '0');
 	for (; i < len; i++) {
 		int64_t digit = s[i] - '0';
 
@@ -30,6 +27,25 @@ bool number_parse(const char *s, size_t len, int64_t min, int64_t max, int64_t *
 		if (__builtin_mul_overflow(value, 10, &value) ||
 		    __builtin_add_overflow(value, negative ? -digit : digit, &value))
 			return false;
+	}
+	if (value < min || value > max)
+		return false;
+	*out = value;
+	return true;
+}
+
+bool number_parse(const char *s, size_t len, int64_t min, int64_t max, int64_t *out)
+{
+	int64_t value = 0;
+
+	if (len == 0 || len > SAFE_DIGITS)
+		return parse_any(s, len, min, max, out);
+	for (size_t i = 0; i < len; i++) {
+		unsigned digit = (unsigned char)s[i] - (unsigned)'0';
+
+		if (digit > 9)
+			return parse_any(s, len, min, max, out);
+		value = value * 10 + digit;
 	}
 	if (value < min || value > max)
 		return false;

@@ -11,13 +11,16 @@
 #ifndef __APPLE__
 #include <link.h>
 #endif
+#ifdef __GLIBC__
+#include <malloc.h>
+#endif
 #if defined(__linux__)
 #include <sys/prctl.h>
 #elif defined(__FreeBSD__)
 #include <sys/procctl.h>
 #endif
 
-/* Not SOCK_CLOEXEC and its kin: nothing is executed but by --demo, before there is any socket. */
+/* For where there is no SOCK_CLOEXEC or pipe2. */
 static bool set_flags(int fd, bool waits)
 {
 	return fcntl(fd, F_SETFD, FD_CLOEXEC) == 0 &&
@@ -26,12 +29,16 @@ static bool set_flags(int fd, bool waits)
 
 int port_socket(int family)
 {
+#ifdef SOCK_NONBLOCK
+	return socket(family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+#else
 	int fd = socket(family, SOCK_STREAM, 0);
 
 	if (fd < 0 || set_flags(fd, false))
 		return fd;
 	close(fd);
 	return -1;
+#endif
 }
 
 #ifndef MSG_NOSIGNAL /* older macOS; the program ignores that signal anyway */
@@ -91,6 +98,15 @@ void port_sort(void *base, size_t count, size_t size,
 	sorting.compare = compare;
 	sorting.arg = arg;
 	qsort(base, count, size, compare_sorting);
+}
+
+/* By itself glibc raises this limit to the largest block so far, and then keeps what a key frame took. */
+void port_return_large_blocks(void)
+{
+#ifdef __GLIBC__
+	mallopt(M_MMAP_THRESHOLD, 256 * 1024);
+	mallopt(M_TRIM_THRESHOLD, 1024 * 1024);
+#endif
 }
 
 void port_hide_memory(void)

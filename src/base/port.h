@@ -22,6 +22,8 @@ bool port_random(void *bytes, size_t size);
 void port_sort(void *base, size_t count, size_t size,
 	       int (*compare)(const void *, const void *, void *), void *arg);
 
+/* Blocks of 256 kB or more go back to the system when they are freed. */
+void port_return_large_blocks(void);
 /* No other process of this user looks into this one's memory. */
 void port_hide_memory(void);
 /* What `ps` shows; at most 15 bytes. */

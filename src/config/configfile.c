@@ -513,7 +513,8 @@ static int check_deployments(const struct config *c, struct buf *err)
 /* What only the whole shows: the line of what is wrong, with the reason in err; 0: all is well. */
 static int check_whole(const struct config *c, const struct parsing *p, struct buf *err)
 {
-	int line = keymap_check(&c->keys, err);
+	bool has_own_keys = memcmp(c->keys.keys, keymap_builtin()->keys, sizeof(c->keys.keys)) != 0;
+	int line = has_own_keys ? keymap_check(&c->keys, err) : 0;
 	if (line == 0)
 		line = check_deployments(c, err);
 	if (line == 0 && !check_alerts(c, err))

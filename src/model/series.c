@@ -74,11 +74,13 @@ void series_set_cell(struct series *s, enum series_id id, size_t place, float va
 
 /* --- taking values --------------------------------------------------------------------------- */
 
-static struct series *series_new(void)
+static struct series *series_new(int64_t cell)
 {
 	struct series *s = mem_alloc(sizeof(*s));
+	s->newest = cell;
+	memset(s->cells, CELL_GAP & 0xff, sizeof(s->cells));
 	for (size_t id = 0; id < SERIES_COUNT; id++)
-		series_set_cells(s, (enum series_id)id, 0, SERIES_CELLS, NAN);
+		s->now[id] = NAN;
 	return s;
 }
 
@@ -102,7 +104,7 @@ void series_add(struct node *n, enum series_id id, double value, int64_t now_ms)
 	if (!isfinite(value) || cell == 0)
 		return;
 	if (n->series == NULL)
-		n->series = series_new();
+		n->series = series_new(cell);
 	struct series *s = n->series;
 	if (cell < s->newest)
 		return;

@@ -61,6 +61,7 @@ struct link_config {
 	int64_t timeout_ms;                  /* connect and reply */
 	bool subscribe;                      /* PSUBSCRIBE * after authentication */
 	bool hello;                          /* with subscribe: only the Sentinels' hello channel */
+	bool is_brief;                       /* for one look: needs no keep-alive */
 	bool handshake_only;                 /* up after the TLS handshake, without a command */
 	const struct socks_proxy *proxy;     /* shared, outlives the link; NULL, or its address unset: none */
 	/* Shared, outlives the link; NULL: plain, as Unix sockets always are. */

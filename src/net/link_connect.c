@@ -137,7 +137,7 @@ void link_start_handshake(struct link *l)
 static void connect_next(struct link *l)
 {
 	const struct sockaddr_storage *addr = &l->addrs->addrs[l->addr_index].addr;
-	int keepalive_s = l->config.subscribe ? KEEPALIVE_SUBSCRIBED_S : KEEPALIVE_S;
+	int keepalive_s = l->config.is_brief ? 0 : l->config.subscribe ? KEEPALIVE_SUBSCRIBED_S : KEEPALIVE_S;
 	enum stream_status status = stream_open(&l->stream, (const struct sockaddr *)addr,
 						l->addrs->addrs[l->addr_index].len, keepalive_s);
 

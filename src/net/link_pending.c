@@ -74,7 +74,9 @@ void link_push_request(struct link *l, enum request_kind kind, enum question q, 
 	r->kind = (uint8_t)kind;
 	r->question = (uint8_t)q;
 	r->expired = false;
-	snprintf(r->arg, sizeof(r->arg), "%s", arg ? arg : "");
+	r->arg[0] = '\0';
+	if (arg)
+		snprintf(r->arg, sizeof(r->arg), "%s", arg);
 	l->unsent++;
 	if (kind == REQUEST_ASKED)
 		l->asked[q]++;

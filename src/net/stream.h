@@ -43,7 +43,7 @@ struct stream {
 
 /* Starts to connect a plain stream. STREAM_OK: connected; STREAM_WANT_WRITE: under way, ask
  * stream_connected when the socket is writable. keepalive_s: seconds of silence before the kernel
- * probes the peer. */
+ * probes the peer; 0: never. */
 enum stream_status stream_open(struct stream *s, const struct sockaddr *addr, socklen_t len,
 			       int keepalive_s);
 enum stream_status stream_connected(struct stream *s);

@@ -195,6 +195,7 @@ static struct link *new_link(struct entry *e, const struct node *n, bool events)
 		.try_both_credentials = kind_is_open(e->watch, n) && !must_guess(e->watch, n),
 		.timeout_ms = c->timeout_ms,
 		.subscribe = events,
+		.is_brief = !c->subscribe,
 		.hello = events && !n->is_sentinel,
 		.callbacks = events ? watch_event_callbacks : watch_command_callbacks,
 		.owner = e,

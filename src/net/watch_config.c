@@ -66,7 +66,9 @@ void watch_ask_config(struct entry *e)
 			continue;
 		if (names.len + strlen(server_config_name(c)) + 1 >= NAME_BYTES)
 			ask_for(e, &names);
-		buf_addf(&names, "%s%s", names.len > 0 ? " " : "", server_config_name(c));
+		if (names.len > 0)
+			buf_addch(&names, ' ');
+		buf_addstr(&names, server_config_name(c));
 		if (!server_config_takes_many(n))
 			ask_for(e, &names);
 	}

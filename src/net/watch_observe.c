@@ -200,7 +200,7 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 		watch_note_masters(e, reply);
 	if (q == ASK_SENTINEL_MASTERS && topics & (TOPIC_TOPOLOGY | TOPIC_HEALTH))
 		watch_sentinel_has_news(e);
-	if (q == ASK_INFO || q == ASK_CLUSTER_INFO)
+	if (q == ASK_INFO || (q == ASK_CLUSTER_INFO && !e->cluster_info.state_ok))
 		watch_ask_config(e);
 	if (q == ASK_INFO)
 		watch_ask_in_doubt(e);

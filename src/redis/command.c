@@ -2,16 +2,17 @@
 
 #include "redis/parse.h"
 
-#include <hiredis/hiredis.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/buf.h"
 #include "base/mem.h"
+#include "base/number.h"
 #include "model/node_settings.h"
 #include "model/server_config.h"
 
 #define COMMAND_WORDS_MAX 4
+#define FRAME_BYTES       16 /* around a word: its length, and two ends of a line */
 
 /* By question; the argument (a master's name, settings) is added where has_arg. */
 static const struct {
@@ -50,20 +51,29 @@ static const struct {
 	[ASK_MESSAGE] = { { "PSUBSCRIBE", "*" }, false },
 };
 
+static void append_count(struct buf *out, char type, size_t count)
+{
+	char digits[NUMBER_BYTES];
+
+	buf_addch(out, type);
+	buf_add(out, digits, number_format(digits, count));
+	buf_add(out, "\r\n", 2);
+}
+
+/* Takes its room first: a buffer that moved would leave a piece of an AUTH behind. */
 void command_append_argv(struct buf *out, int argc, const char *const *argv)
 {
-	char *bytes = NULL;
-	/* int in hiredis 0.14, long long from 1.0 on */
-	long long len = redisFormatCommandArgv(&bytes, argc, (const char **)argv, NULL);
+	size_t need = out->len + FRAME_BYTES;
 
-	/* It fails for want of memory only: an allocation that big ends the program. */
-	if (len < 0)
-		mem_alloc(SIZE_MAX);
-	buf_add(out, bytes, (size_t)len);
-	/* It may be an AUTH. */
-	for (volatile char *p = bytes; len > 0; len--)
-		*p++ = 0;
-	redisFreeCommand(bytes);
+	for (int i = 0; i < argc; i++)
+		need += strlen(argv[i]) + FRAME_BYTES;
+	out->data = mem_grow(out->data, &out->cap, need, 1);
+	append_count(out, '*', (size_t)argc);
+	for (int i = 0; i < argc; i++) {
+		append_count(out, '$', strlen(argv[i]));
+		buf_addstr(out, argv[i]);
+		buf_add(out, "\r\n", 2);
+	}
 }
 
 /* Of what takes several words none has a blank. */

@@ -60,10 +60,10 @@ static struct field_table table = FIELD_TABLE(fields);
 
 struct line {
 	const struct field *field; /* NULL: not wanted */
-	uint16_t next;             /* what followed it last; 0 nothing yet */
+	struct line *next;         /* what followed it last; NULL: nothing yet */
 	uint16_t chain;
 	uint8_t key_len;
-	char key[LINE_KEY_BYTES];
+	char key[LINE_KEY_BYTES + 1]; /* with its colon */
 };
 
 /* Number 0 is the start of the text. */
@@ -78,7 +78,7 @@ struct info_parse {
 	int64_t master_port;
 	bool cluster_enabled;
 	bool any;
-	uint16_t before; /* number of the line before */
+	struct line *before;
 };
 
 static bool value_is(const char *value, size_t len, const char *text)
@@ -325,19 +325,9 @@ static uint16_t line_number(const char *key, size_t len, const struct field *f)
 	i = line_count++;
 	lines[i] = (struct line){ .field = f, .chain = *bucket, .key_len = (uint8_t)len };
 	memcpy(lines[i].key, key, len);
+	lines[i].key[len] = ':';
 	*bucket = i;
 	return i;
-}
-
-/* NULL when something else follows this time. */
-static const struct line *line_expected(uint16_t before, const char *text, const char *end)
-{
-	const struct line *l = &lines[lines[before].next];
-
-	if (l->key_len == 0 || end - text <= l->key_len || text[l->key_len] != ':' ||
-	    memcmp(text, l->key, l->key_len) != 0)
-		return NULL;
-	return l;
 }
 
 static void info_line(struct info_parse *p, const char *line, size_t len)
@@ -364,12 +354,51 @@ static void info_line(struct info_parse *p, const char *line, size_t len)
 	}
 	number = key_len ? line_number(line, key_len, f) : 0;
 	if (number != 0)
-		p->before = lines[p->before].next = number;
+		p->before = p->before->next = &lines[number];
 }
 
 static size_t without_return(const char *line, size_t len)
 {
 	return len && line[len - 1] == '\r' ? len - 1 : len;
+}
+
+/* Returns where the next line begins; *len is that of the value. Most values are one digit. */
+static inline const char *pass_value(const char *value, const char *end, size_t *len)
+{
+	const char *newline;
+
+	*len = 1;
+	if (end - value > 2 && memcmp(value + 1, "\r\n", 2) == 0 && value[0] != '\n')
+		return value + 3;
+	newline = memchr(value, '\n', (size_t)(end - value));
+	*len = without_return(value, (size_t)((newline ? newline : end) - value));
+	return newline ? newline + 1 : end;
+}
+
+/* Takes lines while they come in the order of the last time. Returns the first one that does not. */
+static const char *take_expected(struct info_parse *p, const char *text, const char *end)
+{
+	struct line *before = p->before;
+
+	for (struct line *l; (l = before->next); before = l) {
+		const struct field *f = l->field;
+		size_t key_len = l->key_len + 1u, len;
+		const char *value;
+
+		if ((size_t)(end - text) < key_len || memcmp(text, l->key, key_len) != 0)
+			break;
+		value = text + key_len;
+		text = pass_value(value, end, &len);
+		if (!f)
+			continue;
+		p->any = true;
+		if (f->kind == FIELD_COUNT)
+			number_parse(value, len, 0, INT64_MAX, (void *)((char *)p->out + f->offset));
+		else
+			take_value(p, f, value, len);
+	}
+	p->before = before;
+	return text;
 }
 
 static void info_finish(struct info_parse *p)
@@ -387,24 +416,16 @@ static void info_finish(struct info_parse *p)
 
 bool info_parse(struct info_facts *out, const char *text, size_t len)
 {
-	struct info_parse p = { .out = out };
+	struct info_parse p = { .out = out, .before = lines };
 	const char *end = text + len;
 
 	info_reset(out);
-	while (text < end) {
-		const struct line *l = line_expected(p.before, text, end);
-		const char *value = l ? text + l->key_len + 1 : text;
-		const char *newline = memchr(value, '\n', (size_t)(end - value));
-		size_t value_len = without_return(value, (size_t)((newline ? newline : end) - value));
+	while ((text = take_expected(&p, text, end)) < end) {
+		const char *line = text;
 
-		if (l) {
-			p.before = lines[p.before].next;
-			if (l->field)
-				take_value(&p, l->field, value, value_len);
-		} else if (value_len) {
-			info_line(&p, value, value_len);
-		}
-		text = newline ? newline + 1 : end;
+		text = pass_value(line, end, &len);
+		if (len)
+			info_line(&p, line, len);
 	}
 	info_finish(&p);
 	return p.any;

@@ -83,14 +83,14 @@ static void *arena_alloc(struct core *c, size_t bytes)
 	return ptr;
 }
 
-static void arena_reset(struct core *c)
+static void arena_reset(struct core *c, size_t keep)
 {
 	size_t kept = 0;
 
 	for (struct chunk **link = &c->chunks; *link;) {
 		struct chunk *chunk = *link;
 
-		if (kept + chunk->size > ARENA_KEEP) {
+		if (kept + chunk->size > keep) {
 			*link = chunk->next;
 			free(chunk);
 			continue;
@@ -292,10 +292,11 @@ static struct core *core_borrow(void)
 	return c;
 }
 
-/* Only a core between two replies: its reader then remembers nothing of the link. */
+/* Only a core between two replies: its reader then remembers nothing of the link. One of the pool keeps a
+ * large arena. */
 static void core_give_back(struct core *c)
 {
-	arena_reset(c);
+	arena_reset(c, pool ? CHUNK_BYTES : ARENA_KEEP);
 	if (pool_count >= CORES_KEPT) {
 		core_free(c);
 		return;
@@ -460,7 +461,7 @@ int reader_next(struct reply_reader *r, const struct reply **out)
 	}
 	reader = r->core->reader;
 	if (!r->building) {
-		arena_reset(r->core);
+		arena_reset(r->core, ARENA_KEEP);
 		if (!banner_check(r, reader->buf + reader->pos, reader->len - reader->pos))
 			return reader_fail(r, "");
 	}
