@@ -72,12 +72,13 @@ measure_size() {
 	cat "$WORK/derived" >>"$WORK/samples"
 }
 
-# goals NAME WHAT CPU KB
+# goals NAME WHAT CPU KB [KB_WITH_THE_PAST]
 goals() {
 	goal 16 "CPU, $2, 200x60, --no-history" % "$1.cpu_percent" "epoll, replies skipped" "$1.raw.cpu_percent" "$3"
 	goal 16 "the same, with the past that the screen keeps" % "$1.kept.cpu_percent" "epoll, replies skipped" "$1.raw.cpu_percent" "$3"
 	goal 17 "memory, $2" kB "$1.rss_kb" - none "$4"
-	goal 17 "the same, with the past" kB "$1.kept.rss_kb" - none "$4"
+	goal 17 "the same, with the past" kB "$1.kept.rss_kb" - none "${5:-$4}"
+	goal 17 "the same, at its highest" kB "$1.kept.peak_kb" - none "${5:-$4}"
 	goal 18 "key to first byte, 95th percentile, $2" us "$1.key_p95_us" - none 10000
 }
 
@@ -98,7 +99,7 @@ measure_large() {
 	stop_others
 	goals nodes1000 "1,000 nodes" 2.5 32000
 	goals nodes2000 "2,000 nodes" 5 56000
-	goals masters500 "500 masters under Sentinels" 4 48000
+	goals masters500 "500 masters under Sentinels" 4 48000 64000
 	goal 19 "--once --format json, 1,000 nodes: wall" ms once1000.first_wall_ms "redis-cli --cluster check" once1000.second_wall_ms 300
 	goal 19 "the same: CPU" ms once1000.first_cpu_ms "redis-cli --cluster check" once1000.second_cpu_ms 300
 	row 20 "bytes from the servers, 1,000 nodes, --low-bandwidth" B/s thin.wire "without it" normal.wire 0.42

@@ -6,7 +6,7 @@
  *
  *   wait REGEX SECONDS       until a line of the screen matches: wait_ms since the start, -1 never
  *   idle SECONDS
- *   measure SECONDS          bytes_per_s, cpu_percent, rss_kb of the command
+ *   measure SECONDS          bytes_per_s, cpu_percent, rss_kb, peak_kb of the command
  *   keys COUNT GAP_MS        arrow down and up in turn: key_p50_us, key_p95_us to the first byte
  *   answer KEY REGEX BACK COUNT GAP_MS  presses KEY: answer_p50_us, answer_p95_us until a line
  *                            matches, then BACK until none does: back_p50_us, back_p95_us
@@ -245,7 +245,7 @@ static void step_idle(struct run *r, char **arg)
 	idle(r, (int64_t)(atof(arg[0]) * 1e6));
 }
 
-static long rss_kb(pid_t pid)
+static long status_kb(pid_t pid, const char *name)
 {
 	char path[64], line[256];
 	long kb = -1;
@@ -254,8 +254,8 @@ static long rss_kb(pid_t pid)
 	snprintf(path, sizeof(path), "/proc/%d/status", (int)pid);
 	f = fopen(path, "r");
 	while (f && fgets(line, sizeof(line), f))
-		if (sscanf(line, "VmRSS: %ld", &kb) == 1)
-			break;
+		if (strncmp(line, name, strlen(name)) == 0)
+			kb = atol(line + strlen(name));
 	if (f)
 		fclose(f);
 	return kb;
@@ -271,7 +271,8 @@ static void step_measure(struct run *r, char **arg)
 	seconds = (double)(now_us() - from_us) / 1e6;
 	printf("bytes_per_s %.0f\n", (double)(r->bytes - bytes) / seconds);
 	printf("cpu_percent %.4f\n", (double)(clock_us(r->cpu) - cpu_us) / 1e4 / seconds);
-	printf("rss_kb %ld\n", rss_kb(r->pid));
+	printf("rss_kb %ld\n", status_kb(r->pid, "VmRSS:"));
+	printf("peak_kb %ld\n", status_kb(r->pid, "VmHWM:"));
 }
 
 static void step_keys(struct run *r, char **arg)
