@@ -67,6 +67,7 @@ libmodel_a_SOURCES = \
 	src/model/clients.h src/model/cluster_again.c src/model/cluster_again.h src/model/cluster_claims.c \
 	src/model/cluster_private.h src/model/cluster_state.c src/model/cluster_state.h src/model/deployment.c \
 	src/model/group.c src/model/group_merge.c src/model/group_sentinel.c src/model/group_views.c \
+	src/model/listed.c \
 	src/model/hooks.h src/model/identity.c src/model/in_step.c src/model/in_step.h src/model/load.c \
 	src/model/load.h src/model/load_commands.c src/model/load_commands.h src/model/load_log.c \
 	src/model/load_log.h src/model/load_past.c src/model/load_past.h src/model/load_uses.c src/model/menu.h \
@@ -431,6 +432,7 @@ liboutput_a_SOURCES = \
 	src/output/output_metrics_servers.c src/output/output_metrics_servers.h \
 	src/output/output_text.c \
 	src/output/output_values.c src/output/output_values.h \
+	src/output/json_text.c src/output/json_text.h \
 	src/output/output_verdicts.c src/output/output_verdicts.h \
 	src/output/report.c src/output/report.h \
 	src/output/report_failovers.c \
@@ -462,6 +464,7 @@ librecord_a_SOURCES = \
 	src/record/recorder.c src/record/recorder.h \
 	src/record/recording.c src/record/recording.h \
 	src/record/recording_delta.c src/record/recording_delta.h \
+	src/record/recording_kept.c src/record/recording_kept.h \
 	src/record/recording_entry.c src/record/recording_entry.h \
 	src/record/recording_writer.c src/record/recording_writer.h
 librecord_a_CFLAGS = $(AM_CFLAGS) $(OPENSSL_CFLAGS) $(ZSTD_CFLAGS)

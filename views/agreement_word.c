@@ -115,7 +115,7 @@ static void forecast_add(struct agree_view *t, const struct view_context *c, con
 static void replica_add(struct agree_view *t, const struct view_context *c,
 			const struct member_view *r)
 {
-	const struct sentinel_instance *f = &r->facts;
+	const struct listed_facts *f = &r->facts;
 	char addr[ENDPOINT_TEXT_BYTES], flags[300], ping[UNITS_BYTES], info[UNITS_BYTES];
 	bool bad = f->flags & (SFLAG_S_DOWN | SFLAG_O_DOWN | SFLAG_DISCONNECTED);
 
@@ -134,7 +134,7 @@ static void replica_add(struct agree_view *t, const struct view_context *c,
 
 static void peer_add(struct agree_view *t, const struct view_context *c, const struct member_view *p)
 {
-	const struct sentinel_instance *f = &p->facts;
+	const struct listed_facts *f = &p->facts;
 	char addr[ENDPOINT_TEXT_BYTES], flags[300], hello[UNITS_BYTES];
 	bool bad = f->flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED);
 

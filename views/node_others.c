@@ -122,7 +122,7 @@ static void add_replica_view(struct node_facts *f, const struct view_context *c,
 {
 	char flags[FACTS_FLAGS_BYTES], by[ENDPOINT_TEXT_BYTES], old[FACTS_AGO_BYTES],
 	    prio[UNITS_BYTES];
-	const struct sentinel_instance *s = &v->facts;
+	const struct listed_facts *s = &v->facts;
 
 	facts_add(f, "Sentinel", facts_sentinel_flags_style(s->flags), "%.80s: %s",
 		  facts_address(c, v->sentinel_id, by),

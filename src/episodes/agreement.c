@@ -39,8 +39,8 @@ const char *agreement_help(enum agreement_field f)
 /* --- what one Sentinel says ---------------------------------------------------------------------- */
 
 /* The Sentinel as one of the others lists it: only they know its vote. The latest word. */
-static const struct sentinel_instance *as_peer(const struct model *m, const struct group *g,
-					       uint32_t sentinel_id)
+static const struct listed_facts *as_peer(const struct model *m, const struct group *g,
+					  uint32_t sentinel_id)
 {
 	const struct member_view *latest = NULL;
 	for (size_t i = 0; i < g->view_count; i++) {
@@ -81,7 +81,7 @@ static bool text_flags(uint32_t flags, char *out, size_t size)
 bool agreement_vote(const struct model *m, const struct group *g, const struct sentinel_view *v,
 		    char out[static ENDPOINT_TEXT_BYTES], int64_t *epoch)
 {
-	const struct sentinel_instance *f = as_peer(m, g, model_node_resolve(m, v->sentinel_id));
+	const struct listed_facts *f = as_peer(m, g, model_node_resolve(m, v->sentinel_id));
 	out[0] = '\0';
 	if (f == NULL || f->voted_leader_epoch == FACT_UNKNOWN)
 		return false;

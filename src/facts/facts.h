@@ -113,7 +113,6 @@ struct sentinel_instance {
 	INSTANCE_NUMBERS(FACT_NUMBER)
 	char failover_state[24]; /* of a master */
 	int64_t master_link_ok;  /* of a replica: 0, 1 */
-	struct endpoint master;  /* of a replica; unset while '?' */
 	char voted_leader[ID_BYTES];
 };
 

@@ -119,12 +119,12 @@ static int64_t age_of(int64_t at_reply_ms)
 }
 
 /* Rule by rule, as sentinelSelectSlave does, but without stopping at the first. */
-static unsigned pass_over(const struct forecast_replica *r, const struct sentinel_instance *f,
+static unsigned pass_over(const struct forecast_replica *r, const struct listed_facts *f,
 			  bool info_matters)
 {
 	unsigned why = 0;
 	/* All else follows from that. */
-	if (!endpoint_is_set(&f->addr))
+	if (f->addr_digest == 0)
 		return PASS_UNRESOLVED;
 	if (f->flags & (SFLAG_S_DOWN | SFLAG_O_DOWN))
 		why |= PASS_DOWN;
@@ -164,7 +164,7 @@ static int64_t link_down_allowed(const struct sentinel_instance *master, enum fo
 /* A second master: Sentinels go on listing it as a replica, and sentinelSelectSlave does not look at the
  * role that it reports. Not the one that a failover promotes, before it is named and after. */
 static bool is_second_master(const struct model *m, const struct group *g, const struct node *n,
-			     const struct sentinel_instance *f)
+			     const struct listed_facts *f)
 {
 	if (n->id == model_node_resolve(m, g->master_id) || f->flags & SFLAG_PROMOTED || group_promotes(m, g, n))
 		return false;
@@ -185,7 +185,8 @@ static void judge_listed(const struct model *m, const struct group *g, const str
 			 const struct sentinel_view *by, enum forecast_case which, int64_t now_ms,
 			 struct forecast_replica *r)
 {
-	const struct sentinel_instance *f = &v->facts, *master = &by->facts;
+	const struct listed_facts *f = &v->facts;
+	const struct sentinel_instance *master = &by->facts;
 	const struct node *n = model_node(m, v->node_id);
 	bool master_down = master->flags & SFLAG_S_DOWN;
 	struct lag lag;

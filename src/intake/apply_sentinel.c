@@ -227,10 +227,12 @@ static struct member_view *member_note(const struct model *m, struct member_view
 {
 	struct member_view *v = member_obtain(list, count, cap, node_id);
 	struct member_view said = { .node_id = node_id, .sentinel_id = sentinel_id,
-				    .at_ms = m->now_ms, .facts = *f };
-	bound_instance(&said.facts);
+				    .at_ms = m->now_ms, .facts = listed_facts_of(f) };
+#define X(kind, member, name) bound_number(&said.facts.member);
+	INSTANCE_NUMBERS(X)
+#undef X
 	/* Twice in one list: by its name and by its address. */
-	if (v->sentinel_id != sentinel_id || endpoint_equal(&v->facts.addr, &f->addr) ||
+	if (v->sentinel_id != sentinel_id || v->facts.addr_digest == said.facts.addr_digest ||
 	    !tells_more(v, &said))
 		*v = said;
 	return v;

@@ -229,11 +229,9 @@ void node_join_twin(struct model *m, struct node *n)
 /* A peer's clock and a tick of ours: nearer moments are one. */
 #define HELLO_SLACK_MS 1000
 
-static int64_t hello_ms(int64_t at_ms, const struct sentinel_instance *f)
+static int64_t hello_ms(int64_t at_ms, int64_t age_ms)
 {
-	return f->last_hello_message_ms == FACT_UNKNOWN || f->last_hello_message_ms < 0 ?
-		       0 :
-		       at_ms - f->last_hello_message_ms;
+	return age_ms == FACT_UNKNOWN || age_ms < 0 ? 0 : at_ms - age_ms;
 }
 
 /* When a peer last heard it say the address that it goes by; 0: nobody lists it there. */
@@ -246,9 +244,9 @@ static int64_t heard_ms(const struct model *m, const struct node *n)
 		for (size_t k = 0; k < g->view_count; k++) {
 			const struct sentinel_view *v = &g->views[k];
 			const struct member_view *listed = member_view_find(v->peers, v->peer_count, n->id);
-			if (listed == NULL || !endpoint_equal(&listed->facts.addr, &n->addr))
+			if (listed == NULL || listed->facts.addr_digest != listed_digest(&n->addr))
 				continue;
-			int64_t heard = hello_ms(listed->at_ms, &listed->facts);
+			int64_t heard = hello_ms(listed->at_ms, listed->facts.last_hello_message_ms);
 			latest = heard > latest ? heard : latest;
 			/* Listed without an age is listed all the same. */
 			latest = latest > 0 ? latest : 1;
@@ -265,7 +263,7 @@ static void take_listed_addr(struct model *m, struct node *n, const struct senti
 	if (endpoint_equal(&n->addr, &f->addr) || (up && !n->is_target))
 		return;
 	int64_t heard = endpoint_is_set(&n->addr) ? heard_ms(m, n) : 0;
-	if (heard != 0 && (up || hello_ms(m->now_ms, f) <= heard + HELLO_SLACK_MS))
+	if (heard != 0 && (up || hello_ms(m->now_ms, f->last_hello_message_ms) <= heard + HELLO_SLACK_MS))
 		return;
 	if (n->is_target && !endpoint_is_set(&n->dial))
 		n->dial = n->addr;
@@ -364,21 +362,34 @@ void apply_myid(struct model *m, const struct observation *obs, struct node *n)
 
 struct listing {
 	bool here, here_as_seen;
-	const struct sentinel_instance *elsewhere; /* listed with the run id that answers */
+	bool is_elsewhere; /* listed with the run id that answers */
+	struct node *elsewhere;
 };
 
-static void look(const struct sentinel_instance *f, const struct node *n, const char *run_id,
-		 struct listing *out)
+/* True if it has the run id that answers, at another address. */
+static bool look(const char *listed_id, bool is_here, const char *run_id, struct listing *out)
 {
-	bool is_seen = strcmp(f->run_id, run_id) == 0;
-	if (f->run_id[0] == '\0')
-		return;
-	if (endpoint_equal(&f->addr, &n->addr)) {
-		out->here = true;
-		out->here_as_seen |= is_seen;
-	} else if (is_seen) {
-		out->elsewhere = f;
-	}
+	bool is_seen = strcmp(listed_id, run_id) == 0;
+	if (listed_id[0] == '\0')
+		return false;
+	out->here |= is_here;
+	out->here_as_seen |= is_here && is_seen;
+	out->is_elsewhere |= !is_here && is_seen;
+	return !is_here && is_seen;
+}
+
+static void look_at_master(const struct model *m, const struct sentinel_view *v, const struct node *n,
+			   const char *run_id, struct listing *out)
+{
+	if (look(v->facts.run_id, endpoint_equal(&v->facts.addr, &n->addr), run_id, out))
+		out->elsewhere = node_by_addr(m, &v->facts.addr);
+}
+
+static void look_at_replica(const struct model *m, const struct member_view *v, const struct node *n,
+			    const char *run_id, struct listing *out)
+{
+	if (look(v->facts.run_id, v->facts.addr_digest == listed_digest(&n->addr), run_id, out))
+		out->elsewhere = v->facts.addr_digest != 0 ? node_get(m, v->node_id) : NULL;
 }
 
 /* In its own group: who it is has to be known of each, so never through the whole deployment. */
@@ -389,21 +400,21 @@ static void look_at(const struct model *m, const struct node *listed, const stru
 	for (size_t k = 0; g != NULL && k < g->view_count; k++) {
 		const struct sentinel_view *v = &g->views[k];
 		const struct member_view *replica = member_view_find(v->replicas, v->replica_count, listed->id);
-		look(&v->facts, n, run_id, out);
+		look_at_master(m, v, n, run_id, out);
 		if (replica != NULL)
-			look(&replica->facts, n, run_id, out);
+			look_at_replica(m, replica, n, run_id, out);
 	}
 }
 
-static void look_everywhere(const struct deployment *d, const struct node *n, const char *run_id,
-			    struct listing *out)
+static void look_everywhere(const struct model *m, const struct deployment *d, const struct node *n,
+			    const char *run_id, struct listing *out)
 {
 	for (size_t i = 0; d != NULL && i < d->group_count; i++) {
 		const struct group *g = d->groups[i];
 		for (size_t k = 0; k < g->view_count; k++) {
-			look(&g->views[k].facts, n, run_id, out);
+			look_at_master(m, &g->views[k], n, run_id, out);
 			for (size_t r = 0; r < g->views[k].replica_count; r++)
-				look(&g->views[k].replicas[r].facts, n, run_id, out);
+				look_at_replica(m, &g->views[k].replicas[r], n, run_id, out);
 		}
 	}
 }
@@ -418,15 +429,13 @@ static struct node *listed_elsewhere(const struct model *m, const struct node *n
 	look_at(m, n, n, run_id, &found);
 	if (!found.here || found.here_as_seen)
 		return NULL;
-	if (found.elsewhere == NULL && same != NULL)
+	if (!found.is_elsewhere && same != NULL)
 		look_at(m, same, n, run_id, &found);
-	if (found.elsewhere == NULL && last != NULL)
+	if (!found.is_elsewhere && last != NULL)
 		look_at(m, last, n, run_id, &found);
-	if (found.elsewhere == NULL)
-		look_everywhere(deployment_get(m, n->deployment_id), n, run_id, &found);
-	if (found.elsewhere == NULL || found.here_as_seen)
-		return NULL;
-	return node_by_addr(m, &found.elsewhere->addr);
+	if (!found.is_elsewhere)
+		look_everywhere(m, deployment_get(m, n->deployment_id), n, run_id, &found);
+	return found.here_as_seen ? NULL : found.elsewhere;
 }
 
 /* Whose address was changed while it ran is listed by its new one only, and is no second member. */

@@ -278,12 +278,24 @@ struct node {
 	struct series *series;        /* the last ten minutes; owned, NULL until the first INFO */
 };
 
+/* A struct sentinel_instance without its long texts: 500 masters under five Sentinels have 18,000 of these. */
+struct listed_facts {
+	int64_t addr_digest;      /* listed_digest of its address there; 0: its name does not resolve at the Sentinel */
+	uint32_t flags;
+	enum role role_reported;
+	INSTANCE_NUMBERS(FACT_NUMBER)
+	int64_t master_link_ok;
+	char run_id[ID_BYTES], voted_leader[ID_BYTES];
+};
+struct listed_facts listed_facts_of(const struct sentinel_instance *f);
+int64_t listed_digest(const struct endpoint *addr);
+
 /* A Sentinel's word on a replica or a peer Sentinel of one master. */
 struct member_view {
 	uint32_t node_id;
 	uint32_t sentinel_id;     /* who said so */
 	int64_t at_ms;
-	struct sentinel_instance facts;
+	struct listed_facts facts;
 };
 
 /* Binding and other fields in which a Sentinel may stand alone: episodes/agreement.h names them. */

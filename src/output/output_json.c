@@ -8,6 +8,7 @@
 #include "output/output.h"
 #include "base/clock.h"
 #include "base/mem.h"
+#include "output/json_text.h"
 #include "output/output_alerts.h"
 #include "output/output_failovers.h"
 #include "output/output_domains.h"
@@ -464,13 +465,10 @@ static json_t *deployment_json(const struct model *m, const struct deployment *d
 	return o;
 }
 
-static void append_dump(json_t *o, struct buf *out, size_t flags)
+static void append_dump(json_t *o, struct buf *out, size_t indent)
 {
-	char *dumped = json_dumps(o, flags | JSON_PRESERVE_ORDER | JSON_REAL_PRECISION(10));
-	if (dumped != NULL)
-		buf_addstr(out, dumped);
+	json_text_add(o, indent, out);
 	buf_addch(out, '\n');
-	free(dumped);
 	json_decref(o);
 }
 
@@ -487,7 +485,7 @@ void output_snapshot_json(const struct model *m, int64_t now_ms, int64_t wall_ms
 	json_object_set_new(o, "time", value_string(clock_format_iso(wall_ms, iso)));
 	json_object_set_new(o, "health", value_string(health_name(fleet_health(m, now_ms))));
 	json_object_set_new(o, "deployments", deployments);
-	append_dump(o, out, JSON_INDENT(2));
+	append_dump(o, out, 2);
 }
 
 /* For every line the same keys. */
@@ -521,12 +519,12 @@ void output_event_json(const struct event *e, struct buf *out)
 		json_object_set_new(o, "servers", json_integer(e->servers));
 		json_object_set_new(o, "others", value_string(e->others));
 	}
-	append_dump(o, out, JSON_COMPACT);
+	append_dump(o, out, 0);
 }
 
 void output_lost_json(const struct event *gap, uint64_t lost, struct buf *out)
 {
 	json_t *o = event_json(gap, json_array());
 	json_object_set_new(o, "lost", json_integer((json_int_t)lost));
-	append_dump(o, out, JSON_COMPACT);
+	append_dump(o, out, 0);
 }

@@ -29,7 +29,7 @@ static void check_unasked(const struct model *m, const struct group *g, enum rej
 
 /* --- a server --------------------------------------------------------------------------------- */
 
-static bool knows_process(const struct sentinel_instance *f, const struct node *n)
+static bool knows_process(const struct listed_facts *f, const struct node *n)
 {
 	return !(f->flags & DOWN_FLAGS) && strcmp(f->run_id, n->run_id) == 0;
 }
@@ -40,7 +40,8 @@ static enum rejoin_state listing_of(const struct model *m, const struct group *g
 {
 	bool leads = node_is_master_of(m, n, g);
 	const struct member_view *listed = member_view_find(v->replicas, v->replica_count, n->id);
-	const struct sentinel_instance *f = leads ? &v->facts : listed ? &listed->facts : NULL;
+	const struct listed_facts master = listed_facts_of(&v->facts);
+	const struct listed_facts *f = leads ? &master : listed ? &listed->facts : NULL;
 	/* Sentinels leave a replica with replica-announced no out of their answers. */
 	if (!leads && n->info.replica_announced == 0)
 		return REJOIN_READY;
@@ -70,7 +71,7 @@ void rejoin_check_listed(const struct model *m, const struct group *g, const str
 /* --- a Sentinel ------------------------------------------------------------------------------- */
 
 /* A new link has equal times of ping and reply (sentinel.c:createInstanceLink), so those prove no answer. */
-static bool has_answered(const struct sentinel_instance *f)
+static bool has_answered(const struct listed_facts *f)
 {
 	return !(f->flags & DOWN_FLAGS) && f->last_ok_ping_reply_ms >= 0 &&
 	       f->last_ok_ping_reply_ms <= ANSWER_FRESH_MS &&

@@ -154,7 +154,8 @@ const struct state_record state_event_changes = { "event_changes", sizeof(struct
 const struct state_record *const state_records[] = {
 	&state_record_sync, &state_record_in_step, &state_record_loss,
 	&state_model, &state_record_deployment, &state_record_cluster, &state_record_group, &state_record_probe, &state_record_probe_outage, &state_record_kept_writes, &state_record_kept_facts, &state_record_failover,
-	&state_record_view, &state_record_member_view, &state_record_node, &state_record_series, &state_record_refusal,
+	&state_record_view, &state_record_member_view, &state_record_listed,
+	&state_record_node, &state_record_series, &state_record_refusal,
 	&state_record_link, &state_record_member, &state_record_fail_claim, &state_record_claim_echo, &state_record_slot_move,
 	&state_record_slot_migration, &state_record_slot_heat, &state_record_certificate, &state_record_certificate_dates,
 	&state_record_load, &state_record_load_span, &state_record_load_detail, &state_record_load_log, &state_record_slow_call,

@@ -4,11 +4,34 @@
 #include "episodes/probe.h"
 #include "record/keyframe_fields.h"
 
+static const struct state_field fields_listed[] = {
+	INT(listed_facts, addr_digest, 0, INT64_MAX),
+	TEXT(listed_facts, run_id),
+	INT(listed_facts, flags, 0, UINT32_MAX),
+#define X(kind, member, name) FACT(listed_facts, member),
+	INSTANCE_NUMBERS(X)
+#undef X
+	ENUM(listed_facts, role_reported, role),
+	WIDE(listed_facts, master_link_ok),
+	TEXT(listed_facts, voted_leader),
+};
+RECORD_OF(listed, listed_facts, NULL);
+
+static void take_instance(void *owner, const void *older)
+{
+	((struct member_view *)owner)->facts = listed_facts_of(older);
+}
+
+static const struct state_hook older_instance = { .take_older = take_instance };
+
 static const struct state_field fields_member_view[] = {
 	NODE(member_view, node_id),
 	NODE(member_view, sentinel_id),
 	TIME(member_view, at_ms),
-	RECORD(member_view, facts, instance),
+	{ .name = "facts", .members = "", .type = STATE_RECORD, .record = &state_record_instance,
+	  .hook = &older_instance },
+	{ .name = "listed", .members = "facts", .type = STATE_RECORD, .record = &state_record_listed,
+	  .offset = offsetof(struct member_view, facts), .size = sizeof(struct listed_facts) },
 };
 RECORD_OF(member_view, member_view, NULL);
 

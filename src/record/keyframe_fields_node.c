@@ -54,7 +54,6 @@ static const struct state_field fields_instance[] = {
 	ENUM(sentinel_instance, role_reported, role),
 	TEXT(sentinel_instance, failover_state),
 	WIDE(sentinel_instance, master_link_ok),
-	RECORD(sentinel_instance, master, endpoint),
 	TEXT(sentinel_instance, voted_leader),
 };
 RECORD_OF(instance, sentinel_instance, NULL);

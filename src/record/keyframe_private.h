@@ -59,6 +59,8 @@ struct state_hook {
 	const void *(*item)(const void *owner, size_t *cursor);
 	bool (*reserve)(struct state_reader *r, void *owner, size_t count);
 	void *(*place)(void *owner, size_t *cursor);
+	/* STATE_RECORD that only older key frames have: takes what was read into a struct of its own. */
+	void (*take_older)(void *owner, const void *older);
 };
 
 struct state_enum {

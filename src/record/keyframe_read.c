@@ -310,6 +310,17 @@ static bool get_pointers(struct state_reader *r, const struct wire_field *wf, vo
 	return true;
 }
 
+static bool get_older(struct state_reader *r, const struct wire_field *wf, void *object)
+{
+	const struct state_field *f = wf->local;
+	void *older = mem_alloc(f->record->size);
+	state_set_fallbacks(f->record, older);
+	bool ok = get_record(r, &r->records[wf->target], older);
+	f->hook->take_older(object, older);
+	free(older);
+	return ok;
+}
+
 static bool get_optional(struct state_reader *r, const struct wire_field *wf, void *at)
 {
 	const struct state_record *record = wf->local->record;
@@ -370,7 +381,7 @@ static bool get_value(struct state_reader *r, const struct wire_field *wf, void 
 	case STATE_STRING:
 		return get_string(r, at);
 	case STATE_RECORD:
-		return get_record(r, &r->records[wf->target], at);
+		return f->hook != NULL ? get_older(r, wf, object) : get_record(r, &r->records[wf->target], at);
 	case STATE_OPTIONAL:
 		return get_optional(r, wf, at);
 	case STATE_LIST:

@@ -114,7 +114,7 @@ void state_set_fallbacks(const struct state_record *record, void *object)
 			state_store(state_member(f, object), f->size, (uint64_t)f->fallback);
 		else if (f->type == STATE_DOUBLE)
 			memcpy(state_member(f, object), &unknown, sizeof(unknown));
-		else if (f->type == STATE_RECORD)
+		else if (f->type == STATE_RECORD && f->hook == NULL)
 			state_set_fallbacks(f->record, state_member(f, object));
 		else if (f->type == STATE_BYTES && f->hook->clear != NULL)
 			f->hook->clear(f, object);
@@ -268,7 +268,7 @@ static bool is_fallback(const struct state_field *f, const void *object)
 	case STATE_OPTIONAL:
 		return pointer_at(at) == NULL;
 	case STATE_RECORD:
-		return is_empty_record(f->record, at);
+		return f->hook != NULL || is_empty_record(f->record, at);
 	case STATE_LIST:
 	case STATE_ARRAY:
 	case STATE_POINTERS:

@@ -18,7 +18,7 @@
 
 /* A chunk ends at the first tick (five a second) after that: with a second as the promise. */
 #define CHUNK_MS       700
-#define CHUNK_ENOUGH   (4u * 1024 * 1024) /* or when so many bytes are in it */
+#define CHUNK_ENOUGH   (1024u * 1024) /* or when so many bytes are in it */
 /* A jump plays what came since a key frame: in a large fleet that is much before a minute is over. But behind each one
  * the first answer to every question is written whole, which must stay a small part. */
 #define STATE_ENTRIES  20000
@@ -129,9 +129,9 @@ static void give_state(struct recorder *r, const struct model *m, int64_t now_ms
 
 	give_entries(r);
 	give_events(r, m, now_ms, wall_ms);
+	entry_writer_restart(r->entries);
 	model_save_edited(m, blot, r, &bytes);
 	recording_writer_add(r->writer, &h, &bytes);
-	entry_writer_restart(r->entries);
 	r->new_stream = true;
 	r->state_ms = now_ms;
 	r->since_state = 0;

@@ -1,8 +1,8 @@
 #include "config.h"
 #include "record/recording.h"
 
-#include <openssl/evp.h>
-#include <pthread.h>
+#define OPENSSL_SUPPRESS_DEPRECATED
+#include <openssl/sha.h>
 #include <stdlib.h>
 #include <string.h>
 #include <zstd.h>
@@ -18,6 +18,7 @@
 /* What a writer has in memory all the time: 1.7 MB instead of the level's 6, for files that are 6 % larger. */
 #define STREAM_WINDOW 19
 #define STREAM_TABLES 16
+#define FRAME_TABLES 17
 #define FRAME_WINDOW 27 /* 128 MB, of frames as large as that only */
 #define LONG_BYTES   (1024 * 1024) /* from there on equal parts are looked for far off */
 
@@ -28,6 +29,10 @@ void varint_put(struct buf *out, uint64_t value)
 	char bytes[10];
 	size_t len = 0;
 
+	if (value < 0x80) {
+		buf_addch(out, (char)value);
+		return;
+	}
 	for (; value >= 0x80; value >>= 7)
 		bytes[len++] = (char)(value | 0x80);
 	bytes[len++] = (char)value;
@@ -134,33 +139,20 @@ enum recording_verdict recording_judge_head(const char *data, size_t len, uint32
 	return *format > RECORDING_FORMAT ? RECORDING_LATER : RECORDING_GOOD;
 }
 
-/* Looked up once: that takes longer than the digest of a chunk's head. */
-#if OPENSSL_VERSION_NUMBER >= 0x30000000L
-static EVP_MD *sha256;
-
-static void fetch_sha256(void)
-{
-	sha256 = EVP_MD_fetch(NULL, "SHA256", NULL);
-}
-
-static const EVP_MD *digest_kind(void)
-{
-	static pthread_once_t once = PTHREAD_ONCE_INIT;
-
-	pthread_once(&once, fetch_sha256);
-	return sha256 ? sha256 : EVP_sha256();
-}
-#else
-#define digest_kind EVP_sha256
-#endif
-
+/* SHA256() and EVP load OpenSSL 3's providers first: 2 MB, and milliseconds before the first data. */
 uint64_t recording_check(const char *data, size_t len)
 {
-	unsigned char digest[EVP_MAX_MD_SIZE];
+	unsigned char digest[SHA256_DIGEST_LENGTH];
 	const char *at = (const char *)digest;
+#ifdef OPENSSL_NO_DEPRECATED_3_0
+	SHA256((const unsigned char *)data, len, digest);
+#else
+	SHA256_CTX ctx;
 
-	if (EVP_Digest(data, len, digest, NULL, digest_kind(), NULL) != 1)
-		return 0;
+	SHA256_Init(&ctx);
+	SHA256_Update(&ctx, data, len);
+	SHA256_Final(digest, &ctx);
+#endif
 	return fixed_get(&at, 8);
 }
 
@@ -255,8 +247,7 @@ void packer_free(struct recording_packer *p)
 	free(p);
 }
 
-static bool pack(ZSTD_CCtx *ctx, ZSTD_EndDirective end, const char *data, size_t len,
-		 struct buf *out)
+static bool pack(ZSTD_CCtx *ctx, const char *data, size_t len, struct buf *out)
 {
 	char piece[16384];
 	ZSTD_inBuffer in = { data, len, 0 };
@@ -265,7 +256,7 @@ static bool pack(ZSTD_CCtx *ctx, ZSTD_EndDirective end, const char *data, size_t
 	do {
 		ZSTD_outBuffer to = { piece, sizeof(piece), 0 };
 
-		left = ZSTD_compressStream2(ctx, &to, &in, end);
+		left = ZSTD_compressStream2(ctx, &to, &in, ZSTD_e_flush);
 		if (ZSTD_isError(left))
 			return false;
 		buf_add(out, piece, to.pos);
@@ -282,21 +273,27 @@ static int window_of(size_t bytes)
 	return log;
 }
 
-/* With a context of its own: it takes megabytes, and is needed once a minute. */
+/* With a context of its own: it takes megabytes, and is needed once a minute. In one call: piece by piece
+ * zstd would copy all of it into a window. */
 bool packer_frame(const struct buf *before, const char *data, size_t len, struct buf *out)
 {
 	size_t all = len + (before ? before->len : 0);
+	size_t room = ZSTD_compressBound(len), packed;
 	ZSTD_CCtx *ctx = new_context();
-	bool ok;
 
 	ZSTD_CCtx_setParameter(ctx, ZSTD_c_compressionLevel, FRAME_LEVEL);
+	ZSTD_CCtx_setParameter(ctx, ZSTD_c_chainLog, FRAME_TABLES);
+	ZSTD_CCtx_setParameter(ctx, ZSTD_c_hashLog, FRAME_TABLES);
 	ZSTD_CCtx_setParameter(ctx, ZSTD_c_windowLog, window_of(all));
 	ZSTD_CCtx_setParameter(ctx, ZSTD_c_enableLongDistanceMatching, all > LONG_BYTES);
 	if (before)
 		ZSTD_CCtx_refPrefix(ctx, before->data, before->len);
-	ok = pack(ctx, ZSTD_e_end, data, len, out);
+	out->data = mem_grow(out->data, &out->cap, out->len + room + 1, 1);
+	packed = ZSTD_compress2(ctx, out->data + out->len, room, data, len);
 	ZSTD_freeCCtx(ctx);
-	return ok;
+	out->len += ZSTD_isError(packed) ? 0 : packed;
+	out->data[out->len] = '\0';
+	return !ZSTD_isError(packed);
 }
 
 bool packer_stream(struct recording_packer *p, bool restart, const char *data, size_t len,
@@ -304,7 +301,7 @@ bool packer_stream(struct recording_packer *p, bool restart, const char *data, s
 {
 	if (restart)
 		ZSTD_CCtx_reset(p->stream, ZSTD_reset_session_only);
-	return pack(p->stream, ZSTD_e_flush, data, len, out);
+	return pack(p->stream, data, len, out);
 }
 
 struct recording_unpacker {

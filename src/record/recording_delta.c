@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "base/port.h"
 #include "record/recording.h"
 
 #define DIGITS_MAX 18 /* of a number that is treated as one */
@@ -42,6 +43,37 @@ static size_t digits(const char *s, const char *end, int64_t *value)
 }
 
 /* --- making ---------------------------------------------------------------------------------- */
+
+size_t equal_bytes(const char *a, size_t a_len, const char *b, size_t b_len)
+{
+	size_t len = a_len < b_len ? a_len : b_len, same = 0;
+
+	while (len - same >= 16 && memcmp(a + same, b + same, 16) == 0)
+		same += 16;
+	if (len - same >= 8 && memcmp(a + same, b + same, 8) == 0)
+		same += 8;
+	while (same < len && a[same] == b[same])
+		same++;
+	return same;
+}
+
+/* Looks at eight bytes at a time: the highest bit of each newline is set, and those bits are added up. */
+static size_t count_newlines(const char *s, size_t len)
+{
+	const uint64_t ones = UINT64_MAX / 255, low = ones * 0x7f;
+	size_t count = 0;
+
+	for (; len >= 8; s += 8, len -= 8) {
+		uint64_t word;
+
+		memcpy(&word, s, 8);
+		word ^= ones * '\n';
+		count += (~(((word & low) + low) | word | low) >> 7) * ones >> 56;
+	}
+	while (len > 0)
+		count += s[--len] == '\n';
+	return count;
+}
 
 struct maker {
 	struct lines before, now;
@@ -90,12 +122,14 @@ static bool try_numbers(struct maker *m, size_t before_len, size_t now_len)
 
 	while (alike && a < a_end && b < b_end) {
 		int64_t old, new;
-		size_t old_len = digits(a, a_end, &old), new_len = digits(b, b_end, &new);
+		size_t old_len, new_len;
 
-		if (old_len == 0 || new_len == 0) {
+		if (!is_digit(*a) || !is_digit(*b)) {
 			alike = *a++ == *b++;
 			continue;
 		}
+		old_len = digits(a, a_end, &old);
+		new_len = digits(b, b_end, &new);
 		wide = wide && (new_len == old_len || (new_len > old_len && *b != '0'));
 		brief = brief && (*b != '0' || new_len == 1);
 		alike = old_len <= DIGITS_MAX && new_len <= DIGITS_MAX && (wide || brief);
@@ -134,6 +168,18 @@ static size_t find_ahead(struct lines where, const struct lines *what)
 	return 0;
 }
 
+static void pass_equal_lines(struct maker *m)
+{
+	size_t same = equal_bytes(m->before.at, (size_t)(m->before.end - m->before.at), m->now.at,
+				  (size_t)(m->now.end - m->now.at));
+	const char *newline = memrchr(m->now.at, '\n', same);
+
+	same = newline ? (size_t)(newline + 1 - m->now.at) : 0;
+	m->same += count_newlines(m->now.at, same);
+	m->before.at += same;
+	m->now.at += same;
+}
+
 static void make_line(struct maker *m)
 {
 	size_t before_len = line_len(&m->before), now_len = line_len(&m->now), out, in;
@@ -167,8 +213,11 @@ void line_delta_make(const char *before, size_t before_len, const char *now, siz
 			   .steps = BUF_INIT,
 			   .bytes = BUF_INIT };
 
-	while (m.before.at < m.before.end && m.now.at < m.now.end)
+	pass_equal_lines(&m);
+	while (m.before.at < m.before.end && m.now.at < m.now.end) {
 		make_line(&m);
+		pass_equal_lines(&m);
+	}
 	if (m.now.at < m.now.end) {
 		m.instead = m.now.at;
 		m.instead_len = (size_t)(m.now.end - m.now.at);

@@ -17,6 +17,9 @@
 
 #include "base/buf.h"
 
+/* Counts the bytes at the start of a and b that are the same. */
+size_t equal_bytes(const char *a, size_t a_len, const char *b, size_t b_len);
+
 void line_delta_make(const char *before, size_t before_len, const char *now, size_t now_len,
 		     struct buf *out);
 /* Appends the text; false when the delta does not fit to what was before, or it is longer than max. */

@@ -11,6 +11,7 @@
 #include "record/older_words.h"
 #include "record/recording.h"
 #include "record/recording_delta.h"
+#include "record/recording_kept.h"
 #include "redis/parse.h"
 #include "redis/reply.h"
 
@@ -32,7 +33,9 @@ struct source {
 	uint32_t node_id;
 	enum question question;
 	char *arg;       /* or NULL */
-	struct buf last; /* reply kept for the next one's delta; empty: none */
+	struct buf last; /* reply kept for the next one's delta; a writer's is packed: recording_kept.h */
+	size_t last_len; /* of that reply itself; 0: none */
+	const struct buf *pattern; /* by which it is packed */
 	UT_hash_handle hh;
 	size_t key_len;
 	char key[];      /* writer: node, question, arg */
@@ -70,9 +73,15 @@ static struct source *table_add(struct table *t, uint32_t node_id, enum question
 	return s;
 }
 
-static void keep_reply(struct table *t, struct source *s, const char *data, size_t len)
+/* Keeps the bytes that stand for a reply of reply_len, without the spare room of a buffer that doubles. */
+static void keep_reply(struct table *t, struct source *s, size_t reply_len, const char *data, size_t len)
 {
-	t->kept_bytes += len - s->last.len;
+	t->kept_bytes += reply_len - s->last_len;
+	s->last_len = reply_len;
+	if (len >= s->last.cap) {
+		buf_free(&s->last);
+		s->last.data = mem_grow(NULL, &s->last.cap, len + len / 8 + 1, 1);
+	}
 	buf_reset(&s->last);
 	buf_add(&s->last, data, len);
 }
@@ -82,7 +91,8 @@ static void keep_reply(struct table *t, struct source *s, const char *data, size
 struct entry_writer {
 	struct table table;
 	struct source *by_key;
-	struct buf key, delta;
+	struct buf key, delta, scratch;
+	struct kept_patterns patterns[ASK_COUNT];
 };
 
 struct entry_writer *entry_writer_new(void)
@@ -94,6 +104,8 @@ void entry_writer_restart(struct entry_writer *w)
 {
 	HASH_CLEAR(hh, w->by_key);
 	table_clear(&w->table);
+	for (size_t q = 0; q < ASK_COUNT; q++)
+		kept_patterns_clear(&w->patterns[q]);
 }
 
 void entry_writer_free(struct entry_writer *w)
@@ -104,6 +116,7 @@ void entry_writer_free(struct entry_writer *w)
 	free(w->table.list);
 	buf_free(&w->key);
 	buf_free(&w->delta);
+	buf_free(&w->scratch);
 	free(w);
 }
 
@@ -233,15 +246,17 @@ static unsigned choose_reply(struct entry_writer *w, struct source *s, const str
 	unsigned flags = HAS_REPLY;
 	bool fits = raw->len <= KEEP_REPLY_BYTES;
 
-	if (s->last.len > 0 && fits) {
+	if (s->last_len > 0 && fits) {
 		buf_reset(&w->delta);
-		line_delta_make(s->last.data, s->last.len, raw->data, raw->len, &w->delta);
+		buf_reset(&w->scratch);
+		kept_reply_unpack(s->pattern, &s->last, &w->scratch);
+		line_delta_make(w->scratch.data, w->scratch.len, raw->data, raw->len, &w->delta);
 		if (w->delta.len < raw->len)
 			flags |= IS_DELTA;
 	}
 	/* A message differs from the one before in all that matters. */
 	if (fits && s->question != ASK_MESSAGE &&
-	    w->table.kept_bytes - s->last.len + raw->len <= KEEP_TOTAL_BYTES)
+	    w->table.kept_bytes - s->last_len + raw->len <= KEEP_TOTAL_BYTES)
 		flags |= IS_KEPT;
 	return flags;
 }
@@ -252,8 +267,13 @@ static void put_reply(struct entry_writer *w, struct source *s, unsigned flags,
 	const struct buf *bytes = flags & IS_DELTA ? &w->delta : raw;
 
 	string_put(out, bytes->data, bytes->len);
-	if (flags & IS_KEPT)
-		keep_reply(&w->table, s, raw->data, raw->len);
+	if (!(flags & IS_KEPT))
+		return;
+	if (!s->pattern)
+		s->pattern = kept_patterns_choose(&w->patterns[s->question], raw);
+	buf_reset(&w->scratch);
+	kept_reply_pack(s->pattern, raw, &w->scratch);
+	keep_reply(&w->table, s, raw->len, w->scratch.data, w->scratch.len);
 }
 
 static bool has_facts(enum question q)
@@ -559,9 +579,9 @@ static bool get_reply(struct entry_reader *r, struct span *in, struct source *s,
 	if (!(flags & IS_KEPT))
 		return true;
 	if (e->raw_len > KEEP_REPLY_BYTES ||
-	    r->table.kept_bytes - s->last.len + e->raw_len > KEEP_TOTAL_BYTES)
+	    r->table.kept_bytes - s->last_len + e->raw_len > KEEP_TOTAL_BYTES)
 		return false;
-	keep_reply(&r->table, s, e->raw, e->raw_len);
+	keep_reply(&r->table, s, e->raw_len, e->raw, e->raw_len);
 	return true;
 }
 

@@ -18,6 +18,8 @@
 #include "record/keyframe.h"
 
 #define OPEN_FLAGS  (O_RDWR | O_CLOEXEC | O_NOCTTY | O_NOFOLLOW)
+/* A larger key frame does not stay in memory, so the next one is whole. */
+#define LAST_STATE_BYTES (4u * 1024 * 1024)
 
 struct queued {
 	struct writer_job job; /* the raw bytes */
@@ -407,6 +409,15 @@ static void choose_state(struct recording_writer *w, struct chunk_head *h)
 	w->states_to_whole = h->difference ? w->states_to_whole - 1 : STATES_TO_A_WHOLE - 1;
 }
 
+static void keep_state(struct recording_writer *w, struct buf *state)
+{
+	buf_free(&w->last_state);
+	if (state->len > LAST_STATE_BYTES)
+		return;
+	w->last_state = *state;
+	*state = (struct buf)BUF_INIT;
+}
+
 static bool write_chunk(struct recording_writer *w, struct queued *q)
 {
 	struct stat st;
@@ -414,7 +425,6 @@ static bool write_chunk(struct recording_writer *w, struct queued *q)
 
 	if (q->head.type == CHUNK_STATE)
 		choose_state(w, &q->head);
-	buf_reset(&w->chunk);
 	if (!pack_chunk(w, &q->head, &q->job.data, &w->chunk))
 		return fail(w, "more data in one second than a recording can take");
 	if (q->head.type == CHUNK_STATE && w->max_bytes > 0 &&
@@ -432,12 +442,8 @@ static bool write_chunk(struct recording_writer *w, struct queued *q)
 		return fail(w, strerror(error));
 	}
 	note_chunk(w, &q->head, size);
-	if (q->head.type == CHUNK_STATE) {
-		struct buf old = w->last_state;
-
-		w->last_state = q->job.data;
-		q->job.data = old;
-	}
+	if (q->head.type == CHUNK_STATE)
+		keep_state(w, &q->job.data);
 	atomic_store(&w->size, size + (int64_t)w->chunk.len);
 	if (fstat(w->fd, &st) == 0 && st.st_nlink == 0)
 		return fail(w, "the file is gone");
@@ -464,6 +470,7 @@ static void write_queued(void *file, struct writer_job *job)
 
 	if (!has_ended(w))
 		write_chunk(w, (struct queued *)job);
+	buf_free(&w->chunk);
 }
 
 static void recording_writer_free(void *file)
@@ -472,7 +479,6 @@ static void recording_writer_free(void *file)
 
 	pthread_mutex_destroy(&w->lock);
 	packer_free(w->packer);
-	buf_free(&w->chunk);
 	buf_free(&w->last_state);
 	free(w->states);
 	free(w->events);

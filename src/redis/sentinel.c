@@ -15,8 +15,7 @@
 #define PAYLOAD_MAX 4096
 
 enum special {
-	SPECIAL_IP, SPECIAL_PORT, SPECIAL_FLAGS, SPECIAL_ROLE, SPECIAL_LINK_STATUS, SPECIAL_MASTER_HOST,
-	SPECIAL_MASTER_PORT, SPECIAL_VOTED_LEADER,
+	SPECIAL_IP, SPECIAL_PORT, SPECIAL_FLAGS, SPECIAL_ROLE, SPECIAL_LINK_STATUS, SPECIAL_VOTED_LEADER,
 };
 
 static const struct field fields[] = {
@@ -33,8 +32,6 @@ static const struct field fields[] = {
 	{ "flags", FIELD_SPECIAL, SPECIAL_FLAGS, 0 },
 	{ "role-reported", FIELD_SPECIAL, SPECIAL_ROLE, 0 },
 	{ "master-link-status", FIELD_SPECIAL, SPECIAL_LINK_STATUS, 0 },
-	{ "master-host", FIELD_SPECIAL, SPECIAL_MASTER_HOST, 0 },
-	{ "master-port", FIELD_SPECIAL, SPECIAL_MASTER_PORT, 0 },
 };
 
 static struct field_table table = FIELD_TABLE(fields);
@@ -95,11 +92,11 @@ static enum role parse_role(const char *s, size_t len)
 	return text_is(s, len, "sentinel") ? ROLE_SENTINEL : ROLE_UNKNOWN;
 }
 
-/* Hosts wait for their ports. */
+/* The host waits for its port. */
 struct instance_parse {
 	struct sentinel_instance *out;
-	const struct reply *ip, *master_host;
-	int64_t port, master_port;
+	const struct reply *ip;
+	int64_t port;
 };
 
 static void parse_special(struct instance_parse *p, unsigned special, const struct reply *value)
@@ -119,14 +116,6 @@ static void parse_special(struct instance_parse *p, unsigned special, const stru
 		break;
 	case SPECIAL_LINK_STATUS:
 		p->out->master_link_ok = text_is(value->str, value->len, "ok");
-		break;
-	case SPECIAL_MASTER_HOST:
-		/* Until the first INFO, and for seconds after each switch. */
-		if (!text_is(value->str, value->len, "?"))
-			p->master_host = value;
-		break;
-	case SPECIAL_MASTER_PORT:
-		number_parse(value->str, value->len, 1, UINT16_MAX, &p->master_port);
 		break;
 	case SPECIAL_VOTED_LEADER:
 		if (value->len < ID_BYTES && !text_is(value->str, value->len, "?"))
@@ -181,8 +170,6 @@ bool sentinel_instance_parse(struct sentinel_instance *out, const struct reply *
 		if (f && f->kind == FIELD_TEXT && f->offset == offsetof(struct sentinel_instance, name))
 			out->name_cleaned = !text_is(value->str, value->len, out->name);
 	}
-	if (p.master_host)
-		endpoint_set(&out->master, p.master_host->str, p.master_host->len, p.master_port);
 	/* sentinel.c:createSentinelAddr with is_accept_unresolved: a name that does not resolve has an
 	 * empty ip, also in the name that is made of it (":6379"). */
 	if (!p.ip || !endpoint_set(&out->addr, p.ip->str, p.ip->len, p.port))

@@ -37,8 +37,8 @@ static void hear_well(struct hearsay *h)
 
 /* --- Sentinels ---------------------------------------------------------------------------------- */
 
-static void hear_sentinel(struct hearsay *h, const struct node *n,
-			  const struct sentinel_instance *f, int64_t said_ms)
+static void hear_sentinel(struct hearsay *h, const struct node *n, const struct listed_facts *f,
+			  int64_t said_ms)
 {
 	if (!is_of_now(n, said_ms))
 		return;
@@ -68,8 +68,10 @@ static void hear_group(const struct model *m, const struct group *g, const struc
 		const struct sentinel_view *v = &g->views[i];
 		if (!group_view_answers(m, v))
 			continue;
-		if (endpoint_equal(&v->facts.addr, &n->addr))
-			hear_sentinel(h, n, &v->facts, v->at_ms);
+		if (endpoint_equal(&v->facts.addr, &n->addr)) {
+			const struct listed_facts master = listed_facts_of(&v->facts);
+			hear_sentinel(h, n, &master, v->at_ms);
+		}
 		const struct member_view *listed =
 		    n->is_sentinel ? member_view_find(v->peers, v->peer_count, n->id)
 				   : member_view_find(v->replicas, v->replica_count, n->id);

@@ -33,23 +33,22 @@ static bool was_replica(const struct node *n)
 }
 
 /* By a Sentinel's list; 0: it does not say. */
-static int64_t role_since(int64_t at_ms, const struct sentinel_instance *f)
+static int64_t role_since(int64_t at_ms, int64_t age_ms)
 {
-	return at_ms != 0 && f->role_reported_time_ms > 0 ? at_ms - f->role_reported_time_ms : 0;
+	return at_ms != 0 && age_ms > 0 ? at_ms - age_ms : 0;
 }
 
 /* sentinel.c:sentinelResetMasterAndChangeAddress lists the replicas anew in the same moment. After SENTINEL RESET they are
  * found with the master's next INFO, up to ten seconds later. */
-static bool took_over_another(const struct model *m, const struct group *g,
-			      const struct sentinel_view *v)
+static bool took_over_another(const struct model *m, const struct sentinel_view *v)
 {
-	int64_t since_ms = role_since(v->at_ms, &v->facts);
+	int64_t since_ms = role_since(v->at_ms, v->facts.role_reported_time_ms);
 	bool any = false;
 
 	for (size_t i = 0; i < v->replica_count; i++) {
 		const struct member_view *r = &v->replicas[i];
-		const struct node *n = model_find_node(m, g->deployment_id, &r->facts.addr);
-		int64_t listed_ms = role_since(r->at_ms, &r->facts);
+		const struct node *n = model_node(m, r->node_id);
+		int64_t listed_ms = role_since(r->at_ms, r->facts.role_reported_time_ms);
 
 		/* One that is back since has another role since then: the old master, most likely. */
 		if (listed_ms == 0 || (n && started_ms(n) > since_ms))
@@ -71,7 +70,7 @@ static int64_t master_since(const struct model *m, const struct group *g)
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct sentinel_view *v = &g->views[i];
 		const struct node *s = model_node(m, v->sentinel_id);
-		int64_t since_ms = role_since(v->at_ms, &v->facts);
+		int64_t since_ms = role_since(v->at_ms, v->facts.role_reported_time_ms);
 
 		if (!s || since_ms == 0 || v->facts.role_reported != ROLE_MASTER ||
 		    model_find_node(m, g->deployment_id, &v->facts.addr) !=
@@ -83,7 +82,7 @@ static int64_t master_since(const struct model *m, const struct group *g)
 		first = v;
 		first_ms = since_ms;
 	}
-	return first && took_over_another(m, g, first) ? first_ms : 0;
+	return first && took_over_another(m, first) ? first_ms : 0;
 }
 
 static void find_restart(const struct model *m, const struct group *g, struct past *out)

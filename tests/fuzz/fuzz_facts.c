@@ -67,7 +67,6 @@ void fuzz_check_instance(const struct sentinel_instance *f)
 	check_id(f->run_id);
 	check_id(f->voted_leader);
 	fuzz_check_endpoint(&f->addr);
-	fuzz_check_endpoint(&f->master);
 	FUZZ_ASSERT(endpoint_is_set(&f->addr) ? f->addr.port != 0 : f->name[0] != '\0');
 	FUZZ_ASSERT(f->role_reported <= ROLE_SENTINEL);
 	FUZZ_ASSERT(f->flags < SFLAG_MASTER_REBOOT * 2);

@@ -14,7 +14,6 @@ static void all_list_replicas(struct world *w)
 
 			snprintf(host, sizeof(host), "10.0.0.%d", 2 + r);
 			items[r] = shown_instance(host, host, 6379, SFLAG_SLAVE);
-			items[r].master = at_host("10.0.0.1", 6379);
 			items[r].priority = r == 2 ? 0 : 100 - r * 50;
 			snprintf(items[r].run_id, sizeof(items[r].run_id), "%040d", 2 + r);
 		}
@@ -188,7 +187,6 @@ static void test_sentinels_differ(void **state)
 	items[0] = shown_instance("10.0.0.2", "10.0.0.2", 6379, SFLAG_SLAVE);
 	items[1] = shown_instance("10.0.0.3", "10.0.0.3", 6379, SFLAG_SLAVE | SFLAG_S_DOWN);
 	for (int i = 0; i < 2; i++) {
-		items[i].master = at_host("10.0.0.1", 6379);
 		items[i].priority = 100;
 	}
 	listed(&w, ASK_SENTINEL_REPLICAS, id_of(&w, "10.0.0.9", 26380), "mymaster", items, 2);

@@ -87,7 +87,6 @@ static void test_layout_of_large_tree(void **state)
 
 			snprintf(host, sizeof(host), "10.0.1.%d", r);
 			items[r] = shown_instance(host, host, 6379, SFLAG_SLAVE);
-			items[r].master = at_host("10.0.0.1", 6379);
 		}
 		listed(&w, ASK_SENTINEL_REPLICAS, id_of(&w, "10.0.0.9", 26379), "mymaster", items,
 		       (size_t)counts[i]);

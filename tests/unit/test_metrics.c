@@ -5,6 +5,7 @@
 
 #include "candidates.h"
 #include "failover_records.h"
+#include "output/json_text.h"
 #include "output/output_metrics.h"
 
 static char *metrics(const struct world *w)
@@ -164,11 +165,37 @@ static void a_cluster(void **state)
 	world_end(&w);
 }
 
+static void json_is_written_as_jansson_does(void **state)
+{
+	json_t *all = json_loads(
+	    "{\"a\":[],\"b\":{},\"c\\n\":[0,-7,9223372036854775807,0.1234567890123,2.0,1e30],"
+	    "\"d\":[true,false,null,\"\",\"\\u00e4/\\u007f\",\"\\\"\",\"\\\\\",\"a\\u0001\"],"
+	    "\"e\":[[[[[[[[[[{\"deep\":1}]]]]]]]]]]}",
+	    0, NULL);
+
+	(void)state;
+	assert_non_null(all);
+	for (size_t indent = 0; indent <= 2; indent += 2) {
+		char *theirs = json_dumps(all, (indent ? JSON_INDENT(2) : JSON_COMPACT) |
+						   JSON_REAL_PRECISION(10));
+		struct buf ours = BUF_INIT;
+
+		json_text_add(all, indent, &ours);
+		assert_string_equal(buf_str(&ours), theirs);
+		buf_free(&ours);
+		free(theirs);
+	}
+	json_decref(all);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(a_set),     cmocka_unit_test(sets_of_one_name),
-	    cmocka_unit_test(two_tried), cmocka_unit_test(names_that_do_not_resolve),
+	    cmocka_unit_test(json_is_written_as_jansson_does),
+	    cmocka_unit_test(a_set),
+	    cmocka_unit_test(sets_of_one_name),
+	    cmocka_unit_test(two_tried),
+	    cmocka_unit_test(names_that_do_not_resolve),
 	    cmocka_unit_test(a_cluster),
 	};
 

@@ -35,7 +35,8 @@ static void lists_by_id(void **state)
 		assert_true(g->replicas[i - 1].node_id < g->replicas[i].node_id);
 	for (int port = 21002; port <= 21009; port++)
 		if (find_at(&w, HOST, port) != NULL)
-			assert_int_equal(group_replica_view(g, id_at(&w, port))->facts.addr.port, port);
+			assert_int_equal(group_replica_view(g, id_at(&w, port))->facts.addr_digest,
+					 listed_digest(&node_at(&w, port)->addr));
 	assert_null(group_replica_view(g, id_at(&w, 21001)));
 	world_end(&w);
 }
@@ -132,8 +133,8 @@ static void hostile_sentinel_numbers(void **state)
 	item.flags = SFLAG_SLAVE;
 	item.addr = at_host(HOST, 21002);
 	listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, 26001), "mymaster", &item, 1);
-	f = &group_replica_view(group_of(&w, 21001), id_at(&w, 21002))->facts;
-	assert_true(f->master_link_down_time_ms == FACT_UNKNOWN);
+	const struct member_view *replica = group_replica_view(group_of(&w, 21001), id_at(&w, 21002));
+	assert_true(replica->facts.master_link_down_time_ms == FACT_UNKNOWN);
 	info_master(&w, 21001, 5000, "slave0:ip=127.0.0.1,port=21002,state=online,offset=1,"
 				     "lag=9223372036854775807\r\n");
 	assert_true(node_at(&w, 21002)->lag_now_s == FACT_UNKNOWN);

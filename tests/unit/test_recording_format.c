@@ -6,14 +6,64 @@
 #include "record/recording.h"
 #include "record/recording_delta.h"
 #include "record/recording_entry.h"
+#include "record/recording_kept.h"
 
 /* --- line deltas ------------------------------------------------------------------------------- */
+
+/* Returns how many bytes the text takes in memory. */
+static size_t assert_kept(const char *like, size_t like_len, const char *text, size_t len)
+{
+	struct buf pattern = BUF_INIT, reply = BUF_INIT, packed = BUF_INIT, back = BUF_INIT;
+	size_t bytes;
+
+	buf_add(&pattern, like, like_len);
+	buf_add(&reply, text, len);
+	kept_reply_pack(&pattern, &reply, &packed);
+	kept_reply_unpack(&pattern, &packed, &back);
+	assert_int_equal(back.len, len);
+	assert_memory_equal(buf_str(&back), text, len);
+	bytes = packed.len;
+	buf_free(&pattern);
+	buf_free(&reply);
+	buf_free(&packed);
+	buf_free(&back);
+	return bytes;
+}
+
+static void kept_replies_are_without_their_names(void **state)
+{
+	static const char first[] = "connected_clients:7\r\nblocked_clients:0\r\nused_memory:1234\r\n";
+	static const char other[] = "connected_clients:12\r\nblocked_clients:0\r\nused_memory:1299\r\n";
+
+	(void)state;
+	assert_in_range(assert_kept(first, strlen(first), other, strlen(other)), 1, 14);
+}
+
+static void a_reply_of_another_kind_gets_its_own_pattern(void **state)
+{
+	struct kept_patterns patterns = { .count = 0 };
+	struct buf sentinel = BUF_INIT, master = BUF_INIT;
+	const struct buf *first;
+
+	(void)state;
+	for (int i = 0; i < 100; i++) {
+		buf_addf(&sentinel, "master%d:status=ok\r\n", i);
+		buf_addf(&master, "counter_%d:0\r\n", i);
+	}
+	first = kept_patterns_choose(&patterns, &sentinel);
+	assert_ptr_not_equal(kept_patterns_choose(&patterns, &master), first);
+	assert_ptr_equal(kept_patterns_choose(&patterns, &sentinel), first);
+	kept_patterns_clear(&patterns);
+	buf_free(&sentinel);
+	buf_free(&master);
+}
 
 static size_t assert_delta(const char *before, size_t before_len, const char *now, size_t now_len)
 {
 	struct buf delta = BUF_INIT, back = BUF_INIT;
 	size_t len;
 
+	assert_kept(before, before_len, now, now_len);
 	line_delta_make(before, before_len, now, now_len, &delta);
 	assert_true(line_delta_apply(before, before_len, delta.data, delta.len, now_len, &back));
 	assert_int_equal(back.len, now_len);
@@ -244,6 +294,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(deltas),
 		cmocka_unit_test(deltas_of_noise),
+		cmocka_unit_test(kept_replies_are_without_their_names),
+		cmocka_unit_test(a_reply_of_another_kind_gets_its_own_pattern),
 		cmocka_unit_test(numbers),
 		cmocka_unit_test(heads), cmocka_unit_test(samples),
 		cmocka_unit_test(every_class_of_error),

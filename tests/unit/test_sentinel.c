@@ -68,7 +68,6 @@ static void captured_masters(void **state)
 		assert_string_equal(m->failover_state, "");
 		assert_int_equal(m->priority, FACT_UNKNOWN);
 		assert_int_equal(m->master_link_ok, FACT_UNKNOWN);
-		assert_false(endpoint_is_set(&m->master));
 	}
 	parser_free(p);
 }
@@ -93,8 +92,6 @@ static void captured_replicas(void **state)
 			assert_int_equal(r->role_reported, ROLE_REPLICA);
 			assert_int_equal(r->master_link_down_time_ms, 0);
 			assert_int_equal(r->master_link_ok, 1);
-			assert_string_equal(r->master.host, "127.0.0.1");
-			assert_int_equal(r->master.port, 21001);
 			assert_int_equal(r->priority, 100);
 			assert_int_equal(r->replica_announced, captures[i / 2].announced);
 			assert_true(r->repl_offset > 0);
@@ -204,7 +201,6 @@ static void odd_instances(void **state)
 	assert_string_equal(s->addr.host, "::1");
 	assert_int_equal(s->flags, SFLAG_S_DOWN | SFLAG_O_DOWN | SFLAG_SLAVE | SFLAG_DISCONNECTED |
 				       SFLAG_RECONF_INPROG);
-	assert_false(endpoint_is_set(&s->master));
 	assert_int_equal(s->master_link_down_time_ms, -1000);
 	assert_int_equal(s->master_link_ok, 0);
 	assert_int_equal(s->priority, FACT_UNKNOWN); /* no string: passed over */

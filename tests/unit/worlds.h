@@ -161,7 +161,6 @@ static inline struct world shown_set(void)
 
 			snprintf(host, sizeof(host), "10.0.0.%d", 2 + r);
 			items[r] = shown_instance(host, host, 6379, SFLAG_SLAVE);
-			items[r].master = at_host("10.0.0.1", 6379);
 		}
 		listed(&w, ASK_SENTINEL_REPLICAS, id, "mymaster", items, 3);
 		for (int p = 1; p < 3; p++)

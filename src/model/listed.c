@@ -1,0 +1,34 @@
+/* What the model keeps of a Sentinel's word on a replica or a peer: struct listed_facts. */
+#include "config.h"
+
+#include <string.h>
+
+#include "model/model.h"
+
+/* FNV-1a, of 63 bits. Key frames have it, so it must stay as it is. */
+int64_t listed_digest(const struct endpoint *addr)
+{
+	const uint64_t prime = UINT64_C(0x100000001b3);
+	uint64_t hash = (UINT64_C(0xcbf29ce484222325) ^ addr->port) * prime;
+
+	if (!endpoint_is_set(addr))
+		return 0;
+	for (const char *at = addr->host; *at; at++)
+		hash = (hash ^ (unsigned char)*at) * prime;
+	return (int64_t)(hash >> 1 | 1);
+}
+
+struct listed_facts listed_facts_of(const struct sentinel_instance *f)
+{
+	struct listed_facts out = {.addr_digest = listed_digest(&f->addr),
+				   .flags = f->flags,
+				   .role_reported = f->role_reported,
+				   .master_link_ok = f->master_link_ok};
+
+#define X(kind, member, name) out.member = f->member;
+	INSTANCE_NUMBERS(X)
+#undef X
+	memcpy(out.run_id, f->run_id, sizeof(out.run_id));
+	memcpy(out.voted_leader, f->voted_leader, sizeof(out.voted_leader));
+	return out;
+}
