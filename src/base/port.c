@@ -109,6 +109,13 @@ void port_return_large_blocks(void)
 #endif
 }
 
+void port_return_free_pages(void)
+{
+#ifdef __GLIBC__
+	malloc_trim(0);
+#endif
+}
+
 void port_hide_memory(void)
 {
 #if defined(__linux__)

@@ -24,6 +24,8 @@ void port_sort(void *base, size_t count, size_t size,
 
 /* Blocks of 256 kB or more go back to the system when they are freed. */
 void port_return_large_blocks(void);
+/* So do the pages of small ones that are free now. */
+void port_return_free_pages(void);
 /* No other process of this user looks into this one's memory. */
 void port_hide_memory(void);
 /* What `ps` shows; at most 15 bytes. */

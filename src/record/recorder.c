@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/port.h"
 #include "base/text.h"
 #include "last_session/adopted.h"
 #include "record/keyframe.h"
@@ -23,6 +24,7 @@
  * the first answer to every question is written whole, which must stay a small part. */
 #define STATE_ENTRIES  20000
 #define STATE_ROUNDS   5
+#define MANY_SOURCES   2000 /* their kept replies make room for the key frame */
 
 struct recorder {
 	struct recording_writer *writer;
@@ -126,10 +128,13 @@ static void give_state(struct recorder *r, const struct model *m, int64_t now_ms
 {
 	struct chunk_head h = { .type = CHUNK_STATE, .first_ms = now_ms, .wall_ms = wall_ms };
 	struct buf bytes = BUF_INIT;
+	bool is_large = entry_writer_sources(r->entries) > MANY_SOURCES;
 
 	give_entries(r);
 	give_events(r, m, now_ms, wall_ms);
 	entry_writer_restart(r->entries);
+	if (is_large)
+		port_return_free_pages();
 	model_save_edited(m, blot, r, &bytes);
 	recording_writer_add(r->writer, &h, &bytes);
 	r->new_stream = true;

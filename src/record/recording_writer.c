@@ -19,7 +19,7 @@
 
 #define OPEN_FLAGS  (O_RDWR | O_CLOEXEC | O_NOCTTY | O_NOFOLLOW)
 /* A larger key frame does not stay in memory, so the next one is whole. */
-#define LAST_STATE_BYTES (4u * 1024 * 1024)
+#define LAST_STATE_BYTES (3u * 1024 * 1024)
 
 struct queued {
 	struct writer_job job; /* the raw bytes */
