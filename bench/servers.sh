@@ -93,10 +93,6 @@ says() {
 	timeout 3 "$REDIS_CLI" -h 127.0.0.1 -p "$port" "$@" | tr -d '\r' | grep -Eq -- "$pattern"
 }
 
-node_id() {
-	printf '%040x' $((1000000 + $1))
-}
-
 # nodes_conf INDEX PORT...: what node number INDEX would remember of the cluster; the first half are
 # masters and share the slots. That is a formed cluster without the minutes of forming one.
 nodes_conf() {
@@ -109,10 +105,12 @@ nodes_conf() {
 			from=$((16384 * i / half)) to=$((16384 * (i + 1) / half - 1))
 			slots=" $from-$to"
 		else
-			flags=slave master=$(node_id $((i - half)))
+			flags=slave
+			printf -v master '%040x' $((1000000 + i - half))
 		fi
 		[ $i -eq "$self" ] && flags=myself,$flags
-		echo "$(node_id $i) 127.0.0.1:$port@$((port + 10000)) $flags $master 0 0 $((i % half + 1)) connected$slots"
+		printf '%040x ' $((1000000 + i))
+		echo "127.0.0.1:$port@$((port + 10000)) $flags $master 0 0 $((i % half + 1)) connected$slots"
 		i=$((i + 1))
 	done
 	echo "vars currentEpoch $half lastVoteEpoch 0"
