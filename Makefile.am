@@ -52,7 +52,7 @@ libkept_a_SOURCES = \
 	src/kept/key_table.c src/kept/key_table.h \
 	src/kept/lifetimes.c src/kept/lifetimes.h \
 	src/kept/pages.c src/kept/pages.h \
-	src/kept/words.h
+	src/kept/command_words.h
 
 # The rooms of the model are one library; scripts/check-calls holds their order.
 libmodel_a_SOURCES = \
@@ -70,7 +70,7 @@ libmodel_a_SOURCES = \
 	src/model/listed.c \
 	src/model/hooks.h src/model/identity.c src/model/in_step.c src/model/in_step.h src/model/load.c \
 	src/model/load.h src/model/load_commands.c src/model/load_commands.h src/model/load_log.c \
-	src/model/load_log.h src/model/load_past.c src/model/load_past.h src/model/load_uses.c src/model/menu.h \
+	src/model/load_log.h src/model/load_past.c src/model/load_past.h src/model/load_uses.c src/model/menu_items.h \
 	src/model/model.c src/model/model.h src/model/model_event.c \
 	src/model/model_private.h src/model/node.c src/model/node_settings.c src/model/node_settings.h \
 	src/model/rdb_version.c src/model/rdb_version.h src/model/roll_goal.c src/model/roll_goal.h \

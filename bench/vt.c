@@ -26,7 +26,7 @@ void vt_done(struct vt *vt)
 	vt->cells = NULL;
 }
 
-static uint32_t *cell(const struct vt *vt, int y, int x)
+static uint32_t *vt_cell(const struct vt *vt, int y, int x)
 {
 	return &vt->cells[y * vt->cols + x];
 }
@@ -60,10 +60,10 @@ static void scroll(struct vt *vt, int top, int bottom, int n)
 	if (shift > height)
 		shift = height;
 	if (n > 0) {
-		memmove(cell(vt, top, 0), cell(vt, top, 0) + shift * vt->cols, line * (size_t)(height - shift));
+		memmove(vt_cell(vt, top, 0), vt_cell(vt, top, 0) + shift * vt->cols, line * (size_t)(height - shift));
 		blank(vt, (bottom + 1 - shift) * vt->cols, (bottom + 1) * vt->cols);
 	} else {
-		memmove(cell(vt, top, 0) + shift * vt->cols, cell(vt, top, 0), line * (size_t)(height - shift));
+		memmove(vt_cell(vt, top, 0) + shift * vt->cols, vt_cell(vt, top, 0), line * (size_t)(height - shift));
 		blank(vt, top * vt->cols, (top + shift) * vt->cols);
 	}
 }
@@ -83,7 +83,7 @@ static void put(struct vt *vt, uint32_t c)
 		vt->x = 0;
 		line_feed(vt);
 	}
-	*cell(vt, vt->y, vt->x) = c;
+	*vt_cell(vt, vt->y, vt->x) = c;
 	vt->last = c;
 	if (vt->x == vt->cols - 1)
 		vt->wrap = true;
@@ -93,7 +93,7 @@ static void put(struct vt *vt, uint32_t c)
 
 static void shift_cells(struct vt *vt, int n)
 {
-	uint32_t *at = cell(vt, vt->y, vt->x);
+	uint32_t *at = vt_cell(vt, vt->y, vt->x);
 	int room = vt->cols - vt->x, shift = clamp(n < 0 ? -n : n, room);
 	int here = vt->y * vt->cols + vt->x;
 
@@ -259,7 +259,7 @@ void vt_feed(struct vt *vt, const char *bytes, size_t len)
 static void line_text(const struct vt *vt, int y, char *out)
 {
 	for (int x = 0; x < vt->cols; x++) {
-		uint32_t c = *cell(vt, y, x);
+		uint32_t c = *vt_cell(vt, y, x);
 
 		out[x] = c < 0x80 ? (char)c : '#';
 	}

@@ -88,7 +88,7 @@ static void heading_add(struct help_page *h, const char *text)
 	entry_add(h, &(struct help_entry){.kind = ENTRY_HEADING, .text = text, .text_at = 1});
 }
 
-static struct help_entry item(const struct help_page *h, const char *text, int key_columns)
+static struct help_entry help_entry_of(const struct help_page *h, const char *text, int key_columns)
 {
 	return (struct help_entry){.kind = ENTRY_ITEM,
 				   .role = STYLE_KEY,
@@ -100,7 +100,7 @@ static void signs_add(struct help_page *h, bool is_ascii)
 {
 	for (size_t i = 0; i < sign_count; i++) {
 		const struct sign *s = &signs[i];
-		struct help_entry e = item(h, s->meaning, KEY_COLUMNS);
+		struct help_entry e = help_entry_of(h, s->meaning, KEY_COLUMNS);
 
 		if (s->heading)
 			heading_add(h, s->heading);
@@ -116,7 +116,7 @@ static void keys_add(struct help_page *h, const struct view_context *c)
 
 	for (size_t i = 0; i < key_binding_count; i++) {
 		const struct key_binding *b = &key_bindings[i];
-		struct help_entry e = item(h, b->help, KEY_COLUMNS);
+		struct help_entry e = help_entry_of(h, b->help, KEY_COLUMNS);
 
 		if (!key_binding_applies(b, c->replay) ||
 		    key_binding_is_missing(b, c->missing_screens))
@@ -138,7 +138,7 @@ static void typed_add(struct help_page *h, const struct view_context *c)
 
 	for (size_t i = 0; c->typed_command_at && c->typed_command_at(i, &t); i++) {
 		struct help_entry e =
-		    item(h, t.help, h->width < COLUMN_LEAST ? KEY_COLUMNS : TYPED_COLUMNS);
+		    help_entry_of(h, t.help, h->width < COLUMN_LEAST ? KEY_COLUMNS : TYPED_COLUMNS);
 
 		if (i == 0)
 			heading_add(h, "Commands");

@@ -2,7 +2,7 @@
  * them whom the selected one goes to, and why it cannot be done now. Nothing is sent from here. */
 #include "config.h"
 
-#include "model/menu.h"
+#include "model/menu_items.h"
 
 #include <stdio.h>
 #include <string.h>

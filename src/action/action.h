@@ -14,7 +14,7 @@
 #include "health/aim.h"
 #include "health/health.h"
 #include "model/census.h"
-#include "model/menu.h"
+#include "model/menu_items.h"
 #include "model/model.h"
 #include "model/sheet.h"
 

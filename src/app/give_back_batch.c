@@ -20,7 +20,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "kept/lifetimes.h"
-#include "kept/words.h"
+#include "kept/command_words.h"
 #include "model/slots.h"
 #include "redis/reply.h"
 

@@ -10,7 +10,7 @@
 #include "base/mem.h"
 #include "base/number.h"
 #include "kept/key_table.h"
-#include "kept/words.h"
+#include "kept/command_words.h"
 #include "redis/reply.h"
 
 #define DBS_MAX 64

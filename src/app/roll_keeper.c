@@ -316,7 +316,7 @@ bool app_roll_is_kept(const struct app *app, uint32_t deployment_id)
 
 /* --- the tick ------------------------------------------------------------------------------------- */
 
-static void tick(struct app *app, struct roll_keeper *k)
+static void tick_keeper(struct app *app, struct roll_keeper *k)
 {
 	const struct roll_goal *g = goal_of(app, k);
 
@@ -337,7 +337,7 @@ void app_rolls_tick(struct app *app)
 	for (struct roll_keeper *k = app->rolls, *next; k; k = next) {
 		next = k->next;
 		if (clock_mono_ms() - k->looked_ms >= LOOK_MS)
-			tick(app, k);
+			tick_keeper(app, k);
 	}
 }
 

@@ -124,7 +124,7 @@ static void write_roles(struct run *r, const struct action *moved)
 	}
 }
 
-static int send(struct run *r, struct action *a)
+static int send_and_follow(struct run *r, struct action *a)
 {
 	char text[sizeof(a->sheet.outcome) + 40];
 
@@ -167,7 +167,7 @@ static int move(struct run *r)
 		app_action_ask(r->app, a);
 	}
 	status = prepare(r, a);
-	return status != 0 ? status : send(r, a);
+	return status != 0 ? status : send_and_follow(r, a);
 }
 
 int run_switchover(struct app *app)

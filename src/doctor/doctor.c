@@ -112,7 +112,7 @@ static void advise(const struct examined *e, struct finding *f)
 		text_format(f->advice, sizeof(f->advice), "%s", advice);
 }
 
-static bool holds(const struct examined *e, const struct doctor_rule *rule, struct finding *f)
+static bool rule_holds(const struct examined *e, const struct doctor_rule *rule, struct finding *f)
 {
 	char text[FINDING_TEXT_BYTES];
 
@@ -186,7 +186,7 @@ void doctor_examine(const struct model *m, const struct deployment *d, int64_t n
 
 	out->count = 0;
 	for (size_t i = 0; out->count < FINDINGS_MAX && (rule = doctor_rule_at(i, &subject)); i++)
-		if (!is_muted(rule, muted) && holds(&e, rule, &out->items[out->count]))
+		if (!is_muted(rule, muted) && rule_holds(&e, rule, &out->items[out->count]))
 			out->items[out->count++].order = i;
 	qsort(out->items, out->count, sizeof(out->items[0]), by_severity);
 }

@@ -21,7 +21,7 @@ struct model *model_new(size_t event_capacity)
 		.views_differ = group_judge_agreement,
 		.deployments_merged = failovers_redirect,
 		.group_goes = kept_move,
-		.left_behind_by = left_behind_by,
+		.was_replaced_by = left_behind_by,
 	};
 	return store_new(event_capacity, &episodes);
 }

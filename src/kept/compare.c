@@ -8,7 +8,7 @@
 #include "base/mem.h"
 #include "base/number.h"
 #include "kept/key_table.h"
-#include "kept/words.h"
+#include "kept/command_words.h"
 
 struct place {
 	int db;

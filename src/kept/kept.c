@@ -9,7 +9,7 @@
 #include "base/number.h"
 #include "kept/lifetimes.h"
 #include "kept/pages.h"
-#include "kept/words.h"
+#include "kept/command_words.h"
 
 /* The longest line: "*" or "$", a number, and "\r\n". */
 #define LINE_MAX_BYTES (NUMBER_BYTES + 2)

@@ -7,7 +7,7 @@
 
 #include "base/mem.h"
 #include "base/number.h"
-#include "kept/words.h"
+#include "kept/command_words.h"
 
 #define NAME_BYTES 48
 

@@ -2,7 +2,7 @@
 
 #include "kept/lifetimes.h"
 
-#include "kept/words.h"
+#include "kept/command_words.h"
 
 static struct kept_word word(const char *text)
 {

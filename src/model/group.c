@@ -346,7 +346,7 @@ static bool stands_alone(const struct model *m, const struct deployment *d, cons
 	const struct node *master = node_get(m, g->master_id);
 	const struct node *successor;
 	if (!node_says_master(n) || n->info.replica_count > 0 || master == n || is_followed(m, d, n) ||
-	    m->listener->left_behind_by(m, n, &successor))
+	    m->listener->was_replaced_by(m, n, &successor))
 		return false;
 	if (m->now_ms - n->role_ms >= ALONE_AFTER_MS)
 		return true;
@@ -380,7 +380,7 @@ static bool is_succeeded(const struct model *m, const struct deployment *d, cons
 	const struct node *successor;
 	bool succeeded = false;
 	/* Back again, its last word is of before. */
-	if (m->listener->left_behind_by(m, n, &successor) && node_says_master(successor))
+	if (m->listener->was_replaced_by(m, n, &successor) && node_says_master(successor))
 		return true;
 	if (n->link.lost_ms == 0 || old_group_id == 0)
 		return false;
@@ -411,7 +411,7 @@ static enum lead_rank lead_rank(const struct model *m, const struct deployment *
 static struct group *successors_group(const struct model *m, const struct deployment *d, const struct node *n)
 {
 	const struct node *successor;
-	return m->listener->left_behind_by(m, n, &successor) ? group_by_id(m, d, successor->group_id) : NULL;
+	return m->listener->was_replaced_by(m, n, &successor) ? group_by_id(m, d, successor->group_id) : NULL;
 }
 
 static size_t count_followers(const struct model *m, const struct deployment *d, const struct node *n)

@@ -40,7 +40,7 @@ struct store_listener {
 	void (*views_differ)(struct model *m, struct group *g);
 	void (*deployments_merged)(struct model *m, uint32_t from_id, uint32_t to_id);
 	void (*group_goes)(const struct model *m, struct group *from, struct group *heir); /* heir may be NULL */
-	bool (*left_behind_by)(const struct model *m, const struct node *n, const struct node **master);
+	bool (*was_replaced_by)(const struct model *m, const struct node *n, const struct node **master);
 };
 struct model *store_new(size_t event_capacity, const struct store_listener *listener);
 void store_free(struct model *m);

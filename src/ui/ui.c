@@ -145,7 +145,7 @@ static void select_node(struct view *v, uint32_t node_id)
 	l->selected = 0;
 }
 
-static void rebuild(struct ui *ui, struct view *v, const struct view_context *c)
+static void rebuild_view(struct ui *ui, struct view *v, const struct view_context *c)
 {
 	struct ui_rows *rows = &ui->built_for[view_index(ui, v)];
 	/* An action would be for the server that has the row now, and that nobody selected. */
@@ -168,7 +168,7 @@ static bool is_of_another(const struct ui *ui, const struct view *v, const struc
 void ui_drop_rows_of_another(struct ui *ui, struct view *v, const struct view_context *c)
 {
 	if (is_of_another(ui, v, c) && ui_view_applies(ui, v))
-		rebuild(ui, v, c);
+		rebuild_view(ui, v, c);
 }
 
 void ui_refresh_view(struct ui *ui, struct view *v, const struct view_context *c)
@@ -179,7 +179,7 @@ void ui_refresh_view(struct ui *ui, struct view *v, const struct view_context *c
 	bool still = deciding && v->list.count > 0;
 	/* Rows of another deployment under this one's name would lead an action astray. */
 	if (is_of_another(ui, v, c) || (v->stale && !still))
-		rebuild(ui, v, c);
+		rebuild_view(ui, v, c);
 }
 
 /* The model as it is now, with its events. NULL: it could not be copied. */
@@ -293,7 +293,7 @@ static void draw_sheet(struct ui *ui, const struct view_context *c, const struct
 
 #define NOTICE_ABOVE_KEYS 6 /* rows of the body */
 
-static void draw(struct ui *ui)
+static void draw_screen(struct ui *ui)
 {
 	struct view_context c = ui_context(ui);
 	struct tab tabs[SCREEN_COUNT];
@@ -336,7 +336,7 @@ static void draw(struct ui *ui)
 void ui_draw(struct ui *ui)
 {
 	ui->judged = (struct judged){ 0 };
-	draw(ui);
+	draw_screen(ui);
 }
 
 static void watch_writable(struct ui *ui)
@@ -458,7 +458,7 @@ void ui_frame(struct ui *ui, unsigned pending)
 	if (wait != 0 || ui->headless || !screen_frame_begin(ui->screen))
 		return;
 	take_values(ui, now_ms);
-	draw(ui);
+	draw_screen(ui);
 	screen_frame_end(ui->screen);
 	if (ui->key_dirty)
 		ui->key_frame_ms = now_ms;

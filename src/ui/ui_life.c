@@ -70,7 +70,7 @@ static void on_readable(struct ev_loop *loop, ev_io *w, int revents)
 	app_flush(ui->app);
 }
 
-static void look_for_keys(struct ui *ui)
+static void put_keys_first(struct ui *ui)
 {
 	key_first(ui->app->loop, &ui->readable, clock_mono_ms(), &ui->looked_ms);
 }
@@ -252,6 +252,6 @@ const struct screen_ops ui_screen_ops = { .open = ui_open,
 					  .dump = ui_dump,
 					  .frame = ui_frame,
 					  .tick = ui_tick,
-					  .look_for_keys = look_for_keys,
+					  .look_for_keys = put_keys_first,
 					  .leave_sheet = ui_leave_sheet,
 					  .sheet_changed = ui_sheet_changed };

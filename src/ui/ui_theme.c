@@ -21,7 +21,7 @@ struct theme_picker {
 	struct buf err;                      /* why the selected one can't be had */
 };
 
-static bool load(const struct ui *ui, struct theme *theme, const char *name, struct buf *err)
+static bool load_theme(const struct ui *ui, struct theme *theme, const char *name, struct buf *err)
 {
 	return theme_library_get(ui->themes, name != NULL ? name : "default", theme, err);
 }
@@ -64,7 +64,7 @@ bool ui_theme_open(struct ui *ui, struct buf *err)
 		if (network->settings[i]->theme != NULL)
 			theme_library_add(ui->themes, network->settings[i]->theme);
 	ui->theme_name = wanted(ui);
-	return load(ui, &ui->theme, ui->theme_name, err);
+	return load_theme(ui, &ui->theme, ui->theme_name, err);
 }
 
 static void close_picker(struct ui *ui)
@@ -94,7 +94,7 @@ void ui_theme_follow(struct ui *ui)
 	if (name == ui->theme_name || ui->theme_picker != NULL)
 		return;
 	ui->theme_name = name;
-	if (load(ui, &ui->theme, name, &err))
+	if (load_theme(ui, &ui->theme, name, &err))
 		screen_set_theme(ui->screen, &ui->theme);
 	else
 		app_notice(ui->app, HEALTH_WARNING, "theme: %s", buf_str(&err));
@@ -104,7 +104,7 @@ void ui_theme_follow(struct ui *ui)
 bool ui_theme_set(struct ui *ui, const char *name, struct buf *err)
 {
 	struct theme theme;
-	if (!load(ui, &theme, name, err))
+	if (!load_theme(ui, &theme, name, err))
 		return false;
 	close_picker(ui);
 	choose(ui, name);
@@ -138,7 +138,7 @@ static void preview(struct ui *ui)
 	struct theme_picker *p = ui->theme_picker;
 	struct theme theme;
 	buf_reset(&p->err);
-	if (load(ui, &theme, theme_library_name(ui->themes, p->selected), &p->err))
+	if (load_theme(ui, &theme, theme_library_name(ui->themes, p->selected), &p->err))
 		screen_set_theme(ui->screen, &theme);
 }
 

@@ -1,7 +1,7 @@
 /* Compares the keys that redoubt finds in commands with those that servers find. */
 #include "config.h"
 
-#include "kept/words.h"
+#include "kept/command_words.h"
 #include "kept_streams.h"
 
 #define KEYS_MAX 16

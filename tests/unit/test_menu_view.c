@@ -1,7 +1,7 @@
 /* The menu of actions as it is drawn: every entry with its command, why not in words, on any size. */
 #include "config.h"
 
-#include "model/menu.h"
+#include "model/menu_items.h"
 #include "worlds.h"
 
 static struct menu eleven(void)

@@ -1,6 +1,6 @@
 /* The menu of actions as data: filled by src/action, drawn by views/menu.c. */
-#ifndef MODEL_MENU_H
-#define MODEL_MENU_H
+#ifndef MODEL_MENU_ITEMS_H
+#define MODEL_MENU_ITEMS_H
 
 #include "facts/facts.h"
 

@@ -1,6 +1,6 @@
 /* Compares words of commands, which may be any bytes. */
-#ifndef KEPT_WORDS_H
-#define KEPT_WORDS_H
+#ifndef KEPT_COMMAND_WORDS_H
+#define KEPT_COMMAND_WORDS_H
 
 #include <string.h>
 #include <strings.h>
