@@ -134,6 +134,13 @@ void run_follow(struct run *r, const struct action *a)
 	/* One that is over may be open still when the next one has begun. */
 	if (!a->kind->changes || a->stage == ACTION_NONE || a->id < r->action_id)
 		return;
+	/* A rescue demotes the emptied master while its failover goes on, which decides how the run ends. */
+	if (a->kind == &action_demote) {
+		if (a->id != r->demote_id)
+			say_start(r, a);
+		r->demote_id = a->id;
+		return;
+	}
 	if (a->id != r->action_id) {
 		r->action_id = a->id;
 		r->steps = 0;

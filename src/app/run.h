@@ -19,8 +19,9 @@ struct run {
 	uint32_t action_id;
 	enum action_stage stage;
 	uint32_t new_master_id;
-	size_t steps; /* printed */
-	int signals;  /* that came since the first one was sent */
+	uint32_t demote_id; /* of the last demotion that was told */
+	size_t steps;       /* printed */
+	int signals;        /* that came since the first one was sent */
 };
 
 /* Opens, looks until everything is known, has `move` do the rest. Returns the exit status. */
