@@ -8,9 +8,11 @@
 #include <sys/stat.h>
 
 #include "base/clock.h"
+#include "base/thread.h"
 
 #define EMPTY_DUMP_BYTES 256 /* a dump without keys is smaller */
 #define START_SLACK_S    3   /* INFO counts whole seconds */
+#define DISK_WAIT_MS     200
 
 static bool stat_in(const char *folder, const char *name, struct stat *out)
 {
@@ -34,6 +36,52 @@ static long long unread_bytes(const char *folder, int64_t started_s)
 	return dump.st_size;
 }
 
+/* One look at a folder. It belongs to its thread while that runs. */
+static struct {
+	pthread_mutex_t lock;
+	pthread_cond_t ended;
+	bool has_cond, runs;
+	char folder[PATH_MAX];
+	int64_t started_s;
+	long long bytes;
+} disk = {.lock = PTHREAD_MUTEX_INITIALIZER};
+
+static void *look_at_disk(void *unused)
+{
+	long long bytes = unread_bytes(disk.folder, disk.started_s);
+
+	pthread_mutex_lock(&disk.lock);
+	disk.bytes = bytes;
+	disk.runs = false;
+	pthread_cond_signal(&disk.ended);
+	pthread_mutex_unlock(&disk.lock);
+	return unused;
+}
+
+/* The server names the folder, which may be a dead mount here. The loop waits for it briefly, and only once: no other look
+ * starts while one hangs. */
+static long long unread_bytes_in_time(const char *folder, int64_t started_s)
+{
+	struct timespec until = clock_mono_in(DISK_WAIT_MS);
+	long long bytes = 0;
+
+	pthread_mutex_lock(&disk.lock);
+	if (!disk.has_cond)
+		thread_cond_init(&disk.ended);
+	disk.has_cond = true;
+	if (!disk.runs) {
+		snprintf(disk.folder, sizeof(disk.folder), "%s", folder);
+		disk.started_s = started_s;
+		disk.bytes = 0;
+		disk.runs = thread_start(NULL, 0, look_at_disk, NULL);
+		while (disk.runs && pthread_cond_timedwait(&disk.ended, &disk.lock, &until) == 0)
+			continue;
+		bytes = disk.bytes;
+	}
+	pthread_mutex_unlock(&disk.lock);
+	return bytes;
+}
+
 const struct reply *watch_pick_dump(const struct entry *e, const struct reply *reply,
 				    struct picked_dump *out)
 {
@@ -47,7 +95,8 @@ const struct reply *watch_pick_dump(const struct entry *e, const struct reply *r
 	if (!folder)
 		return reply;
 	if (n && folder->type == REPLY_STRING && server_began_new_file(n))
-		bytes = unread_bytes(folder->str, clock_wall_ms() / 1000 - n->info.uptime_s);
+		bytes =
+		    unread_bytes_in_time(folder->str, clock_wall_ms() / 1000 - n->info.uptime_s);
 	snprintf(out->text, sizeof(out->text), "%lld", bytes);
 	out->value =
 	    (struct reply){.type = REPLY_STRING, .str = out->text, .len = strlen(out->text)};
