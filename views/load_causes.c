@@ -189,7 +189,7 @@ static void add_cause(const struct subject *s, const struct problem *p, bool lea
 		add_hot_slot(s);
 	else if (p->health != HEALTH_OK)
 		add_todo(s, p, leads);
-	if (p->kind == PROBLEM_SCRIPT_RUNS || p->kind == PROBLEM_SCRIPT_UNKILLABLE)
+	if (load_is_script(p->kind))
 		add_no_sender(s);
 }
 
@@ -506,3 +506,9 @@ const struct view_ops load_causes_view = {
     .wanted_height = causes_height,
     .selection = causes_selection,
 };
+
+bool load_is_script(enum problem_kind kind)
+{
+	return kind == PROBLEM_SCRIPT_RUNS || kind == PROBLEM_SCRIPT_UNKILLABLE ||
+	       kind == PROBLEM_SCRIPT_OVERTAKEN || kind == PROBLEM_SCRIPT_REPLACED;
+}

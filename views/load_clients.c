@@ -97,8 +97,7 @@ static bool is_suspect(const struct model *m, const struct problem *p, const str
 
 	if (n && a == slow_likely_client(n, p->kind))
 		return true;
-	return a->scripts > 0 &&
-	       (p->kind == PROBLEM_SCRIPT_RUNS || p->kind == PROBLEM_SCRIPT_UNKILLABLE);
+	return a->scripts > 0 && load_is_script(p->kind);
 }
 
 static enum health blame_of(const struct model *m, const struct slow_causes *causes,

@@ -139,8 +139,8 @@ void load_table_selection(const struct view *v, struct selection *out);
 /* --- load_causes.c --- */
 /* Returns the pane that shows most about the leading cause; LOAD_CAUSES: there is none. */
 enum load_pane load_causes_evidence(const struct view *v);
-
-/* --- load_clients.c --- */
+/* True if the problem is a script that still runs. */
+bool load_is_script(enum problem_kind kind);
 
 /* --- load_slow_log.c --- */
 /* Writes "HGETALL cart:...". Returns out. */

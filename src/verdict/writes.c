@@ -383,6 +383,9 @@ static int64_t refused_since(const struct model *m, const struct group *g, enum 
 		return node_down_since(m, master);
 	if (why == DENIED_CLUSTER && d != NULL && d->cluster != NULL && d->cluster->down)
 		return cluster_down_since(m, d);
+	/* A script has run since the last answer, whatever else was told of that silence. */
+	if (why == DENIED_BUSY && master != NULL && g->writes.refused && g->writes.since_ms != 0)
+		return master->info_at_ms;
 	return g->writes.refused ? g->writes.since_ms : 0;
 }
 
