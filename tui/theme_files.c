@@ -23,7 +23,7 @@
 
 #define THEME_NAMES_MAX 256
 
-/* In the order of the search. The themes that are compiled in come after the user's. */
+/* The folders, in the order of the search. The themes that are compiled in come after the user's. */
 enum { FOLDER_USER, FOLDER_NEAR_PROGRAM, FOLDER_CONFIGURED, FOLDERS };
 
 /* Adds the folder beside a static program, or below the prefix that the program was moved to. */

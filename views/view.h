@@ -169,7 +169,7 @@ int header_draw(const struct pane *p, const struct view_context *c, const struct
 void footer_draw(const struct pane *p, const struct view_context *c, const struct view *focused);
 /* Draws the notice for the operator, if there is one, over the last lines of p. */
 void notice_draw(const struct pane *p, const struct view_context *c);
-/* Of the help, which has no other focus. */
+/* Draws the last line of the help, which has no other focus. */
 void footer_help_draw(const struct pane *p, const struct view_context *c);
 /* How far the help can be scrolled, and where its next part begins: signs, keys, commands. */
 struct help_places {

@@ -3,9 +3,9 @@
 #include "action/step_down.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "base/text.h"
-#include <string.h>
 
 #define REPLICAOF 1 /* index of the command that decides without a transaction */
 

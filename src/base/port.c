@@ -20,7 +20,7 @@
 #include <sys/procctl.h>
 #endif
 
-/* For where there is no SOCK_CLOEXEC or pipe2. */
+/* Sets the flags on systems without SOCK_CLOEXEC or pipe2. */
 static bool set_flags(int fd, bool waits)
 {
 	return fcntl(fd, F_SETFD, FD_CLOEXEC) == 0 &&

@@ -20,7 +20,7 @@ size_t text_clean(char *dst, size_t size, const char *src, size_t len);
 void text_format(char *dst, size_t size, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 void text_vformat(char *dst, size_t size, const char *fmt, va_list ap)
     __attribute__((format(printf, 3, 0)));
-/* Likewise, behind what dst has already. */
+/* Formats behind the text that dst has already. */
 void text_append(char *dst, size_t size, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 
 /* Decodes one code point at *s and advances *s; 0 at the end; U+FFFD for a broken sequence

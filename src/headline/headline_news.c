@@ -159,7 +159,7 @@ static void say_kept_first(struct telling *t, const struct group *g, const struc
 		kept_words(&k->facts, "the old one", words);
 		ADD(h->text, "  %s", words);
 	}
-	/* What was to be done before comes second. */
+	/* The earlier advice comes second. */
 	PUT(t->said, "%s", h->todo);
 	h->todo_brief[0] = '\0';
 	kept_advice(&t->speech, g, h->todo_brief, sizeof(h->todo_brief));

@@ -87,7 +87,7 @@ static bool say_down(struct telling *t)
 		return say_stuck(t, r, why);
 	if (!r->running)
 		return headline_masters_down(t) || say_successor(t, headline_readiness(t, t->g));
-	/* One that was promoted, and died before the failover had ended, does not take over from itself. */
+	/* A node that was promoted, and died before the failover ended, does not take over from itself. */
 	t->about.other_id = model_node(t->m, new_id) != n ? new_id : 0;
 	return headline_say(t, LINE_REPLACING);
 }

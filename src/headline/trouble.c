@@ -237,7 +237,7 @@ static void add_todo_of(void *owner, const struct trouble *t)
 		add_todo(owner, &t->headline, t->of.group_id);
 }
 
-/* What the headline advises, then what each alert does. */
+/* Lists the advice of the headline, then that of each alert. */
 void headline_todos_of(const struct model *m, const struct deployment *d, int64_t now_ms,
 		       struct headline_todos *out)
 {

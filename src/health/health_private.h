@@ -27,7 +27,7 @@ void find_node_repeats(const struct node *n, int64_t now_ms, struct problems *li
 /* Some of its clients get errors. */
 void find_client_errors(const struct model *m, const struct group *g, const struct node *n,
 			struct problems *list);
-/* What clients are refused, though it answers; also because of its TLS certificate. */
+/* Finds what a node that answers refuses its clients; also because of its TLS certificate. */
 void find_refusals(const struct model *m, const struct group *g, const struct node *n,
 		   int64_t now_ms, struct problems *list);
 

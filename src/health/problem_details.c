@@ -1,4 +1,4 @@
-/* What sentences about problems say beyond the problem itself: the model is asked when they are written. */
+/* Details that sentences add to a problem: they are read from the model when the sentence is written. */
 #include "health/problem_words.h"
 
 #include <string.h>

@@ -44,7 +44,7 @@ char *problem_name_node(const struct speech *s, const struct node *n,
 /* Copies a text that was written elsewhere, with its addresses as line 2 has them. Returns out. */
 char *problem_quote(const struct speech *s, const char *text, char *out, size_t size);
 
-/* For problem_words.c: the details that the model is asked for. out is empty, and has room for a sentence. */
+/* Writes a detail from the model, for problem_words.c. out is empty, and has room for a sentence. */
 enum word {
 	WORD_UNKNOWN, /* there is no such word */
 	WORD_MISSING, /* there is nothing to say now */

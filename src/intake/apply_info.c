@@ -11,7 +11,6 @@
 #include "model/model_private.h"
 #include "model/series.h"
 
-/* Offsets and ages are added and multiplied: what no server can mean counts as not given. */
 /* Keeps the node's own copy; the replicas array is reused. */
 static void copy_info(struct node *n, const struct info_facts *f)
 {

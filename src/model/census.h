@@ -6,7 +6,6 @@
 #include "facts/facts.h"
 
 #define CENSUS_CLIENTS_MAX 10000 /* more than these are only counted */
-/* A server with more clients than this is not asked while writes are held: the answer keeps it busy for 8 to 16 ms. */
 
 #define CLIENT_NAME_BYTES 64
 #define CLIENT_HOST_BYTES 64

@@ -20,7 +20,7 @@ const struct clients *node_clients(const struct node *n)
 	return n->clients && n->clients->listed_ms != 0 ? n->clients : NULL;
 }
 
-/* What a list has taken on average, by the server's clock; 0: not known. */
+/* Returns the mean time of a list, by the server's clock; 0: not known. */
 static int64_t list_us(const struct load *l)
 {
 	for (size_t i = 0; l && i < l->command_count; i++)

@@ -1,4 +1,4 @@
-/* What the model keeps of a Sentinel's word on a replica or a peer: struct listed_facts. */
+/* Shortens a Sentinel's word on a replica or a peer to what the model keeps: struct listed_facts. */
 #include "config.h"
 
 #include <string.h>

@@ -20,7 +20,7 @@ void report_text(struct report *r, const char *s);
 void report_code(struct report *r, const char *s);
 /* "12:31:07.120", UTC. */
 const char *report_time(int64_t wall_ms, char out[16]);
-/* All its digits, or "?". out: UNITS_BYTES. */
+/* Writes the number with all its digits, or "?". out: UNITS_BYTES. */
 const char *report_number(int64_t value, char *out);
 int64_t report_wall(const struct report *r, int64_t mono_ms);
 bool report_tells(const struct report *r, const struct failover_record *f);

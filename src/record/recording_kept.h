@@ -8,7 +8,7 @@
 
 #include "base/buf.h"
 
-/* Of one question. Masters, replicas, Sentinels and each version have lines of their own. */
+/* Patterns kept for one question. Masters, replicas, Sentinels and each version have lines of their own. */
 #define KEPT_PATTERNS_MAX 8
 struct kept_patterns {
 	struct buf items[KEPT_PATTERNS_MAX];
