@@ -11,7 +11,7 @@ need_redoubt
 command -v tmux >/dev/null || skip_all "no tmux here"
 
 KEYS=3000
-free_ports 15
+free_ports 21
 SET=("${PORTS[@]:0:3}") SENTINELS=("${PORTS[@]:3:3}") PLAIN=("${PORTS[@]:6:3}") CLUSTER=("${PORTS[@]:9:6}")
 
 # All in one slot, so that a cluster has them on one master.
@@ -68,19 +68,42 @@ rescue "plain" "127.0.0.1:${PLAIN[0]}" "${PLAIN[@]}"
 
 # --- under Sentinels -----------------------------------------------------------------------------------
 
-start_node "${SET[0]}"
-for port in "${SET[@]:1}"; do start_node "$port" "replicaof 127.0.0.1 ${SET[0]}"; done
-fill "${SET[0]}"
-wait_for 60 "all have the data" all_have_keys "${SET[@]}" || bail "a set starts"
-for port in "${SENTINELS[@]}"; do start_sentinel "$port" "${SET[0]}" 2 60000; done
-for port in "${SENTINELS[@]}"; do
-	wait_for 120 "Sentinel $port knows all" sentinel_is_settled "$port" 2 2 || bail "the Sentinels settle"
-done
+start_set() {
+	local port
+	start_node "${SET[0]}"
+	for port in "${SET[@]:1}"; do start_node "$port" "replicaof 127.0.0.1 ${SET[0]}"; done
+	fill "${SET[0]}"
+	wait_for 60 "all have the data" all_have_keys "${SET[@]}" || bail "a set starts"
+	for port in "${SENTINELS[@]}"; do start_sentinel "$port" "${SET[0]}" 2 60000; done
+	for port in "${SENTINELS[@]}"; do
+		wait_for 120 "Sentinel $port knows all" sentinel_is_settled "$port" 2 2 || bail "the Sentinels settle"
+	done
+}
+
+start_set
 screen_redoubt 120x40 "127.0.0.1:${SENTINELS[0]}"
 wait_screen "${SET[0]} +master" 60 || bail "it is watched"
 comes_back_empty "${SET[0]}"
 rescue "Sentinels" mymaster "${SET[@]}"
 check "Sentinels: redoubt has demoted the emptied master" grep -Eq 'REPLICAOF .* enabled .* name=(redoubt| )' "$WORK/${SET[0]}/node.log"
+
+# The demotion is a second action, beside the failover that decides the exit status.
+SET=("${PORTS[@]:15:3}") SENTINELS=("${PORTS[@]:18:3}")
+start_set
+comes_back_empty "${SET[0]}"
+rescue_by_script() {
+	redoubt --switchover mymaster --yes --may-lose-writes "127.0.0.1:${SENTINELS[0]}" >"$WORK/script" 2>&1
+	STATUS=$?
+	grep -q 'start: ' "$WORK/script"
+}
+is_loss_seen() {
+	redoubt --once "127.0.0.1:${SENTINELS[0]}" | grep -q 'DATA LOS[ST]'
+}
+wait_check 60 "by a script: the loss is told" is_loss_seen
+wait_check 60 "by a script: the failover is asked for" rescue_by_script
+equal "by a script: it ends as done" 0 "$STATUS"
+[ "$STATUS" = 0 ] || sed 's/^/# /' "$WORK/script"
+wait_check 120 "by a script: all have the data again" all_have_keys "${SET[@]}"
 
 # --- a cluster -----------------------------------------------------------------------------------------
 

@@ -292,6 +292,19 @@ static void script_blocks(void **state)
 	world_end(&w);
 }
 
+/* The stop has one clock, also if writes counted as refused for another reason just before BUSY. */
+static void a_script_counts_from_the_last_answer(void **state)
+{
+	struct world w = plain_world();
+	(void)state;
+	w.now += 5000;
+	refuses_question(&w, 21001, ASK_INFO, ERROR_LOADING, "LOADING Redis is loading");
+	assert_int_equal(writes(&w).state, SERVICE_REFUSED);
+	refuses_question(&w, 21001, ASK_INFO, ERROR_BUSY, "BUSY Redis is busy running a script.");
+	is_refused(&w, DENIED_BUSY, "serves no client 5 s: a script blocks it");
+	world_end(&w);
+}
+
 static void paused(void **state)
 {
 	static const char client[] = "paused_reason:client_pause\r\npaused_actions:write\r\n";
@@ -612,6 +625,7 @@ int main(void)
 	    cmocka_unit_test(too_few_replicas),
 	    cmocka_unit_test(bound_not_known),
 	    cmocka_unit_test(script_blocks),
+	    cmocka_unit_test(a_script_counts_from_the_last_answer),
 	    cmocka_unit_test(paused),
 	    cmocka_unit_test(who_pauses_ends_it),
 	    cmocka_unit_test(all_commands_are_paused),
