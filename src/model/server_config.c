@@ -80,6 +80,11 @@ static bool may_buffer_at_replica(const struct node *n)
 	       (n->info.role == ROLE_REPLICA || n->info.connected_slaves > 0);
 }
 
+static bool has_stood_still_in_cluster(const struct node *n)
+{
+	return n->info.mode == MODE_CLUSTER && n->load_past && n->load_past->stop_count > 0;
+}
+
 #define NEW_FILE_MOST_S 900
 
 bool server_began_new_file(const struct node *n)
@@ -97,8 +102,7 @@ bool server_config_matters(const struct model *m, const struct node *n, enum ser
 		return false;
 	switch (c) {
 	case CONFIG_NODE_TIMEOUT:
-		return has_lost_its_master(n) || (n->info.mode == MODE_CLUSTER && n->load_past &&
-						  n->load_past->stop_count > 0);
+		return has_lost_its_master(n) || has_stood_still_in_cluster(n);
 	case CONFIG_VALIDITY_FACTOR:
 		return has_lost_its_master(n);
 	case CONFIG_SLOW_LOG_US:
