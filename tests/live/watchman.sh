@@ -57,7 +57,15 @@ recorded() {
 	done >"$WORK/events"
 	grep -Eq "$1" "$WORK/events"
 }
-wait_check 60 "the service records" recorded 'sentinel.*found|.'
+# A set that had settled before the service came has no event.
+has_recorded_the_set() {
+	local file
+	for file in "$SHARED"/*.rec; do
+		"$REDOUBT" --replay "$file" --once 2>/dev/null
+	done >"$WORK/snapshot"
+	grep -q mymaster "$WORK/snapshot"
+}
+wait_check 60 "the service records" has_recorded_the_set
 # Each of them, since any may lead: the one with the lower priority is promoted.
 all_settled() {
 	local port
