@@ -68,6 +68,8 @@ opens() {
 check "dashboard: a node of the tree" opens 'j Enter' 'Link from here'
 check "topology: details, then the node" opens '2 j Enter Enter' 'Link from here'
 check "replication: the replica" opens '3 j Enter' "^┌ Node  127.0.0.1:$R"
+# A set that had settled before redoubt came has no event yet.
+scli "${PORTS[2]}" sentinel set mymaster parallel-syncs 1 >/dev/null
 check "events: what it says" opens '5 e g Enter' '│event '
 check "agreement: something" opens '6 Enter' '┌ Node|says'
 check "nodes: the node" opens '7 Enter' '^┌ Node  127'

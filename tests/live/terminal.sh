@@ -197,7 +197,7 @@ starts "mouse" mouse TERM=xterm-256color -- --mouse
 check "mouse: reports are asked for" sent "$REPORTS"
 # The dashboard has no such pane at this size.
 shows_nodes() {
-	press '\f' 'Nodes  1 node  columns'
+	press '\f' 'Nodes  1 node  shows columns'
 }
 check "mouse: no list of nodes before" not_sent 'Nodes  1 node'
 press '\e[<0;50;3M'
