@@ -57,6 +57,9 @@ address=$(cli "$M" client list | sed -n 's/.* addr=\([^ ]*\) .* flags=S .*/\1/p'
 check "a replica is not disconnected" wait_for 30 "that sheet" line_says "disconnect $address" 'never disconnected'
 leave_sheet
 
+# A blocked server could not tell it.
+check "the log tells that the MONITOR is not back" logged 'end-monitor verified: .* not back after'
+
 cli "$M" function load $'#!lua name=reports\nredis.register_function("report_all", function() while true do end end)' >/dev/null
 client report 'FCALL report_all 0 topsecret'
 check "a function is named" wait_screen 'function report_all blocks.* press a to stop it'
@@ -78,7 +81,6 @@ check "the key is looked at" wait_for 90 "its sheet" looks_at_key
 check "its sheet has the whole name, and the replica" eval "screen_has cart:topsecret && screen_has 'goes to +127.0.0.1:$R'"
 leave_sheet
 
-check "the log tells that the MONITOR is not back" logged 'end-monitor verified: .* not back after'
 check "the log has the look" logged 'look-at-key verified'
 check "neither key nor argument is in the log" eval "! grep topsecret '$LOG'"
 refused() {
