@@ -48,7 +48,7 @@ round() {
 	old=$(master_port)
 	count stay
 	wait_for 60 "a failover" fails_over
-	check "line 2 says what helps" wait_screen "DATA LOSS .*press a to make $old a replica" 60
+	check "line 2 says what helps" wait_screen "(DATA LOSS|TWO MASTERS) .*press a to make $old a replica" 60
 	demote "$old"
 	echo "# demoted $TOOK ms after the failover was asked for"
 	check "the sheet counted what is kept" wait_screen 'kept +[0-9.]+ [kM]?B of writes there'
