@@ -297,11 +297,12 @@ static void a_script_counts_from_the_last_answer(void **state)
 {
 	struct world w = plain_world();
 	(void)state;
-	w.now += 5000;
-	refuses_question(&w, 21001, ASK_INFO, ERROR_LOADING, "LOADING Redis is loading");
+	for (int i = 0; i < 3; i++)
+		says(&w, "paused_reason:client_pause\r\npaused_actions:write\r\n");
 	assert_int_equal(writes(&w).state, SERVICE_REFUSED);
+	w.now += 1000;
 	refuses_question(&w, 21001, ASK_INFO, ERROR_BUSY, "BUSY Redis is busy running a script.");
-	is_refused(&w, DENIED_BUSY, "serves no client 5 s: a script blocks it");
+	is_refused(&w, DENIED_BUSY, "serves no client 1 s: a script blocks it");
 	world_end(&w);
 }
 
