@@ -79,7 +79,8 @@ check "without a password" sh -c '! grep -q -e "$0" "$1" "$2"' "$PASSWORD" "$WOR
 # hand_over PORT: the first Sentinel sends clients there, to the only replica that it can choose.
 hand_over() {
 	local port
-	is_taken() { is_master_of "${S[0]}" "$NEXT" || [[ $(scli "${S[0]}" sentinel failover mymaster) == OK ]]; }
+	# A Sentinel may take a failover and give it up; while one runs, it refuses the next.
+	is_taken() { is_master_of "${S[0]}" "$NEXT" || { scli "${S[0]}" sentinel failover mymaster >/dev/null && false; }; }
 	NEXT=$1
 	wait_for 60 "a failover is taken" is_taken
 	for port in "${S[@]}"; do wait_for 60 "$port names $NEXT" is_master_of "$port" "$NEXT"; done
