@@ -100,7 +100,7 @@ void port_sort(void *base, size_t count, size_t size,
 	qsort(base, count, size, compare_sorting);
 }
 
-/* By itself glibc raises this limit to the largest block so far, and then keeps what a key frame took. */
+/* glibc would raise this limit to the largest block so far, and then keep the memory of a key frame. */
 void port_return_large_blocks(void)
 {
 #ifdef __GLIBC__

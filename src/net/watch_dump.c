@@ -36,7 +36,7 @@ static long long unread_bytes(const char *folder, int64_t started_s)
 	return dump.st_size;
 }
 
-/* One look at a folder. It belongs to its thread while that runs. */
+/* Holds the question and the answer of a look at a folder. Only the thread uses it while that runs. */
 static struct {
 	pthread_mutex_t lock;
 	pthread_cond_t ended;
