@@ -113,7 +113,7 @@ libmodel_a_SOURCES = \
 	src/health/clients_monitors.c src/health/clients_script.c src/health/clients_words.c src/health/health.c \
 	src/health/health.h src/health/health_cluster.c src/health/health_link.c \
 	src/health/health_private.h src/health/health_repeats.c src/health/health_replica.c \
-	src/health/health_sentinel.c src/health/health_storage.c \
+	src/health/health_sentinel.c src/health/health_shard.c src/health/health_storage.c \
 	src/health/health_writes.c src/health/hot_shard.c src/health/hot_shard.h src/health/kept_advice.c \
 	src/health/kept_advice.h src/health/outlook.c src/health/outlook.h \
 	src/health/problem_details.c src/health/problem_log.c \
@@ -664,7 +664,7 @@ UNIT_TESTS = \
 	tests/unit/test_outages \
 	tests/unit/test_sentinel \
 	tests/unit/test_sentinels \
-	tests/unit/test_series \
+	tests/unit/test_series tests/unit/test_shards \
 	tests/unit/test_slot_heat \
 	tests/unit/test_slot_keys \
 	tests/unit/test_slot_text \

@@ -69,9 +69,10 @@ static void say_writes(struct action *a, const struct progress *p, int64_t now_m
 	if (p->stray.bytes != FACT_UNKNOWN)
 		snprintf(bytes, sizeof(bytes), ", %s", units_bytes(p->stray.bytes, text));
 	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "old master",
-		       "%.60s still takes writes that WILL BE LOST: for %s%s. The Sentinels demote it 8 to 20 s "
+		       "%.60s still takes writes that WILL BE LOST: for %s%s. %s demote it 8 to 20 s "
 		       "after the promotion", endpoint_format(&p->old->addr, addr),
-		       units_age(now_ms - a->promoted_ms, age), bytes);
+		       units_age(now_ms - a->promoted_ms, age), bytes,
+		       a->loses_writes ? "redoubt demotes it now; should that fail, the Sentinels" : "The Sentinels");
 }
 
 static void say_old(struct action *a, const struct progress *p)

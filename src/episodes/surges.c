@@ -5,6 +5,7 @@
 
 #include "base/units.h"
 #include "model/clients.h"
+#include "model/client_errors.h"
 #include "model/model_private.h"
 #include "model/series.h"
 
@@ -117,10 +118,12 @@ static void look_at_refused(struct node_surges *s, const struct look *l)
 	char detail[120], count[UNITS_BYTES], span[UNITS_BYTES];
 
 	if (surge_grows(&s->refused, l, more > 0)) {
-		snprintf(
-		    detail, sizeof(detail), "refused %s new client%s in %s: maxclients is %lld",
-		    units_count(more, count), more == 1 ? "" : "s",
-		    units_duration(l->m->now_ms - l->since_ms, span), (long long)f->maxclients);
+		snprintf(detail, sizeof(detail),
+			 "refused %s new client%s in %s: %smaxclients is %lld",
+			 units_count(more, count), more == 1 ? "" : "s",
+			 units_duration(l->m->now_ms - l->since_ms, span),
+			 clients_meet_protected_mode(l->n) ? "likely by protected mode; " : "",
+			 (long long)f->maxclients);
 		model_node_event(l->m, EVENT_CLIENTS_REFUSED, l->n, detail);
 	}
 	s->refused.count = refused;

@@ -157,7 +157,7 @@ struct starters_facts {
 	size_t count;
 };
 
-/* Faults of a client that harm it or the server. The first ones are errors that INFO counts. */
+/* Faults of a client that harm it or the server. INFO counts all but two; key frames have their numbers. */
 enum client_fault {
 	FAULT_WRITES_TO_REPLICA,
 	FAULT_WRONG_PASSWORD,
@@ -165,6 +165,10 @@ enum client_fault {
 	FAULT_FORBIDDEN,
 	FAULT_READS_NOT, /* its answers fill the server's memory */
 	FAULT_NO_HELLO,  /* its user lacks the Sentinels' channel */
+	FAULT_TURNED_AWAY,
+	FAULT_OUTPUT_LIMIT, /* this and the next two: the server closes its connection */
+	FAULT_QUERY_LIMIT,
+	FAULT_MEMORY_LIMIT,
 	FAULT_COUNT
 };
 

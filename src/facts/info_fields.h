@@ -12,6 +12,9 @@
 	X(COUNT, blocked_clients, "blocked_clients")                                               \
 	X(COUNT, maxclients, "maxclients")                                                         \
 	X(COUNT, rejected_connections, "rejected_connections")                                     \
+	X(COUNT, closed_for_output, "client_output_buffer_limit_disconnections") /* 7.4+ */        \
+	X(COUNT, closed_for_query, "client_query_buffer_limit_disconnections")   /* 7.4+ */        \
+	X(COUNT, evicted_clients, "evicted_clients")                             /* 7.0+ */        \
 	X(COUNT, ops_per_sec, "instantaneous_ops_per_sec")                                         \
 	X(COUNT, keyspace_hits, "keyspace_hits")                                                   \
 	X(COUNT, keyspace_misses, "keyspace_misses")                                               \

@@ -164,6 +164,21 @@ static void judge_memory(const struct model *m, const struct group *g, const str
 		throws_away(f, used, out);
 }
 
+/* --- connections ---------------------------------------------------------------------------------- */
+
+/* Reports a replica that has no room for the master's clients. A master that is full itself is told as that. */
+static void judge_clients(const struct info_facts *master, const struct info_facts *f,
+			  struct successor *out)
+{
+	if (f->maxclients > 0 && f->maxclients < master->maxclients &&
+	    master->connected_clients > f->maxclients &&
+	    found(
+		out, SUCCESSOR_WORSE, "raise its maxclients first",
+		"would turn clients away: its maxclients is %lld, and the master has %lld clients",
+		(long long)f->maxclients, (long long)master->connected_clients))
+		out->harm = "turn clients away";
+}
+
 /* --- keys ----------------------------------------------------------------------------------------- */
 
 /* Counts the keys that never expire: others may be gone already at one of the two. */
@@ -379,8 +394,10 @@ void successor_of(const struct model *m, const struct group *g, const struct nod
 		return;
 	judge_disk(replica, out);
 	judge_memory(m, g, replica, of_master, out);
-	if (of_master)
+	if (of_master) {
 		judge_keys(of_master, &replica->info, out);
+		judge_clients(of_master, &replica->info, out);
+	}
 	judge_replicas(m, g, replica, with_master, out);
 	judge_restart(replica, out);
 }

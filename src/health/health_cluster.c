@@ -1,6 +1,8 @@
 /* What is wrong with a cluster as a whole: its slots, its state, and what its nodes say of each other. */
 #include "health/health_private.h"
 
+#include <string.h>
+
 #include "model/cluster_state.h"
 #include "model/rdb_version.h"
 #include "model/server_config.h"
@@ -118,6 +120,26 @@ static void find_replaced_replica(const struct model *m, const struct deployment
 		problem_add(list, PROBLEM_REPLICA_REPLACED, master, 0);
 }
 
+/* Names the replica of that master with the most keys: it may have copied the new node's emptiness. */
+static void find_replaced_owner(const struct model *m, const struct deployment *d,
+				struct problems *list)
+{
+	const struct node *n, *best = NULL;
+	struct problem *p;
+
+	if (d->cluster->lost_owner_slots == 0)
+		return;
+	for (size_t at = 0; (n = model_next_member(m, d->id, &at));)
+		if (n->member && node_says_replica(n) &&
+		    strcmp(n->member->master_id, d->cluster->lost_owner) == 0 &&
+		    (!best || n->info.keys > best->info.keys))
+			best = n;
+	p = problem_add(list, PROBLEM_OWNER_REPLACED, NULL, 0);
+	p->count = d->cluster->lost_owner_slots;
+	p->other_id = best ? best->id : 0;
+	p->of = best ? best->info.keys : FACT_UNKNOWN;
+}
+
 /* Of who refuses its clients that is told, and why stands below it. */
 static void find_doubt(const struct model *m, const struct deployment *d, int64_t now_ms,
 		       struct problems *list)
@@ -155,6 +177,7 @@ void find_cluster_problems(const struct model *m, const struct deployment *d, in
 	find_version_clash(m, d, list);
 	find_in_masters(m, d, list);
 	find_replaced_replica(m, d, list);
+	find_replaced_owner(m, d, list);
 	if (half_open_slots(m, d, &open, 1) > 0)
 		problem_add(list, PROBLEM_SLOT_HALF_OPEN, NULL, open.slot->since_ms)->count =
 		    open.slot->slot;

@@ -60,6 +60,8 @@ void find_sentinel_problems(const struct model *m, const struct group *g, int64_
 /* What no node's own problems have. */
 void find_cluster_problems(const struct model *m, const struct deployment *d, int64_t now_ms,
 			   struct problems *list);
+/* Its replicas may not take over, or clients are sent to a port that is not its master's. */
+void find_shard_problems(const struct model *m, const struct group *g, struct problems *list);
 /* A node that refuses its clients while the cluster as a whole serves. */
 void find_cluster_refusal(const struct model *m, const struct node *n, bool is_master,
 			  struct problems *list);

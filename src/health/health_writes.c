@@ -136,21 +136,28 @@ void find_refusals(const struct model *m, const struct group *g, const struct no
 void find_client_errors(const struct model *m, const struct group *g, const struct node *n,
 			struct problems *list)
 {
-	static const enum problem_kind of_fault[] = {
+	static const enum problem_kind of_fault[FAULT_COUNT] = {
 	    [FAULT_WRITES_TO_REPLICA] = PROBLEM_WRITES_TO_REPLICA,
 	    [FAULT_WRONG_PASSWORD] = PROBLEM_WRONG_LOGINS,
 	    [FAULT_NO_PASSWORD] = PROBLEM_NO_LOGINS,
 	    [FAULT_FORBIDDEN] = PROBLEM_COMMANDS_FORBIDDEN,
+	    [FAULT_TURNED_AWAY] = PROBLEM_TURNS_AWAY,
+	    [FAULT_OUTPUT_LIMIT] = PROBLEM_OUTPUT_LIMIT,
+	    [FAULT_QUERY_LIMIT] = PROBLEM_QUERY_LIMIT,
+	    [FAULT_MEMORY_LIMIT] = PROBLEM_CLIENTS_EVICTED,
 	};
 	uint32_t master_id = g ? model_node_resolve(m, g->master_id) : 0;
 
 	for (size_t i = 0; i < n->error_run_count; i++) {
 		const struct error_run *r = &n->error_runs[i];
+		enum problem_kind kind = of_fault[r->fault];
 		struct problem *p;
 
-		if (!r->said)
+		if (!r->said || kind == PROBLEM_NONE)
 			continue;
-		p = problem_add(list, of_fault[r->fault], n,
+		if (kind == PROBLEM_TURNS_AWAY && clients_meet_protected_mode(n))
+			kind = PROBLEM_PROTECTED;
+		p = problem_add(list, kind, n,
 				r->begin_ms < r->last_ms - 1000 ? r->begin_ms : r->last_ms - 1000);
 		p->what = (uint8_t)r->fault;
 		p->count = r->count;

@@ -311,6 +311,26 @@ static void note_dead_id(struct model *m, struct cluster *c, const struct cluste
 	c->dead_id_master = master != NULL ? master->id : 0;
 }
 
+/* Redis does not watch a node without an address (cluster_legacy.c:clusterCron), so no replica is elected for it. A node that
+ * is alone knows nothing of it. */
+static void note_lost_owner(struct model *m, struct cluster *c, const struct cluster_nodes_facts *f)
+{
+	int64_t slots = 0;
+	if (f->count == 1)
+		return;
+	for (size_t i = 0; slots == 0 && i < f->count; i++) {
+		const struct cluster_node_line *line = &f->lines[i];
+		if ((line->flags & (CFLAG_NOADDR | CFLAG_PFAIL | CFLAG_FAIL)) != CFLAG_NOADDR || line->is_hidden)
+			continue;
+		for (size_t k = 0; k < line->slot_count && slots < SLOT_COUNT; k++)
+			slots += line->slots[k].last - line->slots[k].first + 1;
+		memcpy(c->lost_owner, line->id, sizeof(c->lost_owner));
+	}
+	if ((slots > 0) != (c->lost_owner_slots > 0))
+		m->changed |= TOPIC_HEALTH;
+	c->lost_owner_slots = slots < SLOT_COUNT ? slots : SLOT_COUNT;
+}
+
 /* The member that it says it is, if that is not the one that it was. */
 static struct node *says_another(const struct model *m, const struct node *n,
 				 const struct cluster_nodes_facts *f)
@@ -396,6 +416,7 @@ void apply_cluster_nodes(struct model *m, const struct observation *obs, struct 
 	if (m->node_count != nodes_before)
 		list_replicas_again(m, d);
 	claims_take_missing(m, d, n, f);
+	note_lost_owner(m, d->cluster, f);
 	if (slot_map_take(m, d, n, f, obs->sent_ms)) {
 		d->regroup = true;
 		cluster_judge_state(m, d);

@@ -23,23 +23,34 @@
 #define SHUT_OUT_PER_S 4
 /* Questions of redoubt that its user may not ask are counted too, but seldom. */
 #define OPTIONAL_EVERY_S 60
+/* A replica without masterauth gets up to so many errors on each connection (replication.c:syncWithMaster). */
+#define ERRORS_A_KNOCK 7
+
+#define COUNTER(member) offsetof(struct info_facts, member)
 
 static const struct {
-	size_t counter;      /* in struct info_facts */
+	const char *verb, *whom; /* NULL: INFO does not count that fault */
+	size_t counter;
 	int64_t least_per_s; /* health checks and exporters get a few, and live with them */
 	bool is_login;
-	const char *refuses;
-} kinds[] = {
-    [FAULT_WRITES_TO_REPLICA] = {offsetof(struct info_facts, errors_readonly), 0, false,
-				 "writes to a replica (READONLY)"},
-    [FAULT_WRONG_PASSWORD] = {offsetof(struct info_facts, errors_wrongpass), 0, true,
-			      "logins with a wrong password (WRONGPASS)"},
-    [FAULT_NO_PASSWORD] = {offsetof(struct info_facts, errors_noauth), 2, true,
-			   "commands without a password (NOAUTH)"},
-    [FAULT_FORBIDDEN] = {offsetof(struct info_facts, errors_noperm), 2, false,
-			 "commands without a permission (NOPERM)"},
+	bool is_traced; /* CLIENT LIST or ACL LOG names the client */
+} kinds[FAULT_COUNT] = {
+    [FAULT_WRITES_TO_REPLICA] = {"refuses", "writes to a replica (READONLY)",
+				 COUNTER(errors_readonly), .is_traced = true},
+    [FAULT_WRONG_PASSWORD] = {"refuses", "logins with a wrong password (WRONGPASS)",
+			      COUNTER(errors_wrongpass), .is_login = true, .is_traced = true},
+    [FAULT_NO_PASSWORD] = {"refuses", "commands without a password (NOAUTH)",
+			   COUNTER(errors_noauth), .least_per_s = 2, .is_login = true},
+    [FAULT_FORBIDDEN] = {"refuses", "commands without a permission (NOPERM)",
+			 COUNTER(errors_noperm), .least_per_s = 2, .is_traced = true},
+    [FAULT_TURNED_AWAY] = {"refuses", "connections", .counter = COUNTER(rejected_connections)},
+    [FAULT_OUTPUT_LIMIT] = {"closes", "clients whose answers pass client-output-buffer-limit",
+			    .counter = COUNTER(closed_for_output)},
+    [FAULT_QUERY_LIMIT] = {"closes", "clients whose commands pass client-query-buffer-limit",
+			   .counter = COUNTER(closed_for_query)},
+    [FAULT_MEMORY_LIMIT] = {"closes", "clients to stay below maxmemory-clients",
+			    .counter = COUNTER(evicted_clients)},
 };
-#define KIND_COUNT (sizeof(kinds) / sizeof(kinds[0]))
 
 static int64_t counter_of(const struct info_facts *f, size_t fault)
 {
@@ -75,8 +86,28 @@ bool client_errors_want_second_look(const struct node *n)
 
 	return node_answers(n) && !n->is_sentinel &&
 	       ((f->role == ROLE_REPLICA && f->errors_readonly > 0) || f->errors_wrongpass > 0 ||
-		f->errors_noauth > 0 ||
+		f->errors_noauth > 0 || f->rejected_connections >= ERRORS_LEAST ||
+		f->closed_for_output >= ERRORS_LEAST || f->closed_for_query >= ERRORS_LEAST ||
+		f->evicted_clients >= ERRORS_LEAST ||
 		(f->errors_noperm > 0 && f->errors_noperm > f->uptime_s / OPTIONAL_EVERY_S));
+}
+
+int64_t clients_held(const struct info_facts *f)
+{
+	return f->connected_clients + (f->connected_slaves > 0 ? f->connected_slaves : 0) +
+	       (f->cluster_connections > 0 ? f->cluster_connections : 0);
+}
+
+bool clients_nearly_fill(const struct info_facts *f)
+{
+	return f->maxclients > 0 && f->connected_clients != FACT_UNKNOWN &&
+	       clients_held(f) >= f->maxclients - f->maxclients / 10 - 1;
+}
+
+bool clients_meet_protected_mode(const struct node *n)
+{
+	return n->link.open && !clients_nearly_fill(&n->info) &&
+	       server_config_of(n, CONFIG_PROTECTED, NULL) != 0;
 }
 
 /* --- counting ------------------------------------------------------------------------------------ */
@@ -152,10 +183,9 @@ static bool is_problem(const struct model *m, const struct node *n, const struct
 	       !is_explained(m, n, r->fault);
 }
 
-/* No answer names a client without a password. */
 static bool lacks_culprit(const struct node *n, enum client_fault fault)
 {
-	return fault != FAULT_NO_PASSWORD && !culprit_of(n, fault) &&
+	return kinds[fault].is_traced && !culprit_of(n, fault) &&
 	       !(fault == FAULT_WRITES_TO_REPLICA && client_list_is_long(n));
 }
 
@@ -178,6 +208,12 @@ bool client_errors_seem_harmless(const struct node *n)
 	return run_of(n, FAULT_FORBIDDEN) && is_harmless(culprit_of(n, FAULT_FORBIDDEN));
 }
 
+/* Refused connections have events of their own, in episodes/surges.c. */
+static bool has_events(enum client_fault fault)
+{
+	return kinds[fault].verb && fault != FAULT_TURNED_AWAY;
+}
+
 void client_errors_say(struct model *m, struct node *n)
 {
 	for (size_t i = 0; i < n->error_run_count; i++) {
@@ -189,10 +225,12 @@ void client_errors_say(struct model *m, struct node *n)
 			continue;
 		r->said = true;
 		m->changed |= TOPIC_HEALTH;
+		if (!has_events(r->fault))
+			continue;
 		if (c && c->addr[0])
 			culprit_words(c, who, sizeof(who));
-		text_format(detail, sizeof(detail), "refuses %s%s%s", kinds[r->fault].refuses,
-			    who[0] ? " of " : "", who);
+		text_format(detail, sizeof(detail), "%s %s%s%s", kinds[r->fault].verb,
+			    kinds[r->fault].whom, who[0] ? " of " : "", who);
 		model_node_event(m, EVENT_CLIENT_ERRORS, n, detail);
 	}
 }
@@ -212,11 +250,13 @@ static void end_run(struct model *m, struct node *n, struct error_run *r)
 {
 	char detail[120], count[UNITS_BYTES], took[UNITS_BYTES];
 
-	text_format(detail, sizeof(detail), "refuses no more %s: %s in %s", kinds[r->fault].refuses,
-		    units_count(r->count, count), units_age(r->last_ms - r->begin_ms, took));
-	if (r->said) {
-		model_node_event(m, EVENT_CLIENT_ERRORS_OVER, n, detail);
+	if (r->said)
 		m->changed |= TOPIC_HEALTH;
+	if (r->said && has_events(r->fault)) {
+		text_format(detail, sizeof(detail), "%s no more %s: %s in %s", kinds[r->fault].verb,
+			    kinds[r->fault].whom, units_count(r->count, count),
+			    units_age(r->last_ms - r->begin_ms, took));
+		model_node_event(m, EVENT_CLIENT_ERRORS_OVER, n, detail);
 	}
 	*r = n->error_runs[--n->error_run_count];
 }
@@ -263,27 +303,59 @@ static int64_t new_links(const struct info_facts *f, const struct info_facts *be
 	       growth(f->sync_partial_ok, before->sync_partial_ok);
 }
 
+static int64_t knock_errors(const struct info_facts *f, const struct info_facts *before)
+{
+	if (f->connections_received == FACT_UNKNOWN)
+		return growth(f->errors_noauth, before->errors_noauth);
+	return ERRORS_A_KNOCK * (1 + growth(f->connections_received, before->connections_received));
+}
+
+/* Counts what redoubt, replicas and Sentinels may have got since the last INFO. */
+static int64_t not_of_clients(const struct model *m, const struct node *n,
+			      const struct info_facts *f, enum client_fault fault)
+{
+	int64_t count = 0;
+
+	if (fault == FAULT_FORBIDDEN)
+		return n->denials.own_forbidden;
+	if (fault == FAULT_OUTPUT_LIMIT)
+		return new_links(f, &n->info) + members_shut_out(m, n) +
+		       growth(n->info.connected_slaves, f->connected_slaves);
+	if (fault == FAULT_NO_PASSWORD)
+		count = has_knocking_replica(m, n, f) ? knock_errors(f, &n->info)
+						      : new_links(f, &n->info);
+	if (kinds[fault].is_login)
+		count += SHUT_OUT_PER_S * members_shut_out(m, n) *
+			 (1 + (m->now_ms - n->info_at_ms) / 1000);
+	return count;
+}
+
+/* A full server is told as that; a master's READONLY is of scripts that may not write. */
+static bool is_another_matter(const struct info_facts *f, enum client_fault fault)
+{
+	return (fault == FAULT_TURNED_AWAY && clients_nearly_fill(f)) ||
+	       (fault == FAULT_WRITES_TO_REPLICA && f->role != ROLE_REPLICA);
+}
+
+static int64_t new_errors(const struct model *m, const struct node *n, const struct info_facts *f,
+			  enum client_fault fault)
+{
+	int64_t least_per_s = kinds[fault].least_per_s;
+	int64_t more =
+	    kinds[fault].verb ? growth(counter_of(f, fault), counter_of(&n->info, fault)) : 0;
+
+	if (more == 0 || is_another_matter(f, fault))
+		return 0;
+	more -= not_of_clients(m, n, f, fault);
+	return more < least_per_s || more < least_per_s * (m->now_ms - n->info_at_ms) / 1000 ? 0
+											     : more;
+}
+
 void client_errors_note(struct model *m, struct node *n, const struct info_facts *f)
 {
-	for (size_t fault = 0; n->info_at_ms != 0 && !n->is_sentinel && fault < KIND_COUNT;
-	     fault++) {
-		int64_t now = counter_of(f, fault), before = counter_of(&n->info, fault);
-		int64_t more = now == FACT_UNKNOWN || before == FACT_UNKNOWN ? 0 : now - before;
-
-		if (fault == FAULT_FORBIDDEN)
-			more -= n->denials.own_forbidden;
-		if (more > 0 && fault == FAULT_NO_PASSWORD)
-			more -= has_knocking_replica(m, n, f) ? more : new_links(f, &n->info);
-		if (more > 0 && kinds[fault].is_login)
-			more -= SHUT_OUT_PER_S * members_shut_out(m, n) *
-				(1 + (m->now_ms - n->info_at_ms) / 1000);
-		if (more < kinds[fault].least_per_s ||
-		    more < kinds[fault].least_per_s * (m->now_ms - n->info_at_ms) / 1000)
-			more = 0;
-		if (fault == FAULT_WRITES_TO_REPLICA && f->role != ROLE_REPLICA)
-			more = 0;
-		note_errors(m, n, (enum client_fault)fault, more);
-	}
+	for (enum client_fault fault = 0;
+	     n->info_at_ms != 0 && !n->is_sentinel && fault < FAULT_COUNT; fault++)
+		note_errors(m, n, fault, new_errors(m, n, f, fault));
 	n->denials.own_forbidden = 0;
 }
 

@@ -23,6 +23,13 @@ const struct culprit *culprit_of(const struct node *n, enum client_fault fault);
 /* Writes "billing at 10.0.0.7", or "a client at 10.0.0.7". */
 void culprit_words(const struct culprit *c, char *out, size_t size);
 
+/* Counts the connections that maxclients limits (networking.c:acceptCommonHandler); connected_clients must be known. */
+int64_t clients_held(const struct info_facts *f);
+/* True if so few are left that maxclients explains refused connections. */
+bool clients_nearly_fill(const struct info_facts *f);
+/* True if protected mode explains them instead: without a password it refuses all who come from another host. */
+bool clients_meet_protected_mode(const struct node *n);
+
 /* For model_apply. f is newer than n->info. */
 void client_errors_note(struct model *m, struct node *n, const struct info_facts *f);
 void client_errors_say(struct model *m, struct node *n); /* once n->info is the newer one */

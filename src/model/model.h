@@ -483,6 +483,8 @@ struct cluster {
 	int64_t dead_id_ms;           /* a node listed it last */
 	bool hides_members;           /* the last whole CLUSTER NODES had a secret for the address of an unknown node */
 	uint32_t dead_id_master;      /* node whose replica it was, if another server has its address now; else 0 */
+	char lost_owner[ID_BYTES];    /* a master with slots whose address another server has, and that nobody calls failed */
+	int64_t lost_owner_slots;     /* by the last whole CLUSTER NODES; 0: there is no such master */
 };
 
 struct deployment {

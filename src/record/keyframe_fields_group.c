@@ -272,6 +272,8 @@ static const struct state_field fields_cluster[] = {
 	TIME(cluster, dead_id_ms),
 	BOOL(cluster, hides_members),
 	NODE(cluster, dead_id_master),
+	TEXT(cluster, lost_owner),
+	INT(cluster, lost_owner_slots, 0, SLOT_COUNT),
 };
 RECORD_OF(cluster, cluster, check_cluster);
 

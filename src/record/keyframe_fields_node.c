@@ -294,7 +294,7 @@ static const struct state_field fields_node_surges[] = {
 RECORD_OF(node_surges, node_surges, NULL);
 
 static const struct state_field fields_error_run[] = {
-	INT(error_run, fault, 0, FAULT_FORBIDDEN),
+	INT(error_run, fault, 0, FAULT_COUNT - 1),
 	TIME(error_run, begin_ms),
 	TIME(error_run, first_ms),
 	TIME(error_run, last_ms),

@@ -12,11 +12,13 @@
 #define RECENT_S    30
 #define VALUE_BYTES 64
 
-static const char *const fault_names[FAULT_COUNT] = {
+/* Only these faults can be traced to a client. */
+static const char *const fault_names[] = {
     [FAULT_WRITES_TO_REPLICA] = "writes", [FAULT_WRONG_PASSWORD] = "login",
     [FAULT_NO_PASSWORD] = "anonymous",    [FAULT_FORBIDDEN] = "forbidden",
     [FAULT_READS_NOT] = "memory",         [FAULT_NO_HELLO] = "hello",
 };
+#define NAMED_FAULTS (sizeof(fault_names) / sizeof(fault_names[0]))
 
 struct text {
 	const char *at;
@@ -82,7 +84,7 @@ static void add_field(struct buf *out, const char *name, struct text value)
 
 static void add_lines(struct buf *out, const struct pick picks[static FAULT_COUNT])
 {
-	for (size_t i = 0; i < FAULT_COUNT; i++) {
+	for (size_t i = 0; i < NAMED_FAULTS; i++) {
 		if (picks[i].weight == 0)
 			continue;
 		buf_addf(out, "fault=%s", fault_names[i]);
@@ -197,9 +199,9 @@ void culprits_parse(struct culprits_facts *out, const char *text, size_t len)
 		struct culprit *c = &out->items[out->count];
 		size_t fault = 0;
 
-		while (fault < FAULT_COUNT && !is_text(field(line, "fault="), fault_names[fault]))
+		while (fault < NAMED_FAULTS && !is_text(field(line, "fault="), fault_names[fault]))
 			fault++;
-		if (fault == FAULT_COUNT)
+		if (fault == NAMED_FAULTS)
 			continue;
 		c->fault = (enum client_fault)fault;
 		take(c->addr, sizeof(c->addr), field(line, "addr="));

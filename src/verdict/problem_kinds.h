@@ -37,6 +37,15 @@ PROBLEM(
     .words = "cluster down{age}: masters have new addresses that the others do not know[; {todo}]",
     .line = "all keys refused{for}: masters have new addresses that the others do not know",
     .brief = "new addresses", .todo = "at {other}: {meet them}")
+PROBLEM(
+    OWNER_REPLACED, .name = "owner-replaced", .is_logged = true, .state = "NO MASTER",
+    .alert = TROUBLE_NO_MASTER, .health = HEALTH_CRITICAL,
+    .words = "keys of {count} slots are refused: their master lost its nodes.conf, and no "
+	     "automatic failover comes[; {other} has {of} keys][; {todo}]",
+    .line = "for {count} slots: their master lost its nodes.conf, and no automatic failover "
+	    "comes[; {other} has {of} keys]",
+    .brief = "for {count} slots: nodes.conf lost",
+    .todo = "[CLUSTER FAILOVER FORCE at {other}|restore that file, or run redis-cli --cluster fix]")
 PROBLEM(ORPHANED, .name = "orphaned", .state = "NO MASTER", .alert = TROUBLE_NO_MASTER,
 	.health = HEALTH_CRITICAL, .words = "no master: all nodes are replicas, and refuse writes",
 	.line = "all nodes are replicas, and refuse writes", .key = HEADLINE_FAILOVER,
@@ -104,6 +113,12 @@ NODE_PROBLEM(
     .line = "{node} takes no new clients: the certificate of its authority expired[ {left} ago]",
     .brief = "authority of {node} expired",
     .todo = "renew it[{in full} for servers and clients, and restart redoubt with it]")
+NODE_PROBLEM(ANNOUNCES_WRONG, .name = "announces-wrong", .is_logged = true, .hurts = true,
+	     .alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
+	     .words = "is up, but its replica does not reach it at the port that it announces, "
+		      "where clients are sent too[; {todo}]",
+	     .brief = "announces a wrong port",
+	     .todo = "check cluster-announce-port[{in full} there, and the firewall]")
 NODE_PROBLEM(SECOND_MASTER, .name = "second-master", .state = "DATA LOSS",
 	     .alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL,
 	     .words = "second master{age}: loses [{bytes} of|its] writes",
@@ -163,8 +178,8 @@ PROBLEM(
     .todo = "name a Redis node as a target too: Valkey does not tell its address")
 PROBLEM(SLOTS_LOST, .name = "slots-lost", .alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
 	.words = "keys of {count} slots are refused{owner}; the others are served")
-PROBLEM(NODES_REFUSE, .name = "nodes-refuse", .is_logged = true, .alert = TROUBLE_CRITICAL,
-	.health = HEALTH_CRITICAL,
+PROBLEM(NODES_REFUSE, .name = "nodes-refuse", .is_logged = true, .hurts = true,
+	.alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
 	.words = "{count} of {of} nodes ({node}[ and {others} more]) {says|say} "
 		 "cluster_state:fail: clients that ask "
 		 "{it|them} are refused")
@@ -211,6 +226,28 @@ NODE_PROBLEM(COMMANDS_FORBIDDEN, .name = "commands-forbidden", .event = EVENT_CL
 	     .words = "refused {count} commands in {time}: [{client}|a client] lacks a "
 		      "permission[ for {its command}][; {todo}]",
 	     .brief = "forbids a client's commands", .todo = "see ACL LOG there")
+NODE_PROBLEM(PROTECTED, .name = "protected-mode", .event = EVENT_CLIENTS_REFUSED, .hurts = true,
+	     .health = HEALTH_WARNING,
+	     .words = "refused {count} connections in {time}: it has no password, so protected "
+		      "mode keeps other hosts out[; {todo}]",
+	     .brief = "refuses clients (protected mode)",
+	     .todo = "set a password[{in full} there and in its clients]")
+NODE_PROBLEM(
+    TURNS_AWAY, .name = "turns-away", .event = EVENT_CLIENTS_REFUSED, .hurts = true,
+    .health = HEALTH_WARNING,
+    .words = "refused {count} connections in {time}: it reaches maxclients for moments[; {todo}]",
+    .brief = "refuses connections at times", .todo = "raise maxclients")
+#define CLOSES(id, what, limit)                                                                    \
+	NODE_PROBLEM(id, .name = "closes-clients", .event = EVENT_CLIENT_ERRORS, .hurts = true,    \
+		     .health = HEALTH_WARNING,                                                     \
+		     .words = "closed {count} connections in {time}: their " what " passed " limit \
+			      "[; {todo}]",                                                        \
+		     .brief = "closes clients with large " what,                                   \
+		     .todo = "see its log[{in full} for who they are, or raise that limit]")
+CLOSES(OUTPUT_LIMIT, "answers", "client-output-buffer-limit")
+CLOSES(QUERY_LIMIT, "commands", "client-query-buffer-limit")
+CLOSES(CLIENTS_EVICTED, "buffers", "maxmemory-clients")
+#undef CLOSES
 
 /* --- Sentinels that cannot do their work: in JSON these names are faults --- */
 
@@ -373,7 +410,7 @@ NODE_PROBLEM(NO_INFO_AGAIN, .name = "no-info-again", .health = HEALTH_WARNING,
 NODE_PROBLEM(LATE, .name = "late", .hurts = true, .health = HEALTH_WARNING,
 	     .words = "no reply for {time}", .brief = "no reply")
 NODE_PROBLEM(
-    ALONE, .name = "alone", .is_logged = true, .health = HEALTH_WARNING,
+    ALONE, .name = "alone", .is_logged = true, .hurts = true, .health = HEALTH_WARNING,
     .words = "is alone in a new cluster of its own: its nodes.conf is lost[; {todo}]",
     .brief = "has lost its nodes.conf",
     .todo = "CLUSTER MEET another node there[{in full}, then CLUSTER REPLICATE, and :forget its "
@@ -514,6 +551,12 @@ PROBLEM(
     .words =
 	"no automatic failover: only {count} {master has|masters have} slots and a vote[; {todo}]",
     .todo = "spread the slots over 3 masters or more")
+PROBLEM(REPLICAS_BARRED, .name = "no-candidate", .is_logged = true, .alert = TROUBLE_NO_FAILOVER,
+	.health = HEALTH_WARNING,
+	.words = "no automatic failover: {its only replica has|all its replicas have} "
+		 "cluster-replica-no-failover[; {todo}]",
+	.brief = "no automatic failover",
+	.todo = "CONFIG SET cluster-replica-no-failover no at {node}")
 PROBLEM(NO_SENTINEL, .name = "no-sentinel", .health = HEALTH_WARNING, .ready = READY_NO,
 	.words = "no Sentinel is up", .line = "{of} of {of} Sentinels are down",
 	.todo = "{start Sentinels}")

@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "model/certificate.h"
+#include "model/client_errors.h"
 #include "model/clients.h"
 #include "model/slots.h"
 #include "verdict/down_since.h"
@@ -241,14 +242,12 @@ static bool writes_paused(const struct node *n, bool watched, struct service *s)
 static bool no_room(const struct node *n, struct service *s)
 {
 	const struct info_facts *f = &n->info;
-	int64_t most = f->maxclients, held = f->connected_clients;
-	if (most == FACT_UNKNOWN || most == 0 || held == FACT_UNKNOWN)
+	int64_t most = f->maxclients;
+	if (!clients_nearly_fill(f))
 		return false;
-	held += f->connected_slaves != FACT_UNKNOWN ? f->connected_slaves : 0;
-	held += f->cluster_connections != FACT_UNKNOWN ? f->cluster_connections : 0;
 	/* One that went may have made room for the next one that is turned away. */
-	bool refuses = is_recent(n, n->denials.turned_away_ms) && held >= most - most / 10 - 1;
-	if (!refuses && held < most)
+	bool refuses = is_recent(n, n->denials.turned_away_ms);
+	if (!refuses && clients_held(f) < most)
 		return false;
 	refuse(s, DENIED_FULL);
 	if (!refuses)

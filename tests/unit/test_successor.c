@@ -64,6 +64,18 @@ static void becomes(const char *master, const char *replica, enum successor_stat
 	world_end(&w);
 }
 
+static void connections(void **state)
+{
+	(void)state;
+	becomes("connected_clients:900\r\nmaxclients:10000\r\n", "maxclients:500\r\n",
+		SUCCESSOR_WORSE,
+		"would turn clients away: its maxclients is 500, and the master has 900 clients");
+	becomes("connected_clients:400\r\nmaxclients:10000\r\n", "maxclients:500\r\n",
+		SUCCESSOR_FINE, "");
+	becomes("connected_clients:900\r\nmaxclients:500\r\n", "maxclients:500\r\n", SUCCESSOR_FINE,
+		"");
+}
+
 /* --- memory ----------------------------------------------------------------------------------- */
 
 static void memory(void **state)
@@ -325,6 +337,7 @@ static void words(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(connections),
 	    cmocka_unit_test(memory),
 	    cmocka_unit_test(memory_of_keys_that_expire),
 	    cmocka_unit_test(memory_is_short),

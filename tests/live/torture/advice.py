@@ -163,6 +163,11 @@ def meet(h, match):
     h.tell([port], "cluster", "meet", HOST, next((other for other in others if other != port), h.stage.master))
 
 
+@rule(r"CLUSTER FAILOVER FORCE at (\d+)", moves_master=True)
+def force(h, match):
+    h.tell([int(match[1])], "cluster", "failover", "force")
+
+
 @rule(r"close the client with the highest (tot-mem|omem)")
 def close_client(h, match):
     port = h.server(match)
