@@ -11,6 +11,7 @@ from redis.sentinel import Sentinel
 
 SENTINELS = [("127.0.0.1", int(port)) for port in os.environ["SENTINELS"].split()]
 PASSWORD = os.environ["PASSWORD"]
+SLOWER = float(os.environ.get("SLOWER", 1))  # stretches the pauses between two writes
 
 
 def say(what):
@@ -34,7 +35,7 @@ def again_and_again(begin):
 def write(master):
     def add(number):
         master.sadd("redis-py", number)
-        time.sleep(0.004)
+        time.sleep(0.004 * SLOWER)
 
     return add
 

@@ -14,7 +14,7 @@ async function againAndAgain(task) {
       say(error);
       await pause(20);
     }
-    await pause(4);
+    await pause(4 * (process.env.SLOWER || 1));
   }
 }
 

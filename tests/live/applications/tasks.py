@@ -5,7 +5,7 @@ import time
 from celery import Celery
 from celery.signals import setup_logging
 
-from clients import PASSWORD, SENTINELS, again_and_again, say
+from clients import PASSWORD, SENTINELS, SLOWER, again_and_again, say
 
 app = Celery("tasks", broker=";".join(f"sentinel://:{PASSWORD}@{host}:{port}" for host, port in SENTINELS))
 app.conf.update(broker_transport_options={"master_name": "mymaster"}, task_ignore_result=True, worker_redirect_stdouts=False)
@@ -30,7 +30,7 @@ def done(number):
 
 def send(number):
     done.apply_async((number,), task_id=f"task-{number}-")
-    time.sleep(0.01)
+    time.sleep(0.01 * SLOWER)
 
 
 if __name__ == "__main__":

@@ -1,0 +1,68 @@
+/* A library to preload into a server. It stands in for what a trial cannot do to its machine. Files in the server's folder
+ * turn it on:
+ *
+ *   slow-fsync   each fsync takes that many milliseconds, and a write to the same file waits for it
+ *   slow-fork    each fork takes that many milliseconds more
+ *   swapped      the server reads this file in place of its /proc/self/stat */
+#include <dlfcn.h>
+#include <fcntl.h>
+#include <stdarg.h>
+#include <stdatomic.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+static atomic_int syncing_fd = -1;
+
+static void wait_as_told(const char *name)
+{
+	FILE *file = fopen(name, "r");
+	char line[16];
+
+	if (!file)
+		return;
+	if (fgets(line, sizeof(line), file))
+		usleep((useconds_t)strtol(line, NULL, 10) * 1000);
+	fclose(file);
+}
+
+int fdatasync(int fd)
+{
+	syncing_fd = fd;
+	wait_as_told("slow-fsync");
+	syncing_fd = -1;
+	return 0;
+}
+
+ssize_t write(int fd, const void *bytes, size_t count)
+{
+	while (fd == syncing_fd)
+		usleep(1000);
+	return syscall(SYS_write, fd, bytes, count);
+}
+
+pid_t fork(void)
+{
+	pid_t (*real_fork)(void) = (pid_t(*)(void))dlsym(RTLD_NEXT, "fork");
+
+	wait_as_told("slow-fork");
+	syncing_fd = -1;
+	return real_fork();
+}
+
+int open64(const char *path, int flags, ...)
+{
+	va_list more;
+	int mode;
+
+	va_start(more, flags);
+	mode = flags & O_CREAT ? va_arg(more, int) : 0;
+	va_end(more);
+	if (strcmp(path, "/proc/self/stat") == 0 && access("swapped", R_OK) == 0)
+		path = "swapped";
+	return openat(AT_FDCWD, path, flags, mode);
+}
+
+int open(const char *path, int flags, ...) __attribute__((alias("open64")));
