@@ -70,6 +70,7 @@ libmodel_a_SOURCES = \
 	src/model/listed.c \
 	src/model/hooks.h src/model/identity.c src/model/in_step.c src/model/in_step.h src/model/load.c \
 	src/model/load.h src/model/load_commands.c src/model/load_commands.h src/model/load_log.c \
+	src/model/load_fsyncs.c src/model/load_fsyncs.h \
 	src/model/load_log.h src/model/load_past.c src/model/load_past.h src/model/load_uses.c src/model/menu_items.h \
 	src/model/model.c src/model/model.h src/model/model_event.c \
 	src/model/model_private.h src/model/node.c src/model/node_settings.c src/model/node_settings.h \

@@ -245,6 +245,17 @@ bool slow_find_delay(const struct node *n, struct problem *out)
 	return true;
 }
 
+static bool find_fsync_waits(const struct node *n, struct problem *out)
+{
+	const struct load *l = n->load;
+
+	if (!l->fsyncs.is_told || slow_percent(load_busy_ms(&l->told), l->told.ms) >= 30)
+		return false;
+	*out = problem_of(n, PROBLEM_SLOW_DISK_LIKELY, l->fsyncs.from_ms);
+	out->needed = l->fsyncs.most_ms;
+	return true;
+}
+
 bool slow_find(const struct model *m, const struct node *n, int64_t now_ms, struct problem *out)
 {
 	const struct load *l = n->load;
@@ -253,7 +264,8 @@ bool slow_find(const struct model *m, const struct node *n, int64_t now_ms, stru
 		return false;
 	if (l->slow_ms != 0 || (l->stopped_ms != 0 && now_ms - l->stopped_ms < SLOW_STOP_SHOWN_MS))
 		return told_problem(n, out);
-	return find_standstill(m, n, now_ms, out) || slow_find_delay(n, out);
+	return find_standstill(m, n, now_ms, out) || find_fsync_waits(n, out) ||
+	       slow_find_delay(n, out);
 }
 
 /* --- a snapshot ---------------------------------------------------------------------------------- */

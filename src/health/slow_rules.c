@@ -196,6 +196,19 @@ static bool by_expiry(const struct load_span *s)
 	return slow_a_second(s, LOAD_EXPIRED) >= KEYS_A_SECOND && takes(in_expiry(s), s->ms, 20);
 }
 
+/* Beside other clients' commands, handshakes show as CPU time around commands that neither these nor their replies explain. A
+ * command takes up to 40 us there, and a handshake up to 10 ms. */
+static bool by_handshakes(const struct load_span *s)
+{
+	int64_t ms = s->grown[LOAD_CPU_MS] - s->grown[LOAD_COMMANDS_MS] - in_expiry(s);
+
+	return slow_a_second(s, LOAD_CONNECTIONS) >= 50 && takes(ms, s->ms, 30) &&
+	       ms <= 10 * s->grown[LOAD_CONNECTIONS] && s->grown[LOAD_COMMANDS] / 25 <= ms / 2 &&
+	       slow_a_second(s, LOAD_SENT_BYTES) < BYTES_A_SECOND / 10 &&
+	       slow_a_second(s, LOAD_EVICTED) < KEYS_A_SECOND && !s->io_threads && !s->syncs &&
+	       s->fork_ms == 0;
+}
+
 /* With TLS a connection costs a hundred times more, so no number of them is the limit: it is that they do little else. */
 static bool by_connections(const struct load_span *s)
 {
@@ -203,6 +216,8 @@ static bool by_connections(const struct load_span *s)
 	bool is_main_work =
 	    rate >= 5000 || (rate >= 100 && slow_a_second(s, LOAD_COMMANDS) <= 10 * rate);
 
+	if (by_handshakes(s))
+		return true;
 	/* Each takes 0.05 ms or more. */
 	if (rate >= 2500 && takes(around_commands(s), s->ms, 25) &&
 	    takes(s->grown[LOAD_CONNECTIONS] / 20, around_commands(s), 50))

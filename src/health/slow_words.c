@@ -176,7 +176,7 @@ static void write_likely(const struct telling *t)
 	const struct application *a = slow_likely_client(t->n, t->p->kind);
 
 	if (a && !t->blame.client)
-		put_name(t, a->name[0] ? a->name : a->host);
+		put_name(t, application_briefly(a));
 }
 
 static void write_mostly(const struct telling *t)
@@ -221,7 +221,8 @@ static const struct {
 
 static bool is_ours(enum problem_kind kind)
 {
-	return problem_row(kind)->alert == TROUBLE_SLOW || kind == PROBLEM_SLOW_NETWORK;
+	return problem_row(kind)->alert == TROUBLE_SLOW || kind == PROBLEM_SLOW_NETWORK ||
+	       kind == PROBLEM_SLOW_DISK_LIKELY || kind == PROBLEM_HOT_SHARD;
 }
 
 static enum word write_lasted(const struct speech *s, const struct problem *p, char *out,

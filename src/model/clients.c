@@ -90,6 +90,11 @@ const char *application_label(const struct application *a)
 	return a->name[0] ? a->name : labels[a->kind];
 }
 
+const char *application_briefly(const struct application *a)
+{
+	return a->name[0] ? a->name : a->host;
+}
+
 const struct application *clients_largest(const struct clients *c)
 {
 	for (size_t i = 0; i < c->application_count; i++)

@@ -111,6 +111,7 @@ struct clients {
 	struct client_growth growth[LEAK_PACES];
 	struct leak leak;
 	struct script script;
+	int64_t script_calls, scripts_grew_ms; /* by commandstats; when there were more */
 	char doubled[48]; /* the detail of +clients-doubled, while it waits for a name; else "" */
 	int64_t doubled_ms;
 };
@@ -135,6 +136,8 @@ const struct connection *clients_connections(const struct clients *c, const stru
 					     size_t *count);
 /* Returns its name, else "(no name)", "Sentinels", "replicas" or "redoubt". */
 const char *application_label(const struct application *a);
+/* Returns its name, else its host. */
+const char *application_briefly(const struct application *a);
 /* Returns the application that has half of all connections or more; NULL: there is none. */
 const struct application *clients_largest(const struct clients *c);
 struct client_name client_name_of(const struct application *a);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "model/load_fsyncs.h"
 
 #define SPAN_MS       1750 /* two polls, also where the first was answered a little late */
 #define QUICKEST_MS   300000
@@ -14,6 +15,8 @@
 
 /* When commandstats are asked for. */
 #define LATE_MS       100
+#define QUEUE_MS      20
+#define QUEUE_PERCENT 10
 #define BUSY_PERCENT  15
 #define BUSY_AGAIN_MS 5000
 #define CALM_AGAIN_MS 60000
@@ -111,8 +114,11 @@ static bool others_are_prompt(const struct model *m, const struct node *n, int64
 /* With appendfsync always an answer waits for one fsync or two. Before Redis 7.2 no counter shows that. */
 static bool may_be_disk(const struct model *m, const struct node *n, int64_t ms)
 {
-	return ms >= load_way_ms(n->load) + DISK_DELAY_MS && n->info.aof_enabled == 1 &&
-	       n->info.busy_us <= 0 && others_are_prompt(m, n, ms);
+	bool told;
+
+	return ms >= load_way_ms(n->load) + DISK_DELAY_MS && load_hides_fsyncs(n) &&
+	       (server_config_of(n, CONFIG_FSYNC_ALWAYS, &told) == 1 || !told) &&
+	       others_are_prompt(m, n, ms);
 }
 
 static bool is_about(int64_t ms, int64_t least_ms, bool is_disk)
@@ -305,13 +311,21 @@ static const struct load_span *end_span(const struct model *m, struct load *l,
 	return &l->spans[l->span_count - 1];
 }
 
+/* Before Redis 7.2 only commandstats show that a server with little CPU time is in commands all the while. */
+static bool may_hide_work(const struct load_span *s)
+{
+	return s->grown[LOAD_BUSY_MS] == 0 && s->mean_late_ms >= QUEUE_MS &&
+	       s->grown[LOAD_CPU_MS] * 100 >= s->ms * QUEUE_PERCENT;
+}
+
 /* A calm master is asked once a minute, so that there is something to compare with after a stop. */
 static bool wants_commands(const struct model *m, const struct load *l, const struct load_span *s)
 {
 	int64_t ago_ms = model_now_ms(m) - l->asked_ms;
 	bool is_busy = load_busy_ms(s) * 100 >= s->ms * BUSY_PERCENT;
 
-	if (l->span_count > 1 || l->had_long_calls || (s->late_ms >= LATE_MS && !s->crowded))
+	if (l->span_count > 1 || l->had_long_calls ||
+	    ((s->late_ms >= LATE_MS || may_hide_work(s)) && !s->crowded))
 		return true;
 	return ago_ms >= (is_busy ? BUSY_AGAIN_MS : CALM_AGAIN_MS);
 }
@@ -339,9 +353,11 @@ void load_info(const struct model *m, const struct observation *obs, struct node
 		begin(m, obs, n);
 		return;
 	}
-	if (obs->rtt_us >= 0)
+	if (obs->rtt_us >= 0) {
 		note_round_trip(l, obs->rtt_us / 1000, now_ms,
 				may_be_disk(m, n, obs->rtt_us / 1000));
+		load_note_fsync_wait(m, n, obs->rtt_us / 1000);
+	}
 	if (has_waited_in_queue(m, n, obs->rtt_us / 1000))
 		l->queued = load_bounded(l->queued + 1);
 	if (l->detail && now_ms - l->detail->needed_ms > DETAIL_MS)

@@ -91,6 +91,14 @@ struct load_detail {
 	char cause[96]; /* of a slow master, for the event that ends it */
 };
 
+/* A run of answers that likely waited for an fsync: load_fsyncs.h. */
+struct fsync_waits {
+	int64_t from_ms; /* 0: there is none */
+	int64_t answers, late_answers, prompt_in_a_row;
+	int64_t sum_ms, least_ms, most_ms; /* by which they were late */
+	bool is_told;
+};
+
 #define LOAD_SPANS_MAX 8
 /* Beyond so many nodes redoubt's own work can make answers late. */
 #define LOAD_MANY_NODES 100
@@ -114,6 +122,7 @@ struct load {
 	/* Each answer since then was late, and none took less than delay_ms; 0: the last one was not late. */
 	int64_t delayed_ms, delay_ms;
 	int64_t delayed_answers, even_answers; /* since then; those that took about delay_ms */
+	struct fsync_waits fsyncs;
 	/* From the first span that looked slow on; owned. */
 	struct load_span *spans;
 	size_t span_count;

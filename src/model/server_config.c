@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "model/load_fsyncs.h"
 #include "model/load_past.h"
 #include "model/model_private.h"
 
@@ -142,6 +143,8 @@ bool server_config_matters(const struct model *m, const struct node *n, enum ser
 	case CONFIG_ENDPOINTS:
 		return n->info.mode == MODE_CLUSTER && n->info.role == ROLE_MASTER &&
 		       node_version_from(n, 7, 0);
+	case CONFIG_FSYNC_ALWAYS:
+		return load_hides_fsyncs(n);
 	case CONFIG_UNREAD_DUMP:
 		return server_began_new_file(n);
 	case CONFIG_PROTECTED:

@@ -37,6 +37,7 @@
 	X(CONFIG_LATENCY_MS, "latency-monitor-threshold", "", 0)    /* 0: off */                   \
 	X(CONFIG_UNREAD_DUMP, "dir", "", 0) /* bytes of a dump.rdb there: net/watch_dump.c */      \
 	/* a verdict's, asked for last */                                                          \
+	X(CONFIG_FSYNC_ALWAYS, "appendfsync", "", 0)                  /* 1: always */              \
 	X(CONFIG_ENDPOINTS, "cluster-preferred-endpoint-type", "", 0) /* 1: host names; 7.0+ */
 
 #define X(id, name, part, standard) id,

@@ -16,7 +16,8 @@ static const char *cause_id(const struct problem *p)
 {
 	const struct problem_row *row = problem_row(p->kind);
 
-	return row->alert == TROUBLE_SLOW || p->kind == PROBLEM_SLOW_NETWORK
+	return row->alert == TROUBLE_SLOW || p->kind == PROBLEM_SLOW_NETWORK ||
+		       p->kind == PROBLEM_SLOW_DISK_LIKELY
 		   ? row->name + strlen("slow-")
 		   : row->name;
 }

@@ -115,5 +115,7 @@ static const struct state_field fields_clients[] = {
     RECORD(clients, script, script),
     TEXT(clients, doubled),
     TIME(clients, doubled_ms),
+    FIGURE(clients, script_calls),
+    TIME(clients, scripts_grew_ms),
 };
 RECORD_OF(clients, clients, NULL);

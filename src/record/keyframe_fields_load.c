@@ -94,6 +94,14 @@ static const struct state_field fields_load_stop[] = {
 };
 RECORD_OF(load_stop, load_stop, NULL);
 
+static const struct state_field fields_fsync_waits[] = {
+    TIME(fsync_waits, from_ms),        FIGURE(fsync_waits, answers),
+    FIGURE(fsync_waits, late_answers), FIGURE(fsync_waits, prompt_in_a_row),
+    FIGURE(fsync_waits, sum_ms),       FIGURE(fsync_waits, least_ms),
+    FIGURE(fsync_waits, most_ms),      BOOL(fsync_waits, is_told),
+};
+RECORD_OF(fsync_waits, fsync_waits, NULL);
+
 #define X(id, title) COUNTER(load, counts, id, "count: " title, STATE_LIMIT)
 static const struct state_field fields_load[] = {
     TEXT(load, run_id), TIME(load, first_ms), TIME(load, counted_ms), FIGURE(load, late_ms),
@@ -105,7 +113,7 @@ static const struct state_field fields_load[] = {
     SHORT_LIST(load, commands, command_count, command_stat, COMMAND_STATS_MAX),
     BOOL(load, commands_whole), TIME(load, commands_ms), TIME(load, asked_ms),
     BOOL(load, commands_due), BOOL(load, had_long_calls), BOOL(load, had_scripts),
-    RECORD(load, stop, load_stop),
+    RECORD(load, stop, load_stop), RECORD(load, fsyncs, fsync_waits),
     /* NOLINTNEXTLINE(bugprone-sizeof-expression): the table wants the size of the pointer. */
     OPTIONAL(load, detail, load_detail), TIME(load, slow_ms), BOOL(load, begin_is_logged),
     TIME(load, stopped_ms), TIME(load, confirmed_ms), FIGURE(load, longest_ms),

@@ -90,6 +90,8 @@ static int64_t read_value(enum server_config c, struct word value)
 		return limit_of_replicas(value, c - CONFIG_BUFFER_HARD);
 	case CONFIG_ENDPOINTS:
 		return value.len == strlen("hostname") && begins_with(&value, "hostname");
+	case CONFIG_FSYNC_ALWAYS:
+		return is(&value, "always");
 	case CONFIG_SAVES:
 		return value.len > 0;
 	case CONFIG_LOOPBACK:

@@ -137,6 +137,15 @@ NODE_PROBLEM(
     .detail = "network[ {or disk}]: each answer takes {way}, and {node} is only {count} % busy",
     .todo = "check [{both}|the network][{in full}, any proxy, and that its host has a free CPU]")
 
+/* {needed} is the longest wait. */
+NODE_PROBLEM(SLOW_DISK_LIKELY, .name = "slow-disk", .health = HEALTH_WARNING, .hurts = true,
+	     .load = LOAD_STAYS, .cause = "its disk",
+	     .words = "likely waits for its disk{for}, up to {way} at a time[; {todo}]",
+	     .line = "[for {lasted}: ]{node} likely waits for its disk, up to {way} at a time",
+	     .brief = "{node} likely waits for its disk, up to {way}",
+	     .detail = "likely a slow disk: with appendfsync always, answers take up to {way}",
+	     .todo = "check its disk[{in full}, or set appendfsync everysec]")
+
 #undef STILL
 #undef SLOW
 #undef STOP_THEM

@@ -97,6 +97,7 @@ static const struct {
      "5.4k new connections/s keep 21001 45 % busy"},
     {{.cpu = 310, .connections = 4100, .commands = 9000}, "4.1k new connections/s"},
     {{.busy = 600, .cpu = 550, .connections = 130, .commands = 260}, "130 new connections/s"},
+    {{.cpu = 440, .connections = 120, .commands = 3400}, "120 new connections/s"},
     {{.late = 400, .busy = 700, .cpu = 200}, "busy 70 % of the time, but on a CPU for only 20 %"},
     {{.cpu = 940, .commands = 81000}, "21001 is at its limit, 94 % busy with 81k commands/s"},
     {{.late = 1000, .cpu = 5}, "21001 answers late again and again; clients wait up to 1.0 s"},
@@ -238,6 +239,13 @@ static void hard_work_and_a_busy_machine_are_not_slow(void **state)
 	    {.cpu = 400, .commands = 12000, .evicted = 12000},
 	    {.cpu = 990, .commands = 50000, .io_threads = true},
 	    {.cpu = 100, .connections = 2000, .commands = 4000},
+	    {.cpu = 500, .connections = 200, .commands = 30000},
+	    {.cpu = 500,
+	     .connections = 80,
+	     .commands = 3000,
+	     .command = "eval",
+	     .calls = 900,
+	     .command_ms = 450},
 	};
 
 	(void)state;
