@@ -681,6 +681,7 @@ UNIT_TESTS = \
 	tests/unit/test_successor_moves \
 	tests/unit/test_load_past \
 	tests/unit/test_slow \
+	tests/unit/test_slow_hints \
 	tests/unit/test_slow_log \
 	tests/unit/test_surges \
 	tests/unit/test_svg \

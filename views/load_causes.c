@@ -147,6 +147,17 @@ static void add_hot_slot(const struct subject *s)
 	    ->rank = RANK_TODO;
 }
 
+static const char *why_likely(const struct node *n, enum problem_kind kind,
+			      const struct application *a)
+{
+	if (kind == PROBLEM_SLOW_CONNECTIONS)
+		return ": all its connections are new";
+	if (kind == PROBLEM_SLOW_REPLIES)
+		return "";
+	return slow_client_sends_most(n, a) ? ": it sends most commands"
+					    : ": it alone sends the top command";
+}
+
 static void add_likely_client(const struct subject *s, const struct problem *p)
 {
 	const struct application *a = slow_likely_client(s->n, p->kind);
@@ -158,18 +169,20 @@ static void add_likely_client(const struct subject *s, const struct problem *p)
 		return;
 	client_words(a->name, a->user, a->host, who, sizeof(who));
 	load_line_add(s->lines, NULL, STYLE_TEXT, "likely by %s%s", who,
-		      p->kind == PROBLEM_SLOW_CONNECTIONS ? ": all its connections are new"
-		      : p->kind == PROBLEM_SLOW_REPLIES   ? ""
-							  : ": it sends most commands")
+		      why_likely(s->n, p->kind, a))
 	    ->rank = RANK_TODO;
 }
 
-static void add_no_sender(const struct subject *s)
+static void add_sender_hint(const struct subject *s)
 {
-	if (!script_sender(s->n))
-		load_line_add(s->lines, NULL, STYLE_TEXT,
-			      "the server tells who sent it only after its end, in the slow log")
-		    ->rank = RANK_CLEARED;
+	const struct application *senders[SCRIPT_SENDERS_MAX];
+
+	load_line_add(
+	    s->lines, NULL, STYLE_TEXT, "%s",
+	    script_senders(s->n, senders) > 0
+		? "that goes by earlier scripts; the slow log has the sender after its end"
+		: "the server tells who sent it only after its end, in the slow log")
+	    ->rank = RANK_CLEARED;
 }
 
 static void add_cause(const struct subject *s, const struct problem *p, bool leads)
@@ -190,7 +203,7 @@ static void add_cause(const struct subject *s, const struct problem *p, bool lea
 	else if (p->health != HEALTH_OK)
 		add_todo(s, p, leads);
 	if (load_is_script(p->kind))
-		add_no_sender(s);
+		add_sender_hint(s);
 }
 
 /* --- what it means ------------------------------------------------------------------------------- */

@@ -114,7 +114,6 @@ static void say_failover(struct action *a, const struct model *m, const struct n
 static void brief(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *n = model_node(m, a->target_ids[0]);
-	const struct application *sender = n ? script_sender(n) : NULL;
 	const struct plan *p = a->plan;
 	char since[UNITS_FOR_BYTES], who[160];
 
@@ -122,10 +121,9 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 		return;
 	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "now", "%s blocks it%s: no client is served",
 		       p->script, units_for(now_ms, n->info_at_ms, since));
-	if (sender) {
-		client_words(sender->name, sender->user, sender->host, who, sizeof(who));
+	script_senders_words(n, who, sizeof(who));
+	if (who[0])
 		sheet_line_add(&a->sheet, HEALTH_OK, "sent by", "likely %s", who);
-	}
 	if (!node_script(n)->is_unkillable) {
 		sheet_line_add(&a->sheet, HEALTH_OK, "then",
 			       "its client gets an error. No data changes: the server refuses to "

@@ -12,8 +12,12 @@ void clients_problems(const struct node *n, struct problems *list);
 bool clients_monitors_known(const struct node *n);
 /* Returns the problem of a server that answers BUSY. */
 enum problem_kind script_problem(const struct node *n);
-/* Returns the application that likely sent the script that runs; NULL: nothing points to one. */
-const struct application *script_sender(const struct node *n);
+/* Finds the applications that may have sent the script that runs. Returns how many; 0: none is known, or too many are. */
+#define SCRIPT_SENDERS_MAX 2
+size_t script_senders(const struct node *n,
+		      const struct application *out[static SCRIPT_SENDERS_MAX]);
+/* Writes "billing at 10.0.0.7", "billing or web", or "". */
+void script_senders_words(const struct node *n, char *out, size_t size);
 
 /* The list of clients that is needed to name the cause of a problem, or of a sign of one. */
 enum clients_need {
@@ -23,6 +27,7 @@ enum clients_need {
 };
 enum clients_need clients_need_for_monitors(const struct node *n);
 enum clients_need clients_need_for_growth(const struct node *n);
+enum clients_need clients_need_for_scripts(const struct node *n);
 /* True while a second INFO would tell whether answers stay unread. */
 bool clients_want_second_look(const struct node *n);
 

@@ -5,9 +5,11 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "model/load_commands.h"
 #include "model/model_private.h"
 
-#define SENDER_LISTED_MS 60000 /* before it began */
+#define LIST_AGAIN_MS    60000
+#define SENDER_LISTED_MS 150000 /* before it began */
 
 enum problem_kind script_problem(const struct node *n)
 {
@@ -18,22 +20,80 @@ enum problem_kind script_problem(const struct node *n)
 	return s->is_unkillable ? PROBLEM_SCRIPT_UNKILLABLE : PROBLEM_SCRIPT_RUNS;
 }
 
-/* The server lists no clients now. Only one application that sent scripts just before is a hint. */
-const struct application *script_sender(const struct node *n)
+/* --- who sent it --------------------------------------------------------------------------------- */
+
+static bool sends_such_scripts(const struct clients *c, const struct application *a)
+{
+	size_t count;
+	const struct connection *listed = clients_connections(c, a, &count);
+
+	for (size_t i = 0; i < count; i++)
+		if (command_is_script(listed[i].command) &&
+		    (listed[i].command[0] == 'F') == (c->script.kind == SCRIPT_FUNCTION))
+			return true;
+	return false;
+}
+
+/* The server lists no clients now. Those that sent scripts of that kind before are a hint, if they are few. */
+size_t script_senders(const struct node *n,
+		      const struct application *out[static SCRIPT_SENDERS_MAX])
 {
 	const struct clients *c = node_clients(n);
-	const struct application *found = NULL;
+	size_t count = 0;
 
-	if (!c || !node_script(n) || n->info_at_ms - c->listed_ms > SENDER_LISTED_MS)
-		return NULL;
+	if (!c || script_problem(n) == PROBLEM_BLOCKED ||
+	    n->info_at_ms - c->listed_ms > SENDER_LISTED_MS)
+		return 0;
 	for (size_t i = 0; i < c->application_count; i++) {
-		if (c->applications[i].scripts > 0 && found)
-			return NULL;
-		if (c->applications[i].scripts > 0)
-			found = &c->applications[i];
+		if (!sends_such_scripts(c, &c->applications[i]))
+			continue;
+		if (count == SCRIPT_SENDERS_MAX)
+			return 0;
+		out[count++] = &c->applications[i];
 	}
-	return found;
+	return count;
 }
+
+void script_senders_words(const struct node *n, char *out, size_t size)
+{
+	const struct application *a[SCRIPT_SENDERS_MAX];
+	size_t count = script_senders(n, a);
+
+	out[0] = '\0';
+	if (count == 1)
+		client_words(a[0]->name, a[0]->user, a[0]->host, out, size);
+	else if (count == 2)
+		text_format(out, size, "%s or %s", application_briefly(a[0]),
+			    application_briefly(a[1]));
+}
+
+/* A server that runs scripts is listed ahead, while it still can be. */
+enum clients_need clients_need_for_scripts(const struct node *n)
+{
+	const struct clients *c = n->clients;
+
+	if (!c || !n->load || c->scripts_grew_ms <= c->listed_ms ||
+	    n->info.connected_clients > CLIENTS_LISTED_MAX ||
+	    n->info_at_ms - n->load->first_ms < LOAD_HELD_MS)
+		return NEEDS_NO_LIST;
+	return c->listed_ms == 0 || n->info_at_ms - c->listed_ms >= LIST_AGAIN_MS ? NEEDS_LIST_AGAIN
+										  : NEEDS_NO_LIST;
+}
+
+static void note_calls(const struct model *m, struct node *n, const struct commands_facts *f)
+{
+	int64_t calls = 0;
+
+	for (size_t i = 0; i < f->count; i++)
+		if (command_is_script(f->items[i].name))
+			calls = load_bounded(calls + f->items[i].calls);
+	if (calls == 0 || calls == clients_keep(n)->script_calls)
+		return;
+	n->clients->script_calls = calls;
+	n->clients->scripts_grew_ms = m->now_ms;
+}
+
+/* --- what runs ----------------------------------------------------------------------------------- */
 
 static void note_busy(struct model *m, struct node *n, const char *words)
 {
@@ -58,6 +118,9 @@ void script_note(struct model *m, const struct observation *obs, struct node *n)
 {
 	struct script *s;
 
+	if (obs->question == ASK_COMMANDS && obs->answer == ANSWER_OK &&
+	    model_node_count(m) <= LOAD_MANY_NODES)
+		note_calls(m, n, obs->u.commands);
 	if (obs->question == ASK_INFO && obs->error == ERROR_BUSY)
 		note_busy(m, n, obs->text ? obs->text : "");
 	if (!node_script(n))

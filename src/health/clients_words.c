@@ -7,7 +7,8 @@
 #include "base/units.h"
 #include "model/client_errors.h"
 
-#define WORD_BYTES 160
+#define WORD_BYTES     160
+#define SCRIPT_COLUMNS 43
 
 typedef void writer(const struct node *n, const struct problem *p, char out[static WORD_BYTES]);
 
@@ -76,11 +77,36 @@ static void kill_command(const struct node *n, const struct problem *p, char out
 
 static void sender(const struct node *n, const struct problem *p, char out[static WORD_BYTES])
 {
-	const struct application *a = script_sender(n);
-
 	(void)p;
-	if (a)
-		client_words(a->name, a->user, a->host, out, WORD_BYTES);
+	script_senders_words(n, out, WORD_BYTES);
+}
+
+/* Returns the columns that line 2 needs to name the server, and its set where there are several. */
+static int name_columns(const struct speech *s, const struct node *n)
+{
+	const struct deployment *d = model_deployment(s->m, n->deployment_id);
+	const struct group *g = model_group(s->m, n->group_id);
+	char name[PROBLEM_NAME_BYTES];
+
+	return text_width(problem_name_node(s, n, name)) +
+	       (d && g && d->group_count > 1 ? text_width(g->name) + 2 : 0);
+}
+
+/* Writes "script likely by billing", unless that would push what to do off a line of 80 columns. */
+static enum word script_by(const struct speech *s, const struct node *n, char *out, size_t size)
+{
+	const struct application *a[SCRIPT_SENDERS_MAX];
+	size_t count = n ? script_senders(n, a) : 0;
+	char what[WORD_BYTES], who[WORD_BYTES];
+
+	if (count == 0)
+		return WORD_MISSING;
+	script_words(n, what, sizeof(what));
+	script_senders_words(n, who, sizeof(who));
+	text_format(out, size, "%s likely by %s",
+		    node_script(n)->kind == SCRIPT_EVAL ? "script" : what,
+		    count == 1 ? application_briefly(a[0]) : who);
+	return text_width(out) + name_columns(s, n) <= SCRIPT_COLUMNS ? WORD_WRITTEN : WORD_MISSING;
 }
 
 enum word clients_word(const struct speech *s, const struct problem *p, const char *word, char *out,
@@ -94,6 +120,8 @@ enum word clients_word(const struct speech *s, const struct problem *p, const ch
 		     {"script", script},           {"kill", kill_command},
 		     {"script sender", sender}};
 
+	if (strcmp(word, "script by") == 0)
+		return script_by(s, s->m ? model_node(s->m, p->node_id) : NULL, out, size);
 	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
 		char text[WORD_BYTES] = "";
 		const struct node *n;

@@ -3,11 +3,14 @@
 #include <string.h>
 
 #include "health/slow.h"
+#include "model/load_commands.h"
+#include "model/load_past.h"
 
 #define NEW_S        1
 #define NEW_LEAST    2 /* connections: a single new one may be anybody's */
 #define COPY_PERCENT 10
 #define SOUGHT_MS    20000
+#define HOT_AGAIN_MS 60000
 #define UNREAD_LEAST 100000 /* bytes; less is on its way */
 
 /* Its average since it connected is half of what the server does now, or more. */
@@ -44,6 +47,11 @@ static bool sends_most(const struct node *n, const struct application *a)
 	return has_half(a->commands, a, slow_a_second(&n->load->told, LOAD_COMMANDS));
 }
 
+static bool is_hot_shard(enum problem_kind kind)
+{
+	return kind == PROBLEM_HOT_SHARD || kind == PROBLEM_SLOW_SHARD;
+}
+
 typedef bool sign(const struct node *n, const struct application *a);
 
 static sign *sign_of(enum problem_kind kind)
@@ -52,7 +60,7 @@ static sign *sign_of(enum problem_kind kind)
 		return keeps_none_open;
 	if (kind == PROBLEM_SLOW_REPLIES)
 		return reads_most;
-	return kind == PROBLEM_SLOW_LIMIT ? sends_most : NULL;
+	return kind == PROBLEM_SLOW_LIMIT || is_hot_shard(kind) ? sends_most : NULL;
 }
 
 static const struct application *only_one(const struct node *n, sign *shows)
@@ -74,16 +82,91 @@ static const struct application *only_one(const struct node *n, sign *shows)
 	return found;
 }
 
+/* Writes the command that has taken half of the time in commands lately. False: there is none. */
+static bool find_main_command(const struct node *n, char out[static COMMAND_NAME_BYTES])
+{
+	struct command_stat uses[COMMAND_STATS_MAX];
+	int64_t ms, others_us = 0;
+	size_t count = load_recent_uses(n->load, n->info_at_ms, uses, &ms);
+
+	for (size_t i = 1; i < count; i++)
+		others_us += uses[i].us;
+	if (count == 0 || uses[0].us < others_us)
+		return false;
+	memcpy(out, uses[0].name, COMMAND_NAME_BYTES);
+	return true;
+}
+
+static bool has_just_sent(const struct clients *list, const struct application *a,
+			  const char *command)
+{
+	size_t count;
+	const struct connection *listed = clients_connections(list, a, &count);
+
+	for (size_t i = 0; a->kind == CLIENT_APPLICATION && i < count; i++)
+		if (listed[i].idle_s <= NEW_S && strcmp(listed[i].command, command) == 0)
+			return true;
+	return false;
+}
+
+static const struct application *only_sender_of_main_command(const struct node *n)
+{
+	const struct clients *list = n->clients;
+	const struct application *found = NULL;
+	char command[COMMAND_NAME_BYTES];
+
+	if (!find_main_command(n, command))
+		return NULL;
+	for (size_t i = 0; i < list->application_count; i++) {
+		if (!has_just_sent(list, &list->applications[i], command))
+			continue;
+		if (found)
+			return NULL;
+		found = &list->applications[i];
+	}
+	return found;
+}
+
+/* 0: the node does not have that problem. */
+static int64_t began_ms(const struct node *n, enum problem_kind kind)
+{
+	if (is_hot_shard(kind))
+		return n->load_past ? n->load_past->hot_ms : 0;
+	return n->load->slow_ms;
+}
+
 const struct application *slow_likely_client(const struct node *n, enum problem_kind kind)
 {
 	const struct clients *list = node_clients(n);
 	const struct application *a;
 
-	if (!sign_of(kind) || !list || !n->load || n->load->slow_ms == 0 ||
-	    list->listed_ms < n->load->slow_ms)
+	if (!sign_of(kind) || !list || !n->load || began_ms(n, kind) == 0 ||
+	    list->listed_ms < began_ms(n, kind))
 		return NULL;
 	a = only_one(n, sign_of(kind));
-	return !a && kind == PROBLEM_SLOW_REPLIES ? only_one(n, sent_that_command) : a;
+	if (a || kind == PROBLEM_SLOW_CONNECTIONS)
+		return a;
+	return kind == PROBLEM_SLOW_REPLIES ? only_one(n, sent_that_command)
+					    : only_sender_of_main_command(n);
+}
+
+bool slow_client_sends_most(const struct node *n, const struct application *a)
+{
+	return sends_most(n, a);
+}
+
+/* A shard may be hot for days, so it is listed less often than a slow master. */
+static enum clients_need need_for_hot_shard(const struct node *n)
+{
+	const struct clients *list = node_clients(n);
+	int64_t hot_ms = began_ms(n, PROBLEM_HOT_SHARD);
+
+	if (hot_ms == 0)
+		return NEEDS_NO_LIST;
+	if (!list || list->listed_ms < hot_ms ||
+	    (n->info_at_ms - hot_ms < SOUGHT_MS && !slow_likely_client(n, PROBLEM_HOT_SHARD)))
+		return NEEDS_LIST_NOW;
+	return n->info_at_ms - list->listed_ms >= HOT_AGAIN_MS ? NEEDS_LIST_AGAIN : NEEDS_NO_LIST;
 }
 
 /* The list is asked for one span before the verdict, so that its first words have the name. */
@@ -93,12 +176,11 @@ enum clients_need clients_need_for_load(const struct node *n)
 	const struct clients *list = node_clients(n);
 	enum problem_kind kind;
 
-	if (!l || (l->slow_ms == 0 && l->span_count < 2))
+	if (!l)
 		return NEEDS_NO_LIST;
-	kind = slow_cause(&l->told);
-	/* Older servers do not count a client's commands. */
-	if (!sign_of(kind) || (kind == PROBLEM_SLOW_LIMIT && !node_version_from(n, 8, 1)))
-		return NEEDS_NO_LIST;
+	kind = l->slow_ms == 0 && l->span_count < 2 ? PROBLEM_NONE : slow_cause(&l->told);
+	if (!sign_of(kind))
+		return need_for_hot_shard(n);
 	if (!list || list->listed_ms < (l->slow_ms != 0 ? l->slow_ms : l->spans[0].from_ms))
 		return NEEDS_LIST_NOW;
 	/* A list is a single moment, at which the client may have had no connection or reply. */

@@ -191,16 +191,19 @@ PROBLEM(SLOTS_UNCOVERED, .name = "slots-uncovered", .is_logged = true, .alert = 
 PROBLEM(PROBE_FAILS, .name = "probe-fails", .event = EVENT_CLIENT_OUTAGE, .alert = TROUBLE_CRITICAL,
 	.health = HEALTH_CRITICAL, .words = "clients cannot write: {probe}",
 	.brief = "clients cannot write")
+#define COOL_SHARD                                                                                 \
+	"[slow down {likely by}[{in full}, or find the hot keys (press L)]|find its hot keys[{in " \
+	"full} (press L)]]"
 /* Of both rows of a hot shard: {count} is its busy share, {of} that of the others, {needed} the hot slot. */
 NODE_PROBLEM(SLOW_SHARD, .name = "slow-shard", .event = EVENT_SLOW, .state = "SLOW",
 	     .alert = TROUBLE_SLOW, .health = HEALTH_CRITICAL, .hurts = true,
 	     .words = "is slow{for}: a hot shard, {count} % busy beside {of} % of the others"
-		      "[, most of it for slot {needed}][; {todo}]",
+		      "[, most of it for slot {needed}][, likely by {likely by}][; {todo}]",
 	     .line = "[for {lasted}: ]{node} is a hot shard, {count} % busy beside {of} % of the "
-		     "others[, most of it for slot {needed}]",
+		     "others[, most of it for slot {needed}][, likely by {likely by}]",
 	     .brief = "[slot {needed} overloads {node}|{node} is a hot shard, {count} % busy]"
 		      "[  for {lasted}]",
-	     .todo = "find its hot keys[{in full} (press L)]", .load = LOAD_FOLLOWS,
+	     .todo = COOL_SHARD, .load = LOAD_FOLLOWS,
 	     .cause = "[the hot slot {needed}|a hot shard]",
 	     .detail = "hot shard: {node} is {count} % busy, the other masters {of} %")
 #include "verdict/problem_kinds_slow.h"
@@ -514,13 +517,14 @@ NODE_PROBLEM(RESYNC_RISK, .name = "resync-risk", .health = HEALTH_WARNING,
 	     .brief = "full resync risk[ in {left}]")
 NODE_PROBLEM(HOT_SHARD, .name = "hot-shard", .health = HEALTH_WARNING,
 	     .words = "is a hot shard{for}: {count} % busy beside {of} % of the others"
-		      "[, most of it for slot {needed}][; {todo}]",
+		      "[, most of it for slot {needed}][, likely by {likely by}][; {todo}]",
 	     .line = "{node} is a hot shard{for}: {count} % busy beside {of} % of the others"
-		     "[, most of it for slot {needed}]",
+		     "[, most of it for slot {needed}][, likely by {likely by}]",
 	     .brief = "{node} is[ {count} % busy with slot {needed}| a hot shard, {count} % busy]",
-	     .todo = "find its hot keys[{in full} (press L)]", .load = LOAD_FOLLOWS,
+	     .todo = COOL_SHARD, .load = LOAD_FOLLOWS,
 	     .cause = "[the hot slot {needed}|a hot shard]",
 	     .detail = "hot shard: {node} is {count} % busy, the other masters {of} %")
+#undef COOL_SHARD
 NODE_PROBLEM(MEMORY_ABOVE, .name = "memory-above", .health = HEALTH_WARNING,
 	     .words = "more than {count} % of maxmemory in use")
 

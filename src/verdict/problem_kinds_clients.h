@@ -12,8 +12,8 @@
 	    .words =                                                                               \
 		"serves no client{age}: {refusal}[, likely sent by {script sender}][: {todo}]",    \
 	    .line = "{node} serves no client{for}: {refusal}[, likely sent by {script sender}]",   \
-	    .brief = "{script} blocks {node}{for}", .load = LOAD_FOLLOWS, .cause = "{script}",     \
-	    __VA_ARGS__)
+	    .brief = "[{script by} blocks {node}|{script} blocks {node}{for}]",                    \
+	    .load = LOAD_FOLLOWS, .cause = "{script}", __VA_ARGS__)
 
 SCRIPT(SCRIPT_RUNS, PRESS_A("stop it"),
        .todo = "{kill}[{in full}; if UNKILLABLE, SHUTDOWN NOSAVE and promote a replica]")

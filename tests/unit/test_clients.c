@@ -265,18 +265,17 @@ static void a_busy_server_tells_what_runs(void **state)
 	add_clients(&list, 2, 9, "web", "");
 	lists_all(&w, 21001, NULL, &list);
 	answers(&w, 21001, ASK_INFO, NULL, REPLY_ERROR, BUSY_WITH("FUNCTION"));
-	assert_has(line_of(&w).brief, "a function blocks 21001");
+	assert_has(line_of(&w).brief, "a function likely by report blocks 21001");
 	answers(&w, 21001, ASK_FUNCTION, NULL, REPLY_STRING, "report_all");
 	assert_has(line_of(&w).text, "function report_all blocks it, likely sent by report at");
 	assert_todo(&w, "press a to stop it", "FUNCTION KILL");
 	master_adds(&w, "");
 	assert_fine(&w);
-	/* Of two that send scripts neither is named. */
 	add_clients(&list, 1, 1, "report", "cmd=eval");
 	add_clients(&list, 2, 9, "web", "cmd=evalsha");
 	lists_all(&w, 21001, NULL, &list);
 	answers(&w, 21001, ASK_INFO, NULL, REPLY_ERROR, BUSY_WITH("SCRIPT"));
-	assert_null(strstr(line_of(&w).text, "likely"));
+	assert_has(line_of(&w).text, "likely sent by web or report");
 	assert_todo(&w, "press a to stop it", "SCRIPT KILL;");
 	answers(&w, 21001, ASK_INFO, NULL, REPLY_ERROR,
 		"BUSY Redis is busy running a module command.");

@@ -1,10 +1,12 @@
 /* The past of a master's load: its stops, their rhythm, what the doctor makes of them, and a hot shard. */
 #include "candidates.h"
+#include "client_lines.h"
 #include "config_said.h"
 #include "findings.h"
 
 #include "headline/headline.h"
 #include "health/hot_shard.h"
+#include "health/slow_clients.h"
 #include "health/stops.h"
 #include "redis/command_stats.h"
 
@@ -14,7 +16,7 @@
 /* What a master has counted; times are milliseconds. */
 struct counts {
 	int port, busy, forks, fork, keys, keys_ms;
-	bool saves;
+	bool saves, reads_ranges;
 };
 
 static void commandstats(struct world *w, const struct counts *c)
@@ -24,12 +26,15 @@ static void commandstats(struct world *w, const struct counts *c)
 	char text[100];
 
 	snprintf(text, sizeof(text), "cmdstat_keys:calls=%d,usec=%d000\r\n", c->keys, c->keys_ms);
+	if (c->reads_ranges)
+		snprintf(text, sizeof(text), "cmdstat_zrange:calls=%d0,usec=%d000\r\n", c->busy,
+			 c->busy / 2);
 	command_stats_parse(&facts, text, strlen(text));
 	o.u.commands = &facts;
 	apply(w, &o);
 }
 
-static void answers(struct world *w, const struct counts *c, int late_ms)
+static void answers_info(struct world *w, const struct counts *c, int late_ms)
 {
 	struct observation o = observe(w, ASK_INFO, id_at(w, c->port));
 	struct info_facts facts = {0};
@@ -57,7 +62,7 @@ static void rests(struct world *w, const struct counts *c, int seconds)
 {
 	for (int i = 0; i < 4; i++) {
 		tick(w, seconds * 250);
-		answers(w, c, 0);
+		answers_info(w, c, 0);
 	}
 }
 
@@ -66,7 +71,7 @@ static void runs_keys(struct world *w, struct counts *c, int ms)
 	tick(w, ms);
 	c->keys++;
 	c->keys_ms += ms;
-	answers(w, c, ms);
+	answers_info(w, c, ms);
 }
 
 static void saves(struct world *w, struct counts *c, int fork_ms)
@@ -75,7 +80,7 @@ static void saves(struct world *w, struct counts *c, int fork_ms)
 	c->forks++;
 	c->fork = fork_ms;
 	c->saves = true;
-	answers(w, c, 0);
+	answers_info(w, c, 0);
 	c->saves = false;
 }
 
@@ -164,13 +169,13 @@ static void a_late_answer_needs_a_witness(void **state)
 	is_quiet(&w, "latency-monitor-off");
 	rests(&w, &c, 20);
 	tick(&w, 60000); /* redoubt itself was suspended */
-	answers(&w, &c, 60000);
+	answers_info(&w, &c, 60000);
 	is_quiet(&w, "stops-long");
 	rests(&w, &c, 20);
 	tick(&w, 3000);
 	info_replica(&w, REPLICA, MASTER, 5000);
 	tick(&w, 1000);
-	answers(&w, &c, 4000);
+	answers_info(&w, &c, 4000);
 	says(&w, "stops-long", "stood still for 4.0 s (down-after");
 	says(&w, "latency-monitor-off", "4.0 s without a long command");
 	config_said(&w, MASTER, "latency-monitor-threshold", "100");
@@ -183,7 +188,7 @@ static void a_fork_before_the_start_counts(void **state)
 	struct world w = listed_world();
 
 	(void)state;
-	answers(&w, &(struct counts){.port = MASTER, .fork = 2600}, 0);
+	answers_info(&w, &(struct counts){.port = MASTER, .fork = 2600}, 0);
 	says(&w, "stops-long", "its last fork stopped it for 2.6 s");
 	world_end(&w);
 }
@@ -223,7 +228,7 @@ static struct headline work(struct shards *s, int seconds, int others, int third
 		tick(&s->w, 1000);
 		for (size_t k = 0; k < 3; k++) {
 			s->of[k].busy += 10 * (k == 2 ? third : others);
-			answers(&s->w, &s->of[k], 0);
+			answers_info(&s->w, &s->of[k], 0);
 		}
 	}
 	health_deployment(s->w.m, only_deployment(&s->w), s->w.now, &v);
@@ -270,6 +275,25 @@ static void a_hot_shard_and_its_slot(void **state)
 	world_end(&s.w);
 }
 
+static void a_hot_shard_and_its_client(void **state)
+{
+	struct shards s = shards_new();
+	struct buf list = BUF_INIT;
+
+	(void)state;
+	s.of[2].reads_ranges = true;
+	work(&s, 20, 30, 60);
+	assert_int_equal(clients_need_for_load(node_at(&s.w, 7003)), NEEDS_NO_LIST);
+	work(&s, 12, 5, 60);
+	assert_int_equal(clients_need_for_load(node_at(&s.w, 7003)), NEEDS_LIST_NOW);
+	add_clients(&list, 1, 20, "web", "");
+	add_clients(&list, 100, 4, "ranking", "cmd=zrange");
+	lists_all(&s.w, 7003, NULL, &list);
+	assert_string_equal(work(&s, 1, 5, 60).todo_brief, "slow down ranking");
+	assert_int_equal(clients_need_for_load(node_at(&s.w, 7003)), NEEDS_NO_LIST);
+	world_end(&s.w);
+}
+
 static void a_shard_s_stop_stands_beside_the_node_timeout(void **state)
 {
 	struct shards s = shards_new();
@@ -294,6 +318,7 @@ int main(void)
 	    cmocka_unit_test(a_fork_before_the_start_counts),
 	    cmocka_unit_test(settings_that_hide_causes),
 	    cmocka_unit_test(a_hot_shard_and_its_slot),
+	    cmocka_unit_test(a_hot_shard_and_its_client),
 	    cmocka_unit_test(a_shard_s_stop_stands_beside_the_node_timeout),
 	};
 
