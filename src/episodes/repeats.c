@@ -20,8 +20,10 @@ void repeats_note_restart(struct model *m, struct node *n)
 	streak_note(&n->restarts, RESTARTS_GAP_MS, m->now_ms);
 	if (failed(last->aof_last_write_status) || failed(last->rdb_last_bgsave_status))
 		n->restart_cause = RESTART_DISK;
-	else
-		n->restart_cause = last->loading == 1 ? RESTART_LOADING : RESTART_UNKNOWN;
+	else if (last->loading == 1)
+		n->restart_cause = RESTART_LOADING;
+	else if (n->restarts.count == 1) /* else the sign may have come after the last look */
+		n->restart_cause = RESTART_UNKNOWN;
 }
 
 /* Each restart of a replica ends its link, too. */

@@ -204,7 +204,8 @@ void readiness_judge_last(struct weighing *w)
 		return;
 	if (last_one_switched(w->m, w->g))
 		AGAINST(w, NULL, PROBLEM_LAST_ENDED, .since_ms = f->ended_ms);
-	else
+	else if (best->replica_count == 0 ||
+		 sentinel_has_candidate(best)) /* else the next try fails as well */
 		judge_waits(w);
 }
 

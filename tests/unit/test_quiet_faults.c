@@ -4,6 +4,7 @@
 #include "told.h"
 
 #include "episodes/failovers.h"
+#include "health/readiness.h"
 
 /* --- memory and disk ---------------------------------------------------------------------------- */
 
@@ -71,6 +72,28 @@ static void a_full_disk_is_why_no_failover_comes(void **state)
 		replicas(&w, port, 21002, SFLAG_S_DOWN, 21003, SFLAG_S_DOWN);
 	assert_has(line_of(&w).text, "no automatic failover: 21002 cannot write to its disk");
 	assert_string_equal(line_of(&w).todo, "make room on the disk of 21002");
+	world_end(&w);
+}
+
+static void no_next_try_is_promised_without_a_replica(void **state)
+{
+	struct world w = listed_world();
+	struct readiness r;
+
+	(void)state;
+	tick(&w, 1000);
+	link_lost(&w, 21001);
+	for (int port = 26001; port <= 26003; port++) {
+		masters(&w, port, 21001, 0, SFLAG_S_DOWN | SFLAG_O_DOWN);
+		replicas(&w, port, 21002, SFLAG_S_DOWN, 21003, SFLAG_S_DOWN);
+	}
+	message(&w, 26001, "+try-failover", ABOUT_MASTER);
+	for (int port = 26001; port <= 26003; port++)
+		message(&w, port, "+vote-for-leader", "0000000000000000000000000000000000026001 1");
+	message(&w, 26001, "-failover-abort-no-good-slave", ABOUT_MASTER);
+	readiness_of(w.m, group_of(&w, 21001), w.now, &r);
+	assert_int_equal(r.verdict, READY_NO);
+	assert_null(readiness_reason(&r, PROBLEM_LAST_FAILED));
 	world_end(&w);
 }
 
@@ -157,6 +180,12 @@ static void restarts_have_their_likely_cause(void **state)
 	}
 	assert_told(&w, "replica 21002 restarted 3 times in 16 s: it cannot write to its disk",
 		    "make room on its disk");
+	/* A server can fail to save and end between two looks. */
+	for (int run = 4; run <= 5; run++) {
+		tick(&w, 8000);
+		restart(&w, 21002, run);
+	}
+	assert_has(line_of(&w).text, "5 times in 32 s: it cannot write to its disk");
 	world_end(&w);
 }
 
@@ -199,7 +228,7 @@ static void lost_links_are_counted(void **state)
 	world_end(&w);
 }
 
-/* It hangs for longer than down-after, wakes up, and is demoted. */
+/* It hangs for longer than down-after, wakes up, and is demoted. Two Sentinels try, and one of them is elected. */
 static void master_hangs(struct world *w, int old, int new, int epoch)
 {
 	char about[60], switched[80];
@@ -209,6 +238,8 @@ static void master_hangs(struct world *w, int old, int new, int epoch)
 	tick(w, 3000);
 	message(w, 26001, "+odown", about);
 	message(w, 26001, "+try-failover", about);
+	message(w, 26002, "+try-failover", about);
+	message(w, 26001, "+elected-leader", about);
 	for (int port = 26001; port <= 26003; port++) {
 		snprintf(switched, sizeof(switched), "mymaster 127.0.0.1 %d 127.0.0.1 %d", old,
 			 new);
@@ -353,6 +384,7 @@ int main(void)
 	    cmocka_unit_test(a_file_that_cannot_be_rewritten),
 	    cmocka_unit_test(a_lasting_problem_is_in_the_log),
 	    cmocka_unit_test(a_full_disk_is_why_no_failover_comes),
+	    cmocka_unit_test(no_next_try_is_promised_without_a_replica),
 	    cmocka_unit_test(memory_that_clients_take),
 	    cmocka_unit_test(a_replica_that_evicts),
 	    cmocka_unit_test(restarts_are_counted),
