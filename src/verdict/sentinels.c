@@ -247,6 +247,14 @@ static bool find_channel_forbidden(const struct model *m, const struct group *g,
 	return true;
 }
 
+/* A server that wants TLS closes each plain connection, so the flag "disconnected" comes and goes. */
+static bool is_cut_off(const struct sentinel_view *v)
+{
+	if ((v->facts.flags & SFLAG_DISCONNECTED) && (v->facts.flags & SFLAG_S_DOWN))
+		return true;
+	return v->facts.info_refresh_ms == 0 && v->facts.last_ping_reply_ms > SENTINEL_REPLIES_MS;
+}
+
 /* Nor do they hear of each other then: the hello channel is the master's. */
 static bool find_cut_off(const struct model *m, const struct group *g, struct problems *list)
 {
@@ -256,7 +264,7 @@ static bool find_cut_off(const struct model *m, const struct group *g, struct pr
 		const struct sentinel_view *v = &g->views[i];
 		if (!group_view_answers(m, v))
 			continue;
-		if (!(v->facts.flags & SFLAG_DISCONNECTED) || !(v->facts.flags & SFLAG_S_DOWN))
+		if (!is_cut_off(v))
 			return false;
 		answering++;
 	}

@@ -454,6 +454,24 @@ static void sentinels_without_tls(void **state)
 }
 
 int main(void)
+/* The master closes each plain connection, which stands for a moment; and down-after may not be over yet. */
+static void a_sentinel_without_tls_is_between_two_tries(void **state)
+{
+	for (int is_down = 0; is_down < 2; is_down++) {
+		struct sentinel_instance item =
+		    instance("mymaster", 21001, SFLAG_MASTER | (is_down ? SFLAG_S_DOWN : 0));
+		struct world w = lone_sentinel(0);
+
+		(void)state;
+		item.num_other_sentinels = item.info_refresh_ms = 0;
+		item.last_ping_reply_ms = item.last_ok_ping_reply_ms = 14000;
+		item.s_down_time_ms = is_down ? 9000 : FACT_UNKNOWN;
+		listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26001), NULL, &item, 1);
+		assert_has(line_of(&w).text, "no Sentinel reaches 21001");
+		world_end(&w);
+	}
+}
+
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(a_client_writes_to_a_replica),
@@ -477,6 +495,7 @@ int main(void)
 	    cmocka_unit_test(unknown_sentinels_are_no_clients),
 	    cmocka_unit_test(sentinels_without_tls),
 	};
+	    cmocka_unit_test(a_sentinel_without_tls_is_between_two_tries),
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
