@@ -646,6 +646,7 @@ UNIT_TESTS = \
 	tests/unit/test_probe \
 	tests/unit/test_problems \
 	tests/unit/test_quiet_faults \
+	tests/unit/test_first_look \
 	tests/unit/test_kept_writes \
 	tests/unit/test_kept_outputs \
 	tests/unit/test_prompt \

@@ -184,6 +184,27 @@ static bool may_have_moved(const struct telling *t)
 	return false;
 }
 
+/* Advises to start a failed master that redoubt has never seen, and whose replica has an append-only file. Without one of its
+ * own it would come back empty, and empty that replica. */
+static void advise_unseen_master(struct telling *t)
+{
+	const struct node *n;
+	size_t cursor = 0;
+	char name[PROBLEM_NAME_BYTES];
+
+	while ((n = model_next_member(t->m, t->d->id, &cursor))) {
+		const struct group *g = model_group(t->m, n->group_id);
+		const struct node *master = g ? model_node(t->m, g->master_id) : NULL;
+
+		if (n->info.aof_enabled == 1 && master && master->info_at_ms == 0 &&
+		    node_has_slots(master) && start_is_due(t->m, master, t->now_ms)) {
+			PUT(t->h->todo, "start %s if it has AOF",
+			    problem_name_node(&t->speech, master, name));
+			return;
+		}
+	}
+}
+
 void headline_cluster_down(struct telling *t)
 {
 	bool waits = a_replica_waits(t), many = count_gone(t), mends;
@@ -202,6 +223,8 @@ void headline_cluster_down(struct telling *t)
 		PUT(h->todo_brief, "%.150s, or CLUSTER MEET", h->todo);
 		ADD(h->todo, "; if they run at new addresses, CLUSTER MEET them");
 	}
+	if (!h->todo[0])
+		advise_unseen_master(t);
 	if (waits)
 		headline_offer(t, "promote a replica");
 }

@@ -19,6 +19,7 @@ static void say_blocker(struct telling *t, const struct readiness_reason *why)
 {
 	const struct problem_row *row = problem_row(why->problem.kind);
 	struct headline *h = t->h;
+	struct speech brief = t->speech;
 	char todo[200];
 
 	t->said[0] = '\0';
@@ -29,6 +30,10 @@ static void say_blocker(struct telling *t, const struct readiness_reason *why)
 	/* Started again, a master ends the outage whatever is wrong with the Sentinels. */
 	if (row->means[0])
 		headline_start(t, START_MASTER, why->problem.group_id);
+	brief.briefly = true;
+	if (!h->todo[0])
+		problem_write(&brief, &why->problem, row->todo, h->todo_brief,
+			      sizeof(h->todo_brief));
 	problem_write(&t->speech, &why->problem, row->todo, todo, sizeof(todo));
 	ADD(h->todo, "%s%s", todo[0] && h->todo[0] ? ", or " : "", todo);
 }
@@ -282,6 +287,7 @@ void headline_add_unprotected(struct telling *t)
 		    problem_quote(&t->speech, t->weighed->name, name, sizeof(name)));
 	if (is_news && cure.todo[0] && strcmp(cure.todo, h->todo) != 0) {
 		PUT(h->todo, "%s", cure.todo);
+		PUT(h->todo_brief, "%s", cure.todo_brief);
 		h->todo_names_it = cure.todo_names_it;
 	}
 	put_beside(h, none, t->said, cure.todo[0] && strcmp(cure.todo, h->todo) == 0);

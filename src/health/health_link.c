@@ -4,6 +4,7 @@
 #include "episodes/group_failover.h"
 #include "verdict/hearsay.h"
 #include "verdict/latest_failover.h"
+#include "verdict/past.h"
 #include "verdict/writes.h"
 
 /* A server that closes its clients and lives (a promotion, CLIENT KILL) takes a new connection at once, one
@@ -76,21 +77,37 @@ static enum problem_kind refusal_of(const struct model *m, const struct node *n,
 						: PROBLEM_LOGIN_FAILS;
 }
 
+/* Returns when n was replaced as master and not demoted, or 0. Of a failover that redoubt did not see, that is a member which
+ * the Sentinels have not read since. */
+static int64_t replaced_ms(const struct model *m, const struct group *g, const struct node *n)
+{
+	const struct failover_record *f = failover_latest(m, g);
+	const struct member_view *listed = group_replica_view(g, n->id);
+	struct past past;
+
+	if (f)
+		return f->demoted_ms == 0 && model_node_resolve(m, f->old_master_id) == n->id
+			   ? f->step_ms[STEP_ROLE_MASTER]
+			   : 0;
+	if (!listed || listed->facts.info_refresh_ms != 0)
+		return 0;
+	past_of(m, g, &past);
+	return past.master_since_ms;
+}
+
 /* Nobody can demote an old master without its password, and clients that are logged in go on writing. */
 static void find_locked_master(const struct model *m, const struct node *n, struct problems *list)
 {
 	const struct group *g = model_group(m, n->group_id);
-	const struct failover_record *f = g ? failover_latest(m, g) : NULL;
 	struct hearsay h;
+	int64_t since_ms;
 
-	if (!f || f->step_ms[STEP_ROLE_MASTER] == 0 || f->demoted_ms != 0 ||
-	    model_node_resolve(m, f->old_master_id) != n->id || node_is_master_of(m, n, g) ||
-	    !refuses_our_password(n))
+	if (!g || node_is_master_of(m, n, g) || !refuses_our_password(n))
 		return;
+	since_ms = replaced_ms(m, g, n);
 	hearsay_of(m, n, &h);
-	if (!h.is_fed && h.word == HEARSAY_DOWN)
-		problem_add(list, PROBLEM_OLD_MASTER_LOCKED, n, f->step_ms[STEP_ROLE_MASTER])
-		    ->other_id = g->master_id;
+	if (since_ms != 0 && !h.is_fed && h.word == HEARSAY_DOWN)
+		problem_add(list, PROBLEM_OLD_MASTER_LOCKED, n, since_ms)->other_id = g->master_id;
 }
 
 void find_link_problems(const struct model *m, const struct node *n, bool is_master, int64_t now_ms,

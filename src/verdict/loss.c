@@ -18,6 +18,10 @@
 #define FIRST_LOOK_MS 5000
 /* Buffers and the backlog come and go as well: less memory proves no data. */
 #define HINT_BYTES (16 << 20)
+/* Some full resyncs without a key, of about 260 bytes each. */
+#define EMPTY_COPIES_BYTES 4096
+/* The most that a replica gets for each of its commands while only pings and the Sentinels' hellos come. */
+#define KEYLESS_COMMAND_BYTES 100
 
 const char *loss_cause_name(enum loss_cause c)
 {
@@ -246,12 +250,24 @@ static void take(struct loss *l, const struct node *master, int64_t now_ms)
 			(f->rdb_saves > 0 || server_config_of(master, CONFIG_SAVES, NULL) != 0);
 }
 
-/* Its changes are all from before the master's restart, which has none; or its memory shows them.
- */
+/* A full resync counts no changes, but its bytes: more than pings and published messages explain, whether by the replica's
+ * count of commands or by the rate of the master's stream. */
+static bool copied_data(const struct info_facts *c, const struct info_facts *master)
+{
+	if (c->replicated_bytes == FACT_UNKNOWN || c->commands_processed == FACT_UNKNOWN ||
+	    master->master_repl_offset == FACT_UNKNOWN)
+		return false;
+	int64_t bytes = c->replicated_bytes - EMPTY_COPIES_BYTES;
+	return bytes / KEYLESS_COMMAND_BYTES > c->commands_processed &&
+	       bytes / (c->uptime_s + 1) / 2 > master->master_repl_offset / (master->uptime_s + 1);
+}
+
+/* Its changes or its copy are from before the master's restart, which has no changes; or its memory shows them. */
 static bool held_data(const struct info_facts *c, const struct info_facts *master)
 {
 	if (master->rdb_changes_since_last_save == 0 &&
-	    (c->rdb_changes_since_last_save > 0 || (c->rdb_saves > 0 && c->replica_count == 0)))
+	    (c->rdb_changes_since_last_save > 0 || (c->rdb_saves > 0 && c->replica_count == 0) ||
+	     copied_data(c, master)))
 		return true;
 	return c->peak_memory_bytes - c->used_memory_bytes >= HINT_BYTES &&
 	       c->used_memory_bytes < c->peak_memory_bytes / 4;

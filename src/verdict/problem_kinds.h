@@ -8,6 +8,9 @@
 #define NODE_PROBLEM(id, ...) PROBLEM(id, .of_node = true, __VA_ARGS__)
 
 #define MORE_MEMORY "raise maxmemory or delete keys"
+#define LEAVE_STRANGER                                                                             \
+	"if not meant, REPLICAOF NO ONE[{in full} at {node}; it may be an intruder: change the "   \
+	"password]"
 
 /* --- what clients feel --- */
 
@@ -17,9 +20,13 @@ NODE_PROBLEM(
     .words = "was master with {count} keys, and follows the stranger {other}{for}[; {todo}]",
     .line = "{node} was master with {count} keys, and follows {other}{for}, which was never "
 	    "part of this set",
-    .brief = "{node} follows stranger {other}",
-    .todo = "if not meant, REPLICAOF NO ONE[{in full} at {node}; it may be an intruder: change the "
-	    "password]")
+    .brief = "{node} follows stranger {other}", .todo = LEAVE_STRANGER)
+NODE_PROBLEM(
+    CAPTURED_BEFORE, .name = "follows-stranger", .is_logged = true, .state = "DATA LOSS",
+    .alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL,
+    .words = "took {count} writes as master, and follows the empty {other} now[; {todo}]",
+    .line = "{node} took {count} writes as master, and follows {other} now, which is empty",
+    .brief = "{node} follows empty {other}", .todo = LEAVE_STRANGER)
 PROBLEM(DATA_AT_STAKE, .name = "data-at-stake", .event = EVENT_DATA_LOST, .state = "DATA LOSS",
 	.alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}",
 	.key = HEADLINE_FAILOVER, .key_does = "fail over NOW: {other} has the data")
@@ -36,7 +43,7 @@ PROBLEM(
     .alert = TROUBLE_CLUSTER_DOWN, .health = HEALTH_CRITICAL,
     .words = "cluster down{age}: masters have new addresses that the others do not know[; {todo}]",
     .line = "all keys refused{for}: masters have new addresses that the others do not know",
-    .brief = "new addresses", .todo = "at {other}: {meet them}")
+    .brief = "new addresses: CLUSTER MEET them", .todo = "at {other}: {meet them}")
 PROBLEM(
     OWNER_REPLACED, .name = "owner-replaced", .is_logged = true, .state = "NO MASTER",
     .alert = TROUBLE_NO_MASTER, .health = HEALTH_CRITICAL,
@@ -71,7 +78,7 @@ NODE_PROBLEM(LOADING, .name = "loading", .event = EVENT_WRITES_REFUSED, .state =
 	     .alert = TROUBLE_NO_WRITES, .health = HEALTH_CRITICAL,
 	     .words = "loading[ {count} %][, {left} left]",
 	     .line = "{node} serves no client{for}: loading its data[, {count} %][, {left} left]",
-	     .brief = "{node}{for}: loading its data")
+	     .brief = "{node} loads{for}")
 NODE_PROBLEM(OUT_OF_MEMORY, .name = "out-of-memory", .event = EVENT_WRITES_REFUSED,
 	     .state = "NO WRITES", .alert = TROUBLE_NO_WRITES, .health = HEALTH_CRITICAL,
 	     .words = "refuses writes{age}: {refusal}[: {todo}]",
@@ -259,10 +266,12 @@ PROBLEM(SHARED_REPLICA, .name = "replica-in-two-sets", .is_logged = true, .alert
 	.words =
 	    "[{means}: ]{node} is listed in {other set} as well, and both reconfigure it[. {todo}]",
 	.todo = "SENTINEL RESET the set that it left")
-PROBLEM(REPLICA_WATCHED, .name = "replica-watched", .is_logged = true, .alert = TROUBLE_CRITICAL,
-	.health = HEALTH_CRITICAL, .ready = READY_NO, .means = {"no writes"},
-	.words = "[{means}: ]the Sentinels send clients to {node}, a replica[. {todo}]",
-	.todo = "SENTINEL REMOVE, then MONITOR {other}")
+PROBLEM(
+    REPLICA_WATCHED, .name = "replica-watched", .is_logged = true, .alert = TROUBLE_CRITICAL,
+    .health = HEALTH_CRITICAL, .ready = READY_NO, .means = {"no writes"},
+    .words = "[{means}: ]the Sentinels send clients to {node}, a replica[ of {other}][. {todo}]",
+    .brief = "the Sentinels send clients to {node}, a replica",
+    .todo = "SENTINEL REMOVE, then MONITOR {other}")
 PROBLEM(SENTINEL_PASSWORD, .name = "password-refused", .is_logged = true, .alert = TROUBLE_CRITICAL,
 	.health = HEALTH_CRITICAL, .ready = READY_DOUBTFUL,
 	.means = {"a master that works will be replaced", "a vote is missing",
@@ -273,7 +282,8 @@ PROBLEM(SAME_ID, .name = "same-id", .is_logged = true, .health = HEALTH_WARNING,
 	.ready = READY_DOUBTFUL,
 	.means = {"two Sentinels may fail over at once", "no automatic failover"},
 	.words = "[{means}: ]{count} Sentinels have the same id and ignore each other[. {todo}]",
-	.todo = "Stop them, delete 'sentinel myid' from their files, start them")
+	.todo = "[{in full}Stop them, delete 'sentinel myid' from their files, start them|give "
+		"each Sentinel its own myid]")
 PROBLEM(
     QUORUM_TOO_HIGH, .name = "no-quorum", .is_logged = true, .health = HEALTH_WARNING,
     .ready = READY_DOUBTFUL, .means = {"no automatic failover"},
@@ -288,12 +298,14 @@ PROBLEM(CHANNEL_FORBIDDEN, .name = "channel-forbidden", .is_logged = true, .heal
 	.ready = READY_NO, .means = {"no automatic failover"},
 	.words = "[{means}: ]the Sentinels' user may not use the channel by which they find each "
 		 "other[. {todo}]",
-	.todo = "ACL SETUSER [{their user}|it] &__sentinel__:hello at each data node")
+	.todo = "[{in full}ACL SETUSER [{their user}|it] &__sentinel__:hello at each data "
+		"node|allow Sentinels &__sentinel__:hello]")
 PROBLEM(CHANNEL_DOUBTED, .name = "channel-doubted", .is_logged = true, .health = HEALTH_WARNING,
 	.ready = READY_NO, .means = {"no automatic failover"},
 	.words = "[{means}: ]no Sentinel hears of another, and {node} refuses a user's commands[. "
 		 "{todo}]",
-	.todo = "If it is theirs: ACL SETUSER it &__sentinel__:hello at each data node")
+	.todo = "[{in full}If it is theirs: ACL SETUSER it &__sentinel__:hello at each data "
+		"node|check the ACL for &__sentinel__:hello]")
 PROBLEM(SENTINELS_APART, .name = "no-quorum", .is_logged = true, .health = HEALTH_WARNING,
 	.ready = READY_DOUBTFUL, .means = {"no automatic failover"},
 	.words = "[{means}: ]the Sentinels do not reach each other[. {todo}]",
@@ -341,7 +353,8 @@ PROBLEM(MASTER_DISPUTED, .name = "master-disputed", .event = EVENT_SDOWN, .healt
 PROBLEM(KEYS_DELETED, .name = "keys-deleted", .event = EVENT_FLUSHED, .health = HEALTH_WARNING,
 	.words = "{loss}")
 PROBLEM(
-    DATA_DOUBTED, .name = "data-doubted", .health = HEALTH_WARNING, .words = "{lost}[: {todo}]",
+    DATA_DOUBTED, .name = "data-doubted", .is_logged = true, .health = HEALTH_WARNING,
+    .words = "{lost}[: {todo}]",
     .todo = "check whether data is lost[{in full}, and whether the replica was meant to follow it]")
 PROBLEM(VERSIONS_CLASH, .name = "redis-with-valkey", .is_logged = true, .alert = TROUBLE_CRITICAL,
 	.health = HEALTH_CRITICAL,
@@ -424,7 +437,8 @@ NODE_PROBLEM(REFUSES_ALL, .name = "refuses-all", .alert = TROUBLE_CRITICAL,
 	     .brief = "refuses its clients")
 NODE_PROBLEM(NOT_MASTER, .name = "not-master", .alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
 	     .words = "is a replica, should be master")
-NODE_PROBLEM(DISK_BARS, .name = "disk-bars", .health = HEALTH_WARNING, .ready = READY_NO,
+NODE_PROBLEM(DISK_BARS, .name = "disk-bars", .is_logged = true, .health = HEALTH_WARNING,
+	     .ready = READY_NO,
 	     .words = "cannot write to its disk[ ({failed saves})], and the Sentinels call it down",
 	     .line = "{node} cannot write to its disk[ ({failed saves})]",
 	     .todo = "[{start members}|make room on the disk of {node}]")
@@ -482,7 +496,7 @@ NODE_PROBLEM(SAVES_FAIL, .name = "saves-fail", .event = EVENT_SAVE_FAILED, .heal
 NODE_PROBLEM(RELINKS, .name = "relinks", .event = EVENT_LINK_FLAPS, .health = HEALTH_WARNING,
 	     .words = "lost its replicas {count} times in {time}[; {todo}]",
 	     .brief = "lost its replicas {count} times", .todo = "check the network between them")
-NODE_PROBLEM(RELINKS_BEFORE, .name = "relinks", .health = HEALTH_WARNING,
+NODE_PROBLEM(RELINKS_BEFORE, .name = "relinks", .is_logged = true, .health = HEALTH_WARNING,
 	     .words = "lost its replicas {count} times since its start {time} ago[, and {other} "
 		      "was just restarted][; {todo}]",
 	     .brief = "lost its replicas {count} times",
@@ -536,15 +550,13 @@ PROBLEM(FAILOVER_ENDS, .name = "failover-ends", .health = HEALTH_WARNING, .ready
 	.words = "failover running[: {phase}]", .brief = "failover running")
 PROBLEM(TWO_NAMES, .name = "two-names", .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
 	.words = "its master is watched as {other set} as well, and its replicas are shown there")
-PROBLEM(
-    RIVALS, .name = "rival-sentinels", .is_logged = true, .health = HEALTH_WARNING,
-    .ready = READY_DOUBTFUL,
-    .words =
-	"other Sentinels watch {node} too, as {rival name}, and replace it by their own rules[; "
-	"{todo}]",
-    .brief = "watched as {rival name} too",
-    .todo = "see which Sentinels clients ask[{in full}, and SENTINEL REMOVE it at the others "
-	    "({rival name} is at {rival})]")
+PROBLEM(RIVALS, .name = "rival-sentinels", .is_logged = true, .health = HEALTH_WARNING,
+	.ready = READY_DOUBTFUL,
+	.words = "other Sentinels watch {node} too, as {rival name} instead of {group}, and "
+		 "replace it by their own rules[; {todo}]",
+	.brief = "watched as {rival name} too",
+	.todo = "see which Sentinels clients ask[{in full}, and SENTINEL REMOVE it at the others "
+		"({rival name} is at {rival})]")
 PROBLEM(REPLICA_REPLACED, .name = "replica-replaced", .is_logged = true, .health = HEALTH_WARNING,
 	.words = "{node} has lost its replica: a new node runs at that address, likely without "
 		 "nodes.conf[; {todo}]",
@@ -597,7 +609,7 @@ PROBLEM(MASTER_LOADS, .name = "master-loads", .ready = READY_DOUBTFUL,
 	.words = "a master that loads its data is not replaced")
 PROBLEM(NEXT_LOADS, .name = "next-loads", .ready = READY_NO,
 	.words = "{node} cannot take over while it loads its data[, {left} left]",
-	.todo = "wait for {node}")
+	.todo = "wait for {node} to load")
 PROBLEM(REPLICAS_LOCKED, .name = "replicas-locked", .ready = READY_NO,
 	.words = "the replicas refuse the password", .todo = "check the password")
 PROBLEM(REPLICAS_DOWN, .name = "replicas-down", .ready = READY_NO, .words = "no replica is up",
@@ -639,3 +651,4 @@ PROBLEM(REFUSED_BY_HAND, .name = "refused-by-hand", .ready = READY_DOUBTFUL,
 
 #undef NODE_PROBLEM
 #undef MORE_MEMORY
+#undef LEAVE_STRANGER

@@ -53,7 +53,7 @@ static void the_next_master_loads(void **state)
 	replica_adds(&w, "loading:1\r\nloading_eta_seconds:30\r\n");
 	assert_told(
 	    &w, "no automatic failover: 21002 cannot take over while it loads its data, 30 s left",
-	    "wait for 21002");
+	    "wait for 21002 to load");
 	world_end(&w);
 }
 
@@ -71,6 +71,7 @@ static void the_master_loads(void **state)
 			"21001 loads its data for 0 s, and no automatic failover comes",
 			"wait 50 s, or stop 21001");
 	assert_string_equal(line_of(&w).key_does, "promote 21002");
+	assert_has(line_of(&w).brief, "21001 loads");
 	health_node(w.m, node_at(&w, 21002), w.now, &v);
 	assert_string_equal(v.text, "waits for its master, which loads its data");
 	world_end(&w);
@@ -138,7 +139,7 @@ static void other_sentinels_watch_it_too(void **state)
 	assert_fine(&w);
 	strcpy(hello.master_name, "old");
 	apply(&w, &o);
-	assert_has(line_of(&w).text, "other Sentinels watch 21001 too, as old");
+	assert_has(line_of(&w).text, "other Sentinels watch 21001 too, as old instead of mymaster");
 	assert_has(line_of(&w).todo, "SENTINEL REMOVE it at the others (old is at 26009)");
 	/* They are not given our password. */
 	assert_null(find_at(&w, HOST, 26009));
@@ -333,6 +334,7 @@ static void all_nodes_have_new_addresses(void **state)
 	assert_critical(
 	    &w, "CLUSTER DOWN", "masters have new addresses",
 	    "at 7001: CLUSTER MEET 127.0.0.1 7002 17002, CLUSTER MEET 127.0.0.1 7003 17003");
+	assert_has(line_of(&w).brief, "CLUSTER MEET");
 	world_end(&w);
 }
 

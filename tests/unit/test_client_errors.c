@@ -417,6 +417,7 @@ static void sentinels_without_their_channel(void **state)
 		counts(&w, 21001, "NOPERM", 10 * second);
 	}
 	assert_has(line_of(&w).todo, "If it is theirs: ACL SETUSER it &__sentinel__:hello");
+	assert_string_equal(line_of(&w).todo_brief, "check the ACL for &__sentinel__:hello");
 	logs(&w, "channel", SENTINEL_HELLO_CHANNEL, "sen");
 	assert_string_equal(line_of(&w).todo,
 			    "ACL SETUSER sen &__sentinel__:hello at each data node");
@@ -453,7 +454,6 @@ static void sentinels_without_tls(void **state)
 	world_end(&w);
 }
 
-int main(void)
 /* The master closes each plain connection, which stands for a moment; and down-after may not be over yet. */
 static void a_sentinel_without_tls_is_between_two_tries(void **state)
 {
@@ -472,6 +472,7 @@ static void a_sentinel_without_tls_is_between_two_tries(void **state)
 	}
 }
 
+int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(a_client_writes_to_a_replica),
@@ -494,8 +495,8 @@ static void a_sentinel_without_tls_is_between_two_tries(void **state)
 	    cmocka_unit_test(sentinels_without_their_channel),
 	    cmocka_unit_test(unknown_sentinels_are_no_clients),
 	    cmocka_unit_test(sentinels_without_tls),
-	};
 	    cmocka_unit_test(a_sentinel_without_tls_is_between_two_tries),
+	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

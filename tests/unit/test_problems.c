@@ -77,6 +77,36 @@ static const char *line_said(struct world *w, enum line_id id)
 	return h.text;
 }
 
+/* Line 2 has room for the cause or for the cure behind "no automatic failover". */
+static void a_fault_of_the_sentinels_fits_80_columns(void **state)
+{
+	const size_t room = 80 - strlen(" WARNING  no automatic failover");
+	struct world w = listed_world();
+	struct short_names names;
+	const struct speech speech = {.m = w.m, .now_ms = w.now, .names = &names, .briefly = true};
+	char cause[PROBLEM_TEXT_BYTES], cure[PROBLEM_TEXT_BYTES];
+
+	(void)state;
+	short_names_of(w.m, only_deployment(&w), &names);
+	for (enum problem_kind kind = 1; kind < PROBLEM_COUNT; kind++) {
+		const struct problem_row *row = problem_row(kind);
+		const struct problem p = {.kind = kind,
+					  .group_id = group_of(&w, 21001)->id,
+					  .node_id = id_at(&w, 21002),
+					  .other_id = id_at(&w, 21001),
+					  .count = 3,
+					  .of = FACT_UNKNOWN,
+					  .needed = 4};
+
+		problem_write(&speech, &p, row->words, cause, sizeof(cause));
+		problem_write(&speech, &p, row->todo, cure, sizeof(cure));
+		if (row->means[0] && strlen(": ") + strlen(cause) > room &&
+		    strlen("  to do: ") + strlen(cure) > room)
+			fail_msg("neither \"%s\" nor \"%s\" fits", cause, cure);
+	}
+	world_end(&w);
+}
+
 static void every_line_can_be_said(void **state)
 {
 	struct world w = listed_world();
@@ -188,6 +218,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(every_row_can_be_said),
+	    cmocka_unit_test(a_fault_of_the_sentinels_fits_80_columns),
 	    cmocka_unit_test(every_line_can_be_said),
 	    cmocka_unit_test(parts_that_are_not_known_are_left_out),
 	    cmocka_unit_test(the_worst_leads),

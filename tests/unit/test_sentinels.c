@@ -327,11 +327,11 @@ static void replica_watched(void **state)
 	info_replica(&w, 21002, 21001, 5000);
 	tick(&w, 1000);
 	assert_fault(&w, PROBLEM_REPLICA_WATCHED, HEALTH_CRITICAL, "no writes",
-		     "the Sentinels send clients to 127.0.0.1:21002, a replica");
+		     "the Sentinels send clients to 127.0.0.1:21002, a replica of 127.0.0.1:21001");
 	/* Line 2 says the cause once. */
 	assert_string_equal(
 	    line_of(&w).text,
-	    "the Sentinels send clients to 21002, a replica; no automatic failover");
+	    "the Sentinels send clients to 21002, a replica of 21001; no automatic failover");
 	assert_int_equal(master_port(&w, mymaster(&w)), 21001);
 	assert_int_equal(node_at(&w, 21002)->group_id, mymaster(&w)->id);
 	assert_int_equal(ready_of(&w).verdict, READY_NO);
