@@ -322,14 +322,18 @@ static void agreement(const struct detail *d)
 
 static void are_down(const struct detail *d)
 {
-	size_t silent = 0;
+	size_t silent = 0, locked = 0;
 
 	for (size_t i = 0; i < d->g->peer_count; i++) {
 		const struct node *n = model_node(d->m, d->g->peers[i].node_id);
 
 		silent += n && n->link.state == LINK_SILENT;
+		locked += n && refuses_our_password(n);
 	}
-	WRITE(d, silent > 0 ? "do not answer" : "are down");
+	if ((int64_t)locked == d->p->of - d->p->count)
+		WRITE(d, "refuse our password");
+	else
+		WRITE(d, silent > 0 ? "do not answer" : "are down");
 }
 
 /* A replica that follows its master, and that only its priority keeps from being promoted. */

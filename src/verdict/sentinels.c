@@ -141,6 +141,13 @@ static bool refused_pings_lately(const struct node *master)
 	       master->info_at_ms - master->denials.misconf_ms <= SENTINEL_REPLIES_MS;
 }
 
+/* Such a Sentinel calls the master down only after down-after, 30 s by default. */
+static bool was_never_let_in(const struct model *m, const struct sentinel_view *v)
+{
+	return group_view_answers(m, v) && v->facts.info_refresh_ms == 0 &&
+	       group_view_is_refused(v);
+}
+
 enum { WILL_BE_REPLACED, LACKS_A_VOTE, HAS_NO_FAILOVER }; /* means[] of PROBLEM_SENTINEL_PASSWORD */
 
 static bool find_password_refused(const struct model *m, const struct group *g,
@@ -156,7 +163,7 @@ static bool find_password_refused(const struct model *m, const struct group *g,
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct sentinel_view *v = &g->views[i];
 		answering += group_view_answers(m, v);
-		if (!is_called_down(m, v) ||
+		if (!(is_called_down(m, v) || was_never_let_in(m, v)) ||
 		    model_find_node(m, g->deployment_id, &v->facts.addr) != master)
 			continue;
 		down++;

@@ -444,6 +444,22 @@ static void unknown_sentinels_are_no_clients(void **state)
 	}
 }
 
+/* It has not heard of its peers, and calls the master down only after down-after. */
+static void a_sentinel_is_refused_from_its_start(void **state)
+{
+	struct sentinel_instance item = instance("mymaster", 21001, SFLAG_MASTER);
+	struct world w = lone_sentinel(0);
+
+	(void)state;
+	item.num_other_sentinels = item.info_refresh_ms = 0;
+	item.last_ping_reply_ms = 700;
+	item.last_ok_ping_reply_ms = 8000;
+	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26001), NULL, &item, 1);
+	assert_told(&w, "no automatic failover: 21001 refuses the Sentinels' password",
+		    "SENTINEL SET mymaster auth-pass");
+	world_end(&w);
+}
+
 static void sentinels_without_tls(void **state)
 {
 	struct world w = lone_sentinel(SFLAG_S_DOWN | SFLAG_DISCONNECTED);
@@ -494,6 +510,7 @@ int main(void)
 	    cmocka_unit_test(a_forgotten_monitor_is_named),
 	    cmocka_unit_test(sentinels_without_their_channel),
 	    cmocka_unit_test(unknown_sentinels_are_no_clients),
+	    cmocka_unit_test(a_sentinel_is_refused_from_its_start),
 	    cmocka_unit_test(sentinels_without_tls),
 	    cmocka_unit_test(a_sentinel_without_tls_is_between_two_tries),
 	};

@@ -261,6 +261,27 @@ static void cannot_agree(void **state)
 	world_end(&w);
 }
 
+static void peers_that_run_are_not_called_down(void **state)
+{
+	struct link_facts locked = {.state = LINK_AUTH_ERROR, .cause = LINK_CAUSE_OTHER};
+	struct world w = listed_world();
+
+	(void)state;
+	for (int port = 26002; port <= 26003; port++)
+		link_state(&w, id_at(&w, port), LINK_SILENT, "no reply within 2 s");
+	tick(&w, 3000);
+	assert_has(line_of(&w).text, "2 of 3 Sentinels do not answer");
+	for (int port = 26002; port <= 26003; port++) {
+		struct observation o = observe(&w, ASK_LINK, id_at(&w, port));
+
+		o.u.link = &locked;
+		o.error = ERROR_WRONGPASS;
+		apply(&w, &o);
+	}
+	assert_has(line_of(&w).text, "2 of 3 Sentinels refuse our password");
+	world_end(&w);
+}
+
 static void quorum_above_their_number(void **state)
 {
 	struct world w = listed_world();
@@ -438,6 +459,7 @@ int main(void)
 	    cmocka_unit_test(hangs),
 	    cmocka_unit_test(only_they_lost_it),
 	    cmocka_unit_test(cannot_agree),
+	    cmocka_unit_test(peers_that_run_are_not_called_down),
 	    cmocka_unit_test(quorum_above_their_number),
 	    cmocka_unit_test(not_watching),
 	    cmocka_unit_test(watches_nothing),
