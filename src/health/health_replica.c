@@ -14,8 +14,7 @@
 /* A change of masters goes through this. */
 #define ORPHANED_IS_NEWS_MS 2000
 /* As long as lost keys are shown. */
-#define CAPTURE_STANDS_MS  3600000
-#define CHANGE_BYTES_LEAST 4 /* in a replication stream; the shortest argument takes 7 */
+#define CAPTURE_STANDS_MS 3600000
 
 /* One that runs already is told as that. */
 void find_outlook(const struct model *m, const struct node *n, int64_t now_ms,
@@ -87,32 +86,16 @@ void find_replica_problems(const struct model *m, const struct node *n, int64_t 
 		problem_add(list, PROBLEM_RESYNC_RUNS, n, 0);
 }
 
-/* True if a replica has made more changes than its replication can have brought: clients made them while it was master. */
-static bool took_own_writes(const struct info_facts *f)
+static void find_capture_before(const struct model *m, const struct group *g, struct problems *list)
 {
-	return f->role == ROLE_REPLICA && f->read_only != 0 && f->keys == 0 &&
-	       f->replicated_bytes != FACT_UNKNOWN &&
-	       f->rdb_changes_since_last_save > f->replicated_bytes / CHANGE_BYTES_LEAST;
-}
+	const struct node *n = loss_former_master(m, g);
+	struct problem *p;
 
-/* Explains an empty master of a plain set by a former master that follows it. Returns false if there is none. */
-static bool find_capture_before(const struct model *m, const struct group *g,
-				const struct node *master, struct problems *list)
-{
-	for (size_t i = 0; master && g->view_count == 0 && i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-		struct problem *p;
-
-		if (n && n->capture.since_ms != 0) /* find_capture tells of that one */
-			return true;
-		if (!n || n->member || !node_answers(n) || !took_own_writes(&n->info))
-			continue;
-		p = problem_add(list, PROBLEM_CAPTURED_BEFORE, n, 0);
-		p->other_id = master->id;
-		p->count = n->info.rdb_changes_since_last_save;
-		return true;
-	}
-	return false;
+	if (!n)
+		return;
+	p = problem_add(list, PROBLEM_CAPTURED_BEFORE, n, 0);
+	p->other_id = g->master_id;
+	p->count = n->info.rdb_changes_since_last_save;
 }
 
 void find_data_loss(const struct model *m, const struct group *g, const struct node *master,
@@ -125,8 +108,8 @@ void find_data_loss(const struct model *m, const struct group *g, const struct n
 	struct data_loss loss;
 	enum problem_kind kind;
 
-	if (!loss_of(m, g, now_ms, &loss) ||
-	    (loss.cause == LOSS_HINT && find_capture_before(m, g, master, list)))
+	find_capture_before(m, g, list);
+	if (!loss_of(m, g, now_ms, &loss))
 		return;
 	kind = loss.in_dump ? PROBLEM_DUMP_UNREAD : kinds[loss.cause];
 	if (loss.at_master)

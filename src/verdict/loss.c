@@ -22,6 +22,10 @@
 #define EMPTY_COPIES_BYTES 4096
 /* The most that a replica gets for each of its commands while only pings and the Sentinels' hellos come. */
 #define KEYLESS_COMMAND_BYTES 100
+/* What a change takes at least in a replication stream, where the shortest argument has 7 bytes. */
+#define CHANGE_BYTES_LEAST 4
+/* An hour of pings, by the default repl-ping-replica-period. */
+#define YOUNG_STREAM_BYTES 5040
 
 const char *loss_cause_name(enum loss_cause c)
 {
@@ -125,6 +129,31 @@ bool loss_is_at_stake(const struct model *m, const struct group *g, int64_t now_
 	return g->loss.since_ms != 0 && now_ms - g->loss.since_ms < AT_STAKE_MS && master != NULL &&
 	       node_answers(master) && loss_of(m, g, now_ms, out) && out->still_has_id != 0 &&
 	       !out->at_master;
+}
+
+/* True if a replica has made more changes than its replication can have brought: clients made them while it was master. */
+static bool took_own_writes(const struct info_facts *f)
+{
+	return f->role == ROLE_REPLICA && f->read_only != 0 && f->keys == 0 &&
+	       f->replicated_bytes != FACT_UNKNOWN &&
+	       f->rdb_changes_since_last_save > f->replicated_bytes / CHANGE_BYTES_LEAST;
+}
+
+const struct node *loss_former_master(const struct model *m, const struct group *g)
+{
+	const struct node *master = model_node(m, g->master_id);
+	if (g->view_count > 0 || master == NULL || master->member != NULL ||
+	    !node_answers(master) || master->info.keys != 0 ||
+	    master->info.rdb_changes_since_last_save != 0 ||
+	    master->info.master_repl_offset > YOUNG_STREAM_BYTES)
+		return NULL;
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+		if (n != NULL && node_answers(n) && n->capture.since_ms == 0 &&
+		    node_said_since(n, n->role_ms) == 0 && took_own_writes(&n->info))
+			return n;
+	}
+	return NULL;
 }
 
 /* --- watching ----------------------------------------------------------------------------------
@@ -286,7 +315,8 @@ static void look_at_copy(struct model *m, struct group *g, const struct node *ma
 	int64_t since_ms = m->now_ms - f->uptime_s * 1000;
 	if (c->keys > 0 && c->master_link_up == 0 && c->master_link_down_s + 3 >= f->uptime_s)
 		begin(m, g, master, LOSS_RESTART, c->keys, since_ms);
-	else if (c->keys == 0 && f->uptime_s * 1000 < STANDS_MS && held_data(c, f))
+	else if (c->keys == 0 && f->uptime_s * 1000 < STANDS_MS && held_data(c, f) &&
+		 copy->capture.since_ms == 0 && loss_former_master(m, g) != copy)
 		begin(m, g, master, LOSS_HINT, FACT_UNKNOWN, since_ms);
 }
 

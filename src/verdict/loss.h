@@ -24,6 +24,9 @@ bool loss_is_at_stake(const struct model *m, const struct group *g, int64_t now_
 		      struct data_loss *out);
 /* It answers, and has most of what is missing. */
 bool loss_is_kept_by(const struct model *m, const struct group *g, const struct node *n);
+/* Returns the member of a plain set that took writes as master, and was made to follow the empty master of now before redoubt
+ * came; or NULL. */
+const struct node *loss_former_master(const struct model *m, const struct group *g);
 const char *loss_cause_name(enum loss_cause c); /* restart failover deleted hint */
 
 #endif

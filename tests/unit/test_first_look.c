@@ -20,8 +20,9 @@ static void assert_logged(struct world *w, const char *words)
 
 /* --- an empty master ------------------------------------------------------------------------------ */
 
-/* A plain set whose master has run for 20 s, and whose replica for a minute. Neither has a key. */
-static struct world emptied(int master_offset, int changes, int replicated_bytes)
+/* A plain set whose master has run for master_uptime_s, and whose replica for a minute. Neither has a key. */
+static struct world emptied(int master_uptime_s, int master_offset, int changes,
+			    int replicated_bytes)
 {
 	struct world w = world_new();
 	char lines[300];
@@ -29,9 +30,9 @@ static struct world emptied(int master_offset, int changes, int replicated_bytes
 	target(&w, 21001);
 	link_up(&w, 21001);
 	snprintf(lines, sizeof(lines),
-		 LISTED(0, 21002, 0) "uptime_in_seconds:20\r\nrdb_changes_since_last_save:0\r\n"
+		 LISTED(0, 21002, 0) "uptime_in_seconds:%d\r\nrdb_changes_since_last_save:0\r\n"
 				     "master_repl_offset:%d\r\n" EMPTY,
-		 master_offset);
+		 master_uptime_s, master_offset);
 	master_adds(&w, lines);
 	link_up(&w, 21002);
 	snprintf(lines, sizeof(lines),
@@ -44,7 +45,7 @@ static struct world emptied(int master_offset, int changes, int replicated_bytes
 
 static void a_replica_got_its_keys_in_a_full_resync(void **state)
 {
-	struct world w = emptied(1400, 0, 58000);
+	struct world w = emptied(20, 1400, 0, 58000);
 
 	(void)state;
 	assert_has(line_of(&w).text, "empty since its start 20 s ago, and its older replica had");
@@ -54,27 +55,35 @@ static void a_replica_got_its_keys_in_a_full_resync(void **state)
 
 static void pings_and_messages_are_no_data(void **state)
 {
-	struct world w = emptied(0, 0, 9000);
+	struct world w = emptied(20, 0, 0, 9000);
 
 	(void)state;
 	assert_fine(&w);
 	world_end(&w);
-	w = emptied(20000, 0, 58000);
+	w = emptied(20, 20000, 0, 58000);
 	assert_fine(&w);
 	world_end(&w);
 }
 
 static void a_master_was_made_to_follow_an_empty_one(void **state)
 {
-	struct world w = emptied(14, 500, 273);
+	struct world w = emptied(20, 14, 500, 273);
 
 	(void)state;
 	assert_critical(&w, "DATA LOSS", "21002 took 500 writes as master, and follows 21001 now",
 			"REPLICAOF NO ONE at 21002");
 	assert_logged(&w, "took 500 writes as master");
+	assert_int_equal(group_of(&w, 21001)->loss.since_ms, 0);
+	world_end(&w);
+	w = emptied(90000, 14, 500, 273);
+	assert_has(line_of(&w).text, "took 500 writes as master");
+	world_end(&w);
+	/* It has followed for hours. */
+	w = emptied(90000, 20000, 50000, 20259);
+	assert_fine(&w);
 	world_end(&w);
 	/* These writes came from its master. */
-	w = emptied(14, 500, 17000);
+	w = emptied(20, 14, 500, 17000);
 	assert_has(line_of(&w).text, "its older replica had data");
 	world_end(&w);
 }
