@@ -15,7 +15,7 @@ static void assert_logged(struct world *w, const char *words)
 
 	settle(w);
 	assert_int_equal(count_events(w, EVENT_PROBLEM, &e), 1);
-	assert_has(e->detail, words);
+	assert_has(e ? e->detail : "", words);
 }
 
 /* --- an empty master ------------------------------------------------------------------------------ */
