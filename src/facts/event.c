@@ -55,12 +55,11 @@ struct event_log *event_log_new(size_t capacity)
 	struct event_log *log = mem_alloc(sizeof(*log));
 	log->capacity = capacity > 0 ? capacity : 1;
 	log->strings = pool_new();
-	/* Not mem_alloc: pages that nobody has written to yet would come one by one. */
+	/* The system gives the pages of the ring as it fills: a start does not pay for all of them. */
 	size_t bytes;
 	if (__builtin_mul_overflow(log->capacity, sizeof(*log->ring), &bytes))
 		bytes = SIZE_MAX;
-	log->ring = mem_realloc(NULL, bytes);
-	memset(log->ring, 0, bytes);
+	log->ring = mem_alloc(bytes);
 	return log;
 }
 
@@ -81,8 +80,8 @@ void event_clear(struct event_log *log, struct event *e)
 
 void event_log_clear(struct event_log *log)
 {
-	for (size_t i = 0; i < log->capacity; i++)
-		event_clear(log, &log->ring[i]);
+	for (size_t i = 0; i < log->count; i++)
+		event_clear(log, &log->ring[(log->first + i) % log->capacity]);
 	log->first = log->count = 0;
 }
 
@@ -112,8 +111,8 @@ void event_log_free(struct event_log *log)
 {
 	if (log == NULL)
 		return;
-	for (size_t i = 0; i < log->capacity; i++)
-		free(log->ring[i].sources);
+	for (size_t i = 0; i < log->count; i++)
+		free(event_log_at(log, i)->sources);
 	pool_free(log->strings);
 	free(log->ring);
 	free(log);
