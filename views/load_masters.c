@@ -58,22 +58,22 @@ static void put_state(struct load_row *row, const struct view_context *c, struct
 {
 	char text[PROBLEM_TEXT_BYTES];
 	struct slow_causes causes;
-	struct verdict v = {.health = HEALTH_OK};
+	struct problem lead = {.kind = PROBLEM_NONE};
 
 	slow_causes_of(c->model, n, c->now_ms, &causes);
 	if (!node_answers(n))
-		health_node(c->model, n, c->now_ms, &v);
+		lead = node_lead(c->model, n, c->now_ms);
 	else if (causes.count > 0 && causes.items[0].health != HEALTH_OK)
-		v.lead = causes.items[0];
-	if (v.lead.kind == PROBLEM_NONE)
+		lead = causes.items[0];
+	if (lead.kind == PROBLEM_NONE)
 		return;
-	row->health = v.lead.health;
-	row->selection.aim = aim_at_problem(c->model, &v.lead);
+	row->health = lead.health;
+	row->selection.aim = aim_at_problem(c->model, &lead);
 	speech.without_ages = speech.briefly = true;
-	if (load_explains(v.lead.kind))
-		slow_cause_name(&speech, &v.lead, text, sizeof(text));
+	if (load_explains(lead.kind))
+		slow_cause_name(&speech, &lead, text, sizeof(text));
 	else
-		problem_tell(&speech, &v.lead, SCOPE_ROW, NULL, text, sizeof(text));
+		problem_tell(&speech, &lead, SCOPE_ROW, NULL, text, sizeof(text));
 	load_cell_text(row, STATE, "%s", text);
 }
 

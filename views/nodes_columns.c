@@ -23,10 +23,7 @@ static int64_t role_value(const struct view_context *c, const struct node *n)
 
 static int64_t state_value(const struct view_context *c, const struct node *n)
 {
-	struct verdict verdict;
-
-	health_node(c->model, n, c->now_ms, &verdict);
-	return verdict.health;
+	return node_lead(c->model, n, c->now_ms).health;
 }
 
 /* Versions in their order: 7.0.15 behind 7.0.9. */

@@ -57,12 +57,11 @@ static void place(struct placed *p, enum nodes_by by, const struct view_context 
 		  const struct node *n)
 {
 	const struct zone *zone = by == NODES_BY_ZONE ? zone_of(c->model, n) : NULL;
-	struct verdict verdict;
+	struct problem lead = node_lead(c->model, n, c->now_ms);
 
-	health_node(c->model, n, c->now_ms, &verdict);
-	p->health = verdict.health;
-	p->down = is_down(n) && verdict.health >= HEALTH_WARNING;
-	p->since_ms = verdict.lead.since_ms;
+	p->health = lead.health;
+	p->down = is_down(n) && lead.health >= HEALTH_WARNING;
+	p->since_ms = lead.since_ms;
 	if (zone)
 		snprintf(p->name, sizeof(p->name), "%s", zone->name);
 	else if (by == NODES_BY_ZONE)
@@ -70,7 +69,7 @@ static void place(struct placed *p, enum nodes_by by, const struct view_context 
 	else if (by == NODES_BY_HOST)
 		snprintf(p->name, sizeof(p->name), "%s", n->addr.host);
 	else
-		snprintf(p->name, sizeof(p->name), "%s", health_name(verdict.health));
+		snprintf(p->name, sizeof(p->name), "%s", health_name(lead.health));
 }
 
 static int by_name(const void *a, const void *b)

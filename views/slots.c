@@ -129,7 +129,7 @@ static void owner_begin(struct owner *o, const struct view_context *c, const str
 	const struct node *n = model_node(c->model, node_id);
 	const struct group *g = n ? model_group(c->model, n->group_id) : NULL;
 	char addr[ENDPOINT_TEXT_BYTES];
-	struct verdict verdict;
+	struct problem lead;
 
 	memset(o, 0, sizeof(*o));
 	o->node_id = node_id;
@@ -145,10 +145,10 @@ static void owner_begin(struct owner *o, const struct view_context *c, const str
 		o->group_id = g->id;
 		o->replicas = g->member_count > 0 ? g->member_count - 1 : 0;
 	}
-	health_node(c->model, n, c->now_ms, &verdict);
-	o->troubled = verdict.text[0] != '\0';
-	o->health = verdict.health;
-	o->silent = n->link.lost_ms != 0 && verdict.health >= HEALTH_WARNING;
+	lead = node_lead(c->model, n, c->now_ms);
+	o->troubled = lead.kind != PROBLEM_NONE;
+	o->health = lead.health;
+	o->silent = n->link.lost_ms != 0 && lead.health >= HEALTH_WARNING;
 }
 
 static void owners_build(struct slots *s, const struct view_context *c, const struct deployment *d)

@@ -38,21 +38,13 @@ struct ranked_group *worst_groups(const struct view_context *c, const struct dep
 	return out;
 }
 
-static bool is_bad(const struct view_context *c, const struct node *n)
-{
-	struct verdict verdict;
-
-	health_node(c->model, n, c->now_ms, &verdict);
-	return verdict.health >= HEALTH_WARNING;
-}
-
 void worst_members(const struct view_context *c, const struct node **members, size_t count)
 {
 	const struct node **well = mem_alloc((count + 1) * sizeof(const struct node *));
 	size_t bad = 0, rest = 0;
 
 	for (size_t i = 0; i < count; i++) {
-		if (is_bad(c, members[i]))
+		if (node_lead(c->model, members[i], c->now_ms).health >= HEALTH_WARNING)
 			members[bad++] = members[i];
 		else
 			well[rest++] = members[i];

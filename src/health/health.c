@@ -205,26 +205,33 @@ void problems_of_node(const struct model *m, const struct node *n, int64_t now_m
 		find_old_master(m, n, list);
 }
 
-/* Puts the leading problem into words, and frees the list. */
-static void conclude(const struct model *m, struct problems *list, enum problem_scope scope, int64_t now_ms,
+/* Returns the leading problem, and frees the list. */
+static struct problem take_lead(struct problems *list)
+{
+	struct problem lead = list->count > 0 ? *problems_lead(list) : (struct problem){ .health = HEALTH_OK };
+	problems_free(list);
+	return lead;
+}
+
+static void conclude(const struct model *m, struct problem lead, enum problem_scope scope, int64_t now_ms,
 		     struct verdict *out)
 {
 	const struct speech s = { .m = m, .now_ms = now_ms, .with_means = true, .with_todo = true };
-	const struct problem *lead = problems_lead(list);
-	*out = (struct verdict){ .health = HEALTH_OK };
-	if (lead != NULL) {
-		out->lead = *lead;
-		out->health = lead->health;
-		problem_tell(&s, lead, scope, NULL, out->text, sizeof(out->text));
-	}
-	problems_free(list);
+	*out = (struct verdict){ .health = lead.health, .lead = lead };
+	if (lead.kind != PROBLEM_NONE)
+		problem_tell(&s, &lead, scope, NULL, out->text, sizeof(out->text));
+}
+
+struct problem node_lead(const struct model *m, const struct node *n, int64_t now_ms)
+{
+	struct problems list = { 0 };
+	problems_of_node(m, n, now_ms, &list);
+	return take_lead(&list);
 }
 
 void health_node(const struct model *m, const struct node *n, int64_t now_ms, struct verdict *out)
 {
-	struct problems list = { 0 };
-	problems_of_node(m, n, now_ms, &list);
-	conclude(m, &list, SCOPE_ROW, now_ms, out);
+	conclude(m, node_lead(m, n, now_ms), SCOPE_ROW, now_ms, out);
 }
 
 /* --- a master and its replicas ----------------------------------------------------------------- */
@@ -283,7 +290,7 @@ static void judge_group(const struct model *m, const struct group *g, int64_t no
 {
 	struct problems list = { .deployment_id = g->deployment_id, .group_id = g->id };
 	find_group_problems(m, g, now_ms, &list);
-	conclude(m, &list, SCOPE_SET, now_ms, out);
+	conclude(m, take_lead(&list), SCOPE_SET, now_ms, out);
 	out->kept_group_id = kept_open_of(g, NULL) != NULL ? g->id : 0;
 }
 
@@ -312,9 +319,7 @@ void health_group(const struct model *m, const struct group *g, int64_t now_ms, 
 
 void health_loose_node(const struct model *m, const struct node *n, int64_t now_ms, struct verdict *out)
 {
-	struct problems list = { 0 };
-	problems_of_node(m, n, now_ms, &list);
-	conclude(m, &list, SCOPE_SET, now_ms, out);
+	conclude(m, node_lead(m, n, now_ms), SCOPE_SET, now_ms, out);
 	/* That it is out of our reach is no trouble. */
 	if (out->health == HEALTH_OK)
 		*out = (struct verdict){ .health = HEALTH_OK };
@@ -324,7 +329,7 @@ void health_cluster(const struct model *m, const struct deployment *d, int64_t n
 {
 	struct problems list = { .deployment_id = d->id };
 	find_cluster_problems(m, d, now_ms, &list);
-	conclude(m, &list, SCOPE_ALL, now_ms, out);
+	conclude(m, take_lead(&list), SCOPE_ALL, now_ms, out);
 }
 
 bool health_has_told(const struct model *m, const struct deployment *d)
@@ -393,7 +398,7 @@ void health_deployment(const struct model *m, const struct deployment *d, int64_
 	bad += find_worst(m, d, now_ms, &list, &parts);
 	if (list.count == 0)
 		find_out_of_reach(m, d, &list);
-	conclude(m, &list, SCOPE_ALL, now_ms, out);
+	conclude(m, take_lead(&list), SCOPE_ALL, now_ms, out);
 	out->bad_groups = parts.bad_groups;
 	out->kept_group_id = parts.kept_group_id;
 	/* Nobody there has told anything: what is wrong with it may be wrong with the way to it. */

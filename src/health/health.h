@@ -31,6 +31,8 @@ struct verdict {
 };
 /* All that is wrong with a node. */
 void problems_of_node(const struct model *m, const struct node *n, int64_t now_ms, struct problems *list);
+/* Returns the one of them that leads, without the cost of its words. PROBLEM_NONE: all is well. */
+struct problem node_lead(const struct model *m, const struct node *n, int64_t now_ms);
 void health_node(const struct model *m, const struct node *n, int64_t now_ms, struct verdict *out);
 void health_group(const struct model *m, const struct group *g, int64_t now_ms, struct verdict *out);
 void health_deployment(const struct model *m, const struct deployment *d, int64_t now_ms,

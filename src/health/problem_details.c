@@ -49,7 +49,7 @@ struct detail {
 
 static bool is(const struct detail *d, const char *word)
 {
-	return strcmp(d->word, word) == 0;
+	return d->word[0] == word[0] && strcmp(d->word, word) == 0;
 }
 
 /* --- links ----------------------------------------------------------------------------------------- */

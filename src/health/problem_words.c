@@ -39,7 +39,7 @@ char *problem_name_node(const struct speech *s, const struct node *n,
 
 static bool is(const char *word, const char *name)
 {
-	return strcmp(word, name) == 0;
+	return word[0] == name[0] && strcmp(word, name) == 0;
 }
 
 static enum word name_word(const struct speech *s, const struct problem *p, const char *word,
@@ -155,16 +155,16 @@ static void append_form(struct writing *w, const char *forms, size_t len)
 		append(w, many + 1, (size_t)(forms + len - many - 1));
 }
 
-/* Behind its brace. False: the word is missing. */
+/* At its brace. False: the word is missing. */
 static bool append_word(struct writing *w)
 {
 	static enum word (*const writers[])(const struct speech *, const struct problem *,
 					    const char *, char *, size_t) = {
 	    name_word, number_word,  wanted_word,   stops_word,
 	    slow_word, clients_word, problem_detail};
-	const char *begin = w->at;
+	const char *begin = ++w->at;
 	size_t len = strcspn(begin, "}");
-	char word[32], text[SENTENCE_BYTES] = "";
+	char word[32] = "", text[SENTENCE_BYTES] = "";
 	enum word found = WORD_UNKNOWN;
 
 	w->at += len + 1;
@@ -172,7 +172,7 @@ static bool append_word(struct writing *w)
 		append_form(w, begin, len);
 		return true;
 	}
-	snprintf(word, sizeof(word), "%.*s", (int)len, begin);
+	memcpy(word, begin, len < sizeof(word) ? len : sizeof(word) - 1);
 	for (size_t i = 0; found == WORD_UNKNOWN && i < sizeof(writers) / sizeof(writers[0]); i++)
 		found = writers[i](w->s, w->p, word, text, sizeof(text));
 	if (found == WORD_UNKNOWN) /* a slip in the table is seen */
@@ -184,12 +184,12 @@ static bool append_word(struct writing *w)
 
 static bool append_part(struct writing *w);
 
-/* Behind its bracket: the first alternative that is known. */
+/* At its bracket: the first alternative that is known. */
 static void append_choice(struct writing *w)
 {
 	bool found = false;
 
-	for (;;) {
+	for (w->at++;;) {
 		size_t begin = w->len;
 		bool known = append_part(w);
 
@@ -209,14 +209,14 @@ static bool append_part(struct writing *w)
 	bool known = true;
 
 	while (*w->at && *w->at != '|' && *w->at != ']') {
-		char c = *w->at++;
+		size_t plain = strcspn(w->at, "{[|]");
 
-		if (c == '{')
+		append(w, w->at, plain);
+		w->at += plain;
+		if (*w->at == '{')
 			known = append_word(w) && known;
-		else if (c == '[')
+		else if (*w->at == '[')
 			append_choice(w);
-		else
-			append(w, &c, 1);
 	}
 	return known;
 }
