@@ -87,11 +87,17 @@ static int32_t rgb_distance(int32_t a, int32_t b)
 
 static int16_t nearest_color(int32_t rgb, int first, int last)
 {
+	int32_t least = INT32_MAX;
 	int best = first;
 
-	for (int i = first + 1; i <= last; i++)
-		if (rgb_distance(rgb, theme_rgb_of_256(i)) < rgb_distance(rgb, theme_rgb_of_256(best)))
+	for (int i = first; i <= last; i++) {
+		int32_t distance = rgb_distance(rgb, theme_rgb_of_256(i));
+
+		if (distance < least) {
+			least = distance;
 			best = i;
+		}
+	}
 	return (int16_t)best;
 }
 

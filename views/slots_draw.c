@@ -34,12 +34,14 @@ static struct cell cell_of(const struct slots *s, unsigned first, unsigned end)
 		}
 		if (cell.rank == RANK_NONE)
 			cell.rank = r;
+		cell.open |= (s->open[slot / 8] >> (slot % 8)) & 1;
+		cell.half |= (s->half[slot / 8] >> (slot % 8)) & 1;
+		if (slot > first && r == s->rank_of[slot - 1])
+			continue;
 		cell.found |= s->owners[r].found;
 		fail |= s->owners[r].state == SLOT_FAIL;
 		refused |= s->owners[r].state == SLOT_REFUSED;
 		pfail |= s->owners[r].state == SLOT_PFAIL;
-		cell.open |= (s->open[slot / 8] >> (slot % 8)) & 1;
-		cell.half |= (s->half[slot / 8] >> (slot % 8)) & 1;
 	}
 	cell.state = fail ? SLOT_FAIL : refused ? SLOT_REFUSED : pfail ? SLOT_PFAIL : SLOT_OK;
 	return cell;

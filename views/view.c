@@ -373,30 +373,24 @@ int text_wrap_draw(const struct pane *p, int y, int x, int columns, int max_line
 size_t owned_collect(const struct cluster *c, struct owned *out)
 {
 	size_t next = 0;
-	uint16_t before = RANK_NONE; /* owner of the slot before */
 
 	for (size_t i = 0; i < c->owner_count; i++)
 		out[i] = (struct owned){.rank = RANK_NONE};
-	for (unsigned slot = 0; slot < SLOT_COUNT; slot++) {
-		uint16_t owner = c->owner[slot];
+	for (unsigned first = 0, end = 0; first < SLOT_COUNT; first = end) {
+		uint16_t owner = c->owner[first];
 		struct owned *o;
 
-		if (owner >= c->owner_count) {
-			before = RANK_NONE;
+		while (end < SLOT_COUNT && c->owner[end] == owner)
+			end++;
+		if (owner >= c->owner_count)
 			continue;
-		}
 		o = &out[owner];
 		if (o->rank == RANK_NONE)
 			o->rank = (uint16_t)next++;
-		o->slots++;
-		if (owner != before) {
-			if (o->range_total < OWNED_RANGES)
-				o->ranges[o->range_total].first = (uint16_t)slot;
-			o->range_total++;
-		}
-		if (o->range_total <= OWNED_RANGES)
-			o->ranges[o->range_total - 1].last = (uint16_t)slot;
-		before = owner;
+		o->slots += end - first;
+		if (o->range_total < OWNED_RANGES)
+			o->ranges[o->range_total] = (struct slot_range){.first = (uint16_t)first, .last = (uint16_t)(end - 1)};
+		o->range_total++;
 	}
 	return next;
 }

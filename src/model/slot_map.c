@@ -284,15 +284,15 @@ static void map_store(struct model *m, struct deployment *d, const uint32_t *bef
 			at = owner_index(d, c, index, now[slot]);
 		c->owner[slot] = at;
 		c->assigned += at != OWNER_NONE;
-		if (now[slot] != before[slot])
+		if (c->mapped && now[slot] != before[slot])
 			moves_note(moves, &move_count, before[slot], now[slot], slot);
 	}
 	free(index);
 	if (c->mapped)
 		moves_report(m, d, moves, move_count);
-	c->mapped = true;
-	if (move_count > 0)
+	if (move_count > 0 || !c->mapped)
 		m->changed |= TOPIC_TOPOLOGY | TOPIC_HEALTH;
+	c->mapped = true;
 }
 
 /* A node that owns slots by an answer. */
