@@ -123,6 +123,8 @@ static enum word wanted_word(const struct speech *s, const struct problem *p, co
 		return s->briefly ? WORD_MISSING : WORD_WRITTEN;
 	if (is(word, "said"))
 		text_format(out, size, "%s", s->said ? s->said : "");
+	else if (is(word, "who"))
+		text_format(out, size, "%s", s->who ? s->who : "");
 	else if (is(word, "means"))
 		text_format(out, size, "%s", s->with_means ? row->means[p->what] : "");
 	else if (is(word, "todo"))

@@ -12,7 +12,7 @@ struct speech {
 	const struct model *m; /* NULL: nothing but the problem is known */
 	int64_t now_ms;
 	const struct short_names *names; /* NULL: whole addresses */
-	const char *said;                /* what {said} stands for; NULL: nothing */
+	const char *said, *who;          /* what {said} and {who} stand for; NULL: nothing */
 	bool with_means, with_todo;      /* where the template has a place for them */
 	bool without_ages, briefly;
 };
