@@ -3,10 +3,8 @@
 #include "config.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
-#include "base/mem.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "episodes/agreement_cluster.h"
@@ -95,26 +93,23 @@ static void readiness_add(struct agree_view *t, const struct view_context *c, co
 
 static void at_risk(const struct forecast *f, char *out, size_t size)
 {
-	char bytes[UNITS_BYTES], seconds[UNITS_BYTES];
+	char figure[UNITS_BYTES];
 
-	if (f->loss_bytes == FACT_UNKNOWN)
-		snprintf(out, size, ". Could lose writes, size unknown");
-	else if (f->loss_ms < 100 /* or not known */)
-		snprintf(out, size, ". Could lose %s", units_bytes(f->loss_bytes, bytes));
-	else
-		snprintf(out, size, ". Could lose %s (%s)",
-			 units_bytes(f->loss_bytes, bytes), units_duration(f->loss_ms, seconds));
+	text_format(out, size, ". Could lose %s",
+		    f->loss_bytes == FACT_UNKNOWN ? "writes, size unknown" : units_bytes(f->loss_bytes, figure));
+	if (f->loss_bytes != FACT_UNKNOWN && f->loss_ms >= 100)
+		text_append(out, size, " (%s)", units_duration(f->loss_ms, figure));
 }
 
 /* What each of them would take, where they are not of one mind; those of one mind together. */
-static void choices_add(struct agree_view *t, const struct view_context *c, const struct group *g,
-			struct forecast *f)
+static void choices_add(struct agree_view *t, const struct view_context *c, const struct group *g)
 {
 	struct {
 		char text[CHOICE_BYTES];
 		uint32_t first_id;
 		struct buf who;
 	} choices[CHOICES] = { 0 };
+	struct forecast f;
 	size_t count = 0;
 
 	for (size_t i = 0, said = 0; i < g->view_count && said < CHOICES; i++) {
@@ -122,9 +117,9 @@ static void choices_add(struct agree_view *t, const struct view_context *c, cons
 
 		if (!group_view_answers(c->model, &g->views[i]))
 			continue;
-		forecast_by_sentinel(c->model, g, &g->views[i], FORECAST_CRASH, c->now_ms, f);
+		forecast_by_sentinel(c->model, g, &g->views[i], FORECAST_CRASH, c->now_ms, &f);
 		text_format(choices[count].text, CHOICE_BYTES, "would promote %.90s: %.180s",
-			    f->candidate_id ? ADDR(c, f->candidate_id) : f->tie ? "one of several" : "none", f->text);
+			    f.candidate_id ? ADDR(c, f.candidate_id) : f.tie ? "one of several" : "none", f.text);
 		choices[count].first_id = g->views[i].sentinel_id;
 		while (strcmp(choices[same].text, choices[count].text) != 0)
 			same++;
@@ -141,13 +136,15 @@ static void choices_add(struct agree_view *t, const struct view_context *c, cons
 
 /* A failover by hand does not ask the replicas again. */
 static void by_hand_add(struct agree_view *t, const struct view_context *c, const struct group *g,
-			uint32_t after_crash, struct forecast *f)
+			uint32_t after_crash)
 {
-	forecast_group(c->model, g, FORECAST_MANUAL, c->now_ms, f, NULL);
-	if (f->known && f->candidate_id != after_crash && g->view_count > 0)
+	struct forecast f;
+
+	forecast_group(c->model, g, FORECAST_MANUAL, c->now_ms, &f, NULL);
+	if (f.known && f.candidate_id != after_crash && g->view_count > 0)
 		agree_text_add(t, ABOUT_FORECAST, g->id, 0, STYLE_TEXT, GLYPH_ARROW, 2, "by hand: %s%s%s",
-			       f->candidate_id ? ADDR(c, f->candidate_id) : "",
-			       f->candidate_id ? ", " : "", f->text);
+			       f.candidate_id ? ADDR(c, f.candidate_id) : "",
+			       f.candidate_id ? ", " : "", f.text);
 }
 
 static void drawbacks_add(struct agree_view *t, const struct view_context *c, const struct group *g,
@@ -164,32 +161,31 @@ static void drawbacks_add(struct agree_view *t, const struct view_context *c, co
 
 static void forecast_add(struct agree_view *t, const struct view_context *c, const struct group *g)
 {
-	struct forecast *f = mem_alloc(sizeof(*f));
+	struct forecast f;
 	char risk[100] = "";
-	const char *why = f->text;
+	const char *why = f.text;
 	bool differ;
 
-	forecast_group(c->model, g, FORECAST_CRASH, c->now_ms, f, &differ);
-	if (f->candidate_id)
-		at_risk(f, risk, sizeof(risk));
+	forecast_group(c->model, g, FORECAST_CRASH, c->now_ms, &f, &differ);
+	if (f.candidate_id)
+		at_risk(&f, risk, sizeof(risk));
 	else if (differ) /* each one's choice follows */
 		why = "the Sentinels choose differently";
-	else if (!f->text[0])
+	else if (!f.text[0])
 		why = "the replicas are not known";
-	agree_text_add(t, ABOUT_FORECAST, g->id, f->candidate_id,
-		       f->second_master	 ? STYLE_CRITICAL
+	agree_text_add(t, ABOUT_FORECAST, g->id, f.candidate_id,
+		       f.second_master	 ? STYLE_CRITICAL
 		       : differ		 ? STYLE_WARNING
-		       : f->candidate_id ? STYLE_STRONG
+		       : f.candidate_id ? STYLE_STRONG
 					 : STYLE_TEXT,
 		       GLYPH_ARROW, 0, "next: %s%s%s%s",
-		       f->candidate_id ? ADDR(c, f->candidate_id) : "",
-		       f->candidate_id ? ", " : "", why, risk);
-	drawbacks_add(t, c, g, f);
+		       f.candidate_id ? ADDR(c, f.candidate_id) : "",
+		       f.candidate_id ? ", " : "", why, risk);
+	drawbacks_add(t, c, g, &f);
 	if (differ)
-		choices_add(t, c, g, f);
-	else if (f->candidate_id)
-		by_hand_add(t, c, g, f->candidate_id, f);
-	free(f);
+		choices_add(t, c, g);
+	else if (f.candidate_id)
+		by_hand_add(t, c, g, f.candidate_id);
 }
 
 /* --- who stands alone ---------------------------------------------------------------------- */
@@ -298,33 +294,33 @@ static const char *const resync_words[] = {
     [RESYNC_FULL] = ", FULL resync",
 };
 
-static void rank_text(const struct forecast *f, size_t i, char *out, size_t size)
+static void rank_text(const struct forecast_replica *r, bool is_next, char *out, size_t size)
 {
-	const struct forecast_replica *r = &f->replicas[i];
-	char bytes[UNITS_BYTES], priority[40] = "";
+	char bytes[UNITS_BYTES];
 
 	if (r->priority != FACT_UNKNOWN)
-		snprintf(priority, sizeof(priority), "priority %lld, ", (long long)r->priority);
-	snprintf(out, size, "%s%s%s%s%s", priority,
-		 r->loss_bytes == FACT_UNKNOWN ? "lag unknown" : units_bytes(r->loss_bytes, bytes),
-		 r->loss_bytes == FACT_UNKNOWN ? "" : " behind",
-		 r->node_id == f->candidate_id ? ", the candidate" : resync_words[r->resync],
-		 r->cannot_load ? ", CANNOT LOAD its data" : "");
+		text_append(out, size, "priority %lld, ", (long long)r->priority);
+	if (r->loss_bytes == FACT_UNKNOWN)
+		text_append(out, size, "lag unknown");
+	else
+		text_append(out, size, "%s behind", units_bytes(r->loss_bytes, bytes));
+	text_append(out, size, "%s%s", is_next ? ", the candidate" : resync_words[r->resync],
+		    r->cannot_load ? ", CANNOT LOAD its data" : "");
 }
 
 /* What other Sentinels hold against it, where that is not the same. */
 static void other_reasons_add(struct agree_view *t, const struct view_context *c,
-			      const struct group *g, const struct forecast_replica *said,
-			      struct forecast *f)
+			      const struct group *g, const struct forecast_replica *said)
 {
 	char why[FORECAST_REASONS_BYTES];
+	struct forecast f;
 
 	for (size_t i = 0; i < g->view_count && i < 64; i++) {
 		if (!group_view_answers(c->model, &g->views[i]))
 			continue;
-		forecast_by_sentinel(c->model, g, &g->views[i], FORECAST_CRASH, c->now_ms, f);
-		for (size_t k = 0; k < f->count; k++) {
-			const struct forecast_replica *r = &f->replicas[k];
+		forecast_by_sentinel(c->model, g, &g->views[i], FORECAST_CRASH, c->now_ms, &f);
+		for (size_t k = 0; k < f.count; k++) {
+			const struct forecast_replica *r = &f.replicas[k];
 
 			if (r->node_id != said->node_id || r->passed_over == said->passed_over)
 				continue;
@@ -337,13 +333,11 @@ static void other_reasons_add(struct agree_view *t, const struct view_context *c
 }
 
 static void replica_add(struct agree_view *t, const struct view_context *c, const struct group *g,
-			const struct forecast *all, size_t at, struct forecast *scratch)
+			const struct forecast_replica *r, bool is_next)
 {
-	const struct forecast_replica *r = &all->replicas[at];
-	char why[FORECAST_REASONS_BYTES], rank[200];
-	bool is_next = r->node_id == all->candidate_id;
+	char why[FORECAST_REASONS_BYTES], rank[200] = "";
 
-	rank_text(all, at, rank, sizeof(rank));
+	rank_text(r, is_next, rank, sizeof(rank));
 	if (r->passed_over)
 		agree_text_add(t, ABOUT_REPLICAS, g->id, r->node_id, STYLE_WARNING, GLYPH_WARNING, 2,
 			       "%s  cannot be promoted: %s", ADDR(c, r->node_id), forecast_reasons(r, why));
@@ -351,46 +345,41 @@ static void replica_add(struct agree_view *t, const struct view_context *c, cons
 		agree_text_add(t, ABOUT_REPLICAS, g->id, r->node_id, is_next ? STYLE_STRONG : STYLE_TEXT,
 			       is_next ? GLYPH_ARROW : GLYPH_OK, 2, "%s  %s", ADDR(c, r->node_id), rank);
 	if (g->view_count > 0)
-		other_reasons_add(t, c, g, r, scratch);
+		other_reasons_add(t, c, g, r);
 }
 
 /* No replica, whatever Sentinels list it as; that they would take it all the same must be known. */
 static void second_master_add(struct agree_view *t, const struct view_context *c, const struct group *g,
-			      const struct forecast *all, size_t at)
+			      const struct forecast_replica *r, bool is_next)
 {
-	const struct forecast_replica *r = &all->replicas[at];
-
 	agree_text_add(t, ABOUT_REPLICAS, g->id, r->node_id, STYLE_CRITICAL, GLYPH_DOWN, 2,
 		       "%s runs as a second master. The Sentinels list it as a replica and %s",
 		       ADDR(c, r->node_id),
-		       r->passed_over			 ? "would not promote it"
-		       : r->node_id == all->candidate_id ? "would PROMOTE IT NEXT"
-							 : "could promote it after those above");
+		       r->passed_over ? "would not promote it"
+		       : is_next      ? "would PROMOTE IT NEXT"
+				      : "could promote it after those above");
 }
 
 void agree_replicas_add(struct agree_view *t, const struct view_context *c, const struct group *g)
 {
-	struct forecast *all = mem_alloc(sizeof(*all)), *scratch = mem_alloc(sizeof(*scratch));
+	struct forecast all;
 	size_t replicas = 0;
-	bool differ;
 
-	forecast_group(c->model, g, FORECAST_CRASH, c->now_ms, all, &differ);
-	for (size_t i = 0; all->known && i < all->count; i++) {
-		if (all->replicas[i].says_master)
+	forecast_group(c->model, g, FORECAST_CRASH, c->now_ms, &all, NULL);
+	for (size_t i = 0; all.known && i < all.count; i++) {
+		if (all.replicas[i].says_master)
 			continue;
 		if (replicas++ == 0)
 			agree_text_add(t, ABOUT_REPLICAS, g->id, 0, STYLE_TITLE, -1, 0, "%s",
 				       g->view_count > 0 ? "Replicas, in the order of choice"
 							 : "Replicas");
-		replica_add(t, c, g, all, i, scratch);
+		replica_add(t, c, g, &all.replicas[i], all.replicas[i].node_id == all.candidate_id);
 	}
-	for (size_t i = 0; all->known && i < all->count; i++)
-		if (all->replicas[i].says_master)
-			second_master_add(t, c, g, all, i);
-	if (all->more > 0)
-		agree_text_add(t, ABOUT_REPLICAS, g->id, 0, STYLE_DIM, -1, 2, "and %zu more", all->more);
-	free(scratch);
-	free(all);
+	for (size_t i = 0; all.known && i < all.count; i++)
+		if (all.replicas[i].says_master)
+			second_master_add(t, c, g, &all.replicas[i], all.replicas[i].node_id == all.candidate_id);
+	if (all.more > 0)
+		agree_text_add(t, ABOUT_REPLICAS, g->id, 0, STYLE_DIM, -1, 2, "and %zu more", all.more);
 }
 
 /* --- ghosts -------------------------------------------------------------------------------- */
@@ -418,20 +407,17 @@ void agree_ghosts_add(struct agree_view *t, const struct view_context *c, const 
 {
 	struct ghost ghosts[GHOSTS_MAX];
 	size_t count = agreement_ghosts(c->model, g, c->now_ms, ghosts, GHOSTS_MAX);
-	const struct keymap *keys = c->keys ? c->keys : keymap_builtin();
-	char key[24] = "a";
+	char key[KEYMAP_HINT_BYTES];
 
 	if (count == 0)
 		return;
 	agree_text_add(t, ABOUT_GHOSTS, g->id, 0, STYLE_TITLE, -1, 0, "Ghosts");
 	for (size_t i = 0; i < count && i < GHOSTS_MAX; i++)
 		ghost_add(t, c, g, &ghosts[i]);
-	if (keys->keys[CMD_ACTIONS][0] != KEYC_NONE)
-		key_name(keys->keys[CMD_ACTIONS][0], key);
 	agree_text_add(t, ABOUT_GHOSTS, g->id, 0, STYLE_DIM, -1, 2,
 		       "A dead Sentinel still counts for the majority. If it is gone for good, clear it with "
 		       "%s on its row: " GHOST_CURE ".",
-		       key);
+		       keymap_hint(c->keys, CMD_ACTIONS, key));
 }
 
 /* --- cluster ------------------------------------------------------------------------------- */
