@@ -79,7 +79,7 @@ static void add_replica_facts(struct node_facts *f, const struct view_context *c
 					      : units_age(lag.seconds * 1000, d));
 	if (lag.off_backlog)
 		facts_add(f, "headroom", STYLE_WARNING, "none: %s",
-			  outlook_write(&outlook, false, a));
+			  outlook_write(&outlook, a));
 	else
 		facts_add(f, "headroom", lag_role, "%s%s",
 			  facts_bytes(lag.backlog_headroom_bytes, b),

@@ -6,7 +6,7 @@
 
 #define OUTLOOK_BYTES 80
 
-/* "full resync if the link drops", brief: "full resync risk"; "" where there is nothing to say. Returns out. */
-const char *outlook_write(const struct outlook *o, bool brief, char out[OUTLOOK_BYTES]);
+/* "full resync if the link drops"; "" where there is nothing to say. Returns out. */
+const char *outlook_write(const struct outlook *o, char out[OUTLOOK_BYTES]);
 
 #endif

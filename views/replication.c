@@ -82,7 +82,7 @@ static void note_add(struct replication *r, const struct view_context *c)
 
 	replication_fill_row(&r->rows[of], c);
 	if (r->rows[of].bar_means_nothing) /* the message stands where the bar would */
-		outlook_write(&r->rows[of].outlook, false, words);
+		outlook_write(&r->rows[of].outlook, words);
 	else
 		replication_row_words(&r->rows[of], words, sizeof(words));
 	if (!words[0])

@@ -31,7 +31,7 @@ const char *replication_row_words(const struct repl_row *row, char *out, size_t 
 	char outlook[OUTLOOK_BYTES];
 	bool first = outlook_is_resync(&row->outlook);
 
-	outlook_write(&row->outlook, false, outlook);
+	outlook_write(&row->outlook, outlook);
 	text_format(out, size, "%s%s%s", first ? outlook : row->message,
 		    row->message[0] && outlook[0] ? "; " : "", first ? row->message : outlook);
 	return out;

@@ -7,6 +7,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
+#include "health/problem_words.h"
 #include "views/topology_private.h"
 
 static void uptime_text(int64_t seconds, char *out)
@@ -105,8 +106,8 @@ static void draw_state(const struct pane *p, int y, int x, int room, enum style_
 		state += strlen(question_name(row->refused)) + 2;
 	clause = text_clause(state, room);
 	text_format(text, sizeof(text), "%.*s", clause ? (int)clause : (int)strlen(state), state);
-	if (!clause && !row->silent && outlook_is_resync(&row->outlook))
-		outlook_write(&row->outlook, true, text);
+	if (!clause && !row->silent && row->resync.kind != PROBLEM_NONE)
+		problem_tell_briefly(&(struct speech){0}, &row->resync, SCOPE_ROW, text, sizeof(text));
 	sentence_draw(p, y, x, room, style, text);
 }
 

@@ -3,7 +3,6 @@
 #define VIEWS_TOPOLOGY_PRIVATE_H
 
 #include "health/readiness.h"
-#include "views/outlook.h"
 #include "views/parts.h"
 
 enum row_kind { ROW_GROUP, ROW_NOTE, ROW_NODE, ROW_HEADING };
@@ -32,7 +31,7 @@ struct topo_row {
 	bool old_master; /* left behind by a failover */
 	bool silent; /* its link is not up: what it said last is history */
 	enum health health;
-	struct outlook outlook;
+	struct problem resync; /* a full one that lies ahead; PROBLEM_NONE: none does */
 	enum role role;
 	uint32_t owner; /* shards: index into topology.owned, NONE: no slots */
 	uint16_t rank;  /* its letter in the slot map */

@@ -14,7 +14,6 @@
 #include "health/problem_words.h"
 #include "verdict/hearsay.h"
 #include "verdict/lag.h"
-#include "views/outlook.h"
 #include "views/topology_private.h"
 
 #define STALE_SENTINEL_MS 15000
@@ -115,7 +114,7 @@ static void fill_group(struct topology *t, struct topo_row *row, const struct vi
 		say(row, HEALTH_OK, "%zu slots", row->owner != NONE ? t->owned[row->owner].slots : 0);
 	else
 		say(row, HEALTH_OK, "no automatic failover");
-	if (d->kind == KIND_CLUSTER && row->owner != NONE)
+	if (row->owner != NONE)
 		owned_text(&t->owned[row->owner], 6, row->more, sizeof(row->more));
 	if (d->kind != KIND_REPLICATION)
 		fill_ready(t, row, c, g);
@@ -263,6 +262,8 @@ static void fill_trouble(struct topo_row *row, const struct view_context *c, con
 	if (lead->kind == PROBLEM_PERMISSION_LACKS && n->refused_error != ERROR_NOPERM &&
 	    !row->state[0])
 		row->refused = n->refused;
+	if (resync)
+		row->resync = *resync;
 	if (resync && row->silent && brief)
 		say_problem(row, c, lead, brief);
 	if (resync && resync != lead)
@@ -302,7 +303,6 @@ static void fill_node(struct topology *t, struct topo_row *row, const struct vie
 	const struct group *g = model_group(c->model, row->group_id);
 	struct problems list = {0};
 	char age[UNITS_BYTES];
-	struct lag lag;
 
 	if (!n)
 		return;
@@ -311,10 +311,6 @@ static void fill_node(struct topology *t, struct topo_row *row, const struct vie
 	row->silent = n->link.state != LINK_UP;
 	fill_values(row, c->model, n);
 	problems_of_node(c->model, n, c->now_ms, &list);
-	if (find_resync(&list)) {
-		lag_of(c->model, n, c->now_ms, &lag);
-		outlook_of(c->model, n, &lag, &row->outlook);
-	}
 	if (g)
 		fill_state(row, c, n, g, &list);
 	else
