@@ -15,7 +15,9 @@ static size_t rest_of_line(const char *at, const char *end)
 	return (size_t)((newline ? newline + 1 : end) - at);
 }
 
-void kept_reply_pack(const struct buf *pattern, const struct buf *reply, struct buf *out)
+/* Stops when out has more than `most` bytes. Returns how much of the reply they had room for. */
+static size_t pack_within(const struct buf *pattern, const struct buf *reply, size_t most,
+			  struct buf *out)
 {
 	const char *like = buf_str(pattern), *like_end = like + pattern->len;
 	const char *at = buf_str(reply), *end = at + reply->len;
@@ -28,9 +30,17 @@ void kept_reply_pack(const struct buf *pattern, const struct buf *reply, struct 
 		varint_put(out, same);
 		varint_put(out, left_out);
 		string_put(out, at + same, instead);
+		if (out->len > most)
+			break;
 		like += same + left_out;
 		at += same + instead;
 	}
+	return reply->len - (size_t)(end - at);
+}
+
+void kept_reply_pack(const struct buf *pattern, const struct buf *reply, struct buf *out)
+{
+	pack_within(pattern, reply, SIZE_MAX, out);
 }
 
 void kept_reply_unpack(const struct buf *pattern, const struct buf *packed, struct buf *out)
@@ -51,18 +61,20 @@ void kept_reply_unpack(const struct buf *pattern, const struct buf *packed, stru
 const struct buf *kept_patterns_choose(struct kept_patterns *p, const struct buf *reply)
 {
 	struct buf packed = BUF_INIT, *best = NULL;
-	size_t least = SIZE_MAX, enough = reply->len / 4 + FEW_BYTES;
+	size_t farthest = 0, enough = reply->len / 4 + FEW_BYTES;
 
-	for (size_t i = p->count; i-- > 0 && least > enough;) {
+	for (size_t i = p->count; i-- > 0 && (!best || farthest < reply->len);) {
+		size_t reached;
+
 		buf_reset(&packed);
-		kept_reply_pack(&p->items[i], reply, &packed);
-		if (packed.len < least) {
-			least = packed.len;
+		reached = pack_within(&p->items[i], reply, enough, &packed);
+		if (!best || reached > farthest) {
+			farthest = reached;
 			best = &p->items[i];
 		}
 	}
 	buf_free(&packed);
-	if (least > enough && p->count < KEPT_PATTERNS_MAX) {
+	if ((!best || farthest < reply->len) && p->count < KEPT_PATTERNS_MAX) {
 		best = &p->items[p->count++];
 		buf_add(best, reply->data, reply->len);
 	}
