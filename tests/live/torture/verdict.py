@@ -83,7 +83,11 @@ def stretches(looks, holds):
 
 
 def is_back_off(outage, begin, end, plain, looks):
-    """A failure is the library's own if real trouble began it, and the servers refused neither it nor a plain client afterwards."""
+    """A failure is the library's own if real trouble began it, and the servers refused neither it nor a plain client afterwards.
+
+    A new fault ends the time that is looked at: from there on the plain clients that it hits are the judges.
+    """
+    end = min([end, *(other.begin for other in plain if other is not outage and other.begin > begin + JOIN_MS)])
     refused = any(other is not outage and other.begin < end and other.end - TURN_MS > begin + LIMIT_MS for other in plain)
     answers = [at for at, text in outage.errors if begin + LIMIT_MS < at <= end and FROM_A_SERVER.search(text)]
     trouble = any(other.begin <= begin and outage.begin - LIMIT_MS - JOIN_MS <= other.end for other in plain) or any(
