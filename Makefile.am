@@ -584,7 +584,7 @@ UNIT_TESTS = \
 	tests/unit/test_base \
 	tests/unit/test_cluster \
 	tests/unit/test_census \
-	tests/unit/test_client_errors \
+	tests/unit/test_client_errors tests/unit/test_clients_shut_out \
 	tests/unit/test_clients \
 	tests/unit/test_cluster_events \
 	tests/unit/test_cluster_move \
@@ -649,7 +649,7 @@ UNIT_TESTS = \
 	tests/unit/test_first_look \
 	tests/unit/test_kept_writes \
 	tests/unit/test_kept_outputs \
-	tests/unit/test_prompt \
+	tests/unit/test_promotion tests/unit/test_prompt \
 	tests/unit/test_readiness \
 	tests/unit/test_recording \
 	tests/unit/test_recording_damage \

@@ -197,6 +197,16 @@ static bool beside_the_master(const struct examined *e, const struct group *g, c
 	       !are_kept_apart(e, g);
 }
 
+static bool lacks_config(const struct examined *e, const struct node *n, char *text)
+{
+	const struct group *g = model_group(e->m, n->group_id);
+
+	text_format(text, FINDING_TEXT_BYTES,
+		    "it has no command CONFIG, which Sentinels send to promote it");
+	return examined_data_node(n) && g && g->view_count > 0 &&
+	       n->config_refused == ERROR_UNKNOWN_COMMAND;
+}
+
 static const struct doctor_rule rules[] = {
     {.id = "quorum-out-of-reach",
      .severity = FINDING_CRITICAL,
@@ -216,6 +226,16 @@ static const struct doctor_rule rules[] = {
      .advice = "add a replica, or see Agreement (6) for what is wrong with those that are there",
      .source = "sentinel.c:sentinelSelectSlave",
      .of_group = nobody_to_promote},
+    {.id = "config-renamed",
+     .severity = FINDING_WARNING,
+     .what = "CONFIG is renamed or switched off at a server that Sentinels watch",
+     .why = "Unless the Sentinels know the new name, each failover to it fails. They do not tell "
+	    "whether they know it.",
+     .advice =
+	 "SENTINEL SET <name> rename-command CONFIG <new name> on each Sentinel; if that is done, "
+	 "mute this finding. Better: leave CONFIG alone, and forbid it to applications by ACL",
+     .source = "sentinel.c:sentinelSendSlaveOf",
+     .of_node = lacks_config},
     {.id = "sentinels-few",
      .severity = FINDING_WARNING,
      .what = "fewer than three Sentinels",

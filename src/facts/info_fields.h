@@ -77,7 +77,8 @@
 	X(COUNT, backlog_histlen_bytes, "repl_backlog_histlen")                                    \
 	X(COUNT, good_replicas, "min_slaves_good_slaves") /* with min-replicas-to-write */         \
 	X(COUNT, unexpected_errors,                                                                \
-	  "unexpected_error_replies") /* of its master's commands; 7.0+ */                         \
+	  "unexpected_error_replies")                     /* of its master's commands; 7.0+ */     \
+	X(COUNT, denied_logins, "acl_access_denied_auth") /* 7.2+; Sentinels have it too */        \
 	X(COUNT, denied_channels, "acl_access_denied_channel") /* 7.0+ */                          \
 	X(COUNT, sentinel_tilt, "sentinel_tilt")
 
@@ -92,6 +93,7 @@
 	X(COUNT, errors_clusterdown, "CLUSTERDOWN")                                                \
 	X(COUNT, errors_readonly, "READONLY")                                                      \
 	X(COUNT, errors_masterdown, "MASTERDOWN")                                                  \
+	X(COUNT, errors_execabort, "EXECABORT")                                                    \
 	X(COUNT, errors_noauth, "NOAUTH")                                                          \
 	X(COUNT, errors_wrongpass, "WRONGPASS")                                                    \
 	X(COUNT, errors_noperm, "NOPERM")

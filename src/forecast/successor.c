@@ -264,7 +264,7 @@ static void judge_replicas(const struct model *m, const struct group *g, const s
 				      : "our user may not read its min-replicas-to-write",
 			    count);
 	if (told ? left < wanted : left == 0)
-		refuses(m, g, out, "lower it there, or start replicas", why);
+		refuses(m, g, out, "lower min-replicas-to-write, or start replicas", why);
 	else if (!told)
 		say_unread(n, out, "its min-replicas-to-write is being asked for", why);
 	else if (with_master && wanted > 1) /* the other replicas follow a moment later */

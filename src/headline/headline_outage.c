@@ -88,7 +88,8 @@ static bool say_down(struct telling *t)
 	t->h->since_ms = t->about.since_ms = n ? node_down_since(t->m, n) : 0;
 	/* Where no replica can be promoted the Sentinels try again and again. */
 	if (t->d->kind == KIND_SENTINEL && why &&
-	    (!(r->running && new_id != 0) || why->problem.kind == PROBLEM_NEXT_LOADS))
+	    (!(r->running && new_id != 0) || why->problem.kind == PROBLEM_NEXT_LOADS ||
+	     why->problem.kind == PROBLEM_PROMOTION_REFUSED))
 		return say_stuck(t, r, why);
 	if (!r->running)
 		return headline_masters_down(t) || say_successor(t, headline_readiness(t, t->g));

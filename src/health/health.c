@@ -192,6 +192,7 @@ void problems_of_node(const struct model *m, const struct node *n, int64_t now_m
 	} else if (n->is_sentinel) {
 		find_sentinel_troubles(n, list);
 		find_claims(m, n, false, list);
+		find_client_errors(m, NULL, n, list);
 	} else if (n->info_at_ms == 0) {
 		problem_add(list, PROBLEM_NO_INFO, n, 0);
 		find_claims(m, n, is_master, list);

@@ -54,6 +54,9 @@ void find_rivals(const struct model *m, const struct group *g, int64_t now_ms,
 /* What the Sentinels say of the master, and what keeps them from their work. */
 void find_sentinel_problems(const struct model *m, const struct group *g, int64_t now_ms,
 			    struct problems *list);
+/* The Sentinels' commands fail at the replica that is next, or may. next may be NULL. */
+void find_promotion_obstacle(const struct model *m, const struct group *g, const struct node *next,
+			     int64_t now_ms, struct problems *list);
 
 /* --- a cluster --- */
 #define DOUBTS_LOOKED_AT 16

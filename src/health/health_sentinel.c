@@ -7,6 +7,8 @@
 
 /* Sentinels say hello every 2 s (sentinel.c:SENTINEL_PUBLISH_PERIOD). */
 #define RIVALS_SILENT_MS 10000
+/* A replica that takes the Sentinels' commands is master within a second or two. */
+#define PROMOTED_WITHIN_MS 3000
 
 bool health_claim_is_grave(const struct model *m, const struct group *g)
 {
@@ -91,4 +93,29 @@ void find_sentinel_problems(const struct model *m, const struct group *g, int64_
 	/* A time-out or quorum that differs bites at the next failover. */
 	if (a.dissenting > 0 && !a.passing && !a.split_brain)
 		problem_add(list, PROBLEM_DISAGREEMENT, model_node(m, a.sentinel_id), a.since_ms);
+}
+
+/* True if transactions were aborted for a command that the server does not know or allow, and not for its state. */
+static bool aborts_for_commands(const struct info_facts *f)
+{
+	return (f->errors_err > 0 || f->errors_noperm > 0) &&
+	       f->errors_execabort >
+		   f->errors_readonly + f->errors_oom + f->errors_loading + f->errors_busy;
+}
+
+/* Sentinels promote a replica by one transaction, with CONFIG REWRITE and CLIENT KILL in it, and do not read the answer
+ * (sentinel.c:sentinelSendSlaveOf). */
+void find_promotion_obstacle(const struct model *m, const struct group *g, const struct node *next,
+			     int64_t now_ms, struct problems *list)
+{
+	const struct failover *f = &g->failover;
+	bool is_overdue = f->role_master_ms == 0 && f->phase != PHASE_NONE &&
+			  (f->phase_found || now_ms - f->started_ms > PROMOTED_WITHIN_MS);
+
+	if (g->view_count == 0 || !next || !node_says_replica(next))
+		return;
+	if (is_overdue && group_master_is_down(m, g) && aborts_for_commands(&next->info))
+		problem_add(list, PROBLEM_PROMOTION_REFUSED, next, 0);
+	else if (next->config_refused == ERROR_UNKNOWN_COMMAND)
+		problem_add(list, PROBLEM_CONFIG_RENAMED, next, 0);
 }

@@ -32,30 +32,36 @@ static const struct {
 	const char *verb, *whom; /* NULL: INFO does not count that fault */
 	size_t counter;
 	int64_t least_per_s; /* health checks and exporters get a few, and live with them */
+	int64_t many; /* after so many before redoubt came, one more is enough; 0: it never is */
 	bool is_login;
 	bool is_traced; /* CLIENT LIST or ACL LOG names the client */
 } kinds[FAULT_COUNT] = {
     [FAULT_WRITES_TO_REPLICA] = {"refuses", "writes to a replica (READONLY)",
 				 COUNTER(errors_readonly), .is_traced = true},
     [FAULT_WRONG_PASSWORD] = {"refuses", "logins with a wrong password (WRONGPASS)",
-			      COUNTER(errors_wrongpass), .is_login = true, .is_traced = true},
+			      COUNTER(errors_wrongpass), .many = LOGINS_MANY, .is_login = true,
+			      .is_traced = true},
     [FAULT_NO_PASSWORD] = {"refuses", "commands without a password (NOAUTH)",
 			   COUNTER(errors_noauth), .least_per_s = 2, .is_login = true},
     [FAULT_FORBIDDEN] = {"refuses", "commands without a permission (NOPERM)",
 			 COUNTER(errors_noperm), .least_per_s = 2, .is_traced = true},
-    [FAULT_TURNED_AWAY] = {"refuses", "connections", .counter = COUNTER(rejected_connections)},
+    [FAULT_TURNED_AWAY] = {"refuses", "connections", .counter = COUNTER(rejected_connections),
+			   .many = ERRORS_LEAST},
     [FAULT_OUTPUT_LIMIT] = {"closes", "clients whose answers pass client-output-buffer-limit",
-			    .counter = COUNTER(closed_for_output)},
+			    .counter = COUNTER(closed_for_output), .many = ERRORS_LEAST},
     [FAULT_QUERY_LIMIT] = {"closes", "clients whose commands pass client-query-buffer-limit",
-			   .counter = COUNTER(closed_for_query)},
+			   .counter = COUNTER(closed_for_query), .many = ERRORS_LEAST},
     [FAULT_MEMORY_LIMIT] = {"closes", "clients to stay below maxmemory-clients",
-			    .counter = COUNTER(evicted_clients)},
+			    .counter = COUNTER(evicted_clients), .many = ERRORS_LEAST},
 };
 
 static int64_t counter_of(const struct info_facts *f, size_t fault)
 {
 	int64_t count;
 
+	/* A Sentinel's INFO has no errorstats. */
+	if (fault == FAULT_WRONG_PASSWORD && f->mode == MODE_SENTINEL)
+		return f->denied_logins;
 	memcpy(&count, (const char *)f + kinds[fault].counter, sizeof(count));
 	return count;
 }
@@ -84,11 +90,11 @@ bool client_errors_want_second_look(const struct node *n)
 {
 	const struct info_facts *f = &n->info;
 
-	return node_answers(n) && !n->is_sentinel &&
-	       ((f->role == ROLE_REPLICA && f->errors_readonly > 0) || f->errors_wrongpass > 0 ||
-		f->errors_noauth > 0 || f->rejected_connections >= ERRORS_LEAST ||
-		f->closed_for_output >= ERRORS_LEAST || f->closed_for_query >= ERRORS_LEAST ||
-		f->evicted_clients >= ERRORS_LEAST ||
+	return node_answers(n) &&
+	       ((f->role == ROLE_REPLICA && f->errors_readonly > 0) ||
+		counter_of(f, FAULT_WRONG_PASSWORD) > 0 || f->errors_noauth > 0 ||
+		f->rejected_connections >= ERRORS_LEAST || f->closed_for_output >= ERRORS_LEAST ||
+		f->closed_for_query >= ERRORS_LEAST || f->evicted_clients >= ERRORS_LEAST ||
 		(f->errors_noperm > 0 && f->errors_noperm > f->uptime_s / OPTIONAL_EVERY_S));
 }
 
@@ -129,6 +135,23 @@ static int64_t members_shut_out(const struct model *m, const struct node *n)
 	return count;
 }
 
+/* True if some Sentinel does not get on with another one, maybe for its password. That is told as their fault. */
+static bool peers_are_shut_out(const struct model *m, const struct node *sentinel)
+{
+	const struct deployment *d = model_deployment(m, sentinel->deployment_id);
+	const struct group *g = d && d->group_count > 0 ? d->groups[0] : NULL;
+
+	for (size_t i = 0; g && i < g->view_count; i++) {
+		const struct sentinel_view *v = &g->views[i];
+		const struct member_view *peer =
+		    member_view_find(v->peers, v->peer_count, sentinel->id);
+
+		if (peer && peer->facts.flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED))
+			return true;
+	}
+	return false;
+}
+
 /* A replica without masterauth tries again without a pause, dozens of times a second. */
 static bool has_knocking_replica(const struct model *m, const struct node *n,
 				 const struct info_facts *f)
@@ -159,6 +182,8 @@ static bool is_explained(const struct model *m, const struct node *n, enum clien
 			       g->views[0].facts.num_other_sentinels == 0 &&
 			       g->views[0].facts.quorum > 1;
 
+	if (n->is_sentinel)
+		return kinds[fault].is_login && peers_are_shut_out(m, n);
 	if (fault == FAULT_FORBIDDEN)
 		return sentinels_apart;
 	if (kinds[fault].is_login && sentinels_apart &&
@@ -175,8 +200,8 @@ static bool is_problem(const struct model *m, const struct node *n, const struct
 	bool from_before =
 	    r->first_ms - n->joined_ms < ARRIVAL_MS && counter_of(&n->info, r->fault) > r->count;
 	/* A client that tries seldom has a single error between two looks. */
-	bool is_old = from_before && r->fault == FAULT_WRONG_PASSWORD &&
-		      counter_of(&n->info, r->fault) >= LOGINS_MANY;
+	bool is_old = from_before && kinds[r->fault].many > 0 &&
+		      counter_of(&n->info, r->fault) >= kinds[r->fault].many;
 
 	return (r->count >= ERRORS_LEAST || is_old) &&
 	       (from_before || r->last_ms - r->first_ms >= LASTS_MS) &&
@@ -185,7 +210,7 @@ static bool is_problem(const struct model *m, const struct node *n, const struct
 
 static bool lacks_culprit(const struct node *n, enum client_fault fault)
 {
-	return kinds[fault].is_traced && !culprit_of(n, fault) &&
+	return kinds[fault].is_traced && !n->is_sentinel && !culprit_of(n, fault) &&
 	       !(fault == FAULT_WRITES_TO_REPLICA && client_list_is_long(n));
 }
 
@@ -208,10 +233,10 @@ bool client_errors_seem_harmless(const struct node *n)
 	return run_of(n, FAULT_FORBIDDEN) && is_harmless(culprit_of(n, FAULT_FORBIDDEN));
 }
 
-/* Refused connections have events of their own, in episodes/surges.c. */
-static bool has_events(enum client_fault fault)
+/* Connections that a data node refuses have events of their own, in episodes/surges.c. */
+static bool has_events(const struct node *n, enum client_fault fault)
 {
-	return kinds[fault].verb && fault != FAULT_TURNED_AWAY;
+	return kinds[fault].verb && (fault != FAULT_TURNED_AWAY || n->is_sentinel);
 }
 
 void client_errors_say(struct model *m, struct node *n)
@@ -225,7 +250,7 @@ void client_errors_say(struct model *m, struct node *n)
 			continue;
 		r->said = true;
 		m->changed |= TOPIC_HEALTH;
-		if (!has_events(r->fault))
+		if (!has_events(n, r->fault))
 			continue;
 		if (c && c->addr[0])
 			culprit_words(c, who, sizeof(who));
@@ -252,7 +277,7 @@ static void end_run(struct model *m, struct node *n, struct error_run *r)
 
 	if (r->said)
 		m->changed |= TOPIC_HEALTH;
-	if (r->said && has_events(r->fault)) {
+	if (r->said && has_events(n, r->fault)) {
 		text_format(detail, sizeof(detail), "%s no more %s: %s in %s", kinds[r->fault].verb,
 			    kinds[r->fault].whom, units_count(r->count, count),
 			    units_age(r->last_ms - r->begin_ms, took));
@@ -330,10 +355,10 @@ static int64_t not_of_clients(const struct model *m, const struct node *n,
 	return count;
 }
 
-/* A full server is told as that; a master's READONLY is of scripts that may not write. */
+/* A full data node is told as that; a master's READONLY is of scripts that may not write. */
 static bool is_another_matter(const struct info_facts *f, enum client_fault fault)
 {
-	return (fault == FAULT_TURNED_AWAY && clients_nearly_fill(f)) ||
+	return (fault == FAULT_TURNED_AWAY && f->mode != MODE_SENTINEL && clients_nearly_fill(f)) ||
 	       (fault == FAULT_WRITES_TO_REPLICA && f->role != ROLE_REPLICA);
 }
 
@@ -353,8 +378,7 @@ static int64_t new_errors(const struct model *m, const struct node *n, const str
 
 void client_errors_note(struct model *m, struct node *n, const struct info_facts *f)
 {
-	for (enum client_fault fault = 0;
-	     n->info_at_ms != 0 && !n->is_sentinel && fault < FAULT_COUNT; fault++)
+	for (enum client_fault fault = 0; n->info_at_ms != 0 && fault < FAULT_COUNT; fault++)
 		note_errors(m, n, fault, new_errors(m, n, f, fault));
 	n->denials.own_forbidden = 0;
 }

@@ -236,22 +236,23 @@ NODE_PROBLEM(COMMANDS_FORBIDDEN, .name = "commands-forbidden", .event = EVENT_CL
 	     .words = "refused {count} commands in {time}: [{client}|a client] lacks a "
 		      "permission[ for {its command}][; {todo}]",
 	     .brief = "forbids a client's commands", .todo = "see ACL LOG there")
-NODE_PROBLEM(PROTECTED, .name = "protected-mode", .event = EVENT_CLIENTS_REFUSED, .hurts = true,
-	     .health = HEALTH_WARNING,
-	     .words = "refused {count} connections in {time}: it has no password, so protected "
-		      "mode keeps other hosts out[; {todo}]",
-	     .brief = "refuses clients (protected mode)",
-	     .todo = "set a password[{in full} there and in its clients]")
+NODE_PROBLEM(
+    PROTECTED, .name = "protected-mode", .event = EVENT_CLIENTS_REFUSED, .hurts = true,
+    .health = HEALTH_WARNING,
+    .words = "refused {count} {connection|connections} in {time}: it has no password, so protected "
+	     "mode keeps other hosts out[; {todo}]",
+    .brief = "refuses clients (protected mode)",
+    .todo = "set a password[{in full} there and in its clients]")
 NODE_PROBLEM(
     TURNS_AWAY, .name = "turns-away", .event = EVENT_CLIENTS_REFUSED, .hurts = true,
     .health = HEALTH_WARNING,
-    .words = "refused {count} connections in {time}: it reaches maxclients for moments[; {todo}]",
-    .brief = "refuses connections at times", .todo = "raise maxclients")
+    .words = "refused {count} {connection|connections} in {time}: maxclients was reached[; {todo}]",
+    .brief = "refuses connections", .todo = "raise maxclients or close connections")
 #define CLOSES(id, what, limit)                                                                    \
 	NODE_PROBLEM(id, .name = "closes-clients", .event = EVENT_CLIENT_ERRORS, .hurts = true,    \
 		     .health = HEALTH_WARNING,                                                     \
-		     .words = "closed {count} connections in {time}: their " what " passed " limit \
-			      "[; {todo}]",                                                        \
+		     .words = "closed {count} {connection|connections} in {time}: their " what     \
+			      " passed " limit "[; {todo}]",                                       \
 		     .brief = "closes clients with large " what,                                   \
 		     .todo = "see its log[{in full} for who they are, or raise that limit]")
 CLOSES(OUTPUT_LIMIT, "answers", "client-output-buffer-limit")
@@ -607,6 +608,11 @@ PROBLEM(REPLICAS_LATE, .name = "replicas-late", .ready = READY_NO,
 	.todo = "type :set down-after {count}", .key = HEADLINE_FAILOVER)
 PROBLEM(MASTER_LOADS, .name = "master-loads", .ready = READY_DOUBTFUL,
 	.words = "a master that loads its data is not replaced")
+PROBLEM(
+    PROMOTION_REFUSED, .name = "promotion-refused", .ready = READY_NO,
+    .means = {"no automatic failover"},
+    .words = "{node} refuses the Sentinels' commands: one is renamed, or forbidden to their user",
+    .todo = "REPLICAOF NO ONE at {node}")
 PROBLEM(NEXT_LOADS, .name = "next-loads", .ready = READY_NO,
 	.words = "{node} cannot take over while it loads its data[, {left} left]",
 	.todo = "wait for {node} to load")
@@ -622,6 +628,9 @@ PROBLEM(NOT_PROMOTABLE, .name = "not-promotable", .ready = READY_NO,
 PROBLEM(NEEDS_FORCE, .name = "needs-force", .ready = READY_DOUBTFUL,
 	.words = "{node}[ needs {form}]: {said}")
 PROBLEM(CHOICE_UNKNOWN, .name = "choice-unknown", .ready = READY_UNKNOWN, .words = "{said}")
+PROBLEM(CONFIG_RENAMED, .name = "config-renamed", .ready = READY_UNKNOWN,
+	.words = "{node} has no command CONFIG, so the Sentinels can promote it only if they know "
+		 "its new name")
 PROBLEM(CHOICES_DIFFER, .name = "choices-differ", .ready = READY_DOUBTFUL, .words = "{said}")
 PROBLEM(NO_TAKEOVER, .name = "no-takeover", .ready = READY_NO, .words = "{said}")
 PROBLEM(NO_SLOTS, .name = "no-slots", .ready = READY_NO,

@@ -124,6 +124,9 @@ set_of 2
 free_ports 3
 for port in "${PORTS[@]}"; do sentinel "$port" "$M" 2 "sentinel parallel-syncs mymaster 0"; done
 names parallel-syncs-none "127.0.0.1:${PORTS[0]}"
+kill_node "${R[0]}"
+restart_node "${R[0]}" --rename-command CONFIG ""
+wait_check 60 "config-renamed is found" found config-renamed
 
 set_of 1
 free_ports 3

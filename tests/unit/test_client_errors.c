@@ -256,96 +256,6 @@ static void a_replica_without_the_password_is_no_client(void **state)
 	world_end(&w);
 }
 
-/* A counter of the master grows by so many in each of three seconds. */
-static void grows(struct world *w, const char *counter, int each, const char *beside)
-{
-	char lines[200];
-
-	for (int second = 0; second <= 3; second++) {
-		tick(w, 2000);
-		snprintf(lines, sizeof(lines), "%s%s%d\r\n", beside, counter, second * each);
-		master_adds(w, lines);
-	}
-}
-
-static void a_client_without_a_password_is_told_beside_such_a_replica(void **state)
-{
-	struct world w = listed_world();
-
-	(void)state;
-	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
-			INFO_UNLINKED);
-	grows(&w, "# Errorstats\r\nerrorstat_NOAUTH:count=", 100,
-	      "total_connections_received:50\r\n");
-	assert_has(line_of(&w).text, "a client has no password");
-	world_end(&w);
-}
-
-static void connections_are_refused_below_maxclients(void **state)
-{
-	struct world w = listed_world();
-	const struct event *refused;
-
-	(void)state;
-	grows(&w, "rejected_connections:", 10, "connected_clients:20\r\nmaxclients:1000\r\n");
-	assert_told(&w,
-		    "master 21001 refused 30 connections in 6 s: it reaches maxclients for moments",
-		    "raise maxclients");
-	assert_string_equal(line_of(&w).outage, "");
-	assert_int_equal(count_events(&w, EVENT_CLIENTS_REFUSED, &refused), 1);
-	assert_int_equal(events_of(&w, EVENT_CLIENT_ERRORS), 0);
-	world_end(&w);
-}
-
-static void protected_mode_refuses_connections(void **state)
-{
-	struct world w = listed_world();
-	struct observation open = observe(&w, ASK_LINK, id_at(&w, 21001));
-	const struct event *refused;
-
-	(void)state;
-	link_state(&w, open.node_id, LINK_FAILED, "closed");
-	open.u.link = &(struct link_facts){.state = LINK_UP, .open = true};
-	open.text = "";
-	apply(&w, &open);
-	grows(&w, "rejected_connections:", 10, "connected_clients:20\r\nmaxclients:1000\r\n");
-	assert_has(line_of(&w).text, "protected mode keeps other hosts out");
-	assert_int_equal(count_events(&w, EVENT_CLIENTS_REFUSED, &refused), 1);
-	assert_has(refused->detail, "likely by protected mode");
-	world_end(&w);
-}
-
-static void clients_are_closed_at_a_limit(void **state)
-{
-	static const char *const limits[][2] = {
-	    {"client_output_buffer_limit_disconnections:", "client-output-buffer-limit"},
-	    {"client_query_buffer_limit_disconnections:", "client-query-buffer-limit"},
-	    {"evicted_clients:", "maxmemory-clients"}};
-
-	(void)state;
-	for (size_t i = 0; i < sizeof(limits) / sizeof(limits[0]); i++) {
-		struct world w = listed_world();
-
-		grows(&w, limits[i][0], 2, "");
-		assert_has(line_of(&w).text, "master 21001 closed 6 connections in 6 s");
-		assert_has(line_of(&w).text, limits[i][1]);
-		assert_int_equal(events_of(&w, EVENT_CLIENT_ERRORS), 1);
-		world_end(&w);
-	}
-}
-
-static void a_replica_at_its_output_limit_is_no_client(void **state)
-{
-	struct world w = listed_world();
-
-	(void)state;
-	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
-			INFO_UNLINKED);
-	grows(&w, "client_output_buffer_limit_disconnections:", 1, "");
-	assert_int_equal(events_of(&w, EVENT_CLIENT_ERRORS), 0);
-	world_end(&w);
-}
-
 static void a_forbidden_command_is_named(void **state)
 {
 	struct world w = with_errors(21001, "NOPERM", 10);
@@ -500,11 +410,6 @@ int main(void)
 	    cmocka_unit_test(a_health_check_neither_hides_nor_prolongs),
 	    cmocka_unit_test(an_address_with_errors_moves),
 	    cmocka_unit_test(a_replica_without_the_password_is_no_client),
-	    cmocka_unit_test(a_client_without_a_password_is_told_beside_such_a_replica),
-	    cmocka_unit_test(connections_are_refused_below_maxclients),
-	    cmocka_unit_test(protected_mode_refuses_connections),
-	    cmocka_unit_test(clients_are_closed_at_a_limit),
-	    cmocka_unit_test(a_replica_at_its_output_limit_is_no_client),
 	    cmocka_unit_test(a_forbidden_command_is_named),
 	    cmocka_unit_test(keys_and_typed_names_stay_in_the_server),
 	    cmocka_unit_test(a_forgotten_monitor_is_named),

@@ -196,7 +196,7 @@ static void settings_that_nobody_may_see(void **state)
 	says(&w, "settings-hidden", "the user lacks +config|get");
 	assert_int_equal(found(&w, "settings-hidden")->rule->severity, FINDING_INFO);
 	assert_int_equal(found(&w, "settings-hidden")->more, 1);
-	assert_int_equal(examined(&w, NULL)->count, before + 1);
+	assert_int_equal(examined(&w, "config-renamed")->count, before + 1);
 	config_said(&w, 21001, "save", "");
 	says(&w, "settings-hidden", "it has no command CONFIG");
 	world_end(&w);

@@ -1,0 +1,98 @@
+/* A replica that the Sentinels choose, and that refuses the commands by which they promote it. */
+#include "told.h"
+
+#include "findings.h"
+#include "health/readiness.h"
+
+#define ERRORS(word, count) "errorstat_" word ":count=" #count "\r\n"
+
+static struct world one_candidate(void)
+{
+	struct sentinel_instance barred = good(21003);
+	struct world w = sentinel_world();
+
+	barred.priority = 0;
+	for (int port = 26001; port <= 26003; port++)
+		lists(&w, port, good(21002), barred);
+	return w;
+}
+
+/* The master is dead, and 21002 was sent its promotion 4 s ago. */
+static struct world promotion_is_overdue(const char *errors)
+{
+	struct world w = one_candidate();
+	char lines[200];
+
+	link_lost(&w, 21001);
+	for (int port = 26001; port <= 26003; port++)
+		masters(&w, port, 21001, 0, SFLAG_S_DOWN | SFLAG_O_DOWN);
+	message(&w, 26001, "+try-failover", ABOUT_MASTER);
+	message(&w, 26001, "+elected-leader", ABOUT_MASTER);
+	message(&w, 26001, "+selected-slave", ABOUT_REPLICA);
+	snprintf(lines, sizeof(lines), "# Errorstats\r\n%s", errors);
+	replica_adds(&w, lines);
+	assert_string_equal(line_of(&w).state, "FAILOVER");
+	tick(&w, 4000);
+	replica_adds(&w, lines);
+	return w;
+}
+
+static void a_command_is_renamed_or_forbidden(void **state)
+{
+	static const char *const errors[] = {ERRORS("ERR", 1) ERRORS("EXECABORT", 1),
+					     ERRORS("NOPERM", 1) ERRORS("EXECABORT", 1)};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(errors) / sizeof(errors[0]); i++) {
+		struct world w = promotion_is_overdue(errors[i]);
+
+		assert_critical(&w, "NO MASTER",
+				"no automatic failover: 21002 refuses the Sentinels' commands",
+				"REPLICAOF NO ONE at 21002");
+		assert_int_equal(line_of(&w).key, HEADLINE_NO_KEY);
+		world_end(&w);
+	}
+}
+
+static void transactions_of_clients_prove_nothing(void **state)
+{
+	struct world w =
+	    promotion_is_overdue(ERRORS("ERR", 1) ERRORS("READONLY", 5) ERRORS("EXECABORT", 5));
+
+	(void)state;
+	assert_string_equal(line_of(&w).state, "FAILOVER");
+	world_end(&w);
+}
+
+static void no_takeover_is_promised_without_config(void **state)
+{
+	struct world w = one_candidate();
+	struct observation refusal = observe(&w, ASK_CONFIG, id_at(&w, 21002));
+	struct readiness r;
+
+	(void)state;
+	assert_has(line_of(&w).text, "21002 takes over");
+	is_quiet(&w, "config-renamed");
+	refusal.answer = ANSWER_REFUSED;
+	refusal.error = ERROR_UNKNOWN_COMMAND;
+	refusal.text = "ERR unknown command 'CONFIG'";
+	apply(&w, &refusal);
+	assert_fine(&w);
+	assert_lacks(line_of(&w).text, "takes over");
+	readiness_of(w.m, only_deployment(&w)->groups[0], w.now, &r);
+	assert_int_equal(r.verdict, READY_UNKNOWN);
+	assert_has(r.text, "has no command CONFIG");
+	assert_non_null(found(&w, "config-renamed"));
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(a_command_is_renamed_or_forbidden),
+	    cmocka_unit_test(transactions_of_clients_prove_nothing),
+	    cmocka_unit_test(no_takeover_is_promised_without_config),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
