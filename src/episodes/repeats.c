@@ -73,6 +73,9 @@ static void note_saves(struct model *m, struct node *n, const struct info_facts 
 		n->save_relapses = 0;
 	streak_note(&n->failed_saves, SAVES_GAP_MS, m->now_ms);
 	n->save_relapses += begins;
+	if (n->restart_cause == RESTART_UNKNOWN)
+		n->restart_cause =
+		    RESTART_DISK; /* earlier runs may have ended before we saw this */
 	if (begins)
 		model_node_event(m, EVENT_SAVE_FAILED, n, "could not save to disk");
 }

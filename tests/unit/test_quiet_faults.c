@@ -189,6 +189,24 @@ static void restarts_have_their_likely_cause(void **state)
 	world_end(&w);
 }
 
+static void a_save_that_fails_later_explains_the_restarts(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	for (int run = 1; run <= 3; run++) {
+		tick(&w, 4000);
+		info_replica_as(&w, id_at(&w, 21002), "standalone", run, HOST, 21001, 5000,
+				INFO_LINKED "rdb_saves:0\r\nrdb_last_bgsave_status:ok\r\n");
+	}
+	tick(&w, 3000);
+	info_replica_as(&w, id_at(&w, 21002), "standalone", 3, HOST, 21001, 5000,
+			INFO_LINKED "rdb_saves:1\r\nrdb_last_bgsave_status:err\r\n");
+	assert_told(&w, "replica 21002 restarted 3 times in 11 s: it cannot write to its disk",
+		    "make room on its disk");
+	world_end(&w);
+}
+
 static void failed_saves_are_counted(void **state)
 {
 	struct world w = listed_world();
@@ -389,6 +407,7 @@ int main(void)
 	    cmocka_unit_test(a_replica_that_evicts),
 	    cmocka_unit_test(restarts_are_counted),
 	    cmocka_unit_test(restarts_have_their_likely_cause),
+	    cmocka_unit_test(a_save_that_fails_later_explains_the_restarts),
 	    cmocka_unit_test(failed_saves_are_counted),
 	    cmocka_unit_test(lost_links_are_counted),
 	    cmocka_unit_test(a_master_that_never_crashed),
