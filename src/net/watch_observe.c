@@ -149,6 +149,46 @@ static bool is_barred(const struct observation *obs)
 	       obs->error != ERROR_MASTERDOWN && obs->error != ERROR_CLUSTERDOWN;
 }
 
+/* Notes refusals, and asks the optional questions that an answer may call for. */
+static void ask_further(struct entry *e, const struct observation *obs)
+{
+	enum question q = obs->question;
+
+	if (q == ASK_INFO || (q == ASK_CLUSTER_INFO && !e->cluster_info.state_ok))
+		watch_ask_config(e);
+	if (q == ASK_INFO)
+		watch_ask_in_doubt(e);
+	if (q == ASK_INFO)
+		watch_ask_culprits(e);
+	watch_note_culprits(e, q, is_barred(obs));
+	if (q == ASK_INFO)
+		watch_look_for_monitor(e);
+	if (q == ASK_INFO || q == ASK_COMMANDS)
+		watch_ask_applications(e);
+	if (q == ASK_INFO)
+		watch_ask_settings(e);
+	if (q == ASK_SETTINGS || q == ASK_USERS)
+		watch_note_settings(e, obs);
+	if (q == ASK_CONFIG)
+		watch_note_config(e, is_barred(obs));
+	if (q == ASK_INFO || q == ASK_CLUSTER_NODES)
+		watch_count_open_slot(e);
+	if (q == ASK_SLOT_KEYS)
+		watch_note_slot_keys(e, is_barred(obs));
+	if (q == ASK_INFO)
+		watch_ask_slot_stats(e);
+	if (q == ASK_CLUSTER_INFO)
+		watch_ask_migrations(e);
+	if (q == ASK_MIGRATIONS)
+		watch_note_migrations(e, is_barred(obs));
+	if (q == ASK_SLOT_STATS)
+		watch_note_slot_stats(e, is_barred(obs));
+	if (q == ASK_COMMANDS && obs->answer == ANSWER_OK)
+		watch_ask_logs(e);
+	if (q == ASK_CLIENTS || (q == ASK_COMMANDS && !(e->link && link_has_pending(e->link, ASK_SLOW_LOG))) || q == ASK_SLOW_LOG)
+		watch_look_twice(e);
+}
+
 static void on_reply(struct link *l, enum question q, const char *arg, uint32_t tag,
 		     const struct reply *reply, enum answer failure, int64_t sent_us, int64_t recv_us,
 		     void *owner)
@@ -200,39 +240,7 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 		watch_note_masters(e, reply);
 	if (q == ASK_SENTINEL_MASTERS && topics & (TOPIC_TOPOLOGY | TOPIC_HEALTH))
 		watch_sentinel_has_news(e);
-	if (q == ASK_INFO || (q == ASK_CLUSTER_INFO && !e->cluster_info.state_ok))
-		watch_ask_config(e);
-	if (q == ASK_INFO)
-		watch_ask_in_doubt(e);
-	if (q == ASK_INFO)
-		watch_ask_culprits(e);
-	watch_note_culprits(e, q, is_barred(&obs));
-	if (q == ASK_INFO)
-		watch_look_for_monitor(e);
-	if (q == ASK_INFO || q == ASK_COMMANDS)
-		watch_ask_applications(e);
-	if (q == ASK_INFO)
-		watch_ask_settings(e);
-	if (q == ASK_SETTINGS || q == ASK_USERS)
-		watch_note_settings(e, &obs);
-	if (q == ASK_CONFIG)
-		watch_note_config(e, is_barred(&obs));
-	if (q == ASK_INFO || q == ASK_CLUSTER_NODES)
-		watch_count_open_slot(e);
-	if (q == ASK_SLOT_KEYS)
-		watch_note_slot_keys(e, is_barred(&obs));
-	if (q == ASK_INFO)
-		watch_ask_slot_stats(e);
-	if (q == ASK_CLUSTER_INFO)
-		watch_ask_migrations(e);
-	if (q == ASK_MIGRATIONS)
-		watch_note_migrations(e, is_barred(&obs));
-	if (q == ASK_SLOT_STATS)
-		watch_note_slot_stats(e, is_barred(&obs));
-	if (q == ASK_COMMANDS && obs.answer == ANSWER_OK)
-		watch_ask_logs(e);
-	if (q == ASK_CLIENTS || (q == ASK_COMMANDS && !(e->link && link_has_pending(e->link, ASK_SLOW_LOG))) || q == ASK_SLOW_LOG)
-		watch_look_twice(e);
+	ask_further(e, &obs);
 	if (q == ASK_SENTINEL_MASTERS && (first || (topics & TOPIC_TOPOLOGY)))
 		w->groups_now = true;
 }
