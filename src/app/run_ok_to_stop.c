@@ -3,7 +3,9 @@
 
 #include "app/run_gate.h"
 
+#include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "app/gate_nodes.h"
 #include "base/clock.h"
@@ -113,7 +115,11 @@ int run_ok_to_stop(struct app *app)
 
 	gate_look(app);
 	judge(app, to, &nodes, v);
-	while (!app->quitting && clock_mono_ms() < until_ms && ask_again(app, v)) {
+	/* A script gets the answer alone. */
+	for (bool says_why = isatty(STDERR_FILENO);
+	     !app->quitting && clock_mono_ms() < until_ms && ask_again(app, v); says_why = false) {
+		if (says_why)
+			fprintf(stderr, "redoubt: waiting: %s\n", v->reasons[0].text);
 		watch_want_settings(app->watch, 0);
 		gate_look_again(app);
 		judge(app, to, &nodes, v);

@@ -14,6 +14,9 @@ expect "the master may not" 2 '"kind":"master","verdict":"no"' --ok-to-stop "$(a
 expect "a host stands for its replica and its Sentinel" 1 "2 of 3 Sentinels left" --ok-to-stop 127.0.0.2
 expect "two Sentinels may not stop together" 2 "1 of 3 Sentinels left, 2 needed" --ok-to-stop "$(at "${S[0]}"),$(at "${S[1]}")"
 expect "an address that nobody lists is unknown" 3 "127.0.0.1:1 is in none" --ok-to-stop 127.0.0.1:1
+screen_redoubt 120x10 --ok-to-stop 127.0.0.1:1 --within 120 "${TARGETS[@]}"
+check "a person is told what it waits for" wait_screen "redoubt: waiting: 127.0.0.1:1 is in none"
+screen_stop
 free_ports 1
 expect "so is a host, while another deployment cannot be asked" 3 "may have nodes on that host" --ok-to-stop 127.0.0.2 "127.0.0.1:${PORTS[0]}"
 expect "a version must be one" 64 "must be a version" --wait-ready 127.0.0.2 --to new
