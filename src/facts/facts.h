@@ -169,6 +169,7 @@ enum client_fault {
 	FAULT_OUTPUT_LIMIT, /* this and the next two: the server closes its connection */
 	FAULT_QUERY_LIMIT,
 	FAULT_MEMORY_LIMIT,
+	FAULT_UNKNOWN_SCRIPT,
 	FAULT_COUNT
 };
 

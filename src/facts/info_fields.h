@@ -94,6 +94,8 @@
 	X(COUNT, errors_readonly, "READONLY")                                                      \
 	X(COUNT, errors_masterdown, "MASTERDOWN")                                                  \
 	X(COUNT, errors_execabort, "EXECABORT")                                                    \
+	X(COUNT, errors_moved, "MOVED")                                                            \
+	X(COUNT, errors_noscript, "NOSCRIPT")                                                      \
 	X(COUNT, errors_noauth, "NOAUTH")                                                          \
 	X(COUNT, errors_wrongpass, "WRONGPASS")                                                    \
 	X(COUNT, errors_noperm, "NOPERM")

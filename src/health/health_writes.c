@@ -145,6 +145,7 @@ void find_client_errors(const struct model *m, const struct group *g, const stru
 	    [FAULT_OUTPUT_LIMIT] = PROBLEM_OUTPUT_LIMIT,
 	    [FAULT_QUERY_LIMIT] = PROBLEM_QUERY_LIMIT,
 	    [FAULT_MEMORY_LIMIT] = PROBLEM_CLIENTS_EVICTED,
+	    [FAULT_UNKNOWN_SCRIPT] = PROBLEM_SCRIPTS_UNKNOWN,
 	};
 	uint32_t master_id = g ? model_node_resolve(m, g->master_id) : 0;
 
@@ -157,6 +158,8 @@ void find_client_errors(const struct model *m, const struct group *g, const stru
 			continue;
 		if (kind == PROBLEM_TURNS_AWAY && clients_meet_protected_mode(n))
 			kind = PROBLEM_PROTECTED;
+		if (kind == PROBLEM_WRITES_TO_REPLICA && n->info.mode == MODE_CLUSTER)
+			kind = PROBLEM_REDIRECTS;
 		p = problem_add(list, kind, n,
 				r->begin_ms < r->last_ms - 1000 ? r->begin_ms : r->last_ms - 1000);
 		p->what = (uint8_t)r->fault;

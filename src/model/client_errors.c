@@ -13,7 +13,9 @@
 /* A change of masters, or a slip at a prompt, gives a few errors within a moment. */
 #define LASTS_MS     900
 #define ERRORS_LEAST 3
-#define LOGINS_MANY  20
+#define ERRORS_MANY  20
+/* A library loads its scripts, or asks for the slots, after its first such error. */
+#define MENDED_MS 4000
 /* Errors are over after three of their usual gaps, within these bounds. */
 #define OVER_LEAST_MS 2500
 #define OVER_MOST_MS  30000
@@ -28,18 +30,19 @@
 
 #define COUNTER(member) offsetof(struct info_facts, member)
 
-static const struct {
+static const struct rule {
 	const char *verb, *whom; /* NULL: INFO does not count that fault */
 	size_t counter;
 	int64_t least_per_s; /* health checks and exporters get a few, and live with them */
 	int64_t many; /* after so many before redoubt came, one more is enough; 0: it never is */
+	int64_t grace_ms; /* libraries mend it by themselves within this time */
 	bool is_login;
 	bool is_traced; /* CLIENT LIST or ACL LOG names the client */
-} kinds[FAULT_COUNT] = {
+} rules[FAULT_COUNT] = {
     [FAULT_WRITES_TO_REPLICA] = {"refuses", "writes to a replica (READONLY)",
 				 COUNTER(errors_readonly), .is_traced = true},
     [FAULT_WRONG_PASSWORD] = {"refuses", "logins with a wrong password (WRONGPASS)",
-			      COUNTER(errors_wrongpass), .many = LOGINS_MANY, .is_login = true,
+			      COUNTER(errors_wrongpass), .many = ERRORS_MANY, .is_login = true,
 			      .is_traced = true},
     [FAULT_NO_PASSWORD] = {"refuses", "commands without a password (NOAUTH)",
 			   COUNTER(errors_noauth), .least_per_s = 2, .is_login = true},
@@ -53,16 +56,33 @@ static const struct {
 			   .counter = COUNTER(closed_for_query), .many = ERRORS_LEAST},
     [FAULT_MEMORY_LIMIT] = {"closes", "clients to stay below maxmemory-clients",
 			    .counter = COUNTER(evicted_clients), .many = ERRORS_LEAST},
+    [FAULT_UNKNOWN_SCRIPT] = {"refuses", "scripts that it does not have (NOSCRIPT)",
+			      COUNTER(errors_noscript), .least_per_s = 2, .grace_ms = MENDED_MS},
 };
 
-static int64_t counter_of(const struct info_facts *f, size_t fault)
+/* A cluster's replica redirects writes, and a Sentinel's INFO has no errorstats. */
+static const struct rule *rule_of(const struct info_facts *f, enum client_fault fault)
+{
+	static const struct rule redirected = {
+	    "redirects",           "commands to its master (MOVED)",
+	    COUNTER(errors_moved), .least_per_s = 2,
+	    .grace_ms = MENDED_MS, .is_traced = true};
+	static const struct rule at_sentinel = {
+	    "refuses", "logins with a wrong password (WRONGPASS)", COUNTER(denied_logins),
+	    .many = ERRORS_MANY, .is_login = true};
+
+	if (fault == FAULT_WRITES_TO_REPLICA && f->mode == MODE_CLUSTER)
+		return &redirected;
+	if (fault == FAULT_WRONG_PASSWORD && f->mode == MODE_SENTINEL)
+		return &at_sentinel;
+	return &rules[fault];
+}
+
+static int64_t counter_of(const struct info_facts *f, enum client_fault fault)
 {
 	int64_t count;
 
-	/* A Sentinel's INFO has no errorstats. */
-	if (fault == FAULT_WRONG_PASSWORD && f->mode == MODE_SENTINEL)
-		return f->denied_logins;
-	memcpy(&count, (const char *)f + kinds[fault].counter, sizeof(count));
+	memcpy(&count, (const char *)f + rule_of(f, fault)->counter, sizeof(count));
 	return count;
 }
 
@@ -91,10 +111,12 @@ bool client_errors_want_second_look(const struct node *n)
 	const struct info_facts *f = &n->info;
 
 	return node_answers(n) &&
-	       ((f->role == ROLE_REPLICA && f->errors_readonly > 0) ||
-		counter_of(f, FAULT_WRONG_PASSWORD) > 0 || f->errors_noauth > 0 ||
-		f->rejected_connections >= ERRORS_LEAST || f->closed_for_output >= ERRORS_LEAST ||
-		f->closed_for_query >= ERRORS_LEAST || f->evicted_clients >= ERRORS_LEAST ||
+	       ((f->role == ROLE_REPLICA &&
+		 (f->errors_readonly > 0 || f->errors_moved >= ERRORS_MANY)) ||
+		f->errors_noscript >= ERRORS_MANY || counter_of(f, FAULT_WRONG_PASSWORD) > 0 ||
+		f->errors_noauth > 0 || f->rejected_connections >= ERRORS_LEAST ||
+		f->closed_for_output >= ERRORS_LEAST || f->closed_for_query >= ERRORS_LEAST ||
+		f->evicted_clients >= ERRORS_LEAST ||
 		(f->errors_noperm > 0 && f->errors_noperm > f->uptime_s / OPTIONAL_EVERY_S));
 }
 
@@ -183,10 +205,10 @@ static bool is_explained(const struct model *m, const struct node *n, enum clien
 			       g->views[0].facts.quorum > 1;
 
 	if (n->is_sentinel)
-		return kinds[fault].is_login && peers_are_shut_out(m, n);
+		return rule_of(&n->info, fault)->is_login && peers_are_shut_out(m, n);
 	if (fault == FAULT_FORBIDDEN)
 		return sentinels_apart;
-	if (kinds[fault].is_login && sentinels_apart &&
+	if (rule_of(&n->info, fault)->is_login && sentinels_apart &&
 	    (g->views[0].facts.flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED)) != 0)
 		return true;
 	/* A single refused login is never told, so it must not hide the commands that follow it. */
@@ -200,17 +222,18 @@ static bool is_problem(const struct model *m, const struct node *n, const struct
 	bool from_before =
 	    r->first_ms - n->joined_ms < ARRIVAL_MS && counter_of(&n->info, r->fault) > r->count;
 	/* A client that tries seldom has a single error between two looks. */
-	bool is_old = from_before && kinds[r->fault].many > 0 &&
-		      counter_of(&n->info, r->fault) >= kinds[r->fault].many;
+	bool is_old = from_before && rule_of(&n->info, r->fault)->many > 0 &&
+		      counter_of(&n->info, r->fault) >= rule_of(&n->info, r->fault)->many;
 
 	return (r->count >= ERRORS_LEAST || is_old) &&
-	       (from_before || r->last_ms - r->first_ms >= LASTS_MS) &&
+	       (from_before ||
+		r->last_ms - r->first_ms >= LASTS_MS + rule_of(&n->info, r->fault)->grace_ms) &&
 	       !is_explained(m, n, r->fault);
 }
 
 static bool lacks_culprit(const struct node *n, enum client_fault fault)
 {
-	return kinds[fault].is_traced && !n->is_sentinel && !culprit_of(n, fault) &&
+	return rule_of(&n->info, fault)->is_traced && !culprit_of(n, fault) &&
 	       !(fault == FAULT_WRITES_TO_REPLICA && client_list_is_long(n));
 }
 
@@ -236,7 +259,7 @@ bool client_errors_seem_harmless(const struct node *n)
 /* Connections that a data node refuses have events of their own, in episodes/surges.c. */
 static bool has_events(const struct node *n, enum client_fault fault)
 {
-	return kinds[fault].verb && (fault != FAULT_TURNED_AWAY || n->is_sentinel);
+	return rule_of(&n->info, fault)->verb && (fault != FAULT_TURNED_AWAY || n->is_sentinel);
 }
 
 void client_errors_say(struct model *m, struct node *n)
@@ -254,19 +277,19 @@ void client_errors_say(struct model *m, struct node *n)
 			continue;
 		if (c && c->addr[0])
 			culprit_words(c, who, sizeof(who));
-		text_format(detail, sizeof(detail), "%s %s%s%s", kinds[r->fault].verb,
-			    kinds[r->fault].whom, who[0] ? " of " : "", who);
+		text_format(detail, sizeof(detail), "%s %s%s%s", rule_of(&n->info, r->fault)->verb,
+			    rule_of(&n->info, r->fault)->whom, who[0] ? " of " : "", who);
 		model_node_event(m, EVENT_CLIENT_ERRORS, n, detail);
 	}
 }
 
-static bool is_over(const struct error_run *r, int64_t now_ms)
+static bool is_over(const struct node *n, const struct error_run *r, int64_t now_ms)
 {
 	int64_t quiet_ms = now_ms - r->last_ms;
 
 	if (quiet_ms <= OVER_LEAST_MS)
 		return false;
-	if (quiet_ms > OVER_MOST_MS || kinds[r->fault].least_per_s > 0)
+	if (quiet_ms > OVER_MOST_MS || rule_of(&n->info, r->fault)->least_per_s > 0)
 		return true;
 	return r->looks > 1 ? quiet_ms > 3 * (r->last_ms - r->first_ms) / (r->looks - 1) : r->said;
 }
@@ -278,8 +301,9 @@ static void end_run(struct model *m, struct node *n, struct error_run *r)
 	if (r->said)
 		m->changed |= TOPIC_HEALTH;
 	if (r->said && has_events(n, r->fault)) {
-		text_format(detail, sizeof(detail), "%s no more %s: %s in %s", kinds[r->fault].verb,
-			    kinds[r->fault].whom, units_count(r->count, count),
+		text_format(detail, sizeof(detail), "%s no more %s: %s in %s",
+			    rule_of(&n->info, r->fault)->verb, rule_of(&n->info, r->fault)->whom,
+			    units_count(r->count, count),
 			    units_age(r->last_ms - r->begin_ms, took));
 		model_node_event(m, EVENT_CLIENT_ERRORS_OVER, n, detail);
 	}
@@ -304,7 +328,7 @@ static void note_errors(struct model *m, struct node *n, enum client_fault fault
 {
 	struct error_run *r = run_of(n, fault);
 
-	if (r && more <= 0 && is_over(r, m->now_ms))
+	if (r && more <= 0 && is_over(n, r, m->now_ms))
 		end_run(m, n, r);
 	if (more <= 0)
 		return;
@@ -335,7 +359,7 @@ static int64_t knock_errors(const struct info_facts *f, const struct info_facts 
 	return ERRORS_A_KNOCK * (1 + growth(f->connections_received, before->connections_received));
 }
 
-/* Counts what redoubt, replicas and Sentinels may have got since the last INFO. */
+/* Counts the errors since the last INFO that need not be those of a failing client. */
 static int64_t not_of_clients(const struct model *m, const struct node *n,
 			      const struct info_facts *f, enum client_fault fault)
 {
@@ -343,13 +367,16 @@ static int64_t not_of_clients(const struct model *m, const struct node *n,
 
 	if (fault == FAULT_FORBIDDEN)
 		return n->denials.own_forbidden;
+	/* redis-cli -c is redirected on each new connection, and follows. */
+	if (fault == FAULT_WRITES_TO_REPLICA && f->mode == MODE_CLUSTER)
+		return growth(f->connections_received, n->info.connections_received);
 	if (fault == FAULT_OUTPUT_LIMIT)
 		return new_links(f, &n->info) + members_shut_out(m, n) +
 		       growth(n->info.connected_slaves, f->connected_slaves);
 	if (fault == FAULT_NO_PASSWORD)
 		count = has_knocking_replica(m, n, f) ? knock_errors(f, &n->info)
 						      : new_links(f, &n->info);
-	if (kinds[fault].is_login)
+	if (rule_of(&n->info, fault)->is_login)
 		count += SHUT_OUT_PER_S * members_shut_out(m, n) *
 			 (1 + (m->now_ms - n->info_at_ms) / 1000);
 	return count;
@@ -365,9 +392,10 @@ static bool is_another_matter(const struct info_facts *f, enum client_fault faul
 static int64_t new_errors(const struct model *m, const struct node *n, const struct info_facts *f,
 			  enum client_fault fault)
 {
-	int64_t least_per_s = kinds[fault].least_per_s;
-	int64_t more =
-	    kinds[fault].verb ? growth(counter_of(f, fault), counter_of(&n->info, fault)) : 0;
+	int64_t least_per_s = rule_of(&n->info, fault)->least_per_s;
+	int64_t more = rule_of(&n->info, fault)->verb
+			   ? growth(counter_of(f, fault), counter_of(&n->info, fault))
+			   : 0;
 
 	if (more == 0 || is_another_matter(f, fault))
 		return 0;

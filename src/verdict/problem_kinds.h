@@ -220,6 +220,20 @@ NODE_PROBLEM(WRITES_TO_REPLICA, .name = "writes-to-replica", .event = EVENT_CLIE
 		      "master[; {todo}]",
 	     .brief = "refuses a client's writes",
 	     .todo = "send [{client}|it] to [{other}|the master]")
+NODE_PROBLEM(
+    REDIRECTS, .name = "writes-to-replica", .event = EVENT_CLIENT_ERRORS, .hurts = true,
+    .health = HEALTH_WARNING,
+    .words = "redirected {count} commands in {time}: [{client}|a client] takes it for the master, "
+	     "and may fail[; {todo}]",
+    .brief = "is taken for the master",
+    .todo =
+	"send [{client}|it] to [{other}|the master][{in full}, or let it ask for the slots again]")
+NODE_PROBLEM(SCRIPTS_UNKNOWN, .name = "scripts-unknown", .event = EVENT_CLIENT_ERRORS,
+	     .hurts = true, .health = HEALTH_WARNING,
+	     .words = "refused {count} commands in {time}: a client calls a script that it does "
+		      "not have[; {todo}]",
+	     .brief = "lacks a client's script",
+	     .todo = "SCRIPT LOAD it there[{in full}, or restart that client]")
 NODE_PROBLEM(WRONG_LOGINS, .name = "wrong-logins", .event = EVENT_CLIENT_ERRORS, .hurts = true,
 	     .health = HEALTH_WARNING,
 	     .words = "refused {count} logins in {time}: [{client}|a client] has a wrong "

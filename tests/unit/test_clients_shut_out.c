@@ -126,6 +126,62 @@ static void a_sentinel_refuses_clients(void **state)
 	}
 }
 
+static void a_script_is_not_loaded_again(void **state)
+{
+	struct world w = listed_world();
+	char lines[80];
+
+	(void)state;
+	tick(&w, 5000);
+	for (int second = 0; second <= 6; second++) {
+		assert_fine(&w);
+		tick(&w, 1000);
+		snprintf(lines, sizeof(lines), "# Errorstats\r\nerrorstat_NOSCRIPT:count=%d\r\n",
+			 10 * second);
+		master_adds(&w, lines);
+	}
+	assert_has(line_of(&w).text, "refused 60 commands in 6 s: a client calls a script");
+	world_end(&w);
+}
+
+/* A replica of a cluster redirects 10 commands a second, of clients that open so many connections. */
+static struct world redirecting(int connections)
+{
+	struct world w = cluster_world();
+	struct observation unnamed;
+	char lines[200];
+
+	tick(&w, 5000);
+	for (int second = 0; second <= 6; second++) {
+		tick(&w, 1000);
+		snprintf(
+		    lines, sizeof(lines),
+		    INFO_LINKED
+		    "total_connections_received:%d\r\n# Errorstats\r\nerrorstat_MOVED:count=%d\r\n",
+		    connections * second, 10 * second);
+		info_replica_as(&w, id_at(&w, 7004), "cluster", 7004, HOST, 7001, 100, lines);
+	}
+	unnamed = observe(&w, ASK_CULPRITS, id_at(&w, 7004));
+	unnamed.answer = ANSWER_REFUSED;
+	unnamed.error = ERROR_NOPERM;
+	unnamed.text = "NOPERM";
+	apply(&w, &unnamed);
+	return w;
+}
+
+static void a_client_stays_with_the_old_master_of_a_shard(void **state)
+{
+	struct world stays = redirecting(0), follows = redirecting(10);
+
+	(void)state;
+	assert_has(line_of(&stays).text,
+		   "redirected 60 commands in 6 s: a client takes it for the master");
+	assert_has(line_of(&stays).todo, "send it to 7001");
+	assert_fine(&follows);
+	world_end(&stays);
+	world_end(&follows);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -136,6 +192,8 @@ int main(void)
 	    cmocka_unit_test(one_more_closed_client_is_enough_at_the_start),
 	    cmocka_unit_test(a_replica_at_its_output_limit_is_no_client),
 	    cmocka_unit_test(a_sentinel_refuses_clients),
+	    cmocka_unit_test(a_script_is_not_loaded_again),
+	    cmocka_unit_test(a_client_stays_with_the_old_master_of_a_shard),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
