@@ -63,7 +63,7 @@ libmodel_a_SOURCES = \
 	src/facts/slot_text.c src/facts/slot_text.h src/facts/trouble_kinds.h src/facts/zone.h \
 	src/model/apply_denials.c src/model/apply_link.c src/model/apply_slot_keys.c \
 	src/model/apply_slot_stats.c src/model/census.c src/model/census.h src/model/certificate.c \
-	src/model/certificate.h src/model/client_errors.c src/model/client_errors.h src/model/clients.c \
+	src/model/certificate.h src/model/client_culprits.c src/model/client_errors.c src/model/client_errors.h src/model/clients.c \
 	src/model/clients.h src/model/cluster_again.c src/model/cluster_again.h src/model/cluster_claims.c \
 	src/model/cluster_private.h src/model/cluster_state.c src/model/cluster_state.h src/model/deployment.c \
 	src/model/group.c src/model/group_merge.c src/model/group_sentinel.c src/model/group_views.c \
