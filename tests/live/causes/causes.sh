@@ -123,7 +123,7 @@ cause full-sync set '^ SLOW .*sends all its data' "a replica takes a full copy; 
 before_full-sync() { before_fork; }
 during_full-sync() {
 	stand_in slow-fork 500
-	at_master config set rdb-key-save-delay 30000
+	at_master config set rdb-key-save-delay 150000
 	printf '%s\n' multi "replicaof no one" "replicaof 127.0.0.1 $M" exec | cli "${REPLICAS[0]}" >/dev/null
 }
 after_full-sync() {

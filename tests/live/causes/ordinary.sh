@@ -6,7 +6,7 @@
 # shellcheck source-path=SCRIPTDIR source=sets.sh
 . "$(dirname "$0")/sets.sh"
 
-NAMED='^ (SLOW|NO SERVICE) |MONITOR|leak|unread|not read|network|hot shard'
+NAMED='^ (SLOW|NO SERVICE) |MONITOR|leak|unread|not read|network|its disk|hot shard'
 FILL="for i = 1, 100 do redis.call('SET', 'page:' .. redis.call('INCR', 'pages'), string.rep('x', 500), 'EX', ARGV[1]) end"
 
 # Prints the CPU time of this shell and of all that it has started, in hundredths of a second.

@@ -7,7 +7,7 @@ REDIS_SERVER=${SERVER:-$REDIS_SERVER}
 need_redoubt
 REDOUBT=$(realpath "$REDOUBT")
 command -v tmux >/dev/null || skip_all "no tmux here"
-# shellcheck source=../applications/run.sh
+# shellcheck source-path=SCRIPTDIR source=../applications/run.sh
 . "$CAUSES/../applications/run.sh"
 export PASSWORD NODE_PATH=$MODULES/node_modules PYTHONDONTWRITEBYTECODE=1 PYTHONWARNINGS=ignore C_FORCE_ROOT=1
 

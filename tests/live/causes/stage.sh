@@ -9,7 +9,7 @@
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=sets.sh
 . "$(dirname "$0")/sets.sh"
-# shellcheck source=causes.sh
+# shellcheck source-path=SCRIPTDIR source=causes.sh
 . "$CAUSES/causes.sh"
 
 LIMIT_MS=15000
@@ -51,6 +51,7 @@ prepare() {
 # watch_line CAUSE SINCE_MS: succeeds once line 2 names the cause; without one to name, if it has stayed OK. Sets TOOK_MS.
 watch_line() {
 	while look; TOOK_MS=$(($(now_ms) - $2)); do
+		echo "$LINE" >>"$WORK/lines"
 		if [ "${SAYS[$1]}" ]; then
 			[[ $LINE =~ ${SAYS[$1]} ]] && return $((TOOK_MS > LIMIT_MS))
 			[ "$TOOK_MS" -lt "$GIVE_UP_MS" ] || return 1
@@ -79,11 +80,13 @@ save_frames() {
 stage() {
 	local begun_ms verdict=pass
 	prepare "$1"
+	: >"$WORK/lines"
 	begun_ms=$(now_ms)
 	step during "$1"
 	watch_line "$1" "$begun_ms" || verdict=fail
 	"$verdict" "$(printf '%-15s |%3d.%d s |%-80s| %s' "$1" $((TOOK_MS / 1000)) $((TOOK_MS % 1000 / 100)) "$LINE" \
 		"$(felt "$begun_ms" $((begun_ms + TOOK_MS)))")"
+	[ "$verdict" = pass ] || sed 's/[0-9.]\+/N/g' "$WORK/lines" | uniq | sed 's/^/#    line 2 was:/'
 	[ -z "${STAND_IN[$1]}" ] || echo "#    not the real thing: ${STAND_IN[$1]}"
 	save_frames "$1" "$2"
 	screen_stop
