@@ -33,7 +33,7 @@ NODE_PROBLEM(
     BUFFERS, .name = "buffers", .is_logged = true, .health = HEALTH_WARNING,
     .words = "spends {count} % of its memory[ ({unread})] on answers that [{client} "
 	     "does|clients do] not read[: it runs {monitor}][; {todo}]",
-    .brief = "keeps {unread} unread[ by {its name}]",
+    .brief = "keeps {unread} unread[ by {its name}][ ({monitor})]",
     .todo = "[CLIENT KILL ADDR {client address}|close the client with the highest omem]",
     .load = LOAD_FOLLOWS, .cause = "unread answers",
     .detail =
