@@ -8,9 +8,10 @@
 #include "episodes/failovers.h"
 #include "health/stops.h"
 
-#define SLOW_LOG_MOST_US  100000
-#define FAILOVERS_LEAST   2
-#define FAILOVERS_TOLD_MS 3600000 /* after the last of them */
+#define SLOW_LOG_MOST_US   100000
+#define LATE_FSYNC_EVERY_S 3600
+#define FAILOVERS_LEAST    2
+#define FAILOVERS_TOLD_MS  3600000 /* after the last of them */
 
 /* INFO tells of the last fork also where it was before redoubt's start. */
 static bool forks_long(const struct node *master, const struct patience *p, char *text)
@@ -140,6 +141,22 @@ static bool latency_monitor_off(const struct examined *e, const struct group *g,
 	return true;
 }
 
+/* The count is from the server's start on, so a few on a bad day are outgrown. */
+static bool fsyncs_late(const struct examined *e, const struct node *n, char *text)
+{
+	const struct info_facts *f = &n->info;
+	char up[UNITS_BYTES];
+
+	(void)e;
+	if (!examined_data_node(n) || f->aof_enabled != 1 || f->uptime_s < 0 ||
+	    f->late_fsyncs <= f->uptime_s / LATE_FSYNC_EVERY_S)
+		return false;
+	text_format(text, FINDING_TEXT_BYTES,
+		    "its disk did not keep up: %" PRId64 " late fsync%s in %s", f->late_fsyncs,
+		    f->late_fsyncs == 1 ? "" : "s", units_age(f->uptime_s * 1000, up));
+	return true;
+}
+
 static const struct doctor_rule rules[] = {
     {.id = "failovers-needless",
      .severity = FINDING_WARNING,
@@ -163,6 +180,14 @@ static const struct doctor_rule rules[] = {
 	       "longest stop",
      .source = "sentinel.c:sentinelCheckSubjectivelyDown, cluster_legacy.c:clusterCron",
      .of_group = stops_long},
+    {.id = "fsync-late",
+     .severity = FINDING_WARNING,
+     .what = "an fsync of the append-only file takes over 2 s, once an hour or more often",
+     .why = "The server then writes without waiting for it, and can stand still until the disk is "
+	    "done. A power cut loses more than a second of writes.",
+     .advice = "see what else writes to that disk, or give the server a faster one",
+     .source = "aof.c:flushAppendOnlyFile",
+     .of_node = fsyncs_late},
     {.id = "slow-log-off",
      .severity = FINDING_WARNING,
      .what = "a master's slowlog-log-slower-than is negative, or above 100 ms",

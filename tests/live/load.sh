@@ -84,4 +84,19 @@ wait_check 60 "stops-long is found" found stops-long
 stalls "$R" "$M"
 wait_check 60 "failovers-needless is found" found failovers-needless
 
+# A look that comes after the writes still tells of the disk.
+${CC:-cc} -D_GNU_SOURCE -shared -fPIC -o "$WORK/stand_in.so" "$SRC/tests/live/causes/stand_in.c" -ldl || bail "stand_in.c compiles"
+free_ports 1
+DISK=${PORTS[0]}
+LD_PRELOAD=$WORK/stand_in.so start_node "$DISK" "appendonly yes"
+OPTIONS=() ONE=127.0.0.1:$DISK
+has_late_fsync() {
+	cli "$DISK" incr writes && [ "$(info_field "$DISK" persistence aof_delayed_fsync)" -gt 0 ]
+}
+slow_disk() {
+	echo 3000 >"$WORK/$DISK/slow-fsync"
+	wait_for 60 "an fsync is late" has_late_fsync && rm "$WORK/$DISK/slow-fsync"
+}
+rule fsync-late slow_disk
+
 finish
