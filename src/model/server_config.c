@@ -81,6 +81,17 @@ static bool may_buffer_at_replica(const struct node *n)
 	       (n->info.role == ROLE_REPLICA || n->info.connected_slaves > 0);
 }
 
+/* Redis and Valkey each have a name of their own for that. */
+static enum server_config channel_setting(const struct node *n)
+{
+	return n->info.valkey ? CONFIG_DUAL_CHANNEL : CONFIG_RDB_CHANNEL;
+}
+
+static bool is_cluster_master(const struct node *n)
+{
+	return n->info.mode == MODE_CLUSTER && n->info.role == ROLE_MASTER;
+}
+
 static bool has_stood_still_in_cluster(const struct node *n)
 {
 	return n->info.mode == MODE_CLUSTER && n->load_past && n->load_past->stop_count > 0;
@@ -126,9 +137,8 @@ bool server_config_matters(const struct model *m, const struct node *n, enum ser
 		return (n->info.role == ROLE_MASTER && n->info.connected_slaves > 0) ||
 		       may_buffer_at_replica(n);
 	case CONFIG_RDB_CHANNEL:
-		return may_buffer_at_replica(n) && !n->info.valkey;
 	case CONFIG_DUAL_CHANNEL:
-		return may_buffer_at_replica(n) && n->info.valkey;
+		return may_buffer_at_replica(n) && c == channel_setting(n);
 	case CONFIG_DISKLESS:
 		return may_buffer_at_replica(n) && n->info.role == ROLE_MASTER;
 	case CONFIG_SYNC_BUFFER:
@@ -141,8 +151,7 @@ bool server_config_matters(const struct model *m, const struct node *n, enum ser
 	case CONFIG_SAVES:
 		return cannot_save(n) || (n->info.role == ROLE_MASTER && n->info.aof_enabled == 0);
 	case CONFIG_ENDPOINTS:
-		return n->info.mode == MODE_CLUSTER && n->info.role == ROLE_MASTER &&
-		       node_version_from(n, 7, 0);
+		return is_cluster_master(n) && node_version_from(n, 7, 0);
 	case CONFIG_FSYNC_ALWAYS:
 		return load_hides_fsyncs(n);
 	case CONFIG_UNREAD_DUMP:
