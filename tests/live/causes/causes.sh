@@ -227,14 +227,15 @@ during_command() { culprit report repeat KEYS 'session:*:open'; }
 cause expiry set '^ SLOW .*expire' "very many keys expire at once; no client is at fault; wait, and spread expiry times" \
 	"DEBUG SET-ACTIVE-EXPIRE holds the keys back until the start"
 before_expiry() {
-	populate 1500000 session
+	populate 2500000 session
 	at_master debug set-active-expire 0
-	for_each 1500000 "redis.set_repl(redis.REPL_NONE); redis.call('PEXPIRE', 'session:' .. i, 1)"
+	for_each 2500000 "redis.set_repl(redis.REPL_NONE); redis.call('PEXPIRE', 'session:' .. i, 1)"
 }
 during_expiry() { at_master debug set-active-expire 1; }
+after_expiry() { at_master debug set-active-expire 0; }
 
 cause eviction set '^ SLOW .*evicts' "maxmemory was lowered far below the data; raise it"
-before_eviction() { populate 3000000 user; }
+before_eviction() { populate 3500000 user; }
 during_eviction() { at_master config set maxmemory-policy allkeys-lru maxmemory 40mb; }
 after_eviction() { DEPLOYED=; }
 

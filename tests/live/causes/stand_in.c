@@ -28,19 +28,19 @@ static void wait_as_told(const char *name)
 	fclose(file);
 }
 
-int fdatasync(int fd)
+int fdatasync(int fildes)
 {
-	syncing_fd = fd;
+	syncing_fd = fildes;
 	wait_as_told("slow-fsync");
 	syncing_fd = -1;
 	return 0;
 }
 
-ssize_t write(int fd, const void *bytes, size_t count)
+ssize_t write(int fd, const void *buf, size_t n)
 {
 	while (fd == syncing_fd)
 		usleep(1000);
-	return syscall(SYS_write, fd, bytes, count);
+	return syscall(SYS_write, fd, buf, n);
 }
 
 pid_t fork(void)
@@ -52,17 +52,17 @@ pid_t fork(void)
 	return real_fork();
 }
 
-int open64(const char *path, int flags, ...)
+int open64(const char *file, int oflag, ...)
 {
 	va_list more;
 	int mode;
 
-	va_start(more, flags);
-	mode = flags & O_CREAT ? va_arg(more, int) : 0;
+	va_start(more, oflag);
+	mode = oflag & O_CREAT ? va_arg(more, int) : 0;
 	va_end(more);
-	if (strcmp(path, "/proc/self/stat") == 0 && access("swapped", R_OK) == 0)
-		path = "swapped";
-	return openat(AT_FDCWD, path, flags, mode);
+	if (strcmp(file, "/proc/self/stat") == 0 && access("swapped", R_OK) == 0)
+		file = "swapped";
+	return openat(AT_FDCWD, file, oflag, mode);
 }
 
-int open(const char *path, int flags, ...) __attribute__((alias("open64")));
+int open(const char *file, int oflag, ...) __attribute__((alias("open64")));
