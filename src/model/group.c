@@ -16,10 +16,11 @@
 #define ALONE_AFTER_MS   60000
 #define ALONE_CONFIRM_MS 1000
 
+/* Ids count up, so each is its own hash and has a bucket of its own. */
 static struct group_key *group_key(const struct model *m, uint32_t id)
 {
 	struct group_key *key = NULL;
-	HASH_FIND(hh, m->groups, &id, sizeof(id), key);
+	HASH_FIND_BYHASHVALUE(hh, m->groups, &id, sizeof(id), id, key);
 	return key;
 }
 
@@ -89,7 +90,7 @@ static struct group *group_insert(struct model *m, struct deployment *d, size_t 
 	struct group_key *key = mem_alloc(sizeof(*key));
 	key->id = g->id;
 	key->group = g;
-	HASH_ADD(hh, m->groups, id, sizeof(key->id), key);
+	HASH_ADD_BYHASHVALUE(hh, m->groups, id, sizeof(key->id), key->id, key);
 	return g;
 }
 

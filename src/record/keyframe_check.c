@@ -56,14 +56,12 @@ static bool in_order(const struct member_view *list, size_t count)
 
 static bool index_group(struct model *m, struct group *g, struct buf *err)
 {
-	struct group_key *key = NULL;
-	HASH_FIND(hh, m->groups, &g->id, sizeof(g->id), key);
-	if (key != NULL || g->id == 0 || g->id > m->next_group_id)
+	if (group_get(m, g->id) != NULL || g->id == 0 || g->id > m->next_group_id)
 		return refuse(err, "group %u is there twice, or never was", g->id);
-	key = mem_alloc(sizeof(*key));
+	struct group_key *key = mem_alloc(sizeof(*key));
 	key->id = g->id;
 	key->group = g;
-	HASH_ADD(hh, m->groups, id, sizeof(key->id), key);
+	HASH_ADD_BYHASHVALUE(hh, m->groups, id, sizeof(key->id), key->id, key);
 	return true;
 }
 
