@@ -99,7 +99,7 @@ static void loose_add(struct topology *t, const struct view_context *c, bool sen
 static void reasons_add(struct topology *t, const struct view_context *c, const struct group *g,
 			bool sentinels, bool ckquorum)
 {
-	const struct readiness *r = &t->chance.ready;
+	const struct readiness *r = &t->ready;
 	size_t shown = 0;
 
 	topology_weigh(t, c, g);
@@ -263,7 +263,7 @@ static void topology_rebuild(struct view *v, const struct view_context *c)
 	name_widths_begin(&t->widths, c);
 	t->filled_all = false;
 	t->reasons = 0;
-	t->chance.group_id = 0;
+	t->weighed_id = 0;
 	owner_count = owners_index(t, c->model, d ? d->cluster : NULL, &owners);
 	if (d)
 		groups_add(t, c, d, owners, owner_count);

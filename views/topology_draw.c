@@ -161,11 +161,43 @@ static int draw_heading_state(const struct pane *p, int y, int x, int room, cons
 	return x + 2;
 }
 
-/* Whether it can fail over comes first: without it no other word of the head matters. */
-static void draw_heading(const struct pane *p, int y, const struct topo_row *row)
-{
-	int x = 0, room, form = 0, shortest = text_width(row->ready[READY_FORMS - 1]);
+#define READY_FORMS 3
+#define READY_BYTES 128
 
+/* Writes from "if it fails, 10.0.0.2:6379 takes over" to "failover ok"; a form that there is not stays empty. Returns the one
+ * that must fit before other facts are shown. */
+static int ready_forms(const struct model *m, const struct topo_row *row, char forms[][READY_BYTES])
+{
+	const struct topo_chance *c = &row->chance;
+	const struct node *next = c->tells_next ? model_node(m, c->candidate_id) : NULL;
+	char addr[ENDPOINT_TEXT_BYTES], does[40] = "takes over";
+	bool harms = c->tells_next && c->harm[0];
+
+	if (harms)
+		snprintf(does, sizeof(does), "%s %s", c->certain ? "would" : "might", c->harm);
+	if (c->verdict)
+		text_format(forms[2], READY_BYTES, "%s%s", harms ? "next " : "", harms ? does : c->verdict);
+	if (!next)
+		return 2;
+	endpoint_format(&next->addr, addr);
+	text_format(forms[0], READY_BYTES, "%s%.64s %s", c->lost ? "" : "if it fails, ", addr, does);
+	if (harms)
+		return 0;
+	text_format(forms[1], READY_BYTES, "%s: %.64s", c->lost ? "next" : "if it fails", addr);
+	/* The candidate of a shard stands in the tree as well; how many slots it is about, nowhere else. */
+	return row->owner == NONE ? 1 : 2;
+}
+
+/* Whether it can fail over comes first: without it no other word of the head matters. */
+static void draw_heading(const struct pane *p, int y, const struct model *m, const struct topo_row *row,
+			 const struct layout *l)
+{
+	char ready[READY_FORMS][READY_BYTES] = {""};
+	int x = 0, room, form = 0, least = ready_forms(m, row, ready), shortest;
+
+	for (size_t i = 0; i < READY_FORMS; i++)
+		short_names_use(&l->names, ready[i]);
+	shortest = text_width(ready[READY_FORMS - 1]);
 	if (row->owner != NONE) {
 		char letter[2] = {owner_letter(row->rank), '\0'};
 
@@ -174,15 +206,15 @@ static void draw_heading(const struct pane *p, int y, const struct topo_row *row
 	/* A name as long as the pane must not hide what is said of it. */
 	room = p->width - x - 2 - (shortest ? shortest : text_width(row->state));
 	x = pane_text(p, y, x, room < 14 ? 14 : room, STYLE_TITLE, row->name) + 2;
-	room = p->width - x - (shortest ? 2 + text_width(row->ready[row->ready_least]) : 0);
+	room = p->width - x - (shortest ? 2 + text_width(ready[least]) : 0);
 	x = draw_heading_state(p, y, x, room, row);
 	while (form + 1 < READY_FORMS &&
-	       (!row->ready[form][0] || text_width(row->ready[form]) > p->width - x))
+	       (!ready[form][0] || text_width(ready[form]) > p->width - x))
 		form++;
-	pane_text(p, y, x, -1, row->ready_style, row->ready[form]);
+	pane_text(p, y, x, -1, row->chance.style, ready[form]);
 }
 
-static void draw_row(const struct pane *p, int y, const struct topo_row *full,
+static void draw_row(const struct pane *p, int y, const struct model *m, const struct topo_row *full,
 		     const struct layout *l)
 {
 	struct topo_row row = *full;
@@ -191,14 +223,12 @@ static void draw_row(const struct pane *p, int y, const struct topo_row *full,
 
 	short_names_use(&l->names, row.name);
 	short_names_use(&l->names, row.state);
-	for (size_t i = 0; i < READY_FORMS; i++)
-		short_names_use(&l->names, row.ready[i]);
 	if (row.kind == ROW_NODE)
 		draw_node(p, y, &row, l);
 	else if (row.kind == ROW_NOTE)
 		sentence_draw(p, y, pane_glyph(p, y, 0, style, health_glyph(row.health)) + 1, -1, style, row.state);
 	else
-		draw_heading(p, y, &row);
+		draw_heading(p, y, m, &row, l);
 	if (row.kind == ROW_NODE && row.health >= HEALTH_WARNING)
 		pane_tint(&node, 0, health_tint(row.health));
 }
@@ -353,7 +383,7 @@ void topology_draw(struct view *v, const struct view_context *c, const struct pa
 		struct topo_row *row = &t->rows[first + (size_t)y];
 
 		topology_fill_row(t, row, c);
-		draw_row(&room, y, row, &l);
+		draw_row(&room, y, c->model, row, &l);
 		if (focused && first + (size_t)y == v->list.selected)
 			pane_restyle(&rows, y, 0, rows.width, STYLE_SELECTED);
 	}

@@ -18,7 +18,16 @@ enum row_kind { ROW_GROUP, ROW_NOTE, ROW_NODE, ROW_HEADING };
 
 #define NONE UINT32_MAX
 
-#define READY_FORMS 3
+/* Can a master fail over, and to whom? Its sentence is written when it is drawn: thousands of rows are not. */
+struct topo_chance {
+	const char *verdict; /* "failover ok"; NULL: nothing is said of it */
+	enum style_role style;
+	const char *harm; /* what would be worse with whoever takes over; "" */
+	bool certain;     /* whichever that is */
+	bool tells_next;  /* nothing but that harm is against it */
+	bool lost;        /* the master is gone already */
+	uint32_t candidate_id;
+};
 
 struct topo_row {
 	uint64_t id;
@@ -41,11 +50,7 @@ struct topo_row {
 	char more[100];     /* headings: a second fact, where there is room */
 	bool more_is_bad;
 	char version[24];
-	/* Masters and shards: can it fail over? From "if it fails, 10.0.0.2:6379 takes over" to "failover ok";
-	 * "" where there is no such form. */
-	char ready[READY_FORMS][128];
-	unsigned ready_least;         /* the one that must fit before other facts are shown */
-	enum style_role ready_style;
+	struct topo_chance chance;
 	int64_t uptime_s, clients, ops, memory_bytes, lag_bytes;
 };
 
@@ -63,12 +68,9 @@ struct topology {
 	bool crowded;        /* there is none for all nodes: what is wrong comes first */
 	size_t reasons;      /* that are left out where there is none */
 	/* Of the group that was asked for last. */
-	struct {
-		uint32_t group_id, candidate_id;
-		const char *harm; /* what would be worse with whoever takes over; "" */
-		bool certain;     /* whichever that is */
-		struct readiness ready;
-	} chance;
+	uint32_t weighed_id;
+	struct readiness ready;
+	struct topo_chance chance;
 };
 
 /* Where a node id is found in a table of the caller's; sorted by id. */
@@ -90,7 +92,7 @@ uint32_t topology_index_find(const struct index_entry *index, size_t count, uint
 /* topology_rows.c: what a row says; each is filled once between two rebuilds. t NULL: a node's row of
  * another screen, which does not say whether it is the candidate. */
 void topology_fill_row(struct topology *t, struct topo_row *row, const struct view_context *c);
-/* Can it fail over, and to whom: kept in t->chance until the next rebuild. */
+/* Can it fail over, and to whom: kept in t->ready and t->chance until the next rebuild. */
 void topology_weigh(struct topology *t, const struct view_context *c, const struct group *g);
 void topology_fill_all(struct topology *t, const struct view_context *c);
 

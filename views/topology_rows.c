@@ -56,46 +56,22 @@ static void fill_sentinel_heading(struct topo_row *row, const struct model *m,
 
 void topology_weigh(struct topology *t, const struct view_context *c, const struct group *g)
 {
+	const struct node *master = model_node(c->model, g->master_id);
+	const struct readiness *r = &t->ready;
 	struct forecast f;
 
-	if (t->chance.group_id == g->id)
+	if (t->weighed_id == g->id)
 		return;
-	t->chance.group_id = g->id;
-	readiness_of(c->model, g, c->now_ms, &t->chance.ready);
+	t->weighed_id = g->id;
+	readiness_of(c->model, g, c->now_ms, &t->ready);
 	forecast_group(c->model, g, FORECAST_CRASH, c->now_ms, &f, NULL);
-	t->chance.candidate_id = f.candidate_id;
+	t->chance = (struct topo_chance){
+	    .verdict = ready_words(r),
+	    .style = health_style(readiness_health(r)),
+	    .tells_next = !r->running && (r->verdict == READY_YES || readiness_lead_is(r, PROBLEM_NEXT_IS_WORSE)),
+	    .lost = master && master->link.lost_ms != 0 && !hearsay_is_up(c->model, master),
+	    .candidate_id = f.candidate_id};
 	t->chance.harm = successor_harm(c->model, g, &f, &t->chance.certain);
-}
-
-/* The verdict in a few words; the reasons are notes below it, and on the agreement screen. */
-static void fill_ready(struct topology *t, struct topo_row *row, const struct view_context *c,
-		       const struct group *g)
-{
-	const struct readiness *r = &t->chance.ready;
-	const size_t size = sizeof(*row->ready);
-	const struct node *master = model_node(c->model, g->master_id), *next;
-	bool lost = master && master->link.lost_ms != 0 && !hearsay_is_up(c->model, master);
-	char addr[ENDPOINT_TEXT_BYTES], does[40] = "takes over";
-
-	topology_weigh(t, c, g);
-	row->ready_style = health_style(readiness_health(r));
-	row->ready_least = READY_FORMS - 1;
-	text_format(row->ready[2], size, "%s", ready_words(r));
-	if ((r->verdict != READY_YES && !readiness_lead_is(r, PROBLEM_NEXT_IS_WORSE)) || r->running)
-		return;
-	if (t->chance.harm[0]) {
-		snprintf(does, sizeof(does), "%s %s", t->chance.certain ? "would" : "might", t->chance.harm);
-		text_format(row->ready[2], size, "next %s", does);
-	}
-	next = model_node(c->model, t->chance.candidate_id);
-	if (!next)
-		return;
-	endpoint_format(&next->addr, addr);
-	text_format(row->ready[0], size, "%s%.64s %s", lost ? "" : "if it fails, ", addr, does);
-	if (!t->chance.harm[0])
-		text_format(row->ready[1], size, "%s: %.64s", lost ? "next" : "if it fails", addr);
-	/* The candidate of a shard stands in the tree as well; how many slots it is about, nowhere else. */
-	row->ready_least = t->chance.harm[0] ? 0 : row->owner == NONE ? 1 : 2;
 }
 
 static void fill_group(struct topology *t, struct topo_row *row, const struct view_context *c)
@@ -116,8 +92,10 @@ static void fill_group(struct topology *t, struct topo_row *row, const struct vi
 		say(row, HEALTH_OK, "no automatic failover");
 	if (row->owner != NONE)
 		owned_text(&t->owned[row->owner], 6, row->more, sizeof(row->more));
-	if (d->kind != KIND_REPLICATION)
-		fill_ready(t, row, c, g);
+	if (d->kind == KIND_REPLICATION)
+		return;
+	topology_weigh(t, c, g);
+	row->chance = t->chance;
 }
 
 /* How long a step takes stands with the last failover: here it would be taken for the outage's age. */
@@ -135,7 +113,7 @@ static void fill_failover(struct topo_row *row, const struct view_context *c, co
 static void fill_note(struct topology *t, struct topo_row *row, const struct view_context *c)
 {
 	const struct group *g = model_group(c->model, row->group_id);
-	const struct readiness *r = &t->chance.ready;
+	const struct readiness *r = &t->ready;
 
 	if (!g)
 		return;
