@@ -23,8 +23,8 @@ static const char *const sentences[EVENT_KIND_COUNT] = {
     [EVENT_REBOOT] = "{who} restarted",
     [EVENT_SDOWN] = "[{several} Sentinels|a Sentinel] cannot reach {who}",
     [EVENT_SDOWN_OVER] = "[{several} Sentinels reach|a Sentinel reaches] {who} again",
-    [EVENT_ODOWN] = "{who} is down: [{count} {Sentinel agrees|Sentinels agree}, {needed} "
-		    "needed|enough Sentinels agree]",
+    [EVENT_ODOWN] = ("{who} is down: [{count} {Sentinel agrees|Sentinels agree}, {needed} "
+		     "needed|enough Sentinels agree]"),
     [EVENT_ODOWN_OVER] = "{who} is no longer down for the quorum",
     [EVENT_NEW_EPOCH] = "a new {said}",
     [EVENT_TRY_FAILOVER] = "failover starts: {who} is to be replaced",
