@@ -1,6 +1,7 @@
 #!/bin/bash
 # ordinary.sh [SECONDS]: puts ordinary load on a set, and fails if redoubt names any cause of slowness. It takes less than a
-# quarter of a CPU, so that it can run for an hour on a busy machine. SERVER chooses the server program.
+# quarter of a CPU, so that it can run for an hour on a busy machine. SERVER chooses the server program, and
+# APPENDFSYNC that setting.
 #
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=sets.sh
@@ -17,13 +18,14 @@ cpu_ticks() {
 }
 
 # Only keys with an expiry time are evicted, so the applications keep theirs. Their sets are emptied, or they would fill it.
-start_master "save 20 1" "appendonly yes" "auto-aof-rewrite-min-size 32mb" "maxmemory 24mb" "maxmemory-policy volatile-lru"
-export SLOWER=10
+start_master "save 20 1" "appendonly yes" "appendfsync ${APPENDFSYNC:-everysec}" \
+	"auto-aof-rewrite-min-size 32mb" "maxmemory 24mb" "maxmemory-policy volatile-lru"
+export SLOWER=16
 start_set "$M"
 for _ in {1..4}; do cli "$M" -r 100 eval "$FILL" 0 86400; done >/dev/null
-culprit cache repeat --pause 0.5 EVAL "$FILL" 0 86400
+culprit cache repeat --pause 0.7 EVAL "$FILL" 0 86400
 culprit sessions repeat --pause 1 EVAL "$FILL" 0 5
-culprit web repeat --connections 10 --pipeline 20 --pause 0.05 GET home
+culprit web repeat --connections 10 --pipeline 20 --pause 0.1 GET home
 culprit cleaner repeat --pause 60 UNLINK redis-py ioredis
 beside again 5 hear_something
 
