@@ -75,11 +75,12 @@ static void uneven_waits_point_to_the_disk(void **state)
 	static const int lates[] = {35, 12, 2, 39, 21, 30, 8, 27, 1, 33, 38, 16};
 	static const struct {
 		const char *appendfsync;
-		int others_late;
+		int others_late, stall;
 		const char *says;
-	} cases[] = {{"always", 0, "21001 likely waits for its disk, up to 30 ms"},
-		     {"always", 30, "clients can write"},
-		     {"everysec", 0, "clients can write"}};
+	} cases[] = {{"always", 0, 0, "21001 likely waits for its disk, up to 30 ms"},
+		     {"always", 30, 0, "clients can write"},
+		     {"always", 0, 600, "clients can write"},
+		     {"everysec", 0, 0, "clients can write"}};
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
@@ -88,7 +89,11 @@ static void uneven_waits_point_to_the_disk(void **state)
 		config_said(&s.w, MASTER, "appendfsync", cases[i].appendfsync);
 		others_answer(&s, cases[i].others_late);
 		for (size_t k = 0; k < sizeof(lates) / sizeof(lates[0]); k++)
-			run(&s, &(struct second){.late = lates[k], .cpu = 9, .appends = true}, 1);
+			run(&s,
+			    &(struct second){.late = lates[k] + (k == 3 ? cases[i].stall : 0),
+					     .cpu = 9,
+					     .appends = true},
+			    1);
 		assert_has(line_of(&s).text, cases[i].says);
 		run(&s, &(struct second){.cpu = 9, .appends = true}, 4);
 		assert_has(line_of(&s).text, "clients can write");
