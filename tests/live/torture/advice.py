@@ -75,12 +75,12 @@ class Hands:
 @rule(rf"start (?:Sentinels? )?{PORTS}(?:.*? as (?:a )?replicas? of (\d+))?", moves_master=True)
 def start(h, match):
     ports = h.ports(match[1])
-    if match[2] and set(ports) & set(h.demo.sentinels):
+    if match[2] and set(ports) & set(h.demo.sentinels) and "(" not in match.string:
         raise Refused("a Sentinel cannot be a replica")
     for port in [h.stage.dice.choice(ports)] if " or " in match[1] else ports:
         if h.demo.state(port) != "down":
             raise Refused(f"{port} is {h.demo.state(port)}")
-        if match[2]:
+        if match[2] and port not in h.demo.sentinels:
             h.demo.edit(port, replicaof=f"{HOST} {match[2]}")
         h.demo.do("start", port)
 
@@ -132,6 +132,14 @@ def copy_again(h, match):
     if h.demo.kind == "cluster" or not master:
         raise Refused("REPLICAOF is not possible there")
     h.demo.ask_all(port, [("replicaof", "no", "one"), ("set", "new-history", 1), ("replicaof", HOST, master)])
+
+
+@rule(r"restart it without its data files", moves_master=True)
+def restart_empty(h, match):
+    port = h.server(match)
+    h.demo.do("kill", port)
+    h.stage.wipe(port)
+    h.demo.do("start", port)
 
 
 @rule(r"raise down-after")

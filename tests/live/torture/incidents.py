@@ -339,12 +339,13 @@ def replicas_die_after_failover(s):
 def redirects_nowhere(s):
     for port in s.demo.data:
         s.demo.config(port, cluster_preferred_endpoint_type="hostname")
-    s.guest("new-client", writers.cluster_writer(s.tag, "guest"), 0.5)  # the others know their way already
+    s.guest("new-client", writers.cluster_writer(s.tag, "new-client"), 0.5)  # the others know their way already
     yield 16
 
 
-@incident("cluster")
+@incident("cluster", harms=("keys",))
 def lost_nodes_conf(s):
+    """The replica of such a master copies its emptiness within a second."""
     port = s.dice.choice((s.master, s.replica))
     s.demo.do("kill", port)
     (s.demo.folder(port) / "nodes.conf").unlink()
