@@ -6,6 +6,7 @@
 #include "model/model_private.h"
 #include "verdict/slot_heat.h"
 #include "health/slow.h"
+#include "health/slow_rules.h"
 #include "model/hooks.h"
 
 #define HOT_PERCENT     50
@@ -145,6 +146,13 @@ int64_t hot_shard_asks_every_ms(const struct model *m, const struct node *n)
 		   : SLOTS_SOUGHT_MS;
 }
 
+/* Many small replies are traffic too; big ones are a cause of their own. */
+static bool comes_of_traffic(const struct node *n, enum problem_kind slow)
+{
+	return slow == PROBLEM_SLOW_LIMIT || slow == PROBLEM_SLOW_COMMAND ||
+	       (slow == PROBLEM_SLOW_REPLIES && !slow_replies_are_big(&n->load->told));
+}
+
 bool hot_shard_problem(const struct node *n, struct problem *out)
 {
 	const struct load_past *p = n->load_past;
@@ -155,7 +163,7 @@ bool hot_shard_problem(const struct node *n, struct problem *out)
 	if (!p || p->hot_ms == 0 || !load_past_now(n, &now))
 		return false;
 	is_slow = slow_problem(n, &slow);
-	if (is_slow && slow.kind != PROBLEM_SLOW_LIMIT && slow.kind != PROBLEM_SLOW_COMMAND)
+	if (is_slow && !comes_of_traffic(n, slow.kind))
 		return false;
 	*out = (struct problem){
 	    .kind = is_slow ? PROBLEM_SLOW_SHARD : PROBLEM_HOT_SHARD,

@@ -14,8 +14,9 @@
 #define STOP_MS  2000
 #define FORK_MS  500
 
-#define NEW_CAUSE_SPANS 3
-#define LOG_AGAIN_MS    5000
+#define NEW_CAUSE_SPANS   3
+#define LONG_CALL_LATE_MS 30 /* shorter calls cannot make clients wait 15 ms on average */
+#define LOG_AGAIN_MS      5000
 
 static void say_slow(struct model *m, const struct node *n)
 {
@@ -240,7 +241,7 @@ static void want_log(const struct model *m, struct load *l, enum question q, int
 
 static bool may_hide_long_calls(const struct load_span *s)
 {
-	return s->late_ms >= 100 && slow_percent(s->command_ms, s->measured_ms) >= 25;
+	return s->late_ms >= LONG_CALL_LATE_MS && slow_percent(s->command_ms, s->measured_ms) >= 25;
 }
 
 /* The slow log is read every 5 s while calls are long, and sooner until it has named who stops the master. */

@@ -219,20 +219,23 @@ static bool by_connections(const struct load_span *s)
 	if (by_handshakes(s))
 		return true;
 	/* Each takes 0.05 ms or more. */
-	if (rate >= 2500 && takes(around_commands(s), s->ms, 25) &&
+	if (rate >= SLOW_PLAIN_CONNECTIONS && takes(around_commands(s), s->ms, 25) &&
 	    takes(s->grown[LOAD_CONNECTIONS] / 20, around_commands(s), 50))
 		return true;
 	return is_main_work && !takes(s->command_ms, s->measured_ms, 25) &&
 	       (takes(s->grown[LOAD_CPU_MS], s->ms, 40) || (is_busy(s, 40) && rate >= 1000));
 }
 
+bool slow_replies_are_big(const struct load_span *s)
+{
+	return s->grown[LOAD_SENT_BYTES] / REPLY_BYTES >= s->grown[LOAD_COMMANDS];
+}
+
 bool slow_by_replies(const struct load_span *s)
 {
-	bool are_big = s->grown[LOAD_SENT_BYTES] / REPLY_BYTES >= s->grown[LOAD_COMMANDS];
-
 	if (slow_a_second(s, LOAD_SENT_BYTES) < BYTES_A_SECOND || s->syncs || slow_by_command(s))
 		return false;
-	return is_at_limit(s) || (are_big && is_busy(s, 25));
+	return is_at_limit(s) || (slow_replies_are_big(s) && is_busy(s, 25));
 }
 
 /* DEBUG SLEEP, a fork and a slow disk keep the main thread off the CPU, too. */

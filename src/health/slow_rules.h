@@ -21,9 +21,13 @@ size_t slow_rules_of(const struct load_span *s, const struct slow_rule *out[stat
 enum problem_kind slow_cause(const struct load_span *s);
 bool slow_by_command(const struct load_span *s);
 bool slow_by_replies(const struct load_span *s);
+bool slow_replies_are_big(const struct load_span *s);
 /* The few answers of the span hint at a main thread without a break; enough of them show it. */
 bool slow_may_queue(const struct load_span *s);
 bool slow_by_queue(const struct load_span *s);
+/* New connections without TLS make a master slow from so many a second on. */
+#define SLOW_PLAIN_CONNECTIONS 2500
+
 /* Before Redis 7.2 a wait for appendfsync always looks like the network. */
 bool slow_hides_disk(const struct load_span *s);
 /* The span has a stop that the server's own figures bear out. */

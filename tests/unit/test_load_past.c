@@ -16,6 +16,7 @@
 /* What a master has counted; times are milliseconds. */
 struct counts {
 	int port, busy, forks, fork, keys, keys_ms;
+	int sent_kb; /* in each busy millisecond, for 100 commands */
 	bool saves, reads_ranges;
 };
 
@@ -45,9 +46,11 @@ static void answers_info(struct world *w, const struct counts *c, int late_ms)
 		 "role:master\r\neventloop_duration_sum:%d000\r\n"
 		 "eventloop_duration_cmd_sum:%d000\r\nused_cpu_sys_main_thread:0.0\r\n"
 		 "used_cpu_user_main_thread:%f\r\ninstantaneous_ops_per_sec:5000\r\n"
-		 "total_forks:%d\r\nlatest_fork_usec:%d000\r\nrdb_bgsave_in_progress:%d\r\n",
+		 "total_forks:%d\r\nlatest_fork_usec:%d000\r\nrdb_bgsave_in_progress:%d\r\n"
+		 "total_net_output_bytes:%d001\r\ntotal_commands_processed:%d\r\n",
 		 c->port == MASTER ? "standalone" : "cluster", c->port, c->busy, c->busy / 2,
-		 1 + c->busy / 1000., c->forks, c->fork, c->saves);
+		 1 + c->busy / 1000., c->forks, c->fork, c->saves, c->busy * c->sent_kb,
+		 c->sent_kb > 0 ? c->busy * 100 : 0);
 	assert_true(info_parse(&facts, text, strlen(text)));
 	o.u.info = &facts;
 	o.sent_ms -= late_ms;
@@ -289,8 +292,18 @@ static void a_hot_shard_and_its_client(void **state)
 	add_clients(&list, 1, 20, "web", "");
 	add_clients(&list, 100, 4, "ranking", "cmd=zrange");
 	lists_all(&s.w, 7003, NULL, &list);
-	assert_string_equal(work(&s, 1, 5, 60).todo_brief, "slow down ranking");
+	assert_string_equal(work(&s, 1, 5, 60).todo_brief, "slow down client ranking");
 	assert_int_equal(clients_need_for_load(node_at(&s.w, 7003)), NEEDS_NO_LIST);
+	world_end(&s.w);
+}
+
+static void a_hot_shard_sends_many_small_replies(void **state)
+{
+	struct shards s = shards_new();
+
+	(void)state;
+	s.of[2].sent_kb = 160;
+	assert_has(work(&s, 20, 5, 95).text, "7003 is a hot shard");
 	world_end(&s.w);
 }
 
@@ -319,6 +332,7 @@ int main(void)
 	    cmocka_unit_test(settings_that_hide_causes),
 	    cmocka_unit_test(a_hot_shard_and_its_slot),
 	    cmocka_unit_test(a_hot_shard_and_its_client),
+	    cmocka_unit_test(a_hot_shard_sends_many_small_replies),
 	    cmocka_unit_test(a_shard_s_stop_stands_beside_the_node_timeout),
 	};
 

@@ -10,8 +10,8 @@ static const struct second flood = {
 
 static void the_only_sender_of_the_top_command_is_named(void **state)
 {
-	static const char *const cases[][2] = {{"", "slow down feed"},
-					       {"cmd=hget idle=9", "slow down feed"},
+	static const char *const cases[][2] = {{"", "slow down client feed"},
+					       {"cmd=hget idle=9", "slow down client feed"},
 					       {"cmd=hget", "add a shard"}};
 
 	(void)state;
@@ -117,9 +117,30 @@ static void short_commands_show_a_host_without_cpu(void **state)
 	world_end(&s.w);
 }
 
+/* Applications send many short calls of the same command, so its average is 4 ms. */
+static void a_big_key_hides_among_small_ones(void **state)
+{
+	const struct second big = {.late = 60,
+				   .cpu = 550,
+				   .commands = 6000,
+				   .command = "hgetall",
+				   .calls = 118,
+				   .command_ms = 440,
+				   .client = "basket",
+				   .key = "cart:",
+				   .logged_ms = 400};
+	struct stage s = stage_new();
+
+	(void)state;
+	run(&s, &big, 14);
+	assert_has(line_of(&s).text, "HGETALL of a cart:* key by basket");
+	world_end(&s.w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(a_big_key_hides_among_small_ones),
 	    cmocka_unit_test(the_only_sender_of_the_top_command_is_named),
 	    cmocka_unit_test(a_server_with_scripts_is_listed_ahead),
 	    cmocka_unit_test(uneven_waits_point_to_the_disk),
