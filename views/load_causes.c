@@ -155,7 +155,7 @@ static const char *why_likely(const struct node *n, enum problem_kind kind,
 	if (kind == PROBLEM_SLOW_REPLIES)
 		return "";
 	return slow_client_sends_most(n, a) ? ": it sends most commands"
-					    : ": it alone sends the top command";
+					    : ": it alone was seen with the top command";
 }
 
 static void add_likely_client(const struct subject *s, const struct problem *p)
@@ -177,11 +177,10 @@ static void add_sender_hint(const struct subject *s)
 {
 	const struct application *senders[SCRIPT_SENDERS_MAX];
 
-	load_line_add(
-	    s->lines, NULL, STYLE_TEXT, "%s",
-	    script_senders(s->n, senders) > 0
-		? "that goes by earlier scripts; the slow log has the sender after its end"
-		: "the server tells who sent it only after its end, in the slow log")
+	load_line_add(s->lines, NULL, STYLE_TEXT, "%s",
+		      script_senders(s->n, senders) > 0
+			  ? "who sent it is a guess from earlier scripts; the slow log will tell"
+			  : "who sent it is not known; the slow log will tell when it has ended")
 	    ->rank = RANK_CLEARED;
 }
 
@@ -319,7 +318,8 @@ static void add_longest_stop(const struct subject *s)
 		return;
 	}
 	if (stops_patience(s->c->model, g, &p))
-		text_format(limit, sizeof(limit), "; after %s %s it", stops_limit(&p, at), p.who);
+		text_format(limit, sizeof(limit), "; %s would bring a failover",
+			    stops_limit(&p, at));
 	bool is_near = limit[0] && stop->ms > p.ms / 2;
 
 	load_line_add(s->lines, NULL, is_near ? STYLE_STRONG : STYLE_TEXT,
@@ -361,11 +361,12 @@ static void add_stops(const struct subject *s)
 
 /* --- the view ------------------------------------------------------------------------------------ */
 
-static bool may_wait_for_disk(const struct subject *s)
+/* The network or the disk delays each answer, so the master must not be called fast. */
+static bool is_delayed(const struct subject *s)
 {
 	struct problem p;
 
-	return s->n->load && slow_hides_disk(&s->n->load->told) && slow_find_delay(s->n, &p);
+	return s->n->load && slow_find_delay(s->n, &p);
 }
 
 static void add_lines(const struct subject *s)
@@ -376,7 +377,7 @@ static void add_lines(const struct subject *s)
 
 	for (size_t i = 0; i < s->causes.count; i++)
 		add_cause(s, &s->causes.items[i], i == 0);
-	if (!s->causes.is_slow && !has_trouble && !may_wait_for_disk(s))
+	if (!s->causes.is_slow && !has_trouble && !is_delayed(s))
 		add_calm(s);
 	add_waits(s);
 	add_rhythm(s);

@@ -13,6 +13,7 @@
 #define FULL         100 /* a graph's height: percent, or at least so many ms */
 #define TITLED_ROWS  3
 #define GRAPH_MOST   12 /* rows */
+#define GRAPH_STEP   12 /* percent that a graph of one row tells apart */
 #define FACTS_BESIDE 72 /* columns from which facts stand beside the graphs in a low pane */
 #define FACTS_WIDTH  31
 
@@ -204,6 +205,14 @@ static int64_t step_of(const struct view_context *c)
 	return c->interval_ms > STEP_MS ? c->interval_ms : STEP_MS;
 }
 
+/* Before Redis 7.2 the past has only the time on a CPU, which is no picture of a master that waits for one. */
+static bool graph_misleads(const struct thread_pane *pane, enum line line)
+{
+	return line == BUSY && pane->count > 0 &&
+	       pane->points[pane->count - 1].busy == LOAD_PERCENT_UNTOLD &&
+	       value_of(&pane->now, BUSY) > 2 * most_of(pane, BUSY) + GRAPH_STEP;
+}
+
 static void draw_graph(const struct thread_pane *pane, const struct view_context *c, enum line line,
 		       const struct pane *p)
 {
@@ -212,7 +221,7 @@ static void draw_graph(const struct thread_pane *pane, const struct view_context
 	    (size_t)(p->width > 0 ? p->width : 0) * graph_values_per_column(p->screen, style);
 	float values[VALUES_MAX], most = most_of(pane, line);
 
-	if (isnan(most)) {
+	if (isnan(most) || graph_misleads(pane, line)) {
 		pane_text(p, p->height - 1, 0, -1, STYLE_DIM,
 			  isnan(value_of(&pane->now, line)) ? "not measured" : "no graph");
 		return;

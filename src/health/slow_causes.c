@@ -193,7 +193,7 @@ void slow_not_causes(const struct node *n, const struct slow_causes *causes, boo
 		 (f->aof_enabled == 0 ||
 		  (s->grown[LOAD_BUSY_MS] > 0 &&
 		   slow_percent(load_busy_ms(s) - s->grown[LOAD_CPU_MS], s->ms) < 10))},
-	    {"full memory", PROBLEM_SLOW_EVICTION,
+	    {"eviction", PROBLEM_SLOW_EVICTION,
 	     f->evicted_keys >= 0 && slow_a_second(s, LOAD_EVICTED) < 1000},
 	    {"expiry", PROBLEM_SLOW_EXPIRY,
 	     f->expiry_ms >= 0 && slow_percent(s->grown[LOAD_EXPIRY_MS], s->ms) < 5},

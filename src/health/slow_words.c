@@ -179,6 +179,12 @@ static void write_likely(const struct telling *t)
 		put_name(t, application_briefly(a));
 }
 
+/* So few connections are only a cause where each takes as long as a TLS handshake. */
+static void write_costly(const struct telling *t)
+{
+	put(t, t->p->needed < SLOW_PLAIN_CONNECTIONS ? "costly" : "");
+}
+
 static void write_mostly(const struct telling *t)
 {
 	if (t->told->measured_ms > 0 && t->told->calls * 1000 / t->told->measured_ms * 2 >
@@ -211,6 +217,7 @@ static const struct {
     {"instead", write_instead},
     {"taker", write_replica},
     {"likely by", write_likely},
+    {"costly", write_costly},
     {"mostly", write_mostly},
     {"cpu given", write_cpu_given},
     {"both", write_both},

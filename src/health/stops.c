@@ -172,10 +172,10 @@ bool stops_patience(const struct model *m, const struct group *g, struct patienc
 
 	if (d && d->kind == KIND_CLUSTER)
 		*out = (struct patience){node_timeout_ms(m, g), "cluster-node-timeout",
-					 "node timeout", "the cluster replaces"};
+					 "node timeout"};
 	else
 		*out = (struct patience){v ? v->facts.down_after_ms : 0, "down-after-milliseconds",
-					 "down-after", "the Sentinels replace"};
+					 "down-after"};
 	return out->ms > 0 && g->member_count > 1;
 }
 

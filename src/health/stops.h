@@ -23,7 +23,6 @@ struct patience {
 	int64_t ms;
 	const char *setting; /* static: "down-after-milliseconds" */
 	const char *brief;   /* static: "down-after" */
-	const char *who;     /* static: "the Sentinels replace" */
 };
 /* False: nothing replaces this master by itself, or the setting is not known. */
 bool stops_patience(const struct model *m, const struct group *g, struct patience *out);

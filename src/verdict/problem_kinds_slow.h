@@ -6,7 +6,7 @@
 #define WAITS    "[; clients wait up to {wait}]"
 #define BY       "[ by {sender}]"
 #define BY_WHOLE "[ by {name} ({addr})| by {addr}| by {sender}]"
-#define OF_KEY   "{command} of [a {key} key|one key]"
+#define OF_KEY   "{command} of [a {key}* key|one key]"
 #define LIKELY   "[ (likely by {likely by})]"
 #define TO_WHOM  "[ to {sender}|, likely to {likely by}]"
 #define AT_LIMIT                                                                                   \
@@ -33,7 +33,7 @@ SLOW(COMMAND, "command", "{command}" BY " takes {count} % of its time",
      .detail = "{command}" BY_WHOLE ": {count} % of the time[, up to {call} a call][, {rhythm}]")
 SLOW(BIG_KEY, "big-key", OF_KEY BY " takes {count} % of its time",
      OF_KEY BY " blocks {node} {count} % of the time", OF_KEY " blocks {node}",
-     "[stop[{in full} client] {name}[{in full} ({addr}), or split that key]|split that key[{in "
+     "[stop client {name}[{in full} ({addr}), or split that key]|split that key[{in "
      "full}, or stop the "
      "client at {addr}]]"
      "[{in full}; {instead} instead of {command}]",
@@ -60,36 +60,38 @@ SLOW(EVICTION, "eviction", "it evicts {rate} keys/s to get below maxmemory",
      .cause = "eviction",
      .detail = "full memory: {node} evicts {rate} keys/s, and is {count} % busy")
 SLOW(EXPIRY, "expiry", "{rate} keys expire each second", "{rate} keys expire each second on {node}",
-     "{rate} keys/s expire on {node}", "spread expiry times[{in full}; this wave ends by itself]",
+     "{rate} keys/s expire on {node}",
+     "wait; spread expiry times[{in full} in the application, this wave ends by itself]",
      .load = LOAD_FOLLOWS, .cause = "expiry",
      .detail = "expiry: {rate} keys expire each second, and {node} is {count} % busy")
 SLOW(CONNECTIONS, "connections", "{rate} new connections/s" LIKELY " keep it {count} % busy",
      "{rate} new connections/s" LIKELY " keep {node} {count} % busy",
-     "{node} gets {rate} connections/s",
-     "use a pool[{in full} of connections][ in {likely by}| in the clients]", .load = LOAD_FOLLOWS,
-     .cause = "new connections",
-     .detail = "new connections: {rate} a second keep {node} {count} % busy")
-SLOW(REPLIES, "replies", "it sends {speed}[, up to {reply} a reply]" TO_WHOM,
-     "{node} sends {speed}[, up to {reply} a reply]" TO_WHOM ", and is {count} % busy",
-     "{node} sends {speed}[ to {name}]",
-     "[stop[{in full} client] {name}[{in full} ({addr}), or let it read less]|let [{likely "
-     "by}|clients] read "
-     "less[{in full}: smaller values, or from replicas]]",
-     .load = LOAD_FOLLOWS, .cause = "big replies[ to {sender}]",
-     .detail =
-	 "big replies[ to {sender}]: {speed}[, up to {reply} each][, for {command} of a {key} key]")
+     "{node} gets {rate} [{costly} ]connections/s",
+     "use a pool[{in full} of connections][ in client {likely by}| in the clients]",
+     .load = LOAD_FOLLOWS, .cause = "new connections",
+     .detail = "new connections: {rate} a second keep {node} {count} % busy[; each is {costly}, "
+	       "likely a TLS handshake]")
+SLOW(
+    REPLIES, "replies", "it sends {speed}[, up to {reply} a reply]" TO_WHOM,
+    "{node} sends {speed}[, up to {reply} a reply]" TO_WHOM ", and is {count} % busy",
+    "{node} sends {speed}[ to {name}]",
+    "[stop client {name}[{in full} ({addr}), or let it read less]|make [client {likely "
+    "by}|clients] read "
+    "less[{in full}: smaller values, or from replicas]]",
+    .load = LOAD_FOLLOWS, .cause = "big replies[ to {sender}]",
+    .detail =
+	"big replies[ to {sender}]: {speed}[, up to {reply} each][, for {command} of a {key}* key]")
 SLOW(SYNC, "full-sync", "it sends all its data to [{taker}|a replica]",
      "{node} sends all its data to [{taker}|a replica]",
      "{node} sends all its data to [{taker}|a replica]",
-     "wait[{in full} for the end of the resync]", .load = LOAD_STAYS, .cause = "a full resync",
+     "wait[{in full} for the end of the resync]", .load = LOAD_FOLLOWS, .cause = "a full resync",
      .detail =
 	 "full resync: {node} sends all its data to [{taker}|a replica], and is {count} % busy")
-SLOW(
-    SWAP, "swap", "{swapped} of its memory are likely swapped out",
-    "{swapped} of {node} are likely swapped out", "{node} likely swaps {swapped}",
-    "free memory on its host[{in full}, or fail over; a restart needs the same memory]",
-    .load = LOAD_STAYS, .cause = "swap",
-    .detail = "likely swap: {swapped} of {node} are not in memory; busy {count} %, on a CPU {of} %")
+SLOW(SWAP, "swap", "{swapped} of its memory are likely swapped out",
+     "{swapped} of the memory of {node} are likely swapped out", "{node} likely swaps {swapped}",
+     "free memory on its host[{in full}, or fail over; a restart needs the same memory]",
+     .load = LOAD_STAYS, .cause = "swap",
+     .detail = "likely swap: {node} has {swapped} outside RAM; busy {count} %, on a CPU {of} %")
 SLOW(HOST, "host", "busy {count} % of the time, but on a CPU for only {of} %",
      "{node} is busy {count} % of the time, but on a CPU for only {of} %",
      "{node} gets too little CPU time", "check its host[{in full}: other processes, a CPU limit]",
@@ -101,13 +103,14 @@ SLOW(BUSY, "busy", "busy {count} % of the time, with long stops",
      .load = LOAD_FOLLOWS, .cause = "its work",
      .detail =
 	 "{node} is busy {count} % of the time, with long stops; no single command explains it")
-SLOW(LIMIT, "limit", "at its limit" AT_LIMIT LIKELY, "{node} is at its limit" AT_LIMIT LIKELY,
-     "{rate} [{mostly}|commands]/s overload {node}",
-     "[slow down {likely by}[{in full}, or add a shard]|add a shard][{in full}, or read from "
-     "replicas][{in full}; give it more than {cpu given}]",
-     .load = LOAD_FOLLOWS, .cause = "too many commands",
-     .detail = "too many commands[, mostly {mostly}]: {rate} a second [queue at {node}, which gets "
-	       "{cpu given}|keep {node} {count} % busy]")
+SLOW(
+    LIMIT, "limit", "at its limit" AT_LIMIT LIKELY, "{node} is at its limit" AT_LIMIT LIKELY,
+    "{rate} [{mostly}|commands]/s overload {node}",
+    "[slow down client {likely by}[{in full}, or add a shard]|add a shard][{in full}, or read from "
+    "replicas][{in full}; give it more than {cpu given}]",
+    .load = LOAD_FOLLOWS, .cause = "too many commands",
+    .detail = "too many commands[, mostly {mostly}]: {rate} a second [queue at {node}, which gets "
+	      "{cpu given}|keep {node} {count} % busy]")
 SLOW(STOPS, "stops", "it answers late again and again", "{node} answers late again and again",
      "{node} answers[ up to {wait}] late",
      "check its host[{in full}, the network to it, and SLOWLOG GET]", .load = LOAD_STAYS,
@@ -138,13 +141,14 @@ NODE_PROBLEM(
     .todo = "check [{both}|the network][{in full}, any proxy, and that its host has a free CPU]")
 
 /* {needed} is the longest wait. */
-NODE_PROBLEM(SLOW_DISK_LIKELY, .name = "slow-disk", .health = HEALTH_WARNING, .hurts = true,
-	     .load = LOAD_STAYS, .cause = "its disk",
-	     .words = "likely waits for its disk{for}, up to {way} at a time[; {todo}]",
-	     .line = "[for {lasted}: ]{node} likely waits for its disk, up to {way} at a time",
-	     .brief = "{node} likely waits for its disk, up to {way}",
-	     .detail = "likely a slow disk: with appendfsync always, answers take up to {way}",
-	     .todo = "check its disk[{in full}, or set appendfsync everysec]")
+NODE_PROBLEM(
+    SLOW_DISK_LIKELY, .name = "slow-disk", .health = HEALTH_WARNING, .hurts = true,
+    .load = LOAD_STAYS, .cause = "its disk",
+    .words = "likely waits for its disk{for}, up to {way} at a time[; {todo}]",
+    .line = "[for {lasted}: ]{node} likely waits for its disk, up to {way} at a time",
+    .brief = "{node} likely waits for its disk, up to {way}",
+    .detail = "likely a slow disk: with appendfsync always, answers take up to {way}",
+    .todo = "check its disk[{in full}, or set appendfsync everysec, which risks 1 s of writes]")
 
 #undef STILL
 #undef SLOW

@@ -266,7 +266,7 @@ static void causes_go_by_the_time_that_they_explain(void **state)
 	assert_int_equal(c.mean_wait_ms, 192);
 	assert_int_equal(c.longest_stop_ms, 620);
 	slow_not_causes(n, &c, false, text, sizeof(text));
-	assert_has(text, "network (<1 ms), saving, disk, full memory, connections, big replies");
+	assert_has(text, "network (<1 ms), saving, disk, eviction, connections, big replies");
 	world_end(&s.w);
 }
 
