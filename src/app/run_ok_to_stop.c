@@ -69,6 +69,16 @@ static bool may_pass(const struct stop_reason *r)
 	       r->kind == STOP_CANNOT_MOVE || r->answer == STOP_UNKNOWN;
 }
 
+/* Returns the reason that is waited for; there must be one. */
+static const struct stop_reason *first_that_may_pass(const struct stop_verdict *v)
+{
+	const struct stop_reason *r = v->reasons;
+
+	while (!may_pass(r))
+		r++;
+	return r;
+}
+
 /* True if a reason against the stop may pass by itself. */
 static bool ask_again(struct app *app, const struct stop_verdict *v)
 {
@@ -119,7 +129,7 @@ int run_ok_to_stop(struct app *app)
 	for (bool says_why = isatty(STDERR_FILENO);
 	     !app->quitting && clock_mono_ms() < until_ms && ask_again(app, v); says_why = false) {
 		if (says_why)
-			fprintf(stderr, "redoubt: waiting: %s\n", v->reasons[0].text);
+			fprintf(stderr, "redoubt: waiting: %s\n", first_that_may_pass(v)->text);
 		watch_want_settings(app->watch, 0);
 		gate_look_again(app);
 		judge(app, to, &nodes, v);

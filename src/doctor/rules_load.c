@@ -149,11 +149,11 @@ static bool fsyncs_late(const struct examined *e, const struct node *n, char *te
 
 	(void)e;
 	if (!examined_data_node(n) || f->aof_enabled != 1 || f->uptime_s < 0 ||
-	    f->late_fsyncs <= f->uptime_s / LATE_FSYNC_EVERY_S)
+	    f->late_fsyncs <= 1 + f->uptime_s / LATE_FSYNC_EVERY_S)
 		return false;
 	text_format(text, FINDING_TEXT_BYTES,
-		    "its disk did not keep up: %" PRId64 " late fsync%s in %s", f->late_fsyncs,
-		    f->late_fsyncs == 1 ? "" : "s", units_age(f->uptime_s * 1000, up));
+		    "its disk did not keep up: %" PRId64 " late fsyncs in %s", f->late_fsyncs,
+		    units_age(f->uptime_s * 1000, up));
 	return true;
 }
 

@@ -6,6 +6,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
+#include "model/client_errors.h"
 #include "model/rdb_version.h"
 #include "verdict/writes.h"
 
@@ -60,9 +61,7 @@ static bool turned_away(const struct examined *e, const struct node *n, char *te
 	text_format(text, FINDING_TEXT_BYTES,
 		    "%" PRId64 " connections were refused since it started: %smaxclients %" PRId64,
 		    n->info.rejected_connections,
-		    n->link.open && server_config_of(n, CONFIG_PROTECTED, NULL) != 0
-			? "by protected mode, or "
-			: "",
+		    clients_meet_protected_mode(n) ? "by protected mode, or " : "",
 		    n->info.maxclients);
 	return examined_data_node(n) && n->info.rejected_connections > 0;
 }

@@ -22,7 +22,8 @@ void repeats_note_restart(struct model *m, struct node *n)
 		n->restart_cause = RESTART_DISK;
 	else if (last->loading == 1)
 		n->restart_cause = RESTART_LOADING;
-	else if (n->restarts.count == 1) /* else the sign may have come after the last look */
+	/* A disk may have failed again after the last look. */
+	else if (n->restarts.count == 1 || n->restart_cause == RESTART_LOADING)
 		n->restart_cause = RESTART_UNKNOWN;
 }
 

@@ -102,8 +102,10 @@ static bool all_well(struct telling *t)
 		return headline_say(t, LINE_MASTER_WELL);
 	r = headline_readiness(t, t->g);
 	t->about.other_id = r->next_id;
-	return headline_say(t, r->verdict == READY_YES && r->has_next ? LINE_MASTER_GUARDED
-								      : LINE_MASTER_WELL);
+	return headline_say(t, r->verdict == READY_YES && r->has_next &&
+				       !readiness_reason(r, PROBLEM_CONFIG_RENAMED)
+				   ? LINE_MASTER_GUARDED
+				   : LINE_MASTER_WELL);
 }
 
 /* --- a problem, in the words of its kind ------------------------------------------------------------ */

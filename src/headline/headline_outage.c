@@ -243,7 +243,8 @@ static bool tells_of_failovers(const struct telling *t)
 
 	return t->h->unprotected || t->h->topic == HEADLINE_CHANGE || t->verdict->lead.of_master ||
 	       (t->verdict->lead.kind == PROBLEM_LOADING && t->h->health == HEALTH_CRITICAL) ||
-	       row->event == EVENT_CLUSTER_DOWN || row->alert == TROUBLE_NO_FAILOVER;
+	       row->event == EVENT_CLUSTER_DOWN || row->alert == TROUBLE_NO_FAILOVER ||
+	       t->verdict->lead.kind == PROBLEM_OWNER_REPLACED;
 }
 
 /* none: "no automatic failover". is_cured: the line's advice is that for it. */

@@ -129,6 +129,10 @@ static void find_replaced_owner(const struct model *m, const struct deployment *
 
 	if (d->cluster->lost_owner_slots == 0)
 		return;
+	/* It may only have moved. */
+	n = cluster_member_of_id(m, d, d->cluster->lost_owner);
+	if (n && node_answers(n) && n->member && n->member->self_ms >= n->link.since_ms)
+		return;
 	for (size_t at = 0; (n = model_next_member(m, d->id, &at));)
 		if (n->member && node_says_replica(n) &&
 		    strcmp(n->member->master_id, d->cluster->lost_owner) == 0 &&

@@ -98,9 +98,26 @@ void find_sentinel_problems(const struct model *m, const struct group *g, int64_
 /* True if transactions were aborted for a command that the server does not know or allow, and not for its state. */
 static bool aborts_for_commands(const struct info_facts *f)
 {
+	if (f->errors_readonly < 0 || f->errors_oom < 0 || f->errors_loading < 0 ||
+	    f->errors_busy < 0)
+		return false;
 	return (f->errors_err > 0 || f->errors_noperm > 0) &&
 	       f->errors_execabort >
 		   f->errors_readonly + f->errors_oom + f->errors_loading + f->errors_busy;
+}
+
+/* A first look has only the counts since the server's start. */
+static bool aborted_promotion(const struct failover *f, const struct node *next, int64_t now_ms)
+{
+	bool is_overdue = f->phase == PHASE_ABORTED || (f->phase == PHASE_PROMOTION &&
+							now_ms - f->phase_ms > PROMOTED_WITHIN_MS);
+
+	if (f->role_master_ms != 0 || !aborts_for_commands(&next->info))
+		return false;
+	if (f->phase == PHASE_PROMOTION && f->phase_found)
+		return true;
+	return is_overdue && next->denials.aborted_ms != 0 &&
+	       next->denials.aborted_ms >= f->started_ms;
 }
 
 /* Sentinels promote a replica by one transaction, with CONFIG REWRITE and CLIENT KILL in it, and do not read the answer
@@ -108,13 +125,9 @@ static bool aborts_for_commands(const struct info_facts *f)
 void find_promotion_obstacle(const struct model *m, const struct group *g, const struct node *next,
 			     int64_t now_ms, struct problems *list)
 {
-	const struct failover *f = &g->failover;
-	bool is_overdue = f->role_master_ms == 0 && f->phase != PHASE_NONE &&
-			  (f->phase_found || now_ms - f->started_ms > PROMOTED_WITHIN_MS);
-
 	if (g->view_count == 0 || !next || !node_says_replica(next))
 		return;
-	if (is_overdue && group_master_is_down(m, g) && aborts_for_commands(&next->info))
+	if (aborted_promotion(&g->failover, next, now_ms) && group_master_is_down(m, g))
 		problem_add(list, PROBLEM_PROMOTION_REFUSED, next, 0);
 	else if (next->config_refused == ERROR_UNKNOWN_COMMAND)
 		problem_add(list, PROBLEM_CONFIG_RENAMED, next, 0);

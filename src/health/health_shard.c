@@ -4,7 +4,8 @@
 #include "verdict/hearsay.h"
 
 /* A replica that follows a new master is linked to it by then. */
-#define UNLINKED_S 2
+#define UNLINKED_S   2
+#define FIRST_LINK_S 15
 /* A replica with a wrong password tries once a second. */
 #define LOGIN_GAP_MS 3000
 
@@ -27,6 +28,17 @@ static void find_barred_replicas(const struct model *m, const struct group *g,
 		problem_add(list, PROBLEM_REPLICAS_BARRED, first, 0)->count = count;
 }
 
+/* A replica that was never linked counts no seconds, and waits for repl-diskless-sync-delay at first. */
+static bool has_just_begun(const struct model *m, const struct node *replica)
+{
+	int64_t role_ms = node_said_since(replica, replica->role_ms);
+
+	if (replica->info.master_link_down_s >= 0)
+		return replica->info.master_link_down_s < UNLINKED_S;
+	return replica->info.uptime_s < FIRST_LINK_S ||
+	       (role_ms != 0 && model_now_ms(m) - role_ms < FIRST_LINK_S * INT64_C(1000));
+}
+
 /* True if some replica answers us, and none of those has a link to the master. */
 static bool replicas_are_cut_off(const struct model *m, const struct group *g)
 {
@@ -38,8 +50,7 @@ static bool replicas_are_cut_off(const struct model *m, const struct group *g)
 		if (!n || !node_answers(n) || n->info.role != ROLE_REPLICA)
 			continue;
 		if (n->info.master_link_up != 0 || n->info.sync_in_progress == 1 ||
-		    n->info.loading == 1 ||
-		    (n->info.master_link_down_s >= 0 && n->info.master_link_down_s < UNLINKED_S))
+		    n->info.loading == 1 || has_just_begun(m, n))
 			return false;
 		found = true;
 	}

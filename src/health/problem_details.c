@@ -330,7 +330,7 @@ static void are_down(const struct detail *d)
 		silent += n && n->link.state == LINK_SILENT;
 		locked += n && refuses_our_password(n);
 	}
-	if ((int64_t)locked == d->p->of - d->p->count)
+	if (locked > 0 && (int64_t)locked == d->p->of - d->p->count)
 		WRITE(d, "refuse our password");
 	else
 		WRITE(d, silent > 0 ? "do not answer" : "are down");

@@ -347,8 +347,9 @@ static void judge_candidate(struct weighing *w)
 		found |= list.items[i].ready != READY_YES;
 	if (!found)
 		find_worse_master(w->m, w->g, w->now_ms, &list);
-	find_promotion_obstacle(w->m, w->g, n, w->now_ms, &list);
 	take_found(w, &list, false);
+	find_promotion_obstacle(w->m, w->g, n, w->now_ms, &list);
+	take_found(w, &list, true);
 }
 
 /* --- each kind of set ------------------------------------------------------------------------------ */

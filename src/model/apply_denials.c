@@ -122,6 +122,7 @@ void denials_info(struct node *n, const struct info_facts *f, int64_t now_ms)
 		note_growth(&d->noreplicas_ms, f->errors_noreplicas, b->errors_noreplicas, now_ms);
 		note_growth(&d->turned_away_ms, f->rejected_connections, b->rejected_connections,
 			    now_ms);
+		note_growth(&d->aborted_ms, f->errors_execabort, b->errors_execabort, now_ms);
 		note_growth(&d->no_login_ms, f->errors_noauth, b->errors_noauth, now_ms);
 		note_growth(&d->no_login_ms, f->errors_wrongpass, b->errors_wrongpass, now_ms);
 	}

@@ -218,15 +218,14 @@ static bool is_explained(const struct model *m, const struct node *n, enum clien
 
 static bool is_problem(const struct model *m, const struct node *n, const struct error_run *r)
 {
-	bool from_before =
-	    r->first_ms - n->joined_ms < ARRIVAL_MS && counter_of(&n->info, r->fault) > r->count;
+	const struct rule *rule = rule_of(&n->info, r->fault);
+	bool from_before = r->first_ms - n->joined_ms < ARRIVAL_MS &&
+			   counter_of(&n->info, r->fault) > r->count * (1 + rule->grace_ms / 1000);
 	/* A client that tries seldom has a single error between two looks. */
-	bool is_old = from_before && rule_of(&n->info, r->fault)->many > 0 &&
-		      counter_of(&n->info, r->fault) >= rule_of(&n->info, r->fault)->many;
+	bool is_old = from_before && rule->many > 0 && counter_of(&n->info, r->fault) >= rule->many;
 
 	return (r->count >= ERRORS_LEAST || is_old) &&
-	       (from_before ||
-		r->last_ms - r->first_ms >= LASTS_MS + rule_of(&n->info, r->fault)->grace_ms) &&
+	       (from_before || r->last_ms - r->first_ms >= LASTS_MS + rule->grace_ms) &&
 	       !is_explained(m, n, r->fault);
 }
 

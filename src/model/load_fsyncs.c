@@ -13,7 +13,7 @@ bool load_hides_fsyncs(const struct node *n)
 }
 
 /* A busy machine delays a master more than its idle neighbours, so each of them must have answered in a quarter of the time. */
-static bool others_are_prompt(const struct model *m, const struct node *n, int64_t ms)
+static bool all_others_are_prompt(const struct model *m, const struct node *n, int64_t ms)
 {
 	const struct node *other;
 	size_t cursor = 0, others = 0;
@@ -60,7 +60,7 @@ void load_note_fsync_wait(const struct model *m, struct node *n, int64_t ms)
 
 	if (w->from_ms == 0 && !is_late)
 		return;
-	if (!w->is_told && !others_are_prompt(m, n, ms)) {
+	if (!w->is_told && !all_others_are_prompt(m, n, ms)) {
 		*w = (struct fsync_waits){0};
 		return;
 	}

@@ -154,6 +154,7 @@ struct node_denials {
 	int64_t oom_ms, misconf_ms, noreplicas_ms; /* when INFO last counted more of these errors; 0 never */
 	int64_t turned_away_ms;  /* the same of clients that found no room */
 	int64_t no_login_ms;     /* the same of those that gave no password, or a wrong one */
+	int64_t aborted_ms;      /* the same of transactions that it did not run */
 	int64_t paused_ms;       /* since when it says that writes are paused; 0: they are not */
 	int64_t paused_seen_ms;  /* when it said so last */
 	/* CLIENT LIST, of servers whose INFO has no word on pauses */
@@ -261,7 +262,7 @@ struct node {
 	struct sync_state sync;
 	struct in_step in_step;
 	struct streak restarts, relinks; /* relinks: its replicas lost their link, and went on */
-	enum restart_cause restart_cause; /* by the last INFO before the latest one */
+	enum restart_cause restart_cause; /* by what INFO said before the restarts, or since */
 	struct streak failed_saves;
 	int64_t save_relapses;        /* of those, the ones that followed a good save */
 	struct capture capture;

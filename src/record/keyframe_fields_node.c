@@ -262,6 +262,7 @@ static const struct state_field fields_node_denials[] = {
 	TIME(node_denials, noreplicas_ms),
 	TIME(node_denials, turned_away_ms),
 	TIME(node_denials, no_login_ms),
+	TIME(node_denials, aborted_ms),
 	TIME(node_denials, paused_ms),
 	TIME(node_denials, paused_seen_ms),
 	TIME(node_denials, clients_ms),

@@ -131,11 +131,12 @@ bool loss_is_at_stake(const struct model *m, const struct group *g, int64_t now_
 	       !out->at_master;
 }
 
-/* True if a replica has made more changes than its replication can have brought: clients made them while it was master. */
+/* True if a replica has made more changes than its replication can have brought: clients made them while it was master.
+ * Commands that it read from an append-only file are counted too, so with one nothing is proved. */
 static bool took_own_writes(const struct info_facts *f)
 {
-	return f->role == ROLE_REPLICA && f->read_only != 0 && f->keys == 0 &&
-	       f->replicated_bytes != FACT_UNKNOWN &&
+	return f->role == ROLE_REPLICA && f->aof_enabled != 1 && f->read_only != 0 &&
+	       f->keys == 0 && f->replicated_bytes != FACT_UNKNOWN &&
 	       f->rdb_changes_since_last_save > f->replicated_bytes / CHANGE_BYTES_LEAST;
 }
 
@@ -309,7 +310,7 @@ static void look_at_copy(struct model *m, struct group *g, const struct node *ma
 {
 	const struct info_facts *f = &master->info, *c = &copy->info;
 	if (g->loss.since_ms != 0 || f->keys != 0 || f->loading == 1 || c->loading == 1 ||
-	    f->uptime_s == FACT_UNKNOWN || !node_answers(copy) || c->role != ROLE_REPLICA ||
+	    f->uptime_s < 0 || !node_answers(copy) || c->role != ROLE_REPLICA ||
 	    c->keys == FACT_UNKNOWN || c->uptime_s <= f->uptime_s)
 		return;
 	int64_t since_ms = m->now_ms - f->uptime_s * 1000;

@@ -47,9 +47,9 @@ PROBLEM(
 PROBLEM(
     OWNER_REPLACED, .name = "owner-replaced", .is_logged = true, .state = "NO MASTER",
     .alert = TROUBLE_NO_MASTER, .health = HEALTH_CRITICAL,
-    .words = "keys of {count} slots are refused: their master lost its nodes.conf, and no "
+    .words = "keys of {count} slots are refused: their master likely lost its nodes.conf, and no "
 	     "automatic failover comes[; {other} has {of} keys][; {todo}]",
-    .line = "for {count} slots: their master lost its nodes.conf, and no automatic failover "
+    .line = "for {count} slots: their master likely lost its nodes.conf, and no automatic failover "
 	    "comes[; {other} has {of} keys]",
     .brief = "for {count} slots: nodes.conf lost",
     .todo = "[CLUSTER FAILOVER FORCE at {other}|restore that file, or run redis-cli --cluster fix]")
@@ -199,7 +199,8 @@ PROBLEM(PROBE_FAILS, .name = "probe-fails", .event = EVENT_CLIENT_OUTAGE, .alert
 	.health = HEALTH_CRITICAL, .words = "clients cannot write: {probe}",
 	.brief = "clients cannot write")
 #define COOL_SHARD                                                                                 \
-	"[slow down {likely by}[{in full}, or find the hot keys (press L)]|find its hot keys[{in " \
+	"[slow down client {likely by}[{in full}, or find the hot keys (press L)]|find its hot "   \
+	"keys[{in "                                                                                \
 	"full} (press L)]]"
 /* Of both rows of a hot shard: {count} is its busy share, {of} that of the others, {needed} the hot slot. */
 NODE_PROBLEM(SLOW_SHARD, .name = "slow-shard", .event = EVENT_SLOW, .state = "SLOW",
@@ -250,13 +251,12 @@ NODE_PROBLEM(COMMANDS_FORBIDDEN, .name = "commands-forbidden", .event = EVENT_CL
 	     .words = "refused {count} commands in {time}: [{client}|a client] lacks a "
 		      "permission[ for {its command}][; {todo}]",
 	     .brief = "forbids a client's commands", .todo = "see ACL LOG there")
-NODE_PROBLEM(
-    PROTECTED, .name = "protected-mode", .event = EVENT_CLIENTS_REFUSED, .hurts = true,
-    .health = HEALTH_WARNING,
-    .words = "refused {count} {connection|connections} in {time}: it has no password, so protected "
-	     "mode keeps other hosts out[; {todo}]",
-    .brief = "refuses clients (protected mode)",
-    .todo = "set a password[{in full} there and in its clients]")
+NODE_PROBLEM(PROTECTED, .name = "protected-mode", .event = EVENT_CLIENTS_REFUSED, .hurts = true,
+	     .health = HEALTH_WARNING,
+	     .words = "refused {count} {connection|connections} in {time}: it has no password, so "
+		      "protected mode likely keeps other hosts out[; {todo}]",
+	     .brief = "refuses clients (protected mode)",
+	     .todo = "set a password[{in full} there and in its clients]")
 NODE_PROBLEM(
     TURNS_AWAY, .name = "turns-away", .event = EVENT_CLIENTS_REFUSED, .hurts = true,
     .health = HEALTH_WARNING,
@@ -642,7 +642,7 @@ PROBLEM(NOT_PROMOTABLE, .name = "not-promotable", .ready = READY_NO,
 PROBLEM(NEEDS_FORCE, .name = "needs-force", .ready = READY_DOUBTFUL,
 	.words = "{node}[ needs {form}]: {said}")
 PROBLEM(CHOICE_UNKNOWN, .name = "choice-unknown", .ready = READY_UNKNOWN, .words = "{said}")
-PROBLEM(CONFIG_RENAMED, .name = "config-renamed", .ready = READY_UNKNOWN,
+PROBLEM(CONFIG_RENAMED, .name = "config-renamed",
 	.words = "{node} has no command CONFIG, so the Sentinels can promote it only if they know "
 		 "its new name")
 PROBLEM(CHOICES_DIFFER, .name = "choices-differ", .ready = READY_DOUBTFUL, .words = "{said}")

@@ -91,7 +91,7 @@ DISK=${PORTS[0]}
 LD_PRELOAD=$WORK/stand_in.so start_node "$DISK" "appendonly yes"
 OPTIONS=() ONE=127.0.0.1:$DISK
 has_late_fsync() {
-	cli "$DISK" incr writes && [ "$(info_field "$DISK" persistence aof_delayed_fsync)" -gt 0 ]
+	cli "$DISK" incr writes && [ "$(info_field "$DISK" persistence aof_delayed_fsync)" -gt 1 ]
 }
 slow_disk() {
 	echo 3000 >"$WORK/$DISK/slow-fsync"

@@ -55,7 +55,7 @@ static void protected_mode_refuses_connections(void **state)
 	open.text = "";
 	apply(&w, &open);
 	grows(&w, "rejected_connections:", 10, "connected_clients:20\r\nmaxclients:1000\r\n");
-	assert_has(line_of(&w).text, "protected mode keeps other hosts out");
+	assert_has(line_of(&w).text, "protected mode likely keeps other hosts out");
 	assert_int_equal(count_events(&w, EVENT_CLIENTS_REFUSED, &refused), 1);
 	assert_has(refused->detail, "likely by protected mode");
 	world_end(&w);

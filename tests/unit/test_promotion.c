@@ -18,17 +18,21 @@ static struct world one_candidate(void)
 }
 
 /* The master is dead, and 21002 was sent its promotion 4 s ago. */
-static struct world promotion_is_overdue(const char *errors)
+static struct world promotion_is_overdue(const char *before, const char *errors)
 {
 	struct world w = one_candidate();
 	char lines[200];
 
+	snprintf(lines, sizeof(lines), "# Errorstats\r\n%s", before);
+	replica_adds(&w, lines);
+	tick(&w, 1000);
 	link_lost(&w, 21001);
 	for (int port = 26001; port <= 26003; port++)
 		masters(&w, port, 21001, 0, SFLAG_S_DOWN | SFLAG_O_DOWN);
 	message(&w, 26001, "+try-failover", ABOUT_MASTER);
 	message(&w, 26001, "+elected-leader", ABOUT_MASTER);
 	message(&w, 26001, "+selected-slave", ABOUT_REPLICA);
+	message(&w, 26001, "+failover-state-wait-promotion", ABOUT_REPLICA);
 	snprintf(lines, sizeof(lines), "# Errorstats\r\n%s", errors);
 	replica_adds(&w, lines);
 	assert_string_equal(line_of(&w).state, "FAILOVER");
@@ -44,7 +48,7 @@ static void a_command_is_renamed_or_forbidden(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(errors) / sizeof(errors[0]); i++) {
-		struct world w = promotion_is_overdue(errors[i]);
+		struct world w = promotion_is_overdue("", errors[i]);
 
 		assert_critical(&w, "NO MASTER",
 				"no automatic failover: 21002 refuses the Sentinels' commands",
@@ -57,7 +61,17 @@ static void a_command_is_renamed_or_forbidden(void **state)
 static void transactions_of_clients_prove_nothing(void **state)
 {
 	struct world w =
-	    promotion_is_overdue(ERRORS("ERR", 1) ERRORS("READONLY", 5) ERRORS("EXECABORT", 5));
+	    promotion_is_overdue("", ERRORS("ERR", 1) ERRORS("READONLY", 5) ERRORS("EXECABORT", 5));
+
+	(void)state;
+	assert_string_equal(line_of(&w).state, "FAILOVER");
+	world_end(&w);
+}
+
+static void an_old_aborted_transaction_proves_nothing(void **state)
+{
+	static const char errors[] = ERRORS("ERR", 1) ERRORS("EXECABORT", 1);
+	struct world w = promotion_is_overdue(errors, errors);
 
 	(void)state;
 	assert_string_equal(line_of(&w).state, "FAILOVER");
@@ -80,8 +94,8 @@ static void no_takeover_is_promised_without_config(void **state)
 	assert_fine(&w);
 	assert_lacks(line_of(&w).text, "takes over");
 	readiness_of(w.m, only_deployment(&w)->groups[0], w.now, &r);
-	assert_int_equal(r.verdict, READY_UNKNOWN);
-	assert_has(r.text, "has no command CONFIG");
+	assert_int_equal(r.verdict, READY_YES);
+	assert_non_null(readiness_reason(&r, PROBLEM_CONFIG_RENAMED));
 	assert_non_null(found(&w, "config-renamed"));
 	world_end(&w);
 }
@@ -91,6 +105,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(a_command_is_renamed_or_forbidden),
 	    cmocka_unit_test(transactions_of_clients_prove_nothing),
+	    cmocka_unit_test(an_old_aborted_transaction_proves_nothing),
 	    cmocka_unit_test(no_takeover_is_promised_without_config),
 	};
 

@@ -48,13 +48,18 @@ static void a_master_came_back_without_its_file(void **state)
 	(void)state;
 	info_replica_as(&w, id_at(&w, 7006), "cluster", 7006, HOST, 7003, 100,
 			INFO_LINKED "# Keyspace\r\ndb0:keys=40,expires=0\r\n");
+	cluster_nodes(&w, 7003, LINE_MASTER(CID3, 7003, "myself,", "", 3, " 10923-16383"));
 	cluster_nodes(&w, 7001, SHARDS_A_AND_B LOST_C("") REPLICA_C(""));
-	assert_critical(&w, "NO MASTER", "for 5461 slots: their master lost its nodes.conf",
+	assert_lacks(line_of(&w).todo, "FORCE"); /* that master still answers us */
+	cluster_nodes(&w, 7003, LINE_MASTER(CID("7777"), 7003, "myself,", "", 0, ""));
+	cluster_nodes(&w, 7001, SHARDS_A_AND_B LOST_C("") REPLICA_C(""));
+	assert_critical(&w, "NO MASTER", "for 5461 slots: their master likely lost its nodes.conf",
 			"CLUSTER FAILOVER FORCE at 7006");
 	assert_has(line_of(&w).text, "7006 has 40 keys");
 	/* The new node's own list changes nothing. */
 	cluster_nodes(&w, 7003, LINE_MASTER(CID("7777"), 7003, "myself,", "", 0, ""));
 	assert_has(line_of(&w).todo, "CLUSTER FAILOVER FORCE at 7006");
+	assert_lacks(line_of(&w).text, "; no automatic failover");
 	/* Valkey calls such a master failed, and its replica is elected. */
 	cluster_nodes(&w, 7001, SHARDS_A_AND_B LOST_C(",fail") REPLICA_C(""));
 	assert_lacks(line_of(&w).todo, "FORCE");
