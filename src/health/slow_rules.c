@@ -197,13 +197,13 @@ static bool by_expiry(const struct load_span *s)
 }
 
 /* Beside other clients' commands, handshakes show as CPU time around commands that neither these nor their replies explain. A
- * command takes up to 40 us there, and a handshake up to 10 ms. */
+ * command takes up to 40 us there, and a handshake up to 25 ms: RSA with 4,096 bits needs 8 to 12 ms. */
 static bool by_handshakes(const struct load_span *s)
 {
 	int64_t ms = s->grown[LOAD_CPU_MS] - s->grown[LOAD_COMMANDS_MS] - in_expiry(s);
 
-	return slow_a_second(s, LOAD_CONNECTIONS) >= 50 && takes(ms, s->ms, 30) &&
-	       ms <= 10 * s->grown[LOAD_CONNECTIONS] && s->grown[LOAD_COMMANDS] / 25 <= ms / 2 &&
+	return slow_a_second(s, LOAD_CONNECTIONS) >= 25 && takes(ms, s->ms, 30) &&
+	       ms <= 25 * s->grown[LOAD_CONNECTIONS] && s->grown[LOAD_COMMANDS] / 25 <= ms / 2 &&
 	       slow_a_second(s, LOAD_SENT_BYTES) < BYTES_A_SECOND / 10 &&
 	       slow_a_second(s, LOAD_EVICTED) < KEYS_A_SECOND && !s->io_threads && !s->syncs &&
 	       s->fork_ms == 0;

@@ -98,6 +98,7 @@ static const struct {
     {{.cpu = 310, .connections = 4100, .commands = 9000}, "4.1k new connections/s"},
     {{.busy = 600, .cpu = 550, .connections = 130, .commands = 260}, "130 new connections/s"},
     {{.cpu = 440, .connections = 120, .commands = 3400}, "120 new connections/s"},
+    {{.cpu = 920, .connections = 80, .commands = 1200}, "80 new connections/s"},
     {{.late = 400, .busy = 700, .cpu = 200}, "busy 70 % of the time, but on a CPU for only 20 %"},
     {{.cpu = 940, .commands = 81000}, "21001 is at its limit, 94 % busy with 81k commands/s"},
     {{.late = 1000, .cpu = 5}, "21001 answers late again and again; clients wait up to 1.0 s"},
