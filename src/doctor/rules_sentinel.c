@@ -232,7 +232,7 @@ static const struct doctor_rule rules[] = {
      .why = "Unless the Sentinels know the new name, each failover to it fails. They do not tell "
 	    "whether they know it.",
      .advice =
-	 "SENTINEL SET <name> rename-command CONFIG <new name> on each Sentinel; if that is done, "
+	 "SENTINEL SET <name> rename-command CONFIG <new-name> on each Sentinel; if that is done, "
 	 "mute this finding. Better: leave CONFIG alone, and forbid it to applications by ACL",
      .source = "sentinel.c:sentinelSendSlaveOf",
      .of_node = lacks_config},
