@@ -318,6 +318,17 @@ static bool may_hide_work(const struct load_span *s)
 	       s->grown[LOAD_CPU_MS] * 100 >= s->ms * QUEUE_PERCENT;
 }
 
+/* Before Redis 7.2 a command that waits takes no time by INFO, and stops in a rhythm can fall between all looks. So a few
+ * such masters are asked as often as busy ones. */
+static int64_t calm_again_ms(const struct model *m, const struct load *l)
+{
+	int64_t ms = (int64_t)model_node_count(m) * CALM_AGAIN_MS / LOAD_MANY_NODES;
+
+	if (l->counts[LOAD_BUSY_MS] > 0 || ms > CALM_AGAIN_MS)
+		return CALM_AGAIN_MS;
+	return ms > BUSY_AGAIN_MS ? ms : BUSY_AGAIN_MS;
+}
+
 /* A calm master is asked once a minute, so that there is something to compare with after a stop. */
 static bool wants_commands(const struct model *m, const struct load *l, const struct load_span *s)
 {
@@ -327,7 +338,7 @@ static bool wants_commands(const struct model *m, const struct load *l, const st
 	if (l->span_count > 1 || l->had_long_calls ||
 	    ((s->late_ms >= LATE_MS || may_hide_work(s)) && !s->crowded))
 		return true;
-	return ago_ms >= (is_busy ? BUSY_AGAIN_MS : CALM_AGAIN_MS);
+	return ago_ms >= (is_busy ? BUSY_AGAIN_MS : calm_again_ms(m, l));
 }
 
 /* Gives each master its own turn in the minute, where there are many. */

@@ -21,7 +21,7 @@ const struct poll polls[] = {
 	{ ASK_SLOT_KEYS, POLL_IN_DOUBT, 1, false, "a slot is open: how many keys are left, and for how long?" },
 	{ ASK_SLOT_STATS, POLL_IN_DOUBT, 1, false, "somebody looks at the map: a part of its slots, every 20 s" },
 	{ ASK_REWRITES, POLL_IN_DOUBT, 1, false, "INFO counts new errors: can it write down its role? Once a minute" },
-	{ ASK_COMMANDS, POLL_IN_DOUBT, 1, false, "a master is busy or late: with which command? Else once a minute" },
+	{ ASK_COMMANDS, POLL_IN_DOUBT, 1, false, "a master is busy or late: with which command? Else up to a minute apart" },
 	{ ASK_SLOW_LOG, POLL_IN_DOUBT, 5, false, "calls are long, or somebody looks at the load: whose are they?" },
 	{ ASK_LARGE_REPLIES, POLL_IN_DOUBT, 5, false, "a Valkey master is busy with large replies: whose are they?" },
 	{ ASK_PING, POLL_IN_DOUBT, 1, false, "refused like a write where a save failed" },

@@ -306,6 +306,7 @@ static void a_calm_master_is_asked_once_a_minute(void **state)
 	struct stage s = stage_new();
 
 	(void)state;
+	run(&s, &(struct second){.busy = 20, .cpu = 20}, 4); /* from Redis 7.2 on */
 	s.asked = 0;
 	run(&s, &calm, 300);
 	assert_int_equal(s.asked, 5);

@@ -137,9 +137,23 @@ static void a_big_key_hides_among_small_ones(void **state)
 	world_end(&s.w);
 }
 
+/* Each look falls between two calls, which take no CPU time. */
+static void stops_have_the_rhythm_of_the_looks(void **state)
+{
+	const struct second sleeps = {
+	    .cpu = 20, .commands = 400, .command = "debug", .calls = 2, .command_ms = 600};
+	struct stage s = stage_new();
+
+	(void)state;
+	run(&s, &sleeps, 15);
+	assert_string_equal(line_of(&s).state, "SLOW");
+	world_end(&s.w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(stops_have_the_rhythm_of_the_looks),
 	    cmocka_unit_test(a_big_key_hides_among_small_ones),
 	    cmocka_unit_test(the_only_sender_of_the_top_command_is_named),
 	    cmocka_unit_test(a_server_with_scripts_is_listed_ahead),
