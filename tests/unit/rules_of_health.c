@@ -91,12 +91,21 @@ static void first_word_is_the_health(const struct moment *m)
 	    check_first_word(m, "alert", json_word(alert, "message"), json_word(alert, "severity"));
 }
 
+/* A server that is still being connected to, while others answer, is unknown and raises no alert. */
+static bool only_waits_for_a_server(const struct moment *m)
+{
+	for (size_t i = 0; i < json_array_size(m->nodes); i++)
+		if (server_is_up(m, json_word(json_array_get(m->nodes, i), "addr")))
+			return strcmp(json_word(m->deployment, "health"), "unknown") == 0;
+	return false;
+}
+
 static void alerts_unless_ok(const struct moment *m)
 {
 	bool ok = strcmp(json_word(m->deployment, "health"), "ok") == 0;
 	const struct statement *alert = said_by(m, "alert");
 
-	if (ok != !alert)
+	if (ok != !alert && !only_waits_for_a_server(m))
 		contradict(m, "headline", json_word(m->deployment, "headline"), "alerts",
 			   alert ? alert->text : "none");
 }
