@@ -18,18 +18,6 @@ static struct readiness ready_of(const struct world *w)
 
 /* --- what would come of a failover ----------------------------------------------------------------- */
 
-/* Only 21002 can be promoted. */
-static struct world one_candidate(void)
-{
-	struct sentinel_instance barred = good(21003);
-	struct world w = sentinel_world();
-
-	barred.priority = 0;
-	for (int port = 26001; port <= 26003; port++)
-		lists(&w, port, good(21002), barred);
-	return w;
-}
-
 static void the_next_master_is_too_small(void **state)
 {
 	struct world w = one_candidate();

@@ -6,17 +6,6 @@
 
 #define ERRORS(word, count) "errorstat_" word ":count=" #count "\r\n"
 
-static struct world one_candidate(void)
-{
-	struct sentinel_instance barred = good(21003);
-	struct world w = sentinel_world();
-
-	barred.priority = 0;
-	for (int port = 26001; port <= 26003; port++)
-		lists(&w, port, good(21002), barred);
-	return w;
-}
-
 /* The master is dead, and 21002 was sent its promotion 4 s ago. */
 static struct world promotion_is_overdue(const char *before, const char *errors)
 {

@@ -5,6 +5,18 @@
 #include "candidates.h"
 #include "headline/headline.h"
 
+/* Only 21002 can be promoted. */
+static inline struct world one_candidate(void)
+{
+	struct sentinel_instance barred = good(21003);
+	struct world w = sentinel_world();
+
+	barred.priority = 0;
+	for (int port = 26001; port <= 26003; port++)
+		lists(&w, port, good(21002), barred);
+	return w;
+}
+
 /* One node of a set answers, with lines of INFO beside those that it always has. */
 static inline void master_adds(struct world *w, const char *lines)
 {
