@@ -217,7 +217,7 @@ static const char *detail_of(const struct model *m, const struct event *e,
 	return out;
 }
 
-/* What the numbers in its sentence stand for. */
+/* Returns the numbers of its sentence, as a problem has them. */
 static struct problem numbers_of(const struct event *e)
 {
 	int64_t needed = e->n[ODOWN_NEEDED] > 0 ? e->n[ODOWN_NEEDED] : FACT_UNKNOWN;
@@ -237,7 +237,7 @@ void event_words(const struct model *m, const struct event *e, char out[static E
 	name_of(m, e, name, sizeof(name));
 	if (e->servers > 1 && problem_write(&s, &all, sentence_of(e), out, EVENT_WORDS_BYTES))
 		return;
-	/* What is said of each of several in other words is said of the first. */
+	/* A sentence that cannot speak of several servers speaks of the first. */
 	s.who = e->servers > 1 ? e->addr : name;
 	s.said = detail_of(m, e, detail);
 	problem_write(&s, &one, sentence_of(e), out, EVENT_WORDS_BYTES);

@@ -1,4 +1,4 @@
-/* What is wrong with one shard of a cluster, though each of its nodes runs. */
+/* Finds what is wrong with one shard of a cluster, though each of its nodes runs. */
 #include "health/health_private.h"
 
 #include "verdict/hearsay.h"

@@ -22,7 +22,7 @@
 #define EMPTY_COPIES_BYTES 4096
 /* The most that a replica gets for each of its commands while only pings and the Sentinels' hellos come. */
 #define KEYLESS_COMMAND_BYTES 100
-/* What a change takes at least in a replication stream, where the shortest argument has 7 bytes. */
+/* A change takes at least this in a replication stream, where the shortest argument has 7 bytes. */
 #define CHANGE_BYTES_LEAST 4
 /* An hour of pings, by the default repl-ping-replica-period. */
 #define YOUNG_STREAM_BYTES 5040
