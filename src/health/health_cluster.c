@@ -129,7 +129,7 @@ static void find_replaced_owner(const struct model *m, const struct deployment *
 
 	if (d->cluster->lost_owner_slots == 0)
 		return;
-	/* That master may only have moved. */
+	/* A master that still answers us has only moved. */
 	n = cluster_member_of_id(m, d, d->cluster->lost_owner);
 	if (n && node_answers(n) && n->member && n->member->self_ms >= n->link.since_ms)
 		return;
