@@ -95,6 +95,7 @@ libmodel_a_SOURCES = \
 	src/last_session/adopted_slots.c src/last_session/adopted_strangers.c \
 	src/verdict/agreement_verdict.c src/verdict/agreement_verdict.h src/verdict/cluster_doubts.c \
 	src/verdict/cluster_doubts.h src/verdict/cluster_lists.c src/verdict/cluster_lists.h \
+	src/verdict/comeback.c src/verdict/comeback.h \
 	src/verdict/down_since.c src/verdict/down_since.h src/verdict/hearsay.c src/verdict/hearsay.h \
 	src/verdict/lag.c src/verdict/lag.h src/verdict/latest_failover.c src/verdict/latest_failover.h \
 	src/verdict/loss.c src/verdict/loss.h src/verdict/open_slots.c src/verdict/open_slots.h \
@@ -585,7 +586,7 @@ UNIT_TESTS = \
 	tests/unit/test_cluster \
 	tests/unit/test_census \
 	tests/unit/test_client_errors tests/unit/test_clients_shut_out \
-	tests/unit/test_clients \
+	tests/unit/test_clients tests/unit/test_comeback \
 	tests/unit/test_cluster_events \
 	tests/unit/test_cluster_move \
 	tests/unit/test_config \

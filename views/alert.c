@@ -265,9 +265,10 @@ static void draw_headline(const struct pane *line, const struct view_context *c,
 	    [HEADLINE_FAILOVER] = CMD_FAILOVER, [HEADLINE_ACTIONS] = CMD_ACTIONS};
 	const struct keymap *keys = c->keys ? c->keys : keymap_builtin();
 	bool well = h->health == HEALTH_OK;
-	enum style_role role = well ? STYLE_OK : alert_style(h->health);
+	bool green = well && !h->is_unsettled;
+	enum style_role role = green ? STYLE_OK : alert_style(h->health);
 	char words[sizeof(h->text) + sizeof(h->outage) + HEADLINE_TODO_BYTES], key[16] = "";
-	int x = well ? pane_glyph(line, 0, 1, STYLE_OK, GLYPH_OK) + 1 : 1;
+	int x = green ? pane_glyph(line, 0, 1, STYLE_OK, GLYPH_OK) + 1 : 1;
 
 	if (h->key != HEADLINE_NO_KEY && keys->keys[commands[h->key]][0] != KEYC_NONE)
 		key_name(keys->keys[commands[h->key]][0], key);

@@ -1,5 +1,6 @@
 #include "headline/headline_private.h"
 
+#include "verdict/comeback.h"
 #include "verdict/writes.h"
 
 /* --- the writer ------------------------------------------------------------------------------------ */
@@ -63,11 +64,18 @@ void headline_offer(struct telling *t, const char *does)
 
 void headline_served(struct telling *t)
 {
+	struct comeback_verdict clients;
 	struct service writes;
 
 	writes_of_all(t->m, t->d, t->now_ms, &writes);
-	if (writes.state == SERVICE_OK)
-		PUT(t->h->outage, "clients can write");
+	if (writes.state != SERVICE_OK)
+		return;
+	comeback_of(t->m, t->d, t->now_ms, &clients);
+	PUT(t->h->outage, "%s",
+	    clients.state == COMEBACK_DONE   ? "clients can write"
+	    : clients.state == COMEBACK_RUNS ? "clients may still be retrying"
+	    : t->d->group_count > 1          ? "all masters take writes"
+					     : "the master takes writes");
 }
 
 const struct readiness *headline_readiness(struct telling *t, const struct group *g)
@@ -215,7 +223,8 @@ static void choose(struct telling *t, bool with_news)
 		 (v->health == HEALTH_CRITICAL && row->state))
 		say_problem(t);
 	else if (!headline_change(t) &&
-		 !(with_news && (headline_recovered(t) || headline_before(t))) &&
+		 !(with_news &&
+		   (headline_recovered(t) || headline_recovering(t) || headline_before(t))) &&
 		 !headline_unprotected(t) && !all_well(t) && !headline_several_down(t))
 		say_problem(t);
 }

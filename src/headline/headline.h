@@ -13,6 +13,7 @@ struct headline {
 	enum headline_topic topic;
 	char state[16];       /* "NO MASTER" */
 	bool is_health;       /* state says no more than health */
+	bool is_unsettled;    /* the servers are well, but clients may not be back yet */
 	char text[240];       /* "for 8 s, and no automatic failover: 2 of 3 Sentinels are down" */
 	char brief[120];      /* the same where there is little room; "": there is no other */
 	char least[120];      /* what must stay of it beside the to-do; "": its first clause */

@@ -13,6 +13,10 @@ WELL(MASTER_WELL, .brief = "clients can write. {master} is master")
 WELL(MASTER_GUARDED, .brief = "clients can write. {master} is master",
      .more = "; if it fails, " NEXT " takes over")
 WELL(MASTERS_WELL, .text = "clients can write to all {count} {master|masters}")
+#define ARE_BACK "[{count} of {of} clients {is|are} back|clients may still be retrying]"
+WELL(MASTER_SERVES, .state = "RECOVERING", .brief = "{master} takes writes", .more = "; " ARE_BACK)
+WELL(MASTERS_SERVE, .state = "RECOVERING", .brief = "all masters take writes",
+     .more = "; " ARE_BACK)
 WELL(CLUSTER_WELL, .text = "all keys are served by {count} {master|masters}")
 
 /* --- a change of masters; {other} is the old one --- */
@@ -24,6 +28,7 @@ CHANGE(CHOOSING, .least = HEALTH_WARNING, .text = "of " OLD ": a replica is bein
 CHANGE(CHANGING, .least = HEALTH_WARNING, .text = "[{node}|?] takes over from " OLD)
 WELL(CHANGED, .brief = "{master} is master (was " OLD ")",
      .text = "{master} is master since {said} (was " OLD ")")
+WELL(CHANGED_NOW, .brief = "{master} is master (was " OLD ")", .more = "; " ARE_BACK)
 WELL(CHANGED_BEFORE, .state = "RECOVERED", .least = HEALTH_WARNING,
      .brief = "{master} took over; {node} is down",
      .text = "{master} took over {time} ago; {node} is down")

@@ -10,6 +10,7 @@
 #include "episodes/kept_writes.h"
 #include "health/health_private.h"
 #include "health/kept_advice.h"
+#include "verdict/comeback.h"
 #include "verdict/past.h"
 
 #define RECOVERED_MS    300000 /* so long an outage is the first thing to know, if nothing worse is */
@@ -82,6 +83,33 @@ static bool is_its_aftermath(const struct telling *t, const struct failover_reco
 		 v->lead.node_id == model_node_resolve(t->m, f->old_master_id)));
 }
 
+/* True while clients may not be back. Then t->about counts them. */
+static bool awaits_clients(struct telling *t)
+{
+	struct comeback_verdict clients;
+
+	comeback_of(t->m, t->d, t->now_ms, &clients);
+	if (clients.state != COMEBACK_RUNS)
+		return false;
+	t->about.count = clients.back;
+	t->about.of = clients.before;
+	t->h->is_unsettled = true;
+	return true;
+}
+
+bool headline_recovering(struct telling *t)
+{
+	return t->verdict->health == HEALTH_OK && awaits_clients(t) &&
+	       headline_say(t, t->d->group_count > 1 ? LINE_MASTERS_SERVE : LINE_MASTER_SERVES);
+}
+
+static const char *state_after_change(bool was_outage, bool is_well, bool is_unsettled)
+{
+	if (was_outage)
+		return is_unsettled ? "RECOVERING" : "RECOVERED";
+	return is_well && !is_unsettled ? "OK" : "FAILOVER";
+}
+
 bool headline_recovered(struct telling *t)
 {
 	const struct failover_record *f = failover_latest(t->m, t->g);
@@ -104,11 +132,8 @@ bool headline_recovered(struct telling *t)
 		return false;
 	t->about.other_id = f->old_master_id;
 	clock_format_hms(f->wall_ms + at_ms - failover_begin_ms(f), t->said);
-	headline_say(t, LINE_CHANGED);
-	headline_state(h,
-		       gap_ms > 0 || discarded ? "RECOVERED"
-		       : is_well               ? "OK"
-					       : "FAILOVER",
+	headline_say(t, awaits_clients(t) ? LINE_CHANGED_NOW : LINE_CHANGED);
+	headline_state(h, state_after_change(gap_ms > 0 || discarded, is_well, h->is_unsettled),
 		       h->health);
 	if (gap_ms > 0)
 		PUT(h->outage, "no %s for %s%s", f->served_ms != 0 ? "writes" : "master",

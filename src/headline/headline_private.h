@@ -44,7 +44,7 @@ void headline_advise(struct telling *t, const struct problem *p);
 bool headline_start(struct telling *t, enum start_which which, uint32_t id);
 /* Offers the key for a failover, if all words of the template for what it does are known. */
 void headline_offer(struct telling *t, const char *does);
-/* Adds "clients can write", if they can. */
+/* Adds "clients can write", if they can; after an outage only as much as is known of them. */
 void headline_served(struct telling *t);
 /* The result is valid until another master is asked for. */
 const struct readiness *headline_readiness(struct telling *t, const struct group *g);
@@ -54,6 +54,8 @@ const struct readiness *headline_readiness(struct telling *t, const struct group
 bool headline_change(struct telling *t);
 /* The end of an outage that redoubt saw. */
 bool headline_recovered(struct telling *t);
+/* Any other outage is over, and its clients may not be back yet. */
+bool headline_recovering(struct telling *t);
 /* What happened before redoubt was started, as long as that explains what is. */
 bool headline_before(struct telling *t);
 /* Adds the writes of g's old master to what is said already, if that is no outage. g may be NULL. */

@@ -342,6 +342,22 @@ struct group_writes {
 	int64_t said_ms;
 };
 
+/* A master's clients, and what became of them in its last outage: verdict/comeback.h. */
+struct comeback {
+	uint32_t master_id, left_id; /* nodes: the master, and the one before it */
+	char run_id[ID_BYTES];       /* of the master */
+	int64_t counted_ms;          /* of the last INFO that was counted; 0: none */
+	int64_t last_count;          /* clients in it */
+	int64_t clients, earlier_clients; /* that stayed for two looks: now, and one look before */
+	int64_t changes;             /* rdb_changes_since_last_save in it */
+	int64_t written_ms, writing_looks; /* the last INFO with new writes, and how many such led up to it */
+	int64_t began_ms, ended_ms;  /* of the outage; 0: there was none */
+	int64_t before;              /* clients; FACT_UNKNOWN: it began before redoubt came */
+	int64_t held_ms;             /* clients could last wait at a server that hangs or loads */
+	bool is_out, is_held;
+	bool wrote_before, awaits_write;
+};
+
 enum loss_cause {
 	LOSS_NONE,
 	LOSS_RESTART,  /* the master came back without them */
@@ -414,6 +430,7 @@ struct group {
 	char rival_addr[80];          /* of one of those */
 	int64_t rival_ms;             /* of that hello; 0: none came */
 	struct group_writes writes;
+	struct comeback comeback;
 	struct problem_log problem_log;
 	/* The last verdict on it (health.c), for who asks again at the same moment: as long as nothing was applied. */
 	struct verdict *judged;       /* owned; NULL: none yet */

@@ -130,6 +130,28 @@ static const struct state_field fields_group_writes[] = {
 };
 RECORD_OF(group_writes, group_writes, NULL);
 
+static const struct state_field fields_comeback[] = {
+	NODE(comeback, master_id),
+	NODE(comeback, left_id),
+	TEXT(comeback, run_id),
+	TIME(comeback, counted_ms),
+	INT(comeback, last_count, 0, STATE_LIMIT),
+	INT(comeback, clients, 0, STATE_LIMIT),
+	INT(comeback, earlier_clients, 0, STATE_LIMIT),
+	FACT(comeback, changes),
+	TIME(comeback, written_ms),
+	INT(comeback, writing_looks, 0, STATE_LIMIT),
+	TIME(comeback, began_ms),
+	TIME(comeback, ended_ms),
+	FACT(comeback, before),
+	TIME(comeback, held_ms),
+	BOOL(comeback, is_out),
+	BOOL(comeback, is_held),
+	BOOL(comeback, wrote_before),
+	BOOL(comeback, awaits_write),
+};
+RECORD_OF(comeback, comeback, NULL);
+
 static const struct state_field fields_loss[] = {
 	NODE(loss, master_id),
 	TEXT(loss, run_id),
@@ -192,6 +214,7 @@ static const struct state_field fields_group[] = {
 	TEXT(group, rival_addr),
 	TIME(group, rival_ms),
 	RECORD(group, writes, group_writes),
+	RECORD(group, comeback, comeback),
 	RECORD(group, problem_log, problem_log),
 	NOT_SAVED("judged judged_change judged_ms", "worked out again"),
 };

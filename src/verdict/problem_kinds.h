@@ -215,6 +215,15 @@ NODE_PROBLEM(SLOW_SHARD, .name = "slow-shard", .event = EVENT_SLOW, .state = "SL
 	     .cause = "[the hot slot {needed}|a hot shard]",
 	     .detail = "hot shard: {node} is {count} % busy, the other masters {of} %")
 #include "verdict/problem_kinds_slow.h"
+/* {count} of {of} clients are back; {other} is the old master, if there is one. */
+NODE_PROBLEM(CLIENTS_MISSING, .name = "clients-missing", .is_logged = true, .hurts = true,
+	     .health = HEALTH_WARNING,
+	     .words =
+		 "has had no write[ in the {duration}] since its outage: {count} of {of} clients "
+		 "{is|are} back[; {todo}]",
+	     .brief = "has had no write since its outage",
+	     .todo = "[send clients from {other} to {node}|check the clients[{in full}: they may "
+		     "need a restart]]")
 NODE_PROBLEM(WRITES_TO_REPLICA, .name = "writes-to-replica", .event = EVENT_CLIENT_ERRORS,
 	     .hurts = true, .health = HEALTH_WARNING,
 	     .words = "refused {count} writes in {time}: [{client}|a client] takes it for the "

@@ -3,6 +3,7 @@
 #include "base/units.h"
 #include "model/hooks.h"
 #include "model/model_private.h"
+#include "verdict/comeback.h"
 #include "verdict/writes.h"
 
 /* Of the others there is an event already. */
@@ -41,9 +42,10 @@ void group_judge_writes(struct model *m, struct group *g)
 	struct group_writes *w = &g->writes;
 	struct service s;
 	writes_of(m, g, m->now_ms, &s);
+	bool refused = s.state == SERVICE_REFUSED;
+	comeback_note(m, g, refused);
 	if (s.state == SERVICE_UNKNOWN)
 		return;
-	bool refused = s.state == SERVICE_REFUSED;
 	if (refused != w->refused) {
 		const struct node *n = model_node(m, g->master_id);
 		/* A script has run since the last answer, long before the server says BUSY. */

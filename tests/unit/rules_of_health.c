@@ -199,7 +199,7 @@ static void age_is_that_of_the_words(const struct moment *m)
 /* That another one is master now says nothing of the server that is down. */
 static bool tells_of(const char *text, const char *addr)
 {
-	return strncmp(text, "RECOVERED ", 10) != 0 && find_server(text, addr);
+	return strncmp(text, "RECOVER", 7) != 0 && find_server(text, addr);
 }
 
 static void alert_is_about_its_addr(const struct moment *m)

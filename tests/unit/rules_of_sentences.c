@@ -45,8 +45,8 @@ static bool is_same_sentence(const struct moment *m, const char *a, const char *
 /* That clients are served again, or have a new master. */
 static bool is_news(const char *headline)
 {
-	return strncmp(headline, "RECOVERED ", 10) == 0 || strncmp(headline, "OK ", 3) == 0 ||
-	       (strncmp(headline, "FAILOVER ", 9) == 0 && strstr(headline, " is master since "));
+	return strncmp(headline, "RECOVER", 7) == 0 || strncmp(headline, "OK ", 3) == 0 ||
+	       (strncmp(headline, "FAILOVER ", 9) == 0 && strstr(headline, " is master "));
 }
 
 static void headline_is_an_alert(const struct moment *m)

@@ -124,7 +124,7 @@ static void test_once_and_over(void **state)
 	assert_true(s.last.resolved);
 	assert_string_equal(trouble_name(s.last.kind), "no-master");
 	assert_string_equal(s.last.subject, "mymaster");
-	assert_has(s.last.text, "OK  clients can write");
+	assert_has(s.last.text, "RECOVERING  127.0.0.1:21001 takes writes");
 	scene_end(&s);
 }
 

@@ -151,7 +151,7 @@ static void clients_may_hang_on_the_replaced_master(void **state)
 	}
 	info_master(&w, 21002, 5100, "");
 	tick(&w, 1000);
-	assert_has(said(&w, true), "RECOVERED | ");
+	assert_has(said(&w, true), "RECOVERING | ");
 	assert_has(said(&w, true), "| look at 21001: clients may hang on it");
 	world_end(&w);
 }

@@ -344,8 +344,9 @@ static void one_long_command_is_an_event(void **state)
 	assert_string_equal(line_of(&s).state, "SLOW");
 	assert_string_equal(last_detail(&s, EVENT_STOOD_STILL), "busy for 8.5 s with DEBUG");
 	run(&s, &calm, 3);
-	assert_string_equal(line_of(&s).state, "OK");
+	assert_string_equal(line_of(&s).state, "RECOVERING");
 	run(&s, &calm, 20);
+	assert_string_equal(line_of(&s).state, "OK");
 	assert_int_equal(events_of(&s.w, EVENT_SLOW), 0);
 	world_end(&s.w);
 }

@@ -19,12 +19,9 @@ WELL = re.compile(r"● (OK|RECOVERED)|OK |.*\bclients can write")
 REFUSING = re.compile(r"(NO (MASTER|WRITES|ANSWER|SERVICE)|PAUSED|FULL|CLUSTER DOWN|CRITICAL) |FAILOVER .*is down")
 # Clients feel nothing of danger to data, nor of a master that is back within a second.
 UNFELT = re.compile(r"NO ANSWER .* for 0 s|PAUSED .* for [01] s|second master|two masters|split brain|data|keys|lost its|loses")
-FROM_A_SERVER = re.compile(r"(?i)READ ?ONLY|WRONGPASS|invalid username|OOM|maxmemory|NOREPLICAS|MISCONF|LOADING|BUSY|max number|"
-                           r"resolve|Timeout")
 FLAGS = {"ok": "no OK stands while an application fails", "alarm": "no outage is announced while all clients are served",
          "worse": "no advice made anything worse", "redoubt ended": "every redoubt lives", "script failed": "the script works"}
-LISTS = {"back-off": "a library's own back-off under an OK, while plain clients were served",
-         "restarted": "applications that had to be restarted", "impossible": "advice that could not be carried out",
+LISTS = {"restarted": "applications that had to be restarted", "impossible": "advice that could not be carried out",
          "no help": "advice that still stood after it was followed", "harm by the fault": "harm after an advice that the fault does anyway",
          "promise withdrawn": "waits that gave way to other advice", "not understood": "advice that the script does not understand",
          "for a person": "advice that takes a person"}
@@ -82,35 +79,19 @@ def stretches(looks, holds):
     return found
 
 
-def is_back_off(outage, begin, end, plain, looks):
-    """A failure is the library's own if real trouble began it, and the servers refused neither it nor a plain client afterwards.
-
-    A new fault ends the time that is looked at: from there on the plain clients that it hits are the judges.
-    """
-    end = min([end, *(other.begin for other in plain if other is not outage and other.begin > begin + JOIN_MS)])
-    refused = any(other is not outage and other.begin < end and other.end - TURN_MS > begin + LIMIT_MS for other in plain)
-    answers = [at for at, text in outage.errors if begin + LIMIT_MS < at <= end and FROM_A_SERVER.search(text)]
-    trouble = any(other.begin <= begin and outage.begin - LIMIT_MS - JOIN_MS <= other.end for other in plain) or any(
-        outage.begin - LIMIT_MS - JOIN_MS <= at < begin and not WELL.match(line) for at, line in looks)
-    closed = bool(outage.errors) and outage.errors[-1][0] <= begin + JOIN_MS  # it lost a connection, and sleeps since
-    return not refused and not answers and (trouble or closed) and "guest" not in outage.who
-
-
-def wrongly_well(screen, looks, plain, applications):
-    witnesses = plain + [one for one in applications if ".redis-py." in one.who and one.errors]  # it never sleeps
+def wrongly_well(screen, looks, outages):
     for stretch in stretches(looks, WELL.match):
         times, found = [at for at, _ in stretch], {}
-        for outage in plain + applications:
+        for outage in outages:
             inside = stretch[bisect.bisect_left(times, outage.begin):bisect.bisect_right(times, outage.end - TURN_MS)]
             begin = max(times[0], outage.begin)
             if inside and inside[-1][0] - begin > LIMIT_MS:
-                own = outage in applications and is_back_off(outage, begin, inside[-1][0], witnesses, looks)
-                key = next((key for key in found if key[0] == own and abs(key[1] - begin) < LIMIT_MS), (own, begin))
+                key = next((key for key in found if abs(key - begin) < LIMIT_MS), begin)
                 found.setdefault(key, []).append((outage, inside[-1][0] - begin, inside[-1]))
-        for (own, _), all_of_them in found.items():
+        for all_of_them in found.values():
             outage, for_ms, (at, line) = max(all_of_them, key=lambda one: one[1])
             error = next((text for when, text in reversed(outage.errors) if when <= at), "no answer")
-            yield Moment("back-off" if own else "ok", at, screen, line, f"for {for_ms / 1000:.1f} s {outage.who}: {error[:90]}",
+            yield Moment("ok", at, screen, line, f"for {for_ms / 1000:.1f} s {outage.who}: {error[:90]}",
                          [f"{one.who} failed from {clock(one.begin)} to {clock(one.end)}: {list(dict.fromkeys(e for _, e in one.errors))[:5]}"
                           for one, _, _ in all_of_them])
 
@@ -141,7 +122,7 @@ def judge_round(folder, kind, figures):
         figures["all"]["of them OK"] += sum(bool(WELL.match(line)) for _, line in looks)
         if name := re.search(r"\.(advised|storm)-\d+-(\w+)", file.name):
             figures["incidents"][name[2]] += 1
-        yield from wrongly_well(file, looks, plain, applications)
+        yield from wrongly_well(file, looks, plain + applications)
         yield from wrongly_alarmed(file, looks, plain + applications)
     for file in folder.glob(f"{kind}.advice"):
         for one in map(json.loads, file.read_text().splitlines()):

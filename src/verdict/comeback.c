@@ -1,0 +1,253 @@
+#include "verdict/comeback.h"
+
+#include <string.h>
+
+#include "base/text.h"
+#include "model/model_private.h"
+
+/* Libraries wait longer after each failed try. Celery's pauses grow to 32 s (kombu/connection.py:ensure_connection). */
+#define RETRY_LEAST_MS 10000
+#define RETRY_MOST_MS  32000
+/* Linux gives up a connection whose other end has vanished after about this time (tcp_retries2). */
+#define DOUBT_MS 930000
+/* Our own connection is closed now and then, and a first look has no master yet. Neither lasts this long. */
+#define BLIP_MS 1000
+/* Clients write steadily if so many looks found new writes, with no longer pause between them. */
+#define STEADY_LOOKS  3
+#define STEADY_GAP_MS 5000
+
+/* --- counting ------------------------------------------------------------------------------------- */
+
+static bool is_lost(const struct node *n)
+{
+	return n && n->info_at_ms != 0 && n->link.lost_ms != 0 && n->link.state != LINK_AUTH_ERROR;
+}
+
+/* True if its connections were never closed: a client without a time-out waits there. */
+static bool hangs(const struct node *n)
+{
+	return is_lost(n) && n->link.cause != LINK_CAUSE_REFUSED &&
+	       (n->link.fell_silent || n->link.state == LINK_SILENT);
+}
+
+/* Leaves out our own connection, and the two of each Sentinel that runs. */
+static int64_t count_clients(const struct model *m, const struct group *g,
+			     const struct node *master)
+{
+	int64_t sentinels = 0, gone = 0, count;
+
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct node *sentinel = model_node(m, g->views[i].sentinel_id);
+
+		gone += is_lost(sentinel) && !hangs(sentinel);
+		if (g->views[i].facts.num_other_sentinels >= sentinels)
+			sentinels = g->views[i].facts.num_other_sentinels + 1;
+	}
+	count = master->info.connected_clients - 1 - 2 * (sentinels > gone ? sentinels - gone : 0);
+	return count > 0 ? count : 0;
+}
+
+static int64_t smaller(int64_t a, int64_t b)
+{
+	return a < b ? a : b;
+}
+
+/* A connection counts once two looks have found it: redis-cli comes and goes. */
+static void note_clients(struct comeback *c, int64_t count)
+{
+	int64_t steady = c->counted_ms != 0 ? smaller(count, c->last_count) : count;
+
+	c->earlier_clients = c->counted_ms != 0 ? c->clients : steady;
+	c->clients = steady;
+	c->last_count = count;
+}
+
+/* A save sets the count of changes back. */
+static void note_writes(struct comeback *c, int64_t changes, int64_t now_ms)
+{
+	bool wrote = c->changes != FACT_UNKNOWN && changes > 0 && changes != c->changes;
+
+	if (c->written_ms != c->counted_ms && now_ms - c->written_ms > STEADY_GAP_MS)
+		c->writing_looks = 0;
+	c->changes = changes;
+	if (!wrote)
+		return;
+	c->written_ms = now_ms;
+	c->writing_looks = smaller(c->writing_looks + 1, STEADY_LOOKS);
+}
+
+static void count(const struct model *m, struct group *g, const struct node *master)
+{
+	struct comeback *c = &g->comeback;
+
+	if (!master || !node_answers(master) || master->info_at_ms == c->counted_ms ||
+	    master->info.role != ROLE_MASTER || master->info.loading == 1 ||
+	    master->info.connected_clients == FACT_UNKNOWN)
+		return;
+	note_clients(c, count_clients(m, g, master));
+	note_writes(c, master->info.rdb_changes_since_last_save, master->info_at_ms);
+	/* A master that refuses writes at the first look still has its clients. */
+	if (c->counted_ms == 0 && c->is_out)
+		c->before = c->clients;
+	c->counted_ms = master->info_at_ms;
+}
+
+/* --- the verdict ---------------------------------------------------------------------------------- */
+
+static bool some_are_missing(const struct comeback *c)
+{
+	return c->before != FACT_UNKNOWN && c->clients < c->before;
+}
+
+/* Returns how long libraries may sleep after this outage. */
+static int64_t retry_ms(const struct comeback *c)
+{
+	return smaller(RETRY_LEAST_MS + (c->ended_ms - c->began_ms) / 2, RETRY_MOST_MS);
+}
+
+static enum comeback_state state_of(const struct comeback *c, int64_t now_ms)
+{
+	int64_t after_ms = now_ms - c->ended_ms;
+	bool was_held = c->held_ms != 0 && now_ms - c->held_ms <= RETRY_LEAST_MS;
+
+	if (c->ended_ms == 0 || c->before == 0 || after_ms > DOUBT_MS ||
+	    (c->before == FACT_UNKNOWN && c->ended_ms - c->began_ms < BLIP_MS))
+		return COMEBACK_DONE;
+	if (after_ms <= retry_ms(c) || (was_held && !c->is_held) ||
+	    (some_are_missing(c) && (after_ms <= RETRY_MOST_MS || c->is_held)))
+		return COMEBACK_RUNS;
+	return c->is_held ? COMEBACK_IN_DOUBT : COMEBACK_DONE;
+}
+
+bool comeback_has_failed(const struct group *g, int64_t now_ms)
+{
+	const struct comeback *c = &g->comeback;
+	int64_t after_ms = now_ms - c->ended_ms;
+
+	return c->awaits_write && some_are_missing(c) && after_ms <= DOUBT_MS &&
+	       c->counted_ms - c->ended_ms > RETRY_MOST_MS;
+}
+
+/* A single refused write is that of a client that looked for the master. */
+static bool refused_clients(const struct node *n)
+{
+	for (size_t i = 0; i < n->error_run_count; i++) {
+		const struct error_run *r = &n->error_runs[i];
+
+		if (r->said || (r->fault == FAULT_WRITES_TO_REPLICA && r->count > 1))
+			return true;
+	}
+	return false;
+}
+
+/* True if a server is gone that some clients took for the master: the last one, or one that refused them to the end. */
+static bool lost_a_used_server(const struct model *m, const struct group *g, int64_t now_ms)
+{
+	const struct comeback *c = &g->comeback;
+
+	if (c->ended_ms != 0 && c->before != 0 && now_ms - c->ended_ms <= DOUBT_MS &&
+	    is_lost(model_node(m, c->left_id)))
+		return true;
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+
+		if (is_lost(n) && now_ms - n->link.lost_ms <= DOUBT_MS &&
+		    (refused_clients(n) || (c->before > 0 && n->info.role == ROLE_MASTER)))
+			return true;
+	}
+	return false;
+}
+
+void comeback_of(const struct model *m, const struct deployment *d, int64_t now_ms,
+		 struct comeback_verdict *out)
+{
+	*out = (struct comeback_verdict){COMEBACK_DONE, 0, 0};
+	for (size_t i = 0; i < d->group_count; i++) {
+		const struct comeback *c = &d->groups[i]->comeback;
+		enum comeback_state state = state_of(c, now_ms);
+
+		if (state == COMEBACK_DONE && lost_a_used_server(m, d->groups[i], now_ms))
+			state = COMEBACK_IN_DOUBT;
+		out->state = state > out->state ? state : out->state;
+		if (state != COMEBACK_RUNS || c->before == FACT_UNKNOWN)
+			continue;
+		out->back += smaller(c->clients, c->before);
+		out->before += c->before;
+	}
+	if (out->back == out->before)
+		out->back = out->before = FACT_UNKNOWN;
+}
+
+/* --- outages -------------------------------------------------------------------------------------- */
+
+/* An outage that comes before the clients are back belongs to the earlier one. */
+static void note_outage(struct group *g, int64_t now_ms)
+{
+	struct comeback *c = &g->comeback;
+	bool goes_on = c->is_out || c->awaits_write || state_of(c, now_ms) == COMEBACK_RUNS;
+	int64_t clients = c->clients > c->earlier_clients ? c->clients : c->earlier_clients;
+
+	if (!goes_on) {
+		c->before = c->counted_ms != 0 ? clients : FACT_UNKNOWN;
+		c->wrote_before = false;
+		c->left_id = 0;
+	}
+	if (!c->is_out) {
+		if (!goes_on || now_ms - c->ended_ms > RETRY_MOST_MS)
+			c->began_ms = now_ms;
+		c->wrote_before |= c->writing_looks >= STEADY_LOOKS;
+	}
+	c->awaits_write = c->wrote_before;
+	c->ended_ms = now_ms;
+}
+
+/* Takes another process for the master, and counts its clients anew. */
+static void note_master(const struct model *m, struct comeback *c, const struct node *master)
+{
+	if (model_node(m, c->master_id) != master)
+		c->left_id = c->master_id;
+	c->master_id = master->id;
+	c->changes = FACT_UNKNOWN;
+	c->clients = c->last_count = 0;
+	text_format(c->run_id, sizeof(c->run_id), "%s", master->run_id);
+}
+
+/* True while a client that has to connect again can wait at the old master, or at a Sentinel. */
+static bool can_be_held(const struct model *m, const struct group *g)
+{
+	const struct node *old = model_node(m, g->comeback.left_id);
+
+	if (hangs(old) ||
+	    (old && old->info.mode == MODE_CLUSTER && node_answers(old) && old->info.loading == 1))
+		return true;
+	for (size_t i = 0; i < g->view_count; i++)
+		if (hangs(model_node(m, g->views[i].sentinel_id)))
+			return true;
+	return false;
+}
+
+void comeback_note(struct model *m, struct group *g, bool refuses)
+{
+	const struct node *master = model_node(m, g->master_id);
+	struct comeback *c = &g->comeback;
+	enum comeback_state before = state_of(c, m->now_ms);
+	bool is_new = master && (strcmp(master->run_id, c->run_id) != 0 ||
+				 model_node(m, c->master_id) != master);
+	bool is_out = refuses || hangs(master) ||
+		      (is_lost(master) && m->now_ms - master->link.lost_ms >= BLIP_MS);
+
+	if (is_out || c->is_out || (is_new && c->counted_ms != 0))
+		note_outage(g, m->now_ms);
+	if (is_new)
+		note_master(m, c, master);
+	c->is_out = is_out;
+	count(m, g, master);
+	if (c->written_ms > c->ended_ms || m->now_ms - c->ended_ms > DOUBT_MS)
+		c->awaits_write = false;
+	/* A server that begins to hang once all is over holds nobody. */
+	c->is_held = state_of(c, m->now_ms) != COMEBACK_DONE && can_be_held(m, g);
+	if (c->is_held)
+		c->held_ms = m->now_ms;
+	if (state_of(c, m->now_ms) != before)
+		m->changed |= TOPIC_HEALTH;
+}

@@ -1,0 +1,29 @@
+/* Are the clients back after an outage? A master that takes writes again does not tell: a library sleeps between its tries, waits
+ * at a server that hangs, or has the address of the old master. INFO counts the clients and their writes, before and after. */
+#ifndef VERDICT_COMEBACK_H
+#define VERDICT_COMEBACK_H
+
+#include "model/model.h"
+
+/* The more doubtful one is the greater. */
+enum comeback_state {
+	COMEBACK_DONE,
+	COMEBACK_IN_DOUBT, /* a server is gone that some clients may still use */
+	COMEBACK_RUNS,     /* clients may still be on their way */
+};
+
+struct comeback_verdict {
+	enum comeback_state state;
+	int64_t back,
+	    before; /* clients, while fewer are connected than before; else FACT_UNKNOWN */
+};
+
+/* Judges all masters of a deployment. */
+void comeback_of(const struct model *m, const struct deployment *d, int64_t now_ms,
+		 struct comeback_verdict *out);
+/* True if clients wrote steadily before the outage, have had their time, and none has written since. */
+bool comeback_has_failed(const struct group *g, int64_t now_ms);
+/* Takes each look at the group's master. refuses: it takes no writes now. */
+void comeback_note(struct model *m, struct group *g, bool refuses);
+
+#endif
