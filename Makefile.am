@@ -77,7 +77,7 @@ libmodel_a_SOURCES = \
 	src/model/rdb_version.c src/model/rdb_version.h src/model/roll_goal.c src/model/roll_goal.h \
 	src/model/series.c src/model/series.h src/model/server_config.c src/model/server_config.h \
 	src/model/sheet.c src/model/sheet.h src/model/short_names.c src/model/short_names.h src/model/slot_map.c \
-	src/model/slot_shares.c src/model/slots.c src/model/slots.h src/model/streak.h src/model/version.c \
+	src/model/slot_shares.c src/model/slots.c src/model/slots.h src/model/streak.h src/model/users.c src/model/users.h src/model/version.c \
 	src/model/version.h src/model/way.c src/model/way.h \
 	src/episodes/agreement.c src/episodes/agreement.h src/episodes/agreement_cluster.c \
 	src/episodes/agreement_cluster.h src/episodes/agreement_private.h src/episodes/apply_kept.c \
@@ -210,7 +210,7 @@ libnet_a_SOURCES = \
 	src/net/watch_applications.c \
 	src/net/watch_culprits.c src/net/watch_dump.c \
 	src/net/watch_load.c \
-	src/net/watch_starter.c
+	src/net/watch_starter.c src/net/watch_users.c
 libnet_a_CFLAGS = $(AM_CFLAGS) $(OPENSSL_CFLAGS)
 
 libaction_a_SOURCES = \

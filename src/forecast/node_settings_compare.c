@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "model/version.h"
+#include "model/users.h"
 
 /* A stored line is "app default;0;noeviction;?;": the users, then each value. The parser lets no semicolon into them. */
 #define NOT_TOLD "?"
@@ -53,35 +54,13 @@ static void add(struct setting_changes *out, enum setting_change_kind kind, cons
 	text_format(c->now, sizeof(c->now), "%s", now);
 }
 
-/* Takes the next name off a list with blanks between. */
-static bool next_user(const char **list, char out[static SETTING_VALUE_BYTES])
-{
-	size_t len;
-
-	*list += strspn(*list, " ");
-	len = strcspn(*list, " ");
-	text_format(out, SETTING_VALUE_BYTES, "%.*s", (int)len, *list);
-	*list += len;
-	return len > 0;
-}
-
-static bool has_user(const char *list, const char *user)
-{
-	char name[SETTING_VALUE_BYTES];
-
-	while (next_user(&list, name))
-		if (strcmp(name, user) == 0)
-			return true;
-	return false;
-}
-
 static void add_users_missing(struct setting_changes *out, enum setting_change_kind kind,
 			      const char *list, const char *in)
 {
 	char name[SETTING_VALUE_BYTES];
 
-	while (in[0] && next_user(&list, name))
-		if (!has_user(in, name))
+	while (in[0] && users_next(&list, name))
+		if (!users_have(in, name))
 			add(out, kind, name, "", "");
 }
 
@@ -162,7 +141,7 @@ static bool user_is_only_here(const struct model *m, const struct node *n, const
 	bool told = false;
 
 	for (size_t at = 0; (peer = next_peer(m, n, &at));) {
-		if (has_user(peer->settings->users, user))
+		if (users_have(peer->settings->users, user))
 			return false;
 		told |= peer->settings->users[0] != '\0';
 	}
@@ -188,7 +167,7 @@ void settings_only_here(const struct model *m, const struct node *n, struct sett
 	out->count = out->more = 0;
 	if (!settings_are_read(n))
 		return;
-	for (const char *list = n->settings->users; next_user(&list, user);)
+	for (const char *list = n->settings->users; users_next(&list, user);)
 		if (user_is_only_here(m, n, user))
 			add(out, SETTING_USER_ONLY_HERE, user, "", "");
 	users = out->count;

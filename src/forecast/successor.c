@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "episodes/sync.h"
+#include "model/users.h"
 #include "verdict/writes.h"
 
 /* A full cache and its replica may differ by this much: their clients' buffers are counted too. */
@@ -177,6 +178,25 @@ static void judge_clients(const struct info_facts *master, const struct info_fac
 		"would turn clients away: its maxclients is %lld, and the master has %lld clients",
 		(long long)f->maxclients, (long long)master->connected_clients))
 		out->harm = "turn clients away";
+}
+
+/* Reports a replica that lacks a user of its master. Short connections may be in no list, so an unused one counts too. */
+static void judge_users(const struct node *master, const struct node *n, struct successor *out)
+{
+	struct missing_user user;
+	char cure[80];
+
+	if (!users_find_missing(master, n, &user))
+		return;
+	text_format(cure, sizeof(cure), "add the user %.30s with ACL SETUSER", user.name);
+	if (!user.client)
+		found(out, SUCCESSOR_COSTS, cure,
+		      "lacks its master's user %.30s: a client with that user would be refused",
+		      user.name);
+	else if (found(out, SUCCESSOR_WORSE, cure,
+		       "would refuse the logins of %.60s: it has no user %.30s",
+		       application_briefly(user.client), user.name))
+		out->harm = "refuse logins";
 }
 
 /* --- keys ----------------------------------------------------------------------------------------- */
@@ -397,6 +417,7 @@ void successor_of(const struct model *m, const struct group *g, const struct nod
 	if (of_master) {
 		judge_keys(of_master, &replica->info, out);
 		judge_clients(of_master, &replica->info, out);
+		judge_users(model_node(m, g->master_id), replica, out);
 	}
 	judge_replicas(m, g, replica, with_master, out);
 	judge_restart(replica, out);

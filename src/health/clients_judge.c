@@ -5,6 +5,7 @@
 #include "health/health.h"
 #include "model/model_private.h"
 #include "model/hooks.h"
+#include "model/users.h"
 
 /* Buffers take this much of maxmemory where clients do not read their answers: the server throws keys away for them
  * (evict.c:getMaxmemoryState). */
@@ -18,6 +19,7 @@
 #define UNREAD_BYTES    100000000
 #define UNREAD_MS       2500
 #define UNREAD_FOUND_MS 800 /* at redoubt's start: --once has only two looks */
+#define USERS_LIST_MS   60000
 
 /* --- answers that nobody reads -------------------------------------------------------------------- */
 
@@ -89,6 +91,19 @@ static void note_unread(struct model *m, struct node *n)
 		u->since_ms = 0;
 	else if (u->since_ms == 0)
 		u->since_ms = m->now_ms;
+}
+
+/* --- users that a replica lacks --------------------------------------------------------------------- */
+
+/* The master's list tells whether any client has such a user. */
+enum clients_need clients_need_for_users(const struct model *m, const struct node *n)
+{
+	const struct clients *c = node_clients(n);
+
+	if (n->info.role != ROLE_MASTER || (c && n->info_at_ms - c->listed_ms < USERS_LIST_MS) ||
+	    !users_matter(m, n) || !users_differ(m, n))
+		return NEEDS_NO_LIST;
+	return NEEDS_LIST_AGAIN;
 }
 
 /* --- all of them ---------------------------------------------------------------------------------- */

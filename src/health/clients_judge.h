@@ -28,6 +28,7 @@ enum clients_need {
 enum clients_need clients_need_for_monitors(const struct node *n);
 enum clients_need clients_need_for_growth(const struct node *n);
 enum clients_need clients_need_for_scripts(const struct node *n);
+enum clients_need clients_need_for_users(const struct model *m, const struct node *n);
 /* True while a second INFO would tell whether answers stay unread. */
 bool clients_want_second_look(const struct node *n);
 

@@ -111,7 +111,7 @@ static void take_values(struct node_settings *s, const struct node_settings *tol
 	}
 }
 
-/* Users are asked for last, so their answer ends a round. A server that is busy or loading is asked again. */
+/* Users are asked for last, so their answer ends a round; they are also asked for alone. A server that is busy or loading is asked again. */
 void apply_settings(struct model *m, const struct observation *obs, struct node *n)
 {
 	struct node_settings *s = n->settings;
@@ -129,7 +129,8 @@ void apply_settings(struct model *m, const struct observation *obs, struct node 
 	m->changed |= TOPIC_VALUES;
 	if (obs->question == ASK_USERS) {
 		text_format(s->users, sizeof(s->users), "%s", barred ? "" : obs->u.settings->users);
-		s->at_ms = m->now_ms;
+		s->at_ms = s->round_runs ? m->now_ms : s->at_ms;
+		m->changed |= TOPIC_HEALTH;
 	} else if (obs->question == ASK_UNWRITTEN) {
 		s->sets = barred ? 0 : obs->u.settings->sets;
 		s->user_sets = barred ? 0 : obs->u.settings->user_sets;
@@ -138,4 +139,5 @@ void apply_settings(struct model *m, const struct observation *obs, struct node 
 	} else {
 		take_values(s, obs->u.settings);
 	}
+	s->round_runs = obs->question != ASK_USERS;
 }

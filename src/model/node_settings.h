@@ -1,6 +1,6 @@
 /* Harmless settings and the names of users, to be compared before and after a restart: no server tells what is missing
  * in its configuration file. They are read by name, and only while a plan or a command wants them
- * (watch_want_settings). Never a password or its hash. */
+ * (watch_want_settings); users also for model/users.h. Never a password or its hash. */
 #ifndef MODEL_NODE_SETTINGS_H
 #define MODEL_NODE_SETTINGS_H
 
@@ -24,6 +24,7 @@ struct node_settings {
 	    user_sets; /* CONFIG SET and changes of users at a server that never wrote its file; 7.0+ */
 	char run_id[ID_BYTES]; /* of the process that was asked */
 	int64_t at_ms;         /* when its last answer of a round came; 0: not yet */
+	bool round_runs;       /* settings have come, and the users not yet */
 };
 
 /* Returns the names that are asked for, one by one; NULL behind the last. */

@@ -32,7 +32,7 @@ const struct poll polls[] = {
 	{ ASK_ACL_LOG, POLL_IN_DOUBT, 5, false, "logins or commands are refused: whose?" },
 	{ ASK_SETTINGS, POLL_IN_DOUBT, 5, false, "restarts are planned: which settings does one change?" },
 	{ ASK_UNWRITTEN, POLL_IN_DOUBT, 5, false, "restarts are planned: was anything set, and never written?" },
-	{ ASK_USERS, POLL_IN_DOUBT, 5, false, "restarts are planned: which users does one lose?" },
+	{ ASK_USERS, POLL_IN_DOUBT, 5, false, "does a replica lack a user of its master? Which does a restart lose?" },
 	{ ASK_STARTERS, POLL_AT_FAILOVER, 1, false, "who started it, while that client is still there" },
 };
 

@@ -79,6 +79,7 @@ void watch_ask_applications(struct entry *e)
 		return;
 	if (is_looked_at(e->watch, n) || is_needed(n, clients_need_for_growth(n)) ||
 	    is_needed(n, clients_need_for_load(n)) ||
+	    is_needed(n, clients_need_for_users(e->watch->config.model, n)) ||
 	    (!e->watch->config.low_bandwidth && is_needed(n, clients_need_for_scripts(n))))
 		watch_ask_once(e, ASK_APPLICATIONS);
 	ask_monitors(e, n);

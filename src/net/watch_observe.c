@@ -169,6 +169,10 @@ static void ask_further(struct entry *e, const struct observation *obs)
 		watch_ask_settings(e);
 	if (q == ASK_SETTINGS || q == ASK_USERS)
 		watch_note_settings(e, obs);
+	if (q == ASK_INFO || q == ASK_CLUSTER_INFO || q == ASK_CLUSTER_NODES)
+		watch_ask_users(e);
+	if (q == ASK_USERS)
+		watch_note_users(e, is_barred(obs));
 	if (q == ASK_CONFIG)
 		watch_note_config(e, is_barred(obs));
 	if (q == ASK_INFO || q == ASK_CLUSTER_NODES)

@@ -45,7 +45,7 @@ void watch_ask_settings(struct entry *e)
 	n = model_node(w->config.model, e->id);
 	now_ms = clock_mono_ms();
 	if (!is_wanted(w, n, now_ms) || link_has_pending(e->link, ASK_USERS) ||
-	    (e->asked & QUESTION_BIT(ASK_USERS) && now_ms < e->settings_ms))
+	    (e->asked & QUESTION_BIT(ASK_SETTINGS) && now_ms < e->settings_ms))
 		return;
 	e->settings_ms = now_ms + EVERY_MS;
 	if (ask_values(e, n))

@@ -332,6 +332,7 @@ static const struct state_field fields_node_settings[] = {
 	INT(node_settings, user_sets, 0, STATE_LIMIT),
 	TEXT(node_settings, run_id),
 	TIME(node_settings, at_ms),
+	BOOL(node_settings, round_runs),
 };
 RECORD_OF(node_settings, node_settings, NULL);
 

@@ -1,6 +1,6 @@
 #!/bin/bash
 # A planned move is refused if clients would be worse off with the replica: its smaller maxmemory would throw keys away or
-# refuse every write, it wants more replicas than there are, or it cannot save. All keys stay in place then. The move is done
+# refuse every write, it wants more replicas than there are, lacks a user, or cannot save. All keys stay in place then. The move is done
 # when the replica is fit, and of several equal replicas a fit one is taken.
 # Functions are called through check and wait_for.
 # shellcheck disable=SC2317
@@ -87,6 +87,18 @@ set_of "$new" min-replicas-to-write 2
 plain
 is_refused "a replica that wants two of its own" "$old" "min-replicas-to-write is 2, and 1 replica is left"
 set_of "$new" min-replicas-to-write 1
+
+cli "$old" acl setuser billing on '>secret' '~*' +@all >/dev/null
+exec {billing}<>"/dev/tcp/$A/$old"
+printf 'AUTH billing secret\r\nCLIENT SETNAME invoices\r\n' >&"$billing"
+read -r -u "$billing" && read -r -u "$billing"
+plain
+is_refused "a replica that lacks a client's user" "$old" "$new would refuse the logins of invoices: it has no user billing"
+snapshot_says() { redoubt --once --timeout 3 "$B:$old" | grep -E -- "$1"; }
+wait_check 30 "the doctor knows it as well" snapshot_says "has no user billing"
+cli "$new" acl setuser billing on '>secret' '~*' +@all >/dev/null
+exec {billing}>&-
+
 set_of "$new" save "3600 1"
 rm -f "$WORK/$new/dump.rdb"
 mkdir "$WORK/$new/dump.rdb" # a folder there makes each save fail

@@ -24,4 +24,24 @@ static inline void config_said(struct world *w, int port, const char *name, cons
 	parser_free(parser);
 }
 
+/* The node answers with these words, which have commas between them; NULL: it refuses. */
+static inline void replies(struct world *w, int port, enum question q, const char *words)
+{
+	struct reply parts[16], *list[16];
+	struct reply reply = {.type = REPLY_ARRAY, .elements = list};
+	struct observation o = observe(w, q, id_at(w, port));
+	struct parser *parser = parser_new();
+
+	for (const char *at = words; at; at = strchr(at, ',') ? strchr(at, ',') + 1 : NULL) {
+		list[reply.element_count] = &parts[reply.element_count];
+		parts[reply.element_count++] =
+		    (struct reply){.type = REPLY_STRING, .str = at, .len = strcspn(at, ",")};
+	}
+	if (!words)
+		reply = (struct reply){.type = REPLY_ERROR, .str = "NOPERM no", .len = 9};
+	parse_reply(parser, &reply, &o);
+	apply(w, &o);
+	parser_free(parser);
+}
+
 #endif

@@ -1,8 +1,10 @@
 /* Tests whether clients would be worse off with a replica as master. */
 #include "config.h"
 
+#include "client_lines.h"
 #include "config_said.h"
 #include "forecast/successor.h"
+#include "model/users.h"
 #include "verdict/writes.h"
 
 /* Parts of the INFO of a master and its two replicas. */
@@ -74,6 +76,31 @@ static void connections(void **state)
 		SUCCESSOR_FINE, "");
 	becomes("connected_clients:900\r\nmaxclients:500\r\n", "maxclients:500\r\n", SUCCESSOR_FINE,
 		"");
+}
+
+static void users(void **state)
+{
+	struct world w = set_of_three("connected_clients:3\r\n", "");
+	struct buf list = BUF_INIT;
+
+	(void)state;
+	assert_true(users_matter(w.m, node_at(&w, 21001)));
+	replies(&w, 21001, ASK_USERS, "default");
+	assert_false(users_matter(w.m, node_at(&w, 21002)));
+	replies(&w, 21001, ASK_USERS, "admin,billing,default");
+	assert_true(users_matter(w.m, node_at(&w, 21002)));
+	assert_false(settings_are_read(node_at(&w, 21001)));
+	replies(&w, 21002, ASK_USERS, NULL);
+	is(&w, SUCCESSOR_FINE, "");
+	replies(&w, 21002, ASK_USERS, "bill,default");
+	is(&w, SUCCESSOR_COSTS,
+	   "lacks its master's user admin: a client with that user would be refused");
+	add_clients(&list, 1, 2, "invoices", "user=billing");
+	lists_all(&w, 21001, NULL, &list);
+	is(&w, SUCCESSOR_WORSE, "would refuse the logins of invoices: it has no user billing");
+	replies(&w, 21002, ASK_USERS, "admin,billing,default,extra");
+	is(&w, SUCCESSOR_FINE, "");
+	world_end(&w);
 }
 
 /* --- memory ----------------------------------------------------------------------------------- */
@@ -338,6 +365,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(connections),
+	    cmocka_unit_test(users),
 	    cmocka_unit_test(memory),
 	    cmocka_unit_test(memory_of_keys_that_expire),
 	    cmocka_unit_test(memory_is_short),
