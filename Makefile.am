@@ -113,7 +113,7 @@ libmodel_a_SOURCES = \
 	src/health/agreement_set.c src/health/agreement_set.h src/health/aim.c src/health/aim.h \
 	src/health/clients_judge.c src/health/clients_judge.h src/health/clients_leak.c \
 	src/health/clients_monitors.c src/health/clients_script.c src/health/clients_words.c src/health/health.c \
-	src/health/health.h src/health/health_cluster.c src/health/health_link.c \
+	src/health/health.h src/health/health_astray.c src/health/health_cluster.c src/health/health_link.c \
 	src/health/health_private.h src/health/health_repeats.c src/health/health_replica.c \
 	src/health/health_sentinel.c src/health/health_shard.c src/health/health_storage.c \
 	src/health/health_writes.c src/health/hot_shard.c src/health/hot_shard.h src/health/kept_advice.c \

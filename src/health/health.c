@@ -158,6 +158,7 @@ static void find_own_word(const struct model *m, const struct group *g, const st
 	find_replica_problems(m, n, now_ms, list);
 	find_storage_problems(m, g, n, list);
 	find_client_errors(m, g, n, list);
+	find_writes_at_replica(m, g, n, now_ms, list);
 	find_thresholds(m, n, now_ms, list);
 }
 
@@ -270,6 +271,7 @@ void find_group_problems(const struct model *m, const struct group *g, int64_t n
 		problem_add(list, PROBLEM_MASTER_UNKNOWN, NULL, 0);
 	find_members(m, g, now_ms, list);
 	find_left_behind(m, g, list);
+	find_split_set(m, g, now_ms, list);
 	find_failover_repeats(m, g, now_ms, list);
 	find_worse_master(m, g, now_ms, list);
 	find_shard_problems(m, g, list);

@@ -24,6 +24,9 @@ void find_storage_problems(const struct model *m, const struct group *g, const s
 bool node_is_barred_by_disk(const struct node *n);
 /* Restarts, lost replicas and failed saves that happen again and again. */
 void find_node_repeats(const struct node *n, int64_t now_ms, struct problems *list);
+/* A client writes to a replica that allows it. */
+void find_writes_at_replica(const struct model *m, const struct group *g, const struct node *n,
+			    int64_t now_ms, struct problems *list);
 /* Some of its clients get errors. */
 void find_client_errors(const struct model *m, const struct group *g, const struct node *n,
 			struct problems *list);
@@ -35,6 +38,9 @@ void find_refusals(const struct model *m, const struct group *g, const struct no
 /* All of them, with those of its members. */
 void find_group_problems(const struct model *m, const struct group *g, int64_t now_ms,
 			 struct problems *list);
+/* Its master was promoted beside the old one, and clients write to both. */
+void find_split_set(const struct model *m, const struct group *g, int64_t now_ms,
+		    struct problems *list);
 /* Its keys are gone, or about to be. */
 void find_data_loss(const struct model *m, const struct group *g, const struct node *master,
 		    int64_t now_ms, struct problems *list);

@@ -137,6 +137,28 @@ bool clients_meet_protected_mode(const struct node *n)
 	       server_config_of(n, CONFIG_PROTECTED, NULL) != 0;
 }
 
+/* A cluster's replica redirects writes, whatever its setting. */
+bool node_is_writable_replica(const struct node *n)
+{
+	return n->info.role == ROLE_REPLICA && n->info.read_only == 0 &&
+	       n->info.mode != MODE_CLUSTER;
+}
+
+/* Replicas are made writable on purpose for SINTERSTORE and its like. Scripts and transactions may only read. */
+bool client_writes_to_writable(const struct node *n)
+{
+	static const char *const passed_over[] = {"sort", "del",  "unlink",  "expire", "pexpire",
+						  "exec", "eval", "evalsha", "fcall"};
+	const struct culprit *c = culprit_of(n, FAULT_WRITES_TO_REPLICA);
+
+	if (!node_is_writable_replica(n) || !c || !c->addr[0] || strstr(c->command, "store"))
+		return false;
+	for (size_t i = 0; i < sizeof(passed_over) / sizeof(passed_over[0]); i++)
+		if (strcmp(c->command, passed_over[i]) == 0)
+			return false;
+	return true;
+}
+
 /* --- counting ------------------------------------------------------------------------------------ */
 
 /* Counts the members of its set that may have an old password: their rows say so. */

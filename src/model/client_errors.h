@@ -16,6 +16,10 @@ bool client_errors_await_culprit(const struct model *m, const struct node *n,
 				 enum client_fault fault);
 /* True while commands are forbidden that clients do without: another one may be next. */
 bool client_errors_seem_harmless(const struct node *n);
+/* True for a replica that would take a client's writes without an error. */
+bool node_is_writable_replica(const struct node *n);
+/* True if CLIENT LIST showed a client that does so, and not only for results that it reads and throws away. */
+bool client_writes_to_writable(const struct node *n);
 /* True if CLIENT LIST would hold the server up. */
 bool client_list_is_long(const struct node *n);
 /* Returns the client that has that fault, without an address if the server did not tell; NULL: it was not asked. */

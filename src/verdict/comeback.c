@@ -92,6 +92,14 @@ static void count(const struct model *m, struct group *g, const struct node *mas
 	c->counted_ms = master->info_at_ms;
 }
 
+bool comeback_is_written(const struct group *g, int64_t since_ms, int64_t now_ms)
+{
+	const struct comeback *c = &g->comeback;
+
+	return c->writing_looks >= STEADY_LOOKS && c->written_ms > since_ms &&
+	       (c->written_ms == c->counted_ms || now_ms - c->written_ms <= STEADY_GAP_MS);
+}
+
 /* --- the verdict ---------------------------------------------------------------------------------- */
 
 static bool some_are_missing(const struct comeback *c)

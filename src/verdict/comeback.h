@@ -23,6 +23,8 @@ void comeback_of(const struct model *m, const struct deployment *d, int64_t now_
 		 struct comeback_verdict *out);
 /* True if clients wrote steadily before the outage, have had their time, and none has written since. */
 bool comeback_has_failed(const struct group *g, int64_t now_ms);
+/* True while clients write steadily to the group's master, and have done so after since_ms. */
+bool comeback_is_written(const struct group *g, int64_t since_ms, int64_t now_ms);
 /* Takes each look at the group's master. refuses: it takes no writes now. */
 void comeback_note(struct model *m, struct group *g, bool refuses);
 

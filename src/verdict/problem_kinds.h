@@ -224,6 +224,20 @@ NODE_PROBLEM(CLIENTS_MISSING, .name = "clients-missing", .is_logged = true, .hur
 	     .brief = "has had no write since its outage",
 	     .todo = "[send clients from {other} to {node}|check the clients[{in full}: they may "
 		     "need a restart]]")
+NODE_PROBLEM(
+    SET_SPLIT, .name = "set-split", .is_logged = true, .hurts = true, .state = "TWO MASTERS",
+    .health = HEALTH_WARNING,
+    .words = "was promoted[ {duration} ago] beside {other}, and clients write to both[; {todo}]",
+    .line = "{node} was promoted[ {duration} ago] beside {other}, and clients write to both",
+    .brief = "clients write to {node} and {other}",
+    .todo = "if not meant, send all to one[{in full}; the other loses its writes as a replica]")
+NODE_PROBLEM(
+    REPLICA_WRITTEN, .name = "replica-written", .is_logged = true, .hurts = true,
+    .health = HEALTH_WARNING,
+    .words =
+	"takes writes of {client} that its master never gets (replica-read-only is no)[; {todo}]",
+    .brief = "takes a client's writes",
+    .todo = "[{in full}if not meant, ]send [{client}|it] to [{other}|the master]")
 NODE_PROBLEM(WRITES_TO_REPLICA, .name = "writes-to-replica", .event = EVENT_CLIENT_ERRORS,
 	     .hurts = true, .health = HEALTH_WARNING,
 	     .words = "refused {count} writes in {time}: [{client}|a client] takes it for the "

@@ -1,6 +1,6 @@
 #!/bin/bash
 # After an outage line 2 counts the clients that are back, on real servers. It says OK only when they had their time, and warns
-# if none of them writes to the new master.
+# if none of them writes to the new master. Writes that go past the master are told as well.
 # Functions are called through check and wait_for.
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
@@ -17,7 +17,8 @@ start_node "$NEW" "replicaof 127.0.0.1 $OLD"
 start_writer() {
 	bash -c 'exec 3<>"/dev/tcp/127.0.0.1/$1"; printf "AUTH $2\r\n" >&3; read -r -u 3
 		while printf "INCR orders\r\n" >&3 && read -r -u 3; do read -r -t 0.1 -u 3; done' _ "$1" "$PASSWORD" 2>/dev/null &
-	OTHER_PIDS+=($!)
+	WRITER=$!
+	OTHER_PIDS+=("$WRITER")
 	disown
 }
 
@@ -31,6 +32,21 @@ wait_screen 'NO WRITES' || bail "the master refuses writes"
 cli "$OLD" config set maxmemory 0 >/dev/null
 check "libraries get time to try again" wait_screen "^ RECOVERING  $OLD takes writes; clients may still be retrying"
 check "then all is well" wait_screen 'OK  clients can write' 40
+
+cli "$NEW" config set replica-read-only no >/dev/null
+start_writer "$NEW"
+check "writes that a replica takes are told" \
+	wait_screen "WARNING  replica $NEW takes writes of a client at 127.0.0.1 that its master never gets .* send a client at 127.0.0.1 to $OLD"
+snapshot_says() { redoubt --once --timeout 3 "127.0.0.1:$OLD" | grep -E -- "$1"; }
+wait_check 30 "by --once as well" snapshot_says 'warning: WARNING .* that its master never gets'
+cli "$NEW" replicaof no one >/dev/null
+check "so are those of a replica that was promoted beside its master" \
+	wait_screen "TWO MASTERS  $NEW was promoted .*beside $OLD, and clients write to both"
+signal_child KILL "$WRITER"
+check "which is a master of its own without them" wait_screen 'OK  clients can write to all 2 masters'
+cli "$NEW" config set replica-read-only yes >/dev/null
+cli "$NEW" replicaof 127.0.0.1 "$OLD" >/dev/null
+wait_screen "OK  clients can write. $OLD is master" 60 || bail "the set is one again"
 
 kill_node "$OLD"
 wait_screen 'NO MASTER' || bail "the master is gone"

@@ -119,6 +119,24 @@ static void a_client_writes_to_a_replica(void **state)
 	world_end(&w);
 }
 
+static void a_replica_takes_a_clients_writes(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	replica_adds(&w, "slave_read_only:0\r\n");
+	lists_clients(&w, 21002, CLIENT("10.0.0.7:5000", "report", "0", "N", "0", "sinterstore"));
+	assert_fine(&w);
+	lists_clients(&w, 21002, CLIENT("10.0.0.7:5000", "billing", "0", "N", "0", "set"));
+	assert_told(&w,
+		    "replica 21002 takes writes of billing at 10.0.0.7 that its master never gets "
+		    "(replica-read-only is no)",
+		    "if not meant, send billing at 10.0.0.7 to 21001");
+	replica_adds(&w, "slave_read_only:1\r\n");
+	assert_fine(&w);
+	world_end(&w);
+}
+
 static void one_burst_is_no_problem(void **state)
 {
 	struct world w = with_errors(21002, "READONLY", 0);
@@ -403,6 +421,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(a_client_writes_to_a_replica),
+	    cmocka_unit_test(a_replica_takes_a_clients_writes),
 	    cmocka_unit_test(one_burst_is_no_problem),
 	    cmocka_unit_test(a_client_that_tries_seldom_is_one_problem),
 	    cmocka_unit_test(two_looks_are_enough_at_the_start),
