@@ -70,7 +70,7 @@ void headline_served(struct telling *t)
 	writes_of_all(t->m, t->d, t->now_ms, &writes);
 	if (writes.state != SERVICE_OK)
 		return;
-	comeback_of(t->m, t->d, t->now_ms, &clients);
+	comeback_of(t->m, t->d, NULL, t->now_ms, &clients);
 	PUT(t->h->outage, "%s",
 	    clients.state == COMEBACK_DONE   ? "clients can write"
 	    : clients.state == COMEBACK_RUNS ? "clients may still be retrying"

@@ -14,6 +14,7 @@ WELL(MASTER_GUARDED, .brief = "clients can write. {master} is master",
      .more = "; if it fails, " NEXT " takes over")
 WELL(MASTERS_WELL, .text = "clients can write to all {count} {master|masters}")
 #define ARE_BACK "[{count} of {of} clients {is|are} back|clients may still be retrying]"
+WELL(CLIENTS_RETRY, .state = "RECOVERING", .text = ARE_BACK)
 WELL(MASTER_SERVES, .state = "RECOVERING", .brief = "{master} takes writes", .more = "; " ARE_BACK)
 WELL(MASTERS_SERVE, .state = "RECOVERING", .brief = "all masters take writes",
      .more = "; " ARE_BACK)

@@ -12,6 +12,7 @@
 #include "health/kept_advice.h"
 #include "verdict/comeback.h"
 #include "verdict/past.h"
+#include "verdict/writes.h"
 
 #define RECOVERED_MS    300000 /* so long an outage is the first thing to know, if nothing worse is */
 #define ONE_INCIDENT_MS 60000 /* a crash, its failover and the restart are within this */
@@ -83,12 +84,12 @@ static bool is_its_aftermath(const struct telling *t, const struct failover_reco
 		 v->lead.node_id == model_node_resolve(t->m, f->old_master_id)));
 }
 
-/* True while clients may not be back. Then t->about counts them. */
-static bool awaits_clients(struct telling *t)
+/* True while the clients of that master, or with NULL of any, may not be back. Then t->about counts them. */
+static bool awaits_clients(struct telling *t, const struct group *g)
 {
 	struct comeback_verdict clients;
 
-	comeback_of(t->m, t->d, t->now_ms, &clients);
+	comeback_of(t->m, t->d, g, t->now_ms, &clients);
 	if (clients.state != COMEBACK_RUNS)
 		return false;
 	t->about.count = clients.back;
@@ -99,8 +100,14 @@ static bool awaits_clients(struct telling *t)
 
 bool headline_recovering(struct telling *t)
 {
-	return t->verdict->health == HEALTH_OK && awaits_clients(t) &&
-	       headline_say(t, t->d->group_count > 1 ? LINE_MASTERS_SERVE : LINE_MASTER_SERVES);
+	struct service writes;
+
+	if (t->verdict->health != HEALTH_OK || !awaits_clients(t, NULL))
+		return false;
+	writes_of_all(t->m, t->d, t->now_ms, &writes);
+	return headline_say(t, writes.state != SERVICE_OK ? LINE_CLIENTS_RETRY
+			       : t->d->group_count > 1    ? LINE_MASTERS_SERVE
+							  : LINE_MASTER_SERVES);
 }
 
 static const char *state_after_change(bool was_outage, bool is_well, bool is_unsettled)
@@ -130,9 +137,12 @@ bool headline_recovered(struct telling *t)
 		     : failover_unwritable_ms(f);
 	if (gap_ms <= 0 && !is_well && t->verdict->lead.kind != PROBLEM_FAILOVER_ENDS)
 		return false;
+	/* Another master's outage is newer. */
+	if (!awaits_clients(t, t->g) && headline_recovering(t))
+		return true;
 	t->about.other_id = f->old_master_id;
 	clock_format_hms(f->wall_ms + at_ms - failover_begin_ms(f), t->said);
-	headline_say(t, awaits_clients(t) ? LINE_CHANGED_NOW : LINE_CHANGED);
+	headline_say(t, h->is_unsettled ? LINE_CHANGED_NOW : LINE_CHANGED);
 	headline_state(h, state_after_change(gap_ms > 0 || discarded, is_well, h->is_unsettled),
 		       h->health);
 	if (gap_ms > 0)

@@ -7,7 +7,6 @@
 #include "health/clients_judge.h"
 #include "model/certificate.h"
 #include "model/client_errors.h"
-#include "verdict/comeback.h"
 #include "verdict/latest_failover.h"
 #include "verdict/writes.h"
 
@@ -69,15 +68,15 @@ static int64_t no_writes_since(const struct model *m, const struct group *g,
 	return from_ms;
 }
 
-static void find_missing_clients(const struct group *g, const struct node *n, int64_t now_ms,
-				 struct problems *list)
+static void find_missing_clients(const struct group *g, const struct node *n, struct problems *list)
 {
 	struct problem *p;
 
-	if (!comeback_has_failed(g, now_ms))
+	if (!g->comeback.has_failed)
 		return;
 	p = problem_add(list, PROBLEM_CLIENTS_MISSING, n, g->comeback.ended_ms);
-	p->count = g->comeback.clients;
+	p->count =
+	    g->comeback.last_count < g->comeback.before ? g->comeback.last_count : FACT_UNKNOWN;
 	p->of = g->comeback.before;
 	p->other_id = g->comeback.left_id;
 }
@@ -96,8 +95,8 @@ static void find_master_refusals(const struct model *m, const struct group *g, c
 	else if (s.state == SERVICE_SHAKY)
 		problem_add(
 		    list, s.why == DENIED_PAUSE ? PROBLEM_PAUSE_BEGINS : PROBLEM_NEARLY_FULL, n, 0);
-	if (s.state == SERVICE_OK)
-		find_missing_clients(g, n, now_ms, list);
+	if (s.state != SERVICE_REFUSED)
+		find_missing_clients(g, n, list);
 	if (s.state == SERVICE_OK && strcmp(n->info.rdb_last_bgsave_status, "err") == 0)
 		problem_add(list, PROBLEM_DISK_FAILS, n, 0);
 	if (s.state == SERVICE_OK && percent > 0)

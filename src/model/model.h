@@ -343,19 +343,24 @@ struct group_writes {
 };
 
 /* A master's clients, and what became of them in its last outage: verdict/comeback.h. */
+#define COMEBACK_CLIENTS_MAX INT32_MAX
+#define COMEBACK_UNCOUNTED   (-1)
 struct comeback {
 	uint32_t master_id, left_id; /* nodes: the master, and the one before it */
 	char run_id[ID_BYTES];       /* of the master */
 	int64_t counted_ms;          /* of the last INFO that was counted; 0: none */
-	int64_t last_count;          /* clients in it */
+	int64_t last_count;          /* clients in it; COMEBACK_UNCOUNTED: it was of another master */
 	int64_t clients, earlier_clients; /* that stayed for two looks: now, and one look before */
 	int64_t changes;             /* rdb_changes_since_last_save in it */
 	int64_t written_ms, writing_looks; /* the last INFO with new writes, and how many such led up to it */
 	int64_t began_ms, ended_ms;  /* of the outage; 0: there was none */
-	int64_t before;              /* clients; FACT_UNKNOWN: it began before redoubt came */
-	int64_t held_ms;             /* clients could last wait at a server that hangs or loads */
-	bool is_out, is_held;
-	bool wrote_before, awaits_write;
+	int64_t before;              /* clients; COMEBACK_UNCOUNTED: it began before redoubt came */
+	int64_t looks_before;        /* writing_looks when it began */
+	int64_t held_ms;             /* when is_held was last true */
+	bool is_out;                 /* the outage goes on */
+	bool is_held;                /* a server hangs or loads at which clients may wait */
+	bool awaits_write;           /* clients wrote steadily before, and none has since */
+	bool has_failed;             /* ... although they have had their time */
 };
 
 enum loss_cause {

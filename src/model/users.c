@@ -18,10 +18,10 @@ bool users_next(const char **list, char out[static SETTING_VALUE_BYTES])
 
 bool users_have(const char *list, const char *user)
 {
-	char name[SETTING_VALUE_BYTES];
+	size_t len = strlen(user);
 
-	while (users_next(&list, name))
-		if (strcmp(name, user) == 0)
+	for (size_t own; *list; list += own + (list[own] == ' '))
+		if ((own = strcspn(list, " ")) == len && memcmp(list, user, len) == 0)
 			return true;
 	return false;
 }
@@ -66,7 +66,9 @@ bool users_find_missing(const struct node *master, const struct node *replica,
 	struct missing_user user;
 
 	*out = (struct missing_user){0};
-	while (own[0] && !out->client && users_next(&list, user.name)) {
+	if (!own[0] || strcmp(list, own) == 0)
+		return false;
+	while (!out->client && users_next(&list, user.name)) {
 		if (users_have(own, user.name))
 			continue;
 		user.client = client_of(master, user.name);

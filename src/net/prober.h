@@ -10,9 +10,10 @@
 
 #include <ev.h>
 
+#include "episodes/probe.h"
 #include "net/watch.h"
 
-#define EYE_EVERY_MS    100
+#define EYE_EVERY_MS    PROBE_EVERY_MS
 #define EYE_DEADLINE_MS 500   /* of a write, with the connection that it may need first */
 #define EYE_EXPIRE_MS   60000
 

@@ -13,11 +13,12 @@
 #define RIVALS_AGAIN_MS 30000
 #define BARRED_MS       600000 /* each refusal is an entry in the ACL LOG there */
 
-/* Two clients of a replica are its master and redoubt. */
+/* A replica always has two clients: its master and redoubt. */
 static bool wants_clients(const struct node *n)
 {
 	return !client_list_is_long(n) &&
 	       (client_errors_of(n, FAULT_WRITES_TO_REPLICA) || node_buffers_percent(n) > 0 ||
+		client_writes_to_writable(n) ||
 		(node_is_writable_replica(n) && n->info.connected_clients > 2));
 }
 

@@ -311,6 +311,7 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 	if (state != LINK_UP)
 		return;
 	e->asked = 0;
+	e->users_ms = 0;
 	e->done = 0;
 	e->nodes_applied_ms = 0; /* another process may answer now */
 	e->have_cluster_info = false;

@@ -51,6 +51,7 @@ struct entry { /* a node that is watched */
 	int64_t config_ms[CONFIG_COUNT]; /* when each setting was asked for, since the link came up */
 	int64_t config_refused_ms; /* 0: it was not */
 	int64_t settings_ms;     /* watch_settings.c asks not before that */
+	bool settings_round;     /* its questions are on their way */
 	int64_t users_ms;        /* watch_users.c asked last; after a refusal a later time; 0: never */
 	int64_t culprits_ms, acl_log_ms, rivals_ms; /* watch_culprits.c asks not before these */
 	int64_t connections;     /* total_connections_received when commandstats were asked for last */

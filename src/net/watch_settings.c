@@ -48,14 +48,17 @@ void watch_ask_settings(struct entry *e)
 	    (e->asked & QUESTION_BIT(ASK_SETTINGS) && now_ms < e->settings_ms))
 		return;
 	e->settings_ms = now_ms + EVERY_MS;
+	e->settings_round = true;
 	if (ask_values(e, n))
 		ask(e, ASK_USERS, NULL);
 }
 
+/* Users are also asked for outside a round, by watch_users.c: that refusal bars no settings. */
 void watch_note_settings(struct entry *e, const struct observation *obs)
 {
-	if (obs->answer == ANSWER_REFUSED && obs->error == ERROR_NOPERM)
+	if (e->settings_round && obs->answer == ANSWER_REFUSED && obs->error == ERROR_NOPERM)
 		e->settings_ms = clock_mono_ms() + BARRED_MS;
+	e->settings_round &= obs->question != ASK_USERS;
 }
 
 void watch_want_settings(struct watch *w, uint32_t deployment_id)

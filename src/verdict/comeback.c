@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "episodes/probe.h"
 #include "model/model_private.h"
 
 /* Libraries wait longer after each failed try. Celery's pauses grow to 32 s (kombu/connection.py:ensure_connection). */
@@ -15,6 +16,10 @@
 /* Clients write steadily if so many looks found new writes, with no longer pause between them. */
 #define STEADY_LOOKS  3
 #define STEADY_GAP_MS 5000
+/* Writes that went on for so many looks are missed even if as many clients are connected: those may only read. */
+#define LASTING_LOOKS 30
+/* A client that looks for the master gets one or two errors at a replica. */
+#define REFUSED_LEAST 3
 
 /* --- counting ------------------------------------------------------------------------------------- */
 
@@ -30,42 +35,55 @@ static bool hangs(const struct node *n)
 	       (n->link.fell_silent || n->link.state == LINK_SILENT);
 }
 
-/* Leaves out our own connection, and the two of each Sentinel that runs. */
-static int64_t count_clients(const struct model *m, const struct group *g,
-			     const struct node *master)
-{
-	int64_t sentinels = 0, gone = 0, count;
-
-	for (size_t i = 0; i < g->view_count; i++) {
-		const struct node *sentinel = model_node(m, g->views[i].sentinel_id);
-
-		gone += is_lost(sentinel) && !hangs(sentinel);
-		if (g->views[i].facts.num_other_sentinels >= sentinels)
-			sentinels = g->views[i].facts.num_other_sentinels + 1;
-	}
-	count = master->info.connected_clients - 1 - 2 * (sentinels > gone ? sentinels - gone : 0);
-	return count > 0 ? count : 0;
-}
-
 static int64_t smaller(int64_t a, int64_t b)
 {
 	return a < b ? a : b;
 }
 
-/* A connection counts once two looks have found it: redis-cli comes and goes. */
+/* Counts the Sentinels that are connected to the master. Those that redoubt does not ask are judged by their peers. */
+static int64_t count_sentinels(const struct model *m, const struct group *g)
+{
+	int64_t count = 0;
+
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct node *sentinel = model_node(m, g->views[i].sentinel_id);
+
+		count += !is_lost(sentinel) || hangs(sentinel);
+	}
+	for (size_t i = 0; i < g->peer_count; i++)
+		count += !(g->peers[i].facts.flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED)) &&
+			 !group_view(g, g->peers[i].node_id);
+	return count;
+}
+
+/* Leaves out the connections of redoubt and its probe, and the two of each Sentinel. */
+static int64_t count_clients(const struct model *m, const struct group *g,
+			     const struct node *master)
+{
+	int64_t count =
+	    master->info.connected_clients - (probe_of(g) ? 2 : 1) - 2 * count_sentinels(m, g);
+
+	return count > 0 ? smaller(count, COMEBACK_CLIENTS_MAX) : 0;
+}
+
+/* A connection counts once two looks have found it, since redis-cli comes and goes; at the first look at a master all do. */
 static void note_clients(struct comeback *c, int64_t count)
 {
-	int64_t steady = c->counted_ms != 0 ? smaller(count, c->last_count) : count;
+	bool is_first = c->last_count == COMEBACK_UNCOUNTED;
+	int64_t steady = is_first ? count : smaller(count, c->last_count);
 
-	c->earlier_clients = c->counted_ms != 0 ? c->clients : steady;
+	c->earlier_clients = is_first ? steady : c->clients;
 	c->clients = steady;
 	c->last_count = count;
 }
 
 /* A save sets the count of changes back. */
-static void note_writes(struct comeback *c, int64_t changes, int64_t now_ms)
+static void note_writes(struct group *g, int64_t changes, int64_t now_ms)
 {
-	bool wrote = c->changes != FACT_UNKNOWN && changes > 0 && changes != c->changes;
+	struct comeback *c = &g->comeback;
+	int64_t own = probe_of(g) ? (now_ms - c->counted_ms) / PROBE_EVERY_MS + 2 : 0;
+	bool wrote =
+	    c->changes >= 0 && (changes >= c->changes ? changes - c->changes : changes) > own;
 
 	if (c->written_ms != c->counted_ms && now_ms - c->written_ms > STEADY_GAP_MS)
 		c->writing_looks = 0;
@@ -73,7 +91,7 @@ static void note_writes(struct comeback *c, int64_t changes, int64_t now_ms)
 	if (!wrote)
 		return;
 	c->written_ms = now_ms;
-	c->writing_looks = smaller(c->writing_looks + 1, STEADY_LOOKS);
+	c->writing_looks = smaller(c->writing_looks + 1, LASTING_LOOKS);
 }
 
 static void count(const struct model *m, struct group *g, const struct node *master)
@@ -85,7 +103,7 @@ static void count(const struct model *m, struct group *g, const struct node *mas
 	    master->info.connected_clients == FACT_UNKNOWN)
 		return;
 	note_clients(c, count_clients(m, g, master));
-	note_writes(c, master->info.rdb_changes_since_last_save, master->info_at_ms);
+	note_writes(g, master->info.rdb_changes_since_last_save, master->info_at_ms);
 	/* A master that refuses writes at the first look still has its clients. */
 	if (c->counted_ms == 0 && c->is_out)
 		c->before = c->clients;
@@ -104,7 +122,7 @@ bool comeback_is_written(const struct group *g, int64_t since_ms, int64_t now_ms
 
 static bool some_are_missing(const struct comeback *c)
 {
-	return c->before != FACT_UNKNOWN && c->clients < c->before;
+	return c->clients < c->before;
 }
 
 /* Returns how long libraries may sleep after this outage. */
@@ -113,74 +131,81 @@ static int64_t retry_ms(const struct comeback *c)
 	return smaller(RETRY_LEAST_MS + (c->ended_ms - c->began_ms) / 2, RETRY_MOST_MS);
 }
 
+static bool may_sleep(const struct comeback *c, int64_t now_ms)
+{
+	bool was_just_freed =
+	    !c->is_held && c->held_ms != 0 && now_ms - c->held_ms <= RETRY_LEAST_MS;
+
+	return was_just_freed || now_ms - c->ended_ms <= retry_ms(c);
+}
+
+static bool may_still_come(const struct comeback *c, int64_t now_ms)
+{
+	return some_are_missing(c) && (c->is_held || now_ms - c->ended_ms <= RETRY_MOST_MS);
+}
+
+static bool had_outage(const struct comeback *c, int64_t now_ms)
+{
+	bool is_first_look = c->before == COMEBACK_UNCOUNTED && c->ended_ms - c->began_ms < BLIP_MS;
+
+	return c->ended_ms != 0 && c->before != 0 && now_ms - c->ended_ms <= DOUBT_MS &&
+	       !is_first_look;
+}
+
 static enum comeback_state state_of(const struct comeback *c, int64_t now_ms)
 {
-	int64_t after_ms = now_ms - c->ended_ms;
-	bool was_held = c->held_ms != 0 && now_ms - c->held_ms <= RETRY_LEAST_MS;
-
-	if (c->ended_ms == 0 || c->before == 0 || after_ms > DOUBT_MS ||
-	    (c->before == FACT_UNKNOWN && c->ended_ms - c->began_ms < BLIP_MS))
+	if (!had_outage(c, now_ms))
 		return COMEBACK_DONE;
-	if (after_ms <= retry_ms(c) || (was_held && !c->is_held) ||
-	    (some_are_missing(c) && (after_ms <= RETRY_MOST_MS || c->is_held)))
+	if (may_sleep(c, now_ms) || may_still_come(c, now_ms))
 		return COMEBACK_RUNS;
 	return c->is_held ? COMEBACK_IN_DOUBT : COMEBACK_DONE;
 }
 
-bool comeback_has_failed(const struct group *g, int64_t now_ms)
-{
-	const struct comeback *c = &g->comeback;
-	int64_t after_ms = now_ms - c->ended_ms;
-
-	return c->awaits_write && some_are_missing(c) && after_ms <= DOUBT_MS &&
-	       c->counted_ms - c->ended_ms > RETRY_MOST_MS;
-}
-
-/* A single refused write is that of a client that looked for the master. */
-static bool refused_clients(const struct node *n)
+static bool gave_clients_errors(const struct node *n)
 {
 	for (size_t i = 0; i < n->error_run_count; i++) {
 		const struct error_run *r = &n->error_runs[i];
 
-		if (r->said || (r->fault == FAULT_WRITES_TO_REPLICA && r->count > 1))
+		if (r->said || (r->fault == FAULT_WRITES_TO_REPLICA && r->count >= REFUSED_LEAST))
 			return true;
 	}
 	return false;
 }
 
-/* True if a server is gone that some clients took for the master: the last one, or one that refused them to the end. */
+/* True if a server is down that clients may still use: an old master, or one that gave them errors until it went down. */
 static bool lost_a_used_server(const struct model *m, const struct group *g, int64_t now_ms)
 {
 	const struct comeback *c = &g->comeback;
 
-	if (c->ended_ms != 0 && c->before != 0 && now_ms - c->ended_ms <= DOUBT_MS &&
-	    is_lost(model_node(m, c->left_id)))
+	if (had_outage(c, now_ms) && is_lost(model_node(m, c->left_id)))
 		return true;
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
 
 		if (is_lost(n) && now_ms - n->link.lost_ms <= DOUBT_MS &&
-		    (refused_clients(n) || (c->before > 0 && n->info.role == ROLE_MASTER)))
+		    (gave_clients_errors(n) || (c->before > 0 && n->info.role == ROLE_MASTER)))
 			return true;
 	}
 	return false;
 }
 
-void comeback_of(const struct model *m, const struct deployment *d, int64_t now_ms,
-		 struct comeback_verdict *out)
+void comeback_of(const struct model *m, const struct deployment *d, const struct group *only,
+		 int64_t now_ms, struct comeback_verdict *out)
 {
 	*out = (struct comeback_verdict){COMEBACK_DONE, 0, 0};
 	for (size_t i = 0; i < d->group_count; i++) {
-		const struct comeback *c = &d->groups[i]->comeback;
-		enum comeback_state state = state_of(c, now_ms);
+		const struct group *g = d->groups[i];
+		enum comeback_state state = state_of(&g->comeback, now_ms);
 
-		if (state == COMEBACK_DONE && lost_a_used_server(m, d->groups[i], now_ms))
+		if (only && g != only)
+			continue;
+		if (state == COMEBACK_DONE && lost_a_used_server(m, g, now_ms))
 			state = COMEBACK_IN_DOUBT;
 		out->state = state > out->state ? state : out->state;
-		if (state != COMEBACK_RUNS || c->before == FACT_UNKNOWN)
+		if (state != COMEBACK_RUNS || g->comeback.before == COMEBACK_UNCOUNTED)
 			continue;
-		out->back += smaller(c->clients, c->before);
-		out->before += c->before;
+		out->back += smaller(g->comeback.clients, g->comeback.before);
+		out->before += g->comeback.before;
 	}
 	if (out->back == out->before)
 		out->back = out->before = FACT_UNKNOWN;
@@ -196,17 +221,29 @@ static void note_outage(struct group *g, int64_t now_ms)
 	int64_t clients = c->clients > c->earlier_clients ? c->clients : c->earlier_clients;
 
 	if (!goes_on) {
-		c->before = c->counted_ms != 0 ? clients : FACT_UNKNOWN;
-		c->wrote_before = false;
+		c->before = c->counted_ms != 0 ? clients : COMEBACK_UNCOUNTED;
+		c->looks_before = 0;
 		c->left_id = 0;
 	}
-	if (!c->is_out) {
-		if (!goes_on || now_ms - c->ended_ms > RETRY_MOST_MS)
-			c->began_ms = now_ms;
-		c->wrote_before |= c->writing_looks >= STEADY_LOOKS;
-	}
-	c->awaits_write = c->wrote_before;
+	if (!c->is_out && (!goes_on || now_ms - c->ended_ms > RETRY_MOST_MS))
+		c->began_ms = now_ms;
+	if (!c->is_out && c->writing_looks > c->looks_before)
+		c->looks_before = c->writing_looks;
+	c->awaits_write = c->before > 0 && c->looks_before >= STEADY_LOOKS;
+	c->has_failed = false;
 	c->ended_ms = now_ms;
+}
+
+/* Decides once, when the clients have had their time. A few writes that end with an outage may be a job that was done. */
+static void await_write(struct comeback *c, int64_t now_ms)
+{
+	bool is_due = !c->has_failed && c->counted_ms - c->ended_ms > RETRY_MOST_MS;
+
+	if (c->written_ms > c->ended_ms || now_ms - c->ended_ms > DOUBT_MS)
+		c->awaits_write = c->has_failed = false;
+	else if (c->awaits_write && is_due)
+		c->awaits_write = c->has_failed =
+		    c->last_count < c->before || c->looks_before >= LASTING_LOOKS;
 }
 
 /* Takes another process for the master, and counts its clients anew. */
@@ -216,7 +253,8 @@ static void note_master(const struct model *m, struct comeback *c, const struct 
 		c->left_id = c->master_id;
 	c->master_id = master->id;
 	c->changes = FACT_UNKNOWN;
-	c->clients = c->last_count = 0;
+	c->last_count = COMEBACK_UNCOUNTED;
+	c->clients = 0;
 	text_format(c->run_id, sizeof(c->run_id), "%s", master->run_id);
 }
 
@@ -239,6 +277,7 @@ void comeback_note(struct model *m, struct group *g, bool refuses)
 	const struct node *master = model_node(m, g->master_id);
 	struct comeback *c = &g->comeback;
 	enum comeback_state before = state_of(c, m->now_ms);
+	bool had_failed = c->has_failed;
 	bool is_new = master && (strcmp(master->run_id, c->run_id) != 0 ||
 				 model_node(m, c->master_id) != master);
 	bool is_out = refuses || hangs(master) ||
@@ -250,12 +289,11 @@ void comeback_note(struct model *m, struct group *g, bool refuses)
 		note_master(m, c, master);
 	c->is_out = is_out;
 	count(m, g, master);
-	if (c->written_ms > c->ended_ms || m->now_ms - c->ended_ms > DOUBT_MS)
-		c->awaits_write = false;
+	await_write(c, m->now_ms);
 	/* A server that begins to hang once all is over holds nobody. */
 	c->is_held = state_of(c, m->now_ms) != COMEBACK_DONE && can_be_held(m, g);
 	if (c->is_held)
 		c->held_ms = m->now_ms;
-	if (state_of(c, m->now_ms) != before)
+	if (state_of(c, m->now_ms) != before || c->has_failed != had_failed)
 		m->changed |= TOPIC_HEALTH;
 }

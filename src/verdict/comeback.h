@@ -18,11 +18,9 @@ struct comeback_verdict {
 	    before; /* clients, while fewer are connected than before; else FACT_UNKNOWN */
 };
 
-/* Judges all masters of a deployment. */
-void comeback_of(const struct model *m, const struct deployment *d, int64_t now_ms,
-		 struct comeback_verdict *out);
-/* True if clients wrote steadily before the outage, have had their time, and none has written since. */
-bool comeback_has_failed(const struct group *g, int64_t now_ms);
+/* Judges one master of a deployment; all of them if only is NULL. */
+void comeback_of(const struct model *m, const struct deployment *d, const struct group *only,
+		 int64_t now_ms, struct comeback_verdict *out);
 /* True while clients write steadily to the group's master, and have done so after since_ms. */
 bool comeback_is_written(const struct group *g, int64_t since_ms, int64_t now_ms);
 /* Takes each look at the group's master. refuses: it takes no writes now. */

@@ -218,10 +218,9 @@ NODE_PROBLEM(SLOW_SHARD, .name = "slow-shard", .event = EVENT_SLOW, .state = "SL
 /* {count} of {of} clients are back; {other} is the old master, if there is one. */
 NODE_PROBLEM(CLIENTS_MISSING, .name = "clients-missing", .is_logged = true, .hurts = true,
 	     .health = HEALTH_WARNING,
-	     .words =
-		 "has had no write[ in the {duration}] since its outage: {count} of {of} clients "
-		 "{is|are} back[; {todo}]",
-	     .brief = "has had no write since its outage",
+	     .words = "has had no write in the {time} since [it took over from {other}|its "
+		      "outage][: {count} of {of} clients {is|are} back][; {todo}]",
+	     .brief = "has had no write for {time}",
 	     .todo = "[send clients from {other} to {node}|check the clients[{in full}: they may "
 		     "need a restart]]")
 NODE_PROBLEM(

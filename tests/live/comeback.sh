@@ -39,11 +39,14 @@ check "writes that a replica takes are told" \
 	wait_screen "WARNING  replica $NEW takes writes of a client at 127.0.0.1 that its master never gets .* send a client at 127.0.0.1 to $OLD"
 snapshot_says() { redoubt --once --timeout 3 "127.0.0.1:$OLD" | grep -E -- "$1"; }
 wait_check 30 "by --once as well" snapshot_says 'warning: WARNING .* that its master never gets'
+signal_child KILL "$WRITER"
+check "until the client has gone" wait_screen 'OK  clients can write' 30
+start_writer "$NEW"
 cli "$NEW" replicaof no one >/dev/null
-check "so are those of a replica that was promoted beside its master" \
+check "two masters that are both written to are told" \
 	wait_screen "TWO MASTERS  $NEW was promoted .*beside $OLD, and clients write to both"
 signal_child KILL "$WRITER"
-check "which is a master of its own without them" wait_screen 'OK  clients can write to all 2 masters'
+check "without writes to both, each is a master of its own" wait_screen 'OK  clients can write to all 2 masters'
 cli "$NEW" config set replica-read-only yes >/dev/null
 cli "$NEW" replicaof 127.0.0.1 "$OLD" >/dev/null
 wait_screen "OK  clients can write. $OLD is master" 60 || bail "the set is one again"
@@ -53,7 +56,7 @@ wait_screen 'NO MASTER' || bail "the master is gone"
 cli "$NEW" replicaof no one >/dev/null
 check "the clients of a new master are counted" wait_screen "RECOVERING  $NEW is master \(was $OLD\); 0 of 2 clients are back"
 check "if none comes, that is a warning" \
-	wait_screen "WARNING  master $NEW has had no write in the .* since its outage: 0 of 2 clients are back  to do: send clients from $OLD to $NEW" 60
+	wait_screen "WARNING  master $NEW has had no write in the .* since it took over from $OLD: 0 of 2 clients are back  to do: send clients from $OLD to $NEW" 60
 told() {
 	"$REDOUBT" --replay "$RECORDING" --events | grep 'has had no write'
 }

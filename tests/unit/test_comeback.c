@@ -118,7 +118,7 @@ static void a_restart_between_two_looks_is_an_outage(void **state)
 	(void)state;
 	s.run = 1;
 	s.clients = 1;
-	pass(&s, 2);
+	pass(&s, 1);
 	assert_state(&s, "RECOVERING");
 	assert_has(line_of(&s.w).text, "1 of 4 clients is back");
 	world_end(&s.w);
@@ -160,13 +160,56 @@ static void clients_that_never_come_are_a_warning(void **state)
 	(void)state;
 	fail_over(&s, false, 0);
 	pass(&s, 33);
-	assert_told(
-	    &s.w,
-	    "master 21002 has had no write in the 34 s since its outage: 0 of 3 clients are back",
-	    "send clients from 21001 to 21002");
+	assert_told(&s.w,
+		    "master 21002 has had no write in the 34 s since it took over from 21001: 0 of "
+		    "3 clients are back",
+		    "send clients from 21001 to 21002");
 	s.they_write = true;
 	pass(&s, 1);
 	assert_state(&s, "RECOVERED");
+	world_end(&s.w);
+}
+
+static void readers_do_not_stand_for_writers(void **state)
+{
+	struct stage s = with_clients(3);
+
+	(void)state;
+	pass(&s, 30);
+	fail_over(&s, false, 0);
+	s.clients = 5;
+	pass(&s, 33);
+	assert_told(&s.w, "master 21002 has had no write in the 34 s since it took over from 21001",
+		    "send clients from 21001 to 21002");
+	world_end(&s.w);
+}
+
+static void a_short_job_is_not_missed_later(void **state)
+{
+	struct stage s = with_clients(3);
+
+	(void)state;
+	fail_over(&s, false, 0);
+	s.clients = 3;
+	pass(&s, 40);
+	s.clients = 2;
+	pass(&s, 5);
+	assert_state(&s, "RECOVERED");
+	world_end(&s.w);
+}
+
+static void the_probe_is_no_client(void **state)
+{
+	struct stage s = with_clients(3);
+	struct observation o = observe(&s.w, ASK_PROBE, id_at(&s.w, 21001));
+	struct probe_facts on = {.news = PROBE_ON, .group_id = group_of(&s.w, 21001)->id};
+
+	(void)state;
+	o.u.probe = &on;
+	apply(&s.w, &o);
+	fail_over(&s, false, 1); /* its connection, and its writes */
+	pass(&s, 33);
+	assert_has(line_of(&s.w).text, "0 of 3 clients are back");
 	world_end(&s.w);
 }
 
@@ -240,6 +283,9 @@ int main(void)
 	    cmocka_unit_test(missing_clients_are_waited_for),
 	    cmocka_unit_test(a_smaller_pool_is_no_lasting_trouble),
 	    cmocka_unit_test(clients_that_never_come_are_a_warning),
+	    cmocka_unit_test(readers_do_not_stand_for_writers),
+	    cmocka_unit_test(a_short_job_is_not_missed_later),
+	    cmocka_unit_test(the_probe_is_no_client),
 	    cmocka_unit_test(idle_clients_may_come_late),
 	    cmocka_unit_test(clients_wait_at_a_master_that_hangs),
 	    cmocka_unit_test(clients_wait_at_a_sentinel_that_hangs),
