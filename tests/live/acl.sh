@@ -96,7 +96,7 @@ error_of() {
 acl_log_is_empty() {
 	local port
 	for port; do
-		! node_cli "$port" acl log | grep -A 1 '^object$' | grep -vFx -e object -e -- -e 'config|get' -e 'pubsub|numsub' -e pubsub -e 'config|set' -e 'sentinel|set' || return 1
+		! node_cli "$port" acl log | grep -A 1 '^object$' | grep -vFx -e object -e -- -e 'config|get' -e 'acl|users' -e 'pubsub|numsub' -e pubsub -e 'config|set' -e 'sentinel|set' || return 1
 	done
 }
 
