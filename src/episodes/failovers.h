@@ -155,6 +155,8 @@ struct failover_record {
 	bool old_wrote;           /* clients changed keys there beside the new master: stray_bytes is more than the
 				   * Sentinels' own messages */
 	int64_t discarded_ms;     /* it became a replica, which threw these writes away; 0: not yet */
+	int64_t missed_bytes;     /* the old master had surely taken these before it was lost, and the new one lacks them */
+	bool missed_told;
 	bool loss_told;           /* an event has said so, or none is needed */
 	int64_t stray_bytes;      /* written there since the promotion, which are lost; FACT_UNKNOWN */
 	int64_t crash_bytes;      /* of a master that was lost: at most so much of its last writes the new one has
@@ -253,6 +255,8 @@ bool failover_may_have_waited(const struct failover_record *f);
  * replica, or until now_ms; 0 if the old one held them back. FACT_UNKNOWN where that cannot be said: no promotion
  * seen, or the old master was lost (who comes back later is another story). */
 int64_t failover_two_masters_ms(const struct failover_record *f, int64_t now_ms);
+/* True if the old master crashed with writes of clients that had not reached the new one. */
+bool failover_missed_writes(const struct failover_record *f);
 /* Writes that are gone, at most; FACT_UNKNOWN */
 int64_t failover_lost_bytes(const struct failover_record *f);
 enum abort_cause abort_cause_find(const char *name);

@@ -9,6 +9,8 @@
 
 /* A keeper that has the writes says so within this time. */
 #define KEEPER_TELLS_MS 2000
+/* Fewer bytes may be pings and the Sentinels' messages that were on their way. */
+#define MISSED_LEAST_BYTES 1000
 
 /* What was written to the old master after the new one began a history of its own. */
 static void take_stray(struct failover_record *f, const struct node *old, const struct node *now)
@@ -26,7 +28,8 @@ static void take_stray(struct failover_record *f, const struct node *old, const 
 
 /* The old master's last word before it was lost, and what it could take until then, against the offset at which the new
  * one began (server.c: second_repl_offset). */
-static void take_crash(struct failover_record *f, const struct node *old, const struct node *now)
+static void take_crash(const struct group *g, struct failover_record *f, const struct node *old,
+		       const struct node *now)
 {
 	int64_t lost_ms = f->step_ms[STEP_LOST], bytes;
 	const struct info_facts *was = &old->info, *is = &now->info;
@@ -36,6 +39,9 @@ static void take_crash(struct failover_record *f, const struct node *old, const 
 	    is->second_repl_offset <= 0 || strcmp(was->replid, is->replid2) != 0)
 		return;
 	bytes = was->master_repl_offset - (is->second_repl_offset - 1);
+	if (bytes >= MISSED_LEAST_BYTES &&
+	    ((g && g->comeback.looks_before > 0) || (is->keys >= 0 && is->keys < was->keys)))
+		f->missed_bytes = bytes;
 	if (old->repl_rate_bytes_s > 0)
 		bytes +=
 		    (int64_t)(old->repl_rate_bytes_s * (double)(lost_ms - old->info_at_ms) / 1000.);
@@ -50,7 +56,12 @@ void failover_settle_loss(const struct model *m, struct failover_record *f)
 	if (!old || !now || f->step_ms[STEP_ROLE_MASTER] == 0)
 		return;
 	take_stray(f, old, now);
-	take_crash(f, old, now);
+	take_crash(model_group(m, f->group_id), f, old, now);
+}
+
+bool failover_missed_writes(const struct failover_record *f)
+{
+	return f->missed_bytes > 0 && f->old_died;
 }
 
 int64_t failover_lost_bytes(const struct failover_record *f)
@@ -120,10 +131,29 @@ char *failover_discarded_words(const struct failover_record *f,
 	return out;
 }
 
+static void say_lost(struct model *m, const struct failover_record *f, const char *detail)
+{
+	model_event(m, &(struct event_args){.kind = EVENT_WRITES_LOST,
+					    .deployment_id = f->deployment_id,
+					    .node_id = model_node_resolve(m, f->old_master_id),
+					    .group_id = f->group_id,
+					    .subject = f->name,
+					    .addr = f->old_master,
+					    .detail = detail});
+	m->changed |= TOPIC_HEALTH;
+}
+
 void failover_tell_loss(struct model *m, struct failover_record *f)
 {
 	char words[FAILOVER_LOSS_BYTES], detail[FAILOVER_LOSS_BYTES + FAILOVER_ADDR_BYTES + 60];
 
+	if (failover_missed_writes(f) && !f->missed_told) {
+		f->missed_told = true;
+		text_format(detail, sizeof(detail),
+			    "about %s of writes to %s never reached the new master",
+			    units_bytes(f->missed_bytes, words), f->old_master);
+		say_lost(m, f, detail);
+	}
 	if (f->loss_told || f->discarded_ms == 0 || m->now_ms - f->discarded_ms < KEEPER_TELLS_MS)
 		return;
 	f->loss_told = true;
@@ -133,12 +163,5 @@ void failover_tell_loss(struct model *m, struct failover_record *f)
 		return;
 	text_format(detail, sizeof(detail), "%s to %s are lost", failover_discarded_words(f, words),
 		    f->old_master);
-	model_event(m, &(struct event_args){.kind = EVENT_WRITES_LOST,
-					    .deployment_id = f->deployment_id,
-					    .node_id = model_node_resolve(m, f->old_master_id),
-					    .group_id = f->group_id,
-					    .subject = f->name,
-					    .addr = f->old_master,
-					    .detail = detail});
-	m->changed |= TOPIC_HEALTH;
+	say_lost(m, f, detail);
 }

@@ -103,6 +103,9 @@ bool stray_master_of(const struct model *m, const struct group *g, struct stray_
 		/* Its last word may be of before the promotion. */
 		if (n->info_at_ms < since)
 			continue;
+		/* Another process may answer by now, and be a replica. */
+		if (n->info_at_ms < n->link.since_ms && n->refusal_count == 0)
+			continue;
 		/* Who was away, and another process by now, takes writes since it is back. */
 		if (n->info.uptime_s != FACT_UNKNOWN &&
 		    n->info_at_ms - n->info.uptime_s * 1000 > since + 1000 && n->link.since_ms > since)

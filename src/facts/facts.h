@@ -170,6 +170,8 @@ enum client_fault {
 	FAULT_QUERY_LIMIT,
 	FAULT_MEMORY_LIMIT,
 	FAULT_UNKNOWN_SCRIPT,
+	FAULT_UNKNOWN_GROUP,
+	FAULT_COMMAND_FAILS, /* ERR, of a master that did not give it before */
 	FAULT_COUNT
 };
 

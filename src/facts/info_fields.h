@@ -10,6 +10,8 @@
 	X(COUNT, uptime_s, "uptime_in_seconds")                                                    \
 	X(COUNT, connected_clients, "connected_clients")                                           \
 	X(COUNT, blocked_clients, "blocked_clients")                                               \
+	X(COUNT, channels, "pubsub_channels")                                                      \
+	X(COUNT, patterns, "pubsub_patterns")                                                      \
 	X(COUNT, maxclients, "maxclients")                                                         \
 	X(COUNT, rejected_connections, "rejected_connections")                                     \
 	X(COUNT, closed_for_output, "client_output_buffer_limit_disconnections") /* 7.4+ */        \
@@ -96,6 +98,7 @@
 	X(COUNT, errors_execabort, "EXECABORT")                                                    \
 	X(COUNT, errors_moved, "MOVED")                                                            \
 	X(COUNT, errors_noscript, "NOSCRIPT")                                                      \
+	X(COUNT, errors_nogroup, "NOGROUP")                                                        \
 	X(COUNT, errors_noauth, "NOAUTH")                                                          \
 	X(COUNT, errors_wrongpass, "WRONGPASS")                                                    \
 	X(COUNT, errors_noperm, "NOPERM")
@@ -105,6 +108,7 @@
 	X(COUNT, has_config_file, "config_file: 0, 1")                                             \
 	X(COUNT, master_link_up, "master_link_status: 0, 1")                                       \
 	X(COUNT, keys, "the sum over dbN; 0 if the section is empty")                              \
+	X(COUNT, last_database, "the highest N of dbN")                                            \
 	X(COUNT, volatile_keys, "the sum of their expires")                                        \
 	X(COUNT, keys_ttl_ms, "the longest of their avg_ttl; 0: not measured")
 

@@ -199,7 +199,42 @@ static void judge_users(const struct node *master, const struct node *n, struct 
 		out->harm = "refuse logins";
 }
 
+/* A server without a password answers AUTH with an error, at which libraries give up. */
+static void judge_password(const struct group *g, const struct node *master, const struct node *n,
+			   struct successor *out)
+{
+	if (node_answers(master) && !master->link.open && n->link.open &&
+	    g->comeback.last_count > 0 &&
+	    found(out, SUCCESSOR_WORSE, "set its requirepass first",
+		  "would refuse clients that send the master's password: it has none"))
+		out->harm = "refuse logins";
+}
+
+/* Applications switch keyspace events on with CONFIG SET at their start, which reaches only the master of that day. */
+static void judge_notifications(const struct group *g, const struct node *master,
+				const struct node *n, struct successor *out)
+{
+	bool is_heard = server_has_subscribers(master, g);
+
+	if (server_lacks_notifications(n, master) &&
+	    found(out, is_heard ? SUCCESSOR_WORSE : SUCCESSOR_COSTS,
+		  "give it the master's notify-keyspace-events",
+		  "would send no keyspace events, unlike the master") &&
+	    is_heard)
+		out->harm = "send no keyspace events";
+}
+
 /* --- keys ----------------------------------------------------------------------------------------- */
+
+static void judge_databases(const struct node *master, const struct node *n, struct successor *out)
+{
+	if (server_lacks_database(n, master) &&
+	    found(out, SUCCESSOR_WORSE,
+		  "raise databases in its file, and restart it without its data files",
+		  "lacks database %lld, in which the master has keys",
+		  (long long)master->info.last_database))
+		out->harm = "lack a database";
+}
 
 /* Counts the keys that never expire: others may be gone already at one of the two. */
 static int64_t lasting_keys(const struct info_facts *f)
@@ -415,9 +450,14 @@ void successor_of(const struct model *m, const struct group *g, const struct nod
 	judge_disk(replica, out);
 	judge_memory(m, g, replica, of_master, out);
 	if (of_master) {
+		const struct node *master = model_node(m, g->master_id);
+
+		judge_databases(master, replica, out);
 		judge_keys(of_master, &replica->info, out);
 		judge_clients(of_master, &replica->info, out);
-		judge_users(model_node(m, g->master_id), replica, out);
+		judge_password(g, master, replica, out);
+		judge_users(master, replica, out);
+		judge_notifications(g, master, replica, out);
 	}
 	judge_replicas(m, g, replica, with_master, out);
 	judge_restart(replica, out);

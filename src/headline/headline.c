@@ -223,8 +223,8 @@ static void choose(struct telling *t, bool with_news)
 		 (v->health == HEALTH_CRITICAL && row->state))
 		say_problem(t);
 	else if (!headline_change(t) &&
-		 !(with_news &&
-		   (headline_recovered(t) || headline_recovering(t) || headline_before(t))) &&
+		 !(with_news && (headline_quiet(t) || headline_recovered(t) ||
+				 headline_recovering(t) || headline_before(t))) &&
 		 !headline_unprotected(t) && !all_well(t) && !headline_several_down(t))
 		say_problem(t);
 }

@@ -18,6 +18,11 @@ WELL(CLIENTS_RETRY, .state = "RECOVERING", .text = ARE_BACK)
 WELL(MASTER_SERVES, .state = "RECOVERING", .brief = "{master} takes writes", .more = "; " ARE_BACK)
 WELL(MASTERS_SERVE, .state = "RECOVERING", .brief = "all masters take writes",
      .more = "; " ARE_BACK)
+#define HAVE_LEFT ": {count} of {of} clients {has|have} left"
+WELL(QUIET, .state = "QUIET", .brief = "no write to {master} for {time}" HAVE_LEFT,
+     .todo = "if not meant, check them and their proxy")
+WELL(SOME_QUIET, .state = "QUIET", .brief = "no write to some masters for {time}" HAVE_LEFT,
+     .todo = "if not meant, check them and their proxy")
 WELL(CLUSTER_WELL, .text = "all keys are served by {count} {master|masters}")
 
 /* --- a change of masters; {other} is the old one --- */

@@ -110,6 +110,20 @@ bool headline_recovering(struct telling *t)
 							  : LINE_MASTER_SERVES);
 }
 
+bool headline_quiet(struct telling *t)
+{
+	struct comeback_verdict clients;
+
+	comeback_of(t->m, t->d, NULL, t->now_ms, &clients);
+	if (t->verdict->health != HEALTH_OK || clients.state != COMEBACK_QUIET)
+		return false;
+	t->about.count = clients.before - clients.back;
+	t->about.of = clients.before;
+	t->about.since_ms = clients.written_ms;
+	t->h->is_unsettled = true;
+	return headline_say(t, t->d->group_count > 1 ? LINE_SOME_QUIET : LINE_QUIET);
+}
+
 static const char *state_after_change(bool was_outage, bool is_well, bool is_unsettled)
 {
 	if (was_outage)
@@ -147,7 +161,8 @@ bool headline_recovered(struct telling *t)
 		       h->health);
 	if (gap_ms > 0)
 		PUT(h->outage, "no %s for %s%s", f->served_ms != 0 ? "writes" : "master",
-		    units_duration(gap_ms, gap), discarded ? ", writes lost" : "");
+		    units_duration(gap_ms, gap),
+		    discarded || failover_missed_writes(f) ? ", writes lost" : "");
 	else if (discarded)
 		PUT(h->outage, "%s lost", failover_discarded_words(f, lost));
 	headline_start(t, START_NODE, model_node_resolve(t->m, f->old_master_id));

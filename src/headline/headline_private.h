@@ -56,6 +56,8 @@ bool headline_change(struct telling *t);
 bool headline_recovered(struct telling *t);
 /* Any other outage is over, and its clients may not be back yet. */
 bool headline_recovering(struct telling *t);
+/* The servers are well, but the clients that wrote have left. */
+bool headline_quiet(struct telling *t);
 /* What happened before redoubt was started, as long as that explains what is. */
 bool headline_before(struct telling *t);
 /* Adds the writes of g's old master to what is said already, if that is no outage. g may be NULL. */

@@ -100,7 +100,9 @@ enum clients_need clients_need_for_users(const struct model *m, const struct nod
 {
 	const struct clients *c = node_clients(n);
 
-	if (n->info.role != ROLE_MASTER || (c && n->info_at_ms - c->listed_ms < USERS_LIST_MS) ||
+	if (n->info.role != ROLE_MASTER ||
+	    (c && c->total == n->info.connected_clients &&
+	     n->info_at_ms - c->listed_ms < USERS_LIST_MS) ||
 	    !users_matter(m, n) || !users_differ(m, n))
 		return NEEDS_NO_LIST;
 	return NEEDS_LIST_AGAIN;

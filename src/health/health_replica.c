@@ -10,9 +10,12 @@
 #include "model/rdb_version.h"
 #include "model/clients.h"
 #include "verdict/loss.h"
+#include "verdict/restart.h"
 
 /* A change of masters goes through this. */
 #define ORPHANED_IS_NEWS_MS 2000
+/* A replica is that far behind only if something holds it up. */
+#define STALE_MS 5000
 /* As long as lost keys are shown. */
 #define CAPTURE_STANDS_MS 3600000
 
@@ -67,6 +70,19 @@ static void find_skipped_commands(const struct model *m, const struct node *n,
 	p->count = n->sync.skipped;
 }
 
+static void find_missing_database(const struct model *m, const struct node *n,
+				  struct problems *list)
+{
+	const struct node *up = n->info.role == ROLE_REPLICA ? model_node(m, n->upstream_id) : NULL;
+	struct problem *p;
+
+	if (!server_lacks_database(n, up))
+		return;
+	p = problem_add(list, PROBLEM_DATABASES_FEW, n, 0);
+	p->count = server_config_of(n, CONFIG_DATABASES, NULL);
+	p->of = up->info.last_database;
+}
+
 void find_replica_problems(const struct model *m, const struct node *n, int64_t now_ms,
 			   struct problems *list)
 {
@@ -78,7 +94,10 @@ void find_replica_problems(const struct model *m, const struct node *n, int64_t 
 		problem_add(list, PROBLEM_CANNOT_LOAD, n, 0)->other_id = newer->id;
 		return;
 	}
+	find_missing_database(m, n, list);
 	find_skipped_commands(m, n, list);
+	if (n->in_step.late_ms >= STALE_MS)
+		problem_add(list, PROBLEM_STALE, n, 0)->needed = n->in_step.late_ms;
 	if (sync_trouble_of(m, n, now_ms, &t))
 		problem_add(list, sync_failures(n) > 0 ? PROBLEM_RESYNC_FAILS : PROBLEM_CUT_OFF, n,
 			    t.since_ms);
@@ -105,6 +124,7 @@ void find_data_loss(const struct model *m, const struct group *g, const struct n
 						  [LOSS_FAILOVER] = PROBLEM_DATA_LOST,
 						  [LOSS_DELETED] = PROBLEM_KEYS_DELETED,
 						  [LOSS_HINT] = PROBLEM_DATA_DOUBTED};
+	const struct node *old = model_node(m, g->comeback.left_id);
 	struct data_loss loss;
 	enum problem_kind kind;
 
@@ -116,7 +136,10 @@ void find_data_loss(const struct model *m, const struct group *g, const struct n
 		kind = PROBLEM_DATA_AT_OLD_MASTER;
 	if (loss_is_at_stake(m, g, now_ms, &loss))
 		kind = PROBLEM_DATA_AT_STAKE;
-	problem_add(list, kind, master, loss.since_ms)->other_id = loss.still_has_id;
+	if (kind == PROBLEM_DATA_LOST && old && restart_drops_writes(m, old))
+		problem_add(list, PROBLEM_DATA_IN_FILE, master, loss.since_ms)->other_id = old->id;
+	else
+		problem_add(list, kind, master, loss.since_ms)->other_id = loss.still_has_id;
 }
 
 /* A node whose own word contradicts what its deployment says it is. */
@@ -160,7 +183,8 @@ void find_wrong_role(const struct model *m, const struct group *g, const struct 
 	if (is_master && now_ms - deployment_saw_since(d, n->role_ms) >= ORPHANED_IS_NEWS_MS &&
 	    takeover_is_orphaned(m, g))
 		problem_add(list, PROBLEM_ORPHANED, n, 0);
-	if (is_master || n->info.role != ROLE_MASTER || group_promotes(m, g, n) || node_script(n) ||
+	if (is_master || n->info.role != ROLE_MASTER || n->info_at_ms < n->link.since_ms ||
+	    group_promotes(m, g, n) || node_script(n) ||
 	    (d->kind == KIND_CLUSTER && n->member && !is_listed_as_replica(n)))
 		return;
 	find_second_master(m, g, n, list);

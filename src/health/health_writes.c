@@ -7,6 +7,7 @@
 #include "health/clients_judge.h"
 #include "model/certificate.h"
 #include "model/client_errors.h"
+#include "verdict/comeback.h"
 #include "verdict/latest_failover.h"
 #include "verdict/writes.h"
 
@@ -81,6 +82,20 @@ static void find_missing_clients(const struct group *g, const struct node *n, st
 	p->other_id = g->comeback.left_id;
 }
 
+/* The master is without something that clients had before its outage. */
+static void find_lost_settings(const struct group *g, const struct node *n, int64_t now_ms,
+			       struct problems *list)
+{
+	const struct comeback *c = &g->comeback;
+
+	if (!comeback_is_recent(g, now_ms))
+		return;
+	if (c->lacked_database > 0)
+		problem_add(list, PROBLEM_DATABASE_GONE, n, 0)->count = c->lacked_database;
+	if (c->had_events && n->config[CONFIG_NOTIFIES] == 0 && server_has_subscribers(n, g))
+		problem_add(list, PROBLEM_EVENTS_GONE, n, 0);
+}
+
 static void find_master_refusals(const struct model *m, const struct group *g, const struct node *n,
 				 int64_t now_ms, struct problems *list)
 {
@@ -95,8 +110,10 @@ static void find_master_refusals(const struct model *m, const struct group *g, c
 	else if (s.state == SERVICE_SHAKY)
 		problem_add(
 		    list, s.why == DENIED_PAUSE ? PROBLEM_PAUSE_BEGINS : PROBLEM_NEARLY_FULL, n, 0);
-	if (s.state != SERVICE_REFUSED)
+	if (s.state != SERVICE_REFUSED) {
 		find_missing_clients(g, n, list);
+		find_lost_settings(g, n, now_ms, list);
+	}
 	if (s.state == SERVICE_OK && strcmp(n->info.rdb_last_bgsave_status, "err") == 0)
 		problem_add(list, PROBLEM_DISK_FAILS, n, 0);
 	if (s.state == SERVICE_OK && percent > 0)
@@ -148,6 +165,22 @@ void find_refusals(const struct model *m, const struct group *g, const struct no
 	find_bad_certificate(m, n, is_master, now_ms, list);
 }
 
+/* Returns the kind that names the cause of such errors, where the server shows one. */
+static enum problem_kind with_its_cause(const struct model *m, const struct group *g,
+					const struct node *n, enum problem_kind kind)
+{
+	if (kind == PROBLEM_TURNS_AWAY && clients_meet_protected_mode(n))
+		return PROBLEM_PROTECTED;
+	if (kind == PROBLEM_WRITES_TO_REPLICA && n->info.mode == MODE_CLUSTER)
+		return PROBLEM_REDIRECTS;
+	if (kind == PROBLEM_COMMANDS_FAIL && g && g->comeback.had_password && n->link.open)
+		return PROBLEM_PASSWORD_GONE;
+	if (kind == PROBLEM_WRONG_LOGINS && g && g->comeback.lacks_user &&
+	    comeback_is_recent(g, model_now_ms(m)))
+		return PROBLEM_USER_GONE;
+	return kind;
+}
+
 void find_client_errors(const struct model *m, const struct group *g, const struct node *n,
 			struct problems *list)
 {
@@ -161,6 +194,8 @@ void find_client_errors(const struct model *m, const struct group *g, const stru
 	    [FAULT_QUERY_LIMIT] = PROBLEM_QUERY_LIMIT,
 	    [FAULT_MEMORY_LIMIT] = PROBLEM_CLIENTS_EVICTED,
 	    [FAULT_UNKNOWN_SCRIPT] = PROBLEM_SCRIPTS_UNKNOWN,
+	    [FAULT_UNKNOWN_GROUP] = PROBLEM_GROUP_UNKNOWN,
+	    [FAULT_COMMAND_FAILS] = PROBLEM_COMMANDS_FAIL,
 	};
 	uint32_t master_id = g ? model_node_resolve(m, g->master_id) : 0;
 
@@ -171,11 +206,7 @@ void find_client_errors(const struct model *m, const struct group *g, const stru
 
 		if (!r->said || kind == PROBLEM_NONE)
 			continue;
-		if (kind == PROBLEM_TURNS_AWAY && clients_meet_protected_mode(n))
-			kind = PROBLEM_PROTECTED;
-		if (kind == PROBLEM_WRITES_TO_REPLICA && n->info.mode == MODE_CLUSTER)
-			kind = PROBLEM_REDIRECTS;
-		p = problem_add(list, kind, n,
+		p = problem_add(list, with_its_cause(m, g, n, kind), n,
 				r->begin_ms < r->last_ms - 1000 ? r->begin_ms : r->last_ms - 1000);
 		p->what = (uint8_t)r->fault;
 		p->count = r->count;

@@ -105,8 +105,9 @@ struct found {
 	const struct node *first,
 	    *below; /* below: whose replicas some of them must be started as */
 	size_t below_count;
-	const struct node *old; /* the last of those */
-	bool differs;           /* they belong to several masters */
+	const struct node *old;       /* the last of those */
+	const struct node *only_copy; /* its file has writes that a start would drop */
+	bool differs;                 /* they belong to several masters */
 	int64_t since_ms;
 };
 
@@ -140,6 +141,8 @@ static void find(const struct speech *s, const struct deployment *d, struct star
 		out->below = below ? below : out->below;
 		out->old = below ? n : out->old;
 		out->below_count += below != NULL;
+		if (restart_drops_writes(s->m, n))
+			out->only_copy = n;
 		add_found(s, n, out);
 	}
 }
@@ -179,6 +182,18 @@ static void add_role(const struct speech *s, const struct found *f, bool many, c
 		text_append(out, size, ")");
 }
 
+/* Writes "start ", behind what must be done before. */
+static void write_start(const struct speech *s, const struct found *f, char *out, size_t size)
+{
+	char name[PROBLEM_NAME_BYTES];
+
+	out[0] = '\0';
+	if (f->only_copy)
+		text_format(out, size, "copy the AOF of %s away, then ",
+			    problem_name_node(s, f->only_copy, name));
+	text_append(out, size, "start ");
+}
+
 /* A client without a time-out waits at a master that hangs, also after its failover. */
 static bool is_replaced_master(const struct model *m, const struct node *n)
 {
@@ -197,7 +212,8 @@ bool start_words(const struct speech *s, const struct deployment *d, struct star
 	out[0] = '\0';
 	find(s, d, who, &f, &hung);
 	if (f.count > 0) {
-		text_format(out, size, "start %s", f.first->is_sentinel ? "Sentinel " : "");
+		write_start(s, &f, out, size);
+		text_append(out, size, "%s", f.first->is_sentinel ? "Sentinel " : "");
 		add_two_names(&f, all ? " and " : " or ", out, size);
 		add_role(s, &f, all && f.count > 1, out, size);
 	} else if (hung.count == 1 && is_replaced_master(s->m, hung.first)) {
@@ -216,7 +232,8 @@ size_t start_all_words(const struct speech *s, const struct deployment *d, int64
 
 	find(s, d, (struct start_who){START_ALL, 0}, &f, &hung);
 	*since_ms = f.since_ms;
-	text_format(out, size, "start %s", f.names[0]);
+	write_start(s, &f, out, size);
+	text_append(out, size, "%s", f.names[0]);
 	for (size_t i = 1; i < f.count && i < NAMED_MOST; i++)
 		text_append(out, size, "%s%s", i + 1 == f.count ? " and " : ", ", f.names[i]);
 	if (f.count > NAMED_MOST)

@@ -26,6 +26,12 @@
 #define OPTIONAL_EVERY_S 60
 /* A replica without masterauth gets up to so many errors on each connection (replication.c:syncWithMaster). */
 #define ERRORS_A_KNOCK 7
+/* Libraries try so many optional commands on each new connection, and go on if a server does not know them. */
+#define GREETINGS_MOST 3
+/* Some applications live with ERR. It is usual if it came with redoubt's first looks, lasts so long, or was usual lately. */
+#define USUAL_FIRST_MS  5000
+#define USUAL_AFTER_MS  900000
+#define USUAL_LATELY_MS 3600000
 
 #define COUNTER(member) offsetof(struct info_facts, member)
 
@@ -57,6 +63,10 @@ static const struct rule {
 			    .counter = COUNTER(evicted_clients), .many = ERRORS_LEAST},
     [FAULT_UNKNOWN_SCRIPT] = {"refuses", "scripts that it does not have (NOSCRIPT)",
 			      COUNTER(errors_noscript), .least_per_s = 2, .grace_ms = MENDED_MS},
+    [FAULT_UNKNOWN_GROUP] = {"refuses", "reads of a consumer group that it does not have (NOGROUP)",
+			     COUNTER(errors_nogroup), .grace_ms = MENDED_MS / 2},
+    [FAULT_COMMAND_FAILS] = {"fails", "commands with an error (ERR)", COUNTER(errors_err),
+			     .least_per_s = 2, .grace_ms = MENDED_MS / 2},
 };
 
 /* A cluster's replica redirects writes, and a Sentinel's INFO has no errorstats. */
@@ -112,10 +122,10 @@ bool client_errors_want_second_look(const struct node *n)
 	return node_answers(n) &&
 	       ((f->role == ROLE_REPLICA &&
 		 (f->errors_readonly > 0 || f->errors_moved >= ERRORS_MANY)) ||
-		f->errors_noscript >= ERRORS_MANY || counter_of(f, FAULT_WRONG_PASSWORD) > 0 ||
-		f->errors_noauth > 0 || f->rejected_connections >= ERRORS_LEAST ||
-		f->closed_for_output >= ERRORS_LEAST || f->closed_for_query >= ERRORS_LEAST ||
-		f->evicted_clients >= ERRORS_LEAST ||
+		f->errors_noscript >= ERRORS_MANY || f->errors_nogroup >= ERRORS_MANY ||
+		counter_of(f, FAULT_WRONG_PASSWORD) > 0 || f->errors_noauth > 0 ||
+		f->rejected_connections >= ERRORS_LEAST || f->closed_for_output >= ERRORS_LEAST ||
+		f->closed_for_query >= ERRORS_LEAST || f->evicted_clients >= ERRORS_LEAST ||
 		(f->errors_noperm > 0 && f->errors_noperm > f->uptime_s / OPTIONAL_EVERY_S));
 }
 
@@ -225,6 +235,9 @@ static bool is_explained(const struct model *m, const struct node *n, enum clien
 			       g->views[0].facts.num_other_sentinels == 0 &&
 			       g->views[0].facts.quorum > 1;
 
+	if (fault == FAULT_COMMAND_FAILS)
+		return !g || (g->usual_errors_ms != 0 &&
+			      m->now_ms - g->usual_errors_ms <= USUAL_LATELY_MS);
 	if (n->is_sentinel)
 		return rule_of(&n->info, fault)->is_login && peers_are_shut_out(m, n);
 	if (fault == FAULT_FORBIDDEN)
@@ -383,6 +396,7 @@ static int64_t knock_errors(const struct info_facts *f, const struct info_facts 
 static int64_t not_of_clients(const struct model *m, const struct node *n,
 			      const struct info_facts *f, enum client_fault fault)
 {
+	const struct group *g = model_group(m, n->group_id);
 	int64_t count = 0;
 
 	if (fault == FAULT_FORBIDDEN)
@@ -390,6 +404,12 @@ static int64_t not_of_clients(const struct model *m, const struct node *n,
 	/* redis-cli -c is redirected on each new connection, and follows. */
 	if (fault == FAULT_WRITES_TO_REPLICA && f->mode == MODE_CLUSTER)
 		return growth(f->connections_received, n->info.connections_received);
+	/* While no client gets a write through, its greeting may be what fails. */
+	if (fault == FAULT_COMMAND_FAILS)
+		return g && g->comeback.awaits_write
+			   ? 0
+			   : GREETINGS_MOST *
+				 growth(f->connections_received, n->info.connections_received);
 	if (fault == FAULT_OUTPUT_LIMIT)
 		return new_links(f, &n->info) + members_shut_out(m, n) +
 		       growth(n->info.connected_slaves, f->connected_slaves);
@@ -406,7 +426,8 @@ static int64_t not_of_clients(const struct model *m, const struct node *n,
 static bool is_another_matter(const struct info_facts *f, enum client_fault fault)
 {
 	return (fault == FAULT_TURNED_AWAY && f->mode != MODE_SENTINEL && clients_nearly_fill(f)) ||
-	       (fault == FAULT_WRITES_TO_REPLICA && f->role != ROLE_REPLICA);
+	       (fault == FAULT_WRITES_TO_REPLICA && f->role != ROLE_REPLICA) ||
+	       (fault == FAULT_COMMAND_FAILS && f->role != ROLE_MASTER);
 }
 
 static int64_t new_errors(const struct model *m, const struct node *n, const struct info_facts *f,
@@ -424,9 +445,23 @@ static int64_t new_errors(const struct model *m, const struct node *n, const str
 											     : more;
 }
 
+static void note_usual(struct model *m, struct node *n)
+{
+	struct error_run *r = run_of(n, FAULT_COMMAND_FAILS);
+	struct group *g = r && r->last_ms == m->now_ms ? group_get(m, n->group_id) : NULL;
+
+	if (!g || (r->first_ms - n->joined_ms >= USUAL_FIRST_MS &&
+		   r->last_ms - r->first_ms < USUAL_AFTER_MS && !is_explained(m, n, r->fault)))
+		return;
+	g->usual_errors_ms = m->now_ms;
+	if (r->said)
+		end_run(m, n, r);
+}
+
 void client_errors_note(struct model *m, struct node *n, const struct info_facts *f)
 {
 	for (enum client_fault fault = 0; n->info_at_ms != 0 && fault < FAULT_COUNT; fault++)
 		note_errors(m, n, fault, new_errors(m, n, f, fault));
+	note_usual(m, n);
 	n->denials.own_forbidden = 0;
 }

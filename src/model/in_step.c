@@ -53,6 +53,22 @@ static void note_errors(struct node *n, const struct info_facts *f, bool same, i
 	}
 }
 
+/* Measures in time how far the replica is behind: by the last look that found it short of an older offset of its master. */
+static void note_lateness(struct in_step *s, const struct info_facts *f, const struct node *master,
+			  int64_t now_ms)
+{
+	if (s->owed_ms != 0 && !has_reached(f, master, s->owed)) {
+		s->late_ms = now_ms - s->owed_ms > s->late_ms ? now_ms - s->owed_ms : s->late_ms;
+		return;
+	}
+	if (s->owed_ms == 0 || has_reached(f, master, master->info.master_repl_offset))
+		s->late_ms = 0;
+	else if (now_ms - s->owed_ms < s->late_ms)
+		s->late_ms = now_ms - s->owed_ms;
+	s->owed = master->info.master_repl_offset;
+	s->owed_ms = s->owed != FACT_UNKNOWN ? master->info_at_ms : 0;
+}
+
 /* Remembers the master's offset until the replica has had time to reach it: the two are never asked at one moment. */
 void in_step_note(struct model *m, struct node *n, const struct info_facts *f)
 {
@@ -62,9 +78,13 @@ void in_step_note(struct model *m, struct node *n, const struct info_facts *f)
 	note_errors(n, f, same, m->now_ms);
 	if (!master || !same || !in_step_is_listed(m, n, master)) {
 		s->kept = s->behind = false;
-		s->mark_ms = 0;
+		s->mark_ms = s->owed_ms = s->late_ms = 0;
 		return;
 	}
+	if (f->slave_repl_offset != FACT_UNKNOWN && strcmp(f->replid, master->info.replid) == 0)
+		note_lateness(s, f, master, m->now_ms);
+	else
+		s->owed_ms = s->late_ms = 0;
 	bool marked = s->mark_ms != 0;
 	bool reached = has_reached(f, master, master->info.master_repl_offset) ||
 		       (marked && has_reached(f, master, s->mark));

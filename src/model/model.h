@@ -145,6 +145,8 @@ struct in_step {
 	bool kept, behind;       /* it reached the last mark in time, or it did not; neither: there was none yet */
 	bool errors_grew;        /* since its first INFO */
 	int64_t mark, mark_ms;   /* an offset of its master that it has to reach; mark_ms 0: none */
+	int64_t owed, owed_ms;   /* an older one, which stays until it is reached; owed_ms 0: none */
+	int64_t late_ms;         /* it is at least so far behind, or was when it reached the last of them */
 	int64_t errors_ms;       /* unexpected_error_replies was first seen at its present count; 0: that is 0 */
 };
 
@@ -357,6 +359,11 @@ struct comeback {
 	int64_t before;              /* clients; COMEBACK_UNCOUNTED: it began before redoubt came */
 	int64_t looks_before;        /* writing_looks when it began */
 	int64_t held_ms;             /* when is_held was last true */
+	int64_t writers;             /* clients at the last of many writes; 0: they were few */
+	bool has_password, had_password; /* the master needs a password or TLS: now, and before */
+	bool has_events, had_events; /* it sends keyspace events */
+	bool lacks_user;             /* that the master before it had */
+	int64_t lacked_database;     /* in which that one had keys; 0: none */
 	bool is_out;                 /* the outage goes on */
 	bool is_held;                /* a server hangs or loads at which clients may wait */
 	bool awaits_write;           /* clients wrote steadily before, and none has since */
@@ -436,6 +443,7 @@ struct group {
 	int64_t rival_ms;             /* of that hello; 0: none came */
 	struct group_writes writes;
 	struct comeback comeback;
+	int64_t usual_errors_ms;      /* its master last gave ERRs that its clients live with; 0: never */
 	struct problem_log problem_log;
 	/* The last verdict on it (health.c), for who asks again at the same moment: as long as nothing was applied. */
 	struct verdict *judged;       /* owned; NULL: none yet */

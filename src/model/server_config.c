@@ -152,6 +152,11 @@ bool server_config_matters(const struct model *m, const struct node *n, enum ser
 		return cannot_save(n) || (n->info.role == ROLE_MASTER && n->info.aof_enabled == 0);
 	case CONFIG_ENDPOINTS:
 		return is_cluster_master(n) && node_version_from(n, 7, 0);
+	case CONFIG_DATABASES:
+		return n->info.role == ROLE_REPLICA && n->info.mode != MODE_CLUSTER;
+	case CONFIG_NOTIFIES:
+		return n->info.role == ROLE_REPLICA || n->info.connected_slaves > 0 ||
+		       n->info.patterns > 0 || n->info.channels > 0;
 	case CONFIG_FSYNC_ALWAYS:
 		return load_hides_fsyncs(n);
 	case CONFIG_UNREAD_DUMP:
@@ -169,6 +174,32 @@ bool server_config_matters(const struct model *m, const struct node *n, enum ser
 		break;
 	}
 	return false;
+}
+
+bool server_lacks_database(const struct node *n, const struct node *master)
+{
+	return master && n->config[CONFIG_DATABASES] != FACT_UNKNOWN &&
+	       master->info.last_database >= n->config[CONFIG_DATABASES];
+}
+
+bool server_lacks_notifications(const struct node *n, const struct node *master)
+{
+	return master && master->config[CONFIG_NOTIFIES] == 1 && n->config[CONFIG_NOTIFIES] == 0;
+}
+
+bool server_has_subscribers(const struct node *n, const struct group *g)
+{
+	return n->info.patterns > 0 || n->info.channels > (g->view_count > 0);
+}
+
+static bool misses_notifications(const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+
+	if (n->info.role == ROLE_MASTER)
+		return g && g->comeback.had_events && n->config[CONFIG_NOTIFIES] != 1 &&
+		       server_has_subscribers(n, g);
+	return server_lacks_notifications(n, model_node(m, n->upstream_id));
 }
 
 /* More than there are besides it. */
@@ -194,7 +225,8 @@ static bool may_redirect_nowhere(const struct model *m, const struct node *n)
 int64_t server_config_every_ms(const struct model *m, const struct node *n, enum server_config c)
 {
 	bool hurries =
-	    c == CONFIG_STOP_WRITES || (c == CONFIG_ENDPOINTS && may_redirect_nowhere(m, n)) ||
+	    c == CONFIG_STOP_WRITES || (c == CONFIG_NOTIFIES && misses_notifications(m, n)) ||
+	    (c == CONFIG_ENDPOINTS && may_redirect_nowhere(m, n)) ||
 	    (c == CONFIG_MIN_REPLICAS && (n->info.role == ROLE_MASTER || wants_too_many(m, n)));
 	return hurries ? 900 : 60000;
 }

@@ -37,6 +37,8 @@
 	X(CONFIG_LATENCY_MS, "latency-monitor-threshold", "", 0)    /* 0: off */                   \
 	X(CONFIG_UNREAD_DUMP, "dir", "", 0) /* bytes of a dump.rdb there: net/watch_dump.c */      \
 	/* a verdict's, asked for last */                                                          \
+	X(CONFIG_DATABASES, "databases", "", 16)                                                   \
+	X(CONFIG_NOTIFIES, "notify-keyspace-events", "", 0)           /* 1: of anything */         \
 	X(CONFIG_FSYNC_ALWAYS, "appendfsync", "", 0)                  /* 1: always */              \
 	X(CONFIG_ENDPOINTS, "cluster-preferred-endpoint-type", "", 0) /* 1: host names; 7.0+ */
 
@@ -44,6 +46,7 @@
 enum server_config { SERVER_CONFIG(X) CONFIG_COUNT };
 #undef X
 
+struct group;
 struct model;
 struct node;
 
@@ -55,6 +58,11 @@ bool server_config_matters(const struct model *m, const struct node *n, enum ser
 int64_t server_config_every_ms(const struct model *m, const struct node *n, enum server_config c);
 /* As the node said last; else the servers' default, and *told (may be NULL) is false. */
 int64_t server_config_of(const struct node *n, enum server_config c, bool *told);
+/* True if the master has keys in a database that n lacks; if it sends keyspace events and n does not. master may be NULL. */
+bool server_lacks_database(const struct node *n, const struct node *master);
+bool server_lacks_notifications(const struct node *n, const struct node *master);
+/* True if others than the Sentinels of its group are subscribed there. */
+bool server_has_subscribers(const struct node *n, const struct group *g);
 /* True if a lone master started empty in the last 15 minutes with a new append-only file, and has not saved since. */
 bool server_began_new_file(const struct node *n);
 /* Says why a server outside a cluster cannot write down whom it follows: "it has no configuration file". NULL: nothing

@@ -93,6 +93,8 @@ static const struct state_field fields_failover_record[] = {
 	BOOL(failover_record, old_wrote),
 	TIME(failover_record, discarded_ms),
 	BOOL(failover_record, loss_told),
+	INT(failover_record, missed_bytes, 0, STATE_LIMIT),
+	BOOL(failover_record, missed_told),
 	BOOL(failover_record, client_probed),
 	TIME(failover_record, client_failed_ms),
 	TIME(failover_record, client_good_ms),

@@ -220,6 +220,14 @@ static void add_keys(int64_t *sum, const char *value, size_t len)
 		*sum += keys;
 }
 
+static void db_number(struct info_facts *out, const char *digits, size_t len)
+{
+	int64_t number;
+
+	if (number_parse(digits, len, 0, INT32_MAX, &number) && number > out->last_database)
+		out->last_database = number;
+}
+
 static void db_line(struct info_facts *out, const char *s, size_t len)
 {
 	const char *end = s + len, *key, *value;
@@ -265,12 +273,14 @@ static bool numbered_line(struct info_facts *out, const char *key, size_t key_le
 {
 	if (key_len == 0 || key[key_len - 1] < '0' || key[key_len - 1] > '9')
 		return false;
-	if (is_numbered(key, key_len, "slave", 5))
+	if (is_numbered(key, key_len, "slave", 5)) {
 		replica_line(out, value, value_len);
-	else if (is_numbered(key, key_len, "db", 2))
+	} else if (is_numbered(key, key_len, "db", 2)) {
+		db_number(out, key + 2, key_len - 2);
 		db_line(out, value, value_len);
-	else if (!is_numbered(key, key_len, "master", 6)) /* a Sentinel's: SENTINEL MASTERS says more */
+	} else if (!is_numbered(key, key_len, "master", 6)) { /* a Sentinel's: SENTINEL MASTERS says more */
 		return false;
+	}
 	return true;
 }
 

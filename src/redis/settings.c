@@ -93,6 +93,7 @@ static int64_t read_value(enum server_config c, struct word value)
 	case CONFIG_FSYNC_ALWAYS:
 		return is(&value, "always");
 	case CONFIG_SAVES:
+	case CONFIG_NOTIFIES:
 		return value.len > 0;
 	case CONFIG_LOOPBACK:
 		return loopback_of(value);

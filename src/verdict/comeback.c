@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "episodes/probe.h"
 #include "model/model_private.h"
+#include "model/users.h"
 
 /* Libraries wait longer after each failed try. Celery's pauses grow to 32 s (kombu/connection.py:ensure_connection). */
 #define RETRY_LEAST_MS 10000
@@ -18,6 +19,9 @@
 #define STEADY_GAP_MS 5000
 /* Writes that went on for so many looks are missed even if as many clients are connected: those may only read. */
 #define LASTING_LOOKS 30
+/* Clients that leave after writes in so many looks may have lost their way, or be done. That is said for so long. */
+#define QUIET_LOOKS 10
+#define QUIET_MS    300000
 /* A client that looks for the master gets one or two errors at a replica. */
 #define REFUSED_LEAST 3
 
@@ -82,6 +86,7 @@ static void note_writes(struct group *g, int64_t changes, int64_t now_ms)
 {
 	struct comeback *c = &g->comeback;
 	int64_t own = probe_of(g) ? (now_ms - c->counted_ms) / PROBE_EVERY_MS + 2 : 0;
+	bool is_new_second = now_ms / 1000 != c->written_ms / 1000; /* looks may come faster */
 	bool wrote =
 	    c->changes >= 0 && (changes >= c->changes ? changes - c->changes : changes) > own;
 
@@ -91,7 +96,10 @@ static void note_writes(struct group *g, int64_t changes, int64_t now_ms)
 	if (!wrote)
 		return;
 	c->written_ms = now_ms;
-	c->writing_looks = smaller(c->writing_looks + 1, LASTING_LOOKS);
+	c->writing_looks = smaller(c->writing_looks + is_new_second, LASTING_LOOKS);
+	c->writers = c->writing_looks < QUIET_LOOKS    ? 0
+		     : c->clients > c->earlier_clients ? c->clients
+						       : c->earlier_clients;
 }
 
 static void count(const struct model *m, struct group *g, const struct node *master)
@@ -108,6 +116,8 @@ static void count(const struct model *m, struct group *g, const struct node *mas
 	if (c->counted_ms == 0 && c->is_out)
 		c->before = c->clients;
 	c->counted_ms = master->info_at_ms;
+	c->has_password = !master->link.open;
+	c->has_events = master->config[CONFIG_NOTIFIES] == 1;
 }
 
 bool comeback_is_written(const struct group *g, int64_t since_ms, int64_t now_ms)
@@ -152,6 +162,11 @@ static bool had_outage(const struct comeback *c, int64_t now_ms)
 	       !is_first_look;
 }
 
+bool comeback_is_recent(const struct group *g, int64_t now_ms)
+{
+	return had_outage(&g->comeback, now_ms);
+}
+
 static enum comeback_state state_of(const struct comeback *c, int64_t now_ms)
 {
 	if (!had_outage(c, now_ms))
@@ -172,6 +187,14 @@ static bool gave_clients_errors(const struct node *n)
 	return false;
 }
 
+static bool is_quiet(const struct group *g, int64_t now_ms)
+{
+	const struct comeback *c = &g->comeback;
+
+	return c->clients < c->writers && c->written_ms > c->ended_ms &&
+	       c->counted_ms > c->written_ms && now_ms - c->written_ms <= QUIET_MS;
+}
+
 /* True if a server is down that clients may still use: an old master, or one that gave them errors until it went down. */
 static bool lost_a_used_server(const struct model *m, const struct group *g, int64_t now_ms)
 {
@@ -189,23 +212,47 @@ static bool lost_a_used_server(const struct model *m, const struct group *g, int
 	return false;
 }
 
+/* A cluster's clients follow their keys to another master. */
+static bool has_moved_on(const struct deployment *d, int64_t now_ms)
+{
+	for (size_t i = 0; d->kind == KIND_CLUSTER && i < d->group_count; i++)
+		if (d->groups[i]->comeback.written_ms == d->groups[i]->comeback.counted_ms &&
+		    comeback_is_written(d->groups[i], 0, now_ms))
+			return true;
+	return false;
+}
+
+static enum comeback_state judge(const struct model *m, const struct group *g, bool may_be_quiet,
+				 int64_t now_ms)
+{
+	enum comeback_state state = state_of(&g->comeback, now_ms);
+
+	if (state != COMEBACK_RUNS && may_be_quiet && is_quiet(g, now_ms))
+		return COMEBACK_QUIET;
+	return state == COMEBACK_DONE && lost_a_used_server(m, g, now_ms) ? COMEBACK_IN_DOUBT
+									  : state;
+}
+
 void comeback_of(const struct model *m, const struct deployment *d, const struct group *only,
 		 int64_t now_ms, struct comeback_verdict *out)
 {
-	*out = (struct comeback_verdict){COMEBACK_DONE, 0, 0};
-	for (size_t i = 0; i < d->group_count; i++) {
-		const struct group *g = d->groups[i];
-		enum comeback_state state = state_of(&g->comeback, now_ms);
+	bool may_be_quiet = !has_moved_on(d, now_ms);
 
-		if (only && g != only)
+	*out = (struct comeback_verdict){.state = COMEBACK_DONE};
+	for (size_t i = 0; i < d->group_count; i++) {
+		const struct comeback *c = &d->groups[i]->comeback;
+		enum comeback_state state = only && d->groups[i] != only
+						? COMEBACK_DONE
+						: judge(m, d->groups[i], may_be_quiet, now_ms);
+		int64_t before = state == COMEBACK_QUIET ? c->writers : c->before;
+
+		if (state > out->state)
+			*out = (struct comeback_verdict){.state = state};
+		if (state < out->state || state < COMEBACK_QUIET || before == COMEBACK_UNCOUNTED)
 			continue;
-		if (state == COMEBACK_DONE && lost_a_used_server(m, g, now_ms))
-			state = COMEBACK_IN_DOUBT;
-		out->state = state > out->state ? state : out->state;
-		if (state != COMEBACK_RUNS || g->comeback.before == COMEBACK_UNCOUNTED)
-			continue;
-		out->back += smaller(g->comeback.clients, g->comeback.before);
-		out->before += g->comeback.before;
+		out->back += smaller(c->clients, before);
+		out->before += before;
+		out->written_ms = c->written_ms > out->written_ms ? c->written_ms : out->written_ms;
 	}
 	if (out->back == out->before)
 		out->back = out->before = FACT_UNKNOWN;
@@ -222,6 +269,8 @@ static void note_outage(struct group *g, int64_t now_ms)
 
 	if (!goes_on) {
 		c->before = c->counted_ms != 0 ? clients : COMEBACK_UNCOUNTED;
+		c->had_password = c->has_password;
+		c->had_events = c->has_events;
 		c->looks_before = 0;
 		c->left_id = 0;
 	}
@@ -249,8 +298,13 @@ static void await_write(struct comeback *c, int64_t now_ms)
 /* Takes another process for the master, and counts its clients anew. */
 static void note_master(const struct model *m, struct comeback *c, const struct node *master)
 {
-	if (model_node(m, c->master_id) != master)
+	const struct node *old = model_node(m, c->master_id);
+	struct missing_user user;
+
+	if (old != master)
 		c->left_id = c->master_id;
+	c->lacks_user = users_find_missing(old, master, &user);
+	c->lacked_database = server_lacks_database(master, old) ? old->info.last_database : 0;
 	c->master_id = master->id;
 	c->changes = FACT_UNKNOWN;
 	c->last_count = COMEBACK_UNCOUNTED;

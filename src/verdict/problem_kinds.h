@@ -148,6 +148,9 @@ PROBLEM(
 PROBLEM(DATA_LOST, .name = "data-lost", .event = EVENT_DATA_LOST, .state = "DATA LOSS",
 	.alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}",
 	.todo = "restore a backup")
+PROBLEM(DATA_IN_FILE, .name = "data-lost", .event = EVENT_DATA_LOST, .state = "DATA LOSS",
+	.alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}",
+	.todo = "copy the AOF of {other} away[{in full} before you start it: it has them]")
 PROBLEM(DUMP_UNREAD, .name = "dump-unread", .event = EVENT_DATA_LOST, .state = "DATA LOSS",
 	.alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}",
 	.brief = "{node} did not load dump.rdb",
@@ -215,14 +218,6 @@ NODE_PROBLEM(SLOW_SHARD, .name = "slow-shard", .event = EVENT_SLOW, .state = "SL
 	     .cause = "[the hot slot {needed}|a hot shard]",
 	     .detail = "hot shard: {node} is {count} % busy, the other masters {of} %")
 #include "verdict/problem_kinds_slow.h"
-/* {count} of {of} clients are back; {other} is the old master, if there is one. */
-NODE_PROBLEM(CLIENTS_MISSING, .name = "clients-missing", .is_logged = true, .hurts = true,
-	     .health = HEALTH_WARNING,
-	     .words = "has had no write in the {time} since [it took over from {other}|its "
-		      "outage][: {count} of {of} clients {is|are} back][; {todo}]",
-	     .brief = "has had no write for {time}",
-	     .todo = "[send clients from {other} to {node}|check the clients[{in full}: they may "
-		     "need a restart]]")
 NODE_PROBLEM(
     SET_SPLIT, .name = "set-split", .is_logged = true, .hurts = true, .state = "TWO MASTERS",
     .health = HEALTH_WARNING,
@@ -257,6 +252,41 @@ NODE_PROBLEM(SCRIPTS_UNKNOWN, .name = "scripts-unknown", .event = EVENT_CLIENT_E
 		      "not have[; {todo}]",
 	     .brief = "lacks a client's script",
 	     .todo = "SCRIPT LOAD it there[{in full}, or restart that client]")
+NODE_PROBLEM(GROUP_UNKNOWN, .name = "group-unknown", .event = EVENT_CLIENT_ERRORS, .hurts = true,
+	     .health = HEALTH_WARNING,
+	     .words = "refused {count} commands in {time}: a client reads a stream or consumer "
+		      "group that is gone[; {todo}]",
+	     .brief = "lacks a client's consumer group",
+	     .todo = "XGROUP CREATE it again[{in full}, or restart that client]")
+NODE_PROBLEM(
+    DATABASE_GONE, .name = "database-gone", .is_logged = true, .hurts = true,
+    .health = HEALTH_WARNING,
+    .words = "lacks database {count}, in which the old master had keys: its clients are refused[; "
+	     "{todo}]",
+    .brief = "lacks database {count}",
+    .todo = "copy the old master's data away[{in full}; it needs a server with more databases]")
+NODE_PROBLEM(EVENTS_GONE, .name = "events-gone", .is_logged = true, .hurts = true,
+	     .health = HEALTH_WARNING,
+	     .words = "sends no keyspace events, unlike the master before the outage[; {todo}]",
+	     .brief = "sends no keyspace events",
+	     .todo = "set notify-keyspace-events there[{in full}, also in its file]")
+NODE_PROBLEM(PASSWORD_GONE, .name = "password-gone", .event = EVENT_CLIENT_ERRORS, .hurts = true,
+	     .health = HEALTH_WARNING,
+	     .words = "failed {count} commands in {time}: it has no password, and clients likely "
+		      "send the one of before[; {todo}]",
+	     .brief = "has no password",
+	     .todo = "set requirepass there[{in full}, also in its file]")
+NODE_PROBLEM(COMMANDS_FAIL, .name = "commands-fail", .event = EVENT_CLIENT_ERRORS, .hurts = true,
+	     .health = HEALTH_WARNING,
+	     .words = "failed {count} commands in {time} with ERR, which is new[; {todo}]",
+	     .brief = "fails commands with ERR",
+	     .todo = "see the clients' logs[{in full}, and failed_calls in its INFO commandstats]")
+NODE_PROBLEM(
+    USER_GONE, .name = "wrong-logins", .event = EVENT_CLIENT_ERRORS, .hurts = true,
+    .health = HEALTH_WARNING,
+    .words = "refused {count} logins in {time}: it lacks a user that the old master had[; {todo}]",
+    .brief = "lacks a user of the old master",
+    .todo = "add it with ACL SETUSER[{in full}; ACL LOG there has its name]")
 NODE_PROBLEM(WRONG_LOGINS, .name = "wrong-logins", .event = EVENT_CLIENT_ERRORS, .hurts = true,
 	     .health = HEALTH_WARNING,
 	     .words = "refused {count} logins in {time}: [{client}|a client] has a wrong "
@@ -295,6 +325,14 @@ CLOSES(OUTPUT_LIMIT, "answers", "client-output-buffer-limit")
 CLOSES(QUERY_LIMIT, "commands", "client-query-buffer-limit")
 CLOSES(CLIENTS_EVICTED, "buffers", "maxmemory-clients")
 #undef CLOSES
+/* {count} of {of} clients are back; {other} is the old master, if there is one. */
+NODE_PROBLEM(CLIENTS_MISSING, .name = "clients-missing", .is_logged = true, .hurts = true,
+	     .health = HEALTH_WARNING,
+	     .words = "has had no write in the {time} since [it took over from {other}|its "
+		      "outage][: {count} of {of} clients {is|are} back][; {todo}]",
+	     .brief = "has had no write for {time}",
+	     .todo = "[send clients from {other} to {node}|check the clients[{in full}: they may "
+		     "need a restart]]")
 
 /* --- Sentinels that cannot do their work: in JSON these names are faults --- */
 
@@ -503,6 +541,11 @@ NODE_PROBLEM(CUT_OFF, .name = "cut-off", .event = EVENT_REPLICA_STUCK, .health =
 	     .todo = "{sync advice}")
 NODE_PROBLEM(RESYNC_RUNS, .name = "resync-runs", .health = HEALTH_WARNING,
 	     .words = "full resync running")
+NODE_PROBLEM(
+    DATABASES_FEW, .name = "databases-few", .is_logged = true, .health = HEALTH_WARNING,
+    .words = "has {count} databases, and its master uses number {of}: its data differs[; {todo}]",
+    .brief = "has too few databases",
+    .todo = "raise databases in its file, then restart {node} without its data files")
 NODE_PROBLEM(SKIPS_COMMANDS, .name = "skips-commands", .is_logged = true, .health = HEALTH_WARNING,
 	     .words = "{version} skipped {count} {command|commands} of {other version}: its data "
 		      "can differ[; {todo}]",
@@ -512,7 +555,7 @@ NODE_PROBLEM(
     FAILED_COMMANDS, .name = "failed-commands", .is_logged = true, .health = HEALTH_WARNING,
     .words = "skipped {count} {command|commands} of its master: its data can differ[; {todo}]",
     .brief = "skipped commands of its master",
-    .todo = "see its log, then restart {node} without its data files")
+    .todo = "mend what its log names, then restart {node} without its data files")
 NODE_PROBLEM(DISK_FAILS, .name = "disk-fails", .health = HEALTH_WARNING,
 	     .words = "its last save to disk failed[ ({failed saves})]; it takes writes",
 	     .brief = "its last save failed", .todo = "make room on its disk")
@@ -566,6 +609,11 @@ NODE_PROBLEM(RESYNC_AHEAD, .name = "resync-ahead", .health = HEALTH_WARNING,
 NODE_PROBLEM(RESYNC_RISK, .name = "resync-risk", .health = HEALTH_WARNING,
 	     .words = "full resync [risk in {left}|if the link drops]",
 	     .brief = "full resync risk[ in {left}]")
+NODE_PROBLEM(STALE, .name = "stale", .is_logged = true, .health = HEALTH_WARNING,
+	     .words = "is {left} behind its master: reads there are stale, and a failover loses as "
+		      "much[; {todo}]",
+	     .brief = "is {left} behind",
+	     .todo = "check its network and CPU[{in full}, and for a forgotten CLIENT PAUSE]")
 NODE_PROBLEM(HOT_SHARD, .name = "hot-shard", .health = HEALTH_WARNING,
 	     .words = "is a hot shard{for}: {count} % busy beside {of} % of the others"
 		      "[, most of it for slot {needed}][, likely by {likely by}][; {todo}]",

@@ -30,6 +30,18 @@ const struct node *restart_below(const struct model *m, const struct node *n)
 	return master;
 }
 
+bool restart_drops_writes(const struct model *m, const struct node *n)
+{
+	for (size_t i = model_failover_count(m); n->info.aof_enabled == 1 && i-- > 0;) {
+		const struct failover_record *f = model_failover_at(m, i);
+
+		if (model_node_resolve(m, f->old_master_id) == n->id &&
+		    f->step_ms[STEP_ROLE_MASTER] != 0)
+			return failover_missed_writes(f) && n->info_at_ms <= f->step_ms[STEP_LOST];
+	}
+	return false;
+}
+
 char *restart_way(const struct node *below, char out[static RESTART_WAY_BYTES])
 {
 	const struct endpoint *e = &below->addr;

@@ -1,4 +1,5 @@
 /* Line 2 does not say OK while clients may still be on their way back from an outage. */
+#include "config_said.h"
 #include "told.h"
 
 #define OWN_CLIENTS 7 /* redoubt, and two of each Sentinel */
@@ -9,6 +10,7 @@ struct stage {
 	int clients, changes;
 	bool they_write;
 	const char *more; /* lines of INFO */
+	int errors, connections;
 };
 
 static void pass(struct stage *s, int seconds)
@@ -26,7 +28,12 @@ static void pass(struct stage *s, int seconds)
 
 static struct stage with_clients(int clients)
 {
-	struct stage s = {listed_world(), 21001, 21001, clients, 0, clients > 0, ""};
+	struct stage s = {.w = listed_world(),
+			  .master = 21001,
+			  .run = 21001,
+			  .clients = clients,
+			  .they_write = clients > 0,
+			  .more = ""};
 
 	pass(&s, 5);
 	return s;
@@ -226,6 +233,106 @@ static void idle_clients_may_come_late(void **state)
 	world_end(&s.w);
 }
 
+static void clients_leave_without_an_outage(void **state)
+{
+	struct stage s = with_clients(3);
+
+	(void)state;
+	pass(&s, 10);
+	s.they_write = false;
+	pass(&s, 3);
+	assert_state(&s, "OK"); /* they are only idle */
+	s.clients = 0;
+	pass(&s, 1);
+	assert_state(&s, "QUIET");
+	assert_string_equal(line_of(&s.w).text,
+			    "no write to 21001 for 4 s: 3 of 3 clients have left");
+	assert_fine(&s.w);
+	pass(&s, 300);
+	assert_state(&s, "OK");
+	world_end(&s.w);
+}
+
+static void a_restarted_master_has_not_told_its_role_yet(void **state)
+{
+	struct stage s = with_clients(3);
+
+	(void)state;
+	fail_over(&s, false, 3);
+	s.w.now += 100;
+	link_up(&s.w, 21001);
+	assert_int_equal(line_of(&s.w).health, HEALTH_WARNING);
+	s.w.now += 100;
+	info_master_as(&s.w, id_at(&s.w, 21001), "standalone", 1, 5000, "");
+	assert_state(&s, "DATA LOSS");
+	world_end(&s.w);
+}
+
+/* In each second the master counts so many more errors, and new connections. */
+static void give_errors(struct stage *s, int seconds, int errors, int connections)
+{
+	char lines[100];
+
+	s->more = lines;
+	for (int i = 0; i < seconds; i++) {
+		snprintf(
+		    lines, sizeof(lines),
+		    "total_connections_received:%d\r\n# Errorstats\r\nerrorstat_ERR:count=%d\r\n",
+		    s->connections += connections, s->errors += errors);
+		pass(s, 1);
+	}
+	s->more = "";
+}
+
+static void new_errors_are_told_until_they_are_usual(void **state)
+{
+	struct stage s = with_clients(3);
+
+	(void)state;
+	give_errors(&s, 10, 20, 10); /* CLIENT SETINFO */
+	assert_fine(&s.w);
+	give_errors(&s, 4, 10, 0);
+	assert_has(line_of(&s.w).text,
+		   "master 21001 failed 40 commands in 4 s with ERR, which is new");
+	give_errors(&s, 900, 10, 0);
+	assert_fine(&s.w);
+	fail_over(&s, false, 3);
+	give_errors(&s, 40, 10, 0);
+	assert_state(&s, "RECOVERED");
+	world_end(&s.w);
+}
+
+static void errors_from_before_redoubt_are_usual(void **state)
+{
+	struct stage s = {
+	    .w = listed_world(), .master = 21001, .run = 21001, .clients = 3, .they_write = true};
+
+	(void)state;
+	give_errors(&s, 20, 10, 0);
+	assert_fine(&s.w);
+	world_end(&s.w);
+}
+
+static void the_new_master_lacks_a_database_and_a_user(void **state)
+{
+	struct stage s = with_clients(3);
+
+	(void)state;
+	s.more = "# Keyspace\r\ndb0:keys=1,expires=0\r\ndb9:keys=1,expires=0\r\n";
+	pass(&s, 1);
+	s.more = "";
+	config_said(&s.w, 21002, "databases", "4");
+	assert_told(&s.w,
+		    "replica 21002 has 4 databases, and its master uses number 9: its data differs",
+		    "raise databases in its file, then restart 21002 without its data files");
+	replies(&s.w, 21001, ASK_USERS, "billing,default");
+	replies(&s.w, 21002, ASK_USERS, "default");
+	fail_over(&s, false, 3);
+	assert_has(line_of(&s.w).text, "master 21002 lacks database 9");
+	assert_true(group_of(&s.w, 21002)->comeback.lacks_user);
+	world_end(&s.w);
+}
+
 static void clients_wait_at_a_master_that_hangs(void **state)
 {
 	struct stage s = with_clients(4);
@@ -287,6 +394,11 @@ int main(void)
 	    cmocka_unit_test(a_short_job_is_not_missed_later),
 	    cmocka_unit_test(the_probe_is_no_client),
 	    cmocka_unit_test(idle_clients_may_come_late),
+	    cmocka_unit_test(clients_leave_without_an_outage),
+	    cmocka_unit_test(a_restarted_master_has_not_told_its_role_yet),
+	    cmocka_unit_test(new_errors_are_told_until_they_are_usual),
+	    cmocka_unit_test(errors_from_before_redoubt_are_usual),
+	    cmocka_unit_test(the_new_master_lacks_a_database_and_a_user),
 	    cmocka_unit_test(clients_wait_at_a_master_that_hangs),
 	    cmocka_unit_test(clients_wait_at_a_sentinel_that_hangs),
 	    cmocka_unit_test(a_replica_dies_that_a_client_took_for_the_master),

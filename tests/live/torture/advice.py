@@ -1,5 +1,6 @@
 """Does literally what "to do" on line 2 says, where that is mechanical. A new kind of advice is a function with @rule."""
 import re
+import shutil
 import time
 
 from demo import HOST, NAME, SECRETS
@@ -83,6 +84,12 @@ def start(h, match):
         if match[2] and port not in h.demo.sentinels:
             h.demo.edit(port, replicaof=f"{HOST} {match[2]}")
         h.demo.do("start", port)
+
+
+@rule(r"copy the AOF of (\d+) away")
+def copy_file(h, match):
+    folder = h.demo.folder(int(match[1]))
+    shutil.copytree(folder / "appendonlydir", FELT.parent / f"aof-{match[1]}", dirs_exist_ok=True)
 
 
 @rule(r"(?:stop|kill) (\d{4,5})", moves_master=True)
