@@ -21,7 +21,7 @@ struct field {
 	uint16_t offset, size; /* of the member in the facts */
 };
 
-#define FIELD_TABLE_MAX 120
+#define FIELD_TABLE_MAX 160
 #define FIELD_BUCKETS   1024 /* sparse: most lines of INFO are not in the table */
 struct field_table {
 	const struct field *fields;
@@ -31,7 +31,11 @@ struct field_table {
 	uint8_t bucket[FIELD_BUCKETS], next[FIELD_TABLE_MAX + 1], length[FIELD_TABLE_MAX + 1];
 };
 
-#define FIELD_TABLE(array) { .fields = (array), .count = sizeof(array) / sizeof((array)[0]) }
+#define FIELD_COUNT(array) (sizeof(array) / sizeof((array)[0]))
+/* A table that is too long for its index does not compile. */
+#define FIELD_TABLE(array)                                                                         \
+	{ .fields = (array),                                                                       \
+	  .count = FIELD_COUNT(array) * sizeof(char[FIELD_COUNT(array) <= FIELD_TABLE_MAX ? 1 : -1]) }
 #define FIELD_MEMBER(type, name, kind, member)                                                     \
 	{ name, kind, offsetof(struct type, member), sizeof(((struct type *)0)->member) }
 
