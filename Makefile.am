@@ -203,7 +203,7 @@ libnet_a_SOURCES = \
 	src/net/watch_masters.c \
 	src/net/watch_nodes.c \
 	src/net/watch_observe.c \
-	src/net/watch_poll.c \
+	src/net/watch_password.c src/net/watch_poll.c \
 	src/net/watch_private.h \
 	src/net/watch_slots.c \
 	src/net/link_own.c \

@@ -171,7 +171,7 @@ enum client_fault {
 	FAULT_MEMORY_LIMIT,
 	FAULT_UNKNOWN_SCRIPT,
 	FAULT_UNKNOWN_GROUP,
-	FAULT_COMMAND_FAILS, /* ERR, of a master that did not give it before */
+	FAULT_COMMAND_FAILS, /* ERR, at a master */
 	FAULT_COUNT
 };
 

@@ -200,28 +200,23 @@ static void judge_users(const struct node *master, const struct node *n, struct 
 }
 
 /* A server without a password answers AUTH with an error, at which libraries give up. */
-static void judge_password(const struct group *g, const struct node *master, const struct node *n,
+static void judge_password(const struct model *m, const struct group *g, const struct node *n,
 			   struct successor *out)
 {
-	if (node_answers(master) && !master->link.open && n->link.open &&
-	    g->comeback.last_count > 0 &&
+	if (server_lacks_password(m, n) && g->comeback.last_count > 0 &&
 	    found(out, SUCCESSOR_WORSE, "set its requirepass first",
 		  "would refuse clients that send the master's password: it has none"))
 		out->harm = "refuse logins";
 }
 
-/* Applications switch keyspace events on with CONFIG SET at their start, which reaches only the master of that day. */
-static void judge_notifications(const struct group *g, const struct node *master,
-				const struct node *n, struct successor *out)
+/* Applications switch keyspace events on with CONFIG SET at their start, which reaches only the master of that day. INFO does
+ * not tell whether anybody listens, so a move is still possible. */
+static void judge_notifications(const struct node *master, const struct node *n,
+				struct successor *out)
 {
-	bool is_heard = server_has_subscribers(master, g);
-
-	if (server_lacks_notifications(n, master) &&
-	    found(out, is_heard ? SUCCESSOR_WORSE : SUCCESSOR_COSTS,
-		  "give it the master's notify-keyspace-events",
-		  "would send no keyspace events, unlike the master") &&
-	    is_heard)
-		out->harm = "send no keyspace events";
+	if (server_lacks_notifications(n, master))
+		found(out, SUCCESSOR_COSTS, "give it the master's notify-keyspace-events",
+		      "would send no keyspace events, unlike the master");
 }
 
 /* --- keys ----------------------------------------------------------------------------------------- */
@@ -455,9 +450,9 @@ void successor_of(const struct model *m, const struct group *g, const struct nod
 		judge_databases(master, replica, out);
 		judge_keys(of_master, &replica->info, out);
 		judge_clients(of_master, &replica->info, out);
-		judge_password(g, master, replica, out);
+		judge_password(m, g, replica, out);
 		judge_users(master, replica, out);
-		judge_notifications(g, master, replica, out);
+		judge_notifications(master, replica, out);
 	}
 	judge_replicas(m, g, replica, with_master, out);
 	judge_restart(replica, out);

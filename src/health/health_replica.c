@@ -136,7 +136,8 @@ void find_data_loss(const struct model *m, const struct group *g, const struct n
 		kind = PROBLEM_DATA_AT_OLD_MASTER;
 	if (loss_is_at_stake(m, g, now_ms, &loss))
 		kind = PROBLEM_DATA_AT_STAKE;
-	if (kind == PROBLEM_DATA_LOST && old && restart_drops_writes(m, old))
+	if (kind == PROBLEM_DATA_LOST && loss.cause == LOSS_FAILOVER && old &&
+	    restart_drops_writes(m, old))
 		problem_add(list, PROBLEM_DATA_IN_FILE, master, loss.since_ms)->other_id = old->id;
 	else
 		problem_add(list, kind, master, loss.since_ms)->other_id = loss.still_has_id;

@@ -173,9 +173,9 @@ static enum problem_kind with_its_cause(const struct model *m, const struct grou
 		return PROBLEM_PROTECTED;
 	if (kind == PROBLEM_WRITES_TO_REPLICA && n->info.mode == MODE_CLUSTER)
 		return PROBLEM_REDIRECTS;
-	if (kind == PROBLEM_COMMANDS_FAIL && g && g->comeback.had_password && n->link.open)
+	if (kind == PROBLEM_COMMANDS_FAIL && server_lacks_password(m, n))
 		return PROBLEM_PASSWORD_GONE;
-	if (kind == PROBLEM_WRONG_LOGINS && g && g->comeback.lacks_user &&
+	if (kind == PROBLEM_WRONG_LOGINS && node_is_master_of(m, n, g) && g->comeback.lacks_user &&
 	    comeback_is_recent(g, model_now_ms(m)))
 		return PROBLEM_USER_GONE;
 	return kind;

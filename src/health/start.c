@@ -107,7 +107,8 @@ struct found {
 	size_t below_count;
 	const struct node *old;       /* the last of those */
 	const struct node *only_copy; /* its file has writes that a start would drop */
-	bool differs;                 /* they belong to several masters */
+	size_t only_copies;
+	bool differs; /* they belong to several masters */
 	int64_t since_ms;
 };
 
@@ -141,8 +142,10 @@ static void find(const struct speech *s, const struct deployment *d, struct star
 		out->below = below ? below : out->below;
 		out->old = below ? n : out->old;
 		out->below_count += below != NULL;
-		if (restart_drops_writes(s->m, n))
+		if (restart_drops_writes(s->m, n)) {
 			out->only_copy = n;
+			out->only_copies++;
+		}
 		add_found(s, n, out);
 	}
 }
@@ -188,7 +191,9 @@ static void write_start(const struct speech *s, const struct found *f, char *out
 	char name[PROBLEM_NAME_BYTES];
 
 	out[0] = '\0';
-	if (f->only_copy)
+	if (f->only_copies > 1)
+		text_format(out, size, "copy their AOFs away, then ");
+	else if (f->only_copy)
 		text_format(out, size, "copy the AOF of %s away, then ",
 			    problem_name_node(s, f->only_copy, name));
 	text_append(out, size, "start ");

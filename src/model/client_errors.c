@@ -28,10 +28,10 @@
 #define ERRORS_A_KNOCK 7
 /* Libraries try so many optional commands on each new connection, and go on if a server does not know them. */
 #define GREETINGS_MOST 3
-/* Some applications live with ERR. It is usual if it came with redoubt's first looks, lasts so long, or was usual lately. */
-#define USUAL_FIRST_MS  5000
-#define USUAL_AFTER_MS  900000
-#define USUAL_LATELY_MS 3600000
+/* Some applications live with ERR. It is told if it begins so soon after an outage, or is the answer to half of all commands, and if
+ * the masters have not given it otherwise within the last hour. */
+#define AFTER_OUTAGE_MS 900000
+#define USUAL_MS        3600000
 
 #define COUNTER(member) offsetof(struct info_facts, member)
 
@@ -64,7 +64,7 @@ static const struct rule {
     [FAULT_UNKNOWN_SCRIPT] = {"refuses", "scripts that it does not have (NOSCRIPT)",
 			      COUNTER(errors_noscript), .least_per_s = 2, .grace_ms = MENDED_MS},
     [FAULT_UNKNOWN_GROUP] = {"refuses", "reads of a consumer group that it does not have (NOGROUP)",
-			     COUNTER(errors_nogroup), .grace_ms = MENDED_MS / 2},
+			     COUNTER(errors_nogroup), .least_per_s = 1, .grace_ms = MENDED_MS / 2},
     [FAULT_COMMAND_FAILS] = {"fails", "commands with an error (ERR)", COUNTER(errors_err),
 			     .least_per_s = 2, .grace_ms = MENDED_MS / 2},
 };
@@ -236,8 +236,9 @@ static bool is_explained(const struct model *m, const struct node *n, enum clien
 			       g->views[0].facts.quorum > 1;
 
 	if (fault == FAULT_COMMAND_FAILS)
-		return !g || (g->usual_errors_ms != 0 &&
-			      m->now_ms - g->usual_errors_ms <= USUAL_LATELY_MS);
+		return !g ||
+		       (g->usual_errors_ms != 0 && m->now_ms - g->usual_errors_ms <= USUAL_MS &&
+			!server_lacks_password(m, n));
 	if (n->is_sentinel)
 		return rule_of(&n->info, fault)->is_login && peers_are_shut_out(m, n);
 	if (fault == FAULT_FORBIDDEN)
@@ -445,23 +446,25 @@ static int64_t new_errors(const struct model *m, const struct node *n, const str
 											     : more;
 }
 
-static void note_usual(struct model *m, struct node *n)
+static void note_usual(struct model *m, const struct node *n, const struct info_facts *f)
 {
-	struct error_run *r = run_of(n, FAULT_COMMAND_FAILS);
-	struct group *g = r && r->last_ms == m->now_ms ? group_get(m, n->group_id) : NULL;
+	const struct error_run *r = run_of(n, FAULT_COMMAND_FAILS);
+	struct group *g =
+	    r && !r->said && r->last_ms == m->now_ms ? group_get(m, n->group_id) : NULL;
+	bool follows_outage =
+	    g && g->comeback.before > 0 && r->first_ms - g->comeback.ended_ms <= AFTER_OUTAGE_MS;
+	bool is_heavy = f->commands_processed != FACT_UNKNOWN &&
+			2 * growth(f->errors_err, n->info.errors_err) >=
+			    growth(f->commands_processed, n->info.commands_processed);
 
-	if (!g || (r->first_ms - n->joined_ms >= USUAL_FIRST_MS &&
-		   r->last_ms - r->first_ms < USUAL_AFTER_MS && !is_explained(m, n, r->fault)))
-		return;
-	g->usual_errors_ms = m->now_ms;
-	if (r->said)
-		end_run(m, n, r);
+	if (g && (is_explained(m, n, r->fault) || (!follows_outage && !is_heavy)))
+		g->usual_errors_ms = m->now_ms;
 }
 
 void client_errors_note(struct model *m, struct node *n, const struct info_facts *f)
 {
 	for (enum client_fault fault = 0; n->info_at_ms != 0 && fault < FAULT_COUNT; fault++)
 		note_errors(m, n, fault, new_errors(m, n, f, fault));
-	note_usual(m, n);
+	note_usual(m, n, f);
 	n->denials.own_forbidden = 0;
 }

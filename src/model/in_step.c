@@ -58,13 +58,14 @@ static void note_lateness(struct in_step *s, const struct info_facts *f, const s
 			  int64_t now_ms)
 {
 	if (s->owed_ms != 0 && !has_reached(f, master, s->owed)) {
-		s->late_ms = now_ms - s->owed_ms > s->late_ms ? now_ms - s->owed_ms : s->late_ms;
+		s->short_ms = now_ms - s->owed_ms;
+		s->late_ms = s->short_ms > s->late_ms ? s->short_ms : s->late_ms;
 		return;
 	}
-	if (s->owed_ms == 0 || has_reached(f, master, master->info.master_repl_offset))
-		s->late_ms = 0;
-	else if (now_ms - s->owed_ms < s->late_ms)
-		s->late_ms = now_ms - s->owed_ms;
+	s->late_ms = s->owed_ms == 0 || has_reached(f, master, master->info.master_repl_offset)
+			 ? 0
+			 : s->short_ms;
+	s->short_ms = 0;
 	s->owed = master->info.master_repl_offset;
 	s->owed_ms = s->owed != FACT_UNKNOWN ? master->info_at_ms : 0;
 }

@@ -146,6 +146,7 @@ struct in_step {
 	bool errors_grew;        /* since its first INFO */
 	int64_t mark, mark_ms;   /* an offset of its master that it has to reach; mark_ms 0: none */
 	int64_t owed, owed_ms;   /* an older one, which stays until it is reached; owed_ms 0: none */
+	int64_t short_ms;        /* it was last seen short of that one so long afterwards */
 	int64_t late_ms;         /* it is at least so far behind, or was when it reached the last of them */
 	int64_t errors_ms;       /* unexpected_error_replies was first seen at its present count; 0: that is 0 */
 };
@@ -360,7 +361,7 @@ struct comeback {
 	int64_t looks_before;        /* writing_looks when it began */
 	int64_t held_ms;             /* when is_held was last true */
 	int64_t writers;             /* clients at the last of many writes; 0: they were few */
-	bool has_password, had_password; /* the master needs a password or TLS: now, and before */
+	bool has_password, had_password; /* the master needs a password: now, and before */
 	bool has_events, had_events; /* it sends keyspace events */
 	bool lacks_user;             /* that the master before it had */
 	int64_t lacked_database;     /* in which that one had keys; 0: none */

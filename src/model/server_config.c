@@ -176,6 +176,20 @@ bool server_config_matters(const struct model *m, const struct node *n, enum ser
 	return false;
 }
 
+bool server_has_password(const struct node *n)
+{
+	return n->link.state == LINK_UP && !n->link.open && n->certificate_s == 0 &&
+	       !endpoint_is_unix(&n->addr) && !endpoint_is_unix(&n->dial);
+}
+
+bool server_lacks_password(const struct model *m, const struct node *n)
+{
+	const struct group *g = n->link.open ? model_group(m, n->group_id) : NULL;
+	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+
+	return master && (n == master ? g->comeback.had_password : server_has_password(master));
+}
+
 bool server_lacks_database(const struct node *n, const struct node *master)
 {
 	return master && n->config[CONFIG_DATABASES] != FACT_UNKNOWN &&

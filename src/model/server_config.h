@@ -58,6 +58,10 @@ bool server_config_matters(const struct model *m, const struct node *n, enum ser
 int64_t server_config_every_ms(const struct model *m, const struct node *n, enum server_config c);
 /* As the node said last; else the servers' default, and *told (may be NULL) is false. */
 int64_t server_config_of(const struct node *n, enum server_config c, bool *told);
+/* True if our login shows that it needs one. With TLS or a Unix socket that is not known. */
+bool server_has_password(const struct node *n);
+/* True if it has none, although its master has one, or had before the last outage. */
+bool server_lacks_password(const struct model *m, const struct node *n);
 /* True if the master has keys in a database that n lacks; if it sends keyspace events and n does not. master may be NULL. */
 bool server_lacks_database(const struct node *n, const struct node *master);
 bool server_lacks_notifications(const struct node *n, const struct node *master);

@@ -310,6 +310,14 @@ struct link *link_new_handshake(const struct link *like, const struct link_callb
 	return link_new(&config);
 }
 
+struct link *link_new_twin(const struct link *like, const struct link_callbacks *callbacks)
+{
+	struct link_config config = like->config;
+
+	config.callbacks = *callbacks;
+	return link_new(&config);
+}
+
 void link_free(struct link *l)
 {
 	if (!l || l->freed)

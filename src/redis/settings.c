@@ -92,8 +92,10 @@ static int64_t read_value(enum server_config c, struct word value)
 		return value.len == strlen("hostname") && begins_with(&value, "hostname");
 	case CONFIG_FSYNC_ALWAYS:
 		return is(&value, "always");
+	case CONFIG_NOTIFIES: /* the other letters only choose among the events */
+		return value.len > 0 &&
+		       (memchr(value.at, 'K', value.len) || memchr(value.at, 'E', value.len));
 	case CONFIG_SAVES:
-	case CONFIG_NOTIFIES:
 		return value.len > 0;
 	case CONFIG_LOOPBACK:
 		return loopback_of(value);

@@ -116,7 +116,7 @@ static void count(const struct model *m, struct group *g, const struct node *mas
 	if (c->counted_ms == 0 && c->is_out)
 		c->before = c->clients;
 	c->counted_ms = master->info_at_ms;
-	c->has_password = !master->link.open;
+	c->has_password = server_has_password(master);
 	c->has_events = master->config[CONFIG_NOTIFIES] == 1;
 }
 
@@ -266,6 +266,9 @@ static void note_outage(struct group *g, int64_t now_ms)
 	struct comeback *c = &g->comeback;
 	bool goes_on = c->is_out || c->awaits_write || state_of(c, now_ms) == COMEBACK_RUNS;
 	int64_t clients = c->clients > c->earlier_clients ? c->clients : c->earlier_clients;
+	/* Writes that had paused may have been over. */
+	int64_t looks = c->written_ms == c->counted_ms ? c->writing_looks
+						       : smaller(c->writing_looks, STEADY_LOOKS);
 
 	if (!goes_on) {
 		c->before = c->counted_ms != 0 ? clients : COMEBACK_UNCOUNTED;
@@ -276,8 +279,8 @@ static void note_outage(struct group *g, int64_t now_ms)
 	}
 	if (!c->is_out && (!goes_on || now_ms - c->ended_ms > RETRY_MOST_MS))
 		c->began_ms = now_ms;
-	if (!c->is_out && c->writing_looks > c->looks_before)
-		c->looks_before = c->writing_looks;
+	if (!c->is_out && looks > c->looks_before)
+		c->looks_before = looks;
 	c->awaits_write = c->before > 0 && c->looks_before >= STEADY_LOOKS;
 	c->has_failed = false;
 	c->ended_ms = now_ms;
@@ -304,7 +307,8 @@ static void note_master(const struct model *m, struct comeback *c, const struct 
 	if (old != master)
 		c->left_id = c->master_id;
 	c->lacks_user = users_find_missing(old, master, &user);
-	c->lacked_database = server_lacks_database(master, old) ? old->info.last_database : 0;
+	c->lacked_database =
+	    old != master && server_lacks_database(master, old) ? old->info.last_database : 0;
 	c->master_id = master->id;
 	c->changes = FACT_UNKNOWN;
 	c->last_count = COMEBACK_UNCOUNTED;

@@ -150,7 +150,7 @@ PROBLEM(DATA_LOST, .name = "data-lost", .event = EVENT_DATA_LOST, .state = "DATA
 	.todo = "restore a backup")
 PROBLEM(DATA_IN_FILE, .name = "data-lost", .event = EVENT_DATA_LOST, .state = "DATA LOSS",
 	.alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}",
-	.todo = "copy the AOF of {other} away[{in full} before you start it: it has them]")
+	.todo = "copy the AOF of {other} away[{in full} before you start it: it may have them]")
 PROBLEM(DUMP_UNREAD, .name = "dump-unread", .event = EVENT_DATA_LOST, .state = "DATA LOSS",
 	.alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}",
 	.brief = "{node} did not load dump.rdb",
@@ -255,9 +255,9 @@ NODE_PROBLEM(SCRIPTS_UNKNOWN, .name = "scripts-unknown", .event = EVENT_CLIENT_E
 NODE_PROBLEM(GROUP_UNKNOWN, .name = "group-unknown", .event = EVENT_CLIENT_ERRORS, .hurts = true,
 	     .health = HEALTH_WARNING,
 	     .words = "refused {count} commands in {time}: a client reads a stream or consumer "
-		      "group that is gone[; {todo}]",
+		      "group that it does not have[; {todo}]",
 	     .brief = "lacks a client's consumer group",
-	     .todo = "XGROUP CREATE it again[{in full}, or restart that client]")
+	     .todo = "restart that client[{in full}, or XGROUP CREATE it]")
 NODE_PROBLEM(
     DATABASE_GONE, .name = "database-gone", .is_logged = true, .hurts = true,
     .health = HEALTH_WARNING,
@@ -278,15 +278,15 @@ NODE_PROBLEM(PASSWORD_GONE, .name = "password-gone", .event = EVENT_CLIENT_ERROR
 	     .todo = "set requirepass there[{in full}, also in its file]")
 NODE_PROBLEM(COMMANDS_FAIL, .name = "commands-fail", .event = EVENT_CLIENT_ERRORS, .hurts = true,
 	     .health = HEALTH_WARNING,
-	     .words = "failed {count} commands in {time} with ERR, which is new[; {todo}]",
+	     .words = "failed {count} commands in {time} with ERR[; {todo}]",
 	     .brief = "fails commands with ERR",
 	     .todo = "see the clients' logs[{in full}, and failed_calls in its INFO commandstats]")
-NODE_PROBLEM(
-    USER_GONE, .name = "wrong-logins", .event = EVENT_CLIENT_ERRORS, .hurts = true,
-    .health = HEALTH_WARNING,
-    .words = "refused {count} logins in {time}: it lacks a user that the old master had[; {todo}]",
-    .brief = "lacks a user of the old master",
-    .todo = "add it with ACL SETUSER[{in full}; ACL LOG there has its name]")
+NODE_PROBLEM(USER_GONE, .name = "wrong-logins", .event = EVENT_CLIENT_ERRORS, .hurts = true,
+	     .health = HEALTH_WARNING,
+	     .words = "refused {count} logins in {time}: [{client}|a client] likely has a user "
+		      "that only the old master had[; {todo}]",
+	     .brief = "lacks a user of the old master",
+	     .todo = "see ACL LOG there[{in full}, and add its user with ACL SETUSER]")
 NODE_PROBLEM(WRONG_LOGINS, .name = "wrong-logins", .event = EVENT_CLIENT_ERRORS, .hurts = true,
 	     .health = HEALTH_WARNING,
 	     .words = "refused {count} logins in {time}: [{client}|a client] has a wrong "

@@ -37,7 +37,7 @@ bool restart_drops_writes(const struct model *m, const struct node *n)
 
 		if (model_node_resolve(m, f->old_master_id) == n->id &&
 		    f->step_ms[STEP_ROLE_MASTER] != 0)
-			return failover_missed_writes(f) && n->info_at_ms <= f->step_ms[STEP_LOST];
+			return f->missed_bytes > 0 && n->info_at_ms <= f->step_ms[STEP_LOST];
 	}
 	return false;
 }

@@ -1,5 +1,5 @@
 #!/bin/bash
-# A replica that differs from its master, on real servers: line 2 tells before the failover what clients would miss, and afterwards
+# A replica that differs from its master, on real servers: redoubt tells before the failover what clients would miss, and afterwards
 # what they do miss. Writes that only the dead master's append-only file has are told before the advice to start it.
 # Functions are called through check and wait_for.
 # shellcheck disable=SC2317
@@ -28,8 +28,14 @@ start_client "$OLD" "PSUBSCRIBE __keyevent@0__:*"
 screen_redoubt 200x24 "127.0.0.1:$OLD"
 wait_screen 'OK  clients can write' 60 || bail "all is well at first"
 
-doctor_says() { redoubt --once --timeout 3 "127.0.0.1:$OLD" | grep -E -- "$1"; }
-wait_check 30 "keyspace events that the replica would not send" doctor_says 'would send no keyspace events'
+screen_keys 8
+cli "$NEW" config set requirepass '' >/dev/null
+cli "$NEW" client kill type normal >/dev/null 2>&1
+check "the doctor finds a replica without the password" wait_screen 'but would refuse clients'
+cli "$NEW" config set requirepass "$PASSWORD" >/dev/null 2>&1
+is_mended() { ! screen_has 'but would refuse clients'; }
+wait_check 30 "until it has one, although our connection stays" is_mended
+screen_keys 1
 
 cli "$NEW" client pause 60000 write >/dev/null
 check "a replica that stands still is stale" wait_screen "WARNING  replica $NEW is .* s behind its master: reads there are stale" 30
@@ -52,9 +58,9 @@ cli "$NEW" config set notify-keyspace-events Ex >/dev/null
 check "until they are switched on" wait_screen "RECOVER.*$NEW is master"
 
 start_client "$NEW" "KEYS-WAS-RENAMED"
-check "errors that are new" wait_screen "WARNING  master $NEW failed .* commands in .* with ERR, which is new"
+check "errors that are new" wait_screen "WARNING  master $NEW failed .* commands in .* with ERR"
 signal_child KILL "$CLIENT"
 start_client "$NEW" "XREADGROUP GROUP workers one STREAMS jobs >"
-check "a consumer group that is gone" wait_screen "WARNING  master $NEW refused .* a stream or consumer group that is gone"
+check "a consumer group that is gone" wait_screen "WARNING  master $NEW refused .* a stream or consumer group that it does not have"
 
 finish

@@ -268,33 +268,44 @@ static void a_restarted_master_has_not_told_its_role_yet(void **state)
 	world_end(&s.w);
 }
 
-/* In each second the master counts so many more errors, and new connections. */
+/* In each second the master counts 1,000 commands, and so many more errors, and new connections. */
 static void give_errors(struct stage *s, int seconds, int errors, int connections)
 {
-	char lines[100];
+	char lines[160];
 
 	s->more = lines;
 	for (int i = 0; i < seconds; i++) {
-		snprintf(
-		    lines, sizeof(lines),
-		    "total_connections_received:%d\r\n# Errorstats\r\nerrorstat_ERR:count=%d\r\n",
-		    s->connections += connections, s->errors += errors);
+		snprintf(lines, sizeof(lines),
+			 "total_commands_processed:%lld\r\ntotal_connections_received:%d\r\n# "
+			 "Errorstats\r\nerrorstat_ERR:count=%d\r\n",
+			 (long long)s->w.now, s->connections += connections, s->errors += errors);
 		pass(s, 1);
 	}
 	s->more = "";
 }
 
-static void new_errors_are_told_until_they_are_usual(void **state)
+static void errors_are_told_after_an_outage(void **state)
 {
 	struct stage s = with_clients(3);
 
 	(void)state;
 	give_errors(&s, 10, 20, 10); /* CLIENT SETINFO */
-	assert_fine(&s.w);
+	fail_over(&s, false, 3);
+	give_errors(&s, 10, 20, 10);
+	assert_state(&s, "RECOVERING");
 	give_errors(&s, 4, 10, 0);
-	assert_has(line_of(&s.w).text,
-		   "master 21001 failed 40 commands in 4 s with ERR, which is new");
-	give_errors(&s, 900, 10, 0);
+	assert_has(line_of(&s.w).text, "master 21002 failed 40 commands in 4 s with ERR");
+	give_errors(&s, 1000, 10, 0);
+	assert_has(line_of(&s.w).text, "with ERR");
+	world_end(&s.w);
+}
+
+static void errors_from_before_the_outage_are_usual(void **state)
+{
+	struct stage s = with_clients(3);
+
+	(void)state;
+	give_errors(&s, 20, 10, 0);
 	assert_fine(&s.w);
 	fail_over(&s, false, 3);
 	give_errors(&s, 40, 10, 0);
@@ -302,14 +313,13 @@ static void new_errors_are_told_until_they_are_usual(void **state)
 	world_end(&s.w);
 }
 
-static void errors_from_before_redoubt_are_usual(void **state)
+static void errors_to_most_commands_need_no_outage(void **state)
 {
-	struct stage s = {
-	    .w = listed_world(), .master = 21001, .run = 21001, .clients = 3, .they_write = true};
+	struct stage s = with_clients(3);
 
 	(void)state;
-	give_errors(&s, 20, 10, 0);
-	assert_fine(&s.w);
+	give_errors(&s, 5, 600, 0);
+	assert_has(line_of(&s.w).text, "with ERR");
 	world_end(&s.w);
 }
 
@@ -396,8 +406,9 @@ int main(void)
 	    cmocka_unit_test(idle_clients_may_come_late),
 	    cmocka_unit_test(clients_leave_without_an_outage),
 	    cmocka_unit_test(a_restarted_master_has_not_told_its_role_yet),
-	    cmocka_unit_test(new_errors_are_told_until_they_are_usual),
-	    cmocka_unit_test(errors_from_before_redoubt_are_usual),
+	    cmocka_unit_test(errors_are_told_after_an_outage),
+	    cmocka_unit_test(errors_from_before_the_outage_are_usual),
+	    cmocka_unit_test(errors_to_most_commands_need_no_outage),
 	    cmocka_unit_test(the_new_master_lacks_a_database_and_a_user),
 	    cmocka_unit_test(clients_wait_at_a_master_that_hangs),
 	    cmocka_unit_test(clients_wait_at_a_sentinel_that_hangs),

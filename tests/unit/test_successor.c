@@ -80,7 +80,7 @@ static void connections(void **state)
 
 static void a_password_and_keyspace_events(void **state)
 {
-	struct world w = set_of_three("connected_clients:3\r\npubsub_patterns:0\r\n", "");
+	struct world w = set_of_three("connected_clients:3\r\n", "");
 	const struct link_facts open = {.state = LINK_UP, .open = true};
 	struct observation o = observe(&w, ASK_LINK, id_at(&w, 21002));
 
@@ -88,8 +88,6 @@ static void a_password_and_keyspace_events(void **state)
 	config_said(&w, 21001, "notify-keyspace-events", "xE");
 	config_said(&w, 21002, "notify-keyspace-events", "");
 	is(&w, SUCCESSOR_COSTS, "would send no keyspace events, unlike the master");
-	master_says(&w, 5000, "connected_clients:3\r\npubsub_patterns:1\r\n");
-	is(&w, SUCCESSOR_WORSE, "would send no keyspace events, unlike the master");
 	link_lost(&w, 21002);
 	o.u.link = &open;
 	apply(&w, &o);
