@@ -203,6 +203,8 @@ void ui_close(struct ui *ui)
 	attention_done(&ui->attention);
 	ui_screens_close(ui);
 	line_done(&ui->line);
+	free(ui->give_back);
+	free(ui->drain);
 	model_free(ui->frozen_model);
 	free(ui);
 }

@@ -79,5 +79,8 @@ wait_screen '\[save to a file\]' && answer mymaster
 check "the rest is saved" wait_screen 'Saved to .*redoubt-writes-mymaster' 30
 file=$(echo "$WORK"/redoubt-writes-mymaster-*.resp)
 equal "that one alone" "SELECT SETRANGE" "$(grep -aioE 'select|setrange|incr' "$file" | tr '[:lower:]' '[:upper:]' | paste -sd' ')"
+screen_keys C-c
+wait_for 30 "redoubt ends" screen_ended
+equal "no sanitizer speaks when it ends with the sheet open" 0 "$(screen_history | grep -c Sanitizer)"
 screen_stop
 finish
