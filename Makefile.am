@@ -101,7 +101,7 @@ libmodel_a_SOURCES = \
 	src/verdict/loss.c src/verdict/loss.h src/verdict/open_slots.c src/verdict/open_slots.h \
 	src/verdict/outages.c src/verdict/outages.h src/verdict/past.c src/verdict/past.h src/verdict/problem.c \
 	src/verdict/problem.h src/verdict/problem_kinds.h src/verdict/problem_kinds_clients.h \
-	src/verdict/problem_kinds_slow.h src/verdict/restart.c src/verdict/restart.h src/verdict/script_race.c src/verdict/script_race.h \
+	src/verdict/problem_kinds_errors.h src/verdict/problem_kinds_slow.h src/verdict/restart.c src/verdict/restart.h src/verdict/script_race.c src/verdict/script_race.h \
 	src/verdict/second_named.c \
 	src/verdict/sentinels.c src/verdict/sentinels.h src/verdict/slot_heat.c src/verdict/slot_heat.h \
 	src/verdict/writes.c src/verdict/writes.h src/verdict/writes_events.c \
