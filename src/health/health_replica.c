@@ -76,7 +76,7 @@ static void find_missing_database(const struct model *m, const struct node *n,
 	const struct node *up = n->info.role == ROLE_REPLICA ? model_node(m, n->upstream_id) : NULL;
 	struct problem *p;
 
-	if (!server_lacks_database(n, up))
+	if (!up || !server_lacks_database(n, up))
 		return;
 	p = problem_add(list, PROBLEM_DATABASES_FEW, n, 0);
 	p->count = server_config_of(n, CONFIG_DATABASES, NULL);

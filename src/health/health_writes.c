@@ -175,8 +175,8 @@ static enum problem_kind with_its_cause(const struct model *m, const struct grou
 		return PROBLEM_REDIRECTS;
 	if (kind == PROBLEM_COMMANDS_FAIL && server_lacks_password(m, n))
 		return PROBLEM_PASSWORD_GONE;
-	if (kind == PROBLEM_WRONG_LOGINS && node_is_master_of(m, n, g) && g->comeback.lacks_user &&
-	    comeback_is_recent(g, model_now_ms(m)))
+	if (kind == PROBLEM_WRONG_LOGINS && g && node_is_master_of(m, n, g) &&
+	    g->comeback.lacks_user && comeback_is_recent(g, model_now_ms(m)))
 		return PROBLEM_USER_GONE;
 	return kind;
 }

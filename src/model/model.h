@@ -145,9 +145,9 @@ struct in_step {
 	bool kept, behind;       /* it reached the last mark in time, or it did not; neither: there was none yet */
 	bool errors_grew;        /* since its first INFO */
 	int64_t mark, mark_ms;   /* an offset of its master that it has to reach; mark_ms 0: none */
-	int64_t owed, owed_ms;   /* an older one, which stays until it is reached; owed_ms 0: none */
-	int64_t short_ms;        /* it was last seen short of that one so long afterwards */
-	int64_t late_ms;         /* it is at least so far behind, or was when it reached the last of them */
+	int64_t owed, owed_ms;   /* an older mark, which stays until it is reached; owed_ms 0: none */
+	int64_t short_ms;        /* the age of that mark at the last look that found it unreached */
+	int64_t late_ms;         /* the replica is at least this much behind, or was at the mark before */
 	int64_t errors_ms;       /* unexpected_error_replies was first seen at its present count; 0: that is 0 */
 };
 
@@ -349,26 +349,29 @@ struct group_writes {
 #define COMEBACK_CLIENTS_MAX INT32_MAX
 #define COMEBACK_UNCOUNTED   (-1)
 struct comeback {
-	uint32_t master_id, left_id; /* nodes: the master, and the one before it */
-	char run_id[ID_BYTES];       /* of the master */
-	int64_t counted_ms;          /* of the last INFO that was counted; 0: none */
-	int64_t last_count;          /* clients in it; COMEBACK_UNCOUNTED: it was of another master */
-	int64_t clients, earlier_clients; /* that stayed for two looks: now, and one look before */
-	int64_t changes;             /* rdb_changes_since_last_save in it */
-	int64_t written_ms, writing_looks; /* the last INFO with new writes, and how many such led up to it */
-	int64_t began_ms, ended_ms;  /* of the outage; 0: there was none */
-	int64_t before;              /* clients; COMEBACK_UNCOUNTED: it began before redoubt came */
-	int64_t looks_before;        /* writing_looks when it began */
-	int64_t held_ms;             /* when is_held was last true */
-	int64_t writers;             /* clients at the last of many writes; 0: they were few */
-	bool has_password, had_password; /* the master needs a password: now, and before */
-	bool has_events, had_events; /* it sends keyspace events */
-	bool lacks_user;             /* that the master before it had */
-	int64_t lacked_database;     /* in which that one had keys; 0: none */
+	/* The master, as of its last INFO. */
+	uint32_t master_id, left_id; /* left_id: the master before it */
+	char run_id[ID_BYTES];
+	int64_t counted_ms;          /* the time of that INFO; 0: there was none */
+	int64_t last_count;          /* its clients; COMEBACK_UNCOUNTED: the master is new */
+	int64_t clients, earlier_clients; /* connections that stayed for two looks: now, and one look before */
+	int64_t changes;             /* its rdb_changes_since_last_save */
+	int64_t written_ms;          /* the time of the last INFO with new writes */
+	int64_t writing_looks;       /* such INFOs in a row, one a second at most */
+	int64_t writers;             /* clients at the last of many writes; 0: the writes were few */
+	bool has_password, has_events; /* has_events: it sends keyspace events */
+	/* The last outage, and the master before it. */
+	int64_t began_ms, ended_ms;  /* 0: there was no outage */
+	int64_t before;              /* clients; COMEBACK_UNCOUNTED: the outage began before redoubt came */
+	int64_t looks_before;        /* writing_looks when the outage began */
+	bool had_password, had_events;
+	bool lacks_user;             /* the new master lacks a user of the old one */
+	int64_t lacked_database;     /* the old master had keys in this one, which the new one lacks; 0: none */
 	bool is_out;                 /* the outage goes on */
-	bool is_held;                /* a server hangs or loads at which clients may wait */
+	bool is_held;                /* clients may wait at a server that hangs or loads */
+	int64_t held_ms;             /* the time when is_held was last true */
 	bool awaits_write;           /* clients wrote steadily before, and none has since */
-	bool has_failed;             /* ... although they have had their time */
+	bool has_failed;             /* none has, although they have had their time */
 };
 
 enum loss_cause {

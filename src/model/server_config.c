@@ -108,6 +108,17 @@ bool server_began_new_file(const struct node *n)
 	       f->rdb_saves <= 0 && f->uptime_s >= 0 && f->uptime_s <= NEW_FILE_MOST_S;
 }
 
+/* These settings of a master are held against those of its successor. */
+static bool is_compared(const struct node *n, enum server_config c)
+{
+	const struct info_facts *f = &n->info;
+
+	if (c == CONFIG_DATABASES)
+		return f->role == ROLE_REPLICA && f->mode != MODE_CLUSTER;
+	return c == CONFIG_NOTIFIES && (f->role == ROLE_REPLICA || f->connected_slaves > 0 ||
+					f->patterns > 0 || f->channels > 0);
+}
+
 bool server_config_matters(const struct model *m, const struct node *n, enum server_config c)
 {
 	if (n->info_at_ms == 0 || n->is_sentinel)
@@ -152,11 +163,6 @@ bool server_config_matters(const struct model *m, const struct node *n, enum ser
 		return cannot_save(n) || (n->info.role == ROLE_MASTER && n->info.aof_enabled == 0);
 	case CONFIG_ENDPOINTS:
 		return is_cluster_master(n) && node_version_from(n, 7, 0);
-	case CONFIG_DATABASES:
-		return n->info.role == ROLE_REPLICA && n->info.mode != MODE_CLUSTER;
-	case CONFIG_NOTIFIES:
-		return n->info.role == ROLE_REPLICA || n->info.connected_slaves > 0 ||
-		       n->info.patterns > 0 || n->info.channels > 0;
 	case CONFIG_FSYNC_ALWAYS:
 		return load_hides_fsyncs(n);
 	case CONFIG_UNREAD_DUMP:
@@ -170,10 +176,9 @@ bool server_config_matters(const struct model *m, const struct node *n, enum ser
 	case CONFIG_MIGRATION_BARRIER:
 	case CONFIG_MIGRATION:
 		return n->info.mode == MODE_CLUSTER;
-	case CONFIG_COUNT:
-		break;
+	default:
+		return is_compared(n, c);
 	}
-	return false;
 }
 
 bool server_has_password(const struct node *n)

@@ -17,7 +17,7 @@ bool users_matter(const struct model *m, const struct node *n);
 struct missing_user {
 	char name[SETTING_VALUE_BYTES];
 	const struct application
-	    *client; /* of the master, logged in as that user; NULL: none was listed */
+	    *client; /* a client of the master with that user; NULL: none was listed */
 };
 /* Finds a user of the master that the replica lacks, one with a client if there is such. False: none is known to be missing. */
 bool users_find_missing(const struct node *master, const struct node *replica,

@@ -73,7 +73,7 @@ struct link_config {
 struct link *link_new(const struct link_config *config); /* starts to connect at the next turn */
 /* Makes a link to the same server that sends no command. Its owner frees it at the first report from LINK_UP on. */
 struct link *link_new_handshake(const struct link *like, const struct link_callbacks *callbacks);
-/* The same, but it logs in. */
+/* Makes such a link that also logs in. */
 struct link *link_new_twin(const struct link *like, const struct link_callbacks *callbacks);
 /* Closes without callbacks. Safe inside callbacks (freed after the turn). NULL is legal. */
 void link_free(struct link *l);
