@@ -62,6 +62,7 @@ void headline_offer(struct telling *t, const char *does)
 		t->h->key = HEADLINE_FAILOVER;
 }
 
+/* Keeps each phrase as short as "clients can write", so that it fits into 80 columns. */
 void headline_served(struct telling *t)
 {
 	struct comeback_verdict clients;
@@ -73,9 +74,9 @@ void headline_served(struct telling *t)
 	comeback_of(t->m, t->d, NULL, t->now_ms, &clients);
 	PUT(t->h->outage, "%s",
 	    clients.state == COMEBACK_DONE   ? "clients can write"
-	    : clients.state == COMEBACK_RUNS ? "clients may still be retrying"
-	    : t->d->group_count > 1          ? "all masters take writes"
-					     : "the master takes writes");
+	    : clients.state == COMEBACK_RUNS ? "writable again"
+	    : t->d->group_count > 1          ? "masters writable"
+					     : "master writable");
 }
 
 const struct readiness *headline_readiness(struct telling *t, const struct group *g)

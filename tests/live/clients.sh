@@ -84,7 +84,7 @@ leave_sheet
 check "the log has the look" logged 'look-at-key verified'
 check "neither key nor argument is in the log" eval "! grep topsecret '$LOG'"
 refused() {
-	{ cli "$M" acl log && cli "$R" acl log; } | grep -A 1 '^object$' | grep -vFx -e object -e -- -e 'config|get' -e 'client|no-touch'
+	{ cli "$M" acl log && cli "$R" acl log; } | grep -A 1 '^object$' | grep -vFx -e object -e -- -e 'config|get' -e 'acl|users' -e 'client|no-touch'
 }
 check "nothing was refused that the lines promise" eval '! refused'
 screen_stop

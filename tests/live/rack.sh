@@ -59,7 +59,7 @@ fail_rack() {
 	wait_check 60 "$size: one headline" screen_has '200 of 1000 servers'
 	said=$(watch_headline 10)
 	equal "$size: and no other until the replicas have taken over" "$said" "$(grep '200 of 1000 servers' <<<"$said")"
-	wait_check 60 "$size: the masters take writes again" screen_has '200 of 1000 servers.*(clients can write|all masters take writes|be retrying)'
+	wait_check 60 "$size: the masters take writes again" screen_has '200 of 1000 servers.*(clients can write|masters writable|writable again)'
 	check "$size: keys are answered all the while: after $(slowest) ms of work at most" [ "$(slowest)" -lt 1000 ]
 	screen_keys 7
 	check "$size: the nodes begin with the rack" wait_screen '^│. \+ 127\.0\.2\.\* .* ALL 200 DOWN'

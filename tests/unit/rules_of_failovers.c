@@ -81,9 +81,8 @@ static bool begins_with_one_of(const char *text, const char *const *words)
 static void one_word_on_writes(const struct moment *m)
 {
 	static const char *const cannot[] = {"NO MASTER", "CLUSTER DOWN", "NO WRITES", NULL};
-	static const char *const can[] = {"clients can write", "the master takes writes",
-					  "all masters take writes",
-					  "clients may still be retrying", NULL};
+	static const char *const can[] = {"clients can write", "master writable",
+					  "masters writable", "writable again", NULL};
 	const json_t *writes = json_object_get(m->deployment, "writes");
 	const json_t *ok = json_object_get(writes, "ok");
 

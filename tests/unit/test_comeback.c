@@ -369,9 +369,9 @@ static void clients_wait_at_a_sentinel_that_hangs(void **state)
 	pass(&s, 5);
 	assert_string_equal(line_of(&s.w).outage, "clients can write");
 	refuse_writes(&s, 2);
-	assert_string_equal(line_of(&s.w).outage, "clients may still be retrying");
+	assert_string_equal(line_of(&s.w).outage, "writable again");
 	pass(&s, 60);
-	assert_string_equal(line_of(&s.w).outage, "the master takes writes");
+	assert_string_equal(line_of(&s.w).outage, "master writable");
 	pass(&s, 900);
 	assert_string_equal(line_of(&s.w).outage, "clients can write");
 	world_end(&s.w);
@@ -387,7 +387,7 @@ static void a_replica_dies_that_a_client_took_for_the_master(void **state)
 	replica_adds(&s.w, "# Errorstats\r\nerrorstat_READONLY:count=10\r\n");
 	link_refused(&s.w, 21002);
 	pass(&s, 3);
-	assert_string_equal(line_of(&s.w).outage, "the master takes writes");
+	assert_string_equal(line_of(&s.w).outage, "master writable");
 	world_end(&s.w);
 }
 
