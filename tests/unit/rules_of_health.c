@@ -244,10 +244,12 @@ static void who_is_away_is_not_up(const struct moment *m)
 /* Of who is only lost to redoubt nobody knows that. What its replicas say of it is told with the writes. */
 static void who_is_down_has_that_status(const struct moment *m)
 {
-	const json_t *writes = json_object_get(m->deployment, "writes");
+	const json_t *master;
 
-	if (strstr(json_word(writes, "reason"), "the master is down"))
-		return;
+	for (size_t i = 0; (master = master_at(m, i)); i++)
+		if (strstr(json_word(json_object_get(master, "writes"), "reason"),
+			   "the master is down"))
+			return;
 	for (const struct statement *s = m->said; s < m->said + m->count; s++) {
 		const char *who = server_named(m, s->text);
 		const char *behind = who[0] ? strstr(s->text, who) + strlen(who) : "";
