@@ -101,8 +101,11 @@ start_switch() {
 # fail_over: by hand, so that the old master, $old, goes on until the Sentinels demote it. Sets $new, too.
 fail_over() {
 	old=$(master_port)
-	scli "${S[1]}" sentinel failover mymaster >/dev/null
-	wait_for 60 "another one is master" eval '! is_master "$old"'
+	# A Sentinel that is late with the last failover can undo this one's promotion.
+	for _ in 1 2; do
+		scli "${S[1]}" sentinel failover mymaster >/dev/null
+		wait_for 40 "another one is master" eval '! is_master "$old"' && break
+	done
 	# shellcheck disable=SC2034
 	new=$(master_port)
 }
