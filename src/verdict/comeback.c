@@ -10,6 +10,9 @@
 /* Libraries wait longer after each failed try. Celery's pauses grow to 32 s (kombu/connection.py:ensure_connection). */
 #define RETRY_LEAST_MS 10000
 #define RETRY_MOST_MS  32000
+/* A library can hang for good after a failover, until a health check restarts its program. Pools that fill only as needed look the
+ * same, so missing clients are not waited for any longer than this. */
+#define MISSING_MS 120000
 /* Linux gives up a connection whose other end has vanished after about this time (tcp_retries2). */
 #define DOUBT_MS 930000
 /* Our own connection is closed now and then, and a first look has no master yet. Neither lasts this long. */
@@ -151,7 +154,7 @@ static bool may_sleep(const struct comeback *c, int64_t now_ms)
 
 static bool may_still_come(const struct comeback *c, int64_t now_ms)
 {
-	return some_are_missing(c) && (c->is_held || now_ms - c->ended_ms <= RETRY_MOST_MS);
+	return some_are_missing(c) && (c->is_held || now_ms - c->ended_ms <= MISSING_MS);
 }
 
 static bool had_outage(const struct comeback *c, int64_t now_ms)
@@ -260,11 +263,13 @@ void comeback_of(const struct model *m, const struct deployment *d, const struct
 
 /* --- outages -------------------------------------------------------------------------------------- */
 
-/* An outage that comes before the clients are back belongs to the earlier one. */
+/* An outage that comes while clients still retry belongs to the earlier one. */
 static void note_outage(struct group *g, int64_t now_ms)
 {
 	struct comeback *c = &g->comeback;
-	bool goes_on = c->is_out || c->awaits_write || state_of(c, now_ms) == COMEBACK_RUNS;
+	bool goes_on = c->is_out || c->awaits_write ||
+		       (state_of(c, now_ms) == COMEBACK_RUNS &&
+			(c->is_held || now_ms - c->ended_ms <= RETRY_MOST_MS));
 	int64_t clients = c->clients > c->earlier_clients ? c->clients : c->earlier_clients;
 	/* Writes that had paused may have been over. */
 	int64_t looks = c->written_ms == c->counted_ms ? c->writing_looks

@@ -62,6 +62,8 @@ told() {
 }
 wait_check 30 "the log has it" told
 start_writer "$NEW"
-check "the first write ends it" wait_screen "RECOVERED  $NEW is master"
+check "the first write ends it" wait_screen "RECOVERING  $NEW is master .*1 of 2 clients is back"
+start_writer "$NEW"
+check "and the last client the recovery" wait_screen "RECOVERED  $NEW is master"
 
 finish

@@ -155,7 +155,9 @@ static void a_smaller_pool_is_no_lasting_trouble(void **state)
 
 	(void)state;
 	fail_over(&s, false, 2);
-	pass(&s, 33);
+	pass(&s, 110);
+	assert_state(&s, "RECOVERING"); /* a library may hang */
+	pass(&s, 11);
 	assert_state(&s, "RECOVERED");
 	world_end(&s.w);
 }
@@ -172,7 +174,8 @@ static void clients_that_never_come_are_a_warning(void **state)
 		    "3 clients are back",
 		    "send clients from 21001 to 21002");
 	s.they_write = true;
-	pass(&s, 1);
+	s.clients = 3;
+	pass(&s, 2);
 	assert_state(&s, "RECOVERED");
 	world_end(&s.w);
 }
@@ -198,7 +201,7 @@ static void a_short_job_is_not_missed_later(void **state)
 	(void)state;
 	fail_over(&s, false, 0);
 	s.clients = 3;
-	pass(&s, 40);
+	pass(&s, 125);
 	s.clients = 2;
 	pass(&s, 5);
 	assert_state(&s, "RECOVERED");
@@ -228,7 +231,7 @@ static void idle_clients_may_come_late(void **state)
 	s.they_write = false;
 	pass(&s, 10);
 	fail_over(&s, false, 0);
-	pass(&s, 40);
+	pass(&s, 125);
 	assert_state(&s, "RECOVERED");
 	world_end(&s.w);
 }
@@ -349,7 +352,7 @@ static void clients_wait_at_a_master_that_hangs(void **state)
 
 	(void)state;
 	fail_over(&s, true, 3);
-	pass(&s, 100);
+	pass(&s, 200);
 	assert_state(&s, "RECOVERING");
 	assert_string_equal(line_of(&s.w).todo, "look at 21001: clients may hang on it");
 	link_refused(&s.w, 21001);
