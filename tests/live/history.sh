@@ -29,7 +29,7 @@ second_is_over() { [ "$(date +%s)" -gt "$WELL" ]; }
 wait_for 30 "a whole second in which all is well" second_is_over
 kill_node "$M"
 for port in "${S[@]}"; do wait_for 60 "$port names the new master" is_master_of "$port" "$A"; done
-check "the failover is told" wait_screen "$A is master since" 60
+check "the failover is told" wait_screen "RECOVER.* $A is master" 60
 check "and its event" wait_screen "clients are sent to $A" 60
 AFTER=$(date -d '+1 second' +%T)
 
