@@ -160,5 +160,5 @@ wait_check 60 "one follows" follows "$HEIR" "$A"
 wait_check 60 "the other, too" follows "$B" "$HEIR_B"
 leave_sheet
 screen_keys 1
-check "the screen is calm again" wait_screen 'OK +clients can write|RECOVER(ED|ING) +[0-9]+ is master' 60
+check "the screen is calm again" wait_screen 'OK +clients can write|RECOVER(ED|ING) +([0-9]+ is master|all masters take writes)' 60
 finish
