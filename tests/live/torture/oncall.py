@@ -48,6 +48,8 @@ class Holdings:
     def look(self):
         demo, self.at = self.demo, now_ms()
         self.claims, self.masters, self.fresh = demo.claims(), demo.masters(), set()
+        second = {port for tag, ports in self.claims.items() for port in ports if port != self.masters[tag]}
+        self.astray = {replica for port in second for replica in demo.replicas(port)}
         self.known = {key: held for key, held in self.known.items() if demo.state(key[1]) != "down"}
         for port in demo.data:
             for tag in demo.tags:
@@ -60,8 +62,9 @@ class Holdings:
                                              *(("ioredis", int(number)) for number in sets[1])}
 
     def of_all(self, tag):
-        """What only a second master has is lost already."""
-        return set().union(*(held for (its_tag, port), held in self.known.items()
+        """What only a second master has is lost already, and so are the writes that it has passed on to its replicas."""
+        return set().union(*(held.intersection(range(BALLAST)) if port in self.astray else held
+                             for (its_tag, port), held in self.known.items()
                              if its_tag == tag and (port == self.masters[tag] or port not in self.claims[tag])))
 
     def of_master(self, tag):
