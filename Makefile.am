@@ -67,7 +67,7 @@ libmodel_a_SOURCES = \
 	src/model/clients.h src/model/cluster_again.c src/model/cluster_again.h src/model/cluster_claims.c \
 	src/model/cluster_private.h src/model/cluster_state.c src/model/cluster_state.h src/model/deployment.c \
 	src/model/group.c src/model/group_merge.c src/model/group_sentinel.c src/model/group_views.c \
-	src/model/listed.c \
+	src/model/knocks.c src/model/knocks.h src/model/listed.c \
 	src/model/hooks.h src/model/identity.c src/model/in_step.c src/model/in_step.h src/model/load.c \
 	src/model/load.h src/model/load_commands.c src/model/load_commands.h src/model/load_log.c \
 	src/model/load_fsyncs.c src/model/load_fsyncs.h \
@@ -203,7 +203,7 @@ libnet_a_SOURCES = \
 	src/net/watch_masters.c \
 	src/net/watch_nodes.c \
 	src/net/watch_observe.c \
-	src/net/watch_password.c src/net/watch_poll.c \
+	src/net/watch_knock.c src/net/watch_password.c src/net/watch_poll.c \
 	src/net/watch_private.h \
 	src/net/watch_slots.c \
 	src/net/link_own.c \

@@ -157,7 +157,7 @@ struct starters_facts {
 	size_t count;
 };
 
-/* Faults of a client that harm it or the server. INFO counts all but two; key frames have their numbers. */
+/* Faults of a client that harm it or the server. INFO counts all but three; key frames have their numbers. */
 enum client_fault {
 	FAULT_WRITES_TO_REPLICA,
 	FAULT_WRONG_PASSWORD,
@@ -172,6 +172,7 @@ enum client_fault {
 	FAULT_UNKNOWN_SCRIPT,
 	FAULT_UNKNOWN_GROUP,
 	FAULT_COMMAND_FAILS, /* ERR, at a master */
+	FAULT_PUBLISHES,     /* a fault only at an old master */
 	FAULT_COUNT
 };
 
@@ -180,6 +181,7 @@ struct culprit {
 	enum client_fault fault;
 	char addr[64], name[48], user[48];
 	char command[32]; /* its last one, or the forbidden one */
+	int64_t idle_s;   /* only of FAULT_PUBLISHES */
 };
 
 struct culprits_facts {

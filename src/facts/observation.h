@@ -49,7 +49,8 @@ struct node_settings;      /* model/node_settings.h */
 	X(ASK_LARGE_REPLIES, "commandlog get, stripped") /* who gets large replies? */ \
 	X(ASK_SETTINGS, "config get, harmless")         /* to compare after a restart; with an arg: only that one */ \
 	X(ASK_USERS, "acl users")                                                                  \
-	X(ASK_UNWRITTEN, "info commandstats, unwritten") /* was anything set, and no file written? */
+	X(ASK_UNWRITTEN, "info commandstats, unwritten") /* was anything set, and no file written? */ \
+	X(ASK_KNOCK, "quit")                            /* does a new connection get through? */
 
 enum question {
 #define X(id, name) id,

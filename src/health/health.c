@@ -159,6 +159,7 @@ static void find_own_word(const struct model *m, const struct group *g, const st
 	find_storage_problems(m, g, n, list);
 	find_client_errors(m, g, n, list);
 	find_writes_at_replica(m, g, n, now_ms, list);
+	find_messages_at_replica(m, g, n, now_ms, list);
 	find_thresholds(m, n, now_ms, list);
 }
 

@@ -39,6 +39,8 @@ void health_deployment(const struct model *m, const struct deployment *d, int64_
 		       struct verdict *out);
 /* The master's status as in the JSON: ok sdown odown failover */
 const char *group_status(const struct model *m, const struct group *g);
+/* True for an old master while its successor has subscribers: a client that still publishes there gets no error. */
+bool may_keep_publishers(const struct model *m, const struct node *n, int64_t now_ms);
 /* True while something of the deployment is wrong: the poll schedule hurries then. */
 bool group_in_trouble(const struct model *m, const struct group *g, int64_t now_ms);
 

@@ -1,4 +1,5 @@
-/* Writes that succeed and never reach the master: at a replica that allows them, or at one that was promoted beside it. */
+/* Writes that succeed and never reach the master: at a replica that allows them, or at one that was promoted beside it. Every
+ * replica takes messages, and passes none on to its master. */
 #include "health/health_private.h"
 
 #include "episodes/second_master.h"
@@ -20,6 +21,29 @@ void find_writes_at_replica(const struct model *m, const struct group *g, const 
 		return;
 	p = problem_add(list, PROBLEM_REPLICA_WRITTEN, n, 0);
 	p->what = FAULT_WRITES_TO_REPLICA;
+	p->other_id = model_node_resolve(m, g->master_id);
+}
+
+bool may_keep_publishers(const struct model *m, const struct node *n, int64_t now_ms)
+{
+	const struct group *g = model_group(m, n->group_id);
+	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+
+	return master && master != n && model_node(m, g->comeback.left_id) == n &&
+	       n->info.role == ROLE_REPLICA && n->info.mode != MODE_CLUSTER && node_answers(n) &&
+	       !client_list_is_long(n) && comeback_is_recent(g, now_ms) &&
+	       server_has_subscribers(master, g);
+}
+
+void find_messages_at_replica(const struct model *m, const struct group *g, const struct node *n,
+			      int64_t now_ms, struct problems *list)
+{
+	struct problem *p;
+
+	if (!g || !culprit_of(n, FAULT_PUBLISHES) || !may_keep_publishers(m, n, now_ms))
+		return;
+	p = problem_add(list, PROBLEM_REPLICA_PUBLISHED, n, 0);
+	p->what = FAULT_PUBLISHES;
 	p->other_id = model_node_resolve(m, g->master_id);
 }
 

@@ -7,6 +7,7 @@
 #include "health/clients_judge.h"
 #include "model/certificate.h"
 #include "model/client_errors.h"
+#include "model/knocks.h"
 #include "verdict/comeback.h"
 #include "verdict/latest_failover.h"
 #include "verdict/writes.h"
@@ -110,6 +111,8 @@ static void find_master_refusals(const struct model *m, const struct group *g, c
 	else if (s.state == SERVICE_SHAKY)
 		problem_add(
 		    list, s.why == DENIED_PAUSE ? PROBLEM_PAUSE_BEGINS : PROBLEM_NEARLY_FULL, n, 0);
+	if (node_takes_no_connections(n))
+		problem_add(list, PROBLEM_NO_NEW_CONNECTIONS, n, n->knocks.failed_ms);
 	if (s.state != SERVICE_REFUSED) {
 		find_missing_clients(g, n, list);
 		find_lost_settings(g, n, now_ms, list);

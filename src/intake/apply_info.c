@@ -8,6 +8,7 @@
 #include "model/client_errors.h"
 #include "model/clients.h"
 #include "model/in_step.h"
+#include "model/knocks.h"
 #include "model/model_private.h"
 #include "model/series.h"
 
@@ -323,6 +324,7 @@ void apply_info(struct model *m, const struct observation *obs, struct node *n)
 	in_step_note(m, n, f);
 	denials_info(n, f, m->now_ms);
 	client_errors_note(m, n, f);
+	knocks_note_info(m, n, f);
 	clients_note_memory(n, f);
 	repeats_note(m, n, f);
 	/* A Sentinel that hung publishes +tilt before we listen again. */

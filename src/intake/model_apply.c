@@ -2,6 +2,7 @@
 #include "model/client_errors.h"
 #include "model/clients.h"
 #include "model/hooks.h"
+#include "model/knocks.h"
 #include "model/load_past.h"
 #include "model/model_private.h"
 #include "model/node_settings.h"
@@ -247,6 +248,8 @@ unsigned model_apply(struct model *m, const struct observation *obs)
 			way_own_address(m, obs, n);
 	} else if (obs->question == ASK_CERTIFICATE) {
 		apply_certificate(m, obs, n);
+	} else if (obs->question == ASK_KNOCK) {
+		apply_knock(m, obs, n);
 	} else if (obs->question == ASK_MESSAGE) {
 		if (n->leads_to == 0) /* else that one's own connection has it */
 			apply_message(m, obs, n);

@@ -26,7 +26,8 @@ void culprit_words(const struct culprit *c, char *out, size_t size)
 
 static bool is_in_client_list(enum client_fault fault)
 {
-	return fault == FAULT_WRITES_TO_REPLICA || fault == FAULT_READS_NOT;
+	return fault == FAULT_WRITES_TO_REPLICA || fault == FAULT_READS_NOT ||
+	       fault == FAULT_PUBLISHES;
 }
 
 bool client_list_is_long(const struct node *n)
@@ -42,6 +43,12 @@ static const struct culprit *told_of(const struct observation *obs, enum client_
 	return NULL;
 }
 
+/* An idle connection is listed with a message that it published while the server was master. */
+static bool is_outdated(const struct model *m, const struct node *n, const struct culprit *c)
+{
+	return c->fault == FAULT_PUBLISHES && (c->idle_s + 1) * 1000 > m->now_ms - n->role_ms;
+}
+
 /* An answer replaces what the same question told before. Errors whose client it does not name get an empty entry. */
 void apply_culprits(struct model *m, const struct observation *obs, struct node *n)
 {
@@ -52,7 +59,7 @@ void apply_culprits(struct model *m, const struct observation *obs, struct node 
 		bool is_asked = is_in_client_list(fault) == (obs->question == ASK_CULPRITS);
 		const struct culprit *c = is_asked ? told_of(obs, fault) : culprit_of(n, fault);
 
-		if (c)
+		if (c && !(is_asked && is_outdated(m, n, c)))
 			all[count++] = *c;
 		else if (is_asked && client_errors_go_on(n, fault))
 			all[count++].fault = fault;

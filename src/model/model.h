@@ -170,6 +170,14 @@ struct node_denials {
 	int64_t ping_ms;
 };
 
+/* Whether a master takes new connections: knocks.h. */
+struct knocks {
+	int64_t connected_ms;    /* when it was last seen to take one */
+	int64_t failed;          /* tries of redoubt since then */
+	int64_t failed_ms;       /* the first of them */
+	bool is_shut;
+};
+
 /* A counter of INFO while it grows unusually. */
 struct surge {
 	int64_t count;           /* at the last look */
@@ -273,6 +281,7 @@ struct node {
 	size_t error_run_count;
 	struct culprit *culprits;     /* the same */
 	size_t culprit_count;
+	struct knocks knocks;
 	struct node_denials denials;
 	struct node_surges surges;
 	struct clients *clients;      /* model/clients.h; owned; NULL until something calls for it */

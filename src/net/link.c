@@ -318,6 +318,15 @@ struct link *link_new_twin(const struct link *like, const struct link_callbacks 
 	return link_new(&config);
 }
 
+struct link *link_new_knock(const struct link *like, const struct link_callbacks *callbacks)
+{
+	struct link_config config = like->config;
+
+	config.knocks_only = true;
+	config.callbacks = *callbacks;
+	return link_new(&config);
+}
+
 void link_free(struct link *l)
 {
 	if (!l || l->freed)

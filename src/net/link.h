@@ -63,6 +63,7 @@ struct link_config {
 	bool hello;                          /* with subscribe: only the Sentinels' hello channel */
 	bool is_brief;                       /* for one look: needs no keep-alive */
 	bool handshake_only;                 /* up after the TLS handshake, without a command */
+	bool knocks_only;                    /* up at the answer to QUIT, which needs no login */
 	const struct socks_proxy *proxy;     /* shared, outlives the link; NULL, or its address unset: none */
 	/* Shared, outlives the link; NULL: plain, as Unix sockets always are. */
 	const struct tls_context *tls;
@@ -75,6 +76,8 @@ struct link *link_new(const struct link_config *config); /* starts to connect at
 struct link *link_new_handshake(const struct link *like, const struct link_callbacks *callbacks);
 /* Makes such a link that also logs in. */
 struct link *link_new_twin(const struct link *like, const struct link_callbacks *callbacks);
+/* Makes such a link that only sends QUIT. */
+struct link *link_new_knock(const struct link *like, const struct link_callbacks *callbacks);
 /* Closes without callbacks. Safe inside callbacks (freed after the turn). NULL is legal. */
 void link_free(struct link *l);
 bool link_is_up(const struct link *l);

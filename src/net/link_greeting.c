@@ -56,6 +56,11 @@ static bool append_candidate(const struct link *l, struct buf *out)
 
 static void send_greeting(struct link *l)
 {
+	if (l->config.knocks_only) {
+		command_append(&l->out, ASK_KNOCK, NULL);
+		link_push_request(l, REQUEST_PING, ASK_NONE, NULL, 0);
+		return;
+	}
 	if (append_candidate(l, &l->out)) {
 		l->out_secret = true;
 		link_push_request(l, REQUEST_AUTH, ASK_NONE, NULL, 0);
@@ -232,7 +237,7 @@ void link_on_ping_reply(struct link *l, const struct reply *reply)
 
 	if (l->step == STEP_READY) /* of a subscribed link: that it answers is all */
 		return;
-	if (reply_is(reply, "PONG")) {
+	if (reply_is(reply, l->config.knocks_only ? "OK" : "PONG")) {
 		l->asked_nothing = true;
 		authenticated(l);
 		return;

@@ -217,6 +217,7 @@ static void close_command_link(struct entry *e)
 	close_link(&e->link);
 	close_link(&e->handshake);
 	close_link(&e->greeting);
+	close_link(&e->knock);
 	if (was_up && watch_entry_mode(e) == MODE_SENTINEL)
 		watch_forget_unanswered(e->watch);
 	e->state = LINK_NONE;

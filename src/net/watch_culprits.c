@@ -50,7 +50,7 @@ void watch_ask_culprits(struct entry *e)
 	if (client_errors_await_culprit(m, n, FAULT_WRONG_PASSWORD) ||
 	    client_errors_await_culprit(m, n, FAULT_FORBIDDEN))
 		watch_ask_once(e, ASK_ACL_LOG);
-	if (wants_clients(n))
+	if (wants_clients(n) || may_keep_publishers(m, n, clock_mono_ms()))
 		ask_when_due(e, ASK_CULPRITS, &e->culprits_ms, AGAIN_MS + clients_list_pause_ms(n));
 	if (wants_acl_log(m, n))
 		ask_when_due(e, ASK_ACL_LOG, &e->acl_log_ms, AGAIN_MS);

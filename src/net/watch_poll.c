@@ -259,6 +259,7 @@ void watch_ask_in_doubt(struct entry *e)
 		watch_ask_once(e, ASK_CLIENTS);
 	watch_look_at_certificate(e);
 	watch_look_for_password(e);
+	watch_knock(e);
 	watch_ask_address(e);
 	watch_look_twice(e);
 }

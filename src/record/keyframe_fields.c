@@ -161,7 +161,7 @@ const struct state_record *const state_records[] = {
 	&state_record_load, &state_record_load_span, &state_record_load_detail, &state_record_load_log, &state_record_slow_call,
 	&state_record_command_use, &state_record_command_uses, &state_record_load_stop, &state_record_fsync_waits,
 	&state_record_command_stat,
-	&state_record_node_denials, &state_record_node_surges, &state_record_surge, &state_record_streak,
+	&state_record_knocks, &state_record_node_denials, &state_record_node_surges, &state_record_surge, &state_record_streak,
 	&state_record_error_run, &state_record_culprit, &state_record_capture, &state_record_group_writes,
 	&state_record_comeback,
 	&state_record_clients, &state_record_application, &state_record_connection,

@@ -280,6 +280,14 @@ static const struct state_field fields_node_denials[] = {
 };
 RECORD_OF(node_denials, node_denials, NULL);
 
+static const struct state_field fields_knocks[] = {
+	TIME(knocks, connected_ms),
+	INT(knocks, failed, 0, STATE_LIMIT),
+	TIME(knocks, failed_ms),
+	BOOL(knocks, is_shut),
+};
+RECORD_OF(knocks, knocks, NULL);
+
 static const struct state_field fields_surge[] = {
 	INT(surge, count, 0, STATE_LIMIT),
 	TIME(surge, since_ms),
@@ -315,6 +323,7 @@ static const struct state_field fields_culprit[] = {
 	TEXT(culprit, name),
 	TEXT(culprit, user),
 	TEXT(culprit, command),
+	INT(culprit, idle_s, 0, STATE_LIMIT),
 };
 RECORD_OF(culprit, culprit, NULL);
 
@@ -416,6 +425,7 @@ static const struct state_field fields_node[] = {
 	SHORT_LIST(node, error_runs, error_run_count, error_run, FAULT_COUNT),
 	SHORT_LIST(node, culprits, culprit_count, culprit, FAULT_COUNT),
 	OPTIONAL(node, clients, clients),
+	RECORD(node, knocks, knocks),
 	RECORD(node, denials, node_denials),
 	RECORD(node, surges, node_surges),
 	OPTIONAL(node, load, load),

@@ -38,6 +38,7 @@ static const struct {
 	[ASK_UNWRITTEN] = { { "INFO", "commandstats" }, false },
 	[ASK_USERS] = { { "ACL", "USERS" }, false },
 	[ASK_PING] = { { "PING" }, false },
+	[ASK_KNOCK] = { { "QUIT" }, false },
 	[ASK_CLIENTS] = { { "CLIENT", "LIST" }, false },
 	[ASK_CULPRITS] = { { "CLIENT", "LIST" }, false },
 	[ASK_APPLICATIONS] = { { "CLIENT", "LIST" }, false },

@@ -17,6 +17,7 @@ static const char *const fault_names[] = {
     [FAULT_WRITES_TO_REPLICA] = "writes", [FAULT_WRONG_PASSWORD] = "login",
     [FAULT_NO_PASSWORD] = "anonymous",    [FAULT_FORBIDDEN] = "forbidden",
     [FAULT_READS_NOT] = "memory",         [FAULT_NO_HELLO] = "hello",
+    [FAULT_PUBLISHES] = "publishes",
 };
 #define NAMED_FAULTS (sizeof(fault_names) / sizeof(fault_names[0]))
 
@@ -92,6 +93,8 @@ static void add_lines(struct buf *out, const struct pick picks[static FAULT_COUN
 		add_field(out, " name=", field(picks[i].line, "name="));
 		add_field(out, " user=", picks[i].user);
 		add_field(out, " cmd=", picks[i].command);
+		if (i == FAULT_PUBLISHES)
+			add_field(out, " idle=", field(picks[i].line, "idle="));
 		buf_addch(out, '\n');
 	}
 }
@@ -113,6 +116,24 @@ static int64_t weight_as_writer(struct text line, struct text command)
 		   : 0;
 }
 
+/* sentinel.c:sentinelSetClientName */
+static bool is_of_sentinel(struct text name)
+{
+	static const char prefix[] = "sentinel-";
+
+	return name.len >= sizeof(prefix) && memcmp(name.at, prefix, sizeof(prefix) - 1) == 0;
+}
+
+static int64_t weight_as_publisher(struct text line, struct text command)
+{
+	int64_t idle_s = number_of(field(line, "idle="));
+
+	return idle_s >= 0 && idle_s < RECENT_S && is_text(command, "publish") &&
+		       !is_of_sentinel(field(line, "name="))
+		   ? RECENT_S - idle_s
+		   : 0;
+}
+
 /* M is the master that this server follows, S a replica; a monitor (O) is listed as one too. */
 static bool is_replication(struct text flags)
 {
@@ -124,9 +145,10 @@ void culprits_pick_clients(struct buf *out, const char *text, size_t len)
 {
 	struct pick picks[FAULT_COUNT] = {0};
 	struct text rest = {text, len};
+	bool has_sentinel = false, has_nameless_subscriber = false;
 
 	while (rest.len > 0) {
-		struct text line = next_line(&rest);
+		struct text line = next_line(&rest), name = field(line, "name=");
 		struct pick one = {
 		    .line = line, .user = field(line, "user="), .command = field(line, "cmd=")};
 
@@ -134,10 +156,17 @@ void culprits_pick_clients(struct buf *out, const char *text, size_t len)
 			continue;
 		one.weight = weight_as_writer(line, one.command);
 		offer(&picks[FAULT_WRITES_TO_REPLICA], one);
+		one.weight = weight_as_publisher(line, one.command);
+		offer(&picks[FAULT_PUBLISHES], one);
+		has_sentinel |= is_of_sentinel(name);
+		has_nameless_subscriber |= name.len == 0 && is_text(one.command, "subscribe");
 		one.weight = number_of(field(line, "omem="));
 		if (one.weight >= CLIENT_UNREAD_BYTES)
 			offer(&picks[FAULT_READS_NOT], one);
 	}
+	/* Sentinels that may not name themselves publish and subscribe as any client does. */
+	if (has_nameless_subscriber && !has_sentinel)
+		picks[FAULT_PUBLISHES].weight = 0;
 	add_lines(out, picks);
 }
 
@@ -197,9 +226,11 @@ void culprits_parse(struct culprits_facts *out, const char *text, size_t len)
 	while (rest.len > 0 && out->count < FAULT_COUNT) {
 		struct text line = next_line(&rest);
 		struct culprit *c = &out->items[out->count];
+		int64_t idle_s = number_of(field(line, "idle="));
 		size_t fault = 0;
 
-		while (fault < NAMED_FAULTS && !is_text(field(line, "fault="), fault_names[fault]))
+		while (fault < NAMED_FAULTS &&
+		       !(fault_names[fault] && is_text(field(line, "fault="), fault_names[fault])))
 			fault++;
 		if (fault == NAMED_FAULTS)
 			continue;
@@ -208,6 +239,7 @@ void culprits_parse(struct culprits_facts *out, const char *text, size_t len)
 		take(c->name, sizeof(c->name), field(line, "name="));
 		take(c->user, sizeof(c->user), field(line, "user="));
 		take(c->command, sizeof(c->command), field(line, "cmd="));
+		c->idle_s = idle_s >= 0 && idle_s < RECENT_S ? idle_s : 0;
 		out->count++;
 	}
 }

@@ -471,6 +471,7 @@ static parse_function *const parsers[ASK_COUNT] = {
 	[ASK_UNWRITTEN] = parse_settings,
 	[ASK_USERS] = parse_settings,
 	[ASK_PING] = parse_pong,
+	[ASK_KNOCK] = parse_pong,
 	[ASK_CLIENTS] = parse_clients,
 	[ASK_STARTERS] = parse_starters,
 	[ASK_CULPRITS] = parse_culprits,

@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "episodes/probe.h"
+#include "model/knocks.h"
 #include "model/model_private.h"
 #include "model/users.h"
 
@@ -343,7 +344,7 @@ void comeback_note(struct model *m, struct group *g, bool refuses)
 	bool had_failed = c->has_failed;
 	bool is_new = master && (strcmp(master->run_id, c->run_id) != 0 ||
 				 model_node(m, c->master_id) != master);
-	bool is_out = refuses || hangs(master) ||
+	bool is_out = refuses || hangs(master) || (master && node_takes_no_connections(master)) ||
 		      (is_lost(master) && m->now_ms - master->link.lost_ms >= BLIP_MS);
 
 	if (is_out || c->is_out || (is_new && c->counted_ms != 0))

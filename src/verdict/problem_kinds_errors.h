@@ -14,6 +14,18 @@ NODE_PROBLEM(
 	"takes writes of {client} that its master never gets (replica-read-only is no)[; {todo}]",
     .brief = "takes a client's writes",
     .todo = "[{in full}if not meant, ]send [{client}|it] to [{other}|the master]")
+NODE_PROBLEM(
+    REPLICA_PUBLISHED, .name = "replica-published", .is_logged = true, .hurts = true,
+    .health = HEALTH_WARNING,
+    .words = "takes messages of {client} that the subscribers of its master never get[; {todo}]",
+    .brief = "takes a client's messages",
+    .todo = "[{in full}if not meant, ]send [{client}|it] to [{other}|the master]")
+NODE_PROBLEM(NO_NEW_CONNECTIONS, .name = "no-new-connections", .is_logged = true, .hurts = true,
+	     .health = HEALTH_WARNING,
+	     .words = "takes no new connection from here{for}, and counts none of others; old ones "
+		      "work[; {todo}]",
+	     .brief = "takes no new connections",
+	     .todo = "check its firewall[{in full}, bind, port and limit of open files]")
 NODE_PROBLEM(WRITES_TO_REPLICA, .name = "writes-to-replica", .event = EVENT_CLIENT_ERRORS,
 	     .hurts = true, .health = HEALTH_WARNING,
 	     .words = "refused {count} writes in {time}: [{client}|a client] takes it for the "

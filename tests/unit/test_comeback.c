@@ -1,5 +1,7 @@
 /* Line 2 does not say OK while clients may still be on their way back from an outage. */
 #include "config_said.h"
+#include "model/knocks.h"
+#include "redis/culprits.h"
 #include "told.h"
 
 #define OWN_CLIENTS 7 /* redoubt, and two of each Sentinel */
@@ -394,6 +396,96 @@ static void a_replica_dies_that_a_client_took_for_the_master(void **state)
 	world_end(&s.w);
 }
 
+static void knock(struct stage *s, enum answer answer)
+{
+	struct observation o = observe(&s->w, ASK_KNOCK, id_at(&s->w, s->master));
+
+	assert_true(knock_is_due(s->w.m, node_at(&s->w, s->master), s->w.now));
+	o.answer = answer;
+	apply(&s->w, &o);
+	pass(s, 1);
+}
+
+static void a_master_takes_no_new_connections(void **state)
+{
+	struct stage s = with_clients(4);
+
+	(void)state;
+	s.more = "total_connections_received:50\r\n";
+	pass(&s, 4);
+	assert_false(knock_is_due(s.w.m, node_at(&s.w, 21001), s.w.now));
+	assert_false(knock_is_due(s.w.m, node_at(&s.w, 21002), s.w.now));
+	pass(&s, 1);
+	knock(&s, ANSWER_LOST);
+	assert_state(&s, "OK");
+	/* Others get through: only the way from here is broken. */
+	s.more = "total_connections_received:51\r\n";
+	knock(&s, ANSWER_LOST);
+	assert_state(&s, "OK");
+
+	pass(&s, 4);
+	knock(&s, ANSWER_LOST);
+	knock(&s, ANSWER_LOST);
+	assert_state(&s, "WARNING");
+	assert_has(line_of(&s.w).text, "21001 takes no new connection from here for 2 s");
+	assert_string_not_equal(line_of(&s.w).outage, "clients can write");
+	knock(&s, ANSWER_OK);
+	assert_state(&s, "RECOVERING");
+	world_end(&s.w);
+}
+
+static void old_master_lists(struct stage *s, const char *clients)
+{
+	struct observation o = observe(&s->w, ASK_CULPRITS, id_at(&s->w, 21001));
+	struct culprits_facts facts;
+	struct buf lines = BUF_INIT;
+
+	culprits_pick_clients(&lines, clients, strlen(clients));
+	culprits_parse(&facts, buf_str(&lines), lines.len);
+	o.u.culprits = &facts;
+	apply(&s->w, &o);
+	buf_free(&lines);
+}
+
+static bool is_told_of_messages(const struct stage *s)
+{
+	return node_lead(s->w.m, node_at(&s->w, 21001), s->w.now).kind == PROBLEM_REPLICA_PUBLISHED;
+}
+
+#define SENTINEL_CLIENT "addr=10.0.0.1:1 name=sentinel-1a2b3c4d-cmd idle=0 flags=N cmd=publish\n"
+#define CHAT_CLIENT     "addr=10.0.0.7:1 name=chat idle=3 flags=N cmd=publish\n"
+
+static void a_publisher_stays_with_the_old_master(void **state)
+{
+	struct stage s = with_clients(4);
+
+	(void)state;
+	s.more = "pubsub_channels:2\r\n";
+	fail_over(&s, false, 3);
+	link_state(&s.w, id_at(&s.w, 21001), LINK_UP, NULL);
+	info_replica(&s.w, 21001, 21002, 4000);
+	for (int port = 26001; port <= 26003; port++)
+		lists(&s.w, port, good(21001), good(21003));
+	old_master_lists(&s, SENTINEL_CLIENT CHAT_CLIENT);
+	assert_false(is_told_of_messages(&s)); /* that message is older than its role */
+	pass(&s, 5);
+	old_master_lists(&s, SENTINEL_CLIENT CHAT_CLIENT);
+	assert_true(is_told_of_messages(&s));
+	assert_has(line_of(&s.w).text, "takes messages of chat at 10.0.0.7");
+
+	s.more = "pubsub_channels:1\r\n"; /* only Sentinels listen */
+	pass(&s, 1);
+	assert_false(is_told_of_messages(&s));
+	s.more = "pubsub_channels:2\r\n";
+	pass(&s, 1);
+	old_master_lists(&s, SENTINEL_CLIENT "addr=10.0.0.2:1 name= idle=0 flags=M cmd=publish\n");
+	assert_false(is_told_of_messages(&s));
+	old_master_lists(&s, "addr=10.0.0.1:1 name= idle=0 flags=N cmd=publish\n"
+			     "addr=10.0.0.1:2 name= idle=0 flags=P cmd=subscribe\n");
+	assert_false(is_told_of_messages(&s));
+	world_end(&s.w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -416,6 +508,8 @@ int main(void)
 	    cmocka_unit_test(clients_wait_at_a_master_that_hangs),
 	    cmocka_unit_test(clients_wait_at_a_sentinel_that_hangs),
 	    cmocka_unit_test(a_replica_dies_that_a_client_took_for_the_master),
+	    cmocka_unit_test(a_master_takes_no_new_connections),
+	    cmocka_unit_test(a_publisher_stays_with_the_old_master),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

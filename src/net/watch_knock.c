@@ -1,0 +1,60 @@
+/* Tries whether a master still takes new connections: see model/knocks.h. */
+#include "config.h"
+#include "net/watch_private.h"
+
+#include "base/clock.h"
+#include "model/knocks.h"
+
+#define NODES_MOST 100
+/* Knocks are at least so far apart: after one that failed, and after one that did not. */
+#define AGAIN_MS 900
+#define USUAL_MS 4000
+
+/* A server that turns the connection away with an error has taken it. Certificates have a problem of their own. */
+static bool has_failed(enum link_state state, enum server_error error)
+{
+	return (state == LINK_FAILED || state == LINK_LOST || state == LINK_SILENT) &&
+	       error != ERROR_DENIED && error != ERROR_MAXCLIENTS && error != ERROR_TLS;
+}
+
+static void on_state(struct link *l, enum link_state state, enum server_error error,
+		     const char *reason, void *owner)
+{
+	static const struct reply ok = {.type = REPLY_STATUS, .str = "OK", .len = 2};
+	struct entry *e = owner;
+	const struct node *n = model_node(e->watch->config.model, e->id);
+	bool failed = has_failed(state, error);
+	struct observation obs = {.question = ASK_KNOCK,
+				  .answer = failed ? ANSWER_LOST : ANSWER_OK,
+				  .raw = failed ? NULL : &ok,
+				  .node_id = e->id,
+				  .recv_ms = clock_mono_ms(),
+				  .wall_ms = clock_wall_ms(),
+				  .rtt_us = -1};
+
+	(void)reason;
+	if (state < LINK_UP)
+		return;
+	link_free(l);
+	e->knock = NULL;
+	if (!failed)
+		e->knock_ms = obs.recv_ms + USUAL_MS;
+	if (state == LINK_UP && e->connections != 0)
+		e->connections++; /* this one brought no MONITOR */
+	if (n && node_answers(n) && (failed || n->knocks.failed > 0))
+		watch_give(e->watch, &obs);
+}
+
+void watch_knock(struct entry *e)
+{
+	static const struct link_callbacks callbacks = {.state = on_state};
+	const struct watch *w = e->watch;
+	const struct node *n = model_node(w->config.model, e->id);
+	int64_t now_ms = clock_mono_ms();
+
+	if (!n || e->knock || !e->link || now_ms < e->knock_ms || w->config.low_bandwidth ||
+	    w->entry_count > NODES_MOST || !knock_is_due(w->config.model, n, now_ms))
+		return;
+	e->knock_ms = now_ms + AGAIN_MS;
+	e->knock = link_new_knock(e->link, &callbacks);
+}
