@@ -221,6 +221,13 @@ void kept_set_revive(struct kept_set *s)
 	s->silent_ms = s->retry_ms = 0;
 }
 
+/* True if the stream has brought more than the last INFO knew of, so that INFO cannot say whether it can go on. */
+static bool is_ahead_of_info(const struct kept_set *s, const struct node *old)
+{
+	return old->info.master_repl_offset != FACT_UNKNOWN &&
+	       s->next - 1 > old->info.master_repl_offset;
+}
+
 /* Opens a broken stream again as long as the old master may take writes, else ends it. */
 static void take_up(struct kept_set *s, int64_t now_ms)
 {
@@ -235,7 +242,7 @@ static void take_up(struct kept_set *s, int64_t now_ms)
 			s->fruitless = 0;
 		if (s->fruitless >= FRUITLESS_MAX)
 			give_up(s, s->ended_why);
-		else if (s->fruitless > 0 &&
+		else if (s->fruitless > 0 && !is_ahead_of_info(s, old) &&
 			 !tail_is_possible(old, s->parting.replid, s->next, why, sizeof(why)))
 			give_up(s, why);
 		else
