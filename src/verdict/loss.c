@@ -22,6 +22,8 @@
 #define EMPTY_COPIES_BYTES 4096
 /* The most that a replica gets for each of its commands while only pings and the Sentinels' hellos come. */
 #define KEYLESS_COMMAND_BYTES 100
+/* A replica counts the errors that its master answers to a refused login as replication, too. */
+#define REFUSAL_BYTES_MOST 200
 /* A change takes at least this in a replication stream, where the shortest argument has 7 bytes. */
 #define CHANGE_BYTES_LEAST 4
 /* An hour of pings, by the default repl-ping-replica-period. */
@@ -284,10 +286,14 @@ static void take(struct loss *l, const struct node *master, int64_t now_ms)
  * count of commands or by the rate of the master's stream. */
 static bool copied_data(const struct info_facts *c, const struct info_facts *master)
 {
-	if (c->replicated_bytes == FACT_UNKNOWN || c->commands_processed == FACT_UNKNOWN ||
-	    master->master_repl_offset == FACT_UNKNOWN)
+	if (c->master_link_up != 1 || c->replicated_bytes == FACT_UNKNOWN ||
+	    c->commands_processed == FACT_UNKNOWN || master->master_repl_offset == FACT_UNKNOWN)
 		return false;
+	int64_t refusals = (master->errors_noauth > 0 ? master->errors_noauth : 0) +
+			   (master->errors_wrongpass > 0 ? master->errors_wrongpass : 0);
 	int64_t bytes = c->replicated_bytes - EMPTY_COPIES_BYTES;
+	if (bytes / REFUSAL_BYTES_MOST <= refusals)
+		return false;
 	return bytes / KEYLESS_COMMAND_BYTES > c->commands_processed &&
 	       bytes / (c->uptime_s + 1) / 2 > master->master_repl_offset / (master->uptime_s + 1);
 }

@@ -65,6 +65,34 @@ static void pings_and_messages_are_no_data(void **state)
 	world_end(&w);
 }
 
+static void refused_logins_are_no_data(void **state)
+{
+	static const char young[] =
+	    LISTED(0, 21002, 0) "uptime_in_seconds:20\r\nmaster_repl_offset:0\r\n"
+				"rdb_changes_since_last_save:0\r\n" EMPTY;
+	static const char knocked[] =
+	    "uptime_in_seconds:60\r\nrdb_changes_since_last_save:0\r\n"
+	    "total_commands_processed:20\r\ntotal_net_repl_input_bytes:58000\r\n" EMPTY;
+	char lines[400];
+
+	(void)state;
+	for (int is_linked = 0; is_linked <= 1; is_linked++) {
+		struct world w = world_new();
+
+		target(&w, 21001);
+		link_up(&w, 21001);
+		snprintf(lines, sizeof(lines), "%s# Errorstats\r\nerrorstat_NOAUTH:count=%d\r\n",
+			 young, is_linked * 1700);
+		master_adds(&w, lines);
+		link_up(&w, 21002);
+		snprintf(lines, sizeof(lines), "master_link_status:%s\r\n%s",
+			 is_linked ? "up" : "down", knocked);
+		info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 0, lines);
+		assert_int_equal(group_of(&w, 21001)->loss.since_ms, 0);
+		world_end(&w);
+	}
+}
+
 static void a_master_was_made_to_follow_an_empty_one(void **state)
 {
 	struct world w = emptied(20, 14, 500, 273);
@@ -223,6 +251,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(a_replica_got_its_keys_in_a_full_resync),
+	    cmocka_unit_test(refused_logins_are_no_data),
 	    cmocka_unit_test(pings_and_messages_are_no_data),
 	    cmocka_unit_test(a_master_was_made_to_follow_an_empty_one),
 	    cmocka_unit_test(the_old_master_refuses_our_password),
