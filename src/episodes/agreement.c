@@ -350,7 +350,11 @@ static bool say_dissent(struct model *m, struct group *g, enum matter matter)
 	if (v == NULL)
 		return false;
 	agreement_cell_text(m, g, v, which, text, sizeof(text));
-	text_format(detail, sizeof(detail), EVENT_DETAIL_LONE_SENTINEL "has %s %s", fields[which].title, text);
+	struct stray_master stray;
+	bool is_second = which == AGREE_MASTER && stray_master_of(m, g, &stray) &&
+			 node_is_at(m, model_node(m, stray.node_id), &v->facts.addr);
+	text_format(detail, sizeof(detail), EVENT_DETAIL_LONE_SENTINEL "has %s %s%s", fields[which].title, text,
+		    is_second ? ", a second master" : "");
 	say_event(m, g, matter, WHAT_LONE_SENTINEL, model_node(m, v->sentinel_id), detail);
 	return true;
 }

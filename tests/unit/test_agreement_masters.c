@@ -155,6 +155,20 @@ static void an_epoch_hides_no_second_master(void **state)
 }
 
 /* A Sentinel names one, and weeks later another one stands beside. */
+static void a_named_one_that_is_master_is_called_so(void **state)
+{
+	struct world w = sentinel_world();
+	(void)state;
+	masters(&w, 26003, 21002, 0, 0);
+	info_master(&w, 21002, 5000, "");
+	for (int i = 0; i < 3; i++) {
+		tick(&w, 1000);
+		masters(&w, 26003, 21002, 0, 0);
+	}
+	assert_has(last_disagreement(&w, 1)->detail, "has master 127.0.0.1:21002, a second master");
+	world_end(&w);
+}
+
 static void a_named_one_hides_no_second_master(void **state)
 {
 	struct world w = sentinel_world();
@@ -286,7 +300,8 @@ int main(void)
 		cmocka_unit_test(mild_ones_warn),
 		cmocka_unit_test(over_when_it_falls_silent),
 		cmocka_unit_test(an_epoch_hides_no_second_master),
-		cmocka_unit_test(a_named_one_hides_no_second_master),
+		cmocka_unit_test(a_named_one_that_is_master_is_called_so),
+	    cmocka_unit_test(a_named_one_hides_no_second_master),
 		cmocka_unit_test(silence_ends_no_second_master),
 		cmocka_unit_test(the_end_says_of_what),
 		cmocka_unit_test(the_age_is_of_what_is_said),
