@@ -39,8 +39,8 @@ PROBLEM(CLUSTER_DOWN, .name = "cluster-down", .event = EVENT_CLUSTER_DOWN, .stat
 	.alert = TROUBLE_CLUSTER_DOWN, .health = HEALTH_CRITICAL,
 	.words = "cluster down{age}{cause}")
 PROBLEM(
-    NODES_MOVED, .name = "nodes-moved", .event = EVENT_CLUSTER_DOWN, .state = "CLUSTER DOWN",
-    .alert = TROUBLE_CLUSTER_DOWN, .health = HEALTH_CRITICAL,
+    NODES_MOVED, .name = "nodes-moved", .event = EVENT_CLUSTER_DOWN, .is_logged = true,
+    .state = "CLUSTER DOWN", .alert = TROUBLE_CLUSTER_DOWN, .health = HEALTH_CRITICAL,
     .words = "cluster down{age}: masters have new addresses that the others do not know[; {todo}]",
     .line = "all keys refused{for}: masters have new addresses that the others do not know",
     .brief = "new addresses: CLUSTER MEET them", .todo = "at {other}: {meet them}")
@@ -342,7 +342,7 @@ NODE_PROBLEM(RESTARTS, .name = "restarts", .is_logged = true, .event = EVENT_RES
 	     .health = HEALTH_WARNING,
 	     .words = "restarted {count} times in {time}[: {why it ends}][; {todo}]",
 	     .brief = "restarted {count} times", .todo = "{what keeps it up}")
-NODE_PROBLEM(HIDDEN, .name = "hidden", .health = HEALTH_WARNING,
+NODE_PROBLEM(HIDDEN, .name = "hidden", .is_logged = true, .health = HEALTH_WARNING,
 	     .words = "[not reachable at this address, which {several} replicas "
 		      "announce|replicates, but is not reachable at "
 		      "this address][: {todo}]",

@@ -323,6 +323,9 @@ static void all_nodes_have_new_addresses(void **state)
 	    &w, "CLUSTER DOWN", "masters have new addresses",
 	    "at 7001: CLUSTER MEET 127.0.0.1 7002 17002, CLUSTER MEET 127.0.0.1 7003 17003");
 	assert_has(line_of(&w).brief, "CLUSTER MEET");
+	for (int second = 0; second < 4; second++)
+		tick(&w, 1000);
+	assert_int_equal(events_of(&w, EVENT_PROBLEM), 1);
 	world_end(&w);
 }
 

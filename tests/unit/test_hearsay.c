@@ -199,6 +199,9 @@ static void announced_nowhere(void **state)
 	assert_has(of_node(&w, 21002).text,
 		   "not reachable at this address, which 2 replicas announce");
 	assert_has(of_node(&w, 21002).text, "replica-announce-ip");
+	for (int second = 0; second < 4; second++)
+		tick(&w, 1000);
+	assert_int_equal(events_of(&w, EVENT_PROBLEM), 1);
 	world_end(&w);
 }
 
