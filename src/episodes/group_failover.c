@@ -85,7 +85,7 @@ size_t group_odown_count(const struct model *m, const struct group *g)
 	return flagged_views(m, g, SFLAG_O_DOWN);
 }
 
-bool group_master_is_down(const struct model *m, const struct group *g)
+bool group_master_is_named(const struct model *m, const struct group *g)
 {
 	const struct sentinel_view *best = group_best_view(g);
 	if (best == NULL)

@@ -15,7 +15,7 @@ void group_failover_text(const struct group *g, int64_t now_ms, char *out, size_
 /* Sentinels that flag the master s_down / o_down now. */
 size_t group_sdown_count(const struct model *m, const struct group *g);
 size_t group_odown_count(const struct model *m, const struct group *g);
-/* What they flag is the master of the day. */
-bool group_master_is_down(const struct model *m, const struct group *g);
+/* True if the Sentinels name the master of the day, so that their flags are about it. It may be well. */
+bool group_master_is_named(const struct model *m, const struct group *g);
 
 #endif

@@ -59,9 +59,9 @@ const char *group_status(const struct model *m, const struct group *g)
 {
 	if (failover_phase_runs(&g->failover, model_now_ms(m)))
 		return "failover";
-	if (group_master_is_down(m, g) && group_odown_count(m, g) > 0)
+	if (group_master_is_named(m, g) && group_odown_count(m, g) > 0)
 		return "odown";
-	if (group_master_is_down(m, g) && group_sdown_count(m, g) > 0)
+	if (group_master_is_named(m, g) && group_sdown_count(m, g) > 0)
 		return "sdown";
 	const struct node *master = model_node(m, g->master_id);
 	/* No client gets its address from a Sentinel, whatever becomes of the server. */

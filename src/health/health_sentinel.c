@@ -24,7 +24,7 @@ static void find_called_down(const struct model *m, const struct group *g, int64
 	enum problem_kind kind = PROBLEM_MASTER_CALLED_DOWN;
 	struct problem *p;
 
-	if (!master || !group_master_is_down(m, g) || sdown + odown == 0)
+	if (!master || !group_master_is_named(m, g) || sdown + odown == 0)
 		return;
 	if (!health_claim_is_grave(m, g))
 		kind = PROBLEM_MASTER_DISPUTED;
@@ -120,6 +120,14 @@ static bool aborted_promotion(const struct failover *f, const struct node *next,
 	       next->denials.aborted_ms >= f->started_ms;
 }
 
+/* A replica that is promoted by hand beside a master that lives is a second one. */
+static bool master_is_gone(const struct model *m, const struct group *g)
+{
+	const struct node *master = model_node(m, g->master_id);
+
+	return master && !node_answers(master) && group_sdown_count(m, g) > 0;
+}
+
 /* Sentinels promote a replica by one transaction, with CONFIG REWRITE and CLIENT KILL in it, and do not read the answer
  * (sentinel.c:sentinelSendSlaveOf). */
 void find_promotion_obstacle(const struct model *m, const struct group *g, const struct node *next,
@@ -127,8 +135,11 @@ void find_promotion_obstacle(const struct model *m, const struct group *g, const
 {
 	if (g->view_count == 0 || !next || !node_says_replica(next))
 		return;
-	if (aborted_promotion(&g->failover, next, now_ms) && group_master_is_down(m, g))
-		problem_add(list, PROBLEM_PROMOTION_REFUSED, next, 0);
+	if (aborted_promotion(&g->failover, next, now_ms) && group_master_is_named(m, g))
+		problem_add(list,
+			    master_is_gone(m, g) ? PROBLEM_PROMOTION_REFUSED
+						 : PROBLEM_PROMOTION_WAS_REFUSED,
+			    next, 0);
 	else if (next->config_refused == ERROR_UNKNOWN_COMMAND)
 		problem_add(list, PROBLEM_CONFIG_RENAMED, next, 0);
 }

@@ -583,6 +583,10 @@ PROBLEM(
     .means = {"no automatic failover"},
     .words = "{node} refuses the Sentinels' commands: one is renamed, or forbidden to their user",
     .todo = "REPLICAOF NO ONE at {node}")
+PROBLEM(PROMOTION_WAS_REFUSED, .name = "promotion-refused", .ready = READY_DOUBTFUL,
+	.words = "{node} refused the Sentinels' commands in the last failover: one is renamed, or "
+		 "forbidden to their user",
+	.todo = "see ACL LOG at {node}")
 PROBLEM(NEXT_LOADS, .name = "next-loads", .ready = READY_NO,
 	.words = "{node} cannot take over while it loads its data[, {left} left]",
 	.todo = "wait for {node} to load")

@@ -47,6 +47,24 @@ static void a_command_is_renamed_or_forbidden(void **state)
 	}
 }
 
+static void nobody_is_promoted_beside_a_master_that_lives(void **state)
+{
+	struct world w = promotion_is_overdue("", ERRORS("NOPERM", 1) ERRORS("EXECABORT", 1));
+	struct readiness r;
+
+	(void)state;
+	message(&w, 26001, "-failover-abort-slave-timeout", ABOUT_MASTER);
+	link_up(&w, 21001);
+	master_adds(&w, LISTED(0, 21002, 5000) LISTED(1, 21003, 5000));
+	for (int port = 26001; port <= 26003; port++)
+		masters(&w, port, 21001, 0, 0);
+	tick(&w, 1000);
+	assert_null(strstr(line_of(&w).todo, "REPLICAOF"));
+	readiness_of(w.m, group_of(&w, 21001), w.now, &r);
+	assert_has(r.text, "21002 refused the Sentinels' commands in the last failover");
+	world_end(&w);
+}
+
 static void transactions_of_clients_prove_nothing(void **state)
 {
 	struct world w =
@@ -93,6 +111,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(a_command_is_renamed_or_forbidden),
+	    cmocka_unit_test(nobody_is_promoted_beside_a_master_that_lives),
 	    cmocka_unit_test(transactions_of_clients_prove_nothing),
 	    cmocka_unit_test(an_old_aborted_transaction_proves_nothing),
 	    cmocka_unit_test(no_takeover_is_promised_without_config),
