@@ -149,7 +149,8 @@ enum event_origin { ORIGIN_SENTINEL, ORIGIN_OWN };
 	X(WHAT_NO_REPLICA, "no-replica")       /* -replica-stuck: it is none any more */          \
 	X(WHAT_LONE_SENTINEL, "lone-sentinel") /* +disagreement: it differs from the others */    \
 	X(WHAT_NEW_CLIENTS, "new-clients")     /* +writes-refused: only those are refused */      \
-	X(WHAT_CHANGE, "change")               /* +not-watched: what changed meanwhile */
+	X(WHAT_CHANGE, "change")               /* +not-watched: what changed meanwhile */      \
+	X(WHAT_NEXT_CAUSE, "next-cause")       /* +writes-refused: that goes on, for another reason */
 
 enum event_what {
 #define X(id, name) id,

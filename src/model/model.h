@@ -350,6 +350,7 @@ struct group_writes {
 	bool looked;             /* it was known before: since_ms is when it changed */
 	bool refused;
 	bool said;               /* +writes-refused was; not yet the end */
+	int said_causes;         /* a bit for each enum denial that it was said for */
 	int64_t since_ms;        /* 0: refused when we came */
 	int64_t said_ms;
 };

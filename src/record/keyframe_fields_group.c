@@ -125,6 +125,7 @@ static const struct state_field fields_group_writes[] = {
 	BOOL(group_writes, looked),
 	BOOL(group_writes, refused),
 	BOOL(group_writes, said),
+	INT(group_writes, said_causes, 0, INT32_MAX),
 	TIME(group_writes, since_ms),
 	TIME(group_writes, said_ms),
 };

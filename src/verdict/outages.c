@@ -173,7 +173,8 @@ static void read_event(struct reading *r, const struct event *e)
 		begin(r, e, OUTAGE_CLUSTER_DOWN, true);
 	else if (e->kind == EVENT_CLUSTER_UP)
 		end(r, EVENT_CLUSTER_DOWN, e);
-	else if (e->kind == EVENT_WRITES_REFUSED && e->what != WHAT_NEW_CLIENTS)
+	else if (e->kind == EVENT_WRITES_REFUSED && e->what != WHAT_NEW_CLIENTS &&
+		 !(e->what == WHAT_NEXT_CAUSE && find(r, e->kind, e)))
 		begin(r, e, OUTAGE_REFUSED, true);
 	else if (e->kind == EVENT_WRITES_REFUSED_OVER)
 		end(r, EVENT_WRITES_REFUSED, e);

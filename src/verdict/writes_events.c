@@ -13,6 +13,12 @@ static bool has_own_event(enum denial why)
 	       why != DENIED_CLUSTER && why != DENIED_CERTIFICATE;
 }
 
+/* Each cause is told once in an outage. Key frames of older releases do not have the causes. */
+static bool is_news(const struct group_writes *w, enum denial why)
+{
+	return !w->said || (w->said_causes != 0 && !(w->said_causes & 1 << why));
+}
+
 static void say_refused(struct model *m, struct group *g, const struct service *s)
 {
 	char detail[sizeof(s->reason) + 48], rate[UNITS_BYTES];
@@ -21,10 +27,14 @@ static void say_refused(struct model *m, struct group *g, const struct service *
 		text_format(detail, sizeof(detail), "%s; %s commands refused a second", s->reason,
 			    units_count((int64_t)(s->refused_per_s + .5), rate));
 	model_node_event_what(m, EVENT_WRITES_REFUSED,
-			      s->why == DENIED_FULL ? WHAT_NEW_CLIENTS : WHAT_ELSE,
+			      s->why == DENIED_FULL ? WHAT_NEW_CLIENTS
+			      : g->writes.said      ? WHAT_NEXT_CAUSE
+						    : WHAT_ELSE,
 			      model_node(m, g->master_id), detail);
+	if (!g->writes.said)
+		g->writes.said_ms = m->now_ms;
+	g->writes.said_causes = (g->writes.said ? g->writes.said_causes : 0) | 1 << s->why;
 	g->writes.said = true;
-	g->writes.said_ms = m->now_ms;
 }
 
 static void say_over(struct model *m, struct group *g)
@@ -58,7 +68,7 @@ void group_judge_writes(struct model *m, struct group *g)
 		m->changed |= TOPIC_HEALTH;
 	}
 	w->looked = true;
-	if (refused && !w->said && has_own_event(s.why))
+	if (refused && is_news(w, s.why) && has_own_event(s.why))
 		say_refused(m, g, &s);
 	else if (s.state == SERVICE_OK && w->said)
 		say_over(m, g);

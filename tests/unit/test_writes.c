@@ -253,6 +253,24 @@ static void too_few_replicas(void **state)
 	world_end(&w);
 }
 
+static void each_cause_of_an_outage_is_told_once(void **state)
+{
+	static const char disk[] = "aof_enabled:1\r\naof_last_write_status:err\r\n";
+	struct world w = plain_world();
+	int64_t began_ms;
+	(void)state;
+	says(&w, disk);
+	began_ms = group_of(&w, 21001)->writes.said_ms;
+	for (int i = 0; i < 2; i++) {
+		says(&w, "min_slaves_good_slaves:0\r\n");
+		says(&w, disk);
+	}
+	assert_int_equal(events_of(&w, EVENT_WRITES_REFUSED), 2);
+	assert_int_equal(events_of(&w, EVENT_WRITES_REFUSED_OVER), 0);
+	assert_int_equal(group_of(&w, 21001)->writes.said_ms, began_ms);
+	world_end(&w);
+}
+
 /* Without the permission the count of errors proves it, and nothing is taken for granted. */
 static void bound_not_known(void **state)
 {
@@ -624,6 +642,7 @@ int main(void)
 	    cmocka_unit_test(failed_save),
 	    cmocka_unit_test(append_only_file),
 	    cmocka_unit_test(too_few_replicas),
+	    cmocka_unit_test(each_cause_of_an_outage_is_told_once),
 	    cmocka_unit_test(bound_not_known),
 	    cmocka_unit_test(script_blocks),
 	    cmocka_unit_test(a_script_counts_from_the_last_answer),
