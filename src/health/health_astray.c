@@ -38,9 +38,12 @@ bool may_keep_publishers(const struct model *m, const struct node *n, int64_t no
 void find_messages_at_replica(const struct model *m, const struct group *g, const struct node *n,
 			      int64_t now_ms, struct problems *list)
 {
+	const struct culprit *c = culprit_of(n, FAULT_PUBLISHES);
 	struct problem *p;
 
-	if (!g || !culprit_of(n, FAULT_PUBLISHES) || !may_keep_publishers(m, n, now_ms))
+	/* Its last message must be from after the demotion. */
+	if (!g || !c || n->culprits_ms - (c->idle_s + 1) * 1000 < n->role_ms ||
+	    !may_keep_publishers(m, n, now_ms))
 		return;
 	p = problem_add(list, PROBLEM_REPLICA_PUBLISHED, n, 0);
 	p->what = FAULT_PUBLISHES;

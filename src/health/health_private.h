@@ -24,9 +24,10 @@ void find_storage_problems(const struct model *m, const struct group *g, const s
 bool node_is_barred_by_disk(const struct node *n);
 /* Restarts, lost replicas and failed saves that happen again and again. */
 void find_node_repeats(const struct node *n, int64_t now_ms, struct problems *list);
-/* A client writes to a replica that allows it. */
+/* A client publishes at the old master. */
 void find_messages_at_replica(const struct model *m, const struct group *g, const struct node *n,
 			      int64_t now_ms, struct problems *list);
+/* A client writes to a replica that allows it. */
 void find_writes_at_replica(const struct model *m, const struct group *g, const struct node *n,
 			    int64_t now_ms, struct problems *list);
 /* Some of its clients get errors. */

@@ -43,12 +43,6 @@ static const struct culprit *told_of(const struct observation *obs, enum client_
 	return NULL;
 }
 
-/* An idle connection is listed with a message that it published while the server was master. */
-static bool is_outdated(const struct model *m, const struct node *n, const struct culprit *c)
-{
-	return c->fault == FAULT_PUBLISHES && (c->idle_s + 1) * 1000 > m->now_ms - n->role_ms;
-}
-
 /* An answer replaces what the same question told before. Errors whose client it does not name get an empty entry. */
 void apply_culprits(struct model *m, const struct observation *obs, struct node *n)
 {
@@ -59,11 +53,13 @@ void apply_culprits(struct model *m, const struct observation *obs, struct node 
 		bool is_asked = is_in_client_list(fault) == (obs->question == ASK_CULPRITS);
 		const struct culprit *c = is_asked ? told_of(obs, fault) : culprit_of(n, fault);
 
-		if (c && !(is_asked && is_outdated(m, n, c)))
+		if (c)
 			all[count++] = *c;
 		else if (is_asked && client_errors_go_on(n, fault))
 			all[count++].fault = fault;
 	}
+	if (obs->question == ASK_CULPRITS)
+		n->culprits_ms = m->now_ms;
 	free(n->culprits);
 	n->culprits = all;
 	n->culprit_count = count;

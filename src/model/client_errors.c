@@ -25,7 +25,7 @@
 /* Questions of redoubt that its user may not ask are counted too, but seldom. */
 #define OPTIONAL_EVERY_S 60
 /* A replica without masterauth gets up to so many errors on each connection (replication.c:syncWithMaster). */
-#define ERRORS_A_KNOCK 7
+#define ERRORS_A_RETRY 7
 /* Libraries try so many optional commands on each new connection, and go on if a server does not know them. */
 #define GREETINGS_MOST 3
 /* Some applications live with ERR. It is told if it begins so soon after an outage, or is the answer to half of all commands, and if
@@ -206,7 +206,7 @@ static bool peers_are_shut_out(const struct model *m, const struct node *sentine
 }
 
 /* A replica without masterauth tries again without a pause, dozens of times a second. */
-static bool has_knocking_replica(const struct model *m, const struct node *n,
+static bool has_retrying_replica(const struct model *m, const struct node *n,
 				 const struct info_facts *f)
 {
 	const struct group *g = model_group(m, n->group_id);
@@ -386,11 +386,11 @@ static int64_t new_links(const struct info_facts *f, const struct info_facts *be
 	       growth(f->sync_partial_ok, before->sync_partial_ok);
 }
 
-static int64_t knock_errors(const struct info_facts *f, const struct info_facts *before)
+static int64_t retry_errors(const struct info_facts *f, const struct info_facts *before)
 {
 	if (f->connections_received == FACT_UNKNOWN)
 		return growth(f->errors_noauth, before->errors_noauth);
-	return ERRORS_A_KNOCK * (1 + growth(f->connections_received, before->connections_received));
+	return ERRORS_A_RETRY * (1 + growth(f->connections_received, before->connections_received));
 }
 
 /* Counts the errors since the last INFO that need not be those of a failing client. */
@@ -415,7 +415,7 @@ static int64_t not_of_clients(const struct model *m, const struct node *n,
 		return new_links(f, &n->info) + members_shut_out(m, n) +
 		       growth(n->info.connected_slaves, f->connected_slaves);
 	if (fault == FAULT_NO_PASSWORD)
-		count = has_knocking_replica(m, n, f) ? knock_errors(f, &n->info)
+		count = has_retrying_replica(m, n, f) ? retry_errors(f, &n->info)
 						      : new_links(f, &n->info);
 	if (rule_of(&n->info, fault)->is_login)
 		count += SHUT_OUT_PER_S * members_shut_out(m, n) *

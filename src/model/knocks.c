@@ -29,7 +29,7 @@ static void note_connection(struct model *m, struct node *n)
 
 void knocks_note_info(struct model *m, struct node *n, const struct info_facts *f)
 {
-	if (n->info_at_ms == 0 || f->role != ROLE_MASTER ||
+	if (n->info_at_ms == 0 || f->role != ROLE_MASTER || clients_nearly_fill(f) ||
 	    f->connections_received != n->info.connections_received ||
 	    f->rejected_connections != n->info.rejected_connections) {
 		note_connection(m, n);

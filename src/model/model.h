@@ -281,6 +281,7 @@ struct node {
 	size_t error_run_count;
 	struct culprit *culprits;     /* the same */
 	size_t culprit_count;
+	int64_t culprits_ms;          /* when CLIENT LIST was searched for them */
 	struct knocks knocks;
 	struct node_denials denials;
 	struct node_surges surges;

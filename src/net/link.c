@@ -384,6 +384,11 @@ bool link_has_pending(const struct link *l, enum question q)
 	return l->asked[q] > 0;
 }
 
+bool link_has_dialled(const struct link *l)
+{
+	return l->dialled;
+}
+
 bool link_reached(const struct link *l)
 {
 	return l->reached;

@@ -81,6 +81,8 @@ struct link *link_new_knock(const struct link *like, const struct link_callbacks
 /* Closes without callbacks. Safe inside callbacks (freed after the turn). NULL is legal. */
 void link_free(struct link *l);
 bool link_is_up(const struct link *l);
+/* The last attempt got as far as a socket: neither a name look-up nor a limit of our own has stopped it. */
+bool link_has_dialled(const struct link *l);
 /* The last attempt got as far as a connection: what failed then was the handshake or later. */
 bool link_reached(const struct link *l);
 /* One whole command as the server reads it, as link_ask_argv for words that may be any bytes. It is wiped once it is sent. */

@@ -142,6 +142,7 @@ static void connect_next(struct link *l)
 						l->addrs->addrs[l->addr_index].len, keepalive_s);
 
 	l->step = STEP_CONNECTING;
+	l->dialled |= l->stream.fd >= 0;
 	if (status == STREAM_ERROR) {
 		link_connect_failed(l, stream_error(&l->stream));
 		return;
@@ -219,7 +220,7 @@ void link_begin(struct link *l)
 {
 	const struct endpoint *to = link_has_proxy(l) ? &l->config.proxy->addr : &l->config.addr;
 
-	l->reached = l->refused = false;
+	l->dialled = l->reached = l->refused = false;
 	l->answered = l->has_certificate = false;
 	l->silent_us = 0;
 	if (endpoint_is_unix(&l->config.addr)) {

@@ -65,6 +65,7 @@ struct link {
 
 	struct stream stream;
 	uint32_t connection;     /* number of the present one, to notice that it went away */
+	bool dialled;            /* this attempt got a socket, and an address for it */
 	bool reached;            /* this attempt led to a connection */
 	bool refused;            /* this attempt met nobody at the server's port */
 	bool answered;           /* this connection was up */

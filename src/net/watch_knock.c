@@ -6,31 +6,35 @@
 #include "model/knocks.h"
 
 #define NODES_MOST 100
-/* Knocks are at least so far apart: after one that failed, and after one that did not. */
-#define AGAIN_MS 900
-#define USUAL_MS 4000
+/* Knocks are at least so far apart: after one that failed, one that did not, and one that the server counts as turned away. */
+#define AGAIN_MS       900
+#define USUAL_MS       4000
+#define TURNED_AWAY_MS 600000
 
-/* A server that turns the connection away with an error has taken it. Certificates have a problem of their own. */
-static bool has_failed(enum link_state state, enum server_error error)
+static void tell(struct entry *e, bool failed)
 {
-	return (state == LINK_FAILED || state == LINK_LOST || state == LINK_SILENT) &&
-	       error != ERROR_DENIED && error != ERROR_MAXCLIENTS && error != ERROR_TLS;
+	static const struct reply ok = {.type = REPLY_STATUS, .str = "OK", .len = 2};
+	const struct node *n = model_node(e->watch->config.model, e->id);
+	const struct observation obs = {.question = ASK_KNOCK,
+					.answer = failed ? ANSWER_LOST : ANSWER_OK,
+					.raw = failed ? NULL : &ok,
+					.node_id = e->id,
+					.recv_ms = clock_mono_ms(),
+					.wall_ms = clock_wall_ms(),
+					.rtt_us = -1};
+
+	if (n && node_answers(n) && (failed || n->knocks.failed > 0))
+		watch_give(e->watch, &obs);
 }
 
+/* A server that answers with an error has taken the connection. Certificates have a problem of their own. */
 static void on_state(struct link *l, enum link_state state, enum server_error error,
 		     const char *reason, void *owner)
 {
-	static const struct reply ok = {.type = REPLY_STATUS, .str = "OK", .len = 2};
 	struct entry *e = owner;
-	const struct node *n = model_node(e->watch->config.model, e->id);
-	bool failed = has_failed(state, error);
-	struct observation obs = {.question = ASK_KNOCK,
-				  .answer = failed ? ANSWER_LOST : ANSWER_OK,
-				  .raw = failed ? NULL : &ok,
-				  .node_id = e->id,
-				  .recv_ms = clock_mono_ms(),
-				  .wall_ms = clock_wall_ms(),
-				  .rtt_us = -1};
+	bool is_turned_away = error == ERROR_DENIED || error == ERROR_MAXCLIENTS;
+	bool failed = (state == LINK_FAILED || state == LINK_LOST || state == LINK_SILENT) &&
+		      !is_turned_away && error != ERROR_TLS && link_has_dialled(l);
 
 	(void)reason;
 	if (state < LINK_UP)
@@ -38,11 +42,11 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 	link_free(l);
 	e->knock = NULL;
 	if (!failed)
-		e->knock_ms = obs.recv_ms + USUAL_MS;
+		e->knock_ms = clock_mono_ms() + (is_turned_away ? TURNED_AWAY_MS : USUAL_MS);
+	/* This connection must not make watch_look_for_monitor ask for commandstats. */
 	if (state == LINK_UP && e->connections != 0)
-		e->connections++; /* this one brought no MONITOR */
-	if (n && node_answers(n) && (failed || n->knocks.failed > 0))
-		watch_give(e->watch, &obs);
+		e->connections++;
+	tell(e, failed);
 }
 
 void watch_knock(struct entry *e)

@@ -54,8 +54,8 @@ struct entry { /* a node that is watched */
 	bool settings_round;     /* its questions are on their way */
 	struct link *greeting;   /* a second link that watch_password.c makes for a moment; owned */
 	int64_t greeting_ms;     /* the next one is not made before this time */
-	struct link *knock;      /* the same of watch_knock.c */
-	int64_t knock_ms;
+	struct link *knock;      /* a second link that watch_knock.c makes for a moment; owned */
+	int64_t knock_ms;        /* the next one is not made before this time */
 	int64_t users_ms;        /* watch_users.c asked last; after a refusal a later time; 0: never */
 	int64_t culprits_ms, acl_log_ms, rivals_ms; /* watch_culprits.c asks not before these */
 	int64_t connections;     /* total_connections_received when commandstats were asked for last */

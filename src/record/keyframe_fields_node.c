@@ -424,6 +424,7 @@ static const struct state_field fields_node[] = {
 	RECORD(node, capture, capture),
 	SHORT_LIST(node, error_runs, error_run_count, error_run, FAULT_COUNT),
 	SHORT_LIST(node, culprits, culprit_count, culprit, FAULT_COUNT),
+	TIME(node, culprits_ms),
 	OPTIONAL(node, clients, clients),
 	RECORD(node, knocks, knocks),
 	RECORD(node, denials, node_denials),

@@ -124,13 +124,15 @@ static bool is_of_sentinel(struct text name)
 	return name.len >= sizeof(prefix) && memcmp(name.at, prefix, sizeof(prefix) - 1) == 0;
 }
 
+/* A client with a name counts more, since it is surely no Sentinel. */
 static int64_t weight_as_publisher(struct text line, struct text command)
 {
 	int64_t idle_s = number_of(field(line, "idle="));
+	struct text name = field(line, "name=");
 
 	return idle_s >= 0 && idle_s < RECENT_S && is_text(command, "publish") &&
-		       !is_of_sentinel(field(line, "name="))
-		   ? RECENT_S - idle_s
+		       !is_of_sentinel(name)
+		   ? (name.len > 0 ? RECENT_S : 0) + RECENT_S - idle_s
 		   : 0;
 }
 
@@ -165,7 +167,7 @@ void culprits_pick_clients(struct buf *out, const char *text, size_t len)
 			offer(&picks[FAULT_READS_NOT], one);
 	}
 	/* Sentinels that may not name themselves publish and subscribe as any client does. */
-	if (has_nameless_subscriber && !has_sentinel)
+	if (has_nameless_subscriber && !has_sentinel && picks[FAULT_PUBLISHES].weight <= RECENT_S)
 		picks[FAULT_PUBLISHES].weight = 0;
 	add_lines(out, picks);
 }

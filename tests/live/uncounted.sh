@@ -23,8 +23,6 @@ start_client() {
 	disown
 }
 
-screen_lacks() { ! screen_has "$1"; }
-
 start_client "$OLD" chat "PUBLISH room hello"
 PUBLISHER=$CLIENT
 screen_redoubt 200x24 --record "$WORK/night.rec" "127.0.0.1:$OLD"
@@ -43,7 +41,7 @@ if files=$(prlimit --pid "$pid" --nofile --noheadings --raw --output SOFT 2>/dev
 	prlimit --pid "$pid" --nofile=3:
 	check "it is out of open files: new connections get no answer" wait_screen "$SHUT" 30
 	prlimit --pid "$pid" --nofile="$files:"
-	wait_check 30 "until it has some again" screen_lacks "$SHUT"
+	check "until it has some again" wait_lacks "$SHUT"
 else
 	skip "open files: no prlimit here"
 fi
@@ -57,7 +55,7 @@ check "a publisher stays with the old master" wait_screen "$ASTRAY" 30
 check "it is an event" wait_screen "[0-9] . replica $OLD takes messages" 30
 signal_child KILL "$PUBLISHER"
 start_client "$NEW" chat "PUBLISH room hello"
-wait_check 30 "until it has moved" screen_lacks "$ASTRAY"
+check "until it has moved" wait_lacks "$ASTRAY"
 
 screen_keys q
 wait_for 30 "redoubt ends" screen_ended

@@ -483,6 +483,8 @@ static void a_publisher_stays_with_the_old_master(void **state)
 	old_master_lists(&s, "addr=10.0.0.1:1 name= idle=0 flags=N cmd=publish\n"
 			     "addr=10.0.0.1:2 name= idle=0 flags=P cmd=subscribe\n");
 	assert_false(is_told_of_messages(&s));
+	old_master_lists(&s, CHAT_CLIENT "addr=10.0.0.7:2 name= idle=0 flags=P cmd=subscribe\n");
+	assert_true(is_told_of_messages(&s));
 	world_end(&s.w);
 }
 
