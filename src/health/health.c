@@ -10,6 +10,7 @@
 #include "health/hot_shard.h"
 #include "health/problem_words.h"
 #include "health/slow.h"
+#include "model/knocks.h"
 #include "model/model_private.h"
 #include "verdict/hearsay.h"
 #include "verdict/lag.h"
@@ -149,7 +150,8 @@ static void find_own_word(const struct model *m, const struct group *g, const st
 		problem_add(list, PROBLEM_LATE, n, n->link.last_reply_ms);
 	find_cluster_refusal(m, n, is_master, list);
 	struct problem slow;
-	if (is_master && slow_find(m, n, now_ms, &slow))
+	if (is_master && slow_find(m, n, now_ms, &slow) &&
+	    !(slow.kind == PROBLEM_SLOW_LIMIT && node_takes_no_connections(n)))
 		problem_take(list, &slow);
 	if (is_master && hot_shard_problem(n, &slow))
 		problem_take(list, &slow);

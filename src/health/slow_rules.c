@@ -14,6 +14,7 @@
 #define SWAPPED_CALL_MS 100
 #define KEYS_A_SECOND   10000
 #define BYTES_A_SECOND  100000000
+#define FEW_COMMANDS    1000 /* a second */
 #define REPLY_BYTES     100000
 
 static bool takes(int64_t part_ms, int64_t ms, int percent)
@@ -127,9 +128,16 @@ bool slow_by_queue(const struct load_span *s)
 	       takes(s->queued, s->answers, 85) && !is_at_limit(s);
 }
 
+/* A server that is out of open files tries to accept a connection without a pause. Fewer commands would not help it. */
+static bool idles_at_full_speed(const struct load_span *s)
+{
+	return slow_a_second(s, LOAD_COMMANDS) < FEW_COMMANDS && s->measured_ms > 0 &&
+	       !takes(s->command_ms, s->measured_ms, 2);
+}
+
 static bool by_limit(const struct load_span *s)
 {
-	return is_at_limit(s) || slow_by_queue(s);
+	return (is_at_limit(s) && !idles_at_full_speed(s)) || slow_by_queue(s);
 }
 
 static bool has_long_forks(const struct load_span *s)

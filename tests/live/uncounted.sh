@@ -39,7 +39,7 @@ check "clients get time to come back" wait_screen "RECOVERING  $OLD takes writes
 pid=$(cli "$OLD" info server | sed -n 's/^process_id:\([0-9]*\).*/\1/p')
 if files=$(prlimit --pid "$pid" --nofile --noheadings --raw --output SOFT 2>/dev/null); then
 	prlimit --pid "$pid" --nofile=3:
-	check "it is out of open files: new connections get no answer" wait_screen "$SHUT" 30
+	check "it is out of open files, and its tries to accept are not taken for load" wait_screen "$SHUT for 1[0-9] s" 40
 	prlimit --pid "$pid" --nofile="$files:"
 	check "until it has some again" wait_lacks "$SHUT"
 else

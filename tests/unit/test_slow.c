@@ -243,6 +243,7 @@ static void hard_work_and_a_busy_machine_are_not_slow(void **state)
 	    {.cpu = 200, .swapped_mb = 900},
 	    {.cpu = 400, .commands = 12000, .evicted = 12000},
 	    {.cpu = 990, .commands = 50000, .io_threads = true},
+	    {.cpu = 990, .commands = 20, .command = "info", .calls = 1, .command_ms = 1},
 	    {.cpu = 100, .connections = 2000, .commands = 4000},
 	    {.cpu = 500, .connections = 200, .commands = 30000},
 	    {.cpu = 500,
