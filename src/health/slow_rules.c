@@ -131,8 +131,8 @@ bool slow_by_queue(const struct load_span *s)
 /* A server that is out of open files tries to accept a connection without a pause. Fewer commands would not help it. */
 static bool idles_at_full_speed(const struct load_span *s)
 {
-	return slow_a_second(s, LOAD_COMMANDS) < FEW_COMMANDS && s->measured_ms > 0 &&
-	       !takes(s->command_ms, s->measured_ms, 2);
+	return s->grown[LOAD_COMMANDS] > 0 && slow_a_second(s, LOAD_COMMANDS) < FEW_COMMANDS &&
+	       s->measured_ms > 0 && !takes(s->command_ms, s->measured_ms, 2);
 }
 
 static bool by_limit(const struct load_span *s)
