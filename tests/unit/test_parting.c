@@ -100,6 +100,20 @@ static void cluster_replaced_it(void **state)
 	world_end(&w);
 }
 
+static void a_replica_that_was_reset_replaces_nobody(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	w.now += 1000;
+	promoted(&w, 7004, "cluster");
+	((struct node *)node_at(&w, 7004))->info.keys = 0;
+	w.now += 1000;
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 5100, "");
+	assert_int_equal(find(&w).count, 0);
+	world_end(&w);
+}
+
 static void hung_one_of_a_cluster_is_waited_for(void **state)
 {
 	struct world w = cluster_world();
@@ -140,6 +154,7 @@ int main(void)
 	    cmocka_unit_test(all_is_well),
 	    cmocka_unit_test(sentinels_replaced_it),
 	    cmocka_unit_test(cluster_replaced_it),
+	    cmocka_unit_test(a_replica_that_was_reset_replaces_nobody),
 	    cmocka_unit_test(hung_one_of_a_cluster_is_waited_for),
 	    cmocka_unit_test(master_on_purpose_is_none),
 	};
