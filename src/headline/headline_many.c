@@ -123,6 +123,15 @@ static bool a_replica_waits(const struct telling *t)
 	return by_hand_waiting(t->m, t->d, NULL, &first) > 0;
 }
 
+/* Its promotion would serve the slots again, without the keys that its master may still have on disk. */
+static bool only_an_empty_replica_waits(const struct telling *t)
+{
+	const struct group *first;
+
+	return by_hand_waiting(t->m, t->d, NULL, &first) == 1 &&
+	       start_replicas_up(t->m, first) == 0;
+}
+
 /* A cluster's masters are replaced one by one, at much the same time. */
 bool headline_masters_down(struct telling *t)
 {
@@ -225,6 +234,6 @@ void headline_cluster_down(struct telling *t)
 	}
 	if (!h->todo[0])
 		advise_unseen_master(t);
-	if (waits)
+	if (waits && !(h->todo_names_it && only_an_empty_replica_waits(t)))
 		headline_offer(t, "promote a replica");
 }

@@ -51,6 +51,9 @@ static bool say_stuck(struct telling *t, const struct readiness *r,
 	f.eligible = 0;
 	if (why->problem.kind == PROBLEM_LAST_FAILED)
 		forecast_group(t->m, t->g, FORECAST_MANUAL, t->now_ms, &f, NULL);
+	/* An old master that has come back lacks what was written since it was replaced. */
+	if (f.eligible > 0 && f.second_master && headline_start(t, START_MASTER, t->g->id))
+		return headline_say(t, LINE_STUCK);
 	if (r->by_hand || t->h->key_follows || f.eligible > 0)
 		t->h->key = HEADLINE_FAILOVER;
 	return headline_say(t, LINE_STUCK);

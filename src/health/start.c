@@ -24,6 +24,13 @@ bool start_is_due(const struct model *m, const struct node *n, int64_t now_ms)
 	       (n->link.lost_ms != 0 && now_ms - n->link.lost_ms >= DOWN_LEAST_MS);
 }
 
+/* A replica that has had no master since its own start, and loaded nothing. */
+static bool has_started_empty(const struct node *n)
+{
+	return node_answers(n) && n->info.keys == 0 && n->info.loading != 1 &&
+	       n->info.master_link_up == 0 && n->info.master_link_down_s == -1;
+}
+
 size_t start_replicas_up(const struct model *m, const struct group *g)
 {
 	size_t count = 0;
@@ -32,9 +39,23 @@ size_t start_replicas_up(const struct model *m, const struct group *g)
 		const struct node *n = model_node(m, g->member_ids[i]);
 
 		count += n && !node_is_master_of(m, n, g) &&
-			 (node_answers(n) || hearsay_is_up(m, n)) && !by_hand_is_empty(m, g, n);
+			 (node_answers(n) || hearsay_is_up(m, n)) && !by_hand_is_empty(m, g, n) &&
+			 !has_started_empty(n);
 	}
 	return count;
+}
+
+/* A replica that hangs keeps its data, and copies its master's when it wakes up. */
+static bool a_replica_hangs_with_data(const struct model *m, const struct group *g)
+{
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+
+		if (n && !node_is_master_of(m, n, g) && n->link.state == LINK_SILENT &&
+		    n->info.keys > 0)
+			return true;
+	}
+	return false;
 }
 
 /* A master that has not saved everything comes back without it, and its replicas copy that: false while one of them has the
@@ -44,7 +65,7 @@ static bool is_safe(const struct model *m, const struct group *g, const struct n
 	const struct info_facts *f = &master->info;
 
 	return f->aof_enabled == 1 || (f->rdb_saves > 0 && f->rdb_changes_since_last_save == 0) ||
-	       start_replicas_up(m, g) == 0;
+	       (start_replicas_up(m, g) == 0 && !a_replica_hangs_with_data(m, g));
 }
 
 static bool is_gone(const struct node *n)
@@ -54,7 +75,8 @@ static bool is_gone(const struct node *n)
 }
 
 /* A master and a replica that are started together become two masters: the Sentinels promote the replica meanwhile. So the
- * master is started alone, unless only a replica has an append-only file. */
+ * master is started alone, unless only a replica has an append-only file. While a replica runs with data that the master
+ * would wipe, nobody is started. */
 static bool is_first_to_start(const struct model *m, const struct group *g, const struct node *n)
 {
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
@@ -62,6 +84,8 @@ static bool is_first_to_start(const struct model *m, const struct group *g, cons
 
 	if (!is_gone(master))
 		return true;
+	if (!is_safe(m, g, master))
+		return n->link.state == LINK_SILENT;
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *other = model_node(m, g->member_ids[i]);
 
@@ -78,7 +102,7 @@ static bool is_wanted(const struct model *m, const struct node *n, struct start_
 
 	switch (who.which) {
 	case START_ALL:
-		return true;
+		return !is_master || is_safe(m, g, n);
 	case START_NODE:
 		return n->id == who.id;
 	case START_SENTINELS:

@@ -33,6 +33,45 @@ static void the_next_master_is_too_small(void **state)
 	world_end(&w);
 }
 
+#define SOME_KEYS_HELD "# Keyspace\r\ndb0:keys=300,expires=0,avg_ttl=0\r\n"
+
+static void master_dies_without_a_file(struct world *w)
+{
+	master_adds(w, "aof_enabled:0\r\n" SOME_KEYS_HELD);
+	link_refused(w, 21001);
+	tick(w, 4000);
+	for (int port = 26001; port <= 26003; port++)
+		masters(w, port, 21001, 0, SFLAG_S_DOWN | SFLAG_O_DOWN);
+}
+
+static void a_master_is_not_started_to_wipe_its_replicas(void **state)
+{
+	struct sentinel_instance first = good(21002), second = good(21003);
+	struct world w = one_candidate();
+
+	(void)state;
+	replica_adds(&w, SOME_KEYS_HELD);
+	master_dies_without_a_file(&w);
+	first.flags |= SFLAG_DISCONNECTED;
+	second.flags |= SFLAG_DISCONNECTED;
+	for (int port = 26001; port <= 26003; port++)
+		lists(&w, port, first, second);
+	assert_critical(&w, "NO MASTER", "cannot be promoted", "");
+	assert_lacks(line_of(&w).todo, "start");
+
+	link_state(&w, id_at(&w, 21002), LINK_SILENT, "no reply within 2 s");
+	link_refused(&w, 21003);
+	first.flags |= SFLAG_S_DOWN;
+	second.flags |= SFLAG_S_DOWN;
+	tick(&w, 4000);
+	for (int port = 26001; port <= 26003; port++)
+		lists(&w, port, first, second);
+	assert_string_equal(line_of(&w).todo, "look at the host of 21002");
+	link_refused(&w, 21002);
+	assert_string_equal(line_of(&w).todo, "start 21001");
+	world_end(&w);
+}
+
 static void the_next_master_loads(void **state)
 {
 	struct world w = one_candidate();
@@ -390,6 +429,54 @@ static void masters_that_are_only_suspected_are_to_be_started(void **state)
 	world_end(&w);
 }
 
+static void an_empty_replica_is_not_offered_for_a_master_that_can_start(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	link_refused(&w, 7001);
+	tick(&w, 5000);
+	info_replica_as(
+	    &w, id_at(&w, 7004), "cluster", 7004, HOST, 7001, 1,
+	    "master_link_status:down\r\nmaster_link_down_since_seconds:-1\r\n# Keyspace\r\n");
+	cluster_nodes(&w, 7002,
+		      LINE_MASTER(CID1, 7001, "", ",fail", 1, " 0-5460") MASTER_B("myself,")
+			  MASTER_C("") LINE_SLAVE(CID4, 7004, "", "", CID1, 1)
+			      LINE_SLAVE(CID5, 7005, "", "", CID2, 2)
+				  LINE_SLAVE(CID6, 7006, "", "", CID3, 3));
+	for (int port = 7002; port <= 7003; port++)
+		cluster_info(&w, port, false, 3);
+	assert_critical(&w, "CLUSTER DOWN", "all keys refused", "start 7001");
+	assert_int_equal(line_of(&w).key, HEADLINE_NO_KEY);
+	world_end(&w);
+}
+
+static void an_old_master_is_not_offered_for_one_that_can_start(void **state)
+{
+	struct sentinel_instance old = good(21002), other = good(21003);
+	struct world w = one_candidate();
+
+	(void)state;
+	master_adds(&w, "aof_enabled:1\r\n" SOME_KEYS_HELD);
+	link_refused(&w, 21001);
+	link_refused(&w, 21003);
+	tick(&w, 4000);
+	info_master(&w, 21002, 10, "");
+	old.role_reported = ROLE_MASTER;
+	other.flags |= SFLAG_S_DOWN;
+	for (int port = 26001; port <= 26003; port++) {
+		masters(&w, port, 21001, 0, SFLAG_S_DOWN | SFLAG_O_DOWN);
+		lists(&w, port, old, other);
+	}
+	message(&w, 26001, "+try-failover", ABOUT_MASTER);
+	for (int port = 26001; port <= 26003; port++)
+		message(&w, port, "+vote-for-leader", "0000000000000000000000000000000000026001 1");
+	message(&w, 26001, "-failover-abort-no-good-slave", ABOUT_MASTER);
+	assert_critical(&w, "NO MASTER", "the last one failed", "start 21001");
+	assert_int_equal(line_of(&w).key, HEADLINE_NO_KEY);
+	world_end(&w);
+}
+
 static void keys_are_served_again_but_not_all(void **state)
 {
 	struct world w = cluster_of(3, MASTER_A("myself,") MASTER_B("") MASTER_C(""));
@@ -467,7 +554,10 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(the_next_master_is_too_small),
+	    cmocka_unit_test(a_master_is_not_started_to_wipe_its_replicas),
 	    cmocka_unit_test(the_next_master_loads),
+	    cmocka_unit_test(an_empty_replica_is_not_offered_for_a_master_that_can_start),
+	    cmocka_unit_test(an_old_master_is_not_offered_for_one_that_can_start),
 	    cmocka_unit_test(the_master_loads),
 	    cmocka_unit_test(no_failover_stands_beside_a_smaller_problem),
 	    cmocka_unit_test(no_failover_is_told_of_a_shard),
