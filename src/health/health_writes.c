@@ -207,7 +207,9 @@ void find_client_errors(const struct model *m, const struct group *g, const stru
 		enum problem_kind kind = of_fault[r->fault];
 		struct problem *p;
 
-		if (!r->said || kind == PROBLEM_NONE)
+		/* The client that took it for the master is right by now. */
+		if (!r->said || kind == PROBLEM_NONE ||
+		    (kind == PROBLEM_WRITES_TO_REPLICA && n->info.role == ROLE_MASTER))
 			continue;
 		p = problem_add(list, with_its_cause(m, g, n, kind), n,
 				r->begin_ms < r->last_ms - 1000 ? r->begin_ms : r->last_ms - 1000);

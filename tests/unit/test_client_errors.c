@@ -119,6 +119,21 @@ static void a_client_writes_to_a_replica(void **state)
 	world_end(&w);
 }
 
+static void a_promotion_ends_those_errors(void **state)
+{
+	struct world w = with_errors(21002, "READONLY", 10);
+	struct problems list = {0};
+
+	(void)state;
+	refuses(&w, 21002, ASK_CULPRITS);
+	info_master(&w, 21002, 5000, "");
+	problems_of_node(w.m, node_at(&w, 21002), w.now, &list);
+	for (size_t i = 0; i < list.count; i++)
+		assert_int_not_equal(list.items[i].kind, PROBLEM_WRITES_TO_REPLICA);
+	problems_free(&list);
+	world_end(&w);
+}
+
 static void a_replica_takes_a_clients_writes(void **state)
 {
 	struct world w = listed_world();
@@ -421,6 +436,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(a_client_writes_to_a_replica),
+	    cmocka_unit_test(a_promotion_ends_those_errors),
 	    cmocka_unit_test(a_replica_takes_a_clients_writes),
 	    cmocka_unit_test(one_burst_is_no_problem),
 	    cmocka_unit_test(a_client_that_tries_seldom_is_one_problem),
