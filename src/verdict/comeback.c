@@ -216,6 +216,12 @@ static bool lost_a_used_server(const struct model *m, const struct group *g, int
 	return false;
 }
 
+/* A client that connects asks a Sentinel for the master first. */
+static bool cannot_be_found(const struct model *m, const struct group *g)
+{
+	return g->view_count > 0 && group_sentinels_reachable(m, g) == 0;
+}
+
 /* A cluster's clients follow their keys to another master. */
 static bool has_moved_on(const struct deployment *d, int64_t now_ms)
 {
@@ -233,8 +239,9 @@ static enum comeback_state judge(const struct model *m, const struct group *g, b
 
 	if (state != COMEBACK_RUNS && may_be_quiet && is_quiet(g, now_ms))
 		return COMEBACK_QUIET;
-	return state == COMEBACK_DONE && lost_a_used_server(m, g, now_ms) ? COMEBACK_IN_DOUBT
-									  : state;
+	return state == COMEBACK_DONE && (cannot_be_found(m, g) || lost_a_used_server(m, g, now_ms))
+		   ? COMEBACK_IN_DOUBT
+		   : state;
 }
 
 void comeback_of(const struct model *m, const struct deployment *d, const struct group *only,

@@ -382,6 +382,18 @@ static void clients_wait_at_a_sentinel_that_hangs(void **state)
 	world_end(&s.w);
 }
 
+static void without_a_sentinel_no_client_finds_the_master(void **state)
+{
+	struct stage s = with_clients(4);
+
+	(void)state;
+	for (int port = 26001; port <= 26003; port++)
+		link_state(&s.w, id_at(&s.w, port), LINK_SILENT, "no reply within 2 s");
+	pass(&s, 1);
+	assert_string_equal(line_of(&s.w).outage, "master writable");
+	world_end(&s.w);
+}
+
 static void a_replica_dies_that_a_client_took_for_the_master(void **state)
 {
 	struct stage s = with_clients(4);
@@ -510,6 +522,7 @@ int main(void)
 	    cmocka_unit_test(clients_wait_at_a_master_that_hangs),
 	    cmocka_unit_test(clients_wait_at_a_sentinel_that_hangs),
 	    cmocka_unit_test(a_replica_dies_that_a_client_took_for_the_master),
+	    cmocka_unit_test(without_a_sentinel_no_client_finds_the_master),
 	    cmocka_unit_test(a_master_takes_no_new_connections),
 	    cmocka_unit_test(a_publisher_stays_with_the_old_master),
 	};
