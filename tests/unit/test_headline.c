@@ -582,8 +582,8 @@ static void no_sentinel_is_left(void **state)
 	for (int port = 26001; port <= 26003; port++)
 		link_lost(&w, port);
 	tick(&w, 8000);
-	assert_said(&w, "WARNING | no automatic failover: 3 of 3 Sentinels are down | clients can "
-			"write | start Sentinel 26001, 26002, ...");
+	assert_said(&w, "WARNING | no automatic failover: 3 of 3 Sentinels are down | master "
+			"writable | start Sentinel 26001, 26002, ...");
 	link_lost(&w, 21001);
 	tick(&w, 3000);
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
