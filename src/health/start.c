@@ -45,14 +45,14 @@ size_t start_replicas_up(const struct model *m, const struct group *g)
 	return count;
 }
 
-/* A replica that hangs keeps its data, and copies its master's when it wakes up. */
+/* A replica that hangs keeps its data, and copies its master's when it wakes up. One that has never answered may have some. */
 static bool a_replica_hangs_with_data(const struct model *m, const struct group *g)
 {
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
 
 		if (n && !node_is_master_of(m, n, g) && n->link.state == LINK_SILENT &&
-		    n->info.keys > 0)
+		    (n->info_at_ms == 0 || n->info.keys > 0))
 			return true;
 	}
 	return false;

@@ -72,6 +72,24 @@ static void a_master_is_not_started_to_wipe_its_replicas(void **state)
 	world_end(&w);
 }
 
+static void a_first_look_does_not_start_it_either(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	target(&w, 26001);
+	link_up(&w, 26001);
+	info_sentinel(&w, id_at(&w, 26001), 26001);
+	masters(&w, 26001, 21001, 0, SFLAG_S_DOWN | SFLAG_O_DOWN);
+	replicas(&w, 26001, 21002, SFLAG_S_DOWN, 21003, SFLAG_S_DOWN);
+	link_refused(&w, 21001);
+	link_refused(&w, 21003);
+	link_state(&w, id_at(&w, 21002), LINK_SILENT, "no reply within 2 s");
+	tick(&w, 3000);
+	assert_string_equal(line_of(&w).todo, "look at the host of 21002");
+	world_end(&w);
+}
+
 static void the_next_master_loads(void **state)
 {
 	struct world w = one_candidate();
@@ -555,6 +573,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(the_next_master_is_too_small),
 	    cmocka_unit_test(a_master_is_not_started_to_wipe_its_replicas),
+	    cmocka_unit_test(a_first_look_does_not_start_it_either),
 	    cmocka_unit_test(the_next_master_loads),
 	    cmocka_unit_test(an_empty_replica_is_not_offered_for_a_master_that_can_start),
 	    cmocka_unit_test(an_old_master_is_not_offered_for_one_that_can_start),
