@@ -398,11 +398,11 @@ NODE_PROBLEM(REFUSES_ALL, .name = "refuses-all", .alert = TROUBLE_CRITICAL,
 	     .brief = "refuses its clients")
 NODE_PROBLEM(NOT_MASTER, .name = "not-master", .alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
 	     .words = "is a replica, should be master")
-NODE_PROBLEM(DISK_BARS, .name = "disk-bars", .is_logged = true, .health = HEALTH_WARNING,
-	     .ready = READY_NO,
-	     .words = "cannot write to its disk[ ({failed saves})], and the Sentinels call it down",
-	     .line = "{node} cannot write to its disk[ ({failed saves})]",
-	     .todo = "[{start members}|make room on the disk of {node}]")
+NODE_PROBLEM(
+    DISK_BARS, .name = "disk-bars", .is_logged = true, .health = HEALTH_WARNING, .ready = READY_NO,
+    .words = "cannot write to its disk[ ({failed saves})], and the Sentinels call it down",
+    .line = "{node} cannot write to its disk[ ({failed saves})]",
+    .todo = "[{start members}|{in full}make room on the disk of {node}|free the disk of {node}]")
 NODE_PROBLEM(CALLED_DOWN, .name = "called-down", .alert = TROUBLE_CRITICAL,
 	     .health = HEALTH_CRITICAL, .words = "down for others{age}, but answers us",
 	     .brief = "is down for others")

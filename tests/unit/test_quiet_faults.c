@@ -72,6 +72,7 @@ static void a_full_disk_is_why_no_failover_comes(void **state)
 		replicas(&w, port, 21002, SFLAG_S_DOWN, 21003, SFLAG_S_DOWN);
 	assert_has(line_of(&w).text, "no automatic failover: 21002 cannot write to its disk");
 	assert_string_equal(line_of(&w).todo, "make room on the disk of 21002");
+	assert_string_equal(line_of(&w).todo_brief, "free the disk of 21002");
 	world_end(&w);
 }
 
