@@ -123,7 +123,7 @@ static bool a_replica_waits(const struct telling *t)
 	return by_hand_waiting(t->m, t->d, NULL, &first) > 0;
 }
 
-/* Its promotion would serve the slots again, without the keys that its master may still have on disk. */
+/* Promoting an empty replica would serve the slots again, without the keys that its master may still have on disk. */
 static bool only_an_empty_replica_waits(const struct telling *t)
 {
 	const struct group *first;

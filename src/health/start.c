@@ -24,7 +24,7 @@ bool start_is_due(const struct model *m, const struct node *n, int64_t now_ms)
 	       (n->link.lost_ms != 0 && now_ms - n->link.lost_ms >= DOWN_LEAST_MS);
 }
 
-/* A replica that has had no master since its own start, and loaded nothing. */
+/* True for a replica that has had no master since its own start, and loaded nothing. */
 static bool has_started_empty(const struct node *n)
 {
 	return node_answers(n) && n->info.keys == 0 && n->info.loading != 1 &&

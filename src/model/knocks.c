@@ -4,7 +4,7 @@
 #include "model/model_private.h"
 
 #define QUIET_MS 4000
-/* One knock can fail because the server stood still, or the network did. */
+/* A short stall of the server or the network can make a single knock fail. */
 #define FAILED_LEAST 2
 
 /* A full server would count the knock as a client that it turned away. */

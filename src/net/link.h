@@ -76,7 +76,7 @@ struct link *link_new(const struct link_config *config); /* starts to connect at
 struct link *link_new_handshake(const struct link *like, const struct link_callbacks *callbacks);
 /* Makes such a link that also logs in. */
 struct link *link_new_twin(const struct link *like, const struct link_callbacks *callbacks);
-/* Makes such a link that only sends QUIT. */
+/* Makes a link to the same server that only sends QUIT. */
 struct link *link_new_knock(const struct link *like, const struct link_callbacks *callbacks);
 /* Closes without callbacks. Safe inside callbacks (freed after the turn). NULL is legal. */
 void link_free(struct link *l);

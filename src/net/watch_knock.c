@@ -6,7 +6,7 @@
 #include "model/knocks.h"
 
 #define NODES_MOST 100
-/* Knocks are at least so far apart: after one that failed, one that did not, and one that the server counts as turned away. */
+/* The pause before the next knock: after a failure, after a success, and after the server has turned one away. */
 #define AGAIN_MS       900
 #define USUAL_MS       4000
 #define TURNED_AWAY_MS 600000
