@@ -123,21 +123,13 @@ static int compare_with(const void *replid, const void *item)
 	return strcmp(replid, (*n)->info.replid2);
 }
 
-static bool has_slot(const struct cluster_member *member, int slot)
-{
-	for (size_t i = 0; i < member->slot_count; i++)
-		if (member->slots[i].first <= slot && slot <= member->slots[i].last)
-			return true;
-	return false;
-}
-
 /* CLUSTER RESET makes a replica an empty master that continues the history, too. Later it may get slots of its own. */
 static bool has_only_left(const struct node *heir, const struct node *old)
 {
 	if (!node_has_slots(heir))
 		return heir->was_reset || heir->info.keys == 0;
-	return node_has_slots(old) && !has_slot(heir->member, old->member->slots[0].first) &&
-	       !has_slot(old->member, heir->member->slots[0].first);
+	return node_has_slots(old) && !member_has_slot(heir->member, old->member->slots[0].first) &&
+	       !member_has_slot(old->member, heir->member->slots[0].first);
 }
 
 /* Apart from a reset, a cluster's replica becomes a master only by taking the slots of its own master. So whichever master continued another

@@ -638,6 +638,7 @@ bool node_says_replica(const struct node *n);
 bool node_is_master_of(const struct model *m, const struct node *n, const struct group *g);
 /* True if a cluster's node claims slots. n may be NULL. */
 bool node_has_slots(const struct node *n);
+bool member_has_slot(const struct cluster_member *cm, unsigned slot);
 /* A cluster's master without slots: a failover or a migration took them, or it never had any. */
 bool node_is_former_master(const struct node *n);
 /* The server is of that version or a later one, by its own word. Valkey began at 7.2. */

@@ -333,7 +333,7 @@ static struct party *read_answer(const struct model *m, const struct node *by,
 	return parties;
 }
 
-static bool claims(const struct cluster_member *cm, unsigned slot)
+bool member_has_slot(const struct cluster_member *cm, unsigned slot)
 {
 	for (size_t i = 0; i < cm->slot_count && cm->slots[i].first <= slot; i++)
 		if (slot <= cm->slots[i].last)
@@ -357,7 +357,7 @@ static uint32_t owner_now(const struct node *by, const struct node *had, const s
 	/* cluster.c:clusterUpdateSlotsConfigWith: the higher epoch has it. */
 	if (had != by && p && p->backed &&
 	    (epoch > had->member->config_epoch ||
-	     (epoch == had->member->config_epoch && !claims(had->member, slot))))
+	     (epoch == had->member->config_epoch && !member_has_slot(had->member, slot))))
 		return p->node->id;
 	return had->id;
 }
