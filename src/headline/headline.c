@@ -1,5 +1,6 @@
 #include "headline/headline_private.h"
 
+#include "episodes/second_master.h"
 #include "verdict/comeback.h"
 #include "verdict/writes.h"
 
@@ -230,6 +231,24 @@ static void choose(struct telling *t, bool with_news)
 		say_problem(t);
 }
 
+/* Clients that never left the old master write on there while the new one serves nobody. */
+static void add_second_master(struct telling *t)
+{
+	const struct problem *lead = &t->verdict->lead;
+	const struct node *old = t->g ? model_node(t->m, t->g->comeback.left_id) : NULL;
+	char name[PROBLEM_NAME_BYTES];
+
+	if (!old || t->d->kind != KIND_SENTINEL || t->h->topic != HEADLINE_TROUBLE ||
+	    !(lead->of_master || problem_row(lead->kind)->alert == TROUBLE_NO_WRITES) ||
+	    !node_says_master(old) || node_is_master_of(t->m, old, t->g) ||
+	    group_promotes(t->m, t->g, old))
+		return;
+	problem_name_node(&t->speech, old, name);
+	ADD(t->h->text, "; %s is a second master", name);
+	if (t->h->brief[0])
+		ADD(t->h->brief, "; %s is a second master", name);
+}
+
 /* Takes m, d, verdict, now_ms, the speech's names and h from t, and fills in the rest. */
 static void tell(struct telling *t, bool with_news)
 {
@@ -244,6 +263,7 @@ static void tell(struct telling *t, bool with_news)
 	t->about.group_id = t->g ? t->g->id : 0;
 	*h = (struct headline){.health = t->verdict->health, .since_ms = lead->since_ms};
 	choose(t, with_news);
+	add_second_master(t);
 	/* A warning alone leaves the reader to guess. */
 	if (h->health == HEALTH_WARNING && h->topic == HEADLINE_TROUBLE && !h->outage[0] &&
 	    !problem_row(lead->kind)->hurts && lead->kind != PROBLEM_LOADING)

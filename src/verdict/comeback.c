@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "episodes/group_failover.h"
 #include "episodes/probe.h"
 #include "model/knocks.h"
 #include "model/model_private.h"
@@ -216,10 +217,13 @@ static bool lost_a_used_server(const struct model *m, const struct group *g, int
 	return false;
 }
 
-/* A client that connects asks a Sentinel for the master first. */
+/* A client that connects asks a Sentinel for the master first. redis-py takes none that is called down
+ * (redis/sentinel.py:check_master_state). */
 static bool cannot_be_found(const struct model *m, const struct group *g)
 {
-	return g->view_count > 0 && group_sentinels_reachable(m, g) == 0;
+	size_t refusing = group_master_is_named(m, g) ? group_sdown_count(m, g) : 0;
+
+	return g->view_count > 0 && group_sentinels_reachable(m, g) <= refusing;
 }
 
 /* A cluster's clients follow their keys to another master. */
@@ -237,11 +241,12 @@ static enum comeback_state judge(const struct model *m, const struct group *g, b
 {
 	enum comeback_state state = state_of(&g->comeback, now_ms);
 
+	if (cannot_be_found(m, g))
+		return COMEBACK_IN_DOUBT;
 	if (state != COMEBACK_RUNS && may_be_quiet && is_quiet(g, now_ms))
 		return COMEBACK_QUIET;
-	return state == COMEBACK_DONE && (cannot_be_found(m, g) || lost_a_used_server(m, g, now_ms))
-		   ? COMEBACK_IN_DOUBT
-		   : state;
+	return state == COMEBACK_DONE && lost_a_used_server(m, g, now_ms) ? COMEBACK_IN_DOUBT
+									  : state;
 }
 
 void comeback_of(const struct model *m, const struct deployment *d, const struct group *only,
@@ -351,7 +356,8 @@ void comeback_note(struct model *m, struct group *g, bool refuses)
 	bool had_failed = c->has_failed;
 	bool is_new = master && (strcmp(master->run_id, c->run_id) != 0 ||
 				 model_node(m, c->master_id) != master);
-	bool is_out = refuses || hangs(master) || (master && node_takes_no_connections(master)) ||
+	bool is_out = refuses || cannot_be_found(m, g) || hangs(master) ||
+		      (master && node_takes_no_connections(master)) ||
 		      (is_lost(master) && m->now_ms - master->link.lost_ms >= BLIP_MS);
 
 	if (is_out || c->is_out || (is_new && c->counted_ms != 0))

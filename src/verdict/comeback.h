@@ -8,9 +8,9 @@
 /* The more doubtful one is the greater. */
 enum comeback_state {
 	COMEBACK_DONE,
-	COMEBACK_IN_DOUBT, /* a server is gone that some clients may still use */
-	COMEBACK_QUIET,    /* without an outage, the clients that wrote have left */
-	COMEBACK_RUNS,     /* clients may still be on their way */
+	COMEBACK_IN_DOUBT, /* a server is gone that clients may still use, or no Sentinel names the master */
+	COMEBACK_QUIET, /* without an outage, the clients that wrote have left */
+	COMEBACK_RUNS,  /* clients may still be on their way */
 };
 
 struct comeback_verdict {

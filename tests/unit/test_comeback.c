@@ -394,6 +394,44 @@ static void without_a_sentinel_no_client_finds_the_master(void **state)
 	world_end(&s.w);
 }
 
+static void clients_take_no_master_that_is_called_down(void **state)
+{
+	struct stage s = with_clients(4);
+
+	(void)state;
+	masters(&s.w, 26001, 21001, 0, SFLAG_S_DOWN);
+	masters(&s.w, 26002, 21001, 0, SFLAG_S_DOWN);
+	pass(&s, 1);
+	assert_string_equal(line_of(&s.w).outage, "clients can write");
+	masters(&s.w, 26003, 21001, 0, SFLAG_S_DOWN);
+	pass(&s, 1);
+	assert_string_equal(line_of(&s.w).outage, "master writable");
+	for (int port = 26001; port <= 26003; port++)
+		masters(&s.w, port, 21001, 0, 0);
+	pass(&s, 3);
+	assert_state(&s, "RECOVERING");
+	pass(&s, 12);
+	assert_state(&s, "OK");
+	world_end(&s.w);
+}
+
+static void a_second_master_is_told_while_the_first_is_silent(void **state)
+{
+	struct stage s = with_clients(4);
+
+	(void)state;
+	fail_over(&s, false, 4);
+	link_state(&s.w, id_at(&s.w, 21002), LINK_SILENT, "no reply within 2 s");
+	tick(&s.w, 1000);
+	assert_lacks(line_of(&s.w).text, "second master");
+	link_up(&s.w, 21001);
+	master_adds(&s.w, "");
+	assert_state(&s, "NO ANSWER");
+	assert_has(line_of(&s.w).text, "; 21001 is a second master");
+	assert_has(line_of(&s.w).brief, "; 21001 is a second master");
+	world_end(&s.w);
+}
+
 static void a_replica_dies_that_a_client_took_for_the_master(void **state)
 {
 	struct stage s = with_clients(4);
@@ -523,6 +561,8 @@ int main(void)
 	    cmocka_unit_test(clients_wait_at_a_sentinel_that_hangs),
 	    cmocka_unit_test(a_replica_dies_that_a_client_took_for_the_master),
 	    cmocka_unit_test(without_a_sentinel_no_client_finds_the_master),
+	    cmocka_unit_test(clients_take_no_master_that_is_called_down),
+	    cmocka_unit_test(a_second_master_is_told_while_the_first_is_silent),
 	    cmocka_unit_test(a_master_takes_no_new_connections),
 	    cmocka_unit_test(a_publisher_stays_with_the_old_master),
 	};
