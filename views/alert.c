@@ -191,10 +191,10 @@ static bool words_with(const struct headline *h, const char *todo, int columns, 
 		if (text_width(out) <= columns)
 			return true;
 	}
-	if (!h->least[0])
-		return cut_before_todo(brief, todo, columns, out, size);
 	text_format(out, size, "%s%s%s", h->least, todo[0] ? "  to do: " : "", todo);
-	return text_width(out) <= columns;
+	if (h->least[0] && text_width(out) <= columns)
+		return true;
+	return (!h->least[0] || h->least_yields) && cut_before_todo(brief, todo, columns, out, size);
 }
 
 /* What stands behind the state. */
@@ -203,7 +203,13 @@ static void line_words(const struct headline *h, const char *key, int columns, c
 {
 	char todos[HEADLINE_FORMS][HEADLINE_TODO_BYTES];
 	size_t count = headline_todo_forms(h, key, todos);
+	struct headline firm = *h;
 
+	/* The second form of a to-do says as much as the first, so it is tried before h->least is left out. */
+	firm.least_yields = false;
+	for (size_t i = 0; h->least_yields && i < count && i < 2; i++)
+		if (words_with(&firm, todos[i], columns, out, size))
+			return;
 	for (size_t i = 0; i < count; i++)
 		if (words_with(h, todos[i], columns, out, size))
 			return;

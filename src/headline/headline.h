@@ -17,6 +17,7 @@ struct headline {
 	char text[240];       /* "for 8 s, and no automatic failover: 2 of 3 Sentinels are down" */
 	char brief[120];      /* the same where there is little room; "": there is no other */
 	char least[120];      /* what must stay of it beside the to-do; "": its first clause */
+	bool least_yields;    /* least is left out if the to-do does not fit beside it */
 	char outage[48];      /* "no master for 5.7 s", or "" */
 	char todo[300];       /* "start 26380 or 26381", or "" */
 	int64_t since_ms;     /* that the text's age counts from; 0 unknown */

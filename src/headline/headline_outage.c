@@ -47,6 +47,8 @@ static bool say_stuck(struct telling *t, const struct readiness *r,
 	struct forecast f;
 
 	say_blocker(t, why);
+	PUT(t->h->least, "no automatic failover");
+	t->h->least_yields = true;
 	t->h->key_follows = problem_row(why->problem.kind)->key != HEADLINE_NO_KEY;
 	f.eligible = 0;
 	if (why->problem.kind == PROBLEM_LAST_FAILED)

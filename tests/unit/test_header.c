@@ -96,7 +96,8 @@ static void test_the_instruction_survives(void **state)
 		int width;
 		const char *line;
 	} cases[] = {
-	    {100, " NO MASTER  for 8 s  to do: start Sentinel 26002 or 26003, or press f to fail over"},
+	    {100, " NO MASTER  no automatic failover  to do: start Sentinel 26002 or 26003, or press f to fail over"},
+	    {90, " NO MASTER  no automatic failover  to do: start Sentinel 26002 or 26003, or press f"},
 	    {80, " NO MASTER  for 8 s  to do: start Sentinel 26002 or 26003, or press f"},
 	    {60, " NO MASTER  for 8 s  to do: press f to fail over"},
 	    {40, " NO MASTER  for 8 s  to do: press f"},

@@ -2,6 +2,7 @@
 #include "config_said.h"
 #include "findings.h"
 #include "told.h"
+#include "worlds.h"
 
 #include "episodes/failovers.h"
 #include "health/readiness.h"
@@ -73,6 +74,33 @@ static void a_full_disk_is_why_no_failover_comes(void **state)
 	assert_has(line_of(&w).text, "no automatic failover: 21002 cannot write to its disk");
 	assert_string_equal(line_of(&w).todo, "make room on the disk of 21002");
 	assert_string_equal(line_of(&w).todo_brief, "free the disk of 21002");
+	world_end(&w);
+}
+
+static void assert_drawn(const struct world *w, int width, const char *words)
+{
+	struct view_context c = context(w);
+	char *text = draw_dashboard(&c, 24, width, false, "no master");
+
+	assert_has(line_with(text, "NO MASTER"), words);
+	free(text);
+}
+
+static void a_narrow_line_keeps_that_no_failover_comes(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	replica_adds(&w, "rdb_last_bgsave_status:err\r\n");
+	link_refused(&w, 21001);
+	tick(&w, 15000);
+	for (int port = 26001; port <= 26003; port++) {
+		masters(&w, port, 21001, 0, SFLAG_S_DOWN | SFLAG_O_DOWN);
+		replicas(&w, port, 21002, SFLAG_S_DOWN, 21003, SFLAG_S_DOWN);
+	}
+	assert_drawn(&w, 80, "no automatic failover  to do: make room on the disk of 21002");
+	assert_drawn(&w, 66, "no automatic failover  to do: free the disk of 21002");
+	assert_drawn(&w, 60, "for 15 s  to do: make room on the disk of 21002");
 	world_end(&w);
 }
 
@@ -403,6 +431,7 @@ int main(void)
 	    cmocka_unit_test(a_file_that_cannot_be_rewritten),
 	    cmocka_unit_test(a_lasting_problem_is_in_the_log),
 	    cmocka_unit_test(a_full_disk_is_why_no_failover_comes),
+	    cmocka_unit_test(a_narrow_line_keeps_that_no_failover_comes),
 	    cmocka_unit_test(no_next_try_is_promised_without_a_replica),
 	    cmocka_unit_test(memory_that_clients_take),
 	    cmocka_unit_test(a_replica_that_evicts),
