@@ -252,6 +252,13 @@ static bool tells_of_failovers(const struct telling *t)
 	       t->verdict->lead.kind == PROBLEM_OWNER_REPLACED;
 }
 
+/* Sentinels with a wrong password are counted among the clients that fail to log in. */
+static bool may_be_sentinels(const struct problem *lead, const struct readiness_reason *why)
+{
+	return why->problem.kind == PROBLEM_SENTINEL_PASSWORD &&
+	       (lead->kind == PROBLEM_NO_LOGINS || lead->kind == PROBLEM_WRONG_LOGINS);
+}
+
 /* none: "no automatic failover". is_cured: the line's advice is that for it. */
 static void put_beside(struct headline *h, const char *none, const char *why, bool is_cured)
 {
@@ -292,7 +299,8 @@ void headline_add_unprotected(struct telling *t)
 	if (t->weighed != t->g || (t->d->kind == KIND_CLUSTER && !is_news))
 		ADD(none, " of %s",
 		    problem_quote(&t->speech, t->weighed->name, name, sizeof(name)));
-	if (is_news && cure.todo[0] && strcmp(cure.todo, h->todo) != 0) {
+	if ((is_news || may_be_sentinels(&t->verdict->lead, why)) && cure.todo[0] &&
+	    strcmp(cure.todo, h->todo) != 0) {
 		PUT(h->todo, "%s", cure.todo);
 		PUT(h->todo_brief, "%s", cure.todo_brief);
 		h->todo_names_it = cure.todo_names_it;

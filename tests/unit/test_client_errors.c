@@ -404,6 +404,23 @@ static void a_sentinel_is_refused_from_its_start(void **state)
 	world_end(&w);
 }
 
+/* Each time that they connect anew they get more errors than are put down to them. */
+static void refused_sentinels_get_their_password_first(void **state)
+{
+	struct sentinel_instance item = instance("mymaster", 21001, SFLAG_MASTER | SFLAG_S_DOWN);
+	struct world w = with_errors(21001, "NOAUTH", 100);
+
+	(void)state;
+	assert_string_equal(line_of(&w).todo, "give it the password");
+	item.last_ping_reply_ms = 700;
+	item.last_ok_ping_reply_ms = item.s_down_time_ms = 8000;
+	for (int port = 26001; port <= 26003; port++)
+		listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, port), NULL, &item, 1);
+	assert_has(line_of(&w).text, "a client has no password; no automatic failover");
+	assert_string_equal(line_of(&w).todo, "SENTINEL SET mymaster auth-pass");
+	world_end(&w);
+}
+
 static void sentinels_without_tls(void **state)
 {
 	struct world w = lone_sentinel(SFLAG_S_DOWN | SFLAG_DISCONNECTED);
@@ -452,6 +469,7 @@ int main(void)
 	    cmocka_unit_test(sentinels_without_their_channel),
 	    cmocka_unit_test(unknown_sentinels_are_no_clients),
 	    cmocka_unit_test(a_sentinel_is_refused_from_its_start),
+	    cmocka_unit_test(refused_sentinels_get_their_password_first),
 	    cmocka_unit_test(sentinels_without_tls),
 	    cmocka_unit_test(a_sentinel_without_tls_is_between_two_tries),
 	};
