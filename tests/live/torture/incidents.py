@@ -33,6 +33,7 @@ class Stage:
 
     def __init__(self, demo, dice):
         self.demo, self.dice, self.over, self.threads = demo, dice, threading.Event(), []
+        self.mended = threading.Event()
         self.masters = demo.masters()
         self.tag = dice.choice(sorted(self.masters))
         self.master = self.masters[self.tag]
@@ -54,9 +55,13 @@ class Stage:
 
         self.background(loop)
 
-    def guest(self, name, write, pause=0.1):
-        """Run one more application, which judges like the others."""
-        self.background(writers.keep_writing, f"{self.demo.kind}.guest-{name}.{self.tag}", write, pause, self.over)
+    def guest(self, name, write, pause=0.1, stays=False):
+        """Run one more application, which judges like the others. stays: until the fault is mended, which a storm puts off."""
+        arguments = (f"{self.demo.kind}.guest-{name}.{self.tag}", write, pause, self.mended if stays else self.over)
+        if stays:
+            threading.Thread(target=writers.keep_writing, args=arguments).start()
+        else:
+            self.background(writers.keep_writing, *arguments)
 
     def favour(self):
         """Make self.replica the successor."""
@@ -339,7 +344,7 @@ def replicas_die_after_failover(s):
 def redirects_nowhere(s):
     for port in s.demo.data:
         s.demo.config(port, cluster_preferred_endpoint_type="hostname")
-    s.guest("new-client", writers.cluster_writer(s.tag, "new-client"), 0.5)  # the others know their way already
+    s.guest("new-client", writers.cluster_writer(s.tag, "new-client"), 0.5, stays=True)  # the others know their way already
     yield 16
 
 

@@ -263,7 +263,10 @@ def play(demo, seed, mode):
             call.report("script failed", "", now_ms(), why=[traceback.format_exc()])
     stage.end()
     wait_for(600, lambda: not storm.exists())
-    mended = mend(demo)
+    try:
+        mended = mend(demo)
+    finally:
+        stage.mended.set()
     if not screen.close():
         call.report("redoubt ended", "", now_ms())
     return mended
