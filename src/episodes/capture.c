@@ -32,6 +32,7 @@ static bool history_goes_on(const struct model *m, const struct node *n, const s
 void capture_note(struct model *m, struct node *n, const struct info_facts *f)
 {
 	struct capture *c = &n->capture;
+	struct node *stranger;
 	char addr[ENDPOINT_TEXT_BYTES], detail[160];
 
 	if (f->role != ROLE_REPLICA || !endpoint_equal(&f->master, &n->info.master) ||
@@ -44,6 +45,9 @@ void capture_note(struct model *m, struct node *n, const struct info_facts *f)
 	if (c->since_ms == 0 || c->said || m->now_ms - c->since_ms < SHOWS_WITHIN_MS)
 		return;
 	c->said = true;
+	stranger = node_by_addr(m, &f->master);
+	if (stranger)
+		stranger->is_stranger = true;
 	m->changed |= TOPIC_HEALTH;
 	text_format(detail, sizeof(detail),
 		    "was master with %lld keys, and now follows the stranger %.70s",

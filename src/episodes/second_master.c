@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "episodes/failovers.h"
+#include "model/model_private.h"
 
 /* A promotion keeps the old replication id as the second one, up to the offset at which the promoted
  * one began a history of its own: replication.c:shiftReplicationId. */
@@ -72,6 +73,24 @@ const struct node *group_left_behind(const struct model *m, const struct group *
 	return NULL;
 }
 
+/* A Sentinel that is away may still list it when it is back. */
+static bool may_be_listed(const struct group *g, const struct node *n)
+{
+	for (size_t i = 0; i < g->view_count; i++)
+		if (g->views[i].replicas_at_ms < n->claimed_ms ||
+		    member_view_find(g->views[i].replicas, g->views[i].replica_count, n->id) != NULL)
+			return true;
+	return false;
+}
+
+bool group_is_outsider(const struct model *m, const struct group *g, const struct node *n)
+{
+	return g != NULL && g->view_count > 0 && !n->is_target && node_says_master(n) &&
+	       !node_is_master_of(m, n, g) && !may_be_listed(g, n) &&
+	       model_node(m, g->comeback.left_id) != n && n->info.uptime_s != FACT_UNKNOWN &&
+	       n->info_at_ms - (n->info.uptime_s + 1) * 1000 > n->claimed_ms;
+}
+
 /* Both said so when we came: the Sentinels know for how long one has (sentinel.c:sentinelRefreshInstanceInfo,
  * role_reported_time). */
 static int64_t known_since(const struct model *m, const struct group *g, const struct node *n, int64_t since_ms)
@@ -94,7 +113,8 @@ bool stray_master_of(const struct model *m, const struct group *g, struct stray_
 	for (size_t i = 0; i <= g->member_count; i++) {
 		const struct node *n =
 		    i < g->member_count ? model_node(m, g->member_ids[i]) : group_left_behind(m, g);
-		if (n == NULL || n == master || !node_says_master(n) || group_promotes(m, g, n))
+		if (n == NULL || n == master || !node_says_master(n) || group_promotes(m, g, n) ||
+		    group_is_outsider(m, g, n))
 			continue;
 		/* Without Sentinels only who was master before: any other was made one on purpose. */
 		if (g->view_count == 0 && (!left_behind_by(m, n, &successor) || successor != master))

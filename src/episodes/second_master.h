@@ -17,6 +17,8 @@ struct stray_master {
 
 /* Whom the last failover of a group left behind: until the Sentinels list it as a replica it is in no group. */
 const struct node *group_left_behind(const struct model *m, const struct group *g);
+/* True for a master that was started at the address of a replica after the Sentinels had dropped that one. No client is sent there. */
+bool group_is_outsider(const struct model *m, const struct group *g, const struct node *n);
 /* The first one of a group; false: there is none that answers. */
 bool stray_master_of(const struct model *m, const struct group *g, struct stray_master *out);
 /* Whether one of which that was said is no second master any more by somebody's word: that it only does

@@ -400,7 +400,8 @@ void health_deployment(const struct model *m, const struct deployment *d, int64_
 	/* A node that refuses its clients says so itself, and is counted there. */
 	size_t bad = list.count;
 	for (size_t i = 0; i < list.count; i++)
-		bad -= list.items[i].kind == PROBLEM_NODES_REFUSE || list.items[i].kind == PROBLEM_SLOTS_LOST;
+		bad -= list.items[i].kind == PROBLEM_NODES_REFUSE || list.items[i].kind == PROBLEM_SLOTS_DROPPED ||
+		       list.items[i].kind == PROBLEM_SLOTS_LOST;
 	bad += find_worst(m, d, now_ms, &list, &parts);
 	if (list.count == 0)
 		find_out_of_reach(m, d, &list);

@@ -10,6 +10,15 @@
 #include "verdict/cluster_lists.h"
 #include "verdict/open_slots.h"
 
+/* The other nodes do not hear of CLUSTER DELSLOTS, and go on sending clients there. Returns how many slots both the node and
+ * our map lack. */
+static int64_t dropped_slots(const struct deployment *d, const struct node *n)
+{
+	int64_t unowned = (int64_t)(SLOT_COUNT - d->cluster->assigned);
+
+	return n->cluster_info.slots_assigned == SLOT_COUNT - unowned ? unowned : 0;
+}
+
 /* What a few say is told as theirs: the others serve. */
 static void find_refusing_nodes(const struct model *m, const struct deployment *d,
 				struct problems *list)
@@ -20,6 +29,11 @@ static void find_refusing_nodes(const struct model *m, const struct deployment *
 	cluster_words_of(m, d, &w);
 	if (w.refusing == 0)
 		return;
+	if (w.refusing == 1 && w.owners_refusing == 1 && dropped_slots(d, w.witness) > 0) {
+		problem_add(list, PROBLEM_SLOTS_DROPPED, w.witness, 0)->count =
+		    dropped_slots(d, w.witness);
+		return;
+	}
 	p = problem_add(list, PROBLEM_NODES_REFUSE, w.witness, 0);
 	p->count = (int64_t)w.refusing;
 	p->of = (int64_t)w.nodes;

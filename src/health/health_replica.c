@@ -1,6 +1,7 @@
 /* What a data node says of its role and its replication, against what its deployment says it is. */
 #include "health/health_private.h"
 
+#include "episodes/group_failover.h"
 #include "episodes/kept_writes.h"
 #include "episodes/second_master.h"
 #include "episodes/sync.h"
@@ -40,10 +41,13 @@ static void find_capture(const struct model *m, const struct node *n, int64_t no
 	const struct capture *c = &n->capture;
 	const struct node *up = model_node(m, n->upstream_id);
 	struct problem *p;
+	bool is_intact;
 
 	if (!c->said || now_ms - c->since_ms > CAPTURE_STANDS_MS || !up)
 		return;
-	p = problem_add(list, PROBLEM_CAPTURED, n, c->since_ms);
+	is_intact = up->info_at_ms == 0 && n->info.master_link_up == 0 && n->info.keys > 0 &&
+		    !sync_transfers(&n->info);
+	p = problem_add(list, is_intact ? PROBLEM_CAPTURE_WAITS : PROBLEM_CAPTURED, n, c->since_ms);
 	p->other_id = up->id;
 	p->count = c->keys;
 }
@@ -171,6 +175,26 @@ static bool is_listed_as_replica(const struct node *n)
 	       (n->member->self_ms == 0 || n->member->self_ms >= n->role_ms);
 }
 
+/* Promoting it again is safe only while no other server is master, and none is about to be. */
+static void find_demoted_master(const struct model *m, const struct group *g, const struct node *n,
+				int64_t now_ms, struct problems *list)
+{
+	const struct node *up = model_find_node(m, n->deployment_id, &n->info.master);
+	bool is_loop = up && node_says_replica(up) && model_node(m, up->upstream_id) == n &&
+		       now_ms - node_said_since(n, n->role_ms) >= ORPHANED_IS_NEWS_MS &&
+		       !group_failover_running(m, g, now_ms);
+
+	for (size_t i = 0; is_loop && i < g->member_count; i++) {
+		const struct node *other = model_node(m, g->member_ids[i]);
+
+		is_loop = !other || other->info.role != ROLE_MASTER;
+	}
+	if (is_loop)
+		problem_add(list, PROBLEM_FOLLOWS_ITS_REPLICA, n, 0)->other_id = up->id;
+	else
+		problem_add(list, PROBLEM_NOT_MASTER, n, 0);
+}
+
 void find_wrong_role(const struct model *m, const struct group *g, const struct node *n,
 		     int64_t now_ms, struct problems *list)
 {
@@ -180,12 +204,12 @@ void find_wrong_role(const struct model *m, const struct group *g, const struct 
 	if (!g || n->info.role == ROLE_UNKNOWN || cluster_is_alone(d, n))
 		return;
 	if (is_master && n->info.role == ROLE_REPLICA && d->kind == KIND_SENTINEL)
-		problem_add(list, PROBLEM_NOT_MASTER, n, 0);
+		find_demoted_master(m, g, n, now_ms, list);
 	if (is_master && now_ms - deployment_saw_since(d, n->role_ms) >= ORPHANED_IS_NEWS_MS &&
 	    takeover_is_orphaned(m, g))
 		problem_add(list, PROBLEM_ORPHANED, n, 0);
 	if (is_master || n->info.role != ROLE_MASTER || n->info_at_ms < n->link.since_ms ||
-	    group_promotes(m, g, n) || node_script(n) ||
+	    group_promotes(m, g, n) || group_is_outsider(m, g, n) || node_script(n) ||
 	    (d->kind == KIND_CLUSTER && n->member && !is_listed_as_replica(n)))
 		return;
 	find_second_master(m, g, n, list);

@@ -1,4 +1,5 @@
 /* Time and the one way in: what is learnt is stored, then judged where a verdict has events. */
+#include "episodes/second_master.h"
 #include "model/client_errors.h"
 #include "model/clients.h"
 #include "model/hooks.h"
@@ -10,7 +11,7 @@
 
 /* Who is down in a plain set counts as gone that much later. */
 #define PLAIN_LEAVE_AFTER_MS 3600000
-#define RESET_LEAVES_AFTER_MS 3000
+#define FOREIGN_LEAVES_AFTER_MS 3000
 #define NEWLY_LATE_MS 500 /* longer than from one tick to the next */
 #define SWEEP_EVERY_MS 1000
 
@@ -44,7 +45,11 @@ static bool has_left(const struct model *m, const struct deployment *d, const st
 	/* A plain set has no list but its master's, which drops a replica the moment it dies: who still
 	 * answers is worth seeing, and who crashed more so. */
 	bool plain = d->kind == KIND_REPLICATION;
-	int64_t patience_ms = plain ? PLAIN_LEAVE_AFTER_MS : n->was_reset ? RESET_LEAVES_AFTER_MS : m->leave_after_ms;
+	const struct group *g = model_group(m, n->group_id);
+	bool is_foreign = n->was_reset || (n->is_stranger && n->info_at_ms == 0 && !node_is_master_of(m, n, g));
+	int64_t patience_ms = is_foreign ? FOREIGN_LEAVES_AFTER_MS : plain ? PLAIN_LEAVE_AFTER_MS : m->leave_after_ms;
+	if (group_is_outsider(m, g, n))
+		return true;
 	return !n->is_target && d->listed_ms - n->claimed_ms > patience_ms &&
 	       !(plain && n->link.state == LINK_UP);
 }

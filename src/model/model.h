@@ -223,6 +223,7 @@ struct node {
 	bool is_sentinel;        /* by its own word or a Sentinel's */
 	bool mode_known;         /* it answered INFO once */
 	bool gone;               /* left or merged: freed before the next observation */
+	bool is_stranger;        /* it joined its plain set only because a master was told to follow it */
 	bool was_reset;          /* taken out of its cluster: that it lists itself makes it no member */
 	struct node_key *keys;   /* what it is found by; the model's own */
 	struct endpoint addr;    /* identity: as announced by its deployment, else as given */

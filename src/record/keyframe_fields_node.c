@@ -361,6 +361,7 @@ static const struct state_field fields_node[] = {
 	BOOL(node, is_sentinel),
 	BOOL(node, mode_known),
 	BOOL(node, was_reset),
+	BOOL(node, is_stranger),
 	NOT_SAVED("gone", "gone ones are freed before anybody saves"),
 	BYTES("keys", "keys", keys),
 	RECORD(node, addr, endpoint),

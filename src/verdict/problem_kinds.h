@@ -21,6 +21,13 @@ NODE_PROBLEM(
     .line = "{node} was master with {count} keys, and follows {other}{for}, which was never "
 	    "part of this set",
     .brief = "{node} follows stranger {other}", .todo = LEAVE_STRANGER)
+NODE_PROBLEM(CAPTURE_WAITS, .name = "follows-stranger", .event = EVENT_CAPTURED,
+	     .state = "NO WRITES", .alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL,
+	     .words = "was master, and tries to follow the stranger {other}{for}: its keys go once "
+		      "that works[; {todo}]",
+	     .line = "{node} was master, and tries to follow the stranger {other}{for}: its "
+		     "{count} keys go once that works",
+	     .brief = "{node} follows stranger {other}", .todo = LEAVE_STRANGER)
 NODE_PROBLEM(
     CAPTURED_BEFORE, .name = "follows-stranger", .is_logged = true, .state = "DATA LOSS",
     .alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL,
@@ -188,6 +195,12 @@ PROBLEM(
     .todo = "name a Redis node as a target too: Valkey does not tell its address")
 PROBLEM(SLOTS_LOST, .name = "slots-lost", .alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
 	.words = "keys of {count} slots are refused{owner}; the others are served")
+PROBLEM(SLOTS_DROPPED, .name = "nodes-refuse", .is_logged = true, .hurts = true,
+	.alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
+	.words = "{node} says cluster_state:fail, and refuses its clients: it knows no owner of "
+		 "{count} {slot|slots}[; {todo}]",
+	.brief = "{node} refuses its clients",
+	.todo = "redis-cli --cluster fix[{in full}, if CLUSTER DELSLOTS was a slip]")
 PROBLEM(NODES_REFUSE, .name = "nodes-refuse", .is_logged = true, .hurts = true,
 	.alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
 	.words = "{count} of {of} nodes ({node}[ and {others} more]) {says|say} "
@@ -396,6 +409,11 @@ NODE_PROBLEM(REFUSES_ALL, .name = "refuses-all", .alert = TROUBLE_CRITICAL,
 	     .health = HEALTH_CRITICAL,
 	     .words = "says cluster_state:fail: clients that ask it are refused",
 	     .brief = "refuses its clients")
+NODE_PROBLEM(FOLLOWS_ITS_REPLICA, .name = "not-master", .state = "NO WRITES",
+	     .alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
+	     .words = "should be master, and follows its own replica {other}[; {todo}]",
+	     .line = "{node} should be master, and follows its own replica {other}",
+	     .brief = "{node} follows its own replica", .todo = "REPLICAOF NO ONE at {node}")
 NODE_PROBLEM(NOT_MASTER, .name = "not-master", .alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
 	     .words = "is a replica, should be master")
 NODE_PROBLEM(

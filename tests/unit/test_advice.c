@@ -309,6 +309,92 @@ static void a_master_follows_a_stranger(void **state)
 	world_end(&w);
 }
 
+static void a_stranger_that_does_not_answer_has_taken_nothing(void **state)
+{
+	struct world w = lone_master(KEYS(500));
+
+	(void)state;
+	follows_elsewhere(&w, INFO_UNLINKED KEYS(500));
+	assert_critical(&w, "NO WRITES", "its 500 keys go once that works",
+			"REPLICAOF NO ONE at 21001");
+	link_refused(&w, 21009);
+	for (int second = 0; second < 5; second++) {
+		tick(&w, 1000);
+		master_adds(&w, KEYS(500));
+	}
+	assert_null(find_at(&w, HOST, 21009));
+	world_end(&w);
+}
+
+static void a_master_follows_its_own_replica(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	tick(&w, 5000);
+	info_replica(&w, 21001, 21002, 5000);
+	assert_string_equal(line_of(&w).todo, "");
+	tick(&w, 2000);
+	assert_critical(&w, "NO WRITES", "follows its own replica 21002",
+			"REPLICAOF NO ONE at 21001");
+	info_master(&w, 21003, 5000, "");
+	assert_lacks(line_of(&w).todo, "REPLICAOF NO ONE");
+	world_end(&w);
+}
+
+/* 21003 dies, and some seconds later a master runs at its address. */
+static struct world with_another_server(bool is_dropped)
+{
+	struct sentinel_instance stays = good(21002);
+	struct world w = listed_world();
+
+	link_refused(&w, 21003);
+	tick(&w, 1000);
+	for (int port = 26001; is_dropped && port <= 26003; port++)
+		listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, port), "mymaster", &stays, 1);
+	tick(&w, 10000);
+	link_up(&w, 21003);
+	infof(&w, id_at(&w, 21003),
+	      INFO_HEAD "uptime_in_seconds:1\r\n# Replication\r\nrole:master\r\n", "standalone",
+	      999);
+	return w;
+}
+
+static void a_server_at_the_port_of_a_dropped_replica_is_left_alone(void **state)
+{
+	struct world w = with_another_server(false);
+
+	(void)state;
+	assert_string_equal(line_of(&w).key_does, "make 21003 a replica");
+	world_end(&w);
+	w = with_another_server(true);
+	assert_int_equal(line_of(&w).key, HEADLINE_NO_KEY);
+	tick(&w, 1000);
+	assert_null(find_at(&w, HOST, 21003));
+	world_end(&w);
+}
+
+static void a_master_has_given_up_a_slot(void **state)
+{
+	struct cluster_info_facts facts = {
+	    .slots_assigned = SLOT_COUNT - 1, .size = 3, .current_epoch = 3};
+	struct world w = cluster_world();
+	struct observation o;
+
+	(void)state;
+	tick(&w, 5000);
+	cluster_nodes(&w, 7001,
+		      LINE_MASTER(CID1, 7001, "myself,", "", 1, " 1-5460")
+			  LINE_MASTER(CID2, 7002, "", "", 2, " 5461-10922")
+			      LINE_MASTER(CID3, 7003, "", "", 3, " 10923-16383"));
+	o = observe(&w, ASK_CLUSTER_INFO, id_at(&w, 7001));
+	o.u.cluster_info = &facts;
+	apply(&w, &o);
+	assert_critical(&w, "CRITICAL", "refuses its clients: it knows no owner of 1 slot",
+			"redis-cli --cluster fix");
+	world_end(&w);
+}
+
 static void restarts_with(struct world *w, const char *lines)
 {
 	infof(w, id_at(w, 21001), INFO_HEAD "# Replication\r\nrole:master\r\n%s# Keyspace\r\n",
@@ -586,6 +672,10 @@ int main(void)
 	    cmocka_unit_test(only_the_old_master_has_the_keys),
 	    cmocka_unit_test(a_master_that_hangs_is_not_replaced),
 	    cmocka_unit_test(a_master_follows_a_stranger),
+	    cmocka_unit_test(a_stranger_that_does_not_answer_has_taken_nothing),
+	    cmocka_unit_test(a_master_follows_its_own_replica),
+	    cmocka_unit_test(a_server_at_the_port_of_a_dropped_replica_is_left_alone),
+	    cmocka_unit_test(a_master_has_given_up_a_slot),
 	    cmocka_unit_test(the_dump_was_not_loaded),
 	    cmocka_unit_test(a_replica_cannot_load_newer_data),
 	    cmocka_unit_test(all_nodes_have_new_addresses),

@@ -377,7 +377,7 @@ static void contradictions(void **state)
 	info_master(&w, 21003, 10, "");
 	verdict_is(of_node(&w, 21003), HEALTH_CRITICAL, "second master: loses its writes");
 	info_replica(&w, 21003, 21001, 10);
-	info_replica(&w, 21001, 21002, 10);
+	info_replica(&w, 21001, 21009, 10);
 	verdict_is(of_node(&w, 21001), HEALTH_CRITICAL, "is a replica, should be master");
 	world_end(&w);
 }
