@@ -166,7 +166,8 @@ def monitor(h, _):
     h.tell(ports, "sentinel", "set", NAME, *WATCHED)
 
 
-@rule(r"(?:end it by )?(SCRIPT KILL|FUNCTION KILL|CLIENT KILL ADDR [\d.:]+|REPLICAOF NO ONE|CLIENT UNPAUSE|FAILOVER ABORT|BGSAVE|BGREWRITEAOF|CONFIG REWRITE)\b")
+@rule(r"(REPLICAOF NO ONE)\b", moves_master=True)
+@rule(r"(?:end it by )?(SCRIPT KILL|FUNCTION KILL|CLIENT KILL ADDR [\d.:]+|CLIENT UNPAUSE|FAILOVER ABORT|BGSAVE|BGREWRITEAOF|CONFIG REWRITE)\b")
 def command(h, match):
     h.tell([h.server(match)], *re.sub(r"ADDR (\d+)$", rf"ADDR {HOST}:\1", match[1]).split())  # todo_of() drops the host
 
