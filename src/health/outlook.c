@@ -43,6 +43,9 @@ void outlook_of(const struct model *m, const struct node *replica, const struct 
 				       : OUTLOOK_RESYNC_AT_RECONNECT;
 
 	*out = (struct outlook){OUTLOOK_NONE, 0};
+	/* A replica that loads has not told its offset yet; its master may still list an old one. */
+	if (node_status(replica) == STATUS_LOADING)
+		return;
 	if (lag->off_backlog)
 		out->kind = resync;
 	else if (!is_notable(lag))

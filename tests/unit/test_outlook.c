@@ -47,6 +47,20 @@ static void test_a_full_resync_lies_ahead(void **state)
 	outlook_is(&down, OUTLOOK_RESYNC_AT_RECONNECT, 0);
 }
 
+static void test_nothing_is_said_while_it_loads(void **state)
+{
+	struct world w = sentinel_world();
+	struct lag lag = behind(false);
+	struct outlook o;
+
+	(void)state;
+	lag.off_backlog = true;
+	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 1, "loading:1\r\n");
+	outlook_of(w.m, node_at(&w, 21002), &lag, &o);
+	assert_int_equal(o.kind, OUTLOOK_NONE);
+	world_end(&w);
+}
+
 static void test_it_catches_up(void **state)
 {
 	struct lag lag = behind(true);
@@ -75,6 +89,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(test_a_full_resync_lies_ahead),
+	    cmocka_unit_test(test_nothing_is_said_while_it_loads),
 	    cmocka_unit_test(test_it_catches_up),
 	    cmocka_unit_test(test_nothing_is_said_of_noise),
 	};
