@@ -2,6 +2,7 @@
 
 #include "episodes/second_master.h"
 #include "verdict/comeback.h"
+#include "verdict/latest_failover.h"
 #include "verdict/writes.h"
 
 /* --- the writer ------------------------------------------------------------------------------------ */
@@ -235,7 +236,8 @@ static void choose(struct telling *t, bool with_news)
 static void add_second_master(struct telling *t)
 {
 	const struct problem *lead = &t->verdict->lead;
-	const struct node *old = t->g ? model_node(t->m, t->g->comeback.left_id) : NULL;
+	const struct failover_record *f = t->g ? failover_latest(t->m, t->g) : NULL;
+	const struct node *old = f ? model_node(t->m, f->old_master_id) : NULL;
 	char name[PROBLEM_NAME_BYTES];
 
 	if (!old || t->d->kind != KIND_SENTINEL || t->h->topic != HEADLINE_TROUBLE ||

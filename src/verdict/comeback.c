@@ -226,6 +226,18 @@ static bool cannot_be_found(const struct model *m, const struct group *g)
 	return g->view_count > 0 && group_sentinels_reachable(m, g) <= refusing;
 }
 
+static bool has_just_lost_a_sentinel(const struct model *m, const struct group *g)
+{
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct node *n = model_node(m, g->views[i].sentinel_id);
+
+		if (n && n->link.state != LINK_UP &&
+		    (n->link.lost_ms == 0 || m->now_ms - n->link.lost_ms < BLIP_MS))
+			return true;
+	}
+	return false;
+}
+
 /* A cluster's clients follow their keys to another master. */
 static bool has_moved_on(const struct deployment *d, int64_t now_ms)
 {
@@ -356,8 +368,8 @@ void comeback_note(struct model *m, struct group *g, bool refuses)
 	bool had_failed = c->has_failed;
 	bool is_new = master && (strcmp(master->run_id, c->run_id) != 0 ||
 				 model_node(m, c->master_id) != master);
-	bool is_out = refuses || cannot_be_found(m, g) || hangs(master) ||
-		      (master && node_takes_no_connections(master)) ||
+	bool is_out = refuses || (cannot_be_found(m, g) && !has_just_lost_a_sentinel(m, g)) ||
+		      hangs(master) || (master && node_takes_no_connections(master)) ||
 		      (is_lost(master) && m->now_ms - master->link.lost_ms >= BLIP_MS);
 
 	if (is_out || c->is_out || (is_new && c->counted_ms != 0))

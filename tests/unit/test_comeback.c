@@ -394,6 +394,22 @@ static void without_a_sentinel_no_client_finds_the_master(void **state)
 	world_end(&s.w);
 }
 
+static void a_closed_connection_to_the_sentinels_is_no_outage(void **state)
+{
+	struct stage s = with_clients(4);
+
+	(void)state;
+	for (int port = 26001; port <= 26003; port++)
+		link_lost(&s.w, port);
+	master_adds(&s.w, "");
+	tick(&s.w, 900);
+	for (int port = 26001; port <= 26003; port++)
+		link_up(&s.w, port);
+	pass(&s, 1);
+	assert_state(&s, "OK");
+	world_end(&s.w);
+}
+
 static void clients_take_no_master_that_is_called_down(void **state)
 {
 	struct stage s = with_clients(4);
@@ -421,6 +437,7 @@ static void a_second_master_is_told_while_the_first_is_silent(void **state)
 
 	(void)state;
 	fail_over(&s, false, 4);
+	pass(&s, 60);
 	link_state(&s.w, id_at(&s.w, 21002), LINK_SILENT, "no reply within 2 s");
 	tick(&s.w, 1000);
 	assert_lacks(line_of(&s.w).text, "second master");
@@ -561,6 +578,7 @@ int main(void)
 	    cmocka_unit_test(clients_wait_at_a_sentinel_that_hangs),
 	    cmocka_unit_test(a_replica_dies_that_a_client_took_for_the_master),
 	    cmocka_unit_test(without_a_sentinel_no_client_finds_the_master),
+	    cmocka_unit_test(a_closed_connection_to_the_sentinels_is_no_outage),
 	    cmocka_unit_test(clients_take_no_master_that_is_called_down),
 	    cmocka_unit_test(a_second_master_is_told_while_the_first_is_silent),
 	    cmocka_unit_test(a_master_takes_no_new_connections),
