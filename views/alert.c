@@ -205,7 +205,7 @@ static void line_words(const struct headline *h, const char *key, int columns, c
 	size_t count = headline_todo_forms(h, key, todos);
 	struct headline firm = *h;
 
-	/* The second form of a to-do says as much as the first, so it is tried before h->least is left out. */
+	/* The first two forms of a to-do name the same steps, so both are tried before h->least is left out. */
 	firm.least_yields = false;
 	for (size_t i = 0; h->least_yields && i < count && i < 2; i++)
 		if (words_with(&firm, todos[i], columns, out, size))

@@ -10,8 +10,8 @@
 #include "verdict/cluster_lists.h"
 #include "verdict/open_slots.h"
 
-/* The other nodes do not hear of CLUSTER DELSLOTS, and go on sending clients there. Returns how many slots both the node and
- * our map lack. */
+/* The other nodes do not hear of CLUSTER DELSLOTS, and go on sending clients there. Returns the number of slots without an
+ * owner if the node counts as many, else 0. */
 static int64_t dropped_slots(const struct deployment *d, const struct node *n)
 {
 	int64_t unowned = (int64_t)(SLOT_COUNT - d->cluster->assigned);

@@ -1,6 +1,8 @@
 /* What a data node says of its role and its replication, against what its deployment says it is. */
 #include "health/health_private.h"
 
+#include <string.h>
+
 #include "episodes/group_failover.h"
 #include "episodes/kept_writes.h"
 #include "episodes/second_master.h"
@@ -46,7 +48,7 @@ static void find_capture(const struct model *m, const struct node *n, int64_t no
 	if (!c->said || now_ms - c->since_ms > CAPTURE_STANDS_MS || !up)
 		return;
 	is_intact = up->info_at_ms == 0 && n->info.master_link_up == 0 && n->info.keys > 0 &&
-		    !sync_transfers(&n->info);
+		    !sync_transfers(&n->info) && strcmp(n->info.replid, c->replid) == 0;
 	p = problem_add(list, is_intact ? PROBLEM_CAPTURE_WAITS : PROBLEM_CAPTURED, n, c->since_ms);
 	p->other_id = up->id;
 	p->count = c->keys;
@@ -175,7 +177,14 @@ static bool is_listed_as_replica(const struct node *n)
 	       (n->member->self_ms == 0 || n->member->self_ms >= n->role_ms);
 }
 
-/* Promoting it again is safe only while no other server is master, and none is about to be. */
+/* True if n has all that the other one has. A restart may have left it with less. */
+static bool has_all_of(const struct node *n, const struct node *other)
+{
+	return n->info.loading != 1 && strcmp(n->info.replid, other->info.replid) == 0 &&
+	       n->info.slave_repl_offset >= other->info.slave_repl_offset;
+}
+
+/* Promoting it again is safe only while no other server is master, is about to be, or has more data. */
 static void find_demoted_master(const struct model *m, const struct group *g, const struct node *n,
 				int64_t now_ms, struct problems *list)
 {
@@ -187,7 +196,7 @@ static void find_demoted_master(const struct model *m, const struct group *g, co
 	for (size_t i = 0; is_loop && i < g->member_count; i++) {
 		const struct node *other = model_node(m, g->member_ids[i]);
 
-		is_loop = !other || other->info.role != ROLE_MASTER;
+		is_loop = !other || (other->info.role == ROLE_REPLICA && has_all_of(n, other));
 	}
 	if (is_loop)
 		problem_add(list, PROBLEM_FOLLOWS_ITS_REPLICA, n, 0)->other_id = up->id;

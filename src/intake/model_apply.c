@@ -46,6 +46,7 @@ static bool has_left(const struct model *m, const struct deployment *d, const st
 	 * answers is worth seeing, and who crashed more so. */
 	bool plain = d->kind == KIND_REPLICATION;
 	const struct group *g = model_group(m, n->group_id);
+	/* A node that was reset, or a mistyped address of a master, is not waited for. */
 	bool is_foreign = n->was_reset || (n->is_stranger && n->info_at_ms == 0 && !node_is_master_of(m, n, g));
 	int64_t patience_ms = is_foreign ? FOREIGN_LEAVES_AFTER_MS : plain ? PLAIN_LEAVE_AFTER_MS : m->leave_after_ms;
 	if (group_is_outsider(m, g, n))

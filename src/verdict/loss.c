@@ -320,6 +320,7 @@ static void look_at_copy(struct model *m, struct group *g, const struct node *ma
 	    c->keys == FACT_UNKNOWN || c->uptime_s <= f->uptime_s)
 		return;
 	int64_t since_ms = m->now_ms - f->uptime_s * 1000;
+	g->loss.keys = 0; /* not noted yet if it came back as a replica */
 	if (c->keys > 0 && c->master_link_up == 0 && c->master_link_down_s + 3 >= f->uptime_s)
 		begin(m, g, master, LOSS_RESTART, c->keys, since_ms);
 	else if (c->keys == 0 && f->uptime_s * 1000 < STANDS_MS && held_data(c, f) &&

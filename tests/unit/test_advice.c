@@ -309,20 +309,49 @@ static void a_master_follows_a_stranger(void **state)
 	world_end(&w);
 }
 
+static void follows_with_history(struct world *w, const char *replid)
+{
+	for (int second = 0; second < 3; second++) {
+		tick(w, 1000);
+		infof(w, id_at(w, 21001),
+		      INFO_HEAD "role:slave\r\nmaster_host:" HOST
+				"\r\nmaster_port:21009\r\n" INFO_UNLINKED
+				"master_replid:%s\r\n" KEYS(500),
+		      "standalone", 21001, replid);
+	}
+}
+
 static void a_stranger_that_does_not_answer_has_taken_nothing(void **state)
 {
-	struct world w = lone_master(KEYS(500));
+	struct world w = lone_master("master_replid:" CID5 "\r\n" KEYS(500));
 
 	(void)state;
-	follows_elsewhere(&w, INFO_UNLINKED KEYS(500));
+	follows_with_history(&w, CID5);
 	assert_critical(&w, "NO WRITES", "its 500 keys go once that works",
 			"REPLICAOF NO ONE at 21001");
+	follows_with_history(&w, CID4);
+	assert_string_equal(line_of(&w).state, "DATA LOSS");
 	link_refused(&w, 21009);
 	for (int second = 0; second < 5; second++) {
 		tick(&w, 1000);
 		master_adds(&w, KEYS(500));
 	}
 	assert_null(find_at(&w, HOST, 21009));
+	world_end(&w);
+}
+
+static void a_master_comes_back_as_an_empty_replica(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	master_adds(&w, KEYS(329));
+	info_replica_as(&w, id_at(&w, 21001), "standalone", 999, HOST, 21002, 1,
+			INFO_UNLINKED "uptime_in_seconds:0\r\n# Keyspace\r\n");
+	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
+			"master_link_status:down\r\nmaster_link_down_since_seconds:1\r\nuptime_in_"
+			"seconds:90\r\n" KEYS(339));
+	assert_has(line_of(&w).text, "339 keys before, 0 now");
 	world_end(&w);
 }
 
@@ -337,6 +366,9 @@ static void a_master_follows_its_own_replica(void **state)
 	tick(&w, 2000);
 	assert_critical(&w, "NO WRITES", "follows its own replica 21002",
 			"REPLICAOF NO ONE at 21001");
+	info_replica(&w, 21001, 21002, 100); /* restarted from an old dump */
+	assert_lacks(line_of(&w).todo, "REPLICAOF NO ONE");
+	info_replica(&w, 21001, 21002, 5000);
 	info_master(&w, 21003, 5000, "");
 	assert_lacks(line_of(&w).todo, "REPLICAOF NO ONE");
 	world_end(&w);
@@ -673,6 +705,7 @@ int main(void)
 	    cmocka_unit_test(a_master_that_hangs_is_not_replaced),
 	    cmocka_unit_test(a_master_follows_a_stranger),
 	    cmocka_unit_test(a_stranger_that_does_not_answer_has_taken_nothing),
+	    cmocka_unit_test(a_master_comes_back_as_an_empty_replica),
 	    cmocka_unit_test(a_master_follows_its_own_replica),
 	    cmocka_unit_test(a_server_at_the_port_of_a_dropped_replica_is_left_alone),
 	    cmocka_unit_test(a_master_has_given_up_a_slot),

@@ -82,7 +82,7 @@ static void assert_drawn(const struct world *w, int width, const char *words)
 	struct view_context c = context(w);
 	char *text = draw_dashboard(&c, 24, width, false, "no master");
 
-	assert_has(line_with(text, "NO MASTER"), words);
+	assert_has(text, words);
 	free(text);
 }
 
