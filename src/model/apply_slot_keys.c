@@ -46,5 +46,6 @@ void apply_slot_keys(struct model *m, const struct observation *obs, struct node
 	m->changed |= TOPIC_VALUES;
 	/* Whether it is still open: its turn in a large cluster comes round slowly. */
 	if (o->keys == 0 || m->now_ms - n->member->self_ms >= OWN_WORD_MS)
-		n->member->wanted_ms = m->now_ms;
+		n->member->wanted_ms =
+		    m->now_ms + 1; /* its list may have come in this millisecond */
 }

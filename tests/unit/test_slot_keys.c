@@ -119,9 +119,22 @@ static void not_open(void **state)
 	world_end(&w);
 }
 
+static void a_count_in_the_same_millisecond_ends_no_wait(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	tick(&w, 1000);
+	cluster_nodes(&w, 7001, OPEN_AT_1);
+	keys_left(&w, "42", 0);
+	assert_true(open_slots_wait_for(node_at(&w, 7001)));
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(a_count_in_the_same_millisecond_ends_no_wait),
 	    cmocka_unit_test(followed),
 	    cmocka_unit_test(slower),
 	    cmocka_unit_test(stands_still),
