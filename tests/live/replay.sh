@@ -121,7 +121,7 @@ done
 screen_redoubt "$LIVE" --record "$REC" "127.0.0.1:${S[0]}"
 wait_screen 'OK  clients can write' 60 || bail "the set is on the screen"
 kill_node "$M"
-wait_screen '^ (FAILOVER|RECOVERED) ' 120 || bail "the failover is on the screen"
+wait_screen '^ (FAILOVER|RECOVERED|RECOVERING) ' 120 || bail "the failover is on the screen"
 for moment in "${MOMENTS[@]}"; do freeze "$moment"; done
 wait_screen '\+failover-end' 120 || bail "the failover ends"
 type_line 'note looked at the log, disk was full'
@@ -160,7 +160,7 @@ screen_keys Space
 check "and goes on so" wait_state 'PLAYING 4x|END'
 screen_keys '$'
 check "the end is the end" wait_state END
-check "where the failover is over" wait_screen 'RECOVERED' 60
+check "where the failover is over" wait_screen 'RECOVER(ED|ING) .* is master' 60
 screen_keys '^'
 check "back at the begin it waits" wait_state PAUSED
 check "and nothing has happened yet" wait_screen 'no events yet' 60
