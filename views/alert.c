@@ -295,6 +295,8 @@ void alert_draw(const struct pane *p, const struct view_context *shown, const st
 	if (d) {
 		judge(c, d, &verdict);
 		headline_of(c->model, d, &verdict, c->now_ms, true, &h);
+		if (c->judged)
+			c->judged->key = h.key;
 		say_members(c, &h);
 	}
 	pane_fill(&line, h.health == HEALTH_OK ? STYLE_TEXT : alert_style(h.health));

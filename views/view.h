@@ -26,6 +26,7 @@ struct view_settings {
 struct judged {
 	uint32_t deployment_id; /* 0: not yet */
 	struct verdict verdict;
+	enum headline_key key; /* that line 2 named for it */
 };
 
 /* A command of the `:` line that takes an argument or has no key. */

@@ -10,6 +10,23 @@
 #include "ui/ui_private.h"
 #include "verdict/hearsay.h"
 
+#define READING_MS 5000
+
+void ui_aim_note(struct ui *ui)
+{
+	if (!ui->past)
+		ui->advice[ui->judged.key] = (struct advice){ui->judged, app_now_ms(ui->app)};
+}
+
+const struct verdict *ui_aim_lately(const struct ui *ui, uint32_t deployment_id,
+				    enum headline_key key)
+{
+	const struct advice *a = &ui->advice[key];
+	bool is_fresh = a->drawn_ms != 0 && app_now_ms(ui->app) - a->drawn_ms <= READING_MS;
+
+	return is_fresh && a->judged.deployment_id == deployment_id ? &a->judged.verdict : NULL;
+}
+
 /* Returns the set or shard for which the deployment's line 2 names that key; NULL: it does not name it. */
 static const struct group *advised(const struct ui *ui, uint32_t deployment_id,
 				   enum headline_key key)
@@ -17,6 +34,7 @@ static const struct group *advised(const struct ui *ui, uint32_t deployment_id,
 	const struct model *m = ui->app->model;
 	const struct deployment *d = model_deployment(m, deployment_id);
 	int64_t now_ms = app_now_ms(ui->app);
+	const struct verdict *earlier = ui_aim_lately(ui, deployment_id, key);
 	const struct group *needy = NULL;
 	struct headline h;
 	struct verdict v;
@@ -25,8 +43,10 @@ static const struct group *advised(const struct ui *ui, uint32_t deployment_id,
 		return NULL;
 	health_deployment(m, d, now_ms, &v);
 	headline_of(m, d, &v, now_ms, false, &h);
-	if (h.key != key)
+	if (h.key != key && !earlier)
 		return NULL;
+	if (h.key != key)
+		v = *earlier;
 	/* Of a cluster's lost masters, the one that leads may have no replica, or need no help. */
 	if (d->kind == KIND_CLUSTER && (v.lead.kind == PROBLEM_CLUSTER_DOWN || v.lead.of_master))
 		needy = by_hand_first(m, d, now_ms);

@@ -6,21 +6,34 @@
 #include "base/text.h"
 #include "ui/ui_private.h"
 
+static const struct action_kind *action_for(const struct model *m, uint32_t deployment_id,
+					    const struct problem *p, struct action_context *on)
+{
+	*on = (struct action_context){.deployment_id = deployment_id,
+				      .group_id = p->group_id,
+				      .node_id = p->node_id,
+				      .aim = aim_at_problem(m, p)};
+	return action_for_aim(m, on);
+}
+
 const struct action_kind *ui_advised_action(const struct ui *ui, uint32_t deployment_id,
 					    struct action_context *on)
 {
 	const struct model *m = ui->app->model;
 	const struct deployment *d = model_deployment(m, deployment_id);
+	const struct verdict *earlier = ui_aim_lately(ui, deployment_id, HEADLINE_ACTIONS);
+	const struct action_kind *kind;
 	struct verdict v;
 
 	if (!d)
 		return NULL;
 	health_deployment(m, d, app_now_ms(ui->app), &v);
-	*on = (struct action_context){.deployment_id = d->id,
-				      .group_id = v.lead.group_id,
-				      .node_id = v.lead.node_id,
-				      .aim = aim_at_problem(m, &v.lead)};
-	return action_for_aim(m, on);
+	kind = action_for(m, d->id, &v.lead, on);
+	if (!earlier || problem_row(v.lead.kind)->key == HEADLINE_ACTIONS)
+		return kind;
+	/* A reader who comes a moment too late must find that action, and not a failover under the cursor. */
+	kind = action_for(m, d->id, &earlier->lead, on);
+	return problem_row(earlier->lead.kind)->alert == TROUBLE_DATA_LOSS ? &action_demote : kind;
 }
 
 struct action_context ui_aim_within(struct ui *ui, const struct action_kind *kind)

@@ -353,6 +353,7 @@ void ui_key(struct ui *ui, uint32_t key)
 	size_t events = ui_screen_of(CMD_SCREEN_5);
 	bool was_shown = ui->current == events;
 	take_key(ui, key);
+	memset(ui->advice, 0, sizeof(ui->advice));
 	ui_load_settle(ui, NULL);
 	if (was_shown && ui->current != events)
 		events_view_seen(ui->views[events]);

@@ -92,6 +92,10 @@ struct ui {
 	/* the frame step */
 	bool dirty, key_dirty;
 	struct judged judged;     /* with the last numbers that were taken */
+	struct advice {
+		struct judged judged; /* the last verdict for which line 2 named the key */
+		int64_t drawn_ms;     /* 0: some key was pressed since */
+	} advice[HEADLINE_ACTIONS + 1];
 	int64_t values_due_ms;    /* 0: no numbers wait */
 	int64_t frame_ms, key_frame_ms, values_frame_ms;
 	ev_io readable, writable;
@@ -191,6 +195,10 @@ bool ui_disconnect(struct ui *ui, const char *argument, struct buf *err); /* :di
 /* Returns what that key acts on: the set or shard for which line 2 names it, else the selection. A selection that needs the
  * same help comes first. */
 struct action_context ui_aim(struct ui *ui, enum headline_key key);
+/* Notes what line 2 has just been drawn with. */
+void ui_aim_note(struct ui *ui);
+/* Returns the verdict for which line 2 named that key a moment ago, or NULL. A reader acts on it after the line has changed. */
+const struct verdict *ui_aim_lately(const struct ui *ui, uint32_t deployment_id, enum headline_key key);
 /* Returns the selection if it has a second master, else a set of the same deployment that has one. */
 struct action_context ui_aim_at_second_master(struct ui *ui);
 /* Adds a line to a copy of the open sheet, if that is a failover of another set than the operator has selected. */

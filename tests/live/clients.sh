@@ -60,6 +60,15 @@ leave_sheet
 # A blocked server could not tell it.
 check "the log tells that the MONITOR is not back" logged 'end-monitor verified: .* not back after'
 
+client latecomer MONITOR
+check "another MONITOR is named" wait_screen 'latecomer .*MONITOR.* press a'
+exec {FD}>&-
+wait_lacks 'MONITOR.* press a'
+screen_keys a
+wait_screen 'Enter opens its sheet' && screen_keys Enter
+check "a key that comes just after the advice has gone still means it" wait_screen 'no MONITOR runs there'
+leave_sheet
+
 cli "$M" function load $'#!lua name=reports\nredis.register_function("report_all", function() while true do end end)' >/dev/null
 client report 'FCALL report_all 0 topsecret'
 check "a function is named" wait_screen 'function report_all blocks.* press a to stop it'
