@@ -114,14 +114,29 @@ just_looked() {
 	asked=$(grep -oE "127\.0\.0\.[0-9]+:($(IFS='|' && echo "${S[*]}"))" "$WORK/terminal" | head -n 1 | cut -d: -f2)
 	scli "$asked" sentinel replicas mymaster | awk '$0 == "info-refresh" { getline; if ($0 > 400) late = 1; seen = 1 } END { exit late || !seen }'
 }
-ask mymaster --timeout 60 --switchover mymaster
-wait_for 60 "the Sentinel that is asked has just looked at the replicas" just_looked
-pause_node "${DATA[2]}"
-printf 'keys mymaster\r\n' >&4
-wait_check 60 "writes are paused" grep -q 'writes paused' "$WORK/terminal"
-printf 'keys \003\n' >&4
-ended 6 "Ctrl-C while writes wait: status"
-resume_node "${DATA[2]}"
+priorities_are_back() {
+	local port
+	for port in "${DATA[@]}"; do
+		[ "$(cli "$port" config get replica-priority | tail -n 1)" = 100 ] || return 1
+	done
+	for port in "${S[@]}"; do
+		[ "$(scli "$port" sentinel replicas mymaster | grep -A 1 -x slave-priority | grep -cx 100)" = 2 ] || return 1
+	done
+}
+# A busy machine can miss that moment.
+for _ in 1 2 3; do
+	ask mymaster --timeout 60 --switchover mymaster
+	wait_for 60 "the Sentinel that is asked has just looked at the replicas" just_looked
+	pause_node "${DATA[2]}"
+	printf 'keys mymaster\r\n' >&4
+	wait_for 20 "writes are paused" grep -q 'writes paused' "$WORK/terminal"
+	printf 'keys \003\n' >&4
+	ended 6 "Ctrl-C while it waits: status"
+	resume_node "${DATA[2]}"
+	wait_for 60 "the priorities are as before" priorities_are_back
+	grep -q 'writes paused' "$WORK/terminal" && break
+done
+check "writes were paused" grep -q 'writes paused' "$WORK/terminal"
 check "it says that nothing was changed" grep -q '"nothing was changed: ' "$WORK/terminal"
 equal "the master is as before" "$before" "$(master)"
 
