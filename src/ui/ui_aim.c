@@ -27,7 +27,7 @@ const struct verdict *ui_aim_lately(const struct ui *ui, uint32_t deployment_id,
 	return is_fresh && a->judged.deployment_id == deployment_id ? &a->judged.verdict : NULL;
 }
 
-/* Returns the set or shard for which the deployment's line 2 names that key; NULL: it does not name it. */
+/* Returns the set or shard for which the deployment's line 2 names that key, or did a moment ago; else NULL. */
 static const struct group *advised(const struct ui *ui, uint32_t deployment_id,
 				   enum headline_key key)
 {

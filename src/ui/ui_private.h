@@ -185,7 +185,8 @@ bool ui_overlay_command(struct ui *ui, enum command cmd, int page, int last, int
 
 /* --- ui_clients.c --- */
 
-/* Returns the action on clients, a script or a key that the deployment's worst problem calls for, and its context; NULL: none. */
+/* Returns the action on clients, a script or a key that the deployment's worst problem calls for, and its context; NULL: none.
+ * Just after line 2 has stopped naming the menu's key, it returns the action that the line meant, which may be demote. */
 const struct action_kind *ui_advised_action(const struct ui *ui, uint32_t deployment_id, struct action_context *on);
 /* The selection; for a kind that needs an aim and has none there, what that problem is about. */
 struct action_context ui_aim_within(struct ui *ui, const struct action_kind *kind);
@@ -195,7 +196,7 @@ bool ui_disconnect(struct ui *ui, const char *argument, struct buf *err); /* :di
 /* Returns what that key acts on: the set or shard for which line 2 names it, else the selection. A selection that needs the
  * same help comes first. */
 struct action_context ui_aim(struct ui *ui, enum headline_key key);
-/* Notes what line 2 has just been drawn with. */
+/* Remembers which key line 2 names in this frame, and for which verdict. */
 void ui_aim_note(struct ui *ui);
 /* Returns the verdict for which line 2 named that key a moment ago, or NULL. A reader acts on it after the line has changed. */
 const struct verdict *ui_aim_lately(const struct ui *ui, uint32_t deployment_id, enum headline_key key);
