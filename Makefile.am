@@ -78,6 +78,7 @@ libmodel_a_SOURCES = \
 	src/model/series.c src/model/series.h src/model/server_config.c src/model/server_config.h \
 	src/model/sheet.c src/model/sheet.h src/model/short_names.c src/model/short_names.h src/model/slot_map.c \
 	src/model/slot_shares.c src/model/slots.c src/model/slots.h src/model/streak.h src/model/users.c src/model/users.h src/model/version.c \
+	src/model/unfinished_switchover.c src/model/unfinished_switchover.h \
 	src/model/version.h src/model/way.c src/model/way.h \
 	src/episodes/agreement.c src/episodes/agreement.h src/episodes/agreement_cluster.c \
 	src/episodes/agreement_cluster.h src/episodes/agreement_private.h src/episodes/apply_kept.c \
@@ -103,6 +104,7 @@ libmodel_a_SOURCES = \
 	src/verdict/problem.h src/verdict/problem_kinds.h src/verdict/problem_kinds_clients.h \
 	src/verdict/problem_kinds_errors.h src/verdict/problem_kinds_slow.h src/verdict/restart.c src/verdict/restart.h src/verdict/script_race.c src/verdict/script_race.h \
 	src/verdict/second_named.c \
+	src/verdict/self_replication.c src/verdict/self_replication.h \
 	src/verdict/sentinels.c src/verdict/sentinels.h src/verdict/slot_heat.c src/verdict/slot_heat.h \
 	src/verdict/writes.c src/verdict/writes.h src/verdict/writes_events.c \
 	src/forecast/by_hand.c src/forecast/by_hand.h src/forecast/forecast.c src/forecast/forecast.h \
@@ -366,6 +368,7 @@ libapp_a_SOURCES = \
 	src/app/parting.c src/app/parting.h \
 	src/app/run_kept.c src/app/run_kept.h \
 	src/app/stream_db.c src/app/stream_db.h \
+	src/app/unfinished.c src/app/unfinished.h \
 	src/app/alert_env.c src/app/alert_env.h \
 	src/app/alert_runner.c src/app/alert_runner.h \
 	src/app/app.c src/app/app.h \
@@ -708,6 +711,7 @@ UNIT_TESTS = \
 	tests/unit/test_topology_view \
 	tests/unit/test_typed \
 	tests/unit/test_ui_line \
+	tests/unit/test_unfinished \
 	tests/unit/test_views \
 	tests/unit/test_versions \
 	tests/unit/test_way \

@@ -28,4 +28,7 @@ void agreement_most_say(const struct model *m, const struct group *g, enum agree
 bool agreement_vote(const struct model *m, const struct group *g, const struct sentinel_view *v,
 		    char out[static ENDPOINT_TEXT_BYTES], int64_t *epoch);
 
+/* True while a failover runs, and for a few seconds after it. */
+bool agreement_is_switching(const struct model *m, const struct group *g, int64_t now_ms);
+
 #endif

@@ -8,7 +8,6 @@
 bool agreement_cell_text(const struct model *m, const struct group *g,
 			 const struct sentinel_view *v, enum agreement_field which, char *out,
 			 size_t size);
-bool agreement_is_switching(const struct model *m, const struct group *g, int64_t now_ms);
 /* As a switch explains it, if there is one. */
 bool agreement_is_passing(const struct sentinel_view *v, enum agreement_field f, bool switching,
 			  int64_t now_ms);

@@ -113,6 +113,8 @@ enum action_stage { ACTION_NONE, ACTION_SENT, ACTION_ACCEPTED, ACTION_REFUSED, A
 #define ACTION_WAITED "waited"
 /* A line of a rolling restart's goal (roll_goal.h), in `command`. ACCEPTED: an earlier session wrote it. */
 #define ACTION_ROLL "roll"
+/* A journal has an unfinished switchover of the node's group; command: its start in wall clock ms, 0 withdraws the report. */
+#define ACTION_UNFINISHED "unfinished"
 struct action_facts {
 	uint32_t action_id;          /* of this run, from 1 */
 	enum action_stage stage;

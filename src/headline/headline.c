@@ -123,7 +123,7 @@ static bool all_well(struct telling *t)
 
 void headline_advise(struct telling *t, const struct problem *p)
 {
-	const struct problem_row *row = problem_row(p->kind);
+	const struct problem_row *row = problem_advice(t->m, p);
 	struct speech brief = t->speech;
 	struct headline *h = t->h;
 
@@ -223,6 +223,8 @@ static void choose(struct telling *t, bool with_news)
 	else if (v->lead.kind == PROBLEM_LOADING && v->health == HEALTH_CRITICAL && t->g)
 		say_loading(t);
 	else if (of_data || row->hurts || v->lead.kind == PROBLEM_REPLICA_WATCHED ||
+		 v->lead.kind == PROBLEM_SWITCHOVER_UNFINISHED ||
+		 v->lead.kind == PROBLEM_REPLICA_OF_ITSELF ||
 		 (v->health == HEALTH_CRITICAL && row->state))
 		say_problem(t);
 	else if (!headline_change(t) &&

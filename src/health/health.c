@@ -12,6 +12,7 @@
 #include "health/slow.h"
 #include "model/knocks.h"
 #include "model/model_private.h"
+#include "model/unfinished_switchover.h"
 #include "verdict/hearsay.h"
 #include "verdict/lag.h"
 #include "verdict/latest_failover.h"
@@ -265,6 +266,15 @@ static void find_members(const struct model *m, const struct group *g, int64_t n
 		problem_add(list, PROBLEM_NO_HEALTHY_REPLICA, NULL, 0);
 }
 
+static void find_unfinished_switchover(const struct model *m, const struct group *g, int64_t now_ms,
+				       struct problems *list)
+{
+	int64_t started_wall_ms = group_unfinished_switchover_wall_ms(m, g);
+	int64_t age_ms = model_wall_ms(m, now_ms) - started_wall_ms;
+	if (started_wall_ms != 0)
+		problem_add(list, PROBLEM_SWITCHOVER_UNFINISHED, NULL, age_ms >= 0 ? now_ms - age_ms : 0);
+}
+
 void find_group_problems(const struct model *m, const struct group *g, int64_t now_ms, struct problems *list)
 {
 	const struct probe_outage *o = probe_outage_now(g);
@@ -273,6 +283,7 @@ void find_group_problems(const struct model *m, const struct group *g, int64_t n
 	if (model_node(m, g->master_id) == NULL)
 		problem_add(list, PROBLEM_MASTER_UNKNOWN, NULL, 0);
 	find_members(m, g, now_ms, list);
+	find_unfinished_switchover(m, g, now_ms, list);
 	find_left_behind(m, g, list);
 	find_split_set(m, g, now_ms, list);
 	find_failover_repeats(m, g, now_ms, list);

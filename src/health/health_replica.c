@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "episodes/agreement.h"
 #include "episodes/group_failover.h"
 #include "episodes/kept_writes.h"
 #include "episodes/second_master.h"
@@ -14,9 +15,12 @@
 #include "model/clients.h"
 #include "verdict/loss.h"
 #include "verdict/restart.h"
+#include "verdict/self_replication.h"
 
 /* A change of masters goes through this. */
 #define ORPHANED_IS_NEWS_MS 2000
+/* A switchover may fence its old master by making it a replica of itself, for this long at most. */
+#define FENCED_MS 5000
 /* A replica is that far behind only if something holds it up. */
 #define STALE_MS 5000
 /* As long as lost keys are shown. */
@@ -89,12 +93,40 @@ static void find_missing_database(const struct model *m, const struct node *n,
 	p->of = up->info.last_database;
 }
 
+/* A first poll cannot tell since when; it trusts the running failover. */
+static bool is_fenced_by_switchover(const struct model *m, const struct group *g,
+				    const struct node *n, int64_t now_ms)
+{
+	return now_ms - n->role_ms < FENCED_MS && agreement_is_switching(m, g, now_ms);
+}
+
+/* Returns true if n replicates from itself, which explains its role and its broken link. A standalone master that does so
+ * is reported as orphaned. */
+static bool find_self_replication(const struct model *m, const struct node *n, int64_t now_ms,
+				  struct problems *list)
+{
+	const struct group *g = model_group(m, n->group_id);
+	bool is_master = node_is_master_of(m, n, g);
+	struct problem *p;
+
+	if (!g || !node_replicates_from_itself(m, n) || (is_master && g->view_count == 0))
+		return false;
+	if (is_fenced_by_switchover(m, g, n, now_ms))
+		return true;
+	p = problem_add(list, is_master ? PROBLEM_MASTER_OF_ITSELF : PROBLEM_REPLICA_OF_ITSELF, n,
+			node_said_since(n, n->role_ms));
+	p->other_id = g->view_count == 0 ? g->master_id : 0;
+	return true;
+}
+
 void find_replica_problems(const struct model *m, const struct node *n, int64_t now_ms,
 			   struct problems *list)
 {
 	const struct node *newer = sync_in_vain(m, n);
 	struct sync_trouble t;
 
+	if (find_self_replication(m, n, now_ms, list))
+		return;
 	find_capture(m, n, now_ms, list);
 	if (newer) { /* explains all else that is wrong with its replication */
 		problem_add(list, PROBLEM_CANNOT_LOAD, n, 0)->other_id = newer->id;
@@ -212,7 +244,8 @@ void find_wrong_role(const struct model *m, const struct group *g, const struct 
 
 	if (!g || n->info.role == ROLE_UNKNOWN || cluster_is_alone(d, n))
 		return;
-	if (is_master && n->info.role == ROLE_REPLICA && d->kind == KIND_SENTINEL)
+	if (is_master && n->info.role == ROLE_REPLICA && d->kind == KIND_SENTINEL &&
+	    !node_replicates_from_itself(m, n))
 		find_demoted_master(m, g, n, now_ms, list);
 	if (is_master && now_ms - deployment_saw_since(d, n->role_ms) >= ORPHANED_IS_NEWS_MS &&
 	    takeover_is_orphaned(m, g))

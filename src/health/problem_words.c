@@ -128,7 +128,8 @@ static enum word wanted_word(const struct speech *s, const struct problem *p, co
 	else if (is(word, "means"))
 		text_format(out, size, "%s", s->with_means ? row->means[p->what] : "");
 	else if (is(word, "todo"))
-		problem_write(&plain, p, s->with_todo ? row->todo : NULL, out, size);
+		problem_write(&plain, p, s->with_todo ? problem_advice(s->m, p)->todo : NULL, out,
+			      size);
 	else
 		return WORD_UNKNOWN;
 	return out[0] ? WORD_WRITTEN : WORD_MISSING;

@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "model/model_private.h"
+#include "model/unfinished_switchover.h"
 #include "model/way.h"
 
 /* ROLE is asked in quick succession of the replica that is being promoted: it says master half a
@@ -115,6 +116,10 @@ void apply_action(struct model *m, const struct observation *obs, struct node *n
 		return; /* acks_note and roll_note have them */
 	if (strcmp(a->name, ACTION_WAITED) == 0) {
 		failovers_waited(m, a, n);
+		return;
+	}
+	if (strcmp(a->name, ACTION_UNFINISHED) == 0) {
+		apply_unfinished_switchover(m, a, n);
 		return;
 	}
 	if (strcmp(a->name, ACTION_ALERT) == 0) {

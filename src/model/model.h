@@ -237,6 +237,8 @@ struct node {
 	int64_t said_down_ms;    /* since when */
 	uint32_t said_down_by;   /* the Sentinel that said so first; 0: all of them, or the cluster */
 	int64_t joined_ms;
+	int64_t unfinished_wall_ms; /* start of an unfinished switchover of its group; 0: none */
+	uint32_t unfinished_id;  /* the node for which that was reported */
 	struct node_link link;   /* command link */
 	struct node_link event_link; /* Sentinels: pub/sub link */
 	struct refusal *refusals; /* at most one a question; owned */

@@ -504,6 +504,10 @@ struct node *node_merge(struct model *m, struct node *a, struct node *b)
 	else
 		take_announced_addr(keep, drop);
 	keep->is_target |= drop->is_target;
+	if (keep->unfinished_wall_ms == 0) {
+		keep->unfinished_wall_ms = drop->unfinished_wall_ms;
+		keep->unfinished_id = drop->unfinished_id;
+	}
 	take_better_facts(keep, drop);
 	if (drop->claimed_ms > keep->claimed_ms)
 		keep->claimed_ms = drop->claimed_ms;

@@ -311,7 +311,7 @@ json_t *faults_json(const struct model *m, const struct group *g, int64_t now_ms
 		problem_write(&s, p, row->words, text, sizeof(text));
 		json_object_set_new(o, "message", value_string(text));
 		json_object_set_new(o, "means", value_string(row->means[p->what]));
-		problem_write(&s, p, row->todo, text, sizeof(text));
+		problem_write(&s, p, problem_advice(m, p)->todo, text, sizeof(text));
 		json_object_set_new(o, "advice", value_string(text));
 		json_array_append_new(list, o);
 	}

@@ -393,6 +393,8 @@ static const struct state_field fields_node[] = {
 #undef X
 	ENUM(node, config_refused, server_error),
 	BOOL(node, rewrites_fail),
+	INT(node, unfinished_wall_ms, 0, STATE_LIMIT),
+	NODE(node, unfinished_id),
 	RECORD(node, certificate, certificate),
 	INT(node, certificate_s, 0, STATE_LIMIT),
 	RECORD(node, info, info),

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
+#include "model/unfinished_switchover.h"
 
 static const struct problem_row rows[PROBLEM_COUNT] = {
     [PROBLEM_NONE] = {.name = "none", .words = ""},
@@ -14,6 +15,14 @@ static const struct problem_row rows[PROBLEM_COUNT] = {
 const struct problem_row *problem_row(enum problem_kind kind)
 {
 	return &rows[kind];
+}
+
+const struct problem_row *problem_advice(const struct model *m, const struct problem *p)
+{
+	if (m && rows[p->kind].is_repaired &&
+	    group_has_unfinished_switchover(m, model_group(m, p->group_id)))
+		return &rows[PROBLEM_SWITCHOVER_UNFINISHED];
+	return &rows[p->kind];
 }
 
 struct problem *problem_add(struct problems *list, enum problem_kind kind, const struct node *n,

@@ -34,6 +34,8 @@ struct problem_row {
 	bool is_logged;        /* +problem and -problem tell of it */
 	bool of_node;          /* its words follow the name of a server */
 	bool hurts; /* some clients fail, though the master takes writes: no news goes before it */
+	bool
+	    is_repaired; /* an unfinished switchover can cause it; then the advice is to repair that */
 	const char *words;
 	const char *line;     /* the same for line 2, with the server's name in it */
 	const char *brief;    /* ... where there is little room */
@@ -61,6 +63,9 @@ struct problem {
 };
 
 const struct problem_row *problem_row(enum problem_kind kind);
+
+/* Returns the row whose advice (todo, key) applies to p: its own, or that of an unfinished switchover that explains p. */
+const struct problem_row *problem_advice(const struct model *m, const struct problem *p);
 
 /* In the order in which they were found. */
 struct problems {

@@ -7,6 +7,7 @@
 /* Its words follow the name of a server, which is left out on that server's own row. */
 #define NODE_PROBLEM(id, ...) PROBLEM(id, .of_node = true, __VA_ARGS__)
 
+#define REPAIR      "type :repair"
 #define MORE_MEMORY "raise maxmemory or delete keys"
 #define LEAVE_STRANGER                                                                             \
 	"if not meant, REPLICAOF NO ONE[{in full} at {node}; it may be an intruder: change the "   \
@@ -60,18 +61,24 @@ PROBLEM(
 	    "comes[; {other} has {of} keys]",
     .brief = "for {count} slots: nodes.conf lost",
     .todo = "[CLUSTER FAILOVER FORCE at {other}|restore that file, or run redis-cli --cluster fix]")
-PROBLEM(ORPHANED, .name = "orphaned", .state = "NO MASTER", .alert = TROUBLE_NO_MASTER,
-	.health = HEALTH_CRITICAL, .words = "no master: all nodes are replicas, and refuse writes",
+PROBLEM(ORPHANED, .name = "orphaned", .is_repaired = true, .state = "NO MASTER",
+	.alert = TROUBLE_NO_MASTER, .health = HEALTH_CRITICAL,
+	.words = "no master: all nodes are replicas, and refuse writes",
 	.line = "all nodes are replicas, and refuse writes", .key = HEADLINE_FAILOVER,
 	.key_does = "promote {next}")
+NODE_PROBLEM(MASTER_OF_ITSELF, .name = "not-master", .is_logged = true, .state = "NO WRITES",
+	     .alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
+	     .words = "replicates from itself and refuses writes[; {todo}]",
+	     .line = "{node} should be master, but replicates from itself",
+	     .brief = "{node} replicates from itself", .todo = REPAIR)
 NODE_PROBLEM(PASSWORD_CHANGED, .name = "password-changed", .alert = TROUBLE_CRITICAL,
 	     .health = HEALTH_CRITICAL,
 	     .words = "refuses our password, and the Sentinels call it down[: {replacement}]",
 	     .line = "{node} refuses our password, and the Sentinels call it down[: {replacement}]",
 	     .brief = "{node} refuses our password",
 	     .todo = "check the password that redoubt and the Sentinels have")
-PROBLEM(MASTER_UNKNOWN, .name = "master-unknown", .state = "NO MASTER", .alert = TROUBLE_NO_MASTER,
-	.health = HEALTH_CRITICAL, .words = "no master")
+PROBLEM(MASTER_UNKNOWN, .name = "master-unknown", .is_repaired = true, .state = "NO MASTER",
+	.alert = TROUBLE_NO_MASTER, .health = HEALTH_CRITICAL, .words = "no master")
 #define PROBLEMS_OF_SCRIPTS
 #include "verdict/problem_kinds_clients.h"
 #undef PROBLEMS_OF_SCRIPTS
@@ -96,14 +103,14 @@ NODE_PROBLEM(CANNOT_SAVE, .name = "cannot-save", .event = EVENT_WRITES_REFUSED,
 	     .words = "refuses writes{age}: {refusal}[: {todo}]",
 	     .line = "{node} refuses writes{for}: {refusal}", .brief = "{node}{for}: {refusal}",
 	     .todo = "{cure}")
-NODE_PROBLEM(REPLICAS_FEW, .name = "replicas-few", .event = EVENT_WRITES_REFUSED,
-	     .state = "NO WRITES", .alert = TROUBLE_NO_WRITES, .health = HEALTH_CRITICAL,
-	     .words = "refuses writes{age}: {refusal}[: {todo}]",
+NODE_PROBLEM(REPLICAS_FEW, .name = "replicas-few", .is_repaired = true,
+	     .event = EVENT_WRITES_REFUSED, .state = "NO WRITES", .alert = TROUBLE_NO_WRITES,
+	     .health = HEALTH_CRITICAL, .words = "refuses writes{age}: {refusal}[: {todo}]",
 	     .line = "{node} refuses writes{for}: {refusal}",
 	     .brief = "{node}{for}: too few replicas",
 	     .todo = "[{start members}|repair its replicas, or lower min-replicas-to-write]")
-NODE_PROBLEM(PAUSED, .name = "paused", .event = EVENT_WRITES_REFUSED, .state = "PAUSED",
-	     .alert = TROUBLE_NO_WRITES, .health = HEALTH_CRITICAL,
+NODE_PROBLEM(PAUSED, .name = "paused", .is_repaired = true, .event = EVENT_WRITES_REFUSED,
+	     .state = "PAUSED", .alert = TROUBLE_NO_WRITES, .health = HEALTH_CRITICAL,
 	     .words = "{what waits} paused{age}: {cure}",
 	     .line = "{node} holds writes back{for}: {refusal}", .brief = "{what waits} wait{for}",
 	     .todo = "{cure}")
@@ -133,23 +140,24 @@ NODE_PROBLEM(ANNOUNCES_WRONG, .name = "announces-wrong", .is_logged = true, .hur
 		      "where clients are sent too[; {todo}]",
 	     .brief = "announces a wrong port",
 	     .todo = "check cluster-announce-port[{in full} there, and the firewall]")
-NODE_PROBLEM(SECOND_MASTER, .name = "second-master", .state = "DATA LOSS",
+NODE_PROBLEM(SECOND_MASTER, .name = "second-master", .is_repaired = true, .state = "DATA LOSS",
 	     .alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL,
 	     .words = "second master{age}: loses [{bytes} of|its] writes",
 	     .line = "{node}{back} takes writes that WILL BE LOST[, {bytes} already]: {other} is "
 		     "master[ ({stopper})]",
 	     .brief = "writes to {node} WILL BE LOST", .todo = "{its clients}",
 	     .key = HEADLINE_ACTIONS, .key_does = "make {node} a replica")
-NODE_PROBLEM(SECOND_MASTER_KEPT, .name = "second-master-kept", .state = "TWO MASTERS",
-	     .alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL,
+NODE_PROBLEM(SECOND_MASTER_KEPT, .name = "second-master-kept", .is_repaired = true,
+	     .state = "TWO MASTERS", .alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL,
 	     .words = "second master{age}: its writes are kept here",
 	     .line = "{node}{back} takes writes that are kept here[, {bytes} already]: {other} is "
 		     "master[ ({stopper})]",
 	     .brief = "writes to {node} are kept here", .todo = "{its clients}",
 	     .key = HEADLINE_ACTIONS, .key_does = "make {node} a replica")
 PROBLEM(
-    SPLIT_BRAIN, .name = "split-brain", .event = EVENT_DISAGREEMENT, .state = "SPLIT BRAIN",
-    .alert = TROUBLE_SPLIT_BRAIN, .health = HEALTH_CRITICAL, .words = "split brain: {agreement}",
+    SPLIT_BRAIN, .name = "split-brain", .is_repaired = true, .event = EVENT_DISAGREEMENT,
+    .state = "SPLIT BRAIN", .alert = TROUBLE_SPLIT_BRAIN, .health = HEALTH_CRITICAL,
+    .words = "split brain: {agreement}",
     .line = "[two masters{for}: {node}, but {count} of {of} Sentinels follow {other}|{agreement}]",
     .brief = "[two masters: {node} and {other}|two masters]")
 PROBLEM(DATA_LOST, .name = "data-lost", .event = EVENT_DATA_LOST, .state = "DATA LOSS",
@@ -181,11 +189,12 @@ NODE_PROBLEM(
 PROBLEM(MASTER_DOWN, .name = "master-down", .event = EVENT_ODOWN, .alert = TROUBLE_NO_MASTER,
 	.health = HEALTH_CRITICAL, .words = "down{age}, {count} of {of} Sentinels agree",
 	.brief = "down")
-PROBLEM(MASTER_CALLED_DOWN, .name = "master-called-down", .event = EVENT_SDOWN,
+PROBLEM(MASTER_CALLED_DOWN, .name = "master-called-down", .is_repaired = true, .event = EVENT_SDOWN,
 	.alert = TROUBLE_NO_MASTER, .health = HEALTH_CRITICAL,
 	.words = "{count} of {of} Sentinels call it down{for}", .brief = "called down")
-PROBLEM(MASTER_STUCK, .name = "master-stuck", .alert = TROUBLE_NO_MASTER, .health = HEALTH_CRITICAL,
-	.words = "down{age}, and no automatic failover: {why}", .brief = "down")
+PROBLEM(MASTER_STUCK, .name = "master-stuck", .is_repaired = true, .alert = TROUBLE_NO_MASTER,
+	.health = HEALTH_CRITICAL, .words = "down{age}, and no automatic failover: {why}",
+	.brief = "down")
 PROBLEM(
     MEMBERS_HIDDEN, .name = "redis-with-valkey", .is_logged = true, .alert = TROUBLE_CRITICAL,
     .health = HEALTH_CRITICAL,
@@ -233,6 +242,19 @@ NODE_PROBLEM(SLOW_SHARD, .name = "slow-shard", .event = EVENT_SLOW, .state = "SL
 #include "verdict/problem_kinds_slow.h"
 #include "verdict/problem_kinds_errors.h"
 
+/* --- what an interrupted switchover leaves behind; it explains the warnings below --- */
+
+PROBLEM(SWITCHOVER_UNFINISHED, .name = "switchover-unfinished", .is_logged = true,
+	.health = HEALTH_WARNING, .words = "a switchover was not finished[; {todo}]",
+	.line = "a switchover was not finished[ (started {duration} ago)]",
+	.brief = "a switchover was not finished", .todo = REPAIR)
+NODE_PROBLEM(REPLICA_OF_ITSELF, .name = "replicates-from-itself", .is_logged = true,
+	     .is_repaired = true, .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
+	     .words = "replicates from itself, so its data is stale[; {todo}]",
+	     .line = "{node} replicates from itself, so its data is stale",
+	     .brief = "{node} replicates from itself",
+	     .todo = "[make {node} a replica of {other}|" REPAIR "]")
+
 /* --- Sentinels that cannot do their work: in JSON these names are faults --- */
 
 PROBLEM(SHARED_REPLICA, .name = "replica-in-two-sets", .is_logged = true, .alert = TROUBLE_CRITICAL,
@@ -241,8 +263,8 @@ PROBLEM(SHARED_REPLICA, .name = "replica-in-two-sets", .is_logged = true, .alert
 	    "[{means}: ]{node} is listed in {other set} as well, and both reconfigure it[. {todo}]",
 	.todo = "SENTINEL RESET the set that it left")
 PROBLEM(
-    REPLICA_WATCHED, .name = "replica-watched", .is_logged = true, .alert = TROUBLE_CRITICAL,
-    .health = HEALTH_CRITICAL, .ready = READY_NO, .means = {"no writes"},
+    REPLICA_WATCHED, .name = "replica-watched", .is_repaired = true, .is_logged = true,
+    .alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL, .ready = READY_NO, .means = {"no writes"},
     .words = "[{means}: ]the Sentinels send clients to {node}, a replica[ of {other}][. {todo}]",
     .brief = "the Sentinels send clients to {node}, a replica",
     .todo = "SENTINEL REMOVE, then MONITOR {other}")
@@ -409,19 +431,19 @@ NODE_PROBLEM(REFUSES_ALL, .name = "refuses-all", .alert = TROUBLE_CRITICAL,
 	     .health = HEALTH_CRITICAL,
 	     .words = "says cluster_state:fail: clients that ask it are refused",
 	     .brief = "refuses its clients")
-NODE_PROBLEM(FOLLOWS_ITS_REPLICA, .name = "not-master", .state = "NO WRITES",
+NODE_PROBLEM(FOLLOWS_ITS_REPLICA, .name = "not-master", .is_repaired = true, .state = "NO WRITES",
 	     .alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
 	     .words = "should be master, and follows its own replica {other}[; {todo}]",
 	     .line = "{node} should be master, and follows its own replica {other}",
 	     .brief = "{node} follows its own replica", .todo = "REPLICAOF NO ONE at {node}")
-NODE_PROBLEM(NOT_MASTER, .name = "not-master", .alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
-	     .words = "is a replica, should be master")
+NODE_PROBLEM(NOT_MASTER, .name = "not-master", .is_repaired = true, .alert = TROUBLE_CRITICAL,
+	     .health = HEALTH_CRITICAL, .words = "is a replica, should be master")
 NODE_PROBLEM(
     DISK_BARS, .name = "disk-bars", .is_logged = true, .health = HEALTH_WARNING, .ready = READY_NO,
     .words = "cannot write to its disk[ ({failed saves})], and the Sentinels call it down",
     .line = "{node} cannot write to its disk[ ({failed saves})]",
     .todo = "[{start members}|{in full}make room on the disk of {node}|free the disk of {node}]")
-NODE_PROBLEM(CALLED_DOWN, .name = "called-down", .alert = TROUBLE_CRITICAL,
+NODE_PROBLEM(CALLED_DOWN, .name = "called-down", .is_repaired = true, .alert = TROUBLE_CRITICAL,
 	     .health = HEALTH_CRITICAL, .words = "down for others{age}, but answers us",
 	     .brief = "is down for others")
 NODE_PROBLEM(PERMISSION_LACKS, .name = "permission-lacks", .event = EVENT_REFUSED,
@@ -651,5 +673,6 @@ PROBLEM(REFUSED_BY_HAND, .name = "refused-by-hand", .ready = READY_DOUBTFUL,
 	.words = "by hand: the user lacks {said} at {node} ({time} ago)")
 
 #undef NODE_PROBLEM
+#undef REPAIR
 #undef MORE_MEMORY
 #undef LEAVE_STRANGER

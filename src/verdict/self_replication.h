@@ -1,0 +1,12 @@
+/* A node that replicates from itself: the trace of a switchover that fenced the old master and was then interrupted. */
+#ifndef VERDICT_SELF_REPLICATION_H
+#define VERDICT_SELF_REPLICATION_H
+
+#include "model/model.h"
+
+/* True if n answers, and its INFO names n itself as its master. n may be NULL. */
+bool node_replicates_from_itself(const struct model *m, const struct node *n);
+/* Returns such a member of the group, the master first; NULL: there is none. */
+const struct node *group_self_replicating_node(const struct model *m, const struct group *g);
+
+#endif
