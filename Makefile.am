@@ -11,6 +11,7 @@ noinst_LIBRARIES = libbase.a libmodel.a libdoctor.a libkept.a libredis.a libreco
 libbase_a_SOURCES = \
 	src/base/address_pattern.c src/base/address_pattern.h \
 	src/base/buf.c src/base/buf.h \
+	src/base/channel.c src/base/channel.h \
 	src/base/clock.c src/base/clock.h \
 	src/base/endpoint.c src/base/endpoint.h \
 	src/base/file.c src/base/file.h \
@@ -260,7 +261,11 @@ libaction_a_SOURCES = \
 	src/action/steps.c src/action/steps.h src/action/steps_say.c \
 	src/action/felt.c src/action/felt.h \
 	src/action/switchover.c src/action/switchover.h src/action/switchover_private.h \
-	src/action/switchover_answers.c \
+	src/action/switchover_answers.c src/action/switchover_fence.c src/action/switchover_journal.c \
+	src/action/journal.c src/action/journal.h src/action/proof.c src/action/proof.h \
+	src/action/recovery.c src/action/recovery.h src/action/recovery_private.h \
+	src/action/recovery_roles.c src/action/recovery_say.c src/action/recovery_sentinel.c \
+	src/action/recovery_settings.c src/action/repair.c \
 	src/action/switchover_say.c \
 	src/action/switchover_target.c \
 	src/action/switchover_wait.c \
@@ -352,7 +357,14 @@ libviews_a_SOURCES = \
 
 libapp_a_SOURCES = \
 	src/app/ack_keeper.c src/app/ack_keeper.h \
-	src/app/action_guard.c src/app/action_guard.h \
+	src/app/guard.c src/app/guard.h src/app/guard_main.c \
+	src/app/guard_protocol.c src/app/guard_protocol.h \
+	src/app/journal_file.c src/app/journal_file.h \
+	src/app/journal_scan.c src/app/journal_scan.h \
+	src/app/placeholders.c src/app/placeholders.h \
+	src/app/recovery_run.c src/app/recovery_run.h \
+	src/app/run_repair.c \
+	src/app/supervisor.c src/app/supervisor.h \
 	src/app/standing_order.c src/app/standing_order.h \
 	src/app/ahead.c src/app/ahead.h \
 	src/app/aside.c src/app/aside.h \
@@ -680,6 +692,7 @@ UNIT_TESTS = \
 	tests/unit/test_starter \
 	tests/unit/test_switchover \
 	tests/unit/test_switchover_answers \
+	tests/unit/test_switchover_fence \
 	tests/unit/test_switchover_promoted \
 	tests/unit/test_switchover_silence \
 	tests/unit/test_successor \

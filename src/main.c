@@ -13,6 +13,7 @@
 #include "base/locale.h"
 #include "base/port.h"
 #include "demo/demo.h"
+#include "app/guard.h"
 #include "app/network.h"
 #include "app/run_kept.h"
 #include "config/options.h"
@@ -174,6 +175,9 @@ int main(int argc, char **argv)
 	keep_standard_descriptors();
 	port_return_large_blocks();
 	locale_use();
+	if (argc == 1 && strcmp(argv[0], GUARD_NAME) == 0)
+		return guard_main();
+	guard_set_program(argv[0]);
 	if (!options_parse(&o, argc, argv, &err))
 		status = usage_error(buf_str(&err));
 	else if (print_about(&o))

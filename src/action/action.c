@@ -13,6 +13,7 @@
 
 const struct action_kind *const action_kinds[] = {
 	&action_failover,
+	&action_repair,
 	&action_demote,
 	&action_replicate,
 	&action_meet,
@@ -449,7 +450,8 @@ int action_ask(struct action *a, const struct model *m, char argv[ACTION_ASK_ARG
 {
 	uint32_t node_id = a->target_ids[0];
 	bool next = a->may.state == MAY_UNASKED || a->may.state == MAY_YES;
-	int argc = a->kind->ask != NULL && a->refusal == NULL && next && a->stage == ACTION_NONE ?
+	bool in_time = a->stage == ACTION_NONE || (a->suspended && a->by_commands && a->command_count == 0);
+	int argc = a->kind->ask != NULL && a->refusal == NULL && next && in_time ?
 			   a->kind->ask(a, m, a->may.questions, &node_id, argv) : 0;
 	if (argc == 0)
 		return 0;

@@ -40,6 +40,7 @@ struct action_bound {
 };
 
 struct action;
+struct journal;
 
 /* One of several different ones, to whichever node. */
 struct action_command {
@@ -47,15 +48,6 @@ struct action_command {
 	bool lists_clients; /* CLIENT LIST: its answer comes as a census */
 	int argc;
 	char argv[ACTION_ARGV_MAX][NAME_BYTES];
-};
-
-/* One that a node has for the moment only. */
-#define ACTION_SETTINGS_MAX 8
-struct action_setting {
-	uint32_t node_id;
-	char name[32], before[24];
-	struct endpoint upstream; /* whom it followed then */
-	char set[NAME_BYTES];     /* a Sentinel's, for the master of that name; else "" */
 };
 
 /* A transaction that a server carries out by itself when the pause of its writes ends (src/app/standing_order.h). */
@@ -76,6 +68,22 @@ struct action_order {
 	char client_id[24]; /* of its connection, which takes it back when it is closed */
 	char why[160];      /* ORDER_IMPOSSIBLE */
 };
+
+#define FENCE_PROBES       3
+#define FENCE_REPLICAS_MAX 16
+
+/* min-replicas-to-write at the old master of a switchover under Sentinels: switchover_fence.c */
+struct action_fence {
+	size_t probes;                 /* of the master, answered */
+	char why[160];                 /* the fence is not possible; "" */
+	int64_t before, max_lag_s;     /* the master's settings */
+	int64_t replicas;              /* its temporary value, and the number of placeholders; 0: no fence */
+	int64_t offset;                /* the master's, where the placeholders attach */
+	enum order_state placeholders; /* ORDER_PLACED: all are attached */
+};
+
+/* What a closing line says about lost writes. */
+enum action_claim { CLAIM_NOTHING, CLAIM_NO_LOSS, CLAIM_NOT_PROVED };
 
 enum may { MAY_UNASKED, MAY_ASKED, MAY_YES, MAY_NO, MAY_UNKNOWN };
 
@@ -138,8 +146,10 @@ struct action_kind {
 	void (*listed)(struct action *a, size_t index, const struct client_census *census);
 	/* Of one that goes by_commands: as action_stop. */
 	bool (*stop)(struct action *a, int64_t now_ms);
-	/* What has to be as before again even if redoubt is killed now; their count. NULL: nothing. */
-	size_t (*temporary)(const struct action *a, struct action_setting out[ACTION_SETTINGS_MAX]);
+	/* Writes its journal, once, before the first command. False, or NULL: it needs none. */
+	bool (*journal)(struct action *a, const struct model *m, int64_t now_ms, struct journal *out);
+	/* Brings the journal's progress up to date: before each command is sent, and after each reply. */
+	void (*progress)(const struct action *a, struct journal *j);
 	/* Whether a node is to have a standing order by now, and which. NULL: none. */
 	enum order_wish (*order)(const struct action *a, uint32_t *node_id);
 	/* The node whose clients it wants to know now, once for each time that it is named; 0: none. And who they are; NULL:
@@ -198,6 +208,10 @@ struct action {
 	struct felt *felt;              /* what clients feel of a move; owned; NULL: it is none, or not yet */
 	struct action_may may;
 	struct action_order order;
+	struct action_fence fence;
+	bool suspended;                 /* its own steps wait, or were abandoned: src/app/supervisor.h */
+	enum action_claim claim;        /* of its outcome */
+	bool told_resyncs;              /* its outcome names full resyncs */
 	size_t simple_form;             /* of by_commands: the one to take where a permission is missing */
 	char instead[220];              /* why it has not the form that was chosen */
 	char worse[220];                /* what clients would lose with the new master, while the old one answers */
@@ -227,7 +241,7 @@ extern const struct action_kind action_failover, action_ckquorum, action_reset, 
 	action_set_down_after, action_set_failover_timeout, action_set_parallel_syncs,
 	action_flushconfig, action_bgsave, action_ping, action_clear_ghost,
 	action_rewrite, action_demote, action_forget, action_replicate,
-	action_meet, action_close_slot, action_disconnect, action_end_monitor, action_stop_script,
+	action_meet, action_repair, action_close_slot, action_disconnect, action_end_monitor, action_stop_script,
 	action_look_at_key, action_hot_keys, action_to_copy;
 /* Returns the action that fits the context's aim best; NULL: none does. */
 const struct action_kind *action_for_aim(const struct model *m, const struct action_context *on);
@@ -295,8 +309,6 @@ void action_refused(struct action *a, const struct model *m, size_t index, enum 
 void action_listed(struct action *a, size_t index, const struct client_census *census);
 /* The next command of one that goes by_commands; false: none is due. Call until then. */
 bool action_next(struct action *a, const struct model *m, int64_t now_ms, struct action_command *out);
-/* Settings that are to be put back, whatever becomes of us: before a command of action_next is sent. */
-size_t action_temporary(const struct action *a, struct action_setting out[ACTION_SETTINGS_MAX]);
 enum order_wish action_order_wish(const struct action *a, uint32_t *node_id);
 /* As in struct action_kind. */
 uint32_t action_wants_clients(struct action *a, const struct model *m, int64_t now_ms);

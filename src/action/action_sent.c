@@ -26,6 +26,8 @@ void action_sent(struct action *a, int64_t now_ms)
 		 : a->kind->in_turn && a->target_count > 1   ? 1
 							     : a->target_count;
 	a->outcome[0] = '\0';
+	if (a->fence.probes == FENCE_PROBES)
+		a->fence.probes--; /* the settings are read again */
 	/* The event names only one node, so the outcome says how many were asked. */
 	if (a->due > 1)
 		snprintf(a->outcome, sizeof(a->outcome), "to %zu Sentinels", a->due);
@@ -119,7 +121,7 @@ static void single_reply(struct action *a, enum answer answer, const char *text,
 void action_replied(struct action *a, const struct model *m, size_t index, enum answer answer,
 		    const char *text, int64_t now_ms)
 {
-	if (action_is_over(a))
+	if (action_is_over(a) || a->suspended)
 		return;
 	if (text == NULL || text[0] == '\0')
 		text = answer == ANSWER_TIMEOUT ? "no reply in time" : "the connection was lost";
@@ -157,21 +159,17 @@ void action_refused(struct action *a, const struct model *m, size_t index, enum 
 
 void action_listed(struct action *a, size_t index, const struct client_census *census)
 {
-	if (!action_is_over(a))
+	if (!action_is_over(a) && !a->suspended)
 		a->kind->listed(a, index, census);
 }
 
 bool action_next(struct action *a, const struct model *m, int64_t now_ms,
 		 struct action_command *out)
 {
-	if (!a->by_commands || (a->stage != ACTION_SENT && a->stage != ACTION_ACCEPTED))
+	if (!a->by_commands || a->suspended ||
+	    (a->stage != ACTION_SENT && a->stage != ACTION_ACCEPTED))
 		return false;
 	return a->kind->next(a, m, now_ms, out);
-}
-
-size_t action_temporary(const struct action *a, struct action_setting out[ACTION_SETTINGS_MAX])
-{
-	return a->by_commands && a->kind->temporary != NULL ? a->kind->temporary(a, out) : 0;
 }
 
 enum order_wish action_order_wish(const struct action *a, uint32_t *node_id)
@@ -184,7 +182,9 @@ enum order_wish action_order_wish(const struct action *a, uint32_t *node_id)
 uint32_t action_wants_clients(struct action *a, const struct model *m, int64_t now_ms)
 {
 	bool on_its_way = a->stage == ACTION_SENT || a->stage == ACTION_ACCEPTED;
-	return on_its_way && a->kind->clients_of != NULL ? a->kind->clients_of(a, m, now_ms) : 0;
+	return on_its_way && !a->suspended && a->kind->clients_of != NULL
+		   ? a->kind->clients_of(a, m, now_ms)
+		   : 0;
 }
 
 void action_sees_clients(struct action *a, uint32_t node_id, const struct client_census *c,
@@ -230,7 +230,7 @@ static bool end_wait(struct action *a, const struct model *m, int64_t now_ms)
 bool action_follow(struct action *a, const struct model *m, int64_t now_ms)
 {
 	enum action_stage before = a->stage;
-	if (a->stage != ACTION_SENT && a->stage != ACTION_ACCEPTED)
+	if (a->suspended || (a->stage != ACTION_SENT && a->stage != ACTION_ACCEPTED))
 		return false;
 	if (action_is_held(a))
 		return end_wait(a, m, now_ms);

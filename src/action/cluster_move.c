@@ -249,6 +249,13 @@ bool cluster_move_stop(struct action *a, int64_t now_ms)
 	return !action_is_over(a) && !cluster_move_is_through(a);
 }
 
+bool cluster_move_has_asked(const struct action *a)
+{
+	const struct cluster_move *v = a->plan;
+
+	return v && v->run.step == MOVE_HAND_OVER && v->sent > 0;
+}
+
 bool cluster_move_is_through(const struct action *a)
 {
 	const struct cluster_move *v = a->plan;

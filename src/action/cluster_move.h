@@ -45,6 +45,8 @@ void cluster_move_listed(struct action *a, size_t index, const struct client_cen
 void cluster_move_replied(struct action *a, size_t index, enum answer answer, const char *text,
 			  int64_t now_ms);
 bool cluster_move_stop(struct action *a, int64_t now_ms);
+/* True while CLUSTER FAILOVER is on its way. */
+bool cluster_move_has_asked(const struct action *a);
 /* True when no command is left to be sent. */
 bool cluster_move_is_through(const struct action *a);
 /* Adds to the sheet how many clients were disconnected. */

@@ -10,6 +10,9 @@
 #include "action/failover_private.h"
 #include "base/units.h"
 
+#define PAUSE_BASE_MS     80
+#define PAUSE_ROUND_TRIPS 3
+
 bool cluster_move_redirects(const struct node *master)
 {
 	return master->info.valkey && node_version_from(master, 9, 0);
@@ -114,6 +117,17 @@ static void say_cost(struct action *a, const struct node *master, const char *wh
 	sheet_line_add(&a->sheet, health, "", "%s", why);
 }
 
+/* Writes also wait while redoubt looks for blocked clients and disconnects them. */
+static void say_pause(struct action *a, const struct model *m, const struct group *g,
+		      const struct node *master)
+{
+	bool pauses = a->wrapped && !cluster_move_redirects(master);
+	int round_trips = !pauses ? 0 : PAUSE_ROUND_TRIPS + (master->info.blocked_clients > 0);
+
+	sheet_line_add(&a->sheet, HEALTH_OK, "writes", "wait %.1f s",
+		       (double)steps_predict_pause_ms(m, g, PAUSE_BASE_MS, round_trips) / 1000.);
+}
+
 void cluster_move_brief(struct action *a, const struct model *m, const struct group *g)
 {
 	const char *why;
@@ -121,6 +135,8 @@ void cluster_move_brief(struct action *a, const struct model *m, const struct gr
 	char text[260], addr[ENDPOINT_TEXT_BYTES];
 
 	a->wrapped = master && a->close_answers >= (cluster_move_redirects(master) ? 2 : 3);
+	if (master)
+		say_pause(a, m, g, master);
 	if (a->wrapped) {
 		say_commands(a, master);
 	} else if (master && a->close_lacks[0] != '\0') {

@@ -71,18 +71,40 @@ static bool stop(struct action *a, int64_t now_ms)
 
 static bool heard(struct action *a, enum answer answer, const char *text, int64_t now_ms)
 {
-	return cluster_move_heard(a, answer, text) || failover_election_heard(a, answer, text, now_ms);
-}
-
-static size_t temporary(const struct action *a, struct action_setting out[ACTION_SETTINGS_MAX])
-{
-	return a->in_plain_set || a->wrapped ? 0 : switchover_temporary(a, out);
+	return switchover_fence_heard(a, answer, text) || cluster_move_heard(a, answer, text) ||
+	       failover_election_heard(a, answer, text, now_ms);
 }
 
 /* Its plan is one: under Sentinels, in the safe form. */
 static bool is_switchover(const struct action *a)
 {
 	return a->by_commands && !a->in_plain_set && !a->wrapped;
+}
+
+/* A graceful switchover has a journal. A failover that may lose writes changes no setting, and promises nothing. */
+static bool journal(struct action *a, const struct model *m, int64_t now_ms, struct journal *out)
+{
+	const struct group *g = model_group(m, a->on.group_id);
+	const struct node *old = model_node(m, a->old_master_id);
+	bool is_graceful = a->in_plain_set ? takeover_is_graceful(a) :
+			   a->variant > 0  ? failover_cluster_form(a) == CLUSTER_SAFE :
+					     is_switchover(a);
+	if (g == NULL || old == NULL || !is_graceful)
+		return false;
+	journal_begin(out, m, g, old, model_node(m, a->candidate_id));
+	if (is_switchover(a))
+		switchover_journal(a, m, g, now_ms, out);
+	return true;
+}
+
+static void progress(const struct action *a, struct journal *j)
+{
+	if (a->in_plain_set)
+		takeover_progress(a, j);
+	else if (is_switchover(a))
+		switchover_progress(a, j);
+	else
+		j->progress.roles |= a->by_commands ? cluster_move_has_asked(a) : !a->suspended;
 }
 
 static enum order_wish order(const struct action *a, uint32_t *node_id)
@@ -130,7 +152,8 @@ const struct action_kind action_failover = {
 	.command_replied = replied,
 	.listed = cluster_move_listed,
 	.stop = stop,
-	.temporary = temporary,
+	.journal = journal,
+	.progress = progress,
 	.order = order,
 	.clients_of = clients_of,
 	.clients_are = clients_are,

@@ -62,14 +62,19 @@ int failover_ask(const struct action *a, const struct model *m, size_t questions
 		return 0;
 	if (a->in_plain_set)
 		return has_acl(n, d->kind) ? takeover_ask(a, questions, ASK_NAME, node_id, argv) : 0;
-	/* What the safe form needs at the master, and to choose the replica. */
+	if (a->by_commands && d->kind == KIND_CLUSTER) /* it was confirmed */
+		return 0;
+	/* What the safe form needs at the master, to choose the replica, and for the fence. */
 	if (a->by_commands && questions > 0) {
 		*node_id = a->old_master_id;
-		return questions == 1 ? words(argv, "CLIENT", "PAUSE", ASK_NAME) :
-		       questions == 2 ? words(argv, "REPLICAOF", ASK_NAME, ASK_NAME) :
-					switchover_ask(a, questions - 3, node_id, argv);
+		int argc = questions == 1 ? words(argv, "CLIENT", "PAUSE", ASK_NAME) :
+			   questions == 2 ? words(argv, "REPLICAOF", ASK_NAME, ASK_NAME) :
+					    switchover_ask(a, questions - 3, node_id, argv);
+		return argc > 0 ? argc : switchover_fence_ask(a, m, node_id, argv);
 	}
 	bool may_lack = has_acl(n, d->kind);
+	if (a->by_commands && !may_lack)
+		return switchover_fence_ask(a, m, node_id, argv);
 	if (questions == 0 && may_lack && d->kind == KIND_SENTINEL)
 		return unheard_of_name(name) ? words(argv, "SENTINEL", "FAILOVER", name) : 0;
 	if (questions == 0 && may_lack)

@@ -157,8 +157,8 @@ static void end_verified(struct action *a, const struct model *m, const struct g
 		took[UNITS_BYTES], bytes[UNITS_BYTES], proof[200];
 	if (a->by_commands) {
 		bool missed = switchover_missed(a, m, p->master, old, sizeof(old));
-		switchover_proof(a, m, proof, sizeof(proof));
-		action_end(a, p->writes ? ACTION_UNKNOWN : missed ? ACTION_FAILED : ACTION_VERIFIED,
+		bool is_proved = switchover_proof(a, m, proof, sizeof(proof));
+		action_end(a, p->writes || !is_proved ? ACTION_UNKNOWN : missed ? ACTION_FAILED : ACTION_VERIFIED,
 			   "%.70s is master%s, all Sentinels agree; %s%s",
 			   endpoint_format(&p->master->addr, addr), old, p->writes ? FAILOVER_STILL_WRITES "; " : "", proof);
 		return;

@@ -6,9 +6,11 @@
 #ifndef ACTION_STEPS_H
 #define ACTION_STEPS_H
 
+#include "action/journal.h"
+#include "action/proof.h"
 #include "action/step_down.h"
 
-#define STEPS_MAX      24
+#define STEPS_MAX      28
 #define STEPS_RETRY_MS 500
 
 /* Enters the first step of the way back, or ends the action if nothing was changed. */
@@ -43,6 +45,7 @@ struct steps {
 	int64_t offset;            /* its offset within the pause; FACT_UNKNOWN */
 	int64_t full_syncs_before; /* served by the new master before the move; FACT_UNKNOWN */
 	int64_t full_syncs;        /* served since then; FACT_UNKNOWN */
+	bool rejoined;             /* the old master is linked to the new one */
 
 	steps_back *go_back;
 	int64_t given_up_ms;
@@ -126,8 +129,16 @@ bool steps_thaw_answered(struct steps *r, enum answer answer, const char *lead, 
 
 /* Counts the full resyncs that the new master has served. Its INFO must be newer than the last replica's link. */
 void steps_count_full_syncs(struct steps *r, const struct node *new);
-/* True if it is proved that the new master has every write of the old one. */
-bool steps_lost_nothing(const struct steps *r, const struct node *new);
+/* Brings the pause and the old master's offset in the journal up to date. */
+void steps_progress(const struct steps *r, struct journal_progress *p);
+/* Returns what the model proves about lost writes. */
+struct proof steps_loss(const struct steps *r, const struct model *m);
+/* Writes "no write was lost", and any full resyncs, for the closing line, and notes that claim in the action. False: it is not
+ * proved that no write was lost. */
+bool steps_say_loss(struct action *a, const struct model *m, char *out, size_t size);
+/* Returns for how long writes will wait, by the longest round trip to the group's servers. */
+int64_t steps_predict_pause_ms(const struct model *m, const struct group *g, int64_t base_ms,
+			       int round_trips);
 /* Returns the node's address, or "?". */
 const char *steps_addr(const struct model *m, uint32_t id, char out[ENDPOINT_TEXT_BYTES]);
 /* Add a line to the sheet, with the node and its command. */

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "action/steps.h"
+#include "base/text.h"
 
 void steps_count_full_syncs(struct steps *r, const struct node *new)
 {
@@ -12,15 +13,56 @@ void steps_count_full_syncs(struct steps *r, const struct node *new)
 		r->full_syncs = new->info.sync_full - r->full_syncs_before;
 }
 
-/* The new master must continue the old one's history, from beyond the offset that was read within the pause. Where no pause
- * held, the count decides: an old master with writes that the new one lacks needs a full resync. */
-bool steps_lost_nothing(const struct steps *r, const struct node *new)
+void steps_progress(const struct steps *r, struct journal_progress *p)
 {
-	if (!new || r->replid[0] == '\0' || strcmp(new->info.replid2, r->replid) != 0)
-		return false;
-	if (r->offset == FACT_UNKNOWN)
-		return r->full_syncs == 0;
-	return new->info.second_repl_offset > r->offset && (!r->lapsed || r->full_syncs == 0);
+	p->paused |= r->renewed_ms != 0;
+	p->offset = r->offset;
+	p->held = r->read_only && !r->lapsed && r->why[0] == '\0';
+}
+
+struct proof steps_loss(const struct steps *r, const struct model *m)
+{
+	const struct node *old = model_node(m, r->old_id), *new = model_node(m, r->new_id);
+	const struct proof_facts facts = {
+	    .replid = r->replid,
+	    .offset = r->offset,
+	    .held = !r->lapsed,
+	    .rejoined = r->rejoined && r->full_syncs == 0,
+	    .old = old && old->info_at_ms != 0 ? &old->info : NULL,
+	    .new = new &&new->info_at_ms != 0 ? &new->info : NULL,
+	};
+
+	return proof_of_switchover(&facts);
+}
+
+bool steps_say_loss(struct action *a, const struct model *m, char *out, size_t size)
+{
+	const struct steps *r = a->plan;
+	struct proof loss = steps_loss(r, m);
+	char text[PROOF_TEXT_BYTES];
+
+	text_format(out, size, "%s", proof_text(loss, text));
+	a->claim = loss.kind == PROOF_NO_LOSS ? CLAIM_NO_LOSS : CLAIM_NOT_PROVED;
+	a->told_resyncs = r->full_syncs > 0;
+	if (a->told_resyncs)
+		proof_append_resyncs(r->full_syncs, out, size);
+	return loss.kind == PROOF_NO_LOSS;
+}
+
+static int64_t longer_round_trip_us(const struct node *n, int64_t longest_us)
+{
+	return n && n->link.state == LINK_UP && n->link.rtt_us > longest_us ? n->link.rtt_us
+									    : longest_us;
+}
+
+int64_t steps_predict_pause_ms(const struct model *m, const struct group *g, int64_t base_ms,
+			       int round_trips)
+{
+	int64_t longest_us = 0;
+
+	for (size_t i = 0; g && i < g->member_count; i++)
+		longest_us = longer_round_trip_us(model_node(m, g->member_ids[i]), longest_us);
+	return base_ms + round_trips * longest_us / 1000;
 }
 
 const char *steps_addr(const struct model *m, uint32_t id, char out[ENDPOINT_TEXT_BYTES])

@@ -134,12 +134,8 @@ static bool next_of_stage(struct action *a, const struct model *m, int64_t now_m
 
 	if (stage == SWITCH_STEP_DOWN)
 		return steps_step_down(a, stage, model_node(m, s->run.new_id), now_ms, out);
-	if (!steps_is_due(&s->run, now_ms) || !switchover_command(a, m, stage, out) ||
-	    !steps_send(a, stage, stage == SWITCH_PAUSE, now_ms))
-		return false;
-	if (stage == SWITCH_ASK)
-		s->ordered = a->order.state == ORDER_READY;
-	return true;
+	return steps_is_due(&s->run, now_ms) && switchover_command(a, m, stage, out) &&
+	       steps_send(a, stage, stage == SWITCH_PAUSE, now_ms);
 }
 
 /* Writes wait for it, or it is on its way back. */
@@ -189,8 +185,9 @@ bool switchover_next(struct action *a, const struct model *m, int64_t now_ms,
 	if (switchover_holds_writes(s) && steps_renew_pause(a, SWITCH_PAUSE, now_ms, out))
 		return true;
 	return !action_is_over(a) &&
-	       (next_of_stage(a, m, now_ms, out) || next_of_recall(a, now_ms, out) ||
-		next_of_others(a, m, out) || next_of_target(a, now_ms, out));
+	       (switch_fence_next(a, out) || next_of_stage(a, m, now_ms, out) ||
+		next_of_recall(a, now_ms, out) || next_of_others(a, m, out) ||
+		next_of_target(a, now_ms, out));
 }
 
 /* --- its end ------------------------------------------------------------------------------------
@@ -200,7 +197,7 @@ bool switchover_stop(struct action *a, int64_t now_ms)
 {
 	struct switchover *s = a->plan;
 
-	if (s->run.step <= SWITCH_DRAIN)
+	if (s->run.step <= SWITCH_ARM)
 		steps_give_up(a, now_ms,
 			      s->run.step < SWITCH_PAUSE
 				  ? "nothing was changed: stopped before writes were paused"
@@ -225,19 +222,6 @@ bool switchover_is_tidy(const struct switchover *s)
 	return switch_target_is_back(&s->target) && !s->recall.changed;
 }
 
-/* The Sentinel's setting from before the pause on: whoever puts it back has to be there by then. */
-size_t switchover_temporary(const struct action *a, struct action_setting out[ACTION_SETTINGS_MAX])
-{
-	const struct switchover *s = a->plan;
-	bool holds = s->run.step >= SWITCH_PAUSE && s->run.step <= SWITCH_GIVE_UP;
-	size_t count;
-
-	if (a->stage < ACTION_SENT || (!holds && switchover_is_tidy(s)))
-		return 0;
-	count = switch_target_settings(&s->target, out);
-	return count + switch_recall_setting(a, holds, &out[count]);
-}
-
 /* It is asked for before writes are paused, since a connection takes its time. */
 enum order_wish switchover_order(const struct action *a, uint32_t *node_id)
 {
@@ -246,6 +230,5 @@ enum order_wish switchover_order(const struct action *a, uint32_t *node_id)
 	*node_id = s->run.old_id;
 	if (s->run.step < SWITCH_LEVEL || s->run.step > SWITCH_TAKE_BACK)
 		return ORDER_UNWANTED;
-	return s->run.step > SWITCH_ASK || (s->run.step == SWITCH_ASK && s->run.sent) ? ORDER_NOW
-										      : ORDER_SOON;
+	return s->ordered ? ORDER_NOW : ORDER_SOON;
 }

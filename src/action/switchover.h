@@ -9,9 +9,10 @@
  *              only while this goes on, so that the server goes on by itself whatever becomes of us
  *   DRAIN      until those replicas have every byte. If they don't in time: CLIENT UNPAUSE, and
  *              nothing was changed
- *   ASK        SENTINEL FAILOVER. From now on the old master steps down by itself if the pause ends
- *              (src/app/standing_order.h): what it took then would be lost
- *   FREEZE     where it cannot be told that: REPLICAOF there, with its own address. It follows nobody yet, but takes no
+ *   ARM        the old master gets its standing order (src/app/standing_order.h) and its fence (switchover_fence.c), and
+ *              confirms both: from now on it accepts no write that would be lost, whatever becomes of redoubt
+ *   ASK        SENTINEL FAILOVER
+ *   FREEZE     where there is no standing order: REPLICAOF there, with its own address. It follows nobody yet, but takes no
  *              write any more, which its clients are told as READONLY
  *   PROMOTION  until a replica says that it is master. The other replicas are pointed at it at once, or a ping of the old
  *              master puts them ahead of it, and they need a full synchronisation: switchover_others.c
@@ -20,10 +21,10 @@
  *              would promote the replica as soon as it answers
  *   NAMED      until each Sentinel sends clients to the new master, whichever way they ask. The one that leads would list
  *              the old one for a second or more after the others: by a short failover-timeout it ends at once
- *   ASK_OTHER  SENTINEL FAILOVER, at another one, if the first one is gone before that
+ *   ASK_OTHER  SENTINEL FAILOVER, at another one, if the first one has stopped before that
  *   STEP_DOWN  the old master follows the new one and closes its clients' connections in one transaction (step_down.h):
  *              nobody is told READONLY or UNBLOCKED, and whoever asks is sent to the new master
- *   RELEASE    CLIENT UNPAUSE there
+ *   RELEASE    the fence is lowered there, and CLIENT UNPAUSE
  *   WRITE      CONFIG REWRITE there: its file says master still, and a restart would make it one
  *   SEND_AWAY  where it would not step down: its clients are closed, and writes wait until the Sentinels demote it
  *   TIDY       until every setting is as before
@@ -33,6 +34,7 @@
 #define ACTION_SWITCHOVER_H
 
 #include "action/action.h"
+#include "action/journal.h"
 
 /* What our user needs for it on the data nodes, for an ACL; and to choose the replica. */
 #define SWITCHOVER_PERMISSIONS                                                                     \
@@ -40,6 +42,7 @@
 /* And so that its clients are told no error. */
 #define SWITCHOVER_QUIET_PERMISSIONS  "+client|id +multi +exec +discard +publish &" ORDER_CHANNEL
 #define SWITCHOVER_CHOICE_PERMISSIONS "+config|set"
+#define FENCE_PERMISSIONS             "+config|get +config|set +replconf +psync"
 
 /* Whether the set can be switched over this way now; why not, in words that end a sentence, else.
  */
@@ -56,6 +59,14 @@ void switchover_brief_selected(struct action *a, const struct model *m, const st
 /* Number `question` of those that ask whether our user may choose the replica. */
 int switchover_ask(const struct action *a, size_t question, uint32_t *node_id,
 		   char argv[ACTION_ASK_ARGV][NAME_BYTES]);
+/* The next command that finds out whether the old master can be fenced; 0: there is none. */
+int switchover_fence_ask(const struct action *a, const struct model *m, uint32_t *node_id,
+			 char argv[ACTION_ASK_ARGV][NAME_BYTES]);
+/* False: the reply belongs to another command. */
+bool switchover_fence_heard(struct action *a, enum answer answer, const char *text);
+/* Adds the settings to a journal that was begun. */
+void switchover_journal(struct action *a, const struct model *m, const struct group *g,
+			int64_t now_ms, struct journal *j);
 /* As in struct action_kind. */
 bool switchover_next(struct action *a, const struct model *m, int64_t now_ms,
 		     struct action_command *out);
@@ -63,7 +74,7 @@ void switchover_replied(struct action *a, const struct model *m, size_t index, e
 			const char *text, int64_t now_ms);
 /* As action_stop: before the Sentinel is asked writes go on where they were, after that it is finished. */
 bool switchover_stop(struct action *a, int64_t now_ms);
-size_t switchover_temporary(const struct action *a, struct action_setting out[ACTION_SETTINGS_MAX]);
+void switchover_progress(const struct action *a, struct journal *j);
 enum order_wish switchover_order(const struct action *a, uint32_t *node_id);
 uint32_t switchover_clients_of(struct action *a, const struct model *m, const struct group *g);
 /* False: they are not for it. */
@@ -79,6 +90,6 @@ bool switchover_missed(const struct action *a, const struct model *m, const stru
 /* For how long writes waited, as its closing line says; FACT_UNKNOWN. */
 int64_t switchover_waited_ms(const struct action *a);
 /* "no write was lost, no full resync, writes waited 0.7 s": for the outcome. False: it can't be proved. */
-bool switchover_proof(const struct action *a, const struct model *m, char *out, size_t size);
+bool switchover_proof(struct action *a, const struct model *m, char *out, size_t size);
 
 #endif

@@ -10,7 +10,6 @@
 
 #define STEP_DOWN_RETRY_MS 200
 #define STEP_DOWN_MS       1500
-#define ORDER_WAIT_MS      200 /* a standing order leaves together with the question */
 
 /* What has no answer, or another one, is not told as done. */
 static void go_on(struct switchover *s, enum answer answer, enum switch_stage stage, int64_t now_ms)
@@ -65,12 +64,21 @@ static void sentinel_answered(struct action *a, enum answer answer, const char *
 
 	if (answer != ANSWER_REFUSED) {
 		s->asked_ms = now_ms;
+		s->ask_unheard = steps_is_unheard(answer);
 		action_go_on(a, ACTION_ACCEPTED, "%s", text);
 		steps_done(&s->run, SWITCH_FREEZE, now_ms);
-		s->run.retry_ms = s->ordered ? now_ms + ORDER_WAIT_MS : 0;
 		return;
 	}
 	steps_give_up(a, now_ms, "nothing was changed: the Sentinel refused: %.130s", text);
+}
+
+static void other_sentinel_answered(struct switchover *s, enum answer answer, const char *text,
+				    int64_t now_ms)
+{
+	s->asked_ms = now_ms;
+	s->ask_unheard = steps_is_unheard(answer);
+	s->orphaned = answer != ANSWER_OK && strncmp(text, "INPROG ", 7) != 0;
+	go_on(s, answer, s->run.new_id != 0 ? SWITCH_NAMED : SWITCH_PROMOTION, now_ms);
 }
 
 static void unpause_answered(struct switchover *s, enum answer answer, int64_t now_ms)
@@ -149,11 +157,12 @@ static void take_back_answered(struct steps *r, enum answer answer, int64_t now_
 		steps_enter(r, SWITCH_THAW, now_ms);
 }
 
-static void timeout_answered(struct switchover *s, enum answer answer, int64_t now_ms)
+static void timeout_answered(struct switchover *s, enum answer answer, const char *text,
+			     int64_t now_ms)
 {
 	if (answer == ANSWER_OK && s->run.step == SWITCH_RECALL)
 		s->run.over_ms[SWITCH_RECALL] = now_ms;
-	switch_recall_replied(&s->recall, answer, now_ms);
+	switch_recall_replied(&s->recall, answer, text, now_ms);
 }
 
 /* CONFIG REWRITE at the old master. */
@@ -171,7 +180,6 @@ void switchover_replied(struct action *a, const struct model *m, size_t index, e
 			const char *text, int64_t now_ms)
 {
 	struct switchover *s = a->plan;
-	const struct group *g = model_group(m, a->on.group_id);
 
 	if (index >= a->command_count)
 		return;
@@ -197,12 +205,13 @@ void switchover_replied(struct action *a, const struct model *m, size_t index, e
 		take_back_answered(&s->run, answer, now_ms);
 		break;
 	case SWITCH_TIMEOUT:
-		timeout_answered(s, answer, now_ms);
+		timeout_answered(s, answer, text, now_ms);
+		break;
+	case SWITCH_FENCE:
+		switch_fence_replied(a, s->run.asked[index].part, answer, text, now_ms);
 		break;
 	case SWITCH_ASK_OTHER:
-		s->asked_ms = now_ms;
-		s->orphaned = answer != ANSWER_OK && strncmp(text, "INPROG ", 7) != 0;
-		go_on(s, answer, s->run.new_id != 0 ? SWITCH_NAMED : SWITCH_PROMOTION, now_ms);
+		other_sentinel_answered(s, answer, text, now_ms);
 		break;
 	case SWITCH_THAW:
 		s->in_doubt |= steps_thaw_answered(&s->run, answer, "no replica was promoted",
@@ -225,5 +234,5 @@ void switchover_replied(struct action *a, const struct model *m, size_t index, e
 		break;
 	}
 	if (s->run.step == SWITCH_TIDY)
-		switchover_look(a, m, g, now_ms);
+		switchover_look(a, m, model_group(m, a->on.group_id), now_ms);
 }

@@ -14,8 +14,10 @@
 #define ASKED_UNTIL_MS 765
 #define DRAIN_MS                                                                                   \
 	5 /* from the answer to CLIENT PAUSE until all replicas have said how far they are */
-#define MOMENT_MS 12000
-#define ORDER_MS  2000 /* longest wait for the connection of the standing order */
+#define LOOK_PERIOD_MS 10040 /* 10 s, and half a turn of its timer */
+#define MOMENT_MS      12000
+#define ORDER_MS                                                                                   \
+	4000 /* longest wait for the connections of the standing order and the placeholders */
 
 /* Returns how long ago the Sentinel looked at the replicas that it may promote; the oldest look counts. FACT_UNKNOWN: it
  * has not looked, or does not say. */
@@ -31,14 +33,16 @@ static int64_t look_age_ms(const struct action *a, const struct model *m, const 
 		   : FACT_UNKNOWN;
 }
 
-/* Returns how long it takes from now until the Sentinel has the command: the pause and the replicas' offsets come first. */
+/* Returns how long it takes from now until the Sentinel has the command: a round trip for the pause and the offsets, one
+ * to arm the old master, and half of one to the Sentinel. Its report of the last look was another half on its way. */
 static int64_t lead_ms(const struct action *a, const struct model *m)
 {
 	const struct switchover *s = a->plan;
 	const struct node *master = model_node(m, s->run.old_id);
 	int64_t rtt_us = master != NULL && master->link.rtt_us > 0 ? master->link.rtt_us : 0;
+	bool arms = a->order.state == ORDER_READY || s->fence != FENCE_NONE;
 
-	return DRAIN_MS + rtt_us * 5 / 2000;
+	return DRAIN_MS + rtt_us * (arms ? 3 : 2) / 1000;
 }
 
 void switchover_wait_for_moment(struct action *a, const struct model *m, const struct group *g,
@@ -47,11 +51,14 @@ void switchover_wait_for_moment(struct action *a, const struct model *m, const s
 	struct switchover *s = a->plan;
 	int64_t waited_ms = now_ms - s->run.since_ms, age_ms, asked_ms;
 
-	if (a->order.state == ORDER_NONE && waited_ms < ORDER_MS)
+	if (waited_ms < ORDER_MS && (a->order.state == ORDER_NONE ||
+				     (s->fence != FENCE_NONE && a->order.state == ORDER_READY &&
+				      a->fence.placeholders == ORDER_NONE)))
 		return;
 	switch_leader_choose(a, m, g);
 	age_ms = look_age_ms(a, m, g, now_ms);
-	asked_ms = age_ms + lead_ms(a, m);
+	/* Over a long distance the pause has to start before the look that it aims at is reported. */
+	asked_ms = age_ms != FACT_UNKNOWN ? (age_ms + lead_ms(a, m)) % LOOK_PERIOD_MS : 0;
 	if (age_ms == FACT_UNKNOWN || waited_ms > MOMENT_MS ||
 	    (asked_ms >= ASKED_FROM_MS && asked_ms <= ASKED_UNTIL_MS)) {
 		steps_done(&s->run, SWITCH_PAUSE, now_ms);

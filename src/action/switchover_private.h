@@ -13,6 +13,7 @@ enum switch_stage {
 	SWITCH_MOMENT,
 	SWITCH_PAUSE,
 	SWITCH_DRAIN,
+	SWITCH_ARM,
 	SWITCH_ASK,
 	SWITCH_FREEZE,
 	SWITCH_PROMOTION,
@@ -35,6 +36,7 @@ enum switch_stage {
 	SWITCH_FILE,
 	SWITCH_TIMEOUT,
 	SWITCH_OTHERS,
+	SWITCH_FENCE,
 };
 
 _Static_assert(SWITCH_STAGES <= STEPS_MAX, "each stage has a place in over_ms");
@@ -57,12 +59,14 @@ struct priority_change {
 	int64_t since_ms, retry_ms;
 };
 
+#define SWITCH_CHANGES_MAX 7
+
 /* The replica that is to be master, and what makes the Sentinel choose it. */
 struct switch_target {
 	uint32_t id;  /* 0: the Sentinel chooses */
 	bool is_ours; /* the operator did not choose it, and any other one will do */
 	size_t count;
-	struct priority_change changes[ACTION_SETTINGS_MAX];
+	struct priority_change changes[SWITCH_CHANGES_MAX];
 	int64_t back_ms; /* since when all are to be as before; 0: not yet */
 	char refusal[120];
 };
@@ -93,6 +97,15 @@ struct switch_other {
 	uint32_t told_id; /* whom it was told to follow; 0: nobody yet */
 };
 
+enum fence_state {
+	FENCE_NONE,
+	FENCE_PLANNED,
+	FENCE_RAISING,
+	FENCE_RAISED,
+	FENCE_LOWERING,
+	FENCE_LOWERED,
+};
+
 struct switchover {
 	struct steps run; /* must be the first member */
 	uint32_t sentinel_id;
@@ -112,10 +125,13 @@ struct switchover {
 	char unwritten[120]; /* why the old master's file still says master */
 	struct switch_recall recall;
 	int64_t asked_ms; /* a Sentinel answered */
+	bool ask_unheard; /* SENTINEL FAILOVER had no reply, and may still be read */
 	bool orphaned;    /* it is gone, and no other one took it on */
 	uint32_t hung_id; /* one that was asked before, and may go on with it; 0: none */
 	int64_t other_asked_ms;
 	bool in_doubt; /* given up, and who is master may change all the same */
+	enum fence_state fence;
+	bool keeps_fence; /* given up while the Sentinel is out of reach */
 };
 
 /* --- switchover.c --- */
@@ -127,6 +143,18 @@ bool switchover_command(const struct action *a, const struct model *m, enum swit
 
 /* Nothing is different from before for the moment only any more. */
 bool switchover_is_tidy(const struct switchover *s);
+
+/* --- switchover_fence.c --- */
+void switch_fence_brief(struct action *a, const struct model *m);
+void switch_fence_brief_command(struct action *a, const struct model *m, bool back);
+/* Decides whether the old master is fenced, and for how many replicas. */
+void switch_fence_plan(struct action *a, const struct model *m);
+/* False: the master has another number of replicas by now. */
+bool switch_fence_still_fits(const struct action *a, const struct model *m);
+/* Hands out the command that raises or lowers the fence, when it is due. */
+bool switch_fence_next(struct action *a, struct action_command *out);
+void switch_fence_replied(struct action *a, enum fence_state sent_in, enum answer answer,
+			  const char *text, int64_t now_ms);
 
 /* --- switchover_leader.c --- */
 /* No client depends on the one that leads. */
@@ -151,6 +179,9 @@ void switchover_note_order(struct action *a, int64_t now_ms);
 void switchover_say_left(const struct action *a, const struct model *m, char *out, size_t size);
 
 /* --- switchover_wait.c: goes on to the next stage when what this one waits for has come --- */
+/* Starts the first stage, and makes redoubt's own choice of a replica. Later calls do nothing. */
+void switchover_begin(struct action *a, const struct model *m, const struct group *g,
+		      int64_t now_ms);
 /* g is NULL when no Sentinel watches the set any more. */
 void switchover_look(struct action *a, const struct model *m, const struct group *g,
 		     int64_t now_ms);
@@ -163,7 +194,6 @@ void switchover_wait_for_names(struct action *a, const struct model *m, const st
 /* Whether the Sentinel that leads lists the new master by now. */
 void switchover_note_led(struct action *a, const struct model *m, const struct group *g);
 
-#define SWITCH_END_MS 1 /* the failover-timeout with which it comes to its end at once */
 /* --- switchover_recall.c: has the Sentinel that was asked give up, or come to its end --- */
 /* v: of the Sentinel that was asked, or NULL. */
 void switch_recall_plan(struct switch_recall *r, const struct sentinel_view *v);
@@ -172,9 +202,8 @@ void switch_recall_end_soon(struct switch_recall *r, const struct sentinel_view 
 void switch_recall_command(const struct action *a, int64_t timeout_ms, struct action_command *out);
 /* Its command that is due, or its way back. */
 bool switch_recall_next(struct action *a, int64_t now_ms, struct action_command *out);
-void switch_recall_replied(struct switch_recall *r, enum answer answer, int64_t now_ms);
-/* To be put back whatever becomes of us; false: nothing. soon: it may be changed in a moment. */
-bool switch_recall_setting(const struct action *a, bool soon, struct action_setting *out);
+void switch_recall_replied(struct switch_recall *r, enum answer answer, const char *text,
+			   int64_t now_ms);
 /* "; 127.0.0.1:26379 may still have ..."; "" when all is as before. */
 void switch_recall_say_left(const struct action *a, const struct model *m, char *out, size_t size);
 
@@ -207,8 +236,6 @@ bool switch_target_next(struct switch_target *t, int64_t now_ms, struct action_c
 bool switch_target_replied(struct switch_target *t, enum switch_stage stage, size_t change,
 			   enum answer answer, const char *text, int64_t now_ms);
 bool switch_target_is_set(const struct switch_target *t);
-size_t switch_target_settings(const struct switch_target *t,
-			      struct action_setting out[ACTION_SETTINGS_MAX]);
 void switch_target_put_back(struct switch_target *t, int64_t now_ms);
 bool switch_target_is_back(const struct switch_target *t);
 void switch_target_command(const struct priority_change *c, int64_t priority,

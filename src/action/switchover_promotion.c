@@ -14,6 +14,7 @@
 #define WORD_MS      500 /* an answer of the Sentinel that was under way when it was asked */
 #define GONE_MS      1000
 #define OTHER_MS     3000
+#define FRESH_MS     500
 
 /* --- the Sentinel that was asked ------------------------------------------------------------------
  */
@@ -75,9 +76,20 @@ static const struct node *switched_to(const struct action *a, const struct model
 	return is_news && n != NULL && n->id != model_node_resolve(m, s->run.old_id) ? n : NULL;
 }
 
+/* True if the Sentinel was read after the first one fell silent, over a connection that was never lost, and knows of no
+ * failover. Otherwise it may be redoubt that lost its network, and the first Sentinel may have finished. */
+static bool is_fresh_and_idle(const struct action *a, const struct node *n,
+			      const struct sentinel_view *v, int64_t now_ms)
+{
+	const struct switchover *s = a->plan;
+
+	return n->link.since_ms <= s->run.paused_ms && now_ms - v->at_ms < FRESH_MS &&
+	       v->facts.config_epoch == a->epoch && !(v->facts.flags & SFLAG_FAILOVER_IN_PROGRESS);
+}
+
 /* One that has the old master still; NULL as well when another one has the new master, and will tell the rest. */
 static const struct node *another_sentinel(const struct action *a, const struct model *m,
-					   const struct group *g)
+					   const struct group *g, int64_t now_ms)
 {
 	const struct switchover *s = a->plan;
 	const struct node *old = model_node(m, s->run.old_id), *found = NULL;
@@ -90,7 +102,8 @@ static const struct node *another_sentinel(const struct action *a, const struct 
 			continue;
 		if (switched_to(a, m, g, &g->views[i]) != NULL)
 			return NULL;
-		if (found == NULL && group_named(m, g, &g->views[i]) == old)
+		if (found == NULL && group_named(m, g, &g->views[i]) == old &&
+		    is_fresh_and_idle(a, n, &g->views[i], now_ms))
 			found = n;
 	}
 	return found;
@@ -103,14 +116,18 @@ static bool ask_another(struct action *a, const struct model *m, const struct gr
 			int64_t now_ms)
 {
 	struct switchover *s = a->plan;
-	const struct node *n = another_sentinel(a, m, g);
+	const struct node *n = another_sentinel(a, m, g, now_ms);
+	bool is_dead_now = is_dead(model_node(m, s->sentinel_id), now_ms);
 
 	s->orphaned |= is_gone(model_node(m, s->sentinel_id), now_ms);
 	if (!s->orphaned || n == NULL || now_ms - s->other_asked_ms < OTHER_MS ||
 	    now_ms - s->run.over_ms[SWITCH_DRAIN] > HELD_MS)
 		return false;
+	/* A Sentinel that hangs with the command unread would start a second failover when it wakes up. */
+	if ((s->ask_unheard && !is_dead_now) || now_ms > s->run.held_until_ms)
+		return false;
 	s->other_asked_ms = now_ms;
-	if (s->hung_id == 0 && !is_dead(model_node(m, s->sentinel_id), now_ms))
+	if (s->hung_id == 0 && !is_dead_now)
 		s->hung_id = s->sentinel_id;
 	s->sentinel_id = a->target_ids[0] = n->id;
 	steps_enter(&s->run, SWITCH_ASK_OTHER, now_ms);
@@ -180,6 +197,7 @@ static void give_up_in_doubt(struct action *a, const struct model *m, uint32_t s
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	s->in_doubt = true;
+	s->keeps_fence = is_gone(model_node(m, sentinel_id), now_ms);
 	steps_give_up(a, now_ms,
 		      "no replica was promoted in time, and the old master takes writes "
 		      "again. THEY WILL BE LOST if "

@@ -9,11 +9,11 @@
 #include "config.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "action/switchover_private.h"
 #include "base/text.h"
 
-#define GIVE_UP_MS  2000 /* it waits for longer than that by now */
 #define RETRY_MS    500
 #define END_WAIT_MS 1000
 
@@ -37,12 +37,12 @@ static void want(struct switch_recall *r, const struct sentinel_view *v, int64_t
 
 void switch_recall_begin(struct switch_recall *r, const struct sentinel_view *v)
 {
-	want(r, v, GIVE_UP_MS);
+	want(r, v, JOURNAL_TIMEOUT_ABORT_MS);
 }
 
 void switch_recall_end_soon(struct switch_recall *r, const struct sentinel_view *v)
 {
-	want(r, v, SWITCH_END_MS);
+	want(r, v, JOURNAL_TIMEOUT_END_MS);
 }
 
 void switch_recall_command(const struct action *a, int64_t timeout_ms, struct action_command *out)
@@ -65,8 +65,8 @@ bool switch_recall_next(struct action *a, int64_t now_ms, struct action_command 
 {
 	struct switchover *s = a->plan;
 	struct switch_recall *r = &s->recall;
-	bool is_needed =
-	    r->during == SWITCH_END_MS ? is_ending(s, now_ms) : s->run.step == SWITCH_RECALL;
+	bool is_needed = r->during == JOURNAL_TIMEOUT_END_MS ? is_ending(s, now_ms)
+							     : s->run.step == SWITCH_RECALL;
 
 	if (r->asked || now_ms < r->retry_ms || (is_needed ? !r->wanted : !r->changed))
 		return false;
@@ -78,28 +78,19 @@ bool switch_recall_next(struct action *a, int64_t now_ms, struct action_command 
 	return true;
 }
 
-/* No answer is no refusal: it may be carried out. Who refuses to put it back does not know the set any more. */
-void switch_recall_replied(struct switch_recall *r, enum answer answer, int64_t now_ms)
+/* Only a missing permission proves that the value is unchanged: a Sentinel that cannot write its file sets it, and answers
+ * with an error. The final check reads the value back. */
+void switch_recall_replied(struct switch_recall *r, enum answer answer, const char *text,
+			   int64_t now_ms)
 {
+	bool is_denied = answer == ANSWER_REFUSED && strncmp(text, "NOPERM", strlen("NOPERM")) == 0;
+
 	r->asked = false;
-	r->refused |= answer == ANSWER_REFUSED;
-	if (answer == ANSWER_REFUSED || (r->is_back && answer == ANSWER_OK))
+	r->refused |= is_denied;
+	if (is_denied || (r->is_back && !steps_is_unheard(answer)))
 		r->changed = false;
 	if (r->is_back)
 		r->retry_ms = now_ms + RETRY_MS;
-}
-
-bool switch_recall_setting(const struct action *a, bool soon, struct action_setting *out)
-{
-	const struct switchover *s = a->plan;
-
-	if (s->recall.before == 0 || (!soon && !s->recall.changed))
-		return false;
-	*out =
-	    (struct action_setting){.node_id = s->recall.sentinel_id, .name = "failover-timeout"};
-	snprintf(out->before, sizeof(out->before), "%lld", (long long)s->recall.before);
-	snprintf(out->set, sizeof(out->set), "%s", a->subject);
-	return true;
 }
 
 void switch_recall_say_left(const struct action *a, const struct model *m, char *out, size_t size)

@@ -8,6 +8,9 @@
 #include "action/switchover_private.h"
 #include "base/text.h"
 
+#define PAUSE_BASE_MS     470 /* the Sentinel's timer, and its next poll of the replica */
+#define PAUSE_ROUND_TRIPS 4
+
 /* --- before anything is sent ---------------------------------------------------------------------
  */
 
@@ -40,7 +43,7 @@ static void say_timeout(struct action *a, const struct model *m)
 
 	if (s->recall.before == 0)
 		return;
-	switch_recall_command(a, SWITCH_END_MS, &c);
+	switch_recall_command(a, JOURNAL_TIMEOUT_END_MS, &c);
 	steps_say_command(a, m, &c, "  (for a moment)");
 	switch_recall_command(a, s->recall.before, &c);
 	steps_say_command(a, m, &c, "  (back)");
@@ -56,8 +59,12 @@ void switchover_brief(struct action *a, const struct model *m)
 		return;
 	/* Before the commands: what it costs must not be below the end of a small screen. */
 	sheet_line_add(&a->sheet, HEALTH_OK, "writes",
-		       "wait 0.5 s (%.1f s at most if redoubt dies); none is lost",
+		       "wait %.1f s (%.1f s at most if redoubt dies); none is lost",
+		       (double)steps_predict_pause_ms(m, model_group(m, a->on.group_id),
+						      PAUSE_BASE_MS, PAUSE_ROUND_TRIPS) /
+			   1000.,
 		       (double)s->run.limit_ms / 1000.);
+	switch_fence_brief(a, m);
 	sheet_line_add(&a->sheet, HEALTH_OK, "clients",
 		       "see one closed connection, and ask the Sentinels again");
 	sheet_line_add(&a->sheet, HEALTH_OK, "start",
@@ -65,6 +72,7 @@ void switchover_brief(struct action *a, const struct model *m)
 	first = a->sheet.line_count;
 	say_priorities(a, m, false);
 	say_stage(a, m, SWITCH_PAUSE, "");
+	switch_fence_brief_command(a, m, false);
 	say_stage(a, m, SWITCH_ASK, "  (or one with fewer clients)");
 	say_priorities(a, m, true);
 	sheet_line_add(&a->sheet, HEALTH_OK, "", "other replicas  REPLICAOF NEW-MASTER PORT");
@@ -72,6 +80,7 @@ void switchover_brief(struct action *a, const struct model *m)
 	chosen = model_node(m, s->target.id);
 	steps_say_step_down(a, m,
 			    chosen ? &chosen->addr : &(struct endpoint){.host = "NEW-MASTER"});
+	switch_fence_brief_command(a, m, true);
 	say_stage(a, m, SWITCH_RELEASE, "");
 	say_stage(a, m, SWITCH_WRITE, "");
 	if (s->target.id == 0)
@@ -91,6 +100,7 @@ static const char *const stage_words[STEPS_MAX] = {
     [SWITCH_MOMENT] = "the right moment",
     [SWITCH_PAUSE] = "writes paused",
     [SWITCH_DRAIN] = "replicas have every write",
+    [SWITCH_ARM] = "old master is safe without redoubt",
     [SWITCH_ASK] = "Sentinel asked",
     [SWITCH_PROMOTION] = "replica promoted",
     [SWITCH_RECALL] = "no replica promoted, telling the Sentinel to give up",
@@ -133,6 +143,7 @@ static void count_full_syncs(struct action *a, const struct model *m, int64_t no
 		s->linked_ms = now_ms;
 	else if (n->info_at_ms > s->linked_ms)
 		steps_count_full_syncs(&s->run, n);
+	s->run.rejoined = s->linked_ms != 0;
 }
 
 void switchover_say_left(const struct action *a, const struct model *m, char *out, size_t size)
@@ -220,17 +231,16 @@ bool switchover_missed(const struct action *a, const struct model *m, const stru
 	return true;
 }
 
-bool switchover_proof(const struct action *a, const struct model *m, char *out, size_t size)
+bool switchover_proof(struct action *a, const struct model *m, char *out, size_t size)
 {
 	const struct switchover *s = a->plan;
-	bool whole = steps_lost_nothing(&s->run, model_node(m, s->run.new_id));
+	bool is_proved = steps_say_loss(a, m, out, size);
 	char waited[160] = "", left[200];
 
 	say_waited(a, m, waited, sizeof(waited));
 	switchover_say_left(a, m, left, sizeof(left));
-	text_format(out, size, "%s%s%s%s%s",
-		    whole ? "no write was lost" : "it can't be proved that no write was lost",
-		    s->run.full_syncs == 0 ? ", no full resync" : "", waited[0] != '\0' ? ", " : "",
-		    waited, left);
-	return whole;
+	if (s->run.full_syncs == 0)
+		proof_append_resyncs(0, out, size);
+	text_append(out, size, "%s%s%s", waited[0] != '\0' ? ", " : "", waited, left);
+	return is_proved;
 }

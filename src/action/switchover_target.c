@@ -14,10 +14,9 @@
 #include "action/switchover_private.h"
 #include "base/text.h"
 
-#define LOWEST      1
-#define RETRY_MS    500
-#define APART_MS    40                        /* of one round of looks they are within some ms */
-#define CHANGES_MAX (ACTION_SETTINGS_MAX - 1) /* one more is the Sentinel's */
+#define LOWEST   1
+#define RETRY_MS 500
+#define APART_MS 40 /* of one round of looks they are within some ms */
 
 /* --- the plan ------------------------------------------------------------------------------------
  */
@@ -134,9 +133,9 @@ static bool add_change(struct action *a, const struct model *m, struct switch_ta
 		return action_block(a,
 				    "replica-priority cannot be set at %.70s: it does not answer",
 				    n != NULL ? endpoint_format(&n->addr, addr) : "?");
-	if (t->count == CHANGES_MAX)
+	if (t->count == SWITCH_CHANGES_MAX)
 		return action_block(a, "more than %d replicas have replica-priority %d",
-				    CHANGES_MAX, LOWEST);
+				    SWITCH_CHANGES_MAX, LOWEST);
 	t->changes[t->count++] = (struct priority_change){
 	    .node_id = n->id,
 	    .before = r->priority,
@@ -368,6 +367,12 @@ static void back_answered(struct switch_target *t, struct priority_change *c,
 		text_format(t->refusal, sizeof(t->refusal), "%s", text);
 }
 
+/* Any other error leaves open whether the value was changed. */
+static bool was_not_run(const char *text)
+{
+	return strncmp(text, "NOPERM", strlen("NOPERM")) == 0 || strstr(text, "unknown command");
+}
+
 bool switch_target_replied(struct switch_target *t, enum switch_stage stage, size_t change,
 			   enum answer answer, const char *text, int64_t now_ms)
 {
@@ -380,7 +385,7 @@ bool switch_target_replied(struct switch_target *t, enum switch_stage stage, siz
 	if (c->state != PRIORITY_ASKED) /* on its way back already */
 		return true;
 	c->since_ms = now_ms;
-	c->state = answer == ANSWER_REFUSED ? PRIORITY_OVER : PRIORITY_CHANGED;
+	c->state = answer == ANSWER_REFUSED && was_not_run(text) ? PRIORITY_OVER : PRIORITY_CHANGED;
 	return answer == ANSWER_OK;
 }
 
@@ -418,19 +423,6 @@ int switchover_ask(const struct action *a, size_t question, uint32_t *node_id,
 	for (int i = 0; i < ACTION_ASK_ARGV; i++)
 		snprintf(argv[i], NAME_BYTES, "%s", words[i]);
 	return ACTION_ASK_ARGV;
-}
-
-size_t switch_target_settings(const struct switch_target *t,
-			      struct action_setting out[ACTION_SETTINGS_MAX])
-{
-	for (size_t i = 0; i < t->count; i++) {
-		const struct priority_change *c = &t->changes[i];
-
-		out[i] = (struct action_setting){
-		    .node_id = c->node_id, .name = "replica-priority", .upstream = c->upstream};
-		snprintf(out[i].before, sizeof(out[i].before), "%lld", (long long)c->before);
-	}
-	return t->count;
 }
 
 void switch_target_say_left(const struct switch_target *t, const struct model *m, char *out,

@@ -11,6 +11,7 @@
 #define SEEN_MS 15000 /* a Sentinel reads a replica's INFO every 10 s */
 #define HOLD_MS 30000 /* they demote within 20 s */
 #define TIDY_MS 15000
+#define ARM_MS  2000
 
 /* --- before writes are paused --------------------------------------------------------------------
  */
@@ -33,6 +34,9 @@ static bool is_overtaken(struct action *a, const struct model *m, const struct g
 	else if (group_failover_running(m, g, now_ms))
 		steps_give_up(a, now_ms,
 			      "nothing was sent: another failover has started" TAKES_WRITES);
+	else if (!switch_fence_still_fits(a, m))
+		steps_give_up(a, now_ms,
+			      "nothing was changed: a replica has joined or left the master");
 	else
 		return false;
 	return true;
@@ -123,6 +127,40 @@ static void note_whole(struct switchover *s, const struct model *m, const struct
 			s->whole_ids[s->whole_count++] = g->member_ids[i];
 }
 
+static void arm(struct action *a, int64_t now_ms)
+{
+	struct switchover *s = a->plan;
+
+	s->ordered = a->order.state == ORDER_READY;
+	a->fence.offset = s->run.offset;
+	steps_done(&s->run, s->ordered || s->fence != FENCE_NONE ? SWITCH_ARM : SWITCH_ASK, now_ms);
+}
+
+/* True once the old master has answered the standing order, the fence and the placeholders. */
+static bool is_armed(const struct action *a)
+{
+	const struct switchover *s = a->plan;
+	bool has_placeholders = s->ordered && s->fence != FENCE_NONE && s->run.order_holds;
+
+	return (!s->ordered || a->order.state != ORDER_READY) &&
+	       (s->fence == FENCE_NONE || s->fence == FENCE_RAISED) &&
+	       (!has_placeholders || a->fence.placeholders != ORDER_READY);
+}
+
+/* The Sentinel is asked only then: a command can be delayed on its way for longer than the pause lasts. */
+static void wait_until_armed(struct action *a, int64_t now_ms)
+{
+	struct switchover *s = a->plan;
+
+	if (now_ms > s->run.held_until_ms || s->run.lapsed || a->order.state == ORDER_CARRIED_OUT)
+		steps_give_up(a, now_ms,
+			      "nothing was changed: the pause of writes ended too early");
+	else if (is_armed(a))
+		steps_done(&s->run, SWITCH_ASK, now_ms);
+	else if (now_ms - s->run.since_ms > ARM_MS)
+		steps_give_up(a, now_ms, "nothing was changed: the master did not answer in time");
+}
+
 static void wait_for_drain(struct action *a, const struct model *m, const struct group *g,
 			   int64_t now_ms)
 {
@@ -134,7 +172,7 @@ static void wait_for_drain(struct action *a, const struct model *m, const struct
 		steps_give_up(a, now_ms, STEPS_NOT_RENEWED);
 	else if (who_lacks(a, m, g, now_ms, &count) == NULL && count > 0) {
 		note_whole(s, m, g);
-		steps_done(&s->run, SWITCH_ASK, now_ms);
+		arm(a, now_ms);
 	} else if (now_ms - s->run.paused_ms > STEPS_DRAIN_MS)
 		steps_give_up(a, now_ms, "nothing was changed: %s",
 			      s->run.offset != FACT_UNKNOWN ? "no replica had every write in time"
@@ -171,6 +209,7 @@ static void end_given_up(struct action *a, const struct model *m)
 	int64_t waited_ms = switchover_waited_ms(a);
 
 	switchover_say_left(a, m, left, sizeof(left));
+	a->claim = waited_ms != FACT_UNKNOWN ? CLAIM_NO_LOSS : CLAIM_NOTHING;
 	if (waited_ms != FACT_UNKNOWN)
 		snprintf(waited, sizeof(waited), "; no write was lost, writes waited %.1f s",
 			 (double)waited_ms / 1000.);
@@ -208,15 +247,23 @@ static void go_on_alone(struct action *a, const struct model *m, int64_t now_ms)
 		tidy_up(a, m, now_ms);
 }
 
+void switchover_begin(struct action *a, const struct model *m, const struct group *g,
+		      int64_t now_ms)
+{
+	struct switchover *s = a->plan;
+
+	if (s->run.since_ms != 0)
+		return;
+	s->run.since_ms = now_ms;
+	if (g != NULL)
+		switch_target_choose(a, m, g);
+}
+
 void switchover_look(struct action *a, const struct model *m, const struct group *g, int64_t now_ms)
 {
 	struct switchover *s = a->plan;
 
-	if (s->run.since_ms == 0) {
-		s->run.since_ms = now_ms;
-		if (g != NULL)
-			switch_target_choose(a, m, g);
-	}
+	switchover_begin(a, m, g, now_ms);
 	if (g == NULL) {
 		go_on_alone(a, m, now_ms);
 		return;
@@ -238,6 +285,8 @@ void switchover_look(struct action *a, const struct model *m, const struct group
 		steps_enter(&s->run, SWITCH_PROMOTION, now_ms);
 	else if (s->run.step == SWITCH_DRAIN)
 		wait_for_drain(a, m, g, now_ms);
+	else if (s->run.step == SWITCH_ARM)
+		wait_until_armed(a, now_ms);
 	else if (s->run.step == SWITCH_PROMOTION || s->run.step == SWITCH_RECALL)
 		switchover_wait_for_promotion(a, m, g, now_ms);
 	else if (s->run.step == SWITCH_NAMED)

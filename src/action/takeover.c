@@ -171,6 +171,7 @@ static void wait_for_others(struct action *a, const struct model *m, int64_t now
 		if (o->told_ms != 0 && o->linked_ms == 0 &&
 		    takeover_is_linked(m, n, master, o->told_ms))
 			o->linked_ms = now_ms;
+		t->run.rejoined |= o->is_old && o->linked_ms != 0;
 		if (is_copying(o, n, master)) {
 			o->copied = true;
 			t->run.since_ms = now_ms;

@@ -34,6 +34,9 @@ bool takeover_next(struct action *a, const struct model *m, int64_t now_ms,
 void takeover_replied(struct action *a, const struct model *m, size_t index, enum answer answer,
 		      const char *text, int64_t now_ms);
 bool takeover_stop(struct action *a, int64_t now_ms);
+void takeover_progress(const struct action *a, struct journal *j);
+/* True if the old master takes part, and no write is to be lost. */
+bool takeover_is_graceful(const struct action *a);
 /* The steps so far, and the end of it. */
 void takeover_follow(struct action *a, const struct model *m, int64_t now_ms);
 /* For how long writes waited, as its closing line says; FACT_UNKNOWN. */

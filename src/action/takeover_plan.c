@@ -172,3 +172,19 @@ int takeover_ask(const struct action *a, size_t questions, const char *word, uin
 		snprintf(argv[argc++], NAME_BYTES, "%s", word);
 	return argc;
 }
+
+bool takeover_is_graceful(const struct action *a)
+{
+	const struct takeover_run *t = a->plan;
+
+	return t->way == WAY_PAUSE || t->way == WAY_HANDOVER;
+}
+
+void takeover_progress(const struct action *a, struct journal *j)
+{
+	const struct takeover_run *t = a->plan;
+
+	steps_progress(&t->run, &j->progress);
+	j->progress.roles |=
+	    t->run.sent && (t->run.step == TAKE_FREEZE || t->run.step == TAKE_HAND_OVER);
+}

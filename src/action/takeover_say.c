@@ -10,6 +10,11 @@
 #include "base/text.h"
 #include "base/units.h"
 
+#define PAUSE_BASE_MS     80
+#define PAUSE_ROUND_TRIPS 2
+#define HAND_OVER_MS                                                                               \
+	500 /* FAILOVER waits for the replica's acknowledgement, which comes once a second */
+
 /* --- before ----------------------------------------------------------------------------------- */
 
 static void say_others(struct action *a, const struct model *m, const struct endpoint *to)
@@ -64,16 +69,22 @@ static void say_instead(struct action *a, const struct takeover_run *t)
 }
 
 /* While the master answers. */
-static void say_clients(struct action *a, const struct takeover_run *t)
+static void say_clients(struct action *a, const struct model *m, const struct group *g)
 {
+	const struct takeover_run *t = a->plan;
+	double pause_s = (double)(t->way == WAY_PAUSE ? steps_predict_pause_ms(m, g, PAUSE_BASE_MS,
+									       PAUSE_ROUND_TRIPS)
+						      : HAND_OVER_MS) /
+			 1000.;
+
 	if (t->way == WAY_PAUSE && t->run.down.how != STEP_DOWN_BARE)
-		sheet_line_add(
-		    &a->sheet, HEALTH_OK, "writes",
-		    "wait for a moment; none is lost. Clients see one closed connection");
+		sheet_line_add(&a->sheet, HEALTH_OK, "writes",
+			       "wait %.1f s; none is lost. Clients see one closed connection",
+			       pause_s);
 	else
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "writes",
-			       "wait for a moment; none is lost. Clients get errors: UNBLOCKED, "
-			       "READONLY");
+			       "wait %.1f s; none is lost. Clients get errors: UNBLOCKED, READONLY",
+			       pause_s);
 }
 
 /* Nobody tells applications in a plain set. */
@@ -151,7 +162,7 @@ void takeover_brief(struct action *a, const struct model *m, int64_t now_ms)
 	else if (t->way == WAY_DEAD)
 		say_dead(a, m, g, now_ms);
 	else if (t->way != WAY_EMPTIED) /* the sheet begins with that */
-		say_clients(a, t);
+		say_clients(a, m, g);
 	if (t->way != WAY_ORPHANED)
 		say_address(a, m);
 	say_instead(a, t);
@@ -213,16 +224,6 @@ static void say_other(struct action *a, const struct model *m, const struct take
 
 /* --- the end ---------------------------------------------------------------------------------- */
 
-/* True if the old master had nothing that the new one lacks, and follows it. */
-static bool nothing_lost(const struct takeover_run *t, const struct node *new)
-{
-	for (size_t i = 0; i < t->other_count; i++)
-		if (t->others[i].is_old)
-			return steps_lost_nothing(&t->run, new) && t->others[i].linked_ms != 0 &&
-			       !t->others[i].copied;
-	return false;
-}
-
 /* By the clients, where they may be looked at; else until there was another master. */
 int64_t takeover_waited_ms(const struct action *a)
 {
@@ -244,8 +245,7 @@ static void waited_text(const struct action *a, const struct model *m, char *out
 		snprintf(out, size, "writes waited %.1f s", (double)takeover_waited_ms(a) / 1000.);
 }
 
-static void writes_text(const struct action *a, const struct model *m, const struct node *new,
-			char *out, size_t size)
+static void writes_text(struct action *a, const struct model *m, char *out, size_t size)
 {
 	const struct takeover_run *t = a->plan;
 	char bytes[UNITS_BYTES], waited[120];
@@ -256,10 +256,8 @@ static void writes_text(const struct action *a, const struct model *m, const str
 		snprintf(out, size, "the data is saved, and what the empty master took is LOST");
 	else if (t->way != WAY_DEAD) {
 		waited_text(a, m, waited, sizeof(waited));
-		text_format(out, size, "%s, %s",
-			    nothing_lost(t, new) ? "no write was lost"
-						 : "it can't be proved that no write was lost",
-			    waited);
+		steps_say_loss(a, m, out, size);
+		text_append(out, size, ", %s", waited);
 	} else if (t->loss_bytes == FACT_UNKNOWN)
 		snprintf(out, size, "writes that were not replicated are LOST");
 	else if (t->loss_bytes == 0)
@@ -320,7 +318,7 @@ static void end(struct action *a, const struct model *m)
 			   steps_addr(m, t->run.new_id, addr));
 		return;
 	}
-	writes_text(a, m, new, writes, sizeof(writes));
+	writes_text(a, m, writes, sizeof(writes));
 	if (of > 0)
 		snprintf(others, sizeof(others), ", %zu of %zu others follow it", linked, of);
 	todo_text(t, m, todo, sizeof(todo));
@@ -329,7 +327,7 @@ static void end(struct action *a, const struct model *m)
 	if (t->way != WAY_ORPHANED)
 		say_whom_to_tell(said, sizeof(said) - strlen(todo));
 	/* Half a command is worse than none: the sheet has it whole. */
-	action_end(a, ACTION_VERIFIED, "%s%s", said,
+	action_end(a, a->claim == CLAIM_NOT_PROVED ? ACTION_UNKNOWN : ACTION_VERIFIED, "%s%s", said,
 		   strlen(said) + strlen(todo) < sizeof(a->outcome) ? todo : "");
 }
 

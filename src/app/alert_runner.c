@@ -9,7 +9,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -44,62 +43,6 @@ struct alert_runner {
 	void *owner;
 	struct run runs[AT_ONCE];
 };
-
-/* --- the process --------------------------------------------------------------------------------- */
-
-/* Handlers write to the parent's loop, and a program inherits what is ignored. */
-static void leave_signals(void)
-{
-	sigset_t none;
-
-	for (int number = 1; number < NSIG; number++)
-		signal(number, SIG_DFL);
-	sigemptyset(&none);
-	sigprocmask(SIG_SETMASK, &none, NULL);
-}
-
-/* redoubt raised its own; a program that closes all that it may have would take long, and select() knows 1,024. */
-static void lower_descriptor_limit(void)
-{
-	struct rlimit limit;
-
-	if (getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur <= 1024)
-		return;
-	limit.rlim_cur = 1024;
-	setrlimit(RLIMIT_NOFILE, &limit);
-}
-
-static _Noreturn void become(const char *path, char *const *argv, char *const *env, int output)
-{
-	const char *why;
-
-	setsid(); /* no terminal, and whatever it starts can be killed with it */
-	process_use_null();
-	dup2(output, STDOUT_FILENO);
-	dup2(output, STDERR_FILENO);
-	process_close_others(NULL, 0);
-	lower_descriptor_limit();
-	leave_signals();
-	execve(path, argv, env);
-	why = strerror(errno);
-	(void)!write(STDERR_FILENO, why, strlen(why));
-	_exit(127);
-}
-
-/* Signals wait until the child has none of the parent's handlers. */
-static pid_t start(const char *path, char *const *argv, char *const *env, int output)
-{
-	sigset_t all, before;
-	pid_t pid;
-
-	sigfillset(&all);
-	sigprocmask(SIG_SETMASK, &all, &before);
-	pid = fork();
-	if (pid == 0)
-		become(path, argv, env, output);
-	sigprocmask(SIG_SETMASK, &before, NULL);
-	return pid;
-}
 
 /* --- what it prints ------------------------------------------------------------------------------ */
 
@@ -242,7 +185,7 @@ bool alert_runner_start(struct alert_runner *runner, uint32_t number, const char
 	if (!port_pipe(fds))
 		return false;
 	*r = (struct run){.runner = runner, .number = number, .output = fds[0]};
-	r->pid = start(path, argv, env, fds[1]);
+	r->pid = process_start(path, argv, env, -1, fds[1]);
 	close(fds[1]);
 	if (r->pid > 0) {
 		fcntl(fds[0], F_SETFL, O_NONBLOCK);

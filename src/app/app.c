@@ -16,6 +16,7 @@
 #include "app/app_recordings.h"
 #include "app/drain.h"
 #include "app/give_back.h"
+#include "app/journal_scan.h"
 #include "app/keeper.h"
 #include "app/kept_door.h"
 #include "app/neighbours.h"
@@ -71,6 +72,15 @@ void app_want_clients(struct app *app, uint32_t node_id, bool on_request)
 {
 	if (app->watch != NULL)
 		watch_want_clients(app->watch, node_id, on_request);
+}
+
+/* sshd, the kernel and a shell can each send SIGHUP for one lost connection. */
+bool app_note_signal(struct app *app, int number)
+{
+	bool is_first = app->stop_requests == 0;
+	app->signal_number = number;
+	app->stop_requests += is_first || number != SIGHUP;
+	return is_first;
 }
 
 void app_quit(struct app *app)
@@ -270,6 +280,7 @@ static void tick_world(struct app *app)
 		return;
 	app_tick(app, clock_mono_ms(), clock_wall_ms());
 	app_actions_follow(app);
+	journal_scan_tick(app->journals);
 	ack_keeper_tick(app->ack_keeper);
 	app_rolls_tick(app);
 	keeper_tick(app->keeper);
@@ -328,7 +339,8 @@ static void on_signal(struct ev_loop *loop, ev_signal *w, int revents)
 	(void)loop, (void)revents;
 	if (w->signum == SIGINT && app->ui != NULL && app_actions_hold(app))
 		return;
-	app->signal_number = w->signum;
+	app->has_left |= w->signum == SIGINT;
+	app_note_signal(app, w->signum);
 	app_quit(app);
 }
 
@@ -482,6 +494,7 @@ static bool app_start(struct app *app, const struct options *o, const struct net
 	app->watch = watch_new(&config);
 	start_prober(app);
 	start_keeper(app);
+	app->journals = journal_scan_new(app);
 	if (o->log_file != NULL && !open_log(app, o->log_file))
 		return false;
 	if (o->record_file != NULL && !app_record_open(app))
@@ -516,6 +529,7 @@ static void app_stop(struct app *app)
 	app_actions_free(app);
 	/* The loop turns until its key is gone, and each tick needs what is freed below. */
 	stop_prober(app);
+	journal_scan_free(app->journals);
 	stop_keeper(app);
 	app_alerts_free(app->alerts);
 	ack_keeper_free(app->ack_keeper);
@@ -541,14 +555,20 @@ static void tick_last(struct app *app)
 		app_tick(app, clock_mono_ms(), clock_wall_ms());
 }
 
+static bool is_settled(const struct app *app)
+{
+	return watch_settled(app->watch) && prober_settled(app->prober) && journal_scan_settled(app->journals);
+}
+
 void app_settle(struct app *app)
 {
 	int64_t deadline = clock_mono_ms() + ONCE_DEADLINES * app->options->timeout_ms;
 	if (app->replay != NULL)
 		return;
-	while (!app->quitting && !(watch_settled(app->watch) && prober_settled(app->prober)) &&
+	while (!app->quitting && !is_settled(app) &&
 	       (clock_mono_ms() < deadline || watch_looks_at_load(app->watch)))
 		ev_run(app->loop, EVRUN_ONCE);
+	journal_scan_tick(app->journals);
 }
 
 static int run_once(struct app *app)
@@ -630,6 +650,8 @@ static int run_screen(struct app *app)
 	ev_run(app->loop, 0);
 	app->screen->close(app->ui);
 	app->ui = NULL;
+	if (!app->has_left)
+		app_actions_finish(app);
 	return app->exit_status;
 }
 
@@ -646,6 +668,7 @@ int app_run(const struct options *o, const struct network *network, const struct
 			 : o->mode == RUN_EVENTS ? run_events(&app)
 			 : o->mode == RUN_DUMP   ? run_dump(&app)
 			 : o->mode == RUN_SWITCHOVER ? run_switchover(&app)
+			 : o->mode == RUN_REPAIR     ? run_repair(&app)
 			 : o->mode == RUN_DRAIN	     ? run_drain(&app)
 			 : o->mode == RUN_ROLL	     ? run_roll(&app)
 			 : o->mode == RUN_OK_TO_STOP ? run_ok_to_stop(&app)

@@ -18,6 +18,7 @@
 
 struct drain;
 struct give_back;
+struct journal_scan;
 struct keeper;
 struct kept_door;
 struct neighbours;
@@ -79,6 +80,7 @@ struct app {
 	enum health notice_health;
 	int64_t notice_until_ms;
 	struct app_action actions[APP_ACTIONS_MAX];
+	struct journal_scan *journals; /* of unfinished switchovers; NULL in a replay */
 	struct app_alerts *alerts;     /* on-alert; NULL: there is none */
 	struct drain *drain;           /* the last host that was emptied, or is being; NULL none */
 	struct roll_keeper *rolls;     /* of rolling restarts, a list; NULL none */
@@ -94,6 +96,10 @@ struct app {
 	bool record_trouble_said, history_trouble_said;
 	int exit_status;
 	int signal_number;             /* of the signal that ended it; 0 none */
+	int stop_requests;             /* SIGINT and SIGTERM; any number of hangups counts as one */
+	bool has_left;                 /* the operator chose to quit, and was warned of running actions */
+	bool is_finishing;             /* the screen is closed, and actions go on */
+	struct buf last_outcomes;      /* of those actions, for standard error */
 	bool quitting;
 	int64_t leave_asked_ms;        /* to leave, while an action was on its way; 0: not */
 };
@@ -143,6 +149,8 @@ void app_want_slot_stats(struct app *app, uint32_t deployment_id);
 void app_want_clients(struct app *app, uint32_t node_id, bool on_request);
 /* A screen shows the load of that master: called with each frame. */
 void app_want_load(struct app *app, uint32_t node_id);
+/* Notes a signal that is to end the program. True for the first one. */
+bool app_note_signal(struct app *app, int number);
 void app_quit(struct app *app);
 /* The probe of a deployment. False with the reason in err. */
 bool app_probe(struct app *app, uint32_t deployment_id, bool on, struct buf *err);

@@ -2,19 +2,22 @@
 
 #include "app/app_actions.h"
 
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "app/action_guard.h"
 #include "app/app.h"
 #include "app/app_inquiry.h"
 #include "app/drain.h"
 #include "app/keeper.h"
+#include "app/journal_scan.h"
+#include "app/placeholders.h"
 #include "app/run.h"
 #include "app/standing_order.h"
+#include "app/supervisor.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
@@ -187,22 +190,47 @@ void app_action_order(struct app *app, uint32_t action_id, enum order_state stat
 	order->state = state;
 	snprintf(order->client_id, sizeof(order->client_id), "%s", client_id);
 	text_format(order->why, sizeof(order->why), "%s", why);
+	watch_ask_roles_soon(app->watch); /* their replies move the action on */
+}
+
+/* Placeholders keep the fence open, so they exist only beside a standing order that holds. */
+static void keep_placeholders(struct app *app, struct app_action *slot, const struct node *n, enum order_wish wish)
+{
+	struct action *a = slot->action;
+	bool has_order = a->order.state == ORDER_READY || a->order.state == ORDER_PLACED;
+	if (wish == ORDER_UNWANTED || !has_order || a->suspended || a->fence.replicas == 0) {
+		placeholders_free(slot->placeholders);
+		slot->placeholders = NULL;
+		return;
+	}
+	if (slot->placeholders == NULL && n != NULL)
+		slot->placeholders = placeholders_new(app, n, &a->fence);
+	if (slot->placeholders != NULL && wish == ORDER_NOW)
+		placeholders_attach(slot->placeholders);
 }
 
 static void keep_order(struct app *app, struct app_action *slot)
 {
+	struct action *a = slot->action;
 	uint32_t node_id = 0;
-	enum order_wish wish = action_order_wish(slot->action, &node_id);
+	enum order_wish wish = action_order_wish(a, &node_id);
 	const struct node *n = model_node(app->model, node_id);
-	if (wish == ORDER_UNWANTED) {
+	/* An order that the server has not confirmed must not reach it late. */
+	if (wish == ORDER_UNWANTED || (a->suspended && a->order.state != ORDER_PLACED)) {
 		standing_order_free(slot->order);
 		slot->order = NULL;
-		return;
+	} else if (!a->suspended && slot->order == NULL && n != NULL) {
+		slot->order = standing_order_new(app, a->id, n);
 	}
-	if (slot->order == NULL && n != NULL)
-		slot->order = standing_order_new(app, slot->action->id, n);
 	if (slot->order != NULL && wish == ORDER_NOW)
 		standing_order_place(slot->order);
+	keep_placeholders(app, slot, n, wish);
+}
+
+/* Before each command: the guard must know what may have been sent. */
+static void keep_guard(struct app_action *slot)
+{
+	supervisor_note_progress(slot->supervisor, slot->order != NULL ? standing_order_fd(slot->order) : -1);
 }
 
 static void clients_came(uint32_t action_id, const struct client_census *census, const char *why, void *owner)
@@ -227,41 +255,13 @@ static void ask_clients(struct app *app, struct app_action *slot)
 		clients_came(slot->action->id, NULL, "no connection to it", app);
 }
 
-/* What is changed for the moment only is put back even if we are killed, and a standing order goes on: by a process
- * that has to be there first, and goes when all is back. False: it can't be started. */
-static bool keep_guard(const struct app *app, struct app_action *slot)
+static void free_slot(struct app_action *slot)
 {
-	struct action_setting settings[ACTION_SETTINGS_MAX];
-	size_t count = action_temporary(slot->action, settings);
-	int order_fd = slot->order != NULL && slot->action->order.state == ORDER_READY ? standing_order_fd(slot->order) : -1;
-	bool new_order = order_fd >= 0 && !slot->order_guarded && count > 0;
-	if ((count > slot->guarded || new_order) && !action_is_over(slot->action)) {
-		int fd = action_guard_start(app, settings, count, order_fd);
-		if (fd <= 0)
-			return false;
-		/* That one knows of all. */
-		if (slot->guard_fd > 0)
-			action_guard_end(slot->guard_fd, true);
-		slot->guard_fd = fd;
-		slot->guarded = count;
-		slot->order_guarded = order_fd >= 0;
-	}
-	if (slot->guard_fd > 0 && (count == 0 || action_is_over(slot->action))) {
-		action_guard_end(slot->guard_fd, count == 0);
-		slot->guard_fd = 0;
-		slot->guarded = 0;
-	}
-	return true;
-}
-
-static void free_slot(const struct app *app, struct app_action *slot)
-{
-	if (slot->action != NULL)
-		keep_guard(app, slot);
+	supervisor_free(slot->supervisor);
+	placeholders_free(slot->placeholders);
 	standing_order_free(slot->order);
-	slot->order = NULL;
 	action_free(slot->action);
-	slot->action = NULL;
+	*slot = (struct app_action){ .action = NULL };
 }
 
 struct action *app_action_open(struct app *app, const struct action_kind *kind,
@@ -282,6 +282,8 @@ struct action *app_action_open(struct app *app, const struct action_kind *kind,
 					       clock_mono_ms());
 		app->actions[i] = (struct app_action){ .action = a, .open = true };
 		say_link(app, a);
+		if (kind == &action_repair)
+			journal_scan_brief(app->journals, a);
 		app_action_ask(app, a);
 		app_inquire(app, &app->actions[i]);
 		return a;
@@ -299,11 +301,20 @@ void app_action_close(struct app *app, struct action *a)
 		slot->open = false;
 		if (a->stage == ACTION_SENT || a->stage == ACTION_ACCEPTED)
 			return;
-		free_slot(app, slot);
+		free_slot(slot);
 	}
 }
 
 /* --- what comes of it ------------------------------------------------------------------------- */
+
+/* The screen is gone. Who ran redoubt in a script or a terminal multiplexer learns the outcome by the exit status. */
+static void say_finished(struct app *app, const struct action *a)
+{
+	if (a->stage != ACTION_VERIFIED)
+		app->exit_status = run_status_of(a->stage, a->new_master_id != 0);
+	buf_addf(&app->last_outcomes, "redoubt: %s %s: %s%s\n", a->kind->name, a->subject,
+		 a->stage == ACTION_UNKNOWN ? "outcome unknown: " : "", a->outcome);
+}
 
 static void action_report(struct app *app, const struct action *a)
 {
@@ -314,8 +325,25 @@ static void action_report(struct app *app, const struct action *a)
 	action_facts_fill(a, &facts);
 	facts.command = action_command_text(a, command, sizeof(command));
 	bool refused = a->stage == ACTION_REFUSED;
+	if (app->is_finishing && a->kind->changes && action_is_over(a))
+		say_finished(app, a);
 	observe_action(app, action_target_now(a), &facts, refused ? a->refused : ERROR_NONE,
 		       refused ? a->refused_words : NULL);
+}
+
+/* A switchover is over only when its supervisor has checked the servers. */
+static void report_change(struct app *app, struct app_action *slot, enum action_stage before)
+{
+	supervisor_check_end(slot->supervisor, before);
+	if (slot->action->stage != before)
+		action_report(app, slot->action);
+}
+
+void app_action_changed(struct app *app, struct action *a, enum action_stage before)
+{
+	if (a->stage != before)
+		action_report(app, a);
+	app_redraw(app);
 }
 
 void app_action_informed(struct app *app, struct app_action *slot, const struct inquiry_answer *answer)
@@ -360,8 +388,7 @@ static void take_reply(struct app *app, uint32_t tag, enum answer answer, enum s
 		action_refused(a, app->model, index, error, text, clock_mono_ms());
 	else
 		action_replied(a, app->model, index, answer, text, clock_mono_ms());
-	if (a->stage != before)
-		action_report(app, a);
+	report_change(app, slot, before);
 	app_redraw(app);
 }
 
@@ -385,8 +412,9 @@ static void send_due(struct app *app, struct app_action *slot)
 	const char *argv[ACTION_ARGV_MAX];
 	for (int i = 0; i < a->argc; i++)
 		argv[i] = a->argv[i];
-	while (a->sent < a->due && !action_is_over(a)) {
+	while (a->sent < a->due && !action_is_over(a) && !a->suspended) {
 		size_t i = a->sent++;
+		keep_guard(slot);
 		slot->sent_us[i] = clock_mono_us();
 		if (!watch_send(app->watch, a->target_ids[i], a->argc, argv, action_tag(a, i), action_done,
 				app))
@@ -410,18 +438,21 @@ static void send_commands(struct app *app, struct app_action *slot)
 {
 	struct action *a = slot->action;
 	struct action_command command;
-	while (action_next(a, app->model, clock_mono_ms(), &command)) {
+	for (;;) {
+		enum action_stage before = a->stage;
+		bool is_due = action_next(a, app->model, clock_mono_ms(), &command);
 		const char *argv[ACTION_ARGV_MAX];
+		report_change(app, slot, before);
+		if (!is_due)
+			return;
 		uint32_t tag = action_tag(a, a->command_count - 1);
 		for (int i = 0; i < command.argc; i++)
 			argv[i] = command.argv[i];
 		keep_order(app, slot);
-		if (!keep_guard(app, slot))
-			take_reply(app, tag, ANSWER_REFUSED, ERROR_OTHER,
-				   "no process could be started to undo it if redoubt dies");
-		else if (command.lists_clients ?
-				 !watch_ask_census(app->watch, command.node_id, tag, clients_listed, app) :
-				 !watch_send(app->watch, command.node_id, command.argc, argv, tag, action_done, app))
+		keep_guard(slot);
+		if (command.lists_clients ?
+			    !watch_ask_census(app->watch, command.node_id, tag, clients_listed, app) :
+			    !watch_send(app->watch, command.node_id, command.argc, argv, tag, action_done, app))
 			take_reply(app, tag, ANSWER_LOST, ERROR_OTHER, "no connection to it");
 	}
 }
@@ -444,13 +475,19 @@ static void follow_roles(struct app *app)
 }
 
 /* What a sheet says is kept up to date, before it is sent and after it. */
-static bool sheet_follows(struct app *app, struct action *a)
+static bool sheet_follows(struct app *app, struct app_action *slot)
 {
+	struct action *a = slot->action;
+	enum action_stage stage = a->stage;
 	struct sheet *before = mem_alloc(sizeof(*before));
 	*before = a->sheet;
 	action_watch(a, app->model, clock_mono_ms());
-	if (action_follow(a, app->model, clock_mono_ms()))
-		action_report(app, a);
+	if (action_follow(a, app->model, clock_mono_ms())) {
+		if (a->stage == stage) /* it was held */
+			action_report(app, a);
+		report_change(app, slot, stage);
+	}
+	supervisor_brief(slot->supervisor);
 	bool changed = memcmp(before, &a->sheet, sizeof(*before)) != 0;
 	free(before);
 	return changed;
@@ -489,21 +526,23 @@ void app_actions_follow(struct app *app)
 		struct app_action *slot = &app->actions[i];
 		if (slot->action == NULL)
 			continue;
-		if (sheet_follows(app, slot->action))
+		supervisor_watch_contact(slot->supervisor);
+		if (sheet_follows(app, slot))
 			app_redraw(app);
+		supervisor_prepare(slot->supervisor);
 		app_inquire(app, slot);
 		send_due(app, slot);
 		send_commands(app, slot);
 		ask_clients(app, slot);
 		keep_order(app, slot);
-		keep_guard(app, slot);
+		keep_guard(slot);
 		if (app->run != NULL)
 			run_follow(app->run, slot->action);
 		if (action_is_over(slot->action) && !slot->open) {
 			app_notice(app, slot->action->stage == ACTION_VERIFIED ? HEALTH_OK : HEALTH_CRITICAL,
 				   "%s %.40s: %.130s", slot->action->kind->name, slot->action->subject,
 				   slot->action->outcome);
-			free_slot(app, slot);
+			free_slot(slot);
 		}
 	}
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++)
@@ -526,6 +565,8 @@ void app_action_send(struct app *app, struct action *a)
 	action_sent(a, clock_mono_ms());
 	if (!action_is_held(a))
 		action_report(app, a);
+	if (a->kind->journal != NULL)
+		app_action_slot(app, a->id)->supervisor = supervisor_new(app, a);
 	/* It goes by what is so now, and whoever was lost is tried once more. */
 	if (a->by_commands && !a->wrapped && !a->kind->is_aimed)
 		watch_poll_now(app->watch);
@@ -535,6 +576,39 @@ void app_action_send(struct app *app, struct action *a)
 static bool is_on_its_way(const struct action *a)
 {
 	return a != NULL && (a->stage == ACTION_SENT || a->stage == ACTION_ACCEPTED);
+}
+
+bool app_action_stop(struct app *app, struct action *a)
+{
+	struct app_action *slot = app_action_slot(app, a->id);
+	enum action_stage before = a->stage;
+	bool goes_on = a->suspended ? supervisor_stop(slot->supervisor) : action_stop(a, clock_mono_ms());
+	report_change(app, slot, before);
+	return goes_on || supervisor_is_busy(slot->supervisor);
+}
+
+static bool stop_all(struct app *app)
+{
+	bool goes_on = false;
+	drain_stop(app);
+	for (size_t i = 0; i < APP_ACTIONS_MAX; i++)
+		if (is_on_its_way(app->actions[i].action) && app->actions[i].action->kind->changes)
+			goes_on |= app_action_stop(app, app->actions[i].action);
+	app_actions_follow(app);
+	return goes_on;
+}
+
+void app_actions_finish(struct app *app)
+{
+	struct pollfd err = { .fd = STDERR_FILENO, .events = POLLOUT };
+	app->is_finishing = true;
+	while (app->stop_requests < 2 && stop_all(app))
+		ev_run(app->loop, EVRUN_ONCE);
+	app->is_finishing = false;
+	/* Only now, and only to a terminal that reads: the write must hold up neither a switchover nor the log. */
+	if (app->last_outcomes.len > 0 && poll(&err, 1, 0) > 0)
+		fputs(buf_str(&app->last_outcomes), stderr);
+	buf_free(&app->last_outcomes);
 }
 
 bool app_actions_hold(struct app *app)
@@ -552,7 +626,7 @@ bool app_actions_hold(struct app *app)
 	if (app->ui != NULL)
 		app->screen->leave_sheet(app->ui);
 	app_notice(app, HEALTH_WARNING, "%s",
-		   any ? "an action is running: q again quits, and what was not sent yet is not sent"
+		   any ? "an action is running: q again quits; a switchover is then finished or rolled back"
 		       : "writes of an old master are kept only here: :give-back, or q again to lose them");
 	return true;
 }
@@ -584,7 +658,8 @@ void app_actions_leave(struct app *app)
 		if (action_is_held(a))
 			action_stop(a, clock_mono_ms());
 		else
-			action_end(a, ACTION_UNKNOWN, "quit before the end was seen: %.150s", last);
+			action_end(a, ACTION_UNKNOWN, "quit before the end was seen: %.150s%s", last,
+				   supervisor_has_guard(app->actions[i].supervisor) ? "; redoubt-guard goes on" : "");
 		action_report(app, a);
 		say_left(app, a);
 	}
@@ -593,5 +668,5 @@ void app_actions_leave(struct app *app)
 void app_actions_free(struct app *app)
 {
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++)
-		free_slot(app, &app->actions[i]);
+		free_slot(&app->actions[i]);
 }

@@ -18,10 +18,9 @@ struct app_action {
 	struct action *action;
 	bool open; /* on the screen as a sheet */
 	int64_t sent_us[ACTION_TARGETS_MAX];
-	int guard_fd; /* holds back the process that would put settings back; 0: none */
-	size_t guarded; /* so many of them */
+	struct supervisor *supervisor; /* of a failover or a repair that was sent; else NULL */
 	struct standing_order *order; /* NULL: none is wanted */
-	bool order_guarded; /* its connection is kept open as well */
+	struct placeholders *placeholders; /* NULL: none are wanted */
 	uint32_t clients_of; /* whose clients were asked for; 0: there is no question */
 	struct inquiry inquiry; /* the last one */
 	bool has_demoted;       /* a rescue has begun to demote the emptied master */
@@ -46,6 +45,11 @@ void app_action_informed(struct app *app, struct app_action *slot, const struct 
 /* What has become of its standing order. */
 void app_action_order(struct app *app, uint32_t action_id, enum order_state state, const char *client_id,
 		      const char *why);
+/* Its supervisor has ended it, or has news for its dialog. before: its stage until then. */
+void app_action_changed(struct app *app, struct action *a, enum action_stage before);
+/* Asks an action to end soon: a switchover is rolled back, or finished if it is too late for that. True: it is not over, and
+ * must not be left alone yet. Call until then. */
+bool app_action_stop(struct app *app, struct action *a);
 /* The sheet was left: an action on its way is followed to its end all the same. */
 void app_action_close(struct app *app, struct action *a);
 
@@ -65,6 +69,8 @@ void app_tell_alert(struct app *app, const char *why);
 void app_actions_follow(struct app *app);
 /* An operator who wants to leave while an action is on its way is asked once. True: he stays for now. */
 bool app_actions_hold(struct app *app);
+/* The operator is gone: turns the loop until every switchover is finished or rolled back, or a second signal comes. */
+void app_actions_finish(struct app *app);
 /* The program ends: what is on its way has an outcome that nobody here will see, and says so. */
 void app_actions_leave(struct app *app);
 void app_actions_free(struct app *app);

@@ -331,10 +331,15 @@ static enum tls_use wanted_tls(const struct settings *s)
 	return use;
 }
 
+struct tls_options network_tls_options(const struct settings *s)
+{
+	return (struct tls_options){ .cacert = s->cacert, .cacertdir = s->cacertdir, .cert = s->cert,
+				     .key = s->key, .sni = s->sni, .insecure = s->insecure };
+}
+
 static bool add_tls(struct net_profile *p, const struct settings *s, struct buf *err)
 {
-	const struct tls_options o = { .cacert = s->cacert, .cacertdir = s->cacertdir, .cert = s->cert,
-				       .key = s->key, .sni = s->sni, .insecure = s->insecure };
+	const struct tls_options o = network_tls_options(s);
 	enum tls_use use = wanted_tls(s);
 	bool has_tls_keys = s->cacert != NULL || s->cacertdir != NULL || s->cert != NULL ||
 			    s->key != NULL || s->sni != NULL || s->insecure;

@@ -4,6 +4,7 @@
 
 #include "demo/demo.h"
 #include "config/options.h"
+#include "net/tls.h"
 #include "net/watch.h"
 
 struct network {
@@ -17,6 +18,7 @@ struct network {
  * in order. demo: NULL, or whose passwords are used. False with one line in err. */
 bool network_build(struct network *n, const struct options *o, const struct demo *demo,
 		   struct buf *err);
+struct tls_options network_tls_options(const struct settings *s);
 /* The zones that the settings name. */
 void network_add_zones(const struct network *n, struct model *m);
 void network_free(struct network *n);

@@ -89,9 +89,10 @@ static void on_signal(struct ev_loop *loop, ev_signal *w, int revents)
 	struct run *r = w->data;
 
 	(void)loop, (void)revents;
-	r->app->signal_number = w->signum;
-	if (r->signals++ == 0)
-		run_say(r, RUN_WARNING, 0, "stopping as soon as clients can write");
+	if (app_note_signal(r->app, w->signum))
+		run_say(r, RUN_WARNING, 0,
+			"stopping: the switchover is finished or rolled back first");
+	r->signals = r->app->stop_requests;
 }
 
 void run_take_signals(struct run *r)
@@ -108,7 +109,7 @@ bool run_goes_on(struct run *r, struct action *a)
 {
 	if (r->signals == 0)
 		return true;
-	if (r->signals > 1 || !a || !action_stop(a, clock_mono_ms()))
+	if (r->signals > 1 || !a || !app_action_stop(r->app, a))
 		return false;
 	app_actions_follow(r->app); /* sends what takes it back */
 	return true;
@@ -126,7 +127,8 @@ static void say_start(struct run *r, const struct action *a)
 		text_format(r->subject, sizeof(r->subject), "%s", g ? g->name : a->subject);
 	text_format(text, sizeof(text), "%s%s%s, to %s", s->command, form ? ", mode: " : "",
 		    form ? form : "", s->target);
-	run_say(r, a->kind == &action_failover ? RUN_START : RUN_STEP, a->old_master_id, text);
+	run_say(r, a->kind == &action_failover || a->kind == &action_repair ? RUN_START : RUN_STEP,
+		a->old_master_id, text);
 }
 
 void run_follow(struct run *r, const struct action *a)
@@ -152,7 +154,7 @@ void run_follow(struct run *r, const struct action *a)
 					   .mono_ms = a->steps[r->steps].at_ms,
 					   .detail = a->steps[r->steps].words},
 			 0);
-	if (a->kind != &action_failover)
+	if (a->kind != &action_failover && a->kind != &action_repair)
 		return;
 	r->stage = a->stage;
 	r->new_master_id = a->new_master_id;
@@ -160,13 +162,18 @@ void run_follow(struct run *r, const struct action *a)
 
 int run_status(const struct run *r)
 {
-	switch (r->stage) {
+	return run_status_of(r->stage, r->new_master_id != 0);
+}
+
+int run_status_of(enum action_stage stage, bool has_moved)
+{
+	switch (stage) {
 	case ACTION_VERIFIED:
 		return 0;
 	case ACTION_REFUSED:
 		return EXIT_UNCHANGED;
 	case ACTION_FAILED:
-		return r->new_master_id != 0 ? EXIT_PARTLY : EXIT_UNCHANGED;
+		return has_moved ? EXIT_PARTLY : EXIT_UNCHANGED;
 	default:
 		return EXIT_UNKNOWN;
 	}

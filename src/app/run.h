@@ -45,5 +45,6 @@ bool run_goes_on(struct run *r, struct action *a);
 void run_follow(struct run *r, const struct action *a);
 /* The exit status of the last action, once it is over. */
 int run_status(const struct run *r);
+int run_status_of(enum action_stage stage, bool has_moved);
 
 #endif

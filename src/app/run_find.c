@@ -143,6 +143,39 @@ static void say_no_master(const struct model *m, const struct search *s, const c
 		 node_says_master(s->node) ? " to the others, but runs as one" : "", text);
 }
 
+static bool search_group(const struct model *m, const char *name, struct search *s,
+			 struct action_context *on, struct buf *words)
+{
+	char clean[ENDPOINT_TEXT_BYTES];
+
+	text_clean(clean, sizeof(clean), name, strlen(name));
+	search_names(m, name, s);
+	if (s->count == 0)
+		search_addresses(m, name, s);
+	if (s->count != 1) {
+		buf_addf(words,
+			 s->count == 0 ? "there is no master %s; there are: "
+				       : "%s could be more than one: ",
+			 clean);
+		add_groups(m, s->count > 1 && !s->node ? name : NULL, words);
+		buf_addstr(words, s->count > 1
+				      ? "; give the master's address, or the targets of one only"
+				      : "");
+		return false;
+	}
+	*on = (struct action_context){.deployment_id = s->group->deployment_id,
+				      .group_id = s->group->id};
+	return true;
+}
+
+bool run_find_group(const struct model *m, const char *name, struct action_context *on,
+		    struct buf *words)
+{
+	struct search s = {NULL, NULL, 0};
+
+	return search_group(m, name, &s, on, words);
+}
+
 bool run_find(const struct model *m, const char *name, const char *to, struct run_found *out,
 	      struct buf *words)
 {
@@ -151,22 +184,8 @@ bool run_find(const struct model *m, const char *name, const char *to, struct ru
 
 	*out = (struct run_found){.already = false};
 	text_clean(clean, sizeof(clean), name, strlen(name));
-	search_names(m, name, &s);
-	if (s.count == 0)
-		search_addresses(m, name, &s);
-	if (s.count != 1) {
-		buf_addf(words,
-			 s.count == 0 ? "there is no master %s; there are: "
-				      : "%s could be more than one: ",
-			 clean);
-		add_groups(m, s.count > 1 && !s.node ? name : NULL, words);
-		buf_addstr(words, s.count > 1
-				      ? "; give the master's address, or the targets of one only"
-				      : "");
+	if (!search_group(m, name, &s, &out->on, words))
 		return false;
-	}
-	out->on.deployment_id = s.group->deployment_id;
-	out->on.group_id = s.group->id;
 	if (to && !find_replica(m, s.group, to, out, words))
 		return false;
 	if (out->already || !s.node || node_is_master_of(m, s.node, s.group))

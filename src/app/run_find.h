@@ -15,5 +15,8 @@ struct run_found {
  * NULL. False with the reason, and what there is instead, in words; if nothing is to be done they say why. */
 bool run_find(const struct model *m, const char *name, const char *to, struct run_found *out,
 	      struct buf *words);
+/* Finds only the group, by its name or the address of any member. */
+bool run_find_group(const struct model *m, const char *name, struct action_context *on,
+		    struct buf *words);
 
 #endif

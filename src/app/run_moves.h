@@ -5,6 +5,7 @@
 struct app;
 
 int run_switchover(struct app *app);
+int run_repair(struct app *app);
 int run_drain(struct app *app);
 
 #endif

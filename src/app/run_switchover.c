@@ -93,7 +93,7 @@ static void write_role(struct run *r, const struct action_context *on)
 	if (!a)
 		return;
 	app_action_send(r->app, a);
-	while (a->stage == ACTION_SENT && r->signals == 0)
+	while (a->stage == ACTION_SENT && r->signals < 2)
 		ev_run(r->app->loop, EVRUN_ONCE);
 	if (a->stage != ACTION_VERIFIED) {
 		text_format(text, sizeof(text),
@@ -110,7 +110,7 @@ static void write_roles(struct run *r, const struct action *moved)
 	const struct endpoint *unwritten = moved->unwritten ? &moved->old_master.addr : NULL;
 	const struct group *g;
 
-	for (size_t i = 0; r->signals == 0; i++) {
+	for (size_t i = 0; r->signals < 2; i++) {
 		const struct node *n;
 
 		g = model_group(m, moved->on.group_id);
@@ -135,7 +135,7 @@ static int send_and_follow(struct run *r, struct action *a)
 	while (!action_is_over(a) && run_goes_on(r, a))
 		ev_run(r->app->loop, EVRUN_ONCE);
 	run_follow(r, a);
-	if (a->stage == ACTION_VERIFIED)
+	if (action_is_over(a) && a->new_master_id != 0)
 		write_roles(r, a);
 	if (action_is_over(a))
 		return run_end(r, run_status(r), a->new_master_id, a->outcome);

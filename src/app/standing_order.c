@@ -13,7 +13,8 @@
 #include "net/reach.h"
 #include "net/resolver.h"
 
-#define TIMEOUT_MS 60000 /* EXEC is answered only when the pause ends */
+#define TIMEOUT_MS                                                                                 \
+	600000 /* EXEC is answered only when the pause ends, and the network may be down then */
 
 /* The purpose of a command. Its answer comes back with it. */
 enum piece { PIECE_ID, PIECE_TRIAL, PIECE_TRIED, PIECE_QUEUED, PIECE_LAST, PIECE_EXEC };
@@ -69,6 +70,7 @@ void standing_order_place(struct standing_order *o)
 	if (o->state != ORDER_READY)
 		return;
 	o->state = ORDER_PLACED;
+	link_reset_on_close(o->link);
 	for (size_t i = 0; i < STEP_DOWN_COMMANDS; i++) {
 		struct action_command c;
 		const char *argv[ACTION_ARGV_MAX];
@@ -167,11 +169,12 @@ int standing_order_fd(const struct standing_order *o)
 
 void standing_order_free(struct standing_order *o)
 {
-	/* Closing a TLS connection tells the server so, which would end the order although the
-	 * guard keeps the connection open. */
-	if (!o || (o->state == ORDER_PLACED && link_is_tls(o->link)))
+	if (!o)
 		return;
-	link_free(o->link);
+	if (o->state == ORDER_PLACED)
+		link_hand_over(o->link);
+	else
+		link_free(o->link);
 	resolver_free(o->resolver);
 	free(o);
 }

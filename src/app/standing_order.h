@@ -4,7 +4,7 @@
  * asked for the failover, that would be wrong: the old master would take writes that are thrown away. So redoubt leaves a
  * transaction on a connection of its own. It has to wait for the end of the pause, since there is a PUBLISH in it. Then it
  * makes the server a replica of itself and closes its clients' connections. A process that outlives redoubt keeps the
- * connection open (action_guard.h). */
+ * connection open (guard.h). */
 #ifndef APP_STANDING_ORDER_H
 #define APP_STANDING_ORDER_H
 

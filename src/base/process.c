@@ -5,11 +5,13 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <signal.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include "base/number.h"
@@ -89,4 +91,65 @@ void process_use_null(void)
 		dup2(fd, i);
 	if (fd > 2)
 		close(fd);
+}
+
+/* --- starting a program -------------------------------------------------------------------------- */
+
+/* Handlers write to the parent's loop, and a program inherits what is ignored. */
+static void leave_signals(void)
+{
+	sigset_t none;
+
+	for (int number = 1; number < NSIG; number++)
+		signal(number, SIG_DFL);
+	sigemptyset(&none);
+	sigprocmask(SIG_SETMASK, &none, NULL);
+}
+
+/* redoubt raised its own; a program that closes all that it may have would take long, and select() knows 1,024. */
+static void lower_descriptor_limit(void)
+{
+	struct rlimit limit;
+
+	if (getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur <= 1024)
+		return;
+	limit.rlim_cur = 1024;
+	setrlimit(RLIMIT_NOFILE, &limit);
+}
+
+static _Noreturn void become(const char *path, char *const *argv, char *const *env, int input,
+			     int output)
+{
+	const char *why;
+
+	setsid(); /* no terminal, and whatever it starts can be killed with it */
+	process_use_null();
+	if (input >= 0)
+		dup2(input, STDIN_FILENO);
+	if (output >= 0) {
+		dup2(output, STDOUT_FILENO);
+		dup2(output, STDERR_FILENO);
+	}
+	process_close_others(NULL, 0);
+	lower_descriptor_limit();
+	leave_signals();
+	execve(path, argv, env);
+	why = strerror(errno);
+	(void)!write(STDERR_FILENO, why, strlen(why));
+	_exit(127);
+}
+
+/* Signals wait until the child has none of the parent's handlers. */
+pid_t process_start(const char *path, char *const *argv, char *const *env, int input, int output)
+{
+	sigset_t all, before;
+	pid_t pid;
+
+	sigfillset(&all);
+	sigprocmask(SIG_SETMASK, &all, &before);
+	pid = fork();
+	if (pid == 0)
+		become(path, argv, env, input, output);
+	sigprocmask(SIG_SETMASK, &before, NULL);
+	return pid;
 }

@@ -38,7 +38,7 @@ struct option_info {
 static bool set_mode(struct options *o, enum run_mode mode, struct buf *err)
 {
 	if (o->mode != RUN_SCREEN && o->mode != mode)
-		buf_addstr(err, "only one of --once, --events, --dump, --serve, --switchover, --drain, --roll, --ok-to-stop, --wait-ready, --lost-writes and --give-back");
+		buf_addstr(err, "only one of --once, --events, --dump, --serve, --switchover, --repair, --drain, --roll, --ok-to-stop, --wait-ready, --lost-writes and --give-back");
 	o->mode = mode;
 	return err->len == 0;
 }
@@ -226,6 +226,8 @@ static const struct option_info options[] = {
 	  "move a master, by the name of its set or by its address, to a replica, exit" },
 	{ 0, "to", OPTION_TEXT, "ADDRESS|VERSION", false, AT(to), 0, 0, NULL,
 	  "with --switchover: the replica to promote; with --roll, --ok-to-stop and --wait-ready: the new version" },
+	{ 0, "repair", OPTION_TEXT, "NAME", false, AT(repair), 0, 0, NULL,
+	  "finish or roll back an interrupted switchover, by the master's name or address, exit" },
 	{ 0, "drain", OPTION_TEXT, "HOST", false, AT(drain), 0, 0, NULL,
 	  "move every master off HOST, say whether it can be rebooted, exit" },
 	{ 0, "roll", OPTION_SPECIAL, ROLL_WORDS, true, 0, 0, 0, set_roll,
@@ -243,7 +245,7 @@ static const struct option_info options[] = {
 	{ 0, "give-back", OPTION_TEXT, "NAME", false, AT(give_back), 0, 0, NULL,
 	  "give those of a set to its new master, exit" },
 	{ 0, "yes", OPTION_FLAG, NULL, false, AT(yes), 0, 0, NULL,
-	  "with --switchover, --drain and --give-back: do not ask; needed without a terminal" },
+	  "with --switchover, --repair, --drain and --give-back: do not ask; needed without a terminal" },
 	{ 0, "may-lose-writes", OPTION_FLAG, NULL, false, AT(may_lose_writes), 0, 0, NULL,
 	  "with --switchover and --yes: go ahead even where writes can be lost" },
 	{ 0, "anyway", OPTION_FLAG, NULL, false, AT(anyway), 0, 0, NULL,
@@ -486,7 +488,7 @@ static void check_replay(const struct options *o, struct buf *err)
 
 static void check_moves(const struct options *o, struct buf *err)
 {
-	bool moves = o->mode == RUN_SWITCHOVER || o->mode == RUN_DRAIN || o->give_back != NULL;
+	bool moves = o->mode == RUN_SWITCHOVER || o->mode == RUN_REPAIR || o->mode == RUN_DRAIN || o->give_back != NULL;
 	if (o->yes && !moves)
 		buf_addstr(err, "--yes: goes with --switchover, --drain or --give-back");
 	else if (o->may_lose_writes && (o->mode != RUN_SWITCHOVER || !o->yes))
@@ -496,6 +498,7 @@ static void check_moves(const struct options *o, struct buf *err)
 	else if (moves && o->replay_file != NULL)
 		buf_addf(err, "--%s: does not go with --replay, nothing is sent",
 			 o->mode == RUN_DRAIN  ? "drain"
+			 : o->mode == RUN_REPAIR ? "repair"
 			 : o->mode == RUN_KEPT ? "give-back"
 					       : "switchover");
 	else if (o->lost_writes && o->replay_file != NULL)
@@ -565,6 +568,8 @@ bool options_parse(struct options *o, int argc, char **argv, struct buf *err)
 	}
 	if (o->switchover != NULL)
 		ok = ok && set_mode(o, RUN_SWITCHOVER, err);
+	if (o->repair != NULL)
+		ok = ok && set_mode(o, RUN_REPAIR, err);
 	if (o->drain != NULL)
 		ok = ok && set_mode(o, RUN_DRAIN, err);
 	if (o->ok_to_stop != NULL)

@@ -26,7 +26,7 @@
 #define EXIT_WORSE       9 /* nothing was sent: clients would be worse off with the new master */
 
 enum run_mode { RUN_SCREEN, RUN_ONCE, RUN_EVENTS, RUN_DUMP, RUN_SWITCHOVER, RUN_DRAIN, RUN_SERVE, RUN_KEPT,
-		RUN_ROLL, RUN_OK_TO_STOP, RUN_WAIT_READY };
+		RUN_ROLL, RUN_OK_TO_STOP, RUN_WAIT_READY, RUN_REPAIR };
 enum output_format { FORMAT_TEXT, FORMAT_JSON, FORMAT_SVG, FORMAT_PROMETHEUS };
 enum completion_shell { SHELL_NONE, SHELL_BASH, SHELL_ZSH, SHELL_FISH };
 
@@ -51,6 +51,7 @@ struct options {
 	int dump_width, dump_height;
 	char *keys;
 	char *switchover, *to;     /* the set or master; who is to be promoted, NULL: whoever is best */
+	char *repair;              /* the set or any of its data nodes */
 	char *drain;               /* the host */
 	char *give_back;           /* the set or master */
 	char *ok_to_stop, *wait_ready; /* addresses and hosts, with commas between; `to` is a version then, as with --roll */

@@ -102,6 +102,7 @@ static void close_connection(struct link *l)
 	l->parser = NULL;
 	l->takes_bytes = false;
 	l->behind = false;
+	l->must_reconnect = false;
 	link_unmark_dirty(l);
 	link_wipe_out(l);
 	l->connection++;
@@ -197,7 +198,10 @@ static void on_timer(struct ev_loop *loop, ev_timer *w, int events)
 	case STEP_GREETING:
 	case STEP_SUBSCRIBING:
 	case STEP_READY:
-		link_check_deadline(l);
+		if (l->must_reconnect)
+			link_drop(l, LINK_SILENT, ERROR_OTHER, "no reply");
+		else
+			link_check_deadline(l);
 		break;
 	}
 	link_leave(l);
@@ -336,6 +340,26 @@ void link_free(struct link *l)
 		destroy(l);
 }
 
+void link_hand_over(struct link *l)
+{
+	stream_disown(&l->stream);
+	link_free(l);
+}
+
+void link_reset_on_close(struct link *l)
+{
+	stream_reset_on_close(&l->stream);
+}
+
+/* From the timer: the caller may be in the middle of one of this link's replies. */
+void link_reconnect(struct link *l)
+{
+	if (l->step != STEP_READY)
+		return;
+	l->must_reconnect = true;
+	link_arm(l, 0);
+}
+
 bool link_is_up(const struct link *l)
 {
 	return l->step == STEP_READY && l->shown == LINK_UP && !l->freed;
@@ -382,6 +406,11 @@ void link_take_bytes(struct link *l)
 bool link_has_pending(const struct link *l, enum question q)
 {
 	return l->asked[q] > 0;
+}
+
+size_t link_pending_count(const struct link *l, enum question q)
+{
+	return l->asked[q];
 }
 
 bool link_has_dialled(const struct link *l)

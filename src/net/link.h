@@ -80,6 +80,13 @@ struct link *link_new_twin(const struct link *like, const struct link_callbacks 
 struct link *link_new_knock(const struct link *like, const struct link_callbacks *callbacks);
 /* Closes without callbacks. Safe inside callbacks (freed after the turn). NULL is legal. */
 void link_free(struct link *l);
+/* The same for a connection that another process keeps open. */
+void link_hand_over(struct link *l);
+/* Commands on this connection are never delivered after it was closed, or after this process has died. Without this, the
+ * kernel sends them when the network is back, even minutes later. */
+void link_reset_on_close(struct link *l);
+/* Drops the connection, and connects again. */
+void link_reconnect(struct link *l);
 bool link_is_up(const struct link *l);
 /* The last attempt got as far as a socket: neither a name look-up nor a limit of our own has stopped it. */
 bool link_has_dialled(const struct link *l);
@@ -96,6 +103,7 @@ bool link_ask_argv(struct link *l, int argc, const char *const *argv, uint32_t t
  * callback of that name, and nothing can be asked any more. The next connection begins as any other. */
 void link_take_bytes(struct link *l);
 bool link_has_pending(const struct link *l, enum question q); /* the same question still unanswered */
+size_t link_pending_count(const struct link *l, enum question q);
 int64_t link_waits_ms(struct link *l); /* for the answer to its oldest request; 0: none was sent */
 /* Takes effect at the next connect. NULL: plain. */
 void link_set_tls(struct link *l, const struct tls_context *tls);

@@ -74,6 +74,7 @@ struct link {
 	bool was_up;             /* some connection was: what is dialled is what we take it for */
 	bool heard_bytes;        /* this connection had some, whatever they were */
 	bool behind;             /* the last INFO came after its time-out */
+	bool must_reconnect; /* when its timer fires */
 	bool takes_bytes;        /* the server sends no replies on this one any more */
 	bool has_certificate;    /* this attempt was shown one, and has not ended yet */
 	struct certificate_facts certificate;

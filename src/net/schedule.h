@@ -43,5 +43,6 @@ extern const unsigned poll_count;
 #define POLL_HURRY_MAX_PER_S     500   /* extra requests a second, at most */
 #define POLL_PROMOTION_EVERY_MS  50    /* ROLE of the replica selected for promotion */
 #define POLL_MOVE_EVERY_MS       20    /* ROLE of all members while an action moves their master: writes may wait */
+#define POLL_MOVE_PIPELINED      12    /* of those polls without a reply */
 
 #endif

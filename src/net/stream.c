@@ -2,6 +2,7 @@
 #include "net/stream.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <string.h>
@@ -158,6 +159,24 @@ enum stream_status stream_read_held(struct stream *s, char *data, size_t size, s
 enum stream_status stream_write(struct stream *s, const char *data, size_t len, size_t *put)
 {
 	return s->ops->write(s, data, len, put);
+}
+
+void stream_reset_on_close(struct stream *s)
+{
+	const struct linger at_once = { .l_onoff = 1, .l_linger = 0 };
+
+	if (s->fd >= 0)
+		setsockopt(s->fd, SOL_SOCKET, SO_LINGER, &at_once, sizeof(at_once));
+}
+
+void stream_disown(struct stream *s)
+{
+	int null = s->fd >= 0 ? open("/dev/null", O_RDWR | O_CLOEXEC) : -1;
+
+	if (null < 0)
+		return;
+	dup2(null, s->fd);
+	close(null);
 }
 
 void stream_close(struct stream *s)

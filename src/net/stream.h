@@ -56,6 +56,10 @@ enum stream_status stream_read(struct stream *s, char *data, size_t size, size_t
 enum stream_status stream_read_held(struct stream *s, char *data, size_t size, size_t *got);
 /* After a want: the same bytes again, and perhaps more behind them. */
 enum stream_status stream_write(struct stream *s, const char *data, size_t len, size_t *put);
+/* Makes a later close reset the connection, so that the kernel does not go on delivering what was not acknowledged. */
+void stream_reset_on_close(struct stream *s);
+/* Closes this process's descriptor without a TLS alert: another process keeps the connection. stream_close must follow. */
+void stream_disown(struct stream *s);
 void stream_close(struct stream *s); /* legal on a closed one */
 /* In words; valid until the next call on any stream, but for stream_close. */
 const char *stream_error(const struct stream *s);

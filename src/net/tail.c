@@ -170,16 +170,23 @@ static void ask(struct tail *t, enum piece piece, int argc, const char *const *a
 
 /* Says what the tail is. With "capa eof" most servers delay a full copy, so closing the connection
  * cancels one that is not wanted. */
-static void introduce(struct tail *t)
+bool tail_send_name(struct link *l, uint32_t tag)
 {
 	const char *const name[] = {"REPLCONF", "listening-port", NO_PORT, "ip-address",
 				    NAME,       "capa",           "eof",   "capa",
 				    "psync2"};
+
+	return link_ask_argv(l, (int)(sizeof(name) / sizeof(*name)), name, tag);
+}
+
+static void introduce(struct tail *t)
+{
 	const char *const info[] = {"INFO"};
 
-	ask(t, PIECE_NAME, (int)(sizeof(name) / sizeof(*name)), name);
-	if (t->link)
+	if (tail_send_name(t->link, PIECE_NAME))
 		ask(t, PIECE_INFO, 1, info);
+	else
+		finish(t, "its connection was lost");
 }
 
 /* Checks INFO right before PSYNC, so that as little as possible can change in between. */

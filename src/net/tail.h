@@ -19,6 +19,7 @@
 #define NET_TAIL_H
 
 #include "model/model.h"
+#include "net/link.h"
 #include "net/watch.h"
 
 struct tail;
@@ -43,6 +44,8 @@ struct tail_config {
  * reason, in words that end a sentence. */
 bool tail_is_possible(const struct node *n, const char *replid, int64_t offset, char *why,
 		      size_t size);
+/* Sends the REPLCONF that names a connection as one of redoubt's, before its PSYNC. As link_ask_argv. */
+bool tail_send_name(struct link *l, uint32_t tag);
 struct tail *tail_new(const struct tail_config *config);
 /* Returns the offset of the next byte, after all that `data` was given, including the call that runs now. */
 int64_t tail_offset(const struct tail *t);

@@ -102,12 +102,23 @@ static bool is_promoting(const struct group *g, int64_t now_ms)
 	       now_ms - since_ms < PROMOTION_MAX_MS;
 }
 
+/* During a switchover the polls are pipelined: waiting for each reply would add round trips to the pause. */
+static bool has_room(const struct entry *e, enum question q, size_t pipelined)
+{
+	bool pipelines = e->watch->roles_count > 0 && !e->watch->config.low_bandwidth;
+
+	return link_pending_count(e->link, q) < (pipelines ? pipelined : 1);
+}
+
 /* INFO has it too, where our user may not ask ROLE. */
 static void ask_role(struct entry *e)
 {
 	const struct node *n = model_node(e->watch->config.model, e->id);
 
-	watch_ask_once(e, n && node_refusal(n, ASK_ROLE) ? ASK_INFO : ASK_ROLE);
+	if (n && node_refusal(n, ASK_ROLE))
+		watch_ask_once(e, ASK_INFO);
+	else if (has_room(e, ASK_ROLE, POLL_MOVE_PIPELINED))
+		watch_ask(e, ASK_ROLE, NULL);
 }
 
 static bool ask_roles_of(struct watch *w, const struct watch_roles *of)
@@ -116,7 +127,7 @@ static bool ask_roles_of(struct watch *w, const struct watch_roles *of)
 	struct entry *sentinel = watch_find_up(w, of->sentinel_id);
 
 	if (g && sentinel && w->lists_due && watch_entry_mode(sentinel) == MODE_SENTINEL &&
-	    !link_has_pending(sentinel->link, ASK_SENTINEL_REPLICAS))
+	    has_room(sentinel, ASK_SENTINEL_REPLICAS, POLL_MOVE_PIPELINED / 2))
 		watch_ask(sentinel, ASK_SENTINEL_REPLICAS, g);
 	for (size_t i = 0; g && i < g->member_count; i++) {
 		struct entry *e = watch_find_up(w, g->member_ids[i]);

@@ -118,6 +118,7 @@ bool watch_send(struct watch *w, uint32_t node_id, int argc, const char *const *
 
 	if (!e || !link_ask_argv(e->link, argc, argv, ++w->last_token))
 		return false;
+	link_reset_on_close(e->link);
 	w->acted_ms = clock_mono_ms();
 	watch_name_link(e, argc, argv);
 	a = mem_alloc(sizeof(*a));
@@ -129,6 +130,17 @@ bool watch_send(struct watch *w, uint32_t node_id, int argc, const char *const *
 	a->next = w->actions;
 	w->actions = a;
 	return true;
+}
+
+void watch_withdraw_commands(struct watch *w, uint32_t node_id)
+{
+	struct entry *e = watch_find_up(w, node_id);
+	bool is_pending = false;
+
+	for (const struct pending_action *a = w->actions; a; a = a->next)
+		is_pending |= a->node_id == node_id;
+	if (e && is_pending)
+		link_reconnect(e->link);
 }
 
 /* --- what links call back -------------------------------------------------------------------- */

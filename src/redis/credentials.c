@@ -227,6 +227,16 @@ static const struct pair *candidate(const struct credentials *c, const struct en
 	return index < count ? list[index] : NULL;
 }
 
+bool credentials_candidate(const struct credentials *c, const struct endpoint *node, const char *master,
+			   enum credential_kind kind, size_t index, const char **user, const char **password)
+{
+	const struct pair *pair = candidate(c, node, master, kind, false, index);
+
+	*user = pair ? pair->user : NULL;
+	*password = pair ? pair->password : NULL;
+	return pair != NULL;
+}
+
 bool credentials_append_auth(const struct credentials *c, const struct endpoint *node, const char *master,
 			     enum credential_kind kind, bool try_both, size_t index,
 			     struct buf *out)

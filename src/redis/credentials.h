@@ -31,6 +31,10 @@ const char *credentials_own_master(const struct credentials *c, const char *mast
 bool credentials_append_auth(const struct credentials *c, const struct endpoint *node, const char *master,
 			     enum credential_kind kind, bool try_both, size_t index, struct buf *out);
 
+/* The user (may be NULL) and the password of that candidate, for the guard; borrowed. False: there is none. */
+bool credentials_candidate(const struct credentials *c, const struct endpoint *node, const char *master,
+			   enum credential_kind kind, size_t index, const char **user, const char **password);
+
 /* The user of that candidate; "default" where none is named or nothing is sent. */
 const char *credentials_user(const struct credentials *c, const struct endpoint *node, const char *master,
 			     enum credential_kind kind, bool try_both, size_t index);

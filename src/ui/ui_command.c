@@ -87,8 +87,10 @@ static void change_interval(struct ui *ui, enum command cmd)
 static void quit(struct ui *ui, enum command cmd)
 {
 	(void)cmd;
-	if (!app_actions_hold(ui->app))
-		app_quit(ui->app);
+	if (app_actions_hold(ui->app))
+		return;
+	ui->app->has_left = true;
+	app_quit(ui->app);
 }
 
 static void open_help(struct ui *ui, enum command cmd)

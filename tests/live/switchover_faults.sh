@@ -168,7 +168,7 @@ end() {
 # What was lost is said, and what is said not to be lost is there.
 agrees() {
 	if [ "$lost" -gt 0 ]; then
-		grep -Eiq "lost|can't be proved" <<<"$said" && ! sed "s/can't be proved that no write was lost//" <<<"$said" | grep -q 'no write was lost'
+		grep -Eiq 'lost' <<<"$said" && ! grep -q 'no write was lost' <<<"$said"
 	else
 		! grep -Eq 'were lost|are lost' <<<"$said"
 	fi
@@ -368,7 +368,7 @@ stage_chosen_while_busy() {
 }
 
 was_refused() {
-	cli "$1" info commandstats | grep -Eq '^cmdstat_config(.set)?:.*rejected_calls=[1-9]'
+	cli "$1" info commandstats | grep -Eq '^cmdstat_config(.[gs]et)?:.*rejected_calls=[1-9]'
 }
 
 is_busy() {

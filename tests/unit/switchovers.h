@@ -2,6 +2,8 @@
 #ifndef TESTS_SWITCHOVERS_H
 #define TESTS_SWITCHOVERS_H
 
+#include <stdlib.h>
+
 #include "action/switchover.h"
 #include "actions.h"
 #include "candidates.h"
@@ -13,6 +15,7 @@
 struct run {
 	struct world w;
 	struct action *a;
+	struct journal *journal; /* NULL until write_journal */
 };
 
 static inline void role_at(struct world *w, int port, enum role role, int64_t offset)
@@ -91,7 +94,39 @@ static inline struct run begin_with(int port, int priority, int other_priority)
 static inline int finish(struct run *r)
 {
 	action_free(r->a);
+	free(r->journal);
 	return world_end(&r->w);
+}
+
+/* As the supervisor does before the first command. */
+static inline void write_journal(struct run *r)
+{
+	r->journal = malloc(sizeof(*r->journal));
+	assert_true(action_failover.journal(r->a, r->w.m, r->w.now, r->journal));
+}
+
+/* Returns how many settings may have a temporary value, as the guard knows it. */
+static inline int unrestored(const struct run *r)
+{
+	action_failover.progress(r->a, r->journal);
+	return __builtin_popcount(r->journal->progress.changed & ~r->journal->progress.restored);
+}
+
+/* Returns the original value that the journal has for a setting; -1: it has none. */
+static inline int64_t journalled(const struct run *r, int port, enum setting_key key)
+{
+	const struct journal *j = r->journal;
+
+	for (size_t i = 0; i < j->setting_count; i++)
+		if (j->nodes[j->settings[i].node].addr.port == port && j->settings[i].key == key)
+			return j->settings[i].before;
+	return -1;
+}
+
+/* That Sentinel is polled, and still names the old master. */
+static inline void polled(struct run *r, int sentinel)
+{
+	masters(&r->w, sentinel, MASTER, 0, 0);
 }
 
 static inline void no_command(struct run *r)

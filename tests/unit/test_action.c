@@ -109,7 +109,10 @@ static void moving_address_is_another_master(void **state)
 	role_at(&w, 21001, ROLE_REPLICA, 21002);
 	assert_false(action_next(a, w.m, w.now, &c));
 	w.now += 100;
-	info_master(&w, 21002, 20, LISTED(0, 21001, 20));
+	infof(&w, id_at(&w, 21002),
+	      INFO_HEAD "role:master\r\n" LISTED(0, 21001, 20) "master_replid:%040d\r\nmaster_replid2:%040d\r\n"
+			"master_repl_offset:20\r\nsecond_repl_offset:21\r\n",
+	      "standalone", 21002, 2, 1);
 	assert_false(action_next(a, w.m, w.now, &c));
 	assert_true(action_follow(a, w.m, w.now));
 	assert_int_equal(a->stage, ACTION_VERIFIED);

@@ -739,8 +739,9 @@ static void says_nothing_of_permissions(void **state)
 		infof(&w, id_at(&w, port), "# Server\r\nredis_version:6.0.16\r\nredis_mode:sentinel\r\n"
 		      "run_id:%040d\r\n# Sentinel\r\nsentinel_masters:1\r\nsentinel_tilt:0\r\n", port);
 	a = open_on(&w, &action_failover, 21001);
-	assert_int_equal(action_ask(a, w.m, argv, w.now), 0);
 	assert_false(has_line(a, "permission", ""));
+	assert_int_equal(action_ask(a, w.m, argv, w.now), 4);
+	assert_int_equal(port_of(&w, a->may.node_id), 21001); /* only the master, for the fence */
 	action_free(a);
 	world_end(&w);
 	/* A word that no server takes for an option: neither FORCE, TAKEOVER, ABORT nor TIMEOUT. */

@@ -60,14 +60,14 @@ static void options_of_a_move(void **state)
 	       "--may-lose-writes: goes with --switchover and --yes");
 	PARSES("--switchover a --anyway", NULL);
 	PARSES("--drain a --anyway", "--anyway: goes with --switchover");
-	PARSES("--switchover a --drain h",
-	       "only one of --once, --events, --dump, --serve, --switchover, --drain, --roll, "
-	       "--ok-to-stop, --wait-ready, --lost-writes "
-	       "and --give-back");
-	PARSES("--once --switchover a",
-	       "only one of --once, --events, --dump, --serve, --switchover, --drain, --roll, "
-	       "--ok-to-stop, --wait-ready, --lost-writes "
-	       "and --give-back");
+	PARSES("--switchover a --drain h", "only one of --once, --events, --dump, --serve, "
+					   "--switchover, --repair, --drain, --roll, "
+					   "--ok-to-stop, --wait-ready, --lost-writes "
+					   "and --give-back");
+	PARSES("--once --switchover a", "only one of --once, --events, --dump, --serve, "
+					"--switchover, --repair, --drain, --roll, "
+					"--ok-to-stop, --wait-ready, --lost-writes "
+					"and --give-back");
 	PARSES("--replay f --switchover a",
 	       "--switchover: does not go with --replay, nothing is sent");
 	PARSES("--switchover", "--switchover: needs a value");

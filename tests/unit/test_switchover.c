@@ -197,7 +197,7 @@ static void order_becomes(struct run *r, enum order_state state)
 	snprintf(r->a->order.client_id, sizeof(r->a->order.client_id), "77");
 }
 
-/* The old master has it as soon as the Sentinel is asked. */
+/* The Sentinel is asked once the old master has confirmed it. */
 static struct run ordered(void)
 {
 	struct run r = begin();
@@ -205,9 +205,10 @@ static struct run ordered(void)
 	order_becomes(&r, ORDER_READY);
 	drained(&r);
 	assert_int_equal(wish_of(&r), ORDER_SOON);
-	command_is_first(&r, SENTINEL, "SENTINEL FAILOVER mymaster");
+	no_command(&r);
 	assert_int_equal(wish_of(&r), ORDER_NOW);
 	order_becomes(&r, ORDER_PLACED);
+	command_is_first(&r, SENTINEL, "SENTINEL FAILOVER mymaster");
 	return r;
 }
 
@@ -313,17 +314,9 @@ static void seen_and_asked(struct run *r)
 	command_is(r, MASTER, "REPLICAOF 127.0.0.1 21001", ANSWER_OK, "OK");
 }
 
-static size_t temporary(const struct run *r)
-{
-	struct action_setting settings[ACTION_SETTINGS_MAX];
-
-	return action_temporary(r->a, settings);
-}
-
 static void the_selected_replica_becomes_master(void **state)
 {
 	struct run r = begin_with(21003, 100, 100);
-	struct action_setting settings[ACTION_SETTINGS_MAX];
 
 	(void)state;
 	assert_true(has_line(r.a, "promoted", "127.0.0.1:21003: selected by you"));
@@ -331,14 +324,14 @@ static void the_selected_replica_becomes_master(void **state)
 	assert_true(has_line(r.a, "", "127.0.0.1:21003  CONFIG SET replica-priority 100"));
 	assert_true(
 	    has_line(r.a, "", "127.0.0.1:21001  MULTI; REPLICAOF 127.0.0.1 21003; CLIENT KILL"));
-	assert_int_equal(temporary(&r), 0);
 	sent(r.a, &r.w);
+	write_journal(&r);
+	assert_int_equal(journalled(&r, 21003, SETTING_PRIORITY), 100);
+	assert_int_equal(journalled(&r, SENTINEL, SETTING_TIMEOUT), 10000);
+	assert_int_equal(unrestored(&r), 0);
 	command_is(&r, 21003, "CONFIG SET replica-priority 1", ANSWER_OK, "OK");
-	assert_int_equal(action_temporary(r.a, settings), 1);
-	assert_string_equal(settings[0].before, "100");
+	assert_int_equal(unrestored(&r), 1);
 	seen_and_asked(&r);
-	assert_int_equal(action_temporary(r.a, settings), 2);
-	assert_string_equal(settings[1].name, "failover-timeout"); /* changed in a moment */
 	/* As soon as the Sentinel has chosen; it is a replica still, so its file never has the other value. */
 	message(&r.w, SENTINEL, "+try-failover", ABOUT_MASTER);
 	message(&r.w, SENTINEL, "+selected-slave",
@@ -351,7 +344,7 @@ static void the_selected_replica_becomes_master(void **state)
 	named_at(&r, 21003);
 	steps_down(&r, 21003, ANSWER_OK, "OK 4 1");
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
-	assert_int_equal(temporary(&r), 0);
+	assert_int_equal(unrestored(&r), 0);
 	finish(&r);
 }
 
@@ -431,11 +424,12 @@ static void puts_back_what_a_refusal_leaves(void **state)
 
 	(void)state;
 	sent(r.a, &r.w);
+	write_journal(&r);
 	command_is(&r, 21003, "CONFIG SET replica-priority 1", ANSWER_OK, "OK");
 	no_command(&r);
 	r.w.now += 15100;
 	command_is(&r, 21003, "CONFIG SET replica-priority 100", ANSWER_LOST, NULL);
-	assert_int_equal(temporary(&r), 1);
+	assert_int_equal(unrestored(&r), 1);
 	r.w.now += 600;
 	command_is(&r, 21003, "CONFIG SET replica-priority 100", ANSWER_OK, "OK");
 	r.w.now += 50;
@@ -443,7 +437,7 @@ static void puts_back_what_a_refusal_leaves(void **state)
 	no_command(&r);
 	assert_int_equal(r.a->stage, ACTION_FAILED);
 	assert_has(r.a->outcome, "nothing was changed: the Sentinel has not read");
-	assert_int_equal(temporary(&r), 0);
+	assert_int_equal(unrestored(&r), 0);
 	finish(&r);
 }
 

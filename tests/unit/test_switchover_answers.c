@@ -39,6 +39,7 @@ static void without_a_new_master_the_old_one_goes_on(void **state)
 	waits(&r, 1000);
 	r.w.now += 100;
 	link_refused(&r.w, 26002);
+	polled(&r, 26003);
 	command_is(&r, 26003, "SENTINEL FAILOVER mymaster", ANSWER_LOST, NULL);
 	link_refused(&r.w, 26003);
 	waits(&r, 1000);

@@ -17,6 +17,7 @@ static struct run with_a_silent_replica(enum answer answer)
 {
 	struct run r = begin();
 
+	write_journal(&r);
 	frozen(&r);
 	waits(&r, 5000);
 	r.w.now += 100;
@@ -33,12 +34,10 @@ static void goes_back(struct run *r)
 static void the_sentinel_is_made_to_give_up(void **state)
 {
 	struct run r = with_a_silent_replica(ANSWER_OK);
-	struct action_setting settings[ACTION_SETTINGS_MAX];
 
 	(void)state;
-	assert_int_equal(action_temporary(r.a, settings), 1);
-	assert_string_equal(settings[0].set, "mymaster");
-	assert_string_equal(settings[0].before, "10000");
+	assert_int_equal(unrestored(&r), 1);
+	assert_int_equal(journalled(&r, SENTINEL, SETTING_TIMEOUT), 10000);
 	role_at(&r.w, 21002, ROLE_MASTER, 7000); /* too late, maybe: the Sentinel decides */
 	no_command(&r);
 	message(&r.w, SENTINEL, "-failover-abort-slave-timeout", ABOUT_MASTER);
@@ -46,7 +45,7 @@ static void the_sentinel_is_made_to_give_up(void **state)
 	command_is(&r, SENTINEL, BACK, ANSWER_OK, "OK");
 	action_replied(r.a, r.w.m, r.a->command_count - 2, ANSWER_OK, "OK", r.w.now);
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
-	assert_int_equal(action_temporary(r.a, settings), 0);
+	assert_int_equal(unrestored(&r), 0);
 	assert_int_equal(r.a->stage, ACTION_FAILED);
 	assert_has(
 	    r.a->outcome,
@@ -95,6 +94,7 @@ static void a_sentinel_that_hangs_may_go_on(void **state)
 	link_state(&r.w, id_at(&r.w, SENTINEL), LINK_SILENT, "no reply for 2 s");
 	waits(&r, 1000);
 	r.w.now += 100;
+	polled(&r, 26002);
 	command_is(&r, 26002, "SENTINEL FAILOVER mymaster", ANSWER_OK, "OK");
 	message(&r.w, 26002, "+try-failover", ABOUT_MASTER);
 	message(&r.w, 26002, "-failover-abort-no-good-slave", ABOUT_MASTER);
@@ -140,6 +140,7 @@ static void another_sentinel_goes_on_for_a_dead_one(void **state)
 	link_refused(&r.w, SENTINEL);
 	waits(&r, 1000);
 	r.w.now += 100;
+	polled(&r, 26002);
 	command_is(&r, 26002, "SENTINEL FAILOVER mymaster", ANSWER_OK, "OK");
 	no_command(&r);
 	/* It takes another replica. */

@@ -89,7 +89,7 @@ static void ends(struct run *r)
 {
 	no_command(r);
 	r->w.now += 100;
-	info_master(&r->w, NEW, 5100, LISTED(0, 21001, 5100));
+	new_counts(r, 0);
 	no_command(r);
 	action_follow(r->a, r->w.m, r->w.now);
 	assert_int_equal(r->a->stage, ACTION_VERIFIED);
@@ -364,9 +364,9 @@ static void a_full_resync_that_no_poll_saw_counts(void **state)
 	(void)state;
 	command_is(&r, OLD, "FAILOVER TO 127.0.0.1 21002 TIMEOUT 10000", ANSWER_OK, "OK");
 	new_leads(&r);
-	ends_with(&r, 1, "; it can't be proved that no write was lost");
+	ends_with(&r, 1, "; lost writes: unknown");
 	r = moved_with_pause(3100);
-	ends_with(&r, 1, "; it can't be proved that no write was lost");
+	ends_with(&r, 1, "; lost writes: unknown");
 	r = moved_with_pause(3100);
 	ends_with(&r, 0, "; no write was lost");
 	r = moved_with_pause(5);

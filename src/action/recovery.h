@@ -1,0 +1,111 @@
+/* Brings the servers of a switchover into a consistent state from any point, and verifies that state.
+ *
+ * Recovery trusts nothing but the journal and what the servers report now. It works in rounds: the caller polls every server,
+ * recovery_decide names the commands that are missing, the caller sends them, and polls again. It ends with a round that
+ * needs no command. It completes a promotion that has happened and rolls back one that has not; it never asks a Sentinel or a
+ * cluster for a failover.
+ *
+ * It is the final check of every switchover, the way on after a lost connection, the guard's job, and the action `repair`.
+ * These functions send nothing: src/app/recovery_run.h does. */
+#ifndef ACTION_RECOVERY_H
+#define ACTION_RECOVERY_H
+
+#include "action/action.h"
+#include "action/journal.h"
+#include "action/proof.h"
+
+#define RECOVERY_COMMANDS_MAX 128
+
+enum recovery_purpose {
+	RECOVERY_CHECK,  /* the switchover has run to its end */
+	RECOVERY_RESUME, /* redoubt lost contact with the servers */
+	RECOVERY_GUARD,  /* redoubt is gone */
+	RECOVERY_REPAIR, /* an operator asked for it, possibly much later */
+};
+
+enum reach {
+	REACH_SILENT,
+	REACH_DEAD, /* the connection was refused: no process runs there */
+	REACH_ANSWERED,
+};
+
+/* What one server reported in the current round. */
+struct recovery_node {
+	enum reach reach;
+	struct info_facts info;          /* of a data node, without its list of replicas */
+	bool monitors;                   /* a Sentinel lists the group */
+	struct sentinel_instance master; /* its entry there */
+};
+
+enum recovery_target { RECOVERY_ROLE, RECOVERY_SETTING, RECOVERY_FILE, RECOVERY_OPTIONAL };
+
+struct recovery_command {
+	size_t node;
+	enum recovery_target target;
+	size_t setting; /* RECOVERY_SETTING */
+	struct action_command command;
+};
+
+struct recovery_result {
+	bool is_complete;     /* the roles are consistent, and every setting is as before */
+	bool has_repaired;    /* a role or a setting had to be corrected */
+	size_t master;        /* index in the journal; JOURNAL_NONE: not known */
+	struct proof loss;    /* unknown without a master */
+	int64_t full_resyncs; /* FACT_UNKNOWN */
+	char left[700];       /* what is not complete, or is being waited for */
+	char note[400];       /* what an operator should know all the same; "" */
+};
+
+struct recovery {
+	const struct journal *journal; /* borrowed; its progress may advance */
+	enum recovery_purpose purpose;
+
+	/* The caller fills these in before each recovery_decide. */
+	struct recovery_node nodes[JOURNAL_NODES_MAX];
+	int64_t values[JOURNAL_SETTINGS_MAX]; /* of data nodes, by CONFIG GET; FACT_UNKNOWN */
+	uint32_t unreadable;                  /* settings that our user may not read */
+
+	struct recovery_command commands[RECOVERY_COMMANDS_MAX];
+	size_t command_count;
+	struct recovery_result result;
+
+	/* Kept from round to round. */
+	int64_t now_ms;
+	int64_t contact_ms;     /* since when servers answer without a break; 0: none does */
+	int64_t silent_ms;      /* since when none does */
+	int64_t pending_ms;     /* since when a Sentinel is seen in its failover; 0: none is */
+	int64_t idle_ms;        /* since when nothing is seen to happen; 0: something does */
+	int64_t settled_ms;     /* since when the roles and settings are right; 0: they are not */
+	uint32_t changed;       /* settings that recovery itself changed */
+	uint32_t confirmed;     /* settings whose restoring command was answered with OK */
+	uint64_t stale_files;   /* nodes whose configuration file must be rewritten */
+	uint64_t fresh_files;   /* nodes that have rewritten it */
+	uint64_t other_masters; /* nodes that were seen as master, but for the old one */
+	uint8_t attempts[JOURNAL_NODES_MAX]; /* refused commands */
+	char refusal[120];                   /* the last one */
+	bool saw_order_carried_out;
+	bool is_released;  /* the standing order and the pause were ended */
+	struct proof loss; /* the best evidence of any round */
+};
+
+/* Free with free(). */
+struct recovery *recovery_new(const struct journal *j, enum recovery_purpose purpose,
+			      int64_t now_ms);
+/* True if the value of that setting has to be read. */
+bool recovery_wants_value(const struct recovery *r, size_t setting);
+/* Evaluates a round, and fills `commands` and `result`. True: recovery is over, complete or not. */
+bool recovery_decide(struct recovery *r, int64_t now_ms);
+/* Takes the reply to commands[index]. text: the server's error, or "". */
+void recovery_replied(struct recovery *r, size_t index, enum answer answer, const char *text);
+
+/* --- recovery_say.c --- */
+/* Returns the stage in which a switchover or a repair with this result ends, and writes its closing line. */
+enum action_stage recovery_outcome(const struct recovery *r, char *out, size_t size);
+/* Does the same for an action that ended by itself in `stage` (ACTION_NONE: it did not), with the closing line in `line`. That
+ * line stays, and is completed, if the recovery confirms it. */
+enum action_stage recovery_conclude(const struct recovery *r, const struct action *a,
+				    enum action_stage stage, char *line, size_t size);
+/* Lists what a repair of the journal checks, in its dialog. */
+void recovery_brief(const struct journal *j, struct sheet *sheet);
+
+#endif

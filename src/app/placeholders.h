@@ -1,0 +1,20 @@
+/* Placeholder replicas: connections that the old master counts towards min-replicas-to-write while it is fenced
+ * (src/action/switchover_fence.c). They attach within the pause, at the master's current offset, so no data is transferred.
+ * Like a tail (src/net/tail.h), they are not listed by Sentinels and acknowledge nothing. */
+#ifndef APP_PLACEHOLDERS_H
+#define APP_PLACEHOLDERS_H
+
+#include "action/action.h"
+
+struct app;
+struct placeholders;
+
+/* Opens fence->replicas connections, and reports in fence->placeholders. `fence` must outlive them. */
+struct placeholders *placeholders_new(struct app *app, const struct node *master,
+				      struct action_fence *fence);
+/* Sends PSYNC from fence->offset on, once. */
+void placeholders_attach(struct placeholders *p);
+/* NULL is legal. */
+void placeholders_free(struct placeholders *p);
+
+#endif
