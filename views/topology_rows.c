@@ -181,7 +181,7 @@ static bool is_about_role(enum problem_kind kind)
 {
 	return kind == PROBLEM_SECOND_MASTER || kind == PROBLEM_SECOND_MASTER_KEPT ||
 	       kind == PROBLEM_SECOND_MASTER_REFUSES || kind == PROBLEM_NOT_MASTER ||
-	       kind == PROBLEM_ALONE;
+	       kind == PROBLEM_MASTER_OF_ITSELF || kind == PROBLEM_ALONE;
 }
 
 static void fill_values(struct topo_row *row, const struct model *m, const struct node *n)

@@ -1,6 +1,7 @@
 /* What a data node's memory and disk do to it while it still serves its clients. */
 #include "health/health_private.h"
 
+#include "episodes/agreement.h"
 #include <string.h>
 
 #include "forecast/successor.h"
@@ -81,6 +82,33 @@ static bool has_worse_replica(const struct model *m, const struct group *g)
 	return false;
 }
 
+/* True if the replica has min-replicas-to-write and its master has not. A switchover sets it on the old master as a fence. */
+static bool has_own_min_replicas(const struct node *master, const struct node *n)
+{
+	return n->info.good_replicas != FACT_UNKNOWN && master->info.good_replicas == FACT_UNKNOWN;
+}
+
+/* A leftover fence is reported also where another replica is the candidate: the offsets decide that anew at each crash. */
+static void find_leftover_fence(const struct model *m, const struct group *g,
+				const struct forecast *f, struct problems *list)
+{
+	const struct node *master = model_node(m, g->master_id);
+
+	for (size_t i = 0; i < f->count; i++) {
+		const struct node *n = model_node(m, f->replicas[i].node_id);
+		struct problem *p;
+
+		if (!n || f->replicas[i].passed_over != 0 || !has_own_min_replicas(master, n) ||
+		    !would_be_worse(m, g, n))
+			continue;
+		p = problem_add(list, PROBLEM_NEXT_IS_WORSE, n, 0);
+		p->ready = READY_YES;
+		p->other_id = g->master_id;
+		p->count = (int64_t)f->eligible;
+		return;
+	}
+}
+
 /* In a plain set an operator chooses, and the sheet tells. */
 void find_worse_master(const struct model *m, const struct group *g, int64_t now_ms,
 		       struct problems *list)
@@ -91,6 +119,7 @@ void find_worse_master(const struct model *m, const struct group *g, int64_t now
 	struct successor s;
 	struct forecast f;
 	size_t cursor = 0;
+	bool is_switching = agreement_is_switching(m, g, now_ms);
 
 	if (!d || d->kind == KIND_REPLICATION || !master || !node_answers(master) ||
 	    !has_worse_replica(m, g))
@@ -99,11 +128,13 @@ void find_worse_master(const struct model *m, const struct group *g, int64_t now
 	while ((n = successor_next_drawback(m, g, &f, &cursor, &s))) {
 		struct problem *p;
 
-		if (s.state != SUCCESSOR_WORSE)
+		if (s.state != SUCCESSOR_WORSE || (is_switching && has_own_min_replicas(master, n)))
 			continue;
 		p = problem_add(list, PROBLEM_NEXT_IS_WORSE, n, 0);
 		p->other_id = g->master_id;
 		p->count = f.candidate_id ? 1 : (int64_t)f.eligible;
 		return;
 	}
+	if (!is_switching)
+		find_leftover_fence(m, g, &f, list);
 }

@@ -306,6 +306,11 @@ PROBLEM(SENTINELS_APART, .name = "no-quorum", .is_logged = true, .health = HEALT
 	.ready = READY_DOUBTFUL, .means = {"no automatic failover"},
 	.words = "[{means}: ]the Sentinels do not reach each other[. {todo}]",
 	.todo = "Check sentinel-pass and the ports between them")
+PROBLEM(TIMEOUT_SHORT, .name = "failover-timeout-short", .is_logged = true, .is_repaired = true,
+	.health = HEALTH_WARNING, .ready = READY_DOUBTFUL, .means = {"failovers may abort"},
+	.words = "[{means}: ]Sentinel {node} has failover-timeout {count} ms[. {todo}]",
+	.line = "Sentinel {node} has failover-timeout {count} ms: failovers may abort",
+	.brief = "failover-timeout is {count} ms", .todo = "type :set failover-timeout {needed}")
 PROBLEM(NOT_WATCHING, .name = "not-watching", .is_logged = true, .health = HEALTH_WARNING,
 	.means = {"a vote is missing", "votes are missing"},
 	.words = "[{means}: ][{several} Sentinels do not watch {group}, {node} first|Sentinel "

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "episodes/agreement.h"
 #include "episodes/second_master.h"
 #include "model/client_errors.h"
 #include "model/model_private.h"
@@ -337,6 +338,41 @@ static void find_not_watching(const struct model *m, const struct group *g, stru
 	p->count = (int64_t)count;
 }
 
+/* --- failover-timeout ----------------------------------------------------------------------------- */
+
+/* The leader sees a promotion in the replica's INFO, which it reads once a second during a failover, and aborts when the
+ * timeout passes first (sentinel.c:sentinelSendPeriodicCommands, sentinelFailoverWaitPromotion). */
+#define TIMEOUT_WORKS_MS 1000
+/* A switchover shortens the timeout of one Sentinel to this value or less, and then restores it. */
+#define TIMEOUT_OF_SWITCHOVER_MS 2000
+#define TIMEOUT_DEFAULT_MS       180000
+
+static void find_short_timeout(const struct model *m, const struct group *g, struct problems *list)
+{
+	const struct sentinel_view *shortest = NULL;
+	int64_t longest_ms = 0;
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct sentinel_view *v = &g->views[i];
+		int64_t ms = v->facts.failover_timeout_ms;
+		if (!group_view_answers(m, v) || ms == FACT_UNKNOWN)
+			continue;
+		longest_ms = ms > longest_ms ? ms : longest_ms;
+		if (shortest == NULL || ms < shortest->facts.failover_timeout_ms)
+			shortest = v;
+	}
+	if (shortest == NULL)
+		return;
+	int64_t ms = shortest->facts.failover_timeout_ms;
+	bool is_leftover = ms <= TIMEOUT_OF_SWITCHOVER_MS && ms < longest_ms;
+	if ((ms >= TIMEOUT_WORKS_MS && !is_leftover) ||
+	    agreement_is_switching(m, g, shortest->at_ms))
+		return;
+	struct problem *p =
+	    problem_add(list, PROBLEM_TIMEOUT_SHORT, model_node(m, shortest->sentinel_id), 0);
+	p->count = ms;
+	p->needed = longest_ms >= TIMEOUT_WORKS_MS ? longest_ms : TIMEOUT_DEFAULT_MS;
+}
+
 /* --- whom they could promote ---------------------------------------------------------------------- */
 
 /* The two answers may have been on their way for different times. */
@@ -390,6 +426,7 @@ void sentinels_find_faults(const struct model *m, const struct group *g, struct 
 	explained = explained || find_cut_off(m, g, list);
 	if (!explained)
 		find_no_quorum(m, g, list);
+	find_short_timeout(m, g, list);
 	find_not_watching(m, g, list);
 	find_no_candidate(m, g, list);
 }

@@ -126,6 +126,67 @@ static void a_running_switchover_may_fence_its_master_for_a_moment(void **state)
 	world_end(&w);
 }
 
+static void has_timeout(struct world *w, int port, int64_t ms, uint32_t flags)
+{
+	struct sentinel_instance item = instance("mymaster", 21001, SFLAG_MASTER | flags);
+
+	item.failover_timeout_ms = ms;
+	listed(w, ASK_SENTINEL_MASTERS, id_at(w, port), NULL, &item, 1);
+}
+
+static void a_short_failover_timeout_at_one_sentinel(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	has_timeout(&w, 26002, 1, 0);
+	assert_told(&w, "Sentinel 26002 has failover-timeout 1 ms: failovers may abort",
+		    "type :set failover-timeout 10000");
+	has_timeout(&w, 26002, 2000, 0);
+	assert_has(line_of(&w).text, "failover-timeout 2000 ms");
+	report(&w, 21001, WALL);
+	assert_string_equal(line_of(&w).todo, "type :repair");
+	report(&w, 21001, 0);
+	has_timeout(&w, 26002, 1, SFLAG_FAILOVER_IN_PROGRESS);
+	assert_lacks(line_of(&w).text, "failover-timeout");
+	world_end(&w);
+}
+
+static void a_uniform_timeout_is_reported_only_if_it_cannot_work(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	for (int port = 26001; port <= 26003; port++)
+		has_timeout(&w, port, 1000, 0);
+	tick(&w, 1000);
+	assert_fine(&w);
+	for (int port = 26001; port <= 26003; port++)
+		has_timeout(&w, port, 1, 0);
+	assert_string_equal(line_of(&w).todo, "type :set failover-timeout 180000");
+	world_end(&w);
+}
+
+/* 21002 is the candidate. */
+static void a_fence_that_was_left_on_a_replica(void **state)
+{
+	struct world w = listed_world();
+	int64_t config[CONFIG_COUNT];
+	struct observation o = observe(&w, ASK_CONFIG, id_at(&w, 21003));
+
+	(void)state;
+	info_replica_as(&w, id_at(&w, 21003), "standalone", 21003, HOST, 21001, 4000,
+			INFO_LINKED "min_slaves_good_slaves:0\r\n");
+	for (size_t i = 0; i < CONFIG_COUNT; i++)
+		config[i] = i == CONFIG_MIN_REPLICAS ? 2 : FACT_UNKNOWN;
+	o.arg = "min-replicas-to-write";
+	o.u.config = config;
+	apply(&w, &o);
+	assert_int_equal(line_of(&w).health, HEALTH_WARNING);
+	assert_has(line_of(&w).text, "its min-replicas-to-write is 2");
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -135,6 +196,9 @@ int main(void)
 	    cmocka_unit_test(a_named_master_that_replicates_from_itself),
 	    cmocka_unit_test(a_listed_replica_that_replicates_from_itself),
 	    cmocka_unit_test(a_running_switchover_may_fence_its_master_for_a_moment),
+	    cmocka_unit_test(a_short_failover_timeout_at_one_sentinel),
+	    cmocka_unit_test(a_uniform_timeout_is_reported_only_if_it_cannot_work),
+	    cmocka_unit_test(a_fence_that_was_left_on_a_replica),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
