@@ -66,6 +66,7 @@ libmodel_a_SOURCES = \
 	src/model/apply_slot_stats.c src/model/census.c src/model/census.h src/model/certificate.c \
 	src/model/certificate.h src/model/client_culprits.c src/model/client_errors.c src/model/client_errors.h src/model/clients.c \
 	src/model/clients.h src/model/cluster_again.c src/model/cluster_again.h src/model/cluster_claims.c \
+	src/model/contact.c src/model/contact.h \
 	src/model/cluster_private.h src/model/cluster_state.c src/model/cluster_state.h src/model/deployment.c \
 	src/model/group.c src/model/group_merge.c src/model/group_sentinel.c src/model/group_views.c \
 	src/model/knocks.c src/model/knocks.h src/model/listed.c \
@@ -605,6 +606,7 @@ UNIT_TESTS = \
 	tests/unit/test_cluster_events \
 	tests/unit/test_cluster_move \
 	tests/unit/test_config \
+	tests/unit/test_contact \
 	tests/unit/test_credentials \
 	tests/unit/test_dashboard \
 	tests/unit/test_demote \

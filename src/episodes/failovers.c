@@ -514,7 +514,8 @@ static void take_loss(struct model *m, struct failover_record *f, const struct n
 	if (old->link.lost_ms == 0 || since - old->link.lost_ms > LOSS_BEFORE_MS)
 		return;
 	failover_note(m, f, STEP_LOST, old->link.lost_ms);
-	if (old->link.last_reply_ms != 0)
+	/* A last reply before redoubt lost all servers does not date the outage. */
+	if (old->link.last_reply_ms != 0 && !old->link.lost_with_all)
 		failover_note(m, f, STEP_LAST_REPLY, old->link.last_reply_ms);
 }
 
@@ -568,7 +569,7 @@ static void note_loss(struct model *m, struct failover_record *f, const struct n
 	    f->step_ms[STEP_ROLE_MASTER] != 0 || f->step_ms[STEP_LOST] != 0)
 		return;
 	failover_note(m, f, STEP_LOST, m->now_ms);
-	if (n->link.last_reply_ms != 0)
+	if (n->link.last_reply_ms != 0 && !n->link.lost_with_all)
 		failover_note(m, f, STEP_LAST_REPLY, n->link.last_reply_ms);
 }
 

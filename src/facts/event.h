@@ -74,6 +74,8 @@ enum event_origin { ORIGIN_SENTINEL, ORIGIN_OWN };
 	X(EVENT_SCRIPT_TIMEOUT, "-script-timeout", ORIGIN_SENTINEL, SEVERITY_WARNING, 0, "a notification script was killed")  \
 	X(EVENT_LINK_LOST, "+link-lost", ORIGIN_OWN, SEVERITY_WARNING, 0, "redoubt lost the node: no connection, or a reply is overdue") \
 	X(EVENT_LINK_BACK, "-link-lost", ORIGIN_OWN, SEVERITY_NOTICE, 0, "redoubt reaches the node again")                    \
+	X(EVENT_NO_CONTACT, "+no-contact", ORIGIN_OWN, SEVERITY_WARNING, 0, "all servers fell silent at once: redoubt has probably lost its network") \
+	X(EVENT_NO_CONTACT_OVER, "-no-contact", ORIGIN_OWN, SEVERITY_NOTICE, 0, "redoubt reaches the servers again") \
 	X(EVENT_NODE_PFAIL, "+node-pfail", ORIGIN_OWN, SEVERITY_WARNING, EVENT_SECONDED_MS, "a cluster node suspects that another one is down") \
 	X(EVENT_NODE_PFAIL_OVER, "-node-pfail", ORIGIN_OWN, SEVERITY_NOTICE, EVENT_SECONDED_MS, "no cluster node suspects it any longer") \
 	X(EVENT_NODE_FAIL, "+node-fail", ORIGIN_OWN, SEVERITY_CRITICAL, EVENT_SECONDED_MS, "down: the cluster's majority agrees") \

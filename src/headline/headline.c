@@ -214,7 +214,9 @@ static void choose(struct telling *t, bool with_news)
 	const struct problem_row *row = problem_row(v->lead.kind);
 	bool of_data = row->alert == TROUBLE_DATA_LOSS || row->alert == TROUBLE_SPLIT_BRAIN;
 
-	if (v->lead.kind == PROBLEM_CLUSTER_DOWN)
+	if (row->event == EVENT_NO_CONTACT)
+		say_problem(t);
+	else if (v->lead.kind == PROBLEM_CLUSTER_DOWN)
 		headline_cluster_down(t);
 	else if (v->health >= HEALTH_WARNING && !of_data && headline_many_gone(t))
 		return;

@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "episodes/kept_writes.h"
 #include "health/health_private.h"
+#include "model/contact.h"
 
 static const char *const names[] = {
 #define X(id, name, help) name,
@@ -184,7 +185,7 @@ void troubles_each(const struct model *m, const struct deployment *d, int64_t no
 		   void (*take)(void *owner, const struct trouble *t), void *owner)
 {
 	struct looking l = {.m = m, .d = d, .now_ms = now_ms, .take = take, .owner = owner};
-	bool has_told = health_has_told(m, d);
+	bool has_told = health_has_told(m, d) && !contact_is_lost(d);
 	struct verdict whole;
 	struct trouble t;
 

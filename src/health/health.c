@@ -10,6 +10,7 @@
 #include "health/hot_shard.h"
 #include "health/problem_words.h"
 #include "health/slow.h"
+#include "model/contact.h"
 #include "model/knocks.h"
 #include "model/model_private.h"
 #include "model/unfinished_switchover.h"
@@ -147,7 +148,8 @@ static void find_own_word(const struct model *m, const struct group *g, const st
 		problem_add(list, PROBLEM_NO_INFO_AGAIN, n, 0);
 	/* It owes us a reply, and its clients theirs, for up to --timeout before the link counts as lost. */
 	int64_t late_after_ms = model_late_after(m);
-	if (is_master && late_after_ms != 0 && now_ms - n->link.last_reply_ms > late_after_ms)
+	if (is_master && late_after_ms != 0 && now_ms - n->link.last_reply_ms > late_after_ms &&
+	    !contact_is_silent(m, model_deployment(m, n->deployment_id), now_ms))
 		problem_add(list, PROBLEM_LATE, n, n->link.last_reply_ms);
 	find_cluster_refusal(m, n, is_master, list);
 	struct problem slow;
@@ -182,10 +184,15 @@ static void find_old_master(const struct model *m, const struct node *n, struct 
 void problems_of_node(const struct model *m, const struct node *n, int64_t now_ms, struct problems *list)
 {
 	const struct group *g = model_group(m, n->group_id);
+	const struct deployment *d = model_deployment(m, n->deployment_id);
 	const struct node *other = model_node(m, n->leads_to);
 	bool is_master = node_is_master_of(m, n, g);
 	list->deployment_id = n->deployment_id;
 	list->group_id = n->group_id;
+	if (contact_is_lost(d) && (d->contact.back_ms == 0 || !node_answers(n))) {
+		problem_add(list, PROBLEM_OUT_OF_CONTACT, n, n->link.last_reply_ms);
+		return;
+	}
 	find_refusals(m, g, n, now_ms, list);
 	script_race_revise(m, n, now_ms, list);
 	if (is_master)
@@ -260,7 +267,7 @@ static void find_members(const struct model *m, const struct group *g, int64_t n
 		problems_free(&of_node);
 		bool is_master = node_is_master_of(m, n, g);
 		replicas += !is_master;
-		online += !is_master && worst == HEALTH_OK;
+		online += !is_master && worst <= HEALTH_UNKNOWN; /* one that was not polled yet may be well */
 	}
 	if (replicas > 0 && online == 0)
 		problem_add(list, PROBLEM_NO_HEALTHY_REPLICA, NULL, 0);
@@ -306,7 +313,8 @@ void find_group_problems(const struct model *m, const struct group *g, int64_t n
 static void judge_group(const struct model *m, const struct group *g, int64_t now_ms, struct verdict *out)
 {
 	struct problems list = { .deployment_id = g->deployment_id, .group_id = g->id };
-	find_group_problems(m, g, now_ms, &list);
+	if (!find_lost_contact(m, g->deployment_id, &list))
+		find_group_problems(m, g, now_ms, &list);
 	conclude(m, take_lead(&list), SCOPE_SET, now_ms, out);
 	out->kept_group_id = kept_open_of(g, NULL) != NULL ? g->id : 0;
 }
@@ -405,6 +413,10 @@ void health_deployment(const struct model *m, const struct deployment *d, int64_
 {
 	struct problems list = { .deployment_id = d->id };
 	struct verdict parts = { .health = HEALTH_OK };
+	if (find_lost_contact(m, d->id, &list)) {
+		conclude(m, take_lead(&list), SCOPE_ALL, now_ms, out);
+		return;
+	}
 	find_cluster_problems(m, d, now_ms, &list);
 	if (d->full)
 		problem_add(&list, PROBLEM_NOT_ALL_WATCHED, NULL, 0)->count = MEMBERS_MAX;

@@ -2,6 +2,7 @@
 #include "health/health_private.h"
 
 #include "episodes/group_failover.h"
+#include "model/contact.h"
 #include "verdict/hearsay.h"
 #include "verdict/latest_failover.h"
 #include "verdict/past.h"
@@ -45,7 +46,7 @@ static void find_lost(const struct model *m, const struct node *n, bool is_maste
 		problem_add(list, PROBLEM_HIDDEN, n, 0)->count =
 		    (int64_t)announced_there(model_node(m, n->upstream_id), n);
 	else if (n->said_down)
-		add_loss(list, PROBLEM_DOWN, n, is_master, lost_ms != 0 ? lost_ms : h.since_ms);
+		add_loss(list, PROBLEM_DOWN, n, is_master, node_down_since(m, n));
 	else if (n->link.state == LINK_SILENT)
 		add_loss(list, PROBLEM_SILENT, n, is_master, lost_ms);
 	else if (lost_ms != 0)
@@ -127,4 +128,22 @@ void find_link_problems(const struct model *m, const struct node *n, bool is_mas
 	} else {
 		problem_add(list, PROBLEM_NOT_ASKED, n, 0);
 	}
+}
+
+bool find_lost_contact(const struct model *m, uint32_t deployment_id, struct problems *list)
+{
+	const struct deployment *d = model_deployment(m, deployment_id);
+	bool share_host;
+	size_t count;
+
+	if (!contact_is_lost(d))
+		return false;
+	count = contact_count_servers(m, d, &share_host);
+	problem_add(list,
+		    d->contact.back_ms != 0 ? PROBLEM_RECONNECTING
+		    : share_host            ? PROBLEM_NO_CONTACT_WITH_HOST
+					    : PROBLEM_NO_CONTACT,
+		    NULL, d->contact.since_ms)
+	    ->count = (int64_t)count;
+	return true;
 }

@@ -79,6 +79,8 @@ void find_cluster_refusal(const struct model *m, const struct node *n, bool is_m
 			  struct problems *list);
 
 /* --- a deployment --- */
+/* Returns true if redoubt has lost contact with it. Then that is its only problem: nothing else is known. */
+bool find_lost_contact(const struct model *m, uint32_t deployment_id, struct problems *list);
 /* Of a node that belongs to no master. */
 void health_loose_node(const struct model *m, const struct node *n, int64_t now_ms,
 		       struct verdict *out);

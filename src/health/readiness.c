@@ -438,6 +438,11 @@ void readiness_of(const struct model *m, const struct group *g, int64_t now_ms, 
 	*out = (struct readiness){ .verdict = READY_YES };
 	if (w.d == NULL)
 		return;
+	if (find_lost_contact(m, w.d->id, &faults)) {
+		take_found(&w, &faults, true);
+		sum_up(&w, who);
+		return;
+	}
 	readiness_judge_last(&w);
 	sentinels_find_faults(m, g, &faults);
 	take_found(&w, &faults, true);

@@ -2,6 +2,7 @@
 #include "episodes/second_master.h"
 #include "model/client_errors.h"
 #include "model/clients.h"
+#include "model/contact.h"
 #include "model/hooks.h"
 #include "model/knocks.h"
 #include "model/load_past.h"
@@ -96,7 +97,8 @@ static void expire_all(struct model *m)
 		migrations_expire(m, d);
 		slot_heat_expire(m, d);
 		past_note(m, d);
-		problem_log_note(m, d);
+		if (!contact_is_lost(d))
+			problem_log_note(m, d);
 		deployment_look_for_loners(m, d);
 	}
 }
@@ -147,6 +149,9 @@ unsigned model_tick(struct model *m, int64_t now_ms, int64_t wall_ms)
 	m->now_ms = now_ms;
 	m->wall_ms = wall_ms;
 	judge_states_due(m);
+	for (size_t i = 0; i < m->deployment_count; i++)
+		if (!m->deployments[i]->gone)
+			contact_note(m, m->deployments[i]);
 	for (size_t i = 0; m->late_after_ms != 0 && i < m->deployment_count; i++)
 		if (has_newly_late_master(m, m->deployments[i]))
 			m->changed |= TOPIC_HEALTH;

@@ -6,6 +6,8 @@
 #define TRIES_AGAIN_MS   1200   /* a client that waited in vain */
 #define CLIENTS_EVERY_MS 800    /* CLIENT LIST */
 #define BARRED_MS        600000 /* each refusal is an entry in the ACL LOG there */
+/* redoubt tries about so many optional commands at a server when it starts. */
+#define OPTIONAL_COMMANDS_MOST 8
 
 /* The server counts what it refuses to us as well. */
 static bool is_counted(enum server_error e)
@@ -18,6 +20,8 @@ void denials_answer(struct node *n, const struct observation *obs)
 	bool refused = obs->answer == ANSWER_REFUSED;
 	n->denials.own += refused && is_counted(obs->error);
 	n->denials.own_forbidden += refused && obs->error == ERROR_NOPERM;
+	n->denials.own_forbidden_ever += refused && obs->error == ERROR_NOPERM &&
+					 n->denials.own_forbidden_ever < OPTIONAL_COMMANDS_MOST;
 	if (obs->question == ASK_PING) {
 		n->denials.ping = refused ? obs->error : ERROR_NONE;
 		n->denials.ping_ms = obs->recv_ms;

@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "facts/permission.h"
+#include "model/contact.h"
 #include "model/load.h"
 #include "model/model_private.h"
 #include "model/series.h"
@@ -95,8 +96,9 @@ static void command_link_update(struct model *m, const struct observation *obs, 
 	if (!turned)
 		return;
 	bool lost = n->link.lost_ms != 0;
-	model_node_event(m, lost ? EVENT_LINK_LOST : EVENT_LINK_BACK, n,
-			 lost ? n->link.reason : NULL);
+	if (!contact_absorbs_event(m, d, n))
+		model_node_event(m, lost ? EVENT_LINK_LOST : EVENT_LINK_BACK, n,
+				 lost ? n->link.reason : NULL);
 	/* Neither its own lag nor that of who it feeds is known from here on. */
 	if (lost)
 		history_add(&n->lag_bytes, m->now_ms, FACT_UNKNOWN);
@@ -338,7 +340,9 @@ const struct refusal *node_action_refusal(const struct node *n, const char *perm
 
 void apply_answer(struct model *m, const struct observation *obs, struct node *n)
 {
-	load_answer(m, obs, n);
+	/* A request that times out with all others is no stall of this server. */
+	if (obs->answer != ANSWER_TIMEOUT || !contact_is_lost(deployment_get(m, n->deployment_id)))
+		load_answer(m, obs, n);
 	if (obs->answer == ANSWER_TIMEOUT || obs->answer == ANSWER_LOST)
 		return; /* the link reports its own trouble */
 	if (n->link.woke && n->link.state == LINK_SILENT)

@@ -252,6 +252,15 @@ static bool is_explained(const struct model *m, const struct node *n, enum clien
 		logins->count >= ERRORS_LEAST);
 }
 
+/* Another redoubt with the same user is refused the same optional commands as this one, once, when it starts. Only ACL LOG
+ * could tell it from an application. */
+static int64_t maybe_of_another_redoubt(const struct node *n, enum client_fault fault)
+{
+	const struct culprit *c = culprit_of(n, fault);
+
+	return fault == FAULT_FORBIDDEN && !(c && c->addr[0]) ? n->denials.own_forbidden_ever : 0;
+}
+
 static bool is_problem(const struct model *m, const struct node *n, const struct error_run *r)
 {
 	const struct rule *rule = rule_of(&n->info, r->fault);
@@ -260,7 +269,7 @@ static bool is_problem(const struct model *m, const struct node *n, const struct
 	/* A client that tries seldom has a single error between two looks. */
 	bool is_old = from_before && rule->many > 0 && counter_of(&n->info, r->fault) >= rule->many;
 
-	return (r->count >= ERRORS_LEAST || is_old) &&
+	return (r->count >= ERRORS_LEAST + maybe_of_another_redoubt(n, r->fault) || is_old) &&
 	       (from_before || r->last_ms - r->first_ms >= LASTS_MS + rule->grace_ms) &&
 	       !is_explained(m, n, r->fault);
 }

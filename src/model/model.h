@@ -57,6 +57,8 @@ struct node_link {
 	bool open;               /* up, with neither a password nor TLS */
 	bool fell_silent;        /* the trouble began with a reply that was overdue */
 	bool woke;               /* silent, and something came: it is up with the next answer to a question */
+	bool lost_with_all;      /* the trouble began in a loss of contact (contact.h): lost_ms says nothing about the server */
+	bool is_unlogged;        /* ... and +link-lost is withheld */
 	int32_t rtt_us;          /* of the last INFO, -1 unknown */
 };
 
@@ -166,6 +168,7 @@ struct node_denials {
 	bool moved, still;       /* it took writes since then; none between the last two INFOs */
 	int64_t own;             /* refusals of our own questions since the last INFO: it counts them, too */
 	int64_t own_forbidden;   /* the same for want of a permission */
+	int64_t own_forbidden_ever; /* ... since redoubt started, up to a small limit */
 	enum server_error ping;  /* what it answered to the last PING; ERROR_NONE: PONG, or not asked */
 	int64_t ping_ms;
 };
@@ -536,6 +539,15 @@ struct cluster {
 	int64_t lost_owner_slots;     /* by the last whole CLUSTER NODES; 0: there is no such master */
 };
 
+/* A loss of contact with all servers of a deployment: model/contact.h. */
+struct contact {
+	bool is_lost;
+	bool is_logged;               /* +no-contact was logged */
+	int64_t since_ms;             /* the last reply before it */
+	int64_t heard_ms;             /* the same, or later if the servers fell silent again during the reconnection */
+	int64_t back_ms;              /* the first sign of life after that; 0: none yet */
+};
+
 struct deployment {
 	uint32_t id;
 	enum deployment_kind kind;
@@ -548,6 +560,7 @@ struct deployment {
 	bool judge;                   /* so must who agrees with whom, at the next tick */
 	int64_t listed_ms;            /* last time a member listed the others */
 	int64_t complete_ms;          /* first time that happened; 0: not yet */
+	struct contact contact;
 	bool past_told;               /* what happened before is in the log */
 	struct problem_log problem_log; /* of the whole, and of nodes without a master */
 	struct group **groups;        /* owned, by name */

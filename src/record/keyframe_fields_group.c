@@ -195,6 +195,15 @@ static const struct state_field fields_problem_log[] = {
 };
 RECORD_OF(problem_log, problem_log, NULL);
 
+static const struct state_field fields_contact[] = {
+	BOOL(contact, is_lost),
+	BOOL(contact, is_logged),
+	TIME(contact, since_ms),
+	TIME(contact, heard_ms),
+	TIME(contact, back_ms),
+};
+RECORD_OF(contact, contact, NULL);
+
 static const struct state_field fields_group[] = {
 	INT(group, id, 1, UINT32_MAX),
 	NOT_SAVED("deployment_id", "the one that it is in"),
@@ -322,6 +331,7 @@ static const struct state_field fields_deployment[] = {
 	BOOL(deployment, judge),
 	TIME(deployment, listed_ms),
 	TIME(deployment, complete_ms),
+	RECORD(deployment, contact, contact),
 	BOOL(deployment, past_told),
 	RECORD(deployment, problem_log, problem_log),
 	POINTERS(deployment, groups, group_count, group_cap, group),

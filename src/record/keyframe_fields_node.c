@@ -187,6 +187,8 @@ static const struct state_field fields_link[] = {
 	BOOL(node_link, open),
 	BOOL(node_link, fell_silent),
 	BOOL(node_link, woke),
+	BOOL(node_link, lost_with_all),
+	BOOL(node_link, is_unlogged),
 	{ MEMBER(node_link, rtt_us), .type = STATE_INT, .low = -1, .high = INT32_MAX, .fallback = -1 },
 };
 
@@ -275,6 +277,7 @@ static const struct state_field fields_node_denials[] = {
 	BOOL(node_denials, still),
 	INT(node_denials, own, 0, STATE_LIMIT),
 	INT(node_denials, own_forbidden, 0, STATE_LIMIT),
+	INT(node_denials, own_forbidden_ever, 0, STATE_LIMIT),
 	ENUM(node_denials, ping, server_error),
 	TIME(node_denials, ping_ms),
 };

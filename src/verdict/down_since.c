@@ -25,7 +25,7 @@ int64_t node_down_since(const struct model *m, const struct node *n)
 	struct hearsay h;
 	int64_t lost_ms = node_away_since(n);
 
-	if (lost_ms != 0)
+	if (lost_ms != 0 && !n->link.lost_with_all)
 		return lost_ms;
 	hearsay_of(m, n, &h);
 	return h.since_ms;

@@ -13,6 +13,30 @@
 	"if not meant, REPLICAOF NO ONE[{in full} at {node}; it may be an intruder: change the "   \
 	"password]"
 
+/* --- only redoubt is cut off, as far as is known: model/contact.h --- */
+
+#define CONTACT_PROBLEM(id, ...)                                                                   \
+	PROBLEM(id, .name = "no-contact", .event = EVENT_NO_CONTACT, .state = "NO CONTACT",        \
+		.alert = TROUBLE_UNKNOWN, .health = HEALTH_UNKNOWN, .ready = READY_UNKNOWN,        \
+		__VA_ARGS__)
+CONTACT_PROBLEM(
+    NO_CONTACT,
+    .words = "redoubt has probably lost its network: none of {count} servers answers{for}",
+    .line = "redoubt has probably lost its network: none of {count} servers answers{for}, so their "
+	    "state is unknown",
+    .brief = "redoubt's network is probably down{for}", .todo = "check the network of this host")
+CONTACT_PROBLEM(
+    NO_CONTACT_WITH_HOST,
+    .words = "redoubt's network or the servers' host is down: none of {count} servers answers{for}",
+    .line = "redoubt's network or the servers' host is down: none of {count} servers answers{for}, "
+	    "so their state is unknown",
+    .brief = "redoubt's network or the servers' host is down{for}", .todo = "check both")
+CONTACT_PROBLEM(RECONNECTING, .words = "redoubt is reconnecting to the servers",
+		.line = "redoubt is reconnecting to the servers")
+#undef CONTACT_PROBLEM
+NODE_PROBLEM(OUT_OF_CONTACT, .name = "no-contact", .health = HEALTH_UNKNOWN,
+	     .words = "no contact{for}", .brief = "no contact")
+
 /* --- what clients feel --- */
 
 NODE_PROBLEM(

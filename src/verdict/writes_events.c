@@ -1,6 +1,7 @@
 /* Since when a master refuses writes, and the events of that. */
 #include "base/text.h"
 #include "base/units.h"
+#include "model/contact.h"
 #include "model/hooks.h"
 #include "model/model_private.h"
 #include "verdict/comeback.h"
@@ -51,6 +52,8 @@ void group_judge_writes(struct model *m, struct group *g)
 {
 	struct group_writes *w = &g->writes;
 	struct service s;
+	if (contact_is_lost(model_deployment(m, g->deployment_id)))
+		return;
 	writes_of(m, g, m->now_ms, &s);
 	bool refused = s.state == SERVICE_REFUSED;
 	comeback_note(m, g, refused);

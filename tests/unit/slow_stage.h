@@ -159,6 +159,14 @@ static inline void run(struct stage *s, const struct second *d, int seconds)
 	}
 }
 
+/* Time passes without a reply from the master. A Sentinel answers, so redoubt's network works. */
+static inline void passes(struct stage *s, int64_t ms)
+{
+	s->w.now += ms;
+	info_sentinel(&s->w, id_at(&s->w, 26001), 26001);
+	tick(&s->w, 0);
+}
+
 static inline struct stage stage_new(void)
 {
 	struct stage s = {.w = listed_world()};

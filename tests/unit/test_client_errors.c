@@ -301,6 +301,26 @@ static void a_forbidden_command_is_named(void **state)
 	world_end(&w);
 }
 
+/* Two redoubts with one user start together, and each counts the optional commands of the other. */
+static void another_redoubt_is_no_failing_client(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	counts(&w, 21001, "NOPERM", 1);
+	refuses(&w, 21001, ASK_CONFIG);
+	refuses(&w, 21001, ASK_COMMANDS);
+	refuses(&w, 21001, ASK_SLOW_LOG);
+	tick(&w, 1000);
+	counts(&w, 21001, "NOPERM", 7);
+	refuses(&w, 21001, ASK_ACL_LOG);
+	assert_fine(&w);
+	tick(&w, 1000);
+	counts(&w, 21001, "NOPERM", 17);
+	assert_has(line_of(&w).text, "lacks a permission");
+	world_end(&w);
+}
+
 static void keys_and_typed_names_stay_in_the_server(void **state)
 {
 	struct buf of_key = picked_of("key", "session:secret", "app");
@@ -464,6 +484,7 @@ int main(void)
 	    cmocka_unit_test(an_address_with_errors_moves),
 	    cmocka_unit_test(a_replica_without_the_password_is_no_client),
 	    cmocka_unit_test(a_forbidden_command_is_named),
+	    cmocka_unit_test(another_redoubt_is_no_failing_client),
 	    cmocka_unit_test(keys_and_typed_names_stay_in_the_server),
 	    cmocka_unit_test(a_forgotten_monitor_is_named),
 	    cmocka_unit_test(sentinels_without_their_channel),

@@ -113,6 +113,7 @@ static void late(void **state)
 	(void)state;
 	model_set_interval(w.m, 1000);
 	w.now += 2000;
+	info_replica(&w, 21002, 21001, 5000);
 	verdict_is(of_node(&w, 21001), HEALTH_OK, "");
 	w.now += 1;
 	verdict_is(of_node(&w, 21001), HEALTH_WARNING, "no reply for 2 s");

@@ -323,7 +323,7 @@ static void falls_silent(struct stage *s)
 {
 	struct observation o = observe(&s->w, ASK_INFO, id_at(&s->w, MASTER));
 
-	tick(&s->w, 2000);
+	passes(s, 2000);
 	link_state(&s->w, o.node_id, LINK_SILENT, "no reply within 2 s");
 	o.recv_ms = s->w.now;
 	o.answer = ANSWER_TIMEOUT;
@@ -335,11 +335,11 @@ static void one_long_command_is_an_event(void **state)
 	struct stage s = stage_new();
 
 	(void)state;
-	tick(&s.w, 1000);
+	passes(&s, 1000);
 	falls_silent(&s);
 	link_up(&s.w, MASTER);
 	falls_silent(&s);
-	tick(&s.w, 4500);
+	passes(&s, 4500);
 	link_up(&s.w, MASTER);
 	answer(&s, &(struct second){.command = "debug", .calls = 1, .command_ms = 8500});
 	assert_string_equal(line_of(&s).state, "SLOW");
@@ -358,14 +358,14 @@ static void a_failover_names_the_command(void **state)
 	char text[80];
 
 	(void)state;
-	tick(&s.w, 1000);
+	passes(&s, 1000);
 	falls_silent(&s);
-	tick(&s.w, 3000);
+	passes(&s, 3000);
 	message(&s.w, 26001, "+odown", ABOUT_MASTER);
 	message(&s.w, 26001, "+try-failover", ABOUT_MASTER);
 	message(&s.w, 26001, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21002");
 	info_master(&s.w, 21002, 5000, "");
-	tick(&s.w, 4000);
+	passes(&s, 4000);
 	link_up(&s.w, MASTER);
 	info_replica(&s.w, MASTER, 21002, 5000);
 	assert_false(failover_busy_text(model_failover_at(s.w.m, 0), text, sizeof(text)));
@@ -397,7 +397,7 @@ static void a_stop_has_one_clock(void **state)
 	struct verdict row;
 
 	(void)state;
-	tick(&s.w, 1000);
+	passes(&s, 1000);
 	falls_silent(&s);
 	assert_has(line_of(&s).text, "from master 21001 for 3 s");
 	for (int i = 0; i < 3; i++) {
@@ -426,7 +426,7 @@ static void the_sentinels_count_down(void **state)
 	struct sentinel_instance item = instance("mymaster", MASTER, SFLAG_MASTER);
 
 	(void)state;
-	tick(&s.w, 2000);
+	passes(&s, 2000);
 	falls_silent(&s);
 	assert_string_equal(line_of(&s).text, "from master 21001 for 4 s: no reply within 2 s");
 	item.last_ping_sent_ms = 3000;

@@ -179,14 +179,14 @@ static void a_stop_that_is_borne_out_ends_the_ok_at_once(void **state)
 		struct stage s = stage_new();
 
 		run(&s, &calm, 31);
-		tick(&s.w, 1200);
+		passes(&s, 1200);
 		run(&s, &stops[i], 1);
 		assert_string_equal(line_of(&s).state, "SLOW");
 		assert_has(line_of(&s).text, ": KEYS b");
 		run(&s, &calm, 3);
 		assert_string_equal(line_of(&s).state, "OK");
 		assert_int_equal(events_of(&s.w, EVENT_SLOW), 0);
-		tick(&s.w, 2100);
+		passes(&s, 2100);
 		assert_has(line_of(&s).text, "21001 stands still for 2 s, likely KEYS");
 		answer(&s, &stops[i]);
 		assert_int_equal(events_of(&s.w, EVENT_SLOW), 1);
@@ -208,7 +208,7 @@ static void a_stop_is_not_put_down_to_ordinary_work(void **state)
 
 		held.late = 1200;
 		run(&s, &work[i], 155);
-		tick(&s.w, 1200);
+		passes(&s, 1200);
 		run(&s, &held, 1);
 		assert_string_equal(line_of(&s).state, "OK");
 		world_end(&s.w);
@@ -222,7 +222,7 @@ static void a_master_that_ran_scripts_likely_runs_one(void **state)
 	(void)state;
 	run(&s, &(struct second){.cpu = 50, .command = "evalsha", .calls = 100, .command_ms = 30},
 	    61);
-	tick(&s.w, 2100);
+	passes(&s, 2100);
 	assert_string_equal(line_of(&s).state, "SLOW");
 	assert_string_equal(line_of(&s).text, "21001 stands still for 2 s, likely a script");
 	link_state(&s.w, id_at(&s.w, MASTER), LINK_SILENT, "no reply within 2 s");

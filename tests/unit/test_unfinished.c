@@ -2,6 +2,7 @@
 #include "told.h"
 
 #include "model/unfinished_switchover.h"
+#include "record/keyframe.h"
 #include "verdict/self_replication.h"
 
 #define LINK_DOWN                                                                                  \
@@ -66,6 +67,23 @@ static void the_report_survives_a_change_of_master(void **state)
 	assert_true(group_has_unfinished_switchover(w.m, group_of(&w, 21002)));
 	report(&w, 21001, 0);
 	assert_false(group_has_unfinished_switchover(w.m, group_of(&w, 21002)));
+	world_end(&w);
+}
+
+static void a_key_frame_keeps_the_report(void **state)
+{
+	struct world w = listed_world();
+	struct buf frame = BUF_INIT, err = BUF_INIT;
+
+	(void)state;
+	report(&w, 21001, WALL - 8000);
+	model_save(w.m, &frame);
+	model_free(w.m);
+	w.m = model_load(frame.data, frame.len, &err);
+	assert_non_null(w.m);
+	assert_told(&w, "a switchover was not finished (started 8 s ago)", "type :repair");
+	buf_free(&frame);
+	buf_free(&err);
 	world_end(&w);
 }
 
@@ -192,6 +210,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(the_report_is_a_warning_until_it_is_withdrawn),
 	    cmocka_unit_test(the_report_survives_a_change_of_master),
+	    cmocka_unit_test(a_key_frame_keeps_the_report),
 	    cmocka_unit_test(without_a_master_the_advice_is_to_repair),
 	    cmocka_unit_test(a_named_master_that_replicates_from_itself),
 	    cmocka_unit_test(a_listed_replica_that_replicates_from_itself),

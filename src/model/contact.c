@@ -1,0 +1,211 @@
+#include "model/contact.h"
+
+#include <string.h>
+
+#include "base/text.h"
+#include "base/units.h"
+#include "model/model_private.h"
+
+#define SERVERS_LEAST 2
+/* A reply may come this much later than its poll interval without being missed. */
+#define JITTER_MS 500
+/* Connection timeouts and backoff delay the last reconnection by some seconds. */
+#define RECONNECT_MS 10000
+
+bool contact_is_lost(const struct deployment *d)
+{
+	return d && d->contact.is_lost;
+}
+
+/* True if the link is down, and nothing at all has come from that server since. */
+static bool has_timed_out(const struct node_link *l)
+{
+	return l->lost_ms != 0 && l->fell_silent && !l->woke && l->cause != LINK_CAUSE_REFUSED &&
+	       (l->error == ERROR_NONE || l->error == ERROR_OTHER);
+}
+
+/* True if the server was still in reach at that time. */
+static bool was_in_reach(const struct node *n, int64_t at_ms)
+{
+	return n->link.last_reply_ms != 0 && (n->link.lost_ms == 0 || n->link.lost_ms >= at_ms);
+}
+
+static int64_t last_reply_ms(const struct model *m, const struct deployment *d)
+{
+	int64_t last_ms = 0;
+
+	for (size_t i = 0; i < d->member_count; i++)
+		if (member_at(m, d, i)->link.last_reply_ms > last_ms)
+			last_ms = member_at(m, d, i)->link.last_reply_ms;
+	return last_ms;
+}
+
+static bool has_recent_reply(const struct model *m, const struct deployment *d, int64_t now_ms)
+{
+	for (size_t i = 0; i < d->member_count; i++) {
+		const struct node_link *l = &member_at(m, d, i)->link;
+
+		if (l->state == LINK_UP &&
+		    (m->late_after_ms == 0 ||
+		     now_ms - l->last_reply_ms <= m->late_after_ms / 2 + JITTER_MS))
+			return true;
+	}
+	return false;
+}
+
+bool contact_is_silent(const struct model *m, const struct deployment *d, int64_t now_ms)
+{
+	size_t count = 0;
+	bool is_overdue = false;
+	int64_t heard_ms;
+
+	if (!d || has_recent_reply(m, d, now_ms))
+		return false;
+	heard_ms = last_reply_ms(m, d);
+	for (size_t i = 0; i < d->member_count; i++) {
+		const struct node *n = member_at(m, d, i);
+
+		if (!was_in_reach(n, heard_ms))
+			continue;
+		if (n->link.lost_ms != 0 && !has_timed_out(&n->link))
+			return false;
+		is_overdue |=
+		    n->link.lost_ms != 0 || now_ms - n->link.last_reply_ms > m->late_after_ms;
+		count++;
+	}
+	return is_overdue && count >= SERVERS_LEAST;
+}
+
+size_t contact_count_servers(const struct model *m, const struct deployment *d, bool *share_host)
+{
+	const struct node *first = NULL;
+	size_t count = 0;
+
+	*share_host = true;
+	for (size_t i = 0; i < d->member_count; i++) {
+		const struct node *n = member_at(m, d, i);
+
+		if (!was_in_reach(n, d->contact.since_ms))
+			continue;
+		first = first ? first : n;
+		*share_host &= strcmp(n->addr.host, first->addr.host) == 0;
+		count++;
+	}
+	return count;
+}
+
+static void log_event(struct model *m, const struct deployment *d, enum event_kind kind,
+		      const char *detail)
+{
+	model_event(
+	    m, &(struct event_args){
+		   .kind = kind, .deployment_id = d->id, .subject = d->name, .detail = detail});
+}
+
+static void log_begin(struct model *m, struct deployment *d)
+{
+	char detail[80];
+	bool share_host;
+
+	text_format(detail, sizeof(detail), "none of %zu servers answers",
+		    contact_count_servers(m, d, &share_host));
+	log_event(m, d, EVENT_NO_CONTACT, detail);
+	d->contact.is_logged = true;
+}
+
+/* Servers that have not come back are lost in their own right from now on. */
+static void end(struct model *m, struct deployment *d)
+{
+	char detail[UNITS_BYTES + 8], lasted[UNITS_BYTES];
+
+	text_format(detail, sizeof(detail), "after %s",
+		    units_age(d->contact.back_ms - d->contact.since_ms, lasted));
+	if (d->contact.is_logged)
+		log_event(m, d, EVENT_NO_CONTACT_OVER, detail);
+	d->contact = (struct contact){0};
+	m->changed |= TOPIC_HEALTH;
+	for (size_t i = 0; i < d->member_count; i++) {
+		struct node *n = member_at(m, d, i);
+
+		if (n->link.is_unlogged && n->link.lost_ms != 0)
+			model_node_event(m, EVENT_LINK_LOST, n, n->link.reason);
+		n->link.is_unlogged = false;
+	}
+}
+
+/* A refused connection is a sign of life from the network, too. */
+static bool has_sign_of_life(const struct model *m, const struct deployment *d)
+{
+	for (size_t i = 0; i < d->member_count; i++) {
+		const struct node *n = member_at(m, d, i);
+
+		if (n->link.last_reply_ms > d->contact.heard_ms ||
+		    (was_in_reach(n, d->contact.heard_ms) && n->link.lost_ms != 0 &&
+		     n->link.state != LINK_LOST && !n->link.woke && !has_timed_out(&n->link)))
+			return true;
+	}
+	return false;
+}
+
+static bool is_awaited(const struct deployment *d, const struct node *n)
+{
+	if (!was_in_reach(n, d->contact.since_ms) || n->said_down)
+		return false;
+	if (n->link.lost_ms != 0)
+		return n->link.woke || has_timed_out(&n->link);
+	if (n->is_sentinel)
+		return n->masters_at_ms <= d->contact.heard_ms ||
+		       n->masters_at_ms < n->link.since_ms ||
+		       n->event_link.lost_ms >= d->contact.since_ms;
+	return n->refused != ASK_INFO && (n->info_at_ms <= d->contact.heard_ms || !node_answers(n));
+}
+
+static bool awaits_servers(const struct model *m, const struct deployment *d)
+{
+	for (size_t i = 0; i < d->member_count; i++)
+		if (is_awaited(d, member_at(m, d, i)))
+			return true;
+	return false;
+}
+
+static void begin_if_silent(struct model *m, struct deployment *d)
+{
+	struct contact *c = &d->contact;
+
+	if ((c->is_lost && c->back_ms == 0) || !contact_is_silent(m, d, m->now_ms))
+		return;
+	c->heard_ms = last_reply_ms(m, d);
+	c->since_ms = c->is_lost ? c->since_ms : c->heard_ms;
+	c->back_ms = 0;
+	c->is_lost = true;
+	m->changed |= TOPIC_HEALTH;
+}
+
+void contact_note(struct model *m, struct deployment *d)
+{
+	struct contact *c = &d->contact;
+
+	begin_if_silent(m, d);
+	if (c->is_lost && c->back_ms == 0 && has_sign_of_life(m, d)) {
+		c->back_ms = m->now_ms;
+		m->changed |= TOPIC_HEALTH;
+	}
+	if (c->back_ms != 0 && (m->now_ms - c->back_ms > RECONNECT_MS || !awaits_servers(m, d)))
+		end(m, d);
+}
+
+bool contact_absorbs_event(struct model *m, struct deployment *d, struct node *n)
+{
+	bool was_unlogged = n->link.is_unlogged;
+
+	n->link.is_unlogged = n->link.lost_with_all = false;
+	if (!d || n->link.lost_ms == 0)
+		return was_unlogged;
+	begin_if_silent(m, d);
+	if (!d->contact.is_lost || !has_timed_out(&n->link))
+		return false;
+	if (!d->contact.is_logged)
+		log_begin(m, d);
+	n->link.is_unlogged = n->link.lost_with_all = true;
+	return true;
+}
