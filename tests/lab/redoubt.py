@@ -1,0 +1,121 @@
+"""Runs the program under test: as a command on the bastion, through a SOCKS proxy, or on the screen through ssh -t."""
+import contextlib
+import os
+import re
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+import ssh
+from credentials import OPERATOR
+from network import on
+
+LOG = Path("redoubt.log")
+# The log line that ends a failover action: any stage but the intermediate ones.
+OUTCOME = re.compile(r"action \d+, (?:failover|switchover) (?!sent|accepted)\w.*")
+
+
+class Command:
+    """redoubt without a screen, on the bastion. All its invocations in a lab share one HOME."""
+
+    host = "bastion"
+    options = ()
+
+    def __init__(self, spec, deployment):
+        self.spec, self.deployment = spec, deployment
+        self.process = None
+        Path("home/run").mkdir(mode=0o700, parents=True)
+        LOG.touch(0o600)
+
+    def command(self, *options):
+        shared, home = self.spec.shared, Path("home").resolve()
+        return ["env", f"HOME={home}", f"XDG_RUNTIME_DIR={home}/run", "LC_ALL=C.UTF-8", self.spec.redoubt,
+                "--config", "/dev/null", "--tls", "--cacert", f"{shared}/ca.crt", "--cert", f"{shared}/lab.crt",
+                "--key", f"{shared}/lab.key", "--user", OPERATOR, "--pass-file", f"{shared}/password",
+                "--sentinel-user", OPERATOR, "--sentinel-pass-file", f"{shared}/password",
+                *self.options, *map(str, options), self.deployment.target]
+
+    def run(self, name, *options, seconds=120):
+        """Run to the end, with the output in NAME.out. Returns the status (None after a timeout) and the output."""
+        path = Path(f"{name}.out")
+        with path.open("w") as output:
+            try:
+                status = subprocess.call(on(self.host, *self.command(*options)), stdin=subprocess.DEVNULL,
+                                         stdout=output, stderr=output, timeout=seconds)
+            except subprocess.TimeoutExpired:
+                status = None
+        return status, path.read_text()
+
+    def start_switchover(self, master, replica=None):
+        choice = ["--to", replica.address] if replica else []
+        command = self.command("--log", LOG, "--switchover", self.deployment.name_of(master), "--yes", *choice)
+        with open("switchover.out", "w") as output, open("switchover.err", "w") as errors:
+            self.process = subprocess.Popen(on(self.host, *command), stdin=subprocess.DEVNULL, stdout=output,
+                                            stderr=errors)
+
+    def status(self):
+        """None while redoubt runs; negative if a signal ended it."""
+        return self.process.poll()
+
+    def has_ended(self):
+        return self.status() is not None
+
+    def closing_line(self):
+        return last_line(Path("switchover.out").read_text())
+
+    def processes(self):
+        """The ids of redoubt and its guard. /proc shows only this lab's PID namespace."""
+        found = []
+        for entry in Path("/proc").glob("[0-9]*"):
+            with contextlib.suppress(OSError):
+                if os.readlink(entry / "exe") == self.spec.redoubt:
+                    found.append(int(entry.name))
+        return found
+
+
+class ProxiedCommand(Command):
+    """redoubt without a screen, on the laptop."""
+
+    host = "laptop"
+    options = ("--proxy", f"socks5://{ssh.PROXY_ADDRESS}")
+
+    def __init__(self, spec, deployment):
+        super().__init__(spec, deployment)
+        ssh.start_server(spec)
+        self.proxy = ssh.Proxy(spec)
+
+
+class Screen(Command):
+    """The switchover is started with the key f. Its closing line is the outcome in --log."""
+
+    status_file = Path("status")
+
+    def start_switchover(self, master, replica=None):
+        ssh.start_server(self.spec)
+        wrapper = [sys.executable, "-S", str(Path(__file__).with_name("record_status.py"))]
+        self.terminal = ssh.Terminal(
+            self.spec, [*wrapper, str(self.status_file.resolve()), *self.command("--log", LOG.resolve())])
+        count = len(self.deployment.nodes)
+        self.terminal.expect(rf"(?s)\b{count}/{count} nodes up.* OK ")
+        if replica:
+            self.terminal.press("2", "g", "Down", "Down")  # the first replica in the topology view
+        self.terminal.press("f")
+        self.terminal.expect("Type .* to go ahead|Type .*, then Enter")
+        time.sleep(1 + 4 * self.spec.rtt / 1000)  # an operator reads the dialog while redoubt tests its permissions
+        name = self.terminal.expect(r"Type (\S+)( to go ahead|, then Enter)")[1]
+        self.terminal.press("-l", name)
+        self.terminal.press("Enter")
+
+    def status(self):
+        return int(self.status_file.read_text()) if self.status_file.exists() else None
+
+    def has_ended(self):
+        return super().has_ended() or bool(self.closing_line())
+
+    def closing_line(self):
+        return last_line("\n".join(OUTCOME.findall(LOG.read_text())))
+
+
+def last_line(text):
+    return text.strip().rpartition("\n")[2]

@@ -1,0 +1,60 @@
+// writer.js SETTINGS: writes through ioredis until it is killed. writers.py describes the settings and the output.
+const fs = require('fs');
+const { setTimeout: sleep } = require('timers/promises');
+const Redis = require('ioredis');
+
+const settings = JSON.parse(process.argv[2]);
+const tls = Object.fromEntries(['ca', 'cert', 'key'].map((name) => [name, fs.readFileSync(settings[name])]));
+const login = { username: 'application', password: settings.password, tls };
+const seeds = settings.seeds.map(([host, port]) => ({ host, port }));
+
+function report(event, detail) {
+  fs.writeSync(1, `${(Date.now() / 1000).toFixed(3)} 0 ${event} ${String(detail).replace(/\s+/g, ' ')}\n`);
+}
+
+// Stands in for the DNS name or virtual IP that leads applications to a standalone master.
+function masterLookup() {
+  const nodes = seeds.map((seed) => new Redis({ ...seed, ...login }).on('error', () => {}));
+  return async (name, options, found) => {
+    for (let index = 0; ; index = (index + 1) % nodes.length) {
+      const [role] = await nodes[index].role().catch(() => []);
+      const address = seeds[index].host;
+      if (role === 'master') return options.all ? found(null, [{ address, family: 4 }]) : found(null, address, 4);
+      await sleep(10);
+    }
+  };
+}
+
+function connect() {
+  if (settings.kind === 'cluster') return new Redis.Cluster(seeds, { redisOptions: login });
+  if (settings.kind === 'standalone') {
+    return new Redis({ ...login, host: 'master', port: seeds[0].port, tls: { ...tls, lookup: masterLookup() } });
+  }
+  return new Redis({
+    ...login,
+    name: settings.master_name,
+    sentinels: seeds,
+    sentinelUsername: login.username,
+    sentinelPassword: login.password,
+    sentinelTLS: tls,
+    enableTLSForSentinelMode: true,
+  });
+}
+
+async function write(client) {
+  let waitingSince = null;
+  for (let number = 0; ; number++) {
+    waitingSince ??= Date.now();
+    try {
+      await client.sadd(settings.keys[number % settings.keys.length], number);
+      report('ack', `${number} ${(Date.now() - waitingSince) / 1000}`);
+      waitingSince = null;
+    } catch (error) {
+      report('error', error);
+    }
+    await sleep(settings.interval * 1000);
+  }
+}
+
+// ioredis resends a command after a closed connection, so the application sees only the event.
+write(connect().on('error', (error) => report('error', error)).on('close', () => report('close', '')));
