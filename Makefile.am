@@ -548,6 +548,7 @@ src/about.$(OBJEXT): commit.h
 CLEANFILES += about_texts.c commit.h
 
 EXTRA_DIST = LICENSE NEWS README.md run scripts tests .clang-format .clang-format-ignore .clang-tidy
+EXTRA_DIST += .flake8 .lint-ignore
 
 # --- tests -------------------------------------------------------------------------------------
 check_PROGRAMS =
