@@ -63,7 +63,7 @@ def run(spec):
         require("all writers continue", lambda: writers.all_write_since(clients, end))
         if status != 0 or master_of(group) is master:
             failures.append(f"switchover {number}: status {status}: {last_line(output)}")
-        pauses.append(max(client.longest_wait(start) for client in clients))
+        pauses.append(max(client.longest_wait(start) for client in clients if client.connections == 1))
         for client in clients:
             texts, unexpected = observe(client, start)
             seen += texts

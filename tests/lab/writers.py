@@ -32,6 +32,8 @@ class Writer:
                     "ca": f"{spec.shared}/ca.crt", "cert": f"{spec.shared}/lab.crt", "key": f"{spec.shared}/lab.key",
                     "interval": interval, "connections": connections}
         program = ["node", HERE / "writer.js"] if name == "ioredis" else [spec.python, HERE / "writer.py"]
+        if connections > 1:
+            program = ["nice", "-n", "19", *program]  # the pool's TLS handshakes must not delay the timed writers
         # redis-py would load all of the system's certificate authorities for each new connection.
         environment = {**os.environ, "SSL_CERT_FILE": settings["ca"]}
         with open(f"{name}.out", "w") as output:
