@@ -16,7 +16,7 @@ def problems(deployment):
         for sentinel in deployment.sentinels:
             found += _sentinel_problems(sentinel, master)
     if deployment.kind == "cluster":
-        masters = {node.address for node in deployment.nodes if node.is_master()}
+        masters = {node.call("CLUSTER", "MYID") for node in deployment.nodes if node.is_master()}
         for node in deployment.nodes:
             found += _cluster_problems(node, masters, len(deployment.nodes))
     return found
@@ -48,8 +48,8 @@ def _sentinel_problems(sentinel, master):
 
 def _cluster_problems(node, masters, node_count):
     rows = [line.split() for line in node.call("CLUSTER", "NODES").splitlines()]
-    named = {row[1].split("@")[0] for row in rows if "master" in row[2].split(",")}
+    named = {row[0] for row in rows if "master" in row[2].split(",")}
     if named != masters or len(rows) != node_count:
-        yield f"{node.address} knows {len(rows)} nodes, with the masters {', '.join(sorted(named))}"
+        yield f"{node.address} knows {len(rows)} nodes, and is wrong about the roles of {sorted(named ^ masters)}"
     if "cluster_state:ok" not in node.call("CLUSTER", "INFO"):
         yield f"{node.address} reports that the cluster is down"
