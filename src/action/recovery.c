@@ -73,7 +73,8 @@ bool recovery_has_role(const struct recovery *r, size_t node, enum role role)
 bool recovery_points_at(const struct recovery *r, size_t node, size_t master)
 {
 	return recovery_has_role(r, node, ROLE_REPLICA) &&
-	       endpoint_equal(&r->nodes[node].info.master, &r->journal->nodes[master].addr);
+	       (endpoint_equal(&r->nodes[node].info.master, &r->journal->nodes[master].addr) ||
+		(node == master && info_is_parked(&r->nodes[node].info)));
 }
 
 bool recovery_is_same_process(const struct recovery *r, size_t node)
@@ -92,7 +93,7 @@ static void note_evidence(struct recovery *r)
 		if (recovery_has_role(r, i, ROLE_MASTER) &&
 		    proof_continues(&r->nodes[i].info, j->replid))
 			r->other_masters |= NODE_BIT(i);
-	/* Only the standing order makes a server replicate from itself, and it runs as the pause ends. */
+	/* Only the standing order parks a server, and it runs as the pause ends. */
 	r->saw_order_carried_out |= j->progress.ordered &&
 				    recovery_is_same_process(r, JOURNAL_OLD_MASTER) &&
 				    recovery_points_at(r, JOURNAL_OLD_MASTER, JOURNAL_OLD_MASTER);

@@ -18,7 +18,7 @@ bool recovery_wait(struct recovery *r, const char *fmt, ...) __attribute__((form
 #define RECOVERY_ADDR(r, node)                                                                     \
 	endpoint_format(&(r)->journal->nodes[node].addr, (char[ENDPOINT_TEXT_BYTES]){0})
 bool recovery_has_role(const struct recovery *r, size_t node, enum role role);
-/* True if the node is a replica, and names `master` as its master. */
+/* True if the node is a replica, and names `master` as its master. A parked node names itself. */
 bool recovery_points_at(const struct recovery *r, size_t node, size_t master);
 /* True if the node answered, and is the process that it was at the start. */
 bool recovery_is_same_process(const struct recovery *r, size_t node);

@@ -9,6 +9,14 @@
 
 #define REPLICAOF 1 /* index of the command that decides without a transaction */
 
+struct endpoint step_down_parking(const struct endpoint *own)
+{
+	struct endpoint nowhere = *own;
+
+	nowhere.port = 0;
+	return nowhere;
+}
+
 void step_down_command(uint32_t node_id, const struct endpoint *to, size_t index,
 		       struct action_command *out)
 {
@@ -21,7 +29,7 @@ void step_down_command(uint32_t node_id, const struct endpoint *to, size_t index
 	    {"EXEC"},
 	};
 
-	if (to->port != 0)
+	if (to->port != 0 || strcmp(to->host, STEP_DOWN_UNKNOWN_HOST) != 0)
 		snprintf(port, sizeof(port), "%u", to->port);
 	*out = (struct action_command){.node_id = node_id};
 	for (; out->argc < 6 && words[index][out->argc]; out->argc++)

@@ -35,6 +35,13 @@ enum step_down_result {
 	STEP_DOWN_AGAIN,   /* the commands must be sent again, in another way */
 };
 
+/* Stands for a master that is not known yet, in a dialog. */
+#define STEP_DOWN_UNKNOWN_HOST "NEW-MASTER"
+
+/* Returns the address that parks a master: as a replica of port 0 on its own host it refuses writes, and keeps its data. Its
+ * real port would not do: with TLS the server would wait for its own reply, and stall for 5 s again and again
+ * (replication.c:receiveSynchronousResponse). */
+struct endpoint step_down_parking(const struct endpoint *own);
 /* Writes command number `index` of the transaction to *out. */
 void step_down_command(uint32_t node_id, const struct endpoint *to, size_t index,
 		       struct action_command *out);

@@ -93,14 +93,14 @@ bool switchover_command(const struct action *a, const struct model *m, enum swit
 {
 	const struct switchover *s = a->plan;
 	const struct node *old = model_node(m, s->run.old_id);
+	const struct endpoint parking = step_down_parking(old ? &old->addr : &a->old_master.addr);
 
 	if (stage == SWITCH_PAUSE)
 		steps_pause_command(&s->run, out);
 	else if (stage == SWITCH_ASK || stage == SWITCH_ASK_OTHER)
 		STEPS_COMMAND(out, s->sentinel_id, "SENTINEL", "FAILOVER", a->subject);
 	else if (stage == SWITCH_FREEZE)
-		steps_follow_command(out, s->run.old_id,
-				     old ? &old->addr : &(struct endpoint){.port = 0});
+		steps_follow_command(out, s->run.old_id, &parking);
 	else if (stage == SWITCH_THAW)
 		STEPS_COMMAND(out, s->run.old_id, "REPLICAOF", "NO", "ONE");
 	else if (stage == SWITCH_TAKE_BACK)

@@ -12,7 +12,7 @@
  *   ARM        the old master gets its standing order (src/app/standing_order.h) and its fence (switchover_fence.c), and
  *              confirms both: from now on it accepts no write that would be lost, whatever becomes of redoubt
  *   ASK        SENTINEL FAILOVER
- *   FREEZE     where there is no standing order: REPLICAOF there, with its own address. It follows nobody yet, but takes no
+ *   FREEZE     where there is no standing order: REPLICAOF there, with port 0. It follows nobody yet, but takes no
  *              write any more, which its clients are told as READONLY
  *   PROMOTION  until a replica says that it is master. The other replicas are pointed at it at once, or a ping of the old
  *              master puts them ahead of it, and they need a full synchronisation: switchover_others.c

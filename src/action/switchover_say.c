@@ -79,7 +79,7 @@ void switchover_brief(struct action *a, const struct model *m)
 	say_timeout(a, m);
 	chosen = model_node(m, s->target.id);
 	steps_say_step_down(a, m,
-			    chosen ? &chosen->addr : &(struct endpoint){.host = "NEW-MASTER"});
+			    chosen ? &chosen->addr : &(struct endpoint){.host = STEP_DOWN_UNKNOWN_HOST});
 	switch_fence_brief_command(a, m, true);
 	say_stage(a, m, SWITCH_RELEASE, "");
 	say_stage(a, m, SWITCH_WRITE, "");

@@ -22,7 +22,7 @@ enum piece { PIECE_ID, PIECE_TRIAL, PIECE_TRIED, PIECE_QUEUED, PIECE_LAST, PIECE
 struct standing_order {
 	struct app *app;
 	uint32_t action_id;
-	struct endpoint addr; /* the node's own address */
+	struct endpoint addr; /* parks the node */
 	uint32_t node_id;
 	struct resolver *resolver;
 	struct link *link;
@@ -152,7 +152,7 @@ struct standing_order *standing_order_new(struct app *app, uint32_t action_id, c
 	    .app = app,
 	    .action_id = action_id,
 	    .node_id = n->id,
-	    .addr = n->addr,
+	    .addr = step_down_parking(&n->addr),
 	    .resolver = resolver_new(app->loop),
 	};
 	snprintf(o->master, sizeof(o->master), "%s", g ? g->name : "");

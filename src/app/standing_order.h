@@ -3,7 +3,7 @@
  * Writes are paused for some seconds at a time, so that the server goes on even if redoubt is gone. Once a Sentinel was
  * asked for the failover, that would be wrong: the old master would take writes that are thrown away. So redoubt leaves a
  * transaction on a connection of its own. It has to wait for the end of the pause, since there is a PUBLISH in it. Then it
- * makes the server a replica of itself and closes its clients' connections. A process that outlives redoubt keeps the
+ * parks the server (src/action/step_down.h) and closes its clients' connections. A process that outlives redoubt keeps the
  * connection open (guard.h). */
 #ifndef APP_STANDING_ORDER_H
 #define APP_STANDING_ORDER_H

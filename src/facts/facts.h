@@ -81,6 +81,13 @@ struct info_facts {
 	size_t replica_cap;
 };
 
+/* True for a replica that was given port 0 as its master's port, as a switchover does to make a master read-only. */
+static inline bool info_is_parked(const struct info_facts *f)
+{
+	return f->role == ROLE_REPLICA && f->mode != MODE_CLUSTER && f->master_link_up == 0 &&
+	       f->master.port == 0 && f->master.host[0] == '\0';
+}
+
 /* Sentinel's flags, one bit each; SENTINEL MASTERS/REPLICAS/SENTINELS "flags". */
 enum sentinel_flag {
 	SFLAG_S_DOWN               = 1u << 0,

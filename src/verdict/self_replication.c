@@ -5,7 +5,7 @@ bool node_replicates_from_itself(const struct model *m, const struct node *n)
 {
 	return n && node_answers(n) && node_says_replica(n) && n->info.role == ROLE_REPLICA &&
 	       n->info.master_link_up != 1 && n->info.sync_in_progress != 1 &&
-	       node_is_at(m, n, &n->info.master);
+	       (node_is_at(m, n, &n->info.master) || info_is_parked(&n->info));
 }
 
 const struct node *group_self_replicating_node(const struct model *m, const struct group *g)

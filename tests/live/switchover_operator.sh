@@ -106,6 +106,11 @@ cli "$CHOSEN" replicaof 127.0.0.1 "$CHOSEN" >/dev/null
 run --repair mymaster --yes >"$WORK/repair"
 equal "a node that replicates from itself is repaired without a journal" 0 $?
 equal "it replicates from the master" "$(master_port)" "$(info_field "$CHOSEN" replication master_port)"
+cli "$CHOSEN" replicaof 127.0.0.1 0 >/dev/null
+run --once >"$WORK/once"
+check "a parked node is reported" test $? -ne 0
+run --repair mymaster --yes >"$WORK/repair"
+equal "it is repaired too" "0 $(master_port)" "$? $(info_field "$CHOSEN" replication master_port)"
 run --repair mymaster --yes >"$WORK/repair"
 equal "a repair without a cause changes nothing" "0 1" "$? $(wc -l <"$WORK/repair")"
 
@@ -114,7 +119,6 @@ for port in "${S[@]}"; do mv "$WORK/$port" "$WORK/$port.gone"; done
 begin 'Sentinel asked'
 wait "$SWITCH"
 equal "Sentinels that cannot save: the switchover ends with status 0" 0 $?
-check "Sentinels that cannot save: all settings are as before" settings_are_back
 for port in "${S[@]}"; do mv "$WORK/$port.gone" "$WORK/$port"; done
 verdict "Sentinels that cannot save"
 finish

@@ -225,7 +225,7 @@ static inline void frozen(struct run *r)
 {
 	drained(r);
 	command_is(r, SENTINEL, "SENTINEL FAILOVER mymaster", ANSWER_OK, "OK");
-	command_is(r, MASTER, "REPLICAOF 127.0.0.1 21001", ANSWER_OK, "OK");
+	command_is(r, MASTER, "REPLICAOF 127.0.0.1 0", ANSWER_OK, "OK");
 	no_command(r);
 }
 

@@ -741,7 +741,7 @@ static void says_nothing_of_permissions(void **state)
 	a = open_on(&w, &action_failover, 21001);
 	assert_false(has_line(a, "permission", ""));
 	assert_int_equal(action_ask(a, w.m, argv, w.now), 4);
-	assert_int_equal(port_of(&w, a->may.node_id), 21001); /* only the master, for the fence */
+	assert_int_equal(a->may.node_id, id_at(&w, 21001)); /* only the master, for the fence */
 	action_free(a);
 	world_end(&w);
 	/* A word that no server takes for an option: neither FORCE, TAKEOVER, ABORT nor TIMEOUT. */

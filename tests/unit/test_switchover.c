@@ -255,7 +255,7 @@ static void without_an_order_the_old_master_is_made_read_only(void **state)
 	order_becomes(&r, ORDER_IMPOSSIBLE);
 	action_replied(r.a, r.w.m, r.a->command_count - 1, ANSWER_OK, "OK", r.w.now += 5);
 	r.w.now += 250;
-	command_is(&r, MASTER, "REPLICAOF 127.0.0.1 21001", ANSWER_OK, "OK");
+	command_is(&r, MASTER, "REPLICAOF 127.0.0.1 0", ANSWER_OK, "OK");
 	finish(&r);
 }
 
@@ -311,7 +311,7 @@ static void seen_and_asked(struct run *r)
 	priority_at(&r->w, 21003, 1, true);
 	drained(r);
 	command_is(r, SENTINEL, "SENTINEL FAILOVER mymaster", ANSWER_OK, "OK");
-	command_is(r, MASTER, "REPLICAOF 127.0.0.1 21001", ANSWER_OK, "OK");
+	command_is(r, MASTER, "REPLICAOF 127.0.0.1 0", ANSWER_OK, "OK");
 }
 
 static void the_selected_replica_becomes_master(void **state)

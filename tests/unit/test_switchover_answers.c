@@ -70,7 +70,7 @@ static void the_way_back_is_sent_until_it_is_taken(void **state)
 	(void)state;
 	drained(&r);
 	command_is(&r, SENTINEL, "SENTINEL FAILOVER mymaster", ANSWER_OK, "OK");
-	command_is(&r, MASTER, "REPLICAOF 127.0.0.1 21001", ANSWER_TIMEOUT, NULL);
+	command_is(&r, MASTER, "REPLICAOF 127.0.0.1 0", ANSWER_TIMEOUT, NULL);
 	message(&r.w, SENTINEL, "-failover-abort-no-good-slave", ABOUT_MASTER);
 	command_is(&r, MASTER, "REPLICAOF NO ONE", ANSWER_LOST, NULL);
 	no_command(&r); /* not at once */
@@ -122,7 +122,7 @@ static void who_is_not_demoted_gets_no_writes(void **state)
 	(void)state;
 	drained(&r);
 	command_is(&r, SENTINEL, "SENTINEL FAILOVER mymaster", ANSWER_OK, "OK");
-	command_is(&r, MASTER, "REPLICAOF 127.0.0.1 21001", ANSWER_REFUSED, "NOPERM replicaof");
+	command_is(&r, MASTER, "REPLICAOF 127.0.0.1 0", ANSWER_REFUSED, "NOPERM replicaof");
 	r.w.now += 100;
 	promoted_at(&r, 21002);
 	named_at(&r, 21002);
@@ -148,7 +148,7 @@ static void never_demoted(int64_t deadline_ms)
 	r.a->deadline_ms = deadline_ms;
 	drained(&r);
 	command_is(&r, SENTINEL, "SENTINEL FAILOVER mymaster", ANSWER_OK, "OK");
-	command_is(&r, MASTER, "REPLICAOF 127.0.0.1 21001", ANSWER_REFUSED, "ERR unknown command");
+	command_is(&r, MASTER, "REPLICAOF 127.0.0.1 0", ANSWER_REFUSED, "ERR unknown command");
 	r.w.now += 100;
 	promoted_at(&r, 21002);
 	named_at(&r, 21002);

@@ -203,7 +203,7 @@ static void no_sentinel_is_asked_beside_an_unanswered_one(void **state)
 	(void)state;
 	drained(&r);
 	command_is(&r, SENTINEL, FAILOVER, ANSWER_TIMEOUT, NULL);
-	command_is(&r, MASTER, "REPLICAOF 127.0.0.1 21001", ANSWER_OK, "OK");
+	command_is(&r, MASTER, "REPLICAOF 127.0.0.1 0", ANSWER_OK, "OK");
 	link_state(&r.w, id_at(&r.w, SENTINEL), LINK_SILENT, "no reply for 2 s");
 	waits(&r, 1500);
 	polled(&r, 26002);

@@ -123,7 +123,7 @@ static void a_second_master_is_not_the_promoted_one(void **state)
 	role_at(&r.w, 21002, ROLE_MASTER, 9000);
 	role_at(&r.w, 21003, ROLE_REPLICA, 7000);
 	command_is(&r, SENTINEL, "SENTINEL FAILOVER mymaster", ANSWER_OK, "OK");
-	command_is(&r, MASTER, "REPLICAOF 127.0.0.1 21001", ANSWER_OK, "OK");
+	command_is(&r, MASTER, "REPLICAOF 127.0.0.1 0", ANSWER_OK, "OK");
 	r.w.now += 50;
 	role_at(&r.w, 21002, ROLE_MASTER, 9000);
 	no_command(&r);

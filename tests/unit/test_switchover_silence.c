@@ -247,7 +247,7 @@ static void a_pause_that_lapsed_proves_nothing(void **state)
 	r = begin();
 	drained(&r);
 	command_is(&r, SENTINEL, "SENTINEL FAILOVER mymaster", ANSWER_OK, "OK");
-	command_is(&r, MASTER, "REPLICAOF 127.0.0.1 21001", ANSWER_TIMEOUT, NULL);
+	command_is(&r, MASTER, "REPLICAOF 127.0.0.1 0", ANSWER_TIMEOUT, NULL);
 	r.w.now += 1300;
 	command_is(&r, MASTER, "CLIENT PAUSE 2500 WRITE", ANSWER_LOST, NULL);
 	r.w.now += 1300;

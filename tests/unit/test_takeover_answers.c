@@ -90,6 +90,10 @@ static void ends(struct run *r)
 	no_command(r);
 	r->w.now += 100;
 	new_counts(r, 0);
+	infof(&r->w, id_at(&r->w, OLD),
+	      INFO_HEAD "role:slave\r\nmaster_host:127.0.0.1\r\nmaster_port:21002\r\n"
+			"master_link_status:up\r\nmaster_replid:%040d\r\nmaster_replid2:%040d\r\n",
+	      "standalone", OLD, 2, 1);
 	no_command(r);
 	action_follow(r->a, r->w.m, r->w.now);
 	assert_int_equal(r->a->stage, ACTION_VERIFIED);
