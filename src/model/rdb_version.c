@@ -18,7 +18,8 @@ static const struct {
 /* Valkey refuses these, of Redis from 7.4 on: rdb.h:RDB_FOREIGN_VERSION_MIN and _MAX. */
 #define FOREIGN_FIRST 12
 #define FOREIGN_LAST  79
-/* What Valkey 9 sends to whom it does not know for a Valkey 9: replication.c:replicaRdbVersion. */
+/* From 9.1 on Valkey sends this version to replicas that are not Valkey 9: replication.c:replicaRdbVersion.
+ * Valkey 9.0 always sends its own. */
 #define COMMON 11
 
 /* 0: not known. */
@@ -48,7 +49,7 @@ static bool can_read(const struct version *reader, const struct version *writer,
 
 	if (own == 0 || written == 0)
 		return true;
-	if (is_sent && written > FOREIGN_LAST)
+	if (is_sent && written > FOREIGN_LAST && version_from(&writes, 9, 1))
 		written = own > FOREIGN_LAST ? own : COMMON;
 	if (reader->product == PRODUCT_VALKEY && written >= FOREIGN_FIRST &&
 	    written <= FOREIGN_LAST)

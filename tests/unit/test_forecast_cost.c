@@ -65,9 +65,9 @@ static void resyncs(void **state)
 static void who_loads_whose_data(void **state)
 {
 	static const char *const servers[] = { "redis 6.2.14", "redis 7.0.15", "redis 7.2.5", "redis 8.0.6",
-					       "valkey 7.2.7", "valkey 8.1.1", "valkey 9.1.2" };
+					       "valkey 7.2.7", "valkey 8.1.1", "valkey 9.0.3", "valkey 9.1.2" };
 	static const char *const loads[] = { /* by master; each column a replica */
-		"yyyyyyy", "nyyyyyy", "nnyyyyy", "nnnynnn", "nnyyyyy", "nnyyyyy", "nnyyyyy",
+		"yyyyyyyy", "nyyyyyyy", "nnyyyyyy", "nnnynnnn", "nnyyyyyy", "nnyyyyyy", "nnnnnnyy", "nnyyyyyy",
 	};
 	struct node master = { .info_at_ms = 1 }, replica = { .info_at_ms = 1 };
 	(void)state;
