@@ -16,6 +16,16 @@
 #define SYNC_DELAY_S 5
 #define DELAY_MOST_S 86400
 
+/* After CONFIG SET appendonly yes there is no file until the first rewrite has succeeded. */
+static bool aof_is_incomplete(const struct info_facts *f)
+{
+	bool rewrite_due =
+	    f->aof_rewrite_in_progress == 1 || strcmp(f->aof_last_bgrewrite_status, "err") == 0;
+
+	return strcmp(f->aof_last_write_status, "err") == 0 ||
+	       (rewrite_due && f->aof_size_bytes == 0);
+}
+
 /* server.c:prepareForShutdown saves where there are save points, unless shutdown-on-sigterm says otherwise. */
 static enum restart_store store_of(const struct node *n)
 {
@@ -25,7 +35,9 @@ static enum restart_store store_of(const struct node *n)
 	bool saves = server_config_of(n, CONFIG_SAVES, &told) != 0;
 
 	if (n->info.aof_enabled == 1)
-		return STORE_AOF;
+		return aof_is_incomplete(&n->info) ? STORE_AOF_FAILS : STORE_AOF;
+	if (strcmp(n->info.rdb_last_bgsave_status, "err") == 0)
+		return STORE_RDB_FAILS;
 	if (at_signal && strstr(at_signal, "save"))
 		return strstr(at_signal, "nosave") ? STORE_NOTHING : STORE_RDB;
 	if (points)
@@ -128,7 +140,7 @@ enum health restart_loss(const struct restart_cost *c)
 		return HEALTH_OK;
 	if (c->store == STORE_UNKNOWN)
 		return HEALTH_WARNING;
-	return c->store == STORE_NOTHING ? HEALTH_CRITICAL : HEALTH_OK;
+	return c->store == STORE_AOF || c->store == STORE_RDB ? HEALTH_OK : HEALTH_CRITICAL;
 }
 
 /* --- words ---------------------------------------------------------------------------------------- */
@@ -139,8 +151,10 @@ enum health restart_loss(const struct restart_cost *c)
 
 static const char *why_full(const struct restart_cost *c)
 {
-	if (c->store == STORE_AOF)
+	if (c->store == STORE_AOF || c->store == STORE_AOF_FAILS)
 		return "it has an append-only file";
+	if (c->store == STORE_RDB_FAILS)
+		return "its last save failed";
 	if (c->store == STORE_NOTHING)
 		return "it saves nothing";
 	return c->as_master ? "it is older than 7.0" : "the backlog is too small for its restart";
@@ -189,6 +203,16 @@ const char *restart_loss_text(const struct restart_cost *c, char out[static REST
 	units_count(c->keys, count);
 	if (restart_loss(c) == HEALTH_OK)
 		out[0] = '\0';
+	else if (c->store == STORE_RDB_FAILS)
+		SAY("its last save failed, so a restart can lose its %s key%s%s: repair its disk, "
+		    "and "
+		    "run BGSAVE first",
+		    count, c->keys == 1 ? "" : "s", functions);
+	else if (c->store == STORE_AOF_FAILS)
+		SAY("its append-only file is incomplete, so a restart can lose its %s key%s%s: "
+		    "check "
+		    "its disk, and let BGREWRITEAOF finish first",
+		    count, c->keys == 1 ? "" : "s", functions);
 	else if (c->store == STORE_UNKNOWN)
 		SAY("it may save nothing, and lose %s key%s%s: stop it with SHUTDOWN SAVE", count,
 		    c->keys == 1 ? "" : "s", functions);

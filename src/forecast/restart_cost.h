@@ -9,8 +9,10 @@
 enum restart_store {
 	STORE_UNKNOWN, /* no append-only file, and its save points were not told */
 	STORE_AOF,
-	STORE_RDB,     /* it saves when it stops */
-	STORE_NOTHING, /* no file, or an old one */
+	STORE_RDB,       /* it saves when it stops */
+	STORE_NOTHING,   /* no file, or an old one */
+	STORE_RDB_FAILS, /* its last save failed: it refuses to shut down, and is killed */
+	STORE_AOF_FAILS, /* its append-only file lacks writes, or does not exist yet */
 };
 
 struct restart_cost {
