@@ -110,6 +110,7 @@ libmodel_a_SOURCES = \
 	src/verdict/sentinels.c src/verdict/sentinels.h src/verdict/slot_heat.c src/verdict/slot_heat.h \
 	src/verdict/writes.c src/verdict/writes.h src/verdict/writes_events.c \
 	src/forecast/by_hand.c src/forecast/by_hand.h src/forecast/forecast.c src/forecast/forecast.h \
+	src/forecast/distance.c src/forecast/distance.h \
 	src/forecast/forecast_cost.c src/forecast/forecast_members.c src/forecast/forecast_private.h \
 	src/forecast/node_settings_compare.c src/forecast/restart_cost.c src/forecast/restart_cost.h \
 	src/forecast/successor.c src/forecast/successor.h src/forecast/takeover.c src/forecast/takeover.h \
@@ -131,7 +132,7 @@ libmodel_a_SOURCES = \
 	src/health/stops.h \
 	src/readiness/domains.c src/readiness/domains.h src/readiness/host.c src/readiness/host.h \
 	src/readiness/host_judge.c src/readiness/host_moves.c src/readiness/host_private.h \
-	src/readiness/rejoin.c \
+	src/readiness/nearby.c src/readiness/nearby.h src/readiness/rejoin.c \
 	src/readiness/rejoin.h src/readiness/rejoin_private.h src/readiness/rejoin_sentinel.c \
 	src/readiness/rejoin_words.c src/readiness/spares.c src/readiness/spares.h src/readiness/stop_copies.c \
 	src/readiness/stop_gate.c src/readiness/stop_gate.h src/readiness/stop_private.h \
@@ -632,6 +633,7 @@ UNIT_TESTS = \
 	tests/unit/test_history_limits \
 	tests/unit/test_gates \
 	tests/unit/test_host \
+	tests/unit/test_nearby \
 	tests/unit/test_http_server \
 	tests/unit/test_info \
 	tests/unit/test_key_first \

@@ -9,6 +9,7 @@
 #include "base/units.h"
 #include "model/rdb_version.h"
 #include "model/slots.h"
+#include "readiness/nearby.h"
 #include "verdict/lag.h"
 
 #define REPLICAS_LISTED 12
@@ -90,16 +91,36 @@ static void say_others(struct action *a, const struct model *m, const struct gro
 							   "are not certain either");
 }
 
+static void say_farther(struct action *a, const struct model *m, const struct group *g, const struct node *far)
+{
+	char text[NEARBY_TEXT_BYTES];
+	if (far != NULL)
+		sheet_line_add(&a->sheet, HEALTH_OK, "not chosen", "%s", nearby_evidence(m, g, far, text));
+}
+
+/* A preference only: the switchover goes on without it if replica-priority cannot be set. */
+static void say_nearby(struct action *a, const struct model *m, const struct group *g, const struct forecast *f,
+		       const struct node *nearby)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+	sheet_line_add(&a->sheet, HEALTH_OK, "promoted",
+		       "%s: nearest to the master (without +config|set the Sentinel chooses)",
+		       endpoint_format(&nearby->addr, addr));
+	say_farther(a, m, g, nearby_passed_over(m, g, f, nearby, NULL));
+}
+
 /* --- cluster and plain sets ----------------------------------------------------------------------- */
 
 static void say_chosen(struct action *a, const struct model *m, const struct group *g,
-		       enum deployment_kind kind)
+		       const struct forecast *f, enum deployment_kind kind)
 {
 	const struct deployment *d = model_deployment(m, g->deployment_id);
 	const struct node *chosen = model_node(m, a->candidate_id);
 	bool picked = chosen != NULL && model_node_resolve(m, a->on.node_id) == chosen->id;
+	const struct node *far = picked ? NULL : nearby_passed_over(m, g, f, chosen, NULL);
 	const char *why = picked		  ? "selected by you" :
 			  kind == KIND_SENTINEL ? "others would be worse for clients" :
+			  far != NULL		  ? "nearest to the master" :
 						  "most data";
 	char addr[ENDPOINT_TEXT_BYTES];
 	if (chosen == NULL)
@@ -112,6 +133,7 @@ static void say_chosen(struct action *a, const struct model *m, const struct gro
 	else
 		sheet_line_add(&a->sheet, HEALTH_OK, "promoted", "%.70s: %s",
 			       endpoint_format(&chosen->addr, addr), why);
+	say_farther(a, m, g, far);
 }
 
 /* --- what all kinds share -------------------------------------------------------------------------- */
@@ -304,12 +326,16 @@ void failover_brief_whom(struct action *a, const struct model *m, const struct g
 		forecast_group(m, g, FORECAST_MANUAL, now_ms, &f, NULL);
 	bool sentinel_chooses = kind == KIND_SENTINEL && a->candidate_id == 0;
 	const struct node *candidate = model_node(m, sentinel_chooses ? f.candidate_id : a->candidate_id);
-	if (sentinel_chooses) {
+	const struct node *nearby = sentinel_chooses && a->by_commands ? failover_nearby_replica(a, m, g) : NULL;
+	if (nearby != NULL) {
+		candidate = nearby;
+		say_nearby(a, m, g, &f, nearby);
+	} else if (sentinel_chooses) {
 		switchover_brief_selected(a, m, g);
 		say_promoted(a, m, &f, now_ms);
 		say_others(a, m, g, &f, now_ms);
 	} else {
-		say_chosen(a, m, g, kind);
+		say_chosen(a, m, g, &f, kind);
 	}
 	say_versions(a, m, g, &f, candidate);
 	const struct node *master = model_node(m, g->master_id);

@@ -5,6 +5,7 @@
 
 #include "action/failover_private.h"
 #include "model/server_config.h"
+#include "readiness/nearby.h"
 #include "verdict/hearsay.h"
 
 /* An election may follow, and the others have to hear of it. */
@@ -101,7 +102,7 @@ bool failover_prepare_cluster(struct action *a, const struct model *m, const str
 	if (chosen == NULL || chosen->id == g->master_id) {
 		struct forecast f;
 		forecast_group(m, g, FORECAST_MANUAL, now_ms, &f, NULL);
-		chosen = by_hand_choice(m, g, &f);
+		chosen = nearby_choice(m, g, &f, by_hand_choice(m, g, &f), NULL);
 	}
 	snprintf(a->subject, sizeof(a->subject), "%s", g->name);
 	if (chosen == NULL && master != NULL && !failover_node_is_up(master))

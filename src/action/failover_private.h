@@ -57,7 +57,9 @@ void failover_brief_rescue(struct action *a, const struct model *m, const struct
 /* For the safe form through Sentinels: the node that is selected, or a replica that is no worse master where the
  * Sentinels could choose one that is. */
 uint32_t failover_fit_replica(const struct action *a, const struct model *m, const struct group *g);
-/* The same in a plain set, where nobody is selected. */
+/* The replica to choose because the Sentinels might take an equal one that is farther away; NULL: there is no such cause. */
+const struct node *failover_nearby_replica(const struct action *a, const struct model *m, const struct group *g);
+/* Like failover_fit_replica in a plain set, where nobody is selected. */
 void failover_fit_takeover(const struct action *a, const struct model *m, const struct group *g, int64_t now_ms,
 			   struct takeover *t);
 /* Sets `worse`; false and the action blocked: the move is planned, and clients would be worse off. */

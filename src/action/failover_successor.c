@@ -1,10 +1,12 @@
 /* Keeps planned moves away from replicas with which clients would be worse off: another replica is taken, or the move is
- * refused. A failover that cannot wait is not refused, but its sheet says what clients would lose. */
+ * refused. Of equal replicas a nearby one is taken. A failover that cannot wait is not refused, but its sheet says what
+ * clients would lose. */
 #include "config.h"
 
 #include "action/failover_private.h"
 #include "base/text.h"
 #include "forecast/successor.h"
+#include "readiness/nearby.h"
 
 static bool lives(const struct model *m, const struct group *g)
 {
@@ -108,31 +110,63 @@ uint32_t failover_fit_replica(const struct action *a, const struct model *m, con
 
 		if (n && is_eligible(&f.replicas[i]) && !f.replicas[i].hidden && node_answers(n) &&
 		    !is_worse(m, g, n))
-			return n->id;
+			return nearby_choice(m, g, &f, n, NULL)->id;
 	}
 	return a->on.node_id;
 }
 
-void failover_fit_takeover(const struct action *a, const struct model *m, const struct group *g,
-			   int64_t now_ms, struct takeover *t)
+const struct node *failover_nearby_replica(const struct action *a, const struct model *m,
+					   const struct group *g)
+{
+	struct forecast f;
+	struct equals equals;
+
+	forecast_of(a, m, g, &f);
+	find_equals(m, &f, &equals);
+	if (equals.count < 2 || f.more > 0)
+		return NULL;
+	const struct node *n = nearby_choice(m, g, &f, equals.nodes[0], NULL);
+
+	return nearby_passed_over(m, g, &f, n, NULL) ? n : NULL;
+}
+
+static bool hand_over_to(const struct model *m, const struct group *g, const struct node *n,
+			 int64_t now_ms, struct takeover *t)
 {
 	struct takeover other;
 
-	if (t->how != TAKEOVER_HANDOVER || has_selected(a, m, g) ||
-	    !is_worse(m, g, model_node(m, t->candidate_id)))
-		return;
+	takeover_of(m, g, n->id, now_ms, &other);
+	if (other.how == TAKEOVER_HANDOVER)
+		*t = other;
+	return other.how == TAKEOVER_HANDOVER;
+}
+
+static void avoid_worse(const struct model *m, const struct group *g, int64_t now_ms,
+			struct takeover *t)
+{
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
 
 		if (!n || n->id == model_node_resolve(m, g->master_id) || !node_answers(n) ||
 		    n->info.master_link_up != 1 || is_worse(m, g, n))
 			continue;
-		takeover_of(m, g, n->id, now_ms, &other);
-		if (other.how != TAKEOVER_HANDOVER)
-			continue;
-		*t = other;
-		return;
+		if (hand_over_to(m, g, n, now_ms, t))
+			return;
 	}
+}
+
+void failover_fit_takeover(const struct action *a, const struct model *m, const struct group *g,
+			   int64_t now_ms, struct takeover *t)
+{
+	struct forecast f;
+
+	if (t->how != TAKEOVER_HANDOVER || has_selected(a, m, g))
+		return;
+	if (is_worse(m, g, model_node(m, t->candidate_id)))
+		avoid_worse(m, g, now_ms, t);
+	forecast_group(m, g, FORECAST_MANUAL, now_ms, &f, NULL);
+	hand_over_to(m, g, nearby_choice(m, g, &f, model_node(m, t->candidate_id), NULL), now_ms,
+		     t);
 }
 
 /* --- the verdict ---------------------------------------------------------------------------------- */
@@ -163,6 +197,8 @@ bool failover_successor_fits(struct action *a, const struct model *m, const stru
 			successor_words(equals.nodes[i], &s, a->worse, sizeof(a->worse));
 		is_shut = is_shut || s.is_shut;
 	}
+	if (a->worse[0] == '\0')
+		successor_leaves_writable(m, g, a->worse, sizeof(a->worse));
 	/* An operator may insist on a worse replica, but not on one that no other server can follow: the old master would
 	 * hand over, and clients would have no master at all. */
 	return a->worse[0] == '\0' || (a->anyway && !is_shut) || !is_planned(a, m, g) ||
@@ -185,12 +221,43 @@ static void say(struct action *a, const struct node *n, const struct successor *
 		       successor_words(n, s, text, sizeof(text)));
 }
 
+/* Without CONFIG GET the replicas are the only evidence: they usually share the master's configuration. */
+static bool may_leave_writable(const struct model *m, const struct group *g)
+{
+	const struct node *master = model_node(m, g->master_id);
+
+	if (!lives(m, g) || !server_config_matters(m, master, CONFIG_READ_ONLY) ||
+	    master->config[CONFIG_READ_ONLY] != FACT_UNKNOWN)
+		return false;
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+
+		if (n && node_says_replica(n) && n->info.read_only == 0)
+			return true;
+	}
+	return false;
+}
+
+static void say_old_master(struct action *a, const struct model *m, const struct group *g)
+{
+	char text[SUCCESSOR_TEXT_BYTES];
+
+	if (successor_leaves_writable(m, g, text, sizeof(text)))
+		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "old master", "%s", text);
+	else if (may_leave_writable(m, g))
+		sheet_line_add(
+		    &a->sheet, HEALTH_WARNING, "old master",
+		    "may accept writes after its demotion, and lose them: a replica has "
+		    "replica-read-only no, and redoubt could not read the master's setting");
+}
+
 void failover_brief_successor(struct action *a, const struct model *m, const struct group *g)
 {
 	struct equals equals;
 	struct successor s;
 	const struct node *chosen = model_node(m, a->candidate_id);
 
+	say_old_master(a, m, g);
 	find_successors(a, m, g, &equals);
 	for (size_t i = 0; i < equals.count; i++) {
 		judge(m, g, equals.nodes[i], &s);

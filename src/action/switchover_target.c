@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "action/failover_private.h"
 #include "action/switchover_private.h"
 #include "base/text.h"
 
@@ -229,20 +230,28 @@ bool switch_target_looks(const struct model *m, const struct group *g,
 	return *first_ms <= *last_ms;
 }
 
+static bool looks_apart(const struct model *m, const struct group *g, const struct sentinel_view *v,
+			const struct switch_target *t)
+{
+	int64_t first_ms, last_ms;
+
+	return switch_target_looks(m, g, v, t, &first_ms, &last_ms) &&
+	       last_ms - first_ms > APART_MS;
+}
+
 void switch_target_choose(struct action *a, const struct model *m, const struct group *g)
 {
 	struct switchover *s = a->plan;
 	const struct sentinel_view *v = group_view_of(m, g, a->target_ids[0]);
 	struct switch_target t = {.is_ours = true};
+	const struct node *nearby = failover_nearby_replica(a, m, g);
 	struct forecast f;
-	int64_t first_ms, last_ms;
 
 	forecast_of(a, m, g, &f);
 	if (s->target.id != 0 || v == NULL || !f.known || f.count < 2 ||
-	    !switch_target_looks(m, g, v, &s->target, &first_ms, &last_ms) ||
-	    last_ms - first_ms <= APART_MS)
+	    (nearby == NULL && !looks_apart(m, g, v, &s->target)))
 		return;
-	t.id = model_node_resolve(m, f.replicas[0].node_id);
+	t.id = nearby != NULL ? nearby->id : model_node_resolve(m, f.replicas[0].node_id);
 	if (is_at_rest(a, m, &f) && can_be_promoted(a, m, model_node(m, t.id), &f) &&
 	    plan_changes(a, m, &t, &f))
 		s->target = t;

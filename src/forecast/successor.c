@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "episodes/sync.h"
+#include "forecast/distance.h"
 #include "model/users.h"
 #include "verdict/writes.h"
 
@@ -513,10 +514,43 @@ char *successor_words(const struct node *replica, const struct successor *s, cha
 	return out;
 }
 
+/* --- the old master ------------------------------------------------------------------------------- */
+
+static const struct node *master_to_demote(const struct model *m, const struct group *g)
+{
+	const struct node *master = model_node(m, g->master_id);
+
+	return master && node_answers(master) && server_config_matters(m, master, CONFIG_READ_ONLY)
+		   ? master
+		   : NULL;
+}
+
+/* server.c:processCommand refuses writes at a replica only with replica-read-only yes. */
+bool successor_leaves_writable(const struct model *m, const struct group *g, char *out, size_t size)
+{
+	const struct node *master = master_to_demote(m, g);
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (!master || server_config_of(master, CONFIG_READ_ONLY, NULL) != 0)
+		return false;
+	text_format(
+	    out, size,
+	    "%s would accept writes after its demotion, and lose them. First run CONFIG SET "
+	    "replica-read-only yes there",
+	    endpoint_format(&master->addr, addr));
+	return true;
+}
+
 bool successor_is_asked(const struct model *m, const struct group *g)
 {
+	const struct node *master = master_to_demote(m, g);
 	struct successor s;
 
+	if (master && master->config[CONFIG_READ_ONLY] == FACT_UNKNOWN &&
+	    master->config_refused == ERROR_NONE)
+		return true;
+	if (distance_is_measuring(m, g))
+		return true;
 	for (size_t i = 0; i < g->member_count; i++) {
 		successor_of(m, g, model_node(m, g->member_ids[i]), true, &s);
 		if (s.state == SUCCESSOR_ASKED)

@@ -42,7 +42,11 @@ const struct node *successor_next_drawback(const struct model *m, const struct g
 /* Writes "127.0.0.1:6380 would refuse every write: ... Raise its maxmemory". */
 char *successor_words(const struct node *replica, const struct successor *s, char *out,
 		      size_t size);
-/* True while a verdict waits for a setting that a server was asked for. */
+/* True if the master would still accept writes after its demotion, and lose them; then writes why, and the cure. A cluster's
+ * replica redirects its clients instead. */
+bool successor_leaves_writable(const struct model *m, const struct group *g, char *out,
+			       size_t size);
+/* True while the choice of a replica waits for a setting that a server was asked for, or for round-trip times. */
 bool successor_is_asked(const struct model *m, const struct group *g);
 
 #endif

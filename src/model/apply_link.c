@@ -40,6 +40,7 @@ static bool link_update(struct model *m, struct node_link *l, const struct obser
 	if (l->state != state) {
 		l->state = state;
 		l->since_ms = m->now_ms;
+		l->round_trips = 0;
 	}
 	l->woke = false;
 	if (state == LINK_UP) {
@@ -338,6 +339,16 @@ const struct refusal *node_action_refusal(const struct node *n, const char *perm
 	return action_refusal((struct node *)n, permission);
 }
 
+static void note_round_trip(struct node_link *l, const struct observation *obs)
+{
+	if (obs->rtt_us < 0)
+		return;
+	if (l->round_trips == 0 || obs->rtt_us < l->least_rtt_us)
+		l->least_rtt_us = obs->rtt_us;
+	if (l->round_trips == 0 || (obs->sent_ms >= l->last_reply_ms && l->round_trips < INT32_MAX))
+		l->round_trips++;
+}
+
 void apply_answer(struct model *m, const struct observation *obs, struct node *n)
 {
 	/* A request that times out with all others is no stall of this server. */
@@ -347,6 +358,7 @@ void apply_answer(struct model *m, const struct observation *obs, struct node *n
 		return; /* the link reports its own trouble */
 	if (n->link.woke && n->link.state == LINK_SILENT)
 		end_stop(m, n);
+	note_round_trip(&n->link, obs);
 	n->link.last_reply_ms = m->now_ms;
 	denials_answer(n, obs);
 	if (obs->question == ASK_CONFIG)

@@ -60,6 +60,8 @@ struct node_link {
 	bool lost_with_all;      /* the trouble began in a loss of contact (contact.h): lost_ms says nothing about the server */
 	bool is_unlogged;        /* ... and +link-lost is withheld */
 	int32_t rtt_us;          /* of the last INFO, -1 unknown */
+	int32_t least_rtt_us;    /* the shortest round trip on this connection: load and queues only add to it */
+	int32_t round_trips;     /* how many it was taken from; pipelined commands count once */
 };
 
 /* One cluster node's opinion that another is down, or that it does not know it. In clusters of more nodes than

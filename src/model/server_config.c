@@ -108,11 +108,14 @@ bool server_began_new_file(const struct node *n)
 	       f->rdb_saves <= 0 && f->uptime_s >= 0 && f->uptime_s <= NEW_FILE_MOST_S;
 }
 
-/* These settings of a master are held against those of its successor. */
+/* These settings decide what a switchover means for clients. */
 static bool is_compared(const struct node *n, enum server_config c)
 {
 	const struct info_facts *f = &n->info;
 
+	/* INFO has this one only once the master is demoted. */
+	if (c == CONFIG_READ_ONLY)
+		return f->role == ROLE_MASTER && f->mode != MODE_CLUSTER && f->connected_slaves > 0;
 	if (c == CONFIG_DATABASES)
 		return f->role == ROLE_REPLICA && f->mode != MODE_CLUSTER;
 	return c == CONFIG_NOTIFIES && (f->role == ROLE_REPLICA || f->connected_slaves > 0 ||
@@ -245,6 +248,7 @@ int64_t server_config_every_ms(const struct model *m, const struct node *n, enum
 {
 	bool hurries =
 	    c == CONFIG_STOP_WRITES || (c == CONFIG_NOTIFIES && misses_notifications(m, n)) ||
+	    (c == CONFIG_READ_ONLY && n->config[c] == 0) ||
 	    (c == CONFIG_ENDPOINTS && may_redirect_nowhere(m, n)) ||
 	    (c == CONFIG_MIN_REPLICAS && (n->info.role == ROLE_MASTER || wants_too_many(m, n)));
 	return hurries ? 900 : 60000;

@@ -190,6 +190,8 @@ static const struct state_field fields_link[] = {
 	BOOL(node_link, lost_with_all),
 	BOOL(node_link, is_unlogged),
 	{ MEMBER(node_link, rtt_us), .type = STATE_INT, .low = -1, .high = INT32_MAX, .fallback = -1 },
+	{ MEMBER(node_link, least_rtt_us), .type = STATE_INT, .low = 0, .high = INT32_MAX },
+	{ MEMBER(node_link, round_trips), .type = STATE_INT, .low = 0, .high = INT32_MAX },
 };
 
 static const char *complete_link(void *object)

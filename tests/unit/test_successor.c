@@ -236,6 +236,7 @@ static void min_replicas(void **state)
 	assert_true(successor_is_asked(w.m, only_deployment(&w)->groups[0]));
 	config_said(&w, 21002, "min-replicas-to-write", "2");
 	config_said(&w, 21003, "min-replicas-to-write", "1");
+	config_said(&w, 21001, "replica-read-only", "yes");
 	assert_false(successor_is_asked(w.m, only_deployment(&w)->groups[0]));
 	is(&w, SUCCESSOR_COSTS,
 	   "would refuse writes for about a second: its min-replicas-to-write is 2, and at first "

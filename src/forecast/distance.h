@@ -1,0 +1,21 @@
+/* Estimates from round-trip times whether a replica runs at the site of its master. redoubt cannot measure the distance between
+ * two servers, but it is at least the difference between its own distances to them. */
+#ifndef FORECAST_DISTANCE_H
+#define FORECAST_DISTANCE_H
+
+#include "model/model.h"
+
+/* The known ones are ordered: the nearest is first. */
+enum distance {
+	DISTANCE_UNKNOWN,
+	DISTANCE_MEASURING, /* the times differ, but that may still be noise */
+	DISTANCE_NEAR,
+	DISTANCE_OTHER_ZONE, /* by the configuration only: readiness/nearby.h */
+	DISTANCE_FAR,
+};
+
+enum distance distance_measured(const struct node *master, const struct node *replica);
+/* True while the choice between the group's replicas waits for more round trips. */
+bool distance_is_measuring(const struct model *m, const struct group *g);
+
+#endif
