@@ -135,6 +135,7 @@ libmodel_a_SOURCES = \
 	src/readiness/nearby.c src/readiness/nearby.h src/readiness/rejoin.c \
 	src/readiness/rejoin.h src/readiness/rejoin_private.h src/readiness/rejoin_sentinel.c \
 	src/readiness/rejoin_words.c src/readiness/spares.c src/readiness/spares.h src/readiness/stop_copies.c \
+	src/readiness/staleness.c src/readiness/staleness.h \
 	src/readiness/stop_gate.c src/readiness/stop_gate.h src/readiness/stop_private.h \
 	src/readiness/stop_server.c src/readiness/stop_votes.c \
 	src/headline/ack.c src/headline/ack.h src/headline/alert_book.c src/headline/alert_book.h \
@@ -634,6 +635,7 @@ UNIT_TESTS = \
 	tests/unit/test_gates \
 	tests/unit/test_host \
 	tests/unit/test_nearby \
+	tests/unit/test_one_verdict \
 	tests/unit/test_http_server \
 	tests/unit/test_info \
 	tests/unit/test_key_first \

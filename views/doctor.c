@@ -68,7 +68,7 @@ static const struct domain *domain_at(const struct doctor *d, size_t row)
 
 static void domain_text(const struct domain *d, char *out, size_t size)
 {
-	text_format(out, size, "if lost: %s (%s)", domain_loss(d), d->verdict.here);
+	text_format(out, size, "if lost: %s (%s)", domain_loss(d), d->here.text);
 }
 
 static bool matches(const struct view *v, const struct finding *f)
@@ -216,16 +216,36 @@ static void draw_details(const struct pane *p, const struct finding *f)
 	draw_line(p, y, "id", STYLE_DIM, f->rule->id);
 }
 
-static void draw_domain(const struct pane *p, const struct domain *d)
+/* A reboot takes the nodes of all deployments on the host. */
+static void draw_reboot(const struct pane *p, int y, const struct view_context *c,
+			const struct domain *d)
+{
+	const struct node *n = model_node(c->model, d->node_id);
+	struct host_verdict v;
+	struct host h;
+
+	if (!n)
+		return;
+	host_of(c->model, n, &h);
+	host_judge(c->model, &h, c->now_ms, &v);
+	host_free(&h);
+	y = draw_line(p, y, "reboot?", STYLE_STRONG, v.answer);
+	if (v.stop.count > 0)
+		draw_line(p, y, "because", STYLE_TEXT, v.stop.reasons[0].text);
+}
+
+static void draw_domain(const struct pane *p, const struct view_context *c, const struct domain *d)
 {
 	const char *text;
 	int y = draw_line(p, 0, d->is_zone ? "zone" : "host", STYLE_STRONG, d->name);
 
-	y = draw_line(p, y, "there", STYLE_TEXT, d->verdict.here);
+	y = draw_line(p, y, "there", STYLE_TEXT, d->here.text);
 	if (!domain_loss_at(d, 0))
-		draw_line(p, y, "if lost", STYLE_STRONG, domain_loss(d));
+		y = draw_line(p, y, "if lost", STYLE_STRONG, domain_loss(d));
 	for (size_t i = 0; (text = domain_loss_at(d, i)); i++)
 		y = draw_line(p, y, i == 0 ? "if lost" : "", STYLE_STRONG, text);
+	if (!d->is_zone)
+		draw_reboot(p, y, c, d);
 }
 
 static void doctor_draw(struct view *v, const struct view_context *c, const struct pane *p,
@@ -237,7 +257,6 @@ static void doctor_draw(struct view *v, const struct view_context *c, const stru
 	const struct domain *domain = domain_at(d, v->list.selected);
 	int rows = (int)(d->count + d->shown_domain_count) + 1;
 
-	(void)c;
 	if (!selected && !domain) {
 		view_say(&in, STYLE_DIM,
 			 v->filter[0] ? "nothing matches the filter" : "no findings");
@@ -255,7 +274,7 @@ static void doctor_draw(struct view *v, const struct view_context *c, const stru
 	if (selected)
 		draw_details(&details, selected);
 	else
-		draw_domain(&details, domain);
+		draw_domain(&details, c, domain);
 }
 
 /* --- the view ---------------------------------------------------------------------------------- */

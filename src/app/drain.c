@@ -5,10 +5,14 @@
 
 #include "app/app.h"
 #include "app/drain_private.h"
+#include "app/run_gate.h"
 #include "base/clock.h"
 #include "base/text.h"
+#include "readiness/staleness.h"
 
 #define LOOK_EACH_MS 1000 /* whether the host is back */
+/* For this long after the plan or its end the verdict gets the servers' settings, as that of --ok-to-stop does. */
+#define SETTINGS_FOR_MS 600000
 
 /* --- one move --------------------------------------------------------------------------------- */
 
@@ -42,6 +46,7 @@ static void plan_again(const struct app *app, const struct drain *d, struct drai
 	for (size_t i = 0; i < count; i++)
 		if (now[i].group_id == move->group_id && now[i].to_id != 0) {
 			move->to_id = now[i].to_id;
+			move->nearest = now[i].nearest;
 			move->choices = move->choices > 0 ? now[i].choices : 0;
 		}
 	free(now);
@@ -54,7 +59,6 @@ static void begin(struct app *app, const struct drain *d, struct drain_move *mov
 	plan_again(app, d, move);
 	const struct action_context on = drain_context(move);
 	move->stage = MOVE_RUNS;
-	move->began_ms = clock_mono_ms();
 	move->action = app_action_open(app, &action_failover, &on);
 	if (!move->action)
 		fail(app, move, app->notice);
@@ -168,6 +172,59 @@ static void follow(struct app *app, struct drain *d, struct drain_move *move)
 		end_move(d, move);
 }
 
+/* A failover since the plan may have done the work; a second one could bring the master back. */
+static void skip_moved(struct app *app, struct drain *d, struct drain_move *move,
+		       const struct node *master)
+{
+	char addr[ENDPOINT_TEXT_BYTES], text[sizeof(addr) + 80];
+	struct host h;
+	bool here = host_named(app->model, d->host, &h) && host_has(&h, master->id);
+	host_free(&h);
+	text_format(text, sizeof(text), "%s has become master since the plan; nothing was sent",
+		    endpoint_format(&master->addr, addr));
+	if (here != d->homeward) {
+		fail(app, move, text);
+		return;
+	}
+	move->to = master->addr;
+	text_format(move->text, sizeof(move->text), "%s", text);
+	end_move(d, move);
+}
+
+static void wait_for_poll(struct app *app, struct drain_move *move)
+{
+	if (move->due_ms == 0) {
+		move->due_ms = clock_mono_ms();
+		if (app->watch)
+			watch_poll_now(app->watch);
+	}
+	if (clock_mono_ms() - move->due_ms >= gate_patience_ms(app) + app->options->timeout_ms)
+		fail(app, move, "no recent poll confirms the roles of its nodes; nothing was sent");
+}
+
+/* Returns the group's master if current polls of all its nodes confirm it; else NULL. */
+static const struct node *confirmed_master(const struct model *m, uint32_t group_id)
+{
+	const struct group *g = model_group(m, group_id);
+	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+	if (!master || !node_says_master(master) || stale_around(m, master, clock_mono_ms()))
+		return NULL;
+	return master;
+}
+
+/* The plan may be minutes old: each switchover starts from the roles of a current poll. */
+static void take_turn(struct app *app, struct drain *d, struct drain_move *move)
+{
+	const struct node *master = confirmed_master(app->model, move->group_id);
+	move->began_ms = clock_mono_ms();
+	if (!master)
+		wait_for_poll(app, move);
+	else if (master->id != model_node_resolve(app->model, move->from_id))
+		skip_moved(app, d, move, master);
+	else
+		begin(app, d, move);
+}
+
 /* --- one after the other ---------------------------------------------------------------------- */
 
 static void end(struct app *app, struct drain *d, enum drain_state state)
@@ -181,8 +238,8 @@ static void end(struct app *app, struct drain *d, enum drain_state state)
 		    state == DRAIN_FAILED    ? ", then a move failed"
 		    : state == DRAIN_STOPPED ? ", then stopped"
 					     : "");
-	d->looked_ms = 0;
-	drain_look(app);
+	d->changed_ms = clock_mono_ms();
+	drain_judge(app);
 	app_notice(app, d->done == d->count ? HEALTH_OK : HEALTH_WARNING, "%s", d->outcome);
 }
 
@@ -202,7 +259,7 @@ static void go_on(struct app *app, struct drain *d)
 	else if (!next || d->stopping)
 		end(app, d, next ? DRAIN_STOPPED : DRAIN_DONE);
 	else
-		begin(app, d, now = next);
+		take_turn(app, d, now = next);
 	if (now && now->stage == MOVE_FAILED)
 		end(app, d, DRAIN_FAILED);
 }
@@ -285,9 +342,40 @@ static void count_back(const struct app *app, const struct host *h, struct drain
 			continue;
 		d->nodes_back -= d->nodes_back > 0;
 		text_format(d->waits, sizeof(d->waits),
-			    "%.60s came back as a second master: REPLICAOF %.60s there",
+			    "%s came back as a second master: REPLICAOF %s there",
 			    endpoint_format(&away->home, home), endpoint_format(&away->now, now));
 	}
+}
+
+/* If redoubt lost only its own network, the same processes answer again afterwards. */
+static bool answers_without_restart(const struct app *app, const struct host *h,
+				    const struct drain *d)
+{
+	size_t answering = 0;
+	for (size_t i = 0; i < h->count; i++) {
+		const struct node *n = model_node(app->model, h->ids[i]);
+		if (!n || !node_answers(n))
+			continue;
+		if (rejoin_started_ms(n) > d->changed_ms)
+			return false;
+		answering++;
+	}
+	return answering > 0;
+}
+
+static void ask_for_facts(struct app *app, const struct drain *d)
+{
+	if (!app->watch || d->homeward || d->was_away ||
+	    (d->state != DRAIN_MOVING && clock_mono_ms() - d->changed_ms > SETTINGS_FOR_MS))
+		return;
+	watch_want_settings(app->watch, 0);
+	gate_may_pass(app, &d->verdict.stop);
+}
+
+void drain_judge(struct app *app)
+{
+	app->drain->looked_ms = 0;
+	drain_look(app);
 }
 
 void drain_look(struct app *app)
@@ -300,9 +388,11 @@ void drain_look(struct app *app)
 	d->looked_ms = clock_mono_ms();
 	if (host_named(app->model, d->host, &h))
 		host_judge(app->model, &h, app_now_ms(app), &d->verdict);
+	ask_for_facts(app, d);
 	count_back(app, &h, d);
 	/* A reboot takes all of them; single links break and come back. */
-	d->was_away |= d->state > DRAIN_MOVING && d->verdict.silent >= h.count;
+	d->was_away |= d->state > DRAIN_MOVING && d->verdict.here.silent >= h.count;
+	d->was_away &= !answers_without_restart(app, &h, d);
 	d->back = d->was_away && d->nodes_back >= d->nodes;
 	host_free(&h);
 	if (d->back && !was_back)

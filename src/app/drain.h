@@ -40,7 +40,9 @@ struct drain_move {
 	    choices; /* among so many the Sentinels may choose: all are elsewhere; 0: it is to_id */
 	char name[NAME_BYTES]; /* the group's */
 	enum drain_stage stage;
+	bool nearest; /* to_id is preferred to an equal replica that is farther away */
 	bool worse; /* not moved: with the new master clients would lose keys or could not write */
+	int64_t due_ms; /* when its turn came; it begins once its nodes were polled after any gap */
 	int64_t began_ms, ended_ms;
 	struct action *action; /* while it runs; owned by the app */
 	size_t written;    /* so many members were looked at, whether to write down their role */
@@ -70,8 +72,9 @@ struct drain {
 	/* Can the host be rebooted, and is it back? Looked at again every second. */
 	struct host_verdict verdict;
 	size_t nodes, nodes_back;
-	char waits[160];     /* the first node that is not back, and why */
-	bool was_away, back; /* since the drain */
+	char waits[STOP_TEXT_BYTES]; /* the first node that is not back, and why */
+	bool was_away, back;         /* since the drain */
+	int64_t changed_ms;          /* when it was planned, or ended */
 	int64_t looked_ms;
 	bool busy;
 };
@@ -90,6 +93,8 @@ bool drain_would_be_worse(const struct drain *d);
 void drain_stop(struct app *app);
 bool drain_is_moving(const struct app *app);
 void drain_follow(struct app *app);
+/* Judges the host now, instead of at the next second. */
+void drain_judge(struct app *app);
 /* The program ends: says on standard error how far it came. */
 void drain_leave(const struct app *app);
 void drain_free(struct app *app);

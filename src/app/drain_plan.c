@@ -103,7 +103,8 @@ static void add_move(struct app *app, struct drain *d, const struct host_move *f
 	*move = (struct drain_move){.deployment_id = found->deployment_id,
 				    .group_id = found->group_id,
 				    .from_id = found->from_id,
-				    .to_id = found->to_id};
+				    .to_id = found->to_id,
+				    .nearest = found->nearest};
 	memcpy(move->name, found->name, sizeof(move->name));
 	if (drain_kind(app, move) == KIND_SENTINEL)
 		move->choices = found->choices;
@@ -161,9 +162,10 @@ static struct drain *put(struct app *app, struct drain *d)
 	}
 	drain_free(app);
 	app->drain = d;
+	d->changed_ms = clock_mono_ms();
 	drain_look(app);
 	/* Who is down already is not waited for after the reboot. */
-	d->nodes -= d->verdict.silent < d->nodes ? d->verdict.silent : d->nodes;
+	d->nodes -= d->verdict.here.silent < d->nodes ? d->verdict.here.silent : d->nodes;
 	return d;
 }
 

@@ -32,8 +32,11 @@ static void say_move(struct sheet *s, const struct drain_move *move)
 		text_format(took, sizeof(took), "  %s",
 			    units_duration(move->ended_ms - move->began_ms, text));
 	}
-	if (move->choices > 1 && (move->stage == MOVE_WAITS || move->stage == MOVE_RUNS))
-		text_format(took, sizeof(took), " or another");
+	if (move->stage == MOVE_WAITS || move->stage == MOVE_RUNS)
+		text_format(took, sizeof(took), "%s",
+			    move->nearest       ? " (nearest)"
+			    : move->choices > 1 ? " or another"
+						: "");
 	sheet_line_add(s, stages[move->stage].health, stages[move->stage].label,
 		       "%.60s%s%.60s%s%.60s%s%s%.200s", name, name[0] ? "  " : "", from,
 		       goes ? " -> " : "", goes ? endpoint_format(&move->to, to) : "", took,
@@ -52,23 +55,27 @@ static void say_moves(struct sheet *s, const struct drain *d)
 /* Once it has gone down the question is another one: is it back? */
 static void say_host(struct sheet *s, const struct drain *d)
 {
-	const struct host_verdict *v = &d->verdict;
-	bool masters_below = v->masters > 0 && d->state <= DRAIN_MOVING;
+	const struct host_census *here = &d->verdict.here;
+	const struct stop_verdict *v = &d->verdict.stop;
+	bool masters_below = here->masters > 0 && d->state <= DRAIN_MOVING;
 	if (d->was_away)
 		sheet_line_add(s, d->back ? HEALTH_OK : HEALTH_WARNING, "back",
 			       "%zu of %zu nodes%s%s", d->nodes_back, d->nodes,
 			       d->waits[0] ? "; " : "", d->waits);
 	else
-		sheet_line_add(s, v->health, "reboot now?", "%s", v->answer);
-	if (v->here[0] != '\0')
-		sheet_line_add(s, HEALTH_OK, "runs there", "%s", v->here);
-	for (size_t i = 0; !d->back && !masters_below && i < v->reason_count; i++)
-		sheet_line_add(s, v->reasons[i].health,
+		sheet_line_add(s, stop_answer_health(v->answer), "reboot now?", "%s",
+			       d->verdict.answer);
+	if (here->text[0] != '\0')
+		sheet_line_add(s, HEALTH_OK, "runs there", "%s", here->text);
+	if (d->back || (masters_below && v->answer == STOP_NO))
+		return;
+	for (size_t i = 0; i < v->count; i++)
+		sheet_line_add(s, stop_answer_health(v->reasons[i].answer),
 			       i > 0         ? ""
 			       : d->was_away ? "until then"
 					     : "because",
 			       "%s", v->reasons[i].text);
-	if (v->more > 0 && !d->back)
+	if (v->more > 0)
 		sheet_line_add(s, HEALTH_WARNING, "", "%zu more", v->more);
 }
 
@@ -84,17 +91,15 @@ static void set_outcome(struct sheet *s, enum sheet_state state, const char *fmt
 	va_end(ap);
 }
 
-static enum sheet_state state_of(enum health health)
+static enum sheet_state state_of(enum stop_answer answer)
 {
-	return health == HEALTH_OK         ? SHEET_DONE
-	       : health == HEALTH_CRITICAL ? SHEET_FAILED
-					   : SHEET_UNKNOWN;
+	return answer == STOP_YES ? SHEET_DONE : answer == STOP_NO ? SHEET_FAILED : SHEET_UNKNOWN;
 }
 
 static void say_end(const struct app *app, struct sheet *s, const struct drain *d)
 {
 	bool can_go_home = !d->homeward && drain_away_from(app, d->host) > 0;
-	enum health health = d->verdict.health;
+	enum stop_answer answer = d->verdict.stop.answer;
 	if (d->homeward)
 		set_outcome(s, d->state == DRAIN_DONE ? SHEET_DONE : SHEET_FAILED, "%s.",
 			    d->outcome);
@@ -104,9 +109,9 @@ static void say_end(const struct app *app, struct sheet *s, const struct drain *
 	else if (d->was_away)
 		set_outcome(s, SHEET_UNKNOWN, "%.80s is not back yet.", d->host);
 	else
-		set_outcome(s, d->state == DRAIN_FAILED ? SHEET_FAILED : state_of(health),
+		set_outcome(s, d->state == DRAIN_FAILED ? SHEET_FAILED : state_of(answer),
 			    "%s%s%s it now.", d->outcome, d->outcome[0] ? ". " : "",
-			    health == HEALTH_CRITICAL ? "Do NOT reboot" : "You can reboot");
+			    answer >= STOP_UNKNOWN ? "Do NOT reboot" : "You can reboot");
 	if (can_go_home)
 		s->keys = "h: move the masters back";
 }

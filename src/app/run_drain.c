@@ -5,7 +5,12 @@
 
 #include "app/drain.h"
 #include "app/run.h"
+#include "app/run_gate.h"
+#include "base/clock.h"
 #include "base/text.h"
+
+/* After a switchover the replicas reconnect, and each Sentinel polls them within 10 s. */
+#define SETTLE_MS 30000
 
 static void say_move(struct run *r, const struct drain_move *move, enum run_event event,
 		     const char *what, const char *words)
@@ -79,9 +84,24 @@ static void follow(struct run *r, const struct drain *d)
 	say_ended(r, d, &told);
 }
 
+/* Polls as --ok-to-stop does; after switchovers as with its --within. */
+static void judge_reboot(struct run *r, const struct drain *d)
+{
+	int64_t until_ms = clock_mono_ms() + (d->done > 0 && d->done == d->count ? SETTLE_MS : 0);
+
+	if (r->signals == 0)
+		gate_look(r->app);
+	drain_judge(r->app);
+	while (r->signals == 0 && clock_mono_ms() < until_ms &&
+	       gate_may_pass(r->app, &d->verdict.stop)) {
+		gate_look_again(r->app);
+		drain_judge(r->app);
+	}
+}
+
 static int status_of(const struct run *r, const struct drain *d)
 {
-	bool fit = d->verdict.masters == 0 && d->verdict.health != HEALTH_CRITICAL;
+	bool fit = d->verdict.here.masters == 0 && d->verdict.stop.answer <= STOP_LESS_SAFE;
 	int last = run_status(r); /* of the last move */
 
 	if (drain_is_moving(r->app))
@@ -97,7 +117,8 @@ static int status_of(const struct run *r, const struct drain *d)
 
 static int end(struct run *r, const struct drain *d)
 {
-	char text[sizeof(d->outcome) + sizeof(d->verdict.answer) + 40];
+	const struct stop_verdict *v = &d->verdict.stop;
+	char text[sizeof(d->outcome) + sizeof(d->verdict.answer) + STOP_TEXT_BYTES + 40];
 
 	text_format(text, sizeof(text), "%s; can it be rebooted? %s",
 		    drain_is_moving(r->app) ? "it continues without redoubt"
@@ -105,6 +126,8 @@ static int end(struct run *r, const struct drain *d)
 		    : d->count == 0         ? "no master runs there"
 					    : "none of its masters can be moved",
 		    d->verdict.answer);
+	if (v->count > 0)
+		text_append(text, sizeof(text), " (%s)", v->reasons[0].text);
 	r->deployment_id = 0;
 	return run_end(r, status_of(r, d), 0, text);
 }
@@ -129,6 +152,8 @@ static int move(struct run *r)
 	run_take_signals(r);
 	if (d->movable > 0 && drain_start(r->app))
 		follow(r, d);
+	if (!drain_is_moving(r->app))
+		judge_reboot(r, d);
 	return end(r, d);
 }
 

@@ -8,6 +8,7 @@
 #include "app/replay.h"
 #include "base/clock.h"
 #include "net/schedule.h"
+#include "readiness/staleness.h"
 
 /* Up to so many nodes are asked as often as in an incident. */
 #define HURRIED_NODES 100
@@ -85,6 +86,21 @@ void gate_ask_lists(struct app *app, const struct node *n)
 			lines += d->member_count;
 }
 
+const struct stop_reason *gate_may_pass(struct app *app, const struct stop_verdict *v)
+{
+	const struct stop_reason *first = NULL;
+
+	for (size_t i = 0; i < v->count && v->reasons[i].answer >= STOP_UNKNOWN; i++) {
+		const struct node *other = model_node(app->model, v->reasons[i].other_id);
+
+		if (!first && stop_reason_may_pass(&v->reasons[i]))
+			first = &v->reasons[i];
+		if (other && v->reasons[i].member.wait == WAIT_CLUSTER_NODES)
+			gate_ask_lists(app, other);
+	}
+	return first;
+}
+
 /* True if another look may prove a node ready. */
 static bool ask_for_proofs(struct app *app)
 {
@@ -97,6 +113,8 @@ static bool ask_for_proofs(struct app *app)
 	while ((n = model_next_node(app->model, &cursor))) {
 		struct rejoin r;
 
+		if (node_needs_poll(app->model, n, model_now_ms(app->model)))
+			return true;
 		rejoin_of(app->model, n, goal, &r);
 		if (r.state != REJOIN_UNPROVED || r.wait == WAIT_LOGIN || r.wait == WAIT_ACCESS)
 			continue;

@@ -3,7 +3,7 @@
 #define APP_RUN_GATE_H
 
 #include "app/app.h"
-#include "readiness/rejoin.h"
+#include "readiness/stop_gate.h"
 
 enum gate_status { GATE_YES, GATE_LESS_SAFE, GATE_NO, GATE_UNKNOWN };
 
@@ -18,6 +18,8 @@ void gate_look(struct app *app);
 void gate_look_again(struct app *app);
 /* Asks the nodes of a cluster that have yet to list n as connected, ahead of their turn. */
 void gate_ask_lists(struct app *app, const struct node *n);
+/* Returns the worst reason against a stop that may pass by itself, and asks for the answers that it lacks; NULL: there is none. */
+const struct stop_reason *gate_may_pass(struct app *app, const struct stop_verdict *v);
 /* For how long answers that are missing are worth waiting for. */
 int64_t gate_patience_ms(const struct app *app);
 /* Returns why no node answers, in the words of one link; NULL: one answers. *refused: all refuse redoubt's login. */

@@ -22,30 +22,10 @@ static void say_unknown(struct stop_verdict *v, const char *start, const char *r
 	text_format(v->reasons[0].text, sizeof(v->reasons[0].text), "%s%s", start, rest);
 }
 
-/* Returns a node of a deployment in which nobody answers; NULL: there is none. Its other members may be on any host. */
-static const struct node *silent_deployment(const struct model *m)
-{
-	const struct deployment *d;
-	size_t deployments = 0;
-
-	while ((d = model_next_deployment(m, &deployments))) {
-		const struct node *n, *last = NULL;
-		size_t members = 0;
-
-		while ((n = model_next_member(m, d->id, &members)) && !node_answers(n))
-			last = n;
-		if (!n && last)
-			return last;
-	}
-	return NULL;
-}
-
 static void judge(struct app *app, const struct version *to, struct gate_nodes *nodes,
 		  struct stop_verdict *v)
 {
 	const struct model *m = app->model;
-	const struct node *silent;
-	char addr[ENDPOINT_TEXT_BYTES];
 	bool refused;
 	const char *unreached = gate_unreached(m, &refused);
 
@@ -54,44 +34,10 @@ static void judge(struct app *app, const struct version *to, struct gate_nodes *
 		say_unknown(v, "no node could be asked: ", unreached);
 	else if (nodes->missing[0] != '\0')
 		say_unknown(v, nodes->missing, " is in none of the deployments");
+	else if (nodes->has_host)
+		stop_judge_host(m, nodes->ids, nodes->count, to, model_now_ms(m), v);
 	else
 		stop_judge(m, nodes->ids, nodes->count, to, model_now_ms(m), v);
-	if (v->answer < STOP_UNKNOWN && nodes->has_host && (silent = silent_deployment(m)))
-		say_unknown(v, endpoint_format(&silent->addr, addr),
-			    " cannot be asked: its deployment may have nodes on that host");
-}
-
-static bool may_pass(const struct stop_reason *r)
-{
-	if (r->kind == STOP_MEMBER_NOT_READY || r->kind == STOP_NO_MAJORITY)
-		return r->other_id != 0 && r->member.state != REJOIN_STUCK;
-	return r->kind == STOP_FAILOVER || r->kind == STOP_SLOTS_MOVE ||
-	       r->kind == STOP_CANNOT_MOVE || r->answer == STOP_UNKNOWN;
-}
-
-/* Returns the reason that is waited for; there must be one. */
-static const struct stop_reason *first_that_may_pass(const struct stop_verdict *v)
-{
-	const struct stop_reason *r = v->reasons;
-
-	while (!may_pass(r))
-		r++;
-	return r;
-}
-
-/* True if a reason against the stop may pass by itself. */
-static bool ask_again(struct app *app, const struct stop_verdict *v)
-{
-	bool worth = false;
-
-	for (size_t i = 0; i < v->count && v->reasons[i].answer >= STOP_UNKNOWN; i++) {
-		const struct node *other = model_node(app->model, v->reasons[i].other_id);
-
-		worth |= may_pass(&v->reasons[i]);
-		if (other && v->reasons[i].member.wait == WAIT_CLUSTER_NODES)
-			gate_ask_lists(app, other);
-	}
-	return worth;
 }
 
 static int answer(struct app *app, const struct gate_nodes *nodes, const struct stop_verdict *v)
@@ -117,6 +63,7 @@ int run_ok_to_stop(struct app *app)
 	int64_t until_ms = clock_mono_ms() + app->options->within_ms;
 	struct gate_nodes nodes = {.count = 0};
 	struct rejoin_goal goal;
+	const struct stop_reason *passing;
 
 	if (!gate_read_goal(app->options, &goal))
 		return EXIT_USAGE;
@@ -127,9 +74,10 @@ int run_ok_to_stop(struct app *app)
 	judge(app, to, &nodes, v);
 	/* A script gets the answer alone. */
 	for (bool says_why = isatty(STDERR_FILENO);
-	     !app->quitting && clock_mono_ms() < until_ms && ask_again(app, v); says_why = false) {
+	     !app->quitting && clock_mono_ms() < until_ms && (passing = gate_may_pass(app, v));
+	     says_why = false) {
 		if (says_why)
-			fprintf(stderr, "redoubt: waiting: %s\n", first_that_may_pass(v)->text);
+			fprintf(stderr, "redoubt: waiting: %s\n", passing->text);
 		watch_want_settings(app->watch, 0);
 		gate_look_again(app);
 		judge(app, to, &nodes, v);

@@ -22,9 +22,9 @@ static json_t *domain_json(const struct domain *d)
 	json_object_set_new(o, "loss", value_string(loss_name(d->loss)));
 	json_object_set_new(o, "message", value_string(domain_loss(d)));
 	json_object_set_new(o, "reasons", reasons);
-	json_object_set_new(o, "masters", value_number((int64_t)d->verdict.masters));
-	json_object_set_new(o, "replicas", value_number((int64_t)d->verdict.replicas));
-	json_object_set_new(o, "sentinels", value_number((int64_t)d->verdict.sentinels));
+	json_object_set_new(o, "masters", value_number((int64_t)d->here.masters));
+	json_object_set_new(o, "replicas", value_number((int64_t)d->here.replicas));
+	json_object_set_new(o, "sentinels", value_number((int64_t)d->here.sentinels));
 	return o;
 }
 

@@ -38,12 +38,7 @@ const struct zone *zone_of(const struct model *m, const struct node *n)
 
 const char *domain_loss_at(const struct domain *d, size_t i)
 {
-	const struct host_verdict *v = &d->verdict;
-
-	for (size_t at = 0; at < v->reason_count; at++)
-		if (v->reasons[at].what != host_master_here && i-- == 0)
-			return v->reasons[at].text;
-	return NULL;
+	return i < d->crash.count ? d->crash.reasons[i].text : NULL;
 }
 
 const char *domain_loss(const struct domain *d)
@@ -52,17 +47,7 @@ const char *domain_loss(const struct domain *d)
 
 	if (first)
 		return first;
-	return d->verdict.masters > 0 ? "its masters fail over" : "all goes on without it";
-}
-
-static enum health worst_loss(const struct host_verdict *v)
-{
-	enum health worst = HEALTH_OK;
-
-	for (size_t i = 0; i < v->reason_count; i++)
-		if (v->reasons[i].what != host_master_here && v->reasons[i].health > worst)
-			worst = v->reasons[i].health;
-	return worst;
+	return d->here.masters > 0 ? "its masters fail over" : "all goes on without it";
 }
 
 struct domains {
@@ -83,8 +68,9 @@ static void add_domain(struct domains *all, const char *name, bool is_zone, cons
 	one = &all->items[all->count++];
 	*one = (struct domain){.is_zone = is_zone, .node_id = h->ids[0]};
 	text_format(one->name, sizeof(one->name), "%s", name);
-	host_judge(all->m, h, all->now_ms, &one->verdict);
-	one->loss = worst_loss(&one->verdict);
+	host_count(all->m, h, all->now_ms, &one->here);
+	stop_judge_crash(all->m, h->ids, h->count, all->now_ms, &one->crash);
+	one->loss = stop_answer_health(one->crash.answer);
 }
 
 static void add_node(struct host *h, uint32_t id)

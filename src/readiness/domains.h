@@ -1,5 +1,5 @@
-/* Fault domains: hosts, and the zones that the operator named. What is lost with each, by the same judgement as for a
- * reboot (host.h), but of one deployment. */
+/* Fault domains: hosts, and the zones that the operator named. What one deployment loses with each is the verdict of
+ * stop_judge_crash. */
 #ifndef READINESS_DOMAINS_H
 #define READINESS_DOMAINS_H
 
@@ -9,7 +9,8 @@ struct domain {
 	bool is_zone;
 	char name[ENDPOINT_HOST_BYTES];
 	uint32_t node_id; /* the first of its nodes */
-	struct host_verdict verdict;
+	struct host_census here;
+	struct stop_verdict crash;
 	/* That its masters run there is no loss where others take over. */
 	enum health
 	    loss; /* OK: all goes on, or fails over. WARNING: less safety. CRITICAL: clients are not served */

@@ -8,8 +8,6 @@
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "episodes/sync.h"
-#include "verdict/hearsay.h"
 
 /* --- names ------------------------------------------------------------------------------------ */
 
@@ -147,36 +145,21 @@ void host_free(struct host *h)
 
 /* --- after a reboot --------------------------------------------------------------------------- */
 
-/* A master that others replaced meanwhile takes writes that will be lost: it is not back yet. */
-static const char *what_is_missing(const struct model *m, const struct node *n)
-{
-	const struct group *g = model_group(m, n->group_id);
-	if (!node_answers(n))
-		return "does not answer yet";
-	if (n->is_sentinel)
-		return NULL;
-	if (n->info.loading == 1)
-		return "loads its data";
-	if (n->info.role == ROLE_MASTER)
-		return g && model_node_resolve(m, g->master_id) != n->id ? "does not follow yet"
-									 : NULL;
-	if (sync_running(m, n))
-		return "copies its master's data";
-	return n->info.master_link_up == 1 ? NULL : "has no link to its master yet";
-}
-
 size_t host_nodes_back(const struct model *m, const struct host *h, char *waits, size_t size)
 {
-	char addr[ENDPOINT_TEXT_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES], words[REJOIN_WORDS_BYTES];
 	size_t back = 0;
 	waits[0] = '\0';
 	for (size_t i = 0; i < h->count; i++) {
 		const struct node *n = model_node(m, h->ids[i]);
-		const char *missing = n ? what_is_missing(m, n) : "is not listed any more";
-		back += missing == NULL;
-		if (missing && waits[0] == '\0')
-			text_format(waits, size, "%.80s %s",
-				    n ? endpoint_format(&n->addr, addr) : "a node", missing);
+		struct rejoin r;
+		if (!n)
+			continue;
+		rejoin_of(m, n, NULL, &r);
+		back += r.state == REJOIN_READY;
+		if (r.state != REJOIN_READY && waits[0] == '\0')
+			text_format(waits, size, "%s %s", endpoint_format(&n->addr, addr),
+				    rejoin_words(m, n, NULL, &r, words));
 	}
 	return back;
 }

@@ -4,10 +4,9 @@
 #ifndef READINESS_HOST_H
 #define READINESS_HOST_H
 
-#include "model/model.h"
+#include "readiness/stop_gate.h"
 
-#define HOST_NAMES_MAX   8
-#define HOST_REASONS_MAX 12
+#define HOST_NAMES_MAX 8
 
 struct host {
 	char name[ENDPOINT_HOST_BYTES]; /* as the node announces it that it was found by */
@@ -25,31 +24,23 @@ void host_free(struct host *h);
 bool host_has(const struct host *h, uint32_t node_id);
 bool host_is_called(const struct host *h, const char *name);
 
-/* The reason that stands for masters there, which others may take over. */
-extern const char host_master_here[];
-
-/* One thing that speaks against it, of all masters of which it is true. */
-struct host_reason {
-	enum health health;
-	size_t count, named; /* masters; of these in names */
-	const char *what;
-	char names[110], why[160];
-	char text[300]; /* "no automatic failover meanwhile of orders, cache: 1 of 3 ..." */
-};
-
-/* Can it be rebooted now? */
-struct host_verdict {
-	/* OK: yes. WARNING: yes, but something is at risk until it is back. CRITICAL: no. */
-	enum health health;
+/* What runs there. */
+struct host_census {
 	size_t masters, replicas, sentinels;
 	size_t silent; /* nodes that do not answer */
 	int64_t
 	    clients; /* of its data nodes, without replicas, Sentinels and redoubt; FACT_UNKNOWN */
-	struct host_reason reasons[HOST_REASONS_MAX]; /* the worst first */
-	size_t reason_count, more;
+	char text[120]; /* "2 masters, 1 replica, 1 Sentinel, 12 clients" */
+};
+void host_count(const struct model *m, const struct host *h, int64_t now_ms,
+		struct host_census *out);
+
+/* Can it be rebooted now? The verdict is that of stop_judge_host. */
+struct host_verdict {
+	struct host_census here;
+	struct stop_verdict stop;
 	char answer
 	    [80]; /* "yes", "yes, with less safety until it is back", "NO: 2 masters run here" */
-	char here[120]; /* "2 masters, 1 replica, 1 Sentinel, 12 clients" */
 };
 void host_judge(const struct model *m, const struct host *h, int64_t now_ms,
 		struct host_verdict *out);
@@ -59,6 +50,7 @@ struct host_move {
 	uint32_t deployment_id, group_id, from_id;
 	uint32_t to_id; /* 0: none can, and why says so */
 	size_t choices; /* all its replicas run elsewhere, whichever takes over is right; else 0 */
+	bool nearest;   /* an equal replica is farther from the master */
 	bool worse;     /* one could, but clients would lose keys or could not write; why says it */
 	char name[NAME_BYTES]; /* the group's */
 	char why[220];         /* of one that can take over: what is left to do, or "" */
@@ -69,7 +61,7 @@ size_t host_moves(const struct model *m, const struct host *h, int64_t now_ms,
 /* The replica can take over now without loss: it answers, follows and has its data. Else why not. */
 bool host_replica_is_ready(const struct model *m, const struct node *n, char *why, size_t size);
 
-/* How many of its nodes answer and are in sync; of the first other one waits says how it is. */
+/* How many of its nodes are ready (rejoin.h); of the first other one waits says how it is. */
 size_t host_nodes_back(const struct model *m, const struct host *h, char *waits, size_t size);
 
 #endif

@@ -9,6 +9,7 @@
 #include "forecast/successor.h"
 #include "health/health.h"
 #include "readiness/host_private.h"
+#include "readiness/nearby.h"
 
 bool host_replica_is_ready(const struct model *m, const struct node *n, char *why, size_t size)
 {
@@ -104,15 +105,21 @@ const struct node *host_replica_elsewhere(const struct model *m, const struct ho
 		}
 		any_worse |= s.state == SUCCESSOR_WORSE;
 	}
+	found = found ? found : costs;
+	if (found && which == FORECAST_MANUAL) {
+		bool writable = successor_leaves_writable(m, g, why, size);
+		any_worse |= writable;
+		found = writable ? NULL : nearby_choice(m, g, f, found, h);
+	}
 	if (worse)
-		*worse = any_worse && !found && !costs;
+		*worse = any_worse && !found;
 	if (why[0] == '\0')
 		text_format(why, size, "%s",
 			    here > 0    ? "all its replicas run here"
 			    : !f->known ? f->text
 					: "it has no replica");
 	free(f);
-	return found ? found : costs;
+	return found;
 }
 
 /* Whichever the Sentinels take, no client is worse off. */
@@ -133,6 +140,14 @@ static size_t count_choices(const struct model *m, const struct host *h, const s
 	for (size_t i = 0; i < g->member_count; i++)
 		here += host_has(h, model_node_resolve(m, g->member_ids[i]));
 	return here == 1 && all_are_fit(m, g) ? g->member_count - 1 : 0;
+}
+
+static bool is_nearest(const struct model *m, const struct host *h, const struct group *g,
+		       const struct node *to, int64_t now_ms)
+{
+	struct forecast f;
+	forecast_group(m, g, FORECAST_MANUAL, now_ms, &f, NULL);
+	return nearby_passed_over(m, g, &f, to, h) != NULL;
 }
 
 static void tell_price(const struct model *m, const struct group *g, const struct node *to,
@@ -164,6 +179,7 @@ size_t host_moves(const struct model *m, const struct host *h, int64_t now_ms,
 		    m, h, g, FORECAST_MANUAL, now_ms, &move->worse, move->why, sizeof(move->why));
 		move->to_id = to ? to->id : 0;
 		move->choices = to ? count_choices(m, h, g) : 0;
+		move->nearest = to && is_nearest(m, h, g, to, now_ms);
 		if (to)
 			tell_price(m, g, to, move);
 	}

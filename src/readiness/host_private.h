@@ -15,15 +15,4 @@ const struct node *host_replica_elsewhere(const struct model *m, const struct ho
 					  const struct group *g, enum forecast_case which,
 					  int64_t now_ms, bool *worse, char *why, size_t size);
 
-/* Masters of a cluster that can vote; cluster_legacy.c:clusterHandleSlaveFailover. */
-struct host_voters {
-	size_t all, here, elsewhere;
-};
-void host_count_voters(const struct model *m, const struct host *h, const struct deployment *d,
-		       struct host_voters *out);
-/* Says whether min-replicas-to-write is met without those nodes. CRITICAL: no. WARNING: the setting is not known. With
- * either, *left is the number of replicas that count. */
-enum health host_writes_left(const struct model *m, const struct host *h, const struct group *g,
-			     int64_t *left);
-
 #endif

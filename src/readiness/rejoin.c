@@ -6,6 +6,7 @@
 #include "episodes/group_failover.h"
 #include "episodes/sync.h"
 #include "model/in_step.h"
+#include "readiness/staleness.h"
 #include "verdict/cluster_lists.h"
 #include "verdict/hearsay.h"
 #include "verdict/loss.h"
@@ -239,6 +240,7 @@ void rejoin_of(const struct model *m, const struct node *n, const struct rejoin_
 	       struct rejoin *out)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
+	const struct node *stale;
 	*out = (struct rejoin){.state = REJOIN_READY};
 	if (!d || !node_answers(n)) {
 		if (refuses_us(n))
@@ -251,6 +253,8 @@ void rejoin_of(const struct model *m, const struct node *n, const struct rejoin_
 	}
 	if (goal)
 		check_goal(m, n, goal, out);
+	if (goal && (stale = stale_around(m, n, model_now_ms(m))))
+		rejoin_note(out, REJOIN_UNPROVED, WAIT_ANSWER, stale);
 	/* Skips the other checks: the old process's faults end with its restart. */
 	if (out->state != REJOIN_READY)
 		return;

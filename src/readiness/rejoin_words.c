@@ -149,6 +149,8 @@ char *rejoin_words(const struct model *m, const struct node *n, const struct rej
 			      .out = out};
 	if (r->wait == WAIT_NOTHING)
 		SAY("is ready");
+	else if (r->wait == WAIT_ANSWER && other)
+		SAY("is not proved ready: %s has not answered a recent poll", w->addr);
 	else if (r->wait == WAIT_ANSWER)
 		SAY("does not answer");
 	else if (r->wait == WAIT_ACCESS || r->wait == WAIT_LOGIN)

@@ -10,6 +10,7 @@ struct copies {
 	const struct node *first;   /* the master if it stops, else the first that does */
 	const struct node *replica; /* one that stops, and has the data; NULL: none */
 	size_t staying;             /* replicas */
+	size_t linked;              /* replicas that stop, and are linked to a master */
 	bool all_ready;             /* of the members that stay */
 };
 
@@ -36,8 +37,10 @@ static void count_copies(const struct stopping *s, const struct group *g, struct
 		if (n == c->master)
 			continue;
 		c->staying += !stops;
-		if (stops && node_answers(n) && n->info.master_link_up == 1)
+		if (stops && node_answers(n) && n->info.master_link_up == 1) {
 			c->replica = n;
+			c->linked++;
+		}
 	}
 }
 
@@ -108,14 +111,35 @@ static void judge_master(struct stopping *s, const struct copies *c)
 			     c->staying > 0 ? why : "no replica can take over");
 }
 
+/* Whether a majority is left to elect a replica is judged in stop_votes.c. */
+static void judge_crashed_master(struct stopping *s, const struct copies *c,
+				 enum deployment_kind kind)
+{
+	const struct stop_reason r = about(c, STOP_MASTER_STAYS, STOP_NO, NULL);
+	char why[220];
+	if (kind == KIND_REPLICATION)
+		stop_against(s, r, "no automatic failover of %s: standalone replication has none",
+			     c->g->name);
+	else if (!host_replica_elsewhere(s->m, &s->nodes, c->g, FORECAST_CRASH, s->now_ms, NULL,
+					 why, sizeof(why)))
+		stop_against(s, r, "nothing takes over from %s: %s", c->g->name, why);
+}
+
+/* replication.c:checkGoodReplicasStatus; INFO has the count only where min-replicas-to-write is not 0. */
 static void judge_writes(struct stopping *s, const struct copies *c)
 {
 	char addr[ENDPOINT_TEXT_BYTES];
 	struct stop_reason r = about(c, STOP_MIN_REPLICAS, STOP_NO, c->master);
-	enum health health = host_writes_left(s->m, &s->nodes, c->g, &r.count);
-	if (health == HEALTH_OK)
+	int64_t good = c->master->info.good_replicas, gone = (int64_t)c->linked;
+	bool told;
+	int64_t wanted = server_config_of(c->master, CONFIG_MIN_REPLICAS, &told);
+	if (!node_answers(c->master) || good == FACT_UNKNOWN || gone == 0)
 		return;
-	r.answer = health == HEALTH_CRITICAL ? STOP_NO : STOP_UNKNOWN;
+	r.count = good > gone ? good - gone : 0;
+	if (r.count > 0 && told && r.count >= wanted)
+		return;
+	if (r.count > 0 && !told)
+		r.answer = s->is_crash ? STOP_LESS_SAFE : STOP_UNKNOWN;
 	stop_against(s, r, "%s %s refuse writes: min-replicas-to-write, and %lld replica%s left",
 		     endpoint_format(&c->master->addr, addr), r.answer == STOP_NO ? "would" : "may",
 		     (long long)r.count, r.count == 1 ? "" : "s");
@@ -137,21 +161,26 @@ static void judge_replicas(struct stopping *s, const struct copies *c)
 
 void stop_judge_copies(struct stopping *s, const struct deployment *d, const struct group *g)
 {
+	const enum stop_answer unsettled = s->is_crash ? STOP_LESS_SAFE : STOP_NO;
 	struct copies c;
 	count_copies(s, g, &c);
 	if (!c.first || (c.master && d->kind == KIND_CLUSTER && node_is_former_master(c.master)))
 		return;
 	if (group_failover_running(s->m, g, s->now_ms)) {
-		stop_against(s, about(&c, STOP_FAILOVER, STOP_NO, NULL),
+		stop_against(s, about(&c, STOP_FAILOVER, unsettled, NULL),
 			     "a failover of %s is running", g->name);
 		return;
 	}
-	judge_staying(s, &c);
+	/* A crash does not wait for the others: only what is left counts. */
+	if (!s->is_crash)
+		judge_staying(s, &c);
 	if (!c.master)
-		stop_against(s, about(&c, STOP_FAILOVER, STOP_NO, NULL), "%s has no master",
+		stop_against(s, about(&c, STOP_FAILOVER, unsettled, NULL), "%s has no master",
 			     g->name);
-	else if (host_has(&s->nodes, c.master->id))
-		judge_master(s, &c);
-	else
+	else if (!host_has(&s->nodes, c.master->id))
 		judge_replicas(s, &c);
+	else if (s->is_crash)
+		judge_crashed_master(s, &c, d->kind);
+	else
+		judge_master(s, &c);
 }

@@ -8,6 +8,8 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "readiness/staleness.h"
+#include "verdict/hearsay.h"
 
 const char *stop_kind_name(enum stop_kind kind)
 {
@@ -27,6 +29,21 @@ const char *stop_answer_words(enum stop_answer answer)
 {
 	static const char *const words[] = {"yes", "yes, with less safety", "unknown", "NO"};
 	return words[answer];
+}
+
+enum health stop_answer_health(enum stop_answer answer)
+{
+	static const enum health healths[] = {HEALTH_OK, HEALTH_WARNING, HEALTH_UNKNOWN,
+					      HEALTH_CRITICAL};
+	return healths[answer];
+}
+
+bool stop_reason_may_pass(const struct stop_reason *r)
+{
+	if (r->kind == STOP_MEMBER_NOT_READY || r->kind == STOP_NO_MAJORITY)
+		return r->other_id != 0 && r->member.state != REJOIN_STUCK;
+	return r->kind == STOP_FAILOVER || r->kind == STOP_SLOTS_MOVE ||
+	       r->kind == STOP_CANNOT_MOVE || r->answer == STOP_UNKNOWN;
 }
 
 const struct stop_reason *stop_reason_of(const struct stop_verdict *v, enum stop_kind kind)
@@ -122,19 +139,43 @@ static const struct node *first_in(const struct stopping *s, const struct deploy
 	return NULL;
 }
 
+/* One reason is enough: after a gap all nodes are stale. */
+static void judge_staleness(struct stopping *s, const struct deployment *d)
+{
+	const struct node *stale = NULL;
+	char addr[ENDPOINT_TEXT_BYTES];
+	for (size_t i = 0; i < s->nodes.count && !stale; i++) {
+		const struct node *n = model_node(s->m, s->nodes.ids[i]);
+		if (n->deployment_id == d->id)
+			stale = stale_around(s->m, n, s->now_ms);
+	}
+	if (stale)
+		stop_against(
+		    s,
+		    (struct stop_reason){
+			.kind = STOP_UNASKED, .answer = STOP_UNKNOWN, .node_id = stale->id},
+		    "%s has not answered a recent poll", endpoint_format(&stale->addr, addr));
+}
+
 static void judge_deployment(struct stopping *s, const struct deployment *d)
 {
 	const struct node *first = first_in(s, d, NULL);
 	if (!first)
 		return;
+	/* The loss of a whole cluster leads the list of what a crash costs. */
+	if (d->kind == KIND_CLUSTER && s->is_crash)
+		stop_judge_cluster(s, d, first);
 	for (size_t i = 0; i < d->group_count; i++) {
 		if (first_in(s, d, d->groups[i]))
 			stop_judge_copies(s, d, d->groups[i]);
 		if (d->kind == KIND_SENTINEL)
 			stop_judge_sentinels(s, d->groups[i]);
 	}
+	if (s->is_crash)
+		return;
 	if (d->kind == KIND_CLUSTER)
 		stop_judge_cluster(s, d, first);
+	judge_staleness(s, d);
 }
 
 /* A master that has to hand over first is judged when it is a replica. */
@@ -155,6 +196,9 @@ static const char *why_unknown(const struct model *m, const struct node *n)
 	if (node_answers(n))
 		return n->is_sentinel && n->masters_at_ms == 0 ? "has not told what it watches"
 							       : NULL;
+	/* Its role may have changed since the timeout, and only redoubt has lost it. */
+	if (n->link.state != LINK_UP && n->link.fell_silent && hearsay_is_up(m, n))
+		return "runs, but does not answer redoubt";
 	rejoin_of(m, n, NULL, &r);
 	return r.state == REJOIN_UNPROVED ? "runs, but cannot be asked from here" : NULL;
 }
@@ -174,7 +218,7 @@ static const struct node *first_master(const struct model *m, const struct node 
 static void judge_node(struct stopping *s, const struct node *n)
 {
 	const struct node *master = first_master(s->m, n);
-	const char *why = why_unknown(s->m, n);
+	const char *why = s->is_crash ? NULL : why_unknown(s->m, n);
 	char addr[ENDPOINT_TEXT_BYTES], other[ENDPOINT_TEXT_BYTES];
 	endpoint_format(&n->addr, addr);
 	if (why)
@@ -185,31 +229,71 @@ static void judge_node(struct stopping *s, const struct node *n)
 	if (master)
 		stop_against(s,
 			     (struct stop_reason){.kind = STOP_SECOND_MASTER,
-						  .answer = STOP_NO,
+						  .answer = s->is_crash ? STOP_LESS_SAFE : STOP_NO,
 						  .node_id = n->id,
 						  .other_id = master->id},
 			     "%s is a second master beside %s, and may have writes of its own: "
 			     "demote it first",
 			     addr, endpoint_format(&master->addr, other));
-	else if (!n->is_sentinel && !must_hand_over(s->v, n) &&
+	else if (!s->is_crash && !n->is_sentinel && !must_hand_over(s->v, n) &&
 		 (n->info_at_ms != 0 || n->group_id != 0))
 		stop_judge_server(s, n);
+}
+
+static void judge(struct stopping *s, const uint32_t *ids, size_t count)
+{
+	const struct deployment *d;
+	size_t cursor = 0;
+	s->v->answer = STOP_YES;
+	s->v->count = s->v->more = 0;
+	take_nodes(s, ids, count);
+	while ((d = model_next_deployment(s->m, &cursor)))
+		judge_deployment(s, d);
+	for (size_t i = 0; i < s->nodes.count; i++)
+		judge_node(s, model_node(s->m, s->nodes.ids[i]));
+	for (size_t i = 0; i < s->v->count; i++)
+		say_more_sets(&s->v->reasons[i]);
+	host_free(&s->nodes);
 }
 
 void stop_judge(const struct model *m, const uint32_t *ids, size_t count,
 		const struct version *version, int64_t now_ms, struct stop_verdict *out)
 {
-	struct stopping s = {.m = m, .version = version, .now_ms = now_ms, .v = out};
+	judge(&(struct stopping){.m = m, .version = version, .now_ms = now_ms, .v = out}, ids,
+	      count);
+}
+
+void stop_judge_crash(const struct model *m, const uint32_t *ids, size_t count, int64_t now_ms,
+		      struct stop_verdict *out)
+{
+	judge(&(struct stopping){.m = m, .is_crash = true, .now_ms = now_ms, .v = out}, ids, count);
+}
+
+/* Returns a node of a deployment in which no node answers; NULL: there is none. */
+static const struct node *silent_deployment(const struct model *m)
+{
 	const struct deployment *d;
-	size_t cursor = 0;
-	out->answer = STOP_YES;
-	out->count = out->more = 0;
-	take_nodes(&s, ids, count);
-	while ((d = model_next_deployment(m, &cursor)))
-		judge_deployment(&s, d);
-	for (size_t i = 0; i < s.nodes.count; i++)
-		judge_node(&s, model_node(m, s.nodes.ids[i]));
-	for (size_t i = 0; i < out->count; i++)
-		say_more_sets(&out->reasons[i]);
-	host_free(&s.nodes);
+	size_t deployments = 0;
+	while ((d = model_next_deployment(m, &deployments))) {
+		const struct node *n, *last = NULL;
+		size_t members = 0;
+		while ((n = model_next_member(m, d->id, &members)) && !node_answers(n))
+			last = n;
+		if (!n && last)
+			return last;
+	}
+	return NULL;
+}
+
+void stop_judge_host(const struct model *m, const uint32_t *ids, size_t count,
+		     const struct version *version, int64_t now_ms, struct stop_verdict *out)
+{
+	const struct node *silent;
+	char addr[ENDPOINT_TEXT_BYTES];
+	stop_judge(m, ids, count, version, now_ms, out);
+	if (out->answer < STOP_UNKNOWN && (silent = silent_deployment(m)))
+		stop_against(&(struct stopping){.m = m, .v = out},
+			     (struct stop_reason){.kind = STOP_UNASKED, .answer = STOP_UNKNOWN},
+			     "%s cannot be asked: its deployment may have nodes on that host",
+			     endpoint_format(&silent->addr, addr));
 }

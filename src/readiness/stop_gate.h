@@ -1,4 +1,5 @@
-/* May these servers and Sentinels stop now, together? */
+/* May these servers and Sentinels stop now, together? This is the only judge of that question: --ok-to-stop, --drain, :drain,
+ * :roll, the node's screen and the doctor all show its verdict. */
 #ifndef READINESS_STOP_GATE_H
 #define READINESS_STOP_GATE_H
 
@@ -22,7 +23,7 @@ enum stop_answer { STOP_YES, STOP_LESS_SAFE, STOP_UNKNOWN, STOP_NO }; /* the lat
 	X(STOP_FAILOVER, "failover")                                                               \
 	X(STOP_SLOTS_MOVE, "slots-move")                                                           \
 	X(STOP_SLOT_HALF_OPEN, "slot-half-open")                                                   \
-	X(STOP_UNASKED, "unasked")         /* node_id cannot be asked from here */                 \
+	X(STOP_UNASKED, "unasked")         /* node_id cannot be asked, or its facts are stale */   \
 	X(STOP_CANNOT_COPY, "cannot-copy") /* after the restart */                                 \
 	X(STOP_MIXED_CLUSTER, "redis-and-valkey")                                                  \
 	X(STOP_VERSION_JUMP, "version-jump")                                                       \
@@ -60,10 +61,20 @@ struct stop_verdict {
 /* ids: the nodes, in any order. version: what they will be started with; NULL: what they run now. */
 void stop_judge(const struct model *m, const uint32_t *ids, size_t count,
 		const struct version *version, int64_t now_ms, struct stop_verdict *out);
+/* The same for all nodes of a machine: a deployment in which no node answers may have more there. */
+void stop_judge_host(const struct model *m, const uint32_t *ids, size_t count,
+		     const struct version *version, int64_t now_ms, struct stop_verdict *out);
+/* The same rules for nodes that are lost without warning, so that a master fails over instead of being switched over.
+ * STOP_NO: clients are not served. STOP_LESS_SAFE: they are, but data or the next failover is at risk. */
+void stop_judge_crash(const struct model *m, const uint32_t *ids, size_t count, int64_t now_ms,
+		      struct stop_verdict *out);
+/* True if waiting may remove the reason. */
+bool stop_reason_may_pass(const struct stop_reason *r);
 /* The worst reason of that kind; NULL: there is none. */
 const struct stop_reason *stop_reason_of(const struct stop_verdict *v, enum stop_kind kind);
 
 const char *stop_kind_name(enum stop_kind kind);
+enum health stop_answer_health(enum stop_answer answer);
 const char *stop_answer_name(enum stop_answer answer);  /* yes less-safe unknown no */
 const char *stop_answer_words(enum stop_answer answer); /* "yes, with less safety" */
 

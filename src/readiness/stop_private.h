@@ -9,6 +9,7 @@ struct stopping {
 	const struct model *m;
 	struct host nodes; /* without a name */
 	const struct version *version;
+	bool is_crash; /* stop_judge_crash */
 	int64_t now_ms;
 	struct stop_verdict *v;
 };

@@ -5,6 +5,7 @@
 #include "health/readiness_private.h"
 #include "readiness/host_private.h"
 #include "readiness/rejoin_private.h"
+#include "verdict/hearsay.h"
 #include "verdict/open_slots.h"
 #include "verdict/sentinels.h"
 
@@ -82,27 +83,35 @@ static void say_too_few(struct stopping *s, const struct group *g, const struct 
 	}
 	stop_against(
 	    s, r, "%s automatic failover of %s: %lld of %lld Sentinels left, %lld needed%s%s%s%s",
-	    r.answer == STOP_NO ? "no" : "perhaps no", g->name, (long long)r.count, (long long)r.of,
-	    (long long)r.needed, t->late ? "; " : "", addr, t->late ? " " : "", words);
+	    r.answer == STOP_UNKNOWN ? "perhaps no" : "no", g->name, (long long)r.count,
+	    (long long)r.of, (long long)r.needed, t->late ? "; " : "", addr, t->late ? " " : "",
+	    words);
 }
 
 void stop_judge_sentinels(struct stopping *s, const struct group *g)
 {
 	struct tally t = {.first = NULL};
 	struct votes votes;
-	if (stops_sentinel(s))
+	const struct node *master = model_node(s->m, g->master_id);
+	bool must_elect = s->is_crash && master && host_has(&s->nodes, master->id);
+	if (must_elect || stops_sentinel(s))
 		count_voters(s, g, &t);
-	if (!t.first)
+	if (!t.first && !must_elect)
 		return;
 	readiness_count_votes(s->m, g, s->nodes.ids, s->nodes.count, s->now_ms, &votes);
 	struct stop_reason r = {.kind = STOP_NO_MAJORITY,
 				.answer = STOP_NO,
-				.node_id = t.first->id,
+				.node_id = t.first ? t.first->id : master->id,
 				.group_id = g->id,
 				.count = (int64_t)t.ready,
 				.of = (int64_t)votes.known,
 				.needed = (int64_t)votes.needed};
-	if (group_failover_running(s->m, g, s->now_ms)) {
+	if (s->is_crash) {
+		r.count += (int64_t)t.unproved;
+		r.answer = must_elect ? STOP_NO : STOP_LESS_SAFE;
+		if (r.count < r.needed)
+			say_too_few(s, g, &t, r);
+	} else if (group_failover_running(s->m, g, s->now_ms)) {
 		r.kind = STOP_FAILOVER;
 		if (!stop_reason_of(s->v, STOP_FAILOVER))
 			stop_against(s, r, "a failover of %s is running", g->name);
@@ -147,22 +156,48 @@ static void judge_slots(struct stopping *s, const struct deployment *d, struct s
 	}
 }
 
-void stop_judge_cluster(struct stopping *s, const struct deployment *d, const struct node *first)
+static void judge_unfinished(struct stopping *s, const struct deployment *d, struct stop_reason r)
 {
-	struct stop_reason r = {.kind = STOP_FAILOVER, .answer = STOP_NO, .node_id = first->id};
-	struct host_voters voters;
 	for (size_t i = 0; i < d->group_count && !stop_reason_of(s->v, STOP_FAILOVER); i++)
 		if (group_failover_running(s->m, d->groups[i], s->now_ms))
 			stop_against(s, r, "a failover of %s is running", d->groups[i]->name);
 	judge_slots(s, d, r);
-	host_count_voters(s->m, &s->nodes, d, &voters);
-	/* The only master of a cluster has nobody to outvote. */
-	if (voters.here == 0 || voters.all == 1 || voters.elsewhere > voters.all / 2)
+}
+
+/* Masters with slots vote: cluster_legacy.c:clusterHandleSlaveFailover. */
+struct voters {
+	size_t all, stopping, left;
+};
+
+static struct voters count_masters(const struct stopping *s, const struct deployment *d)
+{
+	struct voters v = {.all = 0};
+	for (size_t i = 0; i < d->group_count; i++) {
+		const struct node *n = model_node(s->m, d->groups[i]->master_id);
+		if (!node_has_slots(n))
+			continue;
+		bool stops = host_has(&s->nodes, n->id);
+		v.all++;
+		v.stopping += stops;
+		v.left += !stops && hearsay_is_up(s->m, n);
+	}
+	return v;
+}
+
+void stop_judge_cluster(struct stopping *s, const struct deployment *d, const struct node *first)
+{
+	struct stop_reason r = {.kind = STOP_FAILOVER, .answer = STOP_NO, .node_id = first->id};
+	const struct voters voters = count_masters(s, d);
+	if (!s->is_crash)
+		judge_unfinished(s, d, r);
+	/* The only master of a cluster has nobody to outvote, but after its crash nobody votes. */
+	if (voters.stopping == 0 || (voters.all == 1 && !s->is_crash) ||
+	    voters.left > voters.all / 2)
 		return;
 	r.kind = STOP_NO_MAJORITY;
-	r.count = (int64_t)voters.elsewhere;
+	r.count = (int64_t)voters.left;
 	r.of = (int64_t)voters.all;
 	r.needed = r.of / 2 + 1;
 	stop_against(s, r, "all keys would be refused: %zu of %zu masters left, %lld needed",
-		     voters.elsewhere, voters.all, (long long)r.needed);
+		     voters.left, voters.all, (long long)r.needed);
 }

@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "readiness/host_private.h"
+#include "readiness/nearby.h"
 
 #define TRIED_MAX 8 /* replicas of one set */
 
@@ -62,7 +63,15 @@ static bool is_candidate(const struct step *s, const struct node *n, bool upgrad
 	       is_upgraded(s, n) == upgraded;
 }
 
-/* Picks the replica with the lowest priority, as Sentinels do; ties go by address. */
+/* The lowest priority goes first, as at the Sentinels; then the nearest replica; ties go by address. */
+static bool goes_before(const struct step *s, const struct group *g, const struct node *n,
+			const struct node *best)
+{
+	if (n->info.priority != best->info.priority)
+		return n->info.priority < best->info.priority;
+	return nearby_is_nearer(s->plan->model, g, n, best);
+}
+
 static const struct node *pick(struct step *s, const struct group *g, bool upgraded)
 {
 	const struct node *best = NULL;
@@ -71,8 +80,7 @@ static const struct node *pick(struct step *s, const struct group *g, bool upgra
 	for (size_t i = 0; i < g->member_count && tried < TRIED_MAX; i++) {
 		const struct node *n = model_node(s->plan->model, g->member_ids[i]);
 
-		if (!is_candidate(s, n, upgraded) ||
-		    (best && n->info.priority >= best->info.priority))
+		if (!is_candidate(s, n, upgraded) || (best && !goes_before(s, g, n, best)))
 			continue;
 		tried++;
 		if (can_take_over(s, g, n))
@@ -148,7 +156,10 @@ static void judge_stop(const struct step *s, struct roll_next *next)
 	const struct model *m = s->plan->model;
 	char addr[ENDPOINT_TEXT_BYTES];
 
-	stop_judge(m, s->nodes.ids, s->nodes.count, &s->wanted, s->now_ms, v);
+	if (s->plan->goal->by_hosts)
+		stop_judge_host(m, s->nodes.ids, s->nodes.count, &s->wanted, s->now_ms, v);
+	else
+		stop_judge(m, s->nodes.ids, s->nodes.count, &s->wanted, s->now_ms, v);
 	for (size_t i = 0; i < v->count; i++) {
 		struct stop_reason *r = &v->reasons[i];
 		const struct node *n = model_node(m, r->node_id);

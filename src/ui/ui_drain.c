@@ -39,7 +39,7 @@ static bool is_shown_again(const struct app *app, const char *host)
 		return d && d->state != DRAIN_PLANNED;
 	bool same = host_named(app->model, host, &h) && host_is_called(&h, d->host);
 	host_free(&h);
-	return same && (d->state == DRAIN_MOVING || (!d->homeward && d->verdict.masters == 0));
+	return same && (d->state == DRAIN_MOVING || (!d->homeward && d->verdict.here.masters == 0));
 }
 
 bool ui_drain_open(struct ui *ui, const char *host, struct buf *err)

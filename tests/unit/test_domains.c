@@ -119,6 +119,20 @@ static void a_set_on_three_hosts(void **state)
 	world_end(&w);
 }
 
+static void a_master_needs_the_sentinels_elsewhere(void **state)
+{
+	static const struct places p = {{A, A, C}, B, {A, C}};
+	struct world w = set_at(&p);
+
+	(void)state;
+	lost_with(&w, B, HEALTH_OK, "its masters fail over");
+	link_state(&w, id_in(&w, A, 26001), LINK_FAILED, "closed");
+	link_state(&w, id_in(&w, A, 26002), LINK_FAILED, "closed");
+	lost_with(&w, B, HEALTH_CRITICAL,
+		  "no automatic failover of mymaster: 1 of 3 Sentinels left");
+	world_end(&w);
+}
+
 static void zones_that_bear_each_loss(void **state)
 {
 	static const struct places spread = {{A, B, C}, B, {A, C}};
@@ -145,7 +159,7 @@ static void all_replicas_with_their_master(void **state)
 	zone(&w, "east = 10.0.0.1 10.0.0.2");
 	zone(&w, "west = 10.0.0.3");
 	says(&w, "replicas-one-zone", "master and replicas are in zone east");
-	lost_with(&w, A, HEALTH_WARNING, "no replica to take over meanwhile from mymaster");
+	lost_with(&w, A, HEALTH_WARNING, B ":21001 has the only copy meanwhile");
 	world_end(&w);
 }
 
@@ -166,7 +180,7 @@ static void most_masters_in_one_zone(void **state)
 	is_quiet(&w, "masters-one-zone");
 	zone(&w, "east = 10.0.0.*");
 	says(&w, "masters-one-zone", "2 of 3 masters are in zone east");
-	lost_with(&w, "east", HEALTH_CRITICAL, "all keys would be refused by cluster");
+	lost_with(&w, "east", HEALTH_CRITICAL, "all keys would be refused: 1 of 3 masters left");
 	world_end(&w);
 }
 
@@ -176,6 +190,7 @@ int main(void)
 	    cmocka_unit_test(addresses_as_people_type_them),
 	    cmocka_unit_test(what_no_zone_can_be),
 	    cmocka_unit_test(a_set_on_three_hosts),
+	    cmocka_unit_test(a_master_needs_the_sentinels_elsewhere),
 	    cmocka_unit_test(zones_that_bear_each_loss),
 	    cmocka_unit_test(all_replicas_with_their_master),
 	    cmocka_unit_test(most_masters_in_one_zone),

@@ -16,16 +16,17 @@ static struct host_verdict judged(const struct world *w, const char *host)
 	return v;
 }
 
-/* The one thing that speaks against it. */
-static void assert_reason(const struct world *w, const char *host, enum health health,
+/* The verdict, and one of its reasons. */
+static void assert_reason(const struct world *w, const char *host, enum stop_answer answer,
 			  const char *text)
 {
 	struct host_verdict v = judged(w, host);
-	if (v.reason_count != 1)
-		fail_msg("%zu reasons: %s; %s", v.reason_count, v.reasons[0].text,
-			 v.reasons[1].text);
-	assert_string_equal(v.reasons[0].text, text);
-	assert_int_equal(v.health, health);
+	struct buf all = BUF_INIT;
+	for (size_t i = 0; i < v.stop.count; i++)
+		buf_addf(&all, "%s\n", v.stop.reasons[i].text);
+	assert_has(buf_str(&all), text);
+	assert_int_equal(v.stop.answer, answer);
+	buf_free(&all);
 }
 
 /* The one master there: where it can go, or why it cannot. */
@@ -65,15 +66,15 @@ static void spread_set(void **state)
 	struct world w = set_at(&SPREAD);
 	struct host_verdict v = judged(&w, B);
 	(void)state;
-	assert_int_equal(v.health, HEALTH_CRITICAL);
+	assert_int_equal(v.stop.answer, STOP_NO);
 	assert_string_equal(v.answer, "NO: 1 master runs here");
 	/* 12 connections, of which six are the Sentinels' and one is redoubt's. */
-	assert_string_equal(v.here, "1 master, 1 Sentinel, 5 clients");
-	assert_reason(&w, B, HEALTH_CRITICAL, "master here: mymaster");
+	assert_string_equal(v.here.text, "1 master, 1 Sentinel, 5 clients");
+	assert_reason(&w, B, STOP_NO, B ":21001 is master: move it to " A ":21002 first");
+	assert_reason(&w, A, STOP_LESS_SAFE, "2 of 3 Sentinels left: one more failure");
 	v = judged(&w, A);
-	assert_int_equal(v.health, HEALTH_OK);
-	assert_string_equal(v.answer, "yes");
-	assert_string_equal(v.here, "1 replica, 1 Sentinel");
+	assert_string_equal(v.answer, "yes, with less safety until it is back");
+	assert_string_equal(v.here.text, "1 replica, 1 Sentinel");
 	assert_move(&w, B, A ":21002", "");
 	assert_int_equal(choices(&w, B), 2);
 	world_end(&w);
@@ -84,14 +85,13 @@ static void last_majority(void **state)
 	const struct places p = {{A, A, B}, B, {C, C}};
 	struct world w = set_at(&p);
 	(void)state;
-	assert_reason(
-	    &w, A, HEALTH_WARNING,
-	    "no automatic failover meanwhile of mymaster: 1 of 3 Sentinels left, 2 needed");
-	assert_string_equal(judged(&w, A).answer, "yes, with less safety until it is back");
+	assert_reason(&w, A, STOP_NO,
+		      "no automatic failover of mymaster: 1 of 3 Sentinels left, 2 needed");
+	assert_string_equal(judged(&w, C).answer, "yes, with less safety until it is back");
 	/* One that is down already is missing as well. */
 	link_state(&w, id_in(&w, A, 26002), LINK_LOST, "closed");
-	assert_string_equal(judged(&w, B).reasons[1].text,
-			    "no automatic failover of mymaster: 1 of 3 Sentinels left, 2 needed");
+	assert_reason(&w, B, STOP_NO,
+		      "no automatic failover of mymaster: 1 of 3 Sentinels left, 2 needed");
 	world_end(&w);
 }
 
@@ -101,10 +101,7 @@ static void all_replicas_here(void **state)
 	struct world w = set_at(&p);
 	(void)state;
 	assert_move(&w, B, "", "all its replicas run here");
-	struct host_verdict v = judged(&w, B);
-	assert_int_equal(v.reason_count, 2);
-	assert_string_equal(v.reasons[1].text,
-			    "nothing takes over from mymaster: all its replicas run here");
+	assert_reason(&w, B, STOP_NO, "its replica: stop one at a time");
 	world_end(&w);
 }
 
@@ -116,7 +113,7 @@ static void only_one_elsewhere(void **state)
 	(void)state;
 	assert_move(&w, B, C ":21003", "");
 	assert_int_equal(choices(&w, B), 0);
-	assert_int_equal(judged(&w, C).health, HEALTH_OK);
+	assert_int_equal(judged(&w, C).stop.count, 1); /* its Sentinel */
 	info_replica_as(&w, id_in(&w, C, 21003), "standalone", 21003, B, 21001, 10,
 			"master_link_status:down\r\nmaster_link_down_since_seconds:3\r\n"
 			"master_sync_in_progress:0\r\n");
@@ -133,10 +130,10 @@ static void writes_need_replicas(void **state)
 	(void)state;
 	data_nodes(&w, &p, 12, "min_slaves_good_slaves:2\r\n");
 	struct host_verdict v = judged(&w, B);
-	assert_int_equal(v.health, HEALTH_CRITICAL);
+	assert_int_equal(v.stop.answer, STOP_NO);
 	assert_string_equal(v.answer, "NO");
-	assert_string_equal(v.reasons[0].text, "writes would be refused by mymaster: "
-					       "min-replicas-to-write, and 0 replicas left");
+	assert_reason(&w, B, STOP_NO,
+		      A ":21001 would refuse writes: min-replicas-to-write, and 0 replicas left");
 	world_end(&w);
 }
 
@@ -155,18 +152,13 @@ static void cluster_majority(void **state)
 	struct host_verdict v = judged(&w, A);
 	(void)state;
 	assert_string_equal(v.answer, "NO: 2 masters run here");
-	assert_has(v.reasons[0].text, "all keys would be refused by cluster ");
-	assert_has(v.reasons[0].text, ": 2 of its 3 masters run here");
-	assert_string_equal(v.reasons[1].text, "master here: " A ":7001, " A ":7002");
-	assert_string_equal(v.reasons[2].text, "no automatic failover of " A ":7001, " A
-					       ":7002: 1 of 3 masters left to vote, 2 needed");
+	assert_reason(&w, A, STOP_NO, "all keys would be refused: 1 of 3 masters left, 2 needed");
 	/* One master there: the other two elect its replica. */
 	assert_move(&w, B, C ":7006", "");
+	assert_reason(&w, B, STOP_NO, B ":7003 is master: move it to " C ":7006 first");
+	assert_reason(&w, B, STOP_NO, A ":7001 has the only copy meanwhile");
 	v = judged(&w, B);
-	assert_string_equal(v.reasons[0].text, "master here: " B ":7003");
-	assert_string_equal(v.reasons[1].text, "no replica to take over meanwhile from " A
-					       ":7001: all its replicas run here");
-	assert_int_equal(v.reason_count, 2);
+	assert_null(stop_reason_of(&v.stop, STOP_NO_MAJORITY));
 	world_end(&w);
 }
 
@@ -193,9 +185,8 @@ static void plain_set(void **state)
 	struct world w = plain_at(A, B);
 	(void)state;
 	assert_move(&w, A, B ":21002", "");
-	assert_string_equal(judged(&w, A).reasons[1].text,
-			    "no automatic failover of " A ":21001: a plain set has none");
-	assert_int_equal(judged(&w, B).health, HEALTH_WARNING);
+	assert_reason(&w, A, STOP_NO, A ":21001 is master: move it to " B ":21002 first");
+	assert_int_equal(judged(&w, B).stop.answer, STOP_LESS_SAFE);
 	world_end(&w);
 }
 
@@ -212,8 +203,8 @@ static void replica_of_replica(void **state)
 	      "standalone", 21002, A, C, 1);
 	link_state(&w, id_in(&w, C, 21003), LINK_UP, NULL);
 	info_replica_as(&w, id_in(&w, C, 21003), "standalone", 21003, B, 21002, 10, INFO_LINKED);
-	assert_reason(&w, B, HEALTH_WARNING,
-		      "no replica to take over meanwhile from " A ":21001: " C
+	assert_reason(&w, B, STOP_LESS_SAFE,
+		      "no replica takes over from " A ":21001 meanwhile: " C
 		      ":21003 gets its data from a replica here");
 	world_end(&w);
 }
@@ -260,7 +251,7 @@ static void back_in_sync(void **state)
 	assert_string_equal(waits, "");
 	link_state(&w, id_in(&w, B, 21002), LINK_LOST, "closed");
 	assert_int_equal(host_nodes_back(w.m, &h, waits, sizeof(waits)), 0);
-	assert_string_equal(waits, B ":21002 does not answer yet");
+	assert_string_equal(waits, B ":21002 does not answer");
 	link_state(&w, id_in(&w, B, 21002), LINK_UP, NULL);
 	info_replica_as(&w, id_in(&w, B, 21002), "standalone", 21002, A, 21001, 10,
 			"master_link_status:down\r\nmaster_link_down_since_seconds:3\r\n");

@@ -1,0 +1,13 @@
+/* Finds nodes whose facts date from before a reconnect, a timeout or a suspension of redoubt. Such a node
+ * is neither down nor known, and nothing may be decided on it. */
+#ifndef READINESS_STALENESS_H
+#define READINESS_STALENESS_H
+
+#include "model/model.h"
+
+/* False also for NULL, and for a node that is down or refuses INFO. */
+bool node_needs_poll(const struct model *m, const struct node *n, int64_t now_ms);
+/* Returns a stale one among n, the members of its group and the Sentinels of its deployment; NULL: there is none. */
+const struct node *stale_around(const struct model *m, const struct node *n, int64_t now_ms);
+
+#endif
