@@ -121,7 +121,7 @@ static void say_cost(struct action *a, const struct node *master, const char *wh
 static void say_pause(struct action *a, const struct model *m, const struct group *g,
 		      const struct node *master)
 {
-	bool pauses = a->wrapped && !cluster_move_redirects(master);
+	bool pauses = a->close_lacks[0] == '\0' && !cluster_move_redirects(master);
 	int round_trips = !pauses ? 0 : PAUSE_ROUND_TRIPS + (master->info.blocked_clients > 0);
 
 	sheet_line_add(&a->sheet, HEALTH_OK, "writes", "wait %.1f s",

@@ -29,6 +29,9 @@ void felt_begin(struct action *a, const struct node *old, int64_t paused_ms, boo
 	    .old_id = old->id,
 	    .unknown = old->info.connected_clients > CLIENTS_MAX,
 	};
+	/* The pause reaches the server half a round trip after it was sent, and each list is as old when it arrives. */
+	if (old->link.least_rtt_us > 0)
+		paused_ms += old->link.least_rtt_us / 1000;
 	returned_begin(&a->felt->returned, paused_ms, redirects);
 	number_parse(a->order.client_id, strlen(a->order.client_id), 1, INT64_MAX,
 		     &a->felt->returned.own_id);

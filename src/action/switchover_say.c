@@ -78,15 +78,16 @@ void switchover_brief(struct action *a, const struct model *m)
 	sheet_line_add(&a->sheet, HEALTH_OK, "", "other replicas  REPLICAOF NEW-MASTER PORT");
 	say_timeout(a, m);
 	chosen = model_node(m, s->target.id);
-	steps_say_step_down(a, m,
-			    chosen ? &chosen->addr : &(struct endpoint){.host = STEP_DOWN_UNKNOWN_HOST});
+	steps_say_step_down(
+	    a, m, chosen ? &chosen->addr : &(struct endpoint){.host = STEP_DOWN_UNKNOWN_HOST});
 	switch_fence_brief_command(a, m, true);
 	say_stage(a, m, SWITCH_RELEASE, "");
 	say_stage(a, m, SWITCH_WRITE, "");
 	if (s->target.id == 0)
-		sheet_line_add(&a->sheet, HEALTH_OK, "",
-			       "one replica  CONFIG SET replica-priority 1  (for a moment, if the "
-			       "Sentinel looks at them at different times)");
+		sheet_line_add(
+		    &a->sheet, HEALTH_OK, "",
+		    "one replica  CONFIG SET replica-priority 1  (for a moment, if it is "
+		    "nearer, or the Sentinel polls them at different times)");
 	steps_label(a, first, "commands");
 }
 

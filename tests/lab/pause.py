@@ -27,10 +27,12 @@ def main():
         details += [f"{count} x {text}" for text, count in sorted(result["seen"].items())]
         labs.report(name, f"{len(pauses)} switchovers, {result['lost']} of {result['acknowledged']} writes lost",
                     result["failures"], details)
-        times = (statistics.median(pauses), max(pauses), 0.6 + 6 * spec["rtt"] / 1000, result["predicted"])
+        times = (statistics.median(pauses), max(pauses), 0.6 + 6 * spec["rtt"] / 1000, result["predicted"],
+                 statistics.median(result["waits"]), max(result["waits"]))
         rows[name] = [spec["kind"], f"{spec['rtt']} ms", *("-" if time is None else f"{time:.2f} s" for time in times),
                       result["lost"], len(result["failures"])]
-    runner.print_table([["kind", "round trip", "median", "worst", "bound", "predicted", "lost", "failures"],
+    runner.print_table([["kind", "round trip", "median", "worst", "bound", "predicted", "with reconnect", "worst",
+                         "lost", "failures"],
                         *(rows[name] for name in specs if name in rows)])
     labs.finish()
 

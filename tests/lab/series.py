@@ -12,14 +12,13 @@ from waiting import require
 
 # How the libraries report a connection that the server has closed.
 CLOSED = re.compile(r"Connection closed by server|Connection reset by peer|Broken pipe|EOF occurred|ECONNRESET|EPIPE")
-# The first duration in the dialog's line about writes.
-PREDICTION = re.compile(r"^\W*(?:writes|(?:write )?pause)  .*?(\d+(?:\.\d+)?) (m?s)\b", re.M)
+PREDICTION = re.compile(r"\bwrites +wait (\d+\.\d) s\b")
 
 
 def predicted_pause(redoubt):
     _, dialog = redoubt.run("dialog", "--dump", "160x60", "--keys", "f")
     match = PREDICTION.search(dialog)
-    return match and float(match[1]) / (1000 if match[2] == "ms" else 1)
+    return match and float(match[1])
 
 
 def observe(writer, since):
@@ -52,7 +51,7 @@ def run(spec):
     wait_until_ready()
     clients = writers.start(spec, deployment, deployment.groups, with_slow_pool=True)
     predicted = predicted_pause(redoubt)
-    pauses, seen, failures = [], collections.Counter(), []
+    pauses, waits, seen, failures = [], [], collections.Counter(), []
     for number in range(1, spec.count + 1):
         # The shards of a cluster take turns, because a node cannot be elected again for a minute.
         group = deployment.groups[(number - 1) % len(deployment.groups)]
@@ -63,7 +62,8 @@ def run(spec):
         require("all writers continue", lambda: writers.all_write_since(clients, end))
         if status != 0 or master_of(group) is master:
             failures.append(f"switchover {number}: status {status}: {last_line(output)}")
-        pauses.append(max(client.longest_wait(start) for client in clients if client.connections == 1))
+        pauses.append(max(client.held(start) for client in clients if client.connections == 1))
+        waits.append(max(client.longest_wait(start) for client in clients if client.connections == 1))
         for client in clients:
             texts, unexpected = observe(client, start)
             seen += texts
@@ -71,5 +71,5 @@ def run(spec):
     lost = sum(client.lost() for client in clients)
     if lost:
         failures.append(f"{lost} acknowledged writes were lost")
-    return {"pauses": pauses, "predicted": predicted, "lost": lost, "seen": seen, "failures": failures,
-            "acknowledged": sum(len(client.acks) for client in clients)}
+    return {"pauses": pauses, "waits": waits, "predicted": predicted, "lost": lost, "seen": seen,
+            "failures": failures, "acknowledged": sum(len(client.acks) for client in clients)}

@@ -62,6 +62,13 @@ class Writer:
         self.read()
         return max([ack.wait for ack in self.acks if ack.time > since] + [time.time() - self.acks[-1].time])
 
+    def held(self, since):
+        """The longest wait, up to the moment at which the server closed the connection: without the reconnect."""
+        self.read()
+        ack = max((ack for ack in self.acks if ack.time > since), key=lambda ack: ack.wait)
+        start = ack.time - ack.wait
+        return min([item.time for item in self.disturbances if start < item.time < ack.time] + [ack.time]) - start
+
     def lost(self):
         """The number of acknowledged writes that are not on the master; if there are several, not on all."""
         self.read()
