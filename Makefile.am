@@ -638,6 +638,7 @@ UNIT_TESTS = \
 	tests/unit/test_one_verdict \
 	tests/unit/test_http_server \
 	tests/unit/test_info \
+	tests/unit/test_journal_file \
 	tests/unit/test_key_first \
 	tests/unit/test_keyframe \
 	tests/unit/test_keyframe_tables \
@@ -714,6 +715,7 @@ UNIT_TESTS = \
 	tests/unit/test_table \
 	tests/unit/test_tail \
 	tests/unit/test_takeover \
+	tests/unit/test_proof \
 	tests/unit/test_rescue \
 	tests/unit/test_restart \
 	tests/unit/test_roll \
