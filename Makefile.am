@@ -716,6 +716,7 @@ UNIT_TESTS = \
 	tests/unit/test_tail \
 	tests/unit/test_takeover \
 	tests/unit/test_proof \
+	tests/unit/test_recovery \
 	tests/unit/test_rescue \
 	tests/unit/test_restart \
 	tests/unit/test_roll \
