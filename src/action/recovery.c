@@ -9,8 +9,9 @@
 #include "base/mem.h"
 #include "base/text.h"
 
-#define ATTEMPTS_MAX 4    /* refused commands, after which a node is sent no more */
-#define RESYNC_MS    3000 /* for replicas to ask the new master for a resync */
+#define ATTEMPTS_MAX 4      /* refused commands, after which a node is sent no more */
+#define LIMIT_MS     600000 /* of a whole recovery */
+#define RESYNC_MS    3000   /* for replicas to ask the new master for a resync */
 
 /* How long recovery waits while no server answers, while the roles are undecided, and for a server with a setting. A minute
  * covers the failover that the Sentinels start by themselves. Where redoubt gives up, the guard goes on. */
@@ -30,7 +31,7 @@ struct recovery *recovery_new(const struct journal *j, enum recovery_purpose pur
 
 	r->journal = j;
 	r->purpose = purpose;
-	r->silent_ms = now_ms;
+	r->started_ms = r->silent_ms = now_ms;
 	r->result.master = JOURNAL_NONE;
 	r->result.full_resyncs = FACT_UNKNOWN;
 	return r;
@@ -64,6 +65,15 @@ bool recovery_wait(struct recovery *r, const char *fmt, ...)
 	return false;
 }
 
+void recovery_note(struct recovery *r, const char *fmt, ...)
+{
+	va_list ap;
+
+	va_start(ap, fmt);
+	text_vformat(r->result.note, sizeof(r->result.note), fmt, ap);
+	va_end(ap);
+}
+
 bool recovery_has_role(const struct recovery *r, size_t node, enum role role)
 {
 	return node != JOURNAL_NONE && !r->journal->nodes[node].is_sentinel &&
@@ -93,33 +103,51 @@ static void note_evidence(struct recovery *r)
 		if (recovery_has_role(r, i, ROLE_MASTER) &&
 		    proof_continues(&r->nodes[i].info, j->replid))
 			r->other_masters |= NODE_BIT(i);
+	/* A restart ends the pause, and the server's file may say master. */
+	r->old_was_writable |= r->nodes[JOURNAL_OLD_MASTER].reach == REACH_ANSWERED &&
+			       !recovery_is_same_process(r, JOURNAL_OLD_MASTER);
 	/* Only the standing order parks a server, and it runs as the pause ends. */
 	r->saw_order_carried_out |= j->progress.ordered &&
 				    recovery_is_same_process(r, JOURNAL_OLD_MASTER) &&
 				    recovery_points_at(r, JOURNAL_OLD_MASTER, JOURNAL_OLD_MASTER);
 }
 
-/* True if the Sentinels may have sent clients to a third node: each failover raises their epoch. */
+static bool has_expected_epoch(const struct recovery *r, size_t master)
+{
+	const struct journal *j = r->journal;
+
+	for (size_t i = 0; i < j->node_count; i++)
+		if (r->nodes[i].reach == REACH_ANSWERED && r->nodes[i].monitors &&
+		    r->nodes[i].master.config_epoch > j->epoch + (master != JOURNAL_OLD_MASTER))
+			return false;
+	return true;
+}
+
+/* True if every replica of the start answers, and has followed one history without a full resync. */
+static bool all_replicas_continue(const struct recovery *r)
+{
+	const struct journal *j = r->journal;
+
+	for (size_t i = JOURNAL_OLD_MASTER + 1; i < j->node_count; i++)
+		if (!j->nodes[i].is_sentinel && (r->nodes[i].reach != REACH_ANSWERED ||
+						 !proof_continues(&r->nodes[i].info, j->replid)))
+			return false;
+	return true;
+}
+
+/* True if clients may have written to a node other than the old master and `master`. Sentinels send clients to a node only
+ * with a new epoch. Without them, a candidate that is gone may have been promoted before. */
 static bool may_have_had_third_master(const struct recovery *r, size_t master)
 {
 	const struct journal *j = r->journal;
-	int64_t expected = j->epoch + (master != JOURNAL_OLD_MASTER);
-	bool is_expected = true, all_continue = true;
+	bool saw_one = (r->other_masters & ~NODE_BIT(master)) != 0;
+	bool went_back = master == JOURNAL_OLD_MASTER && j->progress.roles;
 
-	for (size_t i = 0; i < j->node_count; i++) {
-		const struct recovery_node *n = &r->nodes[i];
-
-		if (n->reach != REACH_ANSWERED)
-			continue;
-		if (j->nodes[i].is_sentinel)
-			is_expected &= !n->monitors || n->master.config_epoch <= expected;
-		else if (i != JOURNAL_OLD_MASTER)
-			all_continue &= proof_continues(&n->info, j->replid);
-	}
-	if (j->kind == KIND_SENTINEL && is_expected)
-		return false;
-	return (r->other_masters & ~NODE_BIT(master)) != 0 ||
-	       (j->kind == KIND_SENTINEL && !all_continue);
+	if (j->kind != KIND_SENTINEL)
+		return saw_one || (went_back && j->candidate != JOURNAL_NONE &&
+				   !recovery_is_same_process(r, j->candidate));
+	return !has_expected_epoch(r, master) &&
+	       (saw_one || went_back || r->purpose == RECOVERY_REPAIR || !all_replicas_continue(r));
 }
 
 static struct proof prove(const struct recovery *r, size_t master)
@@ -131,7 +159,7 @@ static struct proof prove(const struct recovery *r, size_t master)
 	const struct proof_facts facts = {
 	    .replid = j->replid,
 	    .offset = j->progress.offset,
-	    .held = j->progress.held || r->saw_order_carried_out,
+	    .held = (j->progress.held || r->saw_order_carried_out) && !r->old_was_writable,
 	    .redirects = j->kind == KIND_CLUSTER,
 	    .old = old,
 	    .new = recovery_is_same_process(r, master) ? &r->nodes[master].info : NULL,
@@ -151,7 +179,8 @@ static void note_loss(struct recovery *r, size_t previous_master)
 
 	if (master != JOURNAL_NONE)
 		loss = prove(r, master);
-	if (loss.kind != PROOF_UNKNOWN || master != previous_master || master == JOURNAL_OLD_MASTER)
+	if (loss.kind != PROOF_UNKNOWN || master != previous_master ||
+	    master == JOURNAL_OLD_MASTER || r->old_was_writable)
 		r->loss = loss;
 	r->result.loss = r->loss;
 	if (master != JOURNAL_NONE && may_have_had_third_master(r, master))
@@ -210,6 +239,8 @@ bool recovery_decide(struct recovery *r, int64_t now_ms)
 	r->command_count = 0;
 	r->result.left[0] = '\0';
 	r->result.is_complete = false;
+	if (now_ms - r->started_ms > LIMIT_MS)
+		return !recovery_wait(r, "contact with the servers is lost again and again");
 	if (!has_contact(r))
 		return wait_for_contact(r);
 	r->contact_ms = r->contact_ms != 0 ? r->contact_ms : now_ms;
@@ -226,7 +257,7 @@ bool recovery_decide(struct recovery *r, int64_t now_ms)
 	r->settled_ms = 0;
 	if (r->refusal[0] != '\0')
 		text_append(r->result.left, sizeof(r->result.left), " (%s)", r->refusal);
-	if (r->command_count > 0 && now_ms - r->contact_ms <= patience[RECOVERY_GUARD].silent_ms)
+	if (r->command_count > 0)
 		return false;
 	return now_ms - r->contact_ms >
 	       (roles_are_right ? patience[r->purpose].settings_ms : patience[r->purpose].roles_ms);
@@ -245,9 +276,8 @@ static bool take_file_error(struct recovery *r, size_t node, const char *text)
 	if (starts_with(text, "NOPERM") || strstr(text, "unknown "))
 		return false;
 	if (!strstr(text, "without a config file"))
-		text_format(r->result.note, sizeof(r->result.note),
-			    "%s cannot write its configuration file: %s", RECOVERY_ADDR(r, node),
-			    text);
+		recovery_note(r, "%s cannot write its configuration file: %s",
+			      RECOVERY_ADDR(r, node), text);
 	return true;
 }
 
@@ -265,7 +295,13 @@ void recovery_replied(struct recovery *r, size_t index, enum answer answer, cons
 	} else if (answer == ANSWER_REFUSED) {
 		r->attempts[c->node]++;
 		text_format(r->refusal, sizeof(r->refusal), "%s", text);
-	} else if (c->target == RECOVERY_SETTING) {
+		if (c->target == RECOVERY_SETTING)
+			recovery_note(r, "%s answered a change of %s with: %s",
+				      RECOVERY_ADDR(r, c->node),
+				      setting_key_name(r->journal->settings[c->setting].key), text);
+	} else if (c->target == RECOVERY_RELEASE) {
+		r->is_cancelled = true;
+	} else if (c->target == RECOVERY_SETTING && c->restores) {
 		r->confirmed |= UINT32_C(1) << c->setting;
 	}
 }

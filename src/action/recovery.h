@@ -37,12 +37,19 @@ struct recovery_node {
 	struct sentinel_instance master; /* its entry there */
 };
 
-enum recovery_target { RECOVERY_ROLE, RECOVERY_SETTING, RECOVERY_FILE, RECOVERY_OPTIONAL };
+enum recovery_target {
+	RECOVERY_ROLE,
+	RECOVERY_SETTING,
+	RECOVERY_FILE,
+	RECOVERY_RELEASE,
+	RECOVERY_OPTIONAL
+};
 
 struct recovery_command {
 	size_t node;
 	enum recovery_target target;
 	size_t setting; /* RECOVERY_SETTING */
+	bool restores;  /* it sets the original value */
 	struct action_command command;
 };
 
@@ -70,7 +77,7 @@ struct recovery {
 	struct recovery_result result;
 
 	/* Kept from round to round. */
-	int64_t now_ms;
+	int64_t started_ms, now_ms;
 	int64_t contact_ms;     /* since when servers answer without a break; 0: none does */
 	int64_t silent_ms;      /* since when none does */
 	int64_t pending_ms;     /* since when a Sentinel is seen in its failover; 0: none is */
@@ -84,8 +91,11 @@ struct recovery {
 	uint8_t attempts[JOURNAL_NODES_MAX]; /* refused commands */
 	char refusal[120];                   /* the last one */
 	bool saw_order_carried_out;
-	bool is_released;  /* the standing order and the pause were ended */
-	struct proof loss; /* the best evidence of any round */
+	bool old_was_writable; /* after its pause: it was restarted, or made master again */
+	bool must_disconnect;  /* the old master's clients, once it is a replica */
+	bool is_cancelled;     /* the old master confirmed that the standing order is gone */
+	bool is_released;      /* the standing order and the pause were ended */
+	struct proof loss;     /* the best evidence of any round */
 };
 
 /* Free with free(). */

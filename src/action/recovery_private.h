@@ -14,6 +14,8 @@ struct recovery_command *recovery_send(struct recovery *r, size_t node, enum rec
 	recovery_send(r, node, target, (const char *const[]){__VA_ARGS__, NULL})
 /* Says why recovery is not complete, unless there is an earlier reason in this round. Returns false. */
 bool recovery_wait(struct recovery *r, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+/* Says what the operator should know although recovery can be complete. */
+void recovery_note(struct recovery *r, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 /* The node's address, valid until the end of the enclosing block. */
 #define RECOVERY_ADDR(r, node)                                                                     \
 	endpoint_format(&(r)->journal->nodes[node].addr, (char[ENDPOINT_TEXT_BYTES]){0})

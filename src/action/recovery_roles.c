@@ -26,7 +26,7 @@ static void cancel_order(struct recovery *r)
 
 	snprintf(id, sizeof(id), "%lld", (long long)r->journal->progress.order_id);
 	if (r->journal->progress.order_id != 0 && recovery_is_same_process(r, OLD))
-		RECOVERY_SEND(r, OLD, RECOVERY_OPTIONAL, "CLIENT", "KILL", "ID", id);
+		RECOVERY_SEND(r, OLD, RECOVERY_RELEASE, "CLIENT", "KILL", "ID", id);
 }
 
 /* Ends the standing order and the pause, which would both end by themselves, but later. True: that was done before. */
@@ -35,8 +35,11 @@ static bool release(struct recovery *r)
 	if (r->is_released || r->purpose == RECOVERY_CHECK || !r->journal->progress.paused ||
 	    !recovery_is_same_process(r, OLD))
 		return true;
+	if (r->journal->progress.order_id != 0 && !r->is_cancelled) {
+		cancel_order(r);
+		return recovery_wait(r, "%s may still step down", RECOVERY_ADDR(r, OLD));
+	}
 	r->is_released = true;
-	cancel_order(r);
 	RECOVERY_SEND(r, OLD, RECOVERY_OPTIONAL, "CLIENT", "UNPAUSE");
 	return recovery_wait(r, "writes may be paused at %s", RECOVERY_ADDR(r, OLD));
 }
@@ -48,12 +51,24 @@ static void repoint(struct recovery *r, size_t node, size_t master)
 
 	snprintf(port, sizeof(port), "%u", to->port);
 	RECOVERY_SEND(r, node, RECOVERY_ROLE, "REPLICAOF", to->host, port);
-	if (node == OLD) {
-		RECOVERY_SEND(r, node, RECOVERY_OPTIONAL, "CLIENT", "KILL", "TYPE", "normal");
-		RECOVERY_SEND(r, node, RECOVERY_OPTIONAL, "CLIENT", "KILL", "TYPE", "pubsub");
-	}
+	r->must_disconnect |= node == OLD;
 	if (r->journal->kind == KIND_SENTINEL)
 		r->stale_files |= NODE_BIT(node);
+}
+
+/* Not together with REPLICAOF, which may be refused: closing its connections also cancels a master's standing order. */
+static void disconnect_clients(struct recovery *r)
+{
+	if (!r->must_disconnect)
+		return;
+	r->must_disconnect = false;
+	RECOVERY_SEND(r, OLD, RECOVERY_OPTIONAL, "CLIENT", "KILL", "TYPE", "normal");
+	RECOVERY_SEND(r, OLD, RECOVERY_OPTIONAL, "CLIENT", "KILL", "TYPE", "pubsub");
+}
+
+static bool has_first_history(const struct recovery *r)
+{
+	return strcmp(r->nodes[OLD].info.replid, r->journal->replid) == 0;
 }
 
 static bool would_lose_its_data(const struct recovery *r, size_t node, size_t master)
@@ -74,6 +89,10 @@ bool recovery_complete_promotion(struct recovery *r, size_t master)
 		if (!recovery_points_at(r, i, OLD) &&
 		    !(i == OLD && recovery_has_role(r, OLD, ROLE_MASTER)))
 			continue;
+		/* It has become master anew since, by somebody's decision. */
+		if (i == OLD && recovery_has_role(r, OLD, ROLE_MASTER) && !has_first_history(r))
+			return recovery_wait(r, "%s and %s are both masters: demote one",
+					     RECOVERY_ADDR(r, OLD), RECOVERY_ADDR(r, master));
 		if (would_lose_its_data(r, i, master))
 			return recovery_wait(r, "%s has data, and the master %s has none",
 					     RECOVERY_ADDR(r, i), RECOVERY_ADDR(r, master));
@@ -81,8 +100,10 @@ bool recovery_complete_promotion(struct recovery *r, size_t master)
 		is_done = recovery_wait(r, "%s does not replicate from the new master",
 					RECOVERY_ADDR(r, i));
 	}
-	/* A pause may be ended only at a server that is known to be a replica. */
-	return is_done && (!recovery_has_role(r, OLD, ROLE_REPLICA) || release(r));
+	if (!is_done || !recovery_has_role(r, OLD, ROLE_REPLICA))
+		return is_done;
+	disconnect_clients(r);
+	return release(r);
 }
 
 bool recovery_roll_back(struct recovery *r)
@@ -97,6 +118,11 @@ bool recovery_roll_back(struct recovery *r)
 	}
 	if (!r->journal->progress.roles)
 		return true; /* somebody else's change */
+	if (!has_first_history(r))
+		return r->nodes[OLD].info.master_link_up == 1 ||
+		       recovery_wait(r, "%s has replicated from another master since",
+				     RECOVERY_ADDR(r, OLD));
+	r->old_was_writable = true;
 	cancel_order(r);
 	RECOVERY_SEND(r, OLD, RECOVERY_ROLE, "REPLICAOF", "NO", "ONE");
 	return recovery_wait(r, "%s is a replica, and no server is master", RECOVERY_ADDR(r, OLD));
@@ -109,6 +135,12 @@ static bool decide_without_master(struct recovery *r, size_t candidate)
 {
 	const struct info_facts *old = &r->nodes[OLD].info, *new = &r->nodes[candidate].info;
 
+	if (r->nodes[candidate].reach != REACH_ANSWERED && r->purpose == RECOVERY_REPAIR)
+		return recovery_wait(r,
+				     "%s may have been master and is down: start it, or fail over",
+				     RECOVERY_ADDR(r, candidate));
+	if (!recovery_is_idle_for(r, LATE_COMMAND_MS))
+		return recovery_wait(r, "no server is master");
 	if (r->nodes[candidate].reach != REACH_ANSWERED || r->nodes[OLD].reach != REACH_ANSWERED ||
 	    !proof_continues(new, old->replid) || new->master_repl_offset < old->master_repl_offset)
 		return recovery_roll_back(r);
@@ -144,6 +176,9 @@ static bool standalone_roles(struct recovery *r)
 	if (master != JOURNAL_NONE && recovery_has_role(r, OLD, ROLE_MASTER))
 		return recovery_wait(r, "%s and %s are both masters: demote one",
 				     RECOVERY_ADDR(r, OLD), RECOVERY_ADDR(r, master));
+	if (master != JOURNAL_NONE && master != candidate && !recovery_points_at(r, OLD, master))
+		return recovery_wait(r, "%s is master, and was not chosen",
+				     RECOVERY_ADDR(r, master));
 	if (master != JOURNAL_NONE)
 		return recovery_complete_promotion(r, master);
 	if (!r->journal->progress.roles || candidate == JOURNAL_NONE)

@@ -102,33 +102,42 @@ static bool is_about_to_fail_over(const struct recovery *r, size_t node)
 	return left_ms < INFO_PERIOD_MS + MARGIN_MS && left_ms > -(INFO_PERIOD_MS + MARGIN_MS);
 }
 
-/* True if no Sentinel can still promote a replica. */
-static bool no_failover_is_coming(struct recovery *r)
+/* A Sentinel whose process is gone counts: it does nothing. */
+static bool most_answer(struct recovery *r)
 {
 	const struct journal *j = r->journal;
 	size_t sentinels = 0, answered = 0;
 
 	for (size_t i = 0; i < j->node_count; i++) {
+		sentinels += j->nodes[i].is_sentinel && j->nodes[i].node_id != 0;
+		answered += j->nodes[i].is_sentinel && r->nodes[i].reach != REACH_SILENT;
+	}
+	return 2 * answered > sentinels || recovery_wait(r, "most Sentinels do not answer");
+}
+
+/* True if no Sentinel can still promote a replica. An operator who repairs later does not wait for a host that is gone. */
+static bool no_failover_is_coming(struct recovery *r)
+{
+	bool is_repair = r->purpose == RECOVERY_REPAIR;
+	bool is_parked = recovery_has_role(r, OLD, ROLE_REPLICA);
+
+	for (size_t i = 0; i < r->journal->node_count; i++) {
 		enum reach reach = r->nodes[i].reach;
 
-		sentinels += j->nodes[i].is_sentinel && j->nodes[i].node_id != 0;
-		answered += j->nodes[i].is_sentinel && reach != REACH_SILENT;
-		/* An operator who repairs later is not made to wait for a host that is gone. */
-		if (was_asked(r, i) && reach == REACH_SILENT && r->purpose != RECOVERY_REPAIR)
+		if (was_asked(r, i) && reach == REACH_SILENT && !is_repair)
 			return recovery_wait(r,
 					     "Sentinel %s does not answer, and may still fail over",
 					     RECOVERY_ADDR(r, i));
-		if (!recovery_has_role(r, OLD, ROLE_REPLICA))
-			continue;
 		/* It has written the promotion into its file, and announces it when it is started. */
-		if (was_asked(r, i) && reach == REACH_DEAD && r->other_masters != 0)
+		if (was_asked(r, i) && reach == REACH_DEAD && r->other_masters != 0 &&
+		    (is_parked || !is_repair))
 			return recovery_wait(r, "Sentinel %s died after it had promoted a replica",
 					     RECOVERY_ADDR(r, i));
-		if (is_about_to_fail_over(r, i))
+		if (is_parked && is_about_to_fail_over(r, i))
 			return recovery_wait(r, "the Sentinels are about to replace %s",
 					     RECOVERY_ADDR(r, OLD));
 	}
-	return 2 * answered > sentinels || recovery_wait(r, "most Sentinels do not answer");
+	return most_answer(r);
 }
 
 static bool any_sentinel_answers(const struct recovery *r)
@@ -143,6 +152,11 @@ static bool follow_sentinels(struct recovery *r, const struct sentinel_instance 
 {
 	size_t master = named_by(r, v);
 
+	/* Long after the switchover, the few that answer may have missed later failovers. */
+	if (r->purpose == RECOVERY_REPAIR && !most_answer(r))
+		return false;
+	if (r->purpose == RECOVERY_REPAIR && recovery_sentinel_is_busy(r))
+		return recovery_wait(r, "a Sentinel is failing over");
 	if (recovery_has_role(r, master, ROLE_MASTER))
 		return recovery_complete_promotion(r, master);
 	if (!r->journal->progress.roles ||

@@ -25,8 +25,11 @@ void recovery_set(struct recovery *r, size_t setting, int64_t value)
 		? RECOVERY_SEND(r, s->node, RECOVERY_SETTING, "SENTINEL", "SET", r->journal->name,
 				name, text)
 		: RECOVERY_SEND(r, s->node, RECOVERY_SETTING, "CONFIG", "SET", name, text);
-	if (c)
+	if (c) {
 		c->setting = setting;
+		c->restores = value == s->before;
+	}
+	r->confirmed &= ~(UINT32_C(1) << setting);
 	r->changed |= UINT32_C(1) << setting;
 }
 
@@ -59,15 +62,21 @@ static bool restore(struct recovery *r, size_t setting, bool may_restore)
 {
 	const struct journal_setting *s = &r->journal->settings[setting];
 	int64_t value = value_of(r, setting);
-	bool is_confirmed = (r->journal->progress.restored | r->confirmed) >> setting & 1;
+	bool is_confirmed =
+	    ((r->journal->progress.restored & ~r->changed) | r->confirmed) >> setting & 1;
 
 	if (value != FACT_UNKNOWN ? !journal_is_temporary(s, value) : is_confirmed) {
 		if (file_may_have_value(r, setting) && !(r->fresh_files & NODE_BIT(s->node)))
 			r->stale_files |= NODE_BIT(s->node);
 		return true;
 	}
-	if (may_restore && r->nodes[s->node].reach == REACH_ANSWERED)
+	if (may_restore && r->nodes[s->node].reach == REACH_ANSWERED) {
 		recovery_set(r, setting, s->before);
+		if (value == FACT_UNKNOWN)
+			recovery_note(r, "%s of %s cannot be read, and was set to %lld",
+				      setting_key_name(s->key), RECOVERY_ADDR(r, s->node),
+				      (long long)s->before);
+	}
 	r->fresh_files &= ~NODE_BIT(s->node);
 	return recovery_wait(r, "%s %s %s %lld instead of %lld", RECOVERY_ADDR(r, s->node),
 			     value != FACT_UNKNOWN ? "has" : "may have", setting_key_name(s->key),
@@ -99,8 +108,14 @@ bool recovery_settings(struct recovery *r, bool roles_are_right)
 		/* The fence protects writes until the roles are decided. */
 		bool may_restore = roles_are_right || (s->key != SETTING_FENCE && !is_busy);
 
-		if (recovery_wants_value(r, i) && j->nodes[s->node].node_id != 0 &&
-		    !restore(r, i, may_restore))
+		if (!recovery_wants_value(r, i))
+			continue;
+		if (j->nodes[s->node].node_id == 0)
+			recovery_note(
+			    r, "%s is no longer a member, and was not checked: its %s was %lld",
+			    RECOVERY_ADDR(r, s->node), setting_key_name(s->key),
+			    (long long)s->before);
+		else if (!restore(r, i, may_restore))
 			unready |= NODE_BIT(s->node);
 	}
 	return roles_are_right && rewrite_files(r, unready) && unready == 0;

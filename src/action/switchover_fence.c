@@ -134,8 +134,9 @@ void switch_fence_brief(struct action *a, const struct model *m)
 	const char *why = obstacle(a, model_node(m, a->old_master_id));
 
 	if (!why)
-		sheet_line_add(&a->sheet, HEALTH_OK, "fence",
-			       "no write is lost even if redoubt's connections close");
+		sheet_line_add(
+		    &a->sheet, HEALTH_OK, "fence",
+		    "after the promotion the old master refuses writes, even without redoubt");
 	else if (a->may.state == MAY_ASKED || a->may.state == MAY_UNASKED)
 		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "fence", "not known yet");
 	else

@@ -68,9 +68,12 @@ void switchover_progress(const struct action *a, struct journal *j)
 		p->asked |= UINT64_C(1) << leader;
 	steps_progress(&s->run, p);
 	p->roles |= s->ordered || p->asked != 0;
-	p->ordered |= a->order.state == ORDER_PLACED && !a->suspended;
+	if (!a->suspended && a->order.state != ORDER_CARRIED_OUT)
+		p->ordered = a->order.state == ORDER_PLACED;
 	/* The order can report during a recovery, when no step is running. */
 	p->held |= p->ordered && a->order.state == ORDER_CARRIED_OUT && s->run.why[0] == '\0';
-	number_parse(a->order.client_id, strlen(a->order.client_id), 1, INT64_MAX, &p->order_id);
+	if (s->ordered)
+		number_parse(a->order.client_id, strlen(a->order.client_id), 1, INT64_MAX,
+			     &p->order_id);
 	note_settings(a, j);
 }

@@ -62,11 +62,16 @@ static void disconnect(struct guard *g)
 	g->fd = -1;
 }
 
-static void report_failure(struct guard *g, const char *why)
+static void fail(struct guard *g, const char *why)
 {
 	g->reply.state = GUARD_FAILED;
 	text_format(g->reply.why, sizeof(g->reply.why), "%s", why);
 	disconnect(g);
+}
+
+static void report_failure(struct guard *g, const char *why)
+{
+	fail(g, why);
 	g->ready(g->owner);
 }
 
@@ -187,7 +192,7 @@ void guard_update(struct guard *g, const struct journal_progress *progress, bool
 	g->last_ms = now_ms;
 	g->has_order |= passed_fd >= 0;
 	if (channel_send(g->fd, &g->last, sizeof(g->last), passed_fd) != (ssize_t)sizeof(g->last))
-		disconnect(g);
+		fail(g, "it has ended");
 }
 
 void guard_end(struct guard *g, enum guard_verdict verdict)

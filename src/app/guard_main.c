@@ -1,7 +1,7 @@
 /* The guard's process. It may block: it has nothing else to do. */
 #include "config.h"
 
-#include <fcntl.h>
+#include <errno.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
@@ -69,7 +69,12 @@ static enum guard_state take_journal(struct process *p, struct buf *why)
 	}
 	if (stored) {
 		text_format(p->path, sizeof(p->path), "%s", stored);
-		p->lock_fd = journal_file_lock(stored);
+		/* Another redoubt's scan holds the lock for a moment. */
+		while ((p->lock_fd = journal_file_lock(stored)) < 0 && errno == EWOULDBLOCK) {
+			if (clock_mono_ms() > until_ms)
+				return GUARD_BUSY;
+			poll(NULL, 0, 50);
+		}
 		return GUARD_READY;
 	}
 	journal_file_prune(clock_wall_ms());

@@ -241,6 +241,7 @@ static int open_locked(const char *path, int lock)
 
 	if (fd >= 0 && flock(fd, lock | LOCK_NB) != 0) {
 		close(fd);
+		errno = EWOULDBLOCK;
 		return -1;
 	}
 	return fd;

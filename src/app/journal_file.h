@@ -24,7 +24,7 @@ bool journal_decode(const char *text, size_t len, struct journal *out);
 bool journal_file_path(const char *name, char path[JOURNAL_PATH_BYTES], struct buf *err);
 /* Writes the journal to disk, and returns the descriptor that holds its lock; -1 with the reason in err. */
 int journal_file_create(const struct journal *j, char path[JOURNAL_PATH_BYTES], struct buf *err);
-/* Locks an existing file, and returns the descriptor; -1: it is locked or gone. */
+/* Locks an existing file, and returns the descriptor; -1: it is gone, or locked (errno EWOULDBLOCK). */
 int journal_file_lock(const char *path);
 /* Reads up to JOURNAL_FILES_MAX journals, newest first, and returns their number. Free *out with free(). */
 size_t journal_file_list(struct stored_journal **out);

@@ -55,6 +55,17 @@ static void end_guard(struct supervisor *s, enum guard_verdict verdict)
 	s->guard = NULL;
 }
 
+static void warn_of_guard(struct supervisor *s)
+{
+	enum guard_state state = guard_state(s->guard);
+
+	if (state != GUARD_NO_JOURNAL && state != GUARD_FAILED)
+		return;
+	text_format(s->warning, sizeof(s->warning), "no %s: %s",
+		    state == GUARD_FAILED ? "guard" : "journal", guard_why(s->guard));
+	action_step(s->action, clock_mono_ms(), "%s", s->warning);
+}
+
 static void end_unsent(struct supervisor *s, const char *why)
 {
 	end_guard(s, is_repair(s) ? GUARD_LEAVE : GUARD_FINISHED);
@@ -111,7 +122,7 @@ static void take_result(struct supervisor *s)
 	if (!result->is_complete)
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "not finished", "%s", result->left);
 	if (result->note[0] != '\0') {
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "file", "%s", result->note);
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "note", "%s", result->note);
 		action_step(a, clock_mono_ms(), "%s", result->note);
 	}
 	action_end(a, stage, "%s", outcome);
@@ -178,6 +189,24 @@ void supervisor_check_end(struct supervisor *s, enum action_stage before)
 
 /* --- while the action runs -------------------------------------------------------------------- */
 
+static void handle_lost_contact(struct supervisor *s)
+{
+	enum action_stage before = s->action->stage;
+
+	supervisor_note_progress(s, -1);
+	for (size_t i = 0; i < s->journal.node_count; i++)
+		watch_withdraw_commands(s->app->watch, s->journal.nodes[i].node_id);
+	if (!journal_has_changes(&s->journal)) {
+		end_unsent(s, "redoubt lost contact with the servers");
+		app_action_changed(s->app, s->action, before);
+		return;
+	}
+	start_recovery(s, RECOVERY_RESUME);
+	action_step(s->action, clock_mono_ms(), "contact with the servers was lost");
+	sheet_line_add(&s->action->sheet, HEALTH_WARNING, "contact",
+		       "lost: nothing more is sent until the servers were read again");
+}
+
 void supervisor_watch_contact(struct supervisor *s)
 {
 	int64_t last_ms = 0, rtt_ms = 0;
@@ -197,13 +226,7 @@ void supervisor_watch_contact(struct supervisor *s)
 		s->contact_ms = last_ms > s->contact_ms ? last_ms : s->contact_ms;
 		return;
 	}
-	supervisor_note_progress(s, -1);
-	start_recovery(s, RECOVERY_RESUME);
-	action_step(s->action, clock_mono_ms(), "contact with the servers was lost");
-	sheet_line_add(&s->action->sheet, HEALTH_WARNING, "contact",
-		       "lost: nothing more is sent until the servers were read again");
-	for (size_t i = 0; i < s->journal.node_count; i++)
-		watch_withdraw_commands(s->app->watch, s->journal.nodes[i].node_id);
+	handle_lost_contact(s);
 }
 
 void supervisor_note_progress(struct supervisor *s, int order_fd)
@@ -214,6 +237,7 @@ void supervisor_note_progress(struct supervisor *s, int order_fd)
 		s->action->kind->progress(s->action, &s->journal);
 	guard_update(s->guard, &s->journal.progress, s->action->order.state == ORDER_PLACED,
 		     order_fd);
+	warn_of_guard(s);
 }
 
 /* --- before the first command ----------------------------------------------------------------- */
@@ -224,12 +248,7 @@ static void on_guard_ready(void *owner)
 	enum action_stage before = s->action->stage;
 	enum guard_state state = guard_state(s->guard);
 
-	if (state == GUARD_NO_JOURNAL || state == GUARD_FAILED) {
-		text_format(s->warning, sizeof(s->warning), "no %s: %s",
-			    state == GUARD_FAILED ? "guard and no journal" : "journal",
-			    guard_why(s->guard));
-		action_step(s->action, clock_mono_ms(), "%s", s->warning);
-	}
+	warn_of_guard(s);
 	if (state == GUARD_BUSY)
 		end_unsent(s, "another redoubt or its guard is working on these servers");
 	else if (is_repair(s))

@@ -84,7 +84,7 @@ static void the_dialog_says_whether_there_is_a_fence(void **state)
 	struct run r = dialog(SETTINGS, NULL);
 
 	(void)state;
-	assert_true(has_line(r.a, "fence", "no write is lost"));
+	assert_true(has_line(r.a, "fence", "even without redoubt"));
 	assert_true(has_line(r.a, "", RAISE));
 	finish(&r);
 	r = dialog(SETTINGS, "REPLCONF");
@@ -97,7 +97,7 @@ static void the_dialog_says_whether_there_is_a_fence(void **state)
 	finish(&r);
 	/* The master's own setting is a fence already. */
 	r = dialog("min-replicas-max-lag 10 min-replicas-to-write 2", NULL);
-	assert_true(has_line(r.a, "fence", "no write is lost"));
+	assert_true(has_line(r.a, "fence", "even without redoubt"));
 	assert_false(has_line(r.a, "", "CONFIG SET min-replicas-to-write"));
 	finish(&r);
 }
