@@ -141,7 +141,8 @@ static bool may_have_had_third_master(const struct recovery *r, size_t master)
 {
 	const struct journal *j = r->journal;
 	bool saw_one = (r->other_masters & ~NODE_BIT(master)) != 0;
-	bool went_back = master == JOURNAL_OLD_MASTER && j->progress.roles;
+	bool went_back =
+	    master == JOURNAL_OLD_MASTER && j->progress.roles && !recovery_never_stepped_down(r);
 
 	if (j->kind != KIND_SENTINEL)
 		return saw_one || (went_back && j->candidate != JOURNAL_NONE &&

@@ -31,6 +31,8 @@ bool recovery_roles(struct recovery *r);
 bool recovery_sentinel_roles(struct recovery *r);
 /* Points the old master and its remaining replicas at the promoted node. True: none had to be. */
 bool recovery_complete_promotion(struct recovery *r, size_t master);
+/* True if a standalone master has been master throughout. No replica was promoted then: that follows the step-down. */
+bool recovery_never_stepped_down(const struct recovery *r);
 /* Makes the old master accept writes again. True: it does. */
 bool recovery_roll_back(struct recovery *r);
 /* True once the servers were idle for so long that no command is still on its way to them. */

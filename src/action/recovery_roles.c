@@ -11,6 +11,9 @@
 
 /* A proxy can deliver a command of the interrupted switchover just before our first poll is answered. */
 #define LATE_COMMAND_MS 500
+/* A refused connection may only be a port-forward that has ended. If the candidate runs as master, the old master, which
+ * tries once a second, has its new replication id by then. */
+#define RELINK_MS 2500
 /* A cluster gives up a manual failover after 5 s, and pauses writes for twice as long (cluster.h: CLUSTER_MF_TIMEOUT). */
 #define CLUSTER_GIVES_UP_MS 11000
 
@@ -69,6 +72,12 @@ static void disconnect_clients(struct recovery *r)
 static bool has_first_history(const struct recovery *r)
 {
 	return strcmp(r->nodes[OLD].info.replid, r->journal->replid) == 0;
+}
+
+bool recovery_never_stepped_down(const struct recovery *r)
+{
+	return r->journal->kind == KIND_REPLICATION && recovery_is_same_process(r, OLD) &&
+	       recovery_has_role(r, OLD, ROLE_MASTER) && has_first_history(r);
 }
 
 static bool would_lose_its_data(const struct recovery *r, size_t node, size_t master)
@@ -139,7 +148,8 @@ static bool decide_without_master(struct recovery *r, size_t candidate)
 		return recovery_wait(r,
 				     "%s may have been master and is down: start it, or fail over",
 				     RECOVERY_ADDR(r, candidate));
-	if (!recovery_is_idle_for(r, LATE_COMMAND_MS))
+	if (!recovery_is_idle_for(r, r->nodes[candidate].reach == REACH_ANSWERED ? LATE_COMMAND_MS
+										 : RELINK_MS))
 		return recovery_wait(r, "no server is master");
 	if (r->nodes[candidate].reach != REACH_ANSWERED || r->nodes[OLD].reach != REACH_ANSWERED ||
 	    !proof_continues(new, old->replid) || new->master_repl_offset < old->master_repl_offset)
@@ -181,7 +191,8 @@ static bool standalone_roles(struct recovery *r)
 				     RECOVERY_ADDR(r, master));
 	if (master != JOURNAL_NONE)
 		return recovery_complete_promotion(r, master);
-	if (!r->journal->progress.roles || candidate == JOURNAL_NONE)
+	if (!r->journal->progress.roles || candidate == JOURNAL_NONE ||
+	    recovery_never_stepped_down(r))
 		return recovery_roll_back(r);
 	if (r->nodes[candidate].reach == REACH_SILENT && r->journal->nodes[candidate].node_id != 0)
 		return recovery_wait(r, "%s does not answer, and may have been promoted",

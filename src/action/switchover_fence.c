@@ -133,6 +133,8 @@ void switch_fence_brief(struct action *a, const struct model *m)
 {
 	const char *why = obstacle(a, model_node(m, a->old_master_id));
 
+	if (a->refusal) /* nothing is asked */
+		return;
 	if (!why)
 		sheet_line_add(
 		    &a->sheet, HEALTH_OK, "fence",

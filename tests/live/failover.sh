@@ -414,7 +414,7 @@ is_sent_to_paused() {
 plain_set() {
 	check "plain: the sheet opens" open_sheet
 	check "plain: it says whom it promotes" wait_sheet "command REPLICAOF NO ONE goes to 127.0.0.1:$R1"
-	check "plain: nothing is at risk" wait_sheet 'writes wait for a moment; none is lost. Clients see one closed connection'
+	check "plain: nothing is at risk" wait_sheet 'writes wait [0-9.]+ s; none is lost. Clients see one closed connection'
 	check "plain: it says what must lead to the new master" wait_sheet "point DNS, proxy, virtual IP or applications at 127.0.0.1:$R1"
 	leave_sheet
 	# Something is written all the time, so that what the paused one lacks is more with each moment.

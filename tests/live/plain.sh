@@ -174,8 +174,18 @@ killed_at() {
 	lose "$1" "$now" $'REPLICAOF\r\n$2\r\nNO'
 	SWITCHING=
 	wait_check 60 "$1 the promotion redoubt is killed" is_told_to_lead
+	if [ -n "${2:-}" ]; then # the guard is its only child
+		signal_child STOP "$SWITCHING"
+		# shellcheck disable=SC2046
+		kill -KILL $(cat "/proc/$SWITCHING"/task/*/children)
+		rm "$WORK"/.local/state/redoubt/switchovers/*.json
+	fi
 	signal_child KILL "$SWITCHING"
 	wait "$SWITCHING" 2>/dev/null
+}
+
+guards_have_ended() {
+	! compgen -G "$WORK/.local/state/redoubt/switchovers/*.json"
 }
 
 close_sheet() {
@@ -250,9 +260,19 @@ equal "no replica copied everything anew" "$full" "$(full_syncs)"
 wait_check 60 "the old master has every write when its pause is over" has_all "$old" "$now"
 cli "$third" replicaof 127.0.0.1 "$now" >/dev/null
 wait_for 60 "all follow" all_follow "$now" || fail "the set settles"
+wait_check 90 "the guard ends" guards_have_ended
 
+# The relay ends with the command that it loses, so the guard cannot reach the replica.
 count
 killed_at before
+wait_check 60 "the guard makes the old master accept writes again" all_follow "$old"
+wait_check 60 "and removes the journal" guards_have_ended
+count_over
+check "four writers lost nothing" nothing_lost
+
+# The bastion host is lost, with the guard and the journal.
+count
+killed_at before host
 check "nobody is master, rather than two" [ -z "$(master_port)" ]
 screen_stop
 screen_redoubt 140x50 "${PATIENT[@]}" --log "$LOG" "127.0.0.1:$third"

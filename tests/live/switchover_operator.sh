@@ -13,7 +13,6 @@ build_tool judge
 . "$SRC/tests/live/switchover/set.sh"
 JOURNALS=$WORK/.local/state/redoubt/switchovers
 TIMEOUT_MS=180000
-export XDG_STATE_HOME=$WORK/.local/state
 
 run() {
 	"$REDOUBT" --pass-file "$PASS_FILE" --sentinel-pass-file "$SENTINEL_PASS_FILE" "$@" "127.0.0.1:${S[0]}" </dev/null 2>&1
@@ -47,7 +46,7 @@ logged_by_guard() {
 begin() {
 	wait_for 120 "the set settles" settled || bail "the set settles"
 	choose
-	count
+	count count
 	start_switch "$WORK/steps"
 	until grep -qF -- "$1" "$WORK/steps"; do
 		is_alive "$SWITCH" || bail "the switchover comes to '$1'" "$(cat "$WORK/steps")"
