@@ -42,6 +42,7 @@ struct journal_progress {
 	bool roles;     /* a command was sent that changes a role, now or later */
 	bool ordered;   /* the old master confirmed its standing order */
 	bool held;      /* the old master provably acknowledged no write after `offset` */
+	bool saw_two;   /* two different replicas were seen promoted */
 	int64_t offset; /* of the old master within the pause; FACT_UNKNOWN */
 	int64_t order_id; /* client id of the standing order's connection; 0: none */
 };

@@ -147,6 +147,11 @@ static bool may_have_had_third_master(const struct recovery *r, size_t master)
 	if (j->kind != KIND_SENTINEL)
 		return saw_one || (went_back && j->candidate != JOURNAL_NONE &&
 				   !recovery_is_same_process(r, j->candidate));
+	if (j->progress.saw_two)
+		return true;
+	/* An aborted failover of the past makes the epoch jump. Where no poll was missed, the polls decide. */
+	if (r->purpose == RECOVERY_CHECK && !went_back)
+		return saw_one && !has_expected_epoch(r, master);
 	return !has_expected_epoch(r, master) &&
 	       (saw_one || went_back || r->purpose == RECOVERY_REPAIR || !all_replicas_continue(r));
 }

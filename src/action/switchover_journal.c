@@ -67,6 +67,7 @@ void switchover_progress(const struct action *a, struct journal *j)
 	    leader != JOURNAL_NONE)
 		p->asked |= UINT64_C(1) << leader;
 	steps_progress(&s->run, p);
+	p->saw_two = s->saw_two;
 	p->roles |= s->ordered || p->asked != 0;
 	if (!a->suspended && a->order.state != ORDER_CARRIED_OUT)
 		p->ordered = a->order.state == ORDER_PLACED;

@@ -125,6 +125,7 @@ struct switchover {
 	char unwritten[120]; /* why the old master's file still says master */
 	struct switch_recall recall;
 	int64_t asked_ms; /* a Sentinel answered */
+	bool saw_two;     /* different replicas were promoted */
 	bool ask_unheard; /* SENTINEL FAILOVER had no reply, and may still be read */
 	bool orphaned;    /* it is gone, and no other one took it on */
 	uint32_t hung_id; /* one that was asked before, and may go on with it; 0: none */

@@ -179,6 +179,7 @@ static void take_promoted(struct action *a, const struct node *n)
 	struct switchover *s = a->plan;
 
 	felt_promoted(a, n->id, true);
+	s->saw_two |= s->run.new_id != 0 && s->run.new_id != n->id;
 	s->run.new_id = n->id;
 	s->run.full_syncs_before = n->info.sync_full;
 }

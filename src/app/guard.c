@@ -174,7 +174,8 @@ static bool is_same_progress(const struct journal_progress *a, const struct jour
 {
 	return a->changed == b->changed && a->restored == b->restored && a->asked == b->asked &&
 	       a->paused == b->paused && a->roles == b->roles && a->ordered == b->ordered &&
-	       a->held == b->held && a->offset == b->offset && a->order_id == b->order_id;
+	       a->held == b->held && a->saw_two == b->saw_two && a->offset == b->offset &&
+	       a->order_id == b->order_id;
 }
 
 void guard_update(struct guard *g, const struct journal_progress *progress, bool order_holds,
