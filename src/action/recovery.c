@@ -263,6 +263,9 @@ bool recovery_decide(struct recovery *r, int64_t now_ms)
 	r->settled_ms = 0;
 	if (r->refusal[0] != '\0')
 		text_append(r->result.left, sizeof(r->result.left), " (%s)", r->refusal);
+	/* A Sentinel ends its failover after failover-timeout, and the fence has to be lowered then. */
+	if (r->purpose == RECOVERY_GUARD && recovery_sentinel_is_busy(r))
+		r->contact_ms = now_ms;
 	if (r->command_count > 0)
 		return false;
 	return now_ms - r->contact_ms >

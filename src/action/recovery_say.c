@@ -37,7 +37,9 @@ enum action_stage recovery_outcome(const struct recovery *r, char *out, size_t s
 		return repair_outcome(r, out, size);
 	out[0] = '\0';
 	if (!result->is_complete)
-		text_format(out, size, "not finished, :repair is needed: %s; ", result->left);
+		text_format(out, size, "not finished%s: %s; ",
+			    r->purpose == RECOVERY_GUARD ? ", :repair is needed" : "",
+			    result->left);
 	if (result->master == JOURNAL_NONE)
 		text_append(out, size, "the master is not known");
 	else

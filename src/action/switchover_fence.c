@@ -186,7 +186,7 @@ bool switch_fence_still_fits(const struct action *a, const struct model *m)
 }
 
 /* It is lowered right before the pause ends at a master, and before a replica rewrites its file. It stays where a Sentinel
- * that is out of reach may still promote a replica. */
+ * may still promote a replica. */
 static bool must_be_lowered(const struct switchover *s)
 {
 	if (s->run.step == SWITCH_GIVE_UP)

@@ -132,7 +132,7 @@ struct switchover {
 	int64_t other_asked_ms;
 	bool in_doubt; /* given up, and who is master may change all the same */
 	enum fence_state fence;
-	bool keeps_fence; /* given up while the Sentinel is out of reach */
+	bool keeps_fence; /* given up while a Sentinel may still promote a replica */
 };
 
 /* --- switchover.c --- */

@@ -198,7 +198,14 @@ static void give_up_in_doubt(struct action *a, const struct model *m, uint32_t s
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	s->in_doubt = true;
-	s->keeps_fence = is_gone(model_node(m, sentinel_id), now_ms);
+	s->keeps_fence = s->fence != FENCE_NONE;
+	if (s->keeps_fence) {
+		steps_give_up(a, now_ms,
+			      "no replica was promoted in time; the fence stays, since Sentinel %s "
+			      "may still promote one",
+			      steps_addr(m, sentinel_id, addr));
+		return;
+	}
 	steps_give_up(a, now_ms,
 		      "no replica was promoted in time, and the old master takes writes "
 		      "again. THEY WILL BE LOST if "

@@ -104,6 +104,16 @@ static void say_commands(struct supervisor *s)
 	}
 }
 
+static void say_who_continues(struct supervisor *s)
+{
+	const char *text = supervisor_has_guard(s) ? GUARD_NAME
+			       " continues for a minute or more; after that, use :repair"
+						   : "no guard continues: use :repair";
+
+	sheet_line_add(&s->action->sheet, HEALTH_WARNING, "guard", "%s", text);
+	action_step(s->action, clock_mono_ms(), "%s", text);
+}
+
 static void take_result(struct supervisor *s)
 {
 	const struct recovery_result *result = &s->recovery->result;
@@ -141,6 +151,8 @@ static void on_decided(bool is_over, void *owner)
 	} else {
 		recovery_run_free(s->run);
 		s->run = NULL;
+		if (!is_complete && !is_repair(s))
+			say_who_continues(s);
 		end_guard(s, is_complete    ? GUARD_FINISHED
 			     : is_repair(s) ? GUARD_LEAVE
 					    : GUARD_TAKE_OVER);

@@ -212,17 +212,18 @@ stage_replica_hangs_late() {
 	lost_nothing "the chosen replica hangs late"
 }
 
-# redoubt may not make the Sentinel give up, and clients cannot wait until it does.
+# redoubt may not make the Sentinel give up. The fence stays, since the replica is promoted whenever it wakes up.
 stage_replica_hangs_for_long() {
 	begin 'Sentinel asked'
 	scli "$asked" acl setuser default '-sentinel|set' >/dev/null
 	pause_node "$CHOSEN"
 	end
-	wait_for 60 "writes go on" takes_writes
+	check "the old master refuses writes" grep -q NOREPLICAS <(cli "$old" set key value 2>&1)
 	resume_node "$CHOSEN"
 	wait_for 60 "it is promoted all the same" is_master "$CHOSEN"
 	scli "$asked" acl setuser default +@all >/dev/null
 	verdict "the chosen replica hangs, redoubt lacks +sentinel|set"
+	lost_nothing "the chosen replica hangs for long"
 }
 
 stage_replica_hangs_before() {

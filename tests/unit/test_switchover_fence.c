@@ -161,6 +161,28 @@ static void a_replica_that_leaves_stops_the_switchover(void **state)
 	finish(&r);
 }
 
+/* The Sentinel promotes the replica whenever that wakes up. */
+static void the_fence_stays_while_a_promotion_can_come(void **state)
+{
+	struct run r = armed();
+
+	(void)state;
+	command_is(&r, SENTINEL, FAILOVER, ANSWER_OK, "OK");
+	no_command(&r);
+	waits(&r, 5000);
+	r.w.now += 100;
+	command_is(&r, SENTINEL, "SENTINEL SET mymaster failover-timeout 2000", ANSWER_REFUSED,
+		   "NOPERM");
+	waits(&r, 14500);
+	r.w.now += 600;
+	command_is(&r, MASTER, "CLIENT KILL ID 77", ANSWER_OK, "1");
+	command_is(&r, MASTER, "REPLICAOF NO ONE", ANSWER_OK, "OK");
+	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
+	assert_int_equal(r.a->stage, ACTION_UNKNOWN);
+	assert_int_equal(unrestored(&r), 1);
+	finish(&r);
+}
+
 static void a_timeout_is_restored_after_an_error(void **state)
 {
 	struct run r = begin();
@@ -219,6 +241,7 @@ int main(void)
 	    cmocka_unit_test(a_refused_fence_is_lowered_and_nobody_is_asked),
 	    cmocka_unit_test(nobody_is_asked_after_the_pause_has_ended),
 	    cmocka_unit_test(a_replica_that_leaves_stops_the_switchover),
+	    cmocka_unit_test(the_fence_stays_while_a_promotion_can_come),
 	    cmocka_unit_test(a_timeout_is_restored_after_an_error),
 	    cmocka_unit_test(no_sentinel_is_asked_after_a_reconnect),
 	    cmocka_unit_test(no_sentinel_is_asked_beside_an_unanswered_one),
