@@ -46,13 +46,19 @@ libdoctor_a_SOURCES = \
 	src/doctor/rules_zone.c
 
 libkept_a_SOURCES = \
-	src/kept/compare.c src/kept/compare.h \
-	src/kept/export.c \
+	src/kept/changes.c src/kept/changes.h \
+	src/kept/dump_payload.c src/kept/dump_payload.h \
+	src/kept/effects.c src/kept/effects.h \
+	src/kept/export.c src/kept/export.h \
+	src/kept/field_expiry.c src/kept/field_expiry.h \
+	src/kept/footprint.c src/kept/footprint.h \
 	src/kept/kept.c src/kept/kept.h \
 	src/kept/key_rules.c src/kept/key_rules.h \
 	src/kept/key_table.c src/kept/key_table.h \
 	src/kept/lifetimes.c src/kept/lifetimes.h \
 	src/kept/pages.c src/kept/pages.h \
+	src/kept/plan.c src/kept/plan.h src/kept/plan_check.c \
+	src/kept/rewrite.c src/kept/rewrite.h \
 	src/kept/command_words.h
 
 # The rooms of the model are one library; scripts/check-calls holds their order.
@@ -372,14 +378,14 @@ libapp_a_SOURCES = \
 	src/app/ahead.c src/app/ahead.h \
 	src/app/aside.c src/app/aside.h \
 	src/app/give_back.c src/app/give_back.h src/app/give_back_private.h \
-	src/app/give_back_batch.c src/app/give_back_look.c src/app/give_back_save.c src/app/give_back_sheet.c \
+	src/app/give_back_batch.c src/app/give_back_list.c src/app/give_back_plan.c src/app/give_back_probe.c \
+	src/app/give_back_save.c src/app/give_back_sheet.c src/app/follower.c src/app/follower.h \
 	src/app/keeper.c src/app/keeper.h \
 	src/app/kept_door.c src/app/kept_door.h \
 	src/app/kept_elsewhere.c src/app/kept_elsewhere.h \
 	src/app/neighbours.c src/app/neighbours.h \
 	src/app/kept_list.c src/app/kept_list.h \
 	src/app/kept_set.c src/app/kept_set.h \
-	src/app/newer.c src/app/newer.h \
 	src/app/parting.c src/app/parting.h \
 	src/app/run_kept.c src/app/run_kept.h \
 	src/app/stream_db.c src/app/stream_db.h \
@@ -575,9 +581,10 @@ UNIT_TESTS = \
 	tests/unit/test_doctor \
 	tests/unit/test_kept_acks \
 	tests/unit/test_kept \
-	tests/unit/test_compare \
+	tests/unit/test_plan \
+	tests/unit/test_rewrite \
 	tests/unit/test_key_rules \
-	tests/unit/test_newer \
+	tests/unit/test_changes \
 	tests/unit/test_parting \
 	tests/unit/test_domains \
 	tests/unit/test_doctor_ahead \

@@ -15,23 +15,35 @@
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "kept/command_words.h"
 #include "net/reach.h"
 #include "net/resolver.h"
-#include "redis/parse.h"
+#include "redis/info.h"
 
-#define TIMEOUT_MS 5000
-#define AWAY_MS    30000 /* how long a lost connection may take to come back */
+#define AWAY_MS    30000 /* how long a lost connection, or the follower, may take */
+#define TROUBLE_MS 2500  /* how long the follower may take to overcome an obstacle */
+#define LOSSES_MAX 5     /* connections in a row that were lost without progress */
 
 struct kept_set *give_set(const struct give_back *g)
 {
 	return keeper_with(g->app->keeper, g->set_id);
 }
 
-const struct kept *give_writes(const struct give_back *g)
+struct follower *give_follower(const struct give_back *g)
 {
 	const struct kept_set *s = give_set(g);
 
-	return s ? s->kept : NULL;
+	return s ? s->follower : NULL;
+}
+
+int64_t give_server_now_ms(const struct give_back *g)
+{
+	return clock_mono_ms() + g->work->clock_ahead_ms;
+}
+
+size_t give_back_left(const struct give_back *g)
+{
+	return g->plan ? g->plan->totals.writes[PLAN_LEAVE] : 0;
 }
 
 /* --- the outcome --------------------------------------------------------------------------------- */
@@ -46,7 +58,7 @@ static void tell(const struct give_back *g, enum action_stage stage)
 	struct action_facts facts = {.action_id = action_new_id(),
 				     .stage = stage,
 				     .command = command,
-				     .outcome = g->outcome};
+				     .outcome = buf_str(&g->outcome)};
 
 	snprintf(command, sizeof(command), "writes of %s", endpoint_format(&g->from, from));
 	snprintf(facts.name, sizeof(facts.name), "%s", names[g->form]);
@@ -60,47 +72,138 @@ void give_end(struct give_back *g, enum give_stage stage, const char *fmt, ...)
 	va_list ap;
 
 	va_start(ap, fmt);
-	text_vformat(g->outcome, sizeof(g->outcome), fmt, ap);
+	buf_reset(&g->outcome);
+	buf_vaddf(&g->outcome, fmt, ap);
 	va_end(ap);
 	g->stage = stage;
 	g->stopping = false;
-	if (stage == GIVE_DONE || stage == GIVE_BLOCKED)
-		give_look_end(g->work);
+	g->work->waits_since_ms = 0;
+	if (ran && g->plan)
+		plan_summarize(g->plan);
+	if (stage == GIVE_FAILED) /* a transaction may be open */
+		give_disconnect(g);
 	if (ran)
 		tell(g, stage == GIVE_DONE ? ACTION_VERIFIED : ACTION_FAILED);
 	app_redraw(g->app);
 }
 
-/* --- the connection ------------------------------------------------------------------------------ */
+/* --- waiting for the follower -------------------------------------------------------------------- */
 
-bool give_ask(struct give_back *g, enum give_piece piece, size_t argc, const struct kept_word *argv)
+/* Returns why the follower will not reach the offset; NULL: it may yet. */
+static const char *follower_obstacle(const struct give_back *g)
 {
-	struct buf wire = BUF_INIT;
-	bool ok;
+	const char *trouble = follower_trouble(give_follower(g));
+	int64_t waited_ms = clock_mono_ms() - g->work->waits_since_ms;
 
-	buf_addf(&wire, "*%zu\r\n", argc);
-	for (size_t i = 0; i < argc; i++) {
-		buf_addf(&wire, "$%zu\r\n", argv[i].len);
-		buf_add(&wire, argv[i].data, argv[i].len);
-		buf_addstr(&wire, "\r\n");
-	}
-	ok = link_ask_wire(g->work->link, wire.data, wire.len, piece);
-	mem_wipe_free(wire.data, wire.cap);
-	return ok;
+	if (trouble && (waited_ms >= TROUBLE_MS || g->work->options.has_gap))
+		return trouble;
+	return waited_ms >= AWAY_MS ? "its replication stream does not arrive" : NULL;
 }
 
-bool give_select(struct give_back *g, int db)
+static void go_on(void *data)
+{
+	struct give_back *g = data;
+	struct give_back_work *w = g->work;
+	const char *obstacle = NULL;
+
+	if (w->waits_since_ms == 0 || w->in_flight > 0)
+		return;
+	if (!follower_has_reached(give_follower(g), w->replid, w->offset)) {
+		obstacle = follower_obstacle(g);
+		if (!obstacle)
+			return;
+	}
+	w->waits_since_ms = 0;
+	if (g->stage == GIVE_LOOKING)
+		give_plan_build(g, obstacle);
+	else if (!obstacle)
+		give_batch_commit(g);
+	else
+		give_end(
+		    g, GIVE_FAILED,
+		    "%zu writes were given back, then the new master could not be followed: %s",
+		    g->given, obstacle);
+}
+
+static void read_info(struct give_back *g, const struct reply *reply)
+{
+	struct give_back_work *w = g->work;
+	struct info_facts facts = {0};
+	char why[160] = "it is no longer a master";
+
+	info_reset(&facts);
+	if (reply->type == REPLY_STRING && info_parse(&facts, reply->str, reply->len) &&
+	    facts.role == ROLE_MASTER && facts.master_repl_offset != FACT_UNKNOWN) {
+		memcpy(w->replid, facts.replid, sizeof(w->replid));
+		w->offset = facts.master_repl_offset;
+		w->waits_since_ms = clock_mono_ms();
+		if (g->stage == GIVE_LOOKING)
+			give_plan_describe(g, reply->str);
+	} else {
+		if (reply->type == REPLY_ERROR)
+			text_clean(why, sizeof(why), reply->str, reply->len);
+		if (g->stage == GIVE_LOOKING)
+			give_end(g, GIVE_BLOCKED, "the new master refuses: %s", why);
+		else
+			give_end(g, GIVE_FAILED,
+				 "%zu writes were given back, then the new master refused: %s",
+				 g->given, why);
+	}
+	info_done(&facts);
+}
+
+/* --- the connection ------------------------------------------------------------------------------ */
+
+void give_send(struct give_back *g, enum give_piece piece, size_t entry, size_t argc,
+	       const struct kept_word *argv)
+{
+	struct give_back_work *w = g->work;
+
+	command_encode(&w->wire, argc, argv);
+	link_ask_wire(w->link, w->wire.data, w->wire.len, (uint32_t)(entry * PIECE_COUNT + piece));
+	w->in_flight++;
+	w->slice_bytes += w->wire.len;
+	mem_wipe(w->wire.data, w->wire.len);
+	buf_reset(&w->wire);
+}
+
+void give_select(struct give_back *g, enum give_piece piece, size_t entry, int db)
 {
 	char number[NUMBER_BYTES];
-	size_t len = number_format(number, (uint64_t)(db < 0 ? 0 : db));
-	const struct kept_word argv[] = {{"SELECT", 6}, {number, len}};
 
-	if (g->work->db == db || db < 0)
-		return true;
-	if (!give_ask(g, PIECE_OTHER, 2, argv))
-		return false;
+	give_send(
+	    g, piece, entry, 2,
+	    (struct kept_word[]){word_of("SELECT"), {number, number_format(number, (uint64_t)db)}});
 	g->work->db = db;
-	return true;
+}
+
+void give_disconnect(struct give_back *g)
+{
+	link_free(g->work->link);
+	g->work->link = NULL;
+	if (g->work->lost_ms == 0)
+		g->work->lost_ms = clock_mono_ms();
+}
+
+static bool uses_connection(const struct give_back *g)
+{
+	return g->stage == GIVE_RUNS && !g->work->aside;
+}
+
+static void on_lost(struct give_back *g, const char *reason)
+{
+	struct give_back_work *w = g->work;
+
+	w->losses += w->lost_ms == 0 && uses_connection(g);
+	if (w->lost_ms == 0)
+		w->lost_ms = clock_mono_ms();
+	w->waits_since_ms = 0;
+	if (g->stage == GIVE_LOOKING)
+		give_end(g, GIVE_BLOCKED, "the new master cannot be reached: %s", reason);
+	else if (uses_connection(g) && w->losses >= LOSSES_MAX)
+		give_end(g, GIVE_FAILED,
+			 "%zu writes were given back, then the connection kept failing: %s",
+			 g->given, reason);
 }
 
 static void on_state(struct link *l, enum link_state state, enum server_error error,
@@ -109,25 +212,20 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 	struct give_back *g = owner;
 	struct give_back_work *w = g->work;
 
-	(void)l;
 	(void)error;
-	if (state == LINK_UP) {
-		/* A link that was silent keeps its connection, and so the database that is selected there. */
-		w->db = KEPT_DB_UNKNOWN;
-		w->lost_ms = 0;
-		if (g->stage == GIVE_LOOKING)
-			give_look_begin(g);
-		else if (g->stage == GIVE_RUNS)
-			give_batch_begin(g);
-	} else if (state >= LINK_FAILED) {
-		if (w->lost_ms == 0)
-			w->lost_ms = clock_mono_ms();
-		if (g->stage == GIVE_LOOKING)
-			give_end(g, GIVE_BLOCKED, "the new master cannot be reached: %.150s",
-				 reason ? reason : "its connection was lost");
-		else if (g->stage == GIVE_RUNS)
-			give_batch_lost(g);
-	}
+	if (state >= LINK_FAILED)
+		on_lost(g, reason ? reason : "its connection was lost");
+	if (state == LINK_SILENT)
+		give_disconnect(g);
+	if (state != LINK_UP)
+		return;
+	link_reset_on_close(l);
+	w->in_flight = 0;
+	w->lost_ms = 0;
+	if (g->stage == GIVE_LOOKING)
+		give_plan_begin(g);
+	else if (uses_connection(g))
+		give_batch_next(g);
 }
 
 static void on_reply(struct link *l, enum question q, const char *arg, uint32_t tag,
@@ -135,40 +233,43 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 		     int64_t recv_us, void *owner)
 {
 	struct give_back *g = owner;
+	enum give_piece piece = tag % PIECE_COUNT;
 
-	(void)l;
-	(void)q;
-	(void)arg;
-	(void)failure;
-	(void)sent_us;
-	(void)recv_us;
+	(void)l, (void)q, (void)arg, (void)failure, (void)sent_us, (void)recv_us;
 	if (!reply) /* on_state handles the lost connection */
 		return;
-	if (g->stage == GIVE_LOOKING)
-		give_look_reply(g, (enum give_piece)tag, reply);
-	else if (g->stage == GIVE_RUNS)
-		give_batch_reply(g, (enum give_piece)tag, reply);
+	g->work->in_flight--;
+	if (g->stage != GIVE_LOOKING && !uses_connection(g))
+		return;
+	if (piece == PIECE_INFO)
+		read_info(g, reply);
+	else
+		give_batch_reply(g, piece, tag / PIECE_COUNT, reply);
+	go_on(g);
 }
 
 static const char *master_of(void *owner)
 {
 	const struct give_back *g = owner;
 
-	return g->work->master[0] != '\0' ? g->work->master : NULL;
+	return g->name[0] != '\0' ? g->name : NULL;
 }
 
-static void dial(struct give_back *g, const struct node *n)
+static void dial(struct give_back *g)
 {
 	struct give_back_work *w = g->work;
+	const struct node *n = model_node(g->app->model, w->node_id);
 	struct link_config config = {
 	    .loop = g->app->loop,
-	    .timeout_ms = TIMEOUT_MS,
+	    .timeout_ms = GIVE_TIMEOUT_MS,
+	    .resolver = w->resolver,
+	    .is_bulk = true,
 	    .callbacks = {.state = on_state, .reply = on_reply, .master = master_of},
 	    .owner = g,
 	};
 
-	w->resolver = resolver_new(g->app->loop);
-	config.resolver = w->resolver;
+	if (!n)
+		return;
 	reach_data_node(g->app->model, n, g->app->network->profiles, g->app->network->count,
 			&config);
 	w->link = link_new(&config);
@@ -180,9 +281,9 @@ static const char *why_not(const struct app *app, const struct kept_set *s, cons
 {
 	if (app->give_back)
 		return "somebody else is deciding about kept writes right now";
-	if (!s->kept && s->facts.writes > 0)
+	if (!kept_set_is_open(s) && s->facts.writes > 0)
 		return "another redoubt of this user keeps them: redoubt --give-back";
-	if (!s->kept)
+	if (!kept_set_is_open(s))
 		return NULL;
 	if (s->facts.state == KEPT_GROWING)
 		return "the old master still takes writes: make it a replica first";
@@ -213,13 +314,13 @@ struct give_back *give_back_open(struct app *app, const struct kept_set *s, char
 	g->to = to ? to->addr : s->new_master;
 	snprintf(g->name, sizeof(g->name), "%s", group ? group->name : s->name);
 	g->work = mem_alloc(sizeof(*g->work));
-	g->work->give = g;
 	g->work->node_id = to ? to->id : s->facts.new_master_id;
-	snprintf(g->work->master, sizeof(g->work->master), "%s", g->name);
 	app->give_back = g;
-	if (s->kept) {
+	if (kept_set_is_open(s)) {
 		give_set(g)->busy = true;
-		dial(g, to);
+		follower_listen(s->follower, go_on, g);
+		g->work->resolver = resolver_new(app->loop);
+		dial(g);
 		return g;
 	}
 	g->is_lost = true;
@@ -247,6 +348,13 @@ void give_back_choose(struct app *app, enum give_form form)
 		app->give_back->form = form;
 }
 
+static bool refuse(struct give_back *g, const char *why)
+{
+	buf_reset(&g->outcome);
+	buf_addstr(&g->outcome, why);
+	return false;
+}
+
 bool give_back_start(struct app *app)
 {
 	struct give_back *g = app->give_back;
@@ -256,24 +364,26 @@ bool give_back_start(struct app *app)
 	if (!is_waiting(g) || !s || !(s->kept || g->is_lost))
 		return false;
 	if (g->is_lost && s->facts.writes > 0) {
-		text_format(g->outcome, sizeof(g->outcome), "another redoubt has them after all");
-		return false;
+		return refuse(g, "another redoubt has them after all");
 	}
 	if (g->form == GIVE_TO_MASTER && (!group || app_is_read_only(app, group->deployment_id))) {
-		text_format(g->outcome, sizeof(g->outcome), "read-only: nothing can be given back");
-		return false;
+		return refuse(g, "read-only: nothing can be given back");
 	}
+	if (g->form == GIVE_TO_MASTER && g->planned == 0)
+		return refuse(g, "none of the writes can be given back");
 	g->stage = GIVE_RUNS;
-	g->outcome[0] = '\0';
-	if (g->form == GIVE_TO_FILE) {
-		give_save_begin(g);
-	} else if (g->form == GIVE_TO_NOBODY) {
+	g->work->next_group = 0;
+	g->work->losses = 0;
+	buf_reset(&g->outcome);
+	if (g->form == GIVE_TO_NOBODY) {
 		kept_set_becomes(s, KEPT_DISMISSED, 0, "");
 		s->door[0] = '\0'; /* the others hear of it from here */
 		give_end(g, GIVE_DONE,
 			 g->is_lost ? "The loss was dismissed" : "The writes were dismissed");
+	} else if (g->work->lost_ms == 0) {
+		give_batch_next(g);
 	} else {
-		give_batch_begin(g);
+		g->work->lost_ms = clock_mono_ms();
 	}
 	return true;
 }
@@ -294,16 +404,16 @@ void give_back_tick(struct app *app)
 	if (g->left && g->stage != GIVE_RUNS) {
 		if (w->aside) /* a thread still reads the writes */
 			return;
-		if (g->outcome[0])
+		if (g->outcome.len > 0)
 			app_notice(app, g->stage == GIVE_DONE ? HEALTH_OK : HEALTH_WARNING, "%s",
-				   g->outcome);
+				   buf_str(&g->outcome));
 		give_back_free(app);
 		return;
 	}
-	if (!give_writes(g) && !g->is_lost && is_waiting(g))
-		give_end(g, GIVE_BLOCKED, "these writes are not kept any more");
-	else if (g->stage == GIVE_RUNS && g->form == GIVE_TO_MASTER && w->lost_ms != 0 &&
-		 clock_mono_ms() - w->lost_ms > AWAY_MS)
+	go_on(g);
+	if (uses_connection(g) && !w->link)
+		dial(g);
+	if (uses_connection(g) && w->lost_ms != 0 && clock_mono_ms() - w->lost_ms > AWAY_MS)
 		give_end(g, GIVE_FAILED, "The new master cannot be reached, after %zu writes",
 			 g->given);
 }
@@ -321,12 +431,19 @@ void give_back_free(struct app *app)
 	/* A thread that hangs may still use `g`, so it is not freed. */
 	if (!aside_free(g->work->aside))
 		return;
+	if (s && s->follower)
+		follower_listen(s->follower, NULL, NULL);
 	if (s)
 		s->busy = false;
 	link_free(g->work->link);
 	resolver_free(g->work->resolver);
-	give_look_free(g->work);
-	kept_comparison_done(&g->comparison);
+	give_batch_clear(&g->work->batch);
+	give_plan_free(g);
+	buf_free(&g->work->wire);
+	buf_free(&g->files[0]);
+	buf_free(&g->files[1]);
+	buf_free(&g->outcome);
+	free(g->directory);
 	free(g->work);
 	free(g);
 }

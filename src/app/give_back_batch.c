@@ -1,328 +1,87 @@
-/* Gives the writes back in transactions of about a hundred, so that nothing newer is overwritten and no write is done twice.
+/* Applies whole key groups, a batch of them in each transaction.
  *
- *   WATCH the keys; ROLE       says how far the new master's stream has come
- *   ... read the stream up to there, and leave out the writes whose keys have changed
- *   MULTI; a mark; the writes; EXEC
+ *   WATCH the keys; other queries; INFO; MULTI      INFO gives the new master's offset
+ *   ... the follower reads up to there, and groups whose keys have changed are left out
+ *   the marker; the groups; EXEC                    only after MULTI was accepted
  *
- * If a key changes after WATCH, EXEC does nothing, and the next batch is chosen anew. The mark comes back in the stream, so
- * redoubt knows even after a lost connection whether a transaction was done. */
+ * If a key changes after WATCH, EXEC does nothing, and a smaller batch is chosen. If the connection is lost, the next attempt
+ * finds the marker in the stream, or its WATCH makes one of the two transactions fail. For a file only the checks run. */
 #include "config.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "app/app.h"
 #include "app/give_back_private.h"
-#include "app/keeper.h"
-#include "base/clock.h"
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
-#include "kept/lifetimes.h"
 #include "kept/command_words.h"
 #include "model/slots.h"
-#include "redis/reply.h"
 
-#define BATCH_WRITES 100
-#define BATCH_BYTES  (256 * 1024)
-#define BATCH_DBS                                                                                  \
-	40 /* changes of the database; each takes two questions at once, and LINK_MAX_PENDING is their limit */
-#define MARK_MS         "86400000" /* 24 h: as long as another redoubt may keep the same writes */
-#define MARK_CLUSTER_MS "60000"    /* shorter, since each slot gets its own mark */
-#define NO_SLOT         SLOT_COUNT
+/* A larger group is a batch by itself. */
+#define BATCH_WRITES   500
+#define BATCH_BYTES    (1024 * 1024)
+#define BATCH_SCAN     20000 /* groups that are examined for one batch */
+#define SLICE_COMMANDS 4000  /* sent before their replies are awaited */
+#define SLICE_BYTES    (256 * 1024)
+#define ABORTS_MAX     5 /* of a single group whose keys show no change */
 
-static void commit(struct give_back *g);
+static void send_name(struct give_back *g, enum give_piece piece, const char *name)
+{
+	give_send(g, piece, 0, 1, (struct kept_word[]){word_of(name)});
+}
+
+void give_batch_clear(struct give_batch *b)
+{
+	for (size_t i = 0; i < b->count; i++) {
+		rewrite_free(b->entries[i].rewrite);
+		free(b->entries[i].hashes);
+	}
+	free(b->entries);
+	free(b->owners);
+	buf_free(&b->marker);
+	*b = (struct give_batch){0};
+}
 
 /* --- choosing a batch ---------------------------------------------------------------------------- */
 
-/* Returns the end of a unit, which is a transaction or a single write. */
-static size_t unit_end(const struct kept *old, size_t from)
+/* True if the group is still to be applied. */
+static bool check(struct give_back *g, struct plan_group *group)
 {
-	struct kept_write w;
-	uint32_t transaction = kept_at(old, from, &w) ? w.transaction : 0;
-
-	do
-		from++;
-	while (transaction != 0 && kept_at(old, from, &w) && w.transaction == transaction);
-	return from;
-}
-
-/* MOVE and COPY can change a key in a second database, where no key is watched. */
-static bool spans_dbs(const struct kept_write *w)
-{
-	return word_is(&w->argv[0], "MOVE") || (word_is(&w->argv[0], "COPY") && w->argc > 4);
-}
-
-/* Leaves these writes to the operator, and all later ones that touch the same keys. */
-static void leave_unit(struct give_back *g, size_t from, size_t end)
-{
-	struct kept_write w;
-
-	for (size_t i = from; i < end && kept_at(give_writes(g), i, &w); i++) {
-		if (g->comparison.fates[i] != FATE_FREE)
-			continue;
-		g->comparison.fates[i] = FATE_COLLIDES;
-		g->changed++;
-		newer_add(g->work->newer, &w);
-	}
-}
-
-/* Leaves the unit out if one of its keys has changed. True: some of its writes can be given back. */
-static bool check_unit(struct give_back *g, size_t from, size_t end)
-{
-	struct kept_write w;
-	bool any = false;
-
-	for (size_t i = from; i < end && kept_at(give_writes(g), i, &w); i++) {
-		if (g->comparison.fates[i] != FATE_FREE)
-			continue;
-		any = true;
-		if (!newer_has(g->work->newer, &w) && !spans_dbs(&w))
-			continue;
-		leave_unit(g, from, end);
+	if (group->action != PLAN_GIVE)
 		return false;
-	}
-	return any;
+	plan_check(g->plan, group, follower_changes(give_follower(g)), true, give_server_now_ms(g));
+	if (group->action == PLAN_GIVEN || group->action == PLAN_SAME)
+		g->given += group->write_count;
+	return group->action == PLAN_GIVE;
 }
 
-static void take_slot(const struct kept_word *key, void *owner)
-{
-	unsigned *slot = owner;
-
-	*slot = slot_of_key(key->data, key->len);
-}
-
-/* Returns the slot of the unit's keys, NO_SLOT outside clusters. All keys of a cluster's transaction are in one slot. */
-static unsigned slot_of_unit(struct give_back *g, size_t from, size_t end)
-{
-	const struct kept_set *s = give_set(g);
-	const struct deployment *d = model_deployment(g->app->model, s->parting.deployment_id);
-	unsigned slot = NO_SLOT;
-	struct kept_write w;
-
-	for (size_t i = from; d && d->kind == KIND_CLUSTER && i < end && slot == NO_SLOT; i++)
-		if (g->comparison.fates[i] == FATE_FREE && kept_at(give_writes(g), i, &w))
-			newer_keys_of(g->work->newer, &w, take_slot, &slot);
-	return slot;
-}
-
-/* Chooses the next batch. False: no writes are left. */
-static bool choose(struct give_back *g)
-{
-	struct give_batch *b = &g->work->batch;
-	const struct kept *old = give_writes(g);
-	size_t writes = kept_count(old), bytes = 0, db_changes = 0, end;
-	unsigned slot = NO_SLOT, this;
-	int db = KEPT_DB_UNKNOWN;
-	struct kept_word wire;
-	struct kept_write w;
-
-	for (; g->next < writes; g->next = end) {
-		end = g->next + 1;
-		if (g->comparison.fates[g->next] != FATE_FREE)
-			continue;
-		end = unit_end(old, g->next);
-		if (check_unit(g, g->next, end))
-			break;
-	}
-	b->from = b->end = g->next;
-	b->count = 0;
-	while (b->end < writes && b->count < BATCH_WRITES && bytes < BATCH_BYTES &&
-	       db_changes < BATCH_DBS) {
-		end = unit_end(old, b->end);
-		if (check_unit(g, b->end, end)) {
-			this = slot_of_unit(g, b->end, end);
-			if (b->count > 0 && this != slot)
-				break;
-			slot = this;
-			b->count += end - b->end;
-		}
-		for (; b->end < end; b->end++) {
-			bytes += kept_wire_at(old, b->end, &wire) ? wire.len : 0;
-			db_changes += kept_at(old, b->end, &w) && w.db != db;
-			db = w.db;
-		}
-	}
-	b->slot = slot;
-	return b->count > 0;
-}
-
-/* --- watching ------------------------------------------------------------------------------------ */
-
-struct watching {
-	struct kept_word *words;
-	size_t count, room;
-};
-
-static void take_key(const struct kept_word *key, void *owner)
-{
-	struct watching *w = owner;
-
-	w->words = mem_grow(w->words, &w->room, w->count + 1, sizeof(*w->words));
-	w->words[w->count++] = *key;
-}
-
-static bool watch_db(struct give_back *g, int db, struct watching *keys)
-{
-	bool ok = keys->count < 2 ||
-		  (give_select(g, db) && give_ask(g, PIECE_WATCH, keys->count, keys->words));
-
-	keys->count = 1;
-	return ok;
-}
-
-static void watch_keys(struct give_back *g)
-{
-	static const struct kept_word watch = {"WATCH", 5}, role = {"ROLE", 4};
-	struct give_batch *b = &g->work->batch;
-	struct watching keys = {0};
-	struct kept_write w;
-	int db = KEPT_DB_UNKNOWN;
-	bool ok = true;
-
-	take_key(&watch, &keys);
-	for (size_t i = b->from; ok && i < b->end && kept_at(give_writes(g), i, &w); i++) {
-		if (g->comparison.fates[i] != FATE_FREE)
-			continue;
-		if (w.db != db)
-			ok = watch_db(g, db, &keys);
-		db = w.db;
-		newer_keys_of(g->work->newer, &w, take_key, &keys);
-	}
-	ok = ok && watch_db(g, db, &keys) && give_ask(g, PIECE_ROLE, 1, &role);
-	mem_wipe_free(keys.words, keys.room * sizeof(*keys.words));
-	if (!ok && link_is_up(g->work->link))
-		give_end(g, GIVE_FAILED, "A transaction is too large to be given back");
-}
-
-/* --- from one batch to the next ------------------------------------------------------------------ */
-
-static void finish(struct give_back *g)
-{
-	char rest[160], to[ENDPOINT_TEXT_BYTES];
-	size_t left = g->comparison.colliding_writes + g->changed + g->failed;
-	struct kept_set *s = give_set(g);
-
-	give_back_rest(g, rest, sizeof(rest));
-	s->facts.writes = (int64_t)(g->before + g->given + left);
-	kept_set_becomes(s, KEPT_GIVEN_BACK, (int64_t)left, "");
-	give_end(g, GIVE_DONE, "%zu write%s given back to %.80s%s%s", g->given,
-		 g->given == 1 ? "" : "s", endpoint_format(&g->to, to), rest[0] ? "; " : "", rest);
-}
-
-static void next_batch(struct give_back *g)
+static void choose(struct give_back *g)
 {
 	struct give_back_work *w = g->work;
+	struct give_batch *b = &w->batch;
+	size_t writes = 0, bytes = 0, scanned = 0;
 
-	w->batch.phase = BATCH_WATCHES;
-	w->batch.error[0] = '\0';
-	if (w->torn)
-		give_end(g, GIVE_FAILED,
-			 "The new master's writes cannot be followed any more, after %zu writes. "
-			 "Open this again",
-			 g->given);
-	else if (g->stopping)
-		give_end(g, GIVE_STOPPED, "Stopped after %zu writes; Enter continues", g->given);
-	else if (choose(g))
-		watch_keys(g);
-	else
-		finish(g);
-	app_redraw(g->app);
-}
+	for (b->end = w->next_group; b->end < g->plan->group_count; b->end++) {
+		struct plan_group *group = &g->plan->groups[b->end];
 
-/* Reads the new master's stream up to now, which shows whether the last transaction was done. */
-static void catch_up(struct give_back *g)
-{
-	static const struct kept_word role = {"ROLE", 4};
-
-	g->work->batch.phase = BATCH_CATCHES_UP;
-	g->work->batch.error[0] = '\0';
-	give_ask(g, PIECE_ROLE, 1, &role);
-}
-
-void give_batch_begin(struct give_back *g)
-{
-	if (link_is_up(g->work->link))
-		catch_up(g);
-}
-
-void give_batch_lost(struct give_back *g)
-{
-	g->work->batch.phase = BATCH_LOST;
-}
-
-static void note_given(struct give_back *g, size_t index)
-{
-	g->comparison.fates[index] = FATE_GIVEN;
-	kept_mark_given(give_set(g)->kept, index);
-	g->given++;
-}
-
-/* The transaction was done, and its mark is in the stream or will be. */
-static void done_with_batch(struct give_back *g)
-{
-	struct kept_set *s = give_set(g);
-	const struct give_batch *b = &g->work->batch;
-
-	g->work->marks++;
-	g->next = b->end;
-	if (s->given_to < b->end)
-		s->given_to = b->end;
-}
-
-/* Counts the last batch as given back if its mark was in the stream: the connection was lost before EXEC was answered. */
-static void take_mark(struct give_back *g)
-{
-	const struct give_batch *b = &g->work->batch;
-
-	if (b->end > g->next && newer_marks(g->work->newer) == g->work->marks + 1) {
-		for (size_t i = b->from; i < b->end; i++)
-			if (g->comparison.fates[i] == FATE_FREE)
-				note_given(g, i);
-		done_with_batch(g);
+		if (group->action == PLAN_GIVE && scanned++ == BATCH_SCAN)
+			return;
+		if (!check(g, group))
+			continue;
+		writes +=
+		    group->write_count > group->key_count ? group->write_count : group->key_count;
+		bytes += group->bytes;
+		if (b->count > 0 &&
+		    (writes > w->batch_limit || bytes > BATCH_BYTES ||
+		     (g->form == GIVE_TO_MASTER && group->slot != b->entries[0].group->slot)))
+			return;
+		b->entries = mem_grow(b->entries, &b->room, b->count + 1, sizeof(*b->entries));
+		b->entries[b->count++] = (struct batch_entry){
+		    .group = group, .rewrite = rewrite_new(g->plan, group, &w->target)};
 	}
-	next_batch(g);
 }
-
-/* Another redoubt's transactions have marks, too. What both of them gave would be there twice. */
-static bool somebody_else_gives(const struct give_back *g)
-{
-	return newer_marks(g->work->newer) > g->work->marks;
-}
-
-void give_batch_heard(struct give_back *g)
-{
-	struct give_batch *b = &g->work->batch;
-
-	if (b->wait_for == 0 || (!g->work->torn && g->work->next < b->wait_for))
-		return;
-	b->wait_for = 0;
-	if (g->work->torn)
-		next_batch(g); /* which ends it */
-	else if (b->phase == BATCH_CATCHES_UP)
-		take_mark(g);
-	else if (b->phase == BATCH_WATCHES)
-		commit(g);
-}
-
-static void take_role(struct give_back *g, const struct reply *reply)
-{
-	struct give_batch *b = &g->work->batch;
-
-	if (reply->type != REPLY_ARRAY || reply->element_count < 2 ||
-	    !reply_is(reply->elements[0], "master") || reply->elements[1]->type != REPLY_INTEGER) {
-		give_end(
-		    g, GIVE_FAILED,
-		    "%zu writes were given back, then the new master was replaced. Open this again",
-		    g->given);
-		return;
-	}
-	b->wait_for = reply->elements[1]->integer + 1;
-	give_batch_heard(g);
-}
-
-/* --- the transaction ----------------------------------------------------------------------------- */
 
 /* Returns a number that, as a key, belongs to the slot. The first call finds one for every slot,
  * which takes some milliseconds. */
@@ -343,195 +102,302 @@ static uint32_t number_in(unsigned slot)
 	return numbers[slot] - 1;
 }
 
-/* Writes the name of the mark's key. In a cluster it is in the same slot as the batch. */
-static void format_mark(const struct give_back *g, struct buf *out)
+static void finish(struct give_back *g)
 {
-	const struct give_batch *b = &g->work->batch;
+	struct kept_set *s = give_set(g);
+	char to[ENDPOINT_TEXT_BYTES], rest[80] = "";
+	size_t left;
 
-	buf_addstr(out, g->work->mark);
-	if (b->slot != NO_SLOT)
-		buf_addf(out, "{%u}", number_in(b->slot));
+	plan_summarize(g->plan);
+	left = give_back_left(g);
+	g->given = kept_count(s->kept) - g->before - left;
+	if (left > 0)
+		text_format(rest, sizeof(rest), "; %zu left for the operator%s", left,
+			    g->plan->totals.left_keys[REASON_DAMAGED] ? ", some PARTLY APPLIED"
+								      : "");
+	kept_set_becomes(s, KEPT_GIVEN_BACK, (int64_t)left, "");
+	give_end(g, GIVE_DONE, "%zu write%s given back to %s%s", g->given, g->given == 1 ? "" : "s",
+		 endpoint_format(&g->to, to), rest);
 }
 
-static bool begin_transaction(struct give_back *g)
+static void send_checks(struct give_back *g)
 {
-	static const struct kept_word multi = {"MULTI", 5};
-	const struct give_batch *b = &g->work->batch;
-	const char *const life = b->slot == NO_SLOT ? MARK_MS : MARK_CLUSTER_MS;
-	struct buf mark = BUF_INIT;
-	char next[NUMBER_BYTES];
-	size_t given_to = give_set(g)->given_to;
-	size_t next_len = number_format(next, b->end > given_to ? b->end : given_to);
-	bool ok;
+	struct give_back_work *w = g->work;
+	struct give_batch *b = &w->batch;
 
-	format_mark(g, &mark);
-	const struct kept_word set[] = {
-	    {"SET", 3}, {mark.data, mark.len}, {next, next_len}, {"PX", 2}, {life, strlen(life)}};
-	/* The mark is looked for in database 0. */
-	ok = give_select(g, 0) && give_ask(g, PIECE_QUEUED, 1, &multi) &&
-	     give_ask(g, PIECE_QUEUED, 5, set);
-	buf_free(&mark);
-	return ok;
+	buf_addstr(&b->marker, follower_marker(give_follower(g)));
+	if (w->options.slot_of && b->count > 0)
+		buf_addf(&b->marker, "{%u}", number_in(b->entries[0].group->slot));
+	w->db = KEPT_DB_UNKNOWN;
+	if (g->form == GIVE_TO_MASTER)
+		send_name(g, PIECE_OTHER, "UNWATCH");
+	for (size_t i = 0; i < b->count; i++)
+		give_probe_send(g, i);
+	give_send(g, PIECE_INFO, 0, 2,
+		  (struct kept_word[]){word_of("INFO"), word_of("replication")});
+	if (g->form == GIVE_TO_FILE)
+		return;
+	give_select(g, PIECE_OTHER, 0, 0);
+	send_name(g, PIECE_OTHER, "MULTI");
 }
 
-/* Sends a SET to a server that knows no end of a lifetime, with what is left of it. */
-static bool send_remaining(struct give_back *g, const struct kept_write *w, size_t at)
+void give_batch_next(struct give_back *g)
 {
-	struct kept_word *words = mem_alloc(w->argc * sizeof(*words));
-	char number[NUMBER_BYTES];
-	int64_t end_ms = 0, now_ms = clock_wall_ms();
-	bool ok;
+	struct give_back_work *w = g->work;
 
-	memcpy(words, w->argv, w->argc * sizeof(*words));
-	number_parse(words[at + 1].data, words[at + 1].len, 0, INT64_MAX, &end_ms);
-	words[at] = (struct kept_word){"PX", 2};
-	words[at + 1] = (struct kept_word){
-	    number, number_format(number, end_ms > now_ms ? (uint64_t)(end_ms - now_ms) : 1)};
-	ok = give_ask(g, PIECE_QUEUED, w->argc, words);
-	free(words);
-	return ok;
-}
-
-static bool send_write(struct give_back *g, size_t index, const struct kept_write *w)
-{
-	const struct node *n = model_node(g->app->model, g->work->node_id);
-	size_t at = n && !node_version_from(n, 6, 2) ? lifetime_word(w) : 0;
-	struct kept_word wire;
-
-	if (at > 0)
-		return send_remaining(g, w, at);
-	return kept_wire_at(give_writes(g), index, &wire) &&
-	       link_ask_wire(g->work->link, wire.data, wire.len, PIECE_QUEUED);
-}
-
-/* Sends as many writes as the connection takes, then EXEC. Each answer makes room for more. */
-static void send_more(struct give_back *g)
-{
-	static const struct kept_word exec = {"EXEC", 4};
-	struct give_batch *b = &g->work->batch;
-	struct kept_write w;
-
-	for (; b->at < b->end && kept_at(give_writes(g), b->at, &w); b->at++) {
-		if (g->comparison.fates[b->at] != FATE_FREE)
-			continue;
-		if (!give_select(g, w.db))
-			return;
-		if (!send_write(g, b->at, &w))
-			return;
+	give_batch_clear(&w->batch);
+	app_redraw(g->app);
+	if (g->stopping) {
+		give_end(g, GIVE_STOPPED, "Stopped after %zu writes", g->given);
+		return;
 	}
-	if (give_ask(g, PIECE_EXEC, 1, &exec))
-		b->phase = BATCH_ENDS;
+	if (w->batch_limit == 0)
+		w->batch_limit = BATCH_WRITES;
+	w->target.now_ms = give_server_now_ms(g);
+	w->target.latest_ms =
+	    g->form == GIVE_TO_FILE ? INT64_MAX : w->target.now_ms + GIVE_HORIZON_MS;
+	choose(g);
+	if (w->batch.count > 0 || w->batch.end < g->plan->group_count)
+		send_checks(g);
+	else if (g->form == GIVE_TO_FILE)
+		give_save_begin(g);
+	else
+		finish(g);
 }
 
-static void commit(struct give_back *g)
+static void advance(struct give_back *g)
 {
-	static const struct kept_word unwatch = {"UNWATCH", 7};
+	struct give_back_work *w = g->work;
+
+	w->next_group = w->batch.end;
+	w->aborts = w->losses = 0;
+	w->batch_limit = w->batch_limit < BATCH_WRITES / 2 ? w->batch_limit * 2 : BATCH_WRITES;
+	give_batch_next(g);
+}
+
+static void retry(struct give_back *g)
+{
+	struct give_back_work *w = g->work;
+	struct plan_group *first = w->batch.entries[0].group;
+
+	w->batch_limit = (w->batch_limit + 1) / 2;
+	w->aborts = w->batch.count == 1 && check(g, first) ? w->aborts + 1 : 0;
+	if (w->aborts == ABORTS_MAX) {
+		plan_leave(first, REASON_REFUSED);
+		w->aborts = 0;
+	}
+	give_batch_next(g);
+}
+
+/* --- the transaction ----------------------------------------------------------------------------- */
+
+static void add_owner(struct give_batch *b, size_t entry)
+{
+	b->owners = mem_grow(b->owners, &b->owner_room, b->owner_count + 1, sizeof(*b->owners));
+	b->owners[b->owner_count++] = entry;
+}
+
+static void select_queued(struct give_back *g, int db)
+{
+	if (db == g->work->db)
+		return;
+	give_select(g, PIECE_OTHER, 0, db);
+	add_owner(&g->work->batch, SIZE_MAX);
+}
+
+static void queue_command(int db, size_t argc, const struct kept_word *argv, void *owner)
+{
+	struct give_back *g = owner;
+	struct give_batch *b = &g->work->batch;
+
+	select_queued(g, db);
+	give_send(g, PIECE_QUEUED, b->next_entry, argc, argv);
+	add_owner(b, b->next_entry);
+	b->entries[b->next_entry].commands++;
+}
+
+/* The marker is deleted at once: it only has to appear in the stream. */
+static void queue_marker(struct give_back *g)
+{
+	struct give_batch *b = &g->work->batch;
+	struct kept_word marker = {b->marker.data, b->marker.len};
+	char writes[NUMBER_BYTES];
+	size_t len = number_format(writes, kept_count(g->plan->kept));
+
+	give_send(g, PIECE_OTHER, 0, 3,
+		  (struct kept_word[]){word_of("SET"), marker, {writes, len}});
+	give_send(g, PIECE_OTHER, 0, 2, (struct kept_word[]){word_of("DEL"), marker});
+	add_owner(b, SIZE_MAX);
+	add_owner(b, SIZE_MAX);
+	b->is_sending = true;
+}
+
+/* A slow transfer may outlast the expiry times that were checked. True: some groups were left for that reason. */
+static bool leave_overdue(struct give_back *g)
+{
+	const struct give_back_work *w = g->work;
+	bool any = false;
+
+	if (give_server_now_ms(g) + GIVE_TIMEOUT_MS <= w->target.latest_ms)
+		return false;
+	for (size_t i = 0; i < w->batch.count; i++) {
+		const struct batch_entry *e = &w->batch.entries[i];
+
+		if (e->rewrite && (e->has_expiring_field || rewrite_is_timed(e->rewrite))) {
+			plan_leave(e->group, REASON_EXPIRY);
+			any = true;
+		}
+	}
+	return any;
+}
+
+static void send_slice(struct give_back *g)
+{
+	struct give_back_work *w = g->work;
+	struct give_batch *b = &w->batch;
+
+	w->slice_bytes = 0;
+	while (b->next_entry < b->count) {
+		struct batch_entry *e = &b->entries[b->next_entry];
+
+		if (w->in_flight >= SLICE_COMMANDS || w->slice_bytes >= SLICE_BYTES)
+			return;
+		if (!e->rewrite || !rewrite_next(e->rewrite, queue_command, g))
+			b->next_entry++;
+	}
+	b->is_sending = false;
+	if (leave_overdue(g))
+		give_disconnect(g);
+	else
+		send_name(g, PIECE_EXEC, "EXEC");
+}
+
+static void fail(struct give_back *g, const char *error)
+{
+	give_end(g, GIVE_FAILED, "%zu writes were given back, then the new master refused: %s",
+		 g->given, error);
+}
+
+void give_batch_commit(struct give_back *g)
+{
 	struct give_batch *b = &g->work->batch;
 	bool any = false;
 
-	if (somebody_else_gives(g)) {
-		give_end(g, GIVE_FAILED,
-			 "Another redoubt gives them back right now, after %zu writes of this one. "
-			 "Open this again",
-			 g->given);
+	if (b->error[0]) {
+		fail(g, b->error);
 		return;
 	}
-	for (size_t i = b->from, end; i < b->end; i = end) {
-		end = unit_end(give_writes(g), i);
-		any |= check_unit(g, i, end);
+	for (size_t i = 0; i < b->count; i++) {
+		struct batch_entry *e = &b->entries[i];
+
+		if (check(g, e->group) && !rewrite_start(e->rewrite))
+			plan_leave(e->group, REASON_EXPIRY);
+		any |= e->group->action == PLAN_GIVE;
+		if (e->group->action == PLAN_GIVE)
+			continue;
+		rewrite_free(e->rewrite);
+		e->rewrite = NULL;
 	}
-	b->at = b->from;
-	if (!any) {
-		give_ask(g, PIECE_OTHER, 1, &unwatch);
-		next_batch(g);
+	if (!any || g->form == GIVE_TO_FILE) {
+		if (g->form == GIVE_TO_MASTER)
+			send_name(g, PIECE_OTHER, "EXEC"); /* ends the empty transaction */
+		advance(g);
 		return;
 	}
-	b->phase = BATCH_SENDS;
-	if (begin_transaction(g))
-		send_more(g);
+	queue_marker(g);
+	send_slice(g);
 }
 
-/* --- the answers --------------------------------------------------------------------------------- */
+/* --- replies ------------------------------------------------------------------------------------- */
 
-/* Looks for writes that were refused. EXEC answers the mark first, then each write and each SELECT. */
-static void check_answers(struct give_back *g, const struct reply *reply)
+static void note_refusal(struct give_back *g, const struct reply *error)
 {
-	const struct give_batch *b = &g->work->batch;
-	size_t answer = 1;
-	int db = 0;
-	struct kept_write w;
-
-	for (size_t i = b->from; i < b->end && kept_at(give_writes(g), i, &w); i++) {
-		const struct reply *r;
-
-		if (g->comparison.fates[i] != FATE_FREE)
-			continue;
-		answer += w.db != db;
-		db = w.db;
-		r = answer < reply->element_count ? reply->elements[answer] : NULL;
-		answer++;
-		if (r && r->type != REPLY_ERROR) {
-			note_given(g, i);
-			continue;
-		}
-		if (g->failed++ == 0 && r)
-			text_clean(g->refused, sizeof(g->refused), r->str, r->len);
-		newer_add(g->work->newer, &w);
-	}
-	done_with_batch(g);
+	if (g->refused[0] == '\0')
+		text_clean(g->refused, sizeof(g->refused), error->str, error->len);
 }
 
-static void take_exec(struct give_back *g, const struct reply *reply)
+static void settle(struct give_back *g, const struct batch_entry *e)
+{
+	if (!e->has_failed) {
+		e->group->action = PLAN_GIVEN;
+		g->given += e->group->write_count;
+		return;
+	}
+	plan_leave(e->group, e->commands == 1 ? REASON_REFUSED : REASON_DAMAGED);
+	for (size_t rank = 0; e->commands > 1 && rank < e->group->key_count; rank++) {
+		struct key_ref key = plan_member(g->plan, e->group, rank);
+
+		changes_note_damage(follower_changes(give_follower(g)), &key);
+	}
+}
+
+static void read_exec(struct give_back *g, const struct reply *reply)
 {
 	struct give_batch *b = &g->work->batch;
-	char words[160];
+	char error[sizeof(b->error)];
 
-	/* A transaction that was not done has selected no database either. */
-	if (reply->type != REPLY_ARRAY)
-		g->work->db = 0;
 	if (reply->type == REPLY_ARRAY) {
-		check_answers(g, reply);
-	} else if (reply->type == REPLY_ERROR) {
-		text_clean(words, sizeof(words), reply->str, reply->len);
-		give_end(g, GIVE_FAILED, "%zu writes were given back, then %.60s refused: %s",
-			 g->given, "the new master", b->error[0] ? b->error : words);
-		return;
+		for (size_t i = 0; i < reply->element_count && i < b->owner_count; i++) {
+			if (reply->elements[i]->type != REPLY_ERROR || b->owners[i] == SIZE_MAX)
+				continue;
+			b->entries[b->owners[i]].has_failed = true;
+			note_refusal(g, reply->elements[i]);
+		}
+		for (size_t i = 0; i < b->count; i++)
+			if (b->entries[i].rewrite)
+				settle(g, &b->entries[i]);
+		advance(g);
+	} else if (b->error[0]) {
+		fail(g, b->error);
+	} else if (reply->type == REPLY_ERROR && strstr(reply->str, "because of:")) {
+		text_clean(error, sizeof(error), reply->str, reply->len);
+		fail(g, error);
+	} else {
+		retry(g); /* a watched key has changed, or a group was refused when it was queued */
 	}
-	/* EXEC returns nil and does nothing if a key was changed after WATCH. The stream tells which one. */
-	next_batch(g);
 }
 
-/* True if the slot has moved to another shard since. */
-static bool is_elsewhere(const char *error)
+static bool has_code(const struct reply *error, const char *code)
 {
-	return strncmp(error, "MOVED ", 6) == 0 || strncmp(error, "ASK ", 4) == 0;
+	return strncmp(error->str, code, strlen(code)) == 0;
 }
 
-static void leave_batch(struct give_back *g)
+/* An error about a command or a key leaves one group. One about the server's state, such as OOM, ends the give-back. */
+static void read_error(struct give_back *g, enum give_piece piece, size_t entry,
+		       const struct reply *error)
 {
-	static const struct kept_word unwatch = {"UNWATCH", 7};
-	const struct give_batch *b = &g->work->batch;
+	struct give_batch *b = &g->work->batch;
+	bool has_moved =
+	    has_code(error, "MOVED ") || has_code(error, "ASK ") || has_code(error, "TRYAGAIN ");
+	bool is_refused = has_code(error, "ERR ") || has_code(error, "WRONGTYPE ") ||
+			  (has_code(error, "NOPERM ") && piece != PIECE_WATCH);
 
-	leave_unit(g, b->from, b->end);
-	give_ask(g, PIECE_OTHER, 1, &unwatch);
-	next_batch(g);
+	if (piece != PIECE_OTHER && (has_moved || is_refused)) {
+		bool is_limit = piece == PIECE_LIMIT && has_code(error, "ERR ");
+
+		plan_leave(b->entries[entry].group, has_moved  ? REASON_MOVED
+						    : is_limit ? REASON_LIMIT
+							       : REASON_REFUSED);
+		if (!has_moved && !is_limit)
+			note_refusal(g, error);
+	} else if (!has_moved && b->error[0] == '\0') {
+		text_clean(b->error, sizeof(b->error), error->str, error->len);
+	}
 }
 
-void give_batch_reply(struct give_back *g, enum give_piece piece, const struct reply *reply)
+void give_batch_reply(struct give_back *g, enum give_piece piece, size_t entry,
+		      const struct reply *reply)
 {
 	struct give_batch *b = &g->work->batch;
 
-	if (reply->type == REPLY_ERROR && b->error[0] == '\0' && piece != PIECE_EXEC)
-		text_clean(b->error, sizeof(b->error), reply->str, reply->len);
-	if (piece == PIECE_ROLE && is_elsewhere(b->error))
-		leave_batch(g);
-	else if (piece == PIECE_ROLE && b->error[0] != '\0')
-		give_end(g, GIVE_FAILED, "%zu writes were given back, then: %s", g->given,
-			 b->error);
-	else if (piece == PIECE_ROLE)
-		take_role(g, reply);
-	else if (piece == PIECE_EXEC)
-		take_exec(g, reply);
-	else if (b->phase == BATCH_SENDS)
-		send_more(g);
+	if (piece == PIECE_EXEC) {
+		read_exec(g, reply);
+		return;
+	}
+	if (reply->type == REPLY_ERROR)
+		read_error(g, piece, entry, reply);
+	else if (piece != PIECE_OTHER && b->entries[entry].group->action == PLAN_GIVE)
+		give_probe_reply(g, piece, &b->entries[entry], reply);
+	if (b->is_sending && g->work->in_flight == 0)
+		send_slice(g);
 }

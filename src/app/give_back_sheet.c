@@ -10,40 +10,19 @@
 #include "base/text.h"
 #include "base/units.h"
 
-#define COLLISIONS_SHOWN 12
-#define WORD_BYTES       32
-#define COMMAND_BYTES    90
+#define PAGE_KEYS     40
+#define WORD_BYTES    32
+#define COMMAND_BYTES 90
 
 static const char *plural(size_t count)
 {
 	return count == 1 ? "" : "s";
 }
 
-void give_back_rest(const struct give_back *g, char *out, size_t size)
-{
-	const struct kept_comparison *c = &g->comparison;
-	size_t left = c->colliding_writes + g->changed;
-	char failed[60] = "", never[60] = "";
-
-	if (g->failed > 0)
-		text_format(failed, sizeof(failed), "%s%zu refused", left > 0 ? ", " : "",
-			    g->failed);
-	if (c->never_writes > 0)
-		text_format(never, sizeof(never), "%s%zu not repeated",
-			    left + g->failed > 0 ? ", " : "", c->never_writes);
-	out[0] = '\0';
-	if (left > 0)
-		text_format(out, size, "%zu left: the new master has newer ones%s%s", left, failed,
-			    never);
-	else if (failed[0] || never[0])
-		text_format(out, size, "%s%s", failed, never);
-}
-
 /* --- the writes ---------------------------------------------------------------------------------- */
 
 static void say_kept(const struct give_back *g, const struct kept_set *s, struct sheet *out)
 {
-	const struct kept_comparison *c = &g->comparison;
 	char from[CLOCK_ISO_BYTES], to[CLOCK_ISO_BYTES], bytes[UNITS_BYTES];
 	char commands[160] = "";
 
@@ -51,10 +30,10 @@ static void say_kept(const struct give_back *g, const struct kept_set *s, struct
 		       units_bytes(s->facts.bytes, bytes), clock_format_hms(s->first_wall_ms, from),
 		       clock_format_hms(s->last_wall_ms, to));
 	if (s->facts.state == KEPT_PARTLY)
-		sheet_line_add(out, HEALTH_CRITICAL, "lost", "all after them: %s", s->facts.why);
-	for (size_t i = 0; i < c->command_count; i++)
+		sheet_line_add(out, HEALTH_CRITICAL, "lost", "%s", s->facts.why);
+	for (size_t i = 0; g->plan && i < g->plan->command_count; i++)
 		text_append(commands, sizeof(commands), "%s%s %zu", i > 0 ? ", " : "",
-			    c->commands[i].name, c->commands[i].count);
+			    g->plan->commands[i].name, g->plan->commands[i].count);
 	if (commands[0])
 		sheet_line_add(out, HEALTH_OK, "commands", "%s", commands);
 }
@@ -71,57 +50,83 @@ static void format_write(const struct kept_write *w, char *out, size_t size)
 	}
 }
 
-static void say_collisions(const struct give_back *g, struct sheet *out)
+static void add_key(const struct give_back *g, size_t index, struct sheet *out)
 {
-	const struct kept_comparison *c = &g->comparison;
-	char key[WORD_BYTES * 2], old[COMMAND_BYTES], newer[COMMAND_BYTES];
-	struct kept_collision at;
+	static const char *const labels[PLAN_ACTIONS] = {[PLAN_GIVE] = "give back",
+							 [PLAN_LEAVE] = "leave",
+							 [PLAN_GIVEN] = "given back",
+							 [PLAN_SAME] = "already gone"};
+	struct plan_row row = plan_row_at(g->plan, index);
+	char key[WORD_BYTES * 3], db[16] = "", last[COMMAND_BYTES] = "";
+	bool is_left = row.action == PLAN_LEAVE;
+	struct kept_write w;
 
-	for (size_t i = 0; i < COLLISIONS_SHOWN && give_writes(g) &&
-			   kept_collision_at(give_writes(g), g->work->changes, c, i, &at);
-	     i++) {
-		text_clean(key, sizeof(key), at.key.data, at.key.len);
-		format_write(&at.old_last, old, sizeof(old));
-		format_write(&at.newer_last, newer, sizeof(newer));
-		sheet_line_add(out, HEALTH_WARNING, i == 0 ? "by hand" : "", "%s: kept %s; now %s",
-			       key, old,
-			       g->unknown && at.newer_writes > 0 ? "there, perhaps newer"
-			       : newer[0]                        ? newer
-					  : "as before, but tied to one that is not");
-	}
-	if (c->colliding_keys > COLLISIONS_SHOWN)
-		sheet_line_add(out, HEALTH_WARNING, "", "%zu more keys",
-			       c->colliding_keys - COLLISIONS_SHOWN);
+	text_clean(key, sizeof(key), row.key.name.data, row.key.name.len);
+	if (row.key.db > 0)
+		text_format(db, sizeof(db), " (db %d)", row.key.db);
+	if (kept_at(g->plan->kept, row.last_write, &w))
+		format_write(&w, last, sizeof(last));
+	sheet_line_add(out, is_left ? HEALTH_WARNING : HEALTH_OK, labels[row.action],
+		       "%s%s: %s%s%s%s", key, db, plan_reason_name(row.reason), is_left ? "; " : "",
+		       row.writes > 1 ? "last " : "", last);
+}
+
+static size_t page_count(const struct give_back *g)
+{
+	return (g->plan->row_count + PAGE_KEYS - 1) / PAGE_KEYS;
+}
+
+void give_back_turn_page(struct app *app, int step)
+{
+	struct give_back *g = app->give_back;
+
+	if (g && g->plan && page_count(g) > 0)
+		g->page = (g->page + (step > 0 ? 1 : page_count(g) - 1)) % page_count(g);
+}
+
+void give_back_add_keys(const struct give_back *g, struct sheet *out)
+{
+	size_t first = g->page * PAGE_KEYS, end = first + PAGE_KEYS;
+
+	/* While a thread saves the writes, nobody else may read them. */
+	if (!g->plan || g->stage == GIVE_RUNS)
+		return;
+	if (end > g->plan->row_count)
+		end = g->plan->row_count;
+	if (page_count(g) > 1)
+		sheet_line_add(out, HEALTH_OK, "keys",
+			       "%zu to %zu of %zu; Left and Right show others", first + 1, end,
+			       g->plan->row_count);
+	for (size_t i = first; i < end; i++)
+		add_key(g, i, out);
 }
 
 static void say_plan(const struct give_back *g, struct sheet *out)
 {
-	const struct kept_comparison *c = &g->comparison;
+	const struct plan_totals *t = &g->plan->totals;
+	size_t writes = t->writes[PLAN_GIVE] + t->writes[PLAN_SAME];
+	size_t keys = t->keys[PLAN_GIVE] + t->keys[PLAN_SAME];
 	char to[ENDPOINT_TEXT_BYTES];
 
-	endpoint_format(&g->to, to);
-	sheet_line_add(out, c->free_writes > 0 ? HEALTH_OK : HEALTH_WARNING, "can go back",
-		       "%zu write%s on %zu key%s that %.80s has not changed since", c->free_writes,
-		       plural(c->free_writes), c->free_keys, plural(c->free_keys), to);
+	if (g->stage != GIVE_DONE)
+		sheet_line_add(out, writes > 0 ? HEALTH_OK : HEALTH_WARNING, "can go back",
+			       "%zu write%s on %zu key%s that %s has not changed since", writes,
+			       plural(writes), keys, plural(keys), endpoint_format(&g->to, to));
 	if (g->before > 0)
 		sheet_line_add(out, HEALTH_OK, "given", "%zu write%s before", g->before,
 			       plural(g->before));
-	if (c->colliding_writes > 0)
-		sheet_line_add(out, HEALTH_WARNING, "stay here",
-			       "%zu write%s on %zu key%s that %.80s %s, or tied to such a key",
-			       c->colliding_writes, plural(c->colliding_writes), c->colliding_keys,
-			       plural(c->colliding_keys), to,
-			       g->unknown ? "may have changed" : "has changed as well");
-	if (g->unknown)
-		sheet_line_add(out, HEALTH_WARNING, "because",
-			       "%.80s %s: every key that is there counts as changed", to,
-			       g->unknown);
-	if (c->never_writes > 0)
-		sheet_line_add(
-		    out, HEALTH_WARNING, "never",
-		    "%zu command%s about whole databases, such as FLUSHALL: not repeated",
-		    c->never_writes, plural(c->never_writes));
-	say_collisions(g, out);
+	if (t->writes[PLAN_LEAVE] > 0)
+		sheet_line_add(out, HEALTH_WARNING, "left to you", "%zu write%s on %zu key%s",
+			       t->writes[PLAN_LEAVE], plural(t->writes[PLAN_LEAVE]),
+			       t->keys[PLAN_LEAVE], plural(t->keys[PLAN_LEAVE]));
+	for (enum plan_reason reason = 0; reason < PLAN_REASONS; reason++)
+		if (t->left_keys[reason] > 0)
+			sheet_line_add(out,
+				       reason == REASON_DAMAGED ? HEALTH_CRITICAL : HEALTH_WARNING,
+				       "", "%zu %s: %s%s%s", t->left_keys[reason],
+				       plan_reason_name(reason), plan_reason_text(reason),
+				       reason == REASON_UNPROVEN && g->unproven[0] ? ": " : "",
+				       reason == REASON_UNPROVEN ? g->unproven : "");
 }
 
 /* --- the choices --------------------------------------------------------------------------------- */
@@ -132,8 +137,9 @@ static void say_forms(const struct give_back *g, struct sheet *out)
 						      [GIVE_TO_FILE] = "save to a file",
 						      [GIVE_TO_NOBODY] = "throw away"};
 	static const char *const commands[GIVE_FORMS] = {
-	    [GIVE_TO_MASTER] = "the writes that can go back, in their order",
-	    [GIVE_TO_FILE] = "all of them to a file for redis-cli --pipe, which only you can read",
+	    [GIVE_TO_MASTER] = "the writes that can go back, each key in one transaction",
+	    [GIVE_TO_FILE] =
+		"a file for redis-cli --pipe, and a second one with what is left to you",
 	    [GIVE_TO_NOBODY] = "nothing: ALL THESE WRITES ARE LOST then"};
 
 	memcpy(out->forms, forms, sizeof(forms));
@@ -170,14 +176,13 @@ static void say_state(const struct give_back *g, struct sheet *out)
 	out->keys = NULL;
 	if (g->stage == GIVE_LOOKING) {
 		text_format(out->outcome, sizeof(out->outcome),
-			    "Looking at what the new master has changed since");
+			    "Checking what the new master has changed");
 	} else if (g->stage == GIVE_RUNS && g->form == GIVE_TO_MASTER) {
 		text_format(out->outcome, sizeof(out->outcome), "%zu of %zu writes given back%s",
-			    g->given, g->comparison.free_writes,
-			    g->stopping ? ", then it stops" : "");
-		out->keys = g->stopping ? NULL : "s: stop between two writes";
+			    g->given, g->planned, g->stopping ? ", then it stops" : "");
+		out->keys = g->stopping ? NULL : "s: stop between two transactions";
 	} else if (g->stage != GIVE_PLANNED) {
-		text_format(out->outcome, sizeof(out->outcome), "%s", g->outcome);
+		text_format(out->outcome, sizeof(out->outcome), "%s", buf_str(&g->outcome));
 	}
 	if (g->stage == GIVE_STOPPED)
 		out->keys = "c: continue";
@@ -198,7 +203,7 @@ void give_back_fill_sheet(const struct app *app, struct sheet *s)
 	say_state(g, s);
 	if (set && set->kept)
 		say_kept(g, set, s);
-	if (g->compared && set && set->kept)
+	if (g->plan)
 		say_plan(g, s);
 	if (g->refused[0])
 		sheet_line_add(s, HEALTH_CRITICAL, "refused", "%s", g->refused);
@@ -211,5 +216,5 @@ void give_back_fill_sheet(const struct app *app, struct sheet *s)
 	text_format(s->confirm, sizeof(s->confirm), "%s", g->name);
 	s->confirm_what = "the set";
 	if (g->form == GIVE_TO_MASTER)
-		text_format(s->target, sizeof(s->target), "%.80s", endpoint_format(&g->to, to));
+		text_format(s->target, sizeof(s->target), "%s", endpoint_format(&g->to, to));
 }

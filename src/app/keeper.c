@@ -9,6 +9,7 @@
 
 #include "app/ahead.h"
 #include "app/app.h"
+#include "app/follower.h"
 #include "app/kept_elsewhere.h"
 #include "app/stream_db.h"
 #include "base/clock.h"
@@ -351,7 +352,8 @@ size_t keeper_room(const struct keeper *k)
 	size_t used = 0;
 
 	for (size_t i = 0; i < k->count; i++)
-		used += k->sets[i]->kept ? kept_bytes(k->sets[i]->kept) : 0;
+		used += (k->sets[i]->kept ? kept_bytes(k->sets[i]->kept) : 0) +
+			follower_bytes(k->sets[i]->follower);
 	return used < KEEPER_BYTES ? KEEPER_BYTES - used : 0;
 }
 

@@ -21,12 +21,18 @@
 #include "net/local.h"
 
 #define VISITORS_MAX 8
-#define WORDS_MAX    4
-#define OUT_BYTES    (1024 * 1024) /* a visitor that leaves more unread is sent away */
-#define IDLE_MS      (6 * 60 * 1000)
-#define STEP_MS      1000
+#define WORDS_MAX    5
+#define ROWS_BYTES                                                                                 \
+	(64 * 1024) /* of the list of keys, added whenever the client has read the rest */
+#define IDLE_MS (6 * 60 * 1000)
+#define STEP_MS 1000
+
+enum request { REQUEST_GIVE, REQUEST_DISMISS, REQUEST_SAVE, REQUEST_PLAN };
 
 struct visitor {
+	enum request request;
+	bool is_listing;
+	size_t next_row; /* of the plan */
 	struct kept_door *door;
 	int fd;
 	ev_io readable, writable;
@@ -110,6 +116,7 @@ static void ask(struct visitor *v, const struct give_back *g)
 	char line[400];
 
 	give_back_fill_sheet(v->door->app, s);
+	give_back_add_keys(g, s);
 	say(v, DOOR_SHEET, s->title);
 	for (size_t i = 0; i < s->line_count; i++) {
 		text_format(line, sizeof(line), "%-2s %-13s %s",
@@ -123,12 +130,68 @@ static void ask(struct visitor *v, const struct give_back *g)
 
 static int status_of(const struct give_back *g)
 {
-	if (g->stage == GIVE_DONE)
-		return g->comparison.colliding_writes + g->changed + g->failed > 0 ? EXIT_PARTLY
-										   : 0;
-	if (g->stage == GIVE_BLOCKED)
+	if (g->stage == GIVE_BLOCKED || (g->stage == GIVE_PLANNED && g->planned == 0))
 		return EXIT_REFUSED;
+	if (g->stage == GIVE_DONE || g->stage == GIVE_PLANNED)
+		return give_back_left(g) > 0 ? EXIT_PARTLY : 0;
 	return g->given > 0 ? EXIT_PARTLY : EXIT_UNCHANGED;
+}
+
+static void conclude(struct visitor *v, const struct give_back *g)
+{
+	struct buf text = BUF_INIT;
+
+	if (g->stage != GIVE_PLANNED)
+		buf_addstr(&text, buf_str(&g->outcome));
+	else if (v->request == REQUEST_PLAN)
+		buf_addf(&text,
+			 "dry run: %zu writes would be given back, %zu left for the operator",
+			 g->planned, give_back_left(g));
+	else
+		buf_addstr(&text,
+			   "none of the writes can be given back; --save writes them to a file");
+	if (g->plan && g->plan->totals.left_keys[REASON_UNPROVEN] > 0 && g->unproven[0])
+		buf_addf(&text, " (the new master's changes are not known: %s)", g->unproven);
+	end(v, status_of(g), buf_str(&text));
+	give_back_close(v->door->app); /* the give-back was opened for this visitor */
+	buf_free(&text);
+}
+
+/* A dry run lists every key, any other run those that were neither applied nor saved for loading. */
+static bool is_listed(const struct visitor *v, const struct give_back *g, size_t row)
+{
+	enum plan_action action = plan_row_at(g->plan, row).action;
+
+	return v->request == REQUEST_PLAN || action == PLAN_LEAVE ||
+	       (action == PLAN_GIVE && g->stage != GIVE_DONE && v->request == REQUEST_GIVE);
+}
+
+static void list_keys(struct visitor *v, const struct give_back *g)
+{
+	struct buf line = BUF_INIT;
+
+	v->is_listing = true;
+	for (; g->plan && v->next_row < g->plan->row_count && v->out.len < ROWS_BYTES;
+	     v->next_row++) {
+		if (!is_listed(v, g, v->next_row))
+			continue;
+		buf_reset(&line);
+		give_back_format_row(g, v->next_row, v->format, &line);
+		say(v, DOOR_PRINT, line.data);
+	}
+	mem_wipe_free(line.data, line.cap);
+	if (!g->plan || v->next_row == g->plan->row_count)
+		conclude(v, g);
+}
+
+static void offer(struct visitor *v, const struct give_back *g)
+{
+	if (v->request == REQUEST_PLAN || (v->request == REQUEST_GIVE && g->planned == 0)) {
+		list_keys(v, g);
+		return;
+	}
+	give_back_choose(v->door->app, v->request == REQUEST_SAVE ? GIVE_TO_FILE : GIVE_TO_MASTER);
+	ask(v, g);
 }
 
 static void tell_progress(struct visitor *v, const struct give_back *g)
@@ -140,8 +203,7 @@ static void tell_progress(struct visitor *v, const struct give_back *g)
 		return;
 	v->told_given = g->given;
 	v->told_ms = v->heard_ms = now_ms;
-	text_format(text, sizeof(text), "%zu of %zu writes given back", g->given,
-		    g->comparison.free_writes);
+	text_format(text, sizeof(text), "%zu of %zu writes given back", g->given, g->planned);
 	say_line(v, (struct run_line){.event = RUN_STEP, .detail = text});
 }
 
@@ -159,20 +221,17 @@ static void follow(struct visitor *v)
 	v->stage = g->stage;
 	if (g->stage == GIVE_RUNS)
 		tell_progress(v, g);
-	else if (g->stage == GIVE_PLANNED && before != GIVE_PLANNED && !g->is_lost &&
-		 g->comparison.free_writes == 0)
-		end(v, EXIT_REFUSED, "none of the writes can go back: save them on the screen");
 	else if (g->stage == GIVE_PLANNED && before != GIVE_PLANNED)
-		ask(v, g);
-	else if (g->stage != GIVE_LOOKING && g->stage != GIVE_PLANNED)
-		end(v, status_of(g), g->outcome);
-	if (v->ends)
-		give_back_close(v->door->app); /* the give-back was opened for this visitor */
+		offer(v, g);
+	else if (v->is_listing || (g->stage != GIVE_LOOKING && g->stage != GIVE_PLANNED))
+		list_keys(v, g);
 }
 
-/* Gives the writes back; or, if no redoubt has them any more, has the visitor dismiss their loss. */
-static void give(struct visitor *v, const char *name, const char *target, bool dismisses)
+/* Opens the give-back; or, if no redoubt has the writes any more, has the visitor dismiss their loss. */
+static void give(struct visitor *v, enum request request, const char *const *words)
 {
+	const char *name = words[2], *target = words[3];
+	bool dismisses = request == REQUEST_DISMISS;
 	struct app *app = v->door->app;
 	const struct kept_set *s = kept_list_find(app, name, target);
 	char why[200];
@@ -181,13 +240,17 @@ static void give(struct visitor *v, const char *name, const char *target, bool d
 	if (!s || (s->kept != NULL) == dismisses || (dismisses && s->facts.writes > 0)) {
 		say(v, DOOR_END, "-1"); /* not here, but another redoubt may have them */
 		v->ends = true;
-	} else if (app_is_read_only(app, s->parting.deployment_id)) {
+	} else if ((request == REQUEST_GIVE || dismisses) &&
+		   app_is_read_only(app, s->parting.deployment_id)) {
 		end(v, EXIT_REFUSED, "read-only: nothing can be given back");
 	} else if (app->give_back) {
 		end(v, EXIT_REFUSED, "somebody else is deciding about kept writes right now");
 	} else if (!give_back_open(app, s, why, sizeof(why))) {
 		end(v, EXIT_REFUSED, why);
 	} else {
+		if (words[4][0] == '/')
+			app->give_back->directory = mem_strdup(words[4]);
+		v->request = request;
 		v->set_id = s->id;
 		v->stage = GIVE_LOOKING;
 		follow(v);
@@ -229,14 +292,15 @@ static void tell_neighbour(struct visitor *v)
 
 static void take_request(struct visitor *v, char *line)
 {
-	const char *words[WORDS_MAX] = {"", "", "", ""};
+	const char *words[WORDS_MAX] = {"", "", "", "", ""};
 	char *rest = line;
 
 	for (size_t i = 0; i < WORDS_MAX && rest; i++)
-		words[i] = strsep(&rest, "\t");
-	if (strcmp(words[0], "yes") == 0 && giving(v) && v->stage == GIVE_PLANNED) {
+		words[i] = i + 1 < WORDS_MAX ? strsep(&rest, "\t") : rest;
+	if (strcmp(words[0], "yes") == 0 && giving(v) && v->stage == GIVE_PLANNED &&
+	    !v->is_listing) {
 		if (!give_back_start(v->door->app)) {
-			end(v, EXIT_REFUSED, giving(v)->outcome);
+			end(v, EXIT_REFUSED, buf_str(&giving(v)->outcome));
 			give_back_close(v->door->app);
 		}
 	} else if (strcmp(words[0], "stop") == 0 && giving(v)) {
@@ -248,9 +312,13 @@ static void take_request(struct visitor *v, char *line)
 		else if (strcmp(words[0], "known") == 0)
 			tell_neighbour(v);
 		else if (strcmp(words[0], "give") == 0)
-			give(v, words[2], words[3], false);
+			give(v, REQUEST_GIVE, words);
+		else if (strcmp(words[0], "save") == 0)
+			give(v, REQUEST_SAVE, words);
+		else if (strcmp(words[0], "plan") == 0)
+			give(v, REQUEST_PLAN, words);
 		else if (strcmp(words[0], "dismiss") == 0)
-			give(v, words[2], words[3], true);
+			give(v, REQUEST_DISMISS, words);
 		else
 			say(v, DOOR_END, "64"); /* EX_USAGE of sysexits.h */
 		v->ends |= v->set_id == 0;
@@ -282,13 +350,18 @@ static void on_writable(struct ev_loop *loop, ev_io *w, int events)
 {
 	struct visitor *v = w->data;
 	ssize_t put = write(v->fd, v->out.data, v->out.len);
+	bool has_failed = put < 0 && errno != EAGAIN && errno != EINTR;
 
 	(void)events;
-	if (put > 0)
+	if (put > 0) {
 		buf_consume(&v->out, (size_t)put);
+		v->heard_ms = clock_mono_ms();
+	}
+	if (v->out.len == 0 && v->is_listing)
+		follow(v);
 	if (v->out.len == 0)
 		ev_io_stop(loop, w);
-	if ((v->out.len == 0 && v->ends) || v->out.len > OUT_BYTES)
+	if (has_failed || (v->out.len == 0 && v->ends))
 		send_away(v);
 }
 
@@ -323,6 +396,9 @@ static void on_guest(struct ev_loop *loop, ev_io *w, int events)
 	size_t place = 0;
 
 	(void)events;
+	/* Without a free descriptor the connection stays in the queue, and the socket readable. The next tick tries again. */
+	if (fd < 0)
+		ev_io_stop(loop, w);
 	while (place < VISITORS_MAX && d->visitors[place])
 		place++;
 	if (fd >= 0 && place == VISITORS_MAX)
@@ -343,6 +419,8 @@ void kept_door_tick(struct kept_door *d)
 {
 	int64_t now_ms = clock_mono_ms();
 
+	if (d)
+		ev_io_start(d->app->loop, &d->guest);
 	for (size_t i = 0; d && i < VISITORS_MAX; i++) {
 		struct visitor *v = d->visitors[i];
 

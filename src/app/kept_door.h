@@ -9,12 +9,13 @@
 
 #include "base/buf.h"
 
-#define DOOR_LINE_BYTES 1024 /* longest request */
+#define DOOR_LINE_BYTES 8192 /* longest request */
 #define DOOR_PREFIX     "kept-"
 #define DOOR_SUFFIX     ".sock"
 
 /* Requests, with a tab between two words: "list FORMAT TARGET", "give FORMAT NAME TARGET", or "dismiss FORMAT NAME TARGET" if
- * the writes are lost; then "yes" or "stop" while one of the last two runs. FORMAT is text or json, TARGET any member of the
+ * the writes are lost, "save FORMAT NAME TARGET DIRECTORY", or "plan FORMAT NAME TARGET" for a dry run; then "yes" or
+ * "stop" while a give-back is open. FORMAT is text or json, TARGET any member of the
  * deployment, or empty for all. Other redoubts send "known" (neighbours.h): the answer is a list in JSON that also has what
  * tells two sets apart.
  *

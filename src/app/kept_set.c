@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "app/app.h"
+#include "app/follower.h"
 #include "app/keeper.h"
 #include "app/stream_db.h"
 #include "base/clock.h"
@@ -175,7 +176,7 @@ void kept_set_becomes(struct kept_set *s, enum kept_state state, int64_t left, c
 	s->facts.left = left;
 	snprintf(s->facts.why, sizeof(s->facts.why), "%.119s", why ? why : "");
 	s->decide_by_ms = clock_mono_ms() + (int64_t)KEEPER_HOURS * 3600 * 1000;
-	if (kept_set_is_open(s))
+	if (kept_set_is_open(s) || s->busy)
 		return;
 	kept_free(s->kept);
 	s->kept = NULL;
@@ -266,8 +267,25 @@ static void expire(struct kept_set *s)
 	kept_lose(&s->facts, why);
 }
 
+/* Wipes decided writes once their give-back is closed, and follows the new master for as long as the writes are here. */
+static void tend_follower(struct kept_set *s)
+{
+	if (s->kept && !s->busy && !kept_set_is_open(s)) {
+		kept_free(s->kept);
+		s->kept = NULL;
+	}
+	if (s->kept && !s->follower)
+		s->follower = follower_new(s);
+	if (!s->kept) {
+		follower_free(s->follower);
+		s->follower = NULL;
+	}
+	follower_tick(s->follower);
+}
+
 void kept_set_tick(struct kept_set *s, int64_t now_ms)
 {
+	tend_follower(s);
 	if (!s->kept)
 		return;
 	if (s->facts.state != KEPT_GROWING) {
@@ -327,6 +345,7 @@ struct kept_set *kept_set_new(struct app *app, struct keeper *keeper, uint32_t i
 	s->kept = kept_new(KEEPER_BYTES);
 	if (!s->kept)
 		kept_set_becomes(s, KEPT_LOST, 0, "no memory left");
+	tend_follower(s);
 	return s;
 }
 
@@ -356,6 +375,7 @@ void kept_set_free(struct kept_set *s)
 	/* A thread that hangs may still read them; the program ends. */
 	if (s->busy)
 		return;
+	follower_free(s->follower);
 	kept_free(s->kept);
 	free(s);
 }

@@ -10,6 +10,7 @@
 #define DOOR_NAME_BYTES 40
 
 struct app;
+struct follower;
 struct keeper;
 struct tail;
 
@@ -21,6 +22,7 @@ struct kept_set {
 	char name[NAME_BYTES]; /* the set's name; for a shard its old master's address */
 	struct endpoint old_master, new_master; /* addresses when the set was made */
 	struct kept *kept;                      /* NULL: wiped, or never here */
+	struct follower *follower;              /* of the new master, as long as `kept` is here */
 	/* The socket of another redoubt that has the writes (kept_elsewhere.h); "": none. */
 	char door[DOOR_NAME_BYTES];
 	uint32_t heard_round; /* round in which that redoubt last reported them */
@@ -42,7 +44,6 @@ struct kept_set {
 	bool is_told;
 	int64_t told_ms;
 	int64_t decide_by_ms; /* when undecided writes are wiped; 0: not set yet */
-	size_t given_to;      /* all before this write were tried by some redoubt */
 	bool busy;            /* being given back or saved: nothing else may change it */
 };
 

@@ -4,6 +4,7 @@
 
 #include <dirent.h>
 #include <errno.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,11 +15,14 @@
 #include "app/run_confirm.h"
 #include "app/run_lines.h"
 #include "base/clock.h"
+#include "base/mem.h"
 #include "base/text.h"
 #include "net/local.h"
 
-#define PATH_MAX_BYTES 4096
-#define NOT_HERE       (-1) /* the redoubt that was asked has none of the writes */
+#define PATH_MAX_BYTES  4096
+#define POLL_MS         100 /* a signal that comes just before poll is noticed this much later */
+#define LIST_TIMEOUT_MS 5000
+#define NOT_HERE        (-1) /* the redoubt that was asked has none of the writes */
 
 static volatile sig_atomic_t signals, last_signal;
 
@@ -74,69 +78,107 @@ static bool is_agreed(const struct options *o, const char *name)
 	return strcmp(line, name) == 0;
 }
 
-/* Returns 0 to go on, else the exit status. */
-static int take_line(const struct options *o, int fd, const char *line, bool *over)
-{
-	const char *text = line + 1;
+struct conversation {
+	const struct options *options;
+	int fd;
+	struct buf in;
+	bool has_agreed, has_asked_to_stop, is_over;
+	int status;
+};
 
-	switch ((enum door_line)line[0]) {
-	case DOOR_PRINT:
-		fprintf(stdout, "%s\n", text);
-		fflush(stdout);
-		return 0;
-	case DOOR_SHEET:
-		if (!o->yes)
-			fprintf(stderr, "%s\n", text);
-		return 0;
-	case DOOR_ASK:
-		if (is_agreed(o, text))
-			return dprintf(fd, "yes\n") > 0 ? 0 : EXIT_UNKNOWN;
-		return signals > 0 ? end(o, 128 + last_signal, "nothing was given back")
-				   : end(o, EXIT_UNCONFIRMED, "that is another name");
-	case DOOR_END:
-		*over = true;
-		return (int)strtol(text, NULL, 10);
-	}
-	return 0;
+static void conclude(struct conversation *c, int status)
+{
+	c->is_over = true;
+	c->status = status;
 }
 
-/* Asks redoubt to stop between two writes after the first signal, and still waits for the outcome.
- * A second signal ends the wait. */
-static bool goes_on(int fd, FILE *in, int *asked)
+static void answer(struct conversation *c, const char *name)
 {
-	if (signals == *asked || !ferror(in) || signals > 1)
-		return false;
-	*asked = signals;
-	clearerr(in);
-	return dprintf(fd, "stop\n") > 0;
+	const struct options *o = c->options;
+
+	c->has_agreed = is_agreed(o, name) && signals == 0;
+	if (signals > 0)
+		conclude(c, end(o, 128 + last_signal, "nothing was given back"));
+	else if (!c->has_agreed)
+		conclude(c, end(o, EXIT_UNCONFIRMED, "that is another name"));
+	else
+		dprintf(c->fd, "yes\n");
+}
+
+static void read_line(struct conversation *c, const char *line)
+{
+	switch ((enum door_line)line[0]) {
+	case DOOR_PRINT:
+		fprintf(stdout, "%s\n", line + 1);
+		break;
+	case DOOR_SHEET:
+		if (!c->options->yes)
+			fprintf(stderr, "%s\n", line + 1);
+		break;
+	case DOOR_ASK:
+		answer(c, line + 1);
+		break;
+	case DOOR_END:
+		conclude(c, (int)strtol(line + 1, NULL, 10));
+		break;
+	}
+}
+
+static void receive(struct conversation *c)
+{
+	char data[16384], *newline;
+	ssize_t got = read(c->fd, data, sizeof(data));
+	size_t used = 0;
+
+	if (got < 0 && errno == EINTR)
+		return;
+	if (got <= 0) {
+		conclude(c, end(c->options, EXIT_UNKNOWN, "redoubt ended, or sent this away"));
+		return;
+	}
+	buf_add(&c->in, data, (size_t)got);
+	while (!c->is_over && (newline = memchr(c->in.data + used, '\n', c->in.len - used))) {
+		*newline = '\0';
+		read_line(c, c->in.data + used);
+		used = (size_t)(newline - c->in.data) + 1;
+	}
+	buf_consume(&c->in, used);
+	fflush(stdout);
+}
+
+/* The first signal asks a give-back that runs to stop, and its outcome is still awaited. Anything else ends at once. */
+static void handle_signals(struct conversation *c)
+{
+	if (signals == 0)
+		return;
+	if (!c->has_agreed)
+		conclude(c, end(c->options, 128 + last_signal, "nothing was changed"));
+	else if (signals > 1)
+		conclude(c,
+			 end(c->options, 128 + last_signal, "it stops between two transactions"));
+	else if (!c->has_asked_to_stop)
+		c->has_asked_to_stop = dprintf(c->fd, "stop\n") > 0;
 }
 
 static int talk(const struct options *o, int fd, const char *request)
 {
-	FILE *in = fdopen(fd, "r");
-	char *line = NULL;
-	size_t size = 0;
-	int status = 0, asked = 0;
-	bool over = false;
+	int64_t timeout_ms = o->timeout_ms > 0 ? o->timeout_ms : LIST_TIMEOUT_MS;
+	int64_t deadline_ms = o->lost_writes ? clock_mono_ms() + timeout_ms : INT64_MAX;
+	struct conversation c = {.options = o, .fd = fd};
+	struct pollfd waiting = {.fd = fd, .events = POLLIN};
 
-	if (!in || dprintf(fd, "%s", request) < 0)
-		over = true;
-	while (!over && status == 0) {
-		ssize_t len = getline(&line, &size, in);
-
-		if (len > 0 && line[len - 1] == '\n') {
-			line[len - 1] = '\0';
-			status = take_line(o, fd, line, &over);
-		} else if (!goes_on(fd, in, &asked)) {
-			status = signals > 0
-				     ? end(o, 128 + last_signal, "it stops between two writes")
-				     : end(o, EXIT_UNKNOWN, "redoubt ended, or sent this away");
-		}
+	dprintf(fd, "%s", request); /* a failure shows when the reply is read */
+	while (!c.is_over) {
+		if (poll(&waiting, 1, POLL_MS) > 0)
+			receive(&c);
+		if (!c.is_over)
+			handle_signals(&c);
+		if (!c.is_over && clock_mono_ms() >= deadline_ms)
+			conclude(&c, end(o, EXIT_UNKNOWN, "a running redoubt does not answer"));
 	}
-	free(line);
-	if (in)
-		fclose(in);
-	return status;
+	mem_wipe_free(c.in.data, c.in.cap);
+	close(fd);
+	return c.status;
 }
 
 /* --- asking all that run ------------------------------------------------------------------------- */
@@ -148,6 +190,7 @@ static int ask_all(const struct options *o, const char *folder, const char *requ
 	const struct dirent *entry;
 	char path[PATH_MAX_BYTES + 300];
 	int status = NOT_HERE;
+	bool is_incomplete = false;
 
 	while (dir && status == NOT_HERE && (entry = readdir(dir))) {
 		int fd = -1;
@@ -159,44 +202,50 @@ static int ask_all(const struct options *o, const char *folder, const char *requ
 			continue;
 		(*found)++;
 		status = talk(o, fd, request);
-		if (o->lost_writes && status == 0)
+		is_incomplete |= o->lost_writes && status == EXIT_UNKNOWN;
+		if (o->lost_writes && (status == 0 || status == EXIT_UNKNOWN))
 			status = NOT_HERE;
 	}
 	if (dir)
 		closedir(dir);
-	return status;
+	return status == NOT_HERE && is_incomplete ? EXIT_UNKNOWN : status;
 }
 
 static void format_request(const struct options *o, const char *verb, struct buf *out)
 {
-	char target[ENDPOINT_TEXT_BYTES] = "", name[NAME_BYTES] = "";
+	char target[ENDPOINT_TEXT_BYTES] = "", name[NAME_BYTES] = "", directory[PATH_MAX_BYTES];
 
 	if (o->cli.target_count > 0)
 		endpoint_format(&o->cli.targets[0].addr, target);
 	if (o->give_back)
 		text_clean(name, sizeof(name), o->give_back, strlen(o->give_back));
 	buf_reset(out);
-	buf_addf(out, "%s\t%s\t%s%s%s\n", verb, o->format == FORMAT_JSON ? "json" : "text", name,
+	buf_addf(out, "%s\t%s\t%s%s%s", verb, o->format == FORMAT_JSON ? "json" : "text", name,
 		 o->give_back ? "\t" : "", target);
+	if (o->save && getcwd(directory, sizeof(directory)) && !strchr(directory, '\n'))
+		buf_addf(out, "\t%s", directory);
+	buf_addch(out, '\n');
 }
 
 int run_kept(const struct options *o)
 {
 	char folder[PATH_MAX_BYTES];
 	struct buf request = BUF_INIT, err = BUF_INIT;
+	bool applies = o->give_back && !o->dry_run && !o->save;
+	const char *verb = applies ? "give" : o->dry_run ? "plan" : o->save ? "save" : "list";
 	int found = 0, status;
 
-	if (o->give_back && o->read_only)
+	if (applies && o->read_only)
 		return end(o, EXIT_REFUSED, "read-only: nothing can be given back");
-	if (o->give_back && !o->yes && !run_can_ask())
+	if (o->give_back && !o->dry_run && !o->yes && !run_can_ask())
 		return end(o, EXIT_UNCONFIRMED, "there is no terminal to ask on: needs --yes");
 	take_signals();
-	format_request(o, o->give_back ? "give" : "list", &request);
+	format_request(o, verb, &request);
 	status = local_folder(folder, sizeof(folder), &err)
 		     ? ask_all(o, folder, buf_str(&request), &found)
 		     : NOT_HERE;
 	/* Only a person may dismiss a loss, so --yes does not. */
-	if (status == NOT_HERE && found > 0 && o->give_back && !o->yes) {
+	if (status == NOT_HERE && found > 0 && applies && !o->yes) {
 		format_request(o, "dismiss", &request);
 		status = ask_all(o, folder, buf_str(&request), &found);
 	}

@@ -244,6 +244,10 @@ static const struct option_info options[] = {
 	  "list the writes that a running redoubt has kept of old masters, exit" },
 	{ 0, "give-back", OPTION_TEXT, "NAME", false, AT(give_back), 0, 0, NULL,
 	  "give those of a set to its new master, exit" },
+	{ 0, "dry-run", OPTION_FLAG, NULL, false, AT(dry_run), 0, 0, NULL,
+	  "with --give-back: list what would happen to each key, and write nothing" },
+	{ 0, "save", OPTION_FLAG, NULL, false, AT(save), 0, 0, NULL,
+	  "with --give-back: save the writes to files in the current directory instead" },
 	{ 0, "yes", OPTION_FLAG, NULL, false, AT(yes), 0, 0, NULL,
 	  "with --switchover, --repair, --drain and --give-back: do not ask; needed without a terminal" },
 	{ 0, "may-lose-writes", OPTION_FLAG, NULL, false, AT(may_lose_writes), 0, 0, NULL,
@@ -493,6 +497,10 @@ static void check_moves(const struct options *o, struct buf *err)
 		buf_addstr(err, "--yes: goes with --switchover, --drain or --give-back");
 	else if (o->may_lose_writes && (o->mode != RUN_SWITCHOVER || !o->yes))
 		buf_addstr(err, "--may-lose-writes: goes with --switchover and --yes");
+	else if ((o->dry_run || o->save) && o->give_back == NULL)
+		buf_addf(err, "--%s: goes with --give-back", o->dry_run ? "dry-run" : "save");
+	else if (o->dry_run && o->save)
+		buf_addstr(err, "--dry-run: does not go with --save");
 	else if (o->anyway && o->mode != RUN_SWITCHOVER)
 		buf_addstr(err, "--anyway: goes with --switchover");
 	else if (moves && o->replay_file != NULL)

@@ -58,7 +58,7 @@ struct options {
 	char *since;               /* a time, as replay_parse_past reads it */
 	int64_t within_ms;         /* 0: not said */
 	bool roll_hosts;           /* --roll=hosts */
-	bool lost_writes;
+	bool lost_writes, dry_run, save;
 	bool yes, may_lose_writes, anyway;
 	char *record_file, *replay_file, *at; /* at: understood when the recording is open */
 	int64_t record_max_bytes;  /* 0: no limit */

@@ -1,16 +1,39 @@
-/* Compares words of commands, which may be any bytes. */
+/* Compares and encodes words of commands, which may be any bytes. */
 #ifndef KEPT_COMMAND_WORDS_H
 #define KEPT_COMMAND_WORDS_H
 
 #include <string.h>
 #include <strings.h>
 
+#include "base/buf.h"
 #include "kept/kept.h"
 
 /* Ignores upper and lower case. */
 static inline bool word_is(const struct kept_word *w, const char *name)
 {
 	return w->len == strlen(name) && strncasecmp(w->data, name, w->len) == 0;
+}
+
+static inline struct kept_word word_of(const char *text)
+{
+	return (struct kept_word){text, strlen(text)};
+}
+
+/* Modules name their commands with a prefix and a dot, as in JSON.SET. */
+static inline bool is_module_command(const struct kept_write *w)
+{
+	return memchr(w->argv[0].data, '.', w->argv[0].len) != NULL;
+}
+
+/* Appends a command in the form that a server reads. */
+static inline void command_encode(struct buf *out, size_t argc, const struct kept_word *argv)
+{
+	buf_addf(out, "*%zu\r\n", argc);
+	for (size_t i = 0; i < argc; i++) {
+		buf_addf(out, "$%zu\r\n", argv[i].len);
+		buf_add(out, argv[i].data, argv[i].len);
+		buf_addstr(out, "\r\n");
+	}
 }
 
 #endif

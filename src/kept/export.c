@@ -1,59 +1,70 @@
 #include "config.h"
 
-#include "kept/compare.h"
+#include "kept/export.h"
 
-#include <stdio.h>
-#include <string.h>
-
+#include "base/mem.h"
 #include "base/number.h"
+#include "kept/command_words.h"
 
-struct exporting {
-	bool (*put)(const char *data, size_t len, void *owner);
-	void *owner;
-	int db;
-	uint32_t transaction;
-};
-
-static bool put_text(const struct exporting *e, const char *text)
+static void flush(struct exporter *e)
 {
-	return e->put(text, strlen(text), e->owner);
+	if (!e->has_failed)
+		e->has_failed = !e->put(e->wire.data, e->wire.len, e->owner);
+	buf_reset(&e->wire);
 }
 
-static bool put_select(struct exporting *e, int db)
+static void put_name(struct exporter *e, const char *name)
 {
-	char number[NUMBER_BYTES], command[64];
+	command_encode(&e->wire, 1, (struct kept_word[]){word_of(name)});
+}
 
-	if (db == e->db || db == KEPT_DB_UNKNOWN)
-		return true;
+static void put_select(struct exporter *e, int db)
+{
+	char number[NUMBER_BYTES];
+
+	if (e->has_db && e->db == db)
+		return;
+	e->has_db = true;
 	e->db = db;
-	snprintf(command, sizeof(command), "*2\r\n$6\r\nSELECT\r\n$%zu\r\n%s\r\n",
-		 number_format(number, (uint64_t)db), number);
-	return put_text(e, command);
+	if (db == KEPT_DB_UNKNOWN)
+		buf_addstr(&e->wire, EXPORT_NO_DATABASE "\r\n");
+	else
+		command_encode(&e->wire, 2,
+			       (struct kept_word[]){word_of("SELECT"),
+						    {number, number_format(number, (uint64_t)db)}});
 }
 
-/* Ends one transaction and begins the next; 0 is none. */
-static bool put_transaction(struct exporting *e, uint32_t transaction)
+static void put_command(int db, size_t argc, const struct kept_word *argv, void *owner)
 {
-	uint32_t before = e->transaction;
+	struct exporter *e = owner;
 
-	if (transaction == before)
-		return true;
-	e->transaction = transaction;
-	return (!before || put_text(e, "*1\r\n$4\r\nEXEC\r\n")) &&
-	       (!transaction || put_text(e, "*1\r\n$5\r\nMULTI\r\n"));
+	put_select(e, db);
+	command_encode(&e->wire, argc, argv);
+	flush(e);
 }
 
-bool kept_export(const struct kept *old, const struct kept_comparison *c,
-		 bool (*put)(const char *data, size_t len, void *owner), void *owner)
+void export_group(struct exporter *e, const struct plan *p, const struct plan_group *g,
+		  struct rewrite *r)
 {
-	struct exporting e = {.put = put, .owner = owner, .db = KEPT_DB_UNKNOWN};
-	struct kept_word wire;
-	struct kept_write w;
+	int db = plan_member(p, g, 0).db;
+	bool needs_transaction = g->is_compound || db == KEPT_DB_UNKNOWN;
 
-	for (size_t i = 0; kept_at(old, i, &w) && kept_wire_at(old, i, &wire); i++)
-		if ((c->fates[i] == FATE_FREE || c->fates[i] == FATE_COLLIDES) &&
-		    (!put_transaction(&e, w.transaction) || !put_select(&e, w.db) ||
-		     !put(wire.data, wire.len, owner)))
-			return false;
-	return put_transaction(&e, 0);
+	if (db != KEPT_DB_UNKNOWN)
+		put_select(e, db);
+	if (needs_transaction)
+		put_name(e, "MULTI");
+	while (!e->has_failed && rewrite_next(r, put_command, e))
+		continue;
+	if (needs_transaction)
+		put_name(e, "EXEC");
+	flush(e);
+	/* A transaction that is refused selects nothing. */
+
+	e->has_db = e->db == db && db != KEPT_DB_UNKNOWN;
+}
+
+void export_done(struct exporter *e)
+{
+	mem_wipe_free(e->wire.data, e->wire.cap);
+	e->wire = (struct buf)BUF_INIT;
 }

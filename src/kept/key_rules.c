@@ -196,7 +196,7 @@ static void add_named(struct found *f, const struct kept_write *w, size_t place,
 		add_key(f, key);
 }
 
-/* ZUNIONSTORE destination 2 key key [...], EVAL script 2 key key [...]. A script without keys may still change some. */
+/* ZUNIONSTORE destination 2 key key [...] */
 static bool add_numkeys(struct found *f, const struct kept_write *w)
 {
 	return add_counted(f, w, 2, 1);
@@ -233,15 +233,9 @@ static const struct {
 	const char *name;
 	bool (*add)(struct found *f, const struct kept_write *w);
 } movers[] = {
-    {"eval", add_numkeys},
-    {"evalsha", add_numkeys},
-    {"fcall", add_numkeys},
-    {"georadius", add_georadius},
-    {"georadiusbymember", add_georadius},
-    {"msetex", add_msetex},
-    {"sort", add_sort},
-    {"zdiffstore", add_numkeys},
-    {"zinterstore", add_numkeys},
+    {"georadius", add_georadius}, {"georadiusbymember", add_georadius},
+    {"msetex", add_msetex},       {"sort", add_sort},
+    {"zdiffstore", add_numkeys},  {"zinterstore", add_numkeys},
     {"zunionstore", add_numkeys},
 };
 

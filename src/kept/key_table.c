@@ -8,15 +8,20 @@
 #include "base/mem.h"
 #include "base/port.h"
 
-#define FIRST_PLACES 1024
+#define FIRST_PLACES 16
+
+/* Without a secret number clients could choose keys that all fall into one place. */
+void key_hash_seed(uint64_t seed[2])
+{
+	if (!port_random(seed, 2 * sizeof(*seed)))
+		seed[0] = seed[1] = (uint64_t)(uintptr_t)seed;
+}
 
 struct key_table key_table_new(void)
 {
 	struct key_table t = {.place_count = FIRST_PLACES};
 
-	/* Without a secret number clients could choose keys that all fall into one place. */
-	if (!port_random(t.seed, sizeof(t.seed)))
-		t.seed[0] = (uint64_t)(uintptr_t)&t;
+	key_hash_seed(t.seed);
 	t.places = mem_alloc(t.place_count * sizeof(*t.places));
 	return t;
 }
@@ -55,9 +60,9 @@ static void take_block(uint64_t v[4], uint64_t block)
 	v[0] ^= block;
 }
 
-static uint32_t hash_of(const struct key_table *t, int db, const struct kept_word *word)
+uint64_t key_hash(const uint64_t seed[2], int db, const struct kept_word *word)
 {
-	uint64_t one = t->seed[0] ^ (uint32_t)db, other = t->seed[1], block;
+	uint64_t one = seed[0] ^ (uint32_t)db, other = seed[1], block;
 	uint64_t v[4] = {one ^ 0x736f6d6570736575u, other ^ 0x646f72616e646f6du,
 			 one ^ 0x6c7967656e657261u, other ^ 0x7465646279746573u};
 	size_t whole = word->len / 8 * 8;
@@ -73,7 +78,12 @@ static uint32_t hash_of(const struct key_table *t, int db, const struct kept_wor
 	v[2] ^= 0xff;
 	for (int i = 0; i < 3; i++)
 		mix(v);
-	return (uint32_t)(v[0] ^ v[1] ^ v[2] ^ v[3]);
+	return v[0] ^ v[1] ^ v[2] ^ v[3];
+}
+
+static uint32_t hash_of(const struct key_table *t, int db, const struct kept_word *word)
+{
+	return (uint32_t)key_hash(t->seed, db, word);
 }
 
 /* --- places: index of a key plus one, 0 is free --------------------------------------------------- */

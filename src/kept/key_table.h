@@ -13,10 +13,6 @@ struct kept_key {
 	uint32_t len;
 	int32_t db;
 	uint32_t hash, above; /* above: a key that it is joined with; its own index: none */
-	uint32_t old_writes, old_last, newer_writes, newer_last; /* last: index of the write */
-	bool named;    /* surely a key, not only a word that may be one */
-	bool changed;  /* changed by something else than a deletion */
-	bool collides; /* set for the top key first, in the end for all below it */
 };
 
 struct key_table {
@@ -26,6 +22,10 @@ struct key_table {
 	size_t place_count; /* a power of two */
 	uint64_t seed[2];
 };
+
+/* A hash that nobody can predict without the seed. */
+void key_hash_seed(uint64_t seed[2]);
+uint64_t key_hash(const uint64_t seed[2], int db, const struct kept_word *word);
 
 struct key_table key_table_new(void);
 void key_table_done(struct key_table *t);

@@ -4,11 +4,6 @@
 
 #include "kept/command_words.h"
 
-static struct kept_word word(const char *text)
-{
-	return (struct kept_word){text, strlen(text)};
-}
-
 /* Replaces a lifetime by the time of its end. False: it is no number, or not above 0. */
 static bool put_end(struct kept_word *w, int64_t unit_ms, int64_t now_ms, char number[NUMBER_BYTES])
 {
@@ -27,7 +22,7 @@ static bool change_expire(struct kept_word *words, size_t count, int64_t unit_ms
 {
 	if (count != 3 || !put_end(&words[2], unit_ms, now_ms, number))
 		return false;
-	words[0] = word("PEXPIREAT");
+	words[0] = word_of("PEXPIREAT");
 	return true;
 }
 
@@ -39,8 +34,8 @@ static bool change_setex(struct kept_word *words, size_t *count, int64_t unit_ms
 		return false;
 	words[4] = words[2];
 	words[2] = words[3];
-	words[3] = word("PXAT");
-	words[0] = word("SET");
+	words[3] = word_of("PXAT");
+	words[0] = word_of("SET");
 	*count = 5;
 	return true;
 }
@@ -55,7 +50,7 @@ static bool change_set(struct kept_word *words, size_t count, int64_t now_ms, ch
 			continue;
 		if (!put_end(&words[i + 1], seconds ? 1000 : 1, now_ms, number))
 			return false;
-		words[i] = word("PXAT");
+		words[i] = word_of("PXAT");
 		return true;
 	}
 	return false;
@@ -69,7 +64,7 @@ static bool change_restore(struct kept_word *words, size_t *count, int64_t now_m
 			return false;
 	if (*count < 4 || !put_end(&words[2], 1, now_ms, number))
 		return false;
-	words[(*count)++] = word("ABSTTL");
+	words[(*count)++] = word_of("ABSTTL");
 	return true;
 }
 
@@ -89,12 +84,4 @@ bool lifetime_absolute(struct kept_word *words, size_t *count, int64_t now_ms,
 	if (word_is(&words[0], "RESTORE"))
 		return change_restore(words, count, now_ms, number);
 	return false;
-}
-
-size_t lifetime_word(const struct kept_write *w)
-{
-	for (size_t i = 3; word_is(&w->argv[0], "SET") && i + 1 < w->argc; i++)
-		if (word_is(&w->argv[i], "PXAT"))
-			return i;
-	return 0;
 }

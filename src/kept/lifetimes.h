@@ -15,8 +15,4 @@
 bool lifetime_absolute(struct kept_word *words, size_t *count, int64_t now_ms,
 		       char number[NUMBER_BYTES]);
 
-/* Returns the word of a SET behind which the end of the lifetime stands, as lifetime_absolute writes it; 0: there is none.
- * Redis before 6.2 does not know that word. */
-size_t lifetime_word(const struct kept_write *w);
-
 #endif

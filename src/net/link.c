@@ -367,7 +367,8 @@ bool link_is_up(const struct link *l)
 
 static bool can_ask(const struct link *l)
 {
-	return link_is_up(l) && !l->config.subscribe && !l->takes_bytes && l->ring_count < LINK_MAX_PENDING;
+	return link_is_up(l) && !l->config.subscribe && !l->takes_bytes &&
+	       (l->config.is_bulk || l->ring_count < LINK_MAX_PENDING);
 }
 
 bool link_ask_wire(struct link *l, const char *command, size_t len, uint32_t tag)

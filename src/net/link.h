@@ -61,6 +61,7 @@ struct link_config {
 	int64_t timeout_ms;                  /* connect and reply */
 	bool subscribe;                      /* PSUBSCRIBE * after authentication */
 	bool hello;                          /* with subscribe: only the Sentinels' hello channel */
+	bool is_bulk;                        /* LINK_MAX_PENDING does not apply: the owner limits its commands */
 	bool is_brief;                       /* for one look: needs no keep-alive */
 	bool handshake_only;                 /* up after the TLS handshake, without a command */
 	bool knocks_only;                    /* up at the answer to QUIT, which needs no login */

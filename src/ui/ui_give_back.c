@@ -90,6 +90,7 @@ void ui_give_back_draw(struct ui *ui, const struct view_context *c, const struct
 	if (is_gone(ui))
 		return;
 	give_back_fill_sheet(ui->app, ui->give_back);
+	give_back_add_keys(ui->app->give_back, ui->give_back);
 	ui->give_back->scroll_max = sheet_draw(whole, c, ui->give_back, &ui->typed);
 	ui->typed.unseen = false;
 }
@@ -109,7 +110,7 @@ static void confirm(struct ui *ui)
 		prompt_clear(&ui->typed);
 	} else if (!give_back_start(ui->app)) {
 		text_format(s->outcome, sizeof(s->outcome), "Not sent: %.200s",
-			    ui->app->give_back->outcome);
+			    buf_str(&ui->app->give_back->outcome));
 	}
 }
 
@@ -141,6 +142,8 @@ void ui_give_back_key(struct ui *ui, uint32_t key)
 		return;
 	if (key == KEYC_ESC)
 		ui_give_back_close(ui);
+	else if ((key == KEYC_LEFT || key == KEYC_RIGHT) && ui->typed.text[0] == '\0')
+		give_back_turn_page(ui->app, key == KEYC_RIGHT ? 1 : -1);
 	else if (ui_sheet_scroll(s, key) || ui_sheet_is_deaf(ui, s))
 		return;
 	else if (s->state != SHEET_CONFIRM)

@@ -1,11 +1,11 @@
-/* A replication stream: kept whole and in pieces, compared with its own first half, exported and kept again. */
+/* A replication stream: kept whole and in pieces, planned against its own first half, and exported. */
 #include "config.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "fuzz.h"
-#include "kept/compare.h"
+#include "kept/export.h"
 
 #define ROOM ((size_t)1 << 20)
 
@@ -14,11 +14,26 @@
 	"*6\r\n$" #name_len "\r\n" name "\r\n:-1\r\n" flags ":" #first "\r\n:" #last "\r\n:" #step \
 	"\r\n"
 
-static const char commands[] =
-    "*7\r\n" RULE(3, "set", "*0\r\n", 1, 1, 1) RULE(4, "mset", "*0\r\n", 1, -1, 2)
-	RULE(3, "del", "*0\r\n", 1, -1, 1) RULE(4, "move", "*0\r\n", 1, 1, 1)
-	    RULE(4, "copy", "*0\r\n", 1, 2, 1) RULE(7, "flushdb", "*0\r\n", 0, 0, 0)
-		RULE(4, "sort", "*1\r\n+movablekeys\r\n", 1, 1, 1);
+#define PLAIN "*0\r\n"
+
+static const char *const commands[] = {
+    "*15\r\n",
+    RULE(3, "set", PLAIN, 1, 1, 1),
+    RULE(4, "mset", PLAIN, 1, -1, 2),
+    RULE(3, "del", PLAIN, 1, -1, 1),
+    RULE(4, "move", PLAIN, 1, 1, 1),
+    RULE(4, "copy", PLAIN, 1, 2, 1),
+    RULE(6, "rename", PLAIN, 1, 2, 1),
+    RULE(7, "restore", PLAIN, 1, 1, 1),
+    RULE(9, "pexpireat", PLAIN, 1, 1, 1),
+    RULE(6, "hsetex", PLAIN, 1, 1, 1),
+    RULE(7, "hincrby", PLAIN, 1, 1, 1),
+    RULE(10, "hpexpireat", PLAIN, 1, 1, 1),
+    RULE(4, "xadd", PLAIN, 1, 1, 1),
+    RULE(7, "flushdb", PLAIN, 0, 0, 0),
+    RULE(6, "swapdb", PLAIN, 0, 0, 0),
+    RULE(4, "sort", "*1\r\n+movablekeys\r\n", 1, 1, 1),
+};
 
 static struct key_rules *make_rules(void)
 {
@@ -26,7 +41,8 @@ static struct key_rules *make_rules(void)
 	const struct reply *reply = NULL;
 	struct key_rules *rules;
 
-	reader_feed(reader, commands, sizeof(commands) - 1);
+	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++)
+		reader_feed(reader, commands[i], strlen(commands[i]));
 	FUZZ_ASSERT(reader_next(reader, &reply) == 1);
 	rules = key_rules_new(reply);
 	FUZZ_ASSERT(rules != NULL);
@@ -86,54 +102,68 @@ static bool put(const char *data, size_t len, void *owner)
 	return true;
 }
 
-/* What was not left out is there again, where it has room. */
-static void check_export(const struct kept *k, const struct kept_comparison *c)
+/* The file for loading is a stream of commands in known databases. */
+static void check_export(const struct plan *p, enum plan_action action, uint8_t choice)
 {
+	const struct rewrite_target target = {
+	    .has_pxat = choice & 1, .has_xx = choice & 2, .has_expiring_fields = choice & 4};
 	struct buf bytes = BUF_INIT;
+	struct exporter exporter = {.put = put, .owner = &bytes};
+	struct kept_write w;
 	struct kept *again;
 
-	FUZZ_ASSERT(kept_export(k, c, put, &bytes));
+	for (size_t i = 0; i < p->group_count; i++) {
+		struct rewrite *r = rewrite_new(p, &p->groups[i], &target);
+
+		rewrite_start(r);
+		if (p->groups[i].action == action)
+			export_group(&exporter, p, &p->groups[i], r);
+		rewrite_free(r);
+	}
 	again = keep((const uint8_t *)buf_str(&bytes), bytes.len, 0);
-	FUZZ_ASSERT(kept_count(again) == c->free_writes + c->colliding_writes ||
-		    kept_trouble(again)[0]);
-	if (c->never_writes == 0 && !kept_trouble(again)[0])
-		check_same(k, again);
+	if (action == PLAN_GIVE) {
+		FUZZ_ASSERT(strcmp(kept_trouble(again), "no stream of commands") != 0);
+		FUZZ_ASSERT(!kept_at(again, 0, &w) || w.db != KEPT_DB_UNKNOWN);
+	}
 	kept_free(again);
+	export_done(&exporter);
 	buf_free(&bytes);
 }
 
-static void check_comparison(const struct kept *old, const struct kept *newer)
+static void check_plan(const struct kept *old, const uint8_t *newer, size_t len, uint8_t choice)
 {
 	struct key_rules *rules = make_rules();
-	struct kept_comparison c;
-	struct kept_collision one;
-	size_t collisions = 0;
+	struct changes *changes = changes_new(rules, "m");
+	struct plan *p = plan_new(old, rules, &(struct plan_options){0});
+	bool is_current = changes_feed(changes, (const char *)newer, len);
+	size_t writes = 0;
 
-	kept_compare(old, newer, rules, &c);
-	FUZZ_ASSERT(c.free_writes + c.colliding_writes + c.never_writes == kept_count(old));
-	for (; kept_collision_at(old, newer, &c, collisions, &one); collisions++)
-		FUZZ_ASSERT(one.old_writes > 0 && one.old_last.argc > 0 &&
-			    !one.newer_writes == !one.newer_last.argc);
-	FUZZ_ASSERT(collisions == c.colliding_keys);
-	check_export(old, &c);
-	kept_comparison_done(&c);
+	for (size_t i = 0; i < p->group_count; i++)
+		plan_check(p, &p->groups[i], changes, is_current, 1000);
+	plan_summarize(p);
+	for (int action = 0; action < PLAN_ACTIONS; action++)
+		writes += p->totals.writes[action];
+	FUZZ_ASSERT(writes == kept_count(old));
+	FUZZ_ASSERT(!p->totals.writes[PLAN_LEAVE] == !p->totals.keys[PLAN_LEAVE]);
+	check_export(p, PLAN_GIVE, choice);
+	check_export(p, PLAN_LEAVE, choice);
+	plan_free(p);
+	changes_free(changes);
 	key_rules_free(rules);
 }
 
 void fuzz_kept(const uint8_t *data, size_t size)
 {
-	struct kept *whole, *pieces, *half;
+	struct kept *whole, *pieces;
 
 	if (size < 1)
 		return;
 	whole = keep(data + 1, size - 1, 0);
 	pieces = keep(data + 1, size - 1, data[0] + 1u);
-	half = keep(data + 1, (size - 1) / 2, 0);
 	FUZZ_ASSERT(strcmp(kept_trouble(whole), kept_trouble(pieces)) == 0);
 	check_same(whole, pieces);
 	check_same_bytes(whole, pieces);
-	check_comparison(whole, half);
+	check_plan(whole, data + 1, (size - 1) / 2, data[0]);
 	kept_free(whole);
 	kept_free(pieces);
-	kept_free(half);
 }

@@ -45,7 +45,7 @@ wait_for 60 "it is a replica" eval '[ "$(info_field "$old" replication role)" = 
 cli "$new" config set proto-max-bulk-len 1mb >/dev/null
 open_sheet 'can go back +166 writes' || bail "the sheet has them all" "$(screen_text)"
 answer mymaster
-check "one is refused" wait_screen '165 writes given back.*1 refused' 30
+check "one is refused" wait_screen '165 writes given back.*1 left' 30
 equal "the others are in their databases" "1 3 2 1 80 80" \
 	"$(get 0 zero) $(get 3 three) $(get 3 counted) $(get 5 counted) $(get 1 turns) $(get 2 turns)"
 
@@ -71,7 +71,7 @@ wait_for 60 "it is a replica" eval '[ "$(info_field "$old" replication role)" = 
 cli "$new" config set proto-max-bulk-len 1mb >/dev/null
 open_sheet 'can go back +3 writes'
 answer mymaster
-wait_screen '2 writes given back.*1 refused' 30
+wait_screen '2 writes given back.*1 left' 30
 leave_sheet
 open_sheet 'can go back +1 write on'
 screen_keys Tab

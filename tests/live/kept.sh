@@ -45,7 +45,7 @@ give_back() {
 
 # A write that waited in the sockets of a stopped master was repeated at the new one, which has a newer value then.
 give_back_all_but_repeated() {
-	give_back || grep -q '; [0-9]* left: the new master has newer ones$' "$WORK/given"
+	give_back || { [ $? -eq 8 ] && ! grep '^leave' "$WORK/given" | grep -qv ': changed, '; }
 }
 
 # write_keys: starts four writers, and sets WRITERS.
@@ -191,24 +191,34 @@ fail_over
 # The demotion ends the stream, so the Sentinels are kept from it until both have read all, however slow the machine is.
 cli "$old" acl setuser default -slaveof -replicaof >/dev/null
 cli "$old" eval 'for i = 1, 1000 do redis.call("SET", "fill", i) end' 0 >/dev/null
-yes $'INCR counted\r' | head -n 100000 | pipe_to "$old" >/dev/null
+cli "$old" rpush first-transaction 1 >/dev/null
+awk 'BEGIN { for (i = 0; i < 100000; i++) printf "INCR counted:%d\r\n", i % 1000 }' | pipe_to "$old" >/dev/null
+counted() {
+	cli "$new" eval 'local sum = 0 for i = 0, 999 do sum = sum + (redis.call("GET", "counted:" .. i) or 0) end return sum' 0
+}
 has_all() {
-	[ "$(kept writes)" -ge 101000 ]
+	[ "$(kept writes)" -ge 101001 ]
 }
 wait_for 60 "the first has all writes" has_all
 XDG_RUNTIME_DIR=$WORK/run2 wait_for 60 "the other has all writes" has_all
 cli "$old" acl setuser default +slaveof +replicaof >/dev/null
 wait_equal 60 "killed: both have kept the writes" complete kept state
 XDG_RUNTIME_DIR=$WORK/run2 wait_equal 60 "the other one as well" complete kept state
+# The new master pauses its writers after the transaction that ends this client's wait.
+printf 'BLPOP first-transaction 50\r\nCLIENT PAUSE 30000 WRITE\r\n' | pipe_to "$new" >/dev/null &
+pauser=$!
+wait_for 30 "a client waits" eval '[ "$(info_field "$new" clients blocked_clients)" -gt 0 ]'
 give_back >/dev/null &
-wait_for 30 "some are given back" eval '[ "$(cli "$new" get counted)" -gt 1000 ]'
+wait "$pauser"
 signal_child KILL "$first"
 wait $!
 equal "who asked for it is told that the outcome is unknown" 7 $?
-some=$(cli "$new" get counted)
-check "it was in the middle: $some of 100000" [ "$some" -lt 100000 ]
+cli "$new" client unpause >/dev/null
+some=$(counted)
+check "it was in the middle: $some of 100000" eval '[ "$some" -gt 0 ] && [ "$some" -lt 100000 ]'
+equal "no counter is half-way" 0 $((some % 100))
 XDG_RUNTIME_DIR=$WORK/run2 check "the other one gives the rest" give_back
-equal "none is lost, and none came twice" 100000 "$(cli "$new" get counted)"
+equal "none is lost, and none came twice" 100000 "$(counted)"
 XDG_RUNTIME_DIR=$WORK/run2 stop_redoubt
 
 # --- on the screen: to a file, and read-only --------------------------------------------------------

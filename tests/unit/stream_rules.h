@@ -9,7 +9,7 @@ static struct key_rules *rules;
 static int load_rules(void **state)
 {
 	(void)state;
-	rules = stream_rules("7.0.15");
+	rules = stream_rules("valkey-9.1.2");
 	return 0;
 }
 

@@ -6,11 +6,6 @@
 
 #define KEYS_MAX 16
 
-static struct kept_word word_of(const char *text)
-{
-	return (struct kept_word){text, strlen(text)};
-}
-
 /* Returns "known a b", "none" or "unknown". */
 static struct buf keys_text(const struct key_rules *rules, const struct kept_write *w)
 {
@@ -123,12 +118,12 @@ static void movable_keys(void **state)
 	struct key_rules *rules = stream_rules("valkey-9.1.2");
 
 	(void)state;
-	check_line(rules, "EVAL script 2 a b c", "known a b");
-	check_line(rules, "evalsha sha 1 a", "known a");
-	check_line(rules, "EVAL script 0 a", "unknown");
-	check_line(rules, "EVAL script 3 a b", "unknown");
-	check_line(rules, "EVAL script -1 a b", "unknown");
-	check_line(rules, "EVAL script", "unknown");
+	/* A script can change keys that it does not name. */
+	check_line(rules, "EVAL script 2 a b c", "unknown");
+	check_line(rules, "ZUNIONSTORE d 2 a b WEIGHTS 1 2", "known d a b");
+	check_line(rules, "ZUNIONSTORE d 3 a b", "unknown");
+	check_line(rules, "ZUNIONSTORE d -1 a b", "unknown");
+	check_line(rules, "ZUNIONSTORE d", "unknown");
 	check_line(rules, "MSETEX 2 a 1 b 2 EX 10", "known a b");
 	check_line(rules, "MSETEX 2 a 1 b", "unknown");
 	check_line(rules, "SORT a STORE b STORE c", "known a c");

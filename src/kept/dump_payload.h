@@ -1,0 +1,10 @@
+/* Reads the expiry of hash fields from the payload of a RESTORE, which is a value in RDB format. */
+#ifndef KEPT_DUMP_PAYLOAD_H
+#define KEPT_DUMP_PAYLOAD_H
+
+#include "kept/kept.h"
+
+/* Returns when the first field expires. INT64_MAX: none does. 0: the payload does not tell. */
+int64_t dump_first_field_expiry(const struct kept_word *payload);
+
+#endif
