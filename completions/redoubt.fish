@@ -34,6 +34,8 @@ complete -c redoubt -l since -x -d 'with --roll and --wait-ready: only a start a
 complete -c redoubt -l within -x -d 'with --wait-ready: give up after so long, default 900; with --ok-to-stop: wait so long for a yes'
 complete -c redoubt -l lost-writes -d 'list the writes that a running redoubt has kept of old masters, exit'
 complete -c redoubt -l give-back -x -d 'give those of a set to its new master, exit'
+complete -c redoubt -l dry-run -d 'with --give-back: list what would happen to each key, and write nothing'
+complete -c redoubt -l save -d 'with --give-back: save the writes to files in the current directory instead'
 complete -c redoubt -l yes -d 'with --switchover, --repair, --drain and --give-back: do not ask; needed without a terminal'
 complete -c redoubt -l may-lose-writes -d 'with --switchover and --yes: go ahead even where writes can be lost'
 complete -c redoubt -l anyway -d 'with --switchover: go ahead even to a replica that would lose keys or refuse writes as master'
