@@ -123,8 +123,9 @@ static void say_plan(const struct give_back *g, struct sheet *out)
 		if (t->left_keys[reason] > 0)
 			sheet_line_add(out,
 				       reason == REASON_DAMAGED ? HEALTH_CRITICAL : HEALTH_WARNING,
-				       "", "%zu %s: %s%s%s", t->left_keys[reason],
-				       plan_reason_name(reason), plan_reason_text(reason),
+				       "", "%zu key%s, \"%s\": %s%s%s", t->left_keys[reason],
+				       plural(t->left_keys[reason]), plan_reason_name(reason),
+				       plan_reason_text(reason),
 				       reason == REASON_UNPROVEN && g->unproven[0] ? ": " : "",
 				       reason == REASON_UNPROVEN ? g->unproven : "");
 }

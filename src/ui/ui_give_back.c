@@ -111,6 +111,9 @@ static void confirm(struct ui *ui)
 	} else if (!give_back_start(ui->app)) {
 		text_format(s->outcome, sizeof(s->outcome), "Not sent: %.200s",
 			    buf_str(&ui->app->give_back->outcome));
+	} else { /* the result begins with the keys that are left */
+		s->scroll = 0;
+		ui->app->give_back->page = 0;
 	}
 }
 
