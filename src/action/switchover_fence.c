@@ -4,7 +4,10 @@
  * become master, the old master refuses writes, and if none leaves it goes on as before. A server checks this setting before
  * it checks the pause (server.c:processCommand), so clients would get NOREPLICAS in every switchover. Therefore redoubt
  * attaches as many placeholder replicas (src/app/placeholders.h). They keep the fence open for as long as redoubt's
- * connections are, and so for as long as the standing order holds. */
+ * connections are, and so for as long as the standing order holds.
+ *
+ * The master counts a tail (src/net/tail.h) of any redoubt as a replica, too. The fence does not, so it cannot close when the
+ * tail leaves; and the tail leaves at its redoubt's next poll, which comes before the pause expires. */
 #include "config.h"
 
 #include <stdio.h>

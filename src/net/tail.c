@@ -1,5 +1,5 @@
-/* The life of a tail: connect, check INFO, send PSYNC, read bytes. If the server closes a connection that has brought bytes,
- * the link comes back by itself, and the tail asks for the next byte. Anything else ends it. */
+/* The life of a tail: connect, check INFO, send PSYNC, read bytes. If the server closes a working connection, the tail
+ * reconnects at once and requests the next byte. Anything else ends it. */
 #include "config.h"
 
 #include "net/tail.h"
@@ -9,18 +9,28 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "net/link.h"
+#include "model/server_config.h"
+#include "net/link_private.h"
 #include "net/reach.h"
 #include "net/resolver.h"
 #include "redis/info.h"
 
 #define TIMEOUT_MS     5000
-#define SPARE_FRACTION 16  /* 1/16 of the backlog must be left: writes go on until PSYNC arrives */
-#define SILENCE_S      0.3 /* after REPLCONF GETACK: the server waits for its replicas */
-#define AWAY_S         1.  /* the server has gone on by then */
+#define SPARE_FRACTION 16   /* 1/16 of the backlog is left for bursts */
+#define JITTER_S       0.03 /* PSYNC may take this much longer than INFO did */
+#define FORK_JITTER_S  0.25 /* the same, where a late PSYNC causes a fork at once */
+#define PSYNC_S        2.   /* the default repl-diskless-sync-delay ends after 4 to 5 s */
+#define SILENCE_S      0.3  /* after REPLCONF GETACK: the server waits for its replicas */
+#define AWAY_S         1.   /* the server has gone on by then */
+#define CHECK_S        0.1
+#define KEEP_ALIVE_MS  900
+#define WORKING_MS     1000 /* a connection that lasted so long was working, even without bytes */
 #define WHY_BYTES      200
+
+#define COUNTED "min-replicas-to-write is set, and it would be counted as a replica"
 
 /* 65536 is no port, so Sentinels and redoubt do not list the tail as a replica. Libraries look
  * for no address with a "_" in it. */
@@ -31,10 +41,10 @@ static const char getack[] = "*3\r\n$8\r\nREPLCONF\r\n$6\r\nGETACK\r\n$1\r\n*\r\
 #define GETACK_LEN (sizeof(getack) - 1)
 
 /* The purpose of a command. Its answer comes back with it. */
-enum piece { PIECE_NAME, PIECE_INFO, PIECE_PSYNC };
+enum piece { PIECE_NAME, PIECE_INFO, PIECE_PSYNC, PIECE_PING };
 
 /* The next step of the tail, which it takes when the timer fires. */
-enum next { NEXT_LEAVE, NEXT_RETURN, NEXT_END };
+enum next { NEXT_LEAVE, NEXT_RETURN, NEXT_INFO, NEXT_ABANDON, NEXT_END };
 
 struct tail {
 	struct tail_config config;
@@ -45,7 +55,10 @@ struct tail {
 	char server_id[ID_BYTES]; /* id of the server's history, by the INFO before PSYNC */
 	bool heard;               /* this connection has brought bytes */
 	size_t getack_matched;    /* how many bytes of `getack` the stream ends with */
-	ev_timer timer;
+	int64_t started_ms;
+	int64_t attached_ms; /* when this connection got +CONTINUE; 0: it has not */
+	int64_t alive_ms;    /* when the last newline or PING was sent */
+	ev_timer timer, check;
 	enum next next;
 	char why[WHY_BYTES];
 	bool handing, freed; /* freed within `data`: destroyed after it */
@@ -53,10 +66,15 @@ struct tail {
 
 /* --- obstacles ---------------------------------------------------------------------------------- */
 
+static bool counts_replicas(const struct info_facts *f)
+{
+	return f->role == ROLE_MASTER && f->good_replicas != FACT_UNKNOWN;
+}
+
 static const char *not_now(const struct info_facts *f)
 {
-	if (f->role == ROLE_MASTER && f->good_replicas != FACT_UNKNOWN)
-		return "min-replicas-to-write is set, and it would be counted as a replica";
+	if (counts_replicas(f))
+		return COUNTED;
 	/* A replica that acknowledges nothing counts as up to date then, and FAILOVER would hand over to it. */
 	if (f->role == ROLE_MASTER && f->master_repl_offset <= 0)
 		return "the server has written nothing yet";
@@ -81,44 +99,76 @@ static int64_t history_end(const struct info_facts *f, const char *replid)
 									    : 0;
 }
 
-static const char *not_there(const struct info_facts *f, int64_t offset, double rate)
+static bool forks_at_once(const struct node *n)
 {
-	int64_t first = f->backlog_first_byte_offset, len = f->backlog_histlen_bytes;
-	int64_t size = f->backlog_size_bytes, room;
+	bool is_known;
+	int64_t is_diskless = server_config_of(n, CONFIG_DISKLESS, &is_known);
 
-	if (f->backlog_active != 1 || first == FACT_UNKNOWN || len == FACT_UNKNOWN || size <= 0)
-		return "the server has no backlog";
-	if (offset < first)
-		return "the server's backlog begins after that byte";
-	if (offset > first + len)
-		return "the server has not come to that byte";
-	room = offset - first + (size > len ? size - len : 0);
-	if ((double)room < (double)size / SPARE_FRACTION + (rate > 0 ? rate : 0))
-		return "the server's backlog is about to lose that byte";
-	return NULL;
+	return is_known ? is_diskless == 0 : !node_version_from(n, 7, 0);
 }
 
-/* Returns why the server cannot be followed from this byte on; NULL: it can. rate: bytes a second. */
-static const char *obstacle(const struct info_facts *f, const char *replid, int64_t offset,
-			    double rate)
+/* Returns bytes per second. A burst may be newer than the model's rate. */
+static double write_rate(const struct node *n, const struct info_facts *f)
 {
-	int64_t end = history_end(f, replid);
+	int64_t elapsed_ms = clock_mono_ms() - n->info_at_ms;
+	double rate = n->repl_rate_bytes_s > 0 ? n->repl_rate_bytes_s : 0, recent;
+
+	if (n->info_at_ms == 0 || n->info.master_repl_offset == FACT_UNKNOWN ||
+	    f->master_repl_offset == FACT_UNKNOWN || strcmp(n->info.replid, f->replid) != 0)
+		return rate;
+	recent = (double)(f->master_repl_offset - n->info.master_repl_offset) * 1000. /
+		 (double)(elapsed_ms > 200 ? elapsed_ms : 200);
+	return recent > rate ? recent : rate;
+}
+
+/* Returns the first byte that is still in the backlog when PSYNC arrives, one round trip after that INFO. */
+static int64_t earliest_byte(const struct node *n, const struct info_facts *f, int64_t rtt_us)
+{
+	int64_t unused = f->backlog_size_bytes - f->backlog_histlen_bytes;
+	double seconds = 1.5 * (double)rtt_us / 1e6 + (forks_at_once(n) ? FORK_JITTER_S : JITTER_S);
+	double margin = (double)f->backlog_size_bytes / SPARE_FRACTION +
+			write_rate(n, f) * seconds - (double)(unused > 0 ? unused : 0);
+
+	if (margin > (double)f->backlog_histlen_bytes) /* not even the next byte is safe */
+		margin = (double)f->backlog_histlen_bytes + 1;
+	return f->backlog_first_byte_offset + (margin > 0 ? (int64_t)margin : 0);
+}
+
+/* Returns why no byte of this history can be requested; NULL: some can. */
+static const char *no_stream(const struct info_facts *f, const char *replid)
+{
 	const char *why = not_now(f);
 
 	if (why)
 		return why;
-	if (end == 0)
+	if (history_end(f, replid) == 0)
 		return "the server has another history by now";
-	if (offset >= end)
+	if (f->backlog_active != 1 || f->backlog_first_byte_offset == FACT_UNKNOWN ||
+	    f->backlog_histlen_bytes == FACT_UNKNOWN || f->backlog_size_bytes <= 0)
+		return "the server has no backlog";
+	return NULL;
+}
+
+static const char *no_byte(const struct info_facts *f, const char *replid, int64_t offset,
+			   int64_t earliest)
+{
+	if (offset >= history_end(f, replid))
 		return "the server went on with another history before that byte";
-	return not_there(f, offset, rate);
+	if (offset < f->backlog_first_byte_offset)
+		return "the server's backlog begins after that byte";
+	if (offset - f->backlog_first_byte_offset > f->backlog_histlen_bytes)
+		return "the server has not come to that byte";
+	return offset < earliest ? "the server's backlog is about to lose that byte" : NULL;
 }
 
 bool tail_is_possible(const struct node *n, const char *replid, int64_t offset, char *why,
 		      size_t size)
 {
-	const char *text = obstacle(&n->info, replid, offset, n->repl_rate_bytes_s);
+	const char *text = no_stream(&n->info, replid);
+	int64_t rtt_us = n->link.rtt_us > 0 ? n->link.rtt_us : 0;
 
+	if (!text)
+		text = no_byte(&n->info, replid, offset, earliest_byte(n, &n->info, rtt_us));
 	snprintf(why, size, "%s", text ? text : "");
 	return !text;
 }
@@ -128,6 +178,7 @@ bool tail_is_possible(const struct node *n, const char *replid, int64_t offset, 
 static void hang_up(struct tail *t)
 {
 	ev_timer_stop(t->config.loop, &t->timer);
+	ev_timer_stop(t->config.loop, &t->check);
 	link_free(t->link);
 	t->link = NULL;
 }
@@ -179,37 +230,79 @@ bool tail_send_name(struct link *l, uint32_t tag)
 	return link_ask_argv(l, (int)(sizeof(name) / sizeof(*name)), name, tag);
 }
 
+static void ask_info(struct tail *t)
+{
+	ask(t, PIECE_INFO, 1, (const char *const[]){"INFO"});
+}
+
 static void introduce(struct tail *t)
 {
-	const char *const info[] = {"INFO"};
-
 	if (tail_send_name(t->link, PIECE_NAME))
-		ask(t, PIECE_INFO, 1, info);
+		ask_info(t);
 	else
 		finish(t, "its connection was lost");
 }
 
-/* Checks INFO right before PSYNC, so that as little as possible can change in between. */
-static void take_info(struct tail *t, const struct reply *reply)
+/* The longer the owner has waited, the less often INFO is repeated. */
+static void repeat_info(struct tail *t)
 {
-	const struct node *n = model_node(t->config.model, t->config.node_id);
-	char offset[24];
-	const char *const psync[] = {"PSYNC", t->config.replid, offset};
+	double seconds = (double)(clock_mono_ms() - t->started_ms) / 1000. / 32;
+
+	wait_for(t, NEXT_INFO, seconds < 0.03 ? 0.03 : seconds > 1. ? 1. : seconds);
+}
+
+/* Returns why PSYNC cannot be sent; NULL: it was sent, or will be after another INFO. */
+static const char *request_stream(struct tail *t, const struct info_facts *f, int64_t rtt_us)
+{
+	const struct tail_config *c = &t->config;
+	const struct node *n = model_node(c->model, c->node_id);
+	const char *why = n ? no_stream(f, c->replid) : "the server is no longer known";
+	char text[24];
+	int64_t earliest, offset;
+
+	if (why)
+		return why;
+	earliest = earliest_byte(n, f, rtt_us);
+	offset = c->choose ? c->choose(f, earliest, c->owner) : t->offset;
+	if (c->choose && offset == 0) {
+		repeat_info(t);
+		return NULL;
+	}
+	why = no_byte(f, c->replid, offset, earliest);
+	if (why)
+		return why;
+	t->offset = offset;
+	t->until = history_end(f, c->replid);
+	memcpy(t->server_id, f->replid, sizeof(t->server_id));
+	snprintf(text, sizeof(text), "%lld", (long long)offset);
+	wait_for(t, NEXT_ABANDON, PSYNC_S);
+	ask(t, PIECE_PSYNC, 3, (const char *const[]){"PSYNC", c->replid, text});
+	return NULL;
+}
+
+/* Checks INFO right before PSYNC, so that as little as possible can change in between. */
+static void take_info(struct tail *t, const struct reply *reply, int64_t rtt_us)
+{
 	const char *why = "the server's INFO is none";
 	struct info_facts facts = {0};
 
 	info_reset(&facts);
-	if (reply->type == REPLY_STRING && info_parse(&facts, reply->str, reply->len))
-		why = obstacle(&facts, t->config.replid, t->offset, n ? n->repl_rate_bytes_s : 0);
-	t->until = history_end(&facts, t->config.replid);
-	memcpy(t->server_id, facts.replid, sizeof(t->server_id));
-	info_done(&facts);
-	if (why) {
-		finish(t, why);
-		return;
+	if (reply->type == REPLY_STRING && info_parse(&facts, reply->str, reply->len)) {
+		if (t->config.info)
+			t->config.info(&(struct tail_info){&facts, reply->str, reply->len},
+				       t->config.owner);
+		why = request_stream(t, &facts, rtt_us);
 	}
-	snprintf(offset, sizeof(offset), "%lld", (long long)t->offset);
-	ask(t, PIECE_PSYNC, 3, psync);
+	info_done(&facts);
+	if (why)
+		finish(t, why);
+}
+
+static void attach(struct tail *t)
+{
+	ev_timer_stop(t->config.loop, &t->timer);
+	t->attached_ms = t->alive_ms = clock_mono_ms();
+	link_take_bytes(t->link);
 }
 
 /* Checks the answer to PSYNC: "CONTINUE", with the id of the server's history or without it. */
@@ -224,7 +317,7 @@ static void take_answer(struct tail *t, const struct reply *reply)
 	else if (!alone && strcmp(reply->str + len, t->server_id) != 0)
 		finish(t, "the server has another history by now");
 	else
-		link_take_bytes(t->link);
+		attach(t);
 }
 
 static void on_reply(struct link *l, enum question q, const char *arg, uint32_t tag,
@@ -237,16 +330,20 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 	(void)q;
 	(void)arg;
 	(void)failure;
-	(void)sent_us;
 	(void)recv_us;
-	if (!reply) /* on_state says why */
+	if (!reply || tag == PIECE_PING) /* on_state reports a failure */
 		return;
 	if (reply->type == REPLY_ERROR)
 		finish_in_its_words(t, "the server refuses: ", reply);
 	else if (tag == PIECE_INFO)
-		take_info(t, reply);
+		take_info(t, reply, clock_mono_us() - sent_us);
 	else if (tag == PIECE_PSYNC)
 		take_answer(t, reply);
+}
+
+static bool was_working(const struct tail *t)
+{
+	return t->heard || (t->attached_ms != 0 && clock_mono_ms() - t->attached_ms >= WORKING_MS);
 }
 
 static void on_state(struct link *l, enum link_state state, enum server_error error,
@@ -254,13 +351,16 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 {
 	struct tail *t = owner;
 
-	(void)l;
 	(void)error;
+	if (t->config.is_standby) /* the link reconnects by itself */
+		return;
 	if (state == LINK_UP) {
 		introduce(t);
-	} else if (state == LINK_LOST && t->heard) {
+	} else if (state == LINK_LOST && was_working(t)) {
 		t->heard = false;
+		t->attached_ms = 0;
 		ev_timer_stop(t->config.loop, &t->timer);
+		link_retry_now(l);
 	} else if (state >= LINK_FAILED) {
 		finish(t, reason ? reason : "its connection was lost");
 	}
@@ -315,6 +415,37 @@ static void on_bytes(struct link *l, const char *data, size_t len, void *owner)
 		ev_timer_stop(t->config.loop, &t->timer);
 }
 
+/* --- staying connected -------------------------------------------------------------------------- */
+
+/* An empty line refreshes a replica's ACK time, but not its offset (networking.c:processInlineBuffer). */
+static void send_newline(struct tail *t)
+{
+	buf_add(&t->link->out, "\n", 1);
+	ev_io_start(t->config.loop, &t->link->writer);
+}
+
+static void on_check(struct ev_loop *loop, ev_timer *w, int events)
+{
+	struct tail *t = w->data;
+	const struct node *n = model_node(t->config.model, t->config.node_id);
+	int64_t now_ms = clock_mono_ms();
+
+	(void)loop;
+	(void)events;
+	if (t->config.is_standby && now_ms - t->alive_ms >= KEEP_ALIVE_MS) {
+		t->alive_ms = now_ms;
+		link_ask_argv(t->link, 1, (const char *const[]){"PING"}, PIECE_PING);
+	}
+	if (t->attached_ms == 0 || !n || n->info_at_ms <= t->attached_ms)
+		return;
+	if (counts_replicas(&n->info)) {
+		finish(t, COUNTED);
+	} else if (n->info_at_ms - t->alive_ms >= KEEP_ALIVE_MS) {
+		t->alive_ms = n->info_at_ms;
+		send_newline(t);
+	}
+}
+
 /* --- the interface ------------------------------------------------------------------------------ */
 
 static const char *master_of(void *owner)
@@ -348,7 +479,9 @@ static void dial(struct tail *t)
 	reach_data_node(c->model, n, c->profiles, c->profile_count, &config);
 	t->heard = false;
 	t->getack_matched = 0;
+	t->attached_ms = 0;
 	t->link = link_new(&config);
+	ev_timer_again(c->loop, &t->check);
 }
 
 static void on_timer(struct ev_loop *loop, ev_timer *w, int events)
@@ -365,6 +498,12 @@ static void on_timer(struct ev_loop *loop, ev_timer *w, int events)
 	case NEXT_RETURN:
 		dial(t);
 		break;
+	case NEXT_INFO:
+		ask_info(t);
+		break;
+	case NEXT_ABANDON: /* the server may have scheduled a full sync; closing cancels it */
+		finish(t, "the server does not answer PSYNC");
+		break;
 	case NEXT_END:
 		t->config.ended(t->why, t->config.owner);
 		break;
@@ -379,9 +518,25 @@ struct tail *tail_new(const struct tail_config *config)
 	t->offset = config->offset;
 	t->resolver = resolver_new(config->loop);
 	ev_timer_init(&t->timer, on_timer, 0., 0.);
-	t->timer.data = t;
+	ev_timer_init(&t->check, on_check, 0., CHECK_S);
+	t->timer.data = t->check.data = t;
+	t->started_ms = t->alive_ms = clock_mono_ms();
 	dial(t);
 	return t;
+}
+
+void tail_start(struct tail *t)
+{
+	if (!t->config.is_standby)
+		return;
+	t->config.is_standby = false;
+	t->started_ms = clock_mono_ms();
+	if (t->link && link_is_up(t->link)) {
+		introduce(t);
+		return;
+	}
+	hang_up(t);
+	dial(t);
 }
 
 int64_t tail_offset(const struct tail *t)

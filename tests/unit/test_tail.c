@@ -8,6 +8,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "net/tail.h"
 #include "redis/info.h"
 #include "secure.h"
@@ -56,6 +57,7 @@ static const struct info_facts *hear_info(struct model *m, uint16_t port, const 
 	info_reset(&facts);
 	assert_true(info_parse(&facts, text, strlen(text)));
 	o.u.info = &facts;
+	o.recv_ms = clock_mono_ms();
 	model_apply(m, &o);
 	info_done(&facts);
 	return &model_node(m, node)->info;
@@ -245,6 +247,20 @@ static void any_other_answer_ends_it(void **state)
 	ends_with(NULL, "cc", 2000, "another history");
 }
 
+/* A server that has scheduled a diskless sync does not answer until it forks. */
+static void an_unanswered_psync_is_abandoned(void **state)
+{
+	const char *script[] = {"+PONG\r\n", greeted(), NULL};
+	struct reader r;
+	struct fake f;
+
+	(void)state;
+	begin(&r, &f, script, ID, 2000);
+	WAIT_FOR(&r, r.ends == 1);
+	assert_string_equal(r.why, "the server does not answer PSYNC");
+	end(&r, &f);
+}
+
 static void the_rest_of_the_answer_is_the_stream(void **state)
 {
 	const char *script[] = {"+PONG\r\n", greeted(), "+CONTINUE " ID "\r\n*1\r\n$4\r\nPI", NULL};
@@ -415,6 +431,34 @@ static void no_gap_when_its_connection_is_closed(void **state)
 	end_pair(&r, &p);
 }
 
+static void it_outlasts_repl_timeout_until_replicas_are_counted(void **state)
+{
+	struct reader r;
+	struct pair p;
+	int64_t end_ms, syncs;
+
+	(void)state;
+	if (!live_available())
+		skip();
+	start_pair(&r, &p);
+	live_stop(&p.replica);
+	command(p.master.port, "CONFIG SET repl-timeout 3");
+	follow_master(&r, &p);
+	command(p.master.port, "SET before 1");
+	WAIT_FOR(&r, has(&r, "before"));
+	syncs = info_of(&r, p.master.port)->sync_partial_ok;
+	end_ms = clock_mono_ms() + 6000;
+	WAIT_FOR(&r, info_of(&r, p.master.port) && clock_mono_ms() > end_ms);
+	assert_int_equal(info_of(&r, p.master.port)->sync_partial_ok, syncs);
+	assert_int_equal(r.ends, 0);
+
+	command(p.master.port, "CONFIG SET repl-timeout 600");
+	command(p.master.port, "CONFIG SET min-replicas-to-write 1");
+	WAIT_FOR(&r, info_of(&r, p.master.port)->good_replicas == 0 && r.ends == 1);
+	assert_non_null(strstr(r.why, "min-replicas-to-write"));
+	end_pair(&r, &p);
+}
+
 /* A master that is demoted copies another one's data, so its own stream ends. */
 static void a_demotion_is_the_end(void **state)
 {
@@ -504,10 +548,12 @@ int main(void)
 	    cmocka_unit_test(only_where_it_does_no_harm),
 	    cmocka_unit_test(any_other_answer_ends_it),
 	    cmocka_unit_test(the_rest_of_the_answer_is_the_stream),
+	    cmocka_unit_test(an_unanswered_psync_is_abandoned),
 	    cmocka_unit_test(torn_everywhere),
 	    cmocka_unit_test(not_a_byte_of_another_history),
 	    cmocka_unit_test(its_owner_ends_it),
 	    cmocka_unit_test(no_gap_when_its_connection_is_closed),
+	    cmocka_unit_test(it_outlasts_repl_timeout_until_replicas_are_counted),
 	    cmocka_unit_test(a_demotion_is_the_end),
 	    cmocka_unit_test(a_shutdown_does_not_wait_for_it),
 	    cmocka_unit_test(through_tls),
