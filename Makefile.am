@@ -47,6 +47,7 @@ libdoctor_a_SOURCES = \
 
 libkept_a_SOURCES = \
 	src/kept/changes.c src/kept/changes.h \
+	src/kept/db_proof.c src/kept/db_proof.h \
 	src/kept/dump_payload.c src/kept/dump_payload.h \
 	src/kept/effects.c src/kept/effects.h \
 	src/kept/export.c src/kept/export.h \
@@ -375,7 +376,6 @@ libapp_a_SOURCES = \
 	src/app/run_repair.c \
 	src/app/supervisor.c src/app/supervisor.h \
 	src/app/standing_order.c src/app/standing_order.h \
-	src/app/ahead.c src/app/ahead.h \
 	src/app/aside.c src/app/aside.h \
 	src/app/give_back.c src/app/give_back.h src/app/give_back_private.h \
 	src/app/give_back_batch.c src/app/give_back_list.c src/app/give_back_plan.c src/app/give_back_probe.c \
@@ -386,9 +386,11 @@ libapp_a_SOURCES = \
 	src/app/neighbours.c src/app/neighbours.h \
 	src/app/kept_list.c src/app/kept_list.h \
 	src/app/kept_set.c src/app/kept_set.h \
+	src/app/old_stream.c src/app/old_stream.h \
 	src/app/parting.c src/app/parting.h \
+	src/app/prefetch.c src/app/prefetch.h src/app/prefetch_offsets.c src/app/prefetch_private.h \
+	src/app/progress.c src/app/progress.h \
 	src/app/run_kept.c src/app/run_kept.h \
-	src/app/stream_db.c src/app/stream_db.h \
 	src/app/unfinished.c src/app/unfinished.h \
 	src/app/alert_env.c src/app/alert_env.h \
 	src/app/alert_runner.c src/app/alert_runner.h \
@@ -586,6 +588,8 @@ UNIT_TESTS = \
 	tests/unit/test_key_rules \
 	tests/unit/test_changes \
 	tests/unit/test_parting \
+	tests/unit/test_kept_offsets \
+	tests/unit/test_progress \
 	tests/unit/test_domains \
 	tests/unit/test_doctor_ahead \
 	tests/unit/test_doctor_settings \

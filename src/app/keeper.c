@@ -7,115 +7,57 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "app/ahead.h"
 #include "app/app.h"
 #include "app/follower.h"
 #include "app/kept_elsewhere.h"
-#include "app/stream_db.h"
+#include "app/prefetch.h"
 #include "base/clock.h"
 #include "base/mem.h"
-#include "episodes/group_failover.h"
 #include "episodes/kept_writes.h"
 
-#define LOOK_MS    1000 /* how often to look for old masters if the model has not changed */
-#define TELL_MS    1000
-#define SETS_MAX   64
-#define AHEADS_MAX 16
+#define LOOK_MS  1000 /* how often to look for old masters if the model has not changed */
+#define TELL_MS  1000
+#define SETS_MAX 64
+#define SOON_S   0.01 /* changes of the model come in bursts */
 
 struct keeper {
 	struct app *app;
 	struct kept_set *sets[SETS_MAX]; /* in the order in which they came */
 	size_t count;
-	struct ahead *aheads[AHEADS_MAX]; /* readers for running failovers; NULL: free */
+	struct prefetch *prefetch;
 	uint32_t last_id;
-	bool changed;
+	ev_timer soon;
 	int64_t looked_ms;
 };
 
 /* --- masters that are being replaced -------------------------------------------------------------- */
 
-static struct ahead *ahead_of(const struct keeper *k, uint32_t group_id)
+struct prefetch *keeper_prefetch(const struct keeper *k)
 {
-	for (size_t i = 0; i < AHEADS_MAX; i++)
-		if (k->aheads[i] && ahead_group(k->aheads[i]) == group_id)
-			return k->aheads[i];
-	return NULL;
+	return k ? k->prefetch : NULL;
 }
 
-/* True while this redoubt moves the master in the safe mode, after which no writes are left behind. */
-static bool is_our_safe_move(const struct app *app, const struct group *g)
+bool keeper_reads(const struct keeper *k, const char *replid)
+{
+	for (size_t i = 0; i < k->count; i++)
+		if (k->sets[i]->facts.state == KEPT_GROWING &&
+		    strcmp(k->sets[i]->parting.replid, replid) == 0)
+			return true;
+	return false;
+}
+
+bool keeper_is_switching_over(const struct keeper *k, uint32_t group_id)
 {
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
-		const struct action *a = app->actions[i].action;
+		const struct action *a = k->app->actions[i].action;
 
-		if (a && a->by_commands && a->on.group_id == g->id && a->stage != ACTION_NONE)
+		if (a && a->by_commands && a->on.group_id == group_id && a->stage != ACTION_NONE)
 			return true;
 	}
 	return false;
 }
 
-static void go_ahead(struct keeper *k, const struct group *g)
-{
-	const struct node *old = model_node(k->app->model, g->master_id);
-	const struct kept_set *s = keeper_of_group(k, g->id);
-
-	if (!failover_phase_runs(&g->failover, clock_mono_ms()) ||
-	    g->failover.phase >= PHASE_RECONF || !old || !node_says_master(old) ||
-	    ahead_of(k, g->id) || is_our_safe_move(k->app, g) ||
-	    (s && s->kept && s->facts.state == KEPT_GROWING))
-		return;
-	for (size_t i = 0; i < AHEADS_MAX; i++) {
-		if (k->aheads[i])
-			continue;
-		k->aheads[i] = ahead_new(k->app, ++k->last_id, g, old);
-		return;
-	}
-}
-
-void keeper_heard_role(struct keeper *k, uint32_t id, const char *role)
-{
-	for (size_t i = 0; k && i < AHEADS_MAX; i++)
-		if (k->aheads[i] && ahead_id(k->aheads[i]) == id)
-			ahead_heard(k->aheads[i], role);
-}
-
-static void drop_ahead(struct keeper *k, struct ahead *a)
-{
-	for (size_t i = 0; i < AHEADS_MAX; i++)
-		if (k->aheads[i] == a)
-			k->aheads[i] = NULL;
-	ahead_free(a);
-}
-
-static void drop_aheads(struct keeper *k, int64_t now_ms, bool all)
-{
-	for (size_t i = 0; i < AHEADS_MAX; i++)
-		if (k->aheads[i] && (all || ahead_is_over(k->aheads[i], now_ms)))
-			drop_ahead(k, k->aheads[i]);
-}
-
 /* --- kept sets ----------------------------------------------------------------------------------- */
-
-static void heard_db(uint32_t id, enum answer answer, enum server_error error, const char *text,
-		     void *owner)
-{
-	const struct app *app = owner;
-	struct kept_set *s = keeper_with(app->keeper, id);
-
-	(void)error;
-	if (s)
-		kept_set_heard_db(s, answer == ANSWER_OK ? text : "");
-}
-
-/* Asks which databases have keys. The new master surely answers, and up to the parting both had the same keys. */
-static void ask_db(struct keeper *k, struct kept_set *s)
-{
-	static const char *const argv[] = {"INFO", "keyspace"};
-
-	s->asks_db = true;
-	if (!watch_send(k->app->watch, s->parting.new_id, 2, argv, s->id, heard_db, k->app))
-		kept_set_heard_db(s, "");
-}
 
 struct kept_set *keeper_with_parting(const struct keeper *k, int64_t parting)
 {
@@ -153,43 +95,23 @@ static bool make_room(struct keeper *k)
 	return k->count < SETS_MAX;
 }
 
-void keeper_hand_over(struct keeper *k, struct kept_set *s)
-{
-	const struct parting *p = &s->parting;
-	struct ahead *a = ahead_of(k, p->group_id);
-	size_t before, len;
-	bool soon;
-	const char *data = a ? ahead_from(a, p->replid, p->offset, &before, &len, &soon) : NULL;
-
-	if (data) {
-		kept_set_take(s, data, before, len);
-		drop_ahead(k, a);
-	}
-}
-
 static void on_parting(const struct parting *p, void *owner)
 {
 	struct keeper *k = owner;
-	const struct ahead *a = ahead_of(k, p->group_id);
-	size_t before = 0, len = 0;
-	bool soon = false;
 	const struct group *g = model_group(k->app->model, p->group_id);
+	const struct node *old = model_node(k->app->model, p->old_id);
 	struct kept_set *s = keeper_with_parting(k, parting_name(p));
 
-	if (s && kept_elsewhere_is(s) && kept_is_undecided(&s->facts))
+	if (keeper_is_switching_over(k, p->group_id) && parting_reached(old) < p->offset)
+		return;
+	if (s && kept_elsewhere_is(s) && kept_is_undecided(&s->facts) && node_says_master(old))
 		s = drop_elsewhere(k, s);
 	if (s)
 		kept_set_revive(s);
 	if (s || (g && kept_was_dismissed(g, parting_name(p))) || !make_room(k))
 		return;
-	if (a)
-		ahead_from(a, p->replid, p->offset, &before, &len, &soon);
-	if (soon)
-		return;
 	s = kept_set_new(k->app, k, ++k->last_id, p);
 	k->sets[k->count++] = s;
-	if (s->kept)
-		ask_db(k, s);
 }
 
 /* --- news for the model -------------------------------------------------------------------------- */
@@ -198,10 +120,11 @@ static bool is_news(const struct kept_set *s, int64_t now_ms)
 {
 	/* A set that has no writes yet may turn out to be nothing: nobody is woken for it. */
 	if (!s->is_told)
-		return s->facts.state != KEPT_GROWING || s->facts.writes > 0;
+		return kept_set_has_news(s);
 	if (s->facts.state != s->told.state || s->facts.left != s->told.left)
 		return true;
-	return s->facts.writes != s->told.writes && now_ms - s->told_ms >= TELL_MS;
+	return (s->facts.writes != s->told.writes || s->facts.lost_bytes != s->told.lost_bytes) &&
+	       now_ms - s->told_ms >= TELL_MS;
 }
 
 static void tell(struct keeper *k, struct kept_set *s, int64_t now_ms)
@@ -221,17 +144,31 @@ static void tell(struct keeper *k, struct kept_set *s, int64_t now_ms)
 
 /* --- time ---------------------------------------------------------------------------------------- */
 
+static void look(struct keeper *k, int64_t now_ms)
+{
+	k->looked_ms = now_ms;
+	parting_find(k->app->model, on_parting, k);
+	prefetch_find_partings(k->prefetch, on_parting, k);
+	kept_elsewhere_recall(k->app);
+}
+
+/* Does not wait for the next tick: a busy master's backlog lasts only two or three of them. */
+static void on_soon(struct ev_loop *loop, ev_timer *timer, int events)
+{
+	struct keeper *k = timer->data;
+	int64_t now_ms = clock_mono_ms();
+
+	(void)loop, (void)events;
+	look(k, now_ms);
+	prefetch_tick(k->prefetch, now_ms);
+}
+
 void keeper_follow(struct keeper *k)
 {
-	const struct deployment *d;
-	size_t cursor = 0;
-
-	if (!k)
+	if (!k || ev_is_active(&k->soon))
 		return;
-	k->changed = true;
-	while ((d = model_next_deployment(k->app->model, &cursor)))
-		for (size_t i = 0; d->kind == KIND_SENTINEL && i < d->group_count; i++)
-			go_ahead(k, d->groups[i]);
+	ev_timer_set(&k->soon, SOON_S, 0.);
+	ev_timer_start(k->app->loop, &k->soon);
 }
 
 void keeper_tick(struct keeper *k)
@@ -240,13 +177,9 @@ void keeper_tick(struct keeper *k)
 
 	if (!k)
 		return;
-	if (k->changed || now_ms - k->looked_ms >= LOOK_MS) {
-		k->changed = false;
-		k->looked_ms = now_ms;
-		parting_find(k->app->model, on_parting, k);
-		kept_elsewhere_recall(k->app);
-	}
-	drop_aheads(k, now_ms, false);
+	if (prefetch_is_reading(k->prefetch) || now_ms - k->looked_ms >= LOOK_MS)
+		look(k, now_ms);
+	prefetch_tick(k->prefetch, now_ms);
 	for (size_t i = 0; i < k->count; i++)
 		kept_set_tick(k->sets[i], now_ms);
 	for (size_t i = 0; i < k->count; i++)
@@ -276,6 +209,8 @@ struct kept_set *keeper_with(const struct keeper *k, uint32_t id)
 
 static int rank(const struct kept_set *s)
 {
+	if (s->facts.state == KEPT_GROWING && !kept_is_undecided(&s->facts))
+		return 3;
 	if (!s->kept)
 		return 2;
 	return s->facts.state == KEPT_GIVEN_BACK ? 1 : 0;
@@ -349,7 +284,7 @@ void keeper_say_left(const struct keeper *k)
 
 size_t keeper_room(const struct keeper *k)
 {
-	size_t used = 0;
+	size_t used = prefetch_bytes(k->prefetch);
 
 	for (size_t i = 0; i < k->count; i++)
 		used += (k->sets[i]->kept ? kept_bytes(k->sets[i]->kept) : 0) +
@@ -362,6 +297,9 @@ struct keeper *keeper_new(struct app *app)
 	struct keeper *k = mem_alloc(sizeof(*k));
 
 	k->app = app;
+	k->prefetch = prefetch_new(app);
+	ev_timer_init(&k->soon, on_soon, SOON_S, 0.);
+	k->soon.data = k;
 	return k;
 }
 
@@ -369,7 +307,8 @@ void keeper_free(struct keeper *k)
 {
 	if (!k)
 		return;
-	drop_aheads(k, 0, true);
+	ev_timer_stop(k->app->loop, &k->soon);
+	prefetch_free(k->prefetch);
 	while (k->count > 0)
 		drop(k, k->count - 1);
 	free(k);

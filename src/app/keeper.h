@@ -18,11 +18,12 @@ void keeper_tick(struct keeper *k);
 /* To be called when masters or their health have changed in the model. */
 void keeper_follow(struct keeper *k);
 
-/* Takes the answer to ROLE of a master that is being replaced (ahead.h). */
-void keeper_heard_role(struct keeper *k, uint32_t id, const char *role);
-
-/* Gives the set what was read while its master was being replaced (ahead.h). */
-void keeper_hand_over(struct keeper *k, struct kept_set *s);
+/* NULL if k is. */
+struct prefetch *keeper_prefetch(const struct keeper *k);
+/* True if a set is reading that history. */
+bool keeper_reads(const struct keeper *k, const char *replid);
+/* True while this redoubt performs a graceful switchover of that group, which leaves no writes behind. */
+bool keeper_is_switching_over(const struct keeper *k, uint32_t group_id);
 
 /* All sets, in the order in which they came. */
 size_t keeper_count(const struct keeper *k);

@@ -118,7 +118,7 @@ static void follow_decision(struct kept_set *s, const struct kept_report *r)
 	const struct kept_facts *f = &s->facts;
 	bool has_more = r->facts.bytes + r->facts.bytes / 64 < f->bytes;
 
-	if (s->busy || s->tail || !kept_is_undecided(f) || has_more ||
+	if (s->busy || (s->kept && f->state == KEPT_GROWING) || !kept_is_undecided(f) || has_more ||
 	    (is_decided(f) && r->facts.left >= f->left))
 		return;
 	/* Only the redoubt that gave them knows which ones are left. */

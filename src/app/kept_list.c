@@ -22,11 +22,9 @@ static bool is_of(const struct app *app, const struct kept_set *s, const char *t
 				     model_find_node(app->model, s->parting.deployment_id, &addr));
 }
 
-/* Returns how many bytes are lost for good: 0 while missing ones may still come. */
 static int64_t lost_bytes(const struct kept_set *s)
 {
-	return s->facts.state == KEPT_LOST || s->facts.state == KEPT_PARTLY ? s->facts.lost_bytes
-									    : 0;
+	return kept_has_loss(&s->facts) ? s->facts.lost_bytes : 0;
 }
 
 static void format_text(const struct kept_set *s, struct buf *out)
@@ -43,7 +41,8 @@ static void format_text(const struct kept_set *s, struct buf *out)
 	if (s->facts.left > 0)
 		buf_addf(out, ", %lld left", (long long)s->facts.left);
 	if (lost_bytes(s) > 0)
-		buf_addf(out, ", %s gone for good", units_bytes(lost_bytes(s), bytes));
+		buf_addf(out, ", %s%s gone for good", s->facts.lost_at_least ? "at least " : "",
+			 units_bytes(lost_bytes(s), bytes));
 	buf_addf(out, "%s%s\n", s->facts.why[0] ? ": " : "", s->facts.why);
 }
 
@@ -69,6 +68,8 @@ static json_t *set_value(const struct app *app, const struct kept_set *s)
 	json_object_set_new(o, "bytes", json_integer(s->facts.bytes));
 	json_object_set_new(o, "left", json_integer(s->facts.left));
 	json_object_set_new(o, "lost_bytes", json_integer(lost_bytes(s)));
+	json_object_set_new(o, "lost_at_least",
+			    json_boolean(lost_bytes(s) > 0 && s->facts.lost_at_least));
 	json_object_set_new(o, "first", time_value(s->first_wall_ms));
 	json_object_set_new(o, "last", time_value(s->last_wall_ms));
 	json_object_set_new(o, "reason", value_text(s->facts.why));
@@ -91,7 +92,7 @@ void kept_list_format(const struct app *app, const char *target, enum output_for
 		const struct kept_set *s = keeper_at(app->keeper, i);
 
 		if (s->facts.state == KEPT_NOTHING || s->door[0] || !is_of(app, s, target) ||
-		    (s->facts.state == KEPT_GROWING && s->facts.writes == 0))
+		    (s->facts.state == KEPT_GROWING && !kept_is_undecided(&s->facts)))
 			continue;
 		if (format == FORMAT_JSON)
 			add_line(set_value(app, s), out);

@@ -9,17 +9,15 @@
 #include "app/app.h"
 #include "app/follower.h"
 #include "app/keeper.h"
-#include "app/stream_db.h"
+#include "app/prefetch.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "episodes/kept_writes.h"
-#include "net/tail.h"
 
-#define LEAD_BYTES    (64 * 1024)
-#define RETRY_MS      1000
-#define FRUITLESS_MAX 5
-#define SILENT_MS     10000 /* an old master that is silent for so long counts as down */
+#define DRAIN_MS 2000    /* for the last bytes of a demoted master */
+#define DOWN_MS  10000   /* an old master that is unreachable for so long counts as down */
+#define AWAY_MS  3600000 /* ... unless it hangs, or nothing of it was read yet */
 
 bool kept_set_is_open(const struct kept_set *s)
 {
@@ -30,148 +28,58 @@ bool kept_set_is_open(const struct kept_set *s)
 			   (state == KEPT_GIVEN_BACK && s->facts.left > 0));
 }
 
-/* --- bytes of the stream ------------------------------------------------------------------------- */
-
-static void wipe_lead(struct kept_set *s)
+bool kept_set_has_news(const struct kept_set *s)
 {
-	mem_wipe_free(s->lead.data, s->lead.cap);
-	s->lead = (struct buf)BUF_INIT;
-}
-
-static bool keep(struct kept_set *s, const char *data, size_t len)
-{
-	int64_t wall_ms = clock_wall_ms();
-	size_t before = kept_count(s->kept);
-	bool takes = len <= keeper_room(s->keeper) && kept_feed(s->kept, data, len, wall_ms);
-
-	s->next += (int64_t)len;
-	s->facts.writes = (int64_t)kept_count(s->kept);
-	s->facts.bytes = (int64_t)kept_bytes(s->kept);
-	if (kept_count(s->kept) > before) {
-		if (before == 0)
-			s->first_wall_ms = wall_ms;
-		s->last_wall_ms = wall_ms;
-		s->facts.until_ms = clock_mono_ms();
-	}
-	s->full = !takes;
-	return takes;
-}
-
-/* Takes the bytes in front of the parting byte, which only show the selected database. True: *data is at the parting byte. */
-static bool take_lead(struct kept_set *s, const char **data, size_t *len)
-{
-	size_t some = (int64_t)*len < s->lead_left ? *len : (size_t)s->lead_left;
-	int db;
-
-	buf_add(&s->lead, *data, some);
-	*data += some;
-	*len -= some;
-	s->lead_left -= (int64_t)some;
-	if (s->lead_left > 0)
-		return false;
-	db = stream_db_before(buf_str(&s->lead), s->lead.len);
-	wipe_lead(s);
-	kept_begins_in(s->kept, db != STREAM_DB_UNKNOWN ? db : s->only_db);
-	return true;
-}
-
-static bool on_data(const char *data, size_t len, void *owner)
-{
-	struct kept_set *s = owner;
-
-	s->fruitless = 0;
-	if (s->lead_left > 0 && !take_lead(s, &data, &len))
-		return true;
-	return len == 0 || keep(s, data, len);
-}
-
-void kept_set_take(struct kept_set *s, const char *data, size_t before, size_t len)
-{
-	int db = stream_db_before(data - before, before);
-
-	kept_begins_in(s->kept, db != STREAM_DB_UNKNOWN ? db : s->only_db);
-	keep(s, data, len);
-}
-
-static void on_ended(const char *why, void *owner)
-{
-	struct kept_set *s = owner;
-
-	s->ended = true;
-	snprintf(s->ended_why, sizeof(s->ended_why), "%.99s", why ? why : "");
+	if (s->facts.state == KEPT_GROWING)
+		return kept_is_undecided(&s->facts);
+	return s->facts.state != KEPT_NOTHING || (s->stream && s->stream->next > 0);
 }
 
 /* --- the stream ---------------------------------------------------------------------------------- */
 
-static void close_stream(struct kept_set *s)
+static void count_writes(struct kept_set *s)
 {
-	tail_free(s->tail);
-	s->tail = NULL;
-	s->ended = false;
-	wipe_lead(s);
+	size_t count = kept_count(s->kept);
+	struct kept_write w;
+
+	if ((int64_t)count > s->facts.writes) {
+		s->first_wall_ms = kept_at(s->kept, 0, &w) ? w.at_ms : 0;
+		s->last_wall_ms = kept_at(s->kept, count - 1, &w) ? w.at_ms : 0;
+		s->facts.until_ms = clock_mono_ms();
+	}
+	s->facts.writes = (int64_t)count;
+	s->facts.bytes = (int64_t)kept_bytes(s->kept);
 }
 
-/* Returns how many bytes in front of the parting byte to ask for: half of what the backlog has there, since the older half
- * may be overwritten before the request arrives. */
-static int64_t lead_of(const struct kept_set *s, const struct node *old)
+/* is_over: unread bytes will not arrive any more. */
+static void count_loss(struct kept_set *s, bool is_over)
 {
-	int64_t first = old->info.backlog_first_byte_offset, room = s->next - first;
+	const struct old_stream *stream = s->stream;
+	struct kept_facts *f = &s->facts;
 
-	if (s->next > s->parting.offset || first == FACT_UNKNOWN || room <= 0)
-		return 0;
-	return room / 2 < LEAD_BYTES ? room / 2 : LEAD_BYTES;
+	f->lost_bytes = old_stream_skipped(stream) + (is_over ? old_stream_unread(stream) : 0);
+	f->lost_at_least = f->lost_bytes > 0 && !stream->is_final;
+	text_format(f->why, sizeof(f->why), "%s", f->lost_bytes > 0 ? stream->why : "");
 }
 
-static void open_stream(struct kept_set *s, const struct node *old)
+static void read_stream(struct kept_set *s)
 {
-	struct tail_config config = {.loop = s->app->loop,
-				     .model = s->app->model,
-				     .profiles = s->app->network->profiles,
-				     .profile_count = s->app->network->count,
-				     .node_id = old->id,
-				     .data = on_data,
-				     .ended = on_ended,
-				     .owner = s};
-	s->lead_left = lead_of(s, old);
-	if (s->lead_left == 0 && s->next == s->parting.offset)
-		kept_begins_in(s->kept, s->only_db);
-	snprintf(config.replid, sizeof(config.replid), "%s", s->parting.replid);
-	config.offset = s->next - s->lead_left;
-	s->fruitless++;
-	s->tail = tail_new(&config);
-}
-
-void kept_set_heard_db(struct kept_set *s, const char *keyspace)
-{
-	const struct node *old = model_node(s->app->model, s->parting.old_id);
-
-	s->asks_db = false;
-	s->only_db = stream_db_only(keyspace);
-	if (s->facts.state != KEPT_GROWING || s->tail)
+	s->kept = s->stream->kept ? s->stream->kept : kept_new(KEEPER_BYTES);
+	if (!s->kept) {
+		kept_set_becomes(s, KEPT_LOST, 0, "no memory left");
 		return;
-	keeper_hand_over(s->keeper, s);
-	if (old && !s->full)
-		open_stream(s, old);
+	}
+	if (!s->stream->kept)
+		old_stream_read(s->stream, s->kept, s->parting.offset);
+	old_stream_diverges_at(s->stream, s->parting.offset);
 }
 
 /* --- the state of the set ------------------------------------------------------------------------ */
 
-/* Returns how many bytes the old master's stream has that did not come here. */
-static int64_t missing(const struct kept_set *s)
-{
-	const struct node *old = model_node(s->app->model, s->parting.old_id);
-	int64_t reached;
-
-	if (!old || s->next == 0 || strcmp(old->info.replid, s->parting.replid) != 0)
-		return s->facts.lost_bytes;
-	reached = parting_reached(old);
-	return reached >= s->next ? reached - s->next + 1 : 0;
-}
-
 void kept_set_becomes(struct kept_set *s, enum kept_state state, int64_t left, const char *why)
 {
-	close_stream(s);
-	s->facts.lost_bytes = missing(s);
+	if (s->stream)
+		old_stream_close(s->stream);
 	s->facts.state = state;
 	s->facts.left = left;
 	snprintf(s->facts.why, sizeof(s->facts.why), "%.119s", why ? why : "");
@@ -182,79 +90,85 @@ void kept_set_becomes(struct kept_set *s, enum kept_state state, int64_t left, c
 	s->kept = NULL;
 }
 
-static void give_up(struct kept_set *s, const char *why)
+static void end(struct kept_set *s)
 {
+	const char *why = s->stream->why;
+
+	count_loss(s, true);
+	if (s->facts.lost_bytes == 0) {
+		kept_set_becomes(s, s->facts.writes == 0 ? KEPT_NOTHING : KEPT_COMPLETE, 0, "");
+		return;
+	}
+	if (why[0] == '\0')
+		why = s->stream->is_final ? "it became a replica before they could be read"
+					  : "it went away before they could be read";
 	kept_set_becomes(s, s->facts.writes > 0 ? KEPT_PARTLY : KEPT_LOST, 0, why);
 }
 
-/* Ends the stream. A cluster demotes a master that hung within milliseconds after it wakes up: nobody
- * could read what it took by then. */
-static void end(struct kept_set *s)
+static bool is_master_still(const struct kept_set *s, const struct node *old)
 {
-	if (missing(s) > REPL_PING_BYTES)
-		give_up(s, "it became a replica before they could be read");
-	else
-		kept_set_becomes(s, s->facts.writes == 0 ? KEPT_NOTHING : KEPT_COMPLETE, 0, "");
+	return old && node_says_master(old) && strcmp(old->info.replid, s->parting.replid) == 0;
 }
 
-static bool goes_on(const struct kept_set *s, const struct node *old)
+/* True if the promotion was undone: the promoted server replicates the old master's history again. */
+static bool is_undone(const struct kept_set *s, const struct node *old)
 {
-	return old &&
-	       ((node_says_master(old) && strcmp(old->info.replid, s->parting.replid) == 0) ||
-		parting_hangs(old, s->parting.replid));
+	const struct node *new = model_node(s->app->model, s->parting.new_id);
+
+	return is_master_still(s, old) && new &&node_says_replica(new) &&
+	       new->info.master_link_up == 1 && strcmp(new->info.replid, s->parting.replid) == 0 &&
+	       new->info_at_ms > s->facts.since_ms;
+}
+
+/* Returns how long to wait for more bytes of a server that is not seen as master of that history. */
+static int64_t patience_ms(const struct kept_set *s, const struct node *old)
+{
+	const struct old_stream *stream = s->stream;
+
+	if (!old || (stream->is_final && old_stream_unread(stream) == 0))
+		return 0;
+	if (parting_is_away(old, s->parting.replid) &&
+	    (old->link.state == LINK_SILENT || !kept_is_undecided(&s->facts)))
+		return AWAY_MS;
+	if (!node_answers(old))
+		return DOWN_MS;
+	return stream->tail || old->info.role == ROLE_MASTER ? DRAIN_MS : 0;
+}
+
+static void grow(struct kept_set *s, int64_t now_ms)
+{
+	const struct node *old = model_node(s->app->model, s->parting.old_id);
+
+	old_stream_tick(s->stream, now_ms);
+	count_writes(s);
+	count_loss(s, old_stream_is_stuck(s->stream));
+	if (is_undone(s, old)) {
+		s->facts.writes = s->facts.bytes = s->facts.lost_bytes = 0;
+		s->facts.lost_at_least = false;
+		kept_set_becomes(s, KEPT_NOTHING, 0, "");
+	} else if (is_master_still(s, old)) {
+		s->away_ms = 0;
+	} else {
+		if (s->away_ms < s->stream->read_ms || s->away_ms == 0)
+			s->away_ms = now_ms;
+		if (now_ms - s->away_ms >= patience_ms(s, old))
+			end(s);
+	}
 }
 
 void kept_set_revive(struct kept_set *s)
 {
-	if (s->tail || s->busy || s->door[0] ||
-	    (s->facts.state != KEPT_NOTHING && s->facts.state != KEPT_COMPLETE))
-		return;
-	if (!s->kept) {
-		s->kept = kept_new(KEEPER_BYTES);
-		s->next = s->parting.offset;
-		s->facts.writes = s->facts.bytes = 0;
-		s->door[0] = '\0';
-	}
-	if (!s->kept)
+	if (!s->stream || s->busy || s->door[0] ||
+	    (s->facts.state != KEPT_NOTHING && s->facts.state != KEPT_COMPLETE) ||
+	    !is_master_still(s, model_node(s->app->model, s->parting.old_id)))
 		return;
 	s->facts.state = KEPT_GROWING;
-	s->fruitless = 0;
-	s->silent_ms = s->retry_ms = 0;
-}
-
-/* True if the stream has brought more than the last INFO knew of, so that INFO cannot say whether it can go on. */
-static bool is_ahead_of_info(const struct kept_set *s, const struct node *old)
-{
-	return old->info.master_repl_offset != FACT_UNKNOWN &&
-	       s->next - 1 > old->info.master_repl_offset;
-}
-
-/* Opens a broken stream again as long as the old master may take writes, else ends it. */
-static void take_up(struct kept_set *s, int64_t now_ms)
-{
-	const struct node *old = model_node(s->app->model, s->parting.old_id);
-	char why[100];
-
-	if (goes_on(s, old)) {
-		s->silent_ms = 0;
-		if (now_ms < s->retry_ms)
-			return;
-		if (parting_hangs(old, s->parting.replid))
-			s->fruitless = 0;
-		if (s->fruitless >= FRUITLESS_MAX)
-			give_up(s, s->ended_why);
-		else if (s->fruitless > 0 && !is_ahead_of_info(s, old) &&
-			 !tail_is_possible(old, s->parting.replid, s->next, why, sizeof(why)))
-			give_up(s, why);
-		else
-			open_stream(s, old);
+	s->away_ms = 0;
+	if (s->kept)
 		return;
-	}
-	if (s->silent_ms == 0)
-		s->silent_ms = now_ms;
-	if (!old || node_says_replica(old) || node_answers(old) ||
-	    now_ms - s->silent_ms >= SILENT_MS)
-		end(s);
+	s->facts.writes = s->facts.bytes = 0;
+	old_stream_reset(s->stream);
+	read_stream(s);
 }
 
 static void expire(struct kept_set *s)
@@ -293,18 +207,7 @@ void kept_set_tick(struct kept_set *s, int64_t now_ms)
 			expire(s);
 		return;
 	}
-	if (s->full) {
-		const char *trouble = kept_trouble(s->kept);
-
-		give_up(s, trouble[0] ? trouble : "more than redoubt keeps");
-		return;
-	}
-	if (s->ended) {
-		close_stream(s);
-		s->retry_ms = s->fruitless > 1 ? now_ms + RETRY_MS : now_ms;
-	}
-	if (!s->tail && !s->asks_db)
-		take_up(s, now_ms);
+	grow(s, now_ms);
 }
 
 /* --- life ---------------------------------------------------------------------------------------- */
@@ -332,8 +235,6 @@ struct kept_set *kept_set_new(struct app *app, struct keeper *keeper, uint32_t i
 	s->app = app;
 	s->keeper = keeper;
 	s->parting = *p;
-	s->next = p->offset;
-	s->only_db = STREAM_DB_UNKNOWN;
 	s->id = id;
 	s->facts = (struct kept_facts){.state = KEPT_GROWING,
 				       .parting = parting_name(p),
@@ -342,9 +243,8 @@ struct kept_set *kept_set_new(struct app *app, struct keeper *keeper, uint32_t i
 				       .old_master_id = p->old_id,
 				       .new_master_id = p->new_id};
 	name_it(s);
-	s->kept = kept_new(KEEPER_BYTES);
-	if (!s->kept)
-		kept_set_becomes(s, KEPT_LOST, 0, "no memory left");
+	s->stream = prefetch_take(keeper_prefetch(keeper), p);
+	read_stream(s);
 	tend_follower(s);
 	return s;
 }
@@ -371,7 +271,8 @@ void kept_set_free(struct kept_set *s)
 {
 	if (!s)
 		return;
-	close_stream(s);
+	old_stream_free(s->stream);
+	s->stream = NULL;
 	/* A thread that hangs may still read them; the program ends. */
 	if (s->busy)
 		return;

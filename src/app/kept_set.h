@@ -12,7 +12,7 @@
 struct app;
 struct follower;
 struct keeper;
-struct tail;
+struct old_stream;
 
 struct kept_set {
 	struct app *app;
@@ -29,16 +29,8 @@ struct kept_set {
 	uint32_t also_round;  /* round in which a third one did */
 	struct kept_facts facts;
 	int64_t first_wall_ms, last_wall_ms; /* when the first and last write came here; 0: none */
-	/* While the old master still takes writes. */
-	struct tail *tail;
-	int64_t next;    /* offset of the next byte */
-	struct buf lead; /* bytes in front of the parting byte: they show the selected database */
-	int64_t lead_left;
-	int only_db; /* the only database with keys, or STREAM_DB_UNKNOWN */
-	bool asks_db, ended, full;
-	int fruitless; /* how many tails in a row brought nothing */
-	int64_t retry_ms, silent_ms;
-	char ended_why[100];
+	struct old_stream *stream;           /* NULL: this redoubt never read it */
+	int64_t away_ms; /* since when the old master is not seen as master; 0: it is */
 	/* The facts that the model was last told. */
 	struct kept_facts told;
 	bool is_told;
@@ -47,18 +39,13 @@ struct kept_set {
 	bool busy;            /* being given back or saved: nothing else may change it */
 };
 
-/* Makes a set without any writes yet. Its stream is opened once the database is known (kept_set_heard_db). */
+/* Makes a set with the writes that were prefetched (prefetch.h), and reads on. */
 struct kept_set *kept_set_new(struct app *app, struct keeper *keeper, uint32_t id,
 			      const struct parting *p);
 /* Makes a set whose writes are not here, only what is reported of them. */
 struct kept_set *kept_set_without(struct app *app, struct keeper *keeper, uint32_t id,
 				  const struct kept_facts *facts);
 void kept_set_free(struct kept_set *s); /* wipes the writes; reports nothing */
-/* Takes the new master's INFO keyspace in one line, or "" if it did not answer, and opens the stream. */
-void kept_set_heard_db(struct kept_set *s, const char *keyspace);
-/* Takes what was read while the master was being replaced (ahead.h). `data` begins at the parting byte, with
- * `before` more bytes in front of it. */
-void kept_set_take(struct kept_set *s, const char *data, size_t before, size_t len);
 /* Continues a set that seemed to be complete: the old master was only away, and takes writes again. */
 void kept_set_revive(struct kept_set *s);
 /* Opens a broken stream again, ends one that is over, and wipes writes on which nobody has decided in time. */
@@ -66,6 +53,8 @@ void kept_set_tick(struct kept_set *s, int64_t now_ms);
 /* Changes the state and closes the stream. left: how many writes were neither given back nor saved. Wipes the writes if
  * nobody has to decide on them any more. */
 void kept_set_becomes(struct kept_set *s, enum kept_state state, int64_t left, const char *why);
+/* False while there is nothing to report: the old master may never accept a write. */
+bool kept_set_has_news(const struct kept_set *s);
 /* True if the writes are here and somebody has to decide on them. */
 bool kept_set_is_open(const struct kept_set *s);
 

@@ -95,6 +95,7 @@ static void take_line(const struct neighbour *n, const char *line)
 					  .since_ms = number_of(o, "since_ms"),
 					  .until_ms = number_of(o, "until_ms")}};
 
+	r.facts.lost_at_least = json_is_true(json_object_get(o, "lost_at_least"));
 	take_text(o, "name", r.name, sizeof(r.name));
 	take_text(o, "reason", r.facts.why, sizeof(r.facts.why));
 	if (r.facts.parting != 0 && take_state(o, &r.facts.state) &&

@@ -38,10 +38,13 @@ int64_t parting_reached(const struct node *old)
 	return offset;
 }
 
-bool parting_hangs(const struct node *old, const char *replid)
+bool parting_is_away(const struct node *old, const char *replid)
 {
-	return old->link.state == LINK_SILENT && old->info_at_ms != 0 &&
-	       old->info.role == ROLE_MASTER && strcmp(old->info.replid, replid) == 0;
+	bool is_away = old->link.state == LINK_SILENT ||
+		       (old->link.state == LINK_FAILED && old->link.cause != LINK_CAUSE_REFUSED);
+
+	return is_away && old->info_at_ms != 0 && old->info.role == ROLE_MASTER &&
+	       strcmp(old->info.replid, replid) == 0;
 }
 
 static bool is_history(const char *replid)
@@ -70,8 +73,11 @@ static void look_at(const struct finding *f, const struct group *g, const struct
 	/* The master that the Sentinels name may be the older one of the two. */
 	if (offset == 0)
 		p.offset = first_own_byte(old, new);
-	if (p.offset == 0 ||
-	    (parting_reached(old) < p.offset && !parting_hangs(old, old->info.replid)))
+	if (p.offset == 0)
+		return;
+	/* In a graceful switchover, the old master's last INFO is only out of date. */
+	if (parting_reached(old) < p.offset && old->info_at_ms <= new->role_ms &&
+	    !parting_is_away(old, old->info.replid))
 		return;
 	snprintf(p.replid, sizeof(p.replid), "%s", old->info.replid);
 	snprintf(p.new_replid, sizeof(p.new_replid), "%s", new->info.replid);
@@ -91,6 +97,60 @@ static const struct node *promoted_in(const struct model *m, const struct group 
 			return n;
 	}
 	return NULL;
+}
+
+/* True if n is the master that replaced the old one, and no copy that was promoted while the old one still answered. */
+static bool has_replaced(const struct model *m, const struct node *n, const struct node *old)
+{
+	const struct group *g = model_group(m, n->group_id);
+
+	if (!g || n == old || !node_says_master(n))
+		return false;
+	if (g->view_count > 0)
+		return g->master_id == n->id || group_promotes(m, g, n);
+	if (n->member)
+		return node_has_slots(n);
+	return n->role_ms >= old->info_at_ms || old->upstream_id == n->id;
+}
+
+static const struct node *heir_of(const struct model *m, const struct node *old, const char *replid)
+{
+	const struct node *n;
+	size_t cursor = 0;
+
+	while ((n = model_next_member(m, old->deployment_id, &cursor)))
+		if (is_history(replid) && strcmp(n->info.replid2, replid) == 0 &&
+		    n->info.second_repl_offset > 0 && has_replaced(m, n, old))
+			return n;
+	return NULL;
+}
+
+bool parting_of_gone(const struct model *m, uint32_t old_id, const char *replid,
+		     struct parting *out)
+{
+	const struct node *old = model_node(m, old_id), *new;
+
+	if (!old || (old->link.cause != LINK_CAUSE_REFUSED && old->info.role == ROLE_MASTER &&
+		     strcmp(old->info.replid, replid) == 0))
+		return false;
+	new = heir_of(m, old, replid);
+	if (!new)
+		return false;
+	*out = (struct parting){old->deployment_id, new->group_id, old->id, new->id,
+				.offset = new->info.second_repl_offset};
+	snprintf(out->replid, sizeof(out->replid), "%s", replid);
+	snprintf(out->new_replid, sizeof(out->new_replid), "%s", new->info.replid);
+	return true;
+}
+
+static void look_for_away(const struct finding *f, const struct deployment *d)
+{
+	const struct node *n, *heir;
+	size_t cursor = 0;
+
+	while ((n = model_next_member(f->m, d->id, &cursor)))
+		if (parting_is_away(n, n->info.replid) && (heir = heir_of(f->m, n, n->info.replid)))
+			look_at(f, model_group(f->m, heir->group_id), n, heir);
 }
 
 static void look_at_set(const struct finding *f, const struct group *g)
@@ -148,7 +208,7 @@ static void look_at_cluster(const struct finding *f, const struct deployment *d)
 		const struct node *const *heir;
 		const struct group *g;
 
-		if (!node_says_master(n) && !parting_hangs(n, n->info.replid))
+		if (!node_says_master(n) && !parting_is_away(n, n->info.replid))
 			continue;
 		heir = bsearch(n->info.replid, heirs, count, sizeof(const struct node *),
 			       compare_with);
@@ -169,6 +229,8 @@ void parting_find(const struct model *m, void (*found)(const struct parting *p, 
 	while ((d = model_next_deployment(m, &cursor))) {
 		if (d->kind == KIND_CLUSTER)
 			look_at_cluster(&f, d);
+		else
+			look_for_away(&f, d);
 		for (size_t i = 0; d->kind != KIND_CLUSTER && i < d->group_count; i++)
 			look_at_set(&f, d->groups[i]);
 	}

@@ -15,13 +15,15 @@ struct parting {
 /* Returns a number that names the parting in every redoubt; never 0. */
 int64_t parting_name(const struct parting *p);
 
-/* Calls `found` for each replaced master that still says it is one and has taken something since. In a cluster a master that
- * hangs counts as well: it becomes a replica within moments after it wakes up, too soon to read from it then. A plain set's
- * second master that somebody made on purpose does not count. `found` must not change the model. */
+/* Calls `found` for each replaced master that still reports itself as master, or that hangs or is unreachable. A standalone
+ * replica that somebody promoted to get a copy replaces nobody. `found` must not change the model. */
 void parting_find(const struct model *m, void (*found)(const struct parting *p, void *owner),
 		  void *owner);
-/* True if the server accepts connections but does not answer, and was last seen as a master of that history. */
-bool parting_hangs(const struct node *old, const char *replid);
+/* Finds the parting of a replaced master that has crashed, or is no longer master of that history. */
+bool parting_of_gone(const struct model *m, uint32_t old_id, const char *replid,
+		     struct parting *out);
+/* True if the server hangs or is unreachable, and was last seen as a master of that history. Its process may still run. */
+bool parting_is_away(const struct node *old, const char *replid);
 /* Returns the last replication offset that the old master has reported. */
 int64_t parting_reached(const struct node *old);
 

@@ -117,7 +117,7 @@ void kept_adopt(const struct model *m, uint32_t group_id, const struct kept_writ
 
 /* --- events -------------------------------------------------------------------------------------- */
 
-static enum event_kind kind_of(enum kept_state s)
+static enum event_kind kind_of(const struct kept_facts *f)
 {
 	static const enum event_kind kinds[] = {
 	    [KEPT_GROWING] = EVENT_WRITES_KEPT,          [KEPT_COMPLETE] = EVENT_WRITES_KEPT,
@@ -126,7 +126,7 @@ static enum event_kind kind_of(enum kept_state s)
 	    [KEPT_DISMISSED] = EVENT_WRITES_DISMISSED,
 	};
 
-	return kinds[s];
+	return kept_has_loss(f) ? EVENT_WRITES_LOST : kinds[f->state];
 }
 
 static bool is_decided(enum kept_state s)
@@ -142,6 +142,8 @@ static bool is_news(const struct model *m, const struct kept_writes *k)
 		return false;
 	/* Writes that grow again after they were complete are told again only when they are many more. */
 	if (k->told == KEPT_NOTHING || (f->state != k->told && f->state != KEPT_GROWING))
+		return true;
+	if (kept_has_loss(f) && f->lost_bytes > 0 && k->told_lost == 0)
 		return true;
 	return m->now_ms - k->told_ms >= TOLD_AGAIN_MS &&
 	       (f->writes > 2 * k->told_writes ||
@@ -161,7 +163,7 @@ static void tell(struct model *m, const struct group *g, struct kept_writes *k)
 	k->told_ms = m->now_ms;
 	k->told_writes = f->writes;
 	k->told_lost = f->lost_bytes > 0 ? f->lost_bytes : 0;
-	model_event(m, &(struct event_args){.kind = kind_of(f->state),
+	model_event(m, &(struct event_args){.kind = kind_of(f),
 					    .deployment_id = g->deployment_id,
 					    .node_id = model_node_resolve(m, f->old_master_id),
 					    .group_id = g->id,

@@ -18,12 +18,18 @@ const char *kept_state_name(enum kept_state s)
 	return names[s];
 }
 
+bool kept_has_loss(const struct kept_facts *f)
+{
+	return f->state == KEPT_PARTLY || f->state == KEPT_LOST ||
+	       (f->state == KEPT_GROWING && f->lost_bytes > 0);
+}
+
 bool kept_is_undecided(const struct kept_facts *f)
 {
 	switch (f->state) {
 	case KEPT_GROWING:
 	case KEPT_COMPLETE:
-		return f->writes > 0;
+		return f->writes > 0 || kept_has_loss(f);
 	case KEPT_PARTLY:
 	case KEPT_LOST:
 		return true;
@@ -53,6 +59,7 @@ void kept_lose(struct kept_facts *f, const char *why)
 {
 	bool is_rest = f->state == KEPT_GIVEN_BACK || f->state == KEPT_SAVED;
 
+	f->lost_at_least = !is_rest && (f->lost_at_least || f->state == KEPT_GROWING);
 	f->lost_bytes = is_rest ? FACT_UNKNOWN : f->bytes + (f->lost_bytes > 0 ? f->lost_bytes : 0);
 	f->state = is_rest ? KEPT_PARTLY : KEPT_LOST;
 	f->writes = f->bytes = f->left = 0;
@@ -78,7 +85,7 @@ const struct kept_writes *kept_open_of(const struct group *g, size_t *more)
 bool kept_grows_at(const struct model *m, const struct group *g, uint32_t node_id)
 {
 	for (size_t i = 0; i < g->kept_count; i++)
-		if (g->kept[i].facts.state == KEPT_GROWING &&
+		if (g->kept[i].facts.state == KEPT_GROWING && g->kept[i].facts.lost_bytes <= 0 &&
 		    model_node_resolve(m, g->kept[i].facts.old_master_id) == node_id)
 			return true;
 	return false;
@@ -105,7 +112,8 @@ static void say_gone(const struct kept_facts *f, const char *of_whom, char *out)
 	char bytes[UNITS_BYTES], rest[60];
 	bool known = f->lost_bytes != FACT_UNKNOWN && f->lost_bytes > 0;
 
-	text_format(out, KEPT_WORDS_BYTES, "%s%s writes to %s are gone for good%s%s",
+	text_format(out, KEPT_WORDS_BYTES, "%s%s%s writes to %s are gone for good%s%s",
+		    known && f->lost_at_least ? "at least " : "",
 		    known                     ? units_bytes(f->lost_bytes, bytes)
 		    : f->state == KEPT_PARTLY ? "some"
 					      : "the",
@@ -119,12 +127,12 @@ static void say_gone(const struct kept_facts *f, const char *of_whom, char *out)
 static void say_left(const struct kept_facts *f, const char *of_whom, char *out)
 {
 	add_count(f->left, of_whom, f->left == 1 ? "is" : "are", out);
-	add_more(" still kept: newer ones changed the same keys", out);
+	add_more(" still kept: left for the operator", out);
 }
 
 void kept_words(const struct kept_facts *f, const char *of_whom, char out[static KEPT_WORDS_BYTES])
 {
-	if (f->state == KEPT_PARTLY || f->state == KEPT_LOST) {
+	if (kept_has_loss(f)) {
 		say_gone(f, of_whom, out);
 	} else if (f->left > 0) {
 		say_left(f, of_whom, out);
@@ -143,14 +151,14 @@ void kept_deed(const struct kept_facts *f, const char *of_whom, char out[static 
 	char left[80], bytes[UNITS_BYTES];
 
 	if (f->state == KEPT_DISMISSED && f->writes == 0) {
-		text_format(out, KEPT_WORDS_BYTES, "%s of writes to %s stay lost",
-			    units_bytes(f->lost_bytes, bytes), of_whom);
+		text_format(out, KEPT_WORDS_BYTES, "%s%s of writes to %s stay lost",
+			    f->lost_at_least ? "at least " : "", units_bytes(f->lost_bytes, bytes),
+			    of_whom);
 		return;
 	}
 	add_count(done, of_whom, done == 1 ? "was" : "were", out);
 	add_more(deeds[f->state], out);
-	snprintf(left, sizeof(left), "; %lld not: newer ones changed the same keys",
-		 (long long)f->left);
+	snprintf(left, sizeof(left), "; %lld left for the operator", (long long)f->left);
 	if (f->left > 0 && f->state != KEPT_DISMISSED)
 		add_more(left, out);
 }
@@ -195,7 +203,7 @@ const char *kept_fate(const struct kept_writes *k)
 	switch (k->facts.state) {
 	case KEPT_GROWING:
 	case KEPT_COMPLETE:
-		return "are kept";
+		return kept_has_loss(&k->facts) ? "were partly LOST" : "are kept";
 	case KEPT_PARTLY:
 		return "were partly LOST";
 	case KEPT_GIVEN_BACK:
@@ -214,7 +222,7 @@ int64_t kept_bytes_gone(const struct model *m, const struct failover_record *f)
 
 	if (!k || k->facts.state == KEPT_DISMISSED)
 		return failover_lost_bytes(f);
-	if (k->facts.state != KEPT_PARTLY && k->facts.state != KEPT_LOST)
+	if (!kept_has_loss(&k->facts))
 		return 0;
 	return k->facts.lost_bytes != FACT_UNKNOWN ? k->facts.lost_bytes : failover_lost_bytes(f);
 }

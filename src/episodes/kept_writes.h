@@ -23,6 +23,8 @@ const char *
 kept_state_name(enum kept_state s); /* nothing growing complete partly lost given-back ... */
 /* True while nobody has decided what becomes of these writes. */
 bool kept_is_undecided(const struct kept_facts *f);
+/* True if some or all of the writes are gone for good. */
+bool kept_has_loss(const struct kept_facts *f);
 bool kept_is_open(const struct kept_writes *k);
 /* True if somebody has dismissed the writes behind that parting. */
 bool kept_was_dismissed(const struct group *g, int64_t parting);

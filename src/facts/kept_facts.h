@@ -2,15 +2,16 @@
 #ifndef FACTS_KEPT_FACTS_H
 #define FACTS_KEPT_FACTS_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 enum kept_state {
-	KEPT_NOTHING,    /* the old master took none */
-	KEPT_GROWING,    /* the old master still takes writes, and they are kept */
-	KEPT_COMPLETE,   /* it takes none any more, and all are kept */
-	KEPT_PARTLY,     /* some are gone for good: `why` */
-	KEPT_LOST,       /* all are gone: `why` */
-	KEPT_GIVEN_BACK, /* given back, but for `left` of them that collided */
+	KEPT_NOTHING,  /* the old master took none */
+	KEPT_GROWING,  /* the old master still takes writes, and they are kept, except lost_bytes */
+	KEPT_COMPLETE, /* it takes none any more, and all are kept */
+	KEPT_PARTLY,   /* some are gone for good: `why` */
+	KEPT_LOST,     /* all are gone: `why` */
+	KEPT_GIVEN_BACK, /* given back, but for `left` of them */
 	KEPT_SAVED,
 	KEPT_DISMISSED,
 };
@@ -24,7 +25,9 @@ struct kept_facts {
 	uint32_t old_master_id, new_master_id; /* nodes */
 	int64_t writes, bytes;                 /* kept; later: given back, saved or dismissed */
 	int64_t lost_bytes;                    /* gone for good, or FACT_UNKNOWN */
-	int64_t left; /* writes that collided, and were neither given back nor saved */
+	bool lost_at_least;                    /* the old master's final offset was not seen */
+	int64_t
+	    left; /* writes that were left for the operator, and were neither given back nor saved */
 	/* When the first and the last of these writes came; monotonic. since_ms never changes, so it tells apart what one
 	 * master left behind in two failovers. */
 	int64_t since_ms, until_ms;

@@ -51,7 +51,7 @@ bool kept_advice(const struct speech *s, const struct group *g, char *out, size_
 			    "check what applications miss, then dismiss this (" KEPT_HOW ")");
 	else
 		text_format(out, size, "%s (" KEPT_HOW ")",
-			    is_gone             ? "give the others back"
+			    is_gone             ? "save the others to a file"
 			    : k->facts.left > 0 ? "decide about them"
 						: "give them back");
 	return true;

@@ -7,6 +7,7 @@
 
 #include "base/mem.h"
 #include "base/number.h"
+#include "kept/db_proof.h"
 #include "kept/lifetimes.h"
 #include "kept/pages.h"
 #include "kept/command_words.h"
@@ -18,6 +19,7 @@
 
 /* A write. Its bytes end where those of the next one begin. */
 struct entry {
+	int64_t offset; /* in the stream */
 	uint64_t at_ms : 44, db : 20;
 	uint32_t start;
 	uint32_t transaction : 31, was_given : 1;
@@ -43,6 +45,13 @@ struct kept {
 	int64_t now_ms;
 	uint32_t db, transaction, transactions;
 	char trouble[32];
+	/* Offsets in the stream: the next byte, the current command, kept_whole_until, kept_discard_before. */
+	int64_t offset, command_offset, whole_offset, first_offset;
+	/* The writes since the last gap that no SELECT precedes. */
+	size_t unproved; /* index of the first one */
+	struct db_proof proof;
+	int64_t only_db_offset; /* kept_saw_only_db for an offset that is still to come; 0: none */
+	int only_db;
 };
 
 static struct entry *entries_of(const struct kept *k)
@@ -175,12 +184,20 @@ static void keep_command(struct kept *k)
 {
 	char number[NUMBER_BYTES];
 
+	if (k->db == DB_UNKNOWN || k->proof.count > 0)
+		db_proof_take(&k->proof, k->parsed.items, k->parsed.count, k->command_offset,
+			      k->db == DB_UNKNOWN);
+	if (k->command_offset < k->first_offset) {
+		k->length = k->end;
+		return;
+	}
 	if (lifetime_absolute(k->parsed.items, &k->parsed.count, k->now_ms, number) &&
 	    !replace_command(k, &k->parsed))
 		return;
 	if (!has_room(k, 0, 1))
 		return;
-	entries_of(k)[k->pending++] = (struct entry){.at_ms = (uint64_t)k->now_ms,
+	entries_of(k)[k->pending++] = (struct entry){.offset = k->command_offset,
+						     .at_ms = (uint64_t)k->now_ms,
 						     .db = k->db,
 						     .start = (uint32_t)k->end,
 						     .transaction = k->transaction};
@@ -213,15 +230,22 @@ static void end_transaction(struct kept *k)
 	k->count = k->pending;
 }
 
+static void prove_db(struct kept *k, int db)
+{
+	for (size_t i = k->unproved; i < k->pending && entries_of(k)[i].db == DB_UNKNOWN; i++)
+		entries_of(k)[i].db = (uint32_t)db;
+	if (k->db == DB_UNKNOWN)
+		k->db = (uint32_t)db;
+	k->proof.count = 0;
+}
+
 /* Sentinels greet each other through database 0. If no SELECT came before a greeting, all earlier writes were there as well. */
 static void take_message(struct kept *k)
 {
 	if (k->db != DB_UNKNOWN || k->parsed.count < 2 ||
 	    !word_is(&k->parsed.items[1], "__sentinel__:hello"))
 		return;
-	k->db = 0;
-	for (size_t i = 0; i < k->pending; i++)
-		entries_of(k)[i].db = 0;
+	prove_db(k, 0);
 }
 
 static void pass_over(struct kept *k)
@@ -311,17 +335,92 @@ static size_t feed_body(struct kept *k, const char *data, size_t len)
 	return piece;
 }
 
+static void at_boundary(struct kept *k)
+{
+	k->command_offset = k->offset;
+	if (k->transaction)
+		return;
+	k->whole_offset = k->offset;
+	if (k->only_db_offset != 0 && k->only_db_offset < k->offset) {
+		if (db_proof_holds_at(&k->proof, k->only_db_offset))
+			prove_db(k, k->only_db);
+		k->only_db_offset = 0;
+	}
+}
+
 bool kept_feed(struct kept *k, const char *data, size_t len, int64_t wall_ms)
 {
 	k->now_ms = wall_ms < 0 ? 0 : wall_ms > AT_MS_MAX ? AT_MS_MAX : wall_ms;
-	for (size_t at = 0; at < len && !k->trouble[0];)
-		at += (k->body_left ? feed_body : feed_line)(k, data + at, len - at);
+	for (size_t at = 0; at < len && !k->trouble[0];) {
+		size_t piece = (k->body_left ? feed_body : feed_line)(k, data + at, len - at);
+
+		at += piece;
+		k->offset += (int64_t)piece;
+		if (k->words_left == 0 && k->length == k->end && !k->trouble[0])
+			at_boundary(k);
+	}
 	return !k->trouble[0];
 }
 
 const char *kept_trouble(const struct kept *k)
 {
 	return k->trouble;
+}
+
+/* --- offsets ------------------------------------------------------------------------------------ */
+
+void kept_continues_at(struct kept *k, int64_t offset)
+{
+	drop_transaction(k);
+	k->length = k->line = k->end;
+	k->words_left = k->body_left = 0;
+	k->offset = k->command_offset = k->whole_offset = offset;
+	k->db = DB_UNKNOWN;
+	k->unproved = k->count;
+	k->proof.count = 0;
+}
+
+int64_t kept_whole_until(const struct kept *k)
+{
+	return k->whole_offset;
+}
+
+void kept_discard_before(struct kept *k, int64_t offset)
+{
+	struct entry *entries = entries_of(k);
+	size_t count = 0, bytes;
+
+	if (offset > k->first_offset)
+		k->first_offset = offset;
+	while (count < k->pending && entries[count].offset < offset)
+		count++;
+	if (count == 0)
+		return;
+	bytes = count < k->pending ? entries[count].start : k->end;
+	k->pending -= count;
+	k->count -= count < k->count ? count : k->count;
+	k->unproved -= count < k->unproved ? count : k->unproved;
+	memmove(entries, entries + count, k->pending * sizeof(*entries));
+	for (size_t i = 0; i < k->pending; i++)
+		entries[i].start -= (uint32_t)bytes;
+	k->end -= bytes;
+	k->length -= bytes;
+	k->line -= bytes < k->line ? bytes : k->line;
+	memmove(k->bytes.data, k->bytes.data + bytes, k->length);
+	mem_wipe(k->bytes.data + k->length, bytes);
+}
+
+void kept_saw_only_db(struct kept *k, int64_t offset, int db)
+{
+	if (db < 0 || db > KEPT_DB_MAX)
+		return;
+	if (offset < k->whole_offset) {
+		if (db_proof_holds_at(&k->proof, offset))
+			prove_db(k, db);
+	} else if (k->only_db_offset == 0) {
+		k->only_db_offset = offset;
+		k->only_db = db;
+	}
 }
 
 /* --- reading ------------------------------------------------------------------------------------ */

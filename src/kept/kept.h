@@ -5,7 +5,7 @@
  * only on the sheet of a give-back.
  *
  * A stream lacks two things. Redis before 7.0 replicates how long a key lives, so the time of arrival makes that absolute.
- * And a server does not repeat its SELECT: the first greeting of a Sentinel shows the database, or the keeper says it. */
+ * And a server does not repeat its SELECT: the database of earlier writes is unknown until something proves it. */
 #ifndef KEPT_KEPT_H
 #define KEPT_KEPT_H
 
@@ -39,6 +39,15 @@ void kept_free(struct kept *k);
  * reader that joins the stream later. Without this call the writes before the first SELECT are in KEPT_DB_UNKNOWN, until a
  * Sentinel's greeting shows that they were in 0. */
 void kept_begins_in(struct kept *k, int db);
+/* Says that the next bytes begin at this offset of the stream, which is a command boundary. Drops an incomplete command or
+ * transaction, and forgets the selected database. */
+void kept_continues_at(struct kept *k, int64_t offset);
+/* Returns the offset after the last complete command or transaction. */
+int64_t kept_whole_until(const struct kept *k);
+/* Keeps no write that begins before this offset, now or later. Such writes still help to prove the database. */
+void kept_discard_before(struct kept *k, int64_t offset);
+/* Says that only this database had keys when the server was at that offset (db_proof.h). */
+void kept_saw_only_db(struct kept *k, int64_t offset, int db);
 /* Takes bytes of the stream, cut anywhere. Lifetimes of keys become absolute times, counted from wall_ms. False: it takes
  * no more; kept_trouble says why. */
 bool kept_feed(struct kept *k, const char *data, size_t len, int64_t wall_ms);

@@ -369,6 +369,7 @@ json_t *kept_writes_json(const struct model *m, const struct group *g)
 	json_object_set_new(o, "count", json_integer(f->left > 0 ? f->left : f->writes));
 	json_object_set_new(o, "bytes", json_integer(f->bytes));
 	json_object_set_new(o, "lost_bytes", value_number(f->lost_bytes));
+	json_object_set_new(o, "lost_at_least", json_boolean(f->lost_at_least));
 	json_object_set_new(o, "since", f->since_ms != 0 ? clock_json(model_wall_ms(m, f->since_ms)) : json_null());
 	json_object_set_new(o, "old_master", value_text(k->old_master));
 	json_object_set_new(o, "new_master", value_text(k->new_master));

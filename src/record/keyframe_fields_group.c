@@ -103,6 +103,7 @@ static const struct state_field fields_kept_facts[] = {
 	INT(kept_facts, writes, 0, STATE_LIMIT),
 	INT(kept_facts, bytes, 0, STATE_LIMIT),
 	FACT(kept_facts, lost_bytes),
+	BOOL(kept_facts, lost_at_least),
 	INT(kept_facts, left, 0, STATE_LIMIT),
 	TIME(kept_facts, since_ms),
 	TIME(kept_facts, until_ms),

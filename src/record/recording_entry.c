@@ -205,9 +205,12 @@ static void put_probe(const struct probe_facts *p, struct buf *out)
 	varint_put_signed(out, p->lost);
 }
 
+/* A flag in the state of kept writes. */
+#define KEPT_AT_LEAST 16u
+
 static void put_kept(const struct kept_facts *k, struct buf *out)
 {
-	varint_put(out, k->state);
+	varint_put(out, k->state | (k->lost_at_least ? KEPT_AT_LEAST : 0));
 	varint_put_signed(out, k->parting);
 	varint_put(out, k->group_id);
 	varint_put(out, k->old_master_id);
@@ -524,7 +527,8 @@ static bool get_kept(struct entry_reader *r, struct span *in, struct observation
 	struct kept_facts *k = &r->kept;
 	uint64_t state;
 
-	if (!get_below(in, KEPT_DISMISSED + 1, &state) || !get_count(in, &k->parting) ||
+	if (!get_below(in, KEPT_AT_LEAST + KEPT_DISMISSED + 1, &state) ||
+	    state % KEPT_AT_LEAST > KEPT_DISMISSED || !get_count(in, &k->parting) ||
 	    !get_id(in, &k->group_id) ||
 	    !get_id(in, &k->old_master_id) || !get_id(in, &k->new_master_id) ||
 	    !get_count(in, &k->writes) || !get_count(in, &k->bytes) ||
@@ -532,7 +536,8 @@ static bool get_kept(struct entry_reader *r, struct span *in, struct observation
 	    !get_count(in, &k->since_ms) || !get_count(in, &k->until_ms) ||
 	    !get_text(in, k->why, sizeof(k->why), NULL))
 		return false;
-	k->state = (enum kept_state)state;
+	k->state = (enum kept_state)(state % KEPT_AT_LEAST);
+	k->lost_at_least = state >= KEPT_AT_LEAST;
 	obs->u.kept = k;
 	return k->since_ms <= obs->recv_ms && k->until_ms <= obs->recv_ms;
 }

@@ -110,7 +110,7 @@ static void text(void **state)
 	(void)state;
 	output_snapshot_text(w.m, w.now, WALL, NULL, &out);
 	assert_has(out.data, "mymaster  sentinel  warning: WRITES LOST  127.0.0.1:21002 is master");
-	assert_has(out.data, " to do      give the others back (:give-back)\n");
+	assert_has(out.data, " to do      save the others to a file (:give-back)\n");
 	/* The writes are mentioned even where something else is wrong with the set. */
 	link_lost(&w, 21003);
 	w.now += 9000;

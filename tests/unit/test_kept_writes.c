@@ -104,13 +104,11 @@ static void decisions_may_leave_some(void **state)
 	(void)state;
 	f.left = 4;
 	keep(&w, &f);
-	assert_has(said(&w, &h),
-		   "4 writes of the old one are still kept: newer ones changed the same keys");
+	assert_has(said(&w, &h), "4 writes of the old one are still kept: left for the operator");
 	assert_has(said(&w, &h), "decide about them (:give-back)");
-	assert_string_equal(
-	    latest(&w, EVENT_WRITES_GIVEN_BACK)->detail,
-	    "307 writes of 127.0.0.1:21001 were given back to the new master; 4 not: "
-	    "newer ones changed the same keys");
+	assert_string_equal(latest(&w, EVENT_WRITES_GIVEN_BACK)->detail,
+			    "307 writes of 127.0.0.1:21001 were given back to the new master; "
+			    "4 left for the operator");
 	f.state = KEPT_DISMISSED;
 	keep(&w, &f);
 	assert_said(&w, WELL);
@@ -199,7 +197,7 @@ static void says_what_is_gone(void **state)
 	f.writes = 20;
 	keep(&w, &f);
 	assert_has(said(&w, &h), "its backlog was too small; 20 are kept");
-	assert_has(h.todo, "give the others back (:give-back)");
+	assert_has(h.todo, "save the others to a file (:give-back)");
 	world_end(&w);
 }
 

@@ -72,10 +72,11 @@ static void sentinels_replaced_it(void **state)
 		masters(&w, port, 21002, 1, 0);
 		replicas(&w, port, 21001, 0, 21003, 0);
 	}
-	/* Nothing was written to the old master since. */
+	assert_int_equal(find(&w).count, 0);
+	/* Nothing was written to the old master since, but it can be. */
 	w.now += 1000;
 	info_master(&w, 21001, 5000, "");
-	assert_int_equal(find(&w).count, 0);
+	assert_parted(&w, 21001, 21002);
 	w.now += 1000;
 	info_master(&w, 21001, 5100, "");
 	assert_parted(&w, 21001, 21002);
@@ -124,8 +125,32 @@ static void hung_one_of_a_cluster_is_waited_for(void **state)
 	promoted(&w, 7004, "cluster");
 	link_state(&w, id_at(&w, 7001), LINK_SILENT, "no reply");
 	assert_parted(&w, 7001, 7004);
-	/* A dead master takes no writes any more. */
 	link_lost(&w, 7001);
+	assert_parted(&w, 7001, 7004);
+	/* A dead master takes no writes any more. */
+	link_refused(&w, 7001);
+	assert_int_equal(find(&w).count, 0);
+	world_end(&w);
+}
+
+static void unreachable_one_under_sentinels_is_waited_for(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	w.now += 1000;
+	info_master(&w, 21001, 5000, "");
+	link_lost(&w, 21001);
+	w.now += 1000;
+	promoted(&w, 21002, "standalone");
+	assert_int_equal(find(&w).count, 0);
+	for (int port = 26001; port <= 26003; port++) {
+		message(&w, port, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21002");
+		masters(&w, port, 21002, 1, 0);
+		replicas(&w, port, 21001, 0, 21003, 0);
+	}
+	assert_parted(&w, 21001, 21002);
+	link_refused(&w, 21001);
 	assert_int_equal(find(&w).count, 0);
 	world_end(&w);
 }
@@ -143,7 +168,10 @@ static void master_on_purpose_is_none(void **state)
 	info_replica(&w, 21002, 21001, 5000);
 	w.now += 1000;
 	promoted(&w, 21002, "standalone");
+	w.now += 1000;
 	info_master(&w, 21001, 5100, LISTED(0, 21003, 5100));
+	assert_int_equal(find(&w).count, 0);
+	link_state(&w, id_at(&w, 21001), LINK_SILENT, "no reply");
 	assert_int_equal(find(&w).count, 0);
 	world_end(&w);
 }
@@ -156,6 +184,7 @@ int main(void)
 	    cmocka_unit_test(cluster_replaced_it),
 	    cmocka_unit_test(a_replica_that_was_reset_replaces_nobody),
 	    cmocka_unit_test(hung_one_of_a_cluster_is_waited_for),
+	    cmocka_unit_test(unreachable_one_under_sentinels_is_waited_for),
 	    cmocka_unit_test(master_on_purpose_is_none),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
