@@ -46,12 +46,22 @@ bool loss_is_kept_by(const struct model *m, const struct group *g, const struct 
 	       n->info.keys - now >= (before - now) / 2;
 }
 
+/* A demoted master waits for a full resync, which discards the writes that it accepted after the failover. Promoting it again
+ * would discard those of the new master instead. */
+static bool awaits_resync(const struct model *m, const struct group *g, const struct node *n)
+{
+	const struct node *master = model_node(m, g->master_id);
+	return master != NULL && n->id == g->comeback.left_id && node_says_replica(n) &&
+	       n->info.replid[0] != '\0' && strcmp(n->info.replid, master->info.replid2) == 0;
+}
+
 static const struct node *still_has(const struct model *m, const struct group *g)
 {
 	const struct node *best = NULL;
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
-		if (loss_is_kept_by(m, g, n) && (best == NULL || n->info.keys > best->info.keys))
+		if (loss_is_kept_by(m, g, n) && !awaits_resync(m, g, n) &&
+		    (best == NULL || n->info.keys > best->info.keys))
 			best = n;
 	}
 	return best;

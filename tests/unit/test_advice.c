@@ -237,6 +237,28 @@ static void only_the_old_master_has_the_keys(void **state)
 	world_end(&w);
 }
 
+static void no_failover_back_to_a_master_that_is_resynchronized(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	master_adds(&w, KEYS(500));
+	tick(&w, 6000);
+	for (int port = 26001; port <= 26003; port++) {
+		message(&w, port, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21002");
+		masters(&w, port, 21002, 1, 0);
+		lists(&w, port, good(21001), good(21003));
+	}
+	infof(&w, id_at(&w, 21002), INFO_HEAD "role:master\r\nmaster_replid2:%040d\r\n" KEYS(100),
+	      "standalone", 21002, 1);
+	infof(&w, id_at(&w, 21001),
+	      INFO_HEAD "role:slave\r\nmaster_host:127.0.0.1\r\nmaster_port:21002\r\n"
+			"master_link_status:down\r\nmaster_replid:%040d\r\n" KEYS(500),
+	      "standalone", 21001, 1);
+	assert_int_not_equal(line_of(&w).key, HEADLINE_FAILOVER);
+	world_end(&w);
+}
+
 /* --- a plain set ----------------------------------------------------------------------------------- */
 
 static struct world lone_master(const char *lines)
@@ -702,6 +724,7 @@ int main(void)
 	    cmocka_unit_test(other_sentinels_watch_it_too),
 	    cmocka_unit_test(an_old_master_behind_another_password),
 	    cmocka_unit_test(only_the_old_master_has_the_keys),
+	    cmocka_unit_test(no_failover_back_to_a_master_that_is_resynchronized),
 	    cmocka_unit_test(a_master_that_hangs_is_not_replaced),
 	    cmocka_unit_test(a_master_follows_a_stranger),
 	    cmocka_unit_test(a_stranger_that_does_not_answer_has_taken_nothing),
