@@ -18,7 +18,7 @@
 #define LOOK_MS  1000 /* how often to look for old masters if the model has not changed */
 #define TELL_MS  1000
 #define SETS_MAX 64
-#define SOON_S   0.01 /* changes of the model come in bursts */
+#define AGAIN_MS 40 /* changes of the model come in bursts */
 
 struct keeper {
 	struct app *app;
@@ -167,7 +167,8 @@ void keeper_follow(struct keeper *k)
 {
 	if (!k || ev_is_active(&k->soon))
 		return;
-	ev_timer_set(&k->soon, SOON_S, 0.);
+	ev_timer_set(&k->soon, clock_mono_ms() - k->looked_ms < AGAIN_MS ? AGAIN_MS / 1000. : 0.,
+		     0.);
 	ev_timer_start(k->app->loop, &k->soon);
 }
 
@@ -298,7 +299,7 @@ struct keeper *keeper_new(struct app *app)
 
 	k->app = app;
 	k->prefetch = prefetch_new(app);
-	ev_timer_init(&k->soon, on_soon, SOON_S, 0.);
+	ev_timer_init(&k->soon, on_soon, 0., 0.);
 	k->soon.data = k;
 	return k;
 }

@@ -18,7 +18,6 @@
 #define RETRY_MS       1000
 #define RARE_RETRY_MS  30000
 #define STUCK_FAILURES 3
-#define NEXT_WRITE     (-1) /* attach_after: the offset in the next INFO */
 
 #define TOO_SMALL "the replication backlog is too small for this write rate"
 
@@ -106,7 +105,7 @@ static int64_t choose(const struct info_facts *f, int64_t earliest, void *owner)
 	struct old_stream *s = owner;
 	int64_t offset;
 
-	if (s->attach_after == NEXT_WRITE)
+	if (s->attach_after == OLD_STREAM_NOW)
 		s->attach_after = s->reached + REPL_PING_BYTES;
 	if (s->next == 0 && f->master_repl_offset <= s->attach_after)
 		return 0;
@@ -262,9 +261,9 @@ void old_stream_read(struct old_stream *s, struct kept *kept, int64_t wanted)
 	tail_start(s->tail);
 }
 
-void old_stream_await_write(struct old_stream *s, bool awaits)
+void old_stream_await_write(struct old_stream *s, int64_t offset)
 {
-	s->attach_after = awaits ? NEXT_WRITE : 0;
+	s->attach_after = offset == OLD_STREAM_NOW ? offset : offset + REPL_PING_BYTES;
 }
 
 void old_stream_discard_before(struct old_stream *s, int64_t offset)
@@ -278,7 +277,8 @@ void old_stream_discard_before(struct old_stream *s, int64_t offset)
 void old_stream_diverges_at(struct old_stream *s, int64_t offset)
 {
 	s->wanted = s->diverged = offset;
-	s->attach_after = offset - 1 + REPL_PING_BYTES;
+	s->retry_ms = 0;
+	old_stream_await_write(s, offset - 1);
 	kept_discard_before(s->kept, offset);
 	if (old_stream_skipped(s) > 0 && !s->is_full)
 		text_format(s->why, sizeof(s->why), TOO_SMALL);

@@ -12,6 +12,7 @@
 
 #define OLD_STREAM_BOUNDARIES 32
 #define OLD_STREAM_GAPS       16
+#define OLD_STREAM_NOW        (-1) /* as an offset: the one in the next INFO */
 
 struct app;
 struct tail;
@@ -55,9 +56,9 @@ void old_stream_stand_by(struct old_stream *s, bool is_wanted);
 
 /* Starts to read into `kept` from `wanted` on, or from as soon after it as possible. */
 void old_stream_read(struct old_stream *s, struct kept *kept, int64_t wanted);
-/* True: send no PSYNC until the master accepts another write. A graceful switchover may have detached all its replicas, and
- * with a tail attached the master would add PINGs to its stream, which no other server has. */
-void old_stream_await_write(struct old_stream *s, bool awaits);
+/* Sends no PSYNC until the master has accepted a write after that offset. A graceful switchover may have detached all its
+ * replicas, and with a tail attached the master would add PINGs to its stream, which no other server has. */
+void old_stream_await_write(struct old_stream *s, int64_t offset);
 /* Discards the writes before that offset. */
 void old_stream_discard_before(struct old_stream *s, int64_t offset);
 /* Keeps only the writes from that command boundary on, and counts missing bytes from there. */

@@ -118,9 +118,11 @@ static const struct node *heir_of(const struct model *m, const struct node *old,
 	const struct node *n;
 	size_t cursor = 0;
 
+	if (!is_history(replid))
+		return NULL;
 	while ((n = model_next_member(m, old->deployment_id, &cursor)))
-		if (is_history(replid) && strcmp(n->info.replid2, replid) == 0 &&
-		    n->info.second_repl_offset > 0 && has_replaced(m, n, old))
+		if (strcmp(n->info.replid2, replid) == 0 && n->info.second_repl_offset > 0 &&
+		    has_replaced(m, n, old))
 			return n;
 	return NULL;
 }

@@ -53,7 +53,7 @@ static void stop_reading(struct watched_master *w)
 	kept_free(kept);
 }
 
-static void start_reading(struct watched_master *w, int64_t least_offset, bool awaits_write)
+static void start_reading(struct watched_master *w, int64_t least_offset)
 {
 	struct watched_master **place = place_of(w->prefetch, NULL);
 	int64_t farthest = w->stream->reached - CATCH_UP_BYTES;
@@ -64,7 +64,7 @@ static void start_reading(struct watched_master *w, int64_t least_offset, bool a
 	*place = w;
 	if (least_offset == 0)
 		least_offset = w->stream->reached;
-	old_stream_await_write(w->stream, awaits_write);
+	old_stream_await_write(w->stream, OLD_STREAM_NOW);
 	old_stream_read(w->stream, kept, (least_offset > farthest ? least_offset : farthest) + 1);
 }
 
@@ -129,8 +129,12 @@ void prefetch_decide(struct watched_master *w, int64_t now_ms)
 	} else if (w->stream->kept) {
 		old_stream_discard_before(w->stream, sum.least_offset + 1);
 	} else if (is_master && master->link.cause != LINK_CAUSE_REFUSED) {
-		start_reading(w, sum.least_offset, !sum.has_stalled);
+		start_reading(w, sum.least_offset);
 	}
+	if (w->stream->kept && sum.has_stalled)
+		old_stream_await_write(w->stream, sum.least_offset);
+	else if (w->stream->kept && sum.promoted_at > 0)
+		old_stream_await_write(w->stream, sum.promoted_at);
 }
 
 /* --- the masters --------------------------------------------------------------------------------- */

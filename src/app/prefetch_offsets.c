@@ -29,15 +29,20 @@ static bool has_history(const struct watched_master *w, const struct node *n)
 	return n->info_at_ms != 0 && strcmp(n->info.replid, w->stream->replid) == 0;
 }
 
-static void take_replica(struct watched_master *w, const struct node *n, int64_t now_ms)
+static void take_replica(struct watched_master *w, struct replica_progress *r, int64_t now_ms)
 {
-	struct replica_progress *r = progress_of(&w->progress, n->id);
+	const struct node *n = model_node(model_of(w), r->node_id);
 
-	if (!r)
+	if (!n)
 		return;
 	r->is_down = n->link.cause == LINK_CAUSE_REFUSED;
 	if (node_says_master(n))
 		progress_promoted(r, now_ms);
+	if (r->is_promoted && strcmp(n->info.replid2, w->stream->replid) == 0 &&
+	    n->info.second_repl_offset > 1) {
+		r->offset = r->promoted_at = n->info.second_repl_offset - 1;
+		old_stream_saw_offset(w->stream, r->offset);
+	}
 	if (r->info_at_ms == n->info_at_ms || n->info.role != ROLE_REPLICA || !has_history(w, n))
 		return;
 	r->info_at_ms = n->info_at_ms;
@@ -64,7 +69,7 @@ static void take_master(struct watched_master *w, const struct node *master)
 	progress_master_at(&w->progress, master->info.master_repl_offset, master->info_at_ms);
 }
 
-/* Frees the places of replicas that have left, unless one of them may have been promoted. */
+/* A promoted replica may have left the group. It is forgotten once the prefetch has had its turn. */
 static void forget_former_replicas(struct watched_master *w)
 {
 	struct progress *p = &w->progress;
@@ -72,7 +77,9 @@ static void forget_former_replicas(struct watched_master *w)
 	for (size_t i = p->count; !w->stream->kept && i-- > 0;) {
 		const struct node *n = model_node(model_of(w), p->replicas[i].node_id);
 
-		if (!n || n->group_id != w->group_id)
+		if (!n || (n->group_id != w->group_id &&
+			   (p->replicas[i].is_promoted || p->replicas[i].offset == 0 ||
+			    !node_says_master(n))))
 			p->replicas[i] = p->replicas[--p->count];
 	}
 }
@@ -83,12 +90,11 @@ void prefetch_take_offsets(struct watched_master *w, int64_t now_ms)
 	const struct group *g = model_group(model_of(w), w->group_id);
 
 	forget_former_replicas(w);
-	for (size_t i = 0; g && i < g->member_count; i++) {
-		const struct node *n = model_node(model_of(w), g->member_ids[i]);
-
-		if (n && n != master)
-			take_replica(w, n, now_ms);
-	}
+	for (size_t i = 0; g && i < g->member_count; i++)
+		if (g->member_ids[i] != w->stream->node_id)
+			progress_of(&w->progress, g->member_ids[i]);
+	for (size_t i = 0; i < w->progress.count; i++)
+		take_replica(w, &w->progress.replicas[i], now_ms);
 	if (master && master->info_at_ms != w->info_at_ms && has_history(w, master))
 		take_master(w, master);
 }

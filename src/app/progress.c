@@ -30,7 +30,7 @@ static void advance(struct replica_progress *r, int64_t offset, bool reports)
 {
 	r->offset = offset;
 	r->reports = reports;
-	r->behind_ms = r->stalled_ms = 0;
+	r->behind_ms = r->stalled_ms = r->promoted_at = 0;
 	r->is_promoted = false;
 }
 
@@ -81,6 +81,8 @@ struct progress_summary progress_sum_up(const struct progress *p, int64_t since_
 			continue;
 		if (sum.least_offset == 0 || r->offset < sum.least_offset)
 			sum.least_offset = r->offset;
+		if (r->promoted_at > 0)
+			sum.promoted_at = r->promoted_at;
 		sum.has_promoted |= r->is_promoted;
 		sum.has_stalled |= r->stalled_ms != 0 && !r->is_promoted;
 		sum.has_current |= r->stalled_ms == 0;

@@ -13,10 +13,11 @@
 
 struct replica_progress {
 	uint32_t node_id;
-	int64_t offset;     /* 0: not known */
-	int64_t behind_ms;  /* since when it lags at this offset; 0: it does not */
-	int64_t stalled_ms; /* since when it is stalled; 0: it is not */
-	bool reports;       /* it reported this offset itself */
+	int64_t offset;      /* 0: not known */
+	int64_t behind_ms;   /* since when it lags at this offset; 0: it does not */
+	int64_t stalled_ms;  /* since when it is stalled; 0: it is not */
+	int64_t promoted_at; /* its offset when it was promoted; 0: not known */
+	bool reports;        /* it reported this offset itself */
 	bool is_promoted, is_down;
 	int64_t info_at_ms; /* of the last INFO that was taken */
 	int pending;        /* ROLE commands without a reply */
@@ -42,6 +43,7 @@ void progress_promoted(struct replica_progress *r, int64_t now_ms);
 /* What the replicas say about a coming failover. A replica that is down or stalled before `since_ms` is left out. */
 struct progress_summary {
 	int64_t least_offset; /* 0: none is known */
+	int64_t promoted_at;  /* 0: no such offset is known */
 	bool has_stalled, has_promoted, has_current;
 };
 struct progress_summary progress_sum_up(const struct progress *p, int64_t since_ms);

@@ -1,5 +1,5 @@
 #!/usr/bin/env -S python3 -B
-"""Fails over a busy master with default server settings, and checks that its writes are given back, or counted as lost."""
+"""Fails over a busy master with default server settings. Its writes must be given back, or counted as lost."""
 import runner
 
 RUN_TIMEOUT = 420
