@@ -6,6 +6,7 @@ VADD never updates an element, because Redis 8.8 does not replicate that.
 """
 EXPIRY = "(EX $seconds|PX $ms|EXAT $at_seconds|PXAT $at_ms)"
 CONDITION = "[NX|XX|GT|LT]"
+DISTANT = f"({2 ** 46 - 1}|{2 ** 48 - 1}|253402300799000|{2 ** 62})"  # the limits of field TTLs, 9999, and beyond
 FIELDS = "FIELDS (1 $field|2 $field $field|3 $field $field $field)"
 PAIRS = "FIELDS (1 $field $value|2 $field $value $field $value)"
 SIDE = "(LEFT|RIGHT)"
@@ -54,6 +55,7 @@ EXPIRE $any ($seconds|$seconds|$seconds|-1) {CONDITION}
 PEXPIRE $any $ms {CONDITION}
 EXPIREAT $any ($at_seconds|$at_seconds|$at_seconds|1) {CONDITION}
 PEXPIREAT $any $at_ms {CONDITION}
+PEXPIREAT $any {DISTANT} {CONDITION}
 PERSIST $any
 PEXPIRE $any $ms ; PERSIST $same
 [PEXPIRE $any $ms ;] RENAME $last $sibling
@@ -125,13 +127,15 @@ HPEXPIRE $hash $ms FIELDS 4 f0 f1 f2 f3 ; HINCRBY $same $field 1 ; HPEXPIRE $sam
 HEXPIREAT $hash $at_seconds {CONDITION} {FIELDS}
 HPEXPIREAT $hash ($at_ms|$at_ms|1) {CONDITION} {FIELDS}
 [HPEXPIRE $hash $ms {FIELDS} ;] HPERSIST $last {FIELDS}
+HPEXPIREAT $hash {DISTANT} {CONDITION} {FIELDS}
 HGETDEL $hash {FIELDS}
 HGETEX $hash ({EXPIRY}|PERSIST) {FIELDS}
 HSETEX $hash [FNX|FXX] [{EXPIRY}|{EXPIRY}|KEEPTTL] {PAIRS}
 HPEXPIRE $hash $ms {FIELDS} ; (RENAME $same $sibling|COPY $same $sibling REPLACE) ; HPERSIST $same {FIELDS}
 
 XADD $stream [NOMKSTREAM] [{TRIM}] (*|$id|9-*) $field $value
-XADD $stream (IDMP producer $member|IDMPAUTO producer|DELREF MAXLEN 2) * $field $value
+XADD $stream (IDMP producer $member [MAXLEN 2]|DELREF MAXLEN 2) * $field $value
+XADD $stream IDMP producer m0 * f v ; XADD $same IDMP producer m0 [MAXLEN 2] * f v
 XDEL $stream $id [$id]
 XTRIM $stream {TRIM}
 XSETID $stream $at_ms-0 [ENTRIESADDED 100 MAXDELETEDID 1-1]
@@ -148,7 +152,7 @@ XREADGROUP GROUP $group (c1|c2) [COUNT $count] [NOACK] STREAMS $stream >
 {PENDING} ; XNACK $same $group (SILENT|FAIL|FATAL) IDS 2 $id $id [RETRYCOUNT 2] [FORCE]
 XDELEX $stream {REFERENCES} IDS 2 $id $id
 XCFGSET $stream IDMP-DURATION (3600|7200) [IDMP-MAXSIZE 1$number]
-XIDMPRECORD $stream producer $value $id
+XADD $stream $now-0 f v ; XIDMPRECORD $same producer $member $now-0
 
 ARSET $array $count $value [$value]
 ARMSET $array $count $value $number $value
@@ -174,6 +178,7 @@ FUNCTION LOAD REPLACE $library ; FUNCTION DELETE extra
 FUNCTION FLUSH
 FUNCTION RESTORE $functions REPLACE
 RPUSH $list $member ; SORT $same (BY weight:*|ALPHA GET weight:*) STORE $list
+XADD $stream (IDMPAUTO producer|IDMP producer $number MAXLEN 0) * $field $value
 """
 NEVER_GIVEN_BACK_IN_CLUSTER = """
 EVAL $cross_slot_script 0

@@ -73,13 +73,14 @@ class Generator:
             "same": lambda: self.last,
             "last": lambda: self.last or self.pick_key(random.choice(self.types + ["hash"] * 4)),
             "sibling": lambda: self.pick_key(self.last.split(":")[-2]),
-            "value": lambda: random.choice((f"v{random.randrange(4)}", "", "\r\n\x00\xfe", "EX", "x" * 200)),
+            "value": lambda: random.choice((f"v{random.randrange(4)}", "", "\r\n\x00\xfe", "EX", "x" * 70)),
             "member": lambda: f"m{random.randrange(6)}",
             "field": lambda: f"f{random.randrange(4)}",
             "id": lambda: f"{random.randint(1, 4)}-1",
             "number": lambda: random.randrange(100),
             "count": lambda: random.randint(1, 4),
             "database": lambda: random.choice(self.databases),
+            "now": lambda: self.now_ms,
             "ms": self.ttl_ms,
             "seconds": lambda: max(1, self.ttl_ms() // 1000),
             "at_ms": lambda: int(time.time() * 1000) + self.ttl_ms(),
@@ -96,7 +97,7 @@ class Generator:
                 return ""
             return self.random.choice(match[1].split("|"))
 
-        count, self.last = 1, key
+        count, self.last, self.now_ms = 1, key, int(time.time() * 1000)
         while count:
             template, count = INNERMOST_CHOICE.subn(choose, template)
         return [[re.sub(r"\$([a-z_]+)", self.placeholder, word) for word in command.split()]

@@ -42,8 +42,8 @@ class Oracle:
         self.protected = differing(base, untouched) | set(client_keys)
 
     def failure(self, rule, key, actual):
-        return Failure(rule, key, f"old master: {self.old.get(key)}\nuntouched:  {self.untouched.get(key)}\n"
-                                  f"found:      {actual.get(key)}")
+        states = {"old master": self.old, "untouched": self.untouched, "found": actual}
+        return Failure(rule, key, "\n".join(f"{label + ':':12}{each.get(key)}" for label, each in states.items()))
 
     def check_states(self, actual):
         """This holds at any moment, also after an interruption."""
@@ -56,9 +56,10 @@ class Oracle:
                 yield self.failure("a key is neither as on the old master nor untouched", key, actual)
 
     def check_listing(self, actual, listing, raced):
-        """`raced` are the keys that a client changed during the give-back, possibly after they were given back."""
+        """`raced` maps keys to what a client wrote during the give-back. For these, `actual` has what it found."""
         for key in sorted(self.lost & differing(actual, self.old) - differing(actual, self.untouched)):
-            if not listing.reason(key):
+            is_gone_on_both = key in raced and not raced[key] and key not in self.old
+            if not listing.reason(key) and not is_gone_on_both:
                 yield self.failure("a key is neither given back nor listed", key, actual)
         for key in sorted(differing(actual, self.untouched) - set(raced)):
             if key in listing.reasons:
@@ -72,7 +73,7 @@ class Oracle:
     def outcomes(self, actual, listing):
         """Count the keys that the lost writes changed: "given back", or the reason for leaving them."""
         return collections.Counter("given back" if actual.get(key) == self.old.get(key)
-                                   else listing.reason(key) or "not listed" for key in self.lost)
+                                   else listing.reason(key) or "without a reason" for key in self.lost)
 
 
 def differing(one, other):

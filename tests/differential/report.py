@@ -11,7 +11,8 @@ def comment(text):
 
 
 def readable(command):
-    return " ".join(word if word.isascii() and word.isprintable() and word else ascii(word[:40]) for word in command)
+    words = [word[:50] for word in command]
+    return " ".join(word if word.isascii() and word.isprintable() and word else ascii(word) for word in words)
 
 
 def print_result(result):
@@ -51,6 +52,8 @@ def print_summary(results):
     comment(f"{len(effective)} different commands changed data, {evictions} keys were evicted, "
             f"{interrupted} give-backs were resumed half-way")
     quiet = [result for result in results if result.scenario.is_quiet and not result.scenario.keyless]
+    print_share("saved to a file, without client writes", [r for r in quiet if r.scenario.mode == "file"])
+    quiet = [result for result in quiet if result.scenario.mode != "file"]
     print_share("no client writes on the new master", quiet)
     print_share("  without the keys that it expired itself", quiet, sum(result.expired_left for result in quiet))
     share = print_share("  without the seeds in which it did", [r for r in quiet if not r.scenario.base_expiry])

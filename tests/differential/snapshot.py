@@ -49,7 +49,8 @@ def replicated_part(stream):
                      if consumer["pel-count"] or consumer["name"].startswith("registered")]
         return group["name"], group["last-delivered-id"], group["pending"], consumers
 
-    names = ("entries", "last-generated-id", "max-deleted-entry-id", "entries-added", "idmp-duration", "idmp-maxsize")
+    names = ("entries", "last-generated-id", "max-deleted-entry-id", "entries-added",
+             "idmp-duration", "idmp-maxsize", "pids-tracked", "iids-tracked")
     return [stream.get(name) for name in names] + [group_part(as_fields(group)) for group in stream["groups"]]
 
 

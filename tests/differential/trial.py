@@ -72,6 +72,8 @@ class Trial:
         prediction = None if self.options.legacy else self.dry_run()
         racer = workload.NewMasterClient(self.pair.new, self.random, sorted(self.oracle.lost - self.oracle.protected))
         run = self.give_back(racer)
+        if self.scenario.mode not in ("file", "writes-during"):
+            self.redoubts[-1].give_back("--yes").finish()  # asking again must do no harm
         self.wait_for_short_ttls()
         if worker.has_reply():
             self.failures.append(Failure("a worker received a finished job", (0, worker.read()[0])))
