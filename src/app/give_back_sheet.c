@@ -21,16 +21,32 @@ static const char *plural(size_t count)
 
 /* --- the writes ---------------------------------------------------------------------------------- */
 
+static void add_loss(const struct kept_set *s, struct sheet *out)
+{
+	char bytes[UNITS_BYTES];
+
+	if (s->facts.lost_bytes > 0)
+		sheet_line_add(out, HEALTH_CRITICAL, "lost", "%s%s of writes: %s",
+			       s->facts.lost_at_least ? "at least " : "",
+			       units_bytes(s->facts.lost_bytes, bytes), s->facts.why);
+	else
+		sheet_line_add(out, HEALTH_CRITICAL, "lost", "%s", s->facts.why);
+}
+
 static void say_kept(const struct give_back *g, const struct kept_set *s, struct sheet *out)
 {
 	char from[CLOCK_ISO_BYTES], to[CLOCK_ISO_BYTES], bytes[UNITS_BYTES];
+	const struct node *old = model_node(g->app->model, s->parting.old_id);
 	char commands[160] = "";
 
 	sheet_line_add(out, HEALTH_OK, "kept", "%zu writes (%s), %s to %s", kept_count(s->kept),
 		       units_bytes(s->facts.bytes, bytes), clock_format_hms(s->first_wall_ms, from),
 		       clock_format_hms(s->last_wall_ms, to));
 	if (s->facts.state == KEPT_PARTLY)
-		sheet_line_add(out, HEALTH_CRITICAL, "lost", "%s", s->facts.why);
+		add_loss(s, out);
+	else if (old && parting_is_away(old, s->parting.replid))
+		sheet_line_add(out, HEALTH_WARNING, "unreachable",
+			       "if the old master still runs, its later writes are not here");
 	for (size_t i = 0; g->plan && i < g->plan->command_count; i++)
 		text_append(commands, sizeof(commands), "%s%s %zu", i > 0 ? ", " : "",
 			    g->plan->commands[i].name, g->plan->commands[i].count);
@@ -151,13 +167,7 @@ static void say_forms(const struct give_back *g, struct sheet *out)
 
 static void say_lost(const struct kept_set *s, struct sheet *out)
 {
-	char bytes[UNITS_BYTES];
-
-	if (s->facts.lost_bytes > 0)
-		sheet_line_add(out, HEALTH_CRITICAL, "lost", "%s of writes: %s",
-			       units_bytes(s->facts.lost_bytes, bytes), s->facts.why);
-	else
-		sheet_line_add(out, HEALTH_CRITICAL, "lost", "%s", s->facts.why);
+	add_loss(s, out);
 	sheet_line_add(out, HEALTH_OK, "dismiss", "once you know what your applications miss");
 	text_format(out->command, sizeof(out->command),
 		    "nothing: line 2 does not mention them any more");

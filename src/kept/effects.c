@@ -107,7 +107,7 @@ static void read_xadd(struct effects *e, const struct kept_write *w)
 	int64_t min_id = -1, max_len = 1;
 	size_t i = 2;
 
-	for (; i + 2 < w->argc && w->argv[i].len > 0 && !isdigit((unsigned char)w->argv[i].data[0]);
+	for (; i + 2 < w->argc && w->argv[i].len > 0 && isalpha((unsigned char)w->argv[i].data[0]);
 	     i++) {
 		const struct kept_word *option = &w->argv[i];
 
@@ -126,6 +126,9 @@ static void read_xadd(struct effects *e, const struct kept_write *w)
 	e->id_at = i;
 	if (e->idmp_at && (i >= w->argc || max_len == 0 || min_id >= leading_number(&w->argv[i])))
 		e->is_for_replicas = true;
+	/* A duplicate that the server has ignored is replicated too, without an id. */
+	if ((e->idmp_at || e->is_for_replicas) && i < w->argc && word_is(&w->argv[i], "*"))
+		*e = (struct effects){.key = e->key, .is_void = true};
 }
 
 /* Servers replicate these as PEXPIREAT or SET, and lifetimes.c converts them for those that do not. */

@@ -204,6 +204,8 @@ static void next_write(struct rewrite *r)
 	    word_is(&w.argv[0], "FLUSHDB") || (f->count == 1 && key_at(r, 0)->is_same))
 		return;
 	e = effects_of(&w);
+	if (e.is_void)
+		return;
 	has_keys = f->kind == FOOTPRINT_KEYS || f->kind == FOOTPRINT_INDIRECT;
 	if (r->holds_back && has_keys && !e.is_malformed)
 		hold_back(r, &w, &e);
