@@ -11,6 +11,7 @@
 #include "base/mem.h"
 #include "episodes/group_failover.h"
 #include "model/server_config.h"
+#include "model/streak.h"
 
 /* How long a sign counts, in addition to the time in which the deployment detects a failure. */
 #define HOLD_MS       60000
@@ -18,6 +19,9 @@
 /* How long reading goes on after the last sign. */
 #define AFTER_STALL_MS    2000
 #define AFTER_FAILOVER_MS 10000 /* the new master's INFO may come late */
+
+/* A master counts each PSYNC like a replica that reconnects. If stalls recur, staying attached avoids a report of flapping. */
+#define RECURRING_MS (RELINKS_GAP_MS + 5000)
 
 #define CATCH_UP_BYTES ((int64_t)32 << 20) /* at most so much is read from the backlog */
 #define RESERVED_BYTES (KEEPER_BYTES / 4)  /* left for writes that are known to be lost */
@@ -53,7 +57,7 @@ static void stop_reading(struct watched_master *w)
 	kept_free(kept);
 }
 
-static void start_reading(struct watched_master *w, int64_t least_offset)
+static void start_reading(struct watched_master *w, int64_t least_offset, int64_t now_ms)
 {
 	struct watched_master **place = place_of(w->prefetch, NULL);
 	int64_t farthest = w->stream->reached - CATCH_UP_BYTES;
@@ -62,6 +66,9 @@ static void start_reading(struct watched_master *w, int64_t least_offset)
 	if (!kept)
 		return;
 	*place = w;
+	if (w->started_ms != 0 && now_ms - w->started_ms < RECURRING_MS)
+		w->read_until_ms = now_ms + RECURRING_MS;
+	w->started_ms = now_ms;
 	if (least_offset == 0)
 		least_offset = w->stream->reached;
 	old_stream_await_write(w->stream, OLD_STREAM_NOW);
@@ -129,7 +136,7 @@ void prefetch_decide(struct watched_master *w, int64_t now_ms)
 	} else if (w->stream->kept) {
 		old_stream_discard_before(w->stream, sum.least_offset + 1);
 	} else if (is_master && master->link.cause != LINK_CAUSE_REFUSED) {
-		start_reading(w, sum.least_offset);
+		start_reading(w, sum.least_offset, now_ms);
 	}
 	if (w->stream->kept && sum.has_stalled)
 		old_stream_await_write(w->stream, sum.least_offset);

@@ -16,6 +16,7 @@ struct watched_master {
 	int64_t info_at_ms;    /* of the last INFO that was taken */
 	int64_t failover_ms;   /* since when its deployment is about to replace it; 0: it is not */
 	int64_t read_until_ms; /* unless there is another sign */
+	int64_t started_ms;    /* when reading last started; 0: never */
 	ev_timer poll;         /* active while it is polled faster than the model */
 	int64_t poll_until_ms;
 	int pending; /* ROLE commands without a reply */
