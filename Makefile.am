@@ -87,6 +87,7 @@ libmodel_a_SOURCES = \
 	src/model/series.c src/model/series.h src/model/server_config.c src/model/server_config.h \
 	src/model/sheet.c src/model/sheet.h src/model/short_names.c src/model/short_names.h src/model/slot_map.c \
 	src/model/slot_shares.c src/model/slots.c src/model/slots.h src/model/streak.h src/model/users.c src/model/users.h src/model/version.c \
+	src/model/poll_lag.c src/model/poll_lag.h \
 	src/model/unfinished_switchover.c src/model/unfinished_switchover.h \
 	src/model/version.h src/model/way.c src/model/way.h \
 	src/episodes/agreement.c src/episodes/agreement.h src/episodes/agreement_cluster.c \

@@ -38,6 +38,7 @@
 
 /* Ages, deadlines and settled events are looked at so often; numbers come with the polls. */
 #define TICK_S 0.2
+#define POLL_LAG_STEP_MS 250
 /* --once gives up on what has not answered after so many deadlines: seed, members, their members. */
 #define ONCE_DEADLINES 3
 #define TROUBLE_MS 15000 /* longer than other notices: it comes unasked */
@@ -272,12 +273,30 @@ void app_pump_events(struct app *app, bool all)
 				  app->events_text);
 }
 
+/* An observation, so that a replay has it too. Ordinary jitter is below one step, and is not reported. */
+static void report_poll_lag(struct app *app)
+{
+	char text[24];
+	struct action_facts facts = {
+		.stage = ACTION_VERIFIED, .name = ACTION_POLL_LAG, .command = text, .outcome = ""
+	};
+	if (app->watch == NULL)
+		return;
+	int64_t lag_ms = watch_poll_lag_ms(app->watch) / POLL_LAG_STEP_MS * POLL_LAG_STEP_MS;
+	if (lag_ms == app->poll_lag_ms)
+		return;
+	app->poll_lag_ms = lag_ms;
+	text_format(text, sizeof(text), "%lld", (long long)lag_ms);
+	app_tell_action(app, 0, &facts);
+}
+
 /* The real clock's tick: the watched world's as well, unless that is a recording, which the screen
  * plays. */
 static void tick_world(struct app *app)
 {
 	if (app->replay != NULL)
 		return;
+	report_poll_lag(app);
 	app_tick(app, clock_mono_ms(), clock_wall_ms());
 	app_actions_follow(app);
 	journal_scan_tick(app->journals);
@@ -315,6 +334,7 @@ static void on_tick(struct ev_loop *loop, ev_timer *w, int revents)
 
 void app_flush(struct app *app)
 {
+	report_poll_lag(app); /* a frame may come before the next tick */
 	unsigned pending = app->pending;
 	app->pending = 0;
 	if (app->ui != NULL)

@@ -75,6 +75,7 @@ struct app {
 	struct event_stream log_stream, events_stream;
 	unsigned pending;              /* TOPIC_ bits and PENDING_DRAW since the last frame */
 	int64_t interval_ms;
+	int64_t poll_lag_ms; /* as last reported to the model */
 	char operator_name[160];       /* user, and where from */
 	char notice[200];              /* one line for the operator */
 	enum health notice_health;

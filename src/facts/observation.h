@@ -115,6 +115,8 @@ enum action_stage { ACTION_NONE, ACTION_SENT, ACTION_ACCEPTED, ACTION_REFUSED, A
 #define ACTION_ROLL "roll"
 /* A journal has an unfinished switchover of the node's group; command: its start in wall clock ms, 0 withdraws the report. */
 #define ACTION_UNFINISHED "unfinished"
+/* How far redoubt is behind its poll schedule (model/poll_lag.h); command: ms */
+#define ACTION_POLL_LAG "poll-lag"
 struct action_facts {
 	uint32_t action_id;          /* of this run, from 1 */
 	enum action_stage stage;

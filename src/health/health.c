@@ -13,6 +13,7 @@
 #include "model/contact.h"
 #include "model/knocks.h"
 #include "model/model_private.h"
+#include "model/poll_lag.h"
 #include "model/unfinished_switchover.h"
 #include "verdict/hearsay.h"
 #include "verdict/lag.h"
@@ -147,8 +148,7 @@ static void find_own_word(const struct model *m, const struct group *g, const st
 	if (n->info_at_ms < n->link.since_ms)
 		problem_add(list, PROBLEM_NO_INFO_AGAIN, n, 0);
 	/* It owes us a reply, and its clients theirs, for up to --timeout before the link counts as lost. */
-	int64_t late_after_ms = model_late_after(m);
-	if (is_master && late_after_ms != 0 && now_ms - n->link.last_reply_ms > late_after_ms &&
+	if (is_master && node_late_ms(m, n, now_ms) > 0 &&
 	    !contact_is_silent(m, model_deployment(m, n->deployment_id), now_ms))
 		problem_add(list, PROBLEM_LATE, n, n->link.last_reply_ms);
 	find_cluster_refusal(m, n, is_master, list);

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "model/load_commands.h"
+#include "model/poll_lag.h"
 
 #define SPANS_LEAST       3
 #define VAGUE_SPANS_LEAST 4 /* no number of the server's own bears them out */
@@ -218,8 +219,7 @@ const char *slow_suspect(const struct node *n, int64_t now_ms)
 static bool find_standstill(const struct model *m, const struct node *n, int64_t now_ms,
 			    struct problem *out)
 {
-	if (model_late_after(m) == 0 || now_ms - n->link.last_reply_ms <= model_late_after(m) ||
-	    !slow_suspect(n, now_ms))
+	if (node_late_ms(m, n, now_ms) == 0 || !slow_suspect(n, now_ms))
 		return false;
 	*out = problem_of(
 	    n, stopped_lately(n->load, now_ms) ? PROBLEM_SLOW_AGAIN : PROBLEM_SLOW_SCRIPT,

@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "model/model_private.h"
+#include "model/poll_lag.h"
 #include "model/unfinished_switchover.h"
 #include "model/way.h"
 
@@ -120,6 +121,10 @@ void apply_action(struct model *m, const struct observation *obs, struct node *n
 	}
 	if (strcmp(a->name, ACTION_UNFINISHED) == 0) {
 		apply_unfinished_switchover(m, a, n);
+		return;
+	}
+	if (strcmp(a->name, ACTION_POLL_LAG) == 0) {
+		apply_poll_lag(m, a);
 		return;
 	}
 	if (strcmp(a->name, ACTION_ALERT) == 0) {

@@ -8,6 +8,7 @@
 #include "model/load_past.h"
 #include "model/model_private.h"
 #include "model/node_settings.h"
+#include "model/poll_lag.h"
 #include "model/way.h"
 
 /* Who is down in a plain set counts as gone that much later. */
@@ -135,7 +136,7 @@ static bool has_newly_late_master(const struct model *m, const struct deployment
 		const struct node *n = model_node(m, d->groups[i]->master_id);
 		if (n == NULL || n->link.state != LINK_UP)
 			continue;
-		int64_t late_ms = m->now_ms - n->link.last_reply_ms - m->late_after_ms;
+		int64_t late_ms = node_late_ms(m, n, m->now_ms);
 		if (late_ms > 0 && late_ms <= NEWLY_LATE_MS)
 			return true;
 	}

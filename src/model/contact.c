@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "model/model_private.h"
+#include "model/poll_lag.h"
 
 #define SERVERS_LEAST 2
 /* A reply may come this much later than its poll interval without being missed. */
@@ -45,9 +46,9 @@ static bool has_recent_reply(const struct model *m, const struct deployment *d, 
 	for (size_t i = 0; i < d->member_count; i++) {
 		const struct node_link *l = &member_at(m, d, i)->link;
 
-		if (l->state == LINK_UP &&
-		    (m->late_after_ms == 0 ||
-		     now_ms - l->last_reply_ms <= m->late_after_ms / 2 + JITTER_MS))
+		if (l->state == LINK_UP && (m->late_after_ms == 0 ||
+					    now_ms - l->last_reply_ms <=
+						m->late_after_ms / 2 + JITTER_MS + m->poll_lag_ms))
 			return true;
 	}
 	return false;
@@ -69,8 +70,7 @@ bool contact_is_silent(const struct model *m, const struct deployment *d, int64_
 			continue;
 		if (n->link.lost_ms != 0 && !has_timed_out(&n->link))
 			return false;
-		is_overdue |=
-		    n->link.lost_ms != 0 || now_ms - n->link.last_reply_ms > m->late_after_ms;
+		is_overdue |= n->link.lost_ms != 0 || node_late_ms(m, n, now_ms) > 0;
 		count++;
 	}
 	return is_overdue && count >= SERVERS_LEAST;

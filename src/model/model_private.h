@@ -71,6 +71,7 @@ struct model {
 	size_t ack_count, ack_cap;
 	int64_t leave_after_ms;
 	int64_t late_after_ms;
+	int64_t poll_lag_ms;          /* poll_lag.h */
 	int64_t swept_ms;             /* last look for members that nobody lists */
 	struct adopted *adopted;      /* of the session before; owned, NULL: none */
 	struct failover_record *failovers; /* ring; grows to FAILOVERS_MAX before it wraps */

@@ -48,6 +48,8 @@ void watch_add_target(struct watch *w, const struct endpoint *target, uint32_t p
 		      const char *name);
 void watch_set_interval(struct watch *w, int64_t interval_ms);
 void watch_poll_now(struct watch *w); /* everything, and ends the backoffs */
+/* Returns how much older than one interval a node's last poll may be, because this process was suspended or too busy. */
+int64_t watch_poll_lag_ms(const struct watch *w);
 /* Sends an action's command to a node. False: no link to it is up. The reply (or its absence)
  * is given to done exactly once: text is cleaned. */
 typedef void watch_action_done(uint32_t tag, enum answer answer, enum server_error error,

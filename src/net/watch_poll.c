@@ -323,11 +323,26 @@ static void poll_groups_of_slice(struct watch *w, unsigned slice)
 	}
 }
 
+/* The timer does not make up for missed slices, so a late slice delays all that follow. */
+static int64_t slice_overdue_ms(const struct watch *w)
+{
+	int64_t ms = clock_mono_ms() - w->sliced_ms - (int64_t)(w->slice_timer.repeat * 1000.);
+
+	return ms > 0 ? ms : 0;
+}
+
+int64_t watch_poll_lag_ms(const struct watch *w)
+{
+	return w->last_lag_ms + w->lag_ms + slice_overdue_ms(w);
+}
+
 static void run_slice(struct watch *w)
 {
 	unsigned slice;
 	size_t to;
 
+	w->lag_ms += slice_overdue_ms(w);
+	w->sliced_ms = clock_mono_ms();
 	if (w->slice >= w->slices)
 		w->slice = 0;
 	if (w->slice == 0)
@@ -343,6 +358,7 @@ static void run_slice(struct watch *w)
 void watch_start_rounds(struct watch *w)
 {
 	w->slice = 0;
+	w->sliced_ms = clock_mono_ms();
 	w->slices = wanted_slices(w);
 	w->slice_timer.repeat = (double)w->config.interval_ms / 1000. / w->slices;
 	ev_timer_again(w->config.loop, &w->slice_timer);
@@ -350,9 +366,17 @@ void watch_start_rounds(struct watch *w)
 
 static void on_slice(struct ev_loop *loop, ev_timer *t, int events)
 {
+	struct watch *w = t->data;
+
 	(void)loop;
 	(void)events;
-	run_slice(t->data);
+	run_slice(w);
+	/* After a stall libev fires twice in a row; the lag must stay until the replies have come. */
+	if (++w->lag_slices < w->slices || w->sliced_ms - w->lag_since_ms < w->config.interval_ms)
+		return;
+	w->lag_since_ms = w->sliced_ms;
+	w->last_lag_ms = w->lag_ms;
+	w->lag_ms = w->lag_slices = 0;
 }
 
 void watch_init_rounds(struct watch *w)

@@ -112,6 +112,10 @@ struct watch {
 	ev_prepare follow;
 	ev_timer look_timer, slice_timer, hurry_timer, promotion_timer, scan_timer;
 	unsigned round, slice, slices;
+	int64_t sliced_ms;            /* when the last slice ran */
+	int64_t lag_ms, last_lag_ms;  /* by how much the slices of this round and of the last one were late, in sum */
+	int64_t lag_since_ms;         /* when lag_ms began to count */
+	unsigned lag_slices;          /* how many slices it covers */
 	unsigned nodes_on_change; /* CLUSTER NODES asked in this round because of a change */
 	unsigned generation;
 	bool nodes_dirty;        /* the links do not follow the model yet */

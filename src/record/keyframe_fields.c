@@ -89,6 +89,7 @@ static const struct state_field fields_model[] = {
 	LIST(model, zones, zone_count, zone_cap, zone),
 	LIST(model, acks, ack_count, ack_cap, ack),
 	{ MEMBER(model, late_after_ms), .type = STATE_INT, .high = STATE_LIMIT },
+	{ MEMBER(model, poll_lag_ms), .type = STATE_INT, .high = INT32_MAX },
 	{ MEMBER(model, leave_after_ms), .type = STATE_INT, .high = STATE_LIMIT, .fallback = 30000 },
 	TIME(model, swept_ms),
 	NOT_SAVED("adopted", "its events and failovers are"),

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Only redoubt loses its network: its proxy stops, and the servers go on. It must report that, and no outage. Then the master
-# crashes while redoubt is cut off, and it must report the failover afterwards.
+# crashes while redoubt is cut off, and it must report the failover afterwards. A stall of redoubt itself is neither.
 # Functions are called through check and wait_for.
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
@@ -37,8 +37,20 @@ signal_gate() { is_child "$GATE" && kill -"$1" -- "-$GATE"; }
 
 ARGS=(--proxy "socks5://127.0.0.1:$PROXY" "127.0.0.1:${SENTINELS[0]}")
 start_events "$EVENTS" "${ARGS[@]}"
-screen_redoubt 160x40 "${ARGS[@]}"
+# Below a shell: tmux resumes its own child when that is stopped.
+# shellcheck disable=SC2016
+screen_start 160x40 sh -c '"$@"; :' sh "$REDOUBT" --no-history --pass-file "$PASS_FILE" \
+	--sentinel-pass-file "$SENTINEL_PASS_FILE" "${ARGS[@]}"
 check "all is well at first" wait_screen 'OK +clients can write.*takes over' 60
+
+# A suspended redoubt sends no polls, so the servers owe it no reply.
+shell=$(tm display-message -p '#{pane_pid}')
+read -r viewer <"/proc/$shell/task/$shell/children"
+kill -STOP "$viewer"
+sleep 4
+kill -CONT "$viewer"
+for _ in {1..50}; do screen_text | sed -n 2p; done >"$WORK/statuses"
+equal "suspended: no server is blamed" 0 "$(grep -Ec 'NO CONTACT|no reply' "$WORK/statuses")"
 
 signal_gate STOP
 check "cut off: no contact" wait_screen 'NO CONTACT .*none of 5 servers answers for [6-9] s' 60

@@ -176,6 +176,60 @@ static void a_single_server_proves_nothing(void **state)
 	world_end(&w);
 }
 
+static void report_poll_lag(struct world *w, const char *ms)
+{
+	struct action_facts facts = {.stage = ACTION_VERIFIED,
+				     .name = ACTION_POLL_LAG,
+				     .command = ms,
+				     .operator_name = "op",
+				     .outcome = ""};
+	struct observation o = observe(w, ASK_ACTION, 0);
+
+	o.u.action = &facts;
+	apply(w, &o);
+}
+
+static void a_stall_of_redoubt_is_no_loss_of_contact(void **state)
+{
+	struct world w = silent_world(0);
+
+	(void)state;
+	report_poll_lag(&w, "4000");
+	tick(&w, 5000);
+	assert_string_equal(line_of(&w).state, "OK");
+	tick(&w, 2000);
+	assert_string_equal(line_of(&w).state, "NO CONTACT");
+	world_end(&w);
+}
+
+static void a_stall_of_redoubt_does_not_hide_a_hung_master(void **state)
+{
+	struct world w = silent_world(0);
+
+	(void)state;
+	report_poll_lag(&w, "4000");
+	tick(&w, 5000);
+	link_state(&w, id_at(&w, 21001), LINK_SILENT, "no reply within 2 s");
+	assert_string_equal(line_of(&w).state, "NO ANSWER");
+	assert_int_equal(events_of(&w, EVENT_LINK_LOST), 1);
+	world_end(&w);
+}
+
+static void a_master_is_not_late_while_its_poll_is(void **state)
+{
+	struct world w = silent_world(0);
+
+	(void)state;
+	report_poll_lag(&w, "2000");
+	tick(&w, 3000);
+	for (size_t i = 1; i < SERVERS; i++)
+		answer(&w, all_ports[i]);
+	assert_string_equal(line_of(&w).state, "OK");
+	report_poll_lag(&w, "0");
+	assert_int_equal(line_of(&w).health, HEALTH_WARNING);
+	world_end(&w);
+}
+
 /* Far from the servers, the master's first INFO is on the screen before the replicas have answered. */
 static void replicas_that_were_not_polled_yet_are_no_warning(void **state)
 {
@@ -200,6 +254,9 @@ int main(void)
 	    cmocka_unit_test(one_server_that_answers_proves_the_network),
 	    cmocka_unit_test(refused_connections_prove_the_network),
 	    cmocka_unit_test(a_single_server_proves_nothing),
+	    cmocka_unit_test(a_stall_of_redoubt_is_no_loss_of_contact),
+	    cmocka_unit_test(a_stall_of_redoubt_does_not_hide_a_hung_master),
+	    cmocka_unit_test(a_master_is_not_late_while_its_poll_is),
 	    cmocka_unit_test(replicas_that_were_not_polled_yet_are_no_warning),
 	};
 
