@@ -22,6 +22,13 @@ static bool is_among(const uint32_t *ids, size_t count, uint32_t id)
 	return count > 0;
 }
 
+/* True if redoubt is not connected to that Sentinel, or still waits for its first list of masters. */
+static bool is_unpolled(const struct node *n)
+{
+	return n->link.state != LINK_UP ||
+	       (n->masters_at_ms == 0 && !node_refusal(n, ASK_SENTINEL_MASTERS));
+}
+
 /* Who votes does not ask whether we reach it: the others' word counts. */
 static size_t heard_of(const struct model *m, const struct group *g, const uint32_t *gone,
 		       size_t gone_count)
@@ -29,7 +36,7 @@ static size_t heard_of(const struct model *m, const struct group *g, const uint3
 	size_t count = 0;
 	for (size_t i = 0; i < g->peer_count; i++) {
 		const struct node *n = model_node(m, g->peers[i].node_id);
-		count += n != NULL && n->link.state != LINK_UP && hearsay_is_up(m, n) &&
+		count += n != NULL && is_unpolled(n) && hearsay_is_up(m, n) &&
 			 !is_among(gone, gone_count, n->id);
 	}
 	return count;

@@ -295,6 +295,9 @@ static void find_no_quorum(const struct model *m, const struct group *g, struct 
 		answering++;
 		bad += v->ckquorum_at_ms != 0 && !v->ckquorum.ok;
 		hears_nobody &= v->facts.num_other_sentinels == 0;
+		/* At the start, the list of its peers comes a round trip later than their number. */
+		if (v->facts.num_other_sentinels >= (int64_t)known)
+			known = (size_t)fact_add(v->facts.num_other_sentinels, 1);
 		if (v->facts.quorum != FACT_UNKNOWN &&
 		    (wanted == FACT_UNKNOWN || v->facts.quorum < wanted))
 			wanted = v->facts.quorum;

@@ -230,6 +230,26 @@ static void a_master_is_not_late_while_its_poll_is(void **state)
 	world_end(&w);
 }
 
+/* Far from the servers, the first Sentinel's peers are listed and polled some round trips after its masters. */
+static void sentinels_that_were_not_polled_yet_are_not_missing(void **state)
+{
+	struct world w = world_new();
+	struct readiness ready;
+
+	(void)state;
+	target(&w, 26001);
+	link_up(&w, 26001);
+	info_sentinel(&w, id_at(&w, 26001), 26001);
+	masters(&w, 26001, 21001, 0, 0);
+	assert_int_equal(line_of(&w).health, HEALTH_UNKNOWN);
+	peers(&w, 26001, 26002, 26003);
+	link_up(&w, 26002);
+	link_up(&w, 26003);
+	readiness_of(w.m, only_deployment(&w)->groups[0], w.now, &ready);
+	assert_null(readiness_reason(&ready, PROBLEM_SENTINELS_FEW));
+	world_end(&w);
+}
+
 /* Far from the servers, the master's first INFO is on the screen before the replicas have answered. */
 static void replicas_that_were_not_polled_yet_are_no_warning(void **state)
 {
@@ -257,6 +277,7 @@ int main(void)
 	    cmocka_unit_test(a_stall_of_redoubt_is_no_loss_of_contact),
 	    cmocka_unit_test(a_stall_of_redoubt_does_not_hide_a_hung_master),
 	    cmocka_unit_test(a_master_is_not_late_while_its_poll_is),
+	    cmocka_unit_test(sentinels_that_were_not_polled_yet_are_not_missing),
 	    cmocka_unit_test(replicas_that_were_not_polled_yet_are_no_warning),
 	};
 
