@@ -72,8 +72,7 @@ is_no_writes() {
 wait_check 60 "and so does the field writes" is_no_writes
 wait_check 60 "but not with --insecure" json_has '.health == "ok"' --insecure
 # On a slow machine the first connections came too late.
-is_connected() { cli "$1" client list | grep -q 'cmd=info'; }
-if is_connected "$A" && is_connected "$B"; then
+if is_polled "$A" && is_polled "$B"; then
 	shows "$A" good.crt
 	shows "$B" stranger.crt
 	check "a renewal is noticed" wait_lacks "EXPIRED" 60

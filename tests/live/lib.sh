@@ -558,6 +558,12 @@ start_events() {
 	disown
 }
 
+# is_polled PORT [COUNT]: that many clients have sent more than their greeting. CLIENT LIST shows only the last command of
+# each, and a poll may end with CONFIG GET or another optional command every time.
+is_polled() {
+	[ "$(cli "$1" client list type normal | grep addr= | grep -Ecv 'cmd=(NULL|auth|hello|ping|client)')" -ge "${2:-1}" ]
+}
+
 # saw_event FILE EVENT
 saw_event() {
 	jq -e -n --arg event "$2" 'first(inputs | select(.event == $event))' "$1"

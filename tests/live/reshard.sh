@@ -59,10 +59,7 @@ has_letter() {
 	[ -n "$letter" ]
 }
 wait_for 60 "the shard's letter" has_letter
-is_watching() {
-	[ "$(cli "$a" client list | grep -Ec 'cmd=(info|cluster)')" -ge 2 ]
-}
-check "both watch" wait_for 60 "two watchers" is_watching
+check "both watch" wait_for 60 "two watchers" is_polled "$a" 2
 
 write_on &
 OTHER_PIDS+=($!)

@@ -115,10 +115,7 @@ start_node "${PLAIN[1]}" "replicaof 127.0.0.1 ${PLAIN[0]}"
 wait_for 60 "the replica is linked" linked "${PLAIN[1]}"
 wait_for 60 "the replica is listed" listed "${PLAIN[0]}"
 watch_from "${PLAIN[0]}"
-is_watched() {
-	cli "$1" client list type normal | grep -qE 'cmd=(info|cluster\|info|cluster\|nodes) '
-}
-wait_for 60 "redoubt watches both" is_watched "${PLAIN[1]}"
+wait_for 60 "redoubt watches both" is_polled "${PLAIN[1]}"
 stay "${PLAIN[0]}" "$PASSWORD"
 echo "failover" >&7
 wait_check 60 "FAILOVER: the client is named" names_it
@@ -149,7 +146,7 @@ says_ok() {
 	[[ $(cli "$1" cluster info) == *cluster_state:ok* ]]
 }
 watch_from "${CLUSTER[0]}"
-wait_for 60 "redoubt watches both" is_watched "${CLUSTER[1]}"
+wait_for 60 "redoubt watches both" is_polled "${CLUSTER[1]}"
 # Before that the replica takes the command and gives up 5 s later.
 for port in "${CLUSTER[@]}"; do
 	wait_for 60 "node $port says ok" says_ok "$port"
@@ -171,7 +168,7 @@ is_told() {
 
 wait_for 60 "the old master follows" linked "${CLUSTER[0]}"
 watch_from "${CLUSTER[1]}"
-wait_for 60 "redoubt watches both" is_watched "${CLUSTER[0]}"
+wait_for 60 "redoubt watches both" is_polled "${CLUSTER[0]}"
 export SUDO_USER=anna
 screen_redoubt 120x40 "127.0.0.1:${CLUSTER[0]}"
 wait_screen 'replica +up' 60
