@@ -99,7 +99,9 @@ class Screen(Command):
         count = len(self.deployment.nodes)
         self.terminal.expect(rf"(?s)\b{count}/{count} nodes up.* OK ")
         if replica:
-            self.terminal.press("2", "g", "Down", "Down")  # the first replica in the topology view
+            self.terminal.press("-l", f":node {replica.address}")
+            self.terminal.press("Enter")
+            self.terminal.expect(rf"┌ Node +{re.escape(replica.address)} ")
         self.terminal.press("f")
         self.terminal.expect("Type .* to go ahead|Type .*, then Enter")
         time.sleep(1 + 4 * self.spec.rtt / 1000)  # an operator reads the dialog while redoubt tests its permissions
