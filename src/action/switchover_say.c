@@ -49,6 +49,18 @@ static void say_timeout(struct action *a, const struct model *m)
 	steps_say_command(a, m, &c, "  (back)");
 }
 
+/* Follows the line about writes, whose promise needs a condition if the next line warns that there is no fence. */
+static void brief_fence(struct action *a, const struct model *m)
+{
+	struct sheet_line *lines = a->sheet.lines;
+	size_t at = a->sheet.line_count;
+
+	switch_fence_brief(a, m);
+	if (a->sheet.line_count > at && lines[at].health == HEALTH_WARNING)
+		text_append(lines[at - 1].text, sizeof(lines[at - 1].text),
+			    " as long as redoubt stays connected");
+}
+
 void switchover_brief(struct action *a, const struct model *m)
 {
 	const struct switchover *s = a->plan;
@@ -64,7 +76,7 @@ void switchover_brief(struct action *a, const struct model *m)
 						      PAUSE_BASE_MS, PAUSE_ROUND_TRIPS) /
 			   1000.,
 		       (double)s->run.limit_ms / 1000.);
-	switch_fence_brief(a, m);
+	brief_fence(a, m);
 	sheet_line_add(&a->sheet, HEALTH_OK, "clients",
 		       "see one closed connection, and ask the Sentinels again");
 	sheet_line_add(&a->sheet, HEALTH_OK, "start",
@@ -114,6 +126,17 @@ static const char *const stage_words[STEPS_MAX] = {
     [SWITCH_WRITE] = "old master's file says replica",
     [SWITCH_HOLD] = "old master demoted by the Sentinels",
 };
+
+static void say_steps(struct action *a)
+{
+	const struct switchover *s = a->plan;
+	const char *words[STEPS_MAX];
+
+	memcpy(words, stage_words, sizeof(words));
+	if (s->fence == FENCE_NONE)
+		words[SWITCH_ARM] = "old master prepared; no fence was raised";
+	steps_say_done(a, s->target.count > 0 ? SWITCH_CHOOSE : SWITCH_LEVEL, words);
+}
 
 /* All others follow the new master by their own word. */
 static bool all_linked(const struct model *m, const struct group *g, const struct node *master)
@@ -183,7 +206,7 @@ void switchover_say(struct action *a, const struct model *m, int64_t now_ms)
 			       "needs " SWITCHOVER_QUIET_PERMISSIONS " (%.80s)",
 			       a->order.why);
 	felt_say_lines(a, m);
-	steps_say_done(a, s->target.count > 0 ? SWITCH_CHOOSE : SWITCH_LEVEL, stage_words);
+	say_steps(a);
 	if (switchover_holds_writes(s))
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "writes", "wait for %.1f s",
 			       (double)(now_ms - s->run.paused_ms) / 1000.);

@@ -89,6 +89,7 @@ static void the_dialog_says_whether_there_is_a_fence(void **state)
 	finish(&r);
 	r = dialog(SETTINGS, "REPLCONF");
 	assert_true(has_line(r.a, "no fence", FENCE_PERMISSIONS));
+	assert_true(has_line(r.a, "writes", "none is lost as long as redoubt stays connected"));
 	assert_int_equal(r.a->sheet.state, SHEET_CONFIRM);
 	assert_string_equal(r.a->sheet.forms[r.a->sheet.form], "safe");
 	finish(&r);
@@ -99,6 +100,21 @@ static void the_dialog_says_whether_there_is_a_fence(void **state)
 	r = dialog("min-replicas-max-lag 10 min-replicas-to-write 2", NULL);
 	assert_true(has_line(r.a, "fence", "even without redoubt"));
 	assert_false(has_line(r.a, "", "CONFIG SET min-replicas-to-write"));
+	finish(&r);
+}
+
+static void an_unfenced_master_is_not_called_safe(void **state)
+{
+	struct run r = begin();
+
+	(void)state;
+	r.a->order = (struct action_order){.state = ORDER_READY, .client_id = "77"};
+	drained(&r);
+	no_command(&r);
+	r.a->order.state = ORDER_PLACED;
+	command_is(&r, SENTINEL, FAILOVER, ANSWER_OK, "OK");
+	action_follow(r.a, r.w.m, r.w.now);
+	assert_has(r.a->steps[r.a->step_count - 2].words, "no fence was raised");
 	finish(&r);
 }
 
@@ -237,6 +253,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(the_dialog_says_whether_there_is_a_fence),
+	    cmocka_unit_test(an_unfenced_master_is_not_called_safe),
 	    cmocka_unit_test(the_fence_is_lowered_before_the_file_is_written),
 	    cmocka_unit_test(a_refused_fence_is_lowered_and_nobody_is_asked),
 	    cmocka_unit_test(nobody_is_asked_after_the_pause_has_ended),
