@@ -125,7 +125,7 @@ void recovery_brief(const struct journal *j, struct sheet *sheet)
 	for (size_t i = 0; i < j->setting_count; i++) {
 		const struct journal_setting *s = &j->settings[i];
 
-		sheet_line_add(sheet, HEALTH_OK, i == 0 ? "restores" : "", "%s  %s %lld",
+		sheet_line_add(sheet, HEALTH_OK, i == 0 ? "restores" : "", "%s  %s back to %lld",
 			       endpoint_format(&j->nodes[s->node].addr, addr),
 			       setting_key_name(s->key), (long long)s->before);
 	}

@@ -35,9 +35,9 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	text_format(a->subject, sizeof(a->subject), "%s", g->name);
 	text_format(a->sheet.confirm, sizeof(a->sheet.confirm), "%s", g->name);
 	if (!applies(m, &a->on, now_ms) || g->member_count == 0)
-		return action_block(a, "no switchover of it is unfinished");
+		return action_block(a, "nothing to repair: no switchover is unfinished");
 	action_set_argv(a, 1, argv);
-	text_format(a->whom, sizeof(a->whom), "each of its servers, then what is missing");
+	text_format(a->whom, sizeof(a->whom), "each server; then the commands below, where needed");
 	a->target_ids[a->target_count++] = g->member_ids[0];
 	a->by_commands = true;
 	return true;
@@ -49,9 +49,15 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 
 	if (!g || !applies(m, &a->on, now_ms))
 		return;
+	const struct node *n = replica_of_itself(m, g);
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (n)
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "server", "%s replicates from itself",
+			       endpoint_format(&n->addr, addr));
 	sheet_line_add(&a->sheet, HEALTH_OK, "roles",
-		       "if a replica was promoted, the old master and its replicas get REPLICAOF "
-		       "that one; if no server is master, one gets REPLICAOF NO ONE");
+		       "REPLICAOF points the old master and its replicas at the current master; "
+		       "if there is none, REPLICAOF NO ONE promotes one server");
 	sheet_line_add(&a->sheet, HEALTH_OK, "", "no failover is started");
 	if (!group_has_unfinished_switchover(m, g))
 		sheet_line_add(

@@ -32,7 +32,7 @@ static int repair_group(struct run *r, const struct action_context *on)
 		return run_end(r, EXIT_REFUSED, 0,
 			       "another redoubt or its guard is working on these servers");
 	if (!action_applies(&action_repair, on, r->app->model, clock_mono_ms()))
-		return run_end(r, 0, 0, "no switchover of it is unfinished");
+		return run_end(r, 0, 0, "nothing to repair: no switchover is unfinished");
 	a = app_action_open(r->app, &action_repair, on);
 	if (!a || a->sheet.state != SHEET_CONFIRM)
 		return run_end(r, EXIT_REFUSED, 0, a ? a->sheet.outcome : r->app->notice);
