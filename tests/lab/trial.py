@@ -36,6 +36,9 @@ class Trial:
         self.redoubt = self.fault.runs_as(spec, self.deployment)
         require("the deployment is ready", lambda: topology.is_ready(self.deployment), interval=0.5)
         self.writers = writers.start(spec, self.deployment, [self.group])
+        # On a busy machine, the start of the writers can stall a Sentinel for 2 s.
+        require("no Sentinel is in TILT", lambda: all(
+            sentinel.info("sentinel")["sentinel_tilt"] == "0" for sentinel in self.deployment.sentinels), interval=1)
         # Otherwise a non-zero status after the fault would prove nothing.
         status, output = self.redoubt.run("once-before", "--once")
         if status != 0:
