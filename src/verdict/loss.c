@@ -1,9 +1,11 @@
 #include "verdict/loss.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/text.h"
 #include "base/units.h"
+#include "episodes/kept_writes.h"
 #include "model/hooks.h"
 #include "model/model_private.h"
 
@@ -11,6 +13,8 @@
 #define STANDS_MS 3600000
 /* A flush was wanted, or is found out soon. */
 #define DELETED_STANDS_MS 300000
+/* Between the promotion and the poll that shows the missing keys. */
+#define SAME_FAILOVER_MS 60000
 /* Fewer come and go with the work of every day. */
 #define FLUSHED_KEYS 100
 #define SOME_KEYS    10
@@ -111,12 +115,31 @@ static void write_text(const struct model *m, const char *age, struct data_loss 
 	text_shorten(full, sizeof(out->text) - 1, "...", out->text, sizeof(out->text));
 }
 
+/* True if the keys that the new master lacks are the old master's lost writes, and redoubt has all of those. */
+static bool is_in_kept_writes(const struct model *m, const struct group *g)
+{
+	for (size_t i = 0; i < g->kept_count; i++) {
+		const struct kept_facts *f = &g->kept[i].facts;
+
+		if (f->writes > 0 && !kept_has_loss(f) && f->lost_bytes <= 0 &&
+		    f->state != KEPT_DISMISSED &&
+		    model_node_resolve(m, f->old_master_id) ==
+			model_node_resolve(m, g->comeback.left_id) &&
+		    model_node_resolve(m, f->new_master_id) ==
+			model_node_resolve(m, g->master_id) &&
+		    llabs(f->since_ms - g->loss.since_ms) < SAME_FAILOVER_MS)
+			return true;
+	}
+	return false;
+}
+
 bool loss_of(const struct model *m, const struct group *g, int64_t now_ms, struct data_loss *out)
 {
 	const struct loss *l = &g->loss;
 	char age[UNITS_BYTES];
 	*out = (struct data_loss){.before = FACT_UNKNOWN, .now = FACT_UNKNOWN};
-	if (l->since_ms == 0)
+	if (l->since_ms == 0 ||
+	    (l->cause == LOSS_FAILOVER && is_in_kept_writes(m, g) && still_has(m, g) == NULL))
 		return false;
 	out->cause = l->cause;
 	out->since_ms = l->since_ms;

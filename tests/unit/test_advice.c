@@ -1,4 +1,6 @@
 /* Situations in which the obvious advice does harm, or nothing: line 2 names the real cause. */
+#include "kept_world.h"
+#include "verdict/loss.h"
 #include "told.h"
 
 #include "config_said.h"
@@ -256,6 +258,16 @@ static void no_failover_back_to_a_master_that_is_resynchronized(void **state)
 			"master_link_status:down\r\nmaster_replid:%040d\r\n" KEYS(500),
 	      "standalone", 21001, 1);
 	assert_int_not_equal(line_of(&w).key, HEADLINE_FAILOVER);
+
+	/* No backup is needed while redoubt has all of the missing writes. */
+	const struct group *g = model_group(w.m, model_node(w.m, id_at(&w, 21002))->group_id);
+	struct data_loss loss;
+
+	assert_true(loss_of(w.m, g, w.now, &loss));
+	kept(&w, KEPT_COMPLETE, 400);
+	assert_false(loss_of(w.m, g, w.now, &loss));
+	kept(&w, KEPT_DISMISSED, 400);
+	assert_true(loss_of(w.m, g, w.now, &loss));
 	world_end(&w);
 }
 
