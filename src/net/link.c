@@ -404,6 +404,14 @@ void link_take_bytes(struct link *l)
 	l->takes_bytes = true;
 }
 
+void link_send_newline(struct link *l)
+{
+	if (!l->takes_bytes)
+		return;
+	buf_addch(&l->out, '\n');
+	ev_io_start(l->config.loop, &l->writer);
+}
+
 bool link_has_pending(const struct link *l, enum question q)
 {
 	return l->asked[q] > 0;

@@ -103,6 +103,8 @@ bool link_ask_argv(struct link *l, int argc, const char *const *argv, uint32_t t
 /* From within the reply callback: what follows this reply on this connection are no replies, but bytes for the
  * callback of that name, and nothing can be asked any more. The next connection begins as any other. */
 void link_take_bytes(struct link *l);
+/* After link_take_bytes. An empty line refreshes a replica's ACK time, but not its offset (networking.c:processInlineBuffer). */
+void link_send_newline(struct link *l);
 bool link_has_pending(const struct link *l, enum question q); /* the same question still unanswered */
 size_t link_pending_count(const struct link *l, enum question q);
 int64_t link_waits_ms(struct link *l); /* for the answer to its oldest request; 0: none was sent */

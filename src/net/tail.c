@@ -13,7 +13,6 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "model/server_config.h"
-#include "net/link_private.h"
 #include "net/reach.h"
 #include "net/resolver.h"
 #include "redis/info.h"
@@ -417,13 +416,6 @@ static void on_bytes(struct link *l, const char *data, size_t len, void *owner)
 
 /* --- staying connected -------------------------------------------------------------------------- */
 
-/* An empty line refreshes a replica's ACK time, but not its offset (networking.c:processInlineBuffer). */
-static void send_newline(struct tail *t)
-{
-	buf_add(&t->link->out, "\n", 1);
-	ev_io_start(t->config.loop, &t->link->writer);
-}
-
 static void on_check(struct ev_loop *loop, ev_timer *w, int events)
 {
 	struct tail *t = w->data;
@@ -442,7 +434,7 @@ static void on_check(struct ev_loop *loop, ev_timer *w, int events)
 		finish(t, COUNTED);
 	} else if (n->info_at_ms - t->alive_ms >= KEEP_ALIVE_MS) {
 		t->alive_ms = n->info_at_ms;
-		send_newline(t);
+		link_send_newline(t->link);
 	}
 }
 
