@@ -87,8 +87,10 @@ static void present(struct give_back *g)
 			 g->before + g->planned);
 		return;
 	}
-	if (g->planned == 0)
+	if (t->writes[PLAN_GIVE] == 0 && t->writes[PLAN_LEAVE] > 0) {
+		g->planned = 0;
 		g->form = GIVE_TO_FILE;
+	}
 	g->stage = GIVE_PLANNED;
 	app_redraw(g->app);
 }

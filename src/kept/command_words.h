@@ -6,6 +6,7 @@
 #include <strings.h>
 
 #include "base/buf.h"
+#include "base/number.h"
 #include "kept/kept.h"
 
 /* Ignores upper and lower case. */
@@ -25,12 +26,22 @@ static inline bool is_module_command(const struct kept_write *w)
 	return memchr(w->argv[0].data, '.', w->argv[0].len) != NULL;
 }
 
+static inline void encode_length(struct buf *out, char sign, size_t length)
+{
+	char line[NUMBER_BYTES + 3] = {sign};
+	size_t len = 1 + number_format(line + 1, length);
+
+	line[len++] = '\r';
+	line[len++] = '\n';
+	buf_add(out, line, len);
+}
+
 /* Appends a command in the form that a server reads. */
 static inline void command_encode(struct buf *out, size_t argc, const struct kept_word *argv)
 {
-	buf_addf(out, "*%zu\r\n", argc);
+	encode_length(out, '*', argc);
 	for (size_t i = 0; i < argc; i++) {
-		buf_addf(out, "$%zu\r\n", argv[i].len);
+		encode_length(out, '$', argv[i].len);
 		buf_add(out, argv[i].data, argv[i].len);
 		buf_addstr(out, "\r\n");
 	}

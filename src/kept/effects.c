@@ -100,29 +100,50 @@ static int64_t leading_number(const struct kept_word *word)
 	return number;
 }
 
-/* XADD key [options] id field value... Redis 8.6 replicates IDMP together with the id, which only a master may send. A client
+/* Reads the options of XADD and XTRIM, and returns the index after them. */
+static size_t read_stream_options(struct effects *e, const struct kept_write *w, int64_t *min_id,
+				  int64_t *max_len)
+{
+	size_t i = 2;
+
+	for (; i + 1 < w->argc && w->argv[i].len > 0 && isalpha((unsigned char)w->argv[i].data[0]);
+	     i++) {
+		const struct kept_word *option = &w->argv[i++];
+
+		if (word_is(option, "MAXLEN") || word_is(option, "MINID")) {
+			i += i + 1 < w->argc && word_is(&w->argv[i], "=");
+			*(word_is(option, "MINID") ? min_id : max_len) =
+			    leading_number(&w->argv[i]);
+		} else if (word_is(option, "LIMIT")) {
+			e->is_for_replicas |= e->limit_at != 0;
+			e->limit_at = i - 1;
+		} else if (word_is(option, "IDMP")) {
+			e->idmp_at = i++ - 1;
+		} else if (word_is(option, "IDMPAUTO")) {
+			e->is_for_replicas = true;
+		} else {
+			i--; /* an option without a value */
+		}
+	}
+	return i;
+}
+
+/* An approximate trim is replicated as an exact one, but keeps its LIMIT, which only a replica accepts then. */
+static void read_xtrim(struct effects *e, const struct kept_write *w)
+{
+	int64_t unused;
+
+	read_stream_options(e, w, &unused, &unused);
+	e->idmp_at = 0;
+}
+
+/* XADD key [options] id field value... Redis 8.8 replicates IDMP together with the id, which only a replica accepts. A client
  * can add the same record with XIDMPRECORD, unless the entry is trimmed at once or IDMPAUTO hides the record's name. */
 static void read_xadd(struct effects *e, const struct kept_write *w)
 {
 	int64_t min_id = -1, max_len = 1;
-	size_t i = 2;
+	size_t i = read_stream_options(e, w, &min_id, &max_len);
 
-	for (; i + 2 < w->argc && w->argv[i].len > 0 && isalpha((unsigned char)w->argv[i].data[0]);
-	     i++) {
-		const struct kept_word *option = &w->argv[i];
-
-		if (word_is(option, "MAXLEN") || word_is(option, "MINID")) {
-			i += word_is(&w->argv[i + 1], "=") || word_is(&w->argv[i + 1], "~") ? 2 : 1;
-			*(word_is(option, "MINID") ? &min_id : &max_len) =
-			    leading_number(&w->argv[i]);
-		} else if (word_is(option, "IDMP")) {
-			e->idmp_at = i;
-			i += 2;
-		} else if (word_is(option, "LIMIT") || word_is(option, "IDMPAUTO")) {
-			e->is_for_replicas |= word_is(option, "IDMPAUTO");
-			i++;
-		}
-	}
 	e->id_at = i;
 	if (e->idmp_at && (i >= w->argc || max_len == 0 || min_id >= leading_number(&w->argv[i])))
 		e->is_for_replicas = true;
@@ -250,6 +271,7 @@ static const struct {
     COMMAND("ZADD", EFFECT_KEEPS, FIELDS_NONE, NULL),
     COMMAND("ZINCRBY", EFFECT_KEEPS, FIELDS_NONE, NULL),
     COMMAND("XADD", EFFECT_KEEPS, FIELDS_NONE, read_xadd),
+    COMMAND("XTRIM", EFFECT_KEEPS, FIELDS_NONE, read_xtrim),
     COMMAND("PFADD", EFFECT_KEEPS, FIELDS_NONE, NULL),
     COMMAND("HSET", EFFECT_KEEPS, FIELDS_REPLACE, read_pairs),
     COMMAND("HMSET", EFFECT_KEEPS, FIELDS_REPLACE, read_pairs),

@@ -40,6 +40,7 @@ struct effects {
 	bool restores_fields;  /* RESTORE of a hash whose fields expire */
 	int64_t restored_ms;   /* when the first of them does; 0: not known */
 	size_t idmp_at, id_at; /* of an XADD: indexes of IDMP and of the entry's id; 0: no IDMP */
+	size_t limit_at;       /* of an XADD or XTRIM: index of LIMIT; 0: there is none */
 	bool is_for_replicas;  /* no command of a client has the same effect */
 	bool is_void;          /* it changed nothing, and must not be repeated */
 	bool is_malformed;     /* its expiry could not be read */

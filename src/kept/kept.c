@@ -22,7 +22,7 @@ struct entry {
 	int64_t offset; /* in the stream */
 	uint64_t at_ms : 44, db : 20;
 	uint32_t start;
-	uint32_t transaction : 31, was_given : 1;
+	uint32_t transaction;
 };
 
 /* The words of one command. They point into the kept bytes. */
@@ -447,23 +447,6 @@ bool kept_wire_at(const struct kept *k, size_t index, struct kept_word *out)
 	size_t start = entries_of(k)[index].start;
 	*out = (struct kept_word){k->bytes.data + start, end_of(k, index) - start};
 	return true;
-}
-
-void kept_mark_given(struct kept *k, size_t index)
-{
-	if (index < k->count)
-		entries_of(k)[index].was_given = 1;
-}
-
-void kept_forget_given(struct kept *k, size_t from)
-{
-	for (size_t i = from; i < k->count; i++)
-		entries_of(k)[i].was_given = 0;
-}
-
-bool kept_was_given(const struct kept *k, size_t index)
-{
-	return index < k->count && entries_of(k)[index].was_given;
 }
 
 bool kept_at(const struct kept *k, size_t index, struct kept_write *out)

@@ -60,10 +60,6 @@ const char *kept_trouble(const struct kept *k);
 size_t kept_count(const struct kept *k);
 /* Returns how much of max_bytes the writes take. */
 size_t kept_bytes(const struct kept *k);
-/* Remembers which writes the new master has by now. */
-void kept_mark_given(struct kept *k, size_t index);
-bool kept_was_given(const struct kept *k, size_t index);
-void kept_forget_given(struct kept *k, size_t from); /* it has lost them again */
 bool kept_at(const struct kept *k, size_t index, struct kept_write *out);
 /* Returns the same write as the bytes that a server is sent. */
 bool kept_wire_at(const struct kept *k, size_t index, struct kept_word *out);

@@ -133,20 +133,24 @@ static void put_with_time(struct rewrite *r, const struct kept_write *w, const s
 	put(r, w->db, e->key == EFFECT_EXPIRES ? 3 : w->argc, r->words);
 }
 
+/* Leaves out what only a replica accepts: "LIMIT count" and "IDMP producer name". */
 static void put_write(struct rewrite *r, const struct kept_write *w, const struct effects *e)
 {
-	enum { IDMP_WORDS = 3 }; /* IDMP producer name */
-	size_t at = e->idmp_at;
+	size_t at = e->idmp_at, argc = 0;
 
-	if (at == 0 || e->is_for_replicas) {
+	if ((at == 0 && e->limit_at == 0) || e->is_for_replicas) {
 		put(r, w->db, w->argc, w->argv);
 		return;
 	}
 	r->words = mem_grow(r->words, &r->word_room, w->argc, sizeof(*r->words));
-	memcpy(r->words, w->argv, at * sizeof(*r->words));
-	memcpy(r->words + at, w->argv + at + IDMP_WORDS,
-	       (w->argc - at - IDMP_WORDS) * sizeof(*r->words));
-	put(r, w->db, w->argc - IDMP_WORDS, r->words);
+	for (size_t i = 0; i < w->argc; i++)
+		if (i > 0 && (i == at || i == e->limit_at))
+			i += i == at ? 2 : 1;
+		else
+			r->words[argc++] = w->argv[i];
+	put(r, w->db, argc, r->words);
+	if (at == 0)
+		return;
 	put(r, w->db, 5,
 	    (struct kept_word[]){word_of("XIDMPRECORD"), w->argv[1], w->argv[at + 1],
 				 w->argv[at + 2], w->argv[e->id_at]});

@@ -62,6 +62,8 @@ static void the_expiry_of_keys_comes_last(void **state)
 	    {"RESTORE a 5 x ABSTTL|COPY a b DB 2",
 	     "RESTORE a " FAR " x ABSTTL|COPY a b DB 2|PEXPIREAT a 5|2:PEXPIREAT b 5"},
 	    {"XADD s 7-0 f v|XADD s IDMP p i * f v|XADD s IDMPAUTO p * f v", "XADD s 7-0 f v"},
+	    {"XADD s NOMKSTREAM MINID = 3 LIMIT 9 7-0 LIMIT v|XTRIM s MAXLEN = 0 LIMIT 9",
+	     "XADD s NOMKSTREAM MINID = 3 7-0 LIMIT v|XTRIM s MAXLEN = 0"},
 	    {"MSETEX 1 a 1 EXAT 5|INCR a", "MSETEX 1 a 1 PXAT " FAR "|INCR a|PEXPIREAT a 5000"},
 	    {"XADD s MAXLEN = 5 IDMP p i 7-0 f v",
 	     "XADD s MAXLEN = 5 7-0 f v|XIDMPRECORD s p i 7-0"},
