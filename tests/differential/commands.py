@@ -10,9 +10,9 @@ DISTANT = f"({2 ** 46 - 1}|{2 ** 48 - 1}|253402300799000|{2 ** 62})"  # the limi
 FIELDS = "FIELDS (1 $field|2 $field $field|3 $field $field $field)"
 PAIRS = "FIELDS (1 $field $value|2 $field $value $field $value)"
 SIDE = "(LEFT|RIGHT)"
-TRIM = "(MAXLEN [=|~] $count|MINID $id)"
+TRIM = "(MAXLEN [=|~] $count|MINID $id|MAXLEN ~ 0 LIMIT 200|MINID ~ 5 LIMIT 200)"
 REFERENCES = "[KEEPREF|DELREF|ACKED]"
-COMBINE = "$zset 2 $zset ($zset|$set) [WEIGHTS 2 0.5] [AGGREGATE (MIN|MAX)]"
+COMBINE = "$zset 2 $zset ($zset|$set) [WEIGHTS 2 0.5] [AGGREGATE (MIN|MAX|COUNT)]"
 PENDING = "XGROUP CREATE $stream $group 0 MKSTREAM ; XADD $same * f $value ; XREADGROUP GROUP $group c1 STREAMS $same >"
 RESTORE = "$any (0 $payload|$ms $payload|$at_ms $payload ABSTTL) (REPLACE|REPLACE|) [IDLETIME 5]"
 
@@ -42,7 +42,7 @@ INCRBYFLOAT $counter (1|2.5|-0.5)
 INCREX $counter [BYINT $number|BYFLOAT 2] [UBOUND 50] [{EXPIRY} [ENX]|PERSIST]
 SETBIT $string $number (0|1)
 BITFIELD $string [OVERFLOW SAT] (SET u8 $count $number|INCRBY i5 $count $number)
-BITOP (AND|OR|XOR) $string $string $string
+BITOP (AND|OR|XOR|DIFF|ONE) $string $string $string
 BITOP NOT $string $string
 PFADD $hll $member $value
 PFADD $hll $value ; PFCOUNT $same
@@ -131,20 +131,23 @@ HPEXPIREAT $hash {DISTANT} {CONDITION} {FIELDS}
 HGETDEL $hash {FIELDS}
 HGETEX $hash ({EXPIRY}|PERSIST) {FIELDS}
 HSETEX $hash [FNX|FXX] [{EXPIRY}|{EXPIRY}|KEEPTTL] {PAIRS}
+HSETEX $hash (NX|XX) [{EXPIRY}] {PAIRS}
 HPEXPIRE $hash $ms {FIELDS} ; (RENAME $same $sibling|COPY $same $sibling REPLACE) ; HPERSIST $same {FIELDS}
 
 XADD $stream [NOMKSTREAM] [{TRIM}] (*|$id|9-*) $field $value
 XADD $stream (IDMP producer $member [MAXLEN 2]|DELREF MAXLEN 2) * $field $value
 XADD $stream IDMP producer m0 * f v ; XADD $same IDMP producer m0 [MAXLEN 2] * f v
 XDEL $stream $id [$id]
-XTRIM $stream {TRIM}
+XTRIM $stream {TRIM} [{REFERENCES}]
 XSETID $stream $at_ms-0 [ENTRIESADDED 100 MAXDELETEDID 1-1]
-XGROUP CREATE $stream (workers|auditors) (0|$id) [MKSTREAM]
+XGROUP CREATE $stream (workers|auditors) (0|$id|$) [MKSTREAM] [ENTRIESREAD 2]
 XGROUP CREATECONSUMER $stream $group registered$count
 {PENDING} ; XGROUP DELCONSUMER $same $group (c1|c2|registered$count)
 XGROUP DESTROY $stream (workers|auditors)
-XGROUP SETID $stream $group (0|$id)
+XGROUP SETID $stream $group (0|$id|$)
 XREADGROUP GROUP $group (c1|c2) [COUNT $count] [NOACK] STREAMS $stream >
+{PENDING} ; XREADGROUP GROUP $group c2 CLAIM 0 [NOACK] STREAMS $same >
+{PENDING} ; XDEL $same $id $id ; XAUTOCLAIM $same $group c2 0 0
 {PENDING} ; XACK $same $group $id $id
 {PENDING} ; XCLAIM $same $group c2 0 $id $id [IDLE 500] [RETRYCOUNT 3] [FORCE] [JUSTID]
 {PENDING} ; XAUTOCLAIM $same $group c2 0 0 [COUNT $count] [JUSTID]

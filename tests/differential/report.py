@@ -2,6 +2,7 @@
 import collections
 
 TARGET_SHARE = 0.99
+SMALL_SAMPLE, SMALL_SAMPLE_SHARE = 10, 0.9  # with fewer seeds, a single group of left keys can exceed 1 %
 KEYS_PER_RULE = 2
 
 
@@ -56,8 +57,10 @@ def print_summary(results):
     quiet = [result for result in quiet if result.scenario.mode != "file"]
     print_share("no client writes on the new master", quiet)
     print_share("  without the keys that it expired itself", quiet, sum(result.expired_left for result in quiet))
-    share = print_share("  without the seeds in which it did", [r for r in quiet if not r.scenario.base_expiry])
+    quiet = [result for result in quiet if not result.scenario.base_expiry]
+    share = print_share("  without the seeds in which it did", quiet)
     if share is None:
         return True
-    print(f"{'ok' if share >= TARGET_SHARE else 'not ok'} - at least {TARGET_SHARE:.0%} of the keys are given back")
-    return share >= TARGET_SHARE
+    target = TARGET_SHARE if len(quiet) >= SMALL_SAMPLE else SMALL_SAMPLE_SHARE
+    print(f"{'ok' if share >= target else 'not ok'} - at least {target:.0%} of the keys are given back")
+    return share >= target

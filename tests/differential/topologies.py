@@ -2,8 +2,9 @@
 from connection import as_fields
 from processes import require
 
-DATA_SETTINGS = ['save ""', "repl-diskless-sync-delay 0", "hz 50"]
-# The test reads the lost writes from this backlog for its report. The new master keeps the default of 1 MB.
+DATA_SETTINGS = ['save ""', "repl-diskless-sync-delay 0", "hz 50", "repl-backlog-size 1mb",
+                 "enable-debug-command local"]
+# The test reads the lost writes from this backlog for its report.
 OLD_MASTER_SETTINGS = ["repl-backlog-size 32mb"]
 
 
@@ -18,6 +19,18 @@ class Pair:
 
     def settings(self):
         return []
+
+    def configure_expiry(self, is_lazy):
+        """With `is_lazy`, a key expires only when a command reads it.
+
+        Valkey 9.1's own replicas diverge if HEXPIRE or HPERSIST names a field that has expired but is not yet
+        deleted. No replay of the stream can do better, so this old master deletes expired fields promptly.
+        """
+        self.new.call("DEBUG", "SET-ACTIVE-EXPIRE", int(not is_lazy))
+        if "valkey_version" in self.old.info("server"):
+            self.old.call("CONFIG", "SET", "hz", 500)
+        else:
+            self.old.call("DEBUG", "SET-ACTIVE-EXPIRE", int(not is_lazy))
 
     def wait_for_replica(self):
         require("the replica is connected", lambda: self.new.info("replication").get("master_link_status") == "up")

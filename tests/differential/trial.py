@@ -18,6 +18,7 @@ from topologies import TOPOLOGIES
 MODES = ("quiet", "writes-before", "writes-during", "sigkill", "file",
          "quiet", "keyless", "sigterm", "client-kill", "quiet")
 INTERRUPTIONS = ("sigkill", "sigterm", "client-kill")
+MORE_THAN_EXPIRY_BYTES = 50000
 
 
 class Scenario:
@@ -35,11 +36,13 @@ class Scenario:
         self.overflow = self.writes_before and sometimes(0.6)
         self.bulk = self.mode in INTERRUPTIONS + ("writes-during",)
         self.keyless = 2 if self.mode == "keyless" else int(self.mode == "file" and sometimes(0.3))
+        self.lazy_expiry = sometimes(0.6 if self.base_expiry else 0.3)  # as in a large database
+        self.dry_run = sometimes(0.7)  # not always, because its reads make a server notice expired keys
         self.is_quiet = not self.writes_before and self.mode != "writes-during"
 
     def __str__(self):
         return " ".join([self.mode] + [name for name, value in vars(self).items()
-                                       if value is True and name not in ("bulk", "is_quiet")])
+                                       if value and name not in ("mode", "bulk", "is_quiet", self.mode)])
 
 
 class Result:
@@ -69,7 +72,7 @@ class Trial:
             self.wait_for_short_ttls()
         worker = self.sandbox.connect(self.pair.new_port)
         worker.send(["BLPOP", *workload.QUEUES, 0])
-        prediction = None if self.options.legacy else self.dry_run()
+        prediction = self.dry_run() if self.scenario.dry_run and not self.options.legacy else None
         racer = workload.NewMasterClient(self.pair.new, self.random, sorted(self.oracle.lost - self.oracle.protected))
         run = self.give_back(racer)
         if self.scenario.mode not in ("file", "writes-during"):
@@ -81,6 +84,7 @@ class Trial:
 
     def lose_writes(self):
         pair, generator = self.pair, self.generator(self.pair.old, "old")
+        pair.configure_expiry(self.scenario.lazy_expiry)
         pair.old.pipeline(generator.base_data())
         for redoubt in self.redoubts:
             redoubt.wait_until_watching()
@@ -164,13 +168,13 @@ class Trial:
             time.sleep(self.random.choice((0, 0.05)))
             self.interrupt(first)
             time.sleep(self.random.choice((0, 0.05)))
+        offset = new.call("ROLE")[1]
         new.call("CLIENT", "UNPAUSE")
         first.finish()
         trigger.close()
-        halfway = snapshot.take(new)
-        self.failures += self.oracle.check_states(halfway)
+        self.failures += self.oracle.check_states(snapshot.take(new))
         run = self.resume()
-        self.result.was_interrupted = bool(differing(halfway, snapshot.take(new)))
+        self.result.was_interrupted = new.call("ROLE")[1] - offset > MORE_THAN_EXPIRY_BYTES
         return run
 
     def interrupt(self, run):
@@ -179,11 +183,14 @@ class Trial:
         elif self.scenario.mode == "sigterm":
             run.process.terminate()
         else:
-            for line in self.pair.new.call("CLIENT", "LIST", "TYPE", "normal").splitlines():
-                client = dict(field.split("=", 1) for field in line.split())
-                if client["name"] != CLIENT_NAME and (client["multi"] != "-1" or "b" in client["flags"]
-                                                      or client["cmd"] in ("exec", "watch", "multi")):
-                    self.pair.new.call("CLIENT", "KILL", "ID", client["id"])
+            self.kill_connections(everything=self.random.random() < 0.5)
+
+    def kill_connections(self, everything):
+        """Close the connection that the pause has blocked, or all but the test's own, replicas included."""
+        for line in self.pair.new.call("CLIENT", "LIST").splitlines():
+            client = dict(field.split("=", 1) for field in line.split())
+            if client["name"] != CLIENT_NAME and (everything or "b" in client["flags"] or client["multi"] != "-1"):
+                self.pair.new.call("CLIENT", "KILL", "ID", client["id"])
 
     def resume(self):
         """Ask again, as an operator would, while redoubt is busy or reconnects."""
