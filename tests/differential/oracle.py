@@ -3,6 +3,7 @@ import collections
 
 Failure = collections.namedtuple("Failure", "rule key detail", defaults=(None, ""))
 SWAPPED_DATABASES = (0, 1, 5)
+MOST_MISREPLICATED = 8
 
 
 class Listing:
@@ -40,6 +41,19 @@ class Oracle:
         self.old, self.untouched = old, untouched
         self.lost = differing(base, old)
         self.protected = differing(base, untouched) | set(client_keys)
+        self.misreplicated, self.tolerated = {}, set()
+
+    def tolerate(self, replayed):
+        """Also accept what the server itself makes of the stream, if that differs for only a few keys."""
+        keys = differing(self.old, replayed)
+        if len(keys) <= MOST_MISREPLICATED:
+            self.misreplicated = {key: replayed.get(key) for key in keys}
+
+    def is_given_back(self, key, actual):
+        if key in self.misreplicated and actual.get(key) == self.misreplicated[key]:
+            self.tolerated.add(key)
+            return True
+        return actual.get(key) == self.old.get(key)
 
     def failure(self, rule, key, actual):
         states = {"old master": self.old, "untouched": self.untouched, "found": actual}
@@ -52,14 +66,14 @@ class Oracle:
                 yield Failure("a key of redoubt's stays behind", key)
             elif key in self.protected:
                 yield self.failure("a client's change on the new master is overwritten", key, actual)
-            elif actual.get(key) != self.old.get(key):
+            elif not self.is_given_back(key, actual):
                 yield self.failure("a key is neither as on the old master nor untouched", key, actual)
 
     def check_listing(self, actual, listing, raced):
         """`raced` maps keys to what a client wrote during the give-back. For these, `actual` has what it found."""
-        for key in sorted(self.lost & differing(actual, self.old) - differing(actual, self.untouched)):
+        for key in sorted(self.lost - differing(actual, self.untouched)):
             is_gone_on_both = key in raced and not raced[key] and key not in self.old
-            if not listing.reason(key) and not is_gone_on_both:
+            if not (listing.reason(key) or is_gone_on_both or self.is_given_back(key, actual)):
                 yield self.failure("a key is neither given back nor listed", key, actual)
         for key in sorted(differing(actual, self.untouched) - set(raced)):
             if key in listing.reasons:
@@ -72,7 +86,7 @@ class Oracle:
 
     def outcomes(self, actual, listing):
         """Count the keys that the lost writes changed: "given back", or the reason for leaving them."""
-        return collections.Counter("given back" if actual.get(key) == self.old.get(key)
+        return collections.Counter("given back" if self.is_given_back(key, actual)
                                    else listing.reason(key) or "without a reason" for key in self.lost)
 
 

@@ -62,7 +62,7 @@ class Sandbox(contextlib.ExitStack):
     def start_server(self, program, name, settings, *options):
         """Start a server and return its port."""
         port, directory = self.reserve_port(), self.directory / name
-        directory.mkdir()
+        directory.mkdir(exist_ok=True)
         lines = ["bind 127.0.0.1", f"port {port}", f"dir {directory}", *settings]
         (directory / "conf").write_text("\n".join(lines) + "\n")
         self.start([program, str(directory / "conf"), *options], f"{name}.log")

@@ -58,8 +58,8 @@ class Redoubt:
                                 stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=30)
         return (json_lines(result.stdout) or [{}])[-1]
 
-    def wait_for_state(self, state):
-        require(f"the lost writes are '{state}'", lambda: self.lost_writes().get("state") == state, interval=0.15)
+    def wait_for_state(self, *states):
+        require(f"the lost writes are {states[0]}", lambda: self.lost_writes().get("state") in states, interval=0.15)
 
     def give_back(self, *options):
         self.runs += 1

@@ -4,7 +4,7 @@ from processes import require
 
 DATA_SETTINGS = ['save ""', "repl-diskless-sync-delay 0", "hz 50", "repl-backlog-size 1mb",
                  "enable-debug-command local"]
-# The test reads the lost writes from this backlog for its report.
+# The old master's backlog holds its whole history, for history.py.
 OLD_MASTER_SETTINGS = ["repl-backlog-size 32mb"]
 
 
@@ -20,18 +20,6 @@ class Pair:
     def settings(self):
         return []
 
-    def configure_expiry(self, is_lazy):
-        """With `is_lazy`, a key expires only when a command reads it.
-
-        Valkey 9.1's own replicas diverge if HEXPIRE or HPERSIST names a field that has expired but is not yet
-        deleted. No replay of the stream can do better, so this old master deletes expired fields promptly.
-        """
-        self.new.call("DEBUG", "SET-ACTIVE-EXPIRE", int(not is_lazy))
-        if "valkey_version" in self.old.info("server"):
-            self.old.call("CONFIG", "SET", "hz", 500)
-        else:
-            self.old.call("DEBUG", "SET-ACTIVE-EXPIRE", int(not is_lazy))
-
     def wait_for_replica(self):
         require("the replica is connected", lambda: self.new.info("replication").get("master_link_status") == "up")
         offset = self.old.call("ROLE")[1]
@@ -43,16 +31,6 @@ class Pair:
             return self.new.call("ROLE")[0] == "master"
 
         require("the replica is promoted", is_promoted)
-
-    def lost_stream(self):
-        """The commands that the old master has replicated since the promotion."""
-        promoted = self.new.info("replication")
-        reader = self.sandbox.connect(self.old_port)
-        left = self.old.call("ROLE")[1] - int(promoted["second_repl_offset"]) + 1
-        reader.call("PSYNC", promoted["master_replid2"], promoted["second_repl_offset"])
-        stream = reader.stream.read(left)
-        reader.close()
-        return stream
 
 
 class SentinelPair(Pair):

@@ -1,6 +1,5 @@
 """One seed: a failover, lost writes, a give-back in one of several modes, and the verdict."""
 import collections
-import io
 import random
 import shutil
 import subprocess
@@ -8,8 +7,9 @@ import time
 
 import snapshot
 import workload
-from connection import CLIENT_NAME, ServerError, read_reply
+from connection import CLIENT_NAME, ServerError
 from generator import SHORT_TTL_MS, Generator
+from history import History
 from oracle import Failure, Oracle, check_status, differing
 from processes import Sandbox, SetupError
 from redoubt import Redoubt
@@ -84,7 +84,8 @@ class Trial:
 
     def lose_writes(self):
         pair, generator = self.pair, self.generator(self.pair.old, "old")
-        pair.configure_expiry(self.scenario.lazy_expiry)
+        for server in (pair.old, pair.new):
+            server.call("DEBUG", "SET-ACTIVE-EXPIRE", int(not self.scenario.lazy_expiry))
         pair.old.pipeline(generator.base_data())
         for redoubt in self.redoubts:
             redoubt.wait_until_watching()
@@ -101,13 +102,13 @@ class Trial:
         self.short_ttls_end = time.monotonic() + SHORT_TTL_MS / 1000 + 0.1
         old = snapshot.take(pair.old)
         for redoubt in self.redoubts:
-            redoubt.wait_for_state("growing")
-        self.stream = pair.lost_stream()
-        (self.sandbox.directory / "lost.resp").write_bytes(self.stream)
+            redoubt.wait_for_state("growing", "complete")
+        self.history = History(self.sandbox, pair)
         pair.demote()
         for redoubt in self.redoubts:
             redoubt.wait_for_state("complete")
         self.oracle = Oracle(base, old, snapshot.take(pair.new), client.wrote)
+        self.oracle.tolerate(self.history.replay(self.options.server))
 
     def write_to_new_master(self, client):
         generator = self.generator(self.pair.new, "new")
@@ -225,21 +226,11 @@ class Trial:
         self.result.outcomes = self.oracle.outcomes(actual, run.listing)
         self.result.expired_left = len(self.expiring & self.oracle.lost & differing(actual, self.oracle.old))
         self.result.notes.append(f"status {run.status}")
+        if self.oracle.tolerated:
+            self.result.notes.append(f"{len(self.oracle.tolerated)} keys as on a replica, which the server gets wrong")
         if self.failures:
             self.result.notes.append("".join(run.text.splitlines()[-1:]))
-            self.result.stream = parse_stream(self.stream)
-
-
-def parse_stream(data):
-    """A list of (database, command). The database is "?" before the first SELECT."""
-    stream, database, result = io.BytesIO(data), "?", []
-    while stream.tell() < len(data):
-        command = read_reply(stream)
-        if command[0].upper() == "SELECT":
-            database = command[1]
-        else:
-            result.append((database, command))
-    return result
+            self.result.stream = self.history.lost_commands()
 
 
 def run_seed(options, topology, seed):
