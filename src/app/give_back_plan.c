@@ -59,6 +59,7 @@ void give_plan_describe(struct give_back *g, const char *info)
 	w->target = (struct rewrite_target){
 	    .now_ms = give_server_now_ms(g),
 	    .latest_ms = give_server_now_ms(g) + GIVE_HORIZON_MS,
+	    .clock_ahead_ms = give_server_now_ms(g) - clock_wall_ms(),
 	    .has_pxat = target && node_version_from(target, 6, 2),
 	    .has_xx = target && node_version_from(target, 7, 0),
 	    .has_expiring_fields = largest_after(info, ",subexpiry=") > 0 ||

@@ -16,6 +16,8 @@ struct field {
 	bool may_be_absent; /* it was not queried */
 	bool
 	    is_uncertain; /* whether it has an expiry: it was restored, or may have been absent when it got one */
+	bool
+	    may_be_expired; /* a command may have skipped it for that reason, or extended its life */
 };
 
 struct hash {
@@ -141,12 +143,15 @@ static void persist(struct field *field)
 }
 
 bool field_expiry_apply(struct field_expiry *f, size_t key, const struct effects *e,
-			const struct kept_word *name)
+			const struct kept_word *name, int64_t ran_by_ms)
 {
 	bool needs_state =
 	    e->is_conditional || (e->fields != FIELDS_REPLACE && e->fields != FIELDS_DELETE);
 	struct field *field = field_of(f, f->hash_of[key], name, needs_state);
 
+	/* A command with several fields is replicated whole if it has changed any. A later HDEL settles the doubt. */
+	if ((e->fields == FIELDS_EXPIRE || e->fields == FIELDS_PERSIST) && e->field_count > 1)
+		field->may_be_expired |= field->time_ms >= 0 && field->time_ms <= ran_by_ms;
 	if (e->fields == FIELDS_EXPIRE)
 		return expire(f, field, e);
 	if (e->fields == FIELDS_UPDATE)
@@ -222,6 +227,11 @@ void field_expiry_set_base(struct field_expiry *f, size_t index, int64_t time_ms
 
 bool field_expiry_is_exact(const struct field_expiry *f)
 {
+	for (size_t key = 0; key < f->key_count; key++)
+		for (uint32_t at = f->hashes[f->hash_of[key]].first; at != 0;
+		     at = f->fields[at - 1].next)
+			if (f->fields[at - 1].may_be_expired)
+				return false;
 	return f->is_exact;
 }
 

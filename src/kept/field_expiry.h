@@ -24,9 +24,10 @@ void field_expiry_rewind(struct field_expiry *f);
 /* False if the writes since then leave the expiry of some field in doubt. */
 bool field_expiry_is_exact(const struct field_expiry *f);
 
-/* Applies a hash command to one of its fields. For FIELDS_EXPIRE, returns whether the field met the conditions. */
+/* Applies a hash command to one of its fields. For FIELDS_EXPIRE, returns whether the field met the conditions.
+ * ran_by_ms: the old master has run the command by then. */
 bool field_expiry_apply(struct field_expiry *f, size_t key, const struct effects *e,
-			const struct kept_word *name);
+			const struct kept_word *name, int64_t ran_by_ms);
 /* The key is deleted or overwritten. */
 void field_expiry_reset(struct field_expiry *f, size_t key, enum hash_content content);
 void field_expiry_copy(struct field_expiry *f, size_t from, size_t to);

@@ -165,7 +165,8 @@ static void expire_fields(struct rewrite *r, const struct kept_write *w, const s
 
 	r->words = mem_grow(r->words, &r->word_room, HEAD + e->field_count, sizeof(*r->words));
 	for (size_t i = 0; i < e->field_count; i++)
-		if (field_expiry_apply(r->fields, rank, e, &w->argv[e->first_field + i]))
+		if (field_expiry_apply(r->fields, rank, e, &w->argv[e->first_field + i],
+				       w->at_ms + r->target.clock_ahead_ms))
 			r->words[argc++] = w->argv[e->first_field + i];
 	r->words[0] = w->argv[0];
 	r->words[1] = w->argv[1];
@@ -187,7 +188,8 @@ static void hold_back(struct rewrite *r, const struct kept_write *w, const struc
 	}
 	for (size_t i = 0; i < e->field_count; i++)
 		field_expiry_apply(r->fields, key_at(r, 0)->rank, e,
-				   &w->argv[e->first_field + i * e->field_step]);
+				   &w->argv[e->first_field + i * e->field_step],
+				   w->at_ms + r->target.clock_ahead_ms);
 	if (e->time_at)
 		put_with_time(r, w, e, FAR_FUTURE_MS);
 	else

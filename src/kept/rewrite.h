@@ -14,6 +14,7 @@ struct rewrite_target {
 	bool has_pxat, has_xx;     /* from Redis 6.2 and 7.0 on */
 	bool has_expiring_fields;  /* in any of its hashes */
 	int64_t now_ms, latest_ms; /* by its clock; the commands are run by latest_ms */
+	int64_t clock_ahead_ms;    /* of our wall clock */
 };
 
 typedef void rewrite_output(int db, size_t argc, const struct kept_word *argv, void *owner);

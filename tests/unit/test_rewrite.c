@@ -7,7 +7,9 @@
 
 #define FAR "32503680000000"
 
-static const struct rewrite_target current = {.has_pxat = true, .has_xx = true, .latest_ms = 1000};
+/* By its clock the writes came at 2 ms. */
+static const struct rewrite_target current = {
+    .has_pxat = true, .has_xx = true, .latest_ms = 1000, .clock_ahead_ms = 2 - STREAM_WALL_MS};
 
 static void add_command(int db, size_t argc, const struct kept_word *argv, void *owner)
 {
@@ -88,6 +90,10 @@ static void the_expiry_of_fields_comes_last(void **state)
 	     "HPEXPIREAT h " FAR " FIELDS 1 a|SUNIONSTORE h s"},
 	    /* Whether `a` existed decides whether NX applies to it. */
 	    {"HPEXPIREAT h 5 FIELDS 2 a b|HINCRBY h a 1|HPEXPIREAT h 9 NX FIELDS 2 a b", NULL},
+	    /* `a` had expired, or was just about to. */
+	    {"HSETEX h PXAT 1 FIELDS 1 a 1|HPERSIST h FIELDS 2 a b", NULL},
+	    {"HSETEX h PXAT 1 FIELDS 1 a 1|HPERSIST h FIELDS 2 a b|HDEL h a",
+	     "HSETEX h PXAT " FAR " FIELDS 1 a 1|HPERSIST h FIELDS 2 a b|HDEL h a"},
 	    {"RESTORE h 0 \x18x|HINCRBY h a 1", NULL},
 	};
 
