@@ -1,4 +1,4 @@
-/* What prefetch.c (when to read) and prefetch_offsets.c (how far each server has come) share. */
+/* The state shared by prefetch.c (when to read) and prefetch_offsets.c (how far each server has come). */
 #ifndef APP_PREFETCH_PRIVATE_H
 #define APP_PREFETCH_PRIVATE_H
 

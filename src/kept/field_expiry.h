@@ -13,7 +13,7 @@
 
 struct field_expiry;
 
-/* What a key may hold after it was overwritten: no hash, or one with unknown fields. */
+/* The content of a key after it was overwritten: no hash, or one with unknown fields. */
 enum hash_content { HASH_NONE, HASH_PERSISTENT, HASH_EXPIRING };
 
 /* base_may_expire: the new master has hashes whose fields expire. */
