@@ -18,6 +18,8 @@
 #define TIMEOUT_MS     5000
 #define RETRY_MS       1000
 #define QUICK_TRIES    2 /* at a high write rate a delay would lose the next byte */
+#define FREQUENT_TRIES 6
+#define RARE_RETRY_MS  30000
 #define EARLY_BYTES    ((size_t)64 * 1024 * 1024)
 #define TRACK_PER_TICK 100000
 
@@ -181,9 +183,9 @@ static void on_ended(const char *why, void *owner)
 {
 	struct follower *f = owner;
 
+	text_format(f->trouble, sizeof(f->trouble), "%s", why); /* `why` belongs to the tail */
 	close_tail(f);
-	text_format(f->trouble, sizeof(f->trouble), "%s", why);
-	f->retry_ms = clock_mono_ms() + RETRY_MS;
+	f->retry_ms = clock_mono_ms() + (f->failures < FREQUENT_TRIES ? RETRY_MS : RARE_RETRY_MS);
 	if (f->failures < QUICK_TRIES)
 		open_tail(f);
 	notify(f);
