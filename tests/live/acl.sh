@@ -63,10 +63,12 @@ done
 
 # --- helpers ---------------------------------------------------------------------------------------
 
-USERS=() # options for the user under test
+# Options for the user under test. Keeping lost writes has permissions of its own, which kept.sh tests: redoubt tries them
+# whenever a replica stalls or leaves.
+USERS=()
 
 as_user() {
-	USERS=(--user "$1" --pass-file "$ACL_PASS_FILE" --sentinel-user "$1" --sentinel-pass-file "$ACL_PASS_FILE")
+	USERS=(--user "$1" --pass-file "$ACL_PASS_FILE" --sentinel-user "$1" --sentinel-pass-file "$ACL_PASS_FILE" --no-keep-writes)
 }
 
 as_default() {

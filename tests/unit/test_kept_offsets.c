@@ -86,7 +86,7 @@ static int proved_by(const char *lines)
 {
 	struct kept *late = begin(), *early = begin();
 	int64_t offset = feed(late, lines);
-	struct kept_write w, same;
+	struct kept_write w = {0}, same = {0};
 
 	kept_saw_only_db(late, offset, 5);
 	kept_saw_only_db(early, offset, 5);
