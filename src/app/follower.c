@@ -21,7 +21,7 @@
 #define FREQUENT_TRIES 6
 #define RARE_RETRY_MS  30000
 #define EARLY_BYTES    ((size_t)64 * 1024 * 1024)
-#define TRACK_PER_TICK 100000
+#define TRACK_PER_TICK 30000
 
 struct follower {
 	const struct kept_set *set;

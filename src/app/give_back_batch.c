@@ -19,8 +19,8 @@
 #include "kept/command_words.h"
 #include "model/slots.h"
 
-/* A larger group is a batch by itself. */
-#define BATCH_WRITES   500
+/* A larger group is a batch by itself. The time that WATCH takes grows with the square of the keys. */
+#define BATCH_WRITES   200
 #define BATCH_BYTES    (1024 * 1024)
 #define BATCH_SCAN     20000 /* groups that are examined for one batch */
 #define SLICE_COMMANDS 4000  /* sent before their replies are awaited */

@@ -10,17 +10,23 @@
 #include "kept/key_table.h"
 #include "redis/reply.h"
 
-#define FIRST_SLOTS 1024
+#define FIRST_SLOTS 8
+#define SHARDS      256 /* each grows by itself, so that no growth stalls the event loop */
 
 /* A slot of the table has a key's hash in its upper bits, and these in the lowest byte. 0: the slot is free. */
 enum { USED = 1, CHANGED = 2, DELETED = 4, GIVEN = 8, DAMAGED = 16, FLAG_BITS = 8 };
+
+struct shard {
+	uint64_t *slots;
+	size_t slot_count, used; /* slot_count is a power of two */
+};
 
 struct changes {
 	const struct key_rules *rules;
 	char *marker;
 	uint64_t seed[2];
-	uint64_t *slots;
-	size_t slot_count, used, changed; /* slot_count is a power of two */
+	struct shard shards[SHARDS];
+	size_t changed, bytes;
 	bool is_narrow, all_changed, has_unknown_db;
 	uint8_t *flushed; /* a bit for each database; NULL: none was flushed */
 	size_t given_of;
@@ -35,14 +41,19 @@ struct changes {
 
 /* --- the table ----------------------------------------------------------------------------------- */
 
-static uint64_t *slot_of(const struct changes *c, uint64_t hash)
+static uint64_t *slot_in(const struct shard *s, uint64_t hash)
 {
-	for (size_t at = (size_t)hash;; at++) {
-		uint64_t *slot = &c->slots[at & (c->slot_count - 1)];
+	for (size_t at = (size_t)(hash / SHARDS);; at++) {
+		uint64_t *slot = &s->slots[at & (s->slot_count - 1)];
 
 		if (*slot == 0 || *slot >> FLAG_BITS == hash)
 			return slot;
 	}
+}
+
+static uint64_t *slot_of(const struct changes *c, uint64_t hash)
+{
+	return slot_in(&c->shards[hash % SHARDS], hash);
 }
 
 static uint64_t hash_of(const struct changes *c, int db, const struct kept_word *name)
@@ -50,30 +61,31 @@ static uint64_t hash_of(const struct changes *c, int db, const struct kept_word 
 	return key_hash(c->seed, db, name) >> FLAG_BITS;
 }
 
-static void grow(struct changes *c)
+static void grow(struct changes *c, struct shard *s)
 {
-	uint64_t *old = c->slots;
-	size_t old_count = c->slot_count;
+	struct shard old = *s;
 
-	c->slot_count *= 2;
-	c->slots = mem_alloc(c->slot_count * sizeof(*c->slots));
-	for (size_t i = 0; i < old_count; i++)
-		if (old[i])
-			*slot_of(c, old[i] >> FLAG_BITS) = old[i];
-	free(old);
+	s->slot_count = old.slot_count ? old.slot_count * 2 : FIRST_SLOTS;
+	s->slots = mem_alloc(s->slot_count * sizeof(*s->slots));
+	c->bytes += (s->slot_count - old.slot_count) * sizeof(*s->slots);
+	for (size_t i = 0; i < old.slot_count; i++)
+		if (old.slots[i])
+			*slot_in(s, old.slots[i] >> FLAG_BITS) = old.slots[i];
+	free(old.slots);
 }
 
 /* Returns the key's slot. NULL: the index is narrow, and does not track the key. */
 static uint64_t *entry_of(struct changes *c, const struct key_ref *key)
 {
 	uint64_t hash = hash_of(c, key->db, &key->name), *slot;
+	struct shard *s = &c->shards[hash % SHARDS];
 
-	if (!c->is_narrow && c->used * 2 >= c->slot_count)
-		grow(c);
+	if (!c->is_narrow && s->used * 3 >= s->slot_count * 2)
+		grow(c, s);
 	slot = slot_of(c, hash);
 	if (*slot == 0 && !c->is_narrow) {
 		*slot = hash << FLAG_BITS | USED;
-		c->used++;
+		s->used++;
 	}
 	return *slot ? slot : NULL;
 }
@@ -234,8 +246,9 @@ static void restart(struct changes *c)
 void changes_rewind(struct changes *c)
 {
 	restart(c);
-	for (size_t i = 0; i < c->slot_count; i++)
-		c->slots[i] &= ~(uint64_t)(DELETED | GIVEN);
+	for (struct shard *s = c->shards; s < c->shards + SHARDS; s++)
+		for (size_t i = 0; i < s->slot_count; i++)
+			s->slots[i] &= ~(uint64_t)(DELETED | GIVEN);
 }
 
 /* --- life ---------------------------------------------------------------------------------------- */
@@ -247,8 +260,8 @@ struct changes *changes_new(const struct key_rules *rules, const char *marker)
 	c->rules = rules;
 	c->marker = mem_strdup(marker);
 	c->given_of = SIZE_MAX;
-	c->slot_count = FIRST_SLOTS;
-	c->slots = mem_alloc(c->slot_count * sizeof(*c->slots));
+	for (size_t i = 0; i < SHARDS; i++)
+		grow(c, &c->shards[i]);
 	key_hash_seed(c->seed);
 	restart(c);
 	return c;
@@ -262,12 +275,13 @@ void changes_free(struct changes *c)
 	footprint_done(&c->footprint);
 	free(c->words);
 	free(c->flushed);
-	free(c->slots);
+	for (size_t i = 0; i < SHARDS; i++)
+		free(c->shards[i].slots);
 	free(c->marker);
 	free(c);
 }
 
 size_t changes_bytes(const struct changes *c)
 {
-	return c->slot_count * sizeof(*c->slots);
+	return c->bytes;
 }
