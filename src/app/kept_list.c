@@ -67,7 +67,7 @@ static json_t *set_value(const struct app *app, const struct kept_set *s)
 	json_object_set_new(o, "writes", json_integer(s->facts.writes));
 	json_object_set_new(o, "bytes", json_integer(s->facts.bytes));
 	json_object_set_new(o, "left", json_integer(s->facts.left));
-	json_object_set_new(o, "lost_bytes", json_integer(lost_bytes(s)));
+	json_object_set_new(o, "lost_bytes", value_number(lost_bytes(s)));
 	json_object_set_new(o, "lost_at_least",
 			    json_boolean(lost_bytes(s) > 0 && s->facts.lost_at_least));
 	json_object_set_new(o, "first", time_value(s->first_wall_ms));

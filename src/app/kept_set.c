@@ -90,11 +90,18 @@ void kept_set_becomes(struct kept_set *s, enum kept_state state, int64_t left, c
 	s->kept = NULL;
 }
 
-static void end(struct kept_set *s)
+static void end(struct kept_set *s, int64_t now_ms)
 {
 	const char *why = s->stream->why;
 
 	count_loss(s, true);
+	/* It left the deployment while it answered, so it may still accept writes. */
+	if (s->facts.writes > 0 && s->facts.lost_bytes == 0 && !s->stream->is_final &&
+	    s->away_ms == now_ms && !model_node(s->app->model, s->parting.old_id)) {
+		s->facts.lost_bytes = FACT_UNKNOWN;
+		kept_set_becomes(s, KEPT_PARTLY, 0, "it left the deployment while it was a master");
+		return;
+	}
 	if (s->facts.lost_bytes == 0) {
 		kept_set_becomes(s, s->facts.writes == 0 ? KEPT_NOTHING : KEPT_COMPLETE, 0, "");
 		return;
@@ -152,7 +159,7 @@ static void grow(struct kept_set *s, int64_t now_ms)
 		if (s->away_ms < s->stream->read_ms || s->away_ms == 0)
 			s->away_ms = now_ms;
 		if (now_ms - s->away_ms >= patience_ms(s, old))
-			end(s);
+			end(s, now_ms);
 	}
 }
 

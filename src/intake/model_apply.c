@@ -1,4 +1,5 @@
 /* Time and the one way in: what is learnt is stored, then judged where a verdict has events. */
+#include "episodes/kept_writes.h"
 #include "episodes/second_master.h"
 #include "model/client_errors.h"
 #include "model/clients.h"
@@ -41,6 +42,15 @@ void model_free(struct model *m)
 
 /* --- time ------------------------------------------------------------------------------------ */
 
+/* True for an old master that still accepts writes which redoubt keeps. Only its polls show when they are complete. */
+static bool is_losing_writes(const struct model *m, const struct deployment *d, const struct node *n)
+{
+	for (size_t i = 0; node_says_master(n) && i < d->group_count; i++)
+		if (kept_grows_at(m, d->groups[i], n->id))
+			return true;
+	return false;
+}
+
 /* A node that nobody lists any more has left; targets stay, since the operator named them. */
 static bool has_left(const struct model *m, const struct deployment *d, const struct node *n)
 {
@@ -62,7 +72,7 @@ static void sweep(struct model *m, struct deployment *d)
 	size_t i = 0;
 	while (i < d->member_count) {
 		struct node *n = member_at(m, d, i);
-		if (!has_left(m, d, n)) {
+		if (!has_left(m, d, n) || is_losing_writes(m, d, n)) {
 			if (n->refusal_count > 0)
 				node_expire_refusals(m, n);
 			if (n->clients != NULL)

@@ -20,6 +20,8 @@ MODES = ("quiet", "writes-before", "writes-during", "sigkill", "file",
 INTERRUPTIONS = ("sigkill", "sigterm", "client-kill")
 MORE_THAN_EXPIRY_BYTES = 50000
 
+UNLISTED_S = 8  # by then redoubt drops a node that no other lists, unless that node is losing writes
+
 
 class Scenario:
     """What a seed does. Its last digit chooses the mode."""
@@ -101,8 +103,10 @@ class Trial:
             self.write_to_new_master(client)
         self.short_ttls_end = time.monotonic() + SHORT_TTL_MS / 1000 + 0.1
         old = snapshot.take(pair.old)
+        if pair.is_cluster and self.result.seed % 10 == 0:
+            time.sleep(UNLISTED_S)
         for redoubt in self.redoubts:
-            redoubt.wait_for_state("growing", "complete")
+            redoubt.wait_for_state("growing")
         self.history = History(self.sandbox, pair)
         pair.demote()
         for redoubt in self.redoubts:
