@@ -95,7 +95,7 @@ static void end(struct kept_set *s, int64_t now_ms)
 	const char *why = s->stream->why;
 
 	count_loss(s, true);
-	/* It left the deployment while it answered, so it may still accept writes. */
+	/* An old master that left the deployment while it answered may still accept writes. */
 	if (s->facts.writes > 0 && s->facts.lost_bytes == 0 && !s->stream->is_final &&
 	    s->away_ms == now_ms && !model_node(s->app->model, s->parting.old_id)) {
 		s->facts.lost_bytes = FACT_UNKNOWN;

@@ -40,7 +40,7 @@ void progress_reported(const struct progress *p, struct replica_progress *r, int
 void progress_acknowledged(struct replica_progress *r, int64_t offset);
 void progress_promoted(struct replica_progress *r, int64_t now_ms);
 
-/* What the replicas say about a coming failover. A replica that is down or stalled before `since_ms` is left out. */
+/* The replicas' signs of a coming failover. A replica that is down or stalled before `since_ms` is left out. */
 struct progress_summary {
 	int64_t least_offset; /* 0: none is known */
 	int64_t promoted_at;  /* 0: no such offset is known */

@@ -6,11 +6,11 @@
 #include <stdint.h>
 
 enum kept_state {
-	KEPT_NOTHING,  /* the old master took none */
-	KEPT_GROWING,  /* the old master still takes writes, and they are kept, except lost_bytes */
-	KEPT_COMPLETE, /* it takes none any more, and all are kept */
-	KEPT_PARTLY,   /* some are gone for good: `why` */
-	KEPT_LOST,     /* all are gone: `why` */
+	KEPT_NOTHING,    /* the old master took none */
+	KEPT_GROWING,    /* the old master still accepts writes; all but lost_bytes are kept */
+	KEPT_COMPLETE,   /* it takes none any more, and all are kept */
+	KEPT_PARTLY,     /* some are gone for good: `why` */
+	KEPT_LOST,       /* all are gone: `why` */
 	KEPT_GIVEN_BACK, /* given back, but for `left` of them */
 	KEPT_SAVED,
 	KEPT_DISMISSED,
