@@ -10,10 +10,8 @@ command -v python3 >/dev/null || skip_all "python3 is not installed"
 server_has 700 || skip_all "the differential test needs Redis 7.0 or later"
 
 # Without client writes, with them before and during the give-back, killed and resumed, and through a file.
-TMPDIR=$WORK python3 -B "$SRC/tests/differential/run.py" --redoubt "$REDOUBT" --server "$REDIS_SERVER" --jobs 3 0-4 |
-	tee "$WORK/results"
-status=${PIPESTATUS[0]}
-PASSED=$(grep -c '^ok - ' "$WORK/results")
-FAILED=$(grep -c '^not ok - ' "$WORK/results")
+TMPDIR=$WORK python3 -B "$SRC/tests/differential/run.py" --redoubt "$REDOUBT" --server "$REDIS_SERVER" --jobs 3 0-4 >"$WORK/results"
+status=$?
+adopt_results "$WORK/results"
 [ "$FAILED" -gt 0 ] || equal "the test runs to its end" 0 "$status"
 finish

@@ -1,12 +1,16 @@
 #!/bin/bash
 # A sample of the lab's matrix (tests/lab): switchovers over a slow network, each interrupted by another fault.
 # The lab skips itself without root or namespaces.
-set -eu
-src=${REDOUBT_SRCDIR:-$(cd "$(dirname "$0")/../.." && pwd)}
+#
+# shellcheck source-path=SCRIPTDIR source=lib.sh
+. "$(dirname "$0")/lib.sh"
+need_redoubt
+command -v python3 >/dev/null || skip_all "python3 is not installed"
 
-if ! command -v python3 >/dev/null; then
-	echo "# skip the lab: python3 is not installed"
-	exit 77
-fi
-exec python3 -B "$src/tests/lab/matrix.py" --jobs 2 \
-	sentinel/cut-12/asked sentinel/ssh-killed/promoted standalone/sigkill/stepped-down cluster/cut-2/paused
+REDOUBT=$REDOUBT python3 -B "$SRC/tests/lab/matrix.py" --jobs 2 \
+	sentinel/cut-12/asked sentinel/ssh-killed/promoted standalone/sigkill/stepped-down cluster/cut-2/paused >"$WORK/results"
+status=$?
+[ "$status" != 77 ] || skip_all "$(sed -n 's/^# skip //p' "$WORK/results")"
+adopt_results "$WORK/results"
+[ "$FAILED" -gt 0 ] || equal "the lab runs to its end" 0 "$status"
+finish

@@ -2,7 +2,7 @@
 # Harness of the live tests: real servers on loopback, started here and gone when the test ends,
 # whatever way that is. A test sources it, does its work, and ends with `finish`.
 #
-# Output: "ok - text", "not ok - text", "# skip text", and at the end "# N passed, N failed".
+# The output is TAP. TEST_SERVERS names a directory with other server binaries than those in PATH.
 # Needs bash, redis-server, redis-cli, jq, and tmux for the screen helpers.
 
 set -u
@@ -17,6 +17,16 @@ mkdir -m 700 "$XDG_CONFIG_HOME" "$XDG_RUNTIME_DIR"
 
 SRC=${REDOUBT_SRCDIR:-$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)}
 REDOUBT=${REDOUBT:-$SRC/build/redoubt}
+if [ -n "${TEST_SERVERS:-}" ]; then
+	# Under the name that the demo, the labs and the compose files look for first.
+	mkdir "$WORK/servers"
+	for program in server cli benchmark; do
+		found=$(PATH=$TEST_SERVERS command -v "valkey-$program" "redis-$program")
+		[ -z "$found" ] || ln -s "$(realpath "${found%%$'\n'*}")" "$WORK/servers/redis-$program"
+	done
+	[ -x "$WORK/servers/redis-server" ] || { echo "Bail out! no server in TEST_SERVERS=$TEST_SERVERS" && rm -rf "$WORK" && exit 1; }
+	PATH=$WORK/servers:$PATH
+fi
 REDIS_SERVER=$(command -v redis-server || command -v valkey-server)
 REDIS_CLI=$(command -v redis-cli || command -v valkey-cli)
 # One that does not say is taken for a new one.
@@ -37,8 +47,6 @@ SENTINEL_PASS_FILE=$WORK/sentinel-pass
 SENTINEL_SECRETS=("requirepass $SENTINEL_PASSWORD")
 ! server_has 602 || SENTINEL_SECRETS+=("sentinel sentinel-pass $SENTINEL_PASSWORD")
 
-PASSED=0
-FAILED=0
 PORTS=()            # set by free_ports
 PORT_NEXT=0 PORT_END=0 # what is left of the block that was taken last
 LOG=$WORK/log       # where --log goes, for `logged`
@@ -46,66 +54,12 @@ declare -A NODE_PID # port: pid of the server
 OTHER_PIDS=()       # of everything else that was started in the background
 TMUX_SOCKET=redoubt-live-$$.0
 
-# --- verdicts ------------------------------------------------------------------------------------
+# shellcheck source=lib/tap.sh
+. "$SRC/tests/live/lib/tap.sh"
+# shellcheck source=lib/facts.sh
+. "$SRC/tests/live/lib/facts.sh"
 
-pass() {
-	PASSED=$((PASSED + 1))
-	echo "ok - $1"
-}
-
-# fail TEXT [DETAIL...]
-fail() {
-	FAILED=$((FAILED + 1))
-	echo "not ok - $1"
-	shift
-	local line
-	for line; do
-		echo "# ${line//$'\n'/$'\n'# }"
-	done
-}
-
-# What can't be tested here, and why.
-skip() {
-	echo "# skip $1"
-}
-
-# check TEXT COMMAND...: passes when the command succeeds.
-check() {
-	local text=$1 output
-	shift
-	if output=$("$@" 2>&1); then
-		pass "$text"
-	else
-		fail "$text" "failed: $*" "$output"
-	fi
-}
-
-# equal TEXT EXPECTED ACTUAL. Nothing at all is no expectation: a server that did not answer must not
-# agree with a program that printed nothing.
-equal() {
-	if [ -n "$2" ] && [ "$2" = "$3" ]; then
-		pass "$1"
-	else
-		fail "$1" "expected: $2" "actual:   $3"
-	fi
-}
-
-# Ends the test at once; for what everything after it needs.
-bail() {
-	fail "$@"
-	finish
-}
-
-finish() {
-	echo "# $PASSED passed, $FAILED failed"
-	[ "$FAILED" -eq 0 ]
-	exit
-}
-
-skip_all() {
-	echo "# skip $1"
-	exit 77
-}
+# --- waiting -------------------------------------------------------------------------------------
 
 # A pipe that nobody writes to: to read from it for a while sleeps without a process.
 exec {SILENCE}<> <(:)
@@ -174,15 +128,15 @@ wait_same() {
 wait_verdicts() {
 	local seconds=$1
 	shift
+	rm -f "$WORK/verdicts"
 	none_fails() {
+		[ ! -e "$WORK/verdicts" ] || note_retry "$(grep -m 1 '^not ok - ' "$WORK/verdicts" | cut -c 10-)"
 		("$@") >"$WORK/verdicts" 2>&1
 		grep -q '^ok - ' "$WORK/verdicts" && ! grep -q '^not ok - ' "$WORK/verdicts"
 	}
 	wait_for "$seconds" "$*" none_fails "$@"
-	cat "$WORK/verdicts"
+	adopt_results "$WORK/verdicts"
 	grep -Eq '^(not )?ok - ' "$WORK/verdicts" || fail "$*: it ended without a verdict"
-	PASSED=$((PASSED + $(grep -c '^ok - ' "$WORK/verdicts")))
-	FAILED=$((FAILED + $(grep -c '^not ok - ' "$WORK/verdicts")))
 }
 
 # logged REGEX [SECONDS]: a line of LOG has it, by then. It is written a moment after what it tells.
@@ -538,9 +492,10 @@ TOO_SLOW='nothing was changed: .*(in time|was delayed|within 15 s|had to be rene
 
 # unhurried FILE COMMAND...: a planned move that writes to FILE what comes of it; once more where it was too slow.
 unhurried() {
-	local file=$1 status
+	local file=$1 status attempt
 	shift
-	for _ in 1 2 3 4 5; do
+	for attempt in 1 2 3 4 5; do
+		[ "$attempt" = 1 ] || note_retry "$(grep -Eo -m 1 "$TOO_SLOW" "$file")"
 		"$@"
 		status=$?
 		grep -Eq "$TOO_SLOW" "$file" || break
