@@ -16,6 +16,7 @@
 	5 /* from the answer to CLIENT PAUSE until all replicas have said how far they are */
 #define LOOK_PERIOD_MS 10040 /* 10 s, and half a turn of its timer */
 #define MOMENT_MS      12000
+#define OUTDATED_MS    15000 /* longest wait for a Sentinel's next look */
 #define ORDER_MS                                                                                   \
 	4000 /* longest wait for the connections of the standing order and the placeholders */
 
@@ -45,12 +46,66 @@ static int64_t lead_ms(const struct action *a, const struct model *m)
 	return DRAIN_MS + rtt_us * (arms ? 3 : 2) / 1000;
 }
 
+/* A Sentinel demotes a replica that it has known as a master for 8 s (sentinel.c:sentinelRefreshInstanceInfo). If it has not
+ * read an old master since its demotion, a new promotion of that node looks like no change, and the Sentinel undoes it. */
+static bool has_outdated_role(const struct model *m, const struct member_view *listed)
+{
+	const struct node *sentinel = model_node(m, listed->sentinel_id);
+	const struct node *replica = model_node(m, listed->node_id);
+
+	return listed->facts.role_reported == ROLE_MASTER &&
+	       !(listed->facts.flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED)) && sentinel != NULL &&
+	       sentinel->link.state == LINK_UP && replica != NULL && node_says_replica(replica);
+}
+
+/* Returns a Sentinel's outdated entry for a replica that may be promoted, or NULL. */
+static const struct member_view *find_outdated_role(const struct switchover *s,
+						    const struct model *m, const struct group *g)
+{
+	uint32_t chosen = model_node_resolve(m, s->target.id);
+
+	for (size_t i = 0; i < g->view_count; i++)
+		for (size_t k = 0; k < g->views[i].replica_count; k++) {
+			const struct member_view *listed = &g->views[i].replicas[k];
+
+			if ((chosen == 0 || model_node_resolve(m, listed->node_id) == chosen) &&
+			    has_outdated_role(m, listed))
+				return listed;
+		}
+	return NULL;
+}
+
+static void wait_for_current_role(struct action *a, const struct model *m,
+				  const struct member_view *listed, int64_t now_ms)
+{
+	struct switchover *s = a->plan;
+	char sentinel[ENDPOINT_TEXT_BYTES], replica[ENDPOINT_TEXT_BYTES];
+
+	s->outdated_ms = now_ms;
+	if (now_ms - s->run.since_ms > OUTDATED_MS)
+		steps_give_up(a, now_ms,
+			      "nothing was changed: Sentinel %s still takes %s for a master, and "
+			      "could undo its promotion",
+			      steps_addr(m, listed->sentinel_id, sentinel),
+			      steps_addr(m, listed->node_id, replica));
+	else
+		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome),
+			 "waiting until every Sentinel has seen that the former master is a "
+			 "replica; writes go on");
+}
+
 void switchover_wait_for_moment(struct action *a, const struct model *m, const struct group *g,
 				int64_t now_ms)
 {
 	struct switchover *s = a->plan;
-	int64_t waited_ms = now_ms - s->run.since_ms, age_ms, asked_ms;
+	const struct member_view *outdated = find_outdated_role(s, m, g);
+	int64_t from_ms = s->outdated_ms != 0 ? s->outdated_ms : s->run.since_ms;
+	int64_t waited_ms = now_ms - from_ms, age_ms, asked_ms;
 
+	if (outdated != NULL) {
+		wait_for_current_role(a, m, outdated, now_ms);
+		return;
+	}
 	if (waited_ms < ORDER_MS && (a->order.state == ORDER_NONE ||
 				     (s->fence != FENCE_NONE && a->order.state == ORDER_READY &&
 				      a->fence.placeholders == ORDER_NONE)))

@@ -132,7 +132,8 @@ struct switchover {
 	int64_t other_asked_ms;
 	bool in_doubt; /* given up, and who is master may change all the same */
 	enum fence_state fence;
-	bool keeps_fence; /* given up while a Sentinel may still promote a replica */
+	bool keeps_fence;    /* given up while a Sentinel may still promote a replica */
+	int64_t outdated_ms; /* when a Sentinel last took a candidate for a master; 0: never */
 };
 
 /* --- switchover.c --- */

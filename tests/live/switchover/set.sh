@@ -98,14 +98,20 @@ start_switch() {
 	OTHER_PIDS+=($!)
 }
 
+# A Sentinel that still takes a former master for a master would undo its next promotion.
+sentinels_know_roles() {
+	local port
+	for port in "${S[@]}"; do
+		[ "$(scli "$port" sentinel replicas mymaster | grep -A 1 '^role-reported$' | grep -c '^slave$')" = 2 ] || return 1
+	done
+}
+
 # fail_over: by hand, so that the old master, $old, goes on until the Sentinels demote it. Sets $new, too.
 fail_over() {
 	old=$(master_port)
-	# A Sentinel that is late with the last failover can undo this one's promotion.
-	for _ in 1 2; do
-		scli "${S[1]}" sentinel failover mymaster >/dev/null
-		wait_for 40 "another one is master" eval '! is_master "$old"' && break
-	done
+	wait_for 60 "the Sentinels know all roles" sentinels_know_roles
+	scli "${S[1]}" sentinel failover mymaster >/dev/null
+	wait_for 60 "another one is master" eval '! is_master "$old"'
 	# shellcheck disable=SC2034
 	new=$(master_port)
 }
