@@ -565,11 +565,26 @@ EXTRA_DIST += .flake8 .lint-ignore
 check_PROGRAMS =
 SOURCE_CHECKS = scripts/check-calls scripts/check-dist scripts/check-layers scripts/check-port scripts/check-words
 TESTS = $(SOURCE_CHECKS)
-# `./check quick` leaves these out: each computes or waits for several seconds.
-SLOW_TESTS = tests/unit/test_alerts tests/unit/test_keyframe tests/unit/test_large tests/unit/test_link \
-	tests/unit/test_menu_view tests/unit/test_outputs_agree tests/unit/test_probe tests/unit/test_recording_damage \
-	tests/unit/test_recording_file tests/unit/test_tls tests/unit/test_tls_link tests/unit/test_watch
 AM_TESTS_ENVIRONMENT = REDOUBT_SRCDIR='$(abs_srcdir)'; export REDOUBT_SRCDIR;
+AM_TESTS_ENVIRONMENT += REDOUBT=$${REDOUBT:-'$(abs_builddir)/redoubt'}; export REDOUBT;
+TEST_EXTENSIONS = .sh
+SH_LOG_DRIVER = env AM_TAP_AWK='$(AWK)' $(SHELL) $(top_srcdir)/build-aux/tap-driver.sh
+AM_SH_LOG_DRIVER_FLAGS = --comments
+SH_LOG_COMPILER = $(top_srcdir)/tests/run-script
+
+# --- live tests --------------------------------------------------------------------------------
+# `make check` leaves them out unless TESTS names them. The longest start first; the soak and the torture are run manually.
+LONG_LIVE_TESTS = acl failover reshard actions drain probe screen record kept switchover_faults partition failovers \
+	same_word members deployments kept_prefetch alerts promotion sentinel plain doctor rack drills lab
+.PHONY: check-core check-live
+check-core:
+	@$(MAKE) $(AM_MAKEFLAGS) check TESTS="`cd $(srcdir) && echo tests/live/core_*.sh`"
+check-live:
+	@$(MAKE) $(AM_MAKEFLAGS) check TESTS="`cd $(srcdir) && \
+		{ printf 'tests/live/%s.sh\n' $(LONG_LIVE_TESTS); ls tests/live/*.sh; } | \
+		$(AWK) '!seen[$$0]++ && !/\/(lib|soak|torture)\.sh$$/ { printf "%s ", $$0 }'`"
+clean-local:
+	rm -f tests/live/*.log tests/live/*.trs
 
 # --- unit tests --------------------------------------------------------------------------------
 # A test is a file and a line here; automake's defaults and LDADD do the rest (tests/unit/README).

@@ -1,0 +1,52 @@
+#!/bin/bash
+# A cluster: the slot map is the servers' own, a switchover moves a shard, and a crash is followed to the replica's election.
+#
+# Functions are called through check and wait_for.
+# shellcheck disable=SC2317
+# shellcheck source-path=SCRIPTDIR source=lib.sh
+. "$(dirname "$0")/lib.sh"
+need_redoubt
+
+# replica_of PORT: the port of that master's replica.
+replica_of() {
+	info_field "$1" replication slave0 | sed 's/.*port=\([0-9]*\).*/\1/'
+}
+
+servers_slots() {
+	cli "${NODES[2]}" cluster nodes | awk '$3 ~ /master/ && $9 { sub(/@.*/, "", $2); print $2, $9 }' | sort
+}
+
+our_slots() {
+	fact '.shards[] | "\(.master.addr) \(.slots | map(join("-")) | join(","))"' | sort
+}
+
+switch_over() {
+	redoubt --switchover "127.0.0.1:${NODES[0]}" --yes --format json "127.0.0.1:${NODES[2]}" >"$WORK/steps"
+}
+
+free_ports 6
+NODES=("${PORTS[@]}")
+CLUSTER_NODE_TIMEOUT=4000 start_cluster "${NODES[@]}"
+watcher_start "127.0.0.1:${NODES[2]}"
+expect_fact "all is well" '.kind == "cluster" and .health == "ok" and (.nodes | length) == 6 and (.shards | length) == 3'
+wait_same 30 "slots and owners are those of CLUSTER NODES" servers_slots our_slots
+
+heir=$(replica_of "${NODES[0]}")
+unhurried "$WORK/steps" switch_over
+equal "a switchover is verified" "0 verified" "$? $(jq -r 'select(.event == "end").outcome' "$WORK/steps")"
+equal "the roles are exchanged" "master slave" \
+	"$(info_field "$heir" replication role) $(info_field "${NODES[0]}" replication role)"
+
+heir=$(replica_of "${NODES[1]}")
+kill_node "${NODES[1]}"
+wait_equal 90 "after a crash the replica is elected" master info_field "$heir" replication role
+expect_fact "redoubt lists the failover" \
+	"any(.failovers[]; [.old_master, .new_master] == ([${NODES[1]}, $heir] | map(address)))"
+expect_fact "clients can write, but a node is down" ".health == \"warning\" and .writes.ok and node(${NODES[1]}).status == \"down\""
+wait_same 30 "the slots have their new owners" servers_slots our_slots
+
+kill_node "$heir"
+expect_fact "a shard without nodes takes the cluster down" '.health == "critical" and alert("cluster-down")'
+redoubt --once "127.0.0.1:${NODES[2]}" >/dev/null
+equal "--once agrees" 2 $?
+finish

@@ -1,0 +1,52 @@
+#!/bin/bash
+# A switchover under Sentinels to a chosen replica loses no acknowledged write, and leaves no setting changed.
+#
+# Functions are called through check and wait_for.
+# shellcheck disable=SC2317
+# shellcheck source-path=SCRIPTDIR source=lib.sh
+. "$(dirname "$0")/lib.sh"
+need_redoubt
+server_has 602 || skip_all "writes can be paused from Redis 6.2 on"
+build_tool judge
+# shellcheck source=switchover/set.sh
+. "$SRC/tests/live/switchover/set.sh"
+
+switch_over() {
+	redoubt --switchover mymaster --to "127.0.0.1:$CHOSEN" --format json "$@" "127.0.0.1:${S[0]}" >"$WORK/steps" </dev/null
+}
+
+outcome() {
+	jq -r 'select(.event == "end") | "\(.outcome) \(.status)"' "$WORK/steps"
+}
+
+settings() {
+	local port
+	for port in "${DATA[@]}"; do
+		cli "$port" config get 'min-replicas-*' | paste - - | sort
+		cli "$port" config get replica-priority
+	done
+	for port in "${S[@]}"; do sentinel_field "$port" failover-timeout; done
+}
+
+start_set
+choose
+old=$(master_port) syncs=$(full_syncs) before=$(settings)
+
+switch_over --no-history
+equal "without --yes nothing is sent" "unconfirmed 4 $old" "$(outcome) $(master_port)"
+
+count count
+unhurried "$WORK/steps" switch_over --yes
+equal "the switchover is verified" "0 verified 0" "$? $(outcome)"
+count_over
+check "four writers lost no acknowledged write" nothing_lost
+for port in "${S[@]}"; do equal "a Sentinel names the chosen replica" "127.0.0.1:$CHOSEN" "$(sentinel_master "$port")"; done
+equal "the old master replicates from it" "slave $CHOSEN" \
+	"$(info_field "$old" replication role) $(info_field "$old" replication master_port)"
+check "also after a restart" grep -qx "replicaof 127.0.0.1 $CHOSEN" "$WORK/$old/node.conf"
+equal "all settings are restored" "$before" "$(settings)"
+check "in the files too" priorities_are_back
+wait_check 60 "both replicas are linked" settled
+equal "without a full resync" "$syncs" "$(full_syncs)"
+[ "$FAILED" = 0 ] || sed 's/^/# /' "$WORK/steps"
+finish
