@@ -55,7 +55,7 @@ check "ckquorum succeeds" check_quorum verified '3 usable'
 
 kill_node "${S[1]}"
 kill_node "${S[2]}"
-expect_fact "two dead Sentinels prevent a failover" 'alert("no-failover") and .health == "warning" and .writes.ok'
+expect_fact "two dead Sentinels prevent a failover" 'alert("no-failover") and master.readiness.verdict == "doubtful" and .health == "warning" and .writes.ok'
 wait_for 60 "the last Sentinel notices" eval "scli ${S[0]} sentinel ckquorum mymaster | grep -q 'NOQUORUM 1 usable'"
 check "ckquorum fails" check_quorum failed NOQUORUM
 
