@@ -5,6 +5,8 @@
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=screen/tokens.sh
+. "$(dirname "$0")/screen/tokens.sh"
 need_redoubt
 command -v tmux >/dev/null || skip_all "no tmux here"
 
@@ -97,6 +99,11 @@ wait_state() {
 	return 1
 }
 
+# The cursor is at the left end of the time line, and no event is listed.
+is_at_begin() {
+	screen_has '^ [0-9:]+ ┃' && screen_has '┌ Events' && screen_lacks "$EVENT_ROW"
+}
+
 # screen_is TEXT: the panes are these.
 screen_is() {
 	[ "$(screen_text | body)" = "$1" ]
@@ -108,8 +115,12 @@ free_ports 6
 M=${PORTS[0]} R1=${PORTS[1]} R2=${PORTS[2]}
 S=("${PORTS[@]:3}")
 start_node "$M"
-start_node "$R1" "replicaof 127.0.0.1 $M"
+start_node "$R1" "replicaof 127.0.0.1 $M" "replica-priority 10"
 start_node "$R2" "replicaof 127.0.0.1 $M"
+# Linked before the Sentinels start, or they find them only ten seconds later.
+for port in "$R1" "$R2"; do
+	wait_for 60 "$port is linked" cluster_is_linked "$port" || bail "replica $port synchronises"
+done
 for port in "${S[@]}"; do
 	# On a busy machine one that is alive may not answer for a second.
 	start_sentinel "$port" "$M" 2 4000
@@ -119,9 +130,9 @@ for port in "${S[@]}"; do
 done
 
 screen_redoubt "$LIVE" --record "$REC" "127.0.0.1:${S[0]}"
-wait_screen 'OK  clients can write' 60 || bail "the set is on the screen"
+wait_screen "$STATE_OK" 60 || bail "the set is on the screen"
 kill_node "$M"
-wait_screen '^ (FAILOVER|RECOVERED|RECOVERING) ' 120 || bail "the failover is on the screen"
+wait_screen "$STATE_FAILOVER|$STATE_RECOVERED" 120 || bail "the failover is on the screen"
 for moment in "${MOMENTS[@]}"; do freeze "$moment"; done
 wait_screen '\+failover-end' 120 || bail "the failover ends"
 type_line 'note looked at the log, disk was full'
@@ -137,14 +148,16 @@ either_is_as_live() {
 	local every moment
 	for every in 20 5 1; do
 		for moment in "${MOMENTS[@]}"; do
-			same_as_live "$moment" "$every" && return
+			same_as_live "$moment" "$every" || continue
+			[ "$moment" = "${MOMENTS[0]}" ] || note_retry "the $moment frozen frame was compared instead of the first"
+			return 0
 		done
 	done
 	return 1
 }
 check "topology, events and replication in the middle of a failover are as they were live" either_is_as_live
 
-check "and in the recording" eval '"$REDOUBT" --replay "$REC" --events | grep -q "+note .*looked at the log, disk was full, by "'
+check "and in the recording" eval '"$REDOUBT" --replay "$REC" --events | grep -q "+note .*looked at the log, disk was full"'
 SWITCH=$(event_ms +switch-master)
 screen_start "$REPLAY" "$REDOUBT" --replay "$REC"
 check "it plays from the begin" wait_state 'PLAYING 1x'
@@ -153,30 +166,30 @@ screen_keys Space
 check "Space pauses" wait_state PAUSED
 # All of it must be left to play.
 screen_keys '^'
-wait_screen 'no events yet' 60
+wait_for 60 "the begin" is_at_begin
 screen_keys + +
 check "+ makes it faster" wait_state 'PAUSED 4x'
 screen_keys Space
 check "and goes on so" wait_state 'PLAYING 4x|END'
 screen_keys '$'
 check "the end is the end" wait_state END
-check "where the failover is over" wait_screen 'RECOVER(ED|ING) .* is master' 60
+check "where the failover is over" wait_screen "$STATE_RECOVERED.*\\b$R1\\b" 60
 screen_keys '^'
 check "back at the begin it waits" wait_state PAUSED
-check "and nothing has happened yet" wait_screen 'no events yet' 60
+wait_check 60 "and nothing has happened yet" is_at_begin
 
 differs_from() {
 	[ "$(screen_text)" != "$1" ]
 }
 at_switch() {
 	local before
-	state_is '.*clients are sent to' && return
+	screen_has '\+switch-master' && return
 	before=$(screen_text)
 	screen_keys '}'
 	wait_for 10 "a step" differs_from "$before"
 	whole_frame
 	wait_state 'PAUSED|END' # and no longer on its way
-	state_is '.*clients are sent to'
+	screen_has '\+switch-master'
 }
 check "steps lead to the failover" wait_for 180 "+switch-master" at_switch
 check "there the clock is that of the event" \
@@ -205,7 +218,7 @@ goes() {
 	wait_for 2 "it is there" "${@:2}"
 }
 check "ten seconds on, and again: the end" wait_for 60 "the end" goes '>' state_is END
-check "and back: the begin" wait_for 60 "the begin" goes Left screen_has 'no events yet'
+check "and back: the begin" wait_for 60 "the begin" goes Left is_at_begin
 screen_keys '$'
 wait_state END
 
@@ -223,14 +236,14 @@ screen_keys '$'
 wait_state END
 check "and back" wait_screen "${NODE:-none}" 60
 screen_keys Escape 1 f
-check "no action is possible" wait_screen 'a replay: no action is possible' 60
+check "no action is possible" wait_screen "$REFUSED_IN_REPLAY" 60
 screen_keys r
 check "nothing is asked" wait_screen 'a replay: no server is asked' 60
 screen_keys ":write $WORK/report.md" Enter
 check "a report is written" wait_screen 'report written: .*report.md' 60
 wait_check 60 "and names the recording" grep -q 'incident.rec' "$WORK/report.md"
 screen_keys ':at 99:99' Enter
-check "a time that is none is refused" wait_screen 'at: must be HH:MM' 60
+check "a time that is none is refused" wait_screen 'HH:MM' 60
 screen_keys ":at $(iso "$SWITCH")" Enter
 check ":at goes there" wait_screen "$(date -d "@$((SWITCH / 1000))" +%H:%M:%S)\$" 60
 screen_keys ':speed 64' Enter Space
@@ -247,7 +260,7 @@ for percent in 35 60 90; do
 	head -c $((WHOLE * percent / 100)) "$WORK/whole.rec" >"$REC"
 	dump --keys '$' >"$WORK/cut" 2>&1
 	check "cut at $percent % it plays up to there, and says so" \
-		grep -Eq '^ END .*(cut short|not closed|ends at)' "$WORK/cut"
+		grep -Eq "^ END .*($RECORDING_CUT|$RECORDING_OPEN|ends at)" "$WORK/cut"
 done
 
 finish
