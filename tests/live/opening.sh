@@ -4,6 +4,8 @@
 # shellcheck disable=SC2317,SC2016,SC2015,SC2034
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=screen/tokens.sh
+. "$(dirname "$0")/screen/tokens.sh"
 need_redoubt
 command -v tmux >/dev/null || skip_all "no tmux here"
 
@@ -11,6 +13,8 @@ free_ports 5
 M=${PORTS[0]} R=${PORTS[1]}
 start_node "$M"
 start_node "$R" "replicaof 127.0.0.1 $M"
+# Linked before the Sentinels start, or they find it only ten seconds later.
+wait_for 60 "the replica is linked" cluster_is_linked "$R" || bail "the replica synchronises"
 for port in "${PORTS[@]:2}"; do
 	start_sentinel "$port" "$M" 2 5000
 done
@@ -50,7 +54,7 @@ all_rows() {
 mkdir "$WORK/cwd"
 cd "$WORK/cwd" || bail "a folder of its own"
 screen_redoubt 120x40 --mouse -i 0.5 --timeout 20 "127.0.0.1:${PORTS[4]}"
-wait_screen 'if it fails|failover ok' 60
+wait_screen "$CAN_FAIL_OVER" 60
 
 # --- Enter and Esc -----------------------------------------------------------------------------------
 
@@ -63,10 +67,10 @@ opens() {
 	screen_keys Escape
 	wait_lacks "$2" 60 || return 1
 	screen_keys Escape Escape Escape
-	wait_screen '^┌ Topology.*┌ Replication' 60
+	wait_screen "$DASHBOARD_SCREEN" 60
 }
-check "dashboard: a node of the tree" opens 'j Enter' 'Link from here'
-check "topology: details, then the node" opens '2 j Enter Enter' 'Link from here'
+check "dashboard: a node of the tree" opens 'j Enter' "$NODE_SCREEN"
+check "topology: details, then the node" opens '2 j Enter Enter' "$NODE_SCREEN"
 check "replication: the replica" opens '3 j Enter' "^┌ Node  127.0.0.1:$R"
 # A set that had settled before redoubt came has no event yet.
 scli "${PORTS[2]}" sentinel set mymaster parallel-syncs 1 >/dev/null
@@ -74,7 +78,7 @@ check "events: what it says" opens '5 e g Enter' '│event '
 check "agreement: something" opens '6 Enter' '┌ Node|says'
 check "nodes: the node" opens '7 Enter' '^┌ Node  127'
 check "failovers: the empty list says so" opens '9 Enter' 'nothing to open'
-check "fleet: the deployment" eval 'screen_keys 0; wait_screen "^┌ Fleet" 60; screen_keys Enter; wait_screen "^┌ Topology.*┌ Replication" 60'
+check "fleet: the deployment" eval 'screen_keys 0; wait_screen "^┌ Fleet" 60; screen_keys Enter; wait_screen "$DASHBOARD_SCREEN" 60'
 check "and Esc is back in the fleet" eval 'screen_keys Escape; wait_screen "^┌ Fleet" 60'
 
 # --- the mouse ---------------------------------------------------------------------------------------
@@ -110,7 +114,7 @@ picture() {
 	[ "$(stat -c %a "$file")" = 600 ] && grep -q '^<svg' "$file" && grep -q '>.*Topology' "$file"
 }
 screen_keys p
-check "p says where the picture is" wait_screen "picture saved: $WORK/cwd/redoubt-mymaster-[0-9TZ]*.svg" 60
+check "p says where the picture is" wait_screen "$WORK/cwd/redoubt-mymaster-[0-9TZ]*.svg" 60
 check "it shows the screen, to its owner alone" picture
 type_line "picture here.svg"
 check ":picture takes a name" wait_screen "picture saved: $WORK/cwd/here.svg" 60
