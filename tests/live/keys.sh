@@ -11,8 +11,13 @@ free_ports 5
 M=${PORTS[0]} R=${PORTS[1]}
 start_node "$M"
 start_node "$R" "replicaof 127.0.0.1 $M"
+wait_for 60 "the replica is linked" cluster_is_linked "$R" || bail "the replica synchronises"
 for port in "${PORTS[@]:2}"; do
 	start_sentinel "$port" "$M" 2 5000
+done
+# redoubt polls once a minute here: what it does not find at first, it finds late.
+for port in "${PORTS[@]:2}"; do
+	wait_for 60 "Sentinel $port knows all" sentinel_is_settled "$port" 1 2 || bail "the set settles"
 done
 
 # The nodes' names as they stand in the table, once nothing is wrong with any: until then that comes first.
