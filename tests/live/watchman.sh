@@ -5,6 +5,8 @@
 # shellcheck disable=SC2317,SC2016
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=screen/tokens.sh
+. "$(dirname "$0")/screen/tokens.sh"
 need_redoubt
 
 # Nobody has these numbers.
@@ -31,7 +33,8 @@ free_ports 7
 M=${PORTS[0]} A=${PORTS[1]} B=${PORTS[2]} S=("${PORTS[@]:3:3}") HTTP=${PORTS[6]}
 start_node "$M"
 start_node "$A" "replicaof 127.0.0.1 $M" "replica-priority 10"
-start_node "$B" "replicaof 127.0.0.1 $M"
+start_node "$B" "replicaof 127.0.0.1 $M" "replica-priority 20"
+for port in "$A" "$B"; do wait_for 60 "$port is linked" cluster_is_linked "$port" || bail "replica $port synchronises"; done
 for port in "${S[@]}"; do start_sentinel "$port" "$M" 2 5000; done
 
 # --- the service ------------------------------------------------------------------------------------------
@@ -91,9 +94,14 @@ watch_as() {
 }
 
 watch_as $MEMBER $TEAM "$SHARED"
-check "a member of the group starts with that past" wait_screen "clients are sent to $A \(was $M\)" 60
-check "and goes on live" wait_screen "$A +master +up" 60
-check "nobody missed anything" screen_lacks 'not watched from'
+check "a member of the group starts with that past" wait_screen "$(switch_row "$M" "$A")" 60
+has_inherited() {
+	recording_holds "$WORK/$MEMBER"/state/redoubt/*.rec \
+		"any(.failovers[]; .cause == \"crash\" and .old_master == ($M | address) and .new_master == ($A | address))"
+}
+wait_check 60 "which becomes part of its own history" has_inherited
+check "and goes on live" wait_screen "$(node_row "$A" master)" 60
+check "nobody missed anything" screen_lacks '\+not-watched'
 screen_keys 9
 check "the failover is there" wait_screen 'mymaster.*crash' 30
 # Of two Sentinels that try at once each has an attempt of its own.
@@ -101,11 +109,11 @@ attempts_recorded() { "$REDOUBT" --replay "$SHARED"/*.rec --dump 120x40 --keys 9
 attempts_shown() { screen_text | grep -c 'mymaster.*crash.*→'; }
 wait_same 30 "as often as the service saw it" attempts_recorded attempts_shown
 screen_keys 1 '{'
-check "{ leads into it" wait_screen 'PAST [0-9:]+ ' 30
+check "{ leads into it" wait_screen "$PAST" 30
 check "to the same set" wait_screen "mymaster +quorum" 30
 screen_keys '$'
-check "and $ back" wait_lacks 'PAST' 30
-check "with the present" wait_screen "$A +master +up" 30
+check "and $ back" wait_lacks "$PAST" 30
+check "with the present" wait_screen "$(node_row "$A" master)" 30
 screen_stop
 mode_of_own() { stat -c '%a %u' "$WORK/$MEMBER"/state/redoubt/*.rec; }
 wait_equal 30 "what this one saw is its own" "600 $MEMBER" mode_of_own
@@ -122,23 +130,21 @@ begun_again() { [ "$(attempts)" -gt "$BEFORE" ]; }
 kill_node "$A"
 wait_check 60 "another failover begins" begun_again
 watch_as $MEMBER $TEAM "$SHARED"
+wait_screen '^┌ ' 60 # from then on it reads keys
 screen_keys 9
 # Not by the selected one: above it may be the attempt of another Sentinel, which was given up. Where this one listened
 # only when all was over, its end was not seen: a circle that is half full.
 check "who comes in the middle of it sees who took over, and after how long" \
-	wait_screen "[●◐] [0-9:]+ mymaster +crash +127.0.0.1:$A → 127.0.0.1:($M|$B) +[^ ]+ +[0-9.]+ s +[0-9.]+ s " 120
+	wait_screen "[●◐] [0-9:]+ mymaster +crash +127.0.0.1:$A → 127.0.0.1:$B +[^ ]+ +[0-9.]+ s +[0-9.]+ s " 120
 wait_same 30 "and not twice" attempts_recorded attempts_shown
 screen_stop
-is_switched() {
-	NOW=$(sentinel_master "${S[0]}" | cut -d: -f2)
-	[ -n "$NOW" ] && [ "$NOW" != "$A" ]
-}
-wait_for 60 "all name the next one" is_switched
+is_switched() { [ "$(sentinel_master "${S[1]}")" = "127.0.0.1:$B" ]; }
+wait_for 60 "the reader's Sentinel names the next one" is_switched
 
 watch_as $STRANGER $STRANGER "$SHARED"
-check "somebody else is told that it cannot be read" wait_screen 'shared history is left out: .*Permission denied' 60
-check "and watches" wait_screen "$NOW +master +up" 60
-check "without that past" screen_lacks "clients are sent to $A \(was $M\)"
+check "somebody else is told that it cannot be read" wait_screen 'Permission denied' 60
+check "and watches" wait_screen "$(node_row "$B" master)" 60
+check "without that past" screen_lacks "$(switch_row "$M" "$A")"
 screen_stop
 
 # --- what is not believed ---------------------------------------------------------------------------------
@@ -148,7 +154,7 @@ cp "$SHARED"/*.rec "$WORK/open" && chmod 666 "$WORK"/open/*.rec
 rm -r "$WORK/$MEMBER/state/redoubt"
 watch_as $MEMBER $TEAM "$WORK/open"
 check "a file that anybody can write is left out" wait_screen 'shared history is left out: .*others can' 60
-wait_screen "$NOW +master +up" 60
-check "and its past with it" screen_lacks "clients are sent to $A \(was $M\)"
+wait_screen "$(node_row "$B" master)" 60
+check "and its past with it" screen_lacks "$(switch_row "$M" "$A")"
 screen_stop
 finish
