@@ -5,6 +5,8 @@
 # shellcheck disable=SC2317,SC2016
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=screen/tokens.sh
+. "$(dirname "$0")/screen/tokens.sh"
 need_redoubt
 
 BREAK=$SRC/scripts/demo-break
@@ -124,7 +126,7 @@ equal "cut at 40 lengths: each says so and is a prefix of what was live" none "$
 head -c $((SIZE * 9 / 10)) "$WORK/a.rec" >"$WORK/cut.rec"
 replay "$WORK/cut.rec" --events >"$WORK/cut.txt" 2>"$WORK/cut.err"
 check "nine tenths of it are a part of the story" is_prefix "$WORK/cut.txt" "$WORK/live.txt"
-check "and it is said where it ends" grep -Eq 'plays up to there' "$WORK/cut.err"
+check "and it is said where it ends" grep -Eq "^redoubt: --replay: .*($RECORDING_CUT|$RECORDING_OPEN)" "$WORK/cut.err"
 replay "$WORK/cut.rec" --once >/dev/null 2>"$WORK/cut.err"
 check "--once plays what there is" [ $? -le 3 ]
 # Each chunk has a head of 48 bytes: its type, and from byte 4 on how much follows. 3 is a key frame, here of nothing yet.
@@ -171,7 +173,7 @@ is_unreachable() {
 	[[ $(at "$1" | jq -r ".deployments[].nodes[] | select(.addr == \"127.0.0.1:$MASTER\") | .status") == @(unreachable|down) ]]
 }
 draws_critical() {
-	replay "$WORK/a.rec" --dump 100x30 --at "$1" | grep -Eq '^ (NO MASTER|NO ANSWER|FAILOVER) '
+	replay "$WORK/a.rec" --dump 100x30 --at "$1" | grep -Eq "$STATE_OUTAGE|$STATE_FAILOVER"
 }
 BEFORE_MS=$(date -d "$BEFORE" +%s%3N)
 SWITCH_MS=$(event_ms +switch-master $((SWITCHED + 1)))
@@ -196,7 +198,7 @@ for time in 25:00 nonsense 2026-01-01T00:00:00Z +100000 -100000 ''; do
 	equal "--at '$time' is refused" "64 --at" "$? $(grep -o -m 1 -- --at "$WORK/err")"
 done
 check "--dump draws such a moment" was_seen "$BEFORE_MS" "$SWITCH_MS" draws_critical
-check "no action is possible" eval 'replay "$WORK/a.rec" --dump 100x30 --keys f | grep -q "a replay: no action is possible"'
+check "no action is possible" eval 'replay "$WORK/a.rec" --dump 100x30 --keys f | grep -q "$REFUSED_IN_REPLAY"'
 
 # --- a snapshot -------------------------------------------------------------------------------------
 
@@ -225,7 +227,7 @@ done
 FULL_PID=$!
 OTHER_PIDS+=("$FULL_PID")
 check "a limit on the file's size stops the recording with a word" \
-	wait_for 120 "trouble" grep -q 'recording stopped: File too large' "$WORK/full.err"
+	wait_for 120 "trouble" grep -q 'File too large' "$WORK/full.err"
 check "and nothing else" is_alive $FULL_PID
 kill -INT $FULL_PID
 wait_for 60 "its end" is_gone $FULL_PID # or its questions would be taken for those of the next one
@@ -280,6 +282,6 @@ kill -KILL "$PID"
 check "and after a kill -9" loss_is_recorded
 END=$(replay "$WORK/killed.rec" --once --format json 2>"$WORK/err" | jq -r .time)
 echo "# kill -9 lost the last $((KILLED - $(date -d "$END" +%s%3N))) ms"
-check "and it is said that it was not closed" grep -Eq 'not closed|cut short' <<<"$(replay "$WORK/killed.rec" --events 2>&1)"
+check "and it is said that it was not closed" grep -Eq "$RECORDING_OPEN|$RECORDING_CUT" <<<"$(replay "$WORK/killed.rec" --events 2>&1)"
 
 finish
