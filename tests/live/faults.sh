@@ -5,6 +5,8 @@
 # shellcheck disable=SC2317,SC2016
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=screen/tokens.sh
+. "$(dirname "$0")/screen/tokens.sh"
 need_redoubt
 build_tool hostile
 HOSTILE=$TOOL
@@ -129,8 +131,10 @@ shown_as() {
 	fi
 }
 
-shown_as silent 'no reply'
-shown_as slow 'no reply'
+# No field but the text of the error tells these apart.
+NO_REPLY='no reply'
+shown_as silent "$NO_REPLY"
+shown_as slow "$NO_REPLY"
 shown_as close 'closed|reset'
 shown_as close-late 'closed|reset'
 shown_as reset 'reset'
@@ -189,10 +193,10 @@ done
 # help_is_over: what was typed before has been taken, since keys are taken in their order.
 help_is_over() {
 	screen_keys '?'
-	wait_screen 'Help.* \(Esc closes\)' 60 || return 1
+	wait_screen "$HELP_SCREEN" 60 || return 1
 	screen_is_clean || return 1
 	screen_keys Escape
-	wait_lacks 'Esc closes' 60
+	wait_lacks "$SHEET" 60
 }
 for mode in escapes-sentinel escapes-node escapes-cluster errors; do
 	addr=127.0.0.1:${HOSTILE_PORT[$mode]}
@@ -285,17 +289,26 @@ for port in "$R1" "$R2"; do
 	wait_for 60 "replica is linked" linked "$port" || bail "replica $port synchronises"
 done
 
+# recorded_node ADDRESS FILTER: it holds for that node, in whichever deployment.
+recorded_node() {
+	"$REDOUBT" --replay "$WORK/set.rec" --once --format json 2>/dev/null </dev/null |
+		jq -c --arg addr "$1" '.deployments[].nodes[] | select(.addr == $addr)' | jq -se "any($2)"
+}
+IS_SILENT=".status != \"up\" and (.error // \"\" | test(\"$NO_REPLY\"))"
+
 pause_node "$R1"
 screen_start 120x40 "${NOTE_STATUS[@]}" "$REDOUBT" --pass-file "$PASS_FILE" \
-	--sentinel-pass-file "$SENTINEL_PASS_FILE" --timeout 1 --log "$WORK/log" "127.0.0.1:$M" nosuchhost.invalid:6379 \
+	--sentinel-pass-file "$SENTINEL_PASS_FILE" --timeout 1 --log "$WORK/log" --record "$WORK/set.rec" \
+	"127.0.0.1:$M" nosuchhost.invalid:6379 \
 	"127.0.0.1:${HOSTILE_PORT[silent]}" "127.0.0.1:${HOSTILE_PORT[flood]}" "127.0.0.1:${HOSTILE_PORT[slow]}"
-check "the master is shown" wait_screen "127.0.0.1:$M +master +up" 60
-check "the stopped node: no reply for N s" wait_screen "127.0.0.1:$R1 +replica no reply for $AGE" 60
-check "the other replica is up" wait_screen "127.0.0.1:$R2 +replica up" 60
+check "the master is shown" wait_screen "$(node_row "$M" master)" 60
+wait_check 60 "the stopped node does not reply" recorded_node "127.0.0.1:$R1" "$IS_SILENT"
+check "its row says for how long" wait_screen "$(node_row "$R1" replica "[^│]*$AGE")" 60
+check "the other replica is up" wait_screen "$(node_row "$R2" replica)" 60
 screen_keys '?'
-check "keys are answered: help opens" wait_screen 'Help.* \(Esc closes\)' 60
+check "keys are answered: help opens" wait_screen "$HELP_SCREEN" 60
 screen_keys Escape
-check "keys are answered: help closes" wait_screen "127.0.0.1:$M +master +up" 60
+check "keys are answered: help closes" wait_screen "$(node_row "$M" master)" 60
 # other_deployment REGEX: the one that shows it, one ] at a time: each is taken before the next.
 other_deployment() {
 	local title
@@ -316,17 +329,18 @@ another_title() {
 check "the name that does not resolve, with the reason" wait_for 120 "the name" \
 	other_deployment 'nosuchhost.invalid:6379.*(name|reach)'
 check "the silent port, with the reason" wait_for 120 "silent port" \
-	other_deployment "127.0.0.1:${HOSTILE_PORT[silent]} .*no reply (for|within) $AGE"
-check "the set again" wait_for 120 "the set" other_deployment "127.0.0.1:$M +master +up"
+	other_deployment "127.0.0.1:${HOSTILE_PORT[silent]} .*$NO_REPLY.* $AGE"
+check "the set again" wait_for 120 "the set" other_deployment "$(node_row "$M" master)"
 # Fresh: what happens to the others is seen while the stopped one hangs.
 kill_node "$R2"
-check "what happens to another node is seen meanwhile" \
-	wait_screen "127.0.0.1:$R2 +replica (down|not reachable|link|lost)" 60
+wait_check 60 "what happens to another node is seen meanwhile" \
+	recorded_node "127.0.0.1:$R2" '.status == "down" or .status == "unreachable"'
+check "and shown" wait_screen "$(node_row "$R2" replica '([^u ]|u[^p])')" 60
 restart_node "$R2"
-check "and its return" wait_screen "127.0.0.1:$R2 +replica up" 60
-check "the stopped one still hangs" wait_screen "127.0.0.1:$R1 +replica no reply for $AGE" 60
+check "and its return" wait_screen "$(node_row "$R2" replica)" 60
+wait_check 60 "the stopped one still hangs" recorded_node "127.0.0.1:$R1" "$IS_SILENT"
 resume_node "$R1"
-check "it is back once it goes on" wait_screen "127.0.0.1:$R1 +replica up" 60
+check "it is back once it goes on" wait_screen "$(node_row "$R1" replica)" 60
 for port in "$R1" "$R2"; do
 	check "the log has the loss of $port" logged "[+]link-lost .*127.0.0.1:$port"
 	check "and its return" logged "-link-lost .*127.0.0.1:$port"
