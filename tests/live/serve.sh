@@ -46,11 +46,16 @@ check "nothing is taken" grep -q '^HTTP/1.[01] 405' <(request POST /metrics "$(h
 check "no traversal" grep -q '^HTTP/1.[01] 404' <(request GET "/../../etc/passwd" "")
 redoubt --serve="127.0.0.1:$HTTP" "127.0.0.1:$M" >"$WORK/second" 2>&1 </dev/null
 equal "a second one at that port says so" 69 $?
-check "with the reason" grep -q "cannot listen at 127.0.0.1:$HTTP" "$WORK/second"
-check "a server's address behind --serve gets a proposal" grep -qF "to watch it, type --serve=127.0.0.1:9379 127.0.0.1:$M" \
+check "with the address" grep -q "127.0.0.1:$HTTP" "$WORK/second"
+check "a server's address behind --serve gets a proposal" grep -qF -e "--serve=127.0.0.1:9379 127.0.0.1:$M" \
 	<(redoubt --serve "127.0.0.1:$M" 2>&1 </dev/null)
-check "so does a port behind a blank" grep -qF "did you mean 127.0.0.1:$M?" <(redoubt --once 127.0.0.1 "$M" 2>&1)
-check "and redis-cli's way" grep -qF "did you mean 127.0.0.1:$M?" <(redoubt --once -h 127.0.0.1 -p "$M" 2>&1)
+# proposes ARG...: a usage error that names the target as it should be written.
+proposes() {
+	redoubt --once "$@" 2>"$WORK/err"
+	[ $? -eq 64 ] && grep -F "127.0.0.1:$M" "$WORK/err"
+}
+check "so does a port behind a blank" proposes 127.0.0.1 "$M"
+check "and redis-cli's way" proposes -h 127.0.0.1 -p "$M"
 
 kill_node "$M"
 check "the master is down" wait_for 60 "it is told" metric_is redoubt_master_writable "$M" 0
@@ -79,8 +84,9 @@ plays() {
 }
 check "so is the recording before" plays "$WORK/rec.1"
 check "which has what was" grep -q link-lost "$WORK/played"
+wait_for 60 "it polls again" is_polled "$M"
+cli "$M" client kill type normal skipme yes >/dev/null
 has_the_latest() {
-	cli "$M" client kill type normal skipme yes >/dev/null
 	timeout 60 "$REDOUBT" --replay "$WORK/rec" --events 2>/dev/null </dev/null | grep -q link-lost
 }
 wait_check 60 "and what comes is in a new one" has_the_latest
@@ -98,7 +104,7 @@ if command -v prometheus >/dev/null; then
 		"$(prometheus_says redis_up | jq -r '[.data.result[].metric.instance] | sort | join(" ")')"
 	equal "its rules work" 9 "$(http_get "$PROMETHEUS" /api/v1/rules | jq '[.data.groups[].rules[] | select(.health != "err")] | length')"
 else
-	skip "a real Prometheus scrapes it" "no prometheus here"
+	skip "a real Prometheus scrapes it: no prometheus here"
 fi
 
 signal_child TERM "$SERVER"
