@@ -5,6 +5,8 @@
 # shellcheck disable=SC2317,SC2016
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=screen/tokens.sh
+. "$(dirname "$0")/screen/tokens.sh"
 need_redoubt
 command -v tmux >/dev/null || skip_all "no tmux here"
 build_tool ptytool
@@ -304,8 +306,9 @@ settle() {
 # same_after_redraw SIZE: what is there after a change of the size is what is there when all is drawn anew.
 # A frame may be seen when half of it is there: what is really left over is there each time.
 same_after_redraw() {
-	local before size
-	for _ in 1 2 3; do
+	local attempt before size
+	for attempt in 1 2 3; do
+		[ "$attempt" = 1 ] || note_retry "the same frame after a redraw at $1"
 		for size in 79x23 "$1"; do
 			resize "$size"
 			wait_for 30 "the terminal's size" tty_is "$size"
@@ -591,10 +594,10 @@ keys_work() {
 	printf '%s\n' 'keys \e?\f' >&4
 	wait_for 5 "help" grep -q 'Esc closes' "$WORK/output" && printf '%s\n' 'keys \e' >&4
 }
-check "Ctrl-Z without a shell does not stop it for ever" wait_for 60 "keys work" keys_work
+check "Ctrl-Z without a shell does not stop it for ever" retry_until 60 "keys work" keys_work
 kill -STOP "$pid"
 kill -CONT "$pid"
-check "SIGSTOP and SIGCONT without a shell: keys are answered" wait_for 60 "keys work" keys_work
+check "SIGSTOP and SIGCONT without a shell: keys are answered" retry_until 60 "keys work" keys_work
 echo 'keys e' >&4 # all events: a link that was lost for a moment is none of the important ones
 echo stop >&4
 for ((i = 0; i < 40; i++)); do
@@ -641,7 +644,7 @@ wait_screen '> mymaster' 30
 theirs_is_taken() {
 	[ "$(scli "${S[2]}" sentinel failover mymaster)" = OK ]
 }
-wait_for 180 "a failover of somebody else" theirs_is_taken
+retry_until 180 "a failover of somebody else" theirs_is_taken
 theirs_is_seen() {
 	grep -q 'try-failover' "$WORK/log2"
 }
@@ -696,12 +699,17 @@ pressed 2 '^┌ Topology'
 looks=0
 # From the top again after more rows than there are: one may have been looked at while it was drawn.
 selects_replica() {
-	if [ $((looks++ % 20)) = 0 ]; then screen_keys g; else screen_keys j; fi
+	if [ $((looks++ % 20)) = 0 ]; then
+		[ "$looks" = 1 ] || note_retry "selecting the replica from the top"
+		screen_keys g
+	else
+		screen_keys j
+	fi
 	whole_frame
 	[ "$(selected_address)" = "127.0.0.1:$victim" ]
 }
 check "cluster: the replica can be selected" wait_for 60 "its row" selects_replica
-check "cluster: its sheet" wait_for 60 "it" line_says failover "Type 127.0.0.1:$victim to go ahead"
+check "cluster: its sheet" retry_until 60 "the dialog of a cluster failover" line_says failover "Type 127.0.0.1:$victim to go ahead"
 check "cluster: the command" wait_screen 'command +CLUSTER FAILOVER *│' 30
 check "cluster: it listens" sheet_listens
 answer mymaster

@@ -5,6 +5,8 @@
 # shellcheck disable=SC2317,SC2016,SC2015,SC2153
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=screen/tokens.sh
+. "$(dirname "$0")/screen/tokens.sh"
 need_redoubt
 build_tool ptytool
 PTYTOOL=$TOOL
@@ -48,7 +50,8 @@ as_often() {
 
 # Over an earlier frame curses sends what differs; a redraw has all.
 is_drawn() {
-	wait_for 10 "the screen" sent 'clients can write' || wait_for 60 "the screen, drawn anew" drawn_anew
+	wait_for 60 "a first frame" sent Dash || return
+	wait_for 1 "the screen" sent 'clients can write' || wait_for 60 "the screen, drawn anew" drawn_anew
 }
 
 drawn_anew() {
@@ -204,7 +207,7 @@ press '\e[<0;50;3M'
 check "mouse: a click on a tab shows it" shows_nodes
 check "Ctrl-Z: the terminal is left and taken again" eval \
 	'echo "keys "$'"'\x1a'"' >&7; wait_for 30 "the title once more" eval "[ \$(count_sent \"\$PUSH\") -eq 2 ]"'
-check "and keys are heard again" wait_for 90 "the list" shows_nodes # one may be lost meanwhile
+check "and keys are heard again" retry_until 90 "a key after Ctrl-Z" shows_nodes # one may be lost meanwhile
 check "mouse: quits" quits 0
 check "mouse: everything is put back" put_back
 check "mouse: as many ends as beginnings" as_often "$PUSH" "$POP"
