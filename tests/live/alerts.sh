@@ -5,6 +5,8 @@
 # shellcheck disable=SC2317,SC2016
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=screen/tokens.sh
+. "$(dirname "$0")/screen/tokens.sh"
 # shellcheck source=same/moment.sh
 . "$(dirname "$0")/same/moment.sh"
 need_redoubt
@@ -58,8 +60,13 @@ no_age() {
 	sed -E 's/for [0-9]+ s/for N s/'
 }
 
+# says_the_same N HEALTH: the text of the Nth run is the headline of a deployment with that health.
 says_the_same() {
-	[ "$(told 1 TEXT | no_age)" = "$(get /snapshot | jq -r '.deployments[0].headline' | no_age)" ]
+	local told headline
+	told=$(told "$1" TEXT | no_age)
+	headline=$(get /snapshot | query "select(.health == \"$2\").headline" | no_age)
+	printf '%s\n' "$told" "$headline"
+	[ -n "$told" ] && [ "$told" = "$headline" ]
 }
 
 serve() {
@@ -81,7 +88,7 @@ serve --record "$WORK/rec"
 kill_node "$M"
 check "a dead master is told" wait_for 60 "a run" eval '[ "$(told_count)" = 1 ]'
 equal "it fires" "firing no-master critical" "$(told 1 STATE) $(told 1 ID) $(told 1 SEVERITY)"
-wait_check 60 "and says what the screen says" says_the_same
+wait_check 60 "and says what the screen says" says_the_same 1 critical
 equal "where" "$NAME 127.0.0.1:$M" "$(told 1 DEPLOYMENT) $(told 1 ADDRESS)"
 check "since when" grep -Eq '^20..-..-..T..:..:..\....Z$' <(told 1 SINCE)
 advice() {
@@ -95,7 +102,7 @@ equal "no descriptor is inherited" "FDS=0 1 2 255 3" "$(grep -rh ^FDS= "$TOLD")"
 restart_node "$M"
 check "so is that it is back" wait_for 60 "a run" eval '[ "$(told_count)" = 2 ]'
 equal "by the same names" "resolved $(told 1 ID) $(told 1 SUBJECT)" "$(told 2 STATE) $(told 2 ID) $(told 2 SUBJECT)"
-check "and how it is now" grep -q '^OK  clients can write' <(told 2 TEXT)
+wait_check 60 "and how it is now" says_the_same 2 ok
 end_server
 
 # --- a command that hangs ------------------------------------------------------------------------
@@ -107,7 +114,7 @@ check "it runs" wait_for 60 "a run" [ -s "$WORK/pid" ]
 STUCK=$(identity "$(cat "$WORK/pid")")
 equal "and the server answers meanwhile" "ok, deployments: critical" "$(get /healthz)"
 check "until it is killed" wait_for 60 "its end" is_gone "$STUCK"
-check "that is logged" logged 'alert-failed .*killed after 10 s: I am stuck'
+check "that is logged" logged '\+alert-failed .*\b10 s.*I am stuck'
 wait_check 60 "and said" grep -q 'on-alert failed: killed after 10 s: I am stuck' "$WORK/serve"
 end_server
 restart_node "$M"
@@ -123,20 +130,25 @@ rm -f "$TOLD"/*
 export USER=ada
 unset SUDO_USER SSH_CONNECTION
 screen_start 120x30 "$REDOUBT" -c "$WORK/conf" --log "$LOG.screen" --record "$WORK/rec.ack"
-wait_screen 'clients can write'
+wait_screen "$STATE_OK"
 kill_node "$M"
-check "the screen says that it is down" wait_screen 'NO MASTER'
+check "the screen says that it is down" wait_screen "$STATE_NO_MASTER"
 screen_keys A
-check "who knows of it" wait_screen 'acknowledged by ada until [0-9]+:[0-9]+'
+ACKNOWLEDGED='any(.alerts[]; .id == "no-master" and .severity == "critical" and .acknowledged.by == "ada" and .acknowledged.until != null)'
+wait_check 30 "who knows of it" recording_holds "$WORK/rec.ack" "$ACKNOWLEDGED"
 LOG=$LOG.screen
-check "is in the log" logged 'acknowledged .*no-master, by ada until'
+check "is in the log" logged '\+acknowledged .*no-master.*\bada\b'
 screen_keys q
 wait_for 60 "it ends" screen_ended
 KEPT=$(find "$HOME/.local/state/redoubt" -name '*.acks')
 equal "that is kept, for its owner only" "600 1" "$(stat -c %a "$KEPT") $(grep -c "critical.no-master.*ada$" "$KEPT")"
 screen_start 120x30 "$REDOUBT" -c "$WORK/conf" --log "$LOG" --record "$WORK/rec.kept"
-check "and holds after a restart" wait_screen 'acknowledged by ada until [0-9]+:[0-9]+'
-check "it has lasted" wait_screen 'NO MASTER +for ([2-9][0-9] s|[1-9][0-9]* m)' 60
+wait_check 30 "and holds after a restart" recording_holds "$WORK/rec.kept" "$ACKNOWLEDGED"
+# The 15 seconds count from the restart.
+DUE=$(($(now_ms) + 17000))
+is_overdue() { [ "$(now_ms)" -gt "$DUE" ]; }
+wait_for 60 "the time after which it would fire" is_overdue
+check "it has lasted" recording_holds "$WORK/rec.kept" "$ACKNOWLEDGED"
 equal "and nothing was run" 0 "$(told_count)"
 type_line 'ack off'
 check "until somebody takes it back" wait_for 60 "a run" eval '[ "$(told_count)" = 1 ]'
@@ -162,7 +174,7 @@ screen_start 120x30 "$REDOUBT" -c "$WORK/conf"
 check "what is damaged is not used, and that is said" wait_screen 'earlier acknowledgements are not used, damaged'
 check "a command hangs" wait_for 60 "it runs" eval 'pgrep -P "$(tm display-message -p "#{pane_pid}")" -x sleep'
 screen_keys 7
-check "and keys answer" wait_screen 'Nodes  2 nodes' 15
+check "and keys answer" wait_screen '^┌ Nodes ' 30
 screen_keys q
 screen_stop
 
@@ -172,9 +184,9 @@ configure "'$WORK/on alert'" "critical-for-seconds = 0"
 rm -f "$TOLD"/*
 screen_start 120x30 "$REDOUBT" -c "$WORK/conf" --replay "$WORK/rec" --speed 0.5
 wait_screen REPLAY
-check "a replay shows it" wait_screen 'NO MASTER|NO ANSWER' 60
+check "a replay shows it" wait_screen "$STATE_OUTAGE" 60
 screen_keys '$'
-wait_screen 'clients can write'
+wait_screen "$STATE_OK"
 screen_stop
 equal "and runs nothing" 0 "$(told_count)"
 
