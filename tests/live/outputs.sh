@@ -5,6 +5,8 @@
 # shellcheck disable=SC2317,SC2016
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=screen/tokens.sh
+. "$(dirname "$0")/screen/tokens.sh"
 need_redoubt
 
 free_ports 4
@@ -25,7 +27,7 @@ done
 # shown_and_meant TEXT: the sheet's command goes to the deployment in the header, of which B is the master.
 shown_and_meant() {
 	local target
-	target=$(grep -oE 'goes to +[^ ]+' "$WORK/frame" | awk '{ print $3 }')
+	target=$(grep -oE "${DIALOG_TARGET}[^ ]+" "$WORK/frame" | awk '{ print $NF }')
 	check "$1" grep -qFx "$target" <<<"127.0.0.1:$B
 127.0.0.1:$B1"
 }
@@ -34,63 +36,62 @@ other_is_shown() {
 	equal "$1: the other deployment" "127.0.0.1:$B" "$(sed -n '1s/^redoubt  \([^ ]*\) .*/\1/p' "$WORK/frame")"
 }
 
-# frame_of KEYS REGEX: a dump of both, taken until it has the regex: on a busy machine a server may
-# not have answered within the time that a dump gives it.
+# frame_of KEYS REGEX: a dump of both has the regex.
 frame_of() {
-	redoubt --dump 110x34 --keys "$1" "127.0.0.1:$A" "127.0.0.1:$B" >"$WORK/frame"
-	grep -Eq -- "$2" "$WORK/frame"
+	redoubt --timeout 30 --dump 110x34 --keys "$1" "127.0.0.1:$A" "127.0.0.1:$B" >"$WORK/frame"
+	grep -Eq -- "$2" "$WORK/frame" || { cat "$WORK/frame" && false; }
 }
 
 for keys in ']f' ' ]f'; do
-	wait_check 60 "keys '$keys': a sheet" frame_of "$keys" 'goes to +127'
+	check "keys '$keys': a sheet" frame_of "$keys" "${DIALOG_TARGET}127"
 	other_is_shown "keys '$keys'"
 	shown_and_meant "keys '$keys': the sheet is of the deployment that is shown"
 done
-wait_check 60 "frozen, then ]: the rows are of the deployment that is shown" \
+check "frozen, then ]: the rows are of the deployment that is shown" \
 	frame_of ' ]' "127\.0\.0\.1:$B1 .*replica"
 check "frozen, then ]: and no others" eval '! grep -q "127.0.0.1:$A" "$WORK/frame"'
-wait_check 60 "--dump: the sheet says that nothing is sent" frame_of f 'dump sends nothing'
+check "--dump: the sheet says that nothing is sent" frame_of f 'dump sends nothing'
 check "--dump is not called read-only" eval '! grep -qi read-only "$WORK/frame"'
 
 if command -v tmux >/dev/null; then
 	screen_redoubt 110x34 --timeout 60 "127.0.0.1:$A" "127.0.0.1:$B"
-	wait_screen "127.0.0.1:$A1 +replica +up" 60
+	wait_screen "$(node_row "$A1" replica)" 60
 	# The other one must be known as well before its sheet can be opened.
 	screen_keys ']'
-	wait_screen "127.0.0.1:$B1 +replica +up" 60
+	wait_screen "$(node_row "$B1" replica)" 60
 	screen_keys '['
-	wait_screen "127.0.0.1:$A1 +replica +up" 60
+	wait_screen "$(node_row "$A1" replica)" 60
 	screen_keys -l ']f'
-	check "] and f in one read: a sheet" wait_screen 'Type .* to go ahead' 60
-	wait_screen 'goes to +127' 60
+	check "] and f in one read: a sheet" wait_screen "$DIALOG_ASKS" 60
+	wait_screen "${DIALOG_TARGET}127" 60
 	screen_text >"$WORK/frame"
 	other_is_shown "] and f in one read"
 	shown_and_meant "] and f in one read: the sheet is of the deployment that is shown"
 
 	# A failover that cannot end yet: its replica does not answer, which redoubt must not know before it is sent.
 	screen_redoubt 110x34 --timeout 60 --log "$WORK/log" "127.0.0.1:$A"
-	wait_screen "127.0.0.1:$A1 +replica +up" 60
+	wait_screen "$(node_row "$A1" replica)" 60
 	screen_keys f
-	wait_screen 'Type .* to go ahead' 60
+	wait_screen "$DIALOG_ASKS" 60
 	check "the sheet listens" sheet_listens
 	pause_node "$A1"
 	cli "$A" set key value >/dev/null
 	answer "127.0.0.1:$A"
-	check "a failover is sent" wait_screen 'Running' 60
+	check "a failover is sent" wait_screen "$DIALOG_RUNNING" 60
 	screen_keys q
-	check "q closes its sheet" wait_lacks 'Running' 60
+	check "q closes its sheet" wait_lacks "$DIALOG_RUNNING" 60
 	screen_keys f
-	check "no second one: its sheet is opened again" wait_screen 'Running' 60
+	check "no second one: its sheet is opened again" wait_screen "$DIALOG_RUNNING" 60
 	screen_keys q
-	wait_lacks 'Running' 60
+	wait_lacks "$DIALOG_RUNNING" 60
 	screen_keys q
 	check "quitting meanwhile: asked once" wait_screen 'is running: q again quits' 60
 	# What was asked longer than 5 s ago is asked again.
 	quits() {
 		screen_keys q
-		wait_for 3 "its end" screen_ended
+		wait_for 4 "its end" screen_ended
 	}
-	wait_for 60 "its end" quits
+	retry_until 60 "q while an action runs" quits
 	check "quitting meanwhile: the log has the last that was seen" \
 		logged 'action.*quit before the end was seen: '
 	screen_stop
@@ -231,7 +232,7 @@ if [ -e "$RECORDING" ]; then
 	for mode in --once "--dump 80x24" --events; do
 		# shellcheck disable=SC2086
 		timeout 60 "$REDOUBT" --replay "$WORK/cut.rec" $mode >/dev/null 2>"$WORK/err"
-		check "a recording that was cut: $mode says so" grep -q 'cut short at .*plays up to there' "$WORK/err"
+		check "a recording that was cut: $mode says so" grep -q "^redoubt: --replay: .*$RECORDING_CUT" "$WORK/err"
 	done
 fi
 mkfifo "$WORK/fifo"
