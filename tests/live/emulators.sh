@@ -4,6 +4,8 @@
 # shellcheck disable=SC2317,SC2016
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=screen/tokens.sh
+. "$(dirname "$0")/screen/tokens.sh"
 need_redoubt
 command -v tmux >/dev/null || skip_all "no tmux here"
 
@@ -52,7 +54,8 @@ check "a marked paste on the dashboard does nothing" wait_screen '┌ Nodes ' 60
 screen_keys 1
 
 if server_has 602; then
-	wait_for 90 "the sheet asks" open_sheet || bail "the sheet asks" "$(screen_text)"
+	wait_screen "$CAN_FAIL_OVER|$STATE_OK" 60
+	retry_until 90 "the sheet asks" open_sheet || bail "the sheet asks" "$(screen_text)"
 	NAME=$(screen_text | sed -n 's/.*Type \([^ ]*\) to go ahead.*/\1/p')
 	check "the sheet hears" wait_for 60 "it hears" hears
 	screen_keys C-u
