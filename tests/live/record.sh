@@ -220,8 +220,8 @@ done
 # --- what stops a recording -------------------------------------------------------------------------
 
 (
-	ulimit -f 10 # the first key frame takes 8 kB
-	exec "$REDOUBT" --pass-file "$PASS_FILE" --events --record "$WORK/full.rec" "127.0.0.1:${PORTS[0]}" \
+	ulimit -f 20 # the first key frame takes 8 kB, and the first replies must fit as well
+	exec "$REDOUBT" --pass-file "$PASS_FILE" --events -i 0.2 --record "$WORK/full.rec" "127.0.0.1:${PORTS[0]}" \
 		>"$WORK/full.out" 2>"$WORK/full.err" </dev/null
 ) &
 FULL_PID=$!
