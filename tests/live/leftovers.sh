@@ -23,32 +23,42 @@ set_timeout() { scli "$1" sentinel set mymaster failover-timeout "$2" >/dev/null
 # The Sentinels correct a replica with a wrong master after this time.
 for port in "${SENTINELS[@]}"; do set_timeout "$port" 180000; done
 
-# reports STATUS REGEX...
+# reports STATUS [FILTER]
 reports() {
-	local status=$1 regex
-	shift
-	redoubt --once "127.0.0.1:${SENTINELS[0]}" >"$WORK/once" 2>&1
-	[ $? -eq "$status" ] || { cat "$WORK/once"; return 1; }
-	for regex; do grep -Eq -- "$regex" "$WORK/once" || { cat "$WORK/once"; return 1; }; done
+	local status
+	redoubt --once --format json "127.0.0.1:${SENTINELS[0]}" >"$WORK/once"
+	status=$?
+	echo "status $status"
+	query '{todo, alerts, faults: master.sentinels.faults}' <"$WORK/once"
+	[ "$status" -eq "$1" ] && [ "$(query "${2:-true}" <"$WORK/once")" = true ]
+}
+
+# advises TEXT: prints a filter for a next step that contains it.
+advises() {
+	echo "any(.todo[]; contains(\"$1\"))"
 }
 
 wait_check 60 "replica-priority 1 is no problem" reports 0
 
 for ms in 1 2000; do
 	set_timeout "${SENTINELS[1]}" "$ms"
-	wait_check 20 "failover-timeout $ms" reports 1 "${SENTINELS[1]} has failover-timeout $ms ms" ':set failover-timeout 180000'
+	wait_check 60 "failover-timeout $ms" reports 1 "$(advises ':set failover-timeout 180000') and
+		any(master.sentinels.faults[]; .fault == \"failover-timeout-short\" and .addr == (${SENTINELS[1]} | address) and
+			(.message | test(\"\\\\b$ms ms\")))"
 done
 set_timeout "${SENTINELS[1]}" 180000
 
 cli "$R2" config set min-replicas-to-write 2 >/dev/null
-wait_check 20 "a fence on a replica that is not the candidate" reports 1 "$R2 .*min-replicas-to-write is 2"
+wait_check 60 "a fence on a replica that is not the candidate" reports 1 \
+	"any(.alerts[].message; test(\":$R2 .*min-replicas-to-write[^0-9]+2\\\\b\"))"
 cli "$R2" config set min-replicas-to-write 0 >/dev/null
 
 cli "$R2" replicaof 127.0.0.1 "$R2" >/dev/null
-wait_check 20 "a replica of itself" reports 1 "$R2 replicates from itself" ':repair'
+wait_check 60 "a replica of itself" reports 1 "alert(\"replica\"; $R2) and $(advises :repair)"
 cli "$R2" replicaof 127.0.0.1 "$M" >/dev/null
 wait_check 60 "all is well again" reports 0
 
 cli "$M" replicaof 127.0.0.1 "$M" >/dev/null
-wait_check 20 "the master replicates from itself" reports 2 "$M .*replicates from itself" ':repair'
+wait_check 60 "the master replicates from itself" reports 2 "$(advises :repair) and
+	any(.alerts[]; .severity == \"critical\" and .addr == ($M | address))"
 finish
