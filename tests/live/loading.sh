@@ -5,6 +5,8 @@
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=screen/tokens.sh
+. "$(dirname "$0")/screen/tokens.sh"
 need_redoubt
 server_has 700 || skip_all "servers load slowly on purpose from 7.0 on"
 
@@ -21,10 +23,10 @@ scli "$OLD" sentinel remove mymaster >/dev/null
 scli "$OLD" sentinel monitor old 127.0.0.1 "$M" 1 >/dev/null
 scli "$OLD" sentinel set old auth-pass "$PASSWORD" >/dev/null
 scli "$S" sentinel reset mymaster >/dev/null
-snapshot_says() {
-	redoubt --once --timeout 3 "127.0.0.1:$S" | grep -E -- "$1"
+names_the_other() {
+	redoubt --once --timeout 3 --format json "127.0.0.1:$S" | query '.todo[]' | grep -E "\\bold\\b.*127.0.0.1:$OLD"
 }
-wait_check 60 "Sentinels that watch it under another name" snapshot_says "to do +see which Sentinels clients ask.*old is at 127.0.0.1:$OLD"
+wait_check 60 "Sentinels that watch it under another name" names_the_other
 kill_node "$OLD"
 scli "$S" sentinel reset mymaster >/dev/null
 wait_for 60 "the Sentinel knows the replica again" sentinel_is_settled "$S" 1 0
@@ -33,12 +35,15 @@ cli "$M" eval 'for i = 1, 9000 do redis.call("set", "key:" .. i, string.rep("x",
 cli "$M" save >/dev/null
 cli "$M" set newest yes >/dev/null
 wait_equal 30 "the replica has a write that the file lacks" yes cli "$R" get newest
-screen_redoubt 200x40 "127.0.0.1:$S"
-wait_screen 'OK  clients can write' 60
+screen_redoubt 200x40 --record "$WORK/rec" "127.0.0.1:$S"
+wait_screen "$STATE_OK" 60
 kill_node "$M"
 restart_node "$M" --loading-process-events-interval-bytes 1024 --key-load-delay 20000
-check "no failover comes while it loads" \
-	wait_screen "NO SERVICE  $M loads its data.* no automatic failover comes .* or stop $M, then press f to promote $R" 60
+wait_check 60 "it refuses clients while it loads, and no failover comes" recording_holds "$WORK/rec" \
+	".health == \"critical\" and node($M).status == \"loading\" and master.writes.error == \"LOADING\" and
+	master.addr == ($M | address) and master.readiness.verdict == \"doubtful\" and .failovers == []"
+wait_check 60 "the advice is to stop it and promote the replica" recording_holds "$WORK/rec" \
+	"any(.todo[]; test(\":$M\\\\b.*:$R\\\\b\"))"
 # Also for an operator who cannot stop it.
 screen_keys f
 sheet_listens && answer mymaster
