@@ -4,6 +4,8 @@
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=screen/tokens.sh
+. "$(dirname "$0")/screen/tokens.sh"
 need_redoubt
 
 FOLDER=''
@@ -48,8 +50,9 @@ port_of() {
 	awk -v role="$1" '$2 == role { print $1; exit }' "$FOLDER/nodes.txt"
 }
 
+# demo_starts KIND SERVERS [ARG...]
 demo_starts() {
-	screen_start 100x30 "$REDOUBT" "--demo=$1"
+	screen_start 100x30 "$REDOUBT" "--demo=$1" "${@:3}"
 	if wait_for 120 "the demo is ready" find_folder; then
 		pass "--demo=$1 starts"
 	else
@@ -84,7 +87,7 @@ pane_pid() {
 
 # --- the Sentinel set, its FIFO, and the ways to end -----------------------------------------------
 
-demo_starts sentinel 7
+demo_starts sentinel 7 --record "$WORK/demo.rec"
 data_password=$(awk '$1 == "data" { print $2 }' "$FOLDER/passwords")
 master=$(port_of master)
 
@@ -118,9 +121,8 @@ comes_back() {
 	[ "$("$BREAK" cli "$master" role | head -n 1)" = slave ]
 }
 check "the killed node comes back as a replica" wait_for 120 "replica" comes_back
-screen_keys 8
-check "the doctor says that they are on one host" wait_screen 'all of its nodes run on one host' 60
-check "and has nothing against their backlog" screen_lacks backlog
+wait_check 60 "the doctor says that they are on one host" recording_holds "$WORK/demo.rec" 'finding("one-host")'
+check "and has nothing against their backlog" recording_holds "$WORK/demo.rec" 'all(.findings[]; tostring | contains("backlog") | not)'
 replica=$(port_of replica)
 check "demo-break pause" "$BREAK" pause "$replica"
 wait_equal 60 "the paused node is paused" paused node_state "$replica"
