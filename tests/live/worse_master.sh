@@ -5,6 +5,8 @@
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=failovers/steps.sh
+. "$(dirname "$0")/failovers/steps.sh"
 need_redoubt
 server_has 602 || skip_all "servers count errors, and pause writes alone, from 6.2 on"
 
@@ -25,42 +27,49 @@ start_client() {
 
 start_client "$OLD" "SET order $(printf '%0200d' 1)"
 start_client "$OLD" "PSUBSCRIBE __keyevent@0__:*"
-screen_redoubt 200x24 "127.0.0.1:$OLD"
-wait_screen 'OK  clients can write' 60 || bail "all is well at first"
+# warns TEXT: a filter for a warning about NEW. These problems share their alert ids, so a word must tell them apart.
+warns() {
+	echo "any(.alerts[]; .severity == \"warning\" and .addr == ($NEW | address) and (.message | contains(\"$1\")))"
+}
+ALL_WELL='.health == "ok" and .writes.ok'
 
-screen_keys 8
+watcher_start "127.0.0.1:$OLD"
+wait_for 60 "all is well" fact_holds "$ALL_WELL and replica($NEW).link == \"up\"" || bail "all is well at first"
+
 cli "$NEW" config set requirepass '' >/dev/null
 cli "$NEW" client kill type normal >/dev/null 2>&1
-check "the doctor finds a replica without the password" wait_screen 'but would refuse clients'
+expect_fact "the doctor finds a replica without the password" \
+	'any(.findings[]; .id == "successor-worse" and (.message | contains("requirepass")))'
 cli "$NEW" config set requirepass "$PASSWORD" >/dev/null 2>&1
-is_mended() { ! screen_has 'but would refuse clients'; }
-wait_check 30 "until it has one, although our connection stays" is_mended
-screen_keys 1
+expect_fact "until it has one, although our connection stays" 'finding("successor-worse") | not' 30
 
-cli "$NEW" client pause 60000 write >/dev/null
-check "a replica that stands still is stale" wait_screen "WARNING  replica $NEW is .* s behind its master: reads there are stale" 30
+cli "$NEW" client pause 120000 write >/dev/null
+expect_fact "a replica that stands still is stale" "$(warns stale) and replica($NEW).lag_bytes > 0"
 cli "$NEW" client unpause >/dev/null
-check "until it has caught up" wait_screen 'OK  clients can write'
+expect_fact "until it has caught up" "$ALL_WELL"
 
 cli "$NEW" config set masterauth wrong >/dev/null
 cli "$OLD" client kill type replica >/dev/null
-wait_screen "can't reach its master for [3-9] s" || bail "the replica is cut off"
+is_cut_off() {
+	[ "$(info_field "$NEW" replication master_link_down_since_seconds)" -ge 3 ] && fact_holds "replica($NEW).link == \"down\""
+}
+wait_for 60 "the link is down for 3 s" is_cut_off || bail "the replica is cut off"
 kill_node "$OLD"
-wait_screen 'NO MASTER' || bail "the master is gone"
+wait_for 60 "no master" fact_holds 'alert("no-master")' || bail "the master is gone"
 cli "$NEW" replicaof no one >/dev/null
-check "its file is to be copied before it is started" \
-	wait_screen "writes lost  to do: copy the AOF of $OLD away, then start $OLD as a replica of $NEW"
+expect_fact "its file is to be copied before it is started" \
+	".failovers[-1].lost_bytes_at_most > 0 and any(.todo[]; test(\"AOF.*$OLD.*$OLD.*$NEW\"))"
 
 start_client "$NEW" "SET order 2"
 start_client "$NEW" "PSUBSCRIBE __keyevent@0__:*"
-check "a listener gets no events at the new master" wait_screen "WARNING  master $NEW sends no keyspace events"
+expect_fact "a listener gets no events at the new master" "$(warns keyspace) and any(.todo[]; contains(\"notify-keyspace-events\"))"
 cli "$NEW" config set notify-keyspace-events Ex >/dev/null
-check "until they are switched on" wait_screen "RECOVER.*$NEW is master"
+expect_fact "until they are switched on" "($(state_is RECOVERING) or $(state_is RECOVERED)) and master.addr == ($NEW | address)"
 
 start_client "$NEW" "KEYS-WAS-RENAMED"
-check "errors that are new" wait_screen "WARNING  master $NEW failed .* commands in .* with ERR"
+expect_fact "errors that are new" "$(warns ' ERR') and any(.alerts[]; .event == \"+client-errors\")"
 signal_child KILL "$CLIENT"
 start_client "$NEW" "XREADGROUP GROUP workers one STREAMS jobs >"
-check "a consumer group that is gone" wait_screen "WARNING  master $NEW refused .* a stream or consumer group that it does not have"
+expect_fact "a consumer group that is gone" "$(warns 'consumer group') and any(.todo[]; contains(\"XGROUP CREATE\"))"
 
 finish
