@@ -5,8 +5,10 @@
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=failovers/steps.sh
+. "$(dirname "$0")/failovers/steps.sh"
 need_redoubt
-{ command -v tmux && command -v setsid; } >/dev/null || skip_all "no tmux or no setsid here"
+command -v setsid >/dev/null || skip_all "no setsid here"
 
 free_ports 6
 M=${PORTS[0]} R=${PORTS[1]} PROXY=${PORTS[5]}
@@ -37,37 +39,35 @@ signal_gate() { is_child "$GATE" && kill -"$1" -- "-$GATE"; }
 
 ARGS=(--proxy "socks5://127.0.0.1:$PROXY" "127.0.0.1:${SENTINELS[0]}")
 start_events "$EVENTS" "${ARGS[@]}"
-# Below a shell: tmux resumes its own child when that is stopped.
-# shellcheck disable=SC2016
-screen_start 160x40 sh -c '"$@"; :' sh "$REDOUBT" --no-history --pass-file "$PASS_FILE" \
-	--sentinel-pass-file "$SENTINEL_PASS_FILE" "${ARGS[@]}"
-check "all is well at first" wait_screen 'OK +clients can write.*takes over' 60
+watcher_start "${ARGS[@]}"
+ALL_WELL="$(state_is OK) and .health == \"ok\" and .writes.ok"
+NO_CONTACT='.health == "unknown" and any(.alerts[]; .event == "+no-contact")'
+expect_fact "all is well at first" "$ALL_WELL and master.readiness.verdict == \"yes\""
 
 # A suspended redoubt sends no polls, so the servers owe it no reply.
-shell=$(tm display-message -p '#{pane_pid}')
-read -r viewer <"/proc/$shell/task/$shell/children"
-kill -STOP "$viewer"
+signal_child STOP "$WATCHER_PID"
 sleep 4
-kill -CONT "$viewer"
-for _ in {1..50}; do screen_text | sed -n 2p; done >"$WORK/statuses"
-equal "suspended: no server is blamed" 0 "$(grep -Ec 'NO CONTACT|no reply' "$WORK/statuses")"
+signal_child CONT "$WATCHER_PID"
+for _ in {1..50}; do watcher_json; done >"$WORK/snapshots"
+equal "suspended: no server is blamed" "50 true" \
+	"$(query '.alerts == [] and all(.nodes[]; .status == "up" and .error == null)' <"$WORK/snapshots" | uniq -c | xargs)"
 
 signal_gate STOP
-check "cut off: no contact" wait_screen 'NO CONTACT .*none of 5 servers answers for [6-9] s' 60
-check "cut off: no claim about failovers" screen_lacks 'NO automatic failover|no Sentinel is up'
+expect_fact "cut off: no contact" "$NO_CONTACT and .alerts[0].age_ms >= 6000 and (.nodes | length) == 5"
+check "cut off: no claim about failovers" fact_holds '[.alerts[].id] == ["unknown"] and master.readiness.verdict == "unknown"'
 signal_gate CONT
-check "back: contact is restored" wait_lacks 'NO CONTACT' 60
-check "back: nothing to recover from" screen_lacks 'RECOVER'
-check "back: all is well" wait_screen 'OK +clients can write' 10
+expect_fact "back: contact is restored" "($NO_CONTACT) | not"
+check "back: nothing to recover from" fact_holds "($(state_is RECOVERING) or $(state_is RECOVERED)) | not"
+expect_fact "back: all is well" "$ALL_WELL" 10
 wait_check 30 "back: its event" saw_event "$EVENTS" -no-contact
 equal "no other events" "+no-contact -no-contact" "$(jq -r .event "$EVENTS" | xargs)"
 
 signal_gate STOP
-check "cut off again" wait_screen 'NO CONTACT' 60
+expect_fact "cut off again" "$NO_CONTACT"
 kill_node "$M"
 wait_equal 90 "the Sentinels fail over meanwhile" "127.0.0.1:$R" sentinel_master "${SENTINELS[0]}"
 signal_gate CONT
-check "back: the new master" wait_screen "$R +master +up" 60
+expect_fact "back: the new master" "node($R) | .role == \"master\" and .status == \"up\""
 old_master_is_lost() {
 	jq -e -n --arg addr "127.0.0.1:$M" 'first(inputs | select(.event == "+link-lost" and .addr == $addr))' "$EVENTS"
 }
