@@ -1,7 +1,7 @@
 #!/bin/bash
 # Who agrees with whom, with real servers: a silent split brain made by hand, a Sentinel that is cut
 # off from the others but not from here, settings that differ, and Sentinels too few for a failover.
-# Each time on the screen, in the snapshot and in the events, and that it is over when it is over.
+# Each time in a running redoubt, in a new snapshot and in the events, and that it is over when it is over.
 # Functions are called through check and wait_for.
 # shellcheck disable=SC2317,SC2016,SC2218
 # shellcheck source-path=SCRIPTDIR source=lib.sh
@@ -9,8 +9,9 @@
 # A network of its own where that is allowed: without it a Sentinel cannot be cut off.
 . "$(dirname "$0")/containers/namespace.sh" --net --mount
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=failovers/steps.sh
+. "$(dirname "$0")/failovers/steps.sh"
 need_redoubt
-command -v tmux >/dev/null || skip_all "no tmux here"
 [ -z "${REDOUBT_IN_NAMESPACE:-}" ] || ip link set lo up 2>/dev/null || skip_all "no ip here"
 
 INTERVAL=2
@@ -52,11 +53,18 @@ dissent_is_over() {
 	jq -e -n '[inputs | select(.event | endswith("disagreement")) | .event][-1] == "-disagreement"' "$WORK/events"
 }
 
-# on_screen TEXT REGEX: how long it took is told; that two rounds are enough, test_watch shows without a clock.
-on_screen() {
+# dissents SENTINEL FIELD FILTER: a filter for that Sentinel's dissent about the field.
+dissents() {
+	echo "any(master.agreement.views[] | select(.sentinel == \"$1\").dissent[]; .about == \"$2\" and ($3))"
+}
+ALL_AGREE='(master.agreement | .agree and ([.views[] | select(.answers)] | length) == 3)'
+CAN_FAIL_OVER="(master | .readiness.verdict == \"yes\" and .forecast.candidate == \"$HOST:$R1\")"
+
+# expect_timed TEXT FILTER: prints how long it took. test_watch shows without a clock that two polls are enough.
+expect_timed() {
 	local began
 	began=$(now_ms)
-	check "$1" wait_screen "$2" 60
+	expect_fact "$1" "$2"
 	echo "# $1: $(($(now_ms) - began)) ms, two intervals are $((2 * INTERVAL * 1000))"
 }
 
@@ -78,17 +86,13 @@ wait_equal 60 "at first all agree" "true false" agreement
 wait_equal 60 "at first it can fail over" yes seen .readiness.verdict
 start_events "$WORK/events" "$TARGET"
 
-# --- what is always on the dashboard ---------------------------------------------------------------
+# --- while all is well -----------------------------------------------------------------------------
 
-screen_redoubt 80x24 -i "$INTERVAL" "$TARGET"
-check "80x24: it can fail over, and to whom" wait_screen "if it fails(: |, )($HOST:)?$R1\b"
-check "80x24: the candidate is marked" wait_screen "\b$R1 +replica up, candidate"
-screen_keys 6
-check "agreement: all three" wait_screen "all 3 Sentinels agree"
-check "agreement: the next master, and why" wait_screen "next: $HOST:$R1, the only one that can be promoted"
-screen_keys G
-check "agreement: which one cannot be promoted, and why" wait_screen "$HOST:$R2  cannot be promoted: replica-priority 0"
-screen_keys g
+watcher_start -i "$INTERVAL" "$TARGET"
+expect_fact "it can fail over, and to whom" "$CAN_FAIL_OVER"
+expect_fact "all three agree" "$ALL_AGREE"
+expect_fact "which one cannot be promoted, and why" \
+	"(master.forecast.excluded | map([.addr, .reasons])) == [[\"$HOST:$R2\", [\"priority-0\"]]]"
 
 # --- a silent split brain --------------------------------------------------------------------------
 
@@ -99,12 +103,11 @@ monitor_other() {
 	scli "$S2" sentinel set mymaster auth-pass "$PASSWORD" down-after-milliseconds 5000 failover-timeout 10000
 }
 monitor_other "$OTHER" >/dev/null
-on_screen "split brain: it heads the screen" "^ SPLIT BRAIN +two masters"
-check "split brain: who names whom" wait_screen "$HOST:$OTHER \(runs as master\): master for $HOST:$S2"
-check "split brain: the cell is marked" wait_screen "≠$HOST:$OTHER"
-screen_keys 1
-check "split brain: the tree is that of most Sentinels" wait_screen "\b$M +master +up"
-check "split brain: the failover may fail" wait_screen "failover may fail"
+expect_timed "split brain: its alert" 'alert("split-brain")'
+expect_fact "split brain: who names whom" \
+	"$(dissents "$HOST:$S2" master ".says == \"$HOST:$OTHER\"") and node($OTHER).role == \"master\""
+expect_fact "split brain: the master is that of most Sentinels" "master.addr == \"$HOST:$M\" and node($M).status == \"up\""
+expect_fact "split brain: the failover may fail" 'master.readiness.verdict == "doubtful"'
 wait_equal 60 "split brain: in the snapshot" "false true" agreement
 health_and_status() {
 	snapshot
@@ -112,17 +115,17 @@ health_and_status() {
 }
 wait_equal 60 "split brain: health and exit status" "critical 2" health_and_status
 wait_equal 60 "split brain: the view that disagrees" "$HOST:$S2" \
-	seen '.agreement.views[] | select(.stands_alone_with | index("master")) | .sentinel'
+	seen '.agreement.views[] | select(any(.dissent[]; .about == "master")) | .sentinel'
 in_text() {
 	redoubt --once "$TARGET" >"$WORK/text" 2>&1
-	grep -q "agreement  NO: split brain: two masters" "$WORK/text"
+	grep -Eq "agreement +NO" "$WORK/text"
 }
 wait_check 60 "split brain: in text as well" in_text
 wait_check 60 "+disagreement: critical, by the Sentinel that dissents, with its source" \
 	event_of +disagreement "$HOST:$S2" '.severity == "critical" and (.sources | length) == 1'
 monitor_other "$M" >/dev/null
 wait_check 60 "repaired: -disagreement" dissent_is_over
-check "repaired: all is well on the screen" wait_screen "^ ● OK" 90
+expect_fact "repaired: all is well" '.health == "ok" and .alerts == []' 90
 wait_equal 60 "repaired: all agree" "true false" agreement
 
 # --- a setting that differs ------------------------------------------------------------------------
@@ -130,10 +133,9 @@ wait_equal 60 "repaired: all agree" "true false" agreement
 for port in "$S1" "$S2" "$S3"; do
 	wait_for 90 "Sentinel sees all" sentinel_is_settled "$port" 2 2 || bail "Sentinel $port sees all again"
 done
-screen_keys 6
-check "all three again" wait_screen "all 3 Sentinels agree" 60
+expect_fact "all three again" "$ALL_AGREE"
 scli "$S3" sentinel set mymaster quorum 3 >/dev/null
-on_screen "another quorum: who, what, and what most say" "$HOST:$S3 disagrees for .*: quorum 3"
+expect_timed "another quorum: who, what, and what most say" "$(dissents "$HOST:$S3" quorum '.says == "3" and .most_say == "2"')"
 wait_equal 60 "another quorum: is no split brain" "false false" agreement
 wait_check 60 "another quorum: a warning" event_of +disagreement "$HOST:$S3" '.severity == "warning"'
 scli "$S3" sentinel set mymaster quorum 2 >/dev/null
@@ -141,21 +143,20 @@ wait_check 60 "the quorum again: over" dissent_is_over
 
 # --- too few Sentinels -----------------------------------------------------------------------------
 
-screen_keys 1
-check "it can fail over again" wait_screen "if it fails(: |, )($HOST:)?$R1\b" 60
+expect_fact "it can fail over again" "$CAN_FAIL_OVER"
 pause_node "$S2"
 pause_node "$S3"
-check "too few Sentinels: none comes by itself" wait_screen "NO automatic failover"
-check "too few Sentinels: how many there are" wait_screen "1 of 3 Sentinels"
+expect_fact "too few Sentinels: none comes by itself" 'alert("no-failover")'
+expect_fact "too few Sentinels: how many there are" 'master.sentinels | .reachable == 1 and .known == 3'
 wait_equal 60 "too few Sentinels: in the snapshot" doubtful seen .readiness.verdict
-screen_keys 6
-check "a silent Sentinel: since when" wait_screen "is silent, its last answer is ([4-9]|[1-9][0-9]|[0-9]+ m [0-9]+) s old"
+expect_fact "a silent Sentinel: since when" \
+	"any(master.agreement.views[]; .sentinel == \"$HOST:$S2\" and .answers == false and .age_ms >= 4000)"
 resume_node "$S2"
 resume_node "$S3"
-screen_keys 1
 # Both wake up with a clock that jumped by more than 2 s: TILT, for 30 s.
-check "they are back: TILT is a reason" wait_screen "TILT"
-screen_stop
+expect_fact "they are back: TILT is a reason" \
+	'([.sentinels[] | select(.tilt)] | length) >= 2 and any(master.readiness | .message, .reasons[]; contains("TILT"))'
+watcher_stop
 
 # --- a Sentinel that is cut off --------------------------------------------------------------------
 
@@ -219,7 +220,7 @@ cat >"$WORK/far-server" <<-END
 END
 chmod +x "$WORK/far-server"
 start_node "$M" "bind $HERE"
-start_node "$R1" "bind $HERE" "replicaof $HERE $M"
+start_node "$R1" "bind $HERE" "replicaof $HERE $M" "replica-priority 10"
 start_node "$R2" "bind $HERE" "replicaof $HERE $M"
 for port in "$R1" "$R2"; do
 	wait_for 60 "replica is linked" linked "$port" || bail "replica $port synchronises"
@@ -233,15 +234,14 @@ for port in "$S1" "$S2" "$S3"; do
 	wait_for 90 "Sentinel sees all" sentinel_is_settled "$port" 2 2 || bail "Sentinel $port sees all"
 done
 TARGET=$HERE:$S1
-screen_redoubt 100x30 -i "$INTERVAL" "$TARGET"
-check "the set in two places: it can fail over" wait_screen "failover ok|if it fails"
+watcher_start -i "$INTERVAL" "$TARGET"
+expect_fact "the set in two places: it can fail over" 'master.readiness.verdict == "yes"'
 far ip route add blackhole "$HERE/32"
 lost_them() {
 	[[ $(sentinel_field "$S3" flags) == *s_down* ]]
 }
 check "cut off: the Sentinel has lost the rest" wait_for 60 "s_down" lost_them
-screen_keys 6
-check "cut off: it disagrees with its flags" wait_screen "$THERE:$S3 disagrees .*flags s_down"
+expect_fact "cut off: it disagrees with its flags" "$(dissents "$THERE:$S3" flags '.says | contains("s_down")')"
 names_another() {
 	sentinel_master "$1" | grep "^$HERE:" | grep -vFx "$HERE:$M"
 }
@@ -249,15 +249,15 @@ failed_over() {
 	[[ $(scli "$S1" sentinel failover mymaster) == OK ]] || names_another "$S1"
 }
 # It takes the old master for down, so it may hold an epoch of its own tries: the others are asked.
-wait_for 60 "a failover is taken" failed_over
+retry_for 60 "a failover is taken" failed_over
 switched() {
 	names_another "$S1" && names_another "$S2"
 }
 wait_for 120 "the switch" switched || bail "the failover ends" "$(tail -n 5 "$WORK/$S1/node.log")"
 wait_equal 60 "cut off: it names the old master" "$HERE:$M" sentinel_master "$S3"
-on_screen "cut off: with the old master it disagrees" "$THERE:$S3 disagrees .*master $HERE:$M"
-check "cut off: a split brain once the switch has settled" wait_screen "SPLIT BRAIN.* two masters" 60
+expect_timed "cut off: with the old master it disagrees" "$(dissents "$THERE:$S3" master ".says == \"$HERE:$M\"")"
+expect_fact "cut off: a split brain once the switch has settled" 'alert("split-brain") and master.agreement.split_brain'
 far ip route del blackhole "$HERE/32"
-check "together again: all three agree" wait_screen "all 3 Sentinels agree" 120
+expect_fact "together again: all three agree" "$ALL_AGREE" 120
 
 finish
