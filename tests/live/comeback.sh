@@ -5,6 +5,8 @@
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=failovers/steps.sh
+. "$(dirname "$0")/failovers/steps.sh"
 need_redoubt
 
 free_ports 2
@@ -22,48 +24,63 @@ start_writer() {
 	disown
 }
 
+# advises TEXT: a filter. Advice names a server by its port here.
+advises() {
+	echo "any(.todo[]; test(\"$1\"))"
+}
+
+# clients_back COUNT: a filter. Only the headline has these numbers.
+clients_back() {
+	echo "(.headline | contains(\"$1 of 2 \"))"
+}
+
+ALL_WELL="$(state_is OK) and .health == \"ok\" and .writes.ok"
+NEW_LEADS="master.addr == ($NEW | address)"
+
 start_writer "$OLD"
 start_writer "$OLD"
-screen_redoubt 200x24 --record "$RECORDING" "127.0.0.1:$OLD"
-wait_screen 'OK  clients can write' 60 || bail "all is well at first"
+watcher_start --record "$RECORDING" "127.0.0.1:$OLD"
+wait_for 60 "all is well" fact_holds "$ALL_WELL and replica($NEW).link == \"up\"" || bail "all is well at first"
 
 cli "$OLD" config set maxmemory 1 >/dev/null
-wait_screen 'NO WRITES' || bail "the master refuses writes"
+wait_for 60 "no writes" fact_holds 'alert("no-writes")' || bail "the master refuses writes"
 cli "$OLD" config set maxmemory 0 >/dev/null
-check "libraries get time to try again" wait_screen "^ RECOVERING  $OLD takes writes; clients may still be retrying"
-check "then all is well" wait_screen 'OK  clients can write' 40
+expect_fact "libraries get time to try again" "$(state_is RECOVERING) and .writes.ok"
+expect_fact "then all is well" "$ALL_WELL"
 
 cli "$NEW" config set replica-read-only no >/dev/null
 start_writer "$NEW"
-check "writes that a replica takes are told" \
-	wait_screen "WARNING  replica $NEW takes writes of a client at 127.0.0.1 that its master never gets .* send a client at 127.0.0.1 to $OLD"
-snapshot_says() { redoubt --once --timeout 3 "127.0.0.1:$OLD" | grep -E -- "$1"; }
-wait_check 30 "by --once as well" snapshot_says 'warning: WARNING .* that its master never gets'
+REPLICA_WRITTEN=".health == \"warning\" and any(.alerts[]; .addr == ($NEW | address) and (.message | contains(\"replica-read-only\")))"
+expect_fact "writes that a replica takes are told" "$REPLICA_WRITTEN and $(advises "127.0.0.1 .*$OLD")"
+wait_check 30 "by --once as well" once_holds "$REPLICA_WRITTEN" --timeout 3 "127.0.0.1:$OLD"
 signal_child KILL "$WRITER"
-check "until the client has gone" wait_screen 'OK  clients can write' 30
+expect_fact "until the client has gone" "$ALL_WELL"
 start_writer "$NEW"
 cli "$NEW" replicaof no one >/dev/null
-check "two masters that are both written to are told" \
-	wait_screen "TWO MASTERS  $NEW was promoted .*beside $OLD, and clients write to both"
+expect_fact "two masters that are both written to are told" \
+	"$(state_is 'TWO MASTERS') and .health == \"warning\" and (.headline | test(\"$NEW .*$OLD.* both\"))"
 signal_child KILL "$WRITER"
-check "without writes to both, each is a master of its own" wait_screen 'OK  clients can write to all 2 masters'
+expect_fact "without writes to both, each is a master of its own" "$ALL_WELL and (.masters | length) == 2"
 cli "$NEW" config set replica-read-only yes >/dev/null
 cli "$NEW" replicaof 127.0.0.1 "$OLD" >/dev/null
-wait_screen "OK  clients can write. $OLD is master" 60 || bail "the set is one again"
+wait_for 60 "one set" fact_holds "$ALL_WELL and [.masters[].addr] == [$OLD | address] and replica($NEW).link == \"up\"" ||
+	bail "the set is one again"
 
 kill_node "$OLD"
-wait_screen 'NO MASTER' || bail "the master is gone"
+wait_for 60 "no master" fact_holds 'alert("no-master")' || bail "the master is gone"
 cli "$NEW" replicaof no one >/dev/null
-check "the clients of a new master are counted" wait_screen "RECOVERING  $NEW is master \(was $OLD\); 0 of 2 clients are back"
-check "if none comes, that is a warning" \
-	wait_screen "WARNING  master $NEW has had no write in the .* since it took over from $OLD: 0 of 2 clients are back  to do: send clients from $OLD to $NEW" 60
+expect_fact "the clients of a new master are counted" "$(state_is RECOVERING) and $NEW_LEADS and $(clients_back 0)"
+expect_fact "if none comes, that is a warning" \
+	"$(state_is WARNING) and alert(\"warning\"; $NEW) and $(clients_back 0) and $(advises "$OLD .*$NEW")" 90
 told() {
-	"$REDOUBT" --replay "$RECORDING" --events | grep 'has had no write'
+	"$REDOUBT" --replay "$RECORDING" --events --format json |
+		jq -e -n --arg addr "127.0.0.1:$NEW" 'any(inputs; .event == "+problem" and .addr == $addr and (.detail | contains("0 of 2 ")))'
 }
 wait_check 30 "the log has it" told
 start_writer "$NEW"
-check "the first write ends it" wait_screen "RECOVERING  $NEW is master .*1 of 2 clients is back"
+expect_fact "the first write ends it" "$(state_is RECOVERING) and $NEW_LEADS and $(clients_back 1)"
 start_writer "$NEW"
-check "and the last client the recovery" wait_screen "RECOVERED  $NEW is master"
+expect_fact "and the last client the recovery" "$(state_is RECOVERED) and $NEW_LEADS"
+check "the warning was clients-missing" logged ' -problem .* clients-missing '
 
 finish
