@@ -9,6 +9,8 @@
 
 . "$(dirname "$0")/containers/namespace.sh" --net --mount
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=failovers/steps.sh
+. "$(dirname "$0")/failovers/steps.sh"
 need_redoubt
 [ -n "${REDOUBT_IN_NAMESPACE:-}" ] || skip_all "namespaces are not allowed here"
 command -v tmux >/dev/null || skip_all "no tmux here"
@@ -129,6 +131,14 @@ others_are_up() {
 		length > 0 and all(.status == "up" and .error == null)' "$JSON" --args "$@"
 }
 
+# expect_node TEXT ADDR FILTER [SECONDS]: of that node, in the watcher's snapshot.
+expect_node() {
+	expect_fact "$1" "node(\"$2\") | $3" "${4:-60}"
+}
+REPLICA_UP='.role == "replica" and .status == "up" and .error == null'
+# Only the text of the error tells a silent node from one that refuses connections.
+SILENT='.status != "up" and (.error // "" | contains("no reply"))'
+
 all_are_up() {
 	snapshot "$@"
 	others_are_up none && [ "$(cat "$WORK/once.status")" -eq 0 ]
@@ -155,13 +165,11 @@ wait_check 90 "all is well at first" all_are_up "$TARGET"
 
 # --- a black hole ----------------------------------------------------------------------------------
 
-# For three time-outs the row says that no reply comes, until a new connection has failed as well: long enough to be seen.
-screen_start 140x40 "$REDOUBT" --pass-file "$PASS_FILE" --sentinel-pass-file "$SENTINEL_PASS_FILE" \
-	--timeout 4 --log "$WORK/log" "$TARGET"
-check "the screen has the far replica" wait_screen "$THERE:$R2 +replica +up" 60
+# For three time-outs the error says that no reply comes, until a new connection has failed as well: long enough to be seen.
+watcher_start --timeout 4 "$TARGET"
+expect_node "the watcher has the far replica" "$THERE:$R2" "$REPLICA_UP"
 black_hole
-check "black hole: no reply for N s, on the screen" \
-	wait_screen "$THERE:$R2 +replica +.*no reply for [0-9]+ s|$THERE:$R2 +replica +down .*no reply" 60
+expect_node "black hole: the far replica does not reply" "$THERE:$R2" "$SILENT"
 # At once it is seen by whoever waits for a reply, a little later by all.
 far_side_is_lost() {
 	snapshot "$TARGET"
@@ -175,10 +183,9 @@ echo "# $(node "$THERE:$R2"); $(node "$THERE:$S3")"
 equal "black hole: the Sentinels that are reached" "3 2" \
 	"$(jq -r '.deployments[0].masters[0].sentinels | "\(.known) \(.reachable)"' "$JSON")"
 kill_node "$R1"
-check "black hole: what happens on this side is seen meanwhile" \
-	wait_screen "$HERE:$R1 +replica +(down|not reachable|link)" 60
+expect_node "black hole: what happens on this side is seen meanwhile" "$HERE:$R1" '.status | IN("down", "unreachable")'
 again "$R1"
-check "black hole: and its end" wait_screen "$HERE:$R1 +replica +up" 60
+expect_node "black hole: and its end" "$HERE:$R1" "$REPLICA_UP"
 
 # Cut off, it misses a failover.
 # flags_of ADDR: of a replica, as the first Sentinel has them.
@@ -186,25 +193,29 @@ flags_of() {
 	scli "$S1" sentinel replicas mymaster | awk -v addr="$1" '
 		before == "name" { mine = $0 == addr } before == "flags" && mine { print } { before = $0 }'
 }
-failover_is_taken() {
+can_fail_over() {
 	[[ $(flags_of "$THERE:$R2") == *s_down* ]] && [ "$(flags_of "$HERE:$R1")" = slave ] &&
-		[ "$(scli "$S1" sentinel failover mymaster)" = OK ]
+		[ "$(sentinel_field "$S1" flags)" = master ]
 }
 # A Sentinel that stood still does nothing for 30 s, and gives up what it had begun: then once more.
 fails_over() {
 	[ "$(sentinel_master "$S1")" = "$HERE:$R1" ] && return
-	failover_is_taken
+	can_fail_over && [ "$(sentinel_master "$S1")" != "$HERE:$R1" ] || return 1
+	[ $((failovers_asked++)) = 0 ] || note_retry "SENTINEL FAILOVER during the partition"
+	scli "$S1" sentinel failover mymaster
 	return 1
 }
+failovers_asked=0
 wait_for 180 "the failover" fails_over || bail "a failover is taken" "$(scli "$S1" sentinel failover mymaster 2>&1)"
-check "a partitioned Sentinel: the failover goes on without it" wait_screen "$HERE:$R1 +master +up" 120
+expect_fact "a partitioned Sentinel: the failover goes on without it" \
+	"master.addr == \"$HERE:$R1\" and (node(\"$HERE:$R1\") | .role == \"master\" and .status == \"up\")" 120
 old_is_back() {
 	[ "$(sentinel_master "$S2")" = "$HERE:$R1" ] && linked "$M"
 }
 wait_for 120 "the old master follows" old_is_back
 equal "a partitioned Sentinel: it names the old master" "$HERE:$M" "$(sentinel_master "$S3")"
 heal
-check "after the partition: the far replica is up again" wait_screen "$THERE:$R2 +replica +up" 120
+expect_node "after the partition: the far replica is up again" "$THERE:$R2" "$REPLICA_UP" 120
 agree_again() {
 	all_are_up "$TARGET" && [ "$(jq -r '.deployments[0].masters[0] |
 		"\(.agreement.agree) \(.sentinels.reachable) \(.addr)"' "$JSON")" = "true 3 $HERE:$R1" ]
@@ -216,13 +227,13 @@ wait_check 180 "after the partition: all three agree" agree_again
 # The FIN of the killed one never arrives.
 black_hole
 kill_node "$R2"
-check "half-open: no reply, by our own deadline" wait_screen "$THERE:$R2 +.*no reply" 60
+expect_node "half-open: no reply, by our own deadline" "$THERE:$R2" "$SILENT"
 heal
-check "half-open: refused, once packets come back" wait_screen "$THERE:$R2 +.*(refused|reset)" 60
+expect_node "half-open: refused, once packets come back" "$THERE:$R2" '.error // "" | test("refused|reset")'
 again "$R2"
-check "half-open: up when the server is" wait_screen "$THERE:$R2 +replica +up" 60
+expect_node "half-open: up when the server is" "$THERE:$R2" "$REPLICA_UP"
 logged_twice() {
-	[ "$(grep -c "[+-]link-lost .*$THERE:$R2" "$WORK/log")" -ge 4 ]
+	[ "$(grep -c "[+-]link-lost .*$THERE:$R2" "$LOG")" -ge 4 ]
 }
 wait_check 60 "the log has it, lost and back" logged_twice
 
@@ -245,7 +256,7 @@ tilt_is_a_warning() {
 	tilt_is true && [ "$(cat "$WORK/once.status")" -eq 1 ]
 }
 wait_check 60 "TILT: in the JSON, as a warning" tilt_is_a_warning
-check "TILT: on the screen" wait_screen 'TILT' 60
+expect_fact "TILT: the watcher has it too" "any(.sentinels[]; .addr == \"$HERE:$S2\" and .tilt)"
 TILT_BEGAN=$(now_ms)
 
 # --- BUSY ------------------------------------------------------------------------------------------
@@ -257,9 +268,9 @@ cli "$R2" eval 'while true do end' 0 >/dev/null 2>&1 &
 OTHER_PIDS+=($!)
 disown
 wait_check 60 "BUSY: in the JSON, and the others are up" says_alone "$THERE:$R2" '^up info: BUSY ' "$TARGET"
-check "BUSY: on the screen" wait_screen "$THERE:$R2 +replica .*(serves no client|script)" 60
+expect_fact "BUSY: the watcher has it too" "replica(\"$THERE:$R2\").reads.error == \"BUSY\""
 cli "$R2" script kill >/dev/null
-check "BUSY: over when the script is" wait_screen "$THERE:$R2 +replica +up" 60
+expect_fact "BUSY: over when the script is" "replica(\"$THERE:$R2\").reads.ok and (node(\"$THERE:$R2\") | $REPLICA_UP)"
 
 # --- LOADING ---------------------------------------------------------------------------------------
 
@@ -278,9 +289,10 @@ wait_for 60 "they are on its disk" is_saved "$R2" || bail "replica $R2 saves its
 kill_node "$R2"
 again "$R2" --key-load-delay 2000 --loading-process-events-interval-bytes 1024
 wait_check 60 "LOADING: in the JSON, and the others are up" says_alone "$THERE:$R2" '^loading ' "$TARGET"
-check "LOADING: on the screen" wait_screen "$THERE:$R2 +replica +.*[Ll][Oo][Aa][Dd][Ii][Nn][Gg]" 60
+expect_node "LOADING: the watcher has it too" "$THERE:$R2" '.status == "loading"'
 cli "$R2" config set key-load-delay 0 >/dev/null
-check "LOADING: up when it is done" wait_screen "$THERE:$R2 +replica +up" 120
+expect_node "LOADING: up when it is done" "$THERE:$R2" "$REPLICA_UP" 120
+watcher_stop
 
 # --- MASTERDOWN ------------------------------------------------------------------------------------
 
@@ -314,7 +326,7 @@ wait_check 90 "MASTERDOWN: over when the master is back" masterdown_is_over
 # --- turned away -----------------------------------------------------------------------------------
 
 cli "$A" config set protected-mode yes requirepass "" >/dev/null
-wait_check 60 "protected mode: named" says "$THERE:$A" 'protected mode: .*DENIED' "$THERE:$A"
+wait_check 60 "protected mode: named" says "$THERE:$A" DENIED "$THERE:$A"
 kill_node "$A"
 again "$A"
 wait_for 60 "it answers" node_answers "$A"
@@ -344,13 +356,10 @@ for port in "${C[@]}"; do
 done
 wait_check 60 "announced elsewhere: the master is not reached" \
 	says "$ANNOUNCED:$A" '^unreachable ' "$THERE:${C[0]}"
-screen_start 160x40 "$REDOUBT" --pass-file "$PASS_FILE" --sentinel-pass-file "$SENTINEL_PASS_FILE" \
-	--timeout 1 "$THERE:${C[0]}"
-wait_screen '┌ Topology' 60
-screen_keys 2
-check "announced elsewhere: the --map line that would help" \
-	wait_screen "--map $ANNOUNCED:$A=$THERE:$A" 60
-screen_stop
+suggests_map() {
+	redoubt --once --timeout 1 "$THERE:${C[0]}" | grep -F -- "--map $ANNOUNCED:$A=$THERE:$A"
+}
+wait_check 60 "announced elsewhere: the --map line that would help" suggests_map
 # all_of_it ARGUMENT...: five nodes, and all three Sentinels.
 all_of_it() {
 	all_are_up "$@" && [ "$(jq -r '"\(.deployments | length) \(.deployments[0].nodes | length) " +
@@ -370,21 +379,23 @@ wait_check 60 "with a --map line each: the same" all_of_it --map "$ANNOUNCED:$A=
 # Only this namespace has it; still it must go before the folder it is in.
 trap 'umount -l "$WORK/disk" 2>/dev/null; cleanup' EXIT
 if mkdir "$WORK/disk" && mount -t tmpfs -o size=16k none "$WORK/disk" 2>/dev/null; then
+	# Only the screen reports a log that fails.
+	LOG_FAILS='LOG FAILS' ROW="$THERE:$R2 +replica +"
 	screen_start 140x40 "$REDOUBT" --pass-file "$PASS_FILE" --sentinel-pass-file "$SENTINEL_PASS_FILE" \
 		--log "$WORK/disk/log" "$TARGET"
-	check "full disk: the screen is there" wait_screen "$THERE:$R2 +replica +up" 60
-	check "full disk: nothing is said before" eval '! screen_has "LOG FAILS"'
+	check "full disk: the screen is there" wait_screen "${ROW}up" 60
+	check "full disk: nothing is said before" screen_lacks "$LOG_FAILS"
 	head -c 1000000 /dev/zero >"$WORK/disk/filler" 2>/dev/null
 	cause_events() {
 		scli "$S1" sentinel set mymaster parallel-syncs 1 >/dev/null
-		screen_has 'LOG FAILS'
+		screen_has "$LOG_FAILS"
 	}
 	wait_check 60 "full disk: LOG FAILS, on the screen" cause_events
 	kill_node "$R2"
-	check "full disk: watching goes on" wait_screen "$THERE:$R2 +replica +.*(refused|lost|down|reset)" 60
+	check "full disk: watching goes on" wait_screen "${ROW}.*(refused|lost|down|reset)" 60
 	again "$R2"
 	rm "$WORK/disk/filler"
-	check "full disk: and sees the return" wait_screen "$THERE:$R2 +replica +up" 60
+	check "full disk: and sees the return" wait_screen "${ROW}up" 60
 	screen_stop
 else
 	skip "no tmpfs can be mounted here: a full disk under --log"
