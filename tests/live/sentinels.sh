@@ -113,7 +113,7 @@ if server_has 602; then
 	wait_check 60 "Sentinels that do not let each other in: no automatic failover" says 1 "$(fault no-quorum)"
 	kill_node "$M"
 	wait_check 60 "the master dies, and nothing will come of it" \
-		says 2 '.summary | test("down.* no automatic failover: the Sentinels do not reach each other")'
+		says 2 "any(.alerts[]; .id == \"no-master\") and $(fault no-quorum) and (.summary | contains(\$faults[0].means))"
 else
 	skip "no sentinel-pass before 6.2"
 fi
