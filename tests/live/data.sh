@@ -6,6 +6,8 @@
 . "$(dirname "$0")/lib.sh"
 # shellcheck source=doctor/findings.sh
 . "$(dirname "$0")/doctor/findings.sh"
+# shellcheck source=failovers/steps.sh
+. "$(dirname "$0")/failovers/steps.sh"
 need_redoubt
 
 KEYS=5000
@@ -111,10 +113,9 @@ synchronisations=$(events +resync "$REPLICA")
 cli "$REPLICA" config set masterauth wrong >/dev/null
 cli "$REPLICA" client kill type master >/dev/null
 wait_check 90 "a refused replica is told once" has_event +replica-stuck "$REPLICA"
-says_what_to_check() {
-	redoubt --once "127.0.0.1:$REPLICA" | grep "can't reach its master for .*: check masterauth, address, network"
-}
-wait_check 60 "what to look at" says_what_to_check
+wait_check 60 "what to look at" once_holds \
+	"replica($REPLICA).link == \"down\" and any(.alerts[]; .id == \"replica\" and (.message + .advice | contains(\"masterauth\")))" \
+	"127.0.0.1:$REPLICA"
 equal "no +resync for what was refused" "$synchronisations" "$(events +resync "$REPLICA")"
 cli "$REPLICA" config set masterauth "$PASSWORD" >/dev/null
 wait_check 90 "and that it is over" has_event -replica-stuck "$REPLICA"
@@ -143,8 +144,7 @@ tries_again() {
 }
 wait_for 60 "more tries" tries_again
 equal "once" 1 "$(events +replica-stuck "$LOADED")"
-check "with its number" jq -e --arg addr "127.0.0.1:$LOADED" -n \
-	'first(inputs | select(.event == "+replica-stuck" and .addr == $addr and (.detail | test("failed [0-9]+ times in a row"))))' "$EVENTS"
+wait_check 60 "with its number" recording_holds "$WORK/rec" "replica($LOADED).full_syncs_failed >= 3"
 check "and few +resync before it" test "$(events +resync "$LOADED")" -le 3
 OPTIONS=(--replay "$WORK/rec") ONE=
 wait_check 60 "and the doctor names it" found resync-loop
