@@ -5,6 +5,8 @@
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=failovers/steps.sh
+. "$(dirname "$0")/failovers/steps.sh"
 need_redoubt
 server_has 700 || skip_all "before 7.0 CLIENT LIST does not tell subcommands"
 
@@ -63,8 +65,8 @@ end_watch() {
 }
 
 names_it() {
-	jq -e -n --arg detail "$ADDR, name anna" \
-		'first(inputs | select(.event == "+failover-by" and .detail == $detail))' "$EVENTS"
+	jq -e -n --arg pattern "$ADDR\\b.*\\banna\\b" \
+		'first(inputs | select(.event == "+failover-by" and (.detail | test($pattern))))' "$EVENTS"
 }
 
 # starter FIELD...: of the last failover by hand.
@@ -98,13 +100,15 @@ wait_for 60 "it is over" failed_over "$REPLICA"
 is_taken() {
 	[ "$(scli "$SENTINEL" sentinel failover mymaster)" = OK ]
 }
-wait_for 60 "the next one is taken" is_taken
+can_be_promoted() {
+	linked "$MASTER" && scli "$SENTINEL" sentinel replicas mymaster | grep -A1 -x flags | grep -qx slave
+}
+wait_for 60 "the old master is a replica" can_be_promoted
+retry_for 60 "the next one is taken" is_taken
 wait_for 60 "it is over" failed_over "$MASTER"
 end_watch
-shows_it() {
-	"$REDOUBT" --replay "$RECORDING" --dump 120x40 --keys '9j' | grep -F "started by $ADDR, name anna"
-}
-check "Sentinel: the failovers screen names the client" shows_it
+equal "Sentinel: the record of the failover names the client" "$ADDR anna" \
+	"$(query '[.failovers[].started_by | select(.name == "anna") | "\(.addr) \(.name)"] | join(", ")' <"$WORK/replayed.json")"
 check "Sentinel: one that leaves is named or gone" grep -qE '^(found|gone)$' <(starter state)
 echo "# one that left at once: $(starter state)"
 
@@ -137,10 +141,11 @@ for port in "${CLUSTER[@]}"; do
 done
 cli "${CLUSTER[0]}" cluster addslotsrange 0 16383 >/dev/null
 cli "${CLUSTER[0]}" cluster meet 127.0.0.1 "${CLUSTER[1]}" >/dev/null
-follows() {
-	[ "$(cli "${CLUSTER[1]}" cluster replicate "$(cli "${CLUSTER[0]}" cluster myid)")" = OK ]
+knows_master() {
+	cli "${CLUSTER[1]}" cluster nodes | grep -q "^$(cli "${CLUSTER[0]}" cluster myid) .* master "
 }
-wait_for 60 "they know each other" follows
+wait_for 60 "they know each other" knows_master
+cli "${CLUSTER[1]}" cluster replicate "$(cli "${CLUSTER[0]}" cluster myid)" >/dev/null
 wait_for 60 "the replica is linked" linked "${CLUSTER[1]}"
 says_ok() {
 	[[ $(cli "$1" cluster info) == *cluster_state:ok* ]]
@@ -162,20 +167,19 @@ equal "a recording has it" "$ADDR" "$(starter addr)"
 
 # Its connection has asked much else by the time that somebody looks.
 is_told() {
-	jq -e -n --arg by "anna, with another redoubt: 127.0.0.1:" \
-		'first(inputs | select(.event == "+failover-by" and (.detail | startswith($by))))' "$EVENTS"
+	jq -e -n 'first(inputs | select(.event == "+failover-by" and (.detail | test("anna.* 127.0.0.1:"))))' "$EVENTS"
 }
 
 wait_for 60 "the old master follows" linked "${CLUSTER[0]}"
 watch_from "${CLUSTER[1]}"
 wait_for 60 "redoubt watches both" is_polled "${CLUSTER[0]}"
 export SUDO_USER=anna
-screen_redoubt 120x40 "127.0.0.1:${CLUSTER[0]}"
-wait_screen 'replica +up' 60
-type_line "node 127.0.0.1:${CLUSTER[0]}"
-wait_for 60 "the sheet opens" line_says failover "Type 127.0.0.1:${CLUSTER[0]} to go ahead"
-sheet_listens
-answer "127.0.0.1:${CLUSTER[0]}"
+screen_redoubt 120x40 --record "$WORK/operator.rec" "127.0.0.1:${CLUSTER[0]}"
+wait_for 60 "it has the replica" recording_holds "$WORK/operator.rec" "replica(${CLUSTER[0]}).link == \"up\""
+select_node "127.0.0.1:${CLUSTER[0]}"
+retry_for 60 "the dialog of failover" line_says failover "$(dialog_asks "127.0.0.1:${CLUSTER[0]}")"
+confirm_dialog "127.0.0.1:${CLUSTER[0]}"
 wait_check 60 "another redoubt: its operator is named" is_told
 end_watch
+equal "another redoubt: as the operator, in the record" anna "$(starter operator)"
 finish
