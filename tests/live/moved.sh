@@ -5,6 +5,8 @@
 # shellcheck disable=SC2317,SC2016
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=failovers/steps.sh
+. "$(dirname "$0")/failovers/steps.sh"
 need_redoubt
 command -v tmux >/dev/null || skip_all "no tmux here"
 
@@ -35,18 +37,23 @@ is_whole() {
 check "they have lost each other" eval '! is_whole "${NEW[0]}"'
 
 screen_redoubt 120x44 --log "$LOG" "${NEW[@]/#/127.0.0.1:}"
+wait_screen "${NEW[0]}" 60
+has_met() {
+	[ "$(verified_count meet)" -gt "$1" ]
+}
 # take_back PORT: unless the others have found it already.
 take_back() {
 	is_whole "$1" && return
 	leave_sheet
 	screen_keys Escape
-	type_line "node 127.0.0.1:$1"
-	wait_screen "Node +127.0.0.1:$1" 10 && line_says meet "Type 127.0.0.1:$1 to go ahead" || return 1
-	screen_has "CLUSTER MEET 127.0.0.1 $1" && sheet_listens && answer "127.0.0.1:$1" &&
-		wait_screen 'Done: it and [1-5] of [1-5] others know each other' 60
+	local before
+	before=$(verified_count meet)
+	select_node "127.0.0.1:$1" && line_says meet "$(dialog_asks "127.0.0.1:$1")" || return 1
+	screen_has "CLUSTER MEET 127.0.0.1 $1" && confirm_dialog "127.0.0.1:$1" &&
+		wait_for 60 "it is verified" has_met "$before"
 }
 for port in "${NEW[@]:1}"; do
-	check "$port is taken back, or was found" wait_for 150 "that sheet" take_back "$port"
+	check "$port is taken back, or was found" retry_for 150 "meet of $port" take_back "$port"
 done
 for port in "${NEW[@]}"; do
 	wait_check 120 "$port sees the whole cluster" is_whole "$port"
@@ -56,6 +63,6 @@ all_keys() {
 	for i in {1..200}; do [ "$(cli "${NEW[0]}" -c get "key:$i")" = "$i" ] || return 1; done
 }
 wait_check 60 "all keys are there" all_keys
-grep -c 'meet verified' "$LOG" | sed 's/^/# sent so often: /'
+verified_count meet | sed 's/^/# sent so often: /'
 screen_stop
 finish
