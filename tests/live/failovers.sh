@@ -10,6 +10,8 @@
 # shellcheck disable=SC2317,SC2016
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=failovers/steps.sh
+. "$(dirname "$0")/failovers/steps.sh"
 need_redoubt
 
 MANUAL=${1:-2}
@@ -295,7 +297,7 @@ fail_over() {
 		kill_node "$MASTER"
 	else
 		# Right after another change it may be refused for a moment.
-		wait_for 90 "a failover is taken" is_taken
+		retry_for 90 "a failover is taken" is_taken
 	fi
 }
 
