@@ -5,6 +5,8 @@
 # shellcheck disable=SC2317,SC2016
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=failovers/steps.sh
+. "$(dirname "$0")/failovers/steps.sh"
 need_redoubt
 
 JSON=$WORK/snapshot.json
@@ -40,12 +42,16 @@ says() {
 	return 1
 }
 
-lacks() { # of the text that was printed last
-	! grep -q -- "$1" "$WORK/text"
+# lacks_map_hint ADDRESS ARGUMENT...: the text has that address, and no --map option for it.
+lacks_map_hint() {
+	says "$@" && ! grep -E -- "--map ${1%:*}(:${1##*:})?=" "$WORK/text"
 }
 
+CALM='.health == "ok" and .alerts == [] and all(.masters[]; .status == "ok") and
+	all((.masters, .shards)[]; .readiness.verdict == "yes")'
+
 is_calm() {
-	! redoubt --once "${MAP[@]}" "$1" | sed '/^ doctor /,$d' | grep -E 'NO failover|sdown|doubtful|critical|warning'
+	once_holds "$CALM" "${MAP[@]}" "$1"
 }
 
 # --- a cluster -----------------------------------------------------------------------------------
@@ -57,7 +63,7 @@ wait_check 60 "one node of a cluster: nothing is wrong" is_calm "$ONE"
 wait_equal 60 "its health, and that each shard can fail over" "0 ok yes yes yes" \
 	seen_as '"\(.health) \([.deployments[0].shards[].readiness.verdict] | join(" "))"' "$ONE"
 wait_check 60 "one line says what can't be reached, and what would help" \
-	says '1 of 6 members report that all is well; the others can.t be reached from here: use --map' "$ONE"
+	once_holds '.headline | test("1 of 6 .*--map")' "${MAP[@]}" "$ONE"
 
 victim() { # a master other than the one that answers
 	cli "${C[0]}" cluster nodes | awk '/master/ && !/myself/ { sub(/@.*/, "", $2); sub(/.*:/, "", $2); print $2; exit }'
@@ -70,8 +76,9 @@ flagged() { cli "${C[0]}" cluster nodes | grep -q ":$V@.* master,fail "; }
 wait_for 90 "the cluster flags it" flagged || bail "the cluster flags it"
 wait_equal 60 "a shard without master: critical" "2 critical" seen_as .health "$ONE"
 wait_check 60 "its master is down since the others lost it, not since this look" \
-	says "127.0.0.1:$V +master +down .*down ([5-9]|[1-9][0-9]|[0-9]+ m [0-9]+) s: Connection refused" "$ONE"
-check "no hint on NAT for a dead one" lacks "127.0.0.1:$V .*NAT"
+	once_holds "(node($V) | .role == \"master\" and .status == \"down\" and (.error | contains(\"refused\"))) and
+		any(.alerts[]; .severity == \"critical\" and .age_ms >= 5000)" "${MAP[@]}" "$ONE"
+check "no hint on NAT for a dead one" lacks_map_hint "127.0.0.1:$V" "$ONE"
 for port in "${C[@]}"; do
 	[ -z "${NODE_PID[$port]:-}" ] || kill_node "$port"
 done
@@ -91,9 +98,9 @@ ONE=127.0.0.1:${S[0]}
 wait_check 60 "one Sentinel: nothing is wrong" is_calm "$ONE"
 wait_equal 60 "one Sentinel: its health, and whether it can fail over" "0 ok yes ok" \
 	seen_as '"\(.health) \(.deployments[0].masters[0] | "\(.readiness.verdict) \(.status)")"' "$ONE"
-screen_redoubt 120x30 "${MAP[@]}" "$ONE"
-check "the screen says so, too" wait_screen 'OK +1 of 5 members report that all is well' 60
-screen_stop
+watcher_start "${MAP[@]}" "$ONE"
+expect_fact "a running redoubt says so, too" "$CALM and (.headline | contains(\"1 of 5 \"))"
+watcher_stop
 
 # Two replicas behind a gateway: their master sees both at an address where nobody listens.
 start_node "$B" "replicaof 127.0.0.1 $MASTER" "replica-announce-ip 127.0.0.1" "replica-announce-port $NOWHERE"
@@ -101,16 +108,16 @@ cli "$A" config set replica-announce-port "$NOWHERE" >/dev/null
 cli "$A" client kill type master >/dev/null
 MAP=()
 wait_check 60 "two replicas at one address that leads nowhere: what to set" \
-	says "127.0.0.1:$NOWHERE .*2 replicas announce: set replica-announce-ip" "$ONE"
-check "and no hint that would not help" lacks NAT
+	says "127.0.0.1:$NOWHERE .*\b2 .*replica-announce-ip" "$ONE"
+check "and no hint that would not help" lacks_map_hint "127.0.0.1:$NOWHERE" "$ONE"
 kill_node "$A"
 kill_node "$B"
 
 # The only one that holds data dies while the Sentinels answer each second.
-screen_redoubt 120x30 "$ONE"
-wait_screen "127.0.0.1:$MASTER +master" 60
+screen_redoubt 120x30 --record "$WORK/rec" "$ONE"
+wait_for 60 "redoubt has the master" recording_holds "$WORK/rec" "node($MASTER).status == \"up\""
 kill_node "$MASTER"
-check "it is dead for some seconds" wait_screen 'NO MASTER +for ([6-9]|[1-9][0-9]|[0-9]+ m [0-9]+) s' 90
+wait_check 90 "it is dead for some seconds" recording_holds "$WORK/rec" 'any(.alerts[]; .id == "no-master" and .age_ms >= 6000)'
 check "the Sentinels answer: the screen is not stale" wait_lacks STALE
 screen_stop
 # The Sentinels try a failover from time to time, though there is nobody to promote.
@@ -119,6 +126,6 @@ is_critical() {
 	grep -qxE '2 critical (odown|failover)' "$WORK/seen" || { cat "$WORK/seen"; false; }
 }
 wait_check 60 "a dead master, seen afresh: critical" is_critical
-wait_check 60 "and down for as long as the Sentinels say" says 'critical: down ([3-9]|[1-9][0-9]|[0-9]+ m [0-9]+) s' "$ONE"
-check "a dead master: no hint on NAT" lacks NAT
+wait_check 60 "and down for as long as the Sentinels say" once_holds 'any(.alerts[]; .id == "no-master" and .age_ms >= 3000)' "$ONE"
+check "a dead master: no hint on NAT" lacks_map_hint "127.0.0.1:$MASTER" "$ONE"
 finish
