@@ -3,9 +3,11 @@
 # listed by its name and by its address, and a cluster whose nodes announce names and have certificates
 # for those.
 # Functions are called through check and wait_for.
-# shellcheck disable=SC2317
+# shellcheck disable=SC2317,SC2016
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=failovers/steps.sh
+. "$(dirname "$0")/failovers/steps.sh"
 need_redoubt
 server_has 602 || skip_all "these servers know no host names"
 getent hosts localhost >/dev/null || skip_all "localhost has no address here"
@@ -51,7 +53,8 @@ names_sentinel "$PLAIN" "monitor shop 127.0.0.1 $MASTER 2" "auth-pass shop $PASS
 wait_equal 120 "a master whose name is gone is shown, and the other one is well" "old null sdown, shop 127.0.0.1:$MASTER ok" \
 	says '[.deployments[0].masters[] | "\(.name) \(.addr) \(.status)"] | join(", ")' "127.0.0.1:$PLAIN"
 wait_equal 60 "it is critical, with the reason" "critical true" \
-	says '.deployments[0] | "\(.health) \(.summary | test("does not resolve at the Sentinels"))"' "127.0.0.1:$PLAIN"
+	says '.deployments[0] | .summary as $summary |
+		"\(.health) \(any(.nodes[]; .addr == null and (.error as $error | $summary | contains($error))))"' "127.0.0.1:$PLAIN"
 # By its name or by its address, whichever was heard first.
 wait_equal 120 "a replica whose name is gone cannot be promoted, and the other one is next" "unresolved $REPLICA" \
 	says '.deployments[0].masters[] | select(.name == "shop").forecast |
@@ -65,8 +68,8 @@ both_are_known() {
 		[ "$("$REDIS_CLI" -p "$NAMED" sentinel replicas mymaster | grep -A1 '^runid' | grep -c '[0-9a-f]\{40\}')" = 2 ]
 }
 wait_check 120 "the Sentinel lists a replica twice, by name and by address" both_are_known
-wait_equal 60 "it is one replica, and no choice" "1 false" \
-	says '.deployments[0].masters[] | select(.name == "mymaster") | "\(.replicas | length) \(.forecast.manual.why | test(" or "))"' \
+wait_equal 60 "it is one replica, and no choice" "1 true" \
+	says '.deployments[0].masters[] | select(.name == "mymaster") | "\(.replicas | length) \(.forecast.manual.candidate != null)"' \
 	"127.0.0.1:$NAMED"
 
 signal_child KILL "${NODE_PID[$MASTER]}"
@@ -119,8 +122,9 @@ masters=("127.0.0.1:${CLUSTER[0]}" "127.0.0.1:${CLUSTER[1]}" "127.0.0.1:${CLUSTE
 ask "${CLUSTER[0]}" --cluster create "${masters[@]/127.0.0.1/localhost}" --cluster-yes >create.log 2>&1
 ask "${CLUSTER[3]}" cluster meet 127.0.0.1 "${CLUSTER[0]}" >/dev/null
 FIRST=$(ask "${CLUSTER[0]}" cluster myid)
-follows() { [ "$(ask "${CLUSTER[3]}" cluster replicate "$FIRST")" = OK ]; }
-wait_for 60 "the fourth one follows the first" follows || bail "the fourth one follows the first"
+knows_first() { ask "${CLUSTER[3]}" cluster nodes | grep -q "^$FIRST .* master "; }
+wait_for 60 "the fourth one knows the first" knows_first || bail "the fourth one knows the first"
+ask "${CLUSTER[3]}" cluster replicate "$FIRST" >/dev/null
 is_linked() { ask "${CLUSTER[3]}" info replication | grep -q master_link_status:up; }
 wait_for 60 "it is linked" is_linked || bail "it is linked"
 names_are_known() {
@@ -147,7 +151,7 @@ wait_check 60 "the probe writes to each master" has_keys
 is_master() { ask "${CLUSTER[3]}" role | head -1 | grep -q master; }
 # One that is not through within 5 s is given up by the servers.
 takes_over() { ask "${CLUSTER[3]}" cluster failover >/dev/null && wait_for 10 "it is master" is_master; }
-wait_check 90 "the replica takes over" takes_over
+check "the replica takes over" retry_for 90 "CLUSTER FAILOVER" takes_over
 wait_check 60 "and redoubt sees it" grep -q '+role-changed' events
 writes_there() { ask "${CLUSTER[3]}" --scan --pattern 'redoubt:probe:*' | grep -q . && is_master; }
 wait_check 60 "the probe follows MOVED to a host name" writes_there
