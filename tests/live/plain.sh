@@ -9,6 +9,8 @@
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=failovers/steps.sh
+. "$(dirname "$0")/failovers/steps.sh"
 need_redoubt
 command -v tmux >/dev/null || skip_all "no tmux here"
 server_has 602 || skip_all "a master hands over from Redis 6.2 on"
@@ -21,6 +23,7 @@ ROUNDS=${PLAIN_ROUNDS:-1}
 free_ports 3
 DATA=("${PORTS[@]}")
 COUNTERS=()
+SCREENS=0
 PATIENT=(--timeout 60) # who dies here refuses connections, and who does not answer at once is only busy
 
 # Who says master, and nobody else.
@@ -138,11 +141,34 @@ writes_are_not_paused() {
 	cli "$1" publish plain:channel 1 >/dev/null # a replica takes it, unless it is paused
 }
 
+# Before 7.0 a server counts all subcommands of CLIENT together.
+unpauses() {
+	local command=client calls
+	! server_has 700 || command='client|unpause'
+	calls=$(info_field "$1" commandstats "cmdstat_$command" | sed 's/^calls=//; s/,.*//')
+	echo "${calls:-0}"
+}
+
+# open_screen ARG...: with a new log, and a recording from which the facts are read.
+open_screen() {
+	LOG=$WORK/log.$((++SCREENS))
+	screen_redoubt 140x50 --log "$LOG" --record "$LOG.rec" "$@"
+}
+
+# expect_recorded TEXT FILTER
+expect_recorded() {
+	wait_check 60 "$1" recording_holds "$LOG.rec" "$2"
+}
+
+# all_up COUNT: a filter.
+all_up() {
+	echo "([.nodes[] | select(.status == \"up\")] | length) == $1"
+}
+
 # fail_over MASTER
 fail_over() {
 	screen_keys f
-	wait_screen 'Type .* to go ahead' && sheet_listens && wait_screen 'permission +yes' &&
-		answer "127.0.0.1:$1"
+	confirm_dialog "127.0.0.1:$1"
 }
 
 # lose before|after PORT WORDS: sets THROUGH, with which redoubt reaches that server through a relay that loses the first
@@ -163,7 +189,9 @@ is_lost() {
 # is_told_to_lead: it begins again where it gave up because the machine stood still. It waits for the answer that is lost.
 is_told_to_lead() {
 	is_lost && return
-	is_alive "$SWITCHING" || start_switch_over "$old" --to "127.0.0.1:$now" "${PATIENT[@]}" "${THROUGH[@]}"
+	is_alive "$SWITCHING" && return 1
+	[ -z "$SWITCHING" ] || note_retry "the switchover ended before the promotion: $(tail -n 1 "$WORK/steps")"
+	start_switch_over "$old" --to "127.0.0.1:$now" "${PATIENT[@]}" "${THROUGH[@]}"
 	return 1
 }
 
@@ -188,11 +216,6 @@ guards_have_ended() {
 	! compgen -G "$WORK/.local/state/redoubt/switchovers/*.json"
 }
 
-close_sheet() {
-	screen_keys Escape
-	wait_lacks "$SHEET"
-}
-
 # Who follows late on a busy machine must find there still what it lacks.
 BACKLOG="repl-backlog-size 64mb"
 start_node "${DATA[0]}" "$BACKLOG"
@@ -203,15 +226,13 @@ done
 
 # --- the master answers -----------------------------------------------------------------------------
 
-screen_redoubt 140x50 "${PATIENT[@]}" --log "$LOG" "127.0.0.1:${DATA[0]}"
-wait_screen '3/3 nodes' 60
+open_screen "${PATIENT[@]}" "127.0.0.1:${DATA[0]}"
+expect_recorded "all three nodes are up" "$(all_up 3)"
 full=$(full_syncs)
 count
 listen_at "${DATA[0]}"
 check "a planned one is sent" fail_over "${DATA[0]}"
-check "it is done, and proves that nothing was lost" wait_screen 'Done: .*is master' 60
-check "no write was lost by its word" wait_screen 'no write was lost'
-check "it says what must lead to the new master" wait_screen 'Point DNS, proxy'
+check "it is verified" logged 'failover verified' 60
 wait "${LISTENERS[@]}"
 equal "whoever waited there sees a closed connection, and no error" "0 2" \
 	"$(cat "$WORK"/listen-? | grep -c UNBLOCKED) $(cat "$WORK"/listen-? | grep -c 'Server closed the connection')"
@@ -222,7 +243,7 @@ now=$(master_port)
 check "another one is master" [ "$now" != "${DATA[0]}" ]
 wait_check 60 "the others follow it directly" all_follow "$now"
 equal "no replica copied everything anew" "$full" "$(full_syncs)"
-close_sheet
+leave_sheet
 
 rounds "by CLIENT PAUSE"
 may_pause -
@@ -237,12 +258,15 @@ lose before "$third" $'REPLICAOF\r\n$9\r\n127.0.0.1'
 check "a replica does not hear whom to follow: it is told again" unhurried "$WORK/steps" switch_over "$old" --to "127.0.0.1:$now" "${THROUGH[@]}"
 check "the first command was lost" is_lost
 check "it follows" all_follow "$now"
-check "and is counted" grep -q '2 of 2 others follow it' "$WORK/steps"
+check "and is counted" grep -q ' 2 of 2 ' "$WORK/steps"
 
+unpaused=$(unpauses "$now")
 lose after "$now" $'PAUSE\r\n$4\r\n3000'
 switch_over "$now" --to "127.0.0.1:$old" "${THROUGH[@]}"
+equal "the answer to CLIENT PAUSE is lost: the outcome is unchanged" 6 $?
 equal "the answer to CLIENT PAUSE is lost: no change of masters" "$now" "$(master_port)"
-check "the pause is ended, and the end says so" grep -q 'the pause was ended, and it takes writes again' "$WORK/steps"
+check "the master accepts writes again" writes_are_not_paused "$now"
+check "redoubt ended the pause" [ "$(unpauses "$now")" -gt "$unpaused" ]
 check "it was lost" is_lost
 
 # --- redoubt is killed in the middle --------------------------------------------------------------------
@@ -275,33 +299,38 @@ count
 killed_at before host
 check "nobody is master, rather than two" [ -z "$(master_port)" ]
 screen_stop
-screen_redoubt 140x50 "${PATIENT[@]}" --log "$LOG" "127.0.0.1:$third"
-check "a redoubt that is started then says so" wait_screen 'no master: all nodes are replicas'
-check "and what f does" wait_screen "NO MASTER .*press f to promote $old"
+open_screen "${PATIENT[@]}" "127.0.0.1:$third"
+expect_recorded "a redoubt that is started then says so" \
+	"alert(\"no-master\") and $(all_up 3) and all(.nodes[]; .role == \"replica\")"
+expect_recorded "and which node to promote" "any(.todo[]; contains(\"$old\"))"
 check "it is sent" fail_over "$old"
-check "it is done" wait_screen "Done: 127.0.0.1:$old is master" 60
+check "it is verified" logged "failover verified.*127.0.0.1:$old" 60
 wait_check 60 "the others follow it" all_follow "$old"
 count_over
 check "four writers lost nothing" nothing_lost
 equal "no replica copied everything anew" "$full" "$(full_syncs)"
-close_sheet
+leave_sheet
 
 # --- the master is dead -------------------------------------------------------------------------------
 
 count
 dead=$(master_port)
 kill_node "$dead"
-check "the screen says what f does" wait_screen 'press f to promote [0-9]+'
+expect_recorded "the master is missed, and the advice names a replica" \
+	"alert(\"no-master\"; $dead) and any(.todo[]; test(\"$(after "$dead")|$(after "$dead" 2)\"))"
 switch_over "$dead"
 equal "without a screen it is refused: writes can be lost" 5 $?
-check "and it says with what it would go on" grep -q 'needs --may-lose-writes' "$WORK/steps"
+check "and it says with what it would go on" grep -q -e --may-lose-writes "$WORK/steps"
 check "the dead one is replaced" fail_over "$dead"
-check "it is done" wait_screen 'Done: .*1 of 1 others follow it' 60
+wait_equal 60 "it is verified" 2 verified_count failover
 now=$(master_port)
+for port in "${DATA[@]}"; do
+	[ "$port" = "$dead" ] || [ "$port" = "$now" ] || wait_check 60 "the other replica follows it" follows "$port" "$now"
+done
 check "writes go on" some_keys
 count_over
 equal "all four write again" 4 "$(grep -c '^acked [1-9]' <<<"$counted")"
-close_sheet
+leave_sheet
 
 # --- it comes back --------------------------------------------------------------------------------------
 
@@ -309,18 +338,17 @@ sed -i '/^replicaof/d' "$WORK/$dead/node.conf" # as it was when it died
 restart_node "$dead"
 wait_for 60 "it answers" node_answers "$dead"
 cli "$dead" set stray 1 >/dev/null
-check "it is a second master" wait_screen "127.0.0.1:$dead.*second master"
-check "the headline says what helps" wait_screen "press a to make $dead a replica"
+expect_recorded "it is a second master" "alert(\"data-loss\"; $dead) and node($dead).role == \"master\""
+expect_recorded "the advice names it" "any(.todo[]; contains(\"$dead\"))"
 screen_keys a
-check "the menu opens on it, whatever is selected" wait_screen "> Make it a replica +REPLICAOF 127.0.0.1 $now"
+check "the menu opens on it, whatever is selected" wait_screen "> .* REPLICAOF 127.0.0.1 $now"
 screen_keys Enter
-check "the sheet says what is lost" wait_screen 'lost +changes there since its start .* last save: 1 '
+check "the sheet says what is lost" wait_screen 'lost .* last save: 1 '
 check "and the command" wait_screen "REPLICAOF 127.0.0.1 $now"
-sheet_listens
-answer "127.0.0.1:$dead"
-check "it is a replica" wait_screen "Done: .*follows 127.0.0.1:$now" 60
+confirm_dialog "127.0.0.1:$dead"
+check "the demotion is verified" logged "demote verified: .*REPLICAOF 127.0.0.1 $now" 60
 wait_check 60 "by its own word" follows "$dead" "$now"
-close_sheet
+leave_sheet
 screen_stop
 
 # --- somebody else changed masters, before redoubt was started ----------------------------------------------
@@ -332,12 +360,13 @@ cli "$now" replicaof no one >/dev/null
 cli "$third" replicaof 127.0.0.1 "$now" >/dev/null
 wait_for 60 "one follows" follows "$third" "$now"
 cli "$old" set stray 1 >/dev/null
-screen_redoubt 140x50 "${PATIENT[@]}" --log "$LOG" "127.0.0.1:$old" "127.0.0.1:$now"
-check "the old master is a second one by its history" wait_screen "127.0.0.1:$old.*second master"
-check "the sheet says what is kept" wait_for 60 "its sheet" line_says demote 'kept +[0-9]+ B of writes there'
-sheet_listens
-answer "127.0.0.1:$old"
-check "it is a replica" wait_screen "Done: .*follows 127.0.0.1:$now" 60
+open_screen "${PATIENT[@]}" "127.0.0.1:$old" "127.0.0.1:$now"
+expect_recorded "the old master is a second one by its history" "alert(\"data-loss\"; $old) and node($old).role == \"master\""
+wait_for 60 "its writes are kept" recording_holds "$LOG.rec" 'master.kept_writes.bytes > 0'
+check "the sheet says what is kept" retry_for 60 "the dialog of demote" line_says demote 'kept +[0-9]+ B'
+confirm_dialog "127.0.0.1:$old"
+check "the demotion is verified" logged "demote verified: .*REPLICAOF 127.0.0.1 $now" 60
+wait_check 60 "it is a replica" follows "$old" "$now"
 screen_stop
 
 # --- the master lives, and only redoubt cannot reach it -----------------------------------------------------
@@ -354,13 +383,13 @@ GATE=$!
 OTHER_PIDS+=("$GATE")
 disown
 wait_for 60 "the way to the master is there" grep -q ready "$WORK/gate.out"
-screen_redoubt 140x50 --log "$LOG" --map "127.0.0.1:$idle=127.0.0.1:${PORTS[2]}" "127.0.0.1:$idle" "127.0.0.1:$idle_replica"
-wait_screen '2/2 nodes' 60
+open_screen --map "127.0.0.1:$idle=127.0.0.1:${PORTS[2]}" "127.0.0.1:$idle" "127.0.0.1:$idle_replica"
+expect_recorded "both nodes are up" "$(all_up 2)"
 signal_child KILL "$GATE"
 is_idle() { [ "$(info_field "$idle_replica" replication master_last_io_seconds_ago)" -gt 14 ]; }
 wait_for 60 "the replica has heard nothing for long" is_idle
 check "a master that its replica is linked to is not replaced" \
-	wait_for 60 "its sheet" line_says failover '1 replica is still linked to the master, .* dead after 62 s'
+	retry_for 60 "the dialog of failover" line_says failover 'still linked.* 62 s'
 leave_sheet
 check "so there is no second master" follows "$idle_replica" "$idle"
 finish
