@@ -5,6 +5,8 @@
 # shellcheck disable=SC2317,SC2016
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=failovers/steps.sh
+. "$(dirname "$0")/failovers/steps.sh"
 need_redoubt
 
 JSON=$WORK/snapshot.json
@@ -49,7 +51,7 @@ form_cluster() {
 		wait_for 60 "$port knows all" knows "$port" 7 || bail "the cluster forms"
 	done
 	for port in "$NEAR:${M[0]}" "$OLD:${M[1]}" "$FRESH:${M[2]}" "$SUB:${M[0]}"; do
-		wait_for 60 "$port" follow "${port%:*}" "${port#*:}" || bail "$port follows"
+		retry_for 60 "CLUSTER REPLICATE, $port" follow "${port%:*}" "${port#*:}" || bail "$port follows"
 		wait_for 60 "$port is linked" linked "${port%:*}" || bail "$port synchronises"
 	done
 }
@@ -94,12 +96,8 @@ candidate_beside() {
 	said '.forecast.candidate' "$1"
 }
 
-readiness_of() {
-	said '.readiness.message' "$1"
-}
-
 needs_force() {
-	readiness_of "$1" | tee /dev/stderr | grep -q "NO automatic failover: 127.0.0.1:$1 needs FORCE"
+	said '.readiness | "\(.verdict) \(.message)"' "$1" | tee /dev/stderr | grep -Eq "^(no|doubtful) .*127.0.0.1:$1 .*FORCE"
 }
 
 # force REPLICA: a vote that comes late ends a round after 5 s, and it must be told again.
@@ -140,21 +138,21 @@ wait_check 60 "only FORCE would do it" needs_force "$OLD"
 # What its settings allow is in a recording, too.
 allowed() {
 	jq -r '.deployments[0].shards[].forecast.excluded[] | select(.reasons == ["master-link-down"]) | .reason' "$@" |
-		grep -o '(.*'
+		grep -Eo '[0-9]+ s' | tail -n 1
 }
 replayed() {
 	"$REDOUBT" --replay "$WORK/rec" --once --format json >"$WORK/replayed"
 	allowed "$WORK/replayed"
 }
 start_events "$WORK/events" --record "$WORK/rec" "127.0.0.1:$OLD"
-wait_equal 60 "by its own settings, in a replay as well" "(6 s allowed)" replayed
+wait_equal 60 "by its own settings, in a replay as well" "6 s" replayed
 signal_child INT "${OTHER_PIDS[-1]}"
 kill_node "${M[1]}"
 check "nobody is elected: its log says why" \
 	wait_for 120 "the log" log_of "$OLD" "Disconnected from (master|primary) for longer than allowed"
 equal "it is a replica still" slave "$(info_field "$OLD" replication role)"
 wait_check 60 "only FORCE does it" needs_force "$OLD"
-wait_check 120 "FORCE does it" force "$OLD"
+check "FORCE does it" retry_for 120 "CLUSTER FAILOVER FORCE" force "$OLD"
 
 # --- started while its master was down ---------------------------------------------------------------
 
@@ -167,7 +165,7 @@ wait_equal 60 "started without a master: it cannot" never-linked reasons_of "$FR
 wait_check 60 "only FORCE would do it" needs_force "$FRESH"
 check "nobody is elected: its log says why" \
 	wait_for 120 "the log" log_of "$FRESH" "Disconnected from (master|primary) for longer than allowed"
-wait_check 120 "FORCE does it" force "$FRESH"
+check "FORCE does it" retry_for 120 "CLUSTER FAILOVER FORCE" force "$FRESH"
 
 for port in "${PORTS[@]}"; do
 	[ -z "${NODE_PID[$port]:-}" ] || kill_node "$port"
@@ -219,7 +217,7 @@ OLD_MASTER=$(sentinel_master "$SENTINEL")
 failover_is_taken() {
 	[ "$(scli "$SENTINEL" sentinel failover mymaster)" = OK ]
 }
-wait_for 60 "a failover" failover_is_taken
+retry_for 60 "SENTINEL FAILOVER" failover_is_taken
 wait_for 120 "a new master" master_is_another "$OLD_MASTER" || bail "the Sentinel fails over"
 NEW=$(sentinel_master "$SENTINEL" | cut -d: -f2)
 check "so it is, by the new master's log" wait_for 60 "both are refused" answered "not accepted" 2
