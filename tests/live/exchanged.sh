@@ -5,23 +5,18 @@
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/prometheus/http.sh"
 need_redoubt
-! grep -q 'built without libmicrohttpd' "$REDOUBT" || skip_all "built without libmicrohttpd"
 
-free_ports 7
-HTTP=${PORTS[6]} NODES=("${PORTS[@]:0:6}") A=${PORTS[0]} B=${PORTS[1]}
+free_ports 6
+NODES=("${PORTS[@]:0:6}") A=${PORTS[0]} B=${PORTS[1]}
 CLUSTER_NODE_TIMEOUT=5000 # of start_cluster
 start_cluster "${NODES[@]}"
 
-"$REDOUBT" --pass-file "$PASS_FILE" --serve="127.0.0.1:$HTTP" --log "$LOG" "127.0.0.1:${NODES[2]}" \
-	>"$WORK/serve" 2>&1 </dev/null &
-SERVER=$!
-OTHER_PIDS+=("$SERVER")
+watcher_start "127.0.0.1:${NODES[2]}"
 
 # Each node as "PORT ID FIRST-SLOT", by redoubt and by the servers themselves.
 shown() {
-	http_get "$HTTP" /snapshot | jq -r 'def at: "\(.addr | split(":")[1]) \(.id)";
+	watcher_json | jq -r 'def at: "\(.addr | split(":")[1]) \(.id)";
 		.deployments[0].shards[] | "\(.master | at) \(.slots[0][0])", (.replicas[] | "\(at) -")' | sort
 }
 true_ones() { # PORT...
