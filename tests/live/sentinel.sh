@@ -195,19 +195,25 @@ for port in "${S[@]}"; do
 	scli "$port" sentinel set mymaster down-after-milliseconds 4000 >/dev/null
 done
 start_events "$EVENTS" "127.0.0.1:${S[0]}"
+has_setting() {
+	jq -e -n --arg text "failover-timeout $1" 'first(inputs | select(.event == "+set" and (.detail | contains($text))))' "$EVENTS"
+}
 # heard_of VALUE: each Sentinel's message about a change that is made here arrives, and so all before it.
 heard_of() {
 	local port
 	for port in "${S[@]}"; do
 		scli "$port" sentinel set mymaster failover-timeout "$1$port" >/dev/null
-		jq -e -n --arg text "failover-timeout $1$port" \
-			'first(inputs | select(.event == "+set" and (.detail | contains($text))))' "$EVENTS" || return 1
+		wait_for 60 "the event of Sentinel $port" has_setting "$1$port" || return 1
 	done
 }
-stream_is_whole() {
-	heard_of 1 && is_asked
+is_subscribed() {
+	scli "$1" client list type pubsub | grep -q 'psub=[1-9]'
 }
-check "the event stream begins" wait_for 60 "an event of each Sentinel, and a question to the master" stream_is_whole
+for port in "${S[@]}"; do
+	wait_for 60 "redoubt listens to Sentinel $port" is_subscribed "$port"
+done
+check "the event stream begins" heard_of 1
+wait_check 60 "the master is polled" is_asked
 for port in "${S[@]}"; do
 	scli "$port" sentinel set mymaster failover-timeout 10000 >/dev/null
 done
@@ -223,7 +229,7 @@ all_have_switched() {
 }
 wait_check 60 "every Sentinel has switched" all_have_switched
 equal "the replica with the lower priority was promoted" "127.0.0.1:$R2" "$new"
-check "what they said before has arrived" wait_for 60 "an event of each Sentinel" heard_of 2
+check "what they said before has arrived" heard_of 2
 
 nth() {
 	jq -r -s --arg event "$1" --arg addr "127.0.0.1:$M" '
