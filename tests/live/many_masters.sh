@@ -15,10 +15,25 @@ monitor() {
 	printf '%s\n' "sentinel monitor $1 127.0.0.1 $2 2" "sentinel set $1 auth-pass $PASSWORD"
 }
 
-# Each is written to its disk: of what has not been taken in time the rest is taken the next time.
-takes_all() {
-	for ((i = 1; i <= NAMES; i++)); do monitor "m$i" "$M"; done | scli "$1" >/dev/null
-	[ "$(scli "$1" info sentinel | grep -c '^master[0-9]*:')" -eq $((NAMES + 1)) ]
+# start_with_all PORT: its file has all names and peers. A Sentinel would sync the file for each one that it learns.
+start_with_all() {
+	local name peer
+	mkdir "$WORK/$1"
+	{
+		common_conf "$1"
+		printf '%s\n' "${SENTINEL_SECRETS[@]}"
+		printf 'sentinel myid %040d\n' "$1"
+		for name in mymaster $(seq -f m%g "$NAMES"); do
+			printf 'sentinel %s\n' "monitor $name 127.0.0.1 $M 2" "auth-pass $name $PASSWORD"
+			for peer in "${SENTINELS[@]}"; do
+				[ "$peer" = "$1" ] || printf 'sentinel known-sentinel %s 127.0.0.1 %s %040d\n' "$name" "$peer" "$peer"
+			done
+		done
+	} >"$WORK/$1/node.conf"
+	launch_node "$1" --sentinel
+	wait_for 60 "Sentinel on port $1 answers" sentinel_answers "$1" || bail "Sentinel on port $1 starts"
+	# All names share one master, which passes each hello message to more than 200 subscribers.
+	scli "$1" sentinel debug publish-period 10000 >/dev/null 2>&1
 }
 
 watches_all() {
@@ -50,8 +65,7 @@ rests() {
 start_node "$M"
 start_node "$OTHER"
 for port in "${SENTINELS[@]}"; do
-	start_sentinel "$port" "$M" 2 5000
-	wait_for 120 "Sentinel $port takes all" takes_all "$port" || bail "Sentinel $port takes $NAMES names"
+	start_with_all "$port"
 done
 for port in "${SENTINELS[@]}"; do
 	wait_for 120 "Sentinel $port watches all" watches_all "$port" || bail "Sentinel $port watches $NAMES names"
