@@ -61,10 +61,11 @@ wait_check 60 "own-certificate-ends is found" found own-certificate-ends
 certificate brief.crt 8
 shows "$A" brief.crt
 shows "$B" brief.crt
-screen_redoubt 150x30 "${TLS[@]}" --record "$WORK/run.rec" "$ONE" "127.0.0.1:$B_TLS"
-check "line 2 says that it has expired" wait_screen "EXPIRED .*takes no new clients: its certificate expired" 60
+watcher_start "${TLS[@]}" --record "$WORK/run.rec" "$ONE" "127.0.0.1:$B_TLS"
+expect_fact "a running redoubt knows that it has expired" \
+	'.health == "critical" and .writes.ok == false and .nodes[0].certificate_left_seconds <= 0'
 wait_check 60 "--once, which cannot connect, says so too" \
-	json_has '.health == "critical" and (.headline | test("certificate expired")) and .nodes[0].certificate_left_seconds <= 0'
+	json_has '.health == "critical" and (.headline | startswith("EXPIRED")) and .nodes[0].certificate_left_seconds <= 0'
 is_no_writes() {
 	timeout 60 "$REDOUBT" --replay "$WORK/run.rec" --once --format json |
 		jq -e '.deployments[0].writes | .ok == false and (.reason | test("certificate"))'
@@ -75,7 +76,7 @@ wait_check 60 "but not with --insecure" json_has '.health == "ok"' --insecure
 if is_polled "$A" && is_polled "$B"; then
 	shows "$A" good.crt
 	shows "$B" stranger.crt
-	check "a renewal is noticed" wait_lacks "EXPIRED" 60
+	expect_fact "a renewal is noticed" '.writes.ok and .nodes[0].certificate_left_seconds > 8000000'
 	is_refused() {
 		timeout 60 "$REDOUBT" --replay "$WORK/run.rec" --once | grep "$B_TLS .*new certificate that we refuse"
 	}
