@@ -42,7 +42,7 @@ printf '%s\n' '[deployment far]' 'targets = 172.18.0.11' "pass-file = $PASS_FILE
 	'proxy = socks5://localhost:1080' >"$WORK/far.conf"
 sed -i 's/= 172.18.0.11$/= 172.18.0.2/' "$WORK/far.conf"
 wait_check 60 "the same by the configuration file" eval \
-	'"$REDOUBT" -c "$WORK/far.conf" --once | grep -q "172.18.0.2:6379 .*up"'
+	'"$REDOUBT" -c "$WORK/far.conf" --once --format json | query "node(\"172.18.0.2:6379\").status" | grep -x up'
 
 wait_check 60 "a server that refuses: by the proxy's word" text_says \
 	'proxy localhost:1080: the server refused the connection' "${PROXY[@]}" 172.18.0.2:1
@@ -86,19 +86,20 @@ check "nor --print-config" eval \
 
 # --- while redoubt watches -----------------------------------------------------------------------------------
 
-screen_redoubt 120x40 "${PROXY[@]}" 172.18.0.11:26379
-check "the screen" wait_screen '172.18.0.2:6379 +master'
+watcher_start "${PROXY[@]}" 172.18.0.11:26379
+ALL_UP='(.nodes | length == 6) and all(.nodes[]; .status == "up" and .error == null)'
+expect_fact "a running redoubt reaches all" "$ALL_UP"' and master.addr == "172.18.0.2:6379"'
 close_gate 1080
-check "the proxy is gone: the rows name it" wait_screen 'proxy localhost:1080' 60
+expect_fact "the proxy is gone: the nodes' errors name it" 'any(.nodes[].error | strings; contains("localhost:1080"))'
 open_gate 1080 socks
-wait_check 60 "and it is back" eval '! screen_has "proxy localhost"'
+expect_fact "and it is back" "$ALL_UP"
 moves() {
 	redoubt --switchover mymaster --yes "${PROXY[@]}" 172.18.0.11:26379 >"$WORK/switchover" 2>&1
 }
 unhurried "$WORK/switchover" moves
 equal "a planned failover" 0 $?
-check "the screen has the new master" wait_screen '172.18.0.[34]:6379 +master'
-screen_stop
+expect_fact "the running redoubt has the new master" 'master.addr | IN("172.18.0.3:6379", "172.18.0.4:6379")'
+watcher_stop
 
 # --- TLS -------------------------------------------------------------------------------------------------------
 
@@ -111,7 +112,7 @@ if command -v openssl >/dev/null; then
 	open_gate 1080 socks tls.pod=172.18.0.5
 	wait_check 60 "ssh that does not reach a server with TLS" text_says 'proxy 127.0.0.1:1083: connection closed' \
 		--proxy socks5://127.0.0.1:1083 --tls --cacert "$WORK/tls.crt" 172.18.0.5:1
-	wait_check 60 "TLS, with the certificate of the name" text_says 'tls.pod:6390 .*up' \
+	wait_equal 60 "TLS, with the certificate of the name" "tls.pod:6390 up" says '.deployments[0].nodes[0] | "\(.addr) \(.status)"' \
 		"${PROXY[@]}" --tls --cacert "$WORK/tls.crt" tls.pod:6390
 fi
 finish
