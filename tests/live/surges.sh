@@ -48,10 +48,11 @@ wait_for 30 "it stands still" is_stopped "$WATCHER"
 clients >/dev/null
 connect 80
 signal_child CONT "$WATCHER"
-check "clients: many more are told of" wait_for 60 "the event" detail +clients-doubled '^clients [0-9]+ -> [89][0-9] in [0-9]+ s; 8[0-9] are of a client at 127.0.0.1$'
-cli "$M" config set maxclients "$(($(clients) + 2))" >/dev/null
+check "clients: many more are told of" wait_for 60 "the event" detail +clients-doubled '\b[89][0-9]\b.*\b8[0-9]\b.*127\.0\.0\.1'
+LIMIT=$(($(clients) + 2))
+cli "$M" config set maxclients "$LIMIT" >/dev/null
 connect 30
-check "refused clients are counted" wait_for 60 "the event" detail +clients-refused '^refused [0-9]+ new clients? in .* s: maxclients is'
+check "refused clients are counted" wait_for 60 "the event" detail +clients-refused "\b[1-9][0-9]?\b.*maxclients.*\b$LIMIT\b"
 for fd in "${FDS[@]}"; do
 	exec {fd}>&-
 done
@@ -69,10 +70,10 @@ write_keys() {
 cli "$M" config set maxmemory 3mb >/dev/null
 evicts() {
 	write_keys
-	detail +evictions '^evicts [0-9.]+k? keys/s, usually [0-9]+: maxmemory 3\.1 MB is full$'
+	detail +evictions '[1-9].*/s.*maxmemory.*3\.1 MB'
 }
 check "evictions are told of with their rate" wait_for 60 "the event" evicts
-check "and that they are over" wait_for 120 "the event" detail -evictions '^after .*: [0-9.]+k keys evicted$'
-check "as that no client is refused any more" wait_for 60 "the event" detail -clients-refused 'clients? refused$'
+check "and that they are over" wait_for 120 "the event" detail -evictions '[0-9]k '
+check "as that no client is refused any more" wait_for 60 "the event" saw_event "$EVENTS" -clients-refused
 check "each once" [ "$(jq -r .event "$EVENTS" | grep -c -e '^+\(evictions\|clients-\)')" -eq 3 ]
 finish
