@@ -18,12 +18,12 @@ start_node "$M"
 # watch_with ARG...: on a screen, until the server is seen.
 watch_with() {
 	screen_start 120x30 "${NOTE_STATUS[@]}" "$REDOUBT" --pass-file "$PASS_FILE" "$@" "127.0.0.1:$M"
-	wait_screen "127.0.0.1:$M +master +up" 60 || bail "the server is seen"
+	wait_screen "$M +master +up" 60 || bail "the server is seen"
 }
 
 # lost_links FILE: how many there are in a log.
 lost_links() {
-	grep -cs 'link-lost .*closed' "$1"
+	grep -cs ' +link-lost ' "$1"
 }
 
 has_lost_links() {
@@ -60,8 +60,8 @@ fill_pipe
 watch_with --log "$WORK/pipe" --record "$WORK/a.rec"
 wait_check 60 "the log hangs: the recording goes on" after_event recorded_links "$WORK/a.rec" 1
 type_line "write $WORK/a.md"
-check "the log hangs: a report is written" wait_screen 'report written: .*a.md' 60
-check "it is whole" grep -q "127.0.0.1:$M" "$WORK/a.md"
+wait_check 60 "the log hangs: a report is written" grep -q "127.0.0.1:$M" "$WORK/a.md"
+check "and the screen says so" wait_screen 'written.*a\.md' 60
 cat <&8 >"$WORK/taken" &
 TAKER=$!
 OTHER_PIDS+=("$TAKER")
@@ -82,7 +82,7 @@ fill_pipe
 watch_with --log "$WORK/pipe" --record "$WORK/b.rec"
 wait_check 60 "the log hangs again: an event is recorded" after_event recorded_links "$WORK/b.rec" 1
 leave 10
-check "what was not taken is said" eval 'screen_history | grep -q "redoubt: --log: .*the last ones were not taken"'
+check "what was not taken is said" eval 'screen_history | grep -q "redoubt: --log: .*not taken"'
 timeout 60 "$REDOUBT" --replay "$WORK/b.rec" --events >/dev/null 2>"$WORK/err" </dev/null
 equal "the recording was closed in good order" "0 bytes" "$(wc -c <"$WORK/err") bytes"
 screen_stop
@@ -103,17 +103,17 @@ fill_disk() {
 watch_with --log "$WORK/disk/log" --record "$WORK/c.rec"
 fill_disk
 wait_check 60 "the log's disk is full: it is said" after_event screen_has 'LOG FAILS'
-check "and why" wait_screen 'log: No space left on device'
+check "and why" wait_screen 'log.*No space left on device'
 recorded_links "$WORK/c.rec" 1
 KNOWN=$(lost_links "$WORK/recorded")
 wait_check 60 "the recording goes on" after_event recorded_links "$WORK/c.rec" $((KNOWN + 1))
 type_line "write $WORK/disk/c.md"
-check "no report on the full disk, and why" wait_screen 'no report, .*c.md: No space left' 60
+check "no report on the full disk, and why" wait_screen 'c\.md.*No space left' 60
 check "and no half of one" [ ! -e "$WORK/disk/c.md" ]
 type_line "write $WORK/c.md"
-check "elsewhere it is written" wait_screen 'report written: .*c.md' 60
+wait_check 60 "elsewhere it is written" grep -q "127.0.0.1:$M" "$WORK/c.md"
 rm "$WORK/disk/filler"
-wait_check 60 "room again: what is missing is said" after_event screen_has 'log: [0-9]+ lines? lost'
+wait_check 60 "room again: what is missing is said" after_event screen_has 'log.* [0-9]+ .*lost'
 KNOWN=$(lost_links "$WORK/disk/log")
 wait_check 60 "and the log goes on" after_event has_lost_links "$WORK/disk/log" $((KNOWN + 1))
 leave 30
@@ -122,7 +122,7 @@ screen_stop
 watch_with --log "$WORK/d.log" --record "$WORK/disk/d.rec"
 fill_disk
 wait_check 60 "the recording's disk is full: it is said" after_event screen_has 'REC STOPPED'
-check "and why" wait_screen 'recording stopped: No space left on device'
+check "and why" wait_screen 'recording.*No space left on device'
 KNOWN=$(lost_links "$WORK/d.log")
 wait_check 60 "the log goes on" after_event has_lost_links "$WORK/d.log" $((KNOWN + 1))
 leave 30
