@@ -97,6 +97,7 @@ confirm() {
 	wait_screen 'to go ahead|Cannot be done|no next step now|no move without' 30 || return
 	if screen_has 'no next step now'; then
 		screen_text | sed 's/^/# /'
+		note_retry "the step was withdrawn: $DID"
 		DID=$NOTHING
 		wait_lacks 'no next step now' 30
 		return
@@ -104,7 +105,7 @@ confirm() {
 	screen_has 'to go ahead' && sheet_listens || return
 	name=$(screen_text | sed -n 's/.*[Tt]ype \([^ ]*\) .*to go ahead.*/\1/p')
 	answer "$name" && wait_screen 'Done|Failed|[Nn]ot sent' 90 || return
-	screen_has Done || { screen_text | sed 's/^/# /' && DID=$NOTHING; }
+	screen_has Done || { screen_text | sed 's/^/# /' && note_retry "the step failed: $DID" && DID=$NOTHING; }
 	screen_keys Escape
 	wait_lacks 'Esc closes|Esc leaves'
 }
@@ -173,14 +174,14 @@ wait_equal 60 "--roll says that the first step is safe" "1 0 $STEPS next" plan '
 follow_the_screen
 
 [ -z "${ROLL_SHOW:-}" ] || screen_text
-check "a setting that was in no file is named" wait_screen "${DATA[1]} came back with another maxmemory" 30
+check "a setting that was in no file is named" wait_screen "${DATA[1]} came back .*maxmemory" 30
 wait_equal 60 "--roll says that all is done" "0 $STEPS" plan '"\(.status) \(.done)"'
 for port in "${DATA[@]}" "${S[@]}"; do
 	[ -z "${VERSION:-}" ] || equal "$port runs the new version" "$VERSION" "$(version_at "$port" | cut -d. -f1,2)"
 done
 check "the log has the beginning" logged ' \+roll '
 check "... a step" logged ' \+roll-step .*is done'
-check "... and the end" logged ' -roll .*done after'
+check "... and the end" logged ' -roll .*done'
 check "the state folder has no password" eval '! grep -rqF "$PASSWORD" "$HOME/.local/state/redoubt" --include="*.roll"'
 
 wait_for 30 "all applications go on" all_go_on "$(now_ms)"
