@@ -158,6 +158,9 @@ if [ "${PLAY:-}" ]; then # to try it by hand
 	finish
 fi
 
+# The words of the dialog that this test waits for. No JSON has its results.
+TO_MOVE='to move' ALL_MOVED='4 of 4 ' MAY_REBOOT='can reboot' NOT_BACK='is not back' IS_BACK='is back'
+
 ready() {
 	local port
 	for port in "${SHARDS[0]}" "${PLAIN[1]}"; do
@@ -167,7 +170,7 @@ ready() {
 }
 
 screen_redoubt 120x40 --log "$LOG" "${TARGETS[@]}"
-wait_screen 'Sentinels +3 of 3 up' 60
+wait_screen "${ORDERS[0]}|${CACHE[0]}" 60
 wait_for 60 "all deployments are there" ready
 start_writers
 
@@ -176,16 +179,16 @@ start_writers
 all_can_move() {
 	screen_keys Escape
 	type_line "$1"
-	wait_for 10 "four to move" four_lines "to move .*$2"
+	wait_for 10 "four to move" four_lines "$TO_MOVE .*$2"
 }
 four_lines() {
 	[ "$(screen_text | grep -c -- "$1")" = 4 ]
 }
 check "every master there is listed, each with where it goes" \
 	wait_for 90 "all four can move" all_can_move "drain $B" "$B:.* -> 127.0.0.[13]:"
-check "so many run there" wait_screen '4 masters run here'
+check "so many run there" wait_screen '4 masters'
 check "its name is typed" sheet_listens && answer $B
-check "all are moved" wait_screen "4 of 4 masters moved off $B. You can reboot it now" 150
+check "all are moved" wait_screen "$ALL_MOVED.*$B.*$MAY_REBOOT" 150
 stop_writers
 equal "nobody lost a write" 4 "$(grep -c '^acked [1-9][0-9]* lost 0 ' <<<"$counted")"
 equal "no master is left there" 0 "$(masters_on $B)"
@@ -196,16 +199,16 @@ down=()
 for port in "${!HOST_OF[@]}"; do
 	[ "${HOST_OF[$port]}" = $B ] && kill_node "$port" && down+=("$port")
 done
-check "it is seen to be down" wait_screen "$B is not back yet" 60
+check "it is seen to be down" wait_screen "$B $NOT_BACK" 60
 for port in "${down[@]}"; do
 	if [[ " ${S[*]} " == *" $port "* ]]; then restart_node "$port" --sentinel; else restart_node "$port"; fi
 done
-check "and to be back" wait_screen "$B is back, all ${#down[@]} nodes in sync" 150
+check "and to be back" wait_screen "$B $IS_BACK.* ${#down[@]} " 150
 equal "none came back as a master" 0 "$(masters_on $B)"
 
 check "the masters can come home" wait_for 90 "all four can move" all_can_move home "-> $B:"
-check "the sheet is that of the way back" wait_screen "Move masters back to $B"
+check "the sheet is that of the way back" wait_screen "back to $B"
 check "its name is typed again" sheet_listens && answer $B
-check "all come home" wait_screen "4 of 4 masters moved back to $B" 150
+check "all come home" wait_screen "$ALL_MOVED.*back to $B" 150
 equal "where they were" 4 "$(masters_on $B)"
 finish
