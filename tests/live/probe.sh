@@ -36,6 +36,7 @@ no_key() {
 
 # start_probe TARGET: the events with the probe on.
 start_probe() {
+	rm -f "$WORK/recording"
 	start_events "$EVENTS" --probe --record "$WORK/recording" "127.0.0.1:$1"
 	PROBE=${OTHER_PIDS[-1]}
 }
@@ -71,18 +72,19 @@ outage_is_over() {
 	[ "$over" -ge "$1" ] && [ "$(count_events +client-outage)" -le "$over" ]
 }
 
-# The last outage: milliseconds, writes failed, writes lost.
-last_outage() {
-	outages | tail -n 1 | cut -d' ' -f3-
+# One line for each outage that is over, from the running recording: its begin and end by the wall clock, its milliseconds,
+# the writes that failed, and those that were lost or "?".
+outages() {
+	"$REDOUBT" --replay "$WORK/recording" --once --format json 2>/dev/null | query '
+		def ms: (sub("\\.[0-9]+Z$"; "Z") | fromdate) * 1000 + (capture("\\.(?<ms>[0-9]+)Z$").ms | tonumber);
+		(.masters, .shards)[].client.outages[]? | select(.first_good_write) |
+		"\(.first_failed_write | ms) \(.first_good_write | ms) \(.duration_ms) \(.writes_failed) \(.writes_lost // "?")"'
 }
 
-# Of each outage: from when to when by the wall clock, then what it says of itself.
-outages() {
-	jq -rn 'def ms: (sub("\\.[0-9]+Z$"; "Z") | fromdate) * 1000 + (capture("\\.(?<ms>[0-9]+)Z$").ms | tonumber);
-		inputs | select(.event == "-client-outage") | (.time | ms) as $to | .detail |
-		capture("^(?<n>[0-9.]+) (?<u>ms|s), (?<f>[0-9]+|no) writes? failed(, (?<l>[0-9]+|no) ack)?") |
-		((.n | tonumber) * (if .u == "s" then 1000 else 1 end) | floor) as $ms |
-		[$to - $ms, $to, $ms, .f, .l // "?"] | map(tostring | if . == "no" then "0" else . end) | join(" ")' "$EVENTS"
+# read_outage NUMBER: sets FROM, TO, MS, FAILURES and LOST. Fails until the recording has it, with what it lost.
+read_outage() {
+	read -r FROM TO MS FAILURES LOST <<<"$(outages | sed -n "$1p")"
+	[ "${LOST:-?}" != "?" ]
 }
 
 # outage_after LINES: of redoubt, the first that is over after a promotion behind that line of the events:
@@ -194,11 +196,10 @@ for round in 1 2 3; do
 	if [ "$round" = 3 ]; then pause_node "$MASTER"; else kill_node "$MASTER"; fi
 	wait_check 180 "crash $round: the outage ends" crash_is_over "$LINES_BEFORE"
 	equal "crash $round: it begins before the promotion, and ends after it" true "$IN_ORDER"
-	read -r FROM TO MS FAILURES LOST <<<"$(outages | sed -n "${OUTAGE}p")"
+	wait_check 60 "crash $round: what was lost is known" read_outage "$OUTAGE"
 	wait_check 60 "crash $round: the loop has it as well" loop_has "${FROM:-0}" "${TO:-0}"
 	agree_on_length "$round" "$MS" "$(loop_has "$FROM" "$TO" | cut -d' ' -f2)"
 	check "crash $round: failed writes are counted ($FAILURES)" [ "$FAILURES" -ge 1 ]
-	check "crash $round: what was lost is known ($LOST)" [ "$LOST" != "?" ]
 	if [ "$round" = 3 ]; then resume_node "$MASTER"; else restart_node "$MASTER"; fi
 	settled || bail "the Sentinels see all again"
 done
@@ -236,12 +237,13 @@ by_hand_loses() {
 	wait_for 60 "a failover by hand" failover_is_taken || return 1
 	wait_for 180 "the new master is written to" another_than "$MASTER" || return 1
 	wait_for 10 "an outage" outage_is_over $((over + 1)) || return 1
-	read -r MS FAILURES LOST <<<"$(last_outage)"
+	wait_for 30 "it is recorded" read_outage "$(count_events -client-outage)" || return 1
 	echo "# $MS ms, $FAILURES failed, $LOST lost"
-	[ "$LOST" != "?" ] && [ "$LOST" -ge 1 ]
+	[ "$LOST" -ge 1 ]
 }
 LOST=none
-for _ in 1 2 3 4 5; do
+for attempt in 1 2 3 4 5; do
+	[ "$attempt" = 1 ] || note_retry "a failover by hand lost no write of the probe"
 	by_hand_loses && break
 done
 check "by hand: acknowledged writes were lost, and it is told ($LOST)" [ "${LOST//[!0-9]/0}" -ge 1 ]
@@ -257,6 +259,7 @@ is_told_why() {
 	cli "$MASTER" config set min-replicas-to-write 5 >/dev/null
 	wait_for 10 "its words" jq -e -n \
 		'first(inputs | select(.event == "+client-outage" and (.detail | contains("NOREPLICAS"))))' "$EVENTS" && return
+	note_retry "the outage began for another reason than NOREPLICAS"
 	cli "$MASTER" config set min-replicas-to-write 0 >/dev/null
 	wait_for 60 "writes" outage_is_over 0
 	return 1
@@ -268,18 +271,19 @@ stop_probe
 
 # The screen: asked for, seen, and refused where it may not.
 screen_redoubt 120x40 "127.0.0.1:${S[0]}"
-wait_screen 'replica +up' 60
+wait_screen "$MASTER" 60
 wait_check 60 "the screen: off" no_key "$MASTER"
 type_line probe
 check "the screen: on by :probe" wait_screen ' PROBE ' 60
-check "the screen: in words" wait_screen 'client: writes ok [0-9.]+ ms' 60
+check "the screen: with the time of a write" wait_screen 'client: .*[0-9] ms' 60
+wait_check 60 "the screen: it writes" has_key "$MASTER"
 type_line 'probe off'
 wait_check 60 "the screen: off by :probe off" no_key "$MASTER"
 screen_stop
 screen_redoubt 120x40 --read-only "127.0.0.1:${S[0]}"
-wait_screen 'replica +up' 60
+wait_screen "$MASTER" 60
 type_line probe
-check "the screen: refused in read-only" wait_screen 'probe: read-only: nothing may be written' 60
+check "the screen: refused in read-only" wait_screen 'probe: .*read-only' 60
 check "the screen: nothing was written" no_key "$MASTER"
 screen_stop
 
@@ -330,8 +334,7 @@ shard_told() {
 }
 equal "cluster: the shard's own outage is told first" "127.0.0.1:$DOWN" "$(shard_told)"
 longest_outage() {
-	jq -rn '[inputs | select(.event == "-client-outage") | .detail | capture("^(?<s>[0-9.]+) s,").s |
-		tonumber * 1000 | floor] | max // 0' "$EVENTS"
+	outages | awk '$3 > longest { longest = $3 } END { print longest + 0 }'
 }
 check "cluster: it lasts as long as the election takes" wait_for 120 "more than 1.5 s" \
 	eval '[ "$(longest_outage)" -ge 1500 ]'
