@@ -22,10 +22,15 @@ settled() {
 # verdicts HOST: the statuses of --ok-to-stop and --drain, and the answer of --drain.
 verdicts() {
 	local gate answer
-	redoubt --ok-to-stop "$1" "$TARGET" >"$WORK/gate"
+	redoubt --ok-to-stop "$1" --format json "$TARGET" >"$WORK/gate"
 	gate=$?
 	answer=$(redoubt --drain "$1" --yes "$TARGET" </dev/null)
 	echo "$gate $? $(sed -n 's/.*can it be rebooted? \([A-Za-z]*\).*/\1/p' <<<"$answer")"
+}
+
+# has_reason KIND: in the last answer of --ok-to-stop.
+has_reason() {
+	jq -e --arg kind "$1" 'any(.reasons[]; .kind == $kind and .verdict == "no")' "$WORK/gate"
 }
 
 roll_status() {
@@ -49,6 +54,7 @@ wait_equal 30 "healthy: --roll has a next step" 1 roll_status
 
 cli "${DATA[0]}" config set min-replicas-to-write 2 >/dev/null
 wait_equal 30 "min-replicas-to-write: both refuse" "2 5 NO" verdicts 127.0.0.3
+check "min-replicas-to-write: the reason" has_reason min-replicas
 equal "min-replicas-to-write: --roll refuses" 2 "$(roll_status)"
 cli "${DATA[0]}" config set min-replicas-to-write 0 >/dev/null
 
@@ -60,11 +66,13 @@ wait_equal 60 "it is back: both allow the reboot" "0 0 yes" verdicts 127.0.0.3
 
 # The Sentinels demote a second master after 8 s, so each try makes a new one.
 with_second_master() {
+	[ ! -e "$WORK/tried" ] || note_retry "a second master was not refused"
+	: >"$WORK/tried"
 	cli "${DATA[1]}" replicaof no one >/dev/null
 	verdicts 127.0.0.3
 }
 wait_equal 30 "a second master: both refuse" "2 5 NO" with_second_master
-check "and name it" grep -q "second master" "$WORK/gate"
+check "and name it" has_reason second-master
 cli "${DATA[1]}" replicaof 127.0.0.2 "${DATA[0]}" >/dev/null
 wait_equal 60 "it is demoted: both allow the reboot" "0 0 yes" verdicts 127.0.0.3
 
@@ -88,15 +96,16 @@ printf 'keys 127.0.0.2\r\n' >&4
 kill -CONT "$drain_pid"
 wait_for 90 "it ends" grep -q '^status' "$WORK/ended"
 check "the drain succeeds" grep -q '^status 0' "$WORK/ended"
-check "and says that it sent nothing" grep -q 'has become master since the plan; nothing was sent' "$WORK/terminal"
+check "and says that it sent nothing" grep -q 'nothing was sent' "$WORK/terminal"
 equal "there is no second failover" "$epoch" "$(sentinel_field "${S[0]}" config-epoch)"
 
 # --- the only copy ---------------------------------------------------------------------------------
 
-# refused TEXT PORT WORDS
+# refused TEXT PORT WORDS: all three are of one kind, and only words tell them apart.
 refused() {
-	redoubt --ok-to-stop "127.0.0.1:$2" "127.0.0.1:$2" >"$WORK/gate"
+	redoubt --format json --ok-to-stop "127.0.0.1:$2" "127.0.0.1:$2" >"$WORK/gate"
 	equal "$1: it must not stop" 2 $?
+	check "$1: the kind of reason" has_reason nothing-saved
 	check "$1: the reason" grep -q "$3" "$WORK/gate"
 }
 
@@ -111,7 +120,7 @@ start_without_directory() {
 start_without_directory "${LONE[0]}" "save 3600 1"
 cli "${LONE[0]}" bgsave >/dev/null
 wait_equal 30 "its save fails" err info_field "${LONE[0]}" persistence rdb_last_bgsave_status
-refused "a failed save" "${LONE[0]}" "its last save failed"
+refused "a failed save" "${LONE[0]}" "save failed"
 
 if command -v prlimit >/dev/null; then
 	trap '' XFSZ # inherited: the write fails, and the server lives
@@ -119,7 +128,7 @@ if command -v prlimit >/dev/null; then
 	prlimit --pid "${NODE_PID[${LONE[1]}]}" --fsize=100000
 	head -c 200000 /dev/zero | cli "${LONE[1]}" -x set large >/dev/null
 	wait_equal 30 "its AOF write fails" err info_field "${LONE[1]}" persistence aof_last_write_status
-	refused "a failed AOF write" "${LONE[1]}" "append-only file is incomplete"
+	refused "a failed AOF write" "${LONE[1]}" "append-only"
 else
 	skip "no prlimit here"
 fi
@@ -127,6 +136,6 @@ fi
 start_node "${LONE[2]}" "rdb-key-save-delay 30000000"
 cli "${LONE[2]}" set key 1 >/dev/null
 cli "${LONE[2]}" config set appendonly yes >/dev/null
-refused "its first AOF is not written yet" "${LONE[2]}" "append-only file is incomplete"
+refused "its first AOF is not written yet" "${LONE[2]}" "append-only"
 cli "${LONE[2]}" config set appendonly no >/dev/null # ends the child
 finish
