@@ -13,8 +13,9 @@ M=${PORTS[0]} R=${PORTS[1]} LONE=${PORTS[2]} STRANGER=${PORTS[3]}
 RECORDING=$WORK/errors.rec
 start_node "$M" "user app on >app-password ~allowed:* +@all"
 start_node "$R" "replicaof 127.0.0.1 $M"
-screen_redoubt 200x24 --record "$RECORDING" "127.0.0.1:$M"
-wait_screen 'OK  clients can write' || bail "all is well at first"
+watcher_start --record "$RECORDING" "127.0.0.1:$M"
+WELL='.health == "ok" and .writes.ok'
+expect_fact "all is well at first" "$WELL and replica($R).link == \"up\""
 
 # start_client PORT LINE...: a client that sends the first line once, and the second one 20 times a second.
 start_client() {
@@ -27,29 +28,38 @@ start_client() {
 
 end_client() {
 	signal_child KILL "$CLIENT"
-	check "$1: over once the client has gone" wait_screen 'OK  clients can write' 60
+	expect_fact "$1: over once the client has gone" "$WELL"
 }
 
-snapshot_says() {
-	redoubt --once --timeout 3 "127.0.0.1:$M" | grep -E -- "$1"
+# errors_at PORT CONDITION: a filter for the alert on the client errors of that server.
+errors_at() {
+	echo ".health == \"warning\" and any(.alerts[]; .event == \"+client-errors\" and .addr == ($1 | address) and ($2))"
+}
+
+once() {
+	redoubt --once --format json --timeout 3 "127.0.0.1:$M" | query "$1"
 }
 
 start_client "$R" "AUTH $PASSWORD\r\nCLIENT SETNAME billing" "SET order 1"
-check "a client that writes to the replica is named" \
-	wait_screen "WARNING  replica $R refused .* writes in .*: billing at 127.0.0.1 takes it for the master  to do: send billing at 127.0.0.1 to $M"
-wait_check 30 "by --once as well" snapshot_says 'warning: WARNING .* billing at 127.0.0.1 takes it for the master'
+MISDIRECTED=$(errors_at "$R" "(.message | test(\"billing.*127.0.0.1\")) and (.advice | test(\"billing.*:$M\"))")
+expect_fact "a client that writes to the replica is named, and sent to the master" "$MISDIRECTED"
+check "the event has the server's error" logged " \+client-errors .*READONLY"
+wait_equal 60 "by --once as well" true once "$MISDIRECTED"
 end_client "writes"
 
 start_client "$M" PING "AUTH typed-in-secret old"
-check "a wrong password" wait_screen "master $M refused .* logins in .*: a client at 127.0.0.1 has a wrong password"
+expect_fact "a wrong password" "$(errors_at "$M" '.message | test("127.0.0.1[^:]")')"
+check "the event has the server's error" logged " \+client-errors .*WRONGPASS"
 end_client "logins"
 
 start_client "$M" "AUTH app app-password" "GET session:secret"
-check "a missing permission" wait_screen "master $M refused .* commands in .*: app at 127.0.0.1 lacks a permission for get"
+expect_fact "a missing permission" "$(errors_at "$M" '.message | test("\\bapp\\b.*127.0.0.1") and test("\\bget\\b")')"
+check "the event has the server's error" logged " \+client-errors .*NOPERM"
 end_client "permissions"
 
-screen_keys q
-wait_for 30 "redoubt ends" screen_ended
+ends_logged() { grep -c ' -client-errors ' "$LOG"; }
+wait_equal 60 "each has ended in the log" 3 ends_logged
+watcher_stop
 replayed() {
 	"$REDOUBT" --replay "$RECORDING" --events --format json | jq -r 'select(.event | test("client-errors")) | .event' | paste -sd' '
 }
@@ -62,16 +72,16 @@ start_node "$LONE" 'save 3600 1'
 start_node "$STRANGER"
 cli "$LONE" eval 'for i = 1, 500 do redis.call("set", "key:" .. i, i) end' 0 >/dev/null
 cli "$LONE" save >/dev/null
-screen_redoubt 80x24 "127.0.0.1:$LONE"
-wait_screen 'OK  clients can write'
+watcher_start "127.0.0.1:$LONE"
+expect_fact "the keys are seen" "$WELL and node($LONE).keys == 500"
 kill_node "$LONE"
 restart_node "$LONE" --appendonly yes
-check "an append-only file that a restart switched on" \
-	wait_screen "DATA LOSS  $LONE did not load dump.rdb  to do: copy dump.rdb away NOW"
+expect_fact "an append-only file that a restart switched on" "alert(\"data-loss\"; $LONE) and (.todo[0] | contains(\"dump.rdb\"))
+	and (master.data_lost | .cause == \"restart\" and .keys_before == 500 and .keys_now == 0)"
 kill_node "$LONE"
 restart_node "$LONE"
-check "the keys were in that file" wait_screen 'OK  clients can write' 60
+expect_fact "the keys were in that file" "$WELL and node($LONE).keys == 500"
 cli "$LONE" replicaof 127.0.0.1 "$STRANGER" >/dev/null
-check "a master that follows a stranger" \
-	wait_screen "DATA LOSS  $LONE follows stranger $STRANGER  to do: if not meant, REPLICAOF NO ONE"
+expect_fact "a master that follows a stranger" "any(.alerts[]; .id == \"data-loss\" and .event == \"+follows-stranger\" and
+	.addr == ($LONE | address) and (.message | contains(\":$STRANGER\")) and (.advice | contains(\"REPLICAOF NO ONE\")))"
 finish
