@@ -25,23 +25,26 @@ start_client() {
 
 start_client "$OLD" chat "PUBLISH room hello"
 PUBLISHER=$CLIENT
-screen_redoubt 200x24 --record "$WORK/night.rec" "127.0.0.1:$OLD"
-wait_screen 'OK  clients can write' 60 || bail "all is well at first"
+watcher_start --record "$WORK/night.rec" "127.0.0.1:$OLD"
+expect_fact "all is well at first" ".health == \"ok\" and replica($NEW).link == \"up\""
 
 count_errors() { cli "$OLD" info stats | grep total_error_replies; }
 errors=$(count_errors)
-SHUT="WARNING  master $OLD takes no new connection from here"
+# shut_for CONDITION: a filter for the only alert, a warning on the master, with that condition on its age.
+shut_for() {
+	echo "(.alerts | length == 1) and alert(\"warning\"; $OLD) and master.slow == null and (.alerts[0].age_ms | $1)"
+}
 cli "$OLD" config set port "$ELSEWHERE" >/dev/null
-check "new connections are refused" wait_screen "$SHUT for ([6-9]|[1-9][0-9]) s" 30
+expect_fact "new connections are refused" "$(shut_for '. >= 6000')"
 cli "$ELSEWHERE" config set port "$OLD" >/dev/null
-check "clients get time to come back" wait_screen "RECOVERING  $OLD takes writes"
+expect_fact "clients get time to come back" '.writes.ok and (.headline | startswith("RECOVERING"))'
 
 pid=$(cli "$OLD" info server | sed -n 's/^process_id:\([0-9]*\).*/\1/p')
 if files=$(prlimit --pid "$pid" --nofile --noheadings --raw --output SOFT 2>/dev/null); then
 	prlimit --pid "$pid" --nofile=3:
-	check "it is out of open files, and its tries to accept are not taken for load" wait_screen "$SHUT for 1[0-9] s" 40
+	expect_fact "it is out of open files, and its tries to accept are not taken for load" "$(shut_for '. >= 10000 and . < 20000')"
 	prlimit --pid "$pid" --nofile="$files:"
-	check "until it has some again" wait_lacks "$SHUT"
+	expect_fact "until it has some again" '.alerts == []'
 else
 	skip "open files: no prlimit here"
 fi
@@ -50,15 +53,16 @@ equal "trying needs no login, and leaves no error" "$errors" "$(count_errors)"
 cli "$NEW" replicaof no one >/dev/null
 cli "$OLD" replicaof 127.0.0.1 "$NEW" >/dev/null
 start_client "$NEW" listener "SUBSCRIBE room"
-ASTRAY="WARNING  replica $OLD takes messages of chat at 127.0.0.1 .* to do: .*send chat at 127.0.0.1 to $NEW"
-check "a publisher stays with the old master" wait_screen "$ASTRAY" 30
-check "it is an event" wait_screen "[0-9] . replica $OLD takes messages" 30
+ASTRAY="any(.alerts[]; .severity == \"warning\" and .addr == ($OLD | address) and (.message | test(\"chat.*127.0.0.1\")) and
+	(.advice | test(\"chat.*:$NEW\")))"
+expect_fact "a publisher stays with the old master" "$ASTRAY"
+check "it is an event" logged " \+problem .*:$OLD .*chat"
 signal_child KILL "$PUBLISHER"
 start_client "$NEW" chat "PUBLISH room hello"
-check "until it has moved" wait_lacks "$ASTRAY"
+expect_fact "until it has moved" "$ASTRAY | not"
 
-screen_keys q
-wait_for 30 "redoubt ends" screen_ended
+watcher_stop
+# Both are a +problem: only the words tell them apart.
 equal "the recording has both" "no new connection,takes messages," \
 	"$("$REDOUBT" -c /dev/null --replay "$WORK/night.rec" --events | grep -oE 'no new connection|takes messages' | uniq | tr '\n' ,)"
 
