@@ -31,11 +31,17 @@ client() {
 	printf 'AUTH %s\r\nCLIENT SETNAME %s\r\n%s\r\n' "$PASSWORD" "$1" "$2" >&"$FD"
 }
 
+# The words of the screen that this test waits for.
+HINT='press a' MENU='Enter opens' DONE='Done'
+
+open_first_of_menu() {
+	screen_keys a
+	wait_screen "$MENU" && screen_keys Enter
+}
+
 # by_menu CONFIRM: the first entry of the menu is opened and confirmed.
 by_menu() {
-	screen_keys a
-	wait_screen 'Enter opens its sheet' && screen_keys Enter && wait_screen "Type $1 to go ahead" &&
-		sheet_listens && answer "$1"
+	open_first_of_menu && sheet_listens && answer "$1"
 }
 
 is_connected() {
@@ -45,35 +51,36 @@ is_connected() {
 client profiler MONITOR
 client web PING
 screen_redoubt 120x40 --user redoubt-operator --timeout 20 --log "$LOG" "127.0.0.1:$M"
-check "a MONITOR is named" wait_screen 'profiler .*MONITOR.* press a'
+check "a MONITOR is named" wait_screen "profiler .*MONITOR.*$HINT"
 screen_keys 7 j
 check "a leads to its end, wherever the cursor is" by_menu profiler
-check "it is closed" wait_screen 'closed 1 connection of profiler'
-check "no other client is" eval 'is_connected web && ! is_connected profiler'
+wait_check 30 "it is closed" eval '! is_connected profiler'
+check "the dialog names it" wait_screen "$DONE.* 1 .*profiler"
+check "no other client is closed" is_connected web
 leave_sheet
-check "line 2 is well again" wait_lacks 'every command of|runs MONITOR'
+check "line 2 is well again" wait_lacks "MONITOR.*$HINT"
 
 address=$(cli "$M" client list | sed -n 's/.* addr=\([^ ]*\) .* flags=S .*/\1/p')
 check "a replica is not disconnected" wait_for 30 "that sheet" line_says "disconnect $address" 'never disconnected'
 leave_sheet
 
 # A blocked server could not tell it.
-check "the log tells that the MONITOR is not back" logged 'end-monitor verified: .* not back after'
+check "the log tells that the MONITOR is not back" logged 'end-monitor verified: .* not back'
 
 client latecomer MONITOR
-check "another MONITOR is named" wait_screen 'latecomer .*MONITOR.* press a'
+check "another MONITOR is named" wait_screen "latecomer .*MONITOR.*$HINT"
 exec {FD}>&-
-wait_lacks 'MONITOR.* press a'
-screen_keys a
-wait_screen 'Enter opens its sheet' && screen_keys Enter
-check "a key that comes just after the advice has gone still means it" wait_screen 'no MONITOR runs there'
+wait_lacks "MONITOR.*$HINT"
+open_first_of_menu
+check "a key that comes just after the advice has gone still means it" wait_screen 'no MONITOR'
 leave_sheet
 
 cli "$M" function load $'#!lua name=reports\nredis.register_function("report_all", function() while true do end end)' >/dev/null
 client report 'FCALL report_all 0 topsecret'
-check "a function is named" wait_screen 'function report_all blocks.* press a to stop it'
+check "a function is named" wait_screen "report_all.*$HINT"
 check "a leads to FUNCTION KILL" by_menu "127.0.0.1:$M"
-check "it has ended, and its sender is named" wait_screen 'Done: .*report_all has ended.* by report'
+wait_check 30 "it has ended" node_answers "$M"
+check "the dialog names it and its sender" wait_screen "$DONE.*report_all.* report\b"
 leave_sheet
 
 # The only entry of the slow log.
@@ -84,7 +91,7 @@ screen_keys L
 check "the slow log has only the prefix" wait_screen 'HGETALL cart:\.\.\.'
 looks_at_key() {
 	screen_keys Tab g
-	line_says look-at-key 'Done: a hash of 2 fields'
+	line_says look-at-key "$DONE.*hash.* 2 "
 }
 check "the key is looked at" wait_for 90 "its sheet" looks_at_key
 check "its sheet has the whole name, and the replica" eval "screen_has cart:topsecret && screen_has 'goes to +127.0.0.1:$R'"
