@@ -64,8 +64,7 @@ wait_check 180 "the master is killed: another one takes over" has_masters "$SET"
 compose_start redis-1
 refuses_writes() { inside redis-1 redis-cli -a "$PASSWORD" set key value 2>&1 | grep -E 'NOREPLICAS|READONLY'; }
 wait_check 60 "it comes back and takes no writes" refuses_writes
-lacks_alarm() { [[ $(sees "$SET" '.deployments[].headline') != *"DATA LOSS"* ]]; }
-check "so no loss of data is told" lacks_alarm
+equal "so no loss of data is told" false "$(sees "$SET" 'any(.deployments[].alerts[]; .id == "data-loss")')"
 wait_equal 90 "and becomes a replica" "ok: 7 of 7 up" sees "$SET" "$EVERYBODY"
 wait_check 60 "which it is by its file, too" grep -q '^replicaof 172.30.0.1[234] 6379' "$WORK/redis-1/redis.conf"
 for name in redis-{1..4} sentinel-{1..3}; do kill_node "$name"; done
@@ -125,14 +124,14 @@ start_at queue-2 10.0.1.2 "${DATA[@]}" "$QUEUE" "replicaof 10.0.1.1 6379"
 queue_cli() {
 	REDISCLI_AUTH=$PASSWORD "$REDIS_CLI" -h 10.0.1.1 "$@"
 }
-says() {
-	redoubt --once --format json 10.0.1.1 | jq -r '.deployments[].headline' | grep -E "$1"
+queue_writes() {
+	redoubt --once --format json 10.0.1.1 | query '.writes | "\(.ok) \(.error)"'
 }
-wait_check 60 "a broker takes writes" says 'clients can write'
+wait_equal 60 "a broker takes writes" "true null" queue_writes
 queue_cli config set maxmemory 100kb >/dev/null
-wait_check 60 "it refuses them when its memory is full" says '^NO WRITES.*out of memory'
+wait_equal 60 "it refuses them when its memory is full" "false OOM" queue_writes
 queue_cli config set maxmemory 2gb >/dev/null
-wait_check 60 "and takes them again" says 'clients can write'
+wait_equal 60 "and takes them again" "true null" queue_writes
 kill_node queue-2
-wait_check 60 "it refuses them without a replica" says '^NO WRITES.*replica'
+wait_equal 60 "it refuses them without a replica" "false NOREPLICAS" queue_writes
 finish
