@@ -10,6 +10,8 @@ need_redoubt
 server_has 602 || skip_all "a master hands over from Redis 6.2 on"
 
 KEYS=20000
+# No field says in which way a replica is worse, so these words are matched, besides addresses and names of settings.
+REFUSES='would refuse' EVICTS='throw away'
 A=127.0.0.1 B=127.0.0.2
 free_ports 15
 PLAIN=("${PORTS[@]:0:2}") DATA=("${PORTS[@]:2:3}") S=("${PORTS[@]:5:3}") SHARDS=("${PORTS[@]:8:6}")
@@ -73,19 +75,19 @@ plain() {
 }
 
 plain
-is_refused "a replica that would refuse every write" "$old" "$new would refuse every write: its maxmemory is 10 MB"
+is_refused "a replica that would refuse every write" "$old" "$new.*$REFUSES.*maxmemory.*10 MB"
 set_of "$new" maxmemory-policy allkeys-lru
 plain
-is_refused "a replica that would throw keys away" "$old" "$new would throw away .* MB, some 1.k of 20k keys"
+is_refused "a replica that would throw keys away" "$old" "$new.*$EVICTS.* 1.k .*20k"
 move --drain "$B" --yes "$B:$old"
 equal "the host is not emptied for that" 9 "$STATUS"
-check "and says why" jq -e -n 'first(inputs | select(.event == "warning")) | .detail | test("would throw away")' "$WORK/steps"
+check "and says why" jq -e -n --arg words "$EVICTS" 'first(inputs | select(.event == "warning")) | .detail | test($words)' "$WORK/steps"
 equal "no key is lost by it" "$KEYS" "$(cli "$old" dbsize)"
 
 set_of "$new" maxmemory 0
 set_of "$new" min-replicas-to-write 2
 plain
-is_refused "a replica that wants two of its own" "$old" "min-replicas-to-write is 2, and 1 replica is left"
+is_refused "a replica that wants two of its own" "$old" "min-replicas-to-write.* 2.* 1 "
 set_of "$new" min-replicas-to-write 1
 
 cli "$old" acl setuser billing on '>secret' '~*' +@all >/dev/null
@@ -93,9 +95,11 @@ exec {billing}<>"/dev/tcp/$A/$old"
 printf 'AUTH billing secret\r\nCLIENT SETNAME invoices\r\n' >&"$billing"
 read -r -u "$billing" && read -r -u "$billing"
 plain
-is_refused "a replica that lacks a client's user" "$old" "$new would refuse the logins of invoices: it has no user billing"
-snapshot_says() { redoubt --once --timeout 3 "$B:$old" | grep -E -- "$1"; }
-wait_check 30 "the doctor knows it as well" snapshot_says "has no user billing"
+is_refused "a replica that lacks a client's user" "$old" "$new.*invoices.*billing"
+doctor_names_user() {
+	redoubt --once --format json --timeout 3 "$B:$old" | query 'any(.findings[]; .message | contains("billing"))'
+}
+wait_equal 30 "the doctor knows it as well" true doctor_names_user
 cli "$new" acl setuser billing on '>secret' '~*' +@all >/dev/null
 exec {billing}>&-
 
@@ -106,7 +110,7 @@ cli "$new" bgsave >/dev/null
 save_failed() { [ "$(info_field "$new" persistence rdb_last_bgsave_status)" = err ]; }
 wait_for 60 "a save fails" save_failed || bail "a save fails"
 plain
-is_refused "a replica that cannot save" "$old" "its last save to disk failed"
+is_refused "a replica that cannot save" "$old" "save.*failed"
 move --switchover "$B:$old" --yes --anyway "$B:$old"
 equal "it refuses its old master too, so nobody can want it" 5 "$STATUS"
 equal "which is master still" master "$(role_of "$old")"
@@ -135,14 +139,15 @@ watched() {
 }
 
 watched --to "$A:$small"
-is_refused "the small one of two" "$master" "$small would throw away"
+is_refused "the small one of two" "$master" "$small.*$EVICTS"
 set_of "$fit" maxmemory 10mb
 watched
-is_refused "none of two fits" "$master" "would refuse every write|would throw away"
+is_refused "none of two fits" "$master" "$REFUSES|$EVICTS"
 set_of "$fit" maxmemory 0
 watched
 is_moved "the fit one of two" "$fit"
-wait_check 60 "its priority is as before" [ "$(cli "$fit" config get replica-priority | tail -n 1)" = 100 ]
+priority_of() { cli "$1" config get replica-priority | tail -n 1; }
+wait_equal 60 "its priority is as before" 100 priority_of "$fit"
 
 # --- a cluster's shard --------------------------------------------------------------------------------
 
@@ -158,7 +163,7 @@ cli "$shard" eval "for i = 1, $KEYS do redis.call('set', KEYS[1] .. i, string.re
 wait_for 60 "its replica has all" has_all "$replica" || bail "its replica has all"
 set_of "$replica" maxmemory 10mb
 move --switchover "$A:$shard" --yes "$A:$shard"
-is_refused "a shard's replica" "$shard" "$replica would refuse every write"
+is_refused "a shard's replica" "$shard" "$replica.*$REFUSES"
 move --switchover "$A:$shard" --yes --anyway "$A:$shard"
 equal "wanted all the same: done" 0 "$STATUS"
 check "and it was right" grep -q OOM <(cli "$replica" set "$(cli "$replica" randomkey)" b 2>&1)
