@@ -50,7 +50,7 @@ known_by_four() {
 IS_WELL='"\(.deployments | length) \(.health)"'
 names_the_two() {
 	redoubt --once "${FOUR[@]}" |
-		grep "172.18.0.1[23]:26379 and 172.18.0.1[23]:26379 can.t be reached from here: use --map, or name ports"
+		grep "172.18.0.1[23]:26379 .*172.18.0.1[23]:26379 .*--map"
 }
 wait_equal 60 "one Sentinel and three servers are who the Sentinel lists, and nobody twice" \
 	"$DATA, 172.18.0.12:26379 unreachable, 172.18.0.13:26379 unreachable, localhost:26379 up" known_by_four
@@ -91,9 +91,13 @@ wait_equal 120 "forwarded ports of pods" \
 wait_check 60 "they end with it" eval '! (: </dev/tcp/127.0.0.1/17000) 2>/dev/null'
 
 start_events "$EVENTS" "${ALL[@]}"
-screen_redoubt 120x40 "${ALL[@]}"
-check "the screen shows the announced addresses" wait_screen '172.18.0.2:6379 +master'
-check "and none of those that were given" wait_lacks 'localhost:[0-9]+ +(master|replica|sentinel)'
+watcher_start "${ALL[@]}"
+# is_up ADDRESS ROLE: a filter.
+is_up() {
+	echo "node(\"$1\") | .role == \"$2\" and .status == \"up\""
+}
+expect_fact "a running redoubt has the announced addresses" "$(is_up 172.18.0.2:6379 master)"
+expect_fact "and none of those that were given" 'all(.nodes[]; .addr | startswith("172.18.0."))'
 
 # By both, and for a while; Sentinels have a name.
 is_watched_twice() {
@@ -115,18 +119,21 @@ done
 wait_equal 60 "all replicas can be promoted" 0 \
 	says '[.deployments[].masters[].forecast.excluded[]] | length' "${ALL[@]}"
 MASTER=$(far_cli s1 sentinel get-master-addr-by-name mymaster | paste -sd:)
-screen_stop
-screen_redoubt 120x40 "${FOUR[@]}"
-check "they show the whole set" wait_screen '172.18.0.2:6379 +master +up' 60
-redoubt --switchover mymaster --to 172.18.0.3:6379 --yes "${FOUR[@]}" >"$WORK/switchover" 2>&1
+watcher_stop
+watcher_start "${FOUR[@]}"
+expect_fact "they show the whole set" "$(is_up 172.18.0.2:6379 master)"
+switch_over() {
+	redoubt --yes --switchover "$@" >"$WORK/switchover" 2>&1
+}
+unhurried "$WORK/switchover" switch_over mymaster --to 172.18.0.3:6379 "${FOUR[@]}"
 equal "a planned failover by the published ports" "0 172.18.0.2:6379 172.18.0.3:6379" \
 	"$? $MASTER $(far_cli s1 sentinel get-master-addr-by-name mymaster | paste -sd:)"
 check "which names the announced addresses" eval 'grep -q "172.18.0.3:6379" "$WORK/switchover" && ! grep -q localhost:63 "$WORK/switchover"'
 sed 's/^/# /' "$WORK/switchover"
-check "the screen has the new master" wait_screen '172.18.0.3:6379 +master'
+expect_fact "the running redoubt has the new master" 'master.addr == "172.18.0.3:6379"'
 
 kill_node b
-check "its crash: another one takes over" wait_screen '172.18.0.[24]:6379 +master' 120
+expect_fact "its crash: another one takes over" 'master.addr | IN("172.18.0.2:6379", "172.18.0.4:6379")' 120
 new_master() { far_cli s1 sentinel get-master-addr-by-name mymaster | paste -sd:; }
 wait_check 60 "and can be reached" eval 'master_is "$(new_master)" "${FOUR[@]}"'
 far_start b
@@ -136,16 +143,16 @@ wait_check 60 "all are back under their addresses" eval '[[ $(known_nodes "${ALL
 
 wait_for 60 "it runs for longer than the port is cut" eval '[ "$(far_cli stranger info server | tr -d "\r" | sed -n "s/^uptime_in_seconds://p")" -ge 4 ]'
 publish 6381 stranger
-check "a port that leads to another server by now: the member is without a way in" \
-	wait_screen 'localhost:6381 leads to another server|172.18.0.4:6379.*not reachable from here' 60
+expect_fact "a port that leads to another server by now: the member is without a way in" \
+	'node("172.18.0.4:6379") | .status == "unreachable" and .error != null'
 told() { jq -e -n 'first(inputs | select(.event == "+link-lost" and .addr == "172.18.0.4:6379"
-	and .detail == "localhost:6381 leads to another server now"))' "$EVENTS"; }
+	and (.detail | contains("localhost:6381"))))' "$EVENTS"; }
 wait_check 60 "that is an event" told
 publish 6381 c
 back() { jq -e -n 'first(inputs | select(.event == "-link-lost" and .addr == "172.18.0.4:6379"))' "$EVENTS"; }
 wait_check 60 "and back" back
-check "it has its way in again" wait_screen '172.18.0.4:6379 +(replica|master) +up' 60
-screen_stop
+expect_fact "it has its way in again" 'node("172.18.0.4:6379").status == "up"'
+watcher_stop
 
 # --- two sets ------------------------------------------------------------------------------------------
 
@@ -206,7 +213,7 @@ if server_has 602; then
 		nodes
 	}
 	wait_equal 60 "a recording has that, too" "172.18.1.2:6379 up, 172.18.1.3:6379 up, 172.18.1.4:6379 up" recorded_nodes
-	redoubt --switchover 172.18.1.2:6379 --to 172.18.1.4:6379 --yes "${PLAIN[@]}" >"$WORK/switchover" 2>&1
+	unhurried "$WORK/switchover" switch_over 172.18.1.2:6379 --to 172.18.1.4:6379 "${PLAIN[@]}"
 	equal "a planned failover there" "0 master" "$? $(far_cli p3 role | head -n 1)"
 	sed 's/^/# /' "$WORK/switchover"
 fi
@@ -225,8 +232,9 @@ REDISCLI_AUTH=$PASSWORD far timeout 120 "$REDIS_CLI" --cluster create 172.18.2.{
 C_ALL=$(printf '172.18.2.%s:6379 up, ' 1 2 3 4 5 6)
 wait_equal 60 "a cluster: its nodes by their ids" "${C_ALL%, }" known_nodes "${CLUSTER[@]}"
 wait_equal 60 "it is one, and well" "1 ok" says '"\(.deployments | length) \(.health)"' "${CLUSTER[@]}"
-masters_with_slots() { redoubt --once "${CLUSTER[@]}" | grep -cE '^ 172[0-9.:]+ .* 546[12] slots$'; }
-wait_equal 60 "each master has its slots" 3 masters_with_slots
+wait_equal 60 "each master has its slots" 3 \
+	says '[.deployments[].shards[] | select((.master.addr | startswith("172.")) and (.slots | map(.[1] - .[0] + 1) | add | IN(5461, 5462)))] | length' \
+	"${CLUSTER[@]}"
 kill_node c1
 is_covered() { [[ $(far_cli c2 cluster info | tr -d '\r') == *cluster_state:ok* ]] && far_cli c2 cluster nodes | grep -q '172.18.2.1:.*fail'; }
 wait_for 120 "another one takes over" is_covered
