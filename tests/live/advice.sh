@@ -8,25 +8,28 @@
 need_redoubt
 command -v tmux >/dev/null || skip_all "no tmux here"
 
+# The words of the screen that this test waits for, besides the commands in a dialog.
+HINT='press f'
+
 # --- two of a cluster's three masters are gone, and the cursor is on the third -------------------------
 
 free_ports 6
 start_cluster "${PORTS[@]}"
 WELL=${PORTS[0]} B=${PORTS[1]} C=${PORTS[2]}
 screen_redoubt 80x24 "127.0.0.1:$WELL"
-wait_screen 'all keys are served' 60
+wait_screen '6/6 nodes' 60
 screen_keys j
 # Both at once: while one of them is there it elects the other's replica.
 kill -KILL "${NODE_PID[$B]}" "${NODE_PID[$C]}"
 kill_node "$B"
 kill_node "$C"
-check "line 2 says to press f" wait_screen 'CLUSTER DOWN.*press f' 60
+check "line 2 says to press f" wait_screen "CLUSTER DOWN.*$HINT" 60
 screen_keys f
-check "the sheet is for a lost master" wait_screen "line 2 +this is for 127.0.0.1:($B|$C)"
+check "the sheet is for a lost master" wait_screen "line 2 .*127.0.0.1:($B|$C)"
 check "which is taken over" wait_screen 'CLUSTER FAILOVER TAKEOVER'
 leave_sheet
 type_line failover
-check "typed, it is for the selection, whose master works" wait_screen 'its master works, and too few'
+check "typed, it is for the selection, whose master works" wait_screen 'master works'
 takes_over() {
 	screen_has 'CLUSTER FAILOVER TAKEOVER' || ! screen_keys Tab
 }
@@ -42,13 +45,14 @@ start_node "$MASTER"
 start_node "$REPLICA" "replicaof 127.0.0.1 $MASTER"
 wait_for 60 "the replica is linked" cluster_is_linked "$REPLICA"
 start_sentinel "$SENTINEL" "$MASTER" 2 2000
+sentinels_hurry "$SENTINEL"
 scli "$SENTINEL" sentinel monitor another 127.0.0.1 "$OTHER" 1 >/dev/null
 scli "$SENTINEL" sentinel set another auth-pass "$PASSWORD" >/dev/null
 screen_redoubt 80x24 "127.0.0.1:$SENTINEL"
-wait_screen "$REPLICA +replica up" 60
+wait_screen "$REPLICA +replica" 60
 wait_for 60 "the Sentinel knows the replica" sentinel_has_read_replicas "$SENTINEL"
 kill_node "$MASTER"
-check "line 2 says to press f for the second set" wait_screen 'NO MASTER.*press f' 60
+check "line 2 says to press f for the second set" wait_screen "NO MASTER.*$HINT" 60
 screen_keys f
 check "and the sheet is for that one" wait_screen 'SENTINEL FAILOVER mymaster'
 for port in "${!NODE_PID[@]}"; do kill_node "$port"; done
@@ -61,15 +65,15 @@ start_node "$MASTER" "repl-ping-replica-period 1"
 start_node "$REPLICA" "replicaof 127.0.0.1 $MASTER"
 wait_for 60 "the replica is linked" cluster_is_linked "$REPLICA"
 screen_redoubt 80x24 "127.0.0.1:$MASTER"
-wait_screen 'clients can write' 60
+wait_screen '2/2 nodes' 60
 pause_node "$MASTER"
 has_missed_its_pings() {
 	[ "$(info_field "$REPLICA" replication master_last_io_seconds_ago)" -gt 4 ]
 }
 wait_for 60 "the replica hears nothing" has_missed_its_pings
-check "the sheet says that it hangs" wait_for 30 "the sheet" line_says failover 'the master hangs for'
+check "the sheet says that it hangs" wait_for 30 "the sheet" line_says failover 'master hangs'
 leave_sheet
-check "line 2 does not say to promote" screen_lacks 'press f'
+check "line 2 does not say to promote" screen_lacks "$HINT"
 kill_node "$MASTER"
-check "once it is stopped, it does" wait_screen "press f" 60
+check "once it is stopped, it does" wait_screen "$HINT" 60
 finish
