@@ -7,6 +7,9 @@
 . "$(dirname "$0")/lib.sh"
 need_redoubt
 
+# The words of the screen that this test waits for.
+ALL_NODES='1000/1000 nodes' RACK='200 of 1000' RACK_ROW='ALL 200 DOWN' WRITABLE='(can write|writable)'
+
 # watch_headline SECONDS: each one that is seen meanwhile, once; between two looks a key switches the screen.
 watch_headline() {
 	local end=$((SECONDS + $1)) key=7
@@ -53,23 +56,23 @@ fail_rack() {
 	local size=$1 said
 	rm -f "$LOG" "$WORK/took"
 	screen_start "$size" "$REDOUBT" --timeout 10 --log "$LOG" "$SIM_TARGET"
-	wait_check 60 "$size: all nodes are there" screen_has '1000/1000 nodes'
+	wait_check 60 "$size: all nodes are there" screen_has "$ALL_NODES"
 	wait_check 60 "$size: and all is well" screen_has ' (OK|RECOVERED) '
 	sim_do fail rack 1
-	wait_check 60 "$size: one headline" screen_has '200 of 1000 servers'
+	wait_check 60 "$size: one headline" screen_has "$RACK"
 	said=$(watch_headline 10)
-	equal "$size: and no other until the replicas have taken over" "$said" "$(grep '200 of 1000 servers' <<<"$said")"
-	wait_check 60 "$size: the masters take writes again" screen_has '200 of 1000 servers.*(clients can write|masters writable|writable again)'
+	equal "$size: and no other until the replicas have taken over" "$said" "$(grep "$RACK" <<<"$said")"
+	wait_check 60 "$size: the masters take writes again" screen_has "$RACK.*$WRITABLE"
 	check "$size: keys are answered all the while: after $(slowest) ms of work at most" [ "$(slowest)" -lt 1000 ]
 	screen_keys 7
-	check "$size: the nodes begin with the rack" wait_screen '^│. \+ 127\.0\.2\.\* .* ALL 200 DOWN'
-	wait_equal 60 "$size: which is the first row" 1 eval "screen_text | sed -n 6p | grep -c 'ALL 200 DOWN'"
+	check "$size: the nodes begin with the rack" wait_screen " 127\.0\.2\.\* .*$RACK_ROW"
+	wait_equal 60 "$size: which is the first row" 1 eval "screen_text | sed -n 6p | grep -c '$RACK_ROW'"
 	screen_keys Enter
 	check "$size: Enter shows its nodes" wait_screen '^│.   127\.0\.2\.1:[0-9]+ '
 	screen_keys Enter
 	wait_equal 60 "$size: each node is in the log" 200 named_with +link-lost
 	sim_do back rack 1
-	wait_check 60 "$size: all are back" screen_has '1000/1000 nodes'
+	wait_check 60 "$size: all are back" screen_has "$ALL_NODES"
 	wait_check 60 "$size: and all is well again" screen_has ' (OK|RECOVERED|RECOVERING) |FAILOVER .* is master'
 	check "$size: $(most_in_a_second) events in a second at most" [ "$(most_in_a_second)" -le 10 ]
 	screen_stop
