@@ -26,12 +26,12 @@ cli "$M" config set slowlog-log-slower-than 10000 >/dev/null
 
 if command -v tmux >/dev/null; then
 	screen_redoubt 120x36 "$ONE"
-	check "L opens on the master" eval 'wait_screen "is master" 60; screen_keys L; wait_screen "$M is not slow" 60'
-	check "it asks for commands and clients" eval 'wait_screen "^│  INFO .* %" 60 && wait_screen "││  Sentinels " 60'
+	check "L opens on the master" eval 'wait_screen "$M +master" 60; screen_keys L; wait_screen "$M is not slow" 60'
+	check "it asks for commands and clients" eval 'wait_screen " INFO .* %" 60 && wait_screen "│ +Sentinels +[0-9]" 60'
 	for port in "$M" "$R"; do cli "$port" acl setuser watcher on ">$PASSWORD" +ping +info +role >/dev/null; done
 	screen_redoubt 120x36 --user watcher "127.0.0.1:$M"
-	check "a pane names the permission that it lacks" eval 'wait_screen "^┌ Topology" 60; screen_keys L
-		wait_screen "needs \+slowlog\|get" 60 && wait_screen "needs \+client\|list" 60'
+	check "a pane names the permission that it lacks" eval 'wait_screen "$M +master" 60; screen_keys L
+		wait_screen "\+slowlog\|get" 60 && wait_screen "\+client\|list" 60'
 	screen_stop
 else
 	skip "the screen: no tmux"
@@ -63,6 +63,7 @@ is_found_after_a_stop() {
 		found latency-monitor-off && return
 		sleep 0.3
 	done
+	note_retry "a stop of the master was not counted"
 	return 1
 }
 wait_check 90 "latency-monitor-off is found" is_found_after_a_stop
