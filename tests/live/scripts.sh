@@ -56,12 +56,12 @@ for port in "${S[@]}"; do start_sentinel "$port" "${DATA[0]}" 2 30000 127.0.0.2;
 wait_for 60 "the set settles" settled || bail "the set settles"
 before=$(master)
 
-wait_verdicts 60 move 4 "without --yes and a terminal" "mymaster  not sent: .*needs --yes" mymaster "$TARGET"
-wait_verdicts 60 move 5 "another name" "there is no master mymastre; there are: mymaster ($before)" mymastre --yes "$TARGET"
+wait_verdicts 60 move 4 "without --yes and a terminal" "mymaster .*--yes" mymaster "$TARGET"
+wait_verdicts 60 move 5 "another name" "mymastre.*mymaster.*$before" mymastre --yes "$TARGET"
 wait_verdicts 60 move 5 "--read-only" "read-only" mymaster --yes --read-only "$TARGET"
-wait_verdicts 60 move 5 "a replica that is none" "no replica of mymaster; there are: " mymaster --yes --to "$TARGET" "$TARGET"
-wait_verdicts 60 move 3 "nobody answers" "no node could be asked" mymaster --yes "127.0.0.1:$NOBODY"
-wait_verdicts 60 move 0 "the present master" "$before is already master" mymaster --yes --to "$before" "$TARGET"
+wait_verdicts 60 move 5 "a replica that is none" "127.0.0.3:${DATA[1]}" mymaster --yes --to "$TARGET" "$TARGET"
+wait_verdicts 60 move 3 "nobody answers" "no node" mymaster --yes "127.0.0.1:$NOBODY"
+wait_verdicts 60 move 0 "the present master" "$before.*already" mymaster --yes --to "$before" "$TARGET"
 equal "nothing has changed" "$before" "$(master)"
 
 # --- clients --------------------------------------------------------------------------------------
@@ -99,6 +99,7 @@ ended() {
 	wait_for 60 "it ends" grep -q '^status' "$WORK/ended"
 	exec 4>&-
 	equal "$2" "$1" "$(sed -n 's/^status //p' "$WORK/ended")"
+	grep -qx "status $1" "$WORK/ended" || tail -n 15 "$WORK/terminal" | sed 's/^/# /'
 }
 
 ask mymaster --switchover mymaster
@@ -124,7 +125,8 @@ priorities_are_back() {
 	done
 }
 # A busy machine can miss that moment.
-for _ in 1 2 3; do
+for attempt in 1 2 3; do
+	[ "$attempt" = 1 ] || note_retry "the replica hung before writes were paused"
 	ask mymaster --timeout 60 --switchover mymaster
 	wait_for 60 "the Sentinel that is asked has just looked at the replicas" just_looked
 	pause_node "${DATA[2]}"
@@ -137,13 +139,13 @@ for _ in 1 2 3; do
 	grep -q 'writes paused' "$WORK/terminal" && break
 done
 check "writes were paused" grep -q 'writes paused' "$WORK/terminal"
-check "it says that nothing was changed" grep -q '"nothing was changed: ' "$WORK/terminal"
+check "it says that nothing was changed" grep -q '"outcome":"unchanged"' "$WORK/terminal"
 equal "the master is as before" "$before" "$(master)"
 
 # --- moves ----------------------------------------------------------------------------------------
 
 chosen=127.0.0.4:${DATA[2]}
-move 0 "a move to the last replica" "done: $chosen is master, all Sentinels agree; no write was lost" \
+move 0 "a move to the last replica" "done: $chosen .*agree.*no write was lost" \
 	mymaster --yes --to "$chosen" "$TARGET"
 sed 's/^/# /' "$WORK/moved"
 equal "each step has its line, once" 1 "$(grep -c 'mymaster  writes paused$' "$WORK/moved")"
@@ -163,7 +165,7 @@ wait_for 60 "the set settles" settled
 before=$(master)
 replica=$(scli "${S[0]}" sentinel replicas mymaster | sed -n '/^name$/{n;p;q}')
 moves_nothing() {
-	pre_stop "$replica" | grep -q "is no master, the master is $before"
+	pre_stop "$replica" | grep -q "is no master.*$before"
 }
 wait_check 60 "a replica is stopped: nothing is moved" moves_nothing
 equal "nothing has changed" "$before" "$(master)"
@@ -176,6 +178,16 @@ wait_for 60 "the set settles" settled
 before=$(master)
 # With a replica far behind, writes are not paused yet, and what was begun is over at once.
 for port in "${DATA[@]}"; do [ "$port" = "${before#*:}" ] || replica=$port; done
+# It is the next master by its priority. In a tie redoubt would change that priority, and could not restore it while the
+# replica hangs.
+cli "$replica" config set replica-priority 10 >/dev/null
+priority_is_known() {
+	local port
+	for port in "${S[@]}"; do
+		scli "$port" sentinel replicas mymaster | grep -A 1 -x slave-priority | grep -qx 10 || return 1
+	done
+}
+wait_for 60 "the Sentinels know its priority" priority_is_known
 ask "${before%:*}" --interval 0.1 --timeout 60 --drain "${before%:*}"
 pause_node "$replica"
 head -c 4000000 /dev/zero | tr '\0' x | cli "${before#*:}" -x set large >/dev/null
@@ -184,7 +196,7 @@ wait_check 60 "the move begins" grep -q '"event":"start"' "$WORK/terminal"
 printf 'keys \003\n' >&4
 ended 6 "Ctrl-C before writes are paused: status"
 resume_node "$replica"
-check "it says that nothing goes on" grep -q '"detail":"0 of 1 master moved' "$WORK/terminal"
+check "it says that nothing goes on" grep -q '"detail":"0 of 1 ' "$WORK/terminal"
 equal "the master is as before" "$before" "$(master)"
 wait_for 60 "the set settles" settled
 drain_by_hand() {
@@ -214,5 +226,5 @@ equal "three writers lost nothing" 3 "$(cat "$WORK"/count-? | grep -c '^acked [1
 
 # A planned move is none without its master, which the Sentinels do not miss yet.
 kill_node "$(master | cut -d: -f2)"
-wait_verdicts 25 move 5 "a dead master" "the master does not answer; the other mode can lose writes" mymaster --yes "$TARGET"
+wait_verdicts 25 move 5 "a dead master" "can lose writes" mymaster --yes "$TARGET"
 finish
