@@ -43,6 +43,11 @@ before() {
 	quoted "$MISTAKE: before, status $1" answers_with "$1" "$2" --ok-to-stop "${@:3}"
 }
 
+# refused KIND WHOM: --ok-to-stop says no for that kind of reason.
+refused() {
+	before 2 "\"kind\":\"$1\",\"verdict\":\"no\"" "$2" --format json
+}
+
 # after REGEX [ARG...]: of a redoubt that is started afterwards.
 after() {
 	[ $# -gt 1 ] || set -- "$1" --once
@@ -126,11 +131,21 @@ upgrade() {
 	wait_for 60 "$1 is linked" cluster_is_linked "$1"
 }
 
+# switch_over NAME PORT: each further attempt is counted.
+switch_over() {
+	attempt() {
+		redoubt --switchover "$1" --to "$H:$2" --yes "${TARGETS[@]}" >"$WORK/moved" 2>&1 && return
+		note_retry "$(tail -n 1 "$WORK/moved")"
+		return 1
+	}
+	wait_for 60 "the move" attempt "$@" || bail "the master is moved" "$(cat "$WORK/moved")"
+}
+
 # Upgrades both replicas of a plain set, and moves the master to A.
 move_to_newer() {
 	upgrade "$A" "$1"
 	upgrade "$B" "$1"
-	wait_for 60 "the move" redoubt --switchover "$H:$M" --to "$H:$A" --yes "${TARGETS[@]}" || bail "the master is moved"
+	switch_over "$H:$M" "$A"
 }
 
 # --- the mistakes ----------------------------------------------------------------------------------
@@ -152,10 +167,10 @@ both_copies() {
 	local replica
 	cluster
 	replica=$(replica_of "${C[0]}")
-	before 2 " no .*$replica" "$H:${C[0]},$H:$replica"
+	refused both-copies "$H:${C[0]},$H:$replica"
 	kill_node "${C[0]}"
 	kill_node "$replica"
-	after "CLUSTER DOWN.*have no master"
+	after '"id": ?"cluster-down"' --once --format json
 }
 
 older_replica() {
@@ -186,9 +201,9 @@ no_way_back() {
 
 guessed_role() {
 	sentinel_set 2000
-	wait_for 60 "the move" redoubt --switchover mymaster --to "$H:$B" --yes "${TARGETS[@]}" || bail "the master is moved"
+	switch_over mymaster "$B"
 	watch
-	before 2 "$B is master" "$H:$B"
+	refused master "$H:$B"
 	kill_node "$B"
 	after_event "odown.*$B"
 	after_event "switch-master"
@@ -196,20 +211,21 @@ guessed_role() {
 
 all_sentinels() {
 	sentinel_set 30000
-	before 2 "0 of 3|no Sentinel|none" "$H:${S[0]},$H:${S[1]},$H:${S[2]}"
-	screen_redoubt 120x36 "${TARGETS[@]}"
-	wait_screen "3/3 sentinels"
+	refused no-majority "$H:${S[0]},$H:${S[1]},$H:${S[2]}"
+	watcher_start "${TARGETS[@]}"
+	expect_fact "$MISTAKE: all Sentinels are seen" 'master.sentinels.reachable == 3'
 	for port in "${S[@]}"; do kill_node "$port"; done
-	check "$MISTAKE: after, on the screen" wait_screen "no automatic failover.*3 of 3 Sentinels are down"
-	screen_stop
+	expect_fact "$MISTAKE: after, there is no automatic failover" \
+		'alert("no-failover") and master.sentinels.known == 3 and master.sentinels.reachable == 0'
+	watcher_stop
 }
 
 second_sentinel() {
 	sentinel_set 30000
 	kill_node "${S[0]}"
-	before 2 "1 of 3" "$H:${S[1]}"
+	refused no-majority "$H:${S[1]}"
 	kill_node "${S[1]}"
-	after "failover.*2 of 3 Sentinels are down"
+	after '"id": ?"no-failover"' --once --format json
 }
 
 # No Sentinel tells whether its file will outlast it, so the warning comes before the next one stops.
