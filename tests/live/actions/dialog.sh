@@ -1,0 +1,124 @@
+# shellcheck shell=bash disable=SC2034,SC2317
+# For tests that start actions from the terminal. The words on which they synchronise are all here. The result of an action
+# is read from its +action events, so redoubt must run with --log "$LOG".
+
+PROMPT='to go ahead'         # the dialog accepts a confirmation
+BLOCKED='Cannot be done now' # it does not
+NOT_SENT='not sent'          # Enter was rejected
+WRONG_NAME='another name'    # because of the text that was typed
+MENU='Enter opens its sheet'
+GRACEFUL='\[safe\]' IMMEDIATE='\[at once\]' COORDINATED='\[COORDINATED\]' # the selected failover mode
+
+# prompt_for NAME: prints the regex of the prompt that asks for this name.
+prompt_for() {
+	echo "Type $1 $PROMPT"
+}
+
+# literal TEXT: prints a regex that matches an ACL rule.
+literal() {
+	echo "${1//[+|*]/\\&}"
+}
+
+# wait_node PORT ROLE: the dashboard lists the node as up. A narrow pane omits the host.
+wait_node() {
+	wait_screen "\b$1 +$2 +up" 60
+}
+
+# wait_sentinels COUNT: the dashboard has reached that many Sentinels.
+wait_sentinels() {
+	wait_screen "Sentinels +$1 of $1 up" 60
+}
+
+# select_node PORT: opens the node's details, so that the next action applies to it.
+select_node() {
+	type_line "node 127.0.0.1:$1"
+	wait_screen "Node +127.0.0.1:$1" 10
+}
+
+# node_dialog_has PORT LINE REGEX: line_says for that node.
+node_dialog_has() {
+	leave_sheet
+	screen_keys Escape
+	select_node "$1" && line_says "$2" "$3"
+}
+
+# The screen on one line, without frames, because dialogs wrap their text.
+dialog_text() {
+	screen_text | sed 's/[│┌┐└┘─]//g' | tr -s ' \n' ' '
+}
+
+dialog_has() {
+	dialog_text | grep -Eq -- "$1"
+}
+
+# wait_dialog REGEX [SECONDS]
+wait_dialog() {
+	wait_for "${2:-60}" "dialog shows /$1/" dialog_has "$1" && return
+	screen_text | sed 's/^/# /'
+	return 1
+}
+
+# Prints the port of the server to which the open dialog would send its command.
+dialog_target() {
+	dialog_text | grep -oE 'goes to 127\.0\.0\.1:[0-9]+' | grep -oE '[0-9]+$'
+}
+
+# retry_for SECONDS TEXT COMMAND...: wait_for, for a command that acts. Each repetition is counted.
+retry_for() {
+	local retry_count=0 retry_text=$2
+	counted_attempt() {
+		[ $((retry_count++)) = 0 ] || note_retry "$retry_text"
+		"$@"
+	}
+	wait_for "$1" "$2" counted_attempt "${@:3}"
+}
+
+# Later calls of new_events ignore what is in the log now. The position is in a file, because check runs in a subshell.
+mark_log() {
+	touch "$LOG"
+	wc -l <"$LOG" >"$WORK/log-mark"
+}
+
+new_events() {
+	tail -n "+$(($(<"$WORK/log-mark") + 1))" "$LOG"
+}
+
+# submit TEXT: types the confirmation into a dialog that accepts input.
+submit() {
+	mark_log
+	answer "$1"
+}
+
+# confirm NAME: waits for the prompt, then submits the name.
+confirm() {
+	wait_screen "$(prompt_for "$1")" && sheet_listens && submit "$1"
+}
+
+# action_event ACTION STAGES [REGEX]: prints the matching +action events since the mark.
+action_event() {
+	new_events | grep -E -- "\+action .* $1 ($2): .*${3:-}"
+}
+
+# action_ends ACTION STAGE [REGEX [SECONDS]]: the action that was submitted last ends in that stage. Any other end fails
+# immediately.
+action_ends() {
+	wait_for "${4:-150}" "the end of $1" action_event "$1" 'verified|refused|failed|outcome unknown' &&
+		action_event "$1" "$2" "${3:-}" && return
+	new_events | grep -F +action | tail -n 10
+	screen_text
+	return 1
+}
+
+# times_sent ACTION: prints how often it was sent, according to the whole log.
+times_sent() {
+	grep -Es "\+action .* $1 sent: " "$LOG" | grep -c .
+}
+
+# once_holds TARGET FILTER: the filter is true for a new snapshot.
+once_holds() {
+	local json
+	json=$(redoubt --once --format json "$1")
+	[ "$(query "$2" <<<"$json")" = true ] && return
+	query '{health, headline, todo, alerts: [.alerts[] | [.id, .addr]]}' <<<"$json"
+	return 1
+}
