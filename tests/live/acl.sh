@@ -5,6 +5,8 @@
 # shellcheck disable=SC2317,SC2016
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=actions/dialog.sh
+. "$SRC/tests/live/actions/dialog.sh"
 need_redoubt
 command -v tmux >/dev/null || skip_all "no tmux here"
 DOC=$SRC/docs/acl.md
@@ -94,6 +96,11 @@ error_of() {
 	jq -r --arg addr "127.0.0.1:$1" '.deployments[0].nodes[] | select(.addr == $addr) | .error // ""' "$JSON"
 }
 
+# Prints the first ACL rule in the message on standard input.
+first_rule() {
+	grep -oE '[+~][a-z|]+' | head -n 1
+}
+
 # But for what docs/acl.md calls optional, and redoubt asks all the same.
 acl_log_is_empty() {
 	local port
@@ -130,61 +137,61 @@ same_as_default() {
 
 # Not from within check, which is a subshell: the terminal is this shell's.
 operator_screen() {
-	screen_start 120x40 "$REDOUBT" "${USERS[@]}" --log "$WORK/log" "127.0.0.1:$1"
+	screen_start 120x40 "$REDOUBT" "${USERS[@]}" --log "$LOG" "127.0.0.1:$1"
 }
 
-# sends NAME COMMAND...: the command opens its sheet, which is filled in and sent. One that is blocked before Enter,
-# since what it says has changed, is to be opened again.
+# sends NAME COMMAND...: waits until the command has opened its dialog, and confirms it. The dialog is blocked if its facts
+# change before Enter; it is closed then.
 sends() {
-	"${@:2}" && sheet_listens && answer "$1" &&
-		wait_for 20 "it is taken" screen_lacks 'to go ahead' && screen_lacks 'Cannot be done now' && return
+	wait_for 120 "the dialog for $1" "${@:2}" && sheet_listens && submit "$1" &&
+		wait_for 20 "it is sent" action_event '[a-z-]+' 'sent|accepted' && return
 	leave_sheet
 	return 1
 }
 
 # send_failover NAME
 send_failover() {
-	wait_screen 'replica +up' || return 1
+	wait_node '[0-9]+' replica || return 1
 	screen_keys 2 g
-	wait_for 120 "the failover of $1" sends "$1" sheet_opens "$1"
+	retry_for 120 "the failover of $1" sends "$1" sheet_opens "$1"
 }
 
 # That of the next row, if it is not this one's; from the last one back to the first.
 TRIES=0
 sheet_opens() {
 	screen_keys f
-	wait_for 20 "a sheet" screen_has "$SHEET" && wait_for 1 "it is that" screen_has "Type $1 to go ahead" && return
+	wait_for 20 "a sheet" screen_has "$SHEET" && wait_for 1 "it is that" screen_has "$(prompt_for "$1")" && return
 	leave_sheet
 	TRIES=$((TRIES + 1))
 	if [ $((TRIES % 12)) -eq 0 ]; then screen_keys g; else screen_keys j; fi
 	return 1
 }
 
+# is_blocked_by PERMISSION
+is_blocked_by() {
+	dialog_has "$BLOCKED.*$(literal "$1")"
+}
+
 # The sheet of a row that can fail over, which is blocked as soon as the server has answered.
 sheet_is_blocked() {
 	screen_keys f
-	wait_for 20 "a sheet" screen_has "$SHEET" && wait_for 5 "it is blocked" screen_has "$1" && return
+	wait_for 20 "a sheet" screen_has "$SHEET" && wait_for 5 "it is blocked" is_blocked_by "$1" && return
 	leave_sheet
 	screen_keys j
 	return 1
 }
 
-sent() {
-	if [ -e "$WORK/log" ]; then grep -c 'failover sent' "$WORK/log"; else echo 0; fi
-}
-
 # refused_without PERMISSION: the sheet is blocked and names it, and the dashboard says it from then on.
 refused_without() {
-	local before lacks="the user lacks ${1//[+|]/\\&}"
-	before=$(sent)
-	check "$1 is missing: watched" wait_screen 'replica +up'
+	local before
+	before=$(times_sent failover)
+	check "$1 is missing: watched" wait_node '[0-9]+' replica
 	screen_keys 2 g
-	check "$1 is missing: the sheet is blocked" wait_for 90 "such a sheet" \
-		sheet_is_blocked "$lacks there: nothing is sent"
-	check "$1 is missing: it says at which server" wait_screen "permission +lacks ${1//[+|]/\\&} at 127"
+	check "$1 is missing: the sheet is blocked" wait_for 90 "such a sheet" sheet_is_blocked "$1"
+	check "$1 is missing: it says at which server" wait_dialog "$(literal "$1") at 127"
 	leave_sheet
-	check "$1 is missing: readiness says so" wait_screen "by hand: $lacks"
-	equal "$1 is missing: nothing was sent" "$before" "$(sent)"
+	check "$1 is missing: readiness says so" wait_screen "$(literal "$1")"
+	equal "$1 is missing: nothing was sent" "$before" "$(times_sent failover)"
 	screen_stop
 }
 
@@ -194,22 +201,23 @@ linked() {
 
 # send_action LINE CONFIRM
 send_action() {
-	wait_for 120 "the sheet of $1" sends "$2" line_says "$1" "Type $2 to go ahead"
+	retry_for 120 "the action $1" sends "$2" line_says "$1" "$(prompt_for "$2")"
 }
 
 # try_action LINE CONFIRM PERMISSION BLOCK PORT...: refused without the permission, verified with the line
 # of its block in the document and nothing more. On the operator's screen.
 try_action() {
-	local line=$1 confirm=$2 permission=$3 block=$4
+	local line=$1 confirm=$2 permission=$3 block=$4 action=${1% [0-9]*}
+	action=${action// /-}
 	shift 4
 	check "$line of an operator without $permission is sent" send_action "$line" "$confirm"
-	check "$permission is missing: the sheet says so" wait_screen "the user lacks ${permission//[+|]/\\&}: NOPERM"
+	check "$permission is missing: the result names it" action_ends "$action" 'refused|failed' "$(literal "$permission").*NOPERM"
 	leave_sheet
 	# shellcheck disable=SC2086
 	check "$line: its line is taken" apply_acl "$(acl_line $block)" "$@"
 	reset_acl_log "${S[@]}" "${DATA[@]}"
 	check "$line of an operator is sent" send_action "$line" "$confirm"
-	check "$line is verified" wait_screen 'Done: ' 180
+	check "$line is verified" action_ends "$action" verified '' 180
 	leave_sheet
 	check "$line: nothing that was asked for was refused" acl_log_is_empty "${S[@]}" "${DATA[@]}"
 }
@@ -250,8 +258,8 @@ same_as_default "Sentinel, to operate" "${S[0]}"
 as_user "$WATCH"
 node_says() {
 	snapshot "127.0.0.1:${S[0]}"
-	jq -e --arg text "the user lacks $1" \
-		'[.deployments[].nodes[].error | strings | select(contains($text))] | length > 0' "$JSON"
+	jq -e --arg text "$1" \
+		'[.deployments[].nodes[].error | strings | select(sub("NOPERM.*"; "") | contains($text))] | length > 0' "$JSON"
 }
 is_watched() {
 	jq -r --arg addr "127.0.0.1:$1" '.deployments[0].nodes[] | select(.addr == $addr) | .status' "$JSON"
@@ -268,7 +276,7 @@ for permission in $(permissions_of "$(acl_line watch sentinel)" | grep -Ev '^(&|
 	apply_acl "$(acl_line watch sentinel)" "${S[@]}"
 done
 one_lacks_info() {
-	node_says +info && [ "$(error_of "$R1" | cut -d: -f1)" = "the user lacks +info" ] &&
+	node_says +info && [ "$(error_of "$R1" | first_rule)" = +info ] &&
 		[ "$(is_watched "$R2") $(error_of "$R2")" = "up " ]
 }
 apply_acl "ACL SETUSER $WATCH -info" "$R1"
@@ -279,21 +287,21 @@ apply_acl "$(acl_line watch data)" "$R1"
 # more is wanted.
 client() {
 	snapshot --probe "127.0.0.1:${S[0]}"
-	jq -r '.deployments[0].masters[0].client | "\(.writable) \(.message)"' "$JSON" | cut -d: -f1,2
+	echo "$(query master.client.writable <"$JSON") $(query master.client.message <"$JSON" | first_rule)"
 }
 client_says() {
 	wait_equal 60 "$1" "$2" client
 }
 PROBE_LINE=$(acl_line probe data)
-client_says "the probe of a watcher is no outage" "null cannot write: the user lacks +set"
+client_says "the probe of a watcher is no outage" "null +set"
 for permission in +set +get; do
 	apply_acl "$PROBE_LINE" "${DATA[@]}"
 	apply_acl "ACL SETUSER $WATCH -${permission#+}" "${DATA[@]}"
-	client_says "the probe without $permission: it is named" "null cannot write: the user lacks $permission"
+	client_says "the probe without $permission: it is named" "null $permission"
 done
 apply_acl "$PROBE_LINE" "${DATA[@]}"
 apply_acl "ACL SETUSER $WATCH resetkeys" "${DATA[@]}"
-client_says "the probe without its keys: they are named" "null cannot write: the user lacks ~redoubt"
+client_says "the probe without its keys: they are named" "null ~redoubt"
 apply_acl "$PROBE_LINE" "${DATA[@]}"
 reset_acl_log "${DATA[@]}"
 # Each time its key is gone when it has ended.
@@ -331,9 +339,8 @@ for permission in '&*' +psubscribe; do
 		apply_acl "ACL SETUSER $WATCH -psubscribe" "${S[@]}"
 	fi
 	screen_start 120x40 "$REDOUBT" "${USERS[@]}" "127.0.0.1:${S[0]}"
-	check "without $permission: the screen names it" \
-		wait_screen "no events from it: the user lacks ${permission//[+*&]/\\&}"
-	check "without $permission: all else is watched" wait_screen "127.0.0.1:$R1 +replica +up"
+	check "without $permission: the screen names it" wait_screen "$(literal "$permission")"
+	check "without $permission: all else is watched" wait_node "$R1" replica
 	screen_stop
 	apply_acl "$(acl_line watch sentinel)" "${S[@]}"
 done
@@ -348,13 +355,12 @@ operator_screen "${S[0]}"
 # Each of the safe form's permissions is needed: without one of these two there is the quick form only.
 quick_without() {
 	screen_keys f
-	wait_screen "not possible: the user lacks ${1//[+|]/\\&} at 127" 10 && wait_screen '\[at once\]' 1 &&
-		wait_screen 'it needs \+client\|pause \+client\|unpause \+client\|kill \+replicaof' 1 &&
-		wait_screen 'WRITES OF THE NEXT 8 TO 20 s CAN BE LOST' 1 && return
+	wait_dialog "$(literal "$1") at 127" 10 && wait_screen "$IMMEDIATE" 1 &&
+		wait_dialog "$(literal '+client|pause +client|unpause +client|kill +replicaof')" 1 && return
 	leave_sheet
 	return 1
 }
-check "the operator watches" wait_screen 'replica +up'
+check "the operator watches" wait_node '[0-9]+' replica
 screen_keys 2 g
 for permission in '+client|pause' +replicaof; do
 	[ "$permission" = +replicaof ] || server_has 700 || continue
@@ -369,40 +375,39 @@ screen_stop
 types_too_early() {
 	pause_node "$M"
 	screen_keys f
-	wait_screen '\[safe\]' 10 && sheet_listens && screen_keys -l mymaster && wait_screen '[^-]> mymaster' 10 &&
-		screen_has '\[safe\]' && resume_node "$M" && wait_screen '\[at once\]' 10 && return
+	wait_screen "$GRACEFUL" 10 && sheet_listens && screen_keys -l mymaster && wait_screen '[^-]> mymaster' 10 &&
+		screen_has "$GRACEFUL" && resume_node "$M" && wait_screen "$IMMEDIATE" 10 && return
 	resume_node "$M"
 	leave_sheet
 	return 1
 }
 if server_has 700; then
 	apply_acl "ACL SETUSER $OPERATE -client|pause" "${DATA[@]}"
-	screen_start 120x40 "$REDOUBT" "${USERS[@]}" --timeout 20 --log "$WORK/log" "127.0.0.1:${S[0]}"
-	check "a slow master: the operator watches" wait_screen 'replica +up'
+	screen_start 120x40 "$REDOUBT" "${USERS[@]}" --timeout 20 --log "$LOG" "127.0.0.1:${S[0]}"
+	check "a slow master: the operator watches" wait_node '[0-9]+' replica
 	screen_keys 2 g
-	before=$(sent)
-	check "a slow master: the name is typed before it refuses" wait_for 90 "that sheet" types_too_early
+	before=$(times_sent failover)
+	check "a slow master: the name is typed before it refuses" retry_for 90 "typing before the master answers" types_too_early
 	check "it has to be typed again" screen_lacks '[^-]> mymaster'
-	check "and why is said" screen_has 'not the usual command: the user lacks \+client\|pause'
-	check "Enter alone sends nothing" eval 'sheet_listens && screen_keys Enter && wait_screen "not sent: that is another name"'
-	equal "a slow master: nothing was sent" "$before" "$(sent)"
+	check "and why is said" dialog_has 'not the usual command.{0,30}\+client\|pause'
+	check "Enter alone sends nothing" eval 'sheet_listens && screen_keys Enter && wait_screen "$WRONG_NAME"'
+	equal "a slow master: nothing was sent" "$before" "$(times_sent failover)"
 	leave_sheet
 	screen_stop
 	apply_acl "$(acl_line operate data)" "${DATA[@]}"
 fi
 operator_screen "${S[0]}"
-check "the operator watches again" wait_screen 'replica +up'
+check "the operator watches again" wait_node '[0-9]+' replica
 screen_keys 2 g
 reset_acl_log "${S[@]}" "${DATA[@]}"
 check "the failover of an operator is sent" send_failover mymaster
 check "Sentinel, to operate: the failover is verified, and lost nothing" \
-	wait_screen 'Done: .*no write was lost' 120
+	action_ends failover verified 'no write was lost'
 check "nothing that was asked for was refused" acl_log_is_empty "${S[@]}" "${DATA[@]}"
 leave_sheet
 # To choose the replica takes two more: the second only where the Sentinel was quicker than we are.
 selected_says() {
-	type_line "node $1"
-	wait_screen "Node +$1" 5 && screen_keys f && wait_screen "$2" 10 && return
+	select_node "${1##*:}" && screen_keys f && wait_screen "$2" 10 && return
 	leave_sheet
 	return 1
 }
@@ -410,7 +415,7 @@ chosen=$(sentinel_master "${S[0]}")
 for port in "${DATA[@]}"; do [ "127.0.0.1:$port" = "$chosen" ] || chosen_replica=127.0.0.1:$port; done
 check "without +config|set: the Sentinel chooses, and the sheet says so" wait_for 90 "that sheet" \
 	selected_says "$chosen_replica" "$chosen_replica may not be the one"
-check "it names what is missing" wait_screen 'the user lacks \+config\|set at 127'
+check "it names what is missing" wait_dialog '\+config\|set at 127'
 leave_sheet
 apply_acl "$(acl_line choose data)" "${DATA[@]}"
 reset_acl_log "${S[@]}" "${DATA[@]}"
@@ -427,7 +432,7 @@ refused_on_the_way() {
 if server_has 700; then
 	apply_acl "ACL SETUSER $OPERATE -client|unpause -client|kill" "${DATA[@]}"
 	check "without them the next one is sent" send_failover mymaster
-	check "and verified as well" wait_screen 'Done: ' 120
+	check "and verified as well" action_ends failover verified
 	wait_equal 60 "its ACL LOG has both" 'client|kill client|unpause' refused_on_the_way
 	leave_sheet
 	apply_acl "$(acl_line operate data)" "${DATA[@]}"
@@ -438,8 +443,9 @@ try_action flushconfig mymaster '+sentinel|flushconfig' 'flushconfig sentinel' "
 try_action reset mymaster '+sentinel|reset' 'reset sentinel' "${S[@]}"
 now_master=$(sentinel_master "${S[0]}")
 try_action bgsave "$now_master" +bgsave 'bgsave data' "${DATA[@]}"
+mark_log
 type_line ping
-check "the test of the connection takes nothing more" wait_screen 'Done: 10 round trips'
+check "the test of the connection takes nothing more" action_ends ping verified
 check "nor is anything of it refused" acl_log_is_empty "${S[@]}" "${DATA[@]}"
 screen_stop
 for port in "${PORTS[@]}"; do
@@ -461,17 +467,17 @@ same_as_default "replication, to watch" "$M"
 check "replication: nothing that was asked for was refused" acl_log_is_empty "$M" "$R1"
 NAME=$(jq -r '.deployments[0].masters[0].name' "$JSON")
 operator_screen "$M"
-check "+failover is missing: watched" wait_screen 'replica +up'
+check "+failover is missing: watched" wait_node '[0-9]+' replica
 screen_keys 2 g
 check "+failover is missing, and +client|pause: the sheet is blocked" wait_for 90 "such a sheet" \
-	sheet_is_blocked 'the user lacks \+failover there'
-check "+failover is missing: the sheet says at which server" wait_screen 'the user lacks \+failover at 127'
+	sheet_is_blocked +failover
+check "+failover is missing: the sheet says at which server" wait_dialog '\+failover at 127'
 screen_stop
 reset_acl_log "$M" "$R1"
 as_user "$(user_of "$(acl_line operate replication)")"
 operator_screen "$M"
 check "replication: the failover of an operator is sent" send_failover "$NAME"
-check "replication, to operate: the failover is verified" wait_screen 'Done: ' 120
+check "replication, to operate: the failover is verified" action_ends failover verified
 screen_stop
 wait_equal 60 "replication: the replica is master" master info_field "$R1" replication role
 check "replication: nothing that was asked for was refused" acl_log_is_empty "$M" "$R1"
@@ -481,9 +487,9 @@ wait_for 60 "the old master follows" follows "$M" "$R1"
 apply_acl "ACL SETUSER ${USERS[1]} -client -multi -exec +failover" "$M" "$R1"
 operator_screen "$R1"
 check "replication, with +failover alone: it is sent" send_failover "127.0.0.1:$R1"
-check "replication, with +failover alone: it is verified" wait_screen 'Done: ' 120
+check "replication, with +failover alone: it is verified" action_ends failover verified
 screen_stop
-check "replication, with +failover alone: by that command" grep -q "failover sent: FAILOVER TO 127.0.0.1 $M" "$WORK/log"
+check "replication, with +failover alone: by that command" grep -q "failover sent: FAILOVER TO 127.0.0.1 $M" "$LOG"
 kill_node "$M"
 kill_node "$R1"
 
@@ -504,7 +510,7 @@ shards() {
 }
 error_of_first() {
 	snapshot "127.0.0.1:${PORTS[1]}"
-	error_of "${PORTS[0]}" | cut -d: -f1
+	error_of "${PORTS[0]}" | first_rule
 }
 for permission in $(permissions_of "$(acl_line watch cluster)" | grep -v '^+ping'); do
 	apply_acl "ACL SETUSER ${USERS[1]} -${permission#+}" "${PORTS[0]}"
@@ -512,7 +518,7 @@ for permission in $(permissions_of "$(acl_line watch cluster)" | grep -v '^+ping
 		# Another node was asked, or it was this one's turn.
 		wait_equal 60 "cluster, one node without $permission: the others tell" 3 shards
 	else
-		wait_equal 60 "cluster without $permission: it is named" "the user lacks $permission" error_of_first
+		wait_equal 60 "cluster without $permission: it is named" "$permission" error_of_first
 	fi
 	apply_acl "$(acl_line watch cluster)" "${PORTS[0]}"
 done
@@ -525,20 +531,12 @@ as_user "$(user_of "$(acl_line operate cluster)")"
 reset_acl_log "${PORTS[@]}"
 operator_screen "${PORTS[0]}"
 check "cluster: the failover of an operator is sent" send_failover "$slave"
-check "cluster, to operate: the failover is verified" wait_screen "Done: $slave" 120
+check "cluster, to operate: the failover is verified" action_ends failover verified "$slave"
 screen_stop
 wait_equal 60 "cluster: the replica is master" master info_field "${slave##*:}" replication role
 check "cluster: nothing else that was asked for was refused" acl_log_is_empty "${PORTS[@]}"
 
 # --- actions on its nodes --------------------------------------------------------------------------
-
-# at_node PORT LINE REGEX: the sheet of that node says so.
-at_node() {
-	leave_sheet
-	screen_keys Escape
-	type_line "node 127.0.0.1:$1"
-	wait_screen "Node +127.0.0.1:$1" 10 && line_says "$2" "$3"
-}
 
 # try_member PORT LINE PERMISSION...: its sheet is blocked while one is missing; with the line of its block it is
 # sent, verified, and nothing is refused.
@@ -547,16 +545,15 @@ try_member() {
 	shift 2
 	for permission; do
 		check "$line without $permission: its sheet is blocked" wait_for 150 "that sheet" \
-			at_node "$port" "$line" "the user lacks ${permission//[+|]/\\&} there: nothing is sent"
+			node_dialog_has "$port" "$line" "$BLOCKED.*$(literal "$permission")"
 		apply_acl "ACL SETUSER ${USERS[1]} $permission" "${UP[@]}"
 	done
 	apply_acl "ACL SETUSER ${USERS[1]} ${*/#+/-}" "${UP[@]}"
 	check "$line: its line is taken" apply_acl "$(acl_line "$line" cluster)" "${UP[@]}"
 	reset_acl_log "${UP[@]}"
-	local opens=(at_node "$port" "$line" "Type 127.0.0.1:$port to go ahead")
-	check "$line of an operator has its sheet" wait_for 150 "that sheet" "${opens[@]}"
-	check "$line is sent" wait_for 120 "it is sent" sends "127.0.0.1:$port" "${opens[@]}"
-	check "$line is verified" wait_screen 'Done: ' 120
+	check "$line of an operator is sent" retry_for 150 "the action $line" \
+		sends "127.0.0.1:$port" node_dialog_has "$port" "$line" "$(prompt_for "127.0.0.1:$port")"
+	check "$line is verified" action_ends "$line" verified
 	check "$line: nothing that was asked for was refused" acl_log_is_empty "${UP[@]}"
 }
 
@@ -570,7 +567,7 @@ master=$(info_field "$replica" replication master_port)
 other=$(cli "$master" cluster nodes | awk '$3 == "master" && NF > 8 { print $1; exit }')
 slot=$(cli "$master" cluster nodes | awk '/myself/ { split($9, r, "-"); print r[1] }')
 operator_screen "${PORTS[0]}"
-check "cluster: watched" wait_screen 'replica +up'
+check "cluster: watched" wait_node '[0-9]+' replica
 cli "$master" cluster setslot "$slot" migrating "$other" >/dev/null
 try_member "$master" close-slot '+cluster|setslot' '+cluster|countkeysinslot'
 cli "$replica" cluster reset >/dev/null
