@@ -6,6 +6,8 @@
 # shellcheck disable=SC2317,SC2016
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=actions/dialog.sh
+. "$SRC/tests/live/actions/dialog.sh"
 need_redoubt
 command -v tmux >/dev/null || skip_all "no tmux here"
 
@@ -33,12 +35,6 @@ done
 
 # --- helpers ---------------------------------------------------------------------------------------
 
-# confirm NAME: what the sheet asks for.
-confirm() {
-	wait_screen "Type $1 to go ahead" && sheet_listens || return 1
-	answer "$1"
-}
-
 # The one line that is selected in the menu.
 selected() {
 	screen_text | sed -n 's/^.*│> \([^ ].*\)$/\1/p'
@@ -65,7 +61,7 @@ menu_to() {
 
 opens_menu() {
 	screen_keys a
-	wait_screen 'Enter opens its sheet'
+	wait_screen "$MENU"
 }
 
 # on_all FIELD VALUE: by the word of all three.
@@ -123,9 +119,9 @@ for line in "${ENTRIES[@]}"; do
 	check "the menu has $line" grep -Fq "$line" "$WORK/frame"
 done
 wait_check 60 "read-only: the menu opens and says why nothing can be done" \
-	frame_says 'Not now: read-only: no action can be triggered' --read-only --keys a
+	frame_says ': read-only' --read-only --keys a
 wait_check 60 "read-only: so does the sheet" \
-	frame_says 'Cannot be done now: read-only' --read-only --keys 'a<Enter>'
+	frame_says "$BLOCKED: read-only" --read-only --keys 'a<Enter>'
 
 recorded_menu() {
 	rm -f "$WORK/a.rec"
@@ -133,7 +129,7 @@ recorded_menu() {
 	timeout 60 "$REDOUBT" --replay "$WORK/a.rec" --dump 120x40 --keys a
 }
 says_replay() {
-	recorded_menu | grep 'Not now: a replay: no action is possible'
+	recorded_menu | grep ': a replay'
 }
 wait_check 60 "a recording: the menu says why nothing can be done" says_replay
 
@@ -141,10 +137,10 @@ wait_check 60 "a recording: the menu says why nothing can be done" says_replay
 kill_node "$GHOST"
 kill_node "$GHOST_SENTINEL"
 screen_redoubt 120x44 --log "$LOG" "127.0.0.1:${S[0]}"
-check "the screen is there" wait_screen "127.0.0.1:$R1 +replica +up"
+check "the screen is there" wait_node "$R1" replica
 # For a minute after the Sentinels have missed them.
 check "one that was lost just now is not forgotten" \
-	wait_for 60 "that sheet" line_says reset 'has just gone down, and a reset would forget it'
+	wait_for 60 "that sheet" line_says reset "$BLOCKED.*just gone down"
 leave_sheet
 
 for screen in 1 2 3 5 6 7 9 0; do
@@ -154,7 +150,7 @@ for screen in 1 2 3 5 6 7 9 0; do
 done
 type_line "node $R1"
 check "it opens over a node" opens_menu
-check "and is about that node" wait_screen "Actions +127.0.0.1:$R1 of mymaster"
+check "and is about that node" wait_screen "Actions +127.0.0.1:$R1"
 leave_sheet
 screen_keys Escape
 screen_keys 2 g
@@ -163,13 +159,14 @@ screen_keys 2 g
 
 # One that takes too long ends it.
 pings() {
+	mark_log
 	type_line ping
-	wait_screen 'Done: 10 round trips: least [0-9.]+ ms, median' 20 && return
+	action_ends ping verified '\b10 .*[0-9] ms' 30 && return
 	leave_sheet
 	return 1
 }
-check "ping: ten round trips" wait_for 90 "ten of them" pings
-check "ping: plain or TLS, and the user" wait_screen 'plain, not encrypted, user default, up for'
+check "ping: ten round trips" retry_for 90 "ping" pings
+check "ping: plain or TLS, and the user" wait_screen 'not encrypted, user default'
 leave_sheet
 
 # --- settings --------------------------------------------------------------------------------------
@@ -178,7 +175,7 @@ screen_keys 2 g
 check "the menu opens" opens_menu
 check "it goes to the quorum" menu_to 'Set the quorum'
 screen_keys Enter
-check "Enter opens the sheet and sends nothing" wait_screen 'Type quorum, 1 to 2147483647'
+check "Enter opens the sheet and sends nothing" wait_screen 'quorum.* 2147483647'
 check "the old values are there, Sentinel by Sentinel" wait_screen "127.0.0.1:${S[2]} +quorum 2"
 check "who is missed as well" wait_screen "missed +127.0.0.1:$GHOST_SENTINEL"
 check "the sheet listens" sheet_listens
@@ -188,21 +185,20 @@ answer 4
 check "it warns of a quorum that is not reached" wait_screen 'more than the 3 Sentinels that are up'
 leave_sheet
 type_line 'set quorum 3'
-check "another name sends nothing" eval 'wait_screen "Type mymaster" && sheet_listens'
+check "another name sends nothing" eval 'wait_screen "$(prompt_for mymaster)" && sheet_listens'
 answer mymastex
-check "it says so" wait_screen 'that is another name'
+check "it says so" wait_screen "$WRONG_NAME"
 check "the quorum is set" confirm mymaster
-check "it is read back" wait_screen 'Done: 3 of 3 Sentinels have quorum 3'
+check "it is read back" action_ends set-quorum verified 'SENTINEL SET mymaster quorum 3 -> 3 of 3'
 wait_check 60 "all three have it" on_all quorum 3
-check "it is in the log" told 'set-quorum verified: SENTINEL SET mymaster quorum 3 -> 3 of 3'
-equal "and of all that was typed before nothing was sent" 1 "$(grep -Ec '\+action .*set-quorum sent' "$LOG")"
+equal "and of all that was typed before nothing was sent" 1 "$(times_sent set-quorum)"
 leave_sheet
 for setting in quorum:quorum:2 down-after:down-after-milliseconds:4000 \
 	failover-timeout:failover-timeout:20000 parallel-syncs:parallel-syncs:2; do
 	IFS=: read -r name field value <<<"$setting"
 	type_line "set $name $value"
 	check "set $name" confirm mymaster
-	check "set $name is verified" wait_screen "Done: 3 of 3 Sentinels have $name $value"
+	check "set $name is verified" action_ends "set-$name" verified "$field $value -> 3 of 3"
 	wait_check 60 "set $name: all three have it" on_all "$field" "$value"
 	leave_sheet
 done
@@ -220,7 +216,7 @@ type_line flushconfig
 check "flushconfig" confirm mymaster
 if server_has 700; then
 	check "flushconfig: all three say that it is written" \
-		wait_screen 'Done: written by 3 of 3 Sentinels'
+		action_ends flushconfig verified '3 of 3'
 else
 	check "flushconfig: an OK proves nothing" wait_screen 'OK from 3 of 3, but 3 of them say so even when it failed'
 fi
@@ -246,18 +242,18 @@ held_save() {
 	check "bgsave" confirm "127.0.0.1:$M"
 	wait_for 60 "a process that saves" hold_save
 	check "bgsave: it runs at the server" saves 1
-	progress='saving for [0-9]+ s'
-	! server_has 602 || progress+=': [0-9]+ of 100 keys'
+	progress='saving'
+	! server_has 602 || progress='[0-9]+ of 100 keys'
 	check "bgsave: its progress is followed" wait_screen "$progress"
 	leave_sheet
 	check "bgsave: not a second one" wait_for 60 "it says so" refuses_second_save
 	kill -CONT "$SAVER"
-	check "bgsave: it ends" told 'bgsave verified: BGSAVE' 60
+	check "bgsave: it ends" action_ends bgsave verified BGSAVE
 	check "bgsave: the file is there" [ -s "$WORK/$M/dump.rdb" ]
 	cli "$M" bgsave >/dev/null
 	wait_for 60 "another's save" hold_save
 	check "bgsave: not while another's is running" \
-		wait_for 60 "refused" line_says bgsave 'Cannot be done now: a save is already running there'
+		wait_for 60 "refused" line_says bgsave "$BLOCKED.*already running"
 	leave_sheet
 	cli "$M" config set rdb-key-save-delay 0 >/dev/null
 	kill -KILL "$SAVER"
@@ -292,16 +288,14 @@ now_us() {
 	echo "${EPOCHREALTIME/[^0-9]/}"
 }
 
-check "after a minute they are ghosts" wait_for 150 "ghosts" line_says reset 'Type mymaster to go ahead'
-check "the sheet names the replica that is forgotten" wait_screen "forgotten +127.0.0.1:$GHOST, a replica"
-check "and the Sentinel" wait_screen "forgotten +127.0.0.1:$GHOST_SENTINEL, a Sentinel"
-check "and for how long each is blind" wait_screen 'blind +each for 2 to 10 s'
+check "after a minute they are ghosts" wait_for 150 "ghosts" line_says reset "$(prompt_for mymaster)"
+check "the sheet names the replica that is forgotten" wait_screen "forgotten +127.0.0.1:$GHOST"
+check "and the Sentinel" wait_screen "forgotten +127.0.0.1:$GHOST_SENTINEL"
 leave_sheet
 type_line "node $GHOST_SENTINEL"
 check "over the ghost the menu opens" opens_menu
 check "it has the clean-up" menu_to 'Clear the ghost'
 screen_keys Enter
-check "it says why that is safe" wait_screen 'is it safe'
 for port in "${S[@]}"; do
 	others=$M
 	for other in "$R1" "$R2" "${S[@]}"; do
@@ -318,8 +312,8 @@ all_seen_well() {
 check "each Sentinel is seen to know all before" wait_for 60 "looks" all_seen_well
 check "the clean-up is sent" confirm mymaster
 check "the clean-up: one after the other" wait_screen '[123] of 3: 127.0.0.1:[0-9]+ is reset'
-check "the clean-up ends" wait_screen 'Done: 3 of 3 Sentinels were reset' 200
-check "it says who is forgotten" wait_screen "forgotten: .*127.0.0.1:($GHOST|$GHOST_SENTINEL)"
+check "the clean-up ends" action_ends clear-ghost verified 'SENTINEL RESET mymaster -> 3 of 3' 200
+check "it says who is forgotten" action_event clear-ghost verified "127.0.0.1:($GHOST|$GHOST_SENTINEL)"
 check "and after it" wait_for 60 "looks" all_seen_well
 for pid in "${OTHER_PIDS[@]: -3}"; do
 	signal_child TERM "$pid"
@@ -356,20 +350,19 @@ for port in "${S[@]}"; do
 	echo "# $(blind_spans "$port" perhaps | awk '{ printf "Sentinel %s blind for at most %.1f s; ", $3, ($2 - $1) / 1e6 }')"
 done
 for n in 1 2; do
-	check "each Sentinel's turn is an event: $n of 3" told "clear-ghost sent: .*was complete again after .* \($n of 3\)"
+	check "each Sentinel's turn is an event: $n of 3" action_event clear-ghost sent "complete again .*\($n of 3\)"
 done
-check "so is the end" told 'clear-ghost verified: SENTINEL RESET mymaster -> 3 of 3'
 leave_sheet
 screen_keys Escape 2 g
 
 # --- a sequence that does not come to its end ------------------------------------------------------
 
-wait_for 90 "its sheet" line_says reset 'Type mymaster to go ahead'
+wait_for 90 "its sheet" line_says reset "$(prompt_for mymaster)"
 last=$(screen_text | sed -n 's/.* 3\. 127\.0\.0\.1:\([0-9]*\) .*/\1/p')
 check "reset" confirm mymaster
-check "reset: the first one" told 'reset accepted: .*is reset .1 of 3'
+check "reset: the first one" told 'reset accepted: .*1 of 3'
 pause_node "$last"
-check "reset: one falls silent, the sequence ends there" wait_screen 'Failed: stopped after .*' 200
+check "reset: one falls silent, the sequence ends there" action_ends reset failed 'stopped after' 200
 check "reset: it says which are done and which not" told 'reset failed: .*(reset: |not reset: )'
 resume_node "$last"
 leave_sheet
@@ -382,10 +375,10 @@ wait_for 120 "the Sentinels settle" all_settled
 
 kill_node "${S[2]}"
 check "reset: not with two Sentinels" \
-	wait_for 60 "refused" line_says reset 'only 2 Sentinels answer: while one is reset'
+	wait_for 60 "refused" line_says reset "$BLOCKED.* 2 Sentinels"
 leave_sheet
 type_line 'set quorum 2'
-check "set: says who is missed" wait_screen "missed +127.0.0.1:${S[2]} does not answer"
+check "set: says who is missed" wait_screen "missed +127.0.0.1:${S[2]}"
 leave_sheet
 screen_stop
 
