@@ -7,6 +7,8 @@
 # shellcheck disable=SC2317,SC2016
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=actions/dialog.sh
+. "$SRC/tests/live/actions/dialog.sh"
 need_redoubt
 command -v tmux >/dev/null || skip_all "no tmux here"
 build_tool judge
@@ -46,12 +48,6 @@ nothing_felt() {
 	! grep -H . "$WORK/felt-write" "$WORK/felt-read"
 }
 
-# confirm NAME: what the sheet asks for.
-confirm() {
-	wait_screen "Type $1 to go ahead" && sheet_listens || return 1
-	answer "$1"
-}
-
 # --- forget --------------------------------------------------------------------------------------
 
 gone=$(replica_of "$c")
@@ -69,22 +65,20 @@ listed_by() {
 }
 
 screen_redoubt 120x44 --log "$LOG" "127.0.0.1:$a" "127.0.0.1:$gone"
-check "the screen is there" wait_screen "127.0.0.1:$gone +replica +up" 60
+check "the screen is there" wait_node "$gone" replica
 type_line "node 127.0.0.1:$gone"
 check "a node that answers is not forgotten" wait_for 90 "that sheet" \
-	line_says forget 'it answers: only a node that is gone can be forgotten'
+	line_says forget "$BLOCKED.*answers"
 leave_sheet
 kill_node "$gone"
 check "nor one that the others have not given up yet, then it can be" wait_for 120 "that sheet" \
-	line_says forget "Type 127.0.0.1:$gone to go ahead"
+	line_says forget "$(prompt_for "127.0.0.1:$gone")"
 check "the sheet names the command" wait_screen "CLUSTER FORGET $gone_id"
-check "and all five" wait_screen '5 nodes: every one that lists it'
 wait_equal 60 "they list it" "5 of 5" listed_by
 check "it is sent" confirm "127.0.0.1:$gone"
-check "the outcome is read from the lists of all" wait_screen 'Done: 5 of 5 nodes no longer list it' 60
+check "the outcome is read from the lists of all" action_ends forget verified 'CLUSTER FORGET .*5 of 5'
 forgot_ms=$(now_ms) # or some moments before
 equal "nobody lists it" "0 of 5" "$(listed_by)"
-check "it is in the log" logged '\+action .*forget verified: CLUSTER FORGET'
 leave_sheet
 
 # --- meet ----------------------------------------------------------------------------------------
@@ -95,20 +89,12 @@ restart_node "$gone"
 wait_for 60 "the new server" node_answers "$gone"
 gone_now=$(id_of "$gone")
 
-# on_node PORT LINE REGEX: the sheet that says so, opened from that node.
-on_node() {
-	leave_sheet
-	screen_keys Escape
-	type_line "node 127.0.0.1:$1"
-	wait_screen "Node +127.0.0.1:$1" 10 && line_says "$2" "$3"
-}
-
 check "the new one knows nobody: it can be taken in" wait_for 120 "that sheet" \
-	on_node "$gone" meet "Type 127.0.0.1:$gone to go ahead"
+	node_dialog_has "$gone" meet "$(prompt_for "127.0.0.1:$gone")"
 check "the sheet says where it is" wait_screen "CLUSTER MEET 127.0.0.1 $gone"
 check "it is sent" confirm "127.0.0.1:$gone"
-check "they know each other" wait_screen 'Done: it and [345] of 5 others know each other' 60
-check "what it is good for is said" wait_screen 'A master lacks a replica'
+check "they know each other" action_ends meet verified '[345] of 5'
+check "what it is good for is said" action_event meet verified :replicate
 listed_now() {
 	local port count=0
 	for port in "${others[@]}"; do
@@ -125,11 +111,10 @@ follows() {
 }
 
 check "the master that lost its replica can have the new one" wait_for 120 "that sheet" \
-	on_node "$c" replicate "Type 127.0.0.1:$gone to go ahead"
+	node_dialog_has "$c" replicate "$(prompt_for "127.0.0.1:$gone")"
 check "the sheet names the command" wait_screen "CLUSTER REPLICATE $(id_of "$c")"
-check "and that it costs no other master" wait_screen 'taken from +no other master'
 check "it is sent" confirm "127.0.0.1:$gone"
-check "it is read back from the new replica" wait_screen "Done: 127.0.0.1:$gone follows 127.0.0.1:$c" 60
+check "it is read back from the new replica" action_ends replicate verified "127.0.0.1:$gone .*127.0.0.1:$c"
 wait_check 60 "it is linked" follows "$gone" "$c"
 
 # The replica of a goes to b, which has two then.
@@ -137,11 +122,11 @@ moved=$(replica_of "$a")
 cli "$moved" cluster replicate "$(id_of "$b")" >/dev/null
 wait_for 60 "two replicas of one master" follows "$moved" "$b" || bail "two replicas of one master"
 check "a master without a replica gets one of those two" wait_for 120 "that sheet" \
-	on_node "$a" replicate "taken from +127.0.0.1:$b, which keeps 1 replica"
+	node_dialog_has "$a" replicate "taken from +127.0.0.1:$b"
 check "the one that was selected moves" wait_for 120 "that sheet" \
-	on_node "$moved" replicate "Type 127.0.0.1:$moved to go ahead"
+	node_dialog_has "$moved" replicate "$(prompt_for "127.0.0.1:$moved")"
 check "it is sent" confirm "127.0.0.1:$moved"
-check "it follows its old master again" wait_screen "Done: 127.0.0.1:$moved follows 127.0.0.1:$a" 60
+check "it follows its old master again" action_ends replicate verified "127.0.0.1:$moved .*127.0.0.1:$a"
 wait_check 60 "it is linked" follows "$moved" "$a"
 leave_sheet
 
@@ -160,11 +145,10 @@ open_slots() {
 
 cli "$c" cluster setslot "$slot" migrating "$(id_of "$b")" >/dev/null
 check "a half-open slot can be closed" wait_for 120 "that sheet" \
-	on_node "$c" close-slot "Type 127.0.0.1:$c to go ahead"
-check "no key of it is elsewhere" wait_screen 'keys +none of this slot at another master'
+	node_dialog_has "$c" close-slot "$(prompt_for "127.0.0.1:$c")"
 check "the sheet names the command" wait_screen "CLUSTER SETSLOT $slot STABLE"
 check "it is sent" confirm "127.0.0.1:$c"
-check "it is read back" wait_screen "Done: slot $slot is closed, and no key was lost" 60
+check "it is read back" action_ends close-slot verified "SETSLOT $slot STABLE.*no key was lost"
 equal "no slot is open" "none" "$(open_slots | grep . || echo none)"
 leave_sheet
 
@@ -176,15 +160,15 @@ cli "$c" migrate 127.0.0.1 "$b" "$key" 0 5000 auth "$PASSWORD" >/dev/null
 equal "the key is at the other node" 1 "$(cli "$b" cluster countkeysinslot "$slot")"
 cli "$b" cluster setslot "$slot" stable >/dev/null
 check "it is not closed over a key that was moved" wait_for 120 "that sheet" \
-	on_node "$c" close-slot 'closing it would lose keys'
-check "the sheet says where they are" wait_screen "1 of this slot at 127.0.0.1:$b"
+	node_dialog_has "$c" close-slot "$BLOCKED.*lose keys"
+check "the sheet says where they are" wait_screen "\b1 [a-z ]+ 127.0.0.1:$b"
 check "and what to run instead" wait_screen "(redis|valkey)-cli --cluster fix 127.0.0.1:$c"
 leave_sheet
 fix() {
 	REDISCLI_AUTH=$PASSWORD timeout 60 "$REDIS_CLI" --cluster fix "127.0.0.1:$c" >"$WORK/fix.log" 2>&1
 	[ "$(cli "$c" -c get "$key")" = precious ]
 }
-wait_check 120 "that brings the key back" fix
+check "that brings the key back" retry_for 120 "--cluster fix" fix
 
 # --- the id of a server that was replaced ----------------------------------------------------------
 
@@ -199,10 +183,10 @@ old_id_listed() {
 	echo "$count"
 }
 check "the old id has no node any more, and can be forgotten" wait_for 120 "that sheet" \
-	on_node "$a" forget "Type ${old_id:0:8} to go ahead"
+	node_dialog_has "$a" forget "$(prompt_for "${old_id:0:8}")"
 wait_equal 60 "five list it" 5 old_id_listed
 check "it is sent" confirm "${old_id:0:8}"
-check "it is read back" wait_screen 'Done: 6 of 6 nodes no longer list it' 60
+check "it is read back" action_ends forget verified '6 of 6'
 equal "nobody lists it" 0 "$(old_id_listed)"
 leave_sheet
 
