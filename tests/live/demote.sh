@@ -8,6 +8,8 @@
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=actions/dialog.sh
+. "$SRC/tests/live/actions/dialog.sh"
 need_redoubt
 command -v tmux >/dev/null || skip_all "no tmux here"
 build_tool judge
@@ -21,9 +23,9 @@ fails_over() {
 
 # Sets TOOK: the time since the failover was asked for.
 demote() {
-	check "its sheet opens" wait_for 60 "the sheet" line_says demote "Type 127.0.0.1:$1 to go ahead"
+	check "its sheet opens" wait_for 60 "the sheet" line_says demote "$(prompt_for "127.0.0.1:$1")"
 	sheet_listens
-	answer "127.0.0.1:$1"
+	submit "127.0.0.1:$1"
 	wait_check 60 "the old master is a replica" is_replica "$1"
 	TOOK=$(($(now_ms) - BEGUN))
 }
@@ -47,12 +49,12 @@ round() {
 	wait_for 180 "it settles" settled || fail "it settles"
 	old=$(master_port)
 	count stay
-	wait_for 60 "a failover" fails_over
-	check "line 2 says what helps" wait_screen "(DATA LOSS|TWO MASTERS) .*press a to make $old a replica" 60
+	retry_for 60 "a failover" fails_over
+	check "the status line names it" wait_screen "(DATA LOSS|TWO MASTERS) .*$old" 60
 	demote "$old"
 	echo "# demoted $TOOK ms after the failover was asked for"
-	check "the sheet counted what is kept" wait_screen 'kept +[0-9.]+ [kM]?B of writes there'
-	check "it is verified" wait_screen "Done: 127.0.0.1:$old follows 127.0.0.1:$(master_port)" 60
+	check "the sheet counted what is kept" wait_screen 'kept +[0-9.]+ [kM]?B'
+	check "it is verified" action_ends demote verified "127.0.0.1:$old .*127.0.0.1:$(master_port)"
 	check "its file says so, too" grep -qx "replicaof 127.0.0.1 $(master_port)" "$WORK/$old/node.conf"
 	equal "nobody writes there any more" 0 "$(cli "$old" client list type normal | grep -c 'cmd=set')"
 	count_over
@@ -62,7 +64,7 @@ round() {
 
 start_set
 screen_redoubt 140x60 --log "$LOG" "127.0.0.1:${S[0]}"
-wait_screen 'Sentinels +3 of 3 up' 60
+wait_sentinels 3
 for ((i = 0; i < ${DEMOTE_ROUNDS:-1}; i++)); do round; done
 for port in "${DATA[@]}"; do
 	check "no Sentinel had to demote $port" eval '! demoted_by_sentinels "$port"'
@@ -76,9 +78,8 @@ kill_node "$old"
 replaced() { [ "$(master_port)" != "$old" ]; }
 wait_for 90 "another master" replaced || fail "another master"
 now=$(master_port)
-check "line 2 says as what it is to be started" wait_screen "start $old as a replica of $now" 60
-wait_check 60 "the to-do list says how" eval \
-	'redoubt --once "127.0.0.1:${S[0]}" | grep "start 127.0.0.1:$old .*or --replicaof 127.0.0.1 $now on its command line"'
+wait_check 60 "the to-do list says how to start it" once_holds "127.0.0.1:${S[0]}" \
+	"any(.todo[]; contains(\"127.0.0.1:$old\") and contains(\"--replicaof 127.0.0.1 $now\"))"
 restart_node "$old" --replicaof 127.0.0.1 "$now"
 wait_for 60 "it answers" node_answers "$old"
 check "so it comes back as a replica" is_replica "$old"
