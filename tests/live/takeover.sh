@@ -8,6 +8,8 @@
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=actions/dialog.sh
+. "$SRC/tests/live/actions/dialog.sh"
 need_redoubt
 command -v tmux >/dev/null || skip_all "no tmux here"
 build_tool judge
@@ -63,7 +65,7 @@ sheet_of() {
 	leave_sheet
 	screen_keys 1
 	type_line "node 127.0.0.1:$1"
-	wait_for 60 "its sheet" line_says failover "command +$2 +│" && sheet_listens
+	wait_for 60 "its sheet" line_says failover " $2 +│" && sheet_listens
 }
 
 follows() {
@@ -76,7 +78,7 @@ full_syncs() {
 
 HEIR=$(replica_of "$A") HEIR_B=$(replica_of "$B")
 screen_redoubt 120x40 --log "$LOG" "127.0.0.1:$C"
-wait_screen 'all slots served' 60
+wait_node "$HEIR" replica
 
 # --- with the master's consent -----------------------------------------------------------------------
 
@@ -84,8 +86,8 @@ full=$(full_syncs)
 count
 write_at "$A"
 check "the safe mode comes first" sheet_of "$A" 'CLUSTER FAILOVER'
-check "its address is typed" answer "127.0.0.1:$HEIR"
-check "it is done" wait_screen 'Done: ' 120
+check "its address is typed" submit "127.0.0.1:$HEIR"
+check "it is done" action_ends failover verified
 write_at "$HEIR"
 count_over
 equal "four writers lost nothing" 4 "$(grep -c '^acked [1-9][0-9]* lost 0 ' <<<"$counted")"
@@ -133,17 +135,19 @@ screen_keys 1
 kill -KILL "${NODE_PID[$HEIR]}" "${NODE_PID[$B]}"
 kill_node "$HEIR"
 kill_node "$B"
-check "the headline says what helps" wait_screen 'CLUSTER DOWN +(for [0-9a-z ]+, )?all keys refused.*press f to promote a replica' 60
+check "the outage is detected" logged '\+cluster-down' 60
+wait_check 60 "it is an alert with advice" once_holds "127.0.0.1:$C" \
+	'.health == "critical" and any(.alerts[]; .id == "cluster-down" and .advice != null)'
 wait_for 60 "old data" is_too_old
 check "TAKEOVER comes first" sheet_of "$HEIR" 'CLUSTER FAILOVER TAKEOVER'
 check "and what it risks" wait_screen 'TWO MASTERS'
-check "its address" answer "127.0.0.1:$A"
-check "does not do alone" wait_screen "not sent: that is another name"
-check "it is typed" answer "TAKEOVER 127.0.0.1:$A"
-check "it is done" wait_screen "Done: " 120
+check "its address" submit "127.0.0.1:$A"
+check "does not do alone" wait_screen "$WRONG_NAME"
+check "it is typed" submit "TAKEOVER 127.0.0.1:$A"
+check "it is done" action_ends failover verified
 check "FORCE is enough for the next shard" sheet_of "$B" 'CLUSTER FAILOVER FORCE'
-check "it is typed" answer "FORCE 127.0.0.1:$HEIR_B"
-check "it is done" wait_screen "Done: " 120
+check "it is typed" submit "FORCE 127.0.0.1:$HEIR_B"
+check "it is done" action_ends failover verified
 is_whole() {
 	cli "$C" cluster info | grep -q cluster_state:ok
 }
@@ -158,7 +162,7 @@ restart_node "$HEIR"
 restart_node "$B"
 wait_check 60 "one follows" follows "$HEIR" "$A"
 wait_check 60 "the other, too" follows "$B" "$HEIR_B"
-leave_sheet
-screen_keys 1
-check "the screen is calm again" wait_screen 'OK +clients can write|RECOVER(ED|ING) +([0-9]+ is master|all masters take writes)' 60
+wait_check 60 "redoubt reports the recovery" once_holds "127.0.0.1:$C" \
+	'.cluster.state == "ok" and .writes.ok and .health != "critical" and all(.nodes[]; .status == "up")'
+check "and the end of the outage" logged ' -cluster-down'
 finish
