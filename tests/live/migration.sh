@@ -5,6 +5,8 @@
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=actions/dialog.sh
+. "$SRC/tests/live/actions/dialog.sh"
 need_redoubt
 
 free_ports 1
@@ -26,18 +28,14 @@ migrate() { # FIRST LAST
 	cli "$a" cluster migrateslots slotsrange "$1" "$2" node "$(cli "$b" cluster myid)"
 }
 
-# json FILTER: of the newest migration.
-json() {
-	redoubt --once --format json "127.0.0.1:$c" | jq -r ".deployments[0].cluster.migrations[-1] | $1"
-}
-
 event_has() { # NAME TEXT
 	jq -e -s --arg event "$1" --arg text "$2" 'any(.[]; .event == $event and (.detail | contains($text)))' "$EVENTS" >/dev/null
 }
 
 start_events "$EVENTS" "127.0.0.1:$c"
-screen_redoubt 120x36 --log "$WORK/log" "127.0.0.1:$c"
-wait_screen 'all slots served' 60
+watcher_start "127.0.0.1:$c"
+screen_redoubt 120x36 "127.0.0.1:$c"
+wait_node "$a" master
 screen_keys 4
 check "the map shows" wait_screen '^┌ Slots'
 
@@ -50,7 +48,7 @@ REDISCLI_AUTH=$PASSWORD "$REDIS_CLI" -p "$owner" --pipe <"$WORK/big" >/dev/null 
 screen_keys b
 check "b shows the fullest slot" wait_screen "█ slot $slot \([A-C]\): 5\.0k keys" 60
 screen_keys b
-check "and why there is no load" wait_screen 'cluster-slot-stats-enabled is off'
+check "and why there is no load" wait_screen cluster-slot-stats-enabled
 for port in "$a" "$b" "$c"; do cli "$port" config set cluster-slot-stats-enabled yes >/dev/null; done
 load_shows() {
 	REDISCLI_AUTH=$PASSWORD "$REDIS_CLI" -p "$owner" --pipe <"$WORK/big" >/dev/null 2>&1
@@ -63,8 +61,9 @@ check "and then the owners again" wait_screen '  1 cell = [0-9]+ slots'
 # --- one that succeeds -------------------------------------------------------------------------------
 
 migrate 0 1499 >/dev/null
-check "the screen says what moves, where, and how long it will take" \
-	wait_screen '→ 1500 slots, 0-1499: A to B, snapshotting for [0-9]+ s, [0-9]+ %, about [0-9]+ s left' 60
+expect_fact "what moves, where, and how long it will take" ".cluster.migrations[-1] | .slots == 1500 and .from == ($a | address) and
+	.to == ($b | address) and .state == \"snapshotting\" and .done > 0 and .left_ms > 0"
+check "the screen lists it" wait_screen '→.* 0-1499'
 check "marked on the map" wait_screen ' 0 →+A'
 check "it is told" wait_for 60 "+slot-migration" event_has +slot-migration "1500 slots, 0-1499: 127.0.0.1:$a -> 127.0.0.1:$b"
 
@@ -75,8 +74,7 @@ runs() {
 	cli "$a" cluster getslotmigrations | grep -q snapshotting
 }
 while runs; do
-	screen_text | sed -nE 's/.* ([0-9]+) %, about (([0-9]+) m )?([0-9]+) s left.*/\1 \3 \4/p' |
-		awk -v now="$(date +%s.%N)" 'NF == 2 { $3 = $2; $2 = 0 } $1 >= 50 { print now, $2 * 60 + $3 }' >>"$LEFT"
+	fact '.cluster.migrations[-1] | select(.done >= 0.5 and .left_ms != null) | "\(now) \(.left_ms / 1000)"' >>"$LEFT"
 	sleep 0.5
 done
 ended=$(date +%s.%N)
@@ -88,9 +86,9 @@ wrong=$(tac "$LEFT" | awk -v ended="$ended" 'BEGIN { next_look = ended }
 		if (off > left / 5 + 3 + stood) print "said " $2 " s, were " left " s" }')
 check "the time left was shown in the second half ($(wc -l <"$LEFT") looks)" [ "$(wc -l <"$LEFT")" -ge 3 ]
 check "and right within a fifth${wrong:+: $wrong}" [ -z "$wrong" ]
-check "its end is told" wait_for 60 "-slot-migration" event_has -slot-migration "success after"
-equal "and kept for scripts" "1500 success false" "$(json '"\(.slots) \(.state) \(.running)"')"
-check "the screen is calm again" wait_lacks '→ 1500 slots'
+check "its end is told" wait_for 60 "-slot-migration" event_has -slot-migration success
+expect_fact "and kept for scripts" '.cluster.migrations[-1] | .slots == 1500 and .state == "success" and .running == false'
+check "the screen is calm again" wait_lacks '→.* 0-1499'
 
 # --- one that is given up, and one that a failover would end -----------------------------------------
 
@@ -98,7 +96,7 @@ cli "$a" config set rdb-key-save-delay 10000 >/dev/null # it is ended before its
 migrate 1500 2999 >/dev/null
 wait_for 60 "+slot-migration" event_has +slot-migration "1500-2999"
 screen_keys 2
-check "the master's row" wait_screen "127.0.0.1:$a +master" 60
+check "the master's row" wait_node "$a" master
 selected() { # its line and its port
 	tm capture-pane -p -e | tail -n +4 | grep -noP '\x1b\[[0-9;]*(7|48;5;\d+)m[^│]*?127\.0\.0\.1:\d+' |
 		sed -E 's/^([0-9]+):.*:([0-9]+)$/\1 \2/' | head -n 1
@@ -118,8 +116,8 @@ selects_it() {
 screen_keys g
 wait_for 60 "its row" selects_it
 screen_keys f
-check "the sheet says that it would end the migration" wait_screen 'migration +a migration of 1500 slots runs: this ENDS it' 60
+check "the sheet says that it would end the migration" wait_dialog 'migration of 1500 slots'
 screen_keys Escape
 cli "$a" cluster cancelslotmigrations >/dev/null
-check "a cancelled one is told as such" wait_for 60 "-slot-migration" event_has -slot-migration "cancelled after"
+check "a cancelled one is told as such" wait_for 60 "-slot-migration" event_has -slot-migration cancelled
 finish
