@@ -7,6 +7,8 @@
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=actions/dialog.sh
+. "$SRC/tests/live/actions/dialog.sh"
 need_redoubt
 command -v tmux >/dev/null || skip_all "no tmux here"
 
@@ -25,7 +27,12 @@ all_have_keys() {
 	for port; do [ "$(cli "$port" dbsize)" = "$KEYS" ] || return; done
 }
 
+loss_is_logged() {
+	new_events | grep -F +data-lost
+}
+
 comes_back_empty() {
+	mark_log
 	kill_node "$1"
 	sed -i '/^repl-diskless-sync/d' "$WORK/$1/node.conf"
 	printf '%s\n' "repl-diskless-sync yes" "repl-diskless-sync-delay 600" >>"$WORK/$1/node.conf"
@@ -45,13 +52,13 @@ has_sheet() {
 rescue() {
 	local what=$1 name=$2
 	shift 2
-	check "$what: the loss is told" wait_screen 'DATA LOS[ST]' 60
+	check "$what: the loss is told" wait_for 60 "+data-lost" loss_is_logged
 	check "$what: the sheet is in a hurry" wait_for 60 "that sheet" has_sheet
 	check "$what: and promises no more than it can" screen_lacks 'none is lost|NO failover'
 	sheet_listens
-	answer "$name"
+	submit "$name"
 	wait_check 120 "$what: all have the data again" all_have_keys "$@"
-	check "$what: it says that it is done" wait_screen 'Done: ' 120
+	check "$what: it says that it is done" action_ends failover verified
 	screen_stop
 }
 
@@ -61,8 +68,8 @@ start_node "${PLAIN[0]}"
 for port in "${PLAIN[@]:1}"; do start_node "$port" "replicaof 127.0.0.1 ${PLAIN[0]}"; done
 fill "${PLAIN[0]}"
 wait_for 60 "all have the data" all_have_keys "${PLAIN[@]}" || bail "a plain set starts"
-screen_redoubt 120x40 "${PLAIN[@]/#/127.0.0.1:}"
-wait_screen "${PLAIN[0]} +master" 60 || bail "it is watched"
+screen_redoubt 120x40 --log "$LOG" "${PLAIN[@]/#/127.0.0.1:}"
+wait_node "${PLAIN[0]}" master || bail "it is watched"
 comes_back_empty "${PLAIN[0]}"
 rescue "plain" "127.0.0.1:${PLAIN[0]}" "${PLAIN[@]}"
 
@@ -81,8 +88,8 @@ start_set() {
 }
 
 start_set
-screen_redoubt 120x40 "127.0.0.1:${SENTINELS[0]}"
-wait_screen "${SET[0]} +master" 60 || bail "it is watched"
+screen_redoubt 120x40 --log "$LOG" "127.0.0.1:${SENTINELS[0]}"
+wait_node "${SET[0]}" master || bail "it is watched"
 comes_back_empty "${SET[0]}"
 rescue "Sentinels" mymaster "${SET[@]}"
 check "Sentinels: redoubt has demoted the emptied master" grep -Eq 'REPLICAOF .* enabled .* name=(redoubt| )' "$WORK/${SET[0]}/node.log"
@@ -92,17 +99,15 @@ SET=("${PORTS[@]:15:3}") SENTINELS=("${PORTS[@]:18:3}")
 start_set
 comes_back_empty "${SET[0]}"
 rescue_by_script() {
-	redoubt --switchover mymaster --yes --may-lose-writes "127.0.0.1:${SENTINELS[0]}" >"$WORK/script" 2>&1
+	redoubt --switchover mymaster --yes --may-lose-writes --format json "127.0.0.1:${SENTINELS[0]}" >"$WORK/script" 2>"$WORK/script.err"
 	STATUS=$?
-	grep -q 'start: ' "$WORK/script"
+	saw_event "$WORK/script" start
 }
-is_loss_seen() {
-	redoubt --once "127.0.0.1:${SENTINELS[0]}" | grep -q 'DATA LOS[ST]'
-}
-wait_check 60 "by a script: the loss is told" is_loss_seen
-wait_check 60 "by a script: the failover is asked for" rescue_by_script
+wait_check 60 "by a script: the loss is told" once_holds "127.0.0.1:${SENTINELS[0]}" 'alert("data-loss")'
+retry_for 60 "--switchover" rescue_by_script
+check "by a script: the failover is asked for" saw_event "$WORK/script" start
 equal "by a script: it ends as done" 0 "$STATUS"
-[ "$STATUS" = 0 ] || sed 's/^/# /' "$WORK/script"
+[ "$STATUS" = 0 ] || sed 's/^/# /' "$WORK/script" "$WORK/script.err"
 wait_check 120 "by a script: all have the data again" all_have_keys "${SET[@]}"
 
 # --- a cluster -----------------------------------------------------------------------------------------
@@ -117,8 +122,8 @@ done
 ID=$(cli "$MASTER" cluster myid)
 REPLICA=$(cli "$MASTER" cluster nodes | awk -v id="$ID" '$4 == id { sub(/@.*/, "", $2); sub(/.*:/, "", $2); print $2 }')
 wait_for 60 "both have the data" all_have_keys "$MASTER" "$REPLICA" || bail "a cluster starts"
-screen_redoubt 120x40 "127.0.0.1:$MASTER"
-wait_screen "$MASTER +master" 60 || bail "it is watched"
+screen_redoubt 120x40 --log "$LOG" "127.0.0.1:$MASTER"
+wait_node "$MASTER" master || bail "it is watched"
 comes_back_empty "$MASTER"
 rescue "cluster" "FORCE 127.0.0.1:$REPLICA" "$MASTER" "$REPLICA"
 
