@@ -5,6 +5,8 @@
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=actions/dialog.sh
+. "$SRC/tests/live/actions/dialog.sh"
 need_redoubt
 command -v tmux >/dev/null || skip_all "no tmux here"
 [[ $("$REDIS_SERVER" --version) == *alkey* ]] && server_has 900 || skip_all "COORDINATED came with Valkey 9"
@@ -22,25 +24,14 @@ settled() {
 	done
 }
 
-# The sheet on one line, without its frame.
-sheet_says() {
-	screen_text | sed 's/[│┌┐└┘─]//g' | tr -s ' \n' ' ' | grep -Eq -- "$1"
-}
-
-wait_sheet() {
-	wait_for "${2:-30}" "sheet says /$1/" sheet_says "$1" && return
-	screen_text | sed 's/^/# /'
-	return 1
-}
-
 # Typed, but Enter.
 fill_in() {
 	screen_keys f
-	wait_screen 'Type .* to go ahead' && sheet_listens || return 1
+	wait_screen "$PROMPT" && sheet_listens || return 1
 	screen_keys Tab
-	wait_screen '\[at once\]' && screen_keys Tab && wait_screen '\[COORDINATED\]' || return 1
+	wait_screen "$IMMEDIATE" && screen_keys Tab && wait_screen "$COORDINATED" || return 1
 	screen_keys -l mymaster
-	wait_screen '> mymaster'
+	wait_screen '> mymaster' && mark_log
 }
 
 # It is blocked as long as redoubt has not heard again of all.
@@ -56,15 +47,16 @@ for port in "${S[@]}"; do start_sentinel "$port" "$M" 2 3000; done
 wait_for 120 "the set settles" settled || bail "the set settles"
 for port in "${S[@]}"; do scli "$port" sentinel set mymaster failover-timeout 6000 >/dev/null; done
 screen_redoubt 100x40 --log "$LOG" "127.0.0.1:${S[0]}"
-wait_screen 'Sentinels +3 of 3 up' 60
+wait_sentinels 3
+LOG=$WORK/watcher.log watcher_start --read-only --no-keep-writes "127.0.0.1:${S[0]}"
 
 check "refused by the master: the form is there" wait_for 120 "the form" form_is_filled_in
 # As whom the Sentinels log in here.
 cli "$M" acl setuser default -failover '-client|pause' >/dev/null
 screen_keys Enter
 check "the sheet says what the Sentinels' own user lacks" \
-	wait_sheet "127.0.0.1:$M does not start it: the Sentinels' own user there needs \+failover and \+client\|pause"
-check "so does its end" wait_sheet "Failed: 127.0.0.1:$M is still master and never started it" 60
+	wait_dialog "127.0.0.1:$M .*\+failover .*\+client\|pause"
+check "so does its end" action_ends failover failed "127.0.0.1:$M .*never started"
 cli "$M" acl setuser default +@all >/dev/null
 leave_sheet
 
@@ -74,14 +66,14 @@ for port in "${DATA[@]:1}"; do pause_node "$port"; done
 cli "$M" set key value >/dev/null
 screen_keys Enter
 check "the sheet says that writes wait, and what ends it" \
-	wait_sheet "writes paused for [0-9.]+ s at 127.0.0.1:$M: end it by FAILOVER ABORT and CLIENT UNPAUSE"
-check "so does the alert line" wait_screen \
-	"PAUSED +.* to do: end it by FAILOVER ABORT and CLIENT UNPAUSE"
+	wait_dialog "paused for [0-9.]+ s at 127.0.0.1:$M.*FAILOVER ABORT.*CLIENT UNPAUSE"
+expect_fact "so does the alert" \
+	'any(.alerts[]; .id == "no-writes" and (.advice // "" | test("FAILOVER ABORT.*CLIENT UNPAUSE")))'
 cli "$M" failover abort >/dev/null
 cli "$M" client unpause >/dev/null
 check "and that ends it" [ "$(REDISCLI_AUTH=$PASSWORD timeout 5 "$REDIS_CLI" -p "$M" set key value)" = OK ]
-check "its end: who was not promoted, and who is still master" wait_sheet \
-	"Failed: given up: 127.0.0.1:[0-9]+ was not promoted in time .*; 127.0.0.1:$M is still master, writes waited" 60
+check "its end: who was not promoted, and who is still master" \
+	action_ends failover failed "127.0.0.1:(${DATA[1]}|${DATA[2]}) .*-failover-abort-.*127.0.0.1:$M"
 for port in "${DATA[@]:1}"; do resume_node "$port"; done
 leave_sheet
 wait_for 60 "it settles" settled
@@ -89,8 +81,7 @@ wait_for 60 "it settles" settled
 check "a master that hangs: the form is there" wait_for 120 "the form" form_is_filled_in
 pause_node "$M"
 screen_keys Enter
-check "it is no failure: it may happen yet" wait_sheet \
-	"Outcome unknown: the Sentinels gave up, but 127.0.0.1:$M hangs, and may still carry it out when it continues" 60
+check "it is no failure: it may happen yet" action_ends failover 'outcome unknown' "127.0.0.1:$M"
 resume_node "$M"
 is_replica() {
 	[ "$(info_field "$M" replication role)" = slave ]
@@ -103,7 +94,7 @@ is_followed() {
 	[ "$(sentinel_master "${S[0]}")" != "127.0.0.1:$M" ]
 }
 check "the Sentinels name another master in the end" wait_for 120 "a failover of theirs" is_followed
-screen_keys 9
-check "it is listed" wait_screen 'mymaster .*manual'
-check "and is no crash" screen_lacks 'crash'
+expect_fact "it is listed as manual" 'any(.failovers[]; .master == "mymaster" and .cause == "manual")'
+expect_fact "the last one has ended" "any(.failovers[]; .over and (.aborted | not) and .new_master != null)"
+check "and is no crash" fact_holds 'all(.failovers[]; .cause != "crash")'
 finish
