@@ -1,25 +1,22 @@
 #!/bin/bash
-# What somebody reads who was woken two minutes ago: the headline in each of the usual incidents, at 80 columns.
+# What somebody reads who was woken two minutes ago: health, alerts and advice in each of the usual incidents.
 # Functions are called through check and wait_for.
 # shellcheck disable=SC2317,SC2016
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=actions/dialog.sh
+. "$SRC/tests/live/actions/dialog.sh"
 need_redoubt
 
-headline() {
-	redoubt --dump 80x24 "$1" | sed -n 2p
+# first_poll TEXT ADDRESS FILTER: a redoubt that starts now reports this, once the servers agree.
+first_poll() {
+	wait_check 120 "$1" once_holds "$2" "$3"
 }
 
-# reads ADDRESS REGEX
-reads() {
-	headline "$1" | grep -Eq -- "$2" && return
-	headline "$1"
-	return 1
-}
-
-# reads_soon WHAT ADDRESS REGEX: servers take their time to agree.
-reads_soon() {
-	wait_check 120 "$1" reads "$2" "$3"
+# advises PORT...: prints a filter that is true if the most urgent step names these servers in this order.
+advises() {
+	local IFS=,
+	echo "(.todo[0] // \"\" | test([$*] | map(\"\\\\b\\(.)\\\\b\") | join(\".*\")))"
 }
 
 # A master with two replicas, of which only one can take over, and three Sentinels.
@@ -43,43 +40,49 @@ is_master() {
 # --- the master is killed --------------------------------------------------------------------------
 
 set_up
-reads_soon "all is well" "$ONE" "OK  clients can write\. $M is master; if it fails, $B takes over"
+first_poll "all is well" "$ONE" \
+	".health == \"ok\" and .writes.ok and master.addr == ($M | address) and master.forecast.candidate == ($B | address)"
 kill_node "$M"
 for port in "${S[@]}"; do wait_for 120 "$port names the new master" is_master "$port" "$B"; done
-reads_soon "who comes later reads that the next crash would have no end, and what to start" "$ONE" \
-	"RECOVERED  no automatic failover  to do: start $M as a replica of $B"
+first_poll "who comes later reads that the next crash would have no end, and what to start" "$ONE" \
+	".writes.ok and master.addr == ($B | address) and alert(\"no-failover\") and $(advises "$M" "$B")"
 restart_node "$M"
-reads_soon "and then that it is back" "$ONE" "OK  clients can write\. $B took over $AGE ago"
-screen_redoubt 120x40 "$ONE"
-check "the log begins with what happened before" wait_screen "$B was promoted at .*, before redoubt started"
-check "the restart as well" wait_screen "$M was started at .*, before redoubt started"
+first_poll "and then that it is back" "$ONE" \
+	".health == \"ok\" and .writes.ok and master.addr == ($B | address) and replica($M).link == \"up\""
+# No field has the time of a promotion that redoubt did not see.
+check "the status line has the age of the promotion" eval 'redoubt --dump 80x24 "$ONE" | grep -E "$B .* $AGE ago"'
+watcher_start "$ONE"
+check "the log begins with what happened before" logged "\+before .*$B.* promoted"
+check "the restart as well" logged "\+before .*$M.* started at"
 
 # --- it refuses writes -----------------------------------------------------------------------------
 
 cli "$B" config set maxmemory 1 >/dev/null
-check "memory full" wait_screen " NO WRITES  $B .*out of memory.* to do: raise maxmemory or delete keys" 60
+expect_fact "memory full" \
+	"alert(\"no-writes\"; $B) and master.writes.error == \"OOM\" and any(.todo[]; contains(\"maxmemory\"))"
 cli "$B" config set maxmemory 0 >/dev/null
-wait_screen '^ ● OK ' 60
+expect_fact "it accepts writes again" '.health == "ok"'
 
 # --- a replica whose password is wrong, and one that answers nobody ------------------------------------
 
 cli "$A" config set masterauth wrong >/dev/null
 cli "$B" client kill type replica >/dev/null
-check "a replica that cannot follow" wait_screen "^ WARNING .*$A can't reach its master .*to do: check masterauth" 60
+expect_fact "a replica that cannot follow" ".health == \"warning\" and alert(\"replica\"; $A) and
+	replica($A).link == \"down\" and any(.todo[]; test(\"(master|primary)auth\"))"
 cli "$A" config set masterauth "$PASSWORD" >/dev/null
-wait_screen '^ ● OK ' 60
+expect_fact "it replicates again" '.health == "ok"'
 
 # --- two of three Sentinels are gone, then the master ---------------------------------------------------
 
-either="(${S[1]}|${S[2]})"
+start_either="($(advises "${S[1]}" "${S[2]}") or $(advises "${S[2]}" "${S[1]}"))"
 kill_node "${S[1]}"
 kill_node "${S[2]}"
-check "Sentinels that are down" wait_screen \
-	"^ WARNING  no automatic failover: 2 of 3 Sentinels are down  clients can write  to do: start Sentinel $either or $either" 90
+expect_fact "Sentinels that are down" \
+	".health == \"warning\" and .writes.ok and master.sentinels.reachable == 1 and alert(\"no-failover\") and $start_either" 90
 kill_node "$B"
-check "nothing happens by itself" wait_screen \
-	"NO MASTER  for $AGE, and no automatic failover.* to do: start Sentinel $either or $either, or press f" 90
-screen_stop
+expect_fact "nothing happens by itself" \
+	".health == \"critical\" and alert(\"no-master\") and master.readiness.verdict != \"yes\" and $start_either" 90
+watcher_stop
 
 # --- a cluster loses a shard ---------------------------------------------------------------------------
 
@@ -88,13 +91,15 @@ CLUSTER_NODE_TIMEOUT=5000
 start_cluster "${PORTS[@]}"
 C=("${PORTS[@]}")
 other=127.0.0.1:${C[1]}
-reads_soon "a cluster that is well" "$other" 'OK  all keys are served by 3 masters'
+first_poll "a cluster that is well" "$other" '.health == "ok" and .cluster.slots_ok == 16384 and .cluster.size == 3'
 mine=$(cli "${C[0]}" cluster myid)
 replica=$(cli "${C[1]}" cluster nodes | grep "slave $mine" | sed -E 's/.*127\.0\.0\.1:([0-9]+)@.*/\1/')
 kill_node "$replica"
 kill_node "${C[0]}"
-reads_soon "a shard without anybody" "$other" \
-	"CLUSTER DOWN  for $AGE, all keys refused.*  to do: start ${C[0]}\$"
+first_poll "a shard without anybody" "$other" \
+	"alert(\"cluster-down\") and .cluster.state == \"fail\" and $(advises "${C[0]}")"
 restart_node "${C[0]}"
-reads_soon "what it advised has helped" "$other" "WARNING  no automatic failover of ${C[0]}  to do: start $replica"
+first_poll "what it advised has helped" "$other" \
+	".health == \"warning\" and .writes.ok and alert(\"replica\"; $replica) and $(advises "$replica") and
+	any(.shards[]; .master.addr == (${C[0]} | address) and .readiness.verdict == \"no\")"
 finish
