@@ -91,6 +91,8 @@ start_set
 screen_redoubt 120x40 --log "$LOG" "127.0.0.1:${SENTINELS[0]}"
 wait_node "${SET[0]}" master || bail "it is watched"
 comes_back_empty "${SET[0]}"
+# Valkey omits the names of clients from its log by default.
+cli "${SET[0]}" config set hide-user-data-from-log no >/dev/null
 rescue "Sentinels" mymaster "${SET[@]}"
 check "Sentinels: redoubt has demoted the emptied master" grep -Eq 'REPLICAOF .* enabled .* name=(redoubt| )' "$WORK/${SET[0]}/node.log"
 
