@@ -391,7 +391,7 @@ is_sent_or_rejected() {
 }
 # Who has been silent for some seconds is not handed over to: then it is woken, and all done again.
 is_sent_to_paused() {
-	opens && sheet_listens && screen_keys -l "127.0.0.1:$M" && wait_screen "> 127.0.0.1:$M" || return 1
+	open_sheet && screen_keys -l "127.0.0.1:$M" && wait_screen "> 127.0.0.1:$M" || return 1
 	pause_node "$R1"
 	mark_log
 	screen_keys Enter
