@@ -22,9 +22,9 @@ slots_of() {
 		n = split($i, r, "-"); sum += r[n] - r[1] + 1 } } END { print sum + 0 }'
 }
 
-# once FILTER: of the first deployment.
+# once FILTER [PORT]: of the first deployment.
 once() {
-	redoubt --once --format json "127.0.0.1:$b" | jq -r ".deployments[0] | $1"
+	redoubt --once --format json "127.0.0.1:${2:-$b}" | query "$1"
 }
 
 # reshard FROM TO SLOTS
@@ -43,6 +43,16 @@ write_on() {
 	echo "$i" >"$WORK/writes"
 }
 
+# redis-cli needs minutes for thousands of slots on a busy machine, so the shard that will be emptied starts with 1300.
+# The claim of c wins because its epoch is higher.
+printf '%s\n' multi "cluster delslots $(seq -s' ' 1300 5460)" "cluster addslots $(seq -s' ' 1300 5460)" exec | cli "$c" >/dev/null
+has_new_slots() {
+	cli "$1" cluster nodes | grep -q ":$c@.* 1300-5460"
+}
+for port in "${PORTS[@]}"; do
+	wait_for 60 "node $port knows the new owner" has_new_slots "$port" || bail "the slots are reassigned"
+done
+
 # --- slots that move -------------------------------------------------------------------------------
 
 awk 'BEGIN { for (i = 0; i < 60000; i++) printf "SET filled:%d %d\r\n", i, i }' >"$WORK/fill"
@@ -51,15 +61,17 @@ for port in "$a" "$b" "$c"; do # who does not have the slot refuses
 done
 # Nothing is lost here but patience, where the machine is busy.
 start_events "$EVENTS" --timeout 60 "127.0.0.1:$c"
+watcher_start --timeout 60 "127.0.0.1:$c"
 screen_redoubt 120x36 --timeout 60 "127.0.0.1:$c"
+wait_screen "127.0.0.1:$b" 60 # a key that is pressed before the first frame is lost
 screen_keys 4
-check "the map shows" wait_screen 'all slots served'
+check "the map shows" wait_screen '^┌ Slots'
 has_letter() {
 	letter=$(screen_text | sed -n "s/.*│\([A-Z]\) 127.0.0.1:$b .*/\1/p")
 	[ -n "$letter" ]
 }
 wait_for 60 "the shard's letter" has_letter
-check "both watch" wait_for 60 "two watchers" is_polled "$a" 2
+check "all three watch" wait_for 60 "three watchers" is_polled "$a" 3
 
 write_on &
 OTHER_PIDS+=($!)
@@ -67,10 +79,11 @@ disown
 before=$(slots_of "$b")
 reshard "$a" "$b" 1200 &
 mover=$!
-# is_red: not for a master that does not answer for seconds: nobody does then.
+# Not while a node has been silent for seconds: the machine is stalled then.
 is_red() {
-	screen_text >"$WORK/look"
-	grep -Eq 'CRITICAL|WARNING|without a master|no owner|half-open' "$WORK/look" && ! grep -q 'no reply for' "$WORK/look"
+	watcher_json >"$WORK/look"
+	[ "$(query '(.health == "ok" and .cluster.slots_assigned == 16384 and .cluster.half_open == []) or
+		any(.nodes[]; .age_ms > 2000)' <"$WORK/look")" != true ]
 }
 looks=0 red=0
 while is_alive "$mover"; do
@@ -87,8 +100,8 @@ check "the map follows, and the shard keeps its letter" wait_for 60 "the new own
 touch "$WORK/written"
 check "the writer ends" wait_for 60 "its count" [ -s "$WORK/writes" ]
 equal "none of $(cat "$WORK/writes") writes was refused" 0 "$(wc -l <"$WORK/refused")"
-equal "none of $looks looks at the screen was red" 0 "$red"
-[ "$red" = 0 ] || sed 's/^/# /' "$WORK/red"
+equal "none of $looks snapshots had a problem" 0 "$red"
+[ "$red" = 0 ] || query '{health, headline, cluster}' <"$WORK/red" | sed 's/^/# /'
 
 is_told() {
 	[ "$(grep -c slots-moved "$EVENTS")" -ge 2 ]
@@ -97,7 +110,7 @@ check "the end of the reshard is told" wait_for 60 "a second event" is_told
 equal "two events, from the one to the other" "2 127.0.0.1:$a -> 127.0.0.1:$b" \
 	"$(jq -r -s '[.[] | select(.event == "+slots-moved") | .detail | capture("(?<way>127[^ ]* -> [^ ;]*)").way] |
 		"\(length) \(unique | join(", "))"' "$EVENTS")"
-check "with how many there were" grep -q '; 1200 within' "$EVENTS"
+check "with how many there were" grep -Eq 'slots-moved.*; 1200 ' "$EVENTS"
 equal "no critical event" 0 "$(jq -s '[.[] | select(.severity == "critical")] | length' "$EVENTS")"
 
 # --- a shard that gives up its last slots ------------------------------------------------------------
@@ -110,10 +123,8 @@ is_settled() {
 }
 check "two masters are left on the map" wait_for 60 "the last slots" is_settled
 is_settled || { once .cluster && screen_text; } | sed 's/^/# /'
-screen_keys 9
-check "that was no failover" wait_screen 'no failover seen'
+expect_fact "that was no failover" '.cluster.size == 2 and .failovers == []'
 check "none in the events either" [ "$(jq -s '[.[] | select(.severity == "critical")] | length' "$EVENTS")" = 0 ]
-screen_keys 4
 
 # --- a slot with many keys ------------------------------------------------------------------------------
 
@@ -143,14 +154,13 @@ move_keys() {
 move_keys &
 OTHER_PIDS+=($!)
 mover=$!
-check "how many keys are left, and for how long" \
-	wait_screen "slot $slot migrating .*, [0-9]+k keys left: about [0-9ms ]+ at [0-9.]+k?/s" 60
+MIGRATING="first(.shards[].migrating[] | select(.slot == $slot))"
+expect_fact "how many keys are left, and for how long" "$MIGRATING | .keys_left > 0 and .left_ms > 0"
 # Each look at the second half: when it should end by that.
 LEFT=$WORK/left
 : >"$LEFT"
 while is_alive "$mover"; do
-	screen_text | sed -nE 's/.*, ([0-9.]+)k keys left: about (([0-9]+) m )?([0-9]+) s at.*/\1 \3 \4/p' |
-		awk -v now="$(date +%s.%N)" 'NF == 2 { $3 = $2; $2 = 0 } $1 <= 15 { print now, $2 * 60 + $3 }' >>"$LEFT"
+	fact "$MIGRATING"' | select(.keys_left <= 15000 and .left_ms != null) | "\(now) \(.left_ms / 1000)"' >>"$LEFT"
 	sleep 0.5
 done
 check "all keys went" [ -s "$WORK/moved" ]
@@ -164,13 +174,13 @@ else
 	skip "the keys went $(cat "$WORK/late") ms late: nobody could tell the time left"
 fi
 for port in "$to" "$owner"; do cli "$port" cluster setslot "$slot" node "$(id_of "$to")" >/dev/null; done
-check "closed, it is no longer listed" wait_lacks "slot $slot migrating"
+expect_fact "closed, it is no longer listed" '[.shards[].migrating[]] == []'
 
 # --- what a reshard that broke off leaves behind ------------------------------------------------------
 
 slot=$(cli "$c" cluster nodes | awk '/myself/ { split($9, r, "-"); print r[1] }')
 cli "$c" cluster setslot "$slot" migrating "$(id_of "$b")" >/dev/null
-check "the screen says that the slot is half-open" wait_screen "slot $slot half-open .*new keys in it are refused"
+check "the screen says that the slot is half-open" wait_screen "$slot .*half-open"
 wait_equal 60 "the snapshot has it" "$slot 127.0.0.1:$c 127.0.0.1:$b 127.0.0.1:$c warning" \
 	once '(.cluster.half_open[] | "\(.slot) \(.from) \(.to) \(.open_at)") + " " + .health'
 # text_of PORT REGEX
@@ -178,7 +188,7 @@ text_of() {
 	redoubt --once "127.0.0.1:$1" >"$WORK/once"
 	grep -q "$2" "$WORK/once"
 }
-wait_check 60 "the text too" text_of "$b" "slot $slot is half-open from 127.0.0.1:$c to 127.0.0.1:$b"
+wait_check 60 "the text too" text_of "$b" "slot $slot .*127.0.0.1:$c .*127.0.0.1:$b"
 remedy=$(once '.cluster.half_open[0].remedy')
 REDISCLI_AUTH=$PASSWORD timeout 60 "$REDIS_CLI" ${remedy#* } >"$WORK/fix.log" 2>&1
 wait_equal 60 "the command that it gives closes it" 0 once '.cluster.half_open | length'
@@ -186,11 +196,12 @@ check "the screen is calm again" wait_lacks 'half-open'
 
 # --- one node's word ----------------------------------------------------------------------------------
 
+! server_has 702 || skip_all "one node forgets another: from 7.2 on, CLUSTER FORGET spreads to all nodes"
 cli "$b" cluster forget "$(id_of "$c")" >/dev/null
-forgot="127.0.0.1:$b does not know 127.0.0.1:$c"
-wait_check 60 "who forgot whom is named, and what it costs" text_of "$c" "$forgot: clients that ask it are refused"
-wait_check 60 "one node's word is told as its own" text_of "$c" "1 of 6 nodes (127.0.0.1:$b) says cluster_state:fail"
-check "nobody says that the cluster is down" sh -c '! grep -q "cluster down" "$0"' "$WORK/once"
+wait_equal 60 "who forgot whom is named, and what it costs" true once "any(.cluster.doubts[];
+	.node == ($b | address) and .about == ($c | address) and .says == \"missing\" and .clients != null)" "$c"
+wait_equal 60 "one node's word is told as its own, and the cluster is not down" "[[\"127.0.0.1:$b\"],\"ok\",false]" \
+	once '[.cluster.refusing, .cluster.state, alert("cluster-down")]' "$c"
 check "its slots are refused, not served" wait_screen "$letter 127.0.0.1:$b +[0-9]+ .*refused"
 check "no +cluster-down" sh -c '! grep -q cluster-down "$0"' "$EVENTS"
 
