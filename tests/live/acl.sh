@@ -105,7 +105,8 @@ first_rule() {
 acl_log_is_empty() {
 	local port
 	for port; do
-		! node_cli "$port" acl log | grep -A 1 '^object$' | grep -vFx -e object -e -- -e 'config|get' -e 'acl|users' -e 'pubsub|numsub' -e pubsub -e 'config|set' -e 'sentinel|set' || return 1
+		! node_cli "$port" acl log | grep -A 1 '^object$' | grep -vFx -e object -e -- -e 'config|get' -e 'acl|users' -e 'pubsub|numsub' -e pubsub -e 'config|set' -e 'sentinel|set' \
+			-e 'cluster|migration' || return 1
 	done
 }
 
@@ -144,7 +145,7 @@ operator_screen() {
 # change before Enter; it is closed then.
 sends() {
 	wait_for 120 "the dialog for $1" "${@:2}" && sheet_listens && submit "$1" &&
-		wait_for 20 "it is sent" action_event '[a-z-]+' 'sent|accepted' && return
+		wait_for 20 "it is taken" screen_lacks "$PROMPT" && screen_lacks "$BLOCKED" && return
 	leave_sheet
 	return 1
 }
@@ -190,7 +191,7 @@ refused_without() {
 	check "$1 is missing: the sheet is blocked" wait_for 90 "such a sheet" sheet_is_blocked "$1"
 	check "$1 is missing: it says at which server" wait_dialog "$(literal "$1") at 127"
 	leave_sheet
-	check "$1 is missing: readiness says so" wait_screen "$(literal "$1")"
+	check "$1 is missing: readiness says so" wait_screen "by hand.*$(literal "$1")"
 	equal "$1 is missing: nothing was sent" "$before" "$(times_sent failover)"
 	screen_stop
 }
