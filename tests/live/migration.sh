@@ -1,5 +1,5 @@
 #!/bin/bash
-# An atomic migration of slots (Valkey 9), with a writer beside it: followed on the map with a time left that is right,
+# An atomic migration of slots (Valkey 9, Redis 8.4): followed on the map with a time left that is right,
 # told when it starts and how it ends, and named by the sheet of a failover that would end it.
 # Functions are called through check and wait_for.
 # shellcheck disable=SC2317
@@ -11,8 +11,22 @@ need_redoubt
 
 free_ports 1
 start_node "${PORTS[0]}"
-cli "${PORTS[0]}" command info 'cluster|getslotmigrations' | grep -q getslotmigrations ||
-	skip_all "this server has no atomic slot migrations: it takes Valkey 9"
+has_command() {
+	cli "${PORTS[0]}" command info "$1" | grep -Fqx "$1"
+}
+# The two servers have different commands and names of states.
+if has_command 'cluster|getslotmigrations'; then
+	COPYING=snapshotting SUCCEEDED=success CANCELLED=cancelled SLOT_STATS=yes HAS_PROGRESS=1
+	migrate() { cli "$a" cluster migrateslots slotsrange "$1" "$2" node "$(cli "$b" cluster myid)"; }
+	cancel() { cli "$a" cluster cancelslotmigrations; }
+elif has_command 'cluster|migration'; then
+	COPYING='send-bulk-and-stream|accumulate-buffer' SUCCEEDED=completed CANCELLED=canceled HAS_PROGRESS=
+	SLOT_STATS='cpu net' # "yes" includes memory, which cannot be enabled at runtime
+	migrate() { cli "$b" cluster migration import "$1" "$2"; }
+	cancel() { cli "$b" cluster migration cancel all; }
+else
+	skip_all "this server has no atomic slot migrations: it takes Valkey 9 or Redis 8.4"
+fi
 
 free_ports 6
 CLUSTER_NODE_TIMEOUT=5000
@@ -23,10 +37,6 @@ EVENTS=$WORK/events.json
 awk 'BEGIN { for (i = 0; i < 150000; i++) printf "SET filled:%d %d\r\n", i, i }' >"$WORK/fill"
 REDISCLI_AUTH=$PASSWORD "$REDIS_CLI" -p "$a" --pipe <"$WORK/fill" >/dev/null 2>&1 # it refuses those of others
 cli "$a" config set rdb-key-save-delay 1500 >/dev/null                            # us a key
-
-migrate() { # FIRST LAST
-	cli "$a" cluster migrateslots slotsrange "$1" "$2" node "$(cli "$b" cluster myid)"
-}
 
 event_has() { # NAME TEXT
 	jq -e -s --arg event "$1" --arg text "$2" 'any(.[]; .event == $event and (.detail | contains($text)))' "$EVENTS" >/dev/null
@@ -49,7 +59,9 @@ screen_keys b
 check "b shows the fullest slot" wait_screen "█ slot $slot \([A-C]\): 5\.0k keys" 60
 screen_keys b
 check "and why there is no load" wait_screen cluster-slot-stats-enabled
-for port in "$a" "$b" "$c"; do cli "$port" config set cluster-slot-stats-enabled yes >/dev/null; done
+for port in "$a" "$b" "$c"; do
+	cli "$port" config set cluster-slot-stats-enabled "$SLOT_STATS" >/dev/null
+done
 load_shows() {
 	REDISCLI_AUTH=$PASSWORD "$REDIS_CLI" -p "$owner" --pipe <"$WORK/big" >/dev/null 2>&1
 	screen_has "█ slot $slot \\([A-C]\\): .* of a core"
@@ -61,33 +73,42 @@ check "and then the owners again" wait_screen '  1 cell = [0-9]+ slots'
 # --- one that succeeds -------------------------------------------------------------------------------
 
 migrate 0 1499 >/dev/null
-expect_fact "what moves, where, and how long it will take" ".cluster.migrations[-1] | .slots == 1500 and .from == ($a | address) and
-	.to == ($b | address) and .state == \"snapshotting\" and .done > 0 and .left_ms > 0"
+expect_fact "what moves, and where" ".cluster.migrations[-1] | .slots == 1500 and .from == ($a | address) and
+	.to == ($b | address) and (.state | test(\"^($COPYING)$\"))"
 check "the screen lists it" wait_screen '→.* 0-1499'
 check "marked on the map" wait_screen ' 0 →+A'
 check "it is told" wait_for 60 "+slot-migration" event_has +slot-migration "1500 slots, 0-1499: 127.0.0.1:$a -> 127.0.0.1:$b"
 
-# Each look at the second half: when it was, and how much was left by then.
-LEFT=$WORK/left
-: >"$LEFT"
 runs() {
 	cli "$a" cluster getslotmigrations | grep -q snapshotting
 }
-while runs; do
-	fact '.cluster.migrations[-1] | select(.done >= 0.5 and .left_ms != null) | "\(now) \(.left_ms / 1000)"' >>"$LEFT"
-	sleep 0.5
-done
-ended=$(date +%s.%N)
-# With 3 s for the server, which counts its keys by the thousand, and the time for which the machine stood still since: the
-# looks are half a second apart.
-wrong=$(tac "$LEFT" | awk -v ended="$ended" 'BEGIN { next_look = ended }
-	{ gap = next_look - $1; next_look = $1; if (gap > 1) stood += gap - 1
-		left = ended - $1; off = $2 - left; if (off < 0) off = -off
-		if (off > left / 5 + 3 + stood) print "said " $2 " s, were " left " s" }')
-check "the time left was shown in the second half ($(wc -l <"$LEFT") looks)" [ "$(wc -l <"$LEFT")" -ge 3 ]
-check "and right within a fifth${wrong:+: $wrong}" [ -z "$wrong" ]
-check "its end is told" wait_for 60 "-slot-migration" event_has -slot-migration success
-expect_fact "and kept for scripts" '.cluster.migrations[-1] | .slots == 1500 and .state == "success" and .running == false'
+
+check_progress() {
+	expect_fact "how far it is, and how long it will take" '.cluster.migrations[-1] | .done > 0 and .left_ms > 0'
+	# Each look at the second half: when it was, and how much was left by then.
+	LEFT=$WORK/left
+	: >"$LEFT"
+	while runs; do
+		fact '.cluster.migrations[-1] | select(.done >= 0.5 and .left_ms != null) | "\(now) \(.left_ms / 1000)"' >>"$LEFT"
+		sleep 0.5
+	done
+	ended=$(date +%s.%N)
+	# With 3 s for the server, which counts its keys by the thousand, and the time for which the machine stood still since: the
+	# looks are half a second apart.
+	wrong=$(tac "$LEFT" | awk -v ended="$ended" 'BEGIN { next_look = ended }
+		{ gap = next_look - $1; next_look = $1; if (gap > 1) stood += gap - 1
+			left = ended - $1; off = $2 - left; if (off < 0) off = -off
+			if (off > left / 5 + 3 + stood) print "said " $2 " s, were " left " s" }')
+	check "the time left was shown in the second half ($(wc -l <"$LEFT") looks)" [ "$(wc -l <"$LEFT")" -ge 3 ]
+	check "and right within a fifth${wrong:+: $wrong}" [ -z "$wrong" ]
+}
+if [ "$HAS_PROGRESS" ]; then
+	check_progress
+else
+	skip "the time left: Redis does not report the progress of the snapshot"
+fi
+check "its end is told" wait_for 120 "-slot-migration" event_has -slot-migration "$SUCCEEDED"
+expect_fact "and kept for scripts" ".cluster.migrations[-1] | .slots == 1500 and .state == \"$SUCCEEDED\" and .running == false"
 check "the screen is calm again" wait_lacks '→.* 0-1499'
 
 # --- one that is given up, and one that a failover would end -----------------------------------------
@@ -118,6 +139,6 @@ wait_for 60 "its row" selects_it
 screen_keys f
 check "the sheet says that it would end the migration" wait_dialog 'migration of 1500 slots'
 screen_keys Escape
-cli "$a" cluster cancelslotmigrations >/dev/null
-check "a cancelled one is told as such" wait_for 60 "-slot-migration" event_has -slot-migration cancelled
+cancel >/dev/null
+check "a cancelled one is told as such" wait_for 60 "-slot-migration" event_has -slot-migration "$CANCELLED"
 finish
