@@ -10,7 +10,7 @@ need_redoubt
 
 # first_poll TEXT ADDRESS FILTER: a redoubt that starts now reports this, once the servers agree.
 first_poll() {
-	wait_check 120 "$1" once_holds "$2" "$3"
+	wait_check 120 "$1" once_holds "$3" "$2"
 }
 
 # advises PORT...: prints a filter that is true if the most urgent step names these servers in this order.

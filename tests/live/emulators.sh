@@ -55,7 +55,7 @@ screen_keys 1
 
 if server_has 602; then
 	wait_screen "$CAN_FAIL_OVER|$STATE_OK" 60
-	retry_until 90 "the sheet asks" open_sheet || bail "the sheet asks" "$(screen_text)"
+	retry_for 90 "the sheet asks" open_sheet || bail "the sheet asks" "$(screen_text)"
 	NAME=$(screen_text | sed -n 's/.*Type \([^ ]*\) to go ahead.*/\1/p')
 	check "the sheet hears" wait_for 60 "it hears" hears
 	screen_keys C-u

@@ -438,7 +438,7 @@ plain_set() {
 plain_set_of_old() {
 	screen_keys f
 	check "plain: not before 6.2" wait_dialog "$BLOCKED.*Redis 6\.2"
-	wait_check 60 "plain: and that is the verdict" once_holds "127.0.0.1:$M" 'master.readiness.verdict == "no"'
+	wait_check 60 "plain: and that is the verdict" once_holds 'master.readiness.verdict == "no"' "127.0.0.1:$M"
 	check "plain: no replica is called promoted" screen_lacks 'promoted '
 	leave_sheet
 	equal "plain: nothing was sent" 0 "$(times_sent failover)"

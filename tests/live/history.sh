@@ -118,7 +118,7 @@ hand_over() {
 		is_master_of "${S[0]}" "$NEXT"
 	}
 	NEXT=$1
-	retry_until 120 "SENTINEL FAILOVER to $NEXT" is_taken
+	retry_for 120 "SENTINEL FAILOVER to $NEXT" is_taken
 	for port in "${S[@]}"; do wait_for 60 "$port names $NEXT" is_master_of "$port" "$NEXT"; done
 }
 

@@ -85,6 +85,17 @@ wait_for() {
 	return 0 # not that of read
 }
 
+# retry_for SECONDS TEXT COMMAND...: wait_for, for a command that acts. Each repetition is counted.
+retry_for() {
+	local retry_text=$2 retry_count=0
+	wait_for "$1" "$2" counted_attempt "${@:3}"
+}
+
+counted_attempt() {
+	[ $((retry_count++)) = 0 ] || note_retry "$retry_text"
+	"$@"
+}
+
 now_ms() {
 	local now=${EPOCHREALTIME/[^0-9]/}
 	echo $((now / 1000))

@@ -91,7 +91,7 @@ if command -v tmux >/dev/null; then
 		screen_keys q
 		wait_for 4 "its end" screen_ended
 	}
-	retry_until 60 "q while an action runs" quits
+	retry_for 60 "q while an action runs" quits
 	check "quitting meanwhile: the log has the last that was seen" \
 		logged 'action.*quit before the end was seen: '
 	screen_stop

@@ -105,7 +105,7 @@ rescue_by_script() {
 	STATUS=$?
 	saw_event "$WORK/script" start
 }
-wait_check 60 "by a script: the loss is told" once_holds "127.0.0.1:${SENTINELS[0]}" 'alert("data-loss")'
+wait_check 60 "by a script: the loss is told" once_holds 'alert("data-loss")' "127.0.0.1:${SENTINELS[0]}"
 retry_for 60 "--switchover" rescue_by_script
 check "by a script: the failover is asked for" saw_event "$WORK/script" start
 equal "by a script: it ends as done" 0 "$STATUS"

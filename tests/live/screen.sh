@@ -594,10 +594,10 @@ keys_work() {
 	printf '%s\n' 'keys \e?\f' >&4
 	wait_for 5 "help" grep -q 'Esc closes' "$WORK/output" && printf '%s\n' 'keys \e' >&4
 }
-check "Ctrl-Z without a shell does not stop it for ever" retry_until 60 "keys work" keys_work
+check "Ctrl-Z without a shell does not stop it for ever" retry_for 60 "keys work" keys_work
 kill -STOP "$pid"
 kill -CONT "$pid"
-check "SIGSTOP and SIGCONT without a shell: keys are answered" retry_until 60 "keys work" keys_work
+check "SIGSTOP and SIGCONT without a shell: keys are answered" retry_for 60 "keys work" keys_work
 echo 'keys e' >&4 # all events: a link that was lost for a moment is none of the important ones
 echo stop >&4
 for ((i = 0; i < 40; i++)); do
@@ -644,7 +644,7 @@ wait_screen '> mymaster' 30
 theirs_is_taken() {
 	[ "$(scli "${S[2]}" sentinel failover mymaster)" = OK ]
 }
-retry_until 180 "a failover of somebody else" theirs_is_taken
+retry_for 180 "a failover of somebody else" theirs_is_taken
 theirs_is_seen() {
 	grep -q 'try-failover' "$WORK/log2"
 }
@@ -709,7 +709,7 @@ selects_replica() {
 	[ "$(selected_address)" = "127.0.0.1:$victim" ]
 }
 check "cluster: the replica can be selected" wait_for 60 "its row" selects_replica
-check "cluster: its sheet" retry_until 60 "the dialog of a cluster failover" line_says failover "Type 127.0.0.1:$victim to go ahead"
+check "cluster: its sheet" retry_for 60 "the dialog of a cluster failover" line_says failover "Type 127.0.0.1:$victim to go ahead"
 check "cluster: the command" wait_screen 'command +CLUSTER FAILOVER *│' 30
 check "cluster: it listens" sheet_listens
 answer mymaster

@@ -136,8 +136,8 @@ kill -KILL "${NODE_PID[$HEIR]}" "${NODE_PID[$B]}"
 kill_node "$HEIR"
 kill_node "$B"
 check "the outage is detected" logged '\+cluster-down' 60
-wait_check 60 "it is an alert with advice" once_holds "127.0.0.1:$C" \
-	'.health == "critical" and any(.alerts[]; .id == "cluster-down" and .advice != null)'
+wait_check 60 "it is an alert with advice" once_holds \
+	'.health == "critical" and any(.alerts[]; .id == "cluster-down" and .advice != null)' "127.0.0.1:$C"
 wait_for 60 "old data" is_too_old
 check "TAKEOVER comes first" sheet_of "$HEIR" 'CLUSTER FAILOVER TAKEOVER'
 check "and what it risks" wait_screen 'TWO MASTERS'
@@ -162,7 +162,7 @@ restart_node "$HEIR"
 restart_node "$B"
 wait_check 60 "one follows" follows "$HEIR" "$A"
 wait_check 60 "the other, too" follows "$B" "$HEIR_B"
-wait_check 60 "redoubt reports the recovery" once_holds "127.0.0.1:$C" \
-	'.cluster.state == "ok" and .writes.ok and .health != "critical" and all(.nodes[]; .status == "up")'
+wait_check 60 "redoubt reports the recovery" once_holds \
+	'.cluster.state == "ok" and .writes.ok and .health != "critical" and all(.nodes[]; .status == "up")' "127.0.0.1:$C"
 check "and the end of the outage" logged ' -cluster-down'
 finish

@@ -207,7 +207,7 @@ press '\e[<0;50;3M'
 check "mouse: a click on a tab shows it" shows_nodes
 check "Ctrl-Z: the terminal is left and taken again" eval \
 	'echo "keys "$'"'\x1a'"' >&7; wait_for 30 "the title once more" eval "[ \$(count_sent \"\$PUSH\") -eq 2 ]"'
-check "and keys are heard again" retry_until 90 "a key after Ctrl-Z" shows_nodes # one may be lost meanwhile
+check "and keys are heard again" retry_for 90 "a key after Ctrl-Z" shows_nodes # one may be lost meanwhile
 check "mouse: quits" quits 0
 check "mouse: everything is put back" put_back
 check "mouse: as many ends as beginnings" as_often "$PUSH" "$POP"

@@ -63,16 +63,6 @@ dialog_target() {
 	dialog_text | grep -oE 'goes to 127\.0\.0\.1:[0-9]+' | grep -oE '[0-9]+$'
 }
 
-# retry_for SECONDS TEXT COMMAND...: wait_for, for a command that acts. Each repetition is counted.
-retry_for() {
-	local retry_count=0 retry_text=$2
-	counted_attempt() {
-		[ $((retry_count++)) = 0 ] || note_retry "$retry_text"
-		"$@"
-	}
-	wait_for "$1" "$2" counted_attempt "${@:3}"
-}
-
 # Later calls of new_events ignore what is in the log now. The position is in a file, because check runs in a subshell.
 mark_log() {
 	touch "$LOG"
@@ -112,13 +102,4 @@ action_ends() {
 # times_sent ACTION: prints how often it was sent, according to the whole log.
 times_sent() {
 	grep -Es "\+action .* $1 sent: " "$LOG" | grep -c .
-}
-
-# once_holds TARGET FILTER: the filter is true for a new snapshot.
-once_holds() {
-	local json
-	json=$(redoubt --once --format json "$1")
-	[ "$(query "$2" <<<"$json")" = true ] && return
-	query '{health, headline, todo, alerts: [.alerts[] | [.id, .addr]]}' <<<"$json"
-	return 1
 }

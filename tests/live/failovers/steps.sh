@@ -1,35 +1,5 @@
 # shellcheck shell=bash
-# Steps that the tests of failovers share: counted attempts, facts without a watcher, and dialogs. Source it after lib.sh.
-
-# retry_for SECONDS TEXT COMMAND...: wait_for with a command that acts. Every attempt after the first is counted.
-retry_for() {
-	local retry_text=$2 retry_count=0
-	wait_for "$1" "$2" counted_attempt "${@:3}"
-}
-
-counted_attempt() {
-	[ $((retry_count++)) = 0 ] || note_retry "$retry_text"
-	"$@"
-}
-
-# json_holds FILTER: whether it is true of the snapshot on standard input. Prints the essentials if not.
-json_holds() {
-	local json
-	json=$(cat)
-	[ "$(query "$1" <<<"$json")" = true ] && return
-	query '{health, headline, todo, alerts: [.alerts[] | [.id, .addr]]}' <<<"$json"
-	return 1
-}
-
-# once_holds FILTER ARG...: in a new snapshot.
-once_holds() {
-	redoubt --once --format json "${@:2}" | json_holds "$1"
-}
-
-# recording_holds FILE FILTER: at the end of a recording, which may still grow.
-recording_holds() {
-	"$REDOUBT" --replay "$1" --once --format json | json_holds "$2"
-}
+# Steps that the tests of failovers share: states and dialogs. Source it after lib.sh.
 
 # state_is WORD: a filter for the state that starts the headline. No other field tells OK, RECOVERING and RECOVERED apart.
 state_is() {

@@ -52,9 +52,38 @@ fact() {
 	watcher_json | query "$1"
 }
 
-# fact_holds FILTER: whether the result is exactly one true.
+# json_holds FILTER: whether the result for the snapshot on standard input is exactly one true. Prints the essentials if not.
+json_holds() {
+	local json
+	json=$(cat)
+	[ "$(query "$1" <<<"$json")" = true ] && return
+	query '{health, headline, todo, alerts: [.alerts[] | [.id, .addr]]}' <<<"$json"
+	return 1
+}
+
+# fact_holds FILTER: the same for the watcher's snapshot.
 fact_holds() {
 	[ "$(fact "$1")" = true ]
+}
+
+# once_holds FILTER ARG...: the same for a new snapshot.
+once_holds() {
+	redoubt --once --format json "${@:2}" | json_holds "$1"
+}
+
+# recorded_json FILE: the snapshot at the end of a recording, which may still grow.
+recorded_json() {
+	"$REDOUBT" --replay "$1" --once --format json 2>/dev/null </dev/null
+}
+
+# recorded_fact FILE FILTER
+recorded_fact() {
+	recorded_json "$1" | query "$2"
+}
+
+# recording_holds FILE FILTER
+recording_holds() {
+	recorded_json "$1" | json_holds "$2"
 }
 
 # expect_fact TEXT FILTER [SECONDS]: passes once the filter holds.
@@ -62,7 +91,6 @@ expect_fact() {
 	if wait_for "${3:-60}" "$1" fact_holds "$2" >/dev/null; then
 		pass "$1"
 	else
-		fail "$1" "never true: $2" "$(fact '{health, headline, todo, alerts: [.alerts[] | [.id, .addr]]}' 2>&1)" \
-			"$(fact "$2" 2>&1)" "$(tail -n 10 "$LOG" 2>&1)"
+		fail "$1" "never true: $2" "$(watcher_json | json_holds "$2" 2>&1)" "$(tail -n 10 "$LOG" 2>&1)"
 	fi
 }

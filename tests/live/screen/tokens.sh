@@ -1,5 +1,5 @@
-# shellcheck shell=bash disable=SC2034,SC2317 # used by the tests that source it, and through wait_for
-# For tests that must drive the terminal: the words that they synchronise on, and assertions on what that session recorded.
+# shellcheck shell=bash disable=SC2034 # used by the tests that source it
+# For tests that must drive the terminal: the words that they synchronise on.
 # When a label changes, change it here.
 
 STATE_OK='^ (. )?OK '
@@ -36,26 +36,4 @@ node_row() {
 # switch_row PORT PORT: prints a regex for the event of a change of master between the two.
 switch_row() {
 	printf '%s\n' "(\\b$1\\b.*\\b$2\\b|\\b$2\\b.*\\b$1\\b).*\\+switch-master"
-}
-
-# recorded_fact FILE FILTER: as `fact`, at the current end of a recording.
-recorded_fact() {
-	"$REDOUBT" --replay "$1" --once --format json 2>/dev/null </dev/null | query "$2"
-}
-
-# recording_holds FILE FILTER: whether the result is exactly one true. Prints the state otherwise.
-recording_holds() {
-	[ "$(recorded_fact "$1" "$2")" = true ] && return
-	recorded_fact "$1" '{health, headline, todo, alerts, failovers: [.failovers[] | [.old_master, .new_master, .cause]]}'
-	return 1
-}
-
-# retry_until SECONDS TEXT COMMAND...: as wait_for, for a command that acts. Each repetition is counted as a retry.
-retry_until() {
-	local retry_text=$2 retry_count=0
-	counted_attempt() {
-		[ $((retry_count++)) = 0 ] || note_retry "$retry_text"
-		"$@"
-	}
-	wait_for "$1" "$2" counted_attempt "${@:3}"
 }
