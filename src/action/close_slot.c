@@ -99,6 +99,11 @@ static void take_counted(struct action *a, const struct model *m, const struct h
 			p->at[p->count++] = (struct counted){n->id, FACT_UNKNOWN};
 }
 
+static bool is_hidden(const struct plan *p, const struct node *n)
+{
+	return !p->importing && n && hides_keys_of_other_slots(n);
+}
+
 static bool can_count(struct action *a, const struct model *m)
 {
 	const struct plan *p = a->plan;
@@ -111,6 +116,10 @@ static bool can_count(struct action *a, const struct model *m)
 			return action_block(a,
 					    "%.70s does not answer: keys of slot %u may be there",
 					    endpoint_format(&n->addr, addr), p->slot);
+		if (is_hidden(p, n))
+			return action_block(a,
+					    "closing it could lose keys: from Redis 8.4 on, other "
+					    "masters do not report their keys of this slot");
 	}
 	return true;
 }
@@ -120,7 +129,7 @@ static bool may_close(struct action *a, const struct model *m, const struct half
 {
 	const struct deployment *d = model_deployment(m, h->node->deployment_id);
 	const struct node *owner = model_node(m, slot_owner(d, h->slot->slot));
-	char fix[120];
+	char fix[HALF_OPEN_BYTES];
 
 	half_open_remedy(h, fix, sizeof(fix));
 	if (!owner || (owner == h->node) == h->slot->importing)
@@ -206,17 +215,19 @@ static bool heard(struct action *a, enum answer answer, const char *text, int64_
 
 /* --- what is said before -------------------------------------------------------------------- */
 
-/* Returns how many keys were found. */
-static int64_t say_keys(struct action *a, const struct model *m)
+/* Returns whether keys were found, or may be hidden. */
+static bool say_keys(struct action *a, const struct model *m)
 {
 	const struct plan *p = a->plan;
 	char addr[ENDPOINT_TEXT_BYTES], keys[UNITS_BYTES];
 	int64_t sum = 0;
 	size_t unknown = 0;
+	bool hidden = false;
 
 	for (size_t i = 0; i < p->count; i++) {
 		const struct node *n = model_node(m, p->at[i].id);
 
+		hidden |= is_hidden(p, n);
 		unknown += p->at[i].keys == FACT_UNKNOWN;
 		if (p->at[i].keys <= 0 || !n)
 			continue;
@@ -224,27 +235,29 @@ static int64_t say_keys(struct action *a, const struct model *m)
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "keys", "%s of this slot at %.70s",
 			       units_count(p->at[i].keys, keys), endpoint_format(&n->addr, addr));
 	}
-	if (unknown > 0)
+	if (hidden)
+		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "keys", "cannot be counted");
+	else if (unknown > 0)
 		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "keys", "being counted");
 	else if (sum == 0)
 		sheet_line_add(&a->sheet, HEALTH_OK, "keys", "%s",
 			       p->importing
 				   ? "none of this slot there: nothing is lost"
 				   : "none of this slot at another master: nothing is lost");
-	return sum;
+	return sum > 0 || hidden;
 }
 
 static void brief(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *n = member_selected(m, &a->on);
 	struct half_open_slot h;
-	char text[HALF_OPEN_BYTES], fix[120];
+	char text[HALF_OPEN_BYTES], fix[HALF_OPEN_BYTES];
 
 	if (!n || !a->plan || !find_half(m, n, &h))
 		return;
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "now", "%.170s: %s",
 		       half_open_text(&h, text, sizeof(text)), half_open_cost(&h));
-	if (say_keys(a, m) > 0)
+	if (say_keys(a, m))
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "run instead", "%s",
 			       half_open_remedy(&h, fix, sizeof(fix)));
 	failover_brief_permission(a, m, now_ms);

@@ -82,13 +82,26 @@ const char *half_open_cost(const struct half_open_slot *h)
 				  : "new keys in it are refused";
 }
 
+bool hides_keys_of_other_slots(const struct node *n)
+{
+	return !n->info.valkey && node_version_from(n, 8, 4);
+}
+
 char *half_open_remedy(const struct half_open_slot *h, char *out, size_t size)
 {
-	char addr[ENDPOINT_TEXT_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES], target[ENDPOINT_TEXT_BYTES];
 
-	snprintf(out, size, "%s --cluster fix %.80s",
-		 h->node->info.valkey ? "valkey-cli" : "redis-cli",
-		 endpoint_format(&h->node->addr, addr));
+	endpoint_format(&h->node->addr, addr);
+	/* Otherwise redis-cli would close the slot over the keys that were moved. */
+	if (!h->slot->importing && h->to && hides_keys_of_other_slots(h->to))
+		text_format(
+		    out, size,
+		    "CLUSTER SETSLOT %u IMPORTING %s at %s, then redis-cli --cluster fix %s",
+		    h->slot->slot, h->node->cluster_id, endpoint_format(&h->to->addr, target),
+		    addr);
+	else
+		text_format(out, size, "%s --cluster fix %s",
+			    h->node->info.valkey ? "valkey-cli" : "redis-cli", addr);
 	return out;
 }
 

@@ -32,7 +32,10 @@ int64_t open_keys_left_ms(const struct open_slot *o, int64_t now_ms);
 /* What a failover of a shard means for slots that its master has open; false: it has none, or they
  * go on with its replica. */
 bool open_slots_in_failover(const struct node *master, char *out, size_t size);
-/* The command that closes it, to be copied. */
+/* From Redis 8.4 on, a node reports no keys for a slot that it neither owns nor imports, even if it has some
+ * (cluster.c:clusterCanAccessKeysInSlot). */
+bool hides_keys_of_other_slots(const struct node *n);
+/* The commands that close it, to be copied. */
 char *half_open_remedy(const struct half_open_slot *h, char *out, size_t size);
 /* Whether one of its slots is half-open shows with its next answer: it is asked in each round. */
 bool open_slots_wait_for(const struct node *n);

@@ -143,11 +143,22 @@ open_slots() {
 	for port in "$a" "$b" "$c"; do cli "$port" cluster nodes | grep myself | grep -o '\[[0-9]*-[<>]-'; done | sort | paste -sd' '
 }
 
-cli "$c" cluster setslot "$slot" migrating "$(id_of "$b")" >/dev/null
+hides_keys() {
+	server_has 804 && [ -z "$(info_field "$b" server valkey_version)" ]
+}
+
+# Where moved keys cannot be counted, only an import can be closed.
+if hides_keys; then
+	half=$b
+	cli "$b" cluster setslot "$slot" importing "$(id_of "$c")" >/dev/null
+else
+	half=$c
+	cli "$c" cluster setslot "$slot" migrating "$(id_of "$b")" >/dev/null
+fi
 check "a half-open slot can be closed" wait_for 120 "that sheet" \
-	node_dialog_has "$c" close-slot "$(prompt_for "127.0.0.1:$c")"
+	node_dialog_has "$half" close-slot "$(prompt_for "127.0.0.1:$half")"
 check "the sheet names the command" wait_screen "CLUSTER SETSLOT $slot STABLE"
-check "it is sent" confirm "127.0.0.1:$c"
+check "it is sent" confirm "127.0.0.1:$half"
 check "it is read back" action_ends close-slot verified "SETSLOT $slot STABLE.*no key was lost"
 equal "no slot is open" "none" "$(open_slots | grep . || echo none)"
 leave_sheet
@@ -161,8 +172,14 @@ equal "the key is at the other node" 1 "$(cli "$b" cluster countkeysinslot "$slo
 cli "$b" cluster setslot "$slot" stable >/dev/null
 check "it is not closed over a key that was moved" wait_for 120 "that sheet" \
 	node_dialog_has "$c" close-slot "$BLOCKED.*lose keys"
-check "the sheet says where they are" wait_screen "\b1 [a-z ]+ 127.0.0.1:$b"
-check "and what to run instead" wait_screen "(redis|valkey)-cli --cluster fix 127.0.0.1:$c"
+if hides_keys; then
+	check "the dialog says how to make them visible" \
+		wait_dialog "CLUSTER SETSLOT $slot IMPORTING $(id_of "$c") at 127.0.0.1:$b"
+	cli "$b" cluster setslot "$slot" importing "$(id_of "$c")" >/dev/null
+else
+	check "the sheet says where they are" wait_screen "\b1 [a-z ]+ 127.0.0.1:$b"
+	check "and what to run instead" wait_screen "(redis|valkey)-cli --cluster fix 127.0.0.1:$c"
+fi
 leave_sheet
 fix() {
 	REDISCLI_AUTH=$PASSWORD timeout 60 "$REDIS_CLI" --cluster fix "127.0.0.1:$c" >"$WORK/fix.log" 2>&1
