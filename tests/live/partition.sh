@@ -239,6 +239,13 @@ wait_check 60 "the log has it, lost and back" logged_twice
 
 # --- TILT ------------------------------------------------------------------------------------------
 
+# In TILT a Sentinel would keep an s_down flag from the last restart, and so kill the script of the next section.
+has_no_sdown() {
+	local flags
+	flags=$(scli "$1" sentinel replicas mymaster | grep -A 1 '^flags$') && [[ $flags != *s_down* ]]
+}
+for port in "$S1" "$S2" "$S3"; do wait_for 60 "Sentinel $port finds all replicas up" has_no_sdown "$port"; done
+
 # sentinel.c:sentinelCheckTiltCondition: 2 s without a turn of its timer, and it does not act for 30 s.
 pause_node "$S2"
 PAUSED=$(now_ms)
