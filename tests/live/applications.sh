@@ -57,6 +57,7 @@ cli "${DATA[0]}" xgroup create stream group 0 mkstream >/dev/null
 export PASSWORD SENTINELS="${S[*]}" NODE_PATH=$MODULES/node_modules PYTHONDONTWRITEBYTECODE=1 PYTHONWARNINGS=ignore C_FORCE_ROOT=1
 if [ -n "${APPLICATIONS_OTHER:-}" ]; then run_others; else run_all; fi
 wait_for 60 "all applications work" all_go_on 0 || bail "all applications work" "$(tail -n 3 "$FELT"/* "$WORK"/*.err 2>&1)"
+lower_priority
 
 # --- one move after the other -----------------------------------------------------------------------
 

@@ -24,9 +24,14 @@ run() {
 	start "$name"
 }
 
-# Applications run at a lower priority, so that they do not slow down the servers and redoubt.
+# Once they have loaded, applications run at a lower priority, so that they do not slow down the servers and redoubt.
+lower_priority() {
+	local pid
+	for pid in "${PID[@]}"; do ! is_child "$pid" || renice -n 10 -p "$pid" >/dev/null; done
+}
+
 start() {
-	(cd "$HERE" && eval "exec nice -n 10 ${PROGRAM[$1]}") >>"$FELT/$1" 2>>"$WORK/$1.err" </dev/null &
+	(cd "$HERE" && eval "exec ${PROGRAM[$1]}") >>"$FELT/$1" 2>>"$WORK/$1.err" </dev/null &
 	PID[$1]=$!
 	OTHER_PIDS+=($!)
 	disown
