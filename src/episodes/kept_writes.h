@@ -1,20 +1,23 @@
-/* Writes that an old master took after it was replaced: how many of them redoubt keeps, how much is gone, and what became
- * of them. Their group lists them until somebody has decided what to do with them. */
+/*
+ * Tracks the writes that an old master accepted after it was replaced: how many redoubt has kept,
+ * how much is lost, and what happened to them. The group lists them until an operator has decided
+ * what to do with them.
+ */
 #ifndef EPISODES_KEPT_WRITES_H
 #define EPISODES_KEPT_WRITES_H
 
 #include "episodes/failovers.h"
 #include "facts/kept_facts.h"
 
-#define KEPT_WRITES_MAX   8 /* of one group, whose master may change many times in a night */
+#define KEPT_WRITES_MAX   8 /* per group; its master may change many times in a night */
 #define KEPT_WORDS_BYTES  320
 #define KEPT_MASTER_BYTES 80
 
 struct kept_writes {
 	struct kept_facts facts;
-	/* Addresses of both masters at that time: the nodes may leave. */
+	/* The addresses are copied because the nodes may be removed. */
 	char old_master[KEPT_MASTER_BYTES], new_master[KEPT_MASTER_BYTES];
-	/* What the last event said about them. */
+	/* The values in the last event about these writes. */
 	enum kept_state told;
 	int64_t told_ms, told_writes, told_lost;
 };
@@ -26,32 +29,42 @@ bool kept_is_undecided(const struct kept_facts *f);
 /* True if some or all of the writes are gone for good. */
 bool kept_has_loss(const struct kept_facts *f);
 bool kept_is_open(const struct kept_writes *k);
-/* True if somebody has dismissed the writes behind that parting. */
+/* True if an operator has dismissed the writes that follow this divergence point. */
 bool kept_was_dismissed(const struct group *g, int64_t parting);
-/* Notes that the writes are gone, and why. */
+/* Marks the writes as lost for good, with the reason. */
 void kept_lose(struct kept_facts *f, const char *why);
-/* Returns the group's latest entry on which somebody has to decide; NULL: there is none. *more: how many others there are;
- * may be NULL. */
+/*
+ * Returns the group's latest undecided entry, or NULL. Sets *more to the number of other undecided
+ * entries; more may be NULL.
+ */
 const struct kept_writes *kept_open_of(const struct group *g, size_t *more);
 
-/* True if that member takes writes beside the master, and redoubt keeps them. */
+/* True if the node still accepts writes as a second master, and redoubt keeps all of them. */
 bool kept_grows_at(const struct model *m, const struct group *g, uint32_t node_id);
 
-/* Writes "311 writes of 6382 are kept", or "192 kB of writes to 6382 are gone for good: ...". of_whom: any name. */
+/*
+ * Writes "311 writes of 6382 are kept", or "192 kB of writes to 6382 are gone for good: ...".
+ * of_whom is the name to use for the old master.
+ */
 void kept_words(const struct kept_facts *f, const char *of_whom, char out[static KEPT_WORDS_BYTES]);
-/* Writes what an operator did with them: "311 writes of 6382 were given back to the new master". */
+/* Describes the operator's decision: "311 writes of 6382 were given back to the new master". */
 void kept_deed(const struct kept_facts *f, const char *of_whom, char out[static KEPT_WORDS_BYTES]);
 
-/* Says whether lost writes are still in the old master's append-only file. They are gone from there once it is a
- * replica. */
-enum kept_file { KEPT_IN_NO_FILE, KEPT_MAYBE_IN_FILE /* it is down */, KEPT_IN_FILE };
+/*
+ * Whether the lost writes are still in the old master's append-only file. They are gone from that
+ * file once the server becomes a replica.
+ */
+enum kept_file { KEPT_IN_NO_FILE, KEPT_MAYBE_IN_FILE /* the old master is down */, KEPT_IN_FILE };
 enum kept_file kept_file_of(const struct model *m, const struct kept_writes *k);
 
-/* Returns what is known of the writes that the old master took after this failover; NULL: nothing. */
+/* Returns the entry for the writes that the old master accepted after this failover, or NULL. */
 const struct kept_writes *kept_of_failover(const struct model *m, const struct failover_record *f);
-/* Ends a sentence that begins with how much it was: "are kept", "were given back", "were LOST". */
+/*
+ * Returns the end of a sentence about the writes: "are kept", "were given back", "were LOST". k may
+ * be NULL.
+ */
 const char *kept_fate(const struct kept_writes *k);
-/* Returns the bytes of failover_lost_bytes, without those that are kept or were given back. */
+/* Returns failover_lost_bytes minus the bytes that are kept or were given back. */
 int64_t kept_bytes_gone(const struct model *m, const struct failover_record *f);
 
 #endif

@@ -1,12 +1,17 @@
-/* The values of a master that its Sentinels are compared by. */
+/* Lists the values that redoubt compares between the Sentinels of one master. */
 #ifndef FACTS_AGREEMENT_FIELDS_H
 #define FACTS_AGREEMENT_FIELDS_H
 
 #include <stdbool.h>
 
-/* X(id, name, title, binding, grave, help). name: in JSON. binding: that two Sentinels differ in it is a
- * disagreement; the others may differ for a while in good health and are only marked. grave: another master
- * bites now, another quorum or time-out at the next failover only. */
+/*
+ * X(id, name, title, binding, grave, help)
+ * - name: the field's name in JSON.
+ * - binding: a difference between two Sentinels counts as a disagreement. The other values may
+ *   differ for a while in a healthy deployment, and are only marked.
+ * - grave: a difference does harm now (another master), not only at the next failover (another
+ *   quorum or timeout).
+ */
 #define AGREEMENT_FIELDS(X)                                                                        \
 	X(AGREE_MASTER, "master", "master", true, true, "address of the master")                   \
 	X(AGREE_EPOCH, "config_epoch", "epoch", true, true,                                        \

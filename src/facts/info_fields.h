@@ -1,10 +1,15 @@
-/* The plain values that redoubt takes from INFO and from SENTINEL MASTERS, REPLICAS and SENTINELS. A row
- * makes the member of the facts, its parser, its bounds, its place in key frames and the fuzzer's check.
- * Key frames name the member, so it cannot be renamed. */
+/*
+ * Lists the scalar fields that redoubt reads from INFO and from SENTINEL MASTERS, REPLICAS and
+ * SENTINELS. Each row generates a struct member, its parser, its bounds, its key frame entry and
+ * the fuzzer's check. Key frames store the member's name, so a member cannot be renamed.
+ */
 #ifndef FACTS_INFO_FIELDS_H
 #define FACTS_INFO_FIELDS_H
 
-/* X(kind, member, name in INFO): an int64_t. A COUNT is never negative; in a SIGNED -1 means something. */
+/*
+ * X(kind, member, name in INFO): an int64_t. A COUNT is never negative; in a SIGNED field a
+ * negative value has a meaning.
+ */
 #define INFO_NUMBERS(X)                                                                            \
 	X(COUNT, server_time_us, "server_time_usec") /* since 1970; 7.0+ */                        \
 	X(COUNT, uptime_s, "uptime_in_seconds")                                                    \
@@ -40,7 +45,7 @@
 	X(COUNT, loading_eta_s, "loading_eta_seconds")                                             \
 	X(COUNT, aof_enabled, "aof_enabled")                                                       \
 	X(COUNT, aof_size_bytes, "aof_current_size")                                               \
-	X(COUNT, aof_base_bytes, "aof_base_size") /* when loaded or rewritten; else 0 */           \
+	X(COUNT, aof_base_bytes, "aof_base_size")            /* at last load or rewrite; else 0 */ \
 	X(COUNT, client_buffers_bytes, "mem_clients_normal") /* 5.0+ */                            \
 	X(COUNT, rdb_bgsave_in_progress, "rdb_bgsave_in_progress")                                 \
 	X(COUNT, aof_rewrite_in_progress, "aof_rewrite_in_progress")                               \
@@ -79,12 +84,15 @@
 	X(COUNT, backlog_histlen_bytes, "repl_backlog_histlen")                                    \
 	X(COUNT, good_replicas, "min_slaves_good_slaves") /* with min-replicas-to-write */         \
 	X(COUNT, unexpected_errors,                                                                \
-	  "unexpected_error_replies")                     /* of its master's commands; 7.0+ */     \
-	X(COUNT, denied_logins, "acl_access_denied_auth") /* 7.2+; Sentinels have it too */        \
+	  "unexpected_error_replies") /* errors in replicated commands; 7.0+ */                    \
+	X(COUNT, denied_logins, "acl_access_denied_auth")      /* 7.2+; Sentinels have it too */   \
 	X(COUNT, denied_channels, "acl_access_denied_channel") /* 7.0+ */                          \
 	X(COUNT, sentinel_tilt, "sentinel_tilt")
 
-/* X(kind, member, first word of the error): commands refused since the start or CONFIG RESETSTAT; 6.2+ */
+/*
+ * X(kind, member, error code): counters of error replies since the server's start or CONFIG
+ * RESETSTAT; 6.2+.
+ */
 #define INFO_ERRORS(X)                                                                             \
 	X(COUNT, errors_err, "ERR")                                                                \
 	X(COUNT, errors_oom, "OOM")                                                                \
@@ -103,7 +111,7 @@
 	X(COUNT, errors_wrongpass, "WRONGPASS")                                                    \
 	X(COUNT, errors_noperm, "NOPERM")
 
-/* X(kind, member, where the parser finds it): numbers that have no line of their own. */
+/* X(kind, member, source): numbers that the parser derives from other INFO lines. */
 #define INFO_DERIVED(X)                                                                            \
 	X(COUNT, has_config_file, "config_file: 0, 1")                                             \
 	X(COUNT, master_link_up, "master_link_status: 0, 1")                                       \
@@ -122,9 +130,12 @@
 	X(loading_percent, "loading_loaded_perc")                                                  \
 	X(cpu_user_s, "used_cpu_user_main_thread")  /* 6.2+ */                                     \
 	X(cpu_system_s, "used_cpu_sys_main_thread") /* 6.2+ */                                     \
-	X(stale_percent, "expired_stale_perc")      /* of keys that expire */
+	X(stale_percent, "expired_stale_perc")      /* of the keys with a TTL */
 
-/* X(kind, member, bytes, name in INFO). A TEXT is cut to fit; an ID is whole or empty. */
+/*
+ * X(kind, member, bytes, name in INFO): a string. A long TEXT is truncated; an ID is either
+ * complete or empty.
+ */
 #define INFO_TEXTS(X)                                                                              \
 	X(ID, run_id, ID_BYTES, "run_id")                                                          \
 	X(TEXT, os, 24, "os") /* cut: "Linux 6.1.0" */                                             \
@@ -138,7 +149,10 @@
 	X(ID, replid2, ID_BYTES, "master_replid2")                                                 \
 	X(TEXT, failover_state, 24, "master_failover_state") /* 6.2+ */
 
-/* X(kind, member, name in the reply): numbers of a Sentinel's masters, replicas and peers. */
+/*
+ * X(kind, member, name in the reply): numbers that a Sentinel reports about a master, a replica or
+ * another Sentinel.
+ */
 #define INSTANCE_NUMBERS(X)                                                                        \
 	X(COUNT, last_ping_sent_ms, "last-ping-sent")                                              \
 	X(COUNT, last_ok_ping_reply_ms, "last-ok-ping-reply")                                      \

@@ -1,4 +1,7 @@
-/* Numbers about the writes of an old master that redoubt keeps. Only the keeper (src/app/keeper.h) has the data itself. */
+/*
+ * Status of the writes that an old master accepted after it was replaced. These are only counters;
+ * the writes themselves are in the keeper (src/app/keeper.h).
+ */
 #ifndef FACTS_KEPT_FACTS_H
 #define FACTS_KEPT_FACTS_H
 
@@ -6,30 +9,37 @@
 #include <stdint.h>
 
 enum kept_state {
-	KEPT_NOTHING,    /* the old master took none */
+	KEPT_NOTHING,    /* the old master accepted no writes */
 	KEPT_GROWING,    /* the old master still accepts writes; all but lost_bytes are kept */
-	KEPT_COMPLETE,   /* it takes none any more, and all are kept */
-	KEPT_PARTLY,     /* some are gone for good: `why` */
-	KEPT_LOST,       /* all are gone: `why` */
-	KEPT_GIVEN_BACK, /* given back, but for `left` of them */
+	KEPT_COMPLETE,   /* the old master no longer accepts writes; all are kept */
+	KEPT_PARTLY,     /* some writes are lost for good; see `why` */
+	KEPT_LOST,       /* all writes are lost for good; see `why` */
+	KEPT_GIVEN_BACK, /* given back to the new master, except `left` writes */
 	KEPT_SAVED,
 	KEPT_DISMISSED,
 };
 
-/* The keeper reports these whenever they change. apply_kept.c decides what becomes an event. */
+/*
+ * The keeper reports this status on every change. apply_kept.c decides which changes become events.
+ */
 struct kept_facts {
 	enum kept_state state;
 	int64_t
-	    parting; /* names the byte at which the histories parted, the same in each redoubt; 0: not known */
-	uint32_t group_id;                     /* 0: the one that the new master is in */
-	uint32_t old_master_id, new_master_id; /* nodes */
+	    /*
+	     * Identifies the byte at which the two replication streams diverged. Every redoubt
+	     * process computes the same value. 0: unknown.
+	     */
+	    parting;
+	uint32_t group_id;                     /* 0: the new master's group */
+	uint32_t old_master_id, new_master_id; /* node ids */
 	int64_t writes, bytes;                 /* kept; later: given back, saved or dismissed */
-	int64_t lost_bytes;                    /* gone for good, or FACT_UNKNOWN */
-	bool lost_at_least;                    /* the old master's final offset was not seen */
-	int64_t
-	    left; /* writes that were left for the operator, and were neither given back nor saved */
-	/* When the first and the last of these writes came; monotonic. since_ms never changes, so it tells apart what one
-	 * master left behind in two failovers. */
+	int64_t lost_bytes;                    /* lost for good, or FACT_UNKNOWN */
+	bool lost_at_least; /* lost_bytes is a lower bound: the final offset was not seen */
+	int64_t left;       /* writes neither given back nor saved: left for the operator */
+	/*
+	 * Monotonic times of the first and the last write. since_ms never changes, so it
+	 * distinguishes the writes that the same master lost in two failovers.
+	 */
 	int64_t since_ms, until_ms;
 	char why[120];
 };

@@ -1,5 +1,7 @@
-/* Whole names of keys, as a server told them to an action. They are users' data: they may stand in the lines of an open sheet,
- * and nowhere else. */
+/*
+ * Holds the hot keys that a server reports to an action. Complete key names are user data: they may
+ * appear in an open dialog and nowhere else.
+ */
 #ifndef FACTS_KEY_FACTS_H
 #define FACTS_KEY_FACTS_H
 
@@ -8,18 +10,19 @@
 #define HOT_KEYS_MAX  10
 #define HOT_KEY_BYTES 160
 
-/* Figures that the server does not tell are FACT_UNKNOWN. */
+/* A figure that the server does not report is FACT_UNKNOWN. */
 struct hot_key {
-	char name[HOT_KEY_BYTES]; /* cleaned */
+	char name[HOT_KEY_BYTES]; /* sanitized */
 	int64_t cpu_us, bytes;    /* Redis */
 	int64_t per_second;       /* Valkey */
 };
 
-/* HOTKEYS GET. */
+/* The reply to HOTKEYS GET. */
 struct hot_keys_facts {
-	bool has_session, is_active; /* Redis: one was started and not reset; it still runs */
+	/* Redis only. has_session: tracking was started and not reset. is_active: it still runs. */
+	bool has_session, is_active;
 	int64_t started_wall_ms, duration_ms;
-	int64_t all_us, all_bytes; /* of all commands in that time */
+	int64_t all_us, all_bytes; /* totals of all commands during duration_ms */
 	struct hot_key items[HOT_KEYS_MAX];
 	size_t count;
 };

@@ -1,9 +1,11 @@
-/* The names of alerts: what acknowledgements, metrics and scripts go by. */
+/* Lists the alert names, which acknowledgements, metrics and scripts use. */
 #ifndef FACTS_TROUBLE_KINDS_H
 #define FACTS_TROUBLE_KINDS_H
 
-/* X(id, name, help). The first ones, up to TROUBLE_OUTAGE, are all that is said of a master or cluster that clients cannot
- * use, whatever else is wrong with it. */
+/*
+ * X(id, name, help). The kinds up to TROUBLE_OUTAGE mean that clients cannot use the master or
+ * cluster. Such an alert suppresses all other alerts for that master or cluster.
+ */
 #define TROUBLES(X)                                                                                \
 	X(TROUBLE_CLUSTER_DOWN, "cluster-down", "the cluster refuses all keys")                    \
 	X(TROUBLE_NO_MASTER, "no-master", "the master is down or does not answer")                 \

@@ -1,4 +1,7 @@
-/* What fails together, as the operator names it: a data centre, a rack. A node is in the first one that fits. */
+/*
+ * Defines a zone: a failure domain that the operator names, such as a data centre or a rack. A node
+ * belongs to the first zone whose pattern matches.
+ */
 #ifndef FACTS_ZONE_H
 #define FACTS_ZONE_H
 
@@ -9,7 +12,7 @@
 #define ZONE_NAME_BYTES 40
 
 struct zone {
-	uint32_t profile; /* of the deployments that it is for */
+	uint32_t profile; /* the zone applies to deployments with this profile */
 	char name[ZONE_NAME_BYTES];
 	char pattern[ENDPOINT_HOST_BYTES]; /* see base/address_pattern.h */
 };

@@ -1,21 +1,33 @@
-/* When the TLS certificates of servers expire. A connection outlives the certificate that it was made with, and a server
- * takes a new one without a restart: only a new handshake tells what a new client gets. */
+/*
+ * Tracks when the servers' TLS certificates expire. A connection outlives its certificate, and a
+ * server can load a new one without a restart, so only a new handshake shows the certificate that a
+ * new client gets.
+ */
 #ifndef MODEL_CERTIFICATE_H
 #define MODEL_CERTIFICATE_H
 
 #include "model/model.h"
 
-/* Returns the seconds until it expires, below 0 afterwards; FACT_UNKNOWN. */
+/* Returns the seconds until expiry (negative after it), or FACT_UNKNOWN. */
 int64_t certificate_left_s(const struct model *m, const struct certificate_dates *dates,
 			   int64_t now_ms);
-/* Returns the dates of the certificate that the server shows; NULL: it shows none, or is gone. */
+/*
+ * Returns the validity dates of the server's certificate; NULL if the server has none or is
+ * unreachable.
+ */
 const struct certificate_dates *certificate_of(const struct node *n);
-/* True in its last 14 days and afterwards. One that is made for less than 8 weeks is renewed later: then in its last quarter. */
+/*
+ * True in the certificate's last 14 days and after expiry. For a certificate that is valid for less
+ * than 8 weeks, the last quarter of its lifetime replaces the 14 days.
+ */
 bool certificate_ends_soon(const struct model *m, const struct certificate_dates *dates,
 			   int64_t now_ms);
-/* True if the server showed it after it had expired, and we verify certificates as its clients will. */
+/*
+ * True if the server presented an expired certificate and redoubt verifies certificates, as the
+ * server's clients presumably do.
+ */
 bool certificate_has_expired(const struct node *n);
-/* True if a new handshake is worth its cost. last_ms: when the last one was tried. */
+/* True if it is time for a new handshake. last_ms is the time of the last attempt. */
 bool certificate_is_due(const struct model *m, const struct node *n, int64_t last_ms,
 			int64_t now_ms);
 

@@ -1,5 +1,7 @@
-/* The clients of a data node by application: a summary of its CLIENT LIST. An application is all connections with one name,
- * from one host, as one user. */
+/*
+ * Summarizes a data node's CLIENT LIST by application. An application is the set of connections
+ * with the same name, host and user.
+ */
 #ifndef MODEL_CLIENTS_H
 #define MODEL_CLIENTS_H
 
@@ -8,29 +10,34 @@
 
 #define APPLICATIONS_MAX 64  /* further ones are only counted */
 #define CONNECTIONS_MAX  256 /* of all applications together */
-/* A server with more clients is only listed on request, or for a problem: 1,000 lines take it 1.5 ms. */
+/*
+ * A server with more clients is listed only on request or to explain a problem, because CLIENT LIST
+ * takes 1.5 ms per 1,000 clients.
+ */
 #define CLIENTS_LISTED_MAX 2000
 #define CLIENT_FIGURE_MAX  (INT64_C(1) << 50)
 
 struct application {
 	enum client_kind kind;
-	/* "": none. Sentinels, replicas and redoubts are one application each, without a name; its host is "" where they have
-	 * several. */
+	/*
+	 * "": none. All Sentinels count as one unnamed application, and so do all replicas and all
+	 * redoubt processes. Its host is "" if they are on several hosts.
+	 */
 	char name[CLIENT_NAME_BYTES], host[CLIENT_HOST_BYTES], user[48], library[48];
 	char command
-	    [COMMAND_NAME_BYTES]; /* the last one of its least idle connection: "KEYS"; "": none yet */
-	int64_t count;            /* of its connections */
-	int64_t unused; /* of these, idle for CLIENT_UNUSED_S, and neither blocked nor subscribed */
-	int64_t scripts; /* of these, with EVAL, FCALL or the like as their last command */
-	int64_t idle_s;  /* of the least idle one */
+	    [COMMAND_NAME_BYTES]; /* last command of the least idle connection; "": none yet */
+	int64_t count;            /* number of connections */
+	int64_t unused;  /* those idle for CLIENT_UNUSED_S, neither blocked nor subscribed */
+	int64_t scripts; /* those whose last command is EVAL, FCALL or the like */
+	int64_t idle_s;  /* of the least idle connection */
 	int64_t youngest_s, oldest_s; /* ages of its connections */
-	int64_t unread_bytes;         /* answers that wait in the server */
+	int64_t unread_bytes;         /* total size of the output buffers */
 	int64_t commands,
 	    sent_bytes; /* since they connected; FACT_UNKNOWN: the server does not count them */
 };
 
 struct connection {
-	int64_t application; /* index */
+	int64_t application; /* index into applications */
 	int64_t id, port;    /* port 0: a Unix socket */
 	int64_t age_s, idle_s, unread_bytes, commands, sent_bytes;
 	char command[COMMAND_NAME_BYTES];
@@ -40,44 +47,45 @@ struct applications_facts {
 	struct application applications[APPLICATIONS_MAX];
 	struct connection connections[CONNECTIONS_MAX];
 	size_t application_count, connection_count;
-	int64_t total; /* connections */
+	int64_t total; /* number of connections */
 };
 
-/* The client that a problem names. host "": several, or nobody. */
+/* Identifies the client in a problem. host is "" for several clients or none. */
 struct client_name {
 	char name[CLIENT_NAME_BYTES], host[CLIENT_HOST_BYTES], user[48];
-	int64_t count; /* of connections */
+	int64_t count; /* number of connections */
 };
 
 struct monitors {
-	struct client_name who; /* count 0: none runs */
+	struct client_name who; /* count 0: no MONITOR is running */
 	int64_t since_ms;
-	int64_t calls;     /* of MONITOR since the server's start */
-	bool is_due;       /* there were more, and no list since */
-	int64_t listed_ms; /* 0: nobody knows whether one runs */
-	int64_t clients;   /* connected_clients at that time */
+	int64_t calls;     /* MONITOR calls since the server's start */
+	bool is_due;       /* calls has grown since the last CLIENT LIST */
+	int64_t listed_ms; /* 0: unknown whether a MONITOR is running */
+	int64_t clients;   /* connected_clients at listed_ms */
 };
 
 struct unread_answers {
-	int64_t memory_before_bytes; /* used while the clients' buffers were small */
-	int64_t since_ms;            /* 0: they are not large */
+	int64_t memory_before_bytes; /* used_memory before the output buffers grew */
+	int64_t since_ms;            /* since when the buffers are large; 0: they are not */
 };
 
-/* connected_clients, looked at every so often. */
+/* To find connection leaks, connected_clients is sampled at this many different intervals. */
 #define LEAK_PACES 3
 struct client_growth {
 	int64_t clients, at_ms;
-	int64_t from, from_ms; /* since then each look has found more */
-	int64_t steps;         /* such looks */
+	int64_t from, from_ms; /* every sample since this one was higher than the last */
+	int64_t steps;         /* number of such samples */
 };
 
 struct leak {
 	struct client_name who;
-	int64_t since_ms; /* 0: there is none */
+	int64_t since_ms; /* 0: no leak */
 	int64_t grew_ms, from, most, per_minute;
-	int64_t pace; /* at which it was found: an index */
-	bool is_due;  /* the clients grow steadily: the list is to tell whose they are */
-	int64_t cleared_until_ms; /* a list has shown no leak: no other is needed before this */
+	int64_t pace; /* index of the sampling interval that found the leak */
+	bool is_due;  /* connections grow steadily: CLIENT LIST is needed to find the owner */
+	/* CLIENT LIST showed no leak; do not repeat it before this time. */
+	int64_t cleared_until_ms;
 };
 
 enum script_kind {
@@ -89,11 +97,11 @@ enum script_kind {
 struct script {
 	enum script_kind kind;
 	char function[64];  /* "": not known */
-	bool was_asked;     /* for that name */
-	bool is_unkillable; /* it has written, and the server has refused to stop it */
+	bool was_asked;     /* the function's name has been requested */
+	bool is_unkillable; /* the script has written, so the server refused to kill it */
 };
 
-/* The clients of one node; clients_judge.h has the problems. */
+/* The client state of one node. clients_judge.h derives problems from it. */
 struct clients {
 	char run_id[ID_BYTES];
 	int64_t listed_ms; /* 0: there is no list */
@@ -101,58 +109,73 @@ struct clients {
 	/* MONITORs first, then applications by their number of connections, then Sentinels, replicas and redoubt; owned. */
 	struct application *applications;
 	size_t application_count;
-	/* By application; of each those with most unread bytes first, then the least idle ones; owned. */
+	/*
+	 * Sorted by application, then by unread bytes (most first), then by idle time (least
+	 * first); owned.
+	 */
 	struct connection *connections;
 	size_t connection_count;
-	int64_t answered_ms;       /* the last question for it, also with a refusal */
-	enum server_error refused; /* ERROR_NONE: it was not */
+	int64_t answered_ms;       /* time of the last reply or error to CLIENT LIST */
+	enum server_error refused; /* ERROR_NONE: the request was not refused */
 	struct monitors monitors;
 	struct unread_answers unread;
 	struct client_growth growth[LEAK_PACES];
 	struct leak leak;
 	struct script script;
-	int64_t script_calls, scripts_grew_ms; /* by commandstats; when there were more */
-	char doubled[48]; /* the detail of +clients-doubled, while it waits for a name; else "" */
+	/* Script calls in commandstats; when they last grew. */
+	int64_t script_calls, scripts_grew_ms;
+	/* Detail of a +clients-doubled event that waits for a client name, or "". */
+	char doubled[48];
 	int64_t doubled_ms;
 };
 
 enum clients_state {
 	CLIENTS_LISTED,
-	CLIENTS_UNASKED,   /* not asked for, or the answer is on its way */
+	CLIENTS_UNASKED,   /* not requested, or the reply is pending */
 	CLIENTS_MANY,      /* more than CLIENTS_LISTED_MAX: only on request */
 	CLIENTS_FORBIDDEN, /* redoubt's user lacks +client|list */
 	CLIENTS_REFUSED,   /* the server has no such command, or is busy */
 };
 
-/* Returns the node's list; NULL: there is none. It is forgotten after some minutes: listed_ms tells its age. */
+/*
+ * Returns the node's client list, or NULL if there is none. A list expires after five minutes;
+ * listed_ms gives its age.
+ */
 const struct clients *node_clients(const struct node *n);
 enum clients_state clients_state(const struct node *n);
-/* Returns the pause after a CLIENT LIST that keeps these lists below 0.1 % of the server's time. */
+/*
+ * Returns the interval between CLIENT LIST requests that keeps their cost below 0.1 % of the
+ * server's time.
+ */
 int64_t clients_list_pause_ms(const struct node *n);
 /* Returns why there is no list: "needs +client|list". "" for CLIENTS_LISTED. */
 const char *clients_why_unknown(enum clients_state state);
-/* Returns the listed connections of that application. It may have more: see its count. */
+/* Returns the stored connections of an application. a->count may be higher than *count. */
 const struct connection *clients_connections(const struct clients *c, const struct application *a,
 					     size_t *count);
-/* Returns its name, else "(no name)", "Sentinels", "replicas" or "redoubt". */
+/* Returns the application's name, else "(no name)", "Sentinels", "replicas" or "redoubt". */
 const char *application_label(const struct application *a);
-/* Returns its name, else its host. */
+/* Returns the application's name, else its host. */
 const char *application_briefly(const struct application *a);
 /* Returns the application that has half of all connections or more; NULL: there is none. */
 const struct application *clients_largest(const struct clients *c);
 struct client_name client_name_of(const struct application *a);
-/* Writes "billing at 10.0.0.7"; without a name its user, else "a client at 10.0.0.7". */
+/* Writes "billing at 10.0.0.7". Without a name it uses the user, or else "a client". */
 void client_words(const char *name, const char *user, const char *host, char *out, size_t size);
-/* Returns the script that blocks the server; NULL: it does not answer BUSY. */
+/* Returns the script that blocks the server; NULL if the server does not reply with BUSY. */
 const struct script *node_script(const struct node *n);
 /* Writes "function report_all", or "a script". */
 void script_words(const struct node *n, char *out, size_t size);
 
 /* For model_apply and model_tick. */
-struct clients *clients_keep(struct node *n); /* allocates where there is none */
+struct clients *clients_keep(struct node *n); /* allocates n->clients if needed */
 void apply_applications(struct model *m, const struct observation *obs, struct node *n);
-void clients_note_memory(struct node *n, const struct info_facts *f); /* f is newer than n->info */
-/* Logs +clients-doubled once a list has told whose they are, or with the next INFO. */
+/* Before f replaces n->info. */
+void clients_note_memory(struct node *n, const struct info_facts *f);
+/*
+ * Defers a +clients-doubled event until CLIENT LIST has identified the application, or until the
+ * next INFO. clients_say_doubled then logs the event.
+ */
 void clients_doubled(struct model *m, struct node *n, const char *detail);
 void clients_say_doubled(struct model *m, struct node *n);
 void clients_expire(const struct model *m, struct node *n);

@@ -1,13 +1,17 @@
-/* Answers to CLUSTER NODES that say what another node has just said: at the start and after a change all are asked,
- * and of a hundred answers that are alike one is read whole. */
+/*
+ * Avoids parsing identical CLUSTER NODES replies. At startup and after a change all nodes are
+ * polled, and most report the same topology; only one such reply is parsed in full.
+ */
 #ifndef MODEL_CLUSTER_AGAIN_H
 #define MODEL_CLUSTER_AGAIN_H
 
 #include "model/model.h"
 
-/* The digest of what the nodes of its cluster said a moment ago, if to hear it again tells no more than who else says
- * so: nobody is called down or missing, no slot is claimed by two, nothing has just changed hands. 0: an answer
- * must be read whole. */
+/*
+ * Returns the digest of the latest CLUSTER NODES reply in n's cluster, if an identical reply needs
+ * no full parse: no node is flagged as failing or missing, no slot has two claimants, and no slot
+ * has just changed owner. Returns 0 if the next reply must be parsed in full.
+ */
 uint64_t cluster_said(const struct model *m, const struct node *n, int64_t now_ms);
 
 #endif

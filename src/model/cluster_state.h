@@ -1,28 +1,35 @@
-/* Whether a cluster serves its clients: what its nodes say of cluster_state, and whose word counts.
- */
+/* Decides whether a cluster serves its clients, from the cluster_state that its nodes report. */
 #ifndef MODEL_CLUSTER_STATE_H
 #define MODEL_CLUSTER_STATE_H
 
 #include "model/model.h"
 
-/* Nodes that answer us now, by what they say. Owners: masters that have slots on the map. */
+/*
+ * Counts of nodes by reported cluster_state. An owner is a master that has slots in the slot map.
+ */
 struct cluster_words {
-	size_t nodes;               /* that answer */
-	size_t owners;              /* all there are */
-	size_t owners_answering;    /* of these */
-	size_t owners_refusing;     /* of these: cluster_state:fail */
-	size_t refusing;            /* all nodes that say so */
-	size_t waiting;             /* not lost, but they have not said anything yet */
-	const struct node *witness; /* the first of them, an owner before others; NULL: none */
+	size_t nodes;               /* nodes that respond */
+	size_t owners;              /* all owners */
+	size_t owners_answering;    /* owners that respond */
+	size_t owners_refusing;     /* owners that report cluster_state:fail */
+	size_t refusing;            /* nodes of any role that report cluster_state:fail */
+	size_t waiting;             /* nodes that are not lost, but have not reported yet */
+	const struct node *witness; /* the first refusing node, preferably an owner; or NULL */
 };
 
-/* It says cluster_state:fail now: who asks it gets CLUSTERDOWN, whatever the others do. */
+/*
+ * True if n reports cluster_state:fail. Its clients get CLUSTERDOWN, whatever the other nodes
+ * report.
+ */
 bool node_refuses_clients(const struct node *n);
-/* True if it knows no other node, while the deployment has some: its nodes.conf is lost. CLUSTER RESET is told apart. */
+/*
+ * True if n knows no other node although the deployment has some, so its nodes.conf is lost. False
+ * after CLUSTER RESET.
+ */
 bool cluster_is_alone(const struct deployment *d, const struct node *n);
-/* True if it answers, and other nodes look for it at another address. */
+/* True if n responds, but other nodes list it under another address. */
 bool cluster_has_moved(const struct node *n, int64_t now_ms);
-/* Linear in the nodes. */
+/* Fills in the counts. Takes time linear in the number of nodes. */
 void cluster_words_of(const struct model *m, const struct deployment *d, struct cluster_words *out);
 
 #endif

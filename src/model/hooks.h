@@ -1,51 +1,68 @@
-/* The notes that src/intake gives to the rooms after something was learnt, where a verdict has events. */
+/*
+ * Declares the hooks that src/intake calls after an observation or a tick, so that higher layers
+ * can update their state and log events.
+ */
 #ifndef MODEL_HOOKS_H
 #define MODEL_HOOKS_H
 
 #include "model/model.h"
 
-/* --- can clients write (writes_events.c) --- */
-/* After anything that was learnt of its master, and at ticks: since when, and the events. */
-void node_judge_writes(struct model *m, uint32_t node_id); /* of the group that it leads */
+/* --- write availability (writes_events.c) --- */
+/*
+ * Update whether and since when a master accepts writes, and log changes. Called after each
+ * observation of the master, and at each tick.
+ */
+/* For the group that the node is master of. */
+void node_judge_writes(struct model *m, uint32_t node_id);
 void group_judge_writes(struct model *m, struct group *g);
 
-/* --- are the keys still there (loss.c) --- */
-/* After an INFO was applied and the groups worked out. */
+/* --- data loss (loss.c) --- */
+/* Called after an INFO reply has been applied and the groups have been updated. */
 void loss_note(struct model *m, const struct observation *obs);
 
-/* --- does a master let its clients wait (slow_events.c) --- */
-/* After an answer was applied. */
+/* --- slow masters (slow_events.c) --- */
+/* Called after a reply has been applied. */
 void slow_note(struct model *m, const struct observation *obs);
 
-/* --- its clients, its shard, its stops (clients_judge.c, hot_shard.c, stops.c) --- */
-/* After any observation. */
+/* --- client problems, hot shards, stalls (clients_judge.c, hot_shard.c, stops.c) --- */
+/* Called after every observation. */
 void clients_note(struct model *m, const struct observation *obs);
-/* Judges a master whose span has just ended; n may be NULL. */
+/* Checks whether a master is a hot shard, at the end of a load span. n may be NULL. */
 void hot_shard_note(struct model *m, struct node *n);
-/* Notes the short stops of a slow master whose span has just ended; n may be NULL. */
+/* Records the short stalls of a slow master, at the end of a load span. n may be NULL. */
 void stops_note(const struct node *n);
 
 /* --- lasting problems without an event of their own (problem_log.c) --- */
-/* Once a second. */
+/* Called once a second. */
 void problem_log_note(struct model *m, struct deployment *d);
 
-/* --- what happened before we came (past.c) --- */
-/* Once, as soon as all members have told of themselves. */
+/* --- events from before redoubt started (past.c) --- */
+/* Called once, as soon as all members have replied. */
 void past_note(struct model *m, struct deployment *d);
 
-/* --- what the session before has seen (adopted.c) --- */
-/* Once all have told of themselves: whose the events and failovers are now, and what changed. */
+/* --- history imported from the previous session (adopted.c) --- */
+/*
+ * Maps the imported events and failovers to the current nodes, and logs what has changed since.
+ * Called once all members have replied.
+ */
 void adopted_settle(struct model *m, const struct deployment *d);
-/* After an INFO was applied: the node's graph goes on where it was. */
+/*
+ * Continues the node's graphs from the imported data. Called after an INFO reply has been applied.
+ */
 void adopted_note(struct model *m, const struct observation *obs);
-/* Where d was settled: it was watched until then; INT64_MIN: it was not. */
+/*
+ * Returns until when the previous session watched d, or INT64_MIN if it did not. Valid after
+ * adopted_settle.
+ */
 int64_t adopted_until(const struct model *m, const struct deployment *d);
-/* It was started after that: another process was there, or by the moment of its start. */
+/*
+ * True if n started after the previous session ended, judging by its run id or else by started_ms.
+ */
 bool adopted_is_started_since(const struct model *m, const struct node *n, int64_t started_ms);
 
-/* --- who knows of what is wrong (ack.c) --- */
+/* --- acknowledgements (ack.c) --- */
 void acks_note(struct model *m, const struct observation *obs);
-/* What is over, or whose time is. */
+/* Removes acknowledgements that have expired or whose alert has ended. */
 void acks_expire(struct model *m);
 
 /* --- the goal of a rolling restart (roll_events.c) --- */

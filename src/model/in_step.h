@@ -1,15 +1,20 @@
-/* Whether a replica has the writes of its master. A link that is up does not show that: after a partial resync the missed writes
- * are still on their way. */
+/*
+ * Decides whether a replica has caught up with its master. master_link_status:up does not prove
+ * that: after a partial resync the missed writes are still in transit.
+ */
 #ifndef MODEL_IN_STEP_H
 #define MODEL_IN_STEP_H
 
 #include "model/model.h"
 
-/* Takes a data node's next INFO, before the node has it. */
+/* Processes a data node's new INFO reply f, before f replaces n->info. */
 void in_step_note(struct model *m, struct node *n, const struct info_facts *f);
 /* True if the master's last INFO lists the replica as online. */
 bool in_step_is_listed(const struct model *m, const struct node *n, const struct node *master);
-/* True if it has reached an offset that the master told while it listed it, and has kept up since. */
+/*
+ * True if the replica has reached an offset that the master reported while it listed the replica,
+ * and has kept up since.
+ */
 bool in_step_is_proved(const struct node *n, const struct node *master);
 
 #endif

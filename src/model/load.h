@@ -1,4 +1,7 @@
-/* What a master spends its time on: differences of its counters, and how late it answers. slow.h judges them. */
+/*
+ * Measures how a master spends its time, from the deltas of its INFO counters and the latency of
+ * its replies. slow.h evaluates the measurements.
+ */
 #ifndef MODEL_LOAD_H
 #define MODEL_LOAD_H
 
@@ -7,8 +10,8 @@
 
 /* X(id, its name in recordings). Times are milliseconds of the main thread. */
 #define LOAD_COUNTERS(X)                                                                           \
-	X(LOAD_BUSY_MS, "busy")            /* outside the wait for events; 7.2+ */                 \
-	X(LOAD_COMMANDS_MS, "in commands") /* 7.2+; in a span else by commandstats */              \
+	X(LOAD_BUSY_MS, "busy")            /* not waiting for events; 7.2+ */                      \
+	X(LOAD_COMMANDS_MS, "in commands") /* 7.2+; else from commandstats */                      \
 	X(LOAD_CPU_MS, "on a cpu")         /* 6.2+ */                                              \
 	X(LOAD_COMMANDS, "commands")                                                               \
 	X(LOAD_CONNECTIONS, "connections")                                                         \
@@ -17,7 +20,7 @@
 	X(LOAD_EVICTED, "evicted")                                                                 \
 	X(LOAD_EXPIRED, "expired")                                                                 \
 	X(LOAD_EXPIRY_MS, "in expiry")                                                             \
-	X(LOAD_SENT_BYTES, "sent") /* in a span without what went to replicas */                   \
+	X(LOAD_SENT_BYTES, "sent") /* spans exclude replication traffic */                         \
 	X(LOAD_STREAM_BYTES, "replicated")
 
 enum load_counter {
@@ -27,41 +30,50 @@ enum load_counter {
 	    LOAD_COUNTER_COUNT
 };
 
-/* No figure of a span is larger, so they can be added and multiplied. */
+/* Upper bound of every figure in a span, which keeps sums and products from overflowing. */
 #define LOAD_FIGURE_MAX (INT64_C(1) << 40)
 
-/* The time between two INFOs that are about two seconds or more apart, or up to the end of a stop; or the sum of several. */
+/*
+ * The measurements between two INFO replies, usually about two seconds apart. A stall ends a span
+ * early. The struct can also hold the sum of several spans.
+ */
 struct load_span {
 	int64_t from_ms, ms;
-	int64_t grown[LOAD_COUNTER_COUNT]; /* 0 where the server does not count it */
-	int64_t late_ms;                   /* the latest answer, beyond the link's usual time */
+	int64_t grown[LOAD_COUNTER_COUNT]; /* counter deltas; 0 if the server lacks the counter */
+	int64_t late_ms; /* highest reply latency, minus the link's base round-trip time */
 	int64_t mean_late_ms;
 	int64_t answers,
-	    queued; /* to INFO; those that waited behind other work, before Redis 7.2 */
+	    queued; /* INFO replies; those queued behind other work (before Redis 7.2) */
 	int64_t fork_ms;
-	int64_t swapped_bytes; /* of its memory, what is not resident; 0: little */
-	bool overdue;          /* two INFOs in a row timed out: it woke between them */
-	bool appends;          /* it has an append-only file */
-	bool io_threads;       /* the main thread spins while it waits for them */
-	bool crowded;          /* there are more than LOAD_MANY_NODES */
-	bool syncs;            /* a replica takes a full copy */
-	bool above_maxmemory;  /* for a while: it cannot evict as fast as it must */
-	bool fork_stopped;     /* a fork of a large process was long */
-	bool command_stopped;  /* the command held clients up for a second or more */
-	/* By commandstats, the command that took most of measured_ms; 0: they were not asked for. */
+	int64_t swapped_bytes; /* used memory that is not resident; 0: negligible */
+	bool overdue; /* two INFO requests in a row timed out, though the server ran in between */
+	bool appends; /* AOF is enabled */
+	bool io_threads; /* I/O threads are active; the main thread spins while waiting for them */
+	bool crowded;    /* redoubt watches more than LOAD_MANY_NODES nodes */
+	bool syncs;      /* a full resync is running */
+	bool above_maxmemory; /* eviction has not kept up for a while */
+	bool fork_stopped;    /* the fork of a large process took long */
+	bool command_stopped; /* `command` blocked clients for a second or more */
+	/*
+	 * The command that took most of measured_ms according to commandstats. All 0 if
+	 * commandstats were not requested.
+	 */
 	int64_t measured_ms, command_ms, calls;
 	char command[COMMAND_NAME_BYTES];
 };
 
-/* The last time that the server kept an answer back for a second or more. */
+/* The last stall: a reply that was delayed by a second or more. */
 struct load_stop {
 	int64_t from_ms, ms;              /* 0: there was none */
-	bool is_open;                     /* commandstats are still to tell what it did */
-	bool is_told;                     /* or not worth an event */
-	char command[COMMAND_NAME_BYTES]; /* that ran for most of it; "": none is known */
+	bool is_open;                     /* waiting for commandstats to show the cause */
+	bool is_told;                     /* the event was logged, or the stall needs none */
+	char command[COMMAND_NAME_BYTES]; /* ran for most of the stall; "": unknown */
 };
 
-/* What a command grew by. A row without a name heads those of one stretch of time, and has that time. */
+/*
+ * The growth of one command's statistics in an interval. A row with an empty name is the header of
+ * an interval, and holds its time.
+ */
 struct command_use {
 	char name[COMMAND_NAME_BYTES];
 	int64_t until_ms, ms;
@@ -74,97 +86,112 @@ struct command_uses {
 	size_t count;
 };
 
-/* The last answer to SLOWLOG GET, or to COMMANDLOG GET of large replies. */
+/* The last reply to SLOWLOG GET, or to COMMANDLOG GET for large replies. */
 struct load_log {
 	struct slow_call *calls; /* newest first; owned */
 	size_t count;
-	int64_t at_ms;             /* of the answer or the refusal; 0: there was none */
-	enum server_error refused; /* ERROR_NONE: it was not */
+	int64_t at_ms;             /* time of the reply or error; 0: none yet */
+	enum server_error refused; /* ERROR_NONE: the request was not refused */
 	bool is_due;
 };
 
-/* What is kept only of a master that shows signs, or that somebody looks at. */
+/* Details that are kept only for a master that shows signs of slowness or is displayed. */
 struct load_detail {
-	int64_t needed_ms;                /* for the last time */
-	struct command_uses recent, past; /* ten seconds; ten minutes of the larger ones */
+	int64_t needed_ms;                /* when the details were last needed */
+	struct command_uses recent, past; /* last 10 s; last 10 min of the costliest commands */
 	struct load_log slow_log, large_replies;
 	char cause[96]; /* of a slow master, for the event that ends it */
 };
 
-/* A run of answers that likely waited for an fsync: load_fsyncs.h. */
+/* A run of replies that probably waited for an fsync; see load_fsyncs.h. */
 struct fsync_waits {
 	int64_t from_ms; /* 0: there is none */
 	int64_t answers, late_answers, prompt_in_a_row;
-	int64_t sum_ms, least_ms, most_ms; /* by which they were late */
+	int64_t sum_ms, least_ms, most_ms; /* delays of these replies */
 	bool is_told;
 };
 
 #define LOAD_SPANS_MAX 8
-/* Beyond so many nodes redoubt's own work can make answers late. */
+/* With more nodes than this, redoubt's own work can delay replies. */
 #define LOAD_MANY_NODES 100
-/* An answer that is so late ends its span, so that the span shows what held it up. */
+/* A reply that is delayed this long ends its span, so that the span shows the cause. */
 #define LOAD_HELD_MS 850
 #define LOAD_STOP_MS 1000
-/* With fewer commands a second, an answer is not taken to have waited behind them. */
+/* Below this many commands per second, a late reply is not attributed to queueing. */
 #define LOAD_MANY_COMMANDS 10000
 
 struct load {
 	char run_id[ID_BYTES];
 	int64_t first_ms;
-	/* The span that runs. */
+	/* The current span. */
 	int64_t counts[LOAD_COUNTER_COUNT], counted_ms;
 	int64_t late_ms, late_sum_ms, answers, queued;
 	bool overdue;
-	int64_t owed_ms; /* a question that was sent then has timed out, and nothing came since */
-	int64_t timeouts, timeout_ms; /* of INFO in a row; when the last one was */
-	/* The quickest answer of these five minutes and of those before. */
+	int64_t owed_ms; /* send time of a request that timed out, if no reply has come since */
+	int64_t timeouts, timeout_ms; /* consecutive INFO timeouts; time of the last one */
+	/* The lowest round-trip times of the current five-minute window and the previous one. */
 	int64_t quickest_ms, was_quickest_ms, quickest_from_ms;
-	/* Each answer since then was late, and none took less than delay_ms; 0: the last one was not late. */
+	/*
+	 * Every reply since delayed_ms was late, and took at least delay_ms. 0: the last reply was
+	 * not late.
+	 */
 	int64_t delayed_ms, delay_ms;
-	int64_t delayed_answers, even_answers; /* since then; those that took about delay_ms */
+	int64_t delayed_answers, even_answers; /* since delayed_ms; those near delay_ms */
 	struct fsync_waits fsyncs;
-	/* From the first span that looked slow on; owned. */
+	/* The spans since the first one that looked slow; owned. */
 	struct load_span *spans;
 	size_t span_count;
-	bool unjudged; /* the last one */
-	/* The last commandstats; owned. Unless they are whole, without commands that have hardly taken any time. */
+	bool unjudged; /* the last span has not been evaluated yet */
+	/*
+	 * The last commandstats; owned. Commands with negligible time are omitted unless
+	 * commands_whole is set.
+	 */
 	struct command_stat *commands;
 	size_t command_count;
 	bool commands_whole;
-	int64_t commands_ms; /* 0: there are none */
-	int64_t asked_ms;    /* they came, or were refused */
+	int64_t commands_ms; /* time of these commandstats; 0: none */
+	int64_t asked_ms;    /* time of the last reply or error to the request */
 	bool commands_due;
-	bool had_long_calls; /* between the last two */
-	bool had_scripts;    /* ... they took more time than any other command */
+	bool had_long_calls; /* between the last two commandstats */
+	bool had_scripts;    /* in that time scripts took longer than any other command */
 	struct load_stop stop;
 	struct load_detail *detail; /* owned, or NULL */
-	/* The verdict: slow_events.c. */
-	int64_t slow_ms;       /* since then; 0: it is not slow */
-	bool begin_is_logged;  /* slow_ms is known, though it may be before first_ms */
-	int64_t stopped_ms;    /* `told` is a single stop that ended then; 0: it is not */
-	int64_t confirmed_ms;  /* by `told` */
-	int64_t longest_ms;    /* stop since slow_ms */
-	struct load_span told; /* what makes it slow; else the last span */
+	/* The result of the evaluation; set by slow_events.c. */
+	int64_t slow_ms;       /* slow since this time; 0: not slow */
+	bool begin_is_logged;  /* slow_ms is the real start, and may be before first_ms */
+	int64_t stopped_ms;    /* if `told` is a single stall, its end; else 0 */
+	int64_t confirmed_ms;  /* when `told` last confirmed the slowness */
+	int64_t longest_ms;    /* the longest stall since slow_ms */
+	struct load_span told; /* the evidence of slowness; else the last span */
 };
 
 void load_free(struct load *l);
-/* Takes in what any question to n came to, before the answer is applied. */
+/* Records the outcome (reply or timeout) of any request to n. Call before the reply is applied. */
 void load_answer(const struct model *m, const struct observation *obs, struct node *n);
-/* Takes in the INFO that was just applied. */
+/* Updates the measurements from the INFO reply that was just applied. */
 void load_info(const struct model *m, const struct observation *obs, struct node *n);
 /* Forgets the oldest spans. */
 void load_drop_spans(struct load *l, size_t count);
-/* Returns the span that has just ended and waits for what its commands were; else NULL. */
+/*
+ * Returns the span that has just ended and has not been evaluated, so that commandstats can still
+ * be added; else NULL.
+ */
 struct load_span *load_open_span(const struct load *l);
-/* The slow log has shown that the master is slow, and no span has ended yet: the first one may be short. */
+/*
+ * True if the slow log has shown the master to be slow before any span has ended. The first span
+ * may then be shorter.
+ */
 bool load_lacks_counters(const struct load *l);
-/* By the clock where the server tells that, else the larger of the times in commands and on a CPU. */
+/*
+ * Returns the span's busy time: the event loop time if the server reports it, else the larger of
+ * command time and CPU time.
+ */
 int64_t load_busy_ms(const struct load_span *s);
-/* The usual time of a question and its answer. */
+/* Returns the link's base round-trip time: the lowest of the last five to ten minutes. */
 int64_t load_way_ms(const struct load *l);
-/* Cuts a figure to what a span may have. */
+/* Clamps a figure to 0..LOAD_FIGURE_MAX. */
 int64_t load_bounded(int64_t figure);
-/* Makes the detail where there is none, and keeps it for ten more minutes. */
+/* Returns l->detail, allocating it if needed, and keeps it for ten more minutes. */
 struct load_detail *load_need_detail(struct load *l, int64_t now_ms);
 
 #endif

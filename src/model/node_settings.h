@@ -1,6 +1,9 @@
-/* Harmless settings and the names of users, to be compared before and after a restart: no server tells what is missing
- * in its configuration file. They are read by name, and only while a plan or a command wants them
- * (watch_want_settings); users also for model/users.h. Never a password or its hash. */
+/*
+ * Keeps a server's non-secret settings and ACL user names, to compare them before and after a
+ * restart: no server reports which settings its configuration file lacks. They are requested by
+ * name, and only while a plan or a command needs them (watch_want_settings). User names are also
+ * read for model/users.h. Passwords and their hashes are never read.
+ */
 #ifndef MODEL_NODE_SETTINGS_H
 #define MODEL_NODE_SETTINGS_H
 
@@ -15,33 +18,37 @@ struct setting {
 	char name[SETTING_NAME_BYTES], value[SETTING_VALUE_BYTES];
 };
 
-/* An answer to CONFIG GET or ACL USERS, and what a node keeps of all of them. */
+/* Holds one reply to CONFIG GET or ACL USERS, or a node's merged replies. */
 struct node_settings {
 	struct setting items[SETTINGS_MAX];
 	size_t count;
-	char users[USERS_BYTES]; /* with blanks between; "": not told, or too many */
+	char users[USERS_BYTES]; /* space-separated; "": not reported, or too many */
 	int64_t sets,
-	    user_sets; /* CONFIG SET and changes of users at a server that never wrote its file; 7.0+ */
+	    /* CONFIG SET calls and user changes, if the server never wrote its file; 7.0+. */
+	    user_sets;
 	char run_id[ID_BYTES]; /* of the process that was asked */
-	int64_t at_ms;         /* when its last answer of a round came; 0: not yet */
-	bool round_runs;       /* settings have come, and the users not yet */
+	int64_t at_ms;         /* when the last round of requests was completed; 0: not yet */
+	bool round_runs;       /* the settings have arrived, the users not yet */
 };
 
-/* Returns the names that are asked for, one by one; NULL behind the last. */
+/* Returns the name of the index-th setting to request; NULL past the end. */
 const char *settings_name(size_t index);
-/* True once the process that answered last has told or refused them. */
+/* True once the node's current process has reported its settings or refused to. */
 bool settings_are_read(const struct node *n);
-/* Returns one of them; NULL: not told. */
+/* Returns the value of a setting; NULL if it was not reported. */
 const char *settings_value(const struct node *n, const char *name);
-/* Writes them as one line of printable text, to be stored until after the restart. False: they are not read yet. */
+/*
+ * settings_store serializes the settings as one printable line, to be kept until after the restart.
+ * It returns false if they have not been read yet.
+ */
 #define SETTINGS_LINE_BYTES 850
 bool settings_store(const struct node *n, char out[static SETTINGS_LINE_BYTES]);
 
 enum setting_change_kind {
-	SETTING_CHANGED,   /* name: before, now */
+	SETTING_CHANGED,   /* name: the setting; before, now: its values */
 	SETTING_USER_LOST, /* name: the user */
 	SETTING_USER_NEW,
-	SETTING_ONLY_HERE, /* name: now here, before at the others */
+	SETTING_ONLY_HERE, /* now: the value on this node; before: on the others */
 	SETTING_USER_ONLY_HERE,
 	SETTING_UNWRITTEN, /* name: the command; now: how often it ran */
 };
@@ -53,25 +60,37 @@ struct setting_change {
 
 #define SETTING_CHANGES_MAX 16
 struct setting_changes {
-	struct setting_change items[SETTING_CHANGES_MAX]; /* the first of them */
+	/* The first changes; `more` counts the rest. */
+	struct setting_change items[SETTING_CHANGES_MAX];
 	size_t count, more;
 };
 
-/* Compares a stored line with what the node has now. A setting that only one of two versions has is no change. */
+/*
+ * Compares a line from settings_store with the node's current settings. A setting that exists in
+ * only one of the two versions is not a change.
+ */
 void settings_compare(const char *stored, const struct node *n, struct setting_changes *out);
-/* Finds settings and users that no other member of its set has: those were likely set by hand. Then the
- * commands that have changed some since its start, if it never wrote its file. */
+/*
+ * Finds the settings and users that no other member of n's group has; they were probably set
+ * manually. If n never wrote its configuration file, also lists the commands that have changed
+ * settings since its start.
+ */
 void settings_only_here(const struct model *m, const struct node *n, struct setting_changes *out);
 
 #define SETTING_TEXT_BYTES 320
-/* Writes what follows the node's name: "came back with another maxmemory: 12 GB before, no limit now". */
+/*
+ * Describes a change, as text that follows the node's name: "came back with another maxmemory: 12
+ * GB before, no limit now".
+ */
 const char *setting_change_text(const struct setting_change *c,
 				char out[static SETTING_TEXT_BYTES]);
-/* Writes what follows the node's name where its settings cannot be compared or written: "has no configuration file:
- * ...". "": they can. */
+/*
+ * Explains why n's settings cannot be compared or saved, as text that follows the node's name: "has
+ * no configuration file: ...". Returns "" if they can.
+ */
 const char *settings_limit_text(const struct node *n, char out[static SETTING_TEXT_BYTES]);
 
-/* The model's: takes an answer to ASK_SETTINGS, ASK_UNWRITTEN or ASK_USERS, or its refusal. */
+/* Applies the reply or error to ASK_SETTINGS, ASK_UNWRITTEN or ASK_USERS. */
 void apply_settings(struct model *m, const struct observation *obs, struct node *n);
 
 #endif

@@ -1,17 +1,19 @@
-/* What tells a deployment's servers apart: on one host it is the port, with one port the host. Who reads of 6380 and
- * 6381 all night needs no "127.0.0.1:" before them. */
+/*
+ * Shortens addresses to the part that distinguishes a deployment's servers: the port if they share
+ * a host, or the host if they share a port. "127.0.0.1:6380" becomes "6380".
+ */
 #ifndef MODEL_SHORT_NAMES_H
 #define MODEL_SHORT_NAMES_H
 
 #include "model/model.h"
 
 struct short_names {
-	char host[ENDPOINT_TEXT_BYTES]; /* "127.0.0.1:", that of all; "": they differ */
-	char port[8];                   /* ":6379", that of all data nodes; "": they differ */
+	char host[ENDPOINT_TEXT_BYTES]; /* the common prefix, "127.0.0.1:"; "": hosts differ */
+	char port[8]; /* the data nodes' common suffix, ":6379"; "": ports differ */
 };
 
 void short_names_of(const struct model *m, const struct deployment *d, struct short_names *out);
-/* Shortens every address in the text; without names (all "") it stays as it is. */
+/* Shortens every address in text, in place. Does nothing if both host and port are "". */
 void short_names_use(const struct short_names *s, char *text);
 
 #endif

@@ -1,16 +1,19 @@
-/* Something that happens again and again: how often, and since when. */
+/* Counts a recurring occurrence, such as restarts: how often it happened, and since when. */
 #ifndef MODEL_STREAK_H
 #define MODEL_STREAK_H
 
 #include <stdbool.h>
 #include <stdint.h>
 
-/* It is over once it has not happened for so long. */
+/* A streak ends after this long without an occurrence. */
 #define RESTARTS_GAP_MS  600000
 #define RELINKS_GAP_MS   60000
 #define FAILOVERS_GAP_MS 600000
 #define SAVES_GAP_MS     600000
-/* A change of masters makes each replica link anew, within a few looks. */
+/*
+ * Thresholds for a flapping link. They exclude a change of master, after which all replicas
+ * reconnect within a few polls.
+ */
 #define RELINKS_LEAST   4
 #define RELINKS_LAST_MS 8000
 

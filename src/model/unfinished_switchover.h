@@ -1,4 +1,7 @@
-/* A switchover that an earlier process left unfinished, as its journal reports it (app/unfinished.h). */
+/*
+ * Marks a group whose switchover an earlier process left unfinished, according to its journal
+ * (app/unfinished.h).
+ */
 #ifndef MODEL_UNFINISHED_SWITCHOVER_H
 #define MODEL_UNFINISHED_SWITCHOVER_H
 
