@@ -1,4 +1,4 @@
-/* Shared by the steps of a cluster's move and the text about them. */
+/* The state of a cluster switchover, shared by cluster_move.c and cluster_move_say.c. */
 #ifndef ACTION_CLUSTER_MOVE_PRIVATE_H
 #define ACTION_CLUSTER_MOVE_PRIVATE_H
 
@@ -6,10 +6,10 @@
 #include "action/steps.h"
 #include "model/census.h"
 
-/* Clients are not listed if there are more than this: the list costs the master 4 us for each. */
+/* With more clients than this, CLIENT LIST is not sent: it costs the master 4 us per client. */
 #define MOVE_CLIENTS_MAX CENSUS_CLIENTS_MAX
 #define MOVE_CLOSED_MAX  1000
-#define MOVE_AGAIN_MAX   2500 /* a second look is left out for more clients */
+#define MOVE_AGAIN_MAX   2500 /* with more clients, MOVE_LOOK_AGAIN is skipped */
 
 enum move_step {
 	MOVE_LOOK,
@@ -22,22 +22,22 @@ enum move_step {
 	MOVE_END
 };
 
-/* Connections that are closed, one command each. */
+/* Client connections to close, with one CLIENT KILL each. */
 struct move_clients {
 	int64_t ids[MOVE_CLOSED_MAX];
 	size_t count, sent;
-	size_t left_out; /* beyond the maximum */
+	size_t left_out; /* clients that did not fit into `ids` */
 };
 
-/* The state of a move, kept as the action's plan. */
+/* The state of the switchover, stored in action->plan. */
 struct cluster_move {
 	struct steps run;
-	size_t first; /* index of the step's first command: the answer to an earlier one is late */
+	size_t first;            /* index of the step's first command; earlier replies are stale */
 	size_t sent, unanswered; /* commands of this step */
 	size_t looks;
 	bool looks_again;
 	bool holds; /* writes are paused, and blocked clients disconnected first */
-	bool moved; /* the old master says that it is a replica */
+	bool moved; /* the old master reports that it is a replica */
 	struct move_clients blocked, listeners;
 	bool refused; /* the replica refused CLUSTER FAILOVER */
 };

@@ -1,4 +1,4 @@
-/* Shared by the steps of demote and the text about them. */
+/* The state of the action `demote`, which makes a second master a replica. */
 #ifndef ACTION_DEMOTE_PRIVATE_H
 #define ACTION_DEMOTE_PRIVATE_H
 
@@ -6,9 +6,9 @@
 #include "episodes/second_master.h"
 
 enum demote_step {
-	DEMOTE_LOOK, /* CLIENT LIST: some clients may stay there afterwards */
+	DEMOTE_LOOK, /* CLIENT LIST, to recognize clients that later stay on this server */
 	DEMOTE_STEP_DOWN,
-	DEMOTE_WRITE, /* CONFIG REWRITE: Sentinels ask for it only if they demote the server */
+	DEMOTE_WRITE, /* CONFIG REWRITE: Sentinels send it only if they demote the server */
 	DEMOTE_FOLLOW,
 };
 
@@ -17,21 +17,22 @@ enum demote_step {
 struct demotion {
 	enum demote_step step;
 	struct step_down down;
-	bool sent;           /* the step's command was sent and has no answer yet */
-	int64_t linked_ms;   /* since when it follows the new master; 0: not yet */
-	bool by_sentinels;   /* Sentinels watch the set, and clients ask them for the master */
-	char unwritten[120]; /* why its configuration file still says master */
+	bool sent;           /* the step's command was sent and has no reply yet */
+	int64_t linked_ms;   /* when it linked to the new master; 0: not yet */
+	bool by_sentinels;   /* Sentinels monitor the group, and clients ask them for the master */
+	char unwritten[120]; /* why CONFIG REWRITE failed */
 	struct {
 		enum demote_step step;
-		size_t part; /* index of a command of step_down.h */
+		size_t part; /* index of the command within the step-down (step_down.h) */
 	} asked[DEMOTE_COMMANDS_MAX];
 };
 
-/* Returns the second master that the selection is about, or NULL. *master: the one that it has to follow. */
+/* Returns the selected node if it is a second master, else the second master of its group, or NULL.
+ * Sets *master to the master that it should replicate from. */
 const struct node *demote_whom(const struct model *m, const struct action_context *on,
 			       const struct node **master);
 
-/* --- demote_say.c: the sheet before anything is sent --- */
+/* Fills the confirmation dialog. */
 void demote_brief(struct action *a, const struct model *m, int64_t now_ms);
 
 #endif

@@ -1,5 +1,6 @@
-/* A question of an action whose answer is more than a line of text, or must not get into the log. An action has one at a time,
- * from the moment its sheet opens; src/app/app_inquiry.c sends it and reads the answer. */
+/* An inquiry is a query by an action whose reply is longer than a line of text, or must not be
+ * logged. An action has at most one pending inquiry, and may send it as soon as its dialog opens.
+ * src/app/app_inquiry.c sends the inquiry and parses the reply. */
 #ifndef ACTION_INQUIRY_H
 #define ACTION_INQUIRY_H
 
@@ -9,26 +10,26 @@
 
 #define INQUIRY_WORDS_MAX 4
 
-/* How its answer is read. */
+/* Selects the parser for the reply. */
 enum inquiry_reads { READS_VALUE, READS_CLIENTS, READS_SLOW_KEY, READS_HOT_KEYS };
 
 struct inquiry {
 	uint32_t node_id;
 	enum inquiry_reads reads;
-	const char *words[INQUIRY_WORDS_MAX]; /* NULL ends them */
-	const char *key;                      /* a last word of any bytes; NULL: none */
+	const char *words[INQUIRY_WORDS_MAX]; /* the command; unused words are NULL */
+	const char *key;                      /* a binary-safe last argument, or NULL */
 	size_t key_len;
-	int64_t slow_id; /* READS_SLOW_KEY: of which entry */
+	int64_t slow_id; /* for READS_SLOW_KEY: the id of the slow log entry */
 };
 
-/* All of it is borrowed for the call. */
+/* The parsed reply. Its pointers are valid only during the callback. */
 struct inquiry_answer {
 	enum answer answer;
 	enum server_error error;
-	const char *why;   /* cleaned; unless ANSWER_OK. A server's words may quote the key */
-	const char *bytes; /* a string as it came, or the key of that entry; NULL: there is none */
+	const char *why;   /* the sanitized error unless ANSWER_OK; it may quote the key */
+	const char *bytes; /* the raw string reply, or the slow log entry's key, or NULL */
 	size_t len;
-	int64_t number; /* FACT_UNKNOWN: it is none */
+	int64_t number; /* FACT_UNKNOWN if the reply is not an integer */
 	const struct client_census *clients;
 	const struct hot_keys_facts *hot_keys;
 };

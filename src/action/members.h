@@ -1,15 +1,17 @@
-/* What the actions on a cluster's nodes share. */
+/* Helpers for the actions on the nodes of a cluster. */
 #ifndef ACTION_MEMBERS_H
 #define ACTION_MEMBERS_H
 
 #include "action/action.h"
 
-/* The selected node, else the master of the selected shard. NULL: it is no member of a cluster. */
+/* Returns the selected node, or else the master of the selected shard. Returns NULL if that node is
+ * not a cluster member. */
 const struct node *member_selected(const struct model *m, const struct action_context *on);
-/* Its address is the subject, and what is typed. */
+/* Makes the node's address the action's subject, and the text that the operator types to
+ * confirm. */
 void member_is_subject(struct action *a, const struct node *n);
-/* A question for kind->ask: a CLUSTER subcommand with words in place of its arguments that no server takes.
- * 0: there are no permissions at that node. */
+/* Builds a permission check for kind->ask: a CLUSTER subcommand with `words` invalid arguments.
+ * Returns argc, or 0 if the server has no ACLs (before Redis 6). */
 int member_ask(const struct node *n, const char *subcommand, size_t words,
 	       char argv[ACTION_ASK_ARGV][NAME_BYTES]);
 

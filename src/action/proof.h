@@ -6,12 +6,12 @@
 
 struct proof_facts {
 	const char *replid; /* of the old master before the switchover */
-	int64_t offset;     /* of the old master within the pause; FACT_UNKNOWN */
+	int64_t offset;     /* the old master's offset during the pause, or FACT_UNKNOWN */
 	bool held;          /* the old master acknowledged no write after that offset */
 	bool rejoined;  /* the old master is linked to the new one, which served no full resync */
-	bool redirects; /* its replicas redirect writes whatever their settings are: a cluster */
-	const struct info_facts *old; /* NULL: it does not answer, or was restarted */
-	const struct info_facts *new; /* NULL: it does not answer */
+	bool redirects; /* a cluster: replicas redirect writes, whatever their settings are */
+	const struct info_facts *old; /* NULL if the old master does not answer, or was restarted */
+	const struct info_facts *new; /* NULL if the new master does not answer */
 };
 
 enum proof_kind {
@@ -33,7 +33,7 @@ bool proof_continues(const struct info_facts *info, const char *replid);
 #define PROOF_TEXT_BYTES 80
 /* Writes "no write was lost", or a clause that starts with "lost writes:". Returns out. */
 const char *proof_text(struct proof loss, char out[PROOF_TEXT_BYTES]);
-/* Appends ", no full resync" or their number; nothing for FACT_UNKNOWN. */
+/* Appends ", no full resync" or the number of full resyncs; nothing for FACT_UNKNOWN. */
 void proof_append_resyncs(int64_t count, char *out, size_t size);
 
 #endif

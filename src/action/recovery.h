@@ -1,12 +1,13 @@
-/* Brings the servers of a switchover into a consistent state from any point, and verifies that state.
+/* Brings the servers of a switchover into a consistent state from any point, and verifies that
+ * state.
  *
- * Recovery trusts nothing but the journal and what the servers report now. It works in rounds: the caller polls every server,
- * recovery_decide names the commands that are missing, the caller sends them, and polls again. It ends with a round that
- * needs no command. It completes a promotion that has happened and rolls back one that has not; it never asks a Sentinel or a
- * cluster for a failover.
+ * Recovery trusts only the journal and the servers' current replies. It works in rounds: the caller
+ * polls every server, recovery_decide lists the missing commands, and the caller sends them and
+ * polls again. Recovery ends with a round that needs no command. It completes a promotion that has
+ * happened and rolls back one that has not; it never asks a Sentinel or a cluster for a failover.
  *
- * It is the final check of every switchover, the way on after a lost connection, the guard's job, and the action `repair`.
- * These functions send nothing: src/app/recovery_run.h does. */
+ * Recovery runs as the final check of every switchover, after a lost connection, in the guard, and
+ * for the action `repair`. These functions do no I/O; src/app/recovery_run.h does. */
 #ifndef ACTION_RECOVERY_H
 #define ACTION_RECOVERY_H
 
@@ -33,8 +34,8 @@ enum reach {
 struct recovery_node {
 	enum reach reach;
 	struct info_facts info;          /* of a data node, without its list of replicas */
-	bool monitors;                   /* a Sentinel lists the group */
-	struct sentinel_instance master; /* its entry there */
+	bool monitors;                   /* the node is a Sentinel that monitors the group */
+	struct sentinel_instance master; /* that Sentinel's entry for the master */
 };
 
 enum recovery_target {
@@ -48,8 +49,8 @@ enum recovery_target {
 struct recovery_command {
 	size_t node;
 	enum recovery_target target;
-	size_t setting; /* RECOVERY_SETTING */
-	bool restores;  /* it sets the original value */
+	size_t setting; /* for RECOVERY_SETTING: index in the journal */
+	bool restores;  /* the command sets the original value */
 	struct action_command command;
 };
 
@@ -58,9 +59,9 @@ struct recovery_result {
 	bool has_repaired;    /* a role or a setting had to be corrected */
 	size_t master;        /* index in the journal; JOURNAL_NONE: not known */
 	struct proof loss;    /* unknown without a master */
-	int64_t full_resyncs; /* FACT_UNKNOWN */
-	char left[700];       /* what is not complete, or is being waited for */
-	char note[400];       /* what an operator should know all the same; "" */
+	int64_t full_resyncs; /* FACT_UNKNOWN if not known */
+	char left[700];       /* what is still incomplete, or what recovery waits for */
+	char note[400];       /* a remark for the operator, or "" */
 };
 
 struct recovery {
@@ -69,7 +70,7 @@ struct recovery {
 
 	/* The caller fills these in before each recovery_decide. */
 	struct recovery_node nodes[JOURNAL_NODES_MAX];
-	int64_t values[JOURNAL_SETTINGS_MAX]; /* of data nodes, by CONFIG GET; FACT_UNKNOWN */
+	int64_t values[JOURNAL_SETTINGS_MAX]; /* CONFIG GET at data nodes, or FACT_UNKNOWN */
 	uint32_t unreadable;                  /* settings that our user may not read */
 
 	struct recovery_command commands[RECOVERY_COMMANDS_MAX];
@@ -78,24 +79,27 @@ struct recovery {
 
 	/* Kept from round to round. */
 	int64_t started_ms, now_ms;
-	int64_t contact_ms;     /* since when servers answer without a break; 0: none does */
-	int64_t silent_ms;      /* since when none does */
-	int64_t pending_ms;     /* since when a Sentinel is seen in its failover; 0: none is */
-	int64_t idle_ms;        /* since when nothing is seen to happen; 0: something does */
-	int64_t settled_ms;     /* since when the roles and settings are right; 0: they are not */
+	/* Since when servers have answered without a break; 0: none answers. */
+	int64_t contact_ms;
+	int64_t silent_ms; /* since when no server has answered */
+	/* Since when a Sentinel has been running its failover; 0: none is. */
+	int64_t pending_ms;
+	int64_t idle_ms;        /* since when the servers have been idle; 0: they are not */
+	int64_t settled_ms;     /* since when roles and settings have been right; 0: they are not */
 	uint32_t changed;       /* settings that recovery itself changed */
 	uint32_t confirmed;     /* settings whose restoring command was answered with OK */
 	uint64_t stale_files;   /* nodes whose configuration file must be rewritten */
-	uint64_t fresh_files;   /* nodes that have rewritten it */
-	uint64_t other_masters; /* nodes that were seen as master, but for the old one */
-	uint8_t attempts[JOURNAL_NODES_MAX]; /* refused commands */
-	char refusal[120];                   /* the last one */
+	uint64_t fresh_files;   /* nodes that have rewritten their configuration file */
+	uint64_t other_masters; /* nodes other than the old master that were seen as master */
+	uint8_t attempts[JOURNAL_NODES_MAX]; /* number of refused commands per node */
+	char refusal[120];                   /* the error of the last refused command */
 	bool saw_order_carried_out;
-	bool old_was_writable; /* after its pause: it was restarted, or made master again */
-	bool must_disconnect;  /* the old master's clients, once it is a replica */
-	bool is_cancelled;     /* the old master confirmed that the standing order is gone */
-	bool is_released;      /* the standing order and the pause were ended */
-	struct proof loss;     /* the best evidence of any round */
+	/* The old master was restarted, or made master again, after its pause. */
+	bool old_was_writable;
+	bool must_disconnect; /* disconnect the old master's clients once it is a replica */
+	bool is_cancelled;    /* the old master confirmed that the standing order is gone */
+	bool is_released;     /* the standing order and the pause were ended */
+	struct proof loss;    /* the best evidence about lost writes from any round */
 };
 
 /* Free with free(). */
@@ -103,19 +107,21 @@ struct recovery *recovery_new(const struct journal *j, enum recovery_purpose pur
 			      int64_t now_ms);
 /* True if the value of that setting has to be read. */
 bool recovery_wants_value(const struct recovery *r, size_t setting);
-/* Evaluates a round, and fills `commands` and `result`. True: recovery is over, complete or not. */
+/* Evaluates a round, and fills `commands` and `result`. Returns true when recovery has ended,
+ * whether or not it is complete. */
 bool recovery_decide(struct recovery *r, int64_t now_ms);
-/* Takes the reply to commands[index]. text: the server's error, or "". */
+/* Handles the reply to commands[index]. `text` is the server's error, or "". */
 void recovery_replied(struct recovery *r, size_t index, enum answer answer, const char *text);
 
 /* --- recovery_say.c --- */
-/* Returns the stage in which a switchover or a repair with this result ends, and writes its closing line. */
+/* Returns the stage in which a switchover or a repair with this result ends, and writes its closing
+ * line. */
 enum action_stage recovery_outcome(const struct recovery *r, char *out, size_t size);
-/* Does the same for an action that ended by itself in `stage` (ACTION_NONE: it did not), with the closing line in `line`. That
- * line stays, and is completed, if the recovery confirms it. */
+/* Like recovery_outcome, for an action that already ended in `stage` (ACTION_NONE if it did not)
+ * with the closing line `line`. If the recovery confirms that line, it is kept and extended. */
 enum action_stage recovery_conclude(const struct recovery *r, const struct action *a,
 				    enum action_stage stage, char *line, size_t size);
-/* Lists what a repair of the journal checks, in its dialog. */
+/* Adds the checks that a repair of this journal performs to the dialog. */
 void recovery_brief(const struct journal *j, struct sheet *sheet);
 
 #endif

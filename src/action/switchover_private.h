@@ -1,4 +1,5 @@
-/* What the files of the switchover share. */
+/* The state of a switchover under Sentinels, shared by its source files. switchover.h describes the
+ * stages. The "leader" is the Sentinel that gets SENTINEL FAILOVER. */
 #ifndef ACTION_SWITCHOVER_PRIVATE_H
 #define ACTION_SWITCHOVER_PRIVATE_H
 
@@ -17,21 +18,21 @@ enum switch_stage {
 	SWITCH_ASK,
 	SWITCH_FREEZE,
 	SWITCH_PROMOTION,
-	SWITCH_RECALL,    /* none came: until the Sentinel has given up */
-	SWITCH_ASK_OTHER, /* the Sentinel that was asked is gone */
+	SWITCH_RECALL,    /* no promotion: wait until the leader aborts */
+	SWITCH_ASK_OTHER, /* the leader is gone */
 	SWITCH_NAMED,
 	SWITCH_STEP_DOWN,
 	SWITCH_RELEASE,
 	SWITCH_SEND_AWAY,
-	SWITCH_HOLD,      /* the old master would not step down: until the Sentinels demote it */
-	SWITCH_TAKE_BACK, /* given up: its standing order holds no more */
-	SWITCH_THAW,      /* given up: the old master is one again */
-	SWITCH_GIVE_UP,   /* unpauses */
+	SWITCH_HOLD,      /* the old master refused to step down: wait for the Sentinels */
+	SWITCH_TAKE_BACK, /* rollback: cancel the standing order */
+	SWITCH_THAW,      /* rollback: make the old master a master again */
+	SWITCH_GIVE_UP,   /* rollback: CLIENT UNPAUSE */
 	SWITCH_WRITE,
-	SWITCH_TIDY, /* until every setting is as before; then why it was given up is said */
+	SWITCH_TIDY, /* wait until every setting is restored, then report an abort */
 	SWITCH_THROUGH,
 	SWITCH_STAGES,
-	/* Commands beside the stages. */
+	/* Tags for commands that are sent in parallel to the stages. */
 	SWITCH_BACK = SWITCH_STAGES,
 	SWITCH_FILE,
 	SWITCH_TIMEOUT,
@@ -41,18 +42,19 @@ enum switch_stage {
 
 _Static_assert(SWITCH_STAGES <= STEPS_MAX, "each stage has a place in over_ms");
 
-/* One replica-priority that is another one for the moment. */
+/* A temporary change of one replica's replica-priority. */
 struct priority_change {
 	uint32_t node_id;
 	int64_t before, during;
-	struct endpoint upstream; /* whom it follows meanwhile */
+	struct endpoint upstream; /* the replica's master when the change was planned */
 	enum {
 		PRIORITY_PLANNED,
 		PRIORITY_ASKED,
 		PRIORITY_CHANGED,
 		PRIORITY_ASKED_BACK,
-		PRIORITY_BACK,  /* is the other one in its configuration file? its ROLE tells */
-		PRIORITY_STALE, /* it may be */
+		/* Restored; ROLE will show whether its file was rewritten meanwhile. */
+		PRIORITY_BACK,
+		PRIORITY_STALE, /* its configuration file may have the temporary value */
 		PRIORITY_ASKED_FILE,
 		PRIORITY_OVER,
 	} state;
@@ -61,40 +63,40 @@ struct priority_change {
 
 #define SWITCH_CHANGES_MAX 7
 
-/* The replica that is to be master, and what makes the Sentinel choose it. */
+/* The replica to promote, and the priority changes that make the Sentinel choose it. */
 struct switch_target {
 	uint32_t id;  /* 0: the Sentinel chooses */
-	bool is_ours; /* the operator did not choose it, and any other one will do */
+	bool is_ours; /* redoubt chose the replica, so any other one is acceptable */
 	size_t count;
 	struct priority_change changes[SWITCH_CHANGES_MAX];
-	int64_t back_ms; /* since when all are to be as before; 0: not yet */
+	int64_t back_ms; /* when restoring the priorities began; 0: not yet */
 	char refusal[120];
 };
 
-/* The failover-timeout of the Sentinel that was asked, shorter for the moment. */
+/* A temporary reduction of the leader's failover-timeout. */
 struct switch_recall {
 	uint32_t sentinel_id;
 	int64_t before, during;
-	bool wanted;  /* during, as long as the stage needs it */
-	bool changed; /* it may have another value than before */
-	bool asked;   /* there is no answer yet */
+	bool wanted;  /* `during` still has to be sent */
+	bool changed; /* the Sentinel's value may differ from `before` */
+	bool asked;   /* a command has no reply yet */
 	bool is_back; /* the last command restored the old value */
 	bool refused;
 	int64_t retry_ms;
 };
 
 #define SWITCH_LEADERS_MAX 16
-/* A Sentinel that may lead. */
+/* A Sentinel that could be the leader. */
 struct switch_leader {
 	uint32_t id;
 	bool is_known;
-	size_t asking, hearing; /* clients */
+	size_t asking, hearing; /* its clients that query the masters, and its subscribers */
 };
 
 /* A replica that is not the new master. */
 struct switch_other {
 	uint32_t id;
-	uint32_t told_id; /* whom it was told to follow; 0: nobody yet */
+	uint32_t told_id; /* the master in its last REPLICAOF; 0: none was sent */
 };
 
 enum fence_state {
@@ -110,40 +112,40 @@ struct switchover {
 	struct steps run; /* must be the first member */
 	uint32_t sentinel_id;
 	bool ordered;    /* the old master may have its standing order */
-	size_t unpauses; /* answers to CLIENT UNPAUSE after giving up, or their absence */
-	uint32_t whole_ids[FORECAST_REPLICAS_MAX]; /* replicas that had every write then */
+	size_t unpauses; /* attempts at CLIENT UNPAUSE during the rollback, answered or not */
+	uint32_t whole_ids[FORECAST_REPLICAS_MAX]; /* replicas with every write after DRAIN */
 	size_t whole_count;
-	int64_t linked_ms; /* since when all follow it; 0: not yet */
-	int64_t taken_ms;  /* a Sentinel knows that it is master; 0: none yet */
-	bool led;          /* the one that leads lists it as well */
+	int64_t linked_ms; /* since when all nodes replicate from the new master; 0: not yet */
+	int64_t taken_ms;  /* when a Sentinel first reported the promotion; 0: not yet */
+	bool led;          /* the leader lists the new master too */
 	struct switch_leader leaders[SWITCH_LEADERS_MAX];
 	size_t leader_count;
 	struct switch_other others[FORECAST_REPLICAS_MAX];
 	size_t other_count;
-	bool planned; /* the chosen replica can be promoted, and what it takes is known */
+	bool planned; /* the chosen replica can be promoted, and `target` is complete */
 	struct switch_target target;
-	char unwritten[120]; /* why the old master's file still says master */
+	char unwritten[120]; /* why CONFIG REWRITE failed at the old master */
 	struct switch_recall recall;
-	int64_t asked_ms; /* a Sentinel answered */
+	int64_t asked_ms; /* when SENTINEL FAILOVER was last answered, or timed out */
 	bool saw_two;     /* different replicas were promoted */
-	bool ask_unheard; /* SENTINEL FAILOVER had no reply, and may still be read */
-	bool orphaned;    /* it is gone, and no other one took it on */
-	uint32_t hung_id; /* one that was asked before, and may go on with it; 0: none */
+	bool ask_unheard; /* SENTINEL FAILOVER had no reply, and may still run */
+	bool orphaned;    /* the leader is gone, and no other Sentinel has replaced it */
+	uint32_t hung_id; /* an earlier leader that hangs and may resume its failover; 0: none */
 	int64_t other_asked_ms;
-	bool in_doubt; /* given up, and who is master may change all the same */
+	bool in_doubt; /* aborted, but the master may still change */
 	enum fence_state fence;
-	bool keeps_fence;    /* given up while a Sentinel may still promote a replica */
-	int64_t outdated_ms; /* when a Sentinel last took a candidate for a master; 0: never */
+	bool keeps_fence;    /* aborted while a Sentinel may still promote a replica */
+	int64_t outdated_ms; /* when a Sentinel last listed a candidate as a master; 0: never */
 };
 
 /* --- switchover.c --- */
-/* What waits at the master would be lost if it went on there. */
+/* True while the old master must stay paused, because the waiting writes would be lost there. */
 bool switchover_holds_writes(const struct switchover *s);
-/* Writes the command of a stage. False: the stage only waits, or has several commands. */
+/* Writes the command of a stage. Returns false if the stage only waits, or has several commands. */
 bool switchover_command(const struct action *a, const struct model *m, enum switch_stage stage,
 			struct action_command *out);
 
-/* Nothing is different from before for the moment only any more. */
+/* True if replica-priority and failover-timeout have their original values everywhere. */
 bool switchover_is_tidy(const struct switchover *s);
 
 /* --- switchover_fence.c --- */
@@ -151,15 +153,15 @@ void switch_fence_brief(struct action *a, const struct model *m);
 void switch_fence_brief_command(struct action *a, const struct model *m, bool back);
 /* Decides whether the old master is fenced, and for how many replicas. */
 void switch_fence_plan(struct action *a, const struct model *m);
-/* False: the master has another number of replicas by now. */
+/* False if the master's number of replicas has changed since the fence was planned. */
 bool switch_fence_still_fits(const struct action *a, const struct model *m);
-/* Hands out the command that raises or lowers the fence, when it is due. */
+/* Writes the command that raises or lowers the fence. Returns false if none is due. */
 bool switch_fence_next(struct action *a, struct action_command *out);
 void switch_fence_replied(struct action *a, enum fence_state sent_in, enum answer answer,
 			  const char *text, int64_t now_ms);
 
 /* --- switchover_leader.c --- */
-/* No client depends on the one that leads. */
+/* True if no client depends on the leader to find the master. */
 bool switch_leader_is_alone(struct switchover *s);
 void switch_leader_choose(struct action *a, const struct model *m, const struct group *g);
 
@@ -169,72 +171,79 @@ void switchover_wait_for_moment(struct action *a, const struct model *m, const s
 
 /* --- switchover_others.c: the replicas that are not promoted --- */
 void switch_others_list(struct switchover *s, const struct model *m, const struct group *g);
-/* The next one that has to be told whom to follow. */
+/* Writes REPLICAOF for the next replica that needs it. Returns false if none does. */
 bool switch_others_next(struct switchover *s, const struct model *m, struct action_command *out);
 
 /* --- switchover_answers.c --- */
-/* What has become of the old master's standing order. */
+/* Updates the switchover from the state of the old master's standing order. */
 void switchover_note_order(struct action *a, int64_t now_ms);
 
 /* --- switchover_say.c --- */
-/* "; 127.0.0.1:6381 may still have ...", of whatever was to be for the moment only; "" when all is as before. */
+/* Formats the temporary settings that are not restored, as "; 127.0.0.1:6381 may still have ...".
+ * Writes "" if all are restored. */
 void switchover_say_left(const struct action *a, const struct model *m, char *out, size_t size);
 
-/* --- switchover_wait.c: goes on to the next stage when what this one waits for has come --- */
-/* Starts the first stage, and makes redoubt's own choice of a replica. Later calls do nothing. */
+/* --- switchover_wait.c: enters the next stage when the current one is complete --- */
+/* Starts the first stage, and lets redoubt choose a replica if that helps. Later calls do
+ * nothing. */
 void switchover_begin(struct action *a, const struct model *m, const struct group *g,
 		      int64_t now_ms);
-/* g is NULL when no Sentinel watches the set any more. */
+/* Checks the current stage against the model. g is NULL if no Sentinel monitors the group any
+ * more. */
 void switchover_look(struct action *a, const struct model *m, const struct group *g,
 		     int64_t now_ms);
 
-/* --- switchover_promotion.c: the same from the Sentinel's answer on --- */
+/* --- switchover_promotion.c: the stages after SENTINEL FAILOVER --- */
 void switchover_wait_for_promotion(struct action *a, const struct model *m, const struct group *g,
 				   int64_t now_ms);
 void switchover_wait_for_names(struct action *a, const struct model *m, const struct group *g,
 			       int64_t now_ms);
-/* Whether the Sentinel that leads lists the new master by now. */
+/* Records whether the leader lists the new master yet. */
 void switchover_note_led(struct action *a, const struct model *m, const struct group *g);
 
-/* --- switchover_recall.c: has the Sentinel that was asked give up, or come to its end --- */
-/* v: of the Sentinel that was asked, or NULL. */
+/* --- switchover_recall.c: makes the leader abort or end its failover early --- */
+/* v is the leader's view of the group, or NULL. */
 void switch_recall_plan(struct switch_recall *r, const struct sentinel_view *v);
 void switch_recall_begin(struct switch_recall *r, const struct sentinel_view *v);
 void switch_recall_end_soon(struct switch_recall *r, const struct sentinel_view *v);
 void switch_recall_command(const struct action *a, int64_t timeout_ms, struct action_command *out);
-/* Its command that is due, or its way back. */
+/* Writes the command that shortens or restores the timeout. Returns false if none is due. */
 bool switch_recall_next(struct action *a, int64_t now_ms, struct action_command *out);
 void switch_recall_replied(struct switch_recall *r, enum answer answer, const char *text,
 			   int64_t now_ms);
-/* "; 127.0.0.1:26379 may still have ..."; "" when all is as before. */
+/* Formats "; 127.0.0.1:26379 may still have ...", or "" if the timeout is restored. */
 void switch_recall_say_left(const struct action *a, const struct model *m, char *out, size_t size);
 
 /* --- switchover_target.c --- */
-/* Plans which priorities must change so that the Sentinel asked chooses the selected replica. False
- * and the action blocked: it cannot be promoted. */
+/* Plans the priority changes that make the leader choose the selected replica. If that replica
+ * cannot be promoted, blocks the action and returns false. */
 bool switch_target_plan(struct action *a, const struct model *m, const struct group *g,
 			struct switch_target *t);
-/* Chooses one itself where the Sentinel's choice would cost clients a second: it looks at the replicas at different times,
- * and takes one that it has just looked at. */
+/* Chooses a replica if the operator did not, and either one replica is nearer or the leader polls
+ * the replicas at different times. In the second case the leader's own choice would cost clients a
+ * second, because it takes a replica that it has just polled. */
 void switch_target_choose(struct action *a, const struct model *m, const struct group *g);
-/* When that Sentinel last looked at the replicas between which nothing but their data decides, or at the chosen one: first
- * and last of these looks. False: not known. */
+/* Finds when the Sentinel last polled the chosen replica or, without a choice, each candidate of
+ * the best priority. Sets the earliest and the latest of these times. Returns false if none is
+ * known. */
 bool switch_target_looks(const struct model *m, const struct group *g,
 			 const struct sentinel_view *v, const struct switch_target *t,
 			 int64_t *first_ms, int64_t *last_ms);
-/* The Sentinel chooses after all. */
+/* Leaves the choice to the Sentinel, and starts to restore the priorities. */
 void switch_target_drop(struct switch_target *t, int64_t now_ms);
-/* By the data of the Sentinel asked no other one can be chosen. */
+/* True if, by that Sentinel's data, it can choose only the target replica. */
 bool switch_target_is_seen_by(const struct model *m, const struct group *g,
 			      const struct sentinel_view *v, const struct switch_target *t);
 bool switch_target_is_seen(const struct action *a, const struct model *m, const struct group *g,
 			   const struct switch_target *t);
-/* Of one that is back its own word tells whether the Sentinel had its file written before that. */
+/* Checks by ROLE whether a Sentinel had a replica rewrite its configuration file before the
+ * replica's priority was restored. */
 void switch_target_look(struct switch_target *t, const struct model *m);
-/* The next change that is due, or its way back: its command, index and SWITCH_ stage. */
+/* Writes the next command that changes or restores a priority, with its SWITCH_ tag and its index
+ * in `changes`. Returns false if none is due. */
 bool switch_target_next(struct switch_target *t, int64_t now_ms, struct action_command *out,
 			enum switch_stage *stage, size_t *change);
-/* False: a change was refused. */
+/* Handles the reply to such a command. Returns false if setting a temporary priority failed. */
 bool switch_target_replied(struct switch_target *t, enum switch_stage stage, size_t change,
 			   enum answer answer, const char *text, int64_t now_ms);
 bool switch_target_is_set(const struct switch_target *t);
@@ -242,7 +251,8 @@ void switch_target_put_back(struct switch_target *t, int64_t now_ms);
 bool switch_target_is_back(const struct switch_target *t);
 void switch_target_command(const struct priority_change *c, int64_t priority,
 			   struct action_command *out);
-/* "; 127.0.0.1:6381 still has replica-priority 1 (was 100)"; "" when all is as before. */
+/* Formats "; 127.0.0.1:6381 may still have replica-priority 1, it was 100", or "" if all priorities
+ * are restored. */
 void switch_target_say_left(const struct switch_target *t, const struct model *m, char *out,
 			    size_t size);
 

@@ -1,32 +1,36 @@
-/* Another master for a plain set, where no Sentinel does it: the commands, one after the other, each verified before the
- * next one. Five ways:
+/* Promotes a replica in standalone replication, where no Sentinel does. Each command is verified
+ * before the next one is sent. There are five methods:
  *
- *   PAUSE     the master answers. CLIENT PAUSE there, wait until the replica has every byte, have the old master follow it
- *             and close its clients' connections (step_down.h: it takes no write any more, even if the pause ends),
- *             REPLICAOF NO ONE at the replica, CLIENT UNPAUSE. For a moment each follows the other, and nobody is master;
- *             there are never two
- *   HANDOVER  the same by FAILOVER, where our user lacks a permission or a pause may not end by itself. Clients that wait
- *             are told UNBLOCKED
- *   DEAD      it does not. All are asked once more whether they reach it, then REPLICAOF NO ONE at the replica
- *   ORPHANED  nobody is master, since PAUSE was broken off in that moment: REPLICAOF NO ONE at the one that the
- *             others follow still
- *   EMPTIED   the master came back without its data: REPLICAOF NO ONE at a replica that still has it
+ *   PAUSE     The master answers. Pause its writes, and wait until the replica has every byte. Make
+ *             the old master a replica and disconnect its clients (step_down.h), so that it refuses
+ *             writes even if the pause ends. Send REPLICAOF NO ONE to the replica, then CLIENT
+ *             UNPAUSE. For a moment each replicates from the other and there is no master; there
+ *             are never two.
+ *   HANDOVER  The same with the FAILOVER command, if our user lacks a permission or the server's
+ *             pause may never expire. Waiting clients get UNBLOCKED.
+ *   DEAD      The master does not answer. Check again that no replica reaches it, then send
+ *             REPLICAOF NO ONE to the candidate.
+ *   ORPHANED  There is no master, because the method PAUSE was interrupted. Send REPLICAOF NO ONE
+ *             to the node that the others still replicate from.
+ *   EMPTIED   The master restarted without its data. Send REPLICAOF NO ONE to a replica that still
+ *             has the data.
  *
- * Then the other replicas are pointed at the new master: they would stay below the old one for ever.
+ * The other replicas are then pointed at the new master; otherwise they would keep replicating from
+ * the old one.
  *
- * Pure: it is told of replies and of the model's changes, and says which command is due where. */
+ * These functions do no I/O. They receive replies and the model, and return the next command. */
 #ifndef ACTION_TAKEOVER_H
 #define ACTION_TAKEOVER_H
 
 #include "action/action.h"
 #include "forecast/takeover.h"
 
-/* Makes it the action's plan. */
+/* Chooses the method, and creates the action's plan. */
 void takeover_plan(struct action *a, const struct model *m, const struct group *g,
 		   const struct takeover *of);
-/* Each command with its node, and what it means for writes, for the sheet. */
+/* Adds each command with its node, and the effect on writes, to the dialog. */
 void takeover_brief(struct action *a, const struct model *m, int64_t now_ms);
-/* As in struct action_kind. */
+/* Implement the callbacks of struct action_kind. */
 int takeover_ask(const struct action *a, size_t questions, const char *word, uint32_t *node_id,
 		 char argv[ACTION_ASK_ARGV][NAME_BYTES]);
 bool takeover_next(struct action *a, const struct model *m, int64_t now_ms,
@@ -35,11 +39,11 @@ void takeover_replied(struct action *a, const struct model *m, size_t index, enu
 		      const char *text, int64_t now_ms);
 bool takeover_stop(struct action *a, int64_t now_ms);
 void takeover_progress(const struct action *a, struct journal *j);
-/* True if the old master takes part, and no write is to be lost. */
+/* True if the method involves the old master and is meant to lose no write. */
 bool takeover_is_graceful(const struct action *a);
-/* The steps so far, and the end of it. */
+/* Shows the completed steps in the dialog, and ends the action after the last one. */
 void takeover_follow(struct action *a, const struct model *m, int64_t now_ms);
-/* For how long writes waited, as its closing line says; FACT_UNKNOWN. */
+/* Returns how long writes waited, as reported in the closing line, or FACT_UNKNOWN. */
 int64_t takeover_waited_ms(const struct action *a);
 
 #endif
