@@ -1,11 +1,12 @@
-/* What a command of on-alert finds in its environment: docs/alerts.md has the names. */
+/* Builds the environment of the on-alert command. docs/alerts.md lists the variables. */
 #ifndef APP_ALERT_ENV_H
 #define APP_ALERT_ENV_H
 
 #include "config/options.h"
 #include "headline/alert_book.h"
 
-/* That of redoubt, without what may be a password, and with the message. Ends with NULL. since_wall_ms: 0 unknown. */
+/* Returns a NULL-terminated copy of redoubt's environment, without the variables that may hold a
+ * password, and with the alert's variables added. since_wall_ms is 0 if unknown. */
 char **alert_env_new(const struct alert_message *message, int64_t since_wall_ms,
 		     const struct options *o);
 void alert_env_free(char **env);

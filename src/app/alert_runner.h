@@ -1,4 +1,5 @@
-/* Runs a program in processes of their own: a few at once, killed when they take too long. Nothing here waits but the end. */
+/* Runs alert commands as child processes, a few at a time, and kills those that exceed the timeout.
+ * Only alert_runner_free blocks. */
 #ifndef APP_ALERT_RUNNER_H
 #define APP_ALERT_RUNNER_H
 
@@ -6,18 +7,19 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* failure: why it failed, with the last line that it printed; NULL: it worked. */
+/* `failure` is the reason with the command's last line of output, or NULL on success. */
 typedef void alert_ended(void *owner, uint32_t number, const char *failure);
 
 struct alert_runner;
-/* The loop is the default one: only that learns when processes end. */
+/* `loop` must be libev's default loop, because only that loop reports the exit of children. */
 struct alert_runner *alert_runner_new(struct ev_loop *loop, int64_t timeout_s, alert_ended *ended,
 				      void *owner);
-/* Who still runs has a moment to finish, and is killed then. */
+/* Gives running commands two seconds to finish, and then kills them. */
 void alert_runner_free(struct alert_runner *r);
 
 bool alert_runner_has_room(const struct alert_runner *r);
-/* argv and env as in execve. False with errno: no process could be started, and ended is not called. */
+/* argv and env are as for execve. If no process can be started, sets errno and returns false; the
+ * callback is not called then. */
 bool alert_runner_start(struct alert_runner *r, uint32_t number, const char *path,
 			char *const *argv, char *const *env);
 

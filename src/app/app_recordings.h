@@ -1,4 +1,5 @@
-/* What the program writes down of what it learns: --record, and the history that nobody has to ask for. */
+/* Opens and closes the session's two recordings: the file of --record, and the automatic
+ * history. */
 #ifndef APP_APP_RECORDINGS_H
 #define APP_APP_RECORDINGS_H
 
@@ -7,13 +8,15 @@
 struct app;
 struct demo;
 
-/* --record. False, with the exit status set and the reason said: the file cannot be written. */
+/* Opens the file of --record. On failure, prints the reason, sets the exit status and returns
+ * false. */
 bool app_record_open(struct app *app);
-/* The file was renamed: what comes from now on is a recording of its own at the old path. */
+/* If the file was renamed, as by log rotation, starts a new recording at the original path. */
 void app_record_reopen(struct app *app);
-/* The history, and what it has of the targets, which are known by now. Without one redoubt goes on. */
+/* Opens the history and loads the previous session. The targets must be known by now. If there is
+ * no history, redoubt continues without it. */
 void app_history_open(struct app *app, const struct demo *demo);
-/* Says once when one of them ends. */
+/* Reports once when a recording has stopped because of an error. */
 void app_recordings_tick(struct app *app);
 void app_recordings_close(struct app *app);
 

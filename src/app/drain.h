@@ -1,12 +1,12 @@
-/* Empties a machine: every master on it is moved to a replica elsewhere, one after the other, each by
- * the safe form of the failover action; and later brings them home. Needs no screen.
+/* Drains a host: switches each of its masters over to a replica on another host, one at a time,
+ * with the graceful mode of the failover action. Can move the masters back later. Needs no screen.
  *
- *   d = drain_open(app, host, why, sizeof(why));   the plan; nothing is sent
- *   drain_start(app);                              once the operator has agreed
- *   ... d->state, d->moves, until !drain_is_moving(app); then d->outcome and d->verdict
+ *   d = drain_open(app, host, why, sizeof(why));   makes the plan; sends nothing
+ *   drain_start(app);                              after the operator has confirmed
+ *   ... read d->state and d->moves until !drain_is_moving(app), then d->outcome and d->verdict
  *
- * It goes on by itself from the loop (app_actions_follow). One at a time: another one that is opened
- * takes the place of the last, unless that one is moving. */
+ * The event loop advances the drain (app_actions_follow). There is one drain at a time: opening a
+ * new one replaces the previous one, unless that is still running. */
 #ifndef APP_DRAIN_H
 #define APP_DRAIN_H
 
@@ -18,40 +18,42 @@ struct app;
 enum drain_state {
 	DRAIN_PLANNED,
 	DRAIN_MOVING,
-	DRAIN_DONE,    /* all that could be moved was */
-	DRAIN_STOPPED, /* by the operator: after the move that was under way */
-	DRAIN_FAILED,  /* a move failed: nothing was tried after it */
+	DRAIN_DONE,    /* every movable master was moved */
+	DRAIN_STOPPED, /* the operator stopped it after the running switchover */
+	DRAIN_FAILED,  /* a switchover failed, and no further one was tried */
 };
 
 enum drain_stage {
 	MOVE_WAITS,
-	MOVE_BLOCKED, /* cannot be moved: text says why. The others are */
+	MOVE_BLOCKED, /* cannot be moved, for the reason in `text`; the others proceed */
 	MOVE_RUNS,
 	MOVE_DONE,
 	MOVE_FAILED,
-	MOVE_LEFT, /* not tried any more */
+	MOVE_LEFT, /* skipped because the drain ended early */
 };
 
 struct drain_move {
 	uint32_t deployment_id, group_id;
-	uint32_t from_id, to_id; /* nodes; to_id 0: none */
+	uint32_t from_id, to_id; /* node ids; to_id is 0 if there is no candidate */
 	struct endpoint from, to;
-	size_t
-	    choices; /* among so many the Sentinels may choose: all are elsewhere; 0: it is to_id */
-	char name[NAME_BYTES]; /* the group's */
+	/* Number of replicas, all on other hosts, that the Sentinels may choose from; 0: only
+	 * to_id. */
+	size_t choices;
+	char name[NAME_BYTES]; /* of the replication group */
 	enum drain_stage stage;
 	bool nearest; /* to_id is preferred to an equal replica that is farther away */
-	bool worse; /* not moved: with the new master clients would lose keys or could not write */
-	int64_t due_ms; /* when its turn came; it begins once its nodes were polled after any gap */
+	/* Not moved, because clients would lose keys or could not write at the new master. */
+	bool worse;
+	int64_t due_ms; /* when its turn came; it starts only after a current poll of its nodes */
 	int64_t began_ms, ended_ms;
-	struct action *action; /* while it runs; owned by the app */
-	size_t written;    /* so many members were looked at, whether to write down their role */
-	bool unwritten;    /* the old master's file does not have it yet */
-	char text[240];    /* why not, how far it is, or what became of it */
-	char warning[240]; /* of one that is done: what is left to do by hand; "" */
+	struct action *action; /* the running action, owned by the app */
+	size_t written;        /* members checked so far for a due CONFIG REWRITE */
+	bool unwritten;        /* the old master's configuration file still has its old role */
+	char text[240];        /* the obstacle, the progress or the outcome */
+	char warning[240];     /* manual work left after the switchover, or "" */
 };
 
-/* A master that was moved, and where it was at first. */
+/* A master that was moved, with its original address. */
 struct drain_away {
 	uint32_t deployment_id, group_id;
 	struct endpoint home, now;
@@ -59,46 +61,48 @@ struct drain_away {
 };
 
 struct drain {
-	char host[ENDPOINT_HOST_BYTES]; /* what the operator types to agree */
-	bool homeward;                  /* masters of before come back to it */
+	char host[ENDPOINT_HOST_BYTES]; /* the operator types this name to confirm */
+	bool homeward;                  /* moves the original masters back to the host */
 	enum drain_state state;
 	bool stopping;
 	struct drain_move *moves;
 	size_t count, movable, done;
-	char outcome[240]; /* "3 of 4 masters moved"; "" until it ends */
-	/* Of all hosts that were emptied since redoubt started; handed on from one to the next. */
+	char outcome[240]; /* "3 of 4 masters moved"; "" until the drain ends */
+	/* The masters moved off any host since redoubt started. Each drain inherits this list. */
 	struct drain_away *away;
 	size_t away_count, away_cap;
-	/* Can the host be rebooted, and is it back? Looked at again every second. */
+	/* Whether the host can be rebooted, and whether it is back. Updated every second. */
 	struct host_verdict verdict;
 	size_t nodes, nodes_back;
-	char waits[STOP_TEXT_BYTES]; /* the first node that is not back, and why */
-	bool was_away, back;         /* since the drain */
-	int64_t changed_ms;          /* when it was planned, or ended */
+	char waits[STOP_TEXT_BYTES]; /* the first node that is not back, and the reason */
+	bool was_away, back;         /* the host went down after the drain; it has returned */
+	int64_t changed_ms;          /* when the drain was planned, or ended */
 	int64_t looked_ms;
 	bool busy;
 };
 
-/* Both: NULL with the reason in why; else the plan, also when nothing in it can be moved. */
+/* Returns the plan, even if no master can be moved, or NULL with the reason in `why`. */
 struct drain *drain_open(struct app *app, const char *host, char *why, size_t size);
-/* The masters that were moved away from there go back. */
+/* Like drain_open, but plans to move back the masters that were moved off the host. */
 struct drain *drain_open_home(struct app *app, const char *host, char *why, size_t size);
-/* How many they are. */
+/* Returns the number of masters that were moved off the host. */
 size_t drain_away_from(const struct app *app, const char *host);
-/* False with the reason in outcome. Each move is planned anew when its turn comes. */
+/* Returns false if there is no plan with a movable master. Each switchover is planned again when
+ * its turn comes. */
 bool drain_start(struct app *app);
-/* Masters stay there, and each because clients would lose keys or could not write with its replica. */
+/* True if masters remain on the host, all of them because clients would lose keys or could not
+ * write at the replica. */
 bool drain_would_be_worse(const struct drain *d);
-/* After the move that is under way. */
+/* Stops the drain after the running switchover. */
 void drain_stop(struct app *app);
 bool drain_is_moving(const struct app *app);
 void drain_follow(struct app *app);
-/* Judges the host now, instead of at the next second. */
+/* Checks the host now instead of at the next second. */
 void drain_judge(struct app *app);
-/* The program ends: says on standard error how far it came. */
+/* At exit, prints the progress of an unfinished drain to standard error. */
 void drain_leave(const struct app *app);
 void drain_free(struct app *app);
-/* What its sheet says now. */
+/* Fills the drain's dialog with its current state. */
 void drain_fill_sheet(const struct app *app, struct sheet *s);
 
 #endif

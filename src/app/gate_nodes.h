@@ -1,4 +1,5 @@
-/* The nodes that --ok-to-stop and --wait-ready are about: addresses and hosts, with commas between them. */
+/* Resolves the argument of --ok-to-stop and --wait-ready, a comma-separated list of addresses and
+ * hosts, to nodes. */
 #ifndef APP_GATE_NODES_H
 #define APP_GATE_NODES_H
 
@@ -9,17 +10,18 @@ struct gate_seen {
 	struct endpoint addr;
 };
 
-/* Starts as all zeros. */
+/* Initialize with zeros. */
 struct gate_nodes {
-	uint32_t *ids; /* each once */
+	uint32_t *ids; /* without duplicates */
 	size_t count, cap;
-	bool has_host;                     /* a name stands for all nodes of a host */
-	char missing[ENDPOINT_TEXT_BYTES]; /* the first name that no deployment lists; "": none */
-	struct gate_seen *seen;            /* at earlier calls */
+	bool has_host;                     /* at least one name is a host, not an address */
+	char missing[ENDPOINT_TEXT_BYTES]; /* the first name that matches no node, or "" */
+	struct gate_seen *seen;            /* nodes found by earlier calls */
 	size_t seen_count, seen_cap;
 };
 
-/* Looks the names up anew. A host stands for all nodes on it, also for one that was there at an earlier call. */
+/* Resolves the names again. A host stands for all its nodes, including those that only an earlier
+ * call found. */
 void gate_nodes_find(const struct model *m, const char *names, struct gate_nodes *nodes);
 void gate_nodes_free(struct gate_nodes *nodes);
 

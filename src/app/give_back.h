@@ -1,12 +1,14 @@
-/* Gives the kept writes of an old master to the new one, or saves them to a file, or throws them away. Needs no screen.
+/* Gives an old master's lost writes back to the new master, saves them to a file, or discards them.
+ * Needs no screen.
  *
- *   g = give_back_open(app, set, why, sizeof(why));        looks at the new master; nothing is changed
- *   ... until g->stage is GIVE_PLANNED: g->plan says what can be given back
- *   give_back_start(app);                                  once the operator has agreed
- *   ... until !give_back_is_busy(app): g->outcome says how it went
+ *   g = give_back_open(app, set, why, sizeof(why));   queries the new master; changes nothing
+ *   ... until g->stage is GIVE_PLANNED: g->plan lists the writes that can be given back
+ *   give_back_start(app);                             after the operator has confirmed
+ *   ... until !give_back_is_busy(app): g->outcome has the result
  *
- * The loop does the work, and there is one give-back at a time. Afterwards each key either is exactly what the old master
- * would hold by now, or is untouched and listed in the plan. */
+ * The event loop does the work, and there is one give-back at a time. Afterwards each key either
+ * has exactly the value that it would have at the old master, or is untouched and listed in the
+ * plan. */
 #ifndef APP_GIVE_BACK_H
 #define APP_GIVE_BACK_H
 
@@ -18,12 +20,12 @@
 struct give_back_work;
 
 enum give_stage {
-	GIVE_LOOKING, /* finds out what the new master has changed since */
-	GIVE_BLOCKED, /* cannot be done now: outcome says why */
+	GIVE_LOOKING, /* finds the keys that the new master has changed */
+	GIVE_BLOCKED, /* not possible now; `outcome` has the reason */
 	GIVE_PLANNED, /* waits for the operator */
 	GIVE_RUNS,
-	GIVE_STOPPED, /* between two transactions; can be continued */
-	GIVE_FAILED,  /* something went wrong; can be continued as well */
+	GIVE_STOPPED, /* stopped between two transactions; can be resumed */
+	GIVE_FAILED,  /* ended with an error; can also be resumed */
 	GIVE_DONE,
 };
 
@@ -31,48 +33,50 @@ enum give_form { GIVE_TO_MASTER, GIVE_TO_FILE, GIVE_TO_NOBODY, GIVE_FORMS };
 
 struct give_back {
 	struct app *app;
-	uint32_t set_id; /* id of the set at the keeper */
+	uint32_t set_id; /* id of the kept_set */
 	enum give_stage stage;
 	enum give_form form;
-	char name[NAME_BYTES]; /* the set's name, which the operator types to agree */
+	char name[NAME_BYTES]; /* the set's name, which the operator types to confirm */
 	struct endpoint from, to;
 	struct plan *plan;  /* NULL until GIVE_PLANNED */
-	bool is_lost;       /* the writes are gone: only that news can be dismissed */
-	char unproven[200]; /* why the new master's changes are not all known; "": they are */
-	/* Writes: that the plan could give back; that were given back since; that were given back before it was made. */
+	bool is_lost;       /* the writes are gone; the operator can only dismiss the report */
+	char unproven[200]; /* why some of the new master's changes are unknown, or "" */
+	/* Numbers of writes: that the plan can give back, that were given back under this plan, and
+	 * that were given back before it was made. */
 	size_t planned, given, before;
 	char refused[160]; /* the new master's error for the first refused write */
-	char *directory;   /* where to save; NULL: the current one */
-	struct buf
-	    files[2]; /* the paths of the safe file and of the one to review; empty: not written */
-	size_t page;  /* of the keys in the dialog */
+	char *directory;   /* where to save; NULL: the working directory */
+	/* Paths of the file with safe writes and of the file to review; empty if not written. */
+	struct buf files[2];
+	size_t page; /* current page of keys in the dialog */
 	struct buf outcome;
 	bool stopping;
-	bool left; /* its sheet was closed while it ran */
+	bool left; /* the dialog was closed while the give-back ran */
 	struct give_back_work *work;
 };
 
-/* Opens the give-back of a set, or returns it if it runs already. NULL with the reason in why. */
+/* Opens the give-back of a set, or returns it if it is already running. Returns NULL with the
+ * reason in `why`. */
 struct give_back *give_back_open(struct app *app, const struct kept_set *s, char *why, size_t size);
-/* Chooses what to do with the writes. Does nothing while something is being done. */
+/* Chooses what to do with the writes. Has no effect while the give-back is busy. */
 void give_back_choose(struct app *app, enum give_form form);
-/* Starts, or continues what was stopped. False: it cannot be done now. */
+/* Starts or resumes the give-back. Returns false if that is not possible now. */
 bool give_back_start(struct app *app);
 /* Stops before the next transaction. */
 void give_back_stop(struct app *app);
 bool give_back_is_busy(const struct app *app);
 void give_back_tick(struct app *app);
-/* Closes the sheet. A give-back that runs goes on, any other is freed. */
+/* Closes the dialog. A running give-back continues; any other is freed. */
 void give_back_close(struct app *app);
-/* Frees it even if it runs: the program ends. */
+/* Frees the give-back at exit, even if it is running. */
 void give_back_free(struct app *app);
 
-/* Returns how many writes are left to the operator. */
+/* Returns the number of writes that the operator has to handle manually. */
 size_t give_back_left(const struct give_back *g);
 
 /* give_back_sheet.c */
 void give_back_fill_sheet(const struct app *app, struct sheet *s);
-/* Adds a page of the keys with what happens to each. */
+/* Adds one page of keys to the dialog, with the result for each key. */
 void give_back_add_keys(const struct give_back *g, struct sheet *out);
 /* Shows the next or the previous page of keys. */
 void give_back_turn_page(struct app *app, int step);

@@ -1,7 +1,9 @@
-/* The guard of a switchover: a second process of this program, started with exec in a session of its own.
+/* The guard of a switchover: a second process of this program, started with exec in a session of
+ * its own.
  *
- * It writes and locks the journal, so that redoubt's loop never waits for the disk, and it keeps the standing order's
- * connection open. If redoubt dies, hangs or gives up, the guard runs the recovery and logs the outcome. */
+ * It writes and locks the journal, so that redoubt's loop never waits for the disk, and it keeps
+ * the standing order's connection open. If redoubt dies, hangs or gives up, the guard runs the
+ * recovery and logs the outcome. */
 #ifndef APP_GUARD_H
 #define APP_GUARD_H
 
@@ -14,14 +16,14 @@
 
 struct guard;
 
-/* Everything is borrowed for the call of guard_start. */
+/* The pointers need to be valid only during guard_start. */
 struct guard_job {
 	const struct journal *journal;
 	const struct link_config *routes; /* one for each node of the journal */
 	struct tls_options tls;
 	int64_t timeout_ms;
-	const char
-	    *stored_path; /* of a repair: the file to lock, or "" for none; NULL: write a new one */
+	/* For a repair, the journal file to lock, or "" for none; NULL: write a new file. */
+	const char *stored_path;
 	const char *log_path; /* NULL: guard.log beside the journals */
 	const char *operator_name;
 };
@@ -29,33 +31,34 @@ struct guard_job {
 enum guard_state {
 	GUARD_STARTING,
 	GUARD_READY,
-	GUARD_NO_JOURNAL, /* it runs, but could not write the journal */
-	GUARD_FAILED,     /* it does not run */
+	GUARD_NO_JOURNAL, /* the guard runs, but could not write the journal */
+	GUARD_FAILED,     /* the guard does not run */
 	GUARD_BUSY,       /* another guard works on the same servers */
 };
 
 enum guard_verdict {
 	GUARD_WAIT,
-	GUARD_FINISHED,  /* nothing is left: the journal is deleted */
-	GUARD_TAKE_OVER, /* the guard goes on with the recovery */
+	GUARD_FINISHED,  /* nothing is left to do: the guard deletes the journal */
+	GUARD_TAKE_OVER, /* the guard continues the recovery */
 	GUARD_LEAVE,     /* the journal stays for another repair */
 };
 
-/* Notes how the program was started. Without this call there is no guard. */
+/* Records how the program was started. Without this call, no guard can be started. */
 void guard_set_program(const char *argv0);
 /* The main function of the guard. Returns its exit status. */
 int guard_main(void);
 
-/* ready: called from the loop, once, when the state is no longer GUARD_STARTING. */
+/* Starts the guard. The loop calls `ready` once, when the state is no longer GUARD_STARTING. */
 struct guard *guard_start(struct ev_loop *loop, const struct guard_job *job,
 			  void (*ready)(void *owner), void *owner);
 enum guard_state guard_state(const struct guard *g);
-/* The reason for a state other than GUARD_READY. */
+/* Returns the reason for a state other than GUARD_READY. */
 const char *guard_why(const struct guard *g);
-/* Sends the progress if it has changed, and once a second. order_fd: the connection of a standing order that holds, or -1. */
+/* Sends the progress to the guard if it has changed, and at least once a second. order_fd is the
+ * connection of an active standing order, or -1. */
 void guard_update(struct guard *g, const struct journal_progress *progress, bool order_holds,
 		  int order_fd);
-/* Tells the guard how to go on, and frees g. NULL is legal. */
+/* Sends the verdict to the guard, and frees g. Accepts NULL. */
 void guard_end(struct guard *g, enum guard_verdict verdict);
 
 #endif

@@ -1,5 +1,6 @@
-/* What redoubt and its guard send each other. Both are the same program, so structures go as they are. Passwords go over this
- * connection only, never into an argument, the environment or the journal. */
+/* The messages between redoubt and its guard. Both are the same program, so structures are sent as
+ * raw bytes. Passwords travel only over this connection, never in an argument, the environment or
+ * the journal. */
 #ifndef APP_GUARD_PROTOCOL_H
 #define APP_GUARD_PROTOCOL_H
 
@@ -10,12 +11,13 @@
 #include "net/socks.h"
 
 #define GUARD_HEARTBEAT_MS 1000
-#define GUARD_SILENCE_MS   10000 /* after that the guard takes over from a redoubt that hangs */
+#define GUARD_SILENCE_MS   10000 /* after this long without a message, the guard takes over */
 
-/* The first message: its length as a size_t, and then what guard_job_encode writes. */
+/* Encodes the job. The first message is the length of this encoding, as a size_t, and the
+ * encoding. */
 void guard_job_encode(const struct guard_job *job, struct buf *out);
 
-/* A job as the guard has it. Its strings point into the message. */
+/* A job as decoded by the guard. Its strings point into the message. */
 struct guard_setup {
 	struct guard_job job;
 	struct journal journal;
@@ -24,7 +26,7 @@ struct guard_setup {
 	struct tls_context *tls;
 };
 
-/* False with the reason in err. Free with guard_setup_done in either case. */
+/* Returns false with the reason in err. Free with guard_setup_done in either case. */
 bool guard_setup_decode(struct guard_setup *setup, const char *data, size_t len, struct buf *err);
 void guard_setup_done(struct guard_setup *setup);
 
@@ -38,8 +40,8 @@ struct guard_reply {
 struct guard_update {
 	enum guard_verdict verdict;
 	struct journal_progress progress;
-	bool
-	    order_holds; /* the standing order's connection, which comes with one update, must stay open */
+	/* Keep the standing order's connection open; one update passes its descriptor. */
+	bool order_holds;
 };
 
 #endif

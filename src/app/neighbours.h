@@ -1,5 +1,6 @@
-/* Asks the other redoubts of this user on this machine which writes of old masters they know of, so that all report the
- * same. They answer through their sockets (kept_door.h), and the answers go to kept_elsewhere.h. */
+/* Polls the other redoubts of this user on this host for the lost writes that they know of, so that
+ * all report the same. They reply through their sockets (kept_door.h), and kept_elsewhere.h handles
+ * the replies. */
 #ifndef APP_NEIGHBOURS_H
 #define APP_NEIGHBOURS_H
 
@@ -9,9 +10,10 @@ struct app;
 struct neighbours;
 
 struct neighbours *neighbours_new(struct app *app);
-/* NULL is legal in each of these. */
+/* These functions accept NULL. */
 void neighbours_tick(struct neighbours *all);
-bool neighbours_have_answered(const struct neighbours *all); /* all have, at least once */
+/* True once every other redoubt has replied at least once. */
+bool neighbours_have_answered(const struct neighbours *all);
 void neighbours_free(struct neighbours *all);
 
 #endif

@@ -1,6 +1,7 @@
-/* Placeholder replicas: connections that the old master counts towards min-replicas-to-write while it is fenced
- * (src/action/switchover_fence.c). They attach within the pause, at the master's current offset, so no data is transferred.
- * Like a tail (src/net/tail.h), they are not listed by Sentinels and acknowledge nothing. */
+/* Placeholder replicas: connections that the old master counts towards min-replicas-to-write while
+ * it is fenced (src/action/switchover_fence.c). They attach within the pause, at the master's
+ * current offset, so no data is transferred. Like a tail (src/net/tail.h), they are not listed by
+ * Sentinels and acknowledge nothing. */
 #ifndef APP_PLACEHOLDERS_H
 #define APP_PLACEHOLDERS_H
 
@@ -9,12 +10,13 @@
 struct app;
 struct placeholders;
 
-/* Opens fence->replicas connections, and reports in fence->placeholders. `fence` must outlive them. */
+/* Opens fence->replicas connections, and reports their state in fence->placeholders. `fence` must
+ * outlive the connections. */
 struct placeholders *placeholders_new(struct app *app, const struct node *master,
 				      struct action_fence *fence);
 /* Sends PSYNC from fence->offset on, once. */
 void placeholders_attach(struct placeholders *p);
-/* NULL is legal. */
+/* Accepts NULL. */
 void placeholders_free(struct placeholders *p);
 
 #endif

@@ -1,5 +1,5 @@
-/* Runs a recovery (src/action/recovery.h) over connections of its own, which carry no command or reply of the past. It needs
- * neither the model nor the watch, so the guard uses it too. */
+/* Runs a recovery (src/action/recovery.h) over new connections, on which no earlier command or
+ * reply can be pending. It needs neither the model nor the watch, so the guard uses it too. */
 #ifndef APP_RECOVERY_RUN_H
 #define APP_RECOVERY_RUN_H
 
@@ -11,7 +11,8 @@ struct recovery_run;
 struct recovery_run_config {
 	struct ev_loop *loop;
 	struct recovery *recovery; /* borrowed */
-	/* Address, credentials, TLS and proxy for each node of the journal. A node without an address is not polled. */
+	/* Address, credentials, TLS and proxy for each node of the journal. A node without an
+	 * address is not polled. */
 	const struct link_config *routes;
 	int64_t timeout_ms;
 	/* Called after each round. It may free the run. */
@@ -20,7 +21,7 @@ struct recovery_run_config {
 };
 
 struct recovery_run *recovery_run_new(const struct recovery_run_config *config);
-/* NULL is legal. */
+/* Accepts NULL. */
 void recovery_run_free(struct recovery_run *run);
 
 #endif

@@ -1,4 +1,5 @@
-/* The sheet of an action on a plain terminal: what it says, and the name that must be typed. */
+/* Prints an action's confirmation dialog on a plain terminal, and reads the name that confirms
+ * it. */
 #ifndef APP_RUN_CONFIRM_H
 #define APP_RUN_CONFIRM_H
 
@@ -7,15 +8,16 @@
 
 enum confirm {
 	CONFIRM_YES,
-	CONFIRM_OTHER,   /* another name, or none */
-	CONFIRM_LATE,    /* none for five minutes */
-	CONFIRM_BLOCKED, /* it cannot be done any more: the sheet says why */
+	CONFIRM_OTHER,   /* a wrong name, or an empty line */
+	CONFIRM_LATE,    /* no input for five minutes */
+	CONFIRM_BLOCKED, /* the action is no longer possible; the dialog has the reason */
 	CONFIRM_STOPPED, /* by a signal */
 };
 
-/* That there is somebody to ask. */
+/* True if standard input and standard error are terminals. */
 bool run_can_ask(void);
-/* On standard error: standard output may be a file. The loop goes on meanwhile, and the sheet with it. */
+/* Prompts on standard error, because standard output may be a file. The event loop keeps running
+ * meanwhile, and may block the dialog. */
 enum confirm run_ask(struct app *app, const struct sheet *sheet);
 
 #endif

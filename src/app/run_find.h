@@ -1,4 +1,4 @@
-/* Whom --switchover means: a name on the command line to a set or shard of what was found. */
+/* Resolves a master's name or address from the command line to a replication group or shard. */
 #ifndef APP_RUN_FIND_H
 #define APP_RUN_FIND_H
 
@@ -7,12 +7,13 @@
 #include "model/model.h"
 
 struct run_found {
-	struct action_context on; /* node_id: the replica of --to, 0 without */
-	bool already;             /* nothing is to be done */
+	struct action_context on; /* node_id is the replica of --to, or 0 */
+	bool already;             /* the requested state already holds */
 };
 
-/* name: what Sentinels call the set, or the address of a master. to: of the replica to promote, or
- * NULL. False with the reason, and what there is instead, in words; if nothing is to be done they say why. */
+/* `name` is the master's name at the Sentinels, or its address. `to` is the address of the replica
+ * to promote, or NULL. On failure, returns false and writes the reason and the valid choices to
+ * `words`. If out->already is set, `words` explains why. */
 bool run_find(const struct model *m, const char *name, const char *to, struct run_found *out,
 	      struct buf *words);
 /* Finds only the group, by its name or the address of any member. */

@@ -1,4 +1,5 @@
-/* The questions of a script around a restart, and the looks at the servers that they share with --roll. */
+/* Implements --ok-to-stop and --wait-ready, which scripts call around a restart, and the polling
+ * that they share with --roll. */
 #ifndef APP_RUN_GATE_H
 #define APP_RUN_GATE_H
 
@@ -11,22 +12,25 @@ enum gate_status { GATE_YES, GATE_LESS_SAFE, GATE_NO, GATE_UNKNOWN };
 int run_ok_to_stop(struct app *app);
 int run_wait_ready(struct app *app);
 
-/* Takes the place of app_settle: also reads the settings, and looks again for some seconds while a node is not proved ready
- * for want of an answer. */
+/* Replaces app_settle: also reads the settings, and polls again for some seconds while missing
+ * replies keep a node from being proved ready. */
 void gate_look(struct app *app);
-/* Pauses, asks every node again, and returns when those that are up have answered. */
+/* Waits for one interval, polls every node, and returns when the nodes that are up have replied. */
 void gate_look_again(struct app *app);
-/* Asks the nodes of a cluster that have yet to list n as connected, ahead of their turn. */
+/* Requests CLUSTER NODES early from the nodes that do not yet list n as connected. */
 void gate_ask_lists(struct app *app, const struct node *n);
-/* Returns the worst reason against a stop that may pass by itself, and asks for the answers that it lacks; NULL: there is none. */
+/* Returns the worst reason against a stop that may clear by itself, or NULL. Also requests the
+ * replies that are missing for the verdict. */
 const struct stop_reason *gate_may_pass(struct app *app, const struct stop_verdict *v);
-/* For how long answers that are missing are worth waiting for. */
+/* Returns how long to wait for missing replies. */
 int64_t gate_patience_ms(const struct app *app);
-/* Returns why no node answers, in the words of one link; NULL: one answers. *refused: all refuse redoubt's login. */
+/* If no node answers, returns the error of one link; otherwise NULL. Sets *refused if all nodes
+ * refuse redoubt's login. */
 const char *gate_unreached(const struct model *m, bool *refused);
-/* Reads --to and --since. False: one of them is wrong, as standard error says. */
+/* Parses --to and --since. If one is invalid, prints the error and returns false. */
 bool gate_read_goal(const struct options *o, struct rejoin_goal *out);
-/* Writes to standard output and frees the text. Returns status, or that for a failed output. */
+/* Writes the text to standard output and frees it. Returns `status`, or the exit status for a write
+ * error. */
 int gate_print(struct buf *text, int status);
 
 #endif

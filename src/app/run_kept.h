@@ -1,5 +1,5 @@
-/* Runs --lost-writes and --give-back, which ask the running redoubts of the same user what they
- * keep. They connect to no server. */
+/* Implements --lost-writes and --give-back, which talk to the running redoubts of the same user.
+ * They connect to no server. */
 #ifndef APP_RUN_KEPT_H
 #define APP_RUN_KEPT_H
 

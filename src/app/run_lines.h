@@ -1,4 +1,5 @@
-/* What a planned move prints, a line as it happens: for people, or an object for scripts. */
+/* Prints the progress of a command-line switchover: one line of text or one JSON object per
+ * event. */
 #ifndef APP_RUN_LINES_H
 #define APP_RUN_LINES_H
 
@@ -11,28 +12,28 @@ enum run_event { RUN_WARNING, RUN_START, RUN_STEP, RUN_MOVED, RUN_END };
 
 struct run_line {
 	enum run_event event;
-	int64_t mono_ms;        /* when it was */
-	const char *deployment; /* "": not known */
-	const char *subject;    /* the set or master */
-	const char *addr;       /* the node that it is about; "": none */
+	int64_t mono_ms;        /* time of the event */
+	const char *deployment; /* "" if unknown */
+	const char *subject;    /* the group or master */
+	const char *addr;       /* the node concerned, or "" */
 	const char *detail;
-	int status; /* RUN_END: the exit status */
+	int status; /* for RUN_END: the exit status */
 };
 
 struct run_lines {
-	struct logfile *to; /* never waited for: clients may be waiting for us */
+	struct logfile *to; /* never blocks, because paused clients may depend on us */
 	enum output_format format;
 };
 
-/* False when there is no thread for it, said on standard error. */
+/* If the writer thread cannot be started, prints the error and returns false. */
 bool run_lines_open(struct run_lines *r, enum output_format format);
 void run_lines_add(struct run_lines *r, const struct run_line *line);
-/* Waits a moment for the reader. What was lost is said on standard error. */
+/* Waits up to a second for pending output, and reports dropped lines on standard error. */
 void run_lines_close(struct run_lines *r);
 
-/* "verified", "refused"...: of an exit status. */
+/* Returns the name of an exit status, such as "verified" or "refused". */
 const char *run_outcome(int status);
-/* The line itself, newline included. */
+/* Formats one line, including its newline. */
 void run_line_format(const struct run_line *line, enum output_format format, struct buf *out);
 
 #endif

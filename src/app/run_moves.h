@@ -1,4 +1,4 @@
-/* The planned moves of the command line. Each returns the exit status. */
+/* The entry points of --switchover, --repair and --drain. Each returns the exit status. */
 #ifndef APP_RUN_MOVES_H
 #define APP_RUN_MOVES_H
 

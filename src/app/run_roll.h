@@ -1,4 +1,5 @@
-/* --roll: prints the plan of a rolling restart. It stores nothing, and sends nothing that changes a server. */
+/* --roll: prints the plan of a rolling restart. It stores nothing, and sends nothing that changes
+ * a server. */
 #ifndef APP_RUN_ROLL_H
 #define APP_RUN_ROLL_H
 
