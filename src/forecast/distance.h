@@ -1,11 +1,14 @@
-/* Estimates from round-trip times whether a replica runs at the site of its master. redoubt cannot measure the distance between
- * two servers, but it is at least the difference between its own distances to them. */
+/*
+ * Estimates from round-trip times whether a replica runs at the site of its master. redoubt cannot
+ * measure the distance between two servers, but it is at least the difference between redoubt's own
+ * distances to them.
+ */
 #ifndef FORECAST_DISTANCE_H
 #define FORECAST_DISTANCE_H
 
 #include "model/model.h"
 
-/* The known ones are ordered: the nearest is first. */
+/* The values from DISTANCE_NEAR on are ordered by increasing distance. */
 enum distance {
 	DISTANCE_UNKNOWN,
 	DISTANCE_MEASURING, /* the times differ, but that may still be noise */

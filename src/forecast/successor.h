@@ -1,5 +1,8 @@
-/* Judges what clients would lose with a certain replica as master, by its state and by its settings, of which many count
- * only for a master. forecast.h says whether the replica can be promoted at all. */
+/*
+ * Evaluates what clients would lose if a given replica became master. It checks the replica's state
+ * and its settings, many of which only take effect on a master. forecast.h decides whether the
+ * replica can be promoted at all.
+ */
 #ifndef FORECAST_SUCCESSOR_H
 #define FORECAST_SUCCESSOR_H
 
@@ -7,46 +10,59 @@
 
 enum successor_state {
 	SUCCESSOR_FINE,
-	SUCCESSOR_FORGETS, /* clients lose nothing, until a restart takes its new role away */
-	SUCCESSOR_ASKED,   /* a setting decides, and the server has not told it yet */
-	SUCCESSOR_UNSURE,  /* a setting decides, and our user may not read it */
-	SUCCESSOR_COSTS,   /* clients can go on, at a price */
+	SUCCESSOR_FORGETS, /* fine, but a restart would undo its new role */
+	SUCCESSOR_ASKED,   /* depends on a setting that has been requested */
+	SUCCESSOR_UNSURE,  /* depends on a setting that redoubt's user may not read */
+	SUCCESSOR_COSTS,   /* clients keep working, with some drawback */
 	SUCCESSOR_WORSE,   /* it would refuse writes, or lose keys */
 };
 
 struct successor {
 	enum successor_state state;
 	char text
-	    [150]; /* the worst thing, behind the server's name: "would refuse every write: ..." */
-	char cure[80];    /* "raise its maxmemory", or "" */
-	const char *harm; /* what follows "would", for SUCCESSOR_WORSE: "refuse writes"; else "" */
-	bool is_shut; /* no replica could follow it: a planned move would end without a master */
+	    /* The worst finding, to follow the server's name: "would refuse every write: ...". */
+	    [150];
+	char cure[80]; /* "raise its maxmemory", or "" */
+	/* For SUCCESSOR_WORSE, the words after "would": "refuse writes"; else "". */
+	const char *harm;
+	bool is_shut; /* it would refuse replicas, so a switchover would end without a master */
 };
 
 #define SUCCESSOR_TEXT_BYTES 300
 
-/* with_master: the old master becomes its replica, as in every planned move. */
+/* with_master: the old master will become its replica, as in every switchover. */
 void successor_of(const struct model *m, const struct group *g, const struct node *replica,
 		  bool with_master, struct successor *out);
-/* True if a replica in sync has fewer keys than its master: it evicts by a maxmemory of its own, or was changed. */
+/*
+ * True if a replica in sync has fewer keys than its master, because it evicts under its own
+ * maxmemory or was written to.
+ */
 bool successor_lacks_keys(const struct model *m, const struct group *g, const struct node *replica,
 			  struct successor *out);
-/* Returns what the next master would do worse if the present one fails, as words behind "would": "refuse writes"; "":
- * nothing. f: the forecast of a crash. *certain: true if that holds for every replica that may be chosen. */
+/*
+ * Returns the harm to clients if the current master fails, as the words after "would": "refuse
+ * writes"; "" if there is none. f is the forecast for a crash. Sets *certain if every replica that
+ * may be chosen does that harm.
+ */
 const char *successor_harm(const struct model *m, const struct group *g, const struct forecast *f,
 			   bool *certain);
-/* Returns the next replica that the forecast of a crash may choose and that has a drawback; NULL: no more. *cursor starts at 0. */
+/*
+ * Iterates over the replicas that have a drawback and may be chosen after a crash. *cursor starts
+ * at 0. Returns NULL at the end.
+ */
 const struct node *successor_next_drawback(const struct model *m, const struct group *g,
 					   const struct forecast *f, size_t *cursor,
 					   struct successor *out);
 /* Writes "127.0.0.1:6380 would refuse every write: ... Raise its maxmemory". */
 char *successor_words(const struct node *replica, const struct successor *s, char *out,
 		      size_t size);
-/* True if the master would still accept writes after its demotion, and lose them; then writes why, and the cure. A cluster's
- * replica redirects its clients instead. */
+/*
+ * True if the master would still accept writes after its demotion, and lose them; then writes the
+ * reason and the remedy. False in a cluster, where a replica redirects its clients.
+ */
 bool successor_leaves_writable(const struct model *m, const struct group *g, char *out,
 			       size_t size);
-/* True while the choice of a replica waits for a setting that a server was asked for, or for round-trip times. */
+/* True while the choice of a replica waits for a requested setting or for round-trip times. */
 bool successor_is_asked(const struct model *m, const struct group *g);
 
 #endif

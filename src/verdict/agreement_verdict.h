@@ -1,42 +1,49 @@
-/* Whether the Sentinels of a master agree, in one sentence, and whom they list though nobody reaches it. */
+/*
+ * Summarizes whether the Sentinels of a master agree, and finds stale entries ("ghosts"): nodes
+ * that they still list although nobody can reach them.
+ */
 #ifndef VERDICT_AGREEMENT_VERDICT_H
 #define VERDICT_AGREEMENT_VERDICT_H
 
 #include "episodes/agreement.h"
 
 struct agreement {
-	bool known;                   /* at least one Sentinel was heard */
-	bool agree;                   /* in every binding field, of those that answer */
-	size_t answering, dissenting; /* Sentinels */
-	bool passing;     /* all of it is what a failover of the last seconds explains */
-	bool split_brain; /* two masters are named, or two nodes say master of themselves; never
-				  * while that passes */
-	bool two_named;   /* the first of the two */
+	bool known;                   /* at least one Sentinel responds */
+	bool agree;                   /* the responding Sentinels agree in every binding field */
+	size_t answering, dissenting; /* numbers of Sentinels */
+	bool passing;                 /* a failover of the last seconds explains all differences */
+	/*
+	 * Sentinels name two masters, or two nodes report the master role. Never set together with
+	 * `passing`.
+	 */
+	bool split_brain;
+	bool two_named; /* split_brain because Sentinels name two masters */
 	int64_t split_since_ms;
-	uint32_t sentinel_id; /* node: whom text names as the one that differs; 0: nobody */
-	int64_t since_ms;     /* of what text says; 0 while all agree */
-	char text[200]; /* the worst of it in words, "switching: ..." while it passes; "" while
-				  * all agree */
+	uint32_t sentinel_id; /* node id of the dissenting Sentinel that `text` names; 0: none */
+	int64_t since_ms;     /* start of the difference in `text`; 0 while all agree */
+	char text[200]; /* the worst difference; "switching: ..." if passing; "" if all agree */
 };
 
 void agreement_of(const struct model *m, const struct group *g, int64_t now_ms,
 		  struct agreement *out);
 
-/* A Sentinel or replica that is still listed, but that nobody can reach. */
+/* A stale entry: a Sentinel or replica that is still listed, but that nobody can reach. */
 struct ghost {
 	uint32_t node_id;
 	bool is_sentinel;
-	uint32_t listed_by[8]; /* Sentinels */
-	size_t listed_count;   /* all of them */
-	int64_t since_ms;      /* unreachable since, as far as is known; 0 unknown */
+	uint32_t listed_by[8]; /* node ids of the Sentinels that list it */
+	size_t listed_count;   /* may exceed the size of listed_by */
+	int64_t since_ms;      /* unreachable at least since this time; 0: unknown */
 };
-/* Fills at most max; returns how many were filled. A node counts as a ghost when it is listed by some
- * Sentinel, is down for those that list it and for redoubt, for at least GHOST_AFTER_MS by redoubt's or
- * the Sentinel's clock. */
+/*
+ * agreement_ghosts stores at most max stale entries and returns their number. A node counts if a
+ * Sentinel lists it, and it has been down for that Sentinel and for redoubt for at least
+ * GHOST_AFTER_MS, by the clock of either.
+ */
 #define GHOST_AFTER_MS 60000
 size_t agreement_ghosts(const struct model *m, const struct group *g, int64_t now_ms,
 			struct ghost *out, size_t max);
-/* What clears a ghost, and how without harm. */
+/* The advice on how to remove a stale entry safely. */
 #define GHOST_CURE                                                                                 \
 	"SENTINEL RESET, one Sentinel after the other, so that most of them know the master at "   \
 	"any time"

@@ -1,5 +1,7 @@
-/* Nodes of a cluster that stand alone with what they say of another one: that it is down, while it
- * answers; or that they have lost its address or do not know it. */
+/*
+ * Finds cluster nodes whose view of another node differs from the majority's: they flag it as down
+ * although it responds, have lost its address, or do not know it.
+ */
 #ifndef VERDICT_CLUSTER_DOUBTS_H
 #define VERDICT_CLUSTER_DOUBTS_H
 
@@ -12,14 +14,20 @@ struct cluster_doubt {
 
 #define CLUSTER_DOUBT_BYTES 240
 
-/* Returns how many there are, fills at most max. Linear in the nodes and their claims. */
+/*
+ * Returns the total number of such differences, and stores at most max. Takes time linear in the
+ * nodes and their claims.
+ */
 size_t cluster_doubts(const struct model *m, const struct deployment *d, int64_t now_ms,
 		      struct cluster_doubt *out, size_t max);
-/* As in CLUSTER NODES: fail fail? noaddr handshake; missing: no line. */
+/*
+ * Returns the claim as a CLUSTER NODES flag (fail, fail?, noaddr, handshake), or "missing" if there
+ * is no line.
+ */
 const char *claim_word(const struct fail_claim *c);
-/* "127.0.0.1:7001 does not know 127.0.0.1:7003" */
+/* Writes "127.0.0.1:7001 does not know 127.0.0.1:7003". */
 char *cluster_doubt_text(const struct cluster_doubt *doubt, char *out, size_t size);
-/* "clients that ask it get no redirect" */
+/* Returns the effect on clients: "clients that ask it are not redirected". */
 const char *cluster_doubt_cost(const struct cluster_doubt *doubt);
 
 #endif

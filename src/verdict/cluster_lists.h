@@ -1,29 +1,37 @@
-/* Whom a cluster's node lists, and as what: its own latest CLUSTER NODES. */
+/* Reports how one cluster node (`by`) lists another (`about`) in its latest CLUSTER NODES reply. */
 #ifndef VERDICT_CLUSTER_LISTS_H
 #define VERDICT_CLUSTER_LISTS_H
 
 #include "model/model.h"
 
 enum listed {
-	LISTED_UNKNOWN, /* it does not answer, or was not asked yet */
-	LISTED_NOT,     /* no line, or only one of a node that it is being introduced to */
-	LISTED_FAILED,  /* fail, or without an address */
-	LISTED_SILENT,  /* fail?: it does not reach that one, and has not given it up yet */
+	LISTED_UNKNOWN, /* `by` does not respond, or has not been polled yet */
+	LISTED_NOT,     /* no line, or only a handshake line */
+	LISTED_FAILED,  /* flagged fail or noaddr */
+	LISTED_SILENT,  /* flagged fail?: unreachable, but not yet declared failed */
 	LISTED_REACHED,
 };
 
 enum listed cluster_lists(const struct model *m, const struct node *by, const struct node *about);
-/* The same of all members of the deployment, in the order of its member_ids, at linear cost; the caller's. */
+/*
+ * Returns how each member lists `about`, in the order of d->member_ids, in linear time. The caller
+ * frees the array.
+ */
 enum listed *cluster_lists_all(const struct model *m, const struct deployment *d,
 			       const struct node *about);
 enum listed cluster_lists_at(const struct deployment *d, const enum listed *all, uint32_t id);
-/* It answers here, as a node of a cluster. */
+/* True if n responds to redoubt, and runs in cluster mode. */
 bool cluster_node_answers(const struct node *n);
-/* The member with that id, also when its address has led to another one since; NULL. */
+/*
+ * Returns the member with this cluster node id, even if another server has its address now; or
+ * NULL.
+ */
 const struct node *cluster_member_of_id(const struct model *m, const struct deployment *d,
 					const char *id);
-/* The id of a dead member that nodes still list, though it has no address any more or another server has it;
- * "": none. */
+/*
+ * Returns the id of a dead member that nodes still list although it has no address any more, or
+ * another server has that address. "": none.
+ */
 const char *cluster_dead_id(const struct model *m, const struct deployment *d);
 
 #endif

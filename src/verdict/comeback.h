@@ -1,33 +1,40 @@
-/* Are the clients back after an outage? A master that takes writes again does not tell: a library sleeps between its tries, waits
- * at a server that hangs, or has the address of the old master. INFO counts the clients and their writes, before and after. */
+/*
+ * Decides whether the clients have recovered after an outage, by comparing INFO's counts of clients
+ * and writes before and after. A master that accepts writes again does not prove it: a client
+ * library may sleep between retries, wait on a hung server, or still use the old master's address.
+ */
 #ifndef VERDICT_COMEBACK_H
 #define VERDICT_COMEBACK_H
 
 #include "model/model.h"
 
-/* The more doubtful one is the greater. */
+/* Ordered by increasing doubt. */
 enum comeback_state {
 	COMEBACK_DONE,
-	COMEBACK_IN_DOUBT, /* a server is gone that clients may still use, or no Sentinel names the master */
-	COMEBACK_QUIET, /* without an outage, the clients that wrote have left */
-	COMEBACK_RUNS,  /* clients may still be on their way */
+	/* A server that clients may use is gone, or no Sentinel names the master. */
+	COMEBACK_IN_DOUBT,
+	COMEBACK_QUIET, /* the clients that were writing have disconnected, without an outage */
+	COMEBACK_RUNS,  /* clients may still be reconnecting */
 };
 
 struct comeback_verdict {
 	enum comeback_state state;
 	int64_t back,
-	    before;         /* clients, while fewer are connected than before; else FACT_UNKNOWN */
+	    before; /* client counts, while fewer are connected than before; else FACT_UNKNOWN */
 	int64_t written_ms; /* COMEBACK_QUIET: when the last write was seen */
 };
 
-/* Judges one master of a deployment; all of them if only is NULL. */
+/* Evaluates the group `only`, or all groups of the deployment if it is NULL. */
 void comeback_of(const struct model *m, const struct deployment *d, const struct group *only,
 		 int64_t now_ms, struct comeback_verdict *out);
-/* True for a quarter of an hour after an outage that clients had. */
+/* True for about 15 minutes after an outage that affected clients. */
 bool comeback_is_recent(const struct group *g, int64_t now_ms);
 /* True while clients write steadily to the group's master, and have done so after since_ms. */
 bool comeback_is_written(const struct group *g, int64_t since_ms, int64_t now_ms);
-/* Takes each look at the group's master. refuses: it takes no writes now. */
+/*
+ * Updates the state after each poll of the group's master. refuses: the master does not accept
+ * writes now.
+ */
 void comeback_note(struct model *m, struct group *g, bool refuses);
 
 #endif

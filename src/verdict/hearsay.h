@@ -1,31 +1,41 @@
-/* What the members that answer say of one that does not answer here. Through a forwarded port or from a
- * jump host that is all there is to know of most of them. */
+/*
+ * Collects what the responding members report about a node that redoubt cannot reach. Through a
+ * forwarded port or from a jump host, this is the only information about most nodes.
+ */
 #ifndef VERDICT_HEARSAY_H
 #define VERDICT_HEARSAY_H
 
 #include "model/model.h"
 
 enum hearsay_word {
-	HEARSAY_NONE, /* nobody who answers says anything of now */
+	HEARSAY_NONE, /* no responding member has a current report */
 	HEARSAY_WELL,
-	HEARSAY_DOWN, /* somebody lost it as well */
+	HEARSAY_DOWN, /* at least one member has lost contact with the node */
 };
 
 struct hearsay {
 	enum hearsay_word word;
-	int64_t since_ms;      /* down since then, by the servers' own clocks; 0: not known */
-	bool is_fed;           /* its master lists it as a replica that follows */
-	bool link_down;        /* a replica that is well, but has lost its master */
+	int64_t since_ms;      /* down since this time, by the servers' clocks; 0: unknown */
+	bool is_fed;           /* its master lists it as a replica with a recent acknowledgement */
+	bool link_down;        /* a running replica whose link to its master is down */
 	int64_t link_since_ms; /* 0: not known */
 };
 
 void hearsay_of(const struct model *m, const struct node *n, struct hearsay *out);
-/* It answers here, or is well by what others say. */
+/*
+ * True if n responds to redoubt and nobody flags it as down, or if it does not respond but its
+ * peers report it as up.
+ */
 bool hearsay_is_up(const struct model *m, const struct node *n);
-/* It never answered here, nor did anything at its address: no word on the node itself. */
+/*
+ * True if redoubt has never had a reply from n's address, not even an error. That says nothing
+ * about n's health.
+ */
 bool node_is_out_of_reach(const struct node *n);
-/* The same, and there is nothing wrong with it: only what the operator named answers at all, so this is a
- * look from outside. */
+/*
+ * True if n is out of reach only because redoubt runs outside the servers' network: only the
+ * targets respond, and n's peers report it as up.
+ */
 bool node_is_well_out_of_reach(const struct model *m, const struct node *n);
 
 #endif

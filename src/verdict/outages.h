@@ -1,15 +1,17 @@
-/* The times in which clients of a deployment could not write, from its events and its failovers. So they go back as far as the
- * log does, into the session before as well. */
+/*
+ * Lists the periods in which clients of a deployment could not write. They are derived from events
+ * and failover records, so they reach back as far as the event log, including the previous session.
+ */
 #ifndef VERDICT_OUTAGES_H
 #define VERDICT_OUTAGES_H
 
 #include "model/model.h"
 
-/* Of several that overlap, the later one here names the whole. */
+/* When outages overlap, the merged outage gets the kind that is listed last here. */
 enum outage_kind {
 	OUTAGE_PROBE,     /* writes of --probe failed */
-	OUTAGE_NO_ANSWER, /* a plain set's master did not answer redoubt: nobody else is there to ask */
-	OUTAGE_REFUSED, /* a master refused writes */
+	OUTAGE_NO_ANSWER, /* a standalone master did not respond; there is no other witness */
+	OUTAGE_REFUSED,   /* a master refused writes */
 	OUTAGE_NO_MASTER,
 	OUTAGE_CLUSTER_DOWN,
 };
@@ -17,17 +19,20 @@ enum outage_kind {
 struct outage {
 	enum outage_kind kind;
 	int64_t from_ms, to_ms; /* monotonic */
-	bool goes_on;           /* to_ms is now */
+	bool goes_on;           /* still going on; to_ms is now */
 	uint32_t group_id;      /* 0: several, or the whole deployment */
 };
 
 struct outages {
-	struct outage *items; /* the oldest first, none overlaps another; owned */
+	struct outage *items; /* oldest first, without overlaps; owned */
 	size_t count, cap;
 	int64_t total_ms;
 };
 
-/* Finds those that lasted beyond since_ms, each with its whole length. Writes that waited for a planned move are no outage. */
+/*
+ * Finds the outages that ended after since_ms, each with its full length. Writes that only waited
+ * during a switchover do not count as an outage.
+ */
 void outages_of(const struct model *m, const struct deployment *d, int64_t since_ms, int64_t now_ms,
 		struct outages *out);
 void outages_free(struct outages *list);

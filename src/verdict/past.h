@@ -1,5 +1,7 @@
-/* What happened before redoubt looked, by what the servers still know: who has been master for how long, and which server
- * was started after the others. */
+/*
+ * Reconstructs what happened before redoubt started from what the servers still report: since when
+ * the master has its role, and which server was started after the others.
+ */
 #ifndef VERDICT_PAST_H
 #define VERDICT_PAST_H
 
@@ -8,7 +10,8 @@
 struct past {
 	bool was_replica;        /* the master was promoted since its start */
 	int64_t master_since_ms; /* 0: unknown, as after SENTINEL RESET */
-	uint32_t restarted_id;   /* the latest start of a member that others outlived; 0: none */
+	/* The member that was restarted last while others kept running; 0: none. */
+	uint32_t restarted_id;
 	int64_t restarted_ms;
 };
 

@@ -1,18 +1,25 @@
-/* What is wrong, as records without words. The files health*.c and readiness*.c find problems, problem_kinds.h knows how each
- * kind is told, and problem_words.h writes the sentences. */
+/*
+ * Defines problems: records of what is wrong, without any text. health*.c and readiness*.c find
+ * them, problem_kinds.h has the templates for each kind, and problem_words.h formats the sentences.
+ */
 #ifndef VERDICT_PROBLEM_H
 #define VERDICT_PROBLEM_H
 
 #include "facts/trouble_kinds.h"
 #include "model/model.h"
 
-/* What a problem does to an automatic failover. */
+/* Whether an automatic failover can still work with this problem. */
 enum ready { READY_YES, READY_UNKNOWN, READY_DOUBTFUL, READY_NO };
 
-/* A key of the screen that helps; other outputs say what it does. */
+/*
+ * The key that remedies a problem on the screen. Other outputs describe the key's action instead.
+ */
 enum headline_key { HEADLINE_NO_KEY, HEADLINE_FAILOVER, HEADLINE_ACTIONS };
 
-/* Whether a problem is a cause on the screen Load, and what a failover to another host does to it. */
+/*
+ * Whether the Load screen lists a problem as a cause, and whether that cause follows the master to
+ * another host in a failover or stays behind.
+ */
 enum load_cause { LOAD_NO_CAUSE, LOAD_FOLLOWS, LOAD_STAYS };
 
 enum problem_kind {
@@ -23,43 +30,43 @@ enum problem_kind {
 	PROBLEM_COUNT
 };
 
-/* The templates are written by problem_write. NULL: there is none. */
+/*
+ * The description of one problem kind. problem_write expands the text templates; a missing template
+ * is NULL.
+ */
 struct problem_row {
 	const char *name;
-	const char *state;       /* the word that heads line 2 while it is as bad as `health` */
-	enum trouble_kind alert; /* ... and the alert that it raises then */
-	enum health health;      /* the worst that it can be; a finder may set a milder one */
+	const char *state; /* heads the status line while the problem is as severe as `health` */
+	enum trouble_kind alert; /* the alert raised in that case */
+	enum health health;      /* the highest severity; a check may set a lower one */
 	enum ready ready;
-	enum event_kind event; /* begins it in the log; EVENT_UNKNOWN: none does */
-	bool is_logged;        /* +problem and -problem tell of it */
-	bool of_node;          /* its words follow the name of a server */
-	bool hurts; /* some clients fail, though the master takes writes: no news goes before it */
-	bool
-	    is_repaired; /* an unfinished switchover can cause it; then the advice is to repair that */
+	enum event_kind event; /* the event that logs its start; EVENT_UNKNOWN: none */
+	bool is_logged;        /* logged as +problem and -problem */
+	bool of_node;          /* `words` follows the name of a server */
+	bool hurts;       /* some clients fail though the master accepts writes; outranks news */
+	bool is_repaired; /* an unfinished switchover can cause it; the advice is then :repair */
 	const char *words;
-	const char *line;     /* the same for line 2, with the server's name in it */
-	const char *brief;    /* ... where there is little room */
-	const char *means[3]; /* for clients, or for the next crash; problem.what chooses */
+	const char *line;     /* `words` for the status line, including the server's name */
+	const char *brief;    /* a short form of `line` */
+	const char *means[3]; /* effect on clients or on the next crash; indexed by problem.what */
 	const char *todo;
 	enum headline_key key;
-	bool
-	    key_is_todo; /* the key does what todo says: a screen names the key, other outputs todo */
+	bool key_is_todo; /* the key performs `todo`; the screen names the key instead */
 	const char *key_does;
 	enum load_cause load;
-	const char *cause, *detail; /* as such a cause: in a few words, and with its figures */
+	const char *cause, *detail; /* for the Load screen: a short label, and the figures */
 };
 
 struct problem {
 	enum problem_kind kind;
-	enum health
-	    health; /* HEALTH_OK: it matters for a failover alone, or is only worth knowing */
+	enum health health; /* HEALTH_OK: matters only for a failover, or is informational */
 	enum ready ready;
-	bool of_master; /* it does not answer us, and is a master: clients may be without one */
-	uint8_t what;   /* the kind knows its meaning */
-	uint8_t share;  /* of a master's time that it explains, in percent; 0: not known */
+	bool of_master; /* the unresponsive node is a master, so clients may have none */
+	uint8_t what;   /* meaning depends on the kind */
+	uint8_t share;  /* percentage of the master's time that it explains; 0: unknown */
 	uint32_t deployment_id, group_id, node_id, other_id; /* 0: none */
-	int64_t since_ms;                                    /* 0: nobody knows */
-	int64_t count, of, needed; /* the kind's words say what is counted; FACT_UNKNOWN */
+	int64_t since_ms;                                    /* 0: unknown */
+	int64_t count, of, needed; /* meaning depends on the kind's templates; or FACT_UNKNOWN */
 };
 
 const struct problem_row *problem_row(enum problem_kind kind);
@@ -67,21 +74,24 @@ const struct problem_row *problem_row(enum problem_kind kind);
 /* Returns the row whose advice (todo, key) applies to p: its own, or that of an unfinished switchover that explains p. */
 const struct problem_row *problem_advice(const struct model *m, const struct problem *p);
 
-/* In the order in which they were found. */
+/* A list of problems, in the order in which they were found. */
 struct problems {
-	uint32_t deployment_id, group_id; /* what is looked at; 0: no single one */
+	uint32_t deployment_id, group_id; /* the subject of the check; 0: no single one */
 	struct problem *items;            /* owned */
 	size_t count, cap;
 };
-/* Returns the new one, valid until the next: as bad as its row says. n: whom it is about, or NULL. */
+/*
+ * Appends a problem with the severity of its row. n is its subject, or NULL. The returned pointer
+ * is valid until the next append.
+ */
 struct problem *problem_add(struct problems *list, enum problem_kind kind, const struct node *n,
 			    int64_t since_ms);
-/* Adds a copy. */
+/* Appends a copy of p. */
 void problem_take(struct problems *list, const struct problem *p);
-/* Returns the one that is told first; NULL: the list is empty. */
+/* Returns the problem with the highest priority; NULL if the list is empty. */
 const struct problem *problems_lead(const struct problems *list);
 void problems_free(struct problems *list);
-/* True if p is told before the other one. */
+/* True if p has a higher priority than other. */
 bool problem_leads(const struct problem *p, const struct problem *other);
 
 #endif

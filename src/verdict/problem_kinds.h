@@ -1,10 +1,14 @@
-/* Everything that redoubt calls wrong, and all that may keep a failover from working: how bad it is, which alert it raises,
- * in which words it is told, and what to do. Of several problems that are equally bad the one that stands first here leads.
+/*
+ * Lists every kind of problem, including all that may prevent a failover: its severity, its alert,
+ * its texts and its advice. Among equally severe problems, the one listed first has priority.
  *
- * PROBLEM(id, members of struct problem_row). What may stand in braces is listed in problem_words.c. This file is included
- * by problem.h and problem.c, each of which defines PROBLEM for itself. */
+ * PROBLEM(id, members of struct problem_row). problem_words.c lists the placeholders in braces.
+ * problem.h and problem.c include this file, each with its own definition of PROBLEM.
+ */
 
-/* Its words follow the name of a server, which is left out on that server's own row. */
+/*
+ * A problem whose text follows the name of a server. The name is omitted on that server's own row.
+ */
 #define NODE_PROBLEM(id, ...) PROBLEM(id, .of_node = true, __VA_ARGS__)
 
 #define REPAIR      "type :repair"
@@ -13,7 +17,7 @@
 	"if not meant, REPLICAOF NO ONE[{in full} at {node}; it may be an intruder: change the "   \
 	"password]"
 
-/* --- only redoubt is cut off, as far as is known: model/contact.h --- */
+/* --- redoubt itself seems to be cut off: model/contact.h --- */
 
 #define CONTACT_PROBLEM(id, ...)                                                                   \
 	PROBLEM(id, .name = "no-contact", .event = EVENT_NO_CONTACT, .state = "NO CONTACT",        \
@@ -37,7 +41,7 @@ CONTACT_PROBLEM(RECONNECTING, .words = "redoubt is reconnecting to the servers",
 NODE_PROBLEM(OUT_OF_CONTACT, .name = "no-contact", .health = HEALTH_UNKNOWN,
 	     .words = "no contact{for}", .brief = "no contact")
 
-/* --- what clients feel --- */
+/* --- problems that affect clients --- */
 
 NODE_PROBLEM(
     CAPTURED, .name = "follows-stranger", .event = EVENT_CAPTURED, .state = "DATA LOSS",
@@ -251,7 +255,10 @@ PROBLEM(PROBE_FAILS, .name = "probe-fails", .event = EVENT_CLIENT_OUTAGE, .alert
 	"[slow down client {likely by}[{in full}, or find the hot keys (press L)]|find its hot "   \
 	"keys[{in "                                                                                \
 	"full} (press L)]]"
-/* Of both rows of a hot shard: {count} is its busy share, {of} that of the others, {needed} the hot slot. */
+/*
+ * In SLOW_SHARD and HOT_SHARD, {count} is the shard's busy percentage, {of} that of the other
+ * shards, and {needed} the hot slot.
+ */
 NODE_PROBLEM(SLOW_SHARD, .name = "slow-shard", .event = EVENT_SLOW, .state = "SLOW",
 	     .alert = TROUBLE_SLOW, .health = HEALTH_CRITICAL, .hurts = true,
 	     .words = "is slow{for}: a hot shard, {count} % busy beside {of} % of the others"
@@ -279,7 +286,7 @@ NODE_PROBLEM(REPLICA_OF_ITSELF, .name = "replicates-from-itself", .is_logged = t
 	     .brief = "{node} replicates from itself",
 	     .todo = "[make {node} a replica of {other}|" REPAIR "]")
 
-/* --- Sentinels that cannot do their work: in JSON these names are faults --- */
+/* --- Sentinels that cannot do their work; JSON lists these names as faults --- */
 
 PROBLEM(SHARED_REPLICA, .name = "replica-in-two-sets", .is_logged = true, .alert = TROUBLE_CRITICAL,
 	.health = HEALTH_CRITICAL, .ready = READY_NO, .means = {"data can be lost"},
@@ -400,7 +407,7 @@ PROBLEM(SLOT_HALF_OPEN, .name = "slot-half-open", .is_logged = true, .health = H
 	.todo = "{its remedy}")
 PROBLEM(NODE_DOUBTED, .name = "node-doubted", .health = HEALTH_WARNING, .words = "{doubt}")
 
-/* --- a node: its own word, and how it is reached --- */
+/* --- a single node: its own state, and redoubt's connection to it --- */
 
 NODE_PROBLEM(RESTARTS, .name = "restarts", .is_logged = true, .event = EVENT_RESTARTED,
 	     .health = HEALTH_WARNING,
@@ -582,7 +589,7 @@ NODE_PROBLEM(HOT_SHARD, .name = "hot-shard", .health = HEALTH_WARNING,
 NODE_PROBLEM(MEMORY_ABOVE, .name = "memory-above", .health = HEALTH_WARNING,
 	     .words = "more than {count} % of maxmemory in use")
 
-/* --- smaller things of a master with its replicas, and of the whole --- */
+/* --- lesser problems of a replication group or of the whole deployment --- */
 
 PROBLEM(NO_HEALTHY_REPLICA, .name = "no-healthy-replica", .health = HEALTH_WARNING,
 	.words = "no replica is healthy")
@@ -638,7 +645,7 @@ PROBLEM(SEEN_FROM_OUTSIDE, .name = "seen-from-outside",
 		 "from here: use "
 		 "--map, or name ports that lead there as targets")
 
-/* --- only of a failover: no server is worse off --- */
+/* --- problems that only affect a future failover; all servers are healthy --- */
 
 PROBLEM(SENTINELS_STUCK, .name = "sentinels-stuck", .ready = READY_DOUBTFUL,
 	.words = "the Sentinels do not agree")

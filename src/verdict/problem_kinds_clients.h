@@ -1,5 +1,8 @@
-/* The rows of problem_kinds.h for what clients do to a server: clients_judge.h finds them, clients_words.c has their words.
- * Scripts stand among the outages, the others among the warnings, so this file is included twice. */
+/*
+ * The rows of problem_kinds.h for problems that clients cause. clients_judge.h finds them, and
+ * clients_words.c fills their placeholders. Scripts rank among the outages and the rest among the
+ * warnings, so this file is included twice.
+ */
 
 #define PRESS_A(does) .key = HEADLINE_ACTIONS, .key_is_todo = true, .key_does = (does)
 

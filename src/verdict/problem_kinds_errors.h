@@ -1,4 +1,7 @@
-/* Some clients fail, or their writes go astray, while the master takes writes. These rows are a part of problem_kinds.h. */
+/*
+ * The rows of problem_kinds.h for clients that get errors, or write to the wrong server, while the
+ * master accepts writes.
+ */
 
 NODE_PROBLEM(
     SET_SPLIT, .name = "set-split", .is_logged = true, .hurts = true, .state = "TWO MASTERS",

@@ -1,7 +1,9 @@
-/* The rows of problem_kinds.h for a master that answers, and lets its clients wait: one for each cause.
+/*
+ * The rows of problem_kinds.h for a master that responds, but slowly: one row for each cause.
  *
- * {count} is the share of the time in percent, of a command or of forks, else of all work; {of} is the share on a CPU.
- * slow_words.c writes the other words. */
+ * {count} is the percentage of the time spent in the command or in forks, else in all work; {of} is
+ * the percentage on a CPU. slow_words.c fills the other placeholders.
+ */
 
 #define WAITS    "[; clients wait up to {wait}]"
 #define BY       "[ by {sender}]"
@@ -17,7 +19,10 @@
 	"at {addr}|, which "                                                                       \
 	"SLOWLOG GET there names]]]"
 
-/* is: after "is slow", where "it" is the server; told: the same for line 2; briefly: for 80 columns, in one clause. */
+/*
+ * is: the text after "is slow", in which "it" is the server. told: the same for the status line.
+ * briefly: one clause that fits into 80 columns.
+ */
 #define SLOW(id, row_name, is, told, briefly, advice, ...)                                         \
 	NODE_PROBLEM(SLOW_##id, .name = "slow-" row_name, .event = EVENT_SLOW, .state = "SLOW",    \
 		     .alert = TROUBLE_SLOW, .health = HEALTH_CRITICAL, .hurts = true,              \
@@ -117,7 +122,7 @@ SLOW(STOPS, "stops", "it answers late again and again", "{node} answers late aga
      .cause = "its host or the network",
      .detail = "{node} answers[ up to {wait}] late, and has little to do")
 
-/* An answer is overdue, and what the master did before points to a cause. */
+/* A reply is overdue, and the master's earlier activity points to a cause. */
 #define STILL(id, row_name, suspect, advice)                                                       \
 	NODE_PROBLEM(SLOW_##id, .name = "slow-" row_name, .state = "SLOW", .alert = TROUBLE_SLOW,  \
 		     .health = HEALTH_WARNING, .hurts = true, .load = LOAD_FOLLOWS,                \

@@ -1,4 +1,7 @@
-/* A node that replicates from itself: the trace of a switchover that fenced the old master and was then interrupted. */
+/*
+ * Detects a node that replicates from itself, which happens when a switchover fenced the old master
+ * and was then interrupted.
+ */
 #ifndef VERDICT_SELF_REPLICATION_H
 #define VERDICT_SELF_REPLICATION_H
 
