@@ -1,8 +1,11 @@
-/* The doctor: what will bite next. Checklists of those who run Redis in production, judged from what the model knows
- * already. A rule is an entry and a small function in the file of its subject (rules_*.c); the screen, JSON, text and
- * docs/doctor.md come from the entries.
+/*
+ * The doctor finds configuration risks that will cause problems later. It checks the model against
+ * checklists for running Redis in production. A rule is a table entry and a small function in the
+ * file of its subject (rules_*.c); the screen, JSON, text and docs/doctor.md are generated from the
+ * entries.
  *
- * A finding is never health: all may be well now. */
+ * A finding never affects health: the deployment may be healthy now.
+ */
 #ifndef DOCTOR_DOCTOR_H
 #define DOCTOR_DOCTOR_H
 
@@ -17,27 +20,30 @@ enum finding_severity { FINDING_INFO, FINDING_WARNING, FINDING_CRITICAL };
 struct examined;
 
 struct doctor_rule {
-	const char *id; /* of the JSON and the configuration: never changes */
+	const char *id; /* used in JSON and the configuration; never changes */
 	enum finding_severity severity;
-	const char *what;   /* in general, for the documentation */
-	const char *why;    /* it matters */
-	const char *advice; /* what to do: a command to copy, with <node> for one that answers */
-	const char *source; /* what says so: a page of the documentation, or a server's function */
-	/* One of them: for each master, each node, or the whole. True: it is so, and text says with what figures. */
+	const char *what;   /* a general description, for the documentation */
+	const char *why;    /* why it matters */
+	const char *advice; /* a command to copy; <node> becomes the address of a responding node */
+	const char *source; /* the authority: a documentation page, or a server function */
+	/*
+	 * Exactly one check is set: per group, per node, or for the whole deployment. It returns
+	 * true if the rule applies, and writes the figures into text.
+	 */
 	bool (*of_group)(const struct examined *e, const struct group *g, char *text);
 	bool (*of_node)(const struct examined *e, const struct node *n, char *text);
 	bool (*of_all)(const struct examined *e, char *text);
 };
 
-/* One for each rule that holds, whatever it is about. */
+/* One finding for each rule that applies, however many nodes or groups it affects. */
 struct finding {
 	const struct doctor_rule *rule;
-	size_t order;               /* of the rule, in the documentation */
-	uint32_t group_id, node_id; /* the first that it is about; 0: none */
-	size_t more;                /* others of which it is true as well */
+	size_t order;               /* the rule's position in the documentation */
+	uint32_t group_id, node_id; /* the first affected group or node; 0: none */
+	size_t more;                /* number of further affected groups or nodes */
 	char subject[FINDING_SUBJECT_BYTES];
 	char text[FINDING_TEXT_BYTES];
-	char advice[FINDING_ADVICE_BYTES]; /* the rule's, with an address */
+	char advice[FINDING_ADVICE_BYTES]; /* the rule's advice, with <node> replaced */
 };
 
 #define FINDINGS_MAX 64
@@ -47,12 +53,15 @@ struct findings {
 	struct finding items[FINDINGS_MAX]; /* the worst first */
 };
 
-/* muted: ids of rules that are not looked at, separated by commas or blanks; or NULL. */
+/* muted lists the ids of rules to skip, separated by commas or blanks; it may be NULL. */
 void doctor_examine(const struct model *m, const struct deployment *d, int64_t now_ms,
 		    const char *muted, struct findings *out);
 bool doctor_has_rule(const char *id, size_t len);
 const char *finding_severity_name(enum finding_severity s); /* info warning critical */
-/* Of the rules, in the order of the documentation; NULL: there are no more. *subject is what they are about. */
+/*
+ * Returns the index-th rule in the order of the documentation; NULL past the end. Sets *subject to
+ * the subject of the rule's file.
+ */
 const struct doctor_rule *doctor_rule_at(size_t index, const char **subject);
 
 #endif

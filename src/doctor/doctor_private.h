@@ -1,4 +1,4 @@
-/* Between the doctor and the files of its rules. */
+/* Internal interface between the doctor and its rule files. */
 #ifndef DOCTOR_DOCTOR_PRIVATE_H
 #define DOCTOR_DOCTOR_PRIVATE_H
 
@@ -8,7 +8,7 @@ struct examined {
 	const struct model *m;
 	const struct deployment *d;
 	int64_t now_ms;
-	bool one_host; /* of all: what that means is said once */
+	bool one_host; /* all nodes share one host; that is reported only once */
 };
 
 struct rule_file {
@@ -20,29 +20,32 @@ struct rule_file {
 extern const struct rule_file access_rules, sentinel_rules, replication_rules, node_rules,
     memory_rules, cluster_rules, host_rules, zone_rules, successor_rules, tls_rules, load_rules;
 
-/* It answers, and says what it has to say of itself. */
+/* True for a data node that responds and has reported its INFO. */
 static inline bool examined_data_node(const struct node *n)
 {
 	return !n->is_sentinel && node_answers(n);
 }
 
-/* Redis counts the connections of an atomic slot migration as replicas, too. */
+/*
+ * True if the master has real replicas. Redis counts the connections of an atomic slot migration as
+ * replicas, too.
+ */
 static inline bool examined_feeds_replicas(const struct group *g, const struct node *master)
 {
 	return master->info.connected_slaves > 0 && g->member_count > 1;
 }
 
-/* Where a node is: its host or its zone; NULL: not known. */
+/* Returns a node's location, which is its host or its zone; NULL if unknown. */
 typedef const char *place_of(const struct examined *e, const struct node *n);
 
-/* The place that most of a cluster's masters with slots share. */
+/* The location that holds the largest number of a cluster's masters with slots. */
 struct crowd {
-	size_t masters, most; /* all, and those there */
-	const char *place;    /* "": there are none */
+	size_t masters, most; /* all masters, and those at `place` */
+	const char *place;    /* "": no location is known */
 };
 
 void examined_crowd(const struct examined *e, place_of *place, struct crowd *out);
-/* It has replicas, and each is where its master is. */
+/* True if the group has replicas, and all are at the same location as their master. */
 bool examined_replicas_with_master(const struct examined *e, const struct group *g,
 				   place_of *place);
 

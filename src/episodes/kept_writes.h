@@ -22,8 +22,8 @@ struct kept_writes {
 	int64_t told_ms, told_writes, told_lost;
 };
 
-const char *
-kept_state_name(enum kept_state s); /* nothing growing complete partly lost given-back ... */
+/* Returns "nothing", "growing", "complete", "partly", "lost", "given-back" and so on. */
+const char *kept_state_name(enum kept_state s);
 /* True while nobody has decided what becomes of these writes. */
 bool kept_is_undecided(const struct kept_facts *f);
 /* True if some or all of the writes are gone for good. */

@@ -24,10 +24,10 @@ struct restart_cost {
 	size_t replicas;    /* if as_master: the number of replicas that will copy its data */
 	enum resync resync; /* RESYNC_UNKNOWN also if no replica has to sync */
 	int64_t bytes, ms;  /* size and rough duration of a full resync; or FACT_UNKNOWN */
-	int64_t
-	    fork_ms; /* the master's stall in a full resync, from its last fork; or FACT_UNKNOWN */
-	int64_t
-	    within_ms; /* longest downtime that allows a partial resync; FACT_UNKNOWN: few writes */
+	/* The master's stall in a full resync, from its last fork; or FACT_UNKNOWN. */
+	int64_t fork_ms;
+	/* Longest downtime that allows a partial resync; FACT_UNKNOWN: few writes. */
+	int64_t within_ms;
 	int64_t load_ms;         /* rough time to load its own data; or FACT_UNKNOWN */
 	int64_t keys, functions; /* current numbers; or FACT_UNKNOWN */
 };

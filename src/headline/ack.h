@@ -1,5 +1,8 @@
-/* Acknowledgements: an operator knows of what is wrong. Until the time that it has, or until it gets worse, it rings no bell
- * and runs no command. It ends by itself when the thing is over. */
+/*
+ * Tracks acknowledgements, with which an operator silences an alert. An acknowledged alert rings no
+ * bell and runs no command until the acknowledgement expires or the alert gets worse. An
+ * acknowledgement ends by itself when its alert is resolved.
+ */
 #ifndef HEADLINE_ACK_H
 #define HEADLINE_ACK_H
 
@@ -7,14 +10,14 @@
 
 #define ACK_SECONDS_MAX (7 * 86400)
 
-/* Of that thing, however bad it was then. NULL: there is none. */
+/* Returns the acknowledgement of this alert, whatever its severity was then; or NULL. */
 const struct ack *ack_of(const struct model *m, const struct trouble *t);
-/* It is no worse than it was then. a may be NULL. */
+/* True if the alert is no worse than when it was acknowledged. a may be NULL. */
 bool ack_covers(const struct ack *a, const struct trouble *t);
-/* All of a deployment: *cursor starts at 0; NULL at the end. */
+/* Iterates over a deployment's acknowledgements. *cursor starts at 0. Returns NULL at the end. */
 const struct ack *ack_next(const struct model *m, uint32_t deployment_id, size_t *cursor);
 
-/* "21:30", with the day where that is not within half a day. */
+/* ack_until writes the expiry time, "21:30", with the day if that is 12 hours or more away. */
 #define ACK_UNTIL_BYTES 24
 char *ack_until(const struct ack *a, int64_t now_ms, char out[static ACK_UNTIL_BYTES]);
 

@@ -1,4 +1,7 @@
-/* An event in an operator's words: "6391 is master now (was 6389)". Its wire name stays beside it, to be searched for. */
+/*
+ * Describes an event in plain words: "6391 is master now (was 6389)". Displays show the event's
+ * name next to this text, so that it can be searched for.
+ */
 #ifndef HEADLINE_EVENT_WORDS_H
 #define HEADLINE_EVENT_WORDS_H
 
@@ -6,7 +9,7 @@
 
 #define EVENT_WORDS_BYTES 512
 
-/* Addresses are whole in it (model/short_names.h). */
+/* Writes full addresses; model/short_names.h can shorten them. */
 void event_words(const struct model *m, const struct event *e, char out[static EVENT_WORDS_BYTES]);
 
 #endif

@@ -1,7 +1,11 @@
-/* The sentences of line 2 that say more than a single problem does: headline*.c choose one, and headline_say writes it.
+/*
+ * Lists the status line sentences that say more than a single problem does. headline*.c choose one,
+ * and headline_say formats it.
  *
- * LINE(id, members of struct line). The templates are those of problem_words.h, and speak of telling.about. The file is
- * included twice: for the names in headline_private.h, and for the rows in headline.c. */
+ * LINE(id, members of struct line). The templates have the syntax of problem_words.h, and refer to
+ * telling.about. This file is included twice: for the ids in headline_private.h, and for the rows
+ * in headline.c.
+ */
 
 /* --- all is well --- */
 
@@ -25,7 +29,7 @@ WELL(SOME_QUIET, .state = "QUIET", .brief = "no write to some masters for {time}
      .todo = "if not meant, check them and their proxy")
 WELL(CLUSTER_WELL, .text = "all keys are served by {count} {master|masters}")
 
-/* --- a change of masters; {other} is the old one --- */
+/* --- a change of master; {other} is the old master --- */
 
 #define CHANGE(id, ...) LINE(id, .state = "FAILOVER", .topic = HEADLINE_CHANGE, __VA_ARGS__)
 #define OLD             "[{other}|?]"
@@ -41,7 +45,7 @@ WELL(CHANGED_BEFORE, .state = "RECOVERED", .least = HEALTH_WARNING,
 WELL(RESTARTED_BEFORE, .brief = "clients can write. {master} took over {time} ago",
      .more = "; {node} was restarted {said} ago")
 
-/* --- a master is down; {other} is the next one --- */
+/* --- a master is down; {other} is the replica to be promoted --- */
 
 #define NO_MASTER(id, first, rest)                                                                 \
 	LINE(id, .state = "NO MASTER", .least = HEALTH_CRITICAL, .brief = (first), .more = (rest))
@@ -59,7 +63,7 @@ NO_MASTER(REPLICAS_WAIT, ARE_DOWN, ", and no replica takes over by itself")
 NO_MASTER(REPLICAS_NONE, ARE_DOWN, ", and no replica can take over")
 NO_MASTER(REPLICAS_SOME, ARE_DOWN, ", {needed} without a replica that can take over")
 
-/* --- only redoubt has lost a master, as far as is known --- */
+/* --- redoubt seems to be the only one that has lost the master --- */
 
 #define NO_ANSWER(id, ...) LINE(id, .state = "NO ANSWER", .least = HEALTH_CRITICAL, __VA_ARGS__)
 #define FROM               "from master {node}{for}"
@@ -77,7 +81,7 @@ NO_ANSWER(SLOW, .brief = FROM, .more = "; it {said}")
 NO_ANSWER(LATE, .brief = FROM, .more = ": it runs, but each answer comes too late")
 NO_ANSWER(HELD_UP, .brief = FROM, .more = ", likely because of {said}")
 
-/* --- several servers; {said} is where they are --- */
+/* --- several servers; {said} is their common zone or network --- */
 
 #define CLUSTER(id, first, rest)                                                                   \
 	LINE(id, .state = "CLUSTER DOWN", .least = HEALTH_CRITICAL,                                \

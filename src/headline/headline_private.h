@@ -1,5 +1,7 @@
-/* Between the files that make the headline. A teller chooses a row of headline_lines.h and fills in what it speaks of; one
- * that returns false had nothing to tell. */
+/*
+ * Internal interface of the files that build the headline. Each builder chooses a row of
+ * headline_lines.h and fills in its values; it returns false if its case does not apply.
+ */
 #ifndef HEADLINE_HEADLINE_PRIVATE_H
 #define HEADLINE_HEADLINE_PRIVATE_H
 
@@ -19,65 +21,71 @@ enum line_id {
 struct telling {
 	const struct model *m;
 	const struct deployment *d;
-	const struct group *g; /* the master that it is about; NULL: no single one */
+	const struct group *g; /* the group that the headline is about; NULL: no single one */
 	const struct verdict *verdict;
 	int64_t now_ms;
 	struct speech speech;
-	struct problem about; /* begins as the verdict's lead */
-	char said[300];       /* what {said} stands for */
+	struct problem about; /* values for the templates; initially the verdict's lead */
+	char said[300];       /* the value of {said} */
 	struct headline *h;
-	const struct group *weighed; /* whose readiness is kept in `ready` */
+	const struct group *weighed; /* the group whose readiness is cached in `ready` */
 	struct readiness ready;
 };
 
-/* Both take an array. */
+/* `text` must be an array, not a pointer. */
 #define PUT(text, ...) text_format(text, sizeof(text), __VA_ARGS__)
 #define ADD(text, ...) text_append(text, sizeof(text), __VA_ARGS__)
 
-/* Writes that row into t->h. Returns true. */
+/* Formats that row into t->h. Always returns true. */
 bool headline_say(struct telling *t, enum line_id id);
-/* state: NULL is the word for the health. */
+/* Sets the state and the health. A NULL state selects the name of the health. */
 void headline_state(struct headline *h, const char *state, enum health health);
-/* Writes what can be done about a problem: by its kind, else the server is to be started. */
+/* Writes the advice for a problem: that of its kind, or else to start the server. */
 void headline_advise(struct telling *t, const struct problem *p);
-/* Writes what is to be started. False: nothing is. */
+/* Writes the advice on which servers to start. Returns false if there are none. */
 bool headline_start(struct telling *t, enum start_which which, uint32_t id);
-/* Offers the key for a failover, if all words of the template for what it does are known. */
+/* Offers the failover key, if all placeholders of the template `does` have values. */
 void headline_offer(struct telling *t, const char *does);
-/* Adds "clients can write", if they can; after an outage only as much as is known of them. */
+/*
+ * Adds "clients can write" if they can. After an outage it uses a weaker phrase until the clients
+ * are known to be back.
+ */
 void headline_served(struct telling *t);
-/* The result is valid until another master is asked for. */
+/* Returns the group's cached readiness, valid until the next call for another group. */
 const struct readiness *headline_readiness(struct telling *t, const struct group *g);
 
-/* --- headline_news.c: told while nothing worse is --- */
-/* One master takes over from another right now. */
+/* --- headline_news.c: shown while there is nothing worse --- */
+/* Reports a change of master that is in progress. */
 bool headline_change(struct telling *t);
-/* The end of an outage that redoubt saw. */
+/* Reports a failover that redoubt saw complete in the last minutes. */
 bool headline_recovered(struct telling *t);
-/* Any other outage is over, and its clients may not be back yet. */
+/* Reports that any other outage is over, but clients may not be back yet. */
 bool headline_recovering(struct telling *t);
-/* The servers are well, but the clients that wrote have left. */
+/* Reports that the servers are healthy, but the clients that were writing have disconnected. */
 bool headline_quiet(struct telling *t);
-/* What happened before redoubt was started, as long as that explains what is. */
+/* Reports a failover from shortly before redoubt started, while it explains the current state. */
 bool headline_before(struct telling *t);
-/* Adds the writes of g's old master to what is said already, if that is no outage. g may be NULL. */
+/*
+ * Adds the undecided writes of g's old master to the headline, unless that reports an outage. g may
+ * be NULL.
+ */
 void headline_add_kept(struct telling *t, const struct group *g);
 
 /* --- headline_many.c --- */
 void headline_cluster_down(struct telling *t);
-/* A large part of the servers does not answer: one cause, most likely. */
+/* Reports that a large part of the servers does not respond, most likely for one common cause. */
 bool headline_many_gone(struct telling *t);
-/* More than one server, and clients can write. */
+/* Reports that several servers are down while clients can still write. */
 bool headline_several_down(struct telling *t);
-/* More than one master of a cluster. */
+/* Reports that several masters of a cluster are down. */
 bool headline_masters_down(struct telling *t);
 
 /* --- headline_outage.c --- */
-/* The master is down, or does not answer us. */
+/* Reports that the master is down, or does not respond to redoubt. */
 void headline_master_down(struct telling *t);
-/* The master is there, and nobody would replace it. */
+/* Reports that the master is up, but would have no automatic failover. */
 bool headline_unprotected(struct telling *t);
-/* Adds that to what is said already, of this master or of another one. */
+/* Adds that warning, for this master or another one, to the existing headline. */
 void headline_add_unprotected(struct telling *t);
 
 #endif

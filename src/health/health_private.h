@@ -1,4 +1,7 @@
-/* Between the files that look for what is wrong. Each find_* function looks at one thing, and adds what it found. */
+/*
+ * Internal interface of the health checks. Each find_* function checks one thing, and appends the
+ * problems that it finds to the list.
+ */
 #ifndef HEALTH_HEALTH_PRIVATE_H
 #define HEALTH_HEALTH_PRIVATE_H
 
@@ -6,88 +9,111 @@
 #include "verdict/down_since.h"
 
 /* --- one node --- */
-/* Of one that does not answer us. */
+/* Checks a node that does not respond to redoubt. */
 void find_link_problems(const struct model *m, const struct node *n, bool is_master, int64_t now_ms,
 			struct problems *list);
-/* Its replication, and the role that it says of itself. */
+/* Checks the node's replication and the role that it reports. */
 void find_replica_problems(const struct model *m, const struct node *n, int64_t now_ms,
 			   struct problems *list);
-/* A full resync that lies ahead, also while it does not answer. */
+/* Checks whether a replica is heading for a full resync, even while it does not respond. */
 void find_outlook(const struct model *m, const struct node *n, int64_t now_ms,
 		  struct problems *list);
 void find_wrong_role(const struct model *m, const struct group *g, const struct node *n,
 		     int64_t now_ms, struct problems *list);
-/* Its memory and its disk, while it serves its clients. */
+/* Checks the memory, the disk and the clients of a node that is still serving. */
 void find_storage_problems(const struct model *m, const struct group *g, const struct node *n,
 			   struct problems *list);
-/* True if the Sentinels call a replica down that answers us, and cannot write to its disk. n may be NULL. */
+/*
+ * True for a replica that responds to redoubt, but that the Sentinels flag as down because it
+ * cannot write to its disk. n may be NULL.
+ */
 bool node_is_barred_by_disk(const struct node *n);
-/* Restarts, lost replicas and failed saves that happen again and again. */
+/* Checks for repeated restarts, lost replica links and failed saves. */
 void find_node_repeats(const struct node *n, int64_t now_ms, struct problems *list);
-/* A client publishes at the old master. */
+/* Checks for a client that still publishes to the old master. */
 void find_messages_at_replica(const struct model *m, const struct group *g, const struct node *n,
 			      int64_t now_ms, struct problems *list);
-/* A client writes to a replica that allows it. */
+/* Checks for a client that writes to a writable replica. */
 void find_writes_at_replica(const struct model *m, const struct group *g, const struct node *n,
 			    int64_t now_ms, struct problems *list);
-/* Some of its clients get errors. */
+/* Checks for errors that only some of the node's clients get. */
 void find_client_errors(const struct model *m, const struct group *g, const struct node *n,
 			struct problems *list);
-/* Finds what a node that answers refuses its clients; also because of its TLS certificate. */
+/*
+ * Checks whether a responding node refuses its clients, including failures caused by its TLS
+ * certificate.
+ */
 void find_refusals(const struct model *m, const struct group *g, const struct node *n,
 		   int64_t now_ms, struct problems *list);
 
 /* --- a master and its replicas --- */
-/* All of them, with those of its members. */
+/* Runs all checks of the group and of its members. */
 void find_group_problems(const struct model *m, const struct group *g, int64_t now_ms,
 			 struct problems *list);
-/* Its master was promoted beside the old one, and clients write to both. */
+/* Checks whether the master was promoted beside the old one, and clients write to both. */
 void find_split_set(const struct model *m, const struct group *g, int64_t now_ms,
 		    struct problems *list);
-/* Its keys are gone, or about to be. */
+/* Checks whether the group's keys are lost, or about to be. */
 void find_data_loss(const struct model *m, const struct group *g, const struct node *master,
 		    int64_t now_ms, struct problems *list);
-/* Its master is replaced again and again. */
+/* Checks for repeated failovers. */
 void find_failover_repeats(const struct model *m, const struct group *g, int64_t now_ms,
 			   struct problems *list);
-/* The replica that would take over would refuse writes, or lose keys. */
+/* Checks whether the replica that would be promoted would refuse writes or lose keys. */
 void find_worse_master(const struct model *m, const struct group *g, int64_t now_ms,
 		       struct problems *list);
-/* An old master that no Sentinel lists as a replica yet. */
+/* Checks for an old master that no Sentinel lists as a replica yet. */
 void find_left_behind(const struct model *m, const struct group *g, struct problems *list);
-/* What others say of a master is bad for clients: it does not answer us either, or will be replaced. */
+/*
+ * True if a report that the master is down affects clients: the master does not respond to redoubt
+ * either, or is about to be replaced.
+ */
 bool health_claim_is_grave(const struct model *m, const struct group *g);
-/* Its master is watched under another name as well, by these Sentinels or by others. */
+/*
+ * Checks whether the master is also monitored under another name, by these Sentinels or by others.
+ */
 void find_rivals(const struct model *m, const struct group *g, int64_t now_ms,
 		 struct problems *list);
-/* What the Sentinels say of the master, and what keeps them from their work. */
+/* Checks the Sentinels' reports on the master, and the faults that keep them from working. */
 void find_sentinel_problems(const struct model *m, const struct group *g, int64_t now_ms,
 			    struct problems *list);
-/* The Sentinels' commands fail at the replica that is next, or may. next may be NULL. */
+/*
+ * Checks whether the Sentinels' promotion commands fail, or may fail, on the candidate `next`,
+ * which may be NULL.
+ */
 void find_promotion_obstacle(const struct model *m, const struct group *g, const struct node *next,
 			     int64_t now_ms, struct problems *list);
 
 /* --- a cluster --- */
 #define DOUBTS_LOOKED_AT 16
-/* What no node's own problems have. */
+/* Checks for cluster-wide problems that belong to no single node. */
 void find_cluster_problems(const struct model *m, const struct deployment *d, int64_t now_ms,
 			   struct problems *list);
-/* Its replicas may not take over, or clients are sent to a port that is not its master's. */
+/*
+ * Checks whether the shard's replicas are barred from failover, or clients are redirected to a
+ * wrong port.
+ */
 void find_shard_problems(const struct model *m, const struct group *g, struct problems *list);
-/* A node that refuses its clients while the cluster as a whole serves. */
+/* Checks for a node that refuses its clients while the cluster as a whole is up. */
 void find_cluster_refusal(const struct model *m, const struct node *n, bool is_master,
 			  struct problems *list);
 
 /* --- a deployment --- */
-/* Returns true if redoubt has lost contact with it. Then that is its only problem: nothing else is known. */
+/*
+ * Returns true if redoubt has lost contact with the deployment. That is then its only problem,
+ * because nothing else is known.
+ */
 bool find_lost_contact(const struct model *m, uint32_t deployment_id, struct problems *list);
-/* Of a node that belongs to no master. */
+/* Computes the health of a node that belongs to no group. */
 void health_loose_node(const struct model *m, const struct node *n, int64_t now_ms,
 		       struct verdict *out);
-/* Of a cluster as a whole, without its nodes. */
+/* Computes the health of a cluster as a whole, without its nodes' problems. */
 void health_cluster(const struct model *m, const struct deployment *d, int64_t now_ms,
 		    struct verdict *out);
-/* A member has told something of itself; else what is wrong may be wrong with the way to it. */
+/*
+ * True if some member has reported its state. Otherwise the fault may lie in the network path to
+ * the deployment.
+ */
 bool health_has_told(const struct model *m, const struct deployment *d);
 
 #endif

@@ -1,4 +1,4 @@
-/* What becomes of a replica that lags: a full resync, or it catches up. */
+/* Predicts whether a lagging replica will catch up or need a full resync. */
 #ifndef HEALTH_OUTLOOK_H
 #define HEALTH_OUTLOOK_H
 
@@ -6,24 +6,26 @@
 #include "verdict/problem.h"
 
 enum outlook_kind {
-	OUTLOOK_NONE, /* as usual */
+	OUTLOOK_NONE, /* nothing unusual */
 	OUTLOOK_CATCHES_UP,
-	/* A full resync lies ahead: its master's backlog does not reach back to its offset. */
+	/*
+	 * A full resync lies ahead, because the replica's offset falls out of the master's backlog.
+	 */
 	OUTLOOK_RESYNC_IF_LINK_DROPS,
 	OUTLOOK_RESYNC_AT_RECONNECT,
 };
 
 struct outlook {
 	enum outlook_kind kind;
-	int64_t in_ms; /* until that is so, at the present trend; 0: it is so now */
+	int64_t in_ms; /* time until then at the current trend; 0: now */
 };
 
-/* lag: of that replica, by lag_of or lag_of_now. */
+/* lag is the replica's lag, from lag_of or lag_of_now. */
 void outlook_of(const struct model *m, const struct node *replica, const struct lag *lag,
 		struct outlook *out);
-/* A warning; the others are none. */
+/* True if a full resync lies ahead. Only that outlook is a warning. */
 bool outlook_is_resync(const struct outlook *o);
-/* That warning as a problem of the replica; PROBLEM_NONE: there is none. */
+/* Returns that warning as a problem of the replica; its kind is PROBLEM_NONE if there is none. */
 struct problem outlook_problem(const struct outlook *o);
 
 #endif

@@ -1,4 +1,7 @@
-/* Whether a master that answers lets its clients wait, and why: the rules of slow_rules.h, over several spans. */
+/*
+ * Decides whether a responding master keeps its clients waiting, and why, by applying slow_rules.h
+ * to several load spans.
+ */
 #ifndef HEALTH_SLOW_H
 #define HEALTH_SLOW_H
 
@@ -6,33 +9,42 @@
 #include "health/slow_rules.h"
 #include "model/load_log.h"
 
-/* A single stop is shown for so long: the next one may follow. */
+/* A single stall is shown this long, because another one may follow. */
 #define SLOW_STOP_SHOWN_MS 3000
 
-/* Adds up the spans. True if they are slow together, and enough of them each by itself. */
+/* Adds up the spans. True if their sum is slow, and enough of them are slow individually. */
 bool slow_lasts(const struct load *l, struct load_span *sum);
-/* Writes the problem of a master that has been slow for some time; else returns false. */
+/* Fills in the problem and returns true if the master has been slow for some time. */
 bool slow_problem(const struct node *n, struct problem *out);
-/* The same, or that of a stop which has just ended, of one that goes on, or of a network that has become slow. */
+/*
+ * Like slow_problem, but also finds a stall that is going on or has just ended, fsync waits, and a
+ * network that has become slow.
+ */
 bool slow_find(const struct model *m, const struct node *n, int64_t now_ms, struct problem *out);
-/* Only the last of these: each answer is late, and the master has little to do. n has a load. */
+/*
+ * Finds only a slow network: every reply is late although the master has little to do. n->load must
+ * be set.
+ */
 bool slow_find_delay(const struct node *n, struct problem *out);
-/* Writes one of the causes that n->load->told shows. */
+/* Fills in the problem for one rule that holds for n->load->told. */
 void slow_problem_by(const struct node *n, const struct slow_rule *rule, struct problem *out);
-/* Returns what likely keeps a master from answering, a command or "a script"; NULL: nothing is known. */
+/*
+ * Returns the likely reason why a master does not respond: a command or "a script". NULL if
+ * unknown.
+ */
 const char *slow_suspect(const struct node *n, int64_t now_ms);
-/* Whose calls a problem of that kind is about. */
+/* Finds the client and the key behind a problem of this kind. */
 void slow_blame(const struct node *n, enum problem_kind kind, struct blame *out);
-/* Returns the command of these calls, or "". n has a load. */
+/* Returns the command behind a problem of this kind, or "". n->load must be set. */
 const char *slow_command_of(const struct node *n, enum problem_kind kind);
-/* The longest stop that is known of what n->load->told shows. */
+/* Returns the longest known stall within n->load->told. */
 int64_t slow_longest_ms(const struct node *n);
-/* A master shows signs that only more answers can bear out. n may be NULL. */
+/* True if the master shows symptoms that only more replies can confirm. n may be NULL. */
 bool slow_wants_answers(const struct node *n);
-/* A snapshot has seen signs, and needs more INFOs to tell. */
+/* True if a snapshot has seen symptoms, and needs more INFO replies to decide. */
 bool slow_wants_look(const struct model *m, const struct node *n);
 
-/* For problem_words.c: the words of problem_kinds_slow.h. */
+/* Expands a placeholder of problem_kinds_slow.h, for problem_words.c. */
 enum word slow_word(const struct speech *s, const struct problem *p, const char *word, char *out,
 		    size_t size);
 

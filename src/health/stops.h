@@ -1,4 +1,7 @@
-/* What the stops of a day say: the longest beside the time after which a master is replaced, and their rhythm. */
+/*
+ * Analyses the stalls of the last 24 hours: the longest one, compared with the timeout after which
+ * a master is replaced, and whether they are periodic.
+ */
 #ifndef HEALTH_STOPS_H
 #define HEALTH_STOPS_H
 
@@ -8,28 +11,33 @@
 
 #define STOPS_TEXT_BYTES 120
 
-/* Returns the node's longest stop of the last 24 hours; NULL: it had none. */
+/* Returns the node's longest stall of the last 24 hours; NULL if it had none. */
 const struct past_stop *stops_longest(const struct node *n);
-/* The same of a set's members, of which *who had it. */
+/* Returns the longest stall of any member of the group, and sets *who to that member. */
 const struct past_stop *stops_longest_of(const struct model *m, const struct group *g,
 					 const struct node **who);
 /* Writes " with KEYS" or " at a save"; "" if the cause is unknown. Returns out. */
 char *stops_cause(const struct past_stop *stop, char out[static STOPS_TEXT_BYTES]);
-/* Writes "every 10 minutes", "at the save", or both with a comma. False, and "": the latest stops have no rhythm. */
+/*
+ * Writes "every 10 minutes", "at the save", or both with a comma. Writes "" and returns false if
+ * the latest stalls show no pattern.
+ */
 bool stops_rhythm(const struct model *m, const struct node *n, char *out, size_t size);
 
-/* How long a master may stand still before it is replaced. */
+/* How long a master may stall before it is replaced. */
 struct patience {
 	int64_t ms;
 	const char *setting; /* static: "down-after-milliseconds" */
 	const char *brief;   /* static: "down-after" */
 };
-/* False: nothing replaces this master by itself, or the setting is not known. */
+/* Returns false if this master has no automatic failover, or the setting is unknown. */
 bool stops_patience(const struct model *m, const struct group *g, struct patience *out);
 /* Writes "5 s" or "1.5 s". Returns out. */
 char *stops_limit(const struct patience *p, char out[static UNITS_BYTES]);
 
-/* For problem_words.c: {rhythm}, and {patience}, the name of that setting. */
+/*
+ * Expands {rhythm}, and {patience}, which is the name of the timeout setting; for problem_words.c.
+ */
 enum word stops_word(const struct speech *s, const struct problem *p, const char *word, char *out,
 		     size_t size);
 

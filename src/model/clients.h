@@ -24,9 +24,9 @@ struct application {
 	 * redoubt processes. Its host is "" if they are on several hosts.
 	 */
 	char name[CLIENT_NAME_BYTES], host[CLIENT_HOST_BYTES], user[48], library[48];
-	char command
-	    [COMMAND_NAME_BYTES]; /* last command of the least idle connection; "": none yet */
-	int64_t count;            /* number of connections */
+	/* Last command of the least idle connection; "": none yet. */
+	char command[COMMAND_NAME_BYTES];
+	int64_t count;   /* number of connections */
 	int64_t unused;  /* those idle for CLIENT_UNUSED_S, neither blocked nor subscribed */
 	int64_t scripts; /* those whose last command is EVAL, FCALL or the like */
 	int64_t idle_s;  /* of the least idle connection */

@@ -12,7 +12,6 @@
  * Update whether and since when a master accepts writes, and log changes. Called after each
  * observation of the master, and at each tick.
  */
-/* For the group that the node is master of. */
 void node_judge_writes(struct model *m, uint32_t node_id);
 void group_judge_writes(struct model *m, struct group *g);
 

@@ -42,8 +42,7 @@ struct load_span {
 	int64_t grown[LOAD_COUNTER_COUNT]; /* counter deltas; 0 if the server lacks the counter */
 	int64_t late_ms; /* highest reply latency, minus the link's base round-trip time */
 	int64_t mean_late_ms;
-	int64_t answers,
-	    queued; /* INFO replies; those queued behind other work (before Redis 7.2) */
+	int64_t answers, queued; /* INFO replies; those that had to queue (before Redis 7.2) */
 	int64_t fork_ms;
 	int64_t swapped_bytes; /* used memory that is not resident; 0: negligible */
 	bool overdue; /* two INFO requests in a row timed out, though the server ran in between */

@@ -17,10 +17,9 @@ bool load_log_is_older(const struct load_log *log, int64_t now_ms, int64_t ms);
 /* The client and the key behind a set of slow calls. The pointers point into the log. */
 struct blame {
 	size_t calls, clients;
-	int64_t longest; /* the largest amount */
-	const struct slow_call
-	    *client;                 /* newest call of the client that sent 75 % or more; or NULL */
-	const struct slow_call *key; /* newest call with the key that 75 % or more use; or NULL */
+	int64_t longest;                /* the largest amount */
+	const struct slow_call *client; /* newest call of a client with 75 % or more; or NULL */
+	const struct slow_call *key;    /* newest call with a key in 75 % or more; or NULL */
 };
 /* Analyses the calls of `command` (NULL: all commands) since from_ms. */
 void load_blame(const struct load_log *log, const char *command, int64_t from_ms,

@@ -1,5 +1,7 @@
-/* Fault domains: hosts, and the zones that the operator named. What one deployment loses with each is the verdict of
- * stop_judge_crash. */
+/*
+ * Lists a deployment's fault domains: its hosts, and the zones that the operator named.
+ * stop_judge_crash determines the effect of losing each one.
+ */
 #ifndef READINESS_DOMAINS_H
 #define READINESS_DOMAINS_H
 
@@ -11,19 +13,22 @@ struct domain {
 	uint32_t node_id; /* the first of its nodes */
 	struct host_census here;
 	struct stop_verdict crash;
-	/* That its masters run there is no loss where others take over. */
-	enum health
-	    loss; /* OK: all goes on, or fails over. WARNING: less safety. CRITICAL: clients are not served */
+	/* Losing masters does not count as a loss if replicas elsewhere are promoted. */
+	/* OK: no harm. WARNING: less redundancy. CRITICAL: clients are not served. */
+	enum health loss;
 };
 
-/* Zones first, in the operator's order; then hosts, the worst first. *out is owned by the caller; NULL: none. */
+/*
+ * Lists the zones in the operator's order, then the hosts, the worst first. Returns their number.
+ * The caller frees *out, which is NULL if there are none.
+ */
 size_t domains_of(const struct model *m, const struct deployment *d, int64_t now_ms,
 		  struct domain **out);
-/* In a sentence: "all goes on", or the worst that happens. */
+/* Returns the worst effect of losing the domain as a sentence, or that there is none. */
 const char *domain_loss(const struct domain *d);
-/* A reason that is a loss; NULL: i is behind the last one. */
+/* Returns the text of the i-th effect; NULL past the last one. */
 const char *domain_loss_at(const struct domain *d, size_t i);
-/* Where the node is; NULL: in none, or there are none. */
+/* Returns the node's zone; NULL if it is in none. */
 const struct zone *zone_of(const struct model *m, const struct node *n);
 
 #endif

@@ -1,5 +1,8 @@
-/* Among equal replicas a switchover prefers one near the master: clients are usually there too. The evidence is the configured
- * zones and the round-trip times. Without evidence nothing is preferred. */
+/*
+ * Chooses, among equal replicas, the one nearest to the master for a switchover, because clients
+ * are usually there too. The evidence is the configured zones and the round-trip times. Without
+ * evidence no replica is preferred.
+ */
 #ifndef READINESS_NEARBY_H
 #define READINESS_NEARBY_H
 

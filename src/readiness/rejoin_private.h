@@ -1,16 +1,19 @@
-/* Between the files that judge whether a node is ready. */
+/* Internal interface of the files that decide whether a restarted node is ready. */
 #ifndef READINESS_REJOIN_PRIVATE_H
 #define READINESS_REJOIN_PRIVATE_H
 
 #include "readiness/rejoin.h"
 
-/* Notes what is waited for, unless something as bad was noted before. other may be NULL. */
+/*
+ * Records a condition to wait for, unless one at least as severe is already recorded. other may be
+ * NULL.
+ */
 void rejoin_note(struct rejoin *r, enum rejoin_state state, enum rejoin_wait wait,
 		 const struct node *other);
-/* Checks that every Sentinel of the group could promote the server, or takes it for the master. */
+/* Checks that every Sentinel of the group lists the server's current process as running. */
 void rejoin_check_listed(const struct model *m, const struct group *g, const struct node *n,
 			 struct rejoin *r);
-/* Checks a Sentinel, for one master. */
+/* Checks that Sentinel n is ready to monitor the master of g. */
 void rejoin_check_sentinel(const struct model *m, const struct group *g, const struct node *n,
 			   struct rejoin *r);
 

@@ -1,5 +1,7 @@
-/* Masters of a cluster without a replica, and which node could become one without leaving another master
- * bare. */
+/*
+ * Finds cluster masters without a replica, and spare nodes that could become their replica without
+ * leaving another master with none.
+ */
 #ifndef READINESS_SPARES_H
 #define READINESS_SPARES_H
 
@@ -7,20 +9,24 @@
 
 struct spare {
 	const struct node *node;
-	const struct node
-	    *of;        /* the master that it follows now; NULL: it is one without slots and keys */
-	size_t left;    /* replicas that this one keeps */
-	bool same_host; /* as the master that lacks one */
+	const struct node *of; /* its master; NULL: it is an empty master without slots */
+	size_t left;           /* number of replicas that `of` would keep */
+	bool same_host;        /* on the same host as the master that lacks a replica */
 };
 
-/* It owns slots and answers, and no replica of it does. */
+/* True if the shard's master owns slots and responds, but none of its replicas responds. */
 bool shard_is_bare(const struct model *m, const struct group *g);
-/* The one with the most slots; NULL: every shard has a replica. */
+/*
+ * Returns the shard without a replica that has the most slots; NULL if every shard has a replica.
+ */
 const struct group *shard_barest(const struct model *m, const struct deployment *d);
-/* Whether the node can be had for that shard. */
+/* True if n can be spared to become a replica of the shard `bare`. */
 bool spare_is(const struct model *m, const struct group *bare, const struct node *n,
 	      struct spare *out);
-/* The best of all; one on the master's own host is the last choice. False: there is none. */
+/*
+ * Finds the best spare for the shard; one on the master's own host is the last choice. Returns
+ * false if there is none.
+ */
 bool spare_for(const struct model *m, const struct group *bare, struct spare *out);
 
 #endif

@@ -1,29 +1,33 @@
-/* May these servers and Sentinels stop now, together? This is the only judge of that question: --ok-to-stop, --drain, :drain,
- * :roll, the node's screen and the doctor all show its verdict. */
+/*
+ * Decides whether a set of servers and Sentinels may stop now, together. This is the only
+ * implementation of that check: --ok-to-stop, --drain, :drain, :roll, the node screen and the
+ * doctor all show its result.
+ */
 #ifndef READINESS_STOP_GATE_H
 #define READINESS_STOP_GATE_H
 
 #include "readiness/rejoin.h"
 
-enum stop_answer { STOP_YES, STOP_LESS_SAFE, STOP_UNKNOWN, STOP_NO }; /* the later, the worse */
+enum stop_answer { STOP_YES, STOP_LESS_SAFE, STOP_UNKNOWN, STOP_NO }; /* by increasing severity */
 
 /* X(id, name in JSON) */
 #define STOP_REASONS(X)                                                                            \
-	X(STOP_MOVE_FIRST, "master")           /* other_id can take over */                        \
-	X(STOP_CANNOT_MOVE, "cannot-move")     /* only a failover would replace it */              \
-	X(STOP_MASTER_STAYS, "no-successor")   /* a master that nobody can take over from */       \
-	X(STOP_WITH_REPLICA, "both-copies")    /* a master and its last replica, other_id */       \
-	X(STOP_MEMBER_NOT_READY, "not-ready")  /* other_id stays; `member` says how it is */       \
+	X(STOP_MOVE_FIRST, "master")         /* other_id can be promoted */                        \
+	X(STOP_CANNOT_MOVE, "cannot-move")   /* only a failover would replace it */                \
+	X(STOP_MASTER_STAYS, "no-successor") /* no replica can replace the master */               \
+	X(STOP_WITH_REPLICA, "both-copies")  /* a master and its last replica, other_id */         \
+	/* other_id stays up but is not ready; see `member`. */                                    \
+	X(STOP_MEMBER_NOT_READY, "not-ready")                                                      \
 	X(STOP_LAST_REPLICA, "no-other-copy")  /* only the master is left */                       \
 	X(STOP_NO_TAKEOVER, "no-takeover")     /* replicas are left, but none would be promoted */ \
-	X(STOP_NO_MAJORITY, "no-majority")     /* count of `of` voters are left, too few */        \
-	X(STOP_BARE_MAJORITY, "bare-majority") /* just enough are */                               \
-	X(STOP_MIN_REPLICAS, "min-replicas")   /* count replicas are left */                       \
+	X(STOP_NO_MAJORITY, "no-majority")     /* `count` of `of` voters are left: too few */      \
+	X(STOP_BARE_MAJORITY, "bare-majority") /* just enough voters are left */                   \
+	X(STOP_MIN_REPLICAS, "min-replicas")   /* `count` replicas are left */                     \
 	X(STOP_SECOND_MASTER, "second-master") /* beside other_id */                               \
 	X(STOP_FAILOVER, "failover")                                                               \
 	X(STOP_SLOTS_MOVE, "slots-move")                                                           \
 	X(STOP_SLOT_HALF_OPEN, "slot-half-open")                                                   \
-	X(STOP_UNASKED, "unasked")         /* node_id cannot be asked, or its facts are stale */   \
+	X(STOP_UNASKED, "unasked")         /* node_id cannot be polled, or is stale */             \
 	X(STOP_CANNOT_COPY, "cannot-copy") /* after the restart */                                 \
 	X(STOP_MIXED_CLUSTER, "redis-and-valkey")                                                  \
 	X(STOP_VERSION_JUMP, "version-jump")                                                       \
@@ -42,35 +46,44 @@ enum stop_kind { STOP_REASONS(X) };
 struct stop_reason {
 	enum stop_kind kind;
 	enum stop_answer answer;
-	uint32_t node_id;  /* the one to stop that it is about */
+	uint32_t node_id;  /* the stopping node that it refers to */
 	uint32_t other_id; /* 0: none */
-	uint32_t group_id; /* 0: it is about no single set */
-	size_t more;       /* further sets of which the same is true */
+	uint32_t group_id; /* 0: no single group */
+	size_t more;       /* number of further groups with the same reason */
 	int64_t count, of, needed;
 	struct rejoin member;
-	char text[STOP_TEXT_BYTES]; /* for people; with whole addresses */
+	char text[STOP_TEXT_BYTES]; /* for display, with full addresses */
 };
 
 #define STOP_REASONS_MAX 16
 struct stop_verdict {
 	enum stop_answer answer;
 	struct stop_reason reasons[STOP_REASONS_MAX]; /* the worst first */
-	size_t count, more;                           /* more: milder ones that found no room */
+	size_t count, more; /* more: number of milder reasons that did not fit */
 };
 
-/* ids: the nodes, in any order. version: what they will be started with; NULL: what they run now. */
+/*
+ * Checks the stop of the nodes in ids, which may be in any order. version is the version that they
+ * will be started with; NULL: their current one.
+ */
 void stop_judge(const struct model *m, const uint32_t *ids, size_t count,
 		const struct version *version, int64_t now_ms, struct stop_verdict *out);
-/* The same for all nodes of a machine: a deployment in which no node answers may have more there. */
+/*
+ * Like stop_judge, for all nodes of a host. The answer is at best STOP_UNKNOWN if some deployment
+ * does not respond at all, because it may have more nodes there.
+ */
 void stop_judge_host(const struct model *m, const uint32_t *ids, size_t count,
 		     const struct version *version, int64_t now_ms, struct stop_verdict *out);
-/* The same rules for nodes that are lost without warning, so that a master fails over instead of being switched over.
- * STOP_NO: clients are not served. STOP_LESS_SAFE: they are, but data or the next failover is at risk. */
+/*
+ * Like stop_judge, for nodes that are lost without warning, so that a master fails over instead of
+ * being switched over. STOP_NO: clients are not served. STOP_LESS_SAFE: they are, but data or the
+ * next failover is at risk.
+ */
 void stop_judge_crash(const struct model *m, const uint32_t *ids, size_t count, int64_t now_ms,
 		      struct stop_verdict *out);
 /* True if waiting may remove the reason. */
 bool stop_reason_may_pass(const struct stop_reason *r);
-/* The worst reason of that kind; NULL: there is none. */
+/* Returns the worst reason of this kind, or NULL. */
 const struct stop_reason *stop_reason_of(const struct stop_verdict *v, enum stop_kind kind);
 
 const char *stop_kind_name(enum stop_kind kind);

@@ -19,9 +19,8 @@ enum comeback_state {
 
 struct comeback_verdict {
 	enum comeback_state state;
-	int64_t back,
-	    before; /* client counts, while fewer are connected than before; else FACT_UNKNOWN */
-	int64_t written_ms; /* COMEBACK_QUIET: when the last write was seen */
+	int64_t back, before; /* client counts, while some are missing; else FACT_UNKNOWN */
+	int64_t written_ms;   /* COMEBACK_QUIET: when the last write was seen */
 };
 
 /* Evaluates the group `only`, or all groups of the deployment if it is NULL. */
