@@ -5,8 +5,7 @@
 #include "app/drain.h"
 
 struct action_context drain_context(const struct drain_move *move);
-/* Selects the action's graceful mode. Returns true if it was selected, so that the dialog is
- * new. */
+/* Selects the action's graceful mode. Returns true if that changed the mode. */
 bool drain_choose_safe(const struct app *app, struct action *a);
 bool drain_is_safe(const struct app *app, const struct drain_move *move, const struct action *a);
 /* Returns false, with the reason in `why`, if the Sentinels would promote a replica on the wrong

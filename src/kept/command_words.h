@@ -1,4 +1,4 @@
-/* Compares and encodes words of commands, which may be any bytes. */
+/* Compares and encodes the binary-safe arguments of commands. */
 #ifndef KEPT_COMMAND_WORDS_H
 #define KEPT_COMMAND_WORDS_H
 
@@ -36,7 +36,7 @@ static inline void encode_length(struct buf *out, char sign, size_t length)
 	buf_add(out, line, len);
 }
 
-/* Appends a command in the form that a server reads. */
+/* Appends a command in RESP. */
 static inline void command_encode(struct buf *out, size_t argc, const struct kept_word *argv)
 {
 	encode_length(out, '*', argc);

@@ -4,7 +4,7 @@
 
 #include "kept/kept.h"
 
-/* Returns when the first field expires. INT64_MAX: none does. 0: the payload does not tell. */
+/* Returns when the first field expires: INT64_MAX if none does, 0 if that cannot be determined. */
 int64_t dump_first_field_expiry(const struct kept_word *payload);
 
 #endif

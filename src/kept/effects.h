@@ -1,6 +1,7 @@
 /* Classifies replicated writes by what they do to the expiry of keys and hash fields.
  *
- * Servers replicate only writes that had an effect, and rewrite every form of expiry as an absolute time. */
+ * Servers replicate only writes that had an effect, and rewrite every form of expiry as an absolute
+ * time. */
 #ifndef KEPT_EFFECTS_H
 #define KEPT_EFFECTS_H
 
@@ -18,7 +19,7 @@ enum key_effect {
 };
 
 enum field_effect {
-	FIELDS_NONE,    /* no command for hashes */
+	FIELDS_NONE,    /* not a hash command */
 	FIELDS_REPLACE, /* sets values and their expiry, if any */
 	FIELDS_UPDATE,  /* sets values, and keeps their expiry */
 	FIELDS_DELETE,
@@ -34,14 +35,14 @@ struct effects {
 	size_t time_at; /* index of the argument with the expiry time; 0: there is none */
 	int64_t time_ms;
 	size_t first_field, field_count, field_step;
-	unsigned conditions;   /* of FIELDS_EXPIRE: enum expiry_condition */
-	bool is_conditional;   /* of a replacement: it depends on what was there */
+	unsigned conditions;   /* for FIELDS_EXPIRE: bits of enum expiry_condition */
+	bool is_conditional;   /* a replacement that depends on the previous value */
 	bool grows_string;     /* fails if the result exceeds proto-max-bulk-len */
 	bool restores_fields;  /* RESTORE of a hash whose fields expire */
-	int64_t restored_ms;   /* when the first of them does; 0: not known */
-	size_t idmp_at, id_at; /* of an XADD: indexes of IDMP and of the entry's id; 0: no IDMP */
-	size_t limit_at;       /* of an XADD or XTRIM: index of LIMIT; 0: there is none */
-	bool is_for_replicas;  /* no command of a client has the same effect */
+	int64_t restored_ms;   /* when the first of those fields expires; 0: unknown */
+	size_t idmp_at, id_at; /* for XADD: indexes of IDMP and the entry id; 0: no IDMP */
+	size_t limit_at;       /* for XADD and XTRIM: index of LIMIT; 0: there is none */
+	bool is_for_replicas;  /* no client command has the same effect */
 	bool is_void;          /* it changed nothing, and must not be repeated */
 	bool is_malformed;     /* its expiry could not be read */
 };

@@ -1,7 +1,7 @@
-/* Writes key groups in the form that `redis-cli --pipe` reads, each in a transaction of its own.
+/* Exports key groups in the format of `redis-cli --pipe`, each as one transaction.
  *
- * Commands that empty or swap databases are left out. Where the database is not known, the transaction has the line
- * EXPORT_NO_DATABASE, which no server accepts, in the place of a SELECT. */
+ * Commands that empty or swap databases are left out. If the database is unknown, the transaction
+ * has the line EXPORT_NO_DATABASE instead of a SELECT, and no server accepts it. */
 #ifndef KEPT_EXPORT_H
 #define KEPT_EXPORT_H
 
@@ -19,7 +19,7 @@ struct exporter {
 	struct buf wire;
 };
 
-/* Writes the commands of a rewrite that has been started. */
+/* Exports one key group. Call rewrite_start on r first. */
 void export_group(struct exporter *e, const struct plan *p, const struct plan_group *g,
 		  struct rewrite *r);
 void export_done(struct exporter *e);

@@ -5,12 +5,12 @@
 #include "kept/key_rules.h"
 
 enum footprint_kind {
-	FOOTPRINT_KEYS,      /* exactly these keys */
-	FOOTPRINT_INDIRECT,  /* changes these keys, and reads others that it does not name */
-	FOOTPRINT_WORDS,     /* the keys are not known, so every argument is listed as one */
-	FOOTPRINT_NONE,      /* changes no key, like FUNCTION LOAD */
-	FOOTPRINT_DATABASES, /* changes all keys of these databases; the names are empty */
-	FOOTPRINT_EVERYTHING, /* may change any key: FLUSHALL, or a script that is replicated as such */
+	FOOTPRINT_KEYS,       /* exactly these keys */
+	FOOTPRINT_INDIRECT,   /* changes these keys, and reads others that it does not name */
+	FOOTPRINT_WORDS,      /* the keys are not known, so every argument is listed as one */
+	FOOTPRINT_NONE,       /* changes no key, like FUNCTION LOAD */
+	FOOTPRINT_DATABASES,  /* changes all keys of these databases; the names are empty */
+	FOOTPRINT_EVERYTHING, /* may change any key: FLUSHALL, or a script replicated verbatim */
 };
 
 struct key_ref {
@@ -18,7 +18,7 @@ struct key_ref {
 	struct kept_word name;
 };
 
-/* Starts as {0}, and is reused for many writes. */
+/* Initialize with zeros. One footprint can be reused for many writes. */
 struct footprint {
 	enum footprint_kind kind;
 	struct key_ref *keys; /* in the order of the arguments; the source of a MOVE comes first */

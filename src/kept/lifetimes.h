@@ -1,7 +1,7 @@
-/* Turns the lifetimes of keys in a stream into absolute times.
+/* Converts relative TTLs in a replication stream to absolute expiry times.
  *
- * Redis before 7.0 replicates lifetimes as clients send them. If such a command is given to another server
- * later, the key lives too long. */
+ * Redis before 7.0 replicates TTLs as clients send them. If such a command were replayed later, the
+ * key would live too long. */
 #ifndef KEPT_LIFETIMES_H
 #define KEPT_LIFETIMES_H
 
@@ -10,8 +10,9 @@
 
 #define LIFETIME_WORDS_MORE 1
 
-/* Changes the command to one that names the end of the lifetime, counted from now_ms. `words` must have room for
- * LIFETIME_WORDS_MORE more; one of them points to `number` afterwards. False: nothing had to be changed. */
+/* Rewrites the command to use an absolute time, counted from now_ms. `words` must have room for
+ * LIFETIME_WORDS_MORE more words; one word points into `number` afterwards. Returns false if the
+ * command needed no change. */
 bool lifetime_absolute(struct kept_word *words, size_t *count, int64_t now_ms,
 		       char number[NUMBER_BYTES]);
 

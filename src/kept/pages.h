@@ -1,6 +1,6 @@
-/* Memory for users' data: left out of core dumps, wiped when it is freed, and never moved.
+/* Memory for user data: excluded from core dumps, wiped when freed, and never moved.
  *
- * pages_reserve takes only a range of addresses; pages_have gets the memory for the first part of it. */
+ * pages_reserve only reserves address space; pages_have commits memory at the start of it. */
 #ifndef KEPT_PAGES_H
 #define KEPT_PAGES_H
 
@@ -13,8 +13,9 @@ struct pages {
 };
 
 bool pages_reserve(struct pages *p, size_t bytes);
-/* Makes the first `bytes` usable. False: more than was reserved, or the system has no more. */
+/* Makes the first `bytes` usable. Returns false if that exceeds the reservation, or memory is
+ * short. */
 bool pages_have(struct pages *p, size_t bytes);
-void pages_free(struct pages *p); /* legal if nothing was reserved */
+void pages_free(struct pages *p); /* safe to call if nothing was reserved */
 
 #endif

@@ -1,14 +1,16 @@
 /* Sorts lost writes into key groups, and decides for each group whether it can be given back.
  *
- * Keys that occur in one command or one transaction belong to one group. A group is applied whole, in one transaction, or is
- * left to the operator. Its writes give the old master's result only if none of its keys has changed on the new master. */
+ * Keys that occur in one command or one transaction belong to one group. A group is applied whole,
+ * in one transaction, or is left to the operator. Its writes give the old master's result only if
+ * none of its keys has changed on the new master. */
 #ifndef KEPT_PLAN_H
 #define KEPT_PLAN_H
 
 #include "kept/changes.h"
 #include "kept/key_table.h"
 
-/* The server does nothing else during a transaction, and WATCH takes time for each key that is already watched. */
+/* Limits of one group: a transaction blocks the server, and each WATCH takes time proportional to
+ * the keys already watched. */
 #define GROUP_WRITES_MAX 200000
 #define GROUP_KEYS_MAX   20000
 #define GROUP_BYTES_MAX  ((size_t)64 * 1024 * 1024)
@@ -21,7 +23,7 @@ enum plan_action {
 	PLAN_ACTIONS,
 };
 
-/* Why something is left to the operator. plan_reason_text describes each. */
+/* Why a key is left to the operator. plan_reason_text describes each reason. */
 enum plan_reason {
 	REASON_NONE,
 	REASON_GAP,
@@ -48,9 +50,10 @@ enum plan_reason {
 struct plan_key {
 	uint32_t group, rank; /* rank: its position among the keys of the group */
 	uint32_t writes, last_write;
-	int64_t gone_ms;            /* from then on the old master lacks it; INT64_MAX: not known */
-	uint8_t fixed, reason;      /* enum plan_reason: by the writes alone; by the last check */
-	bool is_command, is_listed; /* not listed: an argument that may or may not be a key */
+	int64_t gone_ms; /* when it is gone at the old master; INT64_MAX: unknown */
+	/* enum plan_reason: `fixed` follows from the writes alone, `reason` from the last check. */
+	uint8_t fixed, reason;
+	bool is_command, is_listed; /* an argument that may not be a key is not listed */
 	bool is_shared;             /* a command uses it together with another key */
 	bool needs_base;            /* its result depends on its value before the failover */
 	bool is_same;
@@ -62,15 +65,16 @@ struct plan_group {
 	uint32_t last_write;
 	uint32_t bytes;
 	uint16_t slot;
-	uint8_t action, reason; /* reason: applies to all its keys, and no check lifts it */
+	uint8_t action, reason; /* reason: applies to all keys of the group, and is final */
 	bool has_expiry, has_fields, grows_string;
-	bool is_compound; /* it takes more than one command, so it could fail half-way */
+	bool is_compound; /* needs several commands, so it could fail half-way */
 };
 
 struct plan_options {
-	unsigned (*slot_of)(const char *key, size_t len); /* NULL: no cluster */
+	unsigned (*slot_of)(const char *key, size_t len); /* NULL unless it is a cluster */
 	bool has_gap;
-	bool target_is_older; /* it may not know every option that the old master accepted */
+	/* The new master may not know every option that the old one accepted. */
+	bool target_is_older;
 };
 
 struct plan_totals {
@@ -92,26 +96,27 @@ struct plan {
 	struct {
 		const char *name;
 		size_t count;
-	} commands[PLAN_COMMANDS_MAX]; /* the most frequent */
+	} commands[PLAN_COMMANDS_MAX]; /* the most frequent commands */
 	size_t command_count;
 	/* Set by plan_summarize. */
 	struct plan_totals totals;
-	uint32_t *rows; /* indexes of the listed keys; those that are left come first */
+	uint32_t *rows; /* indexes of the listed keys; those with PLAN_LEAVE come first */
 	size_t row_count;
 };
 
-/* Takes time for each write: call it in a thread. `kept` and `rules` must outlive the result. */
+/* Takes time proportional to the number of writes, so call it in a thread. `kept` and `rules` must
+ * outlive the result. */
 struct plan *plan_new(const struct kept *kept, const struct key_rules *rules,
 		      const struct plan_options *options);
-void plan_free(struct plan *p); /* NULL is legal */
-/* Returns the key of that index, and that of a group's member. */
+void plan_free(struct plan *p); /* accepts NULL */
+/* Return a key by its index in the plan, and by its rank in a group. */
 struct key_ref plan_key_ref(const struct plan *p, uint32_t key);
 struct key_ref plan_member(const struct plan *p, const struct plan_group *g, size_t rank);
 
 /* plan_check.c */
 
-/* Sets the group's action by what the new master has changed. is_current: `changes` has no gap up to now_ms, which is by the
- * server's clock. */
+/* Sets the group's action according to the new master's changes. is_current is true if `changes`
+ * has no gap up to now_ms, which is on the server's clock. */
 void plan_check(struct plan *p, struct plan_group *g, const struct changes *changes,
 		bool is_current, int64_t now_ms);
 void plan_leave(struct plan_group *g, enum plan_reason reason);
@@ -126,7 +131,7 @@ struct plan_row {
 };
 struct plan_row plan_row_at(const struct plan *p, size_t row);
 
-/* Names for scripts, and a description that follows the name of a key. */
+/* Return the names used in output for scripts, and a description to print after a key's name. */
 const char *plan_action_name(enum plan_action action);
 const char *plan_reason_name(enum plan_reason reason);
 const char *plan_reason_text(enum plan_reason reason);
