@@ -1,4 +1,4 @@
-/* A connection between a process and its child that can also pass a descriptor. */
+/* A socket pair between a process and its child, which can also pass a file descriptor. */
 #ifndef BASE_CHANNEL_H
 #define BASE_CHANNEL_H
 
@@ -8,10 +8,11 @@
 
 /* The parent's end does not block, the child's does. Both are closed on exec. */
 bool channel_open(int *parent_fd, int *child_fd);
-/* As write(); the caller ignores SIGPIPE. passed_fd: a descriptor that goes with the bytes, or -1. */
+/* Like write(); the caller must ignore SIGPIPE. passed_fd is a descriptor to send along, or -1. */
 ssize_t channel_send(int fd, const void *data, size_t len, int passed_fd);
-/* Reads exactly len bytes, and waits up to timeout_ms for each part. Sets *passed_fd if a descriptor came with them. False:
- * the other side is gone or silent. */
+/* Reads exactly len bytes, and waits up to timeout_ms for each part. Sets *passed_fd if a
+ * descriptor came with them. Returns false if the peer has closed the connection, or on a
+ * timeout. */
 bool channel_receive(int fd, void *data, size_t len, int timeout_ms, int *passed_fd);
 
 #endif

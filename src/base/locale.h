@@ -1,9 +1,9 @@
-/* The user's locale, also on a host that does not have it. */
+/* Sets the user's locale, even on a host where it is not installed. */
 #ifndef BASE_LOCALE_H
 #define BASE_LOCALE_H
 
-/* Numbers stay as in C. ssh brings the names of the machine that it came from: where this one does not know them,
- * a terminal of UTF-8 is still one. */
+/* Numbers keep the C format. ssh passes on the locale names of the client machine; if this host
+ * does not know a UTF-8 locale by that name, another UTF-8 locale is used. */
 void locale_use(void);
 
 #endif

@@ -1,4 +1,4 @@
-/* Programs that are started, and what a child does first that is to outlive the screen it came from. */
+/* Finds and starts programs, and detaches a child process that must outlive its parent. */
 #ifndef BASE_PROCESS_H
 #define BASE_PROCESS_H
 
@@ -6,17 +6,20 @@
 #include <stddef.h>
 #include <sys/types.h>
 
-/* The first of these names that is a program: with a slash it is a path, else it is looked for in PATH, folder by folder.
- * False with errno. */
+/* Writes the path of the first executable with one of these names, searching PATH one directory at
+ * a time. If the first name contains a slash, it is used as the path. Returns false with errno
+ * set. */
 bool process_find(const char *const *names, size_t count, char *out, size_t size);
 
-/* Starts a program in a session of its own. It gets `input` as standard input and `output` as standard output and error (-1:
- * /dev/null), and no other descriptor. Returns its process id, or -1. */
+/* Starts a program in a session of its own. It gets `input` as standard input and `output` as
+ * standard output and error (-1: /dev/null), and no other descriptor. Returns its process id, or
+ * -1. */
 pid_t process_start(const char *path, char *const *argv, char *const *env, int input, int output);
 
-/* Descriptors that it inherited (a lock, a log, a connection) must not live on in it. */
+/* Closes all descriptors above 2 except `keep`, so that a child holds no inherited lock, log or
+ * connection. */
 void process_close_others(const int *keep, size_t count);
-/* Standard input, output and error lead nowhere. */
+/* Redirects standard input, output and error to /dev/null. */
 void process_use_null(void);
 
 #endif

@@ -1,5 +1,5 @@
-/* The words of a command as people type them, for a program that is run without a shell. Quotes keep blanks together; what
- * only a shell would understand is refused, never passed on as it stands. */
+/* Splits a command line into arguments, for a program that is run without a shell. Quotes keep
+ * spaces within an argument. Other shell syntax is rejected, never passed on literally. */
 #ifndef BASE_WORDS_H
 #define BASE_WORDS_H
 
@@ -9,11 +9,11 @@
 #include "base/buf.h"
 
 struct words {
-	char **argv; /* ends with NULL; owned, NULL: none */
+	char **argv; /* NULL-terminated and owned; NULL if there are no words */
 	size_t count;
 };
 
-/* False with the reason in err. */
+/* Returns false with the reason in err. */
 bool words_split(const char *text, struct words *out, struct buf *err);
 void words_free(struct words *w);
 

@@ -1,5 +1,5 @@
-/* A value as people type it into the configuration file: with quotes around it, a comment behind
- * it, and blanks that are none. */
+/* Parses a value of the configuration file, with its quotes, trailing comment and no-break
+ * spaces. */
 #ifndef CONFIG_CONFIGVALUE_H
 #define CONFIG_CONFIGVALUE_H
 
@@ -9,18 +9,19 @@
 #include "base/buf.h"
 
 enum value_kind {
-	VALUE_PLAIN,  /* words, numbers, addresses: no blank before a # belongs to them */
-	VALUE_TEXT,   /* labels and paths: it may */
-	VALUE_SECRET, /* every byte counts */
-	VALUE_KEYS,   /* # and quotes are keys */
-	VALUE_RAW,    /* the key's own setter reads it, part by part */
+	VALUE_PLAIN,  /* words, numbers, addresses: " #" starts a comment */
+	VALUE_TEXT,   /* labels and paths: " #" is part of the value */
+	VALUE_SECRET, /* taken literally */
+	VALUE_KEYS,   /* key bindings: # and quotes name keys */
+	VALUE_RAW,    /* left to the option's own parser */
 };
 
-/* Appends to out what the bytes behind the = mean. False with the reason in err. True with words in
- * err: it can be read in two ways, and was read in the one that they say. Never a secret. */
+/* Parses the bytes after the = and appends the value to out. Returns false with the reason in err.
+ * If it returns true and err has text, the value was ambiguous and err says how it was read. err
+ * never contains a secret. */
 bool config_value(enum value_kind kind, const char *raw, size_t len, struct buf *out,
 		  struct buf *err);
-/* Appends a value so that config_value reads it as it is. */
+/* Appends a value, in quotes if config_value would otherwise read it differently. */
 void config_value_print(const char *value, struct buf *out);
 
 #endif

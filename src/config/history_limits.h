@@ -1,4 +1,4 @@
-/* How much of the past the screen keeps: `history = no`, a size or a time. */
+/* Parses the setting `history`, which limits the history by size and age, or turns it off. */
 #ifndef CONFIG_HISTORY_LIMITS_H
 #define CONFIG_HISTORY_LIMITS_H
 
@@ -12,8 +12,9 @@ struct history_limits {
 	int64_t bytes, ms;
 };
 
-/* "no", "256M", "2G", "90min", "24h", "7d"; NULL or "": 256 MB and 24 hours, of a service 1 GB and 7 days. What a size says
- * leaves the time as it is, and the other way round. False with the reason in err. */
+/* Accepts "no", a size ("256M", "2G"), a time ("90min", "24h", "7d") or both ("7d, 2G"). A limit
+ * that is not given has its default: 256 MB and 24 hours, or 1 GB and 7 days for a service. `text`
+ * may be NULL. Returns false with the reason in err. */
 bool history_limits_parse(const char *text, bool is_service, struct history_limits *out,
 			  struct buf *err);
 

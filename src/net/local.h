@@ -1,5 +1,5 @@
-/* Sockets between programs of one user on this machine. Both sides check whose program is at the other end, so nobody else
- * gets in, whatever the folder's mode. */
+/* Unix sockets between processes of the same user. Both sides check the peer's user id, so no other
+ * user can connect, whatever the directory's mode. */
 #ifndef NET_LOCAL_H
 #define NET_LOCAL_H
 
@@ -7,14 +7,15 @@
 
 #include "base/buf.h"
 
-/* Makes the folder for these sockets, for its owner only: in the runtime folder, else in the state
- * folder. False with the reason in err. */
+/* Creates the directory for these sockets, accessible only to its owner, in the runtime directory
+ * or else in the state directory. Returns false with the reason in err. */
 bool local_folder(char *out, size_t size, struct buf *err);
-/* Returns a socket that does not block. Replaces one that a dead process left there. -1 with the reason in err. */
+/* Returns a non-blocking listening socket, or -1 with the reason in err. Replaces a socket file
+ * that a dead process left behind. */
 int local_listen(const char *path, struct buf *err);
-/* Returns a connection that does not block. -1: nobody has connected, or another user has. */
+/* Returns a non-blocking connection, or -1 if none is pending or the peer is another user. */
 int local_accept(int fd);
-/* Returns a connection that blocks. -1: no program of this user listens there. */
+/* Returns a blocking connection, or -1 if no process of this user listens there. */
 int local_connect(const char *path);
 
 #endif

@@ -1,4 +1,4 @@
-/* How a node is reached by a connection beside the watch's own. */
+/* Builds the configuration for an additional connection to a node, besides those of the watch. */
 #ifndef NET_REACH_H
 #define NET_REACH_H
 
@@ -6,7 +6,8 @@
 #include "net/link.h"
 #include "net/watch.h"
 
-/* Fills in address, credentials and TLS; loop, resolver, callbacks and deadline are the caller's. */
+/* Both fill in address, credentials and TLS. The caller sets loop, resolver, callbacks and
+ * timeout. */
 void reach_data_node(const struct model *m, const struct node *n,
 		     const struct net_profile *profiles, size_t profile_count,
 		     struct link_config *out);

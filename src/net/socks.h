@@ -1,5 +1,5 @@
-/* SOCKS5 from the client's side (RFC 1928, RFC 1929): what to send to a proxy and what its answers mean. No socket in
- * here. The server's name goes to the proxy as it is, which looks it up. */
+/* The client side of SOCKS5 (RFC 1928, RFC 1929), as a state machine without I/O. The server's host
+ * name is passed to the proxy, which resolves it. */
 #ifndef NET_SOCKS_H
 #define NET_SOCKS_H
 
@@ -10,37 +10,37 @@
 #include "base/endpoint.h"
 
 #define SOCKS_PORT     1080
-#define SOCKS_TEXT_MAX 255 /* bytes of a name, a user or a password: one byte has the length */
+#define SOCKS_TEXT_MAX 255 /* longest host name, user or password: the length is one byte */
 
 struct socks_proxy {
-	struct endpoint addr;        /* unset: none */
-	const char *user, *password; /* borrowed; NULL: none */
+	struct endpoint addr;        /* unset if there is no proxy */
+	const char *user, *password; /* borrowed; may be NULL */
 };
 
 enum socks_status {
 	SOCKS_GOES_ON,
-	SOCKS_CONNECTED, /* what follows is the server's */
+	SOCKS_CONNECTED, /* all further bytes come from the server */
 	SOCKS_FAILED,    /* the reason is in `error` */
 };
 
 enum socks_step { SOCKS_METHOD, SOCKS_AUTH, SOCKS_REPLY, SOCKS_BOUND_NAME, SOCKS_BOUND };
 
 struct socks {
-	const struct socks_proxy *proxy; /* borrowed, like to */
+	const struct socks_proxy *proxy; /* borrowed, as is `to` */
 	const struct endpoint *to;
 	enum socks_step step;
-	uint8_t in[SOCKS_TEXT_MAX + 2]; /* the answer so far */
+	uint8_t in[SOCKS_TEXT_MAX + 2]; /* the proxy's reply so far */
 	size_t got, wanted;
-	const char *error; /* static memory */
-	bool refused;      /* by the server, as the proxy says */
+	const char *error; /* a static string */
+	bool refused;      /* the proxy reports that the server refused the connection */
 };
 
-/* The first message goes into out, as all others do. */
+/* Starts the handshake, and writes the first message for the proxy to `out`. */
 void socks_start(struct socks *s, const struct socks_proxy *proxy, const struct endpoint *to,
 		 struct buf *out);
-/* So many bytes may be read next; more could be the server's own. */
+/* Returns how many bytes the caller may read next. Further bytes could already be the server's. */
 size_t socks_wanted(const struct socks *s);
-/* At most as many as are wanted. */
+/* Handles up to socks_wanted bytes from the proxy, and writes any next message to `out`. */
 enum socks_status socks_take(struct socks *s, const uint8_t *bytes, size_t len, struct buf *out);
 
 #endif

@@ -1,14 +1,16 @@
-/* Certificate authorities: those of the system, wherever its distribution keeps them, and folders of them. */
+/* Loads the system's CA certificates, wherever the distribution keeps them, and checks CA
+ * directories. */
 #ifndef NET_TLS_TRUST_H
 #define NET_TLS_TRUST_H
 
 #include <openssl/ssl.h>
 #include <stdbool.h>
 
-/* SSL_CERT_FILE and SSL_CERT_DIR come first, then OpenSSL's own place, then the usual files. False: there are none. */
+/* Tries SSL_CERT_FILE and SSL_CERT_DIR, then OpenSSL's default location, then the usual bundle
+ * files. Returns false if there are no certificates. */
 bool tls_trust_system(SSL_CTX *ctx);
 
-/* Why OpenSSL would find no certificate in this folder; NULL if it would. */
+/* Returns why OpenSSL would find no certificate in this directory, or NULL if it would find one. */
 const char *tls_folder_fault(const char *path);
 
 #endif
