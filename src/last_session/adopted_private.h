@@ -1,101 +1,106 @@
-/* Inside what is taken over from the session before. */
+/* The parts of an imported session (adopted.h). "Old" refers to the previous session's model. */
 #ifndef LAST_SESSION_ADOPTED_PRIVATE_H
 #define LAST_SESSION_ADOPTED_PRIVATE_H
 
 #include "model/model.h"
 
-/* By the ids of the old model's deployments, ours; 0: none of ours. Those are one whose names in a configuration file are
- * the same, or where the old one has a member of ours. NULL: there is none. To be freed. */
+/* Returns an array, called `here` below, that maps old deployment ids to current ones, or to 0. Two
+ * deployments match if they have the same name in the configuration file, or share a member
+ * address. Returns NULL if none match. The caller frees the array. */
 uint32_t *adopted_deployments(const struct model *m, const struct model *old);
 
-/* What the graphs of the old model's nodes have of the last ten minutes. NULL: nothing. */
+/* The last ten minutes of the old nodes' graphs. */
 struct adopted_graphs;
 struct adopted_graphs *adopted_graphs_take(struct model *old, const uint32_t *here, int64_t now_ms);
-/* To the node at the same address, up to then; n may be NULL. */
+/* Moves the graphs of n's address, up to until_ms, into n. n may be NULL. */
 void adopted_graphs_give(struct adopted_graphs *a, struct node *n, int64_t until_ms);
-void adopted_graphs_free(struct adopted_graphs *a); /* NULL is legal */
+void adopted_graphs_free(struct adopted_graphs *a); /* accepts NULL */
 
-/* Who the old model's members were, to know them again. */
+/* The identities of the old members, used to recognize a deployment. */
 struct adopted_members;
 struct adopted_members *adopted_members_take(const struct model *old, const uint32_t *here);
-void adopted_members_free(struct adopted_members *a); /* NULL is legal */
-/* Now that all are known: none of d was there then, by its lasting id or its address. False where there are no such ids. */
+void adopted_members_free(struct adopted_members *a); /* accepts NULL */
+/* True if no member of d matches an old member by Sentinel id, cluster id or address. Call once all
+ * members are known. Always false if either side has no such ids. */
 bool adopted_members_are_strangers(const struct adopted_members *a, const struct model *m,
 				   const struct deployment *d);
 
-/* One set of then. */
+/* A replication group of the old model. */
 struct adopted_group {
-	uint32_t deployment_id; /* of today */
-	uint32_t id;            /* of then */
+	uint32_t deployment_id; /* current id */
+	uint32_t id;            /* old id */
 	const struct group *now;
 	bool has_events;
-	bool is_settled; /* and its deployment is the one of then */
+	bool is_settled; /* its deployment is confirmed to be the same */
 	char name[NAME_BYTES];
 	struct endpoint master;
-	int64_t epoch; /* negative: not known */
+	int64_t epoch; /* negative if unknown */
 };
 
-/* Negative: not known. */
+/* Returns the config epoch of the group or its cluster, or a negative value if unknown. */
 int64_t adopted_epoch(const struct deployment *d, const struct group *g);
 
-/* All members of then, by address. */
+/* A member of the old model, looked up by address. */
 struct adopted_node {
-	uint32_t deployment_id; /* of today */
-	uint32_t group_id;      /* of then */
+	uint32_t deployment_id; /* current id */
+	uint32_t group_id;      /* old id */
 	struct endpoint addr;
-	char run_id[ID_BYTES]; /* "" not known */
+	char run_id[ID_BYTES]; /* "" if unknown */
 };
 struct adopted_nodes;
 struct adopted_nodes *adopted_nodes_take(const struct model *old, const uint32_t *here);
-void adopted_nodes_free(struct adopted_nodes *a); /* NULL is legal */
-/* Their deployment was merged into that one. */
+void adopted_nodes_free(struct adopted_nodes *a); /* accepts NULL */
+/* Reassigns the nodes of deployment `from`, which was merged into `to`. */
 void adopted_nodes_move(struct adopted_nodes *a, uint32_t from, uint32_t to);
-/* NULL: it was not there. */
+/* Returns NULL if the old model had no node at that address. */
 const struct adopted_node *adopted_node_at(const struct adopted_nodes *a, uint32_t deployment_id,
 					   const struct endpoint *addr);
 
-/* Which of them had which slots. */
+/* The slot owners of the old model. */
 struct adopted_slots;
 struct adopted_slots *adopted_slots_take(const struct model *old, const uint32_t *here,
 					 const struct adopted_nodes *nodes);
-void adopted_slots_free(struct adopted_slots *a); /* NULL is legal */
+void adopted_slots_free(struct adopted_slots *a); /* accepts NULL */
 
-/* Holds what the last session said of old masters' writes that were kept, lost or dismissed. */
+/* The previous session's reports on lost writes, whether stored, gone or dismissed. */
 struct adopted_kept;
 struct adopted_kept *adopted_kept_take(const struct model *old, const uint32_t *here,
 				       int64_t shift_ms, int64_t now_ms);
 /* a may be NULL. */
 void adopted_kept_give(const struct adopted_kept *a, const struct model *m,
 		       const struct deployment *d, const struct adopted_group *then);
-void adopted_kept_free(struct adopted_kept *a); /* NULL is legal */
+void adopted_kept_free(struct adopted_kept *a); /* accepts NULL */
 
-/* Returns the id of the member that has this address today; 0: there is none. */
+/* Returns the id of the current member with this address, or 0. */
 uint32_t adopted_member(const struct model *m, const struct deployment *d, const char *addr);
 
-/* What changed while nobody watched, in an event each; g: NULL or whose it is. */
+/* Logs one change that happened between the sessions. g is the group concerned, or NULL. */
 void adopted_tell(struct model *m, const struct deployment *d, const struct group *g,
 		  const char *what);
-/* The master, and failovers: it may have gone away and come back. */
+/* Logs a change of the group's master, and failovers by the epoch, which also reveals a master that
+ * moved away and back. */
 void adopted_tell_set(struct model *m, const struct deployment *d,
 		      const struct adopted_group *then);
-/* Its shards have one epoch, and no names that last: then is any of them. */
+/* Does the same for a cluster. Its shards share one epoch and have no stable names, so `then` may
+ * be any of them. */
 void adopted_tell_cluster(struct model *m, const struct deployment *d,
 			  const struct adopted_group *then, const struct adopted_slots *slots);
-/* Returns how many masters were replaced. */
+/* Logs the changes of slot owners. Returns the number of masters that were replaced. */
 size_t adopted_slots_tell(const struct adopted_slots *a, struct model *m,
 			  const struct deployment *d);
 
-/* Of one deployment, in the log and in the list of failovers. */
+/* Identifies the imported events and failovers of one deployment. */
 struct adopted_past {
 	uint32_t deployment_id;
-	bool is_all; /* nothing else was taken over */
+	bool is_all; /* no other deployment was imported */
 	uint64_t last_seq;
 	uint32_t last_failover_id;
 };
 void adopted_drop(struct model *m, const struct adopted_past *past);
 void adopted_drop_failover(struct model *m, size_t age);
 
-/* f is of then, and its group that of today: what we saw of the same failover, in records after last_id, goes into it. */
+/* Merges this session's records of the same failover, those with ids above last_id, into the
+ * imported record f. f->group_id must already be the current id. */
 struct failover_record;
 void adopted_join(struct model *m, struct failover_record *f, uint32_t last_id, int64_t until_ms);
 

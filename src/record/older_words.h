@@ -1,13 +1,13 @@
-/* What recordings of before have in words alone, and is a value of its own today. */
+/* Upgrades older recordings: derives fields that they lack from the text that they store. */
 #ifndef RECORD_OLDER_WORDS_H
 #define RECORD_OLDER_WORDS_H
 
 #include "facts/event.h"
 #include "facts/observation.h"
 
-/* Fills in what and n from the detail. */
+/* Sets e->what and e->n from e->detail. */
 void older_event(struct event *e);
-/* reason may be NULL. */
+/* Derives a link's cause from its state and its reason text, which may be NULL. */
 enum link_cause older_link_cause(enum link_state state, const char *reason);
 
 #endif

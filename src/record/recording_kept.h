@@ -1,21 +1,24 @@
-/* Replies that wait in memory for the next one's delta. Thousands of nodes answer one question in the same words, so each
- * reply is kept as what it has beside a pattern: an earlier answer to that question. An INFO of 5 kB takes one.
+/* Compresses the replies that are cached in memory as the base for the next delta. Thousands of
+ * nodes give nearly the same reply to a command, so each reply is stored as its difference from a
+ * pattern, which is an earlier reply to that command. An INFO of 5 kB shrinks to 1 kB.
  *
- * The bytes never go into a file. They are pieces: how many bytes are as in the pattern, how many of the pattern are
- * left out, and the string that stands there instead, up to the end of its line. */
+ * The packed form is never written to a file. It is a sequence of triples: the number of bytes to
+ * copy from the pattern, the number of pattern bytes to skip, and the string that replaces those,
+ * up to the end of its line. */
 #ifndef RECORD_RECORDING_KEPT_H
 #define RECORD_RECORDING_KEPT_H
 
 #include "base/buf.h"
 
-/* Patterns kept for one question. Masters, replicas, Sentinels and each version have lines of their own. */
+/* Patterns per command. Masters, replicas, Sentinels and versions differ in their lines. */
 #define KEPT_PATTERNS_MAX 8
 struct kept_patterns {
 	struct buf items[KEPT_PATTERNS_MAX];
 	size_t count;
 };
 
-/* Returns a pattern that fits the reply, which becomes one itself where none does. Valid until they are cleared. */
+/* Returns the pattern that fits the reply best. If none fits well and there is room, the reply
+ * becomes a new pattern. The result is valid until kept_patterns_clear. */
 const struct buf *kept_patterns_choose(struct kept_patterns *p, const struct buf *reply);
 void kept_patterns_clear(struct kept_patterns *p);
 
