@@ -1,4 +1,5 @@
-/* JSON as text: the bytes that json_dumps makes, in a third of its time. A snapshot has a hundred fields of each node. */
+/* Serializes JSON to the same bytes as json_dumps, in a third of the time. That matters because a
+ * snapshot has a hundred fields for each node. */
 #ifndef OUTPUT_JSON_TEXT_H
 #define OUTPUT_JSON_TEXT_H
 
@@ -6,7 +7,8 @@
 
 #include "base/buf.h"
 
-/* Appends it, with so many blanks a level; 0: compact, in one line. Real numbers have ten digits. */
+/* Appends the value, with `indent` spaces per level, or on one line if it is 0. Real numbers have
+ * ten digits. */
 void json_text_add(json_t *value, size_t indent, struct buf *out);
 
 #endif

@@ -1,4 +1,5 @@
-/* The lines of a snapshot for Prometheus: a name once, then each series with its labels and its value. */
+/* Writes the Prometheus text format: a header for each metric, then its series with labels and
+ * values. */
 #ifndef OUTPUT_METRIC_LINES_H
 #define OUTPUT_METRIC_LINES_H
 
@@ -10,15 +11,16 @@ struct metrics {
 	int64_t now_ms;
 	struct buf *out;
 	const char *name;
-	struct called *called; /* deployments by id; owned */
+	struct called *called; /* deployments sorted by id; owned */
 	size_t count;
 };
 
-/* Two sets may both be called mymaster; two series must differ. */
+/* Numbers deployments that have the same name, such as mymaster, so that their series differ. */
 void metrics_tell_apart(struct metrics *w);
 void metrics_end(struct metrics *w);
 
-/* A series is a name, then one of the three `of`, then further labels, then its value. */
+/* metric_begin starts a metric. For each of its series, call one metric_of_* function, then
+ * metric_label for further labels, then one function that writes the value. */
 void metric_begin(struct metrics *w, const char *name, const char *type, const char *help);
 void metric_of_deployment(struct metrics *w, const struct deployment *d);
 void metric_of_node(struct metrics *w, const struct deployment *d, const struct node *n);
@@ -26,7 +28,7 @@ void metric_of_group(struct metrics *w, const struct deployment *d, const struct
 void metric_label(struct metrics *w, const char *name, const char *value);
 void metric_value(struct metrics *w, int64_t number);
 void metric_real(struct metrics *w, double number);
-void metric_seconds(struct metrics *w,
-		    double seconds); /* of a counter, which needs all its digits */
+/* For a counter, which needs all its digits. */
+void metric_seconds(struct metrics *w, double seconds);
 
 #endif

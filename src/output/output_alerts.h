@@ -1,4 +1,4 @@
-/* What is wrong now, by the names that on-alert has for it, and who knows of it. */
+/* Outputs the current alerts, under their on-alert names, with their acknowledgements. */
 #ifndef OUTPUT_OUTPUT_ALERTS_H
 #define OUTPUT_OUTPUT_ALERTS_H
 
@@ -8,7 +8,8 @@
 #include "model/model.h"
 
 json_t *alerts_json(const struct model *m, const struct deployment *d, int64_t now_ms);
-/* " acknowledged by ada until 21:30: mymaster no-master" */
+/* Appends a line for each acknowledgement: "acknowledged by ada until 21:30: mymaster
+ * no-master". */
 void add_acks(const struct model *m, const struct deployment *d, int64_t now_ms, struct buf *out);
 
 #endif

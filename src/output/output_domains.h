@@ -1,4 +1,4 @@
-/* What is lost with each host and zone, for scripts. */
+/* Outputs, as JSON, what the loss of each host and each zone would cost. */
 #ifndef OUTPUT_OUTPUT_DOMAINS_H
 #define OUTPUT_OUTPUT_DOMAINS_H
 

@@ -1,4 +1,4 @@
-/* What the doctor found, for scripts and for readers without a screen. */
+/* Outputs the doctor's findings as JSON and as text. */
 #ifndef OUTPUT_OUTPUT_FINDINGS_H
 #define OUTPUT_OUTPUT_FINDINGS_H
 

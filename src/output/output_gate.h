@@ -1,4 +1,4 @@
-/* The answers of --ok-to-stop and --wait-ready, as text and as JSON. */
+/* Outputs the results of --ok-to-stop and --wait-ready, as text and as JSON. */
 #ifndef OUTPUT_OUTPUT_GATE_H
 #define OUTPUT_OUTPUT_GATE_H
 
@@ -7,7 +7,7 @@
 #include "base/buf.h"
 #include "readiness/stop_gate.h"
 
-/* The reasons as an array; a new reference. */
+/* Returns the reasons as a new JSON array. */
 json_t *output_stop_reasons(const struct model *m, const struct stop_verdict *v);
 void output_stop_json(const struct model *m, const uint32_t *ids, size_t count,
 		      const struct stop_verdict *v, int status, struct buf *out);
@@ -26,11 +26,12 @@ struct waiting_line {
 	int64_t wall_ms;
 	enum waiting_outcome outcome;
 	int status;
-	const uint32_t *ids; /* all that are waited for */
+	const uint32_t *ids; /* all nodes that are awaited */
 	size_t count;
-	const char *missing;     /* a name that no deployment lists, or "" */
-	const char *unreached;   /* why no node answers; NULL: one does */
-	const struct node *node; /* the one that `how` is about; NULL: none, or the missing one */
+	const char *missing;   /* a name that matches no node, or "" */
+	const char *unreached; /* why no node answers, or NULL if one does */
+	/* The node that `how` describes; NULL if there is none, or it is missing. */
+	const struct node *node;
 	const struct rejoin_goal *goal;
 	struct rejoin how;
 };

@@ -1,4 +1,5 @@
-/* The numbers of INFO that a node has in the JSON. `make docs` writes them into the schema and the page. */
+/* The INFO fields of a node in the JSON output. `make docs` copies them into the schema and the
+ * manual. */
 #ifndef OUTPUT_OUTPUT_INFO_H
 #define OUTPUT_OUTPUT_INFO_H
 

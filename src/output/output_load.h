@@ -1,4 +1,4 @@
-/* A slow master and the load of a node in each output without a screen. */
+/* Outputs the causes of a slow master and the load of a node, as JSON, text and metrics. */
 #ifndef OUTPUT_OUTPUT_LOAD_H
 #define OUTPUT_OUTPUT_LOAD_H
 
@@ -6,7 +6,8 @@
 
 #include "output/metric_lines.h"
 
-/* Each returns a new reference; null: the master is not slow, or nothing was measured of the node. */
+/* Each returns a new reference, which is JSON null if the master is not slow or the node's load was
+ * not measured. */
 json_t *slow_json(const struct model *m, const struct group *g, int64_t now_ms);
 json_t *load_json(const struct node *n, int64_t now_ms);
 /* Appends a line for each cause of a slow master. */

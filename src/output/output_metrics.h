@@ -1,4 +1,4 @@
-/* A snapshot for Prometheus. */
+/* Outputs a snapshot of the model as Prometheus metrics. */
 #ifndef OUTPUT_OUTPUT_METRICS_H
 #define OUTPUT_OUTPUT_METRICS_H
 

@@ -1,4 +1,5 @@
-/* The part of a snapshot for Prometheus that tells of each server: what redis_exporter has as well has its names. */
+/* Outputs the Prometheus metrics of each server. Metrics that redis_exporter also has use its
+ * names. */
 #ifndef OUTPUT_OUTPUT_METRICS_SERVERS_H
 #define OUTPUT_OUTPUT_METRICS_SERVERS_H
 

@@ -1,14 +1,15 @@
-/* Sums a CLIENT LIST up by application. The list may have megabytes, so only the summary is read and recorded. */
+/* Summarizes CLIENT LIST by application. The list may be megabytes long, so only the summary is
+ * parsed into facts and recorded. */
 #ifndef REDIS_APPLICATIONS_H
 #define REDIS_APPLICATIONS_H
 
 #include "base/buf.h"
 #include "model/clients.h"
 
-/* Appends "total=24", then for each application a line "kind=1 name=report ...", followed by some lines "id=7 port=..." of its
- * connections. census: of census_parse_all. */
+/* Appends "total=24", then for each application a line "kind=1 name=report ..." and some lines
+ * "id=7 port=..." for its connections. `census` must come from census_parse_all. */
 void applications_pick(struct buf *out, const struct client_census *census);
-/* Reads such lines. False: the first one is missing. */
+/* Parses such a summary. Returns false if its first line is missing. */
 bool applications_parse(struct applications_facts *out, const char *text, size_t len);
 
 #endif

@@ -1,4 +1,5 @@
-/* What a TLS handshake showed, in the form of a reply, so that a recording has it like any other. */
+/* Encodes the result of a TLS handshake as a reply, so that recordings store it like any other
+ * reply. */
 #ifndef REDIS_CERTIFICATE_H
 #define REDIS_CERTIFICATE_H
 
@@ -11,10 +12,10 @@ struct certificate_reply {
 	struct reply array, numbers[CERTIFICATE_NUMBERS], *list[CERTIFICATE_NUMBERS];
 };
 
-/* Returns an array of integers, which lives in *out. */
+/* Returns an array of integers, which is stored in *out. */
 const struct reply *certificate_reply(const struct certificate_facts *f,
 				      struct certificate_reply *out);
-/* False: the reply is no such array. */
+/* Returns false if the reply is not such an array. */
 bool certificate_parse(struct certificate_facts *out, const struct reply *r);
 
 #endif

@@ -1,10 +1,10 @@
-/* INFO commandstats to facts. */
+/* Parses INFO commandstats. */
 #ifndef REDIS_COMMAND_STATS_H
 #define REDIS_COMMAND_STATS_H
 
 #include "facts/facts.h"
 
-/* Keeps the commands that have taken most time. Lines that cannot be read are passed over. */
+/* Keeps the commands that have used the most time. Skips invalid lines. */
 void command_stats_parse(struct commands_facts *out, const char *text, size_t len);
 
 #endif

@@ -1,5 +1,6 @@
-/* Finds the clients that are at fault in CLIENT LIST and ACL LOG. These answers are long, and ACL LOG has names of keys and
- * whatever was typed as a user's name. So a few fields are picked first, and only those are read and recorded. */
+/* Finds misbehaving clients in CLIENT LIST and ACL LOG. These replies are long, and ACL LOG
+ * contains key names and whatever was typed as a user name. So a few fields are extracted first,
+ * and only those are parsed and recorded. */
 #ifndef REDIS_CULPRITS_H
 #define REDIS_CULPRITS_H
 
@@ -7,10 +8,11 @@
 #include "facts/facts.h"
 #include "redis/reply.h"
 
-/* Both append at most one line for each fault: "fault=login addr=10.0.0.7:5000 name=billing user=app cmd=set". */
+/* Both append at most one line for each fault: "fault=login addr=10.0.0.7:5000 name=billing
+ * user=app cmd=set". */
 void culprits_pick_clients(struct buf *out, const char *text, size_t len);
 void culprits_pick_acl_log(struct buf *out, const struct reply *log);
-/* Reads such lines. */
+/* Parses such lines. */
 void culprits_parse(struct culprits_facts *out, const char *text, size_t len);
 
 #endif

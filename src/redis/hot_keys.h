@@ -1,4 +1,5 @@
-/* Reads HOTKEYS GET: of Redis 8.6 one map of a session, of Valkey 9.2 a map for each key. */
+/* Parses HOTKEYS GET. Redis 8.6 returns one map for the session, Valkey 9.2 one map for each
+ * key. */
 #ifndef REDIS_HOT_KEYS_H
 #define REDIS_HOT_KEYS_H
 

@@ -1,11 +1,11 @@
-/* CLUSTER GETSLOTMIGRATIONS (Valkey 9) and CLUSTER MIGRATION STATUS ALL (Redis 8.4) to facts. */
+/* Parses CLUSTER GETSLOTMIGRATIONS (Valkey 9) and CLUSTER MIGRATION STATUS ALL (Redis 8.4). */
 #ifndef REDIS_MIGRATIONS_H
 #define REDIS_MIGRATIONS_H
 
 #include "facts/facts.h"
 #include "redis/reply.h"
 
-/* Each migration is a map. False: the reply is no list of them. */
+/* Returns false if the reply is not a list with one map for each migration. */
 bool migrations_parse(struct migrations_facts *out, const struct reply *r);
 
 #endif

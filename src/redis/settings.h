@@ -1,4 +1,4 @@
-/* The answer to CONFIG GET: names and values, as numbers that the model can judge. */
+/* Parses a server's settings from CONFIG GET, ACL USERS and INFO commandstats. */
 #ifndef REDIS_SETTINGS_H
 #define REDIS_SETTINGS_H
 
@@ -10,18 +10,21 @@
 #include "model/server_config.h"
 #include "redis/reply.h"
 
-/* None is told yet. */
+/* Sets all values to FACT_UNKNOWN. */
 void settings_clear(int64_t values[CONFIG_COUNT]);
-/* One name with its value; names that nobody asked for are passed over. */
+/* Converts one setting to a number, and stores it. Ignores names that are not in enum
+ * server_config. */
 void settings_take(int64_t values[CONFIG_COUNT], const char *name, size_t name_len,
 		   const char *value, size_t value_len);
-/* Reads the harmless settings as text; other names are passed over. False: it is no list of strings. */
+/* Parses the non-secret settings as text, and ignores other names. Returns false if the reply is
+ * not a list of strings. */
 bool settings_parse(struct node_settings *out, const struct reply *r);
-/* Reads ACL USERS. */
+/* Parses ACL USERS. */
 bool settings_parse_users(struct node_settings *out, const struct reply *r);
-/* Reads the counts `sets` and `user_sets` from INFO commandstats. */
+/* Counts from INFO commandstats the changes of settings (`sets`) and users (`user_sets`) that were
+ * never saved to a file. */
 void settings_parse_unwritten(struct node_settings *out, const char *text, size_t len);
-/* Reads INFO commandstats. True if CONFIG REWRITE was called, and has failed every time. */
+/* True if INFO commandstats shows that CONFIG REWRITE was called, and has failed every time. */
 bool settings_rewrites_fail(const char *text, size_t len);
 
 #endif
