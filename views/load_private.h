@@ -1,4 +1,5 @@
-/* What the panes of the screen Load share: lines of words, and tables that sort and filter. */
+/* Helpers for the panes of the Load screen: number formats, lines of text, and tables that sort and
+ * filter. */
 #ifndef VIEWS_LOAD_PRIVATE_H
 #define VIEWS_LOAD_PRIVATE_H
 
@@ -10,7 +11,7 @@
 #include "views/parts.h"
 
 #define LOAD_TOPICS (TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH | TOPIC_VALUES)
-#define LOAD_FRAME  2 /* rows */
+#define LOAD_FRAME  2 /* rows taken by a pane's frame */
 
 /* --- load_words.c --- */
 /* Each returns out. */
@@ -20,11 +21,12 @@ char *load_time(double us, char out[static UNITS_BYTES]);    /* "5 us" "868 ms" 
 char *load_late(int64_t ms, char out[static UNITS_BYTES]);   /* "<1 ms" "80 ms" "1.2 s" */
 char *load_rate(double per_s, char out[static UNITS_BYTES]); /* "0.7" "402" "2.8k" */
 char *load_clock(const struct view_context *c, int64_t at_ms, char out[static UNITS_BYTES]);
-/* Returns why a pane has no answer of the master to show. */
+/* Returns why a pane has no data from the master. */
 const char *load_why_unasked(const struct view_context *c, const struct node *n);
-/* Speaks with the short names of the deployment that is shown, which are kept in names. */
+/* Returns a formatting context with the short names of the shown deployment, which it stores in
+ * `names`. */
 struct speech load_speech(const struct view_context *c, struct short_names *names);
-/* Selects the master that is shown. */
+/* Returns a selection of the master that is shown. */
 struct selection load_selection(const struct view_context *c);
 
 /* --- load_lines.c --- */
@@ -33,11 +35,11 @@ struct selection load_selection(const struct view_context *c);
 
 struct load_line {
 	const char *label;  /* static; NULL: the text has the whole width */
-	enum health health; /* of the glyph before it */
+	enum health health; /* selects the glyph before the line */
 	bool has_glyph;
-	bool is_list; /* where it is cut, it loses its last items */
+	bool is_list; /* truncation drops whole items from the end */
 	enum style_role role;
-	int rank; /* where there is no room for all, the highest goes first */
+	int rank; /* if not all lines fit, the highest rank is dropped first */
 	char text[LOAD_LINE_BYTES];
 	double values[LOAD_LINE_VALUES]; /* a graph in place of the text */
 	int value_count;
@@ -48,15 +50,16 @@ struct load_lines {
 	size_t count, cap;
 };
 
-/* Returns the new line, valid until the next. */
+/* Returns the new line, valid until the next call. */
 struct load_line *load_line_add(struct load_lines *lines, const char *label, enum style_role role,
 				const char *fmt, ...) __attribute__((format(printf, 4, 5)));
 void load_lines_done(struct load_lines *lines);
 /* Returns the rows that all lines need when they are wrapped. */
 int load_lines_height(const struct load_lines *lines, int width);
-/* Wraps lines while there is room, then cuts them at a clause, then leaves some out. */
+/* Draws the lines to fit the pane: wrapped if there is room, else cut at a clause, else partly
+ * omitted. */
 void load_lines_fit(const struct load_lines *lines, const struct pane *p);
-/* Draws all of them wrapped, from that row on. */
+/* Draws all lines wrapped, starting at row `top`. */
 void load_lines_draw(const struct load_lines *lines, const struct pane *p, int top);
 
 /* --- load_table.c --- */
@@ -65,13 +68,13 @@ void load_lines_draw(const struct load_lines *lines, const struct pane *p, int t
 
 struct load_cell {
 	char text[LOAD_CELL_BYTES];
-	double value; /* sorts a column that is aligned to the right; negative: unknown */
+	double value; /* sort key of a right-aligned column; negative: unknown */
 	bool is_dim;
 };
 
 struct load_row {
 	uint64_t id; /* never 0 */
-	size_t item; /* the pane's own index */
+	size_t item; /* index into the pane's own data */
 	size_t order;
 	enum health health;
 	struct selection selection;
@@ -80,13 +83,15 @@ struct load_row {
 
 struct load_table;
 
-/* The first column is the glyph of a row's health; the `sort` of each other one is its index. */
+/* Describes one table. The first column is the health glyph; in every other column, `sort` is its
+ * index. */
 struct load_kind {
 	const struct table_column *columns;
 	size_t count;
-	/* Adds the rows in their natural order, and writes `extra` and `empty`. n: the master that is shown. */
+	/* Adds the rows in their default order, and writes `extra` and `empty`. n is the master
+	 * that is shown. */
 	void (*fill)(struct load_table *t, const struct view_context *c, const struct node *n);
-	/* For the pane alone: all about the selected row. */
+	/* Adds the details of the selected row, for the zoomed pane. */
 	void (*details)(const struct load_row *row, const struct view_context *c,
 			const struct node *n, struct load_lines *out);
 };
@@ -98,19 +103,19 @@ struct load_table {
 	size_t count, cap;
 	uint32_t node_id;
 	struct selection master;
-	size_t sorted; /* column; 0: the natural order */
+	size_t sorted; /* the sort column; 0: the default order */
 	bool falls;
 	bool is_stale;  /* the master does not answer */
-	bool marks_row; /* the selected one, also without the focus */
+	bool marks_row; /* highlight the selected row even without the focus */
 	char extra[120], empty[200];
 };
 
-/* Returns the new row, valid until the next. */
+/* Returns the new row, valid until the next call. */
 struct load_row *load_row_add(struct load_table *t, uint64_t id, size_t item);
 void load_cell_text(struct load_row *row, size_t column, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));
 void load_cell_number(struct load_row *row, size_t column, double value, const char *text);
-/* Returns an id that is made of a text and of the id before it; the first is 0. */
+/* Hashes `text` into the id `before`, and returns the new id. Start with 0. */
 uint64_t load_row_id(uint64_t before, const char *text);
 const struct load_row *load_table_selected(const struct load_table *t);
 void load_table_paint_glyph(void *owner, size_t row, const struct pane *cell);
@@ -129,7 +134,7 @@ bool load_table_sort(struct view *v, const char *column);
 int load_table_height(const struct view *v, const struct view_context *c, int width);
 void load_table_selection(const struct view *v, struct selection *out);
 
-/* What the view_ops of each table have in common. */
+/* The members of view_ops that all tables share. */
 #define LOAD_TABLE_OPS                                                                             \
 	.topics = LOAD_TOPICS, .uses_filter = true, .takes = load_table_takes,                     \
 	.sort = load_table_sort, .done = load_table_done, .rebuild = load_table_rebuild,           \
@@ -137,7 +142,8 @@ void load_table_selection(const struct view *v, struct selection *out);
 	.selection = load_table_selection
 
 /* --- load_causes.c --- */
-/* Returns the pane that shows most about the leading cause; LOAD_CAUSES: there is none. */
+/* Returns the pane with the best evidence for the leading cause, or LOAD_CAUSES if there is
+ * none. */
 enum load_pane load_causes_evidence(const struct view *v);
 /* True if the problem is a script that still runs. */
 bool load_is_script(enum problem_kind kind);

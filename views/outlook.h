@@ -1,4 +1,4 @@
-/* The outlook of a replica in words. */
+/* Formats the outlook of a replica as text. */
 #ifndef VIEWS_OUTLOOK_H
 #define VIEWS_OUTLOOK_H
 
@@ -6,7 +6,7 @@
 
 #define OUTLOOK_BYTES 80
 
-/* "full resync if the link drops"; "" where there is nothing to say. Returns out. */
+/* Formats a phrase such as "full resync if the link drops", or "". Returns out. */
 const char *outlook_write(const struct outlook *o, char out[OUTLOOK_BYTES]);
 
 #endif

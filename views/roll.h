@@ -1,4 +1,4 @@
-/* The screen of a rolling restart: its steps, and below them what to do now. */
+/* The screen of a rolling restart: its steps, and below them the next thing to do. */
 #ifndef VIEWS_ROLL_H
 #define VIEWS_ROLL_H
 
@@ -7,11 +7,13 @@
 
 extern const struct view_ops roll_view;
 
-/* Shows the plan of this goal instead of the deployment's own: for a replay, where none can be begun. NULL: no longer. */
+/* Shows the plan for this goal instead of the deployment's own, for a replay, in which no plan can
+ * be started. NULL undoes that. */
 void roll_view_suppose(struct view *v, uint32_t deployment_id, const struct roll_goal *goal);
-/* Returns the row that is selected, as the keys of its members with a blank behind each; "": it is no step, or done. */
+/* Returns the member keys of the selected step, each followed by a space. Returns "" if the
+ * selected row is not a step, or the step is done. */
 const char *roll_view_selected(const struct view *v, bool *is_skipped);
-/* The footer's hints while it is shown. */
+/* Draws the footer's key hints for this screen. */
 void roll_footer_draw(const struct view *v, const struct view_context *c, const struct pane *p);
 
 #endif

@@ -1,4 +1,5 @@
-/* The signs, marks and colours of the screens, and what each means: the first part of the help. */
+/* The legend: the symbols and colours of the screens with their meanings. It is the first part of
+ * the help. */
 #ifndef VIEWS_SIGNS_H
 #define VIEWS_SIGNS_H
 
@@ -7,8 +8,8 @@
 #include "tui/theme.h"
 
 struct sign {
-	const char *heading;      /* of this one and those that follow; or NULL */
-	const char *utf8, *ascii; /* as the screens draw it; ascii NULL: the same */
+	const char *heading;      /* starts a new section, or NULL */
+	const char *utf8, *ascii; /* the symbol; ascii is NULL if it is the same */
 	enum style_role role;
 	const char *meaning;
 };

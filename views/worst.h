@@ -1,4 +1,4 @@
-/* What is wrong stands first in a list that does not fit: the worst row is on the screen. */
+/* Sorts unhealthy groups and nodes first, so that they stay visible in a list that does not fit. */
 #ifndef VIEWS_WORST_H
 #define VIEWS_WORST_H
 
@@ -9,8 +9,9 @@ struct ranked_group {
 	bool is_bad; /* needs attention */
 };
 
-/* All groups of a deployment in the order of a screen; the caller's to free. by_health: those that need
- * attention first, the worst before the others; else as they stand. Each group is judged once. */
+/* Returns all groups of a deployment in display order; the caller frees the array. With by_health,
+ * critical groups come first, then those with warnings; otherwise the order is unchanged. The
+ * health of each group is evaluated once. */
 struct ranked_group *worst_groups(const struct view_context *c, const struct deployment *d,
 				  bool by_health);
 /* Moves the members that need attention to the front, and keeps the order otherwise. */

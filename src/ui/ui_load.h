@@ -1,4 +1,5 @@
-/* The screen Load: which master it shows, which pane has the focus, and what servers are asked while it is open. */
+/* Controls the Load screen: which master it shows, which pane has the focus, and which servers are
+ * queried while it is open. */
 #ifndef UI_UI_LOAD_H
 #define UI_UI_LOAD_H
 
@@ -7,17 +8,18 @@
 struct ui;
 
 struct ui_load {
-	uint32_t group_id;  /* whose master is shown; 0: none yet */
-	uint64_t marked_id; /* the row of masters that was selected for it */
-	bool is_chosen;     /* by the operator: line 2 no longer decides */
+	uint32_t group_id;  /* the group whose master is shown; 0: none yet */
+	uint64_t marked_id; /* the row last selected in the list of masters */
+	bool is_chosen;     /* the operator chose it; it no longer follows the status line */
 	enum load_pane focus;
 };
 
-/* Is called before the screen is shown. */
+/* Call before the screen is shown. */
 void ui_load_open(struct ui *ui);
-/* Follows the selection among the masters, else line 2. judged may be NULL. */
+/* Shows the master that the operator selected, or else the one in the status line. `judged` may be
+ * NULL. */
 void ui_load_settle(struct ui *ui, const struct judged *judged);
-/* Returns the master that is shown; 0: none. */
+/* Returns the node id of the master that is shown, or 0. */
 uint32_t ui_load_node(const struct ui *ui);
 void ui_load_move_focus(struct ui *ui, int step);
 void ui_load_draw(struct ui *ui, const struct view_context *frame, const struct pane *body);

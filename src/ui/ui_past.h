@@ -1,5 +1,5 @@
-/* Back in time on the live screen: the player shows a moment of the history, as in a replay and by the same code, while
- * watching goes on. Only the headline tells of the present. */
+/* Rewinds the live screen: it shows a moment of the history, with the code of a replay, while
+ * monitoring continues. Only the status line shows the present. */
 #ifndef UI_UI_PAST_H
 #define UI_UI_PAST_H
 
@@ -11,12 +11,13 @@
 struct app;
 struct ui;
 
-/* The program as a replay has it: ui->past while one looks back, else the real one. */
+/* Returns the app to draw: the replaying one while the past is shown, otherwise the live one. */
 struct app *ui_shown_app(const struct ui *ui);
-/* Keys that lead to the past, within it from one file to the next, and back to now. False: it is none of these. */
+/* Handles the keys that enter the past, move through it across files, and return to the present.
+ * Returns false for any other key. */
 bool ui_past_command(struct ui *ui, enum command cmd);
-/* :at TIME from the live screen. */
+/* Handles `:at TIME` on the live screen. */
 bool ui_past_at(struct ui *ui, const char *time, struct buf *err);
-void ui_past_leave(struct ui *ui); /* not there: nothing */
+void ui_past_leave(struct ui *ui); /* does nothing if the present is shown */
 
 #endif
