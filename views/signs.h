@@ -13,7 +13,7 @@ struct sign {
 	enum style_role role;
 	const char *meaning;
 };
-extern const struct sign signs[];
+extern const struct sign legend_entries[];
 extern const size_t sign_count;
 
 #endif

@@ -153,7 +153,7 @@ static bool is_back(const struct disconnect *d, const struct census_client *c, i
 	return false;
 }
 
-static void look_back(struct action *a, const struct client_census *census, int64_t now_ms)
+static void check_reconnect(struct action *a, const struct client_census *census, int64_t now_ms)
 {
 	size_t i = 0;
 
@@ -235,7 +235,7 @@ static void informed(struct action *a, const struct model *m, const struct inqui
 	else if (d->step == DISCONNECT_CHECKS_SERVER)
 		check_server(a, r, now_ms);
 	else
-		look_back(a, r->clients, now_ms);
+		check_reconnect(a, r->clients, now_ms);
 }
 
 static bool next(struct action *a, const struct model *m, int64_t now_ms,

@@ -26,7 +26,7 @@ struct entry {
 };
 
 /* The words of one command. They point into the kept bytes. */
-struct words {
+struct parsed_args {
 	struct kept_word *items;
 	size_t count, room;
 };
@@ -40,8 +40,8 @@ struct kept {
 	size_t length;  /* where all bytes end, with what has come of the next command */
 	size_t line;    /* where the current line begins */
 	size_t words_left, body_left;
-	struct words parsed; /* the command that has just come */
-	struct words *shown; /* the write that kept_at returned last */
+	struct parsed_args parsed; /* the command that has just come */
+	struct parsed_args *shown; /* the write that kept_at returned last */
 	int64_t now_ms;
 	uint32_t db, transaction, transactions;
 	char trouble[32];
@@ -147,7 +147,7 @@ static size_t read_number(const char **at)
 	return number;
 }
 
-static void read_words(const char *at, struct words *out)
+static void read_words(const char *at, struct parsed_args *out)
 {
 	out->count = read_number(&at);
 	out->items =
@@ -161,7 +161,7 @@ static void read_words(const char *at, struct words *out)
 }
 
 /* Replaces the last command by these words. They may point into it, so the new command is put behind it first. */
-static bool replace_command(struct kept *k, const struct words *words)
+static bool replace_command(struct kept *k, const struct parsed_args *words)
 {
 	size_t old_end = k->length;
 	char line[LINE_MAX_BYTES + 1];
@@ -208,7 +208,7 @@ static void keep_command(struct kept *k)
 
 static void select_db(struct kept *k)
 {
-	const struct words *words = &k->parsed;
+	const struct parsed_args *words = &k->parsed;
 	int64_t db;
 
 	if (words->count == 2 &&

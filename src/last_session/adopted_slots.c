@@ -26,7 +26,7 @@ struct handover {
 	const struct node *to;
 };
 
-struct changes {
+struct slot_changes {
 	struct handover *handovers;
 	size_t count, cap;
 	struct slot_range *moved;
@@ -98,7 +98,8 @@ static bool took_over(const struct adopted_slots *a, const struct model *m,
 	return !old_master || old_master->group_id == to->group_id;
 }
 
-static void note_handover(struct changes *c, const struct adopted_node *from, const struct node *to)
+static void note_handover(struct slot_changes *c, const struct adopted_node *from,
+			  const struct node *to)
 {
 	for (size_t i = 0; i < c->count; i++)
 		if (c->handovers[i].from == from && c->handovers[i].to == to)
@@ -107,7 +108,7 @@ static void note_handover(struct changes *c, const struct adopted_node *from, co
 	c->handovers[c->count++] = (struct handover){.from = from, .to = to};
 }
 
-static void note_moved(struct changes *c, unsigned first, unsigned last)
+static void note_moved(struct slot_changes *c, unsigned first, unsigned last)
 {
 	c->slots += last - first + 1;
 	if (c->moved_count > 0 && c->moved[c->moved_count - 1].last + 1u == first) {
@@ -120,7 +121,7 @@ static void note_moved(struct changes *c, unsigned first, unsigned last)
 }
 
 static void compare(const struct adopted_slots *a, const struct model *m,
-		    const struct deployment *d, const struct range *then, struct changes *c)
+		    const struct deployment *d, const struct range *then, struct slot_changes *c)
 {
 	for (unsigned slot = then->first, next; slot <= then->last; slot = next) {
 		const struct node *to = model_node(m, slot_owner(d, slot));
@@ -146,7 +147,7 @@ static void tell_handover(struct model *m, const struct deployment *d, const str
 	adopted_tell(m, d, model_group(m, h->to->group_id), what);
 }
 
-static void tell_moved(struct model *m, const struct deployment *d, const struct changes *c)
+static void tell_moved(struct model *m, const struct deployment *d, const struct slot_changes *c)
 {
 	struct buf what = BUF_INIT;
 
@@ -165,7 +166,7 @@ static void tell_moved(struct model *m, const struct deployment *d, const struct
 size_t adopted_slots_tell(const struct adopted_slots *a, struct model *m,
 			  const struct deployment *d)
 {
-	struct changes c = {0};
+	struct slot_changes c = {0};
 
 	for (size_t i = 0; i < a->count; i++)
 		if (a->items[i].owner->deployment_id == d->id)

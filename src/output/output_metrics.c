@@ -162,7 +162,7 @@ static void last_outage(struct metrics *w, const struct deployment *d, const str
 	metric_real(w, (double)gap_ms / 1000.0);
 }
 
-static void kept_count(struct metrics *w, const struct deployment *d, const struct group *g)
+static void count_lost_writes(struct metrics *w, const struct deployment *d, const struct group *g)
 {
 	int64_t sum = 0;
 
@@ -222,7 +222,7 @@ static const struct master_metric {
      "How long the master's latest failover left clients without a master", .line = last_outage},
     {"redoubt_kept_writes",
      "Writes that old masters took after a failover, kept until somebody decides",
-     .line = kept_count},
+     .line = count_lost_writes},
     {"redoubt_lost_write_bytes",
      "Writes that old masters took after a failover and that are gone, until somebody dismisses "
      "them",

@@ -321,7 +321,7 @@ static void check_help_words(int width)
 static void check_sign(const char *utf8, const char *ascii)
 {
 	for (size_t i = 0; i < sign_count; i++)
-		if (strstr(signs[i].utf8, utf8) && signs[i].ascii && strstr(signs[i].ascii, ascii))
+		if (strstr(legend_entries[i].utf8, utf8) && legend_entries[i].ascii && strstr(legend_entries[i].ascii, ascii))
 			return;
 	if (strcmp(utf8, "│") != 0) /* a plain line */
 		fail_msg("the help does not explain %s", utf8);
