@@ -124,7 +124,7 @@ static int draw_outages(const struct unseen *u, const struct view_context *c, co
 {
 	size_t count = u->outages.count,
 	       first = count > (size_t)room ? count - (size_t)room + 1 : 0;
-	char words[OUTAGE_WORDS_BYTES], at[CLOCK_ISO_BYTES];
+	char words[OUTAGE_TEXT_BYTES], at[CLOCK_ISO_BYTES];
 	int y = 0;
 
 	if (first > 0)
@@ -134,7 +134,7 @@ static int draw_outages(const struct unseen *u, const struct view_context *c, co
 		int x = pane_text(p, y, 0, -1, STYLE_DIM,
 				  clock_format_hms(model_wall_ms(c->model, o->from_ms), at));
 
-		outage_words(c->model, o, words);
+		outage_describe(c->model, o, words);
 		pane_textf(p, y, x + 1, -1, STYLE_STRONG, "outage: %s", words);
 	}
 	return y;

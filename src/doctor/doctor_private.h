@@ -36,7 +36,7 @@ static inline bool examined_feeds_replicas(const struct group *g, const struct n
 }
 
 /* Returns a node's location, which is its host or its zone; NULL if unknown. */
-typedef const char *place_of(const struct examined *e, const struct node *n);
+typedef const char *node_location_fn(const struct examined *e, const struct node *n);
 
 /* The location that holds the largest number of a cluster's masters with slots. */
 struct crowd {
@@ -44,10 +44,10 @@ struct crowd {
 	const char *place;    /* "": no location is known */
 };
 
-void examined_crowd(const struct examined *e, place_of *place, struct crowd *out);
+void examined_crowd(const struct examined *e, node_location_fn *place, struct crowd *out);
 /* True if the group has replicas, and all are at the same location as their master. */
 bool examined_replicas_with_master(const struct examined *e, const struct group *g,
-				   place_of *place);
+				   node_location_fn *place);
 
 const struct node *examined_master(const struct examined *e, const struct group *g);
 bool examined_same_host(const struct node *a, const struct node *b);

@@ -11,7 +11,8 @@ static bool is_same(const char *a, const char *b)
 	return a && b && strcasecmp(a, b) == 0;
 }
 
-bool examined_replicas_with_master(const struct examined *e, const struct group *g, place_of *place)
+bool examined_replicas_with_master(const struct examined *e, const struct group *g,
+				   node_location_fn *place)
 {
 	const struct node *master = model_node(e->m, g->master_id);
 	size_t replicas = 0;
@@ -33,7 +34,7 @@ static int by_name(const void *a, const void *b)
 	return strcasecmp(*(const char *const *)a, *(const char *const *)b);
 }
 
-void examined_crowd(const struct examined *e, place_of *place, struct crowd *out)
+void examined_crowd(const struct examined *e, node_location_fn *place, struct crowd *out)
 {
 	const char **places = mem_alloc((e->d->group_count + 1) * sizeof(*places));
 	size_t known = 0, run = 0;

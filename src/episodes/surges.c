@@ -132,15 +132,15 @@ static void look_at_refused(struct node_surges *s, const struct look *l)
 }
 
 /* What there was a minute ago, or at first, and the most that there was until then. */
-struct past {
+struct client_baseline {
 	int64_t clients, most;
 	size_t cells; /* ago; 0: nothing is known */
 };
 
-static struct past past_clients(const struct look *l)
+static struct client_baseline past_clients(const struct look *l)
 {
 	float cells[SERIES_CELLS];
-	struct past past = {0};
+	struct client_baseline past = {0};
 
 	series_read(l->n->series, SERIES_CLIENTS, l->m->now_ms, 0, 1, cells, SERIES_CELLS);
 	for (size_t i = 0; i + 1 < SERIES_CELLS; i++) {
@@ -163,7 +163,7 @@ static bool was_just_promoted(const struct node *n, int64_t now_ms)
 static void look_at_clients(struct node_surges *s, const struct look *l)
 {
 	int64_t clients = l->n->info.connected_clients, now_ms = l->m->now_ms;
-	struct past past;
+	struct client_baseline past;
 	char detail[80];
 
 	if (clients < MORE_LEAST)

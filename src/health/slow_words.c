@@ -11,7 +11,7 @@
 #define CLIENT_COLUMNS 24
 
 /* What the words are written from. Each writer leaves `out` empty where there is nothing to say. */
-struct telling {
+struct slow_ctx {
 	const struct speech *s;
 	const struct problem *p;
 	const struct node *n;
@@ -21,12 +21,12 @@ struct telling {
 	size_t size;
 };
 
-static void put(const struct telling *t, const char *text)
+static void put(const struct slow_ctx *t, const char *text)
 {
 	text_format(t->out, t->size, "%s", text);
 }
 
-static void put_time(const struct telling *t, int64_t ms)
+static void put_time(const struct slow_ctx *t, int64_t ms)
 {
 	char text[UNITS_BYTES];
 
@@ -36,31 +36,31 @@ static void put_time(const struct telling *t, int64_t ms)
 		text_format(t->out, t->size, "%d ms", (int)(ms / 10 * 10));
 }
 
-static void write_wait(const struct telling *t)
+static void write_wait(const struct slow_ctx *t)
 {
 	put_time(t, slow_longest_ms(t->n));
 }
 
-static void write_call(const struct telling *t)
+static void write_call(const struct slow_ctx *t)
 {
 	int64_t mean_ms = t->told->calls > 0 ? t->told->command_ms / t->told->calls : 0;
 
 	put_time(t, t->blame.longest / 1000 > mean_ms ? t->blame.longest / 1000 : mean_ms);
 }
 
-static void write_way(const struct telling *t)
+static void write_way(const struct slow_ctx *t)
 {
 	put_time(t, t->p->needed);
 }
 
-static void write_rate(const struct telling *t)
+static void write_rate(const struct slow_ctx *t)
 {
 	char text[UNITS_BYTES];
 
 	put(t, units_count(units_calm(t->p->needed), text));
 }
 
-static void write_speed(const struct telling *t)
+static void write_speed(const struct slow_ctx *t)
 {
 	char text[UNITS_BYTES];
 
@@ -68,7 +68,7 @@ static void write_speed(const struct telling *t)
 }
 
 /* Other clients' small replies are in the average, and not in the log. */
-static void write_reply(const struct telling *t)
+static void write_reply(const struct slow_ctx *t)
 {
 	char text[UNITS_BYTES];
 
@@ -76,31 +76,31 @@ static void write_reply(const struct telling *t)
 		put(t, units_bytes(t->blame.longest, text));
 }
 
-static void write_swapped(const struct telling *t)
+static void write_swapped(const struct slow_ctx *t)
 {
 	char text[UNITS_BYTES];
 
 	put(t, units_bytes(units_calm(t->told->swapped_bytes), text));
 }
 
-static void write_command(const struct telling *t)
+static void write_command(const struct slow_ctx *t)
 {
 	put(t, slow_command_of(t->n, t->p->kind));
 }
 
-static void put_name(const struct telling *t, const char *name)
+static void put_name(const struct slow_ctx *t, const char *name)
 {
 	size_t fits = text_fit(name, CLIENT_COLUMNS);
 
 	text_format(t->out, t->size, "%.*s%s", (int)fits, name, name[fits] ? "..." : "");
 }
 
-static void write_name(const struct telling *t)
+static void write_name(const struct slow_ctx *t)
 {
 	put_name(t, t->blame.client ? t->blame.client->client : "");
 }
 
-static void write_client(const struct telling *t)
+static void write_client(const struct slow_ctx *t)
 {
 	char text[SLOW_ADDR_BYTES];
 
@@ -112,19 +112,19 @@ static void write_client(const struct telling *t)
 		text_format(t->out, t->size, "%zu clients", t->blame.clients);
 }
 
-static void write_addr(const struct telling *t)
+static void write_addr(const struct slow_ctx *t)
 {
 	if (t->blame.client)
 		put(t, t->blame.client->addr);
 }
 
-static void write_key(const struct telling *t)
+static void write_key(const struct slow_ctx *t)
 {
 	if (t->blame.key)
 		put(t, t->blame.key->key);
 }
 
-static void write_instead(const struct telling *t)
+static void write_instead(const struct slow_ctx *t)
 {
 	static const char *const better[][2] = {
 	    {"KEYS", "SCAN"},   {"DEL", "UNLINK"},     {"HGETALL", "HSCAN"}, {"HKEYS", "HSCAN"},
@@ -136,7 +136,7 @@ static void write_instead(const struct telling *t)
 			put(t, better[i][1]);
 }
 
-static void write_replica(const struct telling *t)
+static void write_replica(const struct slow_ctx *t)
 {
 	for (size_t i = 0; i < t->n->info.replica_count; i++) {
 		const struct info_replica *r = &t->n->info.replicas[i];
@@ -150,28 +150,28 @@ static void write_replica(const struct telling *t)
 }
 
 /* A fork of a server with an append-only file may be for its rewrite. */
-static void write_or_rewrites(const struct telling *t)
+static void write_or_rewrites(const struct slow_ctx *t)
 {
 	put(t, t->told->appends ? "or AOF rewrites" : "");
 }
 
-static void write_and_rewrite(const struct telling *t)
+static void write_and_rewrite(const struct slow_ctx *t)
 {
 	put(t, t->told->appends ? "and rewrite" : "");
 }
 
-static void write_or_disk(const struct telling *t)
+static void write_or_disk(const struct slow_ctx *t)
 {
 	put(t, slow_hides_disk(t->told) ? "or its disk" : "");
 }
 
-static void write_both(const struct telling *t)
+static void write_both(const struct slow_ctx *t)
 {
 	put(t, slow_hides_disk(t->told) ? "both" : "");
 }
 
 /* Where the log names the client, no guess is needed. */
-static void write_likely(const struct telling *t)
+static void write_likely(const struct slow_ctx *t)
 {
 	const struct application *a = slow_likely_client(t->n, t->p->kind);
 
@@ -180,19 +180,19 @@ static void write_likely(const struct telling *t)
 }
 
 /* So few connections are only a cause where each takes as long as a TLS handshake. */
-static void write_costly(const struct telling *t)
+static void write_costly(const struct slow_ctx *t)
 {
 	put(t, t->p->needed < SLOW_PLAIN_CONNECTIONS ? "costly" : "");
 }
 
-static void write_mostly(const struct telling *t)
+static void write_mostly(const struct slow_ctx *t)
 {
 	if (t->told->measured_ms > 0 && t->told->calls * 1000 / t->told->measured_ms * 2 >
 					    slow_a_second(t->told, LOAD_COMMANDS))
 		put(t, t->told->command);
 }
 
-static void write_cpu_given(const struct telling *t)
+static void write_cpu_given(const struct slow_ctx *t)
 {
 	if (slow_by_queue(t->told))
 		text_format(t->out, t->size, "%d %% of a CPU", (int)t->p->of);
@@ -200,7 +200,7 @@ static void write_cpu_given(const struct telling *t)
 
 static const struct {
 	const char *word;
-	void (*write)(const struct telling *t);
+	void (*write)(const struct slow_ctx *t);
 } writers[] = {
     {"wait", write_wait},
     {"call", write_call},
@@ -247,7 +247,7 @@ static enum word write_lasted(const struct speech *s, const struct problem *p, c
 enum word slow_word(const struct speech *s, const struct problem *p, const char *word, char *out,
 		    size_t size)
 {
-	struct telling t = {.s = s, .p = p, .out = out, .size = size};
+	struct slow_ctx t = {.s = s, .p = p, .out = out, .size = size};
 
 	if (!is_ours(p->kind))
 		return WORD_UNKNOWN;

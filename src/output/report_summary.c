@@ -108,7 +108,7 @@ static void story(struct report *r)
 /* Also those that ended without a failover. */
 static void list_outages(struct report *r, const struct outages *all)
 {
-	char at[16], words[OUTAGE_WORDS_BYTES], total[UNITS_BYTES];
+	char at[16], words[OUTAGE_TEXT_BYTES], total[UNITS_BYTES];
 
 	if (all->count > 0)
 		buf_addf(r->out, "**%zu outage%s, %s in all**%s\n\n", all->count,
@@ -116,7 +116,7 @@ static void list_outages(struct report *r, const struct outages *all)
 			 all->count > OUTAGES_LISTED ? "; the latest:" : ":");
 	for (size_t i = all->count > OUTAGES_LISTED ? all->count - OUTAGES_LISTED : 0;
 	     i < all->count; i++) {
-		outage_words(r->m, &all->items[i], words);
+		outage_describe(r->m, &all->items[i], words);
 		buf_addf(r->out, "- %s: ", report_time(report_wall(r, all->items[i].from_ms), at));
 		report_text(r, words);
 		buf_addstr(r->out, i + 1 < all->count ? "\n" : "\n\n");

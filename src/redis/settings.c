@@ -6,13 +6,13 @@
 #include "facts/facts.h"
 
 /* A word of a value that has several. */
-struct word {
+struct token {
 	const char *at;
 	size_t len;
 };
 
 /* *rest is what is left behind it; false: nothing is. */
-static bool next_word(struct word *rest, struct word *out)
+static bool next_word(struct token *rest, struct token *out)
 {
 	const char *blank;
 
@@ -21,25 +21,25 @@ static bool next_word(struct word *rest, struct word *out)
 		rest->len--;
 	}
 	blank = rest->len > 0 ? memchr(rest->at, ' ', rest->len) : NULL;
-	*out = (struct word){rest->at, blank ? (size_t)(blank - rest->at) : rest->len};
+	*out = (struct token){rest->at, blank ? (size_t)(blank - rest->at) : rest->len};
 	rest->at += out->len;
 	rest->len -= out->len;
 	return out->len > 0;
 }
 
-static bool begins_with(const struct word *w, const char *text)
+static bool begins_with(const struct token *w, const char *text)
 {
 	size_t len = strlen(text);
 
 	return w->len >= len && memcmp(w->at, text, len) == 0;
 }
 
-static bool is(const struct word *w, const char *text)
+static bool is(const struct token *w, const char *text)
 {
 	return w->len == strlen(text) && begins_with(w, text);
 }
 
-static int64_t number_of(const struct word *w)
+static int64_t number_of(const struct token *w)
 {
 	int64_t value = FACT_UNKNOWN;
 
@@ -50,9 +50,9 @@ static int64_t number_of(const struct word *w)
 }
 
 /* "normal 0 0 0 slave 268435456 67108864 60 pubsub ...": of replicas, the number at that place. */
-static int64_t limit_of_replicas(struct word rest, unsigned place)
+static int64_t limit_of_replicas(struct token rest, unsigned place)
 {
-	struct word word;
+	struct token word;
 
 	while (next_word(&rest, &word)) {
 		if (!is(&word, "slave") && !is(&word, "replica"))
@@ -65,9 +65,9 @@ static int64_t limit_of_replicas(struct word rest, unsigned place)
 }
 
 /* 1: addresses of one's own machine, and nothing else; 2: none at all, which is every address. */
-static int64_t loopback_of(struct word rest)
+static int64_t loopback_of(struct token rest)
 {
-	struct word word;
+	struct token word;
 	bool any = false;
 
 	for (; next_word(&rest, &word); any = true) {
@@ -81,7 +81,7 @@ static int64_t loopback_of(struct word rest)
 	return any ? 1 : 2;
 }
 
-static int64_t read_value(enum server_config c, struct word value)
+static int64_t read_value(enum server_config c, struct token value)
 {
 	switch (c) {
 	case CONFIG_BUFFER_HARD:
@@ -113,11 +113,11 @@ void settings_clear(int64_t values[CONFIG_COUNT])
 void settings_take(int64_t values[CONFIG_COUNT], const char *name, size_t name_len,
 		   const char *value, size_t value_len)
 {
-	const struct word asked = {name, name_len};
+	const struct token asked = {name, name_len};
 
 	for (unsigned c = 0; c < CONFIG_COUNT; c++)
 		if (is(&asked, server_config_name(c)))
-			values[c] = read_value(c, (struct word){value, value_len});
+			values[c] = read_value(c, (struct token){value, value_len});
 }
 
 /* --- settings and users as text ------------------------------------------------------------------- */
@@ -184,10 +184,10 @@ bool settings_parse_users(struct node_settings *out, const struct reply *r)
 /* --- CONFIG REWRITE ------------------------------------------------------------------------------- */
 
 /* Takes what stands before the separator off *rest. */
-static struct word next_part(struct word *rest, char separator)
+static struct token next_part(struct token *rest, char separator)
 {
 	const char *end = memchr(rest->at, separator, rest->len);
-	const struct word part = {rest->at, end ? (size_t)(end - rest->at) : rest->len};
+	const struct token part = {rest->at, end ? (size_t)(end - rest->at) : rest->len};
 	size_t taken = part.len + (end != NULL);
 
 	rest->at += taken;
@@ -196,11 +196,11 @@ static struct word next_part(struct word *rest, char separator)
 }
 
 /* Finds a number in "calls=2,usec=90,failed_calls=2". */
-static int64_t count_of(struct word counts, const char *name)
+static int64_t count_of(struct token counts, const char *name)
 {
 	while (counts.len > 0) {
-		struct word value = next_part(&counts, ',');
-		const struct word key = next_part(&value, '=');
+		struct token value = next_part(&counts, ',');
+		const struct token key = next_part(&value, '=');
 
 		if (is(&key, name))
 			return number_of(&value);
@@ -209,11 +209,11 @@ static int64_t count_of(struct word counts, const char *name)
 }
 
 /* Finds the counts of one command in INFO commandstats; empty if it never ran. */
-static struct word counts_of(struct word rest, const char *command)
+static struct token counts_of(struct token rest, const char *command)
 {
 	while (rest.len > 0) {
-		struct word line = next_part(&rest, '\n');
-		const struct word name = next_part(&line, ':');
+		struct token line = next_part(&rest, '\n');
+		const struct token name = next_part(&line, ':');
 
 		if (is(&name, command))
 			return next_part(&line, '\r');
@@ -223,15 +223,15 @@ static struct word counts_of(struct word rest, const char *command)
 
 bool settings_rewrites_fail(const char *text, size_t len)
 {
-	const struct word counts = counts_of((struct word){text, len}, "cmdstat_config|rewrite");
+	const struct token counts = counts_of((struct token){text, len}, "cmdstat_config|rewrite");
 
 	return count_of(counts, "calls") > 0 &&
 	       count_of(counts, "calls") == count_of(counts, "failed_calls");
 }
 
-static int64_t successes_of(struct word all, const char *command)
+static int64_t successes_of(struct token all, const char *command)
 {
-	const struct word counts = counts_of(all, command);
+	const struct token counts = counts_of(all, command);
 	int64_t calls = count_of(counts, "calls"), failed = count_of(counts, "failed_calls");
 
 	return failed >= 0 && calls > failed && calls <= INT32_MAX ? calls - failed : 0;
@@ -240,7 +240,7 @@ static int64_t successes_of(struct word all, const char *command)
 /* The counts do not tell which came last, so one written file is taken to have all. */
 void settings_parse_unwritten(struct node_settings *out, const char *text, size_t len)
 {
-	const struct word all = {text, len};
+	const struct token all = {text, len};
 
 	out->sets = out->user_sets = 0;
 	if (successes_of(all, "cmdstat_config|rewrite") > 0)

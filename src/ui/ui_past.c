@@ -16,7 +16,7 @@
 #define GROWN_S 10 /* what a file that is written to has more by now than when it was opened */
 
 /* An app that plays: options, model and replay are its own, the rest is the live one's or not there. */
-struct past {
+struct history_replay {
 	struct app app;
 	struct options options;
 	char path[ARCHIVE_PATH_BYTES];
@@ -108,7 +108,7 @@ void ui_past_leave(struct ui *ui)
 static bool open_file(struct ui *ui, const struct archive_file *file, int64_t wall_ms,
 		      struct buf *err)
 {
-	struct past *p = mem_alloc(sizeof(*p));
+	struct history_replay *p = mem_alloc(sizeof(*p));
 
 	snprintf(p->path, sizeof(p->path), "%s", file->path);
 	p->begun_s = file->begun_s;

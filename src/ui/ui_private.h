@@ -105,7 +105,7 @@ struct ui {
 	ev_signal on_winch, on_cont, on_tstp;
 	bool headless;
 	struct ui_replay *replay; /* NULL live */
-	struct past *past;        /* what is shown instead of the present; NULL: the present */
+	struct history_replay *past; /* what is shown instead of the present; NULL: the present */
 	struct attention attention;
 	int64_t attention_ms;     /* of the last look */
 	char log_error[120], record_error[120];

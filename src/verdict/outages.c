@@ -279,8 +279,8 @@ void outages_free(struct outages *list)
 	*list = (struct outages){0};
 }
 
-void outage_words(const struct model *m, const struct outage *o,
-		  char out[static OUTAGE_WORDS_BYTES])
+void outage_describe(const struct model *m, const struct outage *o,
+		     char out[static OUTAGE_TEXT_BYTES])
 {
 	static const char *const words[] = {
 	    [OUTAGE_PROBE] = "writes of the probe failed",
@@ -294,7 +294,7 @@ void outage_words(const struct model *m, const struct outage *o,
 	bool is_named = d && d->group_count > 1;
 	char length[UNITS_BYTES];
 
-	text_format(out, OUTAGE_WORDS_BYTES, "%s%s%s%s for %s%s",
+	text_format(out, OUTAGE_TEXT_BYTES, "%s%s%s%s for %s%s",
 		    is_named && d->kind == KIND_CLUSTER ? "shard of " : "", is_named ? g->name : "",
 		    is_named ? ": " : "", words[o->kind],
 		    units_duration(o->to_ms - o->from_ms, length), o->goes_on ? ", not over" : "");

@@ -37,9 +37,9 @@ void outages_of(const struct model *m, const struct deployment *d, int64_t since
 		struct outages *out);
 void outages_free(struct outages *list);
 
-#define OUTAGE_WORDS_BYTES (NAME_BYTES + 80)
+#define OUTAGE_TEXT_BYTES (NAME_BYTES + 80)
 /* Writes "no master for 5.7 s"; where there are several masters, "cache: no master for 5.7 s". */
-void outage_words(const struct model *m, const struct outage *o,
-		  char out[static OUTAGE_WORDS_BYTES]);
+void outage_describe(const struct model *m, const struct outage *o,
+		     char out[static OUTAGE_TEXT_BYTES]);
 
 #endif

@@ -54,7 +54,7 @@ struct trial {
 	void (*each_round)(struct trial *t);
 };
 
-struct trouble {
+struct disturbance {
 	unsigned kinds;
 	enum step first, last;
 	void (*happen)(struct trial *t);
@@ -473,7 +473,7 @@ static void recover(struct trial *t)
 	free(t->r);
 }
 
-static void run_trial(const struct trouble *trouble, enum deployment_kind kind, enum step last,
+static void run_trial(const struct disturbance *trouble, enum deployment_kind kind, enum step last,
 		      unsigned seed)
 {
 	static struct trial t;
@@ -497,7 +497,7 @@ static void run_trial(const struct trouble *trouble, enum deployment_kind kind, 
 static void run_trials(void **state)
 {
 	static const enum deployment_kind kinds[] = {KIND_SENTINEL, KIND_REPLICATION, KIND_CLUSTER};
-	const struct trouble *trouble = *state;
+	const struct disturbance *trouble = *state;
 
 	for (size_t k = 0; k < sizeof(kinds) / sizeof(kinds[0]); k++)
 		for (enum step last = trouble->first; last <= trouble->last; last++)
@@ -705,7 +705,7 @@ static void a_replica_is_reused(struct trial *t)
 #define TEST(happen, kinds, first, last)                                                           \
 	{                                                                                          \
 		.name = #happen, .test_func = run_trials,                                          \
-		.initial_state = &(struct trouble){kinds, first, last, happen},                    \
+		.initial_state = &(struct disturbance){kinds, first, last, happen},                \
 	}
 #define TEST_EVERY_STEP(happen, kinds) TEST(happen, kinds, SET_PRIORITY, STEPS - 1)
 

@@ -175,7 +175,7 @@ static void a_replica_tries_in_vain(void **state)
 	world_end(&w);
 }
 
-static const char *trouble_of(const struct world *w, int port)
+static const char *health_text_of(const struct world *w, int port)
 {
 	static struct verdict v;
 
@@ -190,13 +190,13 @@ static void a_replica_skips_commands(void **state)
 	(void)state;
 	answers(&w, 21001, 0, "8.0.6", 0, "sync_full:0\r\n");
 	answers(&w, 21002, 0, "7.0.15", 21001, "unexpected_error_replies:2\r\n");
-	assert_has(trouble_of(&w, 21002), "Redis 7.0.15 skipped 2 commands of Redis 8.0.6");
+	assert_has(health_text_of(&w, 21002), "Redis 7.0.15 skipped 2 commands of Redis 8.0.6");
 	answers(&w, 21002, 1, "8.0.6", 21001, "unexpected_error_replies:0\r\n");
-	assert_has(trouble_of(&w, 21002), "skipped 2 commands of its master");
+	assert_has(health_text_of(&w, 21002), "skipped 2 commands of its master");
 	answers(&w, 21001, 0, "8.0.6", 0,
 		"sync_full:1\r\nslave0:ip=" HOST
 		",port=21002,state=wait_bgsave,offset=0,lag=0\r\n");
-	assert_null(strstr(trouble_of(&w, 21002), "skipped"));
+	assert_null(strstr(health_text_of(&w, 21002), "skipped"));
 	world_end(&w);
 }
 
