@@ -13,7 +13,7 @@
 
 /* --- :roll ---------------------------------------------------------------------------------------- */
 
-enum word { WORD_TO, WORD_SINCE, WORD_HOSTS, WORD_NEW, WORD_OFF, WORDS };
+enum roll_argument { WORD_TO, WORD_SINCE, WORD_HOSTS, WORD_NEW, WORD_OFF, WORDS };
 static const char *const words[WORDS] = {"to", "since", "hosts", "new", "off"};
 
 struct typed {
@@ -21,9 +21,9 @@ struct typed {
 	char values[WORD_SINCE + 1][PROMPT_BYTES]; /* may have blanks: "valkey 9.1" */
 };
 
-static enum word word_at(const char *at, size_t len)
+static enum roll_argument word_at(const char *at, size_t len)
 {
-	enum word w = 0;
+	enum roll_argument w = 0;
 
 	while (w < WORDS && (strlen(words[w]) != len || strncmp(words[w], at, len) != 0))
 		w++;
@@ -35,7 +35,7 @@ static bool split(const char *at, struct typed *out)
 	char *value = NULL;
 
 	for (size_t len; *(at += strspn(at, " ")) != '\0'; at += len) {
-		enum word w = word_at(at, len = strcspn(at, " "));
+		enum roll_argument w = word_at(at, len = strcspn(at, " "));
 		size_t used = value ? strlen(value) : 0;
 
 		if (w < WORDS ? out->has[w] : !value)
