@@ -10,11 +10,13 @@ noinst_LIBRARIES = libbase.a libmodel.a libdoctor.a libkept.a libredis.a libreco
 
 libbase_a_SOURCES = \
 	src/base/address_pattern.c src/base/address_pattern.h \
+	src/base/background_job.c src/base/background_job.h \
 	src/base/buf.c src/base/buf.h \
 	src/base/channel.c src/base/channel.h \
 	src/base/clock.c src/base/clock.h \
 	src/base/endpoint.c src/base/endpoint.h \
 	src/base/file.c src/base/file.h \
+	src/base/file_replace.c src/base/file_replace.h \
 	src/base/locale.c src/base/locale.h \
 	src/base/mem.c src/base/mem.h \
 	src/base/number.c src/base/number.h \
@@ -377,7 +379,6 @@ libapp_a_SOURCES = \
 	src/app/run_repair.c \
 	src/app/supervisor.c src/app/supervisor.h \
 	src/app/standing_order.c src/app/standing_order.h \
-	src/app/aside.c src/app/aside.h \
 	src/app/give_back.c src/app/give_back.h src/app/give_back_private.h \
 	src/app/give_back_batch.c src/app/give_back_list.c src/app/give_back_plan.c src/app/give_back_probe.c \
 	src/app/give_back_save.c src/app/give_back_sheet.c src/app/follower.c src/app/follower.h \
@@ -627,6 +628,7 @@ UNIT_TESTS = \
 	tests/unit/test_app_actions \
 	tests/unit/test_archive \
 	tests/unit/test_archive_spare \
+	tests/unit/test_background_job \
 	tests/unit/test_attention \
 	tests/unit/test_base \
 	tests/unit/test_cluster \
@@ -650,6 +652,7 @@ UNIT_TESTS = \
 	tests/unit/test_failovers \
 	tests/unit/test_failovers_cluster \
 	tests/unit/test_failovers_view \
+	tests/unit/test_file_replace \
 	tests/unit/test_fleet \
 	tests/unit/test_forecast \
 	tests/unit/test_forecast_cluster \

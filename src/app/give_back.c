@@ -20,9 +20,10 @@
 #include "net/resolver.h"
 #include "redis/info.h"
 
-#define AWAY_MS    30000 /* how long a lost connection, or the follower, may take */
-#define TROUBLE_MS 2500  /* how long the follower may take to overcome an obstacle */
-#define LOSSES_MAX 5     /* connections in a row that were lost without progress */
+#define JOB_WAIT_MS 5000  /* at exit */
+#define AWAY_MS     30000 /* how long a lost connection, or the follower, may take */
+#define TROUBLE_MS  2500  /* how long the follower may take to overcome an obstacle */
+#define LOSSES_MAX  5     /* connections in a row that were lost without progress */
 
 struct kept_set *give_set(const struct give_back *g)
 {
@@ -187,7 +188,7 @@ void give_disconnect(struct give_back *g)
 
 static bool uses_connection(const struct give_back *g)
 {
-	return g->stage == GIVE_RUNS && !g->work->aside;
+	return g->stage == GIVE_RUNS && !g->work->job;
 }
 
 static void on_lost(struct give_back *g, const char *reason)
@@ -402,7 +403,7 @@ void give_back_tick(struct app *app)
 	if (!g)
 		return;
 	if (g->left && g->stage != GIVE_RUNS) {
-		if (w->aside) /* a thread still reads the writes */
+		if (w->job) /* a thread still reads the writes */
 			return;
 		if (g->outcome.len > 0)
 			app_notice(app, g->stage == GIVE_DONE ? HEALTH_OK : HEALTH_WARNING, "%s",
@@ -429,7 +430,7 @@ void give_back_free(struct app *app)
 		return;
 	app->give_back = NULL;
 	/* A thread that hangs may still use `g`, so it is not freed. */
-	if (!aside_free(g->work->aside))
+	if (!background_job_cancel(g->work->job, JOB_WAIT_MS, NULL))
 		return;
 	if (s && s->follower)
 		follower_listen(s->follower, NULL, NULL);
@@ -452,7 +453,7 @@ void give_back_close(struct app *app)
 {
 	const struct give_back *g = app->give_back;
 
-	if (g && (g->stage == GIVE_RUNS || g->work->aside))
+	if (g && (g->stage == GIVE_RUNS || g->work->job))
 		app->give_back->left = true;
 	else
 		give_back_free(app);

@@ -68,7 +68,7 @@ void give_plan_describe(struct give_back *g, const char *info)
 
 void give_plan_begin(struct give_back *g)
 {
-	if (!g->work->aside && !g->work->draft)
+	if (!g->work->job && !g->work->draft)
 		give_send(g, PIECE_INFO, 0, 1, (struct kept_word[]){word_of("INFO")});
 }
 
@@ -139,8 +139,7 @@ static void built(void *data)
 {
 	struct give_back *g = data;
 
-	aside_free(g->work->aside);
-	g->work->aside = NULL;
+	g->work->job = NULL;
 	ev_timer_init(&g->work->check_more, check_more, 0., 0.);
 	g->work->check_more.data = g;
 	ev_timer_start(g->app->loop, &g->work->check_more);
@@ -157,9 +156,7 @@ void give_plan_build(struct give_back *g, const char *trouble)
 		return;
 	}
 	text_format(g->unproven, sizeof(g->unproven), "%s", trouble ? trouble : "");
-	w->aside = aside_start(g->app->loop, build, built, g);
-	if (!w->aside)
-		give_end(g, GIVE_BLOCKED, "no thread could be started");
+	w->job = background_job_start(g->app->loop, build, built, g);
 }
 
 void give_plan_free(struct give_back *g)

@@ -2,9 +2,9 @@
 #ifndef APP_GIVE_BACK_PRIVATE_H
 #define APP_GIVE_BACK_PRIVATE_H
 
-#include "app/aside.h"
 #include "app/follower.h"
 #include "app/give_back.h"
+#include "base/background_job.h"
 #include "kept/rewrite.h"
 #include "net/link.h"
 
@@ -79,7 +79,7 @@ struct give_back_work {
 	size_t next_group, batch_limit;
 	int aborts, losses; /* consecutive aborted transactions, and lost connections */
 	struct give_batch batch;
-	struct aside *aside;
+	struct background_job *job;
 	int save_error;
 };
 

@@ -185,8 +185,7 @@ static void saved(void *data)
 	const struct buf *safe = &g->files[0], *review = &g->files[1];
 	struct buf text = BUF_INIT;
 
-	aside_free(g->work->aside);
-	g->work->aside = NULL;
+	g->work->job = NULL;
 	if (g->work->save_error != 0) {
 		add_path(&text, "", review->len > 0 ? review : safe);
 		give_end(g, GIVE_FAILED, "%s could not be written: %s", text.data,
@@ -207,7 +206,5 @@ static void saved(void *data)
 
 void give_save_begin(struct give_back *g)
 {
-	g->work->aside = aside_start(g->app->loop, save, saved, g);
-	if (!g->work->aside)
-		give_end(g, GIVE_FAILED, "no thread could be started");
+	g->work->job = background_job_start(g->app->loop, save, saved, g);
 }

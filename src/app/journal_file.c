@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "base/file_replace.h"
 #include "base/mem.h"
 #include "base/state_folder.h"
 #include "base/text.h"
@@ -184,19 +185,6 @@ bool journal_file_path(const char *name, char path[JOURNAL_PATH_BYTES], struct b
 	return true;
 }
 
-static void sync_directory(void)
-{
-	char path[JOURNAL_PATH_BYTES];
-	struct buf err = BUF_INIT;
-	int fd = journal_file_path("", path, &err) ? open(path, O_RDONLY | O_CLOEXEC) : -1;
-
-	buf_free(&err);
-	if (fd < 0)
-		return;
-	fsync(fd);
-	close(fd);
-}
-
 /* Returns 0 or errno. Readers skip the file until it is complete, and it is locked by then. */
 static int write_locked(int fd, const struct journal *j)
 {
@@ -224,7 +212,7 @@ int journal_file_create(const struct journal *j, char path[JOURNAL_PATH_BYTES], 
 	fd = open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 	error = fd >= 0 ? write_locked(fd, j) : errno;
 	if (error == 0) {
-		sync_directory();
+		file_sync_directory(path);
 		return fd;
 	}
 	buf_addf(err, "%s: %s", path, strerror(error));

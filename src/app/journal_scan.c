@@ -7,13 +7,14 @@
 
 #include "action/recovery.h"
 #include "app/app.h"
-#include "app/aside.h"
 #include "app/unfinished.h"
+#include "base/background_job.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
 
 #define EVERY_MS 5000
+#define CLOSE_MS 1000
 
 struct listing {
 	struct stored_journal *items;
@@ -23,9 +24,9 @@ struct listing {
 struct journal_scan {
 	struct app *app;
 	struct listing known;
-	struct listing read;  /* the thread's */
-	struct aside *reader; /* NULL: none runs, and none has to be freed */
-	bool is_reading, has_read;
+	struct listing read;           /* the thread's */
+	struct background_job *reader; /* NULL: none runs */
+	bool has_read;
 	int64_t read_ms;
 	char repaired[JOURNAL_PATH_BYTES];    /* the guard may not have deleted this one yet */
 	uint32_t reported[JOURNAL_FILES_MAX]; /* nodes */
@@ -46,16 +47,14 @@ static void take_listing(void *data)
 	free(s->known.items);
 	s->known = s->read;
 	s->read = (struct listing){NULL, 0};
-	s->is_reading = false;
+	s->reader = NULL;
 	s->has_read = true;
 }
 
 static void start_reading(struct journal_scan *s)
 {
-	aside_free(s->reader);
 	s->read_ms = clock_mono_ms();
-	s->reader = aside_start(s->app->loop, read_directory, take_listing, s);
-	s->is_reading = s->reader != NULL;
+	s->reader = background_job_start(s->app->loop, read_directory, take_listing, s);
 }
 
 struct journal_scan *journal_scan_new(struct app *app)
@@ -67,18 +66,26 @@ struct journal_scan *journal_scan_new(struct app *app)
 	return s;
 }
 
-void journal_scan_free(struct journal_scan *s)
+static void free_scan(void *data)
 {
-	if (!s || !aside_free(s->reader))
-		return;
+	struct journal_scan *s = data;
+
 	free(s->known.items);
 	free(s->read.items);
 	free(s);
 }
 
+void journal_scan_free(struct journal_scan *s)
+{
+	if (s && s->reader)
+		background_job_cancel(s->reader, CLOSE_MS, free_scan);
+	else if (s)
+		free_scan(s);
+}
+
 bool journal_scan_settled(const struct journal_scan *s)
 {
-	return !s || s->has_read || !s->is_reading;
+	return !s || s->has_read;
 }
 
 static const struct group *group_of(struct journal_scan *s, struct stored_journal *stored)
@@ -149,7 +156,7 @@ void journal_scan_tick(struct journal_scan *s)
 {
 	if (!s)
 		return;
-	if (!s->is_reading && clock_mono_ms() - s->read_ms > EVERY_MS)
+	if (!s->reader && clock_mono_ms() - s->read_ms > EVERY_MS)
 		start_reading(s);
 	report(s);
 }

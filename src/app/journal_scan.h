@@ -1,5 +1,5 @@
 /* Finds the journals of unfinished switchovers, at the start and every few seconds, and reports those that belong to a watched
- * deployment to the model. The directory is read in a thread. Every function accepts NULL. */
+ * deployment to the model. A background job reads the directory. Every function accepts NULL. */
 #ifndef APP_JOURNAL_SCAN_H
 #define APP_JOURNAL_SCAN_H
 
@@ -14,7 +14,8 @@ void journal_scan_free(struct journal_scan *s);
 void journal_scan_tick(struct journal_scan *s);
 /* True once the directory was read. */
 bool journal_scan_settled(const struct journal_scan *s);
-/* Returns the newest journal of the group that is locked, or unlocked, bound to the model; NULL. Valid until the loop turns. */
+/* Returns the group's newest journal with that lock state, bound to the model, or NULL. Valid until control returns to the
+ * loop. */
 const struct stored_journal *journal_scan_find(struct journal_scan *s, uint32_t group_id,
 					       bool is_locked);
 /* Withdraws the report of a journal that was repaired. */

@@ -1,4 +1,4 @@
-/* Where what outlives a session is kept: redoubt's folder in the user's state folder. */
+/* The state directory, for files that outlive a session: $XDG_STATE_HOME/redoubt or ~/.local/state/redoubt. */
 #ifndef BASE_STATE_FOLDER_H
 #define BASE_STATE_FOLDER_H
 
@@ -7,9 +7,9 @@
 
 #include "base/buf.h"
 
-/* Made where it is missing, for its owner only. False with the reason in err. */
+/* Writes the path to `out`, and creates missing directories with mode 0700. Blocks. False with the reason in err. */
 bool state_folder(char *out, size_t size, struct buf *err);
-/* Its path, for who only reads. False: there is none. */
+/* Writes the path without touching the disk. False if neither XDG_STATE_HOME nor HOME is an absolute path. */
 bool state_folder_path(char *out, size_t size);
 
 #endif

@@ -1,5 +1,4 @@
-/* Text as editors, Windows and old Macs write it: whoever reads a file that people made begins
- * here. */
+/* Decodes text files that people have edited: byte-order marks, UTF-16, Windows and classic Mac line endings. */
 #ifndef BASE_TEXTFILE_H
 #define BASE_TEXTFILE_H
 
@@ -8,17 +7,16 @@
 
 #include "base/buf.h"
 
-/* Appends the text to out without a byte-order mark, from UTF-16 as UTF-8, and each end of a line
- * as one newline. Other bytes stay as they are: passwords and paths are bytes. out grows once,
- * before the text goes in. False, with what is wrong in err: UTF-16 that is damaged. */
+/* Appends the text to `out`. Removes a byte-order mark, converts UTF-16 to UTF-8, and converts each line ending to one newline.
+ * All other bytes are kept, because passwords and paths need not be valid text. `out` grows only once, before the text is
+ * copied. False with the reason in err if the UTF-16 is invalid. */
 bool textfile_decode(const char *data, size_t len, struct buf *out, struct buf *err);
 
-/* For what is shown. Text that is not UTF-8 is taken for the locale's code page where that is
- * another one, else for Windows-1252, which Latin-1 is a part of, if it looks like that. False: it
- * may be anything. */
+/* Converts text to UTF-8 for display. Other text is read in the locale's code page if the locale is not UTF-8, and otherwise as
+ * Windows-1252 (a superset of Latin-1) if that is plausible. False if the encoding cannot be guessed. */
 bool textfile_to_utf8(const char *text, struct buf *out);
 
-/* Bytes of the blank at s, also of a no-break space and its kin; 0: it is none. */
+/* Returns the length in bytes of the white space character at s, including Unicode spaces; 0 for any other character. */
 size_t textfile_blank(const char *s, size_t len);
 
 #endif

@@ -82,8 +82,6 @@ static void write_next(struct writer *w)
 	free_job(job);
 	pthread_mutex_lock(&w->lock);
 	w->writing = false;
-	if (w->kind->written && !w->left)
-		w->kind->written(w->file);
 	if (!w->first)
 		pthread_cond_signal(&w->idle);
 }

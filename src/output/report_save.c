@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/background_job.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
@@ -19,9 +20,8 @@
 #define STOP_WAIT_MS 1000
 
 struct report_save {
-	struct ev_loop *loop;
-	ev_async finished;
-	struct writer *writer;
+	struct background_job *job;
+	struct buf text;
 	char path[REPORT_PATH_BYTES], name[REPORT_PATH_BYTES];
 	int error;
 	void (*done)(const char *path, int error, void *owner);
@@ -129,29 +129,20 @@ static int save(struct report_save *s, const struct buf *text)
 	return error;
 }
 
-static void write_report(void *file, struct writer_job *job)
+static void write_report(void *data)
 {
-	struct report_save *s = file;
-	s->error = save(s, &job->data);
+	struct report_save *s = data;
+	s->error = save(s, &s->text);
+	buf_free(&s->text);
 }
-
-static void wake_loop(void *file)
-{
-	struct report_save *s = file;
-	ev_async_send(s->loop, &s->finished);
-}
-
-static const struct writer_kind report_kind = { .write = write_report, .written = wake_loop, .free_file = free };
 
 /* --- the loop ----------------------------------------------------------------------------------------- */
 
-static void on_finished(struct ev_loop *loop, ev_async *w, int revents)
+static void on_finished(void *data)
 {
-	struct report_save *s = w->data;
-	(void)revents;
-	ev_async_stop(loop, w);
+	struct report_save *s = data;
 	s->done(s->path, s->error, s->owner);
-	writer_free(s->writer);
+	free(s);
 }
 
 struct report_save *report_save_start(struct ev_loop *loop, struct buf *text, const char *path,
@@ -159,31 +150,16 @@ struct report_save *report_save_start(struct ev_loop *loop, struct buf *text, co
 				      void (*done)(const char *path, int error, void *owner), void *owner)
 {
 	struct report_save *s = mem_alloc(sizeof(*s));
-	struct writer_job *job;
-	*s = (struct report_save){ .loop = loop, .done = done, .owner = owner };
+	*s = (struct report_save){ .text = *text, .done = done, .owner = owner };
 	text_format(s->name, sizeof(s->name), "%s", name);
 	text_format(s->path, sizeof(s->path), "%s", path != NULL ? path : "");
-	s->writer = writer_start(&report_kind, s);
-	if (s->writer == NULL) {
-		buf_free(text);
-		free(s);
-		return NULL;
-	}
-	ev_async_init(&s->finished, on_finished);
-	s->finished.data = s;
-	ev_async_start(loop, &s->finished);
-	job = mem_alloc(sizeof(*job));
-	job->data = *text;
 	*text = (struct buf)BUF_INIT;
-	writer_add(s->writer, job);
+	s->job = background_job_start(loop, write_report, on_finished, s);
 	return s;
 }
 
 void report_save_stop(struct report_save *s)
 {
-	if (s == NULL)
-		return;
-	ev_async_stop(s->loop, &s->finished);
-	writer_finish(s->writer, STOP_WAIT_MS);
-	writer_free(s->writer);
+	if (s != NULL)
+		background_job_cancel(s->job, STOP_WAIT_MS, free);
 }

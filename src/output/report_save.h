@@ -18,7 +18,7 @@ void report_name(const char *deployment, int64_t wall_ms, const char *ending, ch
 /* Takes text over and writes it to a new file, mode 0600, never over another one: a name that is taken
  * gets -2, -3 and so on before its ending. path: a file, a folder (then `name` in it), or NULL (`name`
  * in the current folder). done is called once, in the loop: error is an errno, 0 when all of it is in
- * the file. NULL when no thread could be started; text is then freed all the same. */
+ * the file. */
 struct report_save *report_save_start(struct ev_loop *loop, struct buf *text, const char *path,
 				      const char *name,
 				      void (*done)(const char *path, int error, void *owner), void *owner);

@@ -59,6 +59,4 @@ void ui_take_picture(struct ui *ui)
 	report_name(d ? d->name : "screen", c.shown_wall_ms, "svg", name, sizeof(name));
 	ui->app->report_save =
 	    report_save_start(ui->app->loop, &svg, ui->picture_path, name, picture_done, ui->app);
-	if (!ui->app->report_save)
-		app_notice(ui->app, HEALTH_WARNING, "no picture: no thread could be started");
 }

@@ -80,6 +80,4 @@ void ui_write_report(struct ui *ui, const char *path)
 	}
 	report_name(called, o.wall_ms, "md", name, sizeof(name));
 	app->report_save = report_save_start(app->loop, &text, where, name, report_done, app);
-	if (app->report_save == NULL)
-		app_notice(app, HEALTH_WARNING, "no report: no thread could be started");
 }

@@ -25,7 +25,7 @@
 /* A pipe, whose reader decides whether the "disk" hangs. Lives longer than its writer. */
 struct file {
 	int ends[2];
-	atomic_int begun, jobs, told, freed, error;
+	atomic_int begun, jobs, freed, error;
 };
 
 static void write_file(void *arg, struct writer_job *job)
@@ -38,13 +38,6 @@ static void write_file(void *arg, struct writer_job *job)
 	f->jobs++;
 }
 
-static void tell(void *arg)
-{
-	struct file *f = arg;
-
-	f->told++;
-}
-
 static void free_file(void *arg)
 {
 	struct file *f = arg;
@@ -55,7 +48,6 @@ static void free_file(void *arg)
 static const struct writer_kind kind = {
     .queue_bytes = QUEUE_BYTES,
     .write = write_file,
-    .written = tell,
     .free_file = free_file,
 };
 
@@ -134,7 +126,6 @@ static void all_in_order(void **state)
 	writer_free(w);
 	assert_int_equal(read(f.ends[0], got, sizeof(got)), 13);
 	assert_string_equal(got, "one two three");
-	assert_int_equal(f.told, 3);
 	assert_int_equal(f.freed, 1);
 	file_close(&f);
 }
@@ -164,8 +155,7 @@ static void hanging_file_holds_up_no_other(void **state)
 	file_close(&well);
 }
 
-/* The end of the program waits as long as it wants to, and a thread that comes back later tells
- * nobody: the loop may be gone. */
+/* The end of the program waits only as long as it wants to. A thread that comes back later frees its file. */
 static void hanging_file_is_left(void **state)
 {
 	struct file f;
@@ -187,7 +177,6 @@ static void hanging_file_is_left(void **state)
 	file_read_to(&f, "last");
 	wait_for_one(&f.freed);
 	assert_int_equal(f.jobs, 1);
-	assert_int_equal(f.told, 0);
 	file_close(&f);
 }
 

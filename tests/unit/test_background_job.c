@@ -1,0 +1,136 @@
+/* Background jobs: which thread runs which function, and who frees a job that was given up. */
+#include "config.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include <ev.h>
+#include <pthread.h>
+#include <stdatomic.h>
+#include <time.h>
+
+#include "base/background_job.h"
+
+#define PATIENCE_MS 120000
+
+struct task {
+	atomic_bool is_blocked;
+	atomic_int worked, released;
+	int done;
+	pthread_t work_thread, done_thread;
+};
+
+static void nap(void)
+{
+	nanosleep(&(struct timespec){.tv_nsec = 1000000}, NULL);
+}
+
+static void work(void *data)
+{
+	struct task *t = data;
+
+	while (t->is_blocked)
+		nap();
+	t->work_thread = pthread_self();
+	t->worked++;
+}
+
+static void done(void *data)
+{
+	struct task *t = data;
+
+	t->done_thread = pthread_self();
+	t->done++;
+}
+
+static void release(void *data)
+{
+	struct task *t = data;
+
+	t->released++;
+}
+
+static void work_runs_in_a_thread_and_done_in_the_loop(void **state)
+{
+	struct ev_loop *loop = ev_loop_new(0);
+	struct task t = {0};
+
+	(void)state;
+	background_job_start(loop, work, done, &t);
+	assert_int_equal(t.done, 0);
+	ev_run(loop, 0);
+	assert_int_equal(t.worked, 1);
+	assert_int_equal(t.done, 1);
+	assert_false(pthread_equal(t.work_thread, pthread_self()));
+	assert_true(pthread_equal(t.done_thread, pthread_self()));
+	ev_loop_destroy(loop);
+}
+
+static void a_blocked_job_delays_no_other(void **state)
+{
+	struct ev_loop *loop = ev_loop_new(0);
+	struct task blocked = {.is_blocked = true}, other = {0};
+	struct background_job *job = background_job_start(loop, work, done, &blocked);
+
+	(void)state;
+	background_job_start(loop, work, done, &other);
+	while (other.done == 0)
+		ev_run(loop, EVRUN_ONCE);
+	assert_false(background_job_wait(job, 10));
+	assert_int_equal(blocked.done, 0);
+	blocked.is_blocked = false;
+	assert_true(background_job_wait(job, PATIENCE_MS));
+	assert_int_equal(blocked.done, 1);
+	ev_run(loop, 0);
+	assert_int_equal(blocked.done, 1);
+	ev_loop_destroy(loop);
+}
+
+static void cancelling_an_ended_job_releases_it(void **state)
+{
+	struct ev_loop *loop = ev_loop_new(0);
+	struct task t = {0};
+	struct background_job *job = background_job_start(loop, work, done, &t);
+
+	(void)state;
+	assert_true(background_job_cancel(job, PATIENCE_MS, release));
+	assert_int_equal(t.worked, 1);
+	assert_int_equal(t.released, 1);
+	ev_run(loop, 0);
+	assert_int_equal(t.done, 0);
+	ev_loop_destroy(loop);
+}
+
+static void a_cancelled_job_outlives_the_loop(void **state)
+{
+	struct ev_loop *loop = ev_loop_new(0);
+	struct task t = {.is_blocked = true};
+	struct background_job *job = background_job_start(loop, work, done, &t);
+
+	(void)state;
+	assert_false(background_job_cancel(job, 0, release));
+	ev_run(loop, 0);
+	ev_loop_destroy(loop);
+	assert_int_equal(t.released, 0);
+	t.is_blocked = false;
+	for (int i = 0; i < PATIENCE_MS && t.released == 0; i++)
+		nap();
+	assert_int_equal(t.released, 1);
+	assert_int_equal(t.done, 0);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(work_runs_in_a_thread_and_done_in_the_loop),
+	    cmocka_unit_test(a_blocked_job_delays_no_other),
+	    cmocka_unit_test(cancelling_an_ended_job_releases_it),
+	    cmocka_unit_test(a_cancelled_job_outlives_the_loop),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
