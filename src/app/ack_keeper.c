@@ -3,8 +3,6 @@
 #include "app/ack_keeper.h"
 
 #include <errno.h>
-#include <fcntl.h>
-#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,8 +11,10 @@
 #include "app/app.h"
 #include "app/app_actions.h"
 #include "app/archive.h"
+#include "base/background_job.h"
 #include "base/clock.h"
 #include "base/file.h"
+#include "base/file_replace.h"
 #include "base/mem.h"
 #include "base/state_folder.h"
 #include "base/writer.h"
@@ -22,32 +22,35 @@
 
 #define LOOK_MS    1000
 #define AT_ONCE    20
-#define CLOSE_MS   1000
+#define CLOSE_MS   2000
 #define FILE_BYTES 1000000
 /* After so long with nothing of it, it is over. */
 #define OVER_MS 60000
 
-struct ack_file {
+/* One update of the file, made by a background job. */
+struct change {
+	struct ack_keeper *keeper; /* not for the job's thread */
 	char path[ARCHIVE_PATH_BYTES];
-	atomic_int error; /* errno of the last change; 0: it is written */
+	struct buf added, removed;
+	struct buf lines; /* all lines of this session after the update */
+	int error;
 };
 
 struct ack_keeper {
 	struct app *app;
-	struct writer *writer;
-	struct ack_file *file; /* the writer's */
-	int said;              /* its error that the operator knows of */
+	char path[ARCHIVE_PATH_BYTES];
+	struct background_job *job; /* NULL: no update is running */
+	int error;                  /* errno of the last update, or 0 */
+	int said;                   /* the error that was last shown */
 	int64_t started_wall_ms, looked_ms;
 	size_t count, at;                       /* of those that wait; which is looked at next */
 	struct kept_ack waiting[KEPT_ACKS_MAX]; /* of a session before, not found again yet */
 	struct buf lines;                       /* as the file has them */
-	struct buf next; /* as it will, if the change on its way is written */
-	bool is_changing;
 };
 
 static const char not_kept[] = "acknowledgements are not kept";
 
-/* --- the file, in a thread of its own -------------------------------------------------------------- */
+/* --- the file, in a background job ----------------------------------------------------------------- */
 
 static bool has_line(const char *lines, const char *line, size_t len)
 {
@@ -65,27 +68,6 @@ static void add_lines(struct buf *out, const char *from, const char *without)
 		if (!has_line(without, from, len))
 			buf_add(out, from, len);
 	}
-}
-
-/* Returns errno. */
-static int put(const char *path, const struct buf *data)
-{
-	char made[ARCHIVE_PATH_BYTES + 20];
-	size_t done;
-	int fd, error;
-
-	snprintf(made, sizeof(made), "%s.%ld", path, (long)getpid());
-	fd = open(made, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600);
-	if (fd < 0)
-		return errno;
-	error = writer_put(fd, data, &done);
-	if (close(fd) != 0 && error == 0)
-		error = errno;
-	if (error == 0 && rename(made, path) != 0)
-		error = errno;
-	if (error != 0)
-		unlink(made);
-	return error;
 }
 
 /* What is more than a file may have is not kept. */
@@ -114,31 +96,44 @@ static bool read_lines(const char *path, struct kept_ack *acks, size_t *count, s
 	return ok;
 }
 
-/* The job's data are two strings: lines to add, and lines that go. */
-static void write_change(void *owner, struct writer_job *job)
+/* Runs under the file's lock, so the lines of other sessions are kept. */
+static int merge_change(int fd, void *data)
 {
-	struct ack_file *file = owner;
-	const char *more = job->data.data, *gone = more + strlen(more) + 1;
+	const struct change *c = data;
 	struct kept_ack *acks = mem_alloc(KEPT_ACKS_MAX * sizeof(*acks));
 	struct buf before = BUF_INIT, after = BUF_INIT;
-	size_t count;
+	size_t count, written;
+	int result = FILE_REPLACE_DELETE;
 
-	read_lines(file->path, acks, &count, &before);
+	read_lines(c->path, acks, &count, &before);
 	buf_addstr(&after, KEPT_ACKS_HEAD);
-	add_lines(&after, buf_str(&before), gone);
-	add_lines(&after, more, buf_str(&before));
+	add_lines(&after, buf_str(&before), buf_str(&c->removed));
+	add_lines(&after, buf_str(&c->added), buf_str(&before));
 	cut(&after);
 	if (after.len > strlen(KEPT_ACKS_HEAD))
-		file->error = put(file->path, &after);
-	else
-		file->error = unlink(file->path) != 0 && errno != ENOENT ? errno : 0;
+		result = writer_put(fd, &after, &written);
 	buf_free(&before);
 	buf_free(&after);
 	free(acks);
+	return result;
 }
 
-static const struct writer_kind kind = {
-    .queue_bytes = FILE_BYTES, .write = write_change, .free_file = free};
+static void write_change(void *data)
+{
+	struct change *c = data;
+
+	c->error = file_replace(c->path, merge_change, c, NULL);
+}
+
+static void free_change(void *data)
+{
+	struct change *c = data;
+
+	buf_free(&c->added);
+	buf_free(&c->removed);
+	buf_free(&c->lines);
+	free(c);
+}
 
 /* --- what holds again ------------------------------------------------------------------------------ */
 
@@ -197,53 +192,51 @@ static void look(struct ack_keeper *k, int64_t now_ms)
 
 /* --- what has changed ------------------------------------------------------------------------------ */
 
-/* Takes the lines. A change that is not written leaves the file as it was, and is made again. */
-static void change(struct ack_keeper *k, struct buf *lines)
+/* A failed update leaves the file as it was, and the next save() repeats it. */
+static void end_change(void *data)
 {
-	struct writer_job *job = mem_alloc(sizeof(*job));
+	struct change *c = data;
+	struct ack_keeper *k = c->keeper;
 
-	add_lines(&job->data, buf_str(lines), buf_str(&k->lines));
-	buf_addch(&job->data, '\0');
-	add_lines(&job->data, buf_str(&k->lines), buf_str(lines));
-	k->is_changing = writer_add(k->writer, job);
-	buf_free(&k->next);
-	k->next = *lines;
-	*lines = (struct buf)BUF_INIT;
+	k->job = NULL;
+	k->error = c->error;
+	if (c->error == 0) {
+		buf_reset(&k->lines);
+		buf_addstr(&k->lines, buf_str(&c->lines));
+	}
+	free_change(c);
 }
 
-/* False: one is still on its way. */
-static bool end_change(struct ack_keeper *k)
+static void start_change(struct ack_keeper *k, const char *lines)
 {
-	struct buf before = k->lines;
+	struct change *c = mem_alloc(sizeof(*c));
 
-	if (k->is_changing && writer_is_behind(k->writer))
-		return false;
-	if (k->is_changing && k->file->error == 0) {
-		k->lines = k->next;
-		k->next = before;
-	}
-	k->is_changing = false;
-	return true;
+	c->keeper = k;
+	memcpy(c->path, k->path, sizeof(c->path));
+	add_lines(&c->added, lines, buf_str(&k->lines));
+	add_lines(&c->removed, buf_str(&k->lines), lines);
+	buf_addstr(&c->lines, lines);
+	k->job = background_job_start(k->app->loop, write_change, end_change, c);
 }
 
 static void save(struct ack_keeper *k)
 {
 	struct buf lines = BUF_INIT;
 
-	if (!end_change(k))
+	if (k->job)
 		return;
 	kept_acks_format(k->app->model, &lines);
 	for (size_t i = 0; i < k->count; i++)
 		kept_ack_format(&k->waiting[i], &lines);
 	if (strcmp(buf_str(&lines), buf_str(&k->lines)) != 0)
-		change(k, &lines);
+		start_change(k, buf_str(&lines));
 	buf_free(&lines);
 }
 
 /* Once, until it works again. */
 static void say_trouble(struct ack_keeper *k)
 {
-	int error = k->file->error;
+	int error = k->error;
 
 	if (error != 0 && error != k->said)
 		app_say_trouble(k->app, not_kept, strerror(error));
@@ -266,46 +259,30 @@ void ack_keeper_tick(struct ack_keeper *k)
 
 static void take_file(struct ack_keeper *k)
 {
-	if (access(k->file->path, F_OK) != 0 ||
-	    read_lines(k->file->path, k->waiting, &k->count, &k->lines))
+	if (access(k->path, F_OK) != 0 || read_lines(k->path, k->waiting, &k->count, &k->lines))
 		return;
 	k->count = 0;
 	app_say_trouble(k->app,
 			"earlier acknowledgements are not used, damaged or readable by others",
-			k->file->path);
-}
-
-static struct ack_file *find_file(const char *targets, struct buf *err)
-{
-	char folder[ARCHIVE_PATH_BYTES / 2], key[ARCHIVE_KEY_BYTES];
-	struct ack_file *file;
-
-	if (!state_folder(folder, sizeof(folder), err))
-		return NULL;
-	file = mem_alloc(sizeof(*file));
-	snprintf(file->path, sizeof(file->path), "%s/%s.acks", folder, archive_key(targets, key));
-	return file;
+			k->path);
 }
 
 struct ack_keeper *ack_keeper_new(struct app *app, const char *targets)
 {
+	char folder[ARCHIVE_PATH_BYTES / 2], key[ARCHIVE_KEY_BYTES];
 	struct buf err = BUF_INIT;
-	struct ack_file *file = find_file(targets, &err);
-	struct writer *writer = file ? writer_start(&kind, file) : NULL;
-	struct ack_keeper *k = NULL;
+	struct ack_keeper *k;
 
-	if (writer) {
-		k = mem_alloc(sizeof(*k));
-		k->app = app;
-		k->writer = writer;
-		k->file = file;
-		k->started_wall_ms = clock_wall_ms();
-		take_file(k);
-	} else {
-		app_say_trouble(app, not_kept, file ? "no thread could be started" : buf_str(&err));
-		free(file);
+	if (!state_folder(folder, sizeof(folder), &err)) {
+		app_say_trouble(app, not_kept, buf_str(&err));
+		buf_free(&err);
+		return NULL;
 	}
-	buf_free(&err);
+	k = mem_alloc(sizeof(*k));
+	k->app = app;
+	k->started_wall_ms = clock_wall_ms();
+	snprintf(k->path, sizeof(k->path), "%s/%s.acks", folder, archive_key(targets, key));
+	take_file(k);
 	return k;
 }
 
@@ -313,11 +290,9 @@ void ack_keeper_free(struct ack_keeper *k)
 {
 	if (!k)
 		return;
-	writer_finish(k->writer, CLOSE_MS);
-	save(k);
-	writer_finish(k->writer, CLOSE_MS);
-	writer_free(k->writer);
+	if (background_job_wait(k->job, CLOSE_MS))
+		save(k);
+	background_job_cancel(k->job, CLOSE_MS, free_change);
 	buf_free(&k->lines);
-	buf_free(&k->next);
 	free(k);
 }

@@ -1,16 +1,18 @@
-/* Acknowledgements outlive a restart: a small file in the state folder, beside the history of the same targets. What is in it holds
- * again once the same thing is found wrong. Several sessions may share the file: each changes only its own lines. */
+/* Saves acknowledgements in a small file in the state directory, beside the history of the same targets. After a restart, a
+ * saved acknowledgement applies again once the same problem is found. Several sessions may share the file: each one changes
+ * only its own lines, under a lock. */
 #ifndef APP_ACK_KEEPER_H
 #define APP_ACK_KEEPER_H
 
 struct app;
 struct ack_keeper;
 
-/* targets: whose they are, as archive_config has them. NULL where none can be kept: the operator is told. So he is of a damaged
- * file, which is not used and written anew. */
+/* Reads the file, so call it before the loop starts. `targets` is the same text as in archive_config. Returns NULL if the state
+ * directory cannot be used. A damaged file is ignored and later replaced. Both cases are shown to the operator. */
 struct ack_keeper *ack_keeper_new(struct app *app, const char *targets);
-/* NULL is legal in both. */
+/* Starts a background job if the acknowledgements have changed. Accepts NULL. */
 void ack_keeper_tick(struct ack_keeper *k);
+/* Saves the last changes, waiting a few seconds at most. Accepts NULL. */
 void ack_keeper_free(struct ack_keeper *k);
 
 #endif
