@@ -56,7 +56,7 @@ struct app {
 	struct watch *watch;           /* NULL in a replay */
 	struct prober *prober;               /* --probe, :probe; NULL in a replay */
 	struct recorder *recorder;     /* --record; NULL without */
-	struct recorder *record_ended; /* the one before, whose file was renamed, while it is written; else NULL */
+	struct record_reopening *record_reopening; /* after SIGHUP, until the old file is closed; else NULL */
 	uint64_t record_inode;         /* of the file */
 	struct ack_keeper *ack_keeper; /* NULL: acknowledgements are not kept */
 	struct archive *archive;       /* the history; NULL: none is kept */

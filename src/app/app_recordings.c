@@ -12,6 +12,7 @@
 #include "app/archive.h"
 #include "app/archive_shared.h"
 #include "app/look_back.h"
+#include "base/background_job.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
@@ -61,28 +62,102 @@ bool app_record_open(struct app *app)
 	return true;
 }
 
-void app_record_reopen(struct app *app)
-{
-	struct recorder *before = app->recorder;
+/* Two background jobs in a row: the first creates the new file, the second closes the old one. */
+struct record_reopening {
+	struct app *app; /* not for the job's thread */
+	struct background_job *job;
+	bool is_wanted_again; /* another SIGHUP came meanwhile */
+	char *path;
+	uint64_t inode;
+	bool was_renamed, is_created;
+	struct recorder *recorder; /* the new one, then the old one */
+	struct buf err;
+};
 
-	/* Where the oldest are dropped, the recorder itself has put another file there. */
-	if (!before || app->record_ended ||
-	    inode_of(app->options->record_file) == app->record_inode ||
-	    recording_is_written(app->options->record_file))
-		return;
-	recorder_flush(before, app->model);
-	recorder_end(before);
-	app->record_ended = before;
-	if (!app_record_open(app))
-		app->exit_status = 0; /* it goes on without, as after a full disk */
+static void free_reopening(void *data)
+{
+	struct record_reopening *r = data;
+
+	recorder_close(r->recorder, CLOSE_MS);
+	buf_free(&r->err);
+	free(r->path);
+	free(r);
 }
 
-static void close_ended_record(struct app *app)
+static void end_reopening(void *data)
 {
-	if (!app->record_ended || recorder_is_behind(app->record_ended))
+	struct record_reopening *r = data;
+	struct app *app = r->app;
+	bool again = r->is_wanted_again;
+
+	app->record_reopening = NULL;
+	free_reopening(r);
+	if (again)
+		app_record_reopen(app);
+}
+
+static void close_recorder(void *data)
+{
+	struct record_reopening *r = data;
+
+	recorder_close(r->recorder, RECORDER_DRAIN_MS);
+	r->recorder = NULL;
+}
+
+static void create_new_file(void *data)
+{
+	struct record_reopening *r = data;
+
+	/* With --record-max the recorder itself replaces the file. */
+	r->was_renamed = inode_of(r->path) != r->inode && !recording_is_written(r->path);
+	r->is_created =
+	    r->was_renamed && r->recorder && recorder_create_file(r->recorder, r->path, &r->err);
+	if (r->is_created)
+		r->inode = inode_of(r->path);
+	else
+		close_recorder(r);
+}
+
+/* If the new file could not be created, redoubt continues without a recording, as after a full disk. */
+static void switch_files(void *data)
+{
+	struct record_reopening *r = data;
+	struct app *app = r->app;
+	struct recorder *old = app->recorder;
+
+	if (!r->was_renamed) {
+		end_reopening(r);
 		return;
-	recorder_close(app->record_ended, CLOSE_MS);
-	app->record_ended = NULL;
+	}
+	recorder_flush(old, app->model);
+	recorder_end(old);
+	app->recorder = r->recorder;
+	app->record_inode = r->inode;
+	if (r->is_created)
+		recorder_interval(app->recorder, app->interval_ms, clock_mono_ms());
+	else
+		app_file_error("--record", r->path, &r->err);
+	r->recorder = old;
+	r->job = background_job_start(app->loop, close_recorder, end_reopening, r);
+}
+
+void app_record_reopen(struct app *app)
+{
+	struct record_reopening *r = app->record_reopening;
+	struct recorder_config config;
+
+	if (r)
+		r->is_wanted_again = true;
+	if (r || !app->recorder)
+		return;
+	config = settings_of(app);
+	config.max_bytes = app->options->record_max_bytes;
+	r = app->record_reopening = mem_alloc(sizeof(*r));
+	r->app = app;
+	r->path = mem_strdup(app->options->record_file);
+	r->inode = app->record_inode;
+	r->recorder = recorder_new(&config, &r->err);
+	r->job = background_job_start(app->loop, create_new_file, switch_files, r);
 }
 
 /* The screen says it itself, as long as it lasts. */
@@ -143,7 +218,8 @@ static const char *shared_folder(const struct options *o)
 static void open_archive(struct app *app, bool keeps, struct buf *err)
 {
 	const struct options *o = app->options;
-	struct archive_config config = {.keeps = keeps,
+	struct archive_config config = {.loop = app->loop,
+					.keeps = keeps,
 					.is_service = o->mode == RUN_SERVE,
 					.limits = o->history_limits,
 					.group = o->history_group,
@@ -198,7 +274,6 @@ static void say_history_trouble(struct app *app)
 
 void app_recordings_tick(struct app *app)
 {
-	close_ended_record(app);
 	say_record_trouble(app);
 	say_history_trouble(app);
 }
@@ -209,7 +284,8 @@ void app_recordings_close(struct app *app)
 		recorder_flush(app->recorder, app->model);
 	say_record_trouble(app);
 	recorder_close(app->recorder, CLOSE_MS);
-	recorder_close(app->record_ended, CLOSE_MS);
+	if (app->record_reopening)
+		background_job_cancel(app->record_reopening->job, CLOSE_MS, free_reopening);
 	look_back_free(app);
 	archive_close(app->archive, app->model, CLOSE_MS);
 	free(app->secrets);

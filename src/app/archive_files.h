@@ -1,4 +1,4 @@
-/* The recordings that a history is made of, by their names and times alone: none is opened here. */
+/* A list of history files, and the choice among them by name, size and modification time. Their contents are not read. */
 #ifndef APP_ARCHIVE_FILES_H
 #define APP_ARCHIVE_FILES_H
 
@@ -8,8 +8,8 @@
 
 struct archive_file {
 	char *path;
-	bool is_foreign; /* of other targets or another user: it may show other deployments */
-	int64_t begun_s, ended_s; /* when the first and the last of it was written; wall clock */
+	bool is_foreign; /* of other targets or another user, so it may show other deployments */
+	int64_t begun_s, ended_s; /* wall clock of the first and the last write */
 	int64_t bytes;
 };
 
@@ -18,28 +18,30 @@ struct archive_files {
 	size_t count, cap;
 };
 
-/* Adds all there are. Foreign is what has another key than this one, with which names begin; NULL: all. */
+/* Adds all history files in the directory. Blocks. A file is foreign if its name does not begin with `key`, or `key` is NULL. */
 void archive_files_add(struct archive_files *f, const char *folder, const char *key);
-/* Adds one of another list, whose path is taken. */
+/* Adds an item of another list, and takes ownership of its path. */
 void archive_files_move(struct archive_files *f, struct archive_file *file);
 void archive_files_free(struct archive_files *f);
-/* Which began last comes first. */
+/* Sorts by start time, newest first. */
 void archive_files_sort(struct archive_files *f);
 
-/* The one that shows the moment or, where nobody watched, the time before it; NULL: there is none. Of several our own, and
- * which began last. */
+/* Returns the file that covers the time or, if none does, the one that ended last before it; NULL if there is none. Among
+ * files that cover it, prefers our own, and then the one that began last. */
 const struct archive_file *archive_files_at(const struct archive_files *f, int64_t at_s);
-/* The one that goes on where this ends; NULL: there is none. */
+/* Returns the earliest file that ends after end_s, or NULL. */
 const struct archive_file *archive_files_behind(const struct archive_files *f, int64_t end_s);
-/* One of the items was tried in vain. Where it shows others' deployments alone, so do all that are of the same targets. */
+/* Removes an unusable file from the list. If it shows only other deployments (is_of_others), also removes all files of the
+ * same targets. */
 void archive_files_refuse(struct archive_files *f, const struct archive_file *file,
 			  bool is_of_others);
-/* Which ended last, but for this path; own: of those that are not foreign. NULL: there is none. */
+/* Returns the file that ended last, or NULL. Skips the path `but`, and foreign files if `own` is set. */
 const struct archive_file *archive_files_latest(const struct archive_files *f, const char *but,
 						bool own);
-/* Of all files for the same targets. */
+/* Returns the total size of all files that have the same targets as `file`. */
 int64_t archive_files_bytes(const struct archive_files *f, const struct archive_file *file);
-/* Another redoubt is writing for the same targets: it sees to the limits of these files. The list is sorted. */
+/* True if another redoubt is recording the file's targets, and so applies its own limits to them. Blocks. The list must be
+ * sorted. */
 bool archive_files_are_kept(const struct archive_files *f, const struct archive_file *file);
 
 #endif

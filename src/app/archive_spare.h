@@ -1,5 +1,5 @@
-/* What the history leaves out: while all is well, most answers tell the same but for numbers that moved a
- * little. */
+/* Thins out the history. While nothing happens, most INFO and CLUSTER INFO replies differ only in their counters, so only a
+ * sample of them is recorded. */
 #ifndef APP_ARCHIVE_SPARE_H
 #define APP_ARCHIVE_SPARE_H
 
@@ -10,9 +10,9 @@
 struct model;
 struct observation;
 
-/* One moment in so many has all answers, so that no server is long without one. interval_ms: between two of them. */
+/* Returns N: every Nth poll is recorded completely. N grows with the number of servers. interval_ms is the poll interval. */
 int64_t archive_one_in(size_t servers, int64_t interval_ms);
-/* m: as it is before the observation. */
+/* True if the history may omit the observation. Call it before the observation is applied to the model. */
 bool archive_is_spare(const struct model *m, const struct observation *obs, int64_t interval_ms,
 		      int64_t one_in);
 

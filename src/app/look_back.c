@@ -90,13 +90,14 @@ static bool adopt_all(struct app *app, struct buf *err)
 	return adopt(app, past->model, app_now_ms(past), app_wall_ms(past));
 }
 
-/* What is there at once; the rest waits for look_back_go_on. */
+/* What is there at once; the rest waits in memory for look_back_go_on, which runs in the loop. */
 static bool begin(struct app *app, struct buf *err)
 {
-	const struct player *p = app->look_back->past.replay->player;
+	struct player *p = app->look_back->past.replay->player;
 	bool ok;
 
-	if (player_bytes_after_last_state(p) > AT_ONCE_BYTES && adopt_log(app, err))
+	if (player_bytes_after_last_state(p) > AT_ONCE_BYTES && player_load(p, err) &&
+	    adopt_log(app, err))
 		return true;
 	buf_reset(err);
 	ok = adopt_all(app, err);
@@ -146,7 +147,7 @@ static void take_latest(struct app *app, struct buf *why)
 	struct archive_files files;
 	bool is_of_others;
 
-	archive_files(app->archive, &files, why);
+	archive_files(archive_location(app->archive), &files, why);
 	for (int i = 0; i < FOREIGN_TRIES + ADOPT_TRIES; i++) {
 		own = archive_files_latest(&files, current, true);
 		file = i < FOREIGN_TRIES ? archive_files_latest(&files, current, false) : own;

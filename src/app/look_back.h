@@ -1,14 +1,14 @@
-/* The session before: its log, failovers and graphs go on in this one. Where much of it must be played
- * first, as after a crash or while a service writes it, the first frame has the log already and the rest
- * follows, before the first answer is taken. */
+/* Restores the events, failovers and graphs of the previous session from the history. If much of the file must be replayed,
+ * as after a crash or while a service writes it, the first frame shows only the events. The rest is replayed from memory after
+ * that frame, before the first reply is processed. */
 #ifndef APP_LOOK_BACK_H
 #define APP_LOOK_BACK_H
 
 struct app;
 
-/* At the start, when the targets are known. */
+/* Blocks. Call it before the loop starts, once the targets are known. */
 void look_back(struct app *app);
-/* After the first frame; does nothing if all was there. */
+/* Call it after the first frame. Replays whatever look_back has postponed. */
 void look_back_go_on(struct app *app);
 void look_back_free(struct app *app);
 

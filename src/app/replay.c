@@ -328,14 +328,20 @@ static bool go_to_start(struct app *app, struct buf *err)
 	return ok;
 }
 
-bool replay_open(struct app *app, struct buf *err)
+static struct replay *attach(struct app *app, struct player *player)
 {
-	struct buf why = BUF_INIT;
 	struct replay *r = mem_alloc(sizeof(*r));
 	app->replay = r;
 	r->speed = app->options->speed > 0 ? app->options->speed : 1.0;
 	r->played_us = clock_mono_us();
-	r->player = player_open(app->options->replay_file, &why);
+	r->player = player;
+	return r;
+}
+
+bool replay_open(struct app *app, struct buf *err)
+{
+	struct buf why = BUF_INIT;
+	struct replay *r = attach(app, player_open(app->options->replay_file, &why));
 	if (r->player == NULL) {
 		char name[1024];
 		text_clean(name, sizeof(name), app->options->replay_file,
@@ -351,10 +357,9 @@ bool replay_start(struct app *app, struct buf *err)
 	return replay_open(app, err) && go_to_start(app, err);
 }
 
-bool replay_start_at(struct app *app, int64_t wall_ms, struct buf *err)
+bool replay_start_at(struct app *app, struct player *player, int64_t wall_ms, struct buf *err)
 {
-	if (!replay_open(app, err))
-		return false;
+	attach(app, player);
 	int64_t at_ms = player_at_wall(app->replay->player, wall_ms);
 	if (!jump(app, at_ms, err))
 		return false;

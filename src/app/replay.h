@@ -24,8 +24,8 @@ struct replay {
 /* Opens the recording of the options and sets app->replay and app->model, at --at or its begin. Without
  * a screen at --at or its end. False with the reason in err. */
 bool replay_start(struct app *app, struct buf *err);
-/* At the moment of that time, or at the end that is nearer to it. */
-bool replay_start_at(struct app *app, int64_t wall_ms, struct buf *err);
+/* Takes over an open player, and goes to that time, or to the end that is nearer to it. */
+bool replay_start_at(struct app *app, struct player *player, int64_t wall_ms, struct buf *err);
 /* The same in steps: opens the recording alone; then the last key frame, from which replay_go goes on. */
 bool replay_open(struct app *app, struct buf *err);
 bool replay_to_last_state(struct app *app, struct buf *err);

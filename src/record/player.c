@@ -28,7 +28,8 @@ struct chunk {
 };
 
 struct player {
-	int fd;
+	int fd;       /* -1 after player_load */
+	char *loaded; /* the file up to the last chunk; NULL before player_load */
 	struct recording_about about;
 	char damage[200];
 	bool is_cut; /* it lacks its end, and what is there is whole */
@@ -59,6 +60,12 @@ struct player {
 
 static bool read_at(const struct player *p, char *data, size_t len, int64_t offset, size_t *got)
 {
+	if (p->loaded) {
+		if (len > 0)
+			memcpy(data, p->loaded + offset, len);
+		*got = len;
+		return true;
+	}
 	*got = 0;
 	while (*got < len) {
 		ssize_t n = pread(p->fd, data + *got, len - *got, (off_t)offset + (off_t)*got);
@@ -329,6 +336,23 @@ struct player *player_open(const char *path, struct buf *err)
 	return p;
 }
 
+bool player_load(struct player *p, struct buf *err)
+{
+	const struct chunk *last = &p->chunks[p->count - 1];
+	size_t size = (size_t)last->offset + last->head.bytes, got;
+	char *data = calloc(1, size); /* what a shortened file lacks is found as damage */
+
+	if (!data || !read_at(p, data, size, 0, &got)) {
+		buf_addstr(err, strerror(errno));
+		free(data);
+		return false;
+	}
+	p->loaded = data;
+	close(p->fd);
+	p->fd = -1;
+	return true;
+}
+
 void player_free(struct player *p)
 {
 	if (!p)
@@ -341,6 +365,7 @@ void player_free(struct player *p)
 	reader_free(p->replies);
 	buf_free(&p->payload);
 	buf_free(&p->entries);
+	free(p->loaded);
 	free(p->chunks);
 	free(p->states);
 	free(p->marks);

@@ -29,6 +29,9 @@ struct player_sink {
 /* NULL with the reason in err: cannot be read, is no recording, is of a later format. Reads the index
  * and the events only, whatever the length. */
 struct player *player_open(const char *path, struct buf *err);
+/* Reads the rest of the recording into memory and closes the file, so that no later call waits for the disk. False with the
+ * reason in err. */
+bool player_load(struct player *p, struct buf *err);
 void player_free(struct player *p);
 /* The model is the player's to replace: player_seek makes another. Events are put into it from
  * the key frames, so that the log is whole wherever one jumps. */

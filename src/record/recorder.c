@@ -28,6 +28,8 @@
 
 struct recorder {
 	struct recording_writer *writer;
+	struct recording_about about;
+	int64_t max_bytes;
 	struct entry_writer *entries;
 	const struct credentials *const *secrets;
 	size_t secret_count;
@@ -62,27 +64,38 @@ static bool can_be_kept_out(const struct recorder_config *c)
 	return true;
 }
 
-struct recorder *recorder_open(const struct recorder_config *c, struct buf *err)
+struct recorder *recorder_new(const struct recorder_config *c, struct buf *err)
 {
-	struct recording_about about;
 	struct recorder *r;
 
 	if (!can_be_kept_out(c)) {
 		buf_addstr(err, "a password of fewer than 3 bytes cannot be kept out of a recording");
 		return NULL;
 	}
-	text_format(about.version, sizeof(about.version), "%s", c->version);
-	text_format(about.operator_name, sizeof(about.operator_name), "%s", c->operator_name);
 	r = mem_alloc(sizeof(*r));
+	text_format(r->about.version, sizeof(r->about.version), "%s", c->version);
+	text_format(r->about.operator_name, sizeof(r->about.operator_name), "%s", c->operator_name);
+	r->max_bytes = c->max_bytes;
 	r->secrets = c->secrets;
 	r->secret_count = c->secret_count;
-	r->writer = recording_writer_open(c->path, c->max_bytes, &about, err);
-	if (!r->writer) {
-		free(r);
-		return NULL;
-	}
 	r->entries = entry_writer_new();
 	return r;
+}
+
+bool recorder_create_file(struct recorder *r, const char *path, struct buf *err)
+{
+	r->writer = recording_writer_open(path, r->max_bytes, &r->about, err);
+	return r->writer != NULL;
+}
+
+struct recorder *recorder_open(const struct recorder_config *c, struct buf *err)
+{
+	struct recorder *r = recorder_new(c, err);
+
+	if (r && recorder_create_file(r, c->path, err))
+		return r;
+	recorder_close(r, 0);
+	return NULL;
 }
 
 /* --- chunks ---------------------------------------------------------------------------------- */
@@ -311,7 +324,7 @@ void recorder_end(struct recorder *r)
 	struct chunk_head h = { .type = CHUNK_END };
 	struct buf nothing = BUF_INIT;
 
-	if (r->ended)
+	if (r->ended || !r->writer)
 		return;
 	r->ended = true;
 	give_entries(r);

@@ -15,6 +15,7 @@
 #include "model/model.h"
 
 #define RECORDER_KEY_FRAME_MS 60000
+#define RECORDER_DRAIN_MS     3600000 /* for recorder_close in a background job */
 
 struct credentials;
 struct recorder;
@@ -30,6 +31,11 @@ struct recorder_config {
 /* Makes the file (mode 0600; one that is there and is no recording is refused, a recording is
  * replaced). NULL with the reason in err. */
 struct recorder *recorder_open(const struct recorder_config *c, struct buf *err);
+/* recorder_open in two steps, for a running event loop. recorder_new makes no file system call and ignores c->path.
+ * recorder_create_file blocks. Like recorder_close, it uses nothing that is borrowed, so a background job may call it.
+ * Until it has succeeded, only recorder_close may be called. */
+struct recorder *recorder_new(const struct recorder_config *c, struct buf *err);
+bool recorder_create_file(struct recorder *r, const char *path, struct buf *err);
 /* Takes what it needs of the observation; never blocks. m: as it is before. */
 void recorder_add(struct recorder *r, const struct model *m, const struct observation *obs);
 void recorder_tick(struct recorder *r, const struct model *m, int64_t now_ms, int64_t wall_ms);

@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/file_replace.h"
 #include "base/mem.h"
 #include "base/port.h"
 #include "base/writer.h"
@@ -150,30 +151,16 @@ static bool may_replace(const char *path, bool *there, struct buf *err)
 	return !why;
 }
 
-/* A new, empty, locked file. One that a killed redoubt left there is made anew. */
-static int make_file(const char *path, struct buf *err)
+/* file_replace deletes what it finds under its temporary name, which beside a recording may be a file of the user's. */
+static bool may_use_part(const char *path, struct buf *err)
 {
-	bool there;
-	int fd = open(path, OPEN_FLAGS | O_CREAT | O_EXCL, 0600);
+	struct buf part = BUF_INIT;
+	bool there, ok;
 
-	if (fd < 0 && errno == EEXIST && may_replace(path, &there, err) && unlink(path) == 0)
-		fd = open(path, OPEN_FLAGS | O_CREAT | O_EXCL, 0600);
-	if (fd < 0) {
-		if (err->len == 0)
-			buf_addstr(err, strerror(errno));
-		return -1;
-	}
-	is_locked(fd);
-	return fd;
-}
-
-static char *part_path(const char *path)
-{
-	size_t size = strlen(path) + sizeof(RECORDING_PART);
-	char *part = mem_alloc(size);
-
-	snprintf(part, size, "%s%s", path, RECORDING_PART);
-	return part;
+	buf_addf(&part, "%s" FILE_REPLACE_SUFFIX, path);
+	ok = may_replace(buf_str(&part), &there, err);
+	buf_free(&part);
+	return ok;
 }
 
 /* --- chunks ---------------------------------------------------------------------------------- */
@@ -317,42 +304,50 @@ static void take_over(struct recording_writer *w, int fd, size_t k, int64_t move
 	w->asked_at = 0;
 }
 
+struct shortening {
+	struct recording_writer *w;
+	const struct place *from;
+	size_t events_at, begin_bytes;
+	const char *why; /* of a failure that has no errno */
+};
+
+static int write_shortened(int fd, void *arg)
+{
+	struct shortening *s = arg;
+	struct recording_writer *w = s->w;
+	struct buf begin = BUF_INIT;
+	int error = 0;
+
+	put_begin(w, &begin);
+	s->events_at = begin.len;
+	errno = 0;
+	if (!gather_events(w, s->from, &begin) || !write_at(fd, begin.data, begin.len, 0) ||
+	    !copy_bytes(w->fd, s->from->offset, atomic_load(&w->size), fd, (int64_t)begin.len) ||
+	    fdatasync(fd) != 0) { /* before the check below, which must be close to the rename */
+		error = errno;
+		s->why = error == 0 ? "it cannot be read back" : NULL;
+	} else if (!path_is_ours(w)) {
+		s->why = "the file is gone";
+	}
+	keep_readers(w->fd, fd);
+	s->begin_bytes = begin.len;
+	buf_free(&begin);
+	return s->why ? EIO : error;
+}
+
 /* The file anew from the k-th key frame on. */
 static bool rewrite(struct recording_writer *w, size_t k)
 {
-	struct buf begin = BUF_INIT, err = BUF_INIT;
-	char *part = part_path(w->path);
-	int64_t from = w->states[k].offset, size = atomic_load(&w->size);
-	size_t events_at;
-	bool ok;
-	int fd = make_file(part, &err);
+	struct shortening s = { .w = w, .from = &w->states[k] };
+	struct buf err = BUF_INIT;
+	int fd = -1, error = may_use_part(w->path, &err) ? file_replace(w->path, write_shortened, &s, &fd) : 0;
 
-	put_begin(w, &begin);
-	events_at = begin.len;
-	errno = 0;
-	ok = fd >= 0 && gather_events(w, &w->states[k], &begin) &&
-	     write_at(fd, begin.data, begin.len, 0) &&
-	     copy_bytes(w->fd, from, size, fd, (int64_t)begin.len) && fdatasync(fd) == 0;
-	if (!ok)
-		buf_addf(&err, "%s", err.len ? "" : errno ? strerror(errno) : "it cannot be read back");
-	else if (!path_is_ours(w))
-		buf_addstr(&err, "the file is gone");
-	else if (keep_readers(w->fd, fd), rename(part, w->path) != 0)
-		buf_addstr(&err, strerror(errno));
-	if (err.len > 0) {
-		if (fd >= 0) {
-			unlink(part);
-			close(fd);
-		}
-		fail(w, err.data);
-	} else {
-		take_over(w, fd, k, from - (int64_t)begin.len, events_at);
-	}
-	ok = err.len == 0;
-	free(part);
-	buf_free(&begin);
+	if (fd >= 0)
+		take_over(w, fd, k, s.from->offset - (int64_t)s.begin_bytes, s.events_at);
+	else
+		fail(w, err.len > 0 ? err.data : s.why ? s.why : strerror(error));
 	buf_free(&err);
-	return ok;
+	return fd >= 0;
 }
 
 /* Makes room for so many bytes more. Each rewriting frees a quarter at least, so that it is rare. */
@@ -508,52 +503,57 @@ static struct recording_writer *recording_writer_new(const char *path, int64_t m
 	return w;
 }
 
-/* The begin of the recording is on the disk before anything is replaced by it. A disk that is full
- * already ends the recording, not the program. */
-static bool write_begin(struct recording_writer *w, const char *made, bool replaces, struct buf *err)
+/* Returns errno. */
+static int write_begin(struct recording_writer *w, int fd)
 {
 	struct buf begin = BUF_INIT;
-	bool ok;
 	int error;
 
 	put_begin(w, &begin);
-	ok = write_at(w->fd, begin.data, begin.len, 0) && (!replaces || fdatasync(w->fd) == 0);
-	error = errno;
+	error = write_at(fd, begin.data, begin.len, 0) ? 0 : errno;
 	atomic_store(&w->size, (long long)begin.len);
 	buf_free(&begin);
-	if (ok && (!replaces || rename(made, w->path) == 0))
-		return true;
-	if (ok)
-		error = errno;
-	if (replaces || ok)
-		unlink(made);
-	if (ok) {
-		buf_addstr(err, strerror(error));
-		return false;
-	}
-	fail(w, strerror(error));
-	return true;
+	return error;
+}
+
+/* Returns errno. */
+static int create_file(struct recording_writer *w)
+{
+	w->fd = open(w->path, OPEN_FLAGS | O_CREAT | O_EXCL, 0600);
+	if (w->fd < 0)
+		return errno;
+	is_locked(w->fd);
+	return write_begin(w, w->fd);
+}
+
+/* Another redoubt may have replaced the file while we waited for the lock. */
+static int write_replacement(int fd, void *arg)
+{
+	struct recording_writer *w = arg;
+
+	return recording_is_written(w->path) ? EBUSY : write_begin(w, fd);
 }
 
 struct recording_writer *recording_writer_open(const char *path, int64_t max_bytes,
 					       const struct recording_about *about, struct buf *err)
 {
 	struct recording_writer *w;
-	char *part = NULL;
 	bool replaces, ok;
+	int error;
 
-	if (!may_replace(path, &replaces, err))
+	if (!may_replace(path, &replaces, err) || (replaces && !may_use_part(path, err)))
 		return NULL;
 	w = recording_writer_new(path, max_bytes, about);
-	part = replaces ? part_path(path) : mem_strdup(path);
-	w->fd = make_file(part, err);
-	ok = w->fd >= 0 && write_begin(w, part, replaces, err);
+	error = replaces ? file_replace(path, write_replacement, w, &w->fd) : create_file(w);
+	/* A disk that is full already ends the recording, not the program. */
+	ok = w->fd >= 0 ||
+	     (replaces && (error == ENOSPC || error == EDQUOT || error == EFBIG || error == EIO));
+	if (ok && error != 0)
+		fail(w, strerror(error));
 	if (ok)
 		w->writer = writer_start(&recording_kind, w);
-	if (ok && !w->writer)
-		buf_addstr(err, "no thread could be started");
-	free(part);
 	if (!w->writer) {
+		buf_addstr(err, ok ? "no thread could be started" : strerror(error));
 		recording_writer_free(w);
 		return NULL;
 	}

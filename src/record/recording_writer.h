@@ -7,8 +7,6 @@
 #include "record/recording.h"
 
 #define RECORDING_QUEUE_BYTES (32u * 1024 * 1024) /* more unwritten: the disk is too slow */
-/* Behind a file's name: while it is written anew without its oldest part. */
-#define RECORDING_PART ".part"
 #define RECORDING_LEAST_BYTES (256 * 1024)        /* of a limit */
 
 struct recording_writer;

@@ -197,6 +197,7 @@ void ui_close(struct ui *ui)
 		crash_restores_terminal(false);
 	}
 	screen_close(ui->screen);
+	ui_past_close(ui);
 	ui_replay_close(ui);
 	ui_menu_close(ui);
 	ui_theme_close(ui);

@@ -136,7 +136,7 @@ void ui_go_back(struct ui *ui)
 		ui->node_id = to->node_id;
 		ui->current = to->screen;
 		ui->zoomed = to->zoomed;
-	} else if (ui->past && ui->current == SCREEN_DASHBOARD) {
+	} else if ((ui->past || ui->past_search) && ui->current == SCREEN_DASHBOARD) {
 		ui_past_leave(ui);
 	} else {
 		ui->current = SCREEN_DASHBOARD;

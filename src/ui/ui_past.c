@@ -8,12 +8,16 @@
 
 #include "app/archive.h"
 #include "app/replay.h"
+#include "base/background_job.h"
 #include "base/clock.h"
 #include "base/mem.h"
+#include "base/text.h"
 #include "last_session/adopted.h"
 #include "ui/ui_private.h"
 
-#define GROWN_S 10 /* what a file that is written to has more by now than when it was opened */
+#define GROWN_S       10 /* what a file that is written to has more by now than when it was opened */
+#define QUEUED_KEYS   16
+#define SLOW_SEARCH_S 0.3 /* a longer search shows a notice */
 
 /* An app that plays: options, model and replay are its own, the rest is the live one's or not there. */
 struct history_replay {
@@ -22,6 +26,30 @@ struct history_replay {
 	char path[ARCHIVE_PATH_BYTES];
 	int64_t begun_s, ended_s; /* of the file */
 };
+
+enum search_kind { SEARCH_NOW, SEARCH_TIME, SEARCH_OLDER, SEARCH_NEWER };
+
+/* Background jobs list the history and load one file into memory. The key that needs the file continues afterwards. */
+struct past_search {
+	struct ui *ui;
+	struct background_job *job;
+	ev_timer slow;
+	enum command cmd;
+	int64_t wall_ms;                  /* the moment to show */
+	enum command queued[QUEUED_KEYS]; /* pressed during the search */
+	size_t queued_count;
+	/* The job uses the members below. */
+	enum search_kind kind;
+	int64_t second; /* the file begins by then; SEARCH_NEWER: it ends later */
+	struct archive_location where;
+	bool is_listed;
+	struct archive_files files;
+	const struct archive_file *file; /* NULL: none is left to try */
+	struct player *player;
+	struct buf err;
+};
+
+static const char searching[] = "reading the history: the disk is slow";
 
 struct app *ui_shown_app(const struct ui *ui)
 {
@@ -92,7 +120,43 @@ static void close_file(struct ui *ui)
 	ui->past = NULL;
 }
 
-void ui_past_leave(struct ui *ui)
+static void free_search(void *data)
+{
+	struct past_search *s = data;
+
+	archive_files_free(&s->files);
+	player_free(s->player);
+	buf_free(&s->err);
+	free(s);
+}
+
+static void detach_search(struct ui *ui)
+{
+	ev_timer_stop(ui->app->loop, &ui->past_search->slow);
+	ui->past_search = NULL;
+	if (strcmp(ui->app->notice, searching) == 0)
+		ui->app->notice[0] = '\0';
+	app_redraw(ui->app);
+}
+
+static void cancel_search(struct ui *ui)
+{
+	struct past_search *s = ui->past_search;
+
+	if (!s)
+		return;
+	detach_search(ui);
+	background_job_cancel(s->job, 0, free_search);
+}
+
+void ui_past_close(struct ui *ui)
+{
+	cancel_search(ui);
+	if (ui->past)
+		close_file(ui);
+}
+
+static void show_present(struct ui *ui)
 {
 	if (!ui->past)
 		return;
@@ -103,10 +167,17 @@ void ui_past_leave(struct ui *ui)
 	ui->dirty = true;
 }
 
+void ui_past_leave(struct ui *ui)
+{
+	cancel_search(ui);
+	show_present(ui);
+}
+
 /* --- files --------------------------------------------------------------------------------------- */
 
-static bool open_file(struct ui *ui, const struct archive_file *file, int64_t wall_ms,
-		      struct buf *err)
+/* Takes the player over. False: the file cannot be played (reason in err), or shows only other deployments. */
+static bool show_file(struct ui *ui, const struct archive_file *file, struct player *player,
+		      int64_t wall_ms, struct buf *err)
 {
 	struct history_replay *p = mem_alloc(sizeof(*p));
 
@@ -120,14 +191,14 @@ static bool open_file(struct ui *ui, const struct archive_file *file, int64_t wa
 	p->app.network = ui->app->network;
 	p->app.loop = ui->app->loop;
 	p->app.interval_ms = ui->app->interval_ms;
-	if (!replay_start_at(&p->app, wall_ms, err) ||
+	if (!replay_start_at(&p->app, player, wall_ms, err) ||
 	    (file->is_foreign && !model_is_akin(p->app.model, ui->app->model))) {
 		replay_free(p->app.replay);
 		model_free(p->app.model);
 		free(p);
 		return false;
 	}
-	ui_past_leave(ui);
+	show_present(ui);
 	if (ui->frozen)
 		ui_unfreeze(ui);
 	follow(ui, ui->app->model, p->app.model);
@@ -143,35 +214,66 @@ static void say_none(const struct ui *ui, struct buf *err)
 	buf_addf(err, "there is no history: %s", ui->app->no_history);
 }
 
-/* False: it cannot be played, as one that another redoubt has just made, or is of others. It is not tried again. */
-static bool try_file(struct ui *ui, struct archive_files *files, const struct archive_file *file,
-		     int64_t wall_ms, struct buf *err)
+/* A file cannot be played if, for example, another redoubt has just created it. */
+static bool load_file(struct past_search *s)
 {
-	buf_reset(err);
-	if (open_file(ui, file, wall_ms, err))
+	char name[ARCHIVE_PATH_BYTES];
+
+	text_clean(name, sizeof(name), s->file->path, strlen(s->file->path));
+	buf_reset(&s->err);
+	buf_addf(&s->err, "%s: ", name);
+	s->player = player_open(s->file->path, &s->err);
+	if (s->player && player_load(s->player, &s->err)) {
+		buf_reset(&s->err);
 		return true;
-	archive_files_refuse(files, file, err->len == 0 && file->is_foreign);
+	}
+	player_free(s->player);
+	s->player = NULL;
 	return false;
 }
 
-/* The latest one that began before that second. */
-static bool open_at(struct ui *ui, int64_t before_s, int64_t wall_ms, struct buf *err)
+static const struct archive_file *best_file(const struct past_search *s)
 {
-	const struct archive_file *file;
-	struct archive_files files;
-	bool ok = false;
+	return s->kind == SEARCH_NEWER ? archive_files_behind(&s->files, s->second)
+				       : archive_files_at(&s->files, s->second);
+}
 
-	archive_files(ui->app->archive, &files, NULL);
-	while (!ok && (file = archive_files_at(&files, before_s)))
-		ok = try_file(ui, &files, file, wall_ms, err);
-	if (!ok && ui->app->no_history[0]) {
-		buf_reset(err);
-		say_none(ui, err);
-	} else if (!ok && err->len == 0) {
-		buf_addstr(err, "the history does not go back that far");
-	}
-	archive_files_free(&files);
-	return ok;
+static void load_best_file(void *data)
+{
+	struct past_search *s = data;
+
+	if (!s->is_listed)
+		archive_files(&s->where, &s->files, NULL);
+	s->is_listed = true;
+	while ((s->file = best_file(s)) && !load_file(s))
+		archive_files_refuse(&s->files, s->file, false);
+}
+
+static void on_slow(struct ev_loop *loop, ev_timer *w, int events)
+{
+	(void)loop, (void)events;
+	app_notice(w->data, HEALTH_UNKNOWN, "%s", searching);
+}
+
+static void on_loaded(void *data);
+
+static void search(struct ui *ui, enum search_kind kind, int64_t second, int64_t wall_ms,
+		   enum command cmd)
+{
+	struct past_search *s = mem_alloc(sizeof(*s));
+
+	cancel_search(ui);
+	ui->past_search = s;
+	s->ui = ui;
+	s->kind = kind;
+	s->second = second;
+	s->wall_ms = wall_ms;
+	s->cmd = cmd;
+	s->where = *archive_location(ui->app->archive);
+	ev_timer_init(&s->slow, on_slow, SLOW_SEARCH_S, 1.);
+	s->slow.data = ui->app;
+	ev_timer_start(ui->app->loop, &s->slow);
+	s->job = background_job_start(ui->app->loop, load_best_file, on_loaded, s);
 }
 
 static bool there_is_history(struct ui *ui, struct buf *err)
@@ -189,30 +291,15 @@ static int64_t shown_wall_ms(const struct ui *ui)
 	return app_wall_ms(&ui->past->app);
 }
 
-/* The moment before the begin of what is shown. */
-static bool open_older(struct ui *ui)
+static void search_older(struct ui *ui, enum command cmd)
 {
-	struct buf err = BUF_INIT;
-	bool ok = open_at(ui, ui->past->begun_s - 1, shown_wall_ms(ui), &err);
-
-	buf_free(&err);
-	return ok;
+	search(ui, SEARCH_OLDER, ui->past->begun_s - 1, shown_wall_ms(ui), cmd);
 }
 
-/* What came after the end, in this file or another; false: that is now. */
-static bool open_newer(struct ui *ui)
+/* Finds the continuation of the shown file: a later one, or the same one if it has grown. */
+static void search_newer(struct ui *ui, enum command cmd)
 {
-	struct buf err = BUF_INIT;
-	const struct archive_file *file;
-	struct archive_files files;
-	bool ok = false;
-
-	archive_files(ui->app->archive, &files, NULL);
-	while (!ok && (file = archive_files_behind(&files, ui->past->ended_s + GROWN_S)))
-		ok = try_file(ui, &files, file, shown_wall_ms(ui), &err);
-	archive_files_free(&files);
-	buf_free(&err);
-	return ok;
+	search(ui, SEARCH_NEWER, ui->past->ended_s + GROWN_S, shown_wall_ms(ui), cmd);
 }
 
 /* --- keys ---------------------------------------------------------------------------------------- */
@@ -231,39 +318,33 @@ static bool is_at_end(const struct ui *ui)
 	return r->now_ms >= player_end_ms(r->player);
 }
 
-/* The event may be some files back, or in none: then it stays at the oldest one's begin. */
-static bool step_back(struct ui *ui, enum command cmd)
+/* The event may be several files back. */
+static void step_back(struct ui *ui, enum command cmd)
 {
-	if (cmd == CMD_REWIND && is_at_begin(ui) && open_older(ui))
-		return true;
-	while (!ui_replay_can_step(ui, cmd) && open_older(ui))
-		;
-	return ui_replay_command(ui, cmd);
+	if ((cmd == CMD_REWIND && is_at_begin(ui)) || !ui_replay_can_step(ui, cmd))
+		search_older(ui, cmd);
+	else
+		ui_replay_command(ui, cmd);
 }
 
-/* Behind the last event is now. */
-static bool step_on(struct ui *ui, enum command cmd)
+static void step_on(struct ui *ui, enum command cmd, bool is_new_file)
 {
-	bool there = cmd != CMD_FORWARD || !is_at_end(ui) || open_newer(ui);
-
-	while (there && !ui_replay_can_step(ui, cmd))
-		there = open_newer(ui);
-	if (there)
-		return ui_replay_command(ui, cmd);
-	ui_past_leave(ui);
-	return true;
+	if ((cmd == CMD_FORWARD && !is_new_file && is_at_end(ui)) || !ui_replay_can_step(ui, cmd))
+		search_newer(ui, cmd);
+	else
+		ui_replay_command(ui, cmd);
 }
 
-static bool go_there(struct ui *ui, enum command cmd)
+static void enter_past(struct ui *ui, enum command cmd)
 {
 	struct buf err = BUF_INIT;
 	int64_t now_ms = clock_wall_ms();
-	bool ok = there_is_history(ui, &err) && open_at(ui, now_ms / 1000, now_ms, &err);
 
-	if (!ok)
+	if (there_is_history(ui, &err))
+		search(ui, SEARCH_NOW, now_ms / 1000, now_ms, cmd);
+	else
 		app_notice(ui->app, HEALTH_UNKNOWN, "%s", buf_str(&err));
 	buf_free(&err);
-	return !ok || step_back(ui, cmd);
 }
 
 static bool leads_back(enum command cmd)
@@ -278,17 +359,23 @@ static bool leads_on(enum command cmd)
 
 bool ui_past_command(struct ui *ui, enum command cmd)
 {
-	if (ui->app->replay)
+	struct past_search *s = ui->past_search;
+
+	if (ui->app->replay || !(ui->past || s || leads_back(cmd)))
 		return false;
-	if (!ui->past)
-		return leads_back(cmd) && go_there(ui, cmd);
-	if (leads_back(cmd))
-		return step_back(ui, cmd);
-	if (leads_on(cmd))
-		return step_on(ui, cmd);
 	if (cmd == CMD_END)
 		ui_past_leave(ui);
-	return cmd == CMD_END;
+	else if (!leads_back(cmd) && !leads_on(cmd))
+		return false;
+	else if (!s && !ui->past)
+		enter_past(ui, cmd);
+	else if (!s && leads_back(cmd))
+		step_back(ui, cmd);
+	else if (!s)
+		step_on(ui, cmd, false);
+	else if (s->queued_count < QUEUED_KEYS)
+		s->queued[s->queued_count++] = cmd;
+	return true;
 }
 
 /* --- :at ----------------------------------------------------------------------------------------- */
@@ -309,10 +396,71 @@ bool ui_past_at(struct ui *ui, const char *time, struct buf *err)
 
 	if (ui->app->replay)
 		return ui_replay_at(ui, time, err);
-	if (!there_is_history(ui, err) ||
-	    !replay_parse_past(time, clock_wall_ms(), &wall_ms, err) ||
-	    !open_at(ui, wall_ms / 1000, wall_ms, err))
+	if (!there_is_history(ui, err) || !replay_parse_past(time, clock_wall_ms(), &wall_ms, err))
 		return false;
-	say_gap(ui, wall_ms);
+	search(ui, SEARCH_TIME, wall_ms / 1000, wall_ms, CMD_NONE);
 	return true;
+}
+
+/* --- the end of a search ------------------------------------------------------------------------- */
+
+static void continue_in_file(struct ui *ui, const struct past_search *s)
+{
+	if (s->kind == SEARCH_TIME)
+		say_gap(ui, s->wall_ms);
+	else if (s->kind == SEARCH_NEWER)
+		step_on(ui, s->cmd, true);
+	else if (s->kind == SEARCH_NOW || s->cmd != CMD_REWIND)
+		step_back(ui, s->cmd);
+}
+
+static void say_not_found(struct ui *ui, struct past_search *s)
+{
+	if (ui->app->no_history[0]) {
+		buf_reset(&s->err);
+		say_none(ui, &s->err);
+	} else if (s->err.len == 0) {
+		buf_addstr(&s->err, "the history does not go back that far");
+	}
+	app_notice(ui->app, HEALTH_UNKNOWN, "%s%s", s->kind == SEARCH_TIME ? "at: " : "",
+		   buf_str(&s->err));
+}
+
+/* After the newest file comes the present. Before the oldest one, the key works within the shown file. */
+static void continue_without_file(struct ui *ui, struct past_search *s)
+{
+	if (s->kind == SEARCH_NEWER)
+		show_present(ui);
+	else if (s->kind == SEARCH_OLDER)
+		ui_replay_command(ui, s->cmd);
+	else
+		say_not_found(ui, s);
+}
+
+static void on_loaded(void *data)
+{
+	struct past_search *s = data;
+	struct ui *ui = s->ui;
+	struct player *player = s->player;
+
+	s->job = NULL;
+	if (ui_has_dialog(ui)) { /* opened meanwhile, and about the present */
+		detach_search(ui);
+		free_search(s);
+		return;
+	}
+	s->player = NULL;
+	if (player && !show_file(ui, s->file, player, s->wall_ms, &s->err)) {
+		archive_files_refuse(&s->files, s->file, s->err.len == 0 && s->file->is_foreign);
+		s->job = background_job_start(ui->app->loop, load_best_file, on_loaded, s);
+		return;
+	}
+	detach_search(ui);
+	if (player)
+		continue_in_file(ui, s);
+	else
+		continue_without_file(ui, s);
+	for (size_t i = 0; i < s->queued_count; i++)
+		ui_past_command(ui, s->queued[i]);
+	free_search(s);
 }

@@ -106,6 +106,7 @@ struct ui {
 	bool headless;
 	struct ui_replay *replay; /* NULL live */
 	struct history_replay *past; /* what is shown instead of the present; NULL: the present */
+	struct past_search *past_search; /* for a file of the history; NULL: none runs */
 	struct attention attention;
 	int64_t attention_ms;     /* of the last look */
 	char log_error[120], record_error[120];
@@ -206,6 +207,7 @@ struct action_context ui_aim_at_second_master(struct ui *ui);
 void ui_aim_tell(const struct ui *ui, struct sheet *sheet);
 
 /* --- ui_sheet.c --- */
+bool ui_has_dialog(const struct ui *ui); /* or the menu of actions */
 void ui_leave_sheet(struct ui *ui); /* an action goes on without it; none is open: nothing */
 /* The command is another one: a name that was typed before is not meant for it. */
 void ui_sheet_changed(struct ui *ui, const struct action *a);

@@ -129,6 +129,11 @@ static void close_sheet(struct ui *ui)
 	ui_all_stale(ui);
 }
 
+bool ui_has_dialog(const struct ui *ui)
+{
+	return ui->sheet != NULL || ui->menu != NULL || ui->drain != NULL || ui->give_back != NULL;
+}
+
 void ui_leave_sheet(struct ui *ui)
 {
 	if (ui->sheet != NULL)

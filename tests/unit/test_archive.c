@@ -1,6 +1,7 @@
 /* The files of the history: which ones stay, which one has a moment, and what follows trouble. */
 #include "config.h"
 
+#include <ev.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <fcntl.h>
@@ -13,6 +14,7 @@
 
 #include "app/archive.h"
 #include "base/clock.h"
+#include "record/player.h"
 
 #define MINUTE_MS 60000
 #define TARGETS   "[] 127.0.0.1:26379"
@@ -66,6 +68,7 @@ static void of_others(void **state)
 static struct archive *open_for(struct run *run, const char *targets, int64_t bytes)
 {
 	const struct archive_config config = {
+	    .loop = ev_default_loop(0),
 	    .targets = targets,
 	    .keeps = true,
 	    .limits = {.bytes = bytes, .ms = 12 * (int64_t)MINUTE_MS},
@@ -87,12 +90,21 @@ static struct archive *open_archive(struct run *run, int64_t bytes)
 	return open_for(run, TARGETS, bytes);
 }
 
+/* A tick with all that it causes: one job creates the next file, the next tick switches to it, and a job closes the old one. */
+static void settled_tick(struct archive *h, const struct model *m, int64_t now_ms, int64_t wall_ms)
+{
+	for (int i = 0; i < 2; i++) {
+		archive_tick(h, m, now_ms, wall_ms);
+		ev_run(ev_default_loop(0), 0);
+	}
+}
+
 static size_t count_files(const struct archive *h)
 {
 	struct archive_files files;
 	size_t count;
 
-	archive_files(h, &files, NULL);
+	archive_files(archive_location(h), &files, NULL);
 	count = files.count;
 	archive_files_free(&files);
 	return count;
@@ -183,7 +195,7 @@ static void those_of_other_targets_are_listed(void **state)
 	run_begin(&run, path_of("run"), 0);
 	archive_close(open_for(&run, "[] 127.0.0.1:26380", 100 << 20), run.m, 5000);
 	h = open_archive(&run, 100 << 20);
-	archive_files(h, &files, NULL);
+	archive_files(archive_location(h), &files, NULL);
 	assert_int_equal(files.count, 2);
 	assert_true(archive_files_latest(&files, archive_path(h), false)->is_foreign);
 	assert_null(archive_files_latest(&files, archive_path(h), true));
@@ -200,7 +212,7 @@ static void put_old_ones(const struct archive *h)
 	char path[ARCHIVE_PATH_BYTES];
 	const struct timespec times[2] = {{.tv_sec = 2000}, {.tv_sec = 2000}};
 
-	archive_files(h, &files, NULL);
+	archive_files(archive_location(h), &files, NULL);
 	for (int i = 0; i < 100; i++) {
 		const char *newest = files.items[0].path;
 
@@ -226,13 +238,72 @@ static void what_others_write_stays(void **state)
 	assert_int_equal(count_files(one), 2);
 	put_old_ones(one);
 	assert_int_equal(count_files(one), 102);
-	archive_tick(one, run.m, now_ms, WALL);
-	archive_tick(one, run.m, now_ms + 2 * MINUTE_MS, WALL);
+	settled_tick(one, run.m, now_ms, WALL);
+	settled_tick(one, run.m, now_ms + 2 * MINUTE_MS, WALL);
 	assert_int_equal(count_files(one), 3);
 	archive_close(other, run.m, 5000);
-	archive_tick(one, run.m, now_ms + 4 * MINUTE_MS, WALL);
+	settled_tick(one, run.m, now_ms + 4 * MINUTE_MS, WALL);
 	assert_int_equal(count_files(one), 2);
 	archive_close(one, run.m, 5000);
+	run_close(&run);
+	run_end(&run);
+}
+
+/* --- rotation ------------------------------------------------------------------------------------ */
+
+static void expect_next_tick(int64_t now_ms, int64_t wall_ms, void *owner)
+{
+	int64_t *expected_ms = owner;
+
+	(void)wall_ms;
+	assert_int_equal(now_ms, *expected_ms);
+	*expected_ms += 1000;
+}
+
+/* Plays the files, oldest first. Returns the time after the last tick. */
+static int64_t play_ticks(const struct archive_files *files, int64_t first_ms)
+{
+	const struct player_sink sink = {.tick = expect_next_tick, .owner = &first_ms};
+	struct buf err = BUF_INIT;
+
+	for (size_t i = files->count; i-- > 0;) {
+		struct player *p = player_open(files->items[i].path, &err);
+
+		assert_non_null(p);
+		assert_true(player_load(p, &err));
+		assert_int_equal(truncate(files->items[i].path, 0), 0); /* it is in memory */
+		player_advance(p, INT64_MAX, 0, &sink);
+		assert_string_equal(player_damage(p), "");
+		player_free(p);
+	}
+	return first_ms;
+}
+
+/* Jobs end only every 25th tick, as on a slow disk. The session ends while the fourth file is being created. */
+static void rotation_loses_and_reorders_nothing(void **state)
+{
+	struct archive_location where;
+	struct archive_files files;
+	int64_t first_ms, now_ms;
+	struct archive *h;
+	struct run run;
+
+	(void)state;
+	setenv("XDG_STATE_HOME", path_of("rotation"), 1);
+	run_begin(&run, path_of("run"), 0);
+	h = open_archive(&run, 100 << 20);
+	where = *archive_location(h);
+	first_ms = now_ms = clock_mono_ms();
+	for (int i = 1; i <= 220; i++, now_ms += 1000) {
+		archive_tick(h, run.m, now_ms, WALL);
+		if (i % 25 == 0)
+			ev_run(ev_default_loop(0), 0);
+	}
+	archive_close(h, run.m, 120000);
+	archive_files(&where, &files, NULL);
+	assert_int_equal(files.count, 3);
+	assert_int_equal(play_ticks(&files, first_ms), now_ms);
+	archive_files_free(&files);
 	run_close(&run);
 	run_end(&run);
 }
@@ -248,7 +319,7 @@ static void tick_until(struct archive *h, const struct run *run, int64_t *now_ms
 		if (clock_mono_ms() > deadline_ms)
 			fail_msg("no \"%s\" but \"%s\"", words, archive_trouble(h));
 		*now_ms += 1000;
-		archive_tick(h, run->m, *now_ms, WALL);
+		settled_tick(h, run->m, *now_ms, WALL);
 		nanosleep(&(struct timespec){.tv_nsec = 1000000}, NULL);
 	}
 }
@@ -257,7 +328,7 @@ static void remove_files(const struct archive *h)
 {
 	struct archive_files files;
 
-	archive_files(h, &files, NULL);
+	archive_files(archive_location(h), &files, NULL);
 	for (size_t i = 0; i < files.count; i++)
 		assert_int_equal(unlink(files.items[i].path), 0);
 	archive_files_free(&files);
@@ -288,7 +359,7 @@ static void it_goes_on_after_trouble(void **state)
 	tick_until(h, &run, &now_ms, "File too large");
 	/* Tried again, it fails again: no file without a key frame is left. */
 	now_ms += 10 * MINUTE_MS;
-	archive_tick(h, run.m, now_ms, WALL);
+	settled_tick(h, run.m, now_ms, WALL);
 	assert_string_equal(archive_trouble(h), "File too large");
 	assert_int_equal(setrlimit(RLIMIT_FSIZE, &before), 0);
 	tick_until(h, &run, &now_ms, "");
@@ -307,6 +378,7 @@ int main(void)
 	    cmocka_unit_test(what_nobody_watches_goes),
 	    cmocka_unit_test(the_folder_has_one_limit),
 	    cmocka_unit_test(those_of_other_targets_are_listed),
+	    cmocka_unit_test(rotation_loses_and_reorders_nothing),
 	    cmocka_unit_test(it_goes_on_after_trouble),
 	};
 
