@@ -11,7 +11,9 @@
 #include <unistd.h>
 
 #include "app/archive.h"
+#include "base/background_job.h"
 #include "base/file.h"
+#include "base/file_replace.h"
 #include "base/mem.h"
 #include "base/state_folder.h"
 #include "base/text.h"
@@ -19,33 +21,48 @@
 #include "model/roll_goal.h"
 
 #define FILE_BYTES (64 << 20)
-#define CLOSE_MS   1000
+#define CLOSE_MS   2000
 #define ENDING     ".roll"
 
 enum change { APPEND, REPLACE, REMOVE };
 
-/* The writer thread owns this; the loop reads it only between jobs. */
-struct disk {
+struct saved_plan {
+	char *path;
+	struct buf text;
+};
+
+/* The files of one section of the configuration. */
+struct listing {
+	char folder[ARCHIVE_PATH_BYTES / 2], key[ARCHIVE_KEY_BYTES];
+	struct saved_plan *plans;
+	size_t count, cap;
+	struct buf err;
+};
+
+/* One change of the file, and the file's state afterwards. */
+struct update {
 	char path[ARCHIVE_PATH_BYTES];
-	struct buf text; /* after the last job */
+	enum change change;
+	struct buf lines;
+	struct buf text;
 	bool is_missing;
 	int error;
 };
 
-struct job {
-	struct writer_job job;
-	enum change change;
-};
-
 struct roll_file {
-	struct writer *writer;
-	struct disk *disk;
+	struct ev_loop *loop;
+	struct background_job *job; /* while it runs, it owns `listing` and `update` */
+	struct listing listing;
+	struct update update;
+	bool is_selected;
+	bool has_result;   /* of an update, not yet passed on */
 	struct buf known;  /* the text as far as the model has it */
-	struct buf sent;   /* with the job on its way */
-	struct buf unsent; /* for the next one */
-	enum change sent_change, change;
-	bool has_job;
+	struct buf unsent; /* for the next update */
+	enum change change;
 	int error;
+	char wanted_key[ARCHIVE_KEY_BYTES];
+	void (*listed)(void *owner); /* NULL: no listing is wanted */
+	void *owner;
 };
 
 /* --- finding -------------------------------------------------------------------------------------- */
@@ -85,30 +102,55 @@ static bool is_candidate(const char *name, const char *key)
 	return dot && strcmp(dot, ENDING) == 0 && strncmp(name, key, strlen(key)) == 0;
 }
 
-static bool find(const struct model *m, const struct deployment *d, const char *folder,
-		 int64_t wall_ms, struct disk *out)
+static void add_plan(struct listing *l, const char *name)
 {
-	char key[ARCHIVE_KEY_BYTES];
-	DIR *dir = opendir(folder);
-	const struct dirent *entry;
-	bool found = false;
+	struct buf path = BUF_INIT, text = BUF_INIT;
 
-	section_key(d, key);
-	while (dir && !found && (entry = readdir(dir))) {
-		text_format(out->path, sizeof(out->path), "%s/%s", folder, entry->d_name);
-		found = is_candidate(entry->d_name, key) && read_text(out->path, &out->text) &&
-			is_of(m, d, buf_str(&out->text), wall_ms);
+	buf_addf(&path, "%s/%s", l->folder, name);
+	if (read_text(buf_str(&path), &text)) {
+		l->plans = mem_grow(l->plans, &l->cap, l->count + 1, sizeof(*l->plans));
+		l->plans[l->count++] = (struct saved_plan){mem_strdup(buf_str(&path)), text};
+	} else {
+		buf_free(&text);
 	}
+	buf_free(&path);
+}
+
+static void read_plans(struct listing *l)
+{
+	DIR *dir = opendir(l->folder);
+	const struct dirent *entry;
+
+	while (dir && (entry = readdir(dir)))
+		if (is_candidate(entry->d_name, l->key))
+			add_plan(l, entry->d_name);
 	if (dir)
 		closedir(dir);
-	if (!found)
-		buf_free(&out->text);
-	return found;
+}
+
+static void clear_listing(struct listing *l)
+{
+	for (size_t i = 0; i < l->count; i++) {
+		free(l->plans[i].path);
+		buf_free(&l->plans[i].text);
+	}
+	free(l->plans);
+	buf_free(&l->err);
+	*l = (struct listing){0};
+}
+
+static const struct saved_plan *find(const struct listing *l, const struct model *m,
+				     const struct deployment *d, int64_t wall_ms)
+{
+	for (size_t i = 0; i < l->count; i++)
+		if (is_of(m, d, buf_str(&l->plans[i].text), wall_ms))
+			return &l->plans[i];
+	return NULL;
 }
 
 /* Two sessions that begin a plan at the same time come to the same name. */
 static void name_new(const struct model *m, const struct deployment *d, const char *folder,
-		     struct disk *out)
+		     struct update *out)
 {
 	char least[ROLL_KEY_BYTES] = "", key[ROLL_KEY_BYTES];
 	char section[ARCHIVE_KEY_BYTES], member[ARCHIVE_KEY_BYTES];
@@ -125,108 +167,161 @@ static void name_new(const struct model *m, const struct deployment *d, const ch
 bool roll_file_read(const struct model *m, const struct deployment *d, int64_t wall_ms,
 		    struct buf *text)
 {
-	char folder[ARCHIVE_PATH_BYTES / 2];
-	struct disk disk = {.text = BUF_INIT};
-	bool found =
-	    state_folder_path(folder, sizeof(folder)) && find(m, d, folder, wall_ms, &disk);
+	struct listing l = {0};
+	const struct saved_plan *plan;
+	bool found;
 
-	buf_addstr(text, buf_str(&disk.text));
-	buf_free(&disk.text);
+	section_key(d, l.key);
+	if (state_folder_path(l.folder, sizeof(l.folder)))
+		read_plans(&l);
+	plan = find(&l, m, d, wall_ms);
+	found = plan != NULL;
+	if (found)
+		buf_addstr(text, buf_str(&plan->text));
+	clear_listing(&l);
 	return found;
 }
 
-/* --- in the writer's thread: each returns errno --------------------------------------------------- */
+/* --- in a background job -------------------------------------------------------------------------- */
 
-static int put(const char *path, int flags, const struct buf *data)
+/* Returns 0 or errno. */
+static int write_lines(int fd, void *lines)
 {
-	int fd = open(path, O_WRONLY | O_CLOEXEC | O_NOFOLLOW | flags, 0600), error;
-	size_t done;
+	size_t written;
+
+	return writer_put(fd, lines, &written);
+}
+
+/* Returns 0 or errno. */
+static int append(const char *path, struct buf *lines)
+{
+	int fd = open(path, O_WRONLY | O_APPEND | O_CLOEXEC | O_NOFOLLOW), error;
 
 	if (fd < 0)
 		return errno;
-	error = writer_put(fd, data, &done);
+	error = write_lines(fd, lines);
 	return close(fd) != 0 && error == 0 ? errno : error;
 }
 
-static int replace(const char *path, const struct buf *data)
+static void write_update(void *data)
 {
-	char made[ARCHIVE_PATH_BYTES + 20];
-	int error;
-
-	text_format(made, sizeof(made), "%s.%ld", path, (long)getpid());
-	error = put(made, O_CREAT | O_TRUNC, data);
-	if (error == 0 && rename(made, path) != 0)
-		error = errno;
-	if (error != 0)
-		unlink(made);
-	return error;
-}
-
-static void write_job(void *owner, struct writer_job *job)
-{
-	struct disk *disk = owner;
-	enum change change = ((struct job *)(void *)job)->change;
+	struct update *u = &((struct roll_file *)data)->update;
 	struct stat st;
 
-	if (change == REMOVE)
-		disk->error = unlink(disk->path) != 0 && errno != ENOENT ? errno : 0;
-	else if (change == REPLACE)
-		disk->error = replace(disk->path, &job->data);
+	if (u->change == REMOVE)
+		u->error = unlink(u->path) != 0 && errno != ENOENT ? errno : 0;
+	else if (u->change == REPLACE)
+		u->error = file_replace(u->path, write_lines, &u->lines, NULL);
 	else
-		disk->error = job->data.len > 0 ? put(disk->path, O_APPEND, &job->data) : 0;
-	disk->is_missing = stat(disk->path, &st) != 0 && errno == ENOENT;
-	if (!read_text(disk->path, &disk->text))
-		buf_free(&disk->text);
+		u->error = u->lines.len > 0 ? append(u->path, &u->lines) : 0;
+	u->is_missing = stat(u->path, &st) != 0 && errno == ENOENT;
+	if (!read_text(u->path, &u->text))
+		buf_free(&u->text);
 }
 
-static void free_disk(void *owner)
+static void read_listing(void *data)
 {
-	struct disk *disk = owner;
+	struct listing *l = &((struct roll_file *)data)->listing;
 
-	buf_free(&disk->text);
-	free(disk);
+	if (state_folder(l->folder, sizeof(l->folder), &l->err))
+		read_plans(l);
 }
-
-static const struct writer_kind kind = {
-    .queue_bytes = FILE_BYTES, .write = write_job, .free_file = free_disk};
 
 /* --- in the loop ---------------------------------------------------------------------------------- */
 
-struct roll_file *roll_file_open(const struct model *m, const struct deployment *d, int64_t wall_ms,
-				 struct buf *text, struct buf *err)
-{
-	char folder[ARCHIVE_PATH_BYTES / 2];
-	struct roll_file *f;
+static void start_pending(struct roll_file *f);
 
-	if (!state_folder(folder, sizeof(folder), err))
-		return NULL;
-	f = mem_alloc(sizeof(*f));
-	f->disk = mem_alloc(sizeof(*f->disk));
-	if (!find(m, d, folder, wall_ms, f->disk))
-		name_new(m, d, folder, f->disk);
-	buf_addstr(text, buf_str(&f->disk->text));
-	f->writer = writer_start(&kind, f->disk);
-	if (f->writer) {
-		buf_addstr(&f->known, buf_str(text));
-		return f;
-	}
-	buf_addstr(err, "no thread could be started");
-	free_disk(f->disk);
-	free(f);
-	return NULL;
+static void on_updated(void *data)
+{
+	struct roll_file *f = data;
+
+	f->job = NULL;
+	f->has_result = true;
+	if (f->update.lines.len > 0 || f->update.change != APPEND)
+		f->error = f->update.error;
+	start_pending(f);
 }
 
-static void start_job(struct roll_file *f)
+static void start_update(struct roll_file *f)
 {
-	struct job *job = mem_alloc(sizeof(*job));
-
-	buf_addstr(&job->job.data, buf_str(&f->unsent));
-	job->change = f->sent_change = f->change;
-	buf_free(&f->sent);
-	f->sent = f->unsent;
+	f->update.change = f->change;
+	buf_free(&f->update.lines);
+	f->update.lines = f->unsent;
 	f->unsent = (struct buf)BUF_INIT;
 	f->change = APPEND;
-	f->has_job = writer_add(f->writer, &job->job);
+	f->has_result = false;
+	f->job = background_job_start(f->loop, write_update, on_updated, f);
+}
+
+static void on_listed(void *data)
+{
+	struct roll_file *f = data;
+	void (*listed)(void *owner) = f->listed;
+
+	f->job = NULL;
+	f->listed = NULL;
+	if (listed)
+		listed(f->owner);
+	clear_listing(&f->listing);
+}
+
+/* While no file is selected: first the last changes of the previous one, then a listing. */
+static void start_pending(struct roll_file *f)
+{
+	if (f->job || f->is_selected)
+		return;
+	if (f->change != APPEND || f->unsent.len > 0) {
+		start_update(f);
+	} else if (f->listed) {
+		memcpy(f->listing.key, f->wanted_key, sizeof(f->listing.key));
+		f->job = background_job_start(f->loop, read_listing, on_listed, f);
+	}
+}
+
+struct roll_file *roll_file_new(struct ev_loop *loop)
+{
+	struct roll_file *f = mem_alloc(sizeof(*f));
+
+	f->loop = loop;
+	return f;
+}
+
+void roll_file_list(struct roll_file *f, const struct deployment *d, void (*listed)(void *owner),
+		    void *owner)
+{
+	section_key(d, f->wanted_key);
+	f->listed = listed;
+	f->owner = owner;
+	start_pending(f);
+}
+
+bool roll_file_select(struct roll_file *f, const struct model *m, const struct deployment *d,
+		      int64_t wall_ms, struct buf *text, struct buf *err)
+{
+	const struct saved_plan *plan = find(&f->listing, m, d, wall_ms);
+
+	if (f->listing.err.len > 0) {
+		buf_addstr(err, buf_str(&f->listing.err));
+		return false;
+	}
+	buf_reset(&f->known);
+	if (plan) {
+		text_format(f->update.path, sizeof(f->update.path), "%s", plan->path);
+		buf_addstr(&f->known, buf_str(&plan->text));
+	} else {
+		name_new(m, d, f->listing.folder, &f->update);
+	}
+	buf_addstr(text, buf_str(&f->known));
+	f->is_selected = true;
+	f->has_result = false;
+	f->error = 0;
+	return true;
+}
+
+void roll_file_deselect(struct roll_file *f)
+{
+	f->is_selected = false;
+	start_pending(f);
 }
 
 void roll_file_begin(struct roll_file *f)
@@ -255,16 +350,16 @@ static bool begins_with(const char *text, const struct buf *start)
 /* Our own lines come again only where another session's stand between them. */
 static void take_news(struct roll_file *f, struct buf *lines)
 {
-	const char *text = buf_str(&f->disk->text), *last = strrchr(text, '\n');
+	const char *text = buf_str(&f->update.text), *last = strrchr(text, '\n');
 	size_t whole = last ? (size_t)(last - text) + 1 : 0, from;
 
-	if (f->sent_change != APPEND)
+	if (f->update.change != APPEND)
 		buf_reset(&f->known);
-	if (f->disk->is_missing && f->known.len > 0)
+	if (f->update.is_missing && f->known.len > 0)
 		buf_addstr(lines, ROLL_LINE_END);
 	from = begins_with(text, &f->known) ? f->known.len : 0;
-	if (begins_with(text + from, &f->sent))
-		from += f->sent.len;
+	if (begins_with(text + from, &f->update.lines))
+		from += f->update.lines.len;
 	if (whole > from)
 		buf_add(lines, text + from, whole - from);
 	buf_reset(&f->known);
@@ -273,13 +368,11 @@ static void take_news(struct roll_file *f, struct buf *lines)
 
 void roll_file_follow(struct roll_file *f, struct buf *lines)
 {
-	if (f->has_job && writer_is_behind(f->writer))
+	if (f->job)
 		return;
-	if (f->has_job && (f->sent.len > 0 || f->sent_change != APPEND))
-		f->error = f->disk->error;
-	if (f->has_job && f->change == APPEND)
+	if (f->has_result && f->change == APPEND)
 		take_news(f, lines);
-	start_job(f);
+	start_update(f);
 }
 
 int roll_file_error(const struct roll_file *f)
@@ -287,14 +380,27 @@ int roll_file_error(const struct roll_file *f)
 	return f->error;
 }
 
-void roll_file_close(struct roll_file *f)
+static void free_file(void *data)
+{
+	struct roll_file *f = data;
+
+	clear_listing(&f->listing);
+	buf_free(&f->update.lines);
+	buf_free(&f->update.text);
+	buf_free(&f->known);
+	buf_free(&f->unsent);
+	free(f);
+}
+
+void roll_file_free(struct roll_file *f)
 {
 	if (!f)
 		return;
-	start_job(f);
-	writer_finish(f->writer, CLOSE_MS);
-	writer_free(f->writer);
-	buf_free(&f->known);
-	buf_free(&f->sent);
-	free(f);
+	f->listed = NULL;
+	roll_file_deselect(f);
+	background_job_wait(f->job, CLOSE_MS); /* its end starts the update with the last changes */
+	if (f->job)
+		background_job_cancel(f->job, CLOSE_MS, free_file);
+	else
+		free_file(f);
 }

@@ -1,29 +1,42 @@
-/* The file in the state folder by which a rolling restart outlives redoubt: the lines of model/roll_goal.h, only ever appended.
- * Several sessions of one user may share it. */
+/* Stores the plan of a rolling restart in the state directory, so that it survives the end of redoubt. The file holds the lines
+ * of model/roll_goal.h, which are only appended until a new plan replaces them. Several sessions of one user may share it.
+ *
+ * A `struct roll_file` runs one background job at a time, so its reads and writes reach the disk in the order of the calls. */
 #ifndef APP_ROLL_FILE_H
 #define APP_ROLL_FILE_H
 
 #include "base/buf.h"
 #include "model/model.h"
 
+struct ev_loop;
 struct roll_file;
 
-/* Looks for the file that names a member of the deployment, and appends its text. A finished plan counts for an hour. Reads at
- * once: for a command that was just given. */
+/* Appends the saved plan that names a member of the deployment; false if there is none. A finished plan counts for an hour.
+ * Blocks, so it is only for modes that print once and exit. */
 bool roll_file_read(const struct model *m, const struct deployment *d, int64_t wall_ms,
 		    struct buf *text);
-/* The same, to go on with that file or a new one. NULL with the reason in err. */
-struct roll_file *roll_file_open(const struct model *m, const struct deployment *d, int64_t wall_ms,
-				 struct buf *text, struct buf *err);
-/* None of these waits for the disk. */
-void roll_file_begin(struct roll_file *f); /* the next lines replace all that it has */
+
+struct roll_file *roll_file_new(struct ev_loop *loop);
+/* Reads the saved plans that may belong to the deployment, and then calls listed(owner). No file may be selected. */
+void roll_file_list(struct roll_file *f, const struct deployment *d, void (*listed)(void *owner),
+		    void *owner);
+/* Call this from `listed`. Selects the file that roll_file_read would find and appends its text, or selects a new file. False
+ * with the reason in err if the state directory cannot be used. */
+bool roll_file_select(struct roll_file *f, const struct model *m, const struct deployment *d,
+		      int64_t wall_ms, struct buf *text, struct buf *err);
+/* Stops following the selected file. Pending changes are still written. */
+void roll_file_deselect(struct roll_file *f);
+
+/* These three queue a change of the selected file. After roll_file_begin, the next lines replace its contents. */
+void roll_file_begin(struct roll_file *f);
 void roll_file_add(struct roll_file *f, const char *lines);
 void roll_file_remove(struct roll_file *f);
-/* Appends the lines that another session has written since the last call, and has the file read again. */
+/* Appends the lines that other sessions have written since the last call. Starts a job that writes the queued changes and
+ * reads the file again. */
 void roll_file_follow(struct roll_file *f, struct buf *lines);
-/* Returns errno of the last write; 0: it worked. */
+/* Returns the errno value of the last write, or 0. */
 int roll_file_error(const struct roll_file *f);
-/* Waits a second for what is unwritten. NULL is legal. */
-void roll_file_close(struct roll_file *f);
+/* Waits a few seconds for pending changes, so call it only after the loop has stopped. Accepts NULL. */
+void roll_file_free(struct roll_file *f);
 
 #endif

@@ -22,10 +22,17 @@
 #define BARRED_MS   600000 /* each refusal is an entry in the ACL LOG there */
 #define FINISHED_MS 60000  /* settings are still read for this long after the end */
 
+/* Lives until the program ends, so that a deployment's next plan is read only after its last one is written. */
 struct roll_keeper {
 	struct roll_keeper *next;
+	struct app *app;
 	uint32_t deployment_id;
-	struct roll_file *file; /* NULL: it is not kept */
+	struct roll_file *file;
+	roll_command_fn *command; /* waits for the saved plans */
+	char *argument;
+	bool is_listed; /* while `command` runs */
+	bool is_open;   /* it follows a plan */
+	bool is_kept;   /* and saves it in `file` */
 	int said_error;
 	int64_t watched_ms, looked_ms, meet_ms;
 	uint32_t named_id; /* the node where our connection has the name */
@@ -34,12 +41,35 @@ struct roll_keeper {
 
 static const char not_kept[] = "the plan is not kept";
 
-static struct roll_keeper *keeper_of(const struct app *app, uint32_t deployment_id)
+static struct roll_keeper *find_keeper(const struct app *app, uint32_t deployment_id)
 {
 	struct roll_keeper *k = app->rolls;
 
 	while (k && k->deployment_id != deployment_id)
 		k = k->next;
+	return k;
+}
+
+/* Returns NULL unless the keeper is open. */
+static struct roll_keeper *keeper_of(const struct app *app, uint32_t deployment_id)
+{
+	struct roll_keeper *k = find_keeper(app, deployment_id);
+
+	return k && k->is_open ? k : NULL;
+}
+
+static struct roll_keeper *find_or_add_keeper(struct app *app, uint32_t deployment_id)
+{
+	struct roll_keeper *k = find_keeper(app, deployment_id);
+
+	if (k)
+		return k;
+	k = mem_alloc(sizeof(*k));
+	*k = (struct roll_keeper){.next = app->rolls,
+				  .app = app,
+				  .deployment_id = deployment_id,
+				  .file = roll_file_new(app->loop)};
+	app->rolls = k;
 	return k;
 }
 
@@ -76,7 +106,7 @@ static void follow_file(struct app *app, struct roll_keeper *k)
 {
 	struct buf lines = BUF_INIT;
 
-	if (!k->file)
+	if (!k->is_kept)
 		return;
 	roll_file_follow(k->file, &lines);
 	tell_model(app, k, buf_str(&lines), true);
@@ -89,7 +119,7 @@ static void follow_file(struct app *app, struct roll_keeper *k)
 static void change(struct app *app, const struct roll_keeper *k, const char *lines)
 {
 	tell_model(app, k, lines, true);
-	if (k->file)
+	if (k->is_kept)
 		roll_file_add(k->file, lines);
 }
 
@@ -201,16 +231,40 @@ bool roll_wish_fits(const struct roll_wish *wish, const struct roll_goal *wished
 	return roll_goal_is_same(wished, g);
 }
 
-/* Sessions that keep no history keep no plan either. --dump shows a kept one, and writes nothing. */
+static void run_command(void *owner)
+{
+	struct roll_keeper *k = owner;
+
+	k->is_listed = true;
+	k->command(k->app, k->deployment_id, k->argument);
+	k->is_listed = false;
+}
+
+/* Sessions that keep no history keep no plan either. */
+bool app_roll_defer(struct app *app, uint32_t deployment_id, roll_command_fn *command,
+		    const char *argument)
+{
+	const struct deployment *d = model_deployment(app->model, deployment_id);
+	struct roll_keeper *k = d && app->ack_keeper ? find_or_add_keeper(app, d->id) : NULL;
+
+	if (!k || k->is_open || k->is_listed)
+		return false;
+	k->command = command;
+	free(k->argument);
+	k->argument = mem_strdup(argument);
+	roll_file_list(k->file, d, run_command, k);
+	return true;
+}
+
+/* --dump shows a kept plan, and writes nothing. */
 static struct roll_keeper *open_keeper(struct app *app, const struct deployment *d)
 {
-	struct roll_keeper *k = mem_alloc(sizeof(*k));
+	struct roll_keeper *k = find_or_add_keeper(app, d->id);
 	struct buf text = BUF_INIT, err = BUF_INIT;
 
-	*k = (struct roll_keeper){.next = app->rolls, .deployment_id = d->id};
-	app->rolls = k;
-	if (app->ack_keeper)
-		k->file = roll_file_open(app->model, d, clock_wall_ms(), &text, &err);
+	k->is_open = true;
+	if (k->is_listed)
+		k->is_kept = roll_file_select(k->file, app->model, d, clock_wall_ms(), &text, &err);
 	else if (app->options->mode == RUN_DUMP)
 		roll_file_read(app->model, d, clock_wall_ms(), &text);
 	if (err.len > 0)
@@ -222,16 +276,14 @@ static struct roll_keeper *open_keeper(struct app *app, const struct deployment 
 	return k;
 }
 
-static void drop_keeper(struct app *app, struct roll_keeper *k)
+static void close_keeper(struct app *app, struct roll_keeper *k)
 {
-	struct roll_keeper **place = &app->rolls;
-
-	while (*place != k)
-		place = &(*place)->next;
-	*place = k->next;
 	leave_meeting(app, k);
-	roll_file_close(k->file);
-	free(k);
+	roll_file_deselect(k->file);
+	k->is_open = k->is_kept = false;
+	k->said_error = 0;
+	k->looked_ms = k->meet_ms = 0;
+	k->name[0] = k->others[0] = '\0';
 }
 
 static void begin(struct app *app, struct roll_keeper *k, struct roll_goal *goal)
@@ -240,7 +292,7 @@ static void begin(struct app *app, struct roll_keeper *k, struct roll_goal *goal
 
 	text_format(goal->by, sizeof(goal->by), "%s", app->operator_name);
 	roll_line_goal(goal, &line);
-	if (k->file)
+	if (k->is_kept)
 		roll_file_begin(k->file);
 	change(app, k, buf_str(&line));
 	buf_free(&line);
@@ -301,9 +353,9 @@ bool app_roll_end(struct app *app, uint32_t deployment_id)
 	k = k ? k : open_keeper(app, d);
 	was_there = d->roll;
 	tell_model(app, k, ROLL_LINE_END, true);
-	if (k->file)
+	if (k->is_kept)
 		roll_file_remove(k->file);
-	drop_keeper(app, k);
+	close_keeper(app, k);
 	return was_there;
 }
 
@@ -311,7 +363,7 @@ bool app_roll_is_kept(const struct app *app, uint32_t deployment_id)
 {
 	const struct roll_keeper *k = keeper_of(app, deployment_id);
 
-	return k && k->file && roll_file_error(k->file) == 0;
+	return k && k->is_kept && roll_file_error(k->file) == 0;
 }
 
 /* --- the tick ------------------------------------------------------------------------------------- */
@@ -329,20 +381,25 @@ static void tick_keeper(struct app *app, struct roll_keeper *k)
 	follow_others(app, k);
 	g = goal_of(app, k);
 	if (!g || roll_goal_is_past(g, clock_wall_ms()))
-		drop_keeper(app, k);
+		close_keeper(app, k);
 }
 
 void app_rolls_tick(struct app *app)
 {
-	for (struct roll_keeper *k = app->rolls, *next; k; k = next) {
-		next = k->next;
-		if (clock_mono_ms() - k->looked_ms >= LOOK_MS)
+	for (struct roll_keeper *k = app->rolls; k; k = k->next)
+		if (k->is_open && clock_mono_ms() - k->looked_ms >= LOOK_MS)
 			tick_keeper(app, k);
-	}
 }
 
 void app_rolls_free(struct app *app)
 {
-	while (app->rolls)
-		drop_keeper(app, app->rolls);
+	while (app->rolls) {
+		struct roll_keeper *k = app->rolls;
+
+		app->rolls = k->next;
+		leave_meeting(app, k);
+		roll_file_free(k->file);
+		free(k->argument);
+		free(k);
+	}
 }

@@ -101,6 +101,43 @@ static bool end(struct ui *ui, struct buf *err)
 	return err->len == 0;
 }
 
+static const char reading[] = "reading the saved plan";
+
+static void open_or_notify(struct ui *ui, const char *argument)
+{
+	struct buf err = BUF_INIT;
+
+	if (!ui_roll_open(ui, argument, &err))
+		app_notice(ui->app, HEALTH_UNKNOWN, "roll: %s", buf_str(&err));
+	buf_free(&err);
+}
+
+/* On a slow disk the operator may have turned to something else meanwhile. */
+static void on_plans_read(struct app *app, uint32_t deployment_id, const char *argument)
+{
+	struct ui *ui = app->ui;
+
+	if (!ui)
+		return;
+	if (strcmp(app->notice, reading) == 0)
+		app->notice[0] = '\0';
+	if (ui->past || ui->deployment_id != deployment_id || ui_has_dialog(ui))
+		app_notice(app, HEALTH_UNKNOWN,
+			   "roll: cancelled, the screen has changed; try again");
+	else
+		open_or_notify(ui, argument);
+	app_redraw(app);
+}
+
+static bool is_deferred(struct ui *ui, const char *argument)
+{
+	if (ui_shown_app(ui)->replay ||
+	    !app_roll_defer(ui->app, ui->deployment_id, on_plans_read, argument))
+		return false;
+	app_notice(ui->app, HEALTH_UNKNOWN, "%s", reading);
+	return true;
+}
+
 bool ui_roll_open(struct ui *ui, const char *argument, struct buf *err)
 {
 	const struct app *shown = ui_shown_app(ui);
@@ -110,13 +147,16 @@ bool ui_roll_open(struct ui *ui, const char *argument, struct buf *err)
 
 	ui_shown_deployment(ui, &index, &count);
 	if (strcmp(argument, words[WORD_OFF]) == 0)
-		return end(ui, err);
+		return is_deferred(ui, argument) || end(ui, err);
 	if (!split(argument, &typed) || typed.has[WORD_OFF]) {
 		buf_addstr(err, "takes to VERSION, since TIME, hosts and new; or off");
 		return false;
 	}
-	if (!read_wish(&typed, app_wall_ms(shown), &wish, err) ||
-	    !(shown->replay ? suppose(ui, &wish, err) : begin(ui, &wish, err)))
+	if (!read_wish(&typed, app_wall_ms(shown), &wish, err))
+		return false;
+	if (is_deferred(ui, argument))
+		return true;
+	if (!(shown->replay ? suppose(ui, &wish, err) : begin(ui, &wish, err)))
 		return false;
 	ui_go_to(ui, SCREEN_ROLL);
 	return true;
@@ -134,12 +174,8 @@ void ui_roll_complete(struct ui *ui, const char *typed, struct line_candidates *
 
 void ui_roll_command(struct ui *ui, enum command cmd)
 {
-	struct buf err = BUF_INIT;
-
 	(void)cmd;
-	if (!ui_roll_open(ui, "", &err))
-		app_notice(ui->app, HEALTH_UNKNOWN, "roll: %s", buf_str(&err));
-	buf_free(&err);
+	open_or_notify(ui, "");
 }
 
 /* --- keys ----------------------------------------------------------------------------------------- */

@@ -3,6 +3,7 @@
 
 #include "observe.h"
 
+#include <ev.h>
 #include <unistd.h>
 
 #include "app/roll_file.h"
@@ -422,10 +423,65 @@ static void assert_brings(struct roll_file *f, const char *expected)
 
 	for (int tries = 0; tries < 6000 && lines.len == 0; tries++) {
 		roll_file_follow(f, &lines);
-		usleep(10000);
+		ev_run(ev_default_loop(0), 0);
 	}
 	assert_string_equal(buf_str(&lines), expected);
 	buf_free(&lines);
+}
+
+struct selecting {
+	const struct set *set;
+	struct roll_file *file;
+	struct buf *text;
+};
+
+static void select_file(void *owner)
+{
+	const struct selecting *s = owner;
+	struct buf err = BUF_INIT;
+
+	assert_true(roll_file_select(s->file, s->set->w.m, only_deployment(&s->set->w), WALL,
+				     s->text, &err));
+}
+
+static struct roll_file *open_file(const struct set *s, struct roll_file *f, struct buf *text)
+{
+	struct selecting selecting = {s, f, text};
+
+	roll_file_list(f, only_deployment(&s->w), select_file, &selecting);
+	ev_run(ev_default_loop(0), 0);
+	return f;
+}
+
+static void changes_are_written_before_a_listing_and_at_exit(void **state)
+{
+	static const char plan[] = "goal 5 5 0 - - anna\nskip db2:21002 1\n";
+	struct set *s = *state;
+	char home[] = "/tmp/redoubt-roll-XXXXXX", folder[sizeof(home) + 8];
+	struct buf text = BUF_INIT;
+	struct roll_file *f;
+
+	begin(s, NULL, false);
+	assert_non_null(mkdtemp(home));
+	setenv("XDG_STATE_HOME", home, 1);
+	f = open_file(s, roll_file_new(ev_default_loop(0)), &text);
+	roll_file_begin(f);
+	roll_file_add(f, plan);
+	roll_file_follow(f, &text);
+	roll_file_add(f, "hold 1\n");
+	roll_file_free(f);
+	f = open_file(s, roll_file_new(ev_default_loop(0)), &text);
+	assert_non_null(strstr(buf_str(&text), "skip db2:21002 1\nhold 1\n"));
+	buf_reset(&text);
+	roll_file_follow(f, &text);
+	roll_file_remove(f);
+	roll_file_deselect(f);
+	open_file(s, f, &text);
+	assert_string_equal(buf_str(&text), "");
+	roll_file_free(f);
+	snprintf(folder, sizeof(folder), "%s/redoubt", home);
+	assert_int_equal(rmdir(folder) + rmdir(home), 0);
+	buf_free(&text);
 }
 
 static void two_sessions_share_the_file(void **state)
@@ -438,8 +494,8 @@ static void two_sessions_share_the_file(void **state)
 	begin(s, NULL, false);
 	assert_non_null(mkdtemp(home));
 	setenv("XDG_STATE_HOME", home, 1);
-	one = roll_file_open(s->w.m, only_deployment(&s->w), WALL, &text, &err);
-	other = roll_file_open(s->w.m, only_deployment(&s->w), WALL, &text, &err);
+	one = open_file(s, roll_file_new(ev_default_loop(0)), &text);
+	other = open_file(s, roll_file_new(ev_default_loop(0)), &text);
 	roll_file_begin(one);
 	roll_file_add(one, "goal 5 5 0 - - anna\nskip db2:21002 1\n");
 	roll_file_follow(one, &text);
@@ -449,14 +505,14 @@ static void two_sessions_share_the_file(void **state)
 	while (!strstr(buf_str(&text), "hold") && roll_file_error(other) == 0) {
 		roll_file_follow(other, &err);
 		roll_file_read(s->w.m, only_deployment(&s->w), WALL, &text);
-		usleep(10000);
+		ev_run(ev_default_loop(0), 0);
 	}
 	assert_brings(one, "hold 1\n");
 	roll_file_remove(other);
 	roll_file_follow(other, &err);
-	roll_file_close(other);
+	roll_file_free(other);
 	assert_brings(one, ROLL_LINE_END);
-	roll_file_close(one);
+	roll_file_free(one);
 	snprintf(folder, sizeof(folder), "%s/redoubt", home);
 	assert_int_equal(rmdir(folder) + rmdir(home), 0);
 	buf_free(&text);
@@ -501,6 +557,7 @@ int main(void)
 	    ON_A_SET(no_command_stops_a_neighbour),
 	    ON_A_SET(a_key_frame_has_the_plan),
 	    ON_A_SET(two_sessions_share_the_file),
+	    ON_A_SET(changes_are_written_before_a_listing_and_at_exit),
 	    cmocka_unit_test(others_are_named),
 	};
 
