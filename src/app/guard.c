@@ -33,24 +33,26 @@ struct guard {
 	bool has_order;
 };
 
-static const char *program_name;
+static char program_path[4096]; /* "": not found */
 
+/* The running program comes first: its file may have been replaced by an upgrade. The search is done at the start, because the
+ * program may be on a slow disk. */
 void guard_set_program(const char *argv0)
 {
-	program_name = argv0;
+	const char *const names[] = {"/proc/self/exe", argv0};
+
+	if (!argv0 || !process_find(names, 2, program_path, sizeof(program_path)))
+		program_path[0] = '\0';
 }
 
-/* The running program comes first: its file may have been replaced by an upgrade. */
 static bool start_process(int input)
 {
-	const char *const names[] = {"/proc/self/exe", program_name};
-	char name[] = GUARD_NAME, path[4096];
+	char name[] = GUARD_NAME;
 	char *const argv[] = {name, NULL};
 	extern char *
 	    *environ; /* NOLINT(readability-redundant-declaration): not every system declares it */
 
-	return program_name && process_find(names, 2, path, sizeof(path)) &&
-	       process_start(path, argv, environ, input, -1) > 0;
+	return program_path[0] && process_start(program_path, argv, environ, input, -1) > 0;
 }
 
 static void disconnect(struct guard *g)

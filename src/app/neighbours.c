@@ -15,6 +15,7 @@
 #include "app/app.h"
 #include "app/kept_door.h"
 #include "app/kept_elsewhere.h"
+#include "base/background_job.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
@@ -35,8 +36,22 @@ struct neighbour {
 	struct buf in;
 };
 
+struct scan_result {
+	char door[DOOR_NAME_BYTES];
+	int fd; /* -1: the redoubt may run, but cannot be reached now */
+};
+
+/* A background job lists the sockets and connects to them, because their directory may be on a slow disk. */
+struct scan {
+	struct neighbours *all; /* not for the job's thread */
+	bool is_listed;
+	struct scan_result *items;
+	size_t count, cap, connected;
+};
+
 struct neighbours {
 	struct app *app;
+	struct background_job *job;             /* NULL: no scan runs */
 	struct neighbour *open[NEIGHBOURS_MAX]; /* those that have not answered yet */
 	size_t count;
 	uint32_t round;
@@ -161,20 +176,13 @@ static void on_readable(struct ev_loop *loop, ev_io *w, int events)
 		leave(n);
 }
 
-static void ask(struct neighbours *all, const char *folder, const char *door)
+static void ask(struct neighbours *all, const char *door, int fd)
 {
 	static const char request[] = "known\n";
-	char path[4096 + 300];
 	struct neighbour *n;
-	int fd;
 
-	snprintf(path, sizeof(path), "%s/%s", folder, door);
-	errno = 0;
-	fd = local_connect(path);
 	if (fd < 0) {
-		/* Any other error may pass, and the redoubt may run. */
-		if (errno != ECONNREFUSED && errno != ENOENT)
-			kept_elsewhere_hangs(all->app, door, all->round);
+		kept_elsewhere_hangs(all->app, door, all->round);
 		return;
 	}
 	n = mem_alloc(sizeof(*n));
@@ -193,28 +201,65 @@ static void ask(struct neighbours *all, const char *folder, const char *door)
 	ev_io_start(all->app->loop, &n->readable);
 }
 
-/* False: they cannot be found now. */
-static bool ask_all(struct neighbours *all)
+static void connect_to(struct scan *s, const char *folder, const char *door)
 {
+	char path[4096 + 300];
+	struct scan_result c;
+
+	snprintf(path, sizeof(path), "%s/%s", folder, door);
+	errno = 0;
+	c.fd = s->connected < NEIGHBOURS_MAX ? local_connect(path) : -1;
+	/* Any other error may pass, and the redoubt may run. */
+	if (c.fd < 0 && (errno == ECONNREFUSED || errno == ENOENT))
+		return;
+	text_format(c.door, sizeof(c.door), "%s", door);
+	s->connected += c.fd >= 0;
+	s->items = mem_grow(s->items, &s->cap, s->count + 1, sizeof(*s->items));
+	s->items[s->count++] = c;
+}
+
+static void connect_all(void *data)
+{
+	struct scan *s = data;
 	struct buf err = BUF_INIT;
 	char folder[4096], own[DOOR_NAME_BYTES];
 	const struct dirent *entry;
 	DIR *dir = local_folder(folder, sizeof(folder), &err) ? opendir(folder) : NULL;
 
 	snprintf(own, sizeof(own), DOOR_PREFIX "%ld" DOOR_SUFFIX, (long)getpid());
-	while (dir && (entry = readdir(dir))) {
-		if (!door_is_named(entry->d_name) || strlen(entry->d_name) >= DOOR_NAME_BYTES ||
-		    strcmp(entry->d_name, own) == 0)
-			continue;
-		if (all->count < NEIGHBOURS_MAX)
-			ask(all, folder, entry->d_name);
-		else
-			kept_elsewhere_hangs(all->app, entry->d_name, all->round);
-	}
+	while (dir && (entry = readdir(dir)))
+		if (door_is_named(entry->d_name) && strlen(entry->d_name) < DOOR_NAME_BYTES &&
+		    strcmp(entry->d_name, own) != 0)
+			connect_to(s, folder, entry->d_name);
+	s->is_listed = dir != NULL;
 	if (dir)
 		closedir(dir);
 	buf_free(&err);
-	return dir != NULL;
+}
+
+static void free_scan(void *data)
+{
+	struct scan *s = data;
+
+	for (size_t i = 0; i < s->count; i++)
+		if (s->items[i].fd >= 0)
+			close(s->items[i].fd);
+	free(s->items);
+	free(s);
+}
+
+static void ask_all(void *data)
+{
+	struct scan *s = data;
+	struct neighbours *all = s->all;
+
+	all->job = NULL;
+	all->round++;
+	all->asked_ms = s->is_listed ? clock_mono_ms() : 0;
+	for (size_t i = 0; i < s->count; i++)
+		ask(all, s->items[i].door, s->items[i].fd);
+	s->count = 0;
+	free_scan(s);
 }
 
 void neighbours_tick(struct neighbours *all)
@@ -223,10 +268,12 @@ void neighbours_tick(struct neighbours *all)
 
 	if (!all)
 		return;
-	if (all->asked_ms == 0 && now_ms >= all->next_ms) {
-		all->round++;
+	if (!all->job && all->asked_ms == 0 && now_ms >= all->next_ms) {
+		struct scan *s = mem_alloc(sizeof(*s));
+
+		s->all = all;
 		all->next_ms = now_ms + AGAIN_MS;
-		all->asked_ms = ask_all(all) ? now_ms : 0;
+		all->job = background_job_start(all->app->loop, connect_all, ask_all, s);
 	}
 	while (all->count > 0 && now_ms - all->asked_ms > PATIENCE_MS) {
 		struct neighbour *n = all->open[--all->count];
@@ -259,7 +306,10 @@ struct neighbours *neighbours_new(struct app *app)
 
 void neighbours_free(struct neighbours *all)
 {
-	while (all && all->count > 0)
+	if (!all)
+		return;
+	background_job_cancel(all->job, 0, free_scan);
+	while (all->count > 0)
 		hang_up(all->open[--all->count]);
 	free(all);
 }

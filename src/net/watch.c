@@ -232,6 +232,7 @@ static void drop_entry(struct entry *e)
 
 	close_command_link(e);
 	close_link(&e->events);
+	watch_forget_dump(e);
 	HASH_DEL(w->by_id, e);
 	w->entries[e->index] = w->entries[--w->entry_count];
 	w->entries[e->index]->index = e->index;
@@ -459,7 +460,7 @@ static bool entry_settled(const struct entry *e)
 	    link_has_pending(e->link, ASK_REWRITES) || link_has_pending(e->link, ASK_USERS) ||
 	    link_has_pending(e->link, ASK_SLOT_KEYS) || link_has_pending(e->link, ASK_COMMANDS) ||
 	    link_has_pending(e->link, ASK_SLOW_LOG) || link_has_pending(e->link, ASK_LARGE_REPLIES) ||
-	    e->second_look == LOOK_WAITS)
+	    e->second_look == LOOK_WAITS || watch_dump_is_pending(e))
 		return false;
 	/* What could not be asked, a Sentinel that only others call one, is not waited for. */
 	return ((e->asked & needed) & ~e->done) == 0;

@@ -1,18 +1,23 @@
-/* No command tells whether a server has a dump.rdb that it did not load. Of a server on this machine its folder does. */
+/* No command reports a dump.rdb that a server did not load, but the directory of a server on this machine shows it.
+ *
+ * The answer to CONFIG GET dir starts a background job, because the directory may be a dead mount. When the job has ended, the
+ * setting is requested again, and that answer carries the result into the model and the recording. */
 #include "config.h"
 #include "net/watch_private.h"
 
 #include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
+#include "base/background_job.h"
 #include "base/clock.h"
-#include "base/thread.h"
+#include "base/mem.h"
 
-#define EMPTY_DUMP_BYTES 256 /* a dump without keys is smaller */
-#define START_SLACK_S    3   /* INFO counts whole seconds */
-#define DISK_WAIT_MS     200
+#define EMPTY_DUMP_BYTES 256  /* a dump without keys is smaller */
+#define START_SLACK_S    3    /* INFO counts whole seconds */
+#define DISK_WAIT_MS     1000 /* --once waits this long for the job */
 
 static bool stat_in(const char *folder, const char *name, struct stat *out)
 {
@@ -36,53 +41,80 @@ static long long unread_bytes(const char *folder, int64_t started_s)
 	return dump.st_size;
 }
 
-/* Holds the question and the answer of a look at a folder. Only the thread uses it while that runs. */
-static struct {
-	pthread_mutex_t lock;
-	pthread_cond_t ended;
-	bool has_cond, runs;
+struct dump_check {
+	struct entry *entry;        /* not for the job's thread */
+	struct background_job *job; /* NULL: it has ended */
+	int64_t begun_ms;
+	char run_id[sizeof(((struct info_facts *)NULL)->run_id)];
 	char folder[PATH_MAX];
 	int64_t started_s;
 	long long bytes;
-} disk = {.lock = PTHREAD_MUTEX_INITIALIZER};
+};
 
-static void *look_at_disk(void *unused)
+static void read_folder(void *data)
 {
-	long long bytes = unread_bytes(disk.folder, disk.started_s);
+	struct dump_check *c = data;
 
-	pthread_mutex_lock(&disk.lock);
-	disk.bytes = bytes;
-	disk.runs = false;
-	pthread_cond_signal(&disk.ended);
-	pthread_mutex_unlock(&disk.lock);
-	return unused;
+	c->bytes = unread_bytes(c->folder, c->started_s);
 }
 
-/* The server names the folder, which may be a dead mount here. The loop waits for it briefly, and only once: no other look
- * starts while one hangs. */
-static long long unread_bytes_in_time(const char *folder, int64_t started_s)
+static void ask_again(void *data)
 {
-	struct timespec until = clock_mono_in(DISK_WAIT_MS);
-	long long bytes = 0;
+	struct dump_check *c = data;
+	struct link *link = c->entry->link;
 
-	pthread_mutex_lock(&disk.lock);
-	if (!disk.has_cond)
-		thread_cond_init(&disk.ended);
-	disk.has_cond = true;
-	if (!disk.runs) {
-		snprintf(disk.folder, sizeof(disk.folder), "%s", folder);
-		disk.started_s = started_s;
-		disk.bytes = 0;
-		disk.runs = thread_start(NULL, 0, look_at_disk, NULL);
-		while (disk.runs && pthread_cond_timedwait(&disk.ended, &disk.lock, &until) == 0)
-			continue;
-		bytes = disk.bytes;
-	}
-	pthread_mutex_unlock(&disk.lock);
+	c->job = NULL;
+	if (link && link_is_up(link))
+		link_ask(link, ASK_CONFIG, server_config_name(CONFIG_UNREAD_DUMP), 0);
+}
+
+static void start_check(struct entry *e, const struct node *n, const char *folder)
+{
+	struct dump_check *c = mem_alloc(sizeof(*c));
+
+	c->entry = e;
+	c->begun_ms = clock_mono_ms();
+	memcpy(c->run_id, n->info.run_id, sizeof(c->run_id));
+	snprintf(c->folder, sizeof(c->folder), "%s", folder);
+	c->started_s = clock_wall_ms() / 1000 - n->info.uptime_s;
+	c->job = background_job_start(e->watch->config.loop, read_folder, ask_again, c);
+	e->dump_check = c;
+}
+
+void watch_forget_dump(struct entry *e)
+{
+	struct dump_check *c = e->dump_check;
+
+	e->dump_check = NULL;
+	if (c && c->job)
+		background_job_cancel(c->job, 0, free);
+	else
+		free(c);
+}
+
+bool watch_dump_is_pending(const struct entry *e)
+{
+	const struct dump_check *c = e->dump_check;
+
+	return c && c->job && clock_mono_ms() - c->begun_ms < DISK_WAIT_MS;
+}
+
+/* Returns the result of a check that has ended. Otherwise starts one, unless one runs, and returns -1. */
+static long long take_result(struct entry *e, const struct node *n, const char *folder)
+{
+	const struct dump_check *c = e->dump_check;
+	long long bytes;
+
+	if (c && c->job)
+		return -1;
+	bytes = c && strcmp(c->run_id, n->info.run_id) == 0 ? c->bytes : -1;
+	watch_forget_dump(e);
+	if (bytes < 0)
+		start_check(e, n, folder);
 	return bytes;
 }
 
-const struct reply *watch_pick_dump(const struct entry *e, const struct reply *reply,
+const struct reply *watch_pick_dump(struct entry *e, const struct reply *reply,
 				    struct picked_dump *out)
 {
 	const struct node *n = model_node(e->watch->config.model, e->id);
@@ -95,14 +127,19 @@ const struct reply *watch_pick_dump(const struct entry *e, const struct reply *r
 	if (!folder)
 		return reply;
 	if (n && folder->type == REPLY_STRING && server_began_new_file(n))
-		bytes =
-		    unread_bytes_in_time(folder->str, clock_wall_ms() / 1000 - n->info.uptime_s);
+		bytes = take_result(e, n, folder->str);
 	snprintf(out->text, sizeof(out->text), "%lld", bytes);
 	out->value =
 	    (struct reply){.type = REPLY_STRING, .str = out->text, .len = strlen(out->text)};
 	out->whole = (struct reply){.type = REPLY_ARRAY, .elements = out->elements};
-	for (size_t i = 0; i < reply->element_count && i < most; i++)
-		out->elements[out->whole.element_count++] =
-		    reply->elements[i] == folder ? &out->value : reply->elements[i];
+	for (size_t i = 0; i < reply->element_count && i < most; i++) {
+		bool is_folder = reply->elements[i] == folder;
+
+		if (is_folder && bytes < 0)
+			out->whole.element_count--; /* drops the setting's name, too */
+		else
+			out->elements[out->whole.element_count++] =
+			    is_folder ? &out->value : reply->elements[i];
+	}
 	return &out->whole;
 }

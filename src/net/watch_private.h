@@ -49,6 +49,7 @@ struct entry { /* a node that is watched */
 	int64_t stats_ms;         /* not before that for those from the first on */
 	int64_t slot_keys_ms;     /* when it was asked for an open slot's keys; not before that again */
 	int64_t config_ms[CONFIG_COUNT]; /* when each setting was asked for, since the link came up */
+	struct dump_check *dump_check; /* watch_dump.c; NULL: none */
 	int64_t config_refused_ms; /* 0: it was not */
 	int64_t settings_ms;     /* watch_settings.c asks not before that */
 	bool settings_round;     /* its questions are on their way */
@@ -312,6 +313,9 @@ struct picked_dump {
 	struct reply whole, value, *elements[2 * CONFIG_COUNT];
 	char text[24];
 };
-const struct reply *watch_pick_dump(const struct entry *e, const struct reply *reply, struct picked_dump *out);
+const struct reply *watch_pick_dump(struct entry *e, const struct reply *reply, struct picked_dump *out);
+/* True for a short time while the directory is read. */
+bool watch_dump_is_pending(const struct entry *e);
+void watch_forget_dump(struct entry *e);
 
 #endif
