@@ -191,7 +191,8 @@ static int64_t counted_since(const struct node *n, const struct info_facts *f, i
 	if (n->info_at_ms == 0 || f->sync_full == FACT_UNKNOWN)
 		return 0;
 	if (strcmp(before->run_id, f->run_id) != 0)
-		return f->uptime_s != FACT_UNKNOWN && f->uptime_s * 1000 <= now_ms - n->info_at_ms
+		return f->uptime_s != FACT_UNKNOWN &&
+			       f->uptime_s * 1000 <= now_ms - n->info_at_ms + ROUNDED_MS
 			   ? f->sync_full
 			   : 0;
 	if (before->sync_full == FACT_UNKNOWN)

@@ -118,6 +118,18 @@ static void after_a_restart(void **state)
 	world_end(&w);
 }
 
+/* uptime_in_seconds is the difference of two whole seconds, so it is 1 for a process that is 100 ms old. */
+static void after_a_restart_between_polls(void **state)
+{
+	struct world w = sentinel_world();
+	(void)state;
+	master_counts(&w, 21001, 100, 7, ALL_ONLINE);
+	w.now += 400;
+	master_counts(&w, 555, 1, 1, REPLICA(0, 21002, "wait_bgsave"));
+	assert_int_equal(events_of(&w, EVENT_RESYNC), 1);
+	world_end(&w);
+}
+
 /* master_sync_in_progress is 1 for a moment of each try that a master refuses. */
 static void refused_ones(void **state)
 {
@@ -246,10 +258,15 @@ static void of_the_old_master(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(of_a_newcomer),        cmocka_unit_test(short_ones),
-	    cmocka_unit_test(whose_by_its_history), cmocka_unit_test(after_a_restart),
-	    cmocka_unit_test(refused_ones),         cmocka_unit_test(endless),
-	    cmocka_unit_test(two_endless),          cmocka_unit_test(of_the_old_master),
+	    cmocka_unit_test(of_a_newcomer),
+	    cmocka_unit_test(short_ones),
+	    cmocka_unit_test(whose_by_its_history),
+	    cmocka_unit_test(after_a_restart),
+	    cmocka_unit_test(after_a_restart_between_polls),
+	    cmocka_unit_test(refused_ones),
+	    cmocka_unit_test(endless),
+	    cmocka_unit_test(two_endless),
+	    cmocka_unit_test(of_the_old_master),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
