@@ -137,16 +137,32 @@ static void say_all(struct action *a, const struct model *m, const struct group 
 
 /* --- the end ------------------------------------------------------------------------------------- */
 
-/* The leader died after it had promoted somebody and before it told the others: to them that is a replica
- * that went astray, and they put it back (sentinel.c:sentinelRefreshInstanceInfo, +convert-to-slave). */
-static bool was_undone(const struct action *a, const struct model *m, const struct group *g,
-		       const struct progress *p)
+/* Returns the promoted replica if the old master has replaced it again. Either another failover led back, or the leader
+ * died before it told the other Sentinels, which then demote a replica that reports itself as master
+ * (sentinel.c:sentinelRefreshInstanceInfo, +convert-to-slave). */
+static const struct node *undone_master(const struct action *a, const struct model *m, const struct group *g,
+					const struct progress *p)
 {
-	const struct node *was = model_node(m, a->new_master_id);
+	int64_t promoted_ms = a->promoted_ms;
+	/* A switchover is followed here only after its last step, when the promotion may be history. */
+	const struct node *was = model_node(m, promoted_ms == 0 && a->by_commands ?
+						   switchover_promoted_id(a, &promoted_ms) : a->new_master_id);
 	size_t asked, naming = sentinels_naming(m, g, p->old, &asked);
-	return a->promoted_ms != 0 && !p->promoted && p->old != NULL && asked > 0 && naming == asked &&
-	       failover_says_master_since(p->old, a->promoted_ms) && was != NULL &&
-	       was->info_at_ms > a->promoted_ms && was->info.role == ROLE_REPLICA;
+	bool undone = promoted_ms != 0 && !p->promoted && p->old != NULL && asked > 0 && naming == asked &&
+		      failover_says_master_since(p->old, promoted_ms) && was != NULL &&
+		      was->info_at_ms > promoted_ms && was->info.role == ROLE_REPLICA;
+	return undone ? was : NULL;
+}
+
+static void end_undone(struct action *a, const struct model *m, const struct node *was)
+{
+	const struct node *leader = model_node(m, a->target_ids[0]);
+	bool lived = leader != NULL && leader->link.state == LINK_UP && leader->link.since_ms <= a->sent_ms;
+	char addr[ENDPOINT_TEXT_BYTES];
+	a->new_master_id = was->id;
+	action_end(a, ACTION_FAILED, "undone: %s was master for a while, but %s made it a replica again. "
+		   "Writes to it are LOST", endpoint_format(&was->addr, addr),
+		   lived ? "another failover" : "the Sentinel died before it told the others, which");
 }
 
 static void end_verified(struct action *a, const struct model *m, const struct group *g,
@@ -241,7 +257,6 @@ void failover_follow_sentinel(struct action *a, const struct model *m, const str
 			      int64_t now_ms)
 {
 	struct progress p;
-	char addr[ENDPOINT_TEXT_BYTES];
 	look(a, m, g, now_ms, &p);
 	note_promotion(a, &p, now_ms);
 	bool agreed = p.promoted && p.asked > 0 && p.naming == p.asked;
@@ -250,12 +265,9 @@ void failover_follow_sentinel(struct action *a, const struct model *m, const str
 	say_all(a, m, g, &p, now_ms);
 	say_waiting(a, g, &p, now_ms);
 	shorten(a, m, now_ms);
-	if (was_undone(a, m, g, &p)) {
-		const struct node *was = model_node(m, a->new_master_id);
-		action_end(a, ACTION_FAILED,
-			   "undone: %.70s was master for a while, but the Sentinel died before it told the "
-			   "others, which made it a replica again. Writes to it are LOST",
-			   endpoint_format(&was->addr, addr));
+	const struct node *undone = undone_master(a, m, g, &p);
+	if (undone != NULL) {
+		end_undone(a, m, undone);
 		return;
 	}
 	if (!p.promoted && is_aborted(&p)) {

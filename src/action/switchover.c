@@ -217,6 +217,14 @@ bool switchover_is_through(const struct action *a)
 	return s->run.step == SWITCH_THROUGH;
 }
 
+uint32_t switchover_promoted_id(const struct action *a, int64_t *named_ms)
+{
+	const struct switchover *s = a->plan;
+
+	*named_ms = s->run.over_ms[SWITCH_NAMED];
+	return s->run.new_id;
+}
+
 bool switchover_is_tidy(const struct switchover *s)
 {
 	return switch_target_is_back(&s->target) && !s->recall.changed;

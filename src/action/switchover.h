@@ -88,6 +88,8 @@ uint32_t switchover_clients_of(struct action *a, const struct model *m, const st
 bool switchover_clients_are(struct action *a, uint32_t node_id, const struct client_census *c);
 /* True when all commands were sent and answered. The Sentinels do the rest. */
 bool switchover_is_through(const struct action *a);
+/* Returns the replica that the steps saw promoted, and sets *named_ms to when the Sentinels had named it. */
+uint32_t switchover_promoted_id(const struct action *a, int64_t *named_ms);
 /* Adds the progress to the dialog: completed steps with their times, full resyncs, settings that
  * are not restored, and the impact on clients. */
 void switchover_say(struct action *a, const struct model *m, int64_t now_ms);

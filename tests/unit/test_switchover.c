@@ -29,6 +29,34 @@ static void goes_step_by_step(void **state)
 	finish(&r);
 }
 
+/* A second failover restores the old master before the last step is done. Waiting for the Sentinels to name the
+ * promoted replica would take twice their failover-timeout. */
+static void a_failover_back_ends_it(void **state)
+{
+	struct run r = begin();
+
+	(void)state;
+	frozen(&r);
+	r.w.now += 300;
+	promoted_at(&r, 21003);
+	named_at(&r, 21003);
+	steps_down(&r, 21003, ANSWER_OK, "OK 4 1");
+	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
+	r.w.now += 1000;
+	for (int sentinel = 26001; sentinel <= 26003; sentinel++)
+		masters(&r.w, sentinel, MASTER, 2, 0);
+	info_master(&r.w, MASTER, 8000, LISTED(0, 21002, 8000));
+	command_is(&r, MASTER, "CONFIG REWRITE", ANSWER_OK, "OK");
+	assert_false(action_follow(r.a, r.w.m, r.w.now));
+	r.w.now += 1000;
+	info_replica(&r.w, 21003, MASTER, 8000);
+	assert_true(action_follow(r.a, r.w.m, r.w.now));
+	assert_int_equal(r.a->stage, ACTION_FAILED);
+	assert_has(r.a->outcome,
+		   "undone: 127.0.0.1:21003 was master for a while, but another failover");
+	finish(&r);
+}
+
 /* Each command with its node before anything is sent. */
 static void says_every_command(void **state)
 {
@@ -463,6 +491,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(goes_step_by_step),
+	    cmocka_unit_test(a_failover_back_ends_it),
 	    cmocka_unit_test(says_every_command),
 	    cmocka_unit_test(a_replica_that_lags_changes_nothing),
 	    cmocka_unit_test(a_refusal_changes_nothing),
