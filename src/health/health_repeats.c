@@ -131,12 +131,15 @@ void find_failover_repeats(const struct model *m, const struct group *g, int64_t
 
 	for (size_t i = model_failover_count(m); i-- > 0;) {
 		const struct failover_record *f = model_failover_at(m, i);
+
+		if (f->group_id != g->id)
+			continue;
 		int64_t begin_ms = failover_begin_ms(f);
 
 		if (next_ms - begin_ms > FAILOVERS_GAP_MS)
 			break;
-		if (f->group_id != g->id || f->cause != CAUSE_CRASH ||
-		    f->step_ms[STEP_ROLE_MASTER] == 0 || failover_lost_race(m, f))
+		if (f->cause != CAUSE_CRASH || f->step_ms[STEP_ROLE_MASTER] == 0 ||
+		    failover_lost_race(m, f))
 			continue;
 		next_ms = begin_ms;
 		needless += f->old_lived;

@@ -296,17 +296,31 @@ static void take_upstreams_of_members(struct model *m, struct deployment *d)
 	}
 }
 
+/* Whether a member has replicas, by its place in the deployment. Owned by the caller. */
+static bool *followed_members(const struct model *m, const struct deployment *d)
+{
+	bool *followed = mem_alloc((d->member_count + 1) * sizeof(*followed));
+	for (size_t i = 0; i < d->member_count; i++) {
+		uint32_t up = member_at(m, d, i)->upstream_id;
+		size_t at = up != 0 ? deployment_member_place(d, up) : d->member_count;
+		if (at < d->member_count && d->member_ids[at] == up)
+			followed[at] = true;
+	}
+	return followed;
+}
+
 /* CLUSTER NODES keeps calling it master until it is back: its slots went to the replica that was
  * promoted, and whose group it was in nobody says any more. */
-static bool is_dead_ex_master(const struct model *m, const struct deployment *d, const struct node *n)
+static bool is_dead_ex_master(const struct node *n)
 {
-	return node_is_former_master(n) && n->said_down && n->link.state != LINK_UP && !is_followed(m, d, n);
+	return node_is_former_master(n) && n->said_down && n->link.state != LINK_UP;
 }
 
 static void regroup_cluster(struct model *m, struct deployment *d, const uint32_t *old_groups)
 {
 	bool *owns = slot_owners(m, d);
 	take_upstreams_of_members(m, d);
+	bool *followed = NULL;
 	/* A master that still has slots was not replaced, also where one of its replicas has some now. */
 	for (size_t i = 0; i < d->member_count; i++) {
 		struct node *n = member_at(m, d, i);
@@ -316,6 +330,8 @@ static void regroup_cluster(struct model *m, struct deployment *d, const uint32_
 	}
 	/* Masters with slots first: they lead the group that they were in. */
 	for (int with_slots = 1; with_slots >= 0; with_slots--) {
+		if (with_slots == 0)
+			followed = followed_members(m, d);
 		for (size_t i = 0; i < d->member_count; i++) {
 			struct node *n = member_at(m, d, i);
 			if (n->group_id != 0 ||
@@ -328,11 +344,12 @@ static void regroup_cluster(struct model *m, struct deployment *d, const uint32_
 				group_member_add(m, g, n);
 				continue;
 			}
-			if (with_slots == 1 || !is_dead_ex_master(m, d, n))
+			if (with_slots == 1 || !is_dead_ex_master(n) || followed[i])
 				group_for_master(m, d, n, old_groups[i]);
 		}
 	}
 	free(owns);
+	free(followed);
 	adopt_followers(m, d);
 }
 
