@@ -176,7 +176,8 @@ trap 'exit 143' TERM HUP
 # A number whose process has ended is soon given to another one where many tests run, a server of
 # theirs maybe: so a signal goes to what is a child of this shell only.
 is_child() {
-	grep -q "^PPid:[[:space:]]*$$\$" "/proc/$1/status" 2>/dev/null
+	local stat
+	read -r stat 2>/dev/null <"/proc/$1/stat" && [[ ${stat##*) } == ?" $$ "* ]]
 }
 
 # signal_child NAME PID

@@ -19,7 +19,7 @@ QUICK='replica_hangs sentinel_dies_late second_operator redoubt_hangs'
 ALL='replica_hangs replica_hangs_late replica_hangs_for_long replica_hangs_before replica_dies
 	sentinel_dies sentinel_dies_late sentinel_hangs
 	master_hangs master_hangs_before master_dies master_dies_before
-	second_operator_first second_operator second_operator_late unpaused redoubt_hangs chosen_while_busy removed killed'
+	second_operator_first second_operator second_operator_late second_operator_back unpaused redoubt_hangs chosen_while_busy removed killed'
 TIMEOUT_MS=${SWITCHOVER_TIMEOUT:-180000}
 KILLS=${SWITCHOVER_KILLS:-the right moment|writes paused|replicas have every write|Sentinel asked|replica promoted|Sentinels name the new master|old master follows the new one|writes go on}
 # shellcheck source=switchover/set.sh
@@ -80,6 +80,22 @@ not_lowest() {
 	CHOSEN=$port
 }
 
+# Leaves the Sentinels no other replica to promote. Two that fail over in the same epoch and choose different replicas
+# never agree again.
+only_lowest() {
+	not_lowest
+	cli "$CHOSEN" config set replica-priority 0 >/dev/null
+	wait_for 60 "the Sentinels know the priority" sentinels_know_priority_0 || bail "the Sentinels read the priority"
+	lowest
+}
+
+sentinels_know_priority_0() {
+	local port
+	for port in "${S[@]}"; do
+		scli "$port" sentinel replicas mymaster | grep -A 1 '^slave-priority$' | grep -qx 0 || return 1
+	done
+}
+
 timeouts_are_back() {
 	local port
 	for port in "${S[@]}"; do [ "$(sentinel_field "$port" failover-timeout)" = "$TIMEOUT_MS" ] || return 1; done
@@ -102,12 +118,18 @@ takes_writes() {
 
 # --- a stage: begin STEP, what fails, end, verdict NAME ---------------------------------------------
 
+# Polls without starting a process, since the next step may follow within milliseconds.
 reaches() {
+	local alive=1
 	start_switch "$WORK/steps"
-	until grep -qF -- "$1" "$WORK/steps"; do kill -0 "$SWITCH" 2>/dev/null || break; done
-	grep -qF -- "$1" "$WORK/steps" && return
+	while read -rd '' steps_text <"$WORK/steps" || :; do
+		[[ $steps_text != *"$1"* ]] || return 0
+		[ "$alive" ] || break
+		kill -0 "$SWITCH" 2>/dev/null || alive=
+		read -rt 0.002 -u "$SILENCE"
+	done
 	wait "$SWITCH"
-	echo "# refused with status $?: $(cat "$WORK/steps")"
+	echo "# refused with status $?: $steps_text"
 	return 1
 }
 
@@ -120,20 +142,22 @@ begin() {
 	promotions=$(promotions_of "$CHOSEN")
 	count
 	reaches "$1" || bail "redoubt comes to '$1'"
-	asked=$(sed -n 's/.*, to 127.0.0.1:\([0-9]*\) .*/\1/p' "$WORK/steps")
+	asked=${steps_text#*, to 127.0.0.1:}
+	asked=${asked%% *}
 }
 
-# strike STEP FAULT TOO_LATE: the fault comes right behind that step. Where the machine stood still in between another
+# strike STEP FAULT TOO_LATE [HOW]: the fault comes right behind that step. Where the machine stood still in between another
 # thing failed than is meant: once more.
 strike() {
 	while
-		begin "$1"
+		begin "$1" "${4:-lowest}"
 		"$2"
 		"$3"
 	do
-		echo "# too late behind '$1', once more"
+		note_retry "the fault came too late after '$1'"
 		resume_node "$CHOSEN"
 		end
+		order_replicas >/dev/null
 		failover_timeout 5000
 		count_over >/dev/null
 	done
@@ -152,10 +176,14 @@ chosen_was_promoted() {
 	[ "$(promotions_of "$CHOSEN")" -gt "$promotions" ]
 }
 
+# Without a process: the command has to arrive before the first Sentinel promotes its replica.
 another_is_asked() {
-	local port
+	local port socket
 	for port in "${S[@]}"; do [ "$port" = "$asked" ] || break; done
-	scli "$port" sentinel failover mymaster >/dev/null
+	exec {socket}<>"/dev/tcp/127.0.0.1/$port"
+	printf 'AUTH %s\r\nSENTINEL FAILOVER mymaster\r\n' "$SENTINEL_PASSWORD" >&"$socket"
+	read -rt 10 -u "$socket" && read -rt 10 -u "$socket"
+	exec {socket}<&-
 }
 
 # Sets said and status.
@@ -310,15 +338,31 @@ stage_second_operator_first() {
 }
 
 stage_second_operator() {
-	strike 'writes paused' another_is_asked chosen_was_promoted
+	strike 'writes paused' another_is_asked chosen_was_promoted only_lowest
 	end
+	order_replicas >/dev/null
 	verdict "somebody else fails over, writes were paused"
 }
 
 stage_second_operator_late() {
-	strike 'Sentinel asked' another_is_asked chosen_was_promoted
+	strike 'Sentinel asked' another_is_asked chosen_was_promoted only_lowest
 	end
+	order_replicas >/dev/null
 	verdict "somebody else fails over, the Sentinel was asked"
+}
+
+# The old master is the only replica that can be promoted.
+stage_second_operator_back() {
+	begin 'writes go on' only_lowest
+	retry_for 30 "a failover back" fails_back
+	wait_check 90 "somebody else fails back: redoubt ends" is_gone "$SWITCH"
+	end
+	order_replicas >/dev/null
+	verdict "somebody else fails back to the old master"
+}
+
+fails_back() {
+	[ "$(scli "${S[2]}" sentinel failover mymaster)" = OK ]
 }
 
 # The pause is not renewed, and the old master must take no write after it.
