@@ -345,7 +345,10 @@ static void take_key(struct ui *ui, uint32_t key)
 		return;
 	}
 	enum command cmd = keymap_command(&ui->app->options->config.keys, key, ui->replay != NULL);
-	if (!ui_roll_key(ui, key, cmd))
+	/* While the history is being opened, the live keys still work, and so do those of the history that are free. */
+	if (cmd == CMD_NONE && ui->past_search != NULL)
+		ui_past_command(ui, keymap_command(&ui->app->options->config.keys, key, true));
+	else if (!ui_roll_key(ui, key, cmd))
 		ui_command(ui, cmd);
 }
 

@@ -134,6 +134,7 @@ static bool is_deferred(struct ui *ui, const char *argument)
 	if (ui_shown_app(ui)->replay ||
 	    !app_roll_defer(ui->app, ui->deployment_id, on_plans_read, argument))
 		return false;
+	ui_past_leave(ui); /* cancels an earlier step into the history that still waits */
 	app_notice(ui->app, HEALTH_UNKNOWN, "%s", reading);
 	return true;
 }
