@@ -4,9 +4,10 @@
 
 #include <stdbool.h>
 
+#include "base/endpoint.h"
 #include "tui/pane.h"
 
-#define PROMPT_BYTES 160
+#define PROMPT_BYTES WITH_ADDRESSES(1, 160)
 struct prompt {
 	char text[PROMPT_BYTES];
 	int len, cursor; /* bytes */

@@ -37,11 +37,11 @@ static void frame_words(const struct agree_view *t, const struct view_context *c
 
 	out[0] = '\0';
 	if (g)
-		snprintf(out, size, "%.60s on %.60s", agree_addr(c->model, t->word_of, addr), g->name);
+		text_format(out, size, "%s on %s", agree_addr(c->model, t->word_of, addr), g->name);
 	else if (t->group_count == 1 && t->table.kind == KIND_SENTINEL &&
 		 (g = model_group(c->model, t->groups[0])))
-		snprintf(out, size, "%.60s  %.60s", g->name,
-			 agree_addr(c->model, g->master_id, addr));
+		text_format(out, size, "%s  %s", g->name,
+			    agree_addr(c->model, g->master_id, addr));
 	else if (t->group_count > 1 && t->table.kind != KIND_CLUSTER)
 		snprintf(out, size, "%zu masters", t->group_count);
 }
@@ -51,7 +51,7 @@ void agreement_draw(struct view *v, const struct view_context *c, const struct p
 	struct agree_view *t = (struct agree_view *)(void *)v;
 	bool framed = view_is_framed(p->height, p->width);
 	int width = p->width - 2 * framed - 1;
-	char extra[160];
+	char extra[SENTENCE_BYTES];
 	struct pane in;
 	size_t first;
 

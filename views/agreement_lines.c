@@ -2,7 +2,6 @@
 #include "config.h"
 
 #include <stdarg.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "base/mem.h"
@@ -123,7 +122,7 @@ void agree_fill_heading(struct agree_view *t, const struct view_context *c, stru
 	struct readiness r;
 	struct verdict verdict;
 	bool open = line->group_id == open_group(t) && t->table.kind != KIND_CLUSTER;
-	char text[900], addr[ENDPOINT_TEXT_BYTES];
+	char text[SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
 	const char *master;
 	enum health worst;
 
@@ -137,13 +136,13 @@ void agree_fill_heading(struct agree_view *t, const struct view_context *c, stru
 	line->style = health_style(worst);
 	master = agree_addr(c->model, g->master_id, addr);
 	/* What is open says below whether it can fail over. */
-	snprintf(text, sizeof(text), "%.128s%s%.80s  %s%s", g->name,
-		 strcmp(g->name, master) == 0 ? "" : "  ",
-		 strcmp(g->name, master) == 0 ? "" : master,
-		 a.split_brain ? "SPLIT BRAIN: " : "",
-		 a.split_brain ? a.text
-		 : open	       ? verdict.text[0] ? verdict.text : "ok"
-			       : r.text);
+	text_format(text, sizeof(text), "%s%s%s  %s%s", g->name,
+		    strcmp(g->name, master) == 0 ? "" : "  ",
+		    strcmp(g->name, master) == 0 ? "" : master,
+		    a.split_brain ? "SPLIT BRAIN: " : "",
+		    a.split_brain ? a.text
+		    : open	       ? verdict.text[0] ? verdict.text : "ok"
+				  : r.text);
 	line->text = store(t, text, strlen(text));
 }
 
@@ -164,7 +163,7 @@ static void group_add(struct agree_view *t, const struct view_context *c, const 
 
 static bool line_matches(struct agree_view *t, const struct view_context *c, struct agree_line *line)
 {
-	char text[2048];
+	char text[2 * SENTENCE_BYTES];
 
 	if (line->kind == AGREE_LINE_HEADING)
 		agree_fill_heading(t, c, line);

@@ -36,7 +36,7 @@ struct agree_line {
 struct agree_speaker {
 	uint32_t node_id, group_id;
 	bool silent;
-	char name[80];
+	char name[ENDPOINT_TEXT_BYTES];
 	uint32_t candidate_id;      /* whom it would promote; Sentinels only, 0 not known */
 	bool differs;               /* from whom most others would promote */
 };
@@ -105,7 +105,7 @@ bool agree_table_scroll(struct agree_view *t, bool right); /* false: nothing to 
 struct agree_cell {
 	bool known, dissents, binding, bad;
 	int64_t since_ms;
-	char text[80];
+	char text[ENDPOINT_TEXT_BYTES];
 };
 
 /* agreement_draw.c */

@@ -16,7 +16,7 @@
 #define DISSENT_LINES 12 /* of a cluster; the table has them all */
 #define GHOSTS_MAX    32
 #define CHOICES       16 /* Sentinels whose own choice is said */
-#define CHOICE_BYTES  300
+#define CHOICE_BYTES  SENTENCE_BYTES
 
 /* Writes a node's address into a buffer that lasts to the end of the block. */
 #define ADDR(c, id) agree_addr((c)->model, id, (char[ENDPOINT_TEXT_BYTES]){ 0 })
@@ -36,17 +36,17 @@ static void named_by_add(struct agree_view *t, const struct view_context *c, con
 {
 	const struct endpoint *master = &g->views[at].facts.addr;
 	const struct node *named = model_find_node(c->model, g->deployment_id, master);
-	char who[900] = "", addr[ENDPOINT_TEXT_BYTES];
+	char who[SENTENCE_BYTES] = "", addr[ENDPOINT_TEXT_BYTES];
 
-	for (size_t i = 0; i < g->view_count && strlen(who) + 100 < sizeof(who); i++) {
+	for (size_t i = 0; i < g->view_count && strlen(who) + sizeof(addr) + 2 < sizeof(who); i++) {
 		if (!group_view_answers(c->model, &g->views[i]) ||
 		    !model_same_node(c->model, g->deployment_id, &g->views[i].facts.addr, master))
 			continue;
 		if (i < at)
 			return;
-		text_append(who, sizeof(who), "%s %.90s", who[0] ? "," : "", ADDR(c, g->views[i].sentinel_id));
+		text_append(who, sizeof(who), "%s %s", who[0] ? "," : "", ADDR(c, g->views[i].sentinel_id));
 	}
-	agree_text_add(t, ABOUT_SPLIT, g->id, g->views[at].sentinel_id, STYLE_CRITICAL, -1, 2, "%.90s%s: master for%s",
+	agree_text_add(t, ABOUT_SPLIT, g->id, g->views[at].sentinel_id, STYLE_CRITICAL, -1, 2, "%s%s: master for%s",
 		       endpoint_format(master, addr), named && node_says_master(named) ? " (runs as master)" : "", who);
 }
 
@@ -118,7 +118,7 @@ static void choices_add(struct agree_view *t, const struct view_context *c, cons
 		if (!group_view_answers(c->model, &g->views[i]))
 			continue;
 		forecast_by_sentinel(c->model, g, &g->views[i], FORECAST_CRASH, c->now_ms, &f);
-		text_format(choices[count].text, CHOICE_BYTES, "would promote %.90s: %.180s",
+		text_format(choices[count].text, CHOICE_BYTES, "would promote %s: %s",
 			    f.candidate_id ? ADDR(c, f.candidate_id) : f.tie ? "one of several" : "none", f.text);
 		choices[count].first_id = g->views[i].sentinel_id;
 		while (strcmp(choices[same].text, choices[count].text) != 0)
@@ -162,7 +162,7 @@ static void drawbacks_add(struct agree_view *t, const struct view_context *c, co
 static void forecast_add(struct agree_view *t, const struct view_context *c, const struct group *g)
 {
 	struct forecast f;
-	char risk[100] = "";
+	char risk[SENTENCE_BYTES] = "";
 	const char *why = f.text;
 	bool differ;
 
@@ -195,16 +195,16 @@ static void unity_add(struct agree_view *t, const struct group *g, bool known, s
 {
 	enum health h = !known ? HEALTH_UNKNOWN : up == all ? HEALTH_OK : HEALTH_WARNING;
 	const char *who = g ? "Sentinels" : "nodes";
-	char text[200];
+	char text[SENTENCE_BYTES];
 
 	if (!known)
 		snprintf(text, sizeof(text), "no %s is up: these are their last answers", g ? "Sentinel" : "node of the cluster");
 	else if (up != all)
-		snprintf(text, sizeof(text), "%zu of %zu %s up%s", up, all, who, g && up == 1 ? "" : ", and they agree");
+		text_format(text, sizeof(text), "%zu of %zu %s up%s", up, all, who, g && up == 1 ? "" : ", and they agree");
 	else if (g && up == 1)
 		snprintf(text, sizeof(text), "the only Sentinel is up");
 	else
-		snprintf(text, sizeof(text), "all %zu %s agree", up, who);
+		text_format(text, sizeof(text), "all %zu %s agree", up, who);
 	agree_text_add(t, g ? ABOUT_DISSENT : ABOUT_MASTER, g ? g->id : 0, g ? g->master_id : 0,
 		       h == HEALTH_OK ? STYLE_OK : STYLE_WARNING, (int)health_glyph(h), 0, "%s", text);
 }
@@ -335,7 +335,7 @@ static void other_reasons_add(struct agree_view *t, const struct view_context *c
 static void replica_add(struct agree_view *t, const struct view_context *c, const struct group *g,
 			const struct forecast_replica *r, bool is_next)
 {
-	char why[FORECAST_REASONS_BYTES], rank[200] = "";
+	char why[FORECAST_REASONS_BYTES], rank[SENTENCE_BYTES] = "";
 
 	rank_text(r, is_next, rank, sizeof(rank));
 	if (r->passed_over)

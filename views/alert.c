@@ -9,8 +9,7 @@
 #include "headline/ack.h"
 #include "views/header_private.h"
 
-#define NOTICE_LINES 3
-#define NOTICE_ROOM 12 /* rows; with fewer, a notice has one line */
+#define NOTICE_ROOM 12 /* rows; with fewer, a notice has one line, else up to half of them */
 #define HINT_PLAIN 100 /* columns; below, what they are is left out */
 #define HINT_SHORT 72  /* columns; below, the hint is a few words */
 
@@ -41,7 +40,7 @@ void notice_draw(const struct pane *p, const struct view_context *c)
 	/* "UNKNOWN  only a cluster has slots": nobody's health is meant. */
 	bool plain = c->notice_health == HEALTH_OK || c->notice_health == HEALTH_UNKNOWN;
 	enum style_role role = plain ? STYLE_NOTICE : alert_style(c->notice_health);
-	char text[256];
+	char text[SENTENCE_BYTES];
 	struct pane place;
 	int lines;
 
@@ -49,7 +48,7 @@ void notice_draw(const struct pane *p, const struct view_context *c)
 		return;
 	text_format(text, sizeof(text), "%s%s%s", plain ? "" : alert_words[c->notice_health],
 		    plain ? "" : "  ", c->notice);
-	lines = text_wrap_draw(NULL, 0, 1, p->width - 1, p->height < NOTICE_ROOM ? 1 : NOTICE_LINES,
+	lines = text_wrap_draw(NULL, 0, 1, p->width - 1, p->height < NOTICE_ROOM ? 1 : p->height / 2,
 			       role, text);
 	place = pane_sub(p, p->height - lines, 0, lines, p->width);
 	pane_fill(&place, role);
@@ -131,12 +130,12 @@ static enum health hint_text(const struct view_context *c, enum health own, int 
 		key_name(keys->keys[CMD_SCREEN_0][0], name);
 		snprintf(key, sizeof(key), columns < HINT_SHORT ? " (%s)" : " (press %s)", name);
 	}
-	snprintf(out, size, " +%zu%s %s%s ", counts[worst],
-		 columns < HINT_SHORT   ? ""
-		 : columns < HINT_PLAIN ? (counts[worst] == 1 ? " other" : " others")
-		 : counts[worst] == 1   ? " other deployment"
-					: " other deployments",
-		 words[worst], key);
+	text_format(out, size, " +%zu%s %s%s ", counts[worst],
+		    columns < HINT_SHORT   ? ""
+		    : columns < HINT_PLAIN ? (counts[worst] == 1 ? " other" : " others")
+		    : counts[worst] == 1   ? " other deployment"
+					   : " other deployments",
+		    words[worst], key);
 	return worst;
 }
 

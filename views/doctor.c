@@ -46,7 +46,7 @@ static void doctor_done(struct view *v)
 	struct doctor *d = doctor_of(v);
 
 	free(d->found);
-	free(d->domains);
+	domains_free(d->domains, d->domain_count);
 	free(d->shown_domains);
 }
 
@@ -75,24 +75,24 @@ static bool matches(const struct view *v, const struct finding *f)
 {
 	char text[FINDING_TEXT_BYTES + FINDING_SUBJECT_BYTES + 400];
 
-	snprintf(text, sizeof(text), "%s %s %s %s %s", finding_severity_name(f->rule->severity),
-		 f->rule->id, f->subject, f->rule->what, f->text);
+	text_format(text, sizeof(text), "%s %s %s %s %s", finding_severity_name(f->rule->severity),
+		    f->rule->id, f->subject, f->rule->what, f->text);
 	return view_matches(v, text);
 }
 
 static bool domain_matches(const struct view *v, const struct domain *d)
 {
-	char text[900], loss[600];
+	char text[SENTENCE_BYTES], loss[SENTENCE_BYTES];
 
 	domain_text(d, loss, sizeof(loss));
-	snprintf(text, sizeof(text), "%s %s %s", d->is_zone ? "zone" : "host", d->name, loss);
+	text_format(text, sizeof(text), "%s %s %s", d->is_zone ? "zone" : "host", d->name, loss);
 	return view_matches(v, text);
 }
 
 /* Of a single host the findings say it all. A zone's row has a key of its own beside that of a host of this name. */
 static void add_domains(struct doctor *d, const struct view_context *c, const struct deployment *of)
 {
-	free(d->domains);
+	domains_free(d->domains, d->domain_count);
 	free(d->shown_domains);
 	d->domains = NULL;
 	d->domain_count = of ? domains_of(c->model, of, c->now_ms, &d->domains) : 0;

@@ -65,7 +65,7 @@ void event_seen_by(const struct event *e, const struct view_context *c, bool bri
 	bool alone = kind->origin == ORIGIN_OWN || kind->merge_window_ms == 0;
 
 	if (e->source_total == 0 || (e->source_total == 1 && alone)) {
-		snprintf(out, size, "%s", e->source_count > 0 ? e->sources[0].addr : "redoubt");
+		text_format(out, size, "%s", e->source_count > 0 ? e->sources[0].addr : "redoubt");
 		return;
 	}
 	/* Nodes of a cluster are asked in turn: how long that took tells nothing. */
@@ -86,7 +86,7 @@ static void words_of(const struct drawing *d, const struct event *e, char *out)
 	short_names_use(&d->names, words);
 	if (d->names_master && e->group_id != 0 && e->subject[0] &&
 	    strcmp(e->subject, e->addr) != 0)
-		text_format(out, EVENT_WORDS_BYTES, "%.60s: %s", e->subject, words);
+		text_format(out, EVENT_WORDS_BYTES, "%s: %s", e->subject, words);
 	else
 		text_format(out, EVENT_WORDS_BYTES, "%s", words);
 }
@@ -127,7 +127,7 @@ static void paint_severity(void *owner, size_t row, const struct pane *cell)
 static void paint_rest(const struct drawing *d, const struct pane *cell, int room)
 {
 	const char *name = d->event->name;
-	char text[512], seen[300];
+	char text[SENTENCE_BYTES], seen[SENTENCE_BYTES];
 
 	for (int form = 0; form < 3; form++) {
 		seen_text(d, d->event, form > 0, seen, sizeof(seen));
@@ -195,7 +195,7 @@ static int at_most(int value, int most)
 static void measure(struct drawing *d, size_t first, size_t last, int width)
 {
 	int name = 0, seen[2] = {0};
-	char text[300];
+	char text[SENTENCE_BYTES];
 
 	for (size_t i = first; i < last; i++) {
 		const struct event *e = event_by_seq(model_events(d->context->model), d->seqs[i]);

@@ -68,18 +68,20 @@ void events_view_seen(struct view *v)
 static bool event_passes(const struct events *ev, const struct view_context *c,
 			 const struct event *e)
 {
-	char text[1024 + EVENT_WORDS_BYTES], words[EVENT_WORDS_BYTES];
-	size_t len;
+	char words[EVENT_WORDS_BYTES];
+	struct buf text = BUF_INIT;
+	bool passes;
 
 	if (!ev->filter[0])
 		return true;
 	event_words(c->model, e, words);
-	len = (size_t)snprintf(text, sizeof(text), "%.64s %.128s %.96s %.300s %s %s", e->name,
-			       e->subject, e->addr, e->detail, severity_name(e->severity), words);
-	for (size_t i = 0; i < e->source_count && len + 70 < sizeof(text); i++)
-		len +=
-		    (size_t)snprintf(text + len, sizeof(text) - len, " %.63s", e->sources[i].addr);
-	return view_matches(&ev->view, text);
+	buf_addf(&text, "%s %s %s %s %s %s", e->name, e->subject, e->addr, e->detail, severity_name(e->severity),
+		 words);
+	for (size_t i = 0; i < e->source_count; i++)
+		buf_addf(&text, " %s", e->sources[i].addr);
+	passes = view_matches(&ev->view, buf_str(&text));
+	buf_free(&text);
+	return passes;
 }
 
 static void seq_add(struct seq_list *l, uint64_t seq)
@@ -217,8 +219,8 @@ static void draw_details(const struct pane *p, const struct event *e, const stru
 		return;
 	event_words(c->model, e, text);
 	y = detail_line(p, y, "what", severity_style(e->severity), text);
-	snprintf(text, sizeof(text), "%s  %s: %s", e->name, severity_name(e->severity),
-		 event_kind_info(e->kind)->help);
+	text_format(text, sizeof(text), "%s  %s: %s", e->name, severity_name(e->severity),
+		    event_kind_info(e->kind)->help);
 	y = detail_line(p, y, "event", STYLE_TEXT, text);
 	y = detail_line(p, y, "time", STYLE_TEXT, clock_format_iso(e->wall_ms, stamp));
 	text_format(text, sizeof(text), "%s%s%s", e->subject,
@@ -300,7 +302,7 @@ static void events_draw(struct view *v, const struct view_context *c, const stru
 	struct events *ev = events_of(v);
 	const struct event_log *log = model_events(c->model);
 	struct pane in, details;
-	char title[160];
+	char title[SENTENCE_BYTES];
 	size_t below;
 
 	say_title(ev, c, p, title, sizeof(title));

@@ -86,11 +86,11 @@ static void row_fill(struct failover_row *row, const struct failover_record *r,
 
 static bool row_matches(const struct view *v, const struct failover_row *row)
 {
-	char text[1400];
+	char text[SENTENCE_BYTES];
 
-	snprintf(text, sizeof(text), "%s %s %s %s %s %s %s %s", row->deployment, row->name,
-		 row->old_master, row->new_master, row->leader, row->cause_words,
-		 row->operator_name, row->outcome);
+	text_format(text, sizeof(text), "%s %s %s %s %s %s %s %s", row->deployment, row->name,
+		    row->old_master, row->new_master, row->leader, row->cause_words,
+		    row->operator_name, row->outcome);
 	return view_matches(v, text);
 }
 

@@ -133,8 +133,8 @@ static void put_outage(const struct failover_row *row, char *out)
 	if (row->unwritable_ms == 0)
 		snprintf(out, UNITS_BYTES, "none");
 	else if (row->unwritable_ms != FACT_UNKNOWN)
-		snprintf(out, UNITS_BYTES, "%s%.20s", row->unwritable_is_limit ? "<" : "",
-			 units_duration(row->unwritable_ms, text));
+		text_format(out, UNITS_BYTES, "%s%s", row->unwritable_is_limit ? "<" : "",
+			    units_duration(row->unwritable_ms, text));
 	else
 		snprintf(out, UNITS_BYTES, "?");
 }

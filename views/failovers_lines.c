@@ -96,23 +96,23 @@ static void outage_text(const struct filling *w, char *out, size_t size)
 	if (r->waited_ms == 0)
 		snprintf(out, size, "no write had to wait");
 	else if (r->waited_ms != FACT_UNKNOWN)
-		snprintf(out, size, "writes waited %s (%lld ms)", units_duration(ms, text),
-			 (long long)ms);
+		text_format(out, size, "writes waited %s (%lld ms)", units_duration(ms, text),
+			    (long long)ms);
 	else if (failover_may_have_waited(r))
-		snprintf(out, size, "no master for up to %s, writes may have waited longer",
-			 units_duration(ms, text));
+		text_format(out, size, "no master for up to %s, writes may have waited longer",
+			    units_duration(ms, text));
 	else if (ms != FACT_UNKNOWN && failover_unwritable_is_limit(r))
-		snprintf(out, size, "no writable master for at most %s (%lld ms)", units_duration(ms, text),
-			 (long long)ms);
+		text_format(out, size, "no writable master for at most %s (%lld ms)", units_duration(ms, text),
+			    (long long)ms);
 	else if (failover_old_answered(r))
 		snprintf(out, size, "the old master answered all the time%s",
 			 ms == FACT_UNKNOWN ? ", but writes may have waited" : "");
 	else if (ms != FACT_UNKNOWN)
-		snprintf(out, size, "no writable master for %s (%lld ms)", units_duration(ms, text),
-			 (long long)ms);
+		text_format(out, size, "no writable master for %s (%lld ms)", units_duration(ms, text),
+			    (long long)ms);
 	else if (!r->over && r->step_ms[STEP_LAST_REPLY] != 0)
-		snprintf(out, size, "no writable master for %s, still none",
-			 units_duration(w->c->now_ms - r->step_ms[STEP_LAST_REPLY], text));
+		text_format(out, size, "no writable master for %s, still none",
+			    units_duration(w->c->now_ms - r->step_ms[STEP_LAST_REPLY], text));
 	else if (r->over && r->step_ms[STEP_ABORTED] != 0 && r->step_ms[STEP_LOST] == 0)
 		snprintf(out, size, "the old master stayed up");
 	else
@@ -147,7 +147,7 @@ static void add_rivals(struct filling *w)
 static void add_summary(struct filling *w)
 {
 	const struct failover_record *r = w->r;
-	char wall[CLOCK_ISO_BYTES], text[FAILOVER_OUTCOME_BYTES], cause[160], leader[160];
+	char wall[CLOCK_ISO_BYTES], text[FAILOVER_OUTCOME_BYTES], cause[SENTENCE_BYTES], leader[SENTENCE_BYTES];
 	char took[UNITS_BYTES];
 	int64_t end_ms = r->over ? failover_end_ms(r) : w->c->now_ms;
 	enum style_role style = !r->over		     ? STYLE_WARNING
@@ -254,8 +254,8 @@ static void add_spans(struct filling *w)
 		add_bar(w, STYLE_CRITICAL, "two masters", master_ms, master_ms + two_ms);
 		if (r->stray_bytes != FACT_UNKNOWN && r->stray_bytes > 0 && !failover_discarded(w->c->model, r) &&
 		    (!kept || kept->facts.state != KEPT_NOTHING)) {
-			snprintf(words, sizeof(words), "%s written to the old master meanwhile %s",
-				 units_bytes(r->stray_bytes, text), kept_fate(kept));
+			text_format(words, sizeof(words), "%s written to the old master meanwhile %s",
+				    units_bytes(r->stray_bytes, text), kept_fate(kept));
 			add(w, LINE_TEXT, is_lost ? STYLE_CRITICAL : STYLE_STRONG, words);
 		}
 	}

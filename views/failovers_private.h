@@ -5,7 +5,7 @@
 #include "episodes/failovers.h"
 #include "views/parts.h"
 
-#define FAILOVER_OUTCOME_BYTES 200
+#define FAILOVER_OUTCOME_BYTES WITH_ADDRESSES(2, 200)
 /* Words of the summary, each step, the spans, the Sentinels and the replicas with their titles. */
 #define FAILOVER_LINES_MAX                                                                         \
 	(12 + STEP_COUNT + 4 + 3 + 2 + FAILOVER_OBSERVERS_MAX + 2 + FAILOVER_REPLICAS_MAX + 1)
@@ -27,8 +27,8 @@ struct failover_row {
 	int64_t last_step_ms;         /* of one that runs */
 	const char *last_step;
 	char deployment[NAME_BYTES], name[NAME_BYTES], operator_name[FAILOVER_OPERATOR_BYTES];
-	char old_master[FAILOVER_ADDR_BYTES], new_master[FAILOVER_ADDR_BYTES];
-	char leader[FAILOVER_ADDR_BYTES], outcome[FAILOVER_OUTCOME_BYTES];
+	char old_master[ENDPOINT_TEXT_BYTES], new_master[ENDPOINT_TEXT_BYTES];
+	char leader[ENDPOINT_TEXT_BYTES], outcome[FAILOVER_OUTCOME_BYTES];
 };
 
 enum failover_line_kind {

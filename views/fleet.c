@@ -2,7 +2,6 @@
  * out in rebuild, in one pass over the members of each, so that a frozen fleet stays of its moment. */
 #include "config.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -128,7 +127,7 @@ static void row_fill(struct fleet_row *row, const struct view_context *c,
 	row->health = verdict.health;
 	row->since_ms = h.since_ms;
 	row->kind = d->kind;
-	snprintf(row->name, sizeof(row->name), "%s", d->name);
+	text_format(row->name, sizeof(row->name), "%s", d->name);
 	if (c->settings) {
 		struct view_settings settings = c->settings(c->settings_owner, d->id);
 
@@ -249,11 +248,11 @@ static void events_find(struct fleet *f, const struct view_context *c)
 
 static bool row_matches(const struct view *v, const struct fleet_row *row)
 {
-	char text[800];
+	char text[SENTENCE_BYTES];
 
-	snprintf(text, sizeof(text), "%s %s %s %s %s %s", row->name, row->badge,
-		 row->read_only ? "read-only" : "", deployment_kind_name(row->kind),
-		 health_name(row->health), row->verdict);
+	text_format(text, sizeof(text), "%s %s %s %s %s %s", row->name, row->badge,
+		    row->read_only ? "read-only" : "", deployment_kind_name(row->kind),
+		    health_name(row->health), row->verdict);
 	return view_matches(v, text);
 }
 

@@ -211,7 +211,7 @@ static void put_cell(void *owner, size_t row, size_t column, struct table_cell *
 		put_health(r, d->context->now_ms, out->text);
 	} else if (column == COL_NAME) {
 		out->role = r->id == d->context->deployment_id ? STYLE_TITLE : STYLE_STRONG;
-		snprintf(out->text, sizeof(out->text), "%s", r->name);
+		text_format(out->text, sizeof(out->text), "%s", r->name);
 	} else if (column == COL_VERDICT) {
 		snprintf(out->text, sizeof(out->text), "%s", verdict_of(r, &out->role));
 	} else {
@@ -302,7 +302,7 @@ static void draw_details(const struct pane *p, const struct fleet_row *row,
 			 const struct view_context *c)
 {
 	char word[UNITS_BYTES], kind[UNITS_BYTES], groups[UNITS_BYTES], nodes[UNITS_BYTES];
-	char watch[UNITS_BYTES] = "", text[600];
+	char watch[UNITS_BYTES] = "", text[SENTENCE_BYTES];
 	int y = 0;
 
 	for (int x = 0; p->height > 2 && x < p->width; x++) {
@@ -318,9 +318,9 @@ static void draw_details(const struct pane *p, const struct fleet_row *row,
 			 row->sentinels);
 	else if (row->slots_known)
 		snprintf(watch, sizeof(watch), ", %zu slots served", row->slots);
-	snprintf(text, sizeof(text), "%s: %s; %s, %s masters ok, %s nodes up%s%s%s%s", word,
-		 row->verdict[0] ? row->verdict : "all well", kind, groups, nodes, watch,
-		 row->read_only ? "; read-only" : "", row->badge[0] ? "; " : "", row->badge);
+	text_format(text, sizeof(text), "%s: %s; %s, %s masters ok, %s nodes up%s%s%s%s", word,
+		    row->verdict[0] ? row->verdict : "all well", kind, groups, nodes, watch,
+		    row->read_only ? "; read-only" : "", row->badge[0] ? "; " : "", row->badge);
 	text_wrap_draw(p, y, 0, p->width, p->height - y, health_style(row->health), text);
 }
 

@@ -16,7 +16,7 @@ struct fleet_row {
 	bool slots_known, has_replicas;
 	int64_t lag_bytes; /* the worst that is known */
 	int64_t event_ms;  /* its latest; 0 none */
-	char verdict[360];
+	char verdict[SENTENCE_BYTES];
 };
 
 enum fleet_sort {

@@ -119,8 +119,8 @@ static size_t parts_of_time(const struct view_context *c, const struct member_co
 	char text[PART_BYTES], wall[CLOCK_ISO_BYTES];
 
 	if (c->past)
-		snprintf(part_add(parts, &count, 10, STYLE_BADGE)->text, PART_BYTES, " PAST %s ",
-			 clock_format_hms(c->shown_wall_ms, wall));
+		text_format(part_add(parts, &count, 10, STYLE_BADGE)->text, PART_BYTES, " PAST %s ",
+			    clock_format_hms(c->shown_wall_ms, wall));
 	else if (c->frozen)
 		frozen_text(c, part_add(parts, &count, 10, STYLE_BADGE)->text);
 	else if (!c->replay && stale_text(c, n, text))
@@ -374,9 +374,9 @@ static int tab_text(const struct tab *tab, enum tab_form form, char *out, size_t
 	if (form == TAB_KEYS) /* which alone still say what the keys are */
 		snprintf(out, size, " %c ", tab->key);
 	else if (form == TAB_DENSE)
-		snprintf(out, size, " %c %s", tab->key, tab->short_name);
+		text_format(out, size, " %c %s", tab->key, tab->short_name);
 	else
-		snprintf(out, size, " %c %s ", tab->key, form == TAB_NAMES ? tab->name : tab->short_name);
+		text_format(out, size, " %c %s ", tab->key, form == TAB_NAMES ? tab->name : tab->short_name);
 	return text_width(out);
 }
 

@@ -127,7 +127,7 @@ static void keys_add(struct help_page *h, const struct view_context *c)
 		keymap_keys_text(c->keys ? c->keys : keymap_builtin(), b->command, e.key,
 				 sizeof(e.key));
 		if (!e.key[0])
-			snprintf(e.key, sizeof(e.key), ":%s", b->name);
+			text_format(e.key, sizeof(e.key), ":%s", b->name);
 		entry_add(h, &e);
 	}
 }
@@ -144,8 +144,8 @@ static void typed_add(struct help_page *h, const struct view_context *c)
 			heading_add(h, "Commands");
 		if (t.use == (c->replay ? KEYS_LIVE : KEYS_REPLAY))
 			continue;
-		snprintf(e.key, sizeof(e.key), ":%s%s%s", t.name, t.argument[0] ? " " : "",
-			 t.argument);
+		text_format(e.key, sizeof(e.key), ":%s%s%s", t.name, t.argument[0] ? " " : "",
+			    t.argument);
 		entry_add(h, &e);
 	}
 }

@@ -193,7 +193,7 @@ const char *keymap_hint(const struct keymap *m, enum command command, char out[K
 	uint32_t key = (m ? m : keymap_builtin())->keys[command][0];
 
 	if (key == KEYC_NONE)
-		snprintf(out, KEYMAP_HINT_BYTES, ":%s", key_binding_of(command)->name);
+		text_format(out, KEYMAP_HINT_BYTES, ":%s", key_binding_of(command)->name);
 	else
 		key_name(key, out);
 	return out;

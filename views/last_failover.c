@@ -23,7 +23,8 @@ struct last_failover {
 	struct view view;
 	bool known, over;
 	enum health health;
-	char title[160], outcome[160], led[160], unwritable[80], lost[80], started[FAILOVER_STARTER_BYTES];
+	char title[WITH_ADDRESSES(1, 160)], outcome[WITH_ADDRESSES(2, 160)], led[WITH_ADDRESSES(1, 160)];
+	char unwritable[80], lost[80], started[FAILOVER_STARTER_BYTES];
 	struct step_line steps[STEP_COUNT];
 	size_t count;
 };

@@ -410,7 +410,7 @@ static void write_title(struct causes_pane *pane, const struct subject *s)
 	bool has_begin = s->causes.count > 0 && s->causes.items[0].since_ms != 0;
 	char since[UNITS_BYTES];
 
-	text_format(pane->title, sizeof(pane->title), "%.60s%s%s%s%s", has_name ? g->name : "",
+	text_format(pane->title, sizeof(pane->title), "%s%s%s%s%s", has_name ? g->name : "",
 		    has_name ? " " : "", s->name, has_begin ? "  since " : "",
 		    has_begin ? load_clock(s->c, s->causes.items[0].since_ms, since) : "");
 }

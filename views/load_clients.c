@@ -145,8 +145,8 @@ static void add_connections(struct load_table *t, const struct clients *list, si
 		put_seconds(row, AGE, all[i].age_s);
 		put_counts(row, all[i].unread_bytes, all[i].commands, all[i].sent_bytes);
 	}
-	text_format(t->extra, sizeof(t->extra), "%.40s: %zu of %lld connected",
-		    application_label(a), count, (long long)a->count);
+	text_format(t->extra, sizeof(t->extra), "%s: %zu of %lld connected", application_label(a),
+		    count, (long long)a->count);
 	text_format(t->empty, sizeof(t->empty),
 		    "its connections were not kept: there are too many");
 }

@@ -30,7 +30,7 @@ struct speech load_speech(const struct view_context *c, struct short_names *name
 struct selection load_selection(const struct view_context *c);
 
 /* --- load_lines.c --- */
-#define LOAD_LINE_BYTES  400
+#define LOAD_LINE_BYTES  WITH_ADDRESSES(3, 400)
 #define LOAD_LINE_VALUES 60
 
 struct load_line {
@@ -64,7 +64,7 @@ void load_lines_draw(const struct load_lines *lines, const struct pane *p, int t
 
 /* --- load_table.c --- */
 #define LOAD_COLUMNS_MAX 10
-#define LOAD_CELL_BYTES  96
+#define LOAD_CELL_BYTES  WITH_ADDRESSES(1, 96)
 
 struct load_cell {
 	char text[LOAD_CELL_BYTES];

@@ -4,7 +4,6 @@
 
 #include "model/menu_items.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "base/text.h"
@@ -13,7 +12,7 @@
 #define MENU_WIDTH         100
 #define LABEL_MAX          26
 #define MENU_COMMAND_LINES 8
-#define DETAIL_LINES       5 /* help, whom it goes to, and up to three of why not */
+#define DETAIL_LINES       5 /* at least: help, and whom it goes to or why not */
 
 static int label_columns(const struct menu *menu, int width)
 {
@@ -57,13 +56,36 @@ static int command_lines(const struct menu *menu, int width)
 	return most;
 }
 
+/* Returns the sentence below an entry: why it is blocked, or whom it goes to; "" if there is neither. */
+static const char *note_text(const struct menu_entry *e, char *out, size_t size)
+{
+	if (e->blocked[0] != '\0')
+		text_format(out, size, "Not now: %s", e->blocked);
+	else
+		text_format(out, size, "%s%s", e->target[0] != '\0' ? "Goes to " : "", e->target);
+	return out;
+}
+
+/* Lines that the details want below the command, for the entry with the longest note. */
+static int note_lines(const struct menu *menu, int width, int height)
+{
+	char text[sizeof(menu->entries[0].blocked) + 32];
+	int most = DETAIL_LINES;
+	for (size_t i = 0; i < menu->count; i++) {
+		int lines = 1 + text_wrap_draw(NULL, 0, 0, width, height, STYLE_DIALOG,
+					       note_text(&menu->entries[i], text, sizeof(text)));
+		most = lines > most ? lines : most;
+	}
+	return most;
+}
+
 /* Lines for the selected entry below the others, of a dialog of so many. */
-static int detail_lines(const struct menu *menu, int height, int commands)
+static int detail_lines(const struct menu *menu, int height, int commands, int notes)
 {
 	int rest = height - 2 - (int)menu->count, least = commands > 0 ? commands + 1 : 2;
 	if (height < 6 && commands == 0)
 		return height > 2 ? 1 : 0;
-	int detail = rest < DETAIL_LINES + commands ? rest : DETAIL_LINES + commands;
+	int detail = rest < notes + commands ? rest : notes + commands;
 	detail = detail > least ? detail : least;
 	return detail < height - 1 ? detail : height - 1;
 }
@@ -75,12 +97,11 @@ static void detail_draw(const struct pane *p, const struct menu_entry *e, bool i
 	int y = 0;
 	if (is_cut)
 		y = text_wrap_draw(p, 0, 0, p->width, p->height, STYLE_STRONG, e->command);
+	note_text(e, text, sizeof(text));
 	if (e->blocked[0] != '\0') {
-		snprintf(text, sizeof(text), "Not now: %s", e->blocked);
 		y += text_wrap_draw(p, y, 0, p->width, p->height - y - (p->height - y > 2), STYLE_WARNING,
 				    text);
 	} else if (e->target[0] != '\0' && p->height - y > 1) {
-		snprintf(text, sizeof(text), "Goes to %s", e->target);
 		y += text_wrap_draw(p, y, 0, p->width, p->height - y - 1, STYLE_DIALOG, text);
 	}
 	if (y < p->height)
@@ -90,8 +111,9 @@ static void detail_draw(const struct pane *p, const struct menu_entry *e, bool i
 void menu_draw(const struct pane *p, struct menu *menu)
 {
 	int width = p->width < MENU_WIDTH + 4 ? p->width : MENU_WIDTH;
-	int commands = command_lines(menu, view_is_framed(p->height, width) ? width - 2 : width);
-	int wanted = (int)menu->count + DETAIL_LINES + commands + 4; /* frame, a blank line, the line of keys */
+	int columns = view_is_framed(p->height, width) ? width - 2 : width;
+	int commands = command_lines(menu, columns), notes = note_lines(menu, columns, p->height);
+	int wanted = (int)menu->count + notes + commands + 4; /* frame, a blank line, the line of keys */
 	int height = wanted < p->height ? wanted : p->height;
 	struct pane dialog = pane_sub(p, (p->height - height) / 2, (p->width - width) / 2, height, width);
 	struct pane in = dialog;
@@ -100,7 +122,7 @@ void menu_draw(const struct pane *p, struct menu *menu)
 		in = pane_box(&dialog, menu->title, true);
 	if (in.height < 1 || menu->count == 0)
 		return;
-	int detail = detail_lines(menu, in.height, commands);
+	int detail = detail_lines(menu, in.height, commands, notes);
 	int keys = in.height - detail > 1 && in.height > 3 ? 1 : 0, rows = in.height - detail - keys;
 	rows = rows < (int)menu->count ? rows : (int)menu->count;
 	rows = rows < 1 ? 1 : rows;

@@ -15,6 +15,7 @@
 #include "tui/graph.h"
 #include "views/node_private.h"
 
+#define WRAPPED_MAX 40 /* lines of one text: enough for the longest addresses */
 #define TWO_COLUMNS   72 /* facts beside graphs */
 #define TWO_COLUMNS_BRIEF 100 /* few lines: words go before graphs */
 #define FACTS_LEAST   36
@@ -58,10 +59,10 @@ static void fill_summary(struct node_view *s, const struct node *n)
 {
 	bool said = n->info_at_ms != 0;
 
-	snprintf(s->summary, sizeof(s->summary), "%s %s%s",
-		 said && n->info.valkey ? "Valkey" : "Redis",
-		 said && n->info.version[0] ? n->info.version : "?",
-		 s->facts.own_stale ? " (when it last answered)" : "");
+	text_format(s->summary, sizeof(s->summary), "%s %s%s",
+		    said && n->info.valkey ? "Valkey" : "Redis",
+		    said && n->info.version[0] ? n->info.version : "?",
+		    s->facts.own_stale ? " (when it last answered)" : "");
 }
 
 /* Beside other panes there is room for a few lines. */
@@ -319,7 +320,7 @@ static int draw_facts(const struct pane *p, int y, int width, const struct node_
 			at++;
 			continue;
 		}
-		used = text_wrap_draw(p, at, label, width - label, 6, item->role, item->text);
+		used = text_wrap_draw(p, at, label, width - label, WRAPPED_MAX, item->role, item->text);
 		at += used > 0 ? used : 1;
 	}
 	return at - y;
@@ -345,7 +346,7 @@ static int draw_head(const struct pane *p, int y, const struct node_view *s, int
 	}
 	if (one_line)
 		return 2;
-	lines = text_wrap_draw(p, y + 1, 2, width - 2, 4, health_style(f->health), f->state);
+	lines = text_wrap_draw(p, y + 1, 2, width - 2, WRAPPED_MAX, health_style(f->health), f->state);
 	return 2 + lines;
 }
 

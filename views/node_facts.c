@@ -169,7 +169,7 @@ static void add_identity(struct node_facts *f, const struct view_context *c, con
 
 	facts_section(f, "Identity");
 	if (endpoint_is_set(&n->dial))
-		facts_add(f, "reached at", STYLE_TEXT, "%.200s", endpoint_format(&n->dial, text));
+		facts_add(f, "reached at", STYLE_TEXT, "%s", endpoint_format(&n->dial, text));
 	if (said && n->info.version[0])
 		facts_add(f, "version", facts_own_role(f), "%s %s",
 			  n->info.valkey ? "Valkey" : "Redis", n->info.version);
@@ -185,7 +185,7 @@ static void add_identity(struct node_facts *f, const struct view_context *c, con
 	if (d && d->kind == KIND_CLUSTER)
 		facts_add_id(f, "cluster id", n->cluster_id);
 	if (g && d)
-		facts_add(f, d->kind == KIND_CLUSTER ? "shard of" : "group", STYLE_TEXT, "%.120s",
+		facts_add(f, d->kind == KIND_CLUSTER ? "shard of" : "group", STYLE_TEXT, "%s",
 			  g->name);
 	facts_add(f, "known", STYLE_TEXT, "%s",
 		  n->is_target ? "as a target" : "reported by other members");
@@ -205,7 +205,7 @@ static void add_link_line(struct node_facts *f, const struct view_context *c, co
 		facts_calm_age(c, l->since_ms, since);
 	else
 		facts_age(c, l->lost_ms != 0 ? l->lost_ms : l->since_ms, since);
-	facts_add(f, label, up ? STYLE_TEXT : STYLE_WARNING, "%s %s%s%.120s",
+	facts_add(f, label, up ? STYLE_TEXT : STYLE_WARNING, "%s %s%s%s",
 		  link_state_name(l->state), since, l->reason[0] ? ": " : "", l->reason);
 }
 
@@ -250,7 +250,7 @@ static void add_refusals(struct node_facts *f, const struct view_context *c, con
 	for (size_t i = 0; i < n->refusal_count && i < FACTS_LISTED_MAX; i++) {
 		const struct refusal *r = &n->refusals[i];
 
-		facts_add(f, question_name(r->question), STYLE_WARNING, "%s%s%.150s (%s ago)",
+		facts_add(f, question_name(r->question), STYLE_WARNING, "%s%s%s (%s ago)",
 			  r->arg, r->arg[0] ? ": " : "", r->text, facts_age(c, r->at_ms, since));
 	}
 	if (n->refusal_count > FACTS_LISTED_MAX)
@@ -268,7 +268,7 @@ static void fill_state(struct node_facts *f, const struct view_context *c, const
 	f->role = row.role;
 	f->own_stale = row.stale || (n->info_at_ms != 0 && n->link.state != LINK_UP);
 	text_format(f->state, sizeof(f->state), "%s", row.state);
-	snprintf(f->headline, sizeof(f->headline), "%.60s", endpoint_format(&n->addr, addr));
+	text_format(f->headline, sizeof(f->headline), "%s", endpoint_format(&n->addr, addr));
 }
 
 void node_facts_build(struct node_facts *f, const struct view_context *c, const struct node *n,

@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "base/mem.h"
+#include "base/text.h"
 #include "base/units.h"
 #include "health/readiness.h"
 #include "views/node_private.h"
@@ -54,7 +55,7 @@ static const char *flags_text(const struct flag_name *names, uint32_t flags,
 	for (; names->name; names++) {
 		if (!(flags & names->flag))
 			continue;
-		snprintf(out + len, FACTS_FLAGS_BYTES - len, "%s%s", len ? "," : "", names->name);
+		text_format(out + len, FACTS_FLAGS_BYTES - len, "%s%s", len ? "," : "", names->name);
 		len = strlen(out);
 	}
 	return out[0] ? out : "no flags";
@@ -80,7 +81,7 @@ static void add_said_down(struct node_facts *f, const struct view_context *c, co
 	if (!n->said_down)
 		return;
 	/* No age: since when it is down stands in its state, and others notice later. */
-	facts_add(f, "down", STYLE_CRITICAL, "since %s, first reported by %.100s",
+	facts_add(f, "down", STYLE_CRITICAL, "since %s, first reported by %s",
 		  clock_format_hms(c->shown_wall_ms - (c->now_ms - n->said_down_ms), since),
 		  n->said_down_by ? facts_address(c, n->said_down_by, by) : "its deployment");
 }
@@ -109,7 +110,7 @@ static void add_master_views(struct node_facts *f, const struct view_context *c,
 		flags_text(sentinel_flags, said, flags);
 		facts_ago(c, oldest_ms, old);
 		if (same == 1 && g->view_count > 1)
-			facts_add(f, "Sentinel", facts_sentinel_flags_style(said), "%.80s: %s%s",
+			facts_add(f, "Sentinel", facts_sentinel_flags_style(said), "%s: %s%s",
 				  facts_address(c, g->views[i].sentinel_id, by), flags, old);
 		else
 			facts_add(f, "Sentinels", facts_sentinel_flags_style(said),
@@ -124,7 +125,7 @@ static void add_replica_view(struct node_facts *f, const struct view_context *c,
 	    prio[UNITS_BYTES];
 	const struct listed_facts *s = &v->facts;
 
-	facts_add(f, "Sentinel", facts_sentinel_flags_style(s->flags), "%.80s: %s",
+	facts_add(f, "Sentinel", facts_sentinel_flags_style(s->flags), "%s: %s",
 		  facts_address(c, v->sentinel_id, by),
 		  flags_text(sentinel_flags, s->flags, flags));
 	facts_add(f, "", s->master_link_ok == 0 ? STYLE_WARNING : STYLE_TEXT,
@@ -181,7 +182,7 @@ static void add_promotion(struct node_facts *f, const struct view_context *c, co
 		facts_add(f, "", STYLE_CRITICAL, FORECAST_SECOND_MASTER);
 	if (same > 0)
 		facts_add(f, take > 0 ? "" : "promotion", STYLE_WARNING,
-			  "%zu of %zu would not promote it: %.160s%s", same, asked,
+			  "%zu of %zu would not promote it: %s%s", same, asked,
 			  forecast_reasons(&first, why),
 			  other > 0 ? "; others have other reasons" : "");
 	free(by);
@@ -217,7 +218,7 @@ static void add_peer_views(struct node_facts *f, const struct deployment *d, con
 			continue;
 		shown++;
 		facts_add(f, "peers", facts_sentinel_flags_style(v->facts.flags),
-			  "%.80s: %s, hello %s ago", g->name,
+			  "%s: %s, hello %s ago", g->name,
 			  flags_text(sentinel_flags, v->facts.flags, flags),
 			  v->facts.last_hello_message_ms == FACT_UNKNOWN ? "?"
 			  : v->facts.last_hello_message_ms < HELLO_QUIET_MS
@@ -248,11 +249,11 @@ static void add_cluster_word(struct node_facts *f, const struct view_context *c,
 		  "%s, %s", flags_text(cluster_flags, m->flags, flags),
 		  m->link_connected ? "connected" : "not connected");
 	facts_add(f, "epoch", STYLE_TEXT, "%s", facts_number(m->config_epoch, epoch));
-	facts_add(f, "by", STYLE_TEXT, "%.80s%s", facts_address(c, m->claimed_by, by),
+	facts_add(f, "by", STYLE_TEXT, "%s%s", facts_address(c, m->claimed_by, by),
 		  facts_ago(c, m->at_ms, old));
 	for (size_t i = 0; i < m->claim_count && i < FACTS_LISTED_MAX; i++)
 		facts_add(f, m->claims[i].fail ? "fail" : "fail?",
-			  m->claims[i].fail ? STYLE_CRITICAL : STYLE_WARNING, "by %.80s%s",
+			  m->claims[i].fail ? STYLE_CRITICAL : STYLE_WARNING, "by %s%s",
 			  facts_address(c, m->claims[i].by, by),
 			  facts_ago(c, m->claims[i].at_ms, old));
 	if (m->claim_count > FACTS_LISTED_MAX)
@@ -261,7 +262,7 @@ static void add_cluster_word(struct node_facts *f, const struct view_context *c,
 
 static void add_slots(struct node_facts *f, const struct node *n)
 {
-	char text[160] = "";
+	char text[SENTENCE_BYTES] = "";
 	size_t sum = 0, len = 0, listed = 0;
 
 	if (!n->member || f->role != ROLE_MASTER)
@@ -298,7 +299,7 @@ static void add_masters_word(struct node_facts *f, const struct view_context *c,
 
 		if (!node_is_at(c->model, n, &r->addr))
 			continue;
-		facts_add(f, "its master", STYLE_TEXT, "%.80s: %s, offset %lld%s",
+		facts_add(f, "its master", STYLE_TEXT, "%s: %s, offset %lld%s",
 			  endpoint_format(&master->addr, by), r->state, (long long)r->offset,
 			  facts_ago(c, master->info_at_ms, old));
 		return;

@@ -60,7 +60,7 @@ static void add_replica_facts(struct node_facts *f, const struct view_context *c
 	outlook_of(c->model, n, &lag, &outlook);
 	/* The lag is its master's word as much as its own. */
 	lag_role = lag.current ? facts_own_role(f) : STYLE_STALE;
-	facts_add(f, "follows", facts_own_role(f), "%.200s",
+	facts_add(f, "follows", facts_own_role(f), "%s",
 		  endpoint_is_set(&i->master) ? endpoint_format(&i->master, a) : "?");
 	if (lag.syncing)
 		facts_add(f, "link", STYLE_WARNING, "full resync, %s of %s",
@@ -202,7 +202,7 @@ static void add_watched(struct node_facts *f, const struct view_context *c, cons
 		if (g->view_count == 0 || v == end || watched++ >= FACTS_LISTED_MAX)
 			continue;
 		facts_add(f, "master", facts_sentinel_flags_style(v->facts.flags),
-			  "%.60s at %.60s: %s", g->name, endpoint_format(&v->facts.addr, at),
+			  "%s at %s: %s", g->name, endpoint_format(&v->facts.addr, at),
 			  facts_sentinel_flags(v->facts.flags, flags));
 		facts_add(f, "", STYLE_TEXT, "epoch %s, quorum %s%s",
 			  facts_number(v->facts.config_epoch, a), facts_number(v->facts.quorum, b),

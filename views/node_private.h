@@ -13,14 +13,14 @@ struct node_fact {
 	const char *label; /* NULL: the title of a section */
 	enum style_role role;
 	bool is_id; /* one word: cut rather than wrapped */
-	char text[240];
+	char text[WITH_ADDRESSES(4, 240)];
 };
 
 struct node_facts {
 	struct node_fact *items;
 	size_t count, cap;
-	char headline[80]; /* address and role */
-	char state[260];   /* in words */
+	char headline[WITH_ADDRESSES(1, 80)]; /* address and role */
+	char state[WITH_ADDRESSES(4, 260)]; /* in words */
 	enum health health;
 	enum role role;
 	bool own_stale; /* what it says of itself is old */

@@ -214,12 +214,12 @@ static bool nodes_by(struct view *v, const char *way)
 /* All that is said in words, and the numbers that are on the screen. */
 static bool passes(const struct nodes *t, const struct node_row *row)
 {
-	char text[2048], cell[NODE_CELL_BYTES];
+	char text[2 * SENTENCE_BYTES], cell[NODE_CELL_BYTES];
 	size_t len;
 
-	snprintf(text, sizeof(text), "%s %s %s %s %s %s", row->address, row->group,
-		 row->role == ROLE_UNKNOWN ? "?" : role_name(row->role), row->state, row->version,
-		 row->follows);
+	text_format(text, sizeof(text), "%s %s %s %s %s %s", row->address, row->group,
+		    row->role == ROLE_UNKNOWN ? "?" : role_name(row->role), row->state, row->version,
+		    row->follows);
 	for (size_t i = t->first; i < t->first + t->shown; i++) {
 		len = strlen(text);
 		node_cell_text(row, t->columns[i], cell);
@@ -491,7 +491,7 @@ static void frame_words(const struct nodes *t, const struct screen *s, char *out
 		snprintf(out, size, "%zu of %zu nodes", t->matching, t->total);
 	len = strlen(out);
 	if (t->groups > 0)
-		snprintf(out + len, size - len, " by %s", nodes_ways[t->folds.by]);
+		text_format(out + len, size - len, " by %s", nodes_ways[t->folds.by]);
 	for (size_t i = t->first; i < t->first + t->shown; i++)
 		seen |= t->columns[i] == t->sorted;
 	len = strlen(out);
@@ -511,7 +511,7 @@ static void nodes_draw(struct view *v, const struct view_context *c, const struc
 	struct nodes *t = nodes_of(v);
 	struct drawing d = {.t = t, .context = c};
 	int frame = view_is_framed(p->height, p->width) ? 2 : 0;
-	char extra[150];
+	char extra[SENTENCE_BYTES];
 	struct pane in;
 
 	lay_out(&d, p->height - frame, p->width - frame);

@@ -325,8 +325,8 @@ void node_row_begin(struct node_row *row, const struct view_context *c, const st
 	row->id = n->id;
 	row->group_id = g ? g->id : 0;
 	row->judged = row->filled = row->is_fold = false;
-	snprintf(row->address, sizeof(row->address), "%.79s", endpoint_format(&n->addr, addr));
-	snprintf(row->group, sizeof(row->group), "%.79s", g ? g->name : "");
+	text_format(row->address, sizeof(row->address), "%s", endpoint_format(&n->addr, addr));
+	text_format(row->group, sizeof(row->group), "%s", g ? g->name : "");
 }
 
 /* How it is, in the words of the topology: two screens must not say different things. */
@@ -360,8 +360,8 @@ void node_row_fill(struct node_row *row, const struct view_context *c)
 	node_row_judge(row, c);
 	row->follows[0] = '\0';
 	if (n->info_at_ms != 0 && n->info.role == ROLE_REPLICA)
-		snprintf(row->follows, sizeof(row->follows), "%.79s",
-			 endpoint_format(&n->info.master, addr));
+		text_format(row->follows, sizeof(row->follows), "%s",
+			    endpoint_format(&n->info.master, addr));
 	memcpy(row->run_id, n->run_id, sizeof(row->run_id));
 	for (int i = 0; i < COLUMN_COUNT; i++)
 		if (node_columns[i].has_value && i != COLUMN_STATE)

@@ -7,6 +7,7 @@
 
 #include "base/mem.h"
 #include "base/port.h"
+#include "base/text.h"
 #include "base/units.h"
 #include "readiness/domains.h"
 #include "views/nodes_private.h"
@@ -63,11 +64,11 @@ static void place(struct placed *p, enum nodes_by by, const struct view_context 
 	p->down = is_down(n) && lead.health >= HEALTH_WARNING;
 	p->since_ms = lead.since_ms;
 	if (zone)
-		snprintf(p->name, sizeof(p->name), "%s", zone->name);
+		text_format(p->name, sizeof(p->name), "%s", zone->name);
 	else if (by == NODES_BY_ZONE)
 		neighbours(n->addr.host, p->name);
 	else if (by == NODES_BY_HOST)
-		snprintf(p->name, sizeof(p->name), "%s", n->addr.host);
+		text_format(p->name, sizeof(p->name), "%s", n->addr.host);
 	else
 		snprintf(p->name, sizeof(p->name), "%s", health_name(lead.health));
 }
@@ -151,7 +152,7 @@ static void begin_row(struct node_row *row, enum nodes_by by, const char *name)
 {
 	*row = (struct node_row){
 	    .id = id_of(by, name), .judged = true, .filled = true, .is_fold = true};
-	snprintf(row->address, sizeof(row->address), "%.77s", name);
+	text_format(row->address, sizeof(row->address), "%s", name);
 	for (int i = 0; i < COLUMN_COUNT; i++)
 		row->values[i] = VALUE_NONE;
 }

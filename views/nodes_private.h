@@ -19,8 +19,8 @@ struct node_row {
 	bool stale, odd_role;
 	enum health health;
 	enum role role;
-	char address[80], group[80], follows[80];
-	char state[160];
+	char address[ENDPOINT_TEXT_BYTES], group[NAME_BYTES], follows[ENDPOINT_TEXT_BYTES];
+	char state[WITH_ADDRESSES(2, 160)];
 	char version[24], run_id[ID_BYTES];
 	int64_t values[COLUMN_COUNT];
 };

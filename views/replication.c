@@ -78,7 +78,7 @@ static void note_add(struct replication *r, const struct view_context *c)
 {
 	size_t of = r->count - 1;
 	struct repl_row *row;
-	char words[300];
+	char words[SENTENCE_BYTES];
 
 	replication_fill_row(&r->rows[of], c);
 	if (r->rows[of].bar_means_nothing) /* the message stands where the bar would */
@@ -92,7 +92,7 @@ static void note_add(struct replication *r, const struct view_context *c)
 	row->group_id = r->rows[of].group_id;
 	row->node_id = r->rows[of].node_id;
 	row->health = r->rows[of].health;
-	snprintf(row->message, sizeof(row->message), "%.159s", words);
+	text_format(row->message, sizeof(row->message), "%s", words);
 }
 
 /* Nothing below a heading would leave open whether there is nothing, or nothing known. */
@@ -116,7 +116,7 @@ static void replica_add(struct replication *r, const struct view_context *c, con
 
 	row->group_id = g->id;
 	row->node_id = n->id;
-	snprintf(row->name, sizeof(row->name), "%.79s", endpoint_format(&n->addr, addr));
+	text_format(row->name, sizeof(row->name), "%s", endpoint_format(&n->addr, addr));
 	name_widths_add(&r->widths, row->name, 0);
 	if (lag_bytes_of(c->model, n) > *most) /* unknown is less than nothing */
 		*most = lag_bytes_of(c->model, n);
@@ -137,7 +137,7 @@ static void group_add(struct replication *r, const struct view_context *c,
 		row = row_add(r, ID_GROUP | g->id);
 		row->heading = true;
 		row->group_id = g->id;
-		snprintf(row->name, sizeof(row->name), "%.79s", g->name);
+		text_format(row->name, sizeof(row->name), "%s", g->name);
 	}
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(c->model, g->member_ids[i]);
@@ -157,20 +157,20 @@ static void group_add(struct replication *r, const struct view_context *c,
 static void filter_rows(struct replication *r, const struct view_context *c)
 {
 	size_t kept = 0, heading = SIZE_MAX;
-	char group[80] = "";
+	char group[NAME_BYTES] = "";
 
 	fill_all(r, c);
 	for (size_t i = 0; i < r->count; i++) {
-		char text[512], words[300];
+		char text[SENTENCE_BYTES], words[SENTENCE_BYTES];
 
 		if (r->rows[i].heading) {
 			heading = i;
-			snprintf(group, sizeof(group), "%s", r->rows[i].name);
+			text_format(group, sizeof(group), "%s", r->rows[i].name);
 			continue;
 		}
-		snprintf(text, sizeof(text), "%s %s %s %s", group, r->rows[i].name,
-			 replication_row_words(&r->rows[i], words, sizeof(words)),
-			 health_name(r->rows[i].health));
+		text_format(text, sizeof(text), "%s %s %s %s", group, r->rows[i].name,
+			    replication_row_words(&r->rows[i], words, sizeof(words)),
+			    health_name(r->rows[i].health));
 		if (!view_matches(&r->view, text))
 			continue;
 		if (heading != SIZE_MAX) {

@@ -127,7 +127,7 @@ static void put_cell(void *owner, size_t number, size_t column, struct table_cel
 	replication_fill_row(row, ((const struct repl_drawing *)owner)->context);
 	if (column == REPL_NAME) {
 		out->role = row->stale && row->health < HEALTH_WARNING ? STYLE_STALE : STYLE_STRONG;
-		snprintf(out->text, sizeof(out->text), "%s", row->name);
+		text_format(out->text, sizeof(out->text), "%s", row->name);
 	} else if (column == REPL_WORDS) {
 		put_words(row, out);
 	} else if (!words_replace_numbers(owner, row)) {

@@ -17,10 +17,11 @@ struct repl_row {
 	uint32_t group_id, node_id;
 	bool heading, note, filled, stale;
 	enum health health;
-	char name[80];
-	char message[160]; /* what is the matter now */
+	char name[NAME_BYTES];
+	char message[WITH_ADDRESSES(2, 160)]; /* what is the matter now */
 	struct outlook outlook;
-	char facts[REPL_FACTS][80]; /* heading: of its master, "" where there is none; the first is a warning */
+	/* heading: of its master, "" where there is none; the first is a warning */
+	char facts[REPL_FACTS][WITH_ADDRESSES(1, 80)];
 	char trend[UNITS_BYTES];
 	bool bar_means_nothing; /* link down, synchronising: words take the bar's place */
 	struct lag lag;

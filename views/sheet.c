@@ -4,6 +4,7 @@
 
 #include "model/sheet.h"
 
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -12,11 +13,12 @@
 
 #define DIALOG_WIDTH  100
 #define DIALOG_WIDTH_MAX 170
-#define HEAD_MAX      5
+#define HEAD_LINES    5 /* of command and target; more where they need them and there is room */
 #define LABEL_COLUMNS 13
 #define LABEL_LEAST   16 /* columns of the label of a deployment, as in the header */
 #define HEIGHT_LEAST  5 /* of the inside: room for a line of the rest */
-#define TAIL_MAX      5 /* lines of prompt or outcome */
+#define TAIL_LINES    5 /* likewise, of prompt or outcome */
+#define REST_LEAST    3 /* lines between the two, which they never take */
 
 /* Draws when p is given, counts always: the size is known before the dialog is. */
 static int line_draw(const struct pane *p, int y, int columns, int room,
@@ -115,12 +117,12 @@ static void outcome_text(const struct sheet *s, char *out, size_t size)
 {
 	const char *words = s->own_words ? "" : state_words[s->state];
 
-	snprintf(out, size, "%s%s%s", words, words[0] && s->outcome[0] ? ": " : "", s->outcome);
+	text_format(out, size, "%s%s%s", words, words[0] && s->outcome[0] ? ": " : "", s->outcome);
 }
 
 static int outcome_height(const struct sheet *s, int columns, int room)
 {
-	char text[320];
+	char text[SENTENCE_BYTES];
 
 	outcome_text(s, text, sizeof(text));
 	return text_wrap_draw(NULL, 0, 0, columns - 2, room, STYLE_DIALOG, text);
@@ -140,12 +142,12 @@ static void ask_text(const struct sheet *s, char *out, size_t size)
 {
 	/* What was wrong the last time is said here: the line for notices may be behind the sheet. */
 	if (s->state == SHEET_VALUE)
-		snprintf(out, size, "%.80s%sType %s, then Enter; Esc leaves", s->outcome,
-			 s->outcome[0] ? ". " : "", s->value);
+		text_format(out, size, "%s%sType %s, then Enter; Esc leaves", s->outcome,
+			    s->outcome[0] ? ". " : "", s->value);
 	else if (s->confirm[0])
-		snprintf(out, size, "%.80s%sType %s to go ahead%s%.60s%s, Esc to leave", s->outcome,
-			 s->outcome[0] ? ". " : "", s->confirm, s->confirm_what ? " (" : "",
-			 s->confirm_what ? s->confirm_what : "", s->confirm_what ? ")" : "");
+		text_format(out, size, "%s%sType %s to go ahead%s%s%s, Esc to leave", s->outcome,
+			    s->outcome[0] ? ". " : "", s->confirm, s->confirm_what ? " (" : "",
+			    s->confirm_what ? s->confirm_what : "", s->confirm_what ? ")" : "");
 	else
 		snprintf(out, size, "Enter to go ahead, Esc to leave");
 }
@@ -153,14 +155,14 @@ static void ask_text(const struct sheet *s, char *out, size_t size)
 /* The lines at the bottom, how many they are. */
 static int tail_height(const struct sheet *s, int columns, int room)
 {
-	char ask[NAME_BYTES + 256];
+	char ask[SENTENCE_BYTES];
 	int lines;
 
 	if (!is_asking(s)) {
-		lines = outcome_height(s, columns, TAIL_MAX - 1) + 1;
+		lines = outcome_height(s, columns, INT_MAX) + 1;
 	} else {
 		ask_text(s, ask, sizeof(ask));
-		lines = text_wrap_draw(NULL, 0, 0, columns, 3, STYLE_DIALOG, ask) +
+		lines = text_wrap_draw(NULL, 0, 0, columns, INT_MAX, STYLE_DIALOG, ask) +
 			has_prompt(s);
 	}
 	return lines < room ? lines : room;
@@ -169,7 +171,7 @@ static int tail_height(const struct sheet *s, int columns, int room)
 static void tail_draw(const struct pane *p, int y, int lines, const struct sheet *s,
 		      const struct prompt *typed)
 {
-	char text[NAME_BYTES + 256];
+	char text[SENTENCE_BYTES];
 	enum health h = outcome_health(s);
 
 	if (lines < 1)
@@ -275,7 +277,7 @@ static int title_text(const struct pane *p, const struct view_context *c, const 
 /* A frame in the dialog's own colours, which pane_box does not know. */
 static struct pane dialog_frame(const struct pane *p, const struct view_context *c, const char *title)
 {
-	char text[2 * NAME_BYTES];
+	char text[SENTENCE_BYTES];
 	int badge = title_text(p, c, title, text, sizeof(text));
 	struct pane in;
 
@@ -313,8 +315,8 @@ int sheet_draw(const struct pane *p, const struct view_context *c, const struct 
 {
 	int width = dialog_width(p, sheet);
 	int columns = width >= 45 ? width - 4 : width - 2;
-	int head = head_draw(NULL, 0, columns, HEAD_MAX, sheet),
-	    tail = tail_height(sheet, columns, TAIL_MAX);
+	int head = head_draw(NULL, 0, columns, p->height, sheet),
+	    tail = tail_height(sheet, columns, p->height);
 	int height = head + tail + lines_height(sheet, columns) + 4; /* frame, two blank lines */
 	struct pane dialog, in, lines;
 
@@ -329,8 +331,12 @@ int sheet_draw(const struct pane *p, const struct view_context *c, const struct 
 		head = head_draw(NULL, 0, columns, in.height >= HEIGHT_LEAST ? 2 : in.height >= 2, sheet);
 		tail = tail_height(sheet, columns, in.height - head - (in.height >= HEIGHT_LEAST));
 	} else {
-		head = head_draw(NULL, 0, columns, HEAD_MAX, sheet);
-		tail = tail_height(sheet, columns, TAIL_MAX);
+		int rest = lines_height(sheet, columns), room = in.height - (rest < REST_LEAST ? rest : REST_LEAST);
+
+		head = head_draw(NULL, 0, columns, HEAD_LINES, sheet);
+		tail = tail_height(sheet, columns, room - head > TAIL_LINES ? room - head : TAIL_LINES);
+		if (room - tail > HEAD_LINES)
+			head = head_draw(NULL, 0, columns, room - tail, sheet);
 	}
 	head_draw(&in, 0, columns, head, sheet);
 	tail_draw(&in, in.height - tail, tail, sheet, typed);

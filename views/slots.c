@@ -113,12 +113,12 @@ void slots_owner_fill(struct owner *o, const struct view_context *c)
 	text_format(o->trouble, sizeof(o->trouble), "%s", verdict.text);
 }
 
-const char *slots_owner_name(const struct owner *o, char out[static 64])
+const char *slots_owner_name(const struct owner *o, char out[static ENDPOINT_TEXT_BYTES])
 {
 	if (owner_has_letter(o->letter))
-		snprintf(out, 64, "%c", owner_letter(o->letter));
+		snprintf(out, ENDPOINT_TEXT_BYTES, "%c", owner_letter(o->letter));
 	else
-		snprintf(out, 64, "%s", o->addr);
+		text_format(out, ENDPOINT_TEXT_BYTES, "%s", o->addr);
 	return out;
 }
 
@@ -136,7 +136,7 @@ static void owner_begin(struct owner *o, const struct view_context *c, const str
 	o->letter = shard_letter(c->model, node_id, owned->rank);
 	o->state = slot_state(c->model, d, owned->ranges[0].first);
 	o->slots = owned->slots;
-	snprintf(o->addr, sizeof(o->addr), "%.63s", n ? endpoint_format(&n->addr, addr) : "?");
+	text_format(o->addr, sizeof(o->addr), "%s", n ? endpoint_format(&n->addr, addr) : "?");
 	owner_measure(o, n);
 	if (!n)
 		return;
@@ -221,7 +221,7 @@ static void uncovered_build(struct slots *s, const struct deployment *d)
 /* One end of a slot's move. */
 struct party {
 	char letter[2]; /* of its shard; "" where it owns no slot yet */
-	char addr[64];  /* or the start of an id that nobody has */
+	char addr[ENDPOINT_TEXT_BYTES];  /* or the start of an id that nobody has */
 };
 
 static struct party party_of(const struct slots *s, const struct node *n, const char *id)
@@ -256,7 +256,7 @@ static void open_text(const struct slots *s, const struct half_open_slot *h, int
 		      char *out, size_t size)
 {
 	struct party from = party_of(s, h->from, h->slot->peer), to = party_of(s, h->to, h->slot->peer);
-	char remedy[HALF_OPEN_BYTES], keys[OPEN_KEYS_BYTES], addrs[170] = "";
+	char remedy[HALF_OPEN_BYTES], keys[OPEN_KEYS_BYTES], addrs[SENTENCE_BYTES] = "";
 
 	if (from.letter[0] || to.letter[0])
 		text_format(addrs, sizeof(addrs), "  (%s to %s)", from.addr, to.addr);

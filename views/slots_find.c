@@ -198,7 +198,7 @@ static int draw_slot(const struct slots *s, const struct pane *p)
 static int draw_shard(struct slots *s, const struct view_context *c, const struct pane *p)
 {
 	struct owner *o = &s->owners[s->found_rank];
-	char name[64], text[200];
+	char name[ENDPOINT_TEXT_BYTES], text[SENTENCE_BYTES];
 	int x;
 
 	slots_owner_fill(o, c);

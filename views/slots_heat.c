@@ -106,17 +106,17 @@ static const char *value_text(const struct slots *s, int64_t value, char out[UNI
 	return out;
 }
 
-static const char *owner_text(const struct slots *s, unsigned slot, char out[static 70])
+static const char *owner_text(const struct slots *s, unsigned slot, char out[static NAME_BYTES])
 {
 	uint16_t r = s->rank_of[slot];
-	char name[64];
+	char name[ENDPOINT_TEXT_BYTES];
 
 	out[0] = '\0';
 	if (r == RANK_NONE)
 		return out;
 	slots_owner_name(&s->owners[r], name);
 	short_names_use(&s->widths.names, name);
-	snprintf(out, 70, " (%s)", name);
+	text_format(out, NAME_BYTES, " (%s)", name);
 	return out;
 }
 
@@ -141,7 +141,7 @@ size_t slots_heat_legend(const struct slots *s, const struct pane *p,
 	const char *unit = s->by == SLOTS_BY_LOAD ? " of a core"
 			   : s->heat_max == 1     ? " key"
 						  : " keys";
-	char owner[70];
+	char owner[NAME_BYTES];
 	size_t count = 1;
 	bool bars = !screen_is_ascii(p->screen);
 

@@ -14,7 +14,7 @@ struct owner {
 	size_t letter;
 	enum slot_state state;
 	size_t slots, replicas;
-	char addr[64];
+	char addr[ENDPOINT_TEXT_BYTES];
 	uint16_t port;
 	enum health health;
 	bool troubled; /* it has a problem to show */
@@ -22,7 +22,7 @@ struct owner {
 	bool found;    /* matches the search */
 	bool filled;   /* the texts below are set; done only for visible rows */
 	char ranges[120];
-	char trouble[80];
+	char trouble[WITH_ADDRESSES(2, 80)];
 	/* Current figures of the shard's master, or FACT_UNKNOWN. */
 	int64_t keys, ops, memory_bytes, net_bytes;
 	bool hottest, largest; /* stands out by commands; by memory */
@@ -39,7 +39,7 @@ struct legend_row {
 	uint16_t rank; /* for LEGEND_OWNER */
 	uint32_t node_id;
 	bool is_half_open;
-	char text[240]; /* for the other kinds */
+	char text[SENTENCE_BYTES]; /* for the other kinds */
 };
 
 /* How the search text after `/` was interpreted. */
@@ -59,11 +59,12 @@ struct slots {
 	size_t uncovered, failing, refused, suspected, silent;
 	bool down, known;
 	enum slots_found found;
-	unsigned found_slot;    /* for FOUND_SLOT and FOUND_KEY */
-	size_t found_count;     /* number of matching shards */
-	uint16_t found_rank;    /* the first shard; RANK_NONE: the slot has no owner */
-	char found_replica[64]; /* the replica address that matched, or "" */
-	char found_hint[80];    /* how to search for another meaning of the text, or "" */
+	unsigned found_slot; /* for FOUND_SLOT and FOUND_KEY */
+	size_t found_count;  /* number of matching shards */
+	uint16_t found_rank; /* the first shard; RANK_NONE: the slot has no owner */
+	char found_replica[ENDPOINT_TEXT_BYTES]; /* the replica address that matched, or "" */
+	/* How to search for another meaning of the text, or "". */
+	char found_hint[WITH_ADDRESSES(1, 80)];
 	enum slots_by by;
 	enum slot_heat_why heat_why;
 	int64_t heat[SLOT_COUNT], heat_max; /* FACT_UNKNOWN if not reported */
@@ -75,7 +76,7 @@ struct slots {
 /* slots.c */
 void slots_owner_fill(struct owner *o, const struct view_context *c);
 /* Returns the shard's letter, or its address if there are more shards than letters. */
-const char *slots_owner_name(const struct owner *o, char out[static 64]);
+const char *slots_owner_name(const struct owner *o, char out[static ENDPOINT_TEXT_BYTES]);
 
 /* slots_find.c: searches for a slot, a shard or a key */
 void slots_find(struct slots *s, const struct view_context *c);
@@ -102,7 +103,7 @@ const char *slots_title(const struct slots *s); /* "by keys" */
 void slots_heat_cell(const struct slots *s, const struct pane *p, int y, int x, unsigned first,
 		     unsigned end, enum style_role role);
 #define SLOTS_LEGEND_MAX   3
-#define SLOTS_LEGEND_BYTES 80
+#define SLOTS_LEGEND_BYTES WITH_ADDRESSES(1, 80)
 /* Formats the legend of the bars, or the reason why there are none, as pieces in order of
  * importance. Returns the number of pieces. */
 size_t slots_heat_legend(const struct slots *s, const struct pane *p,

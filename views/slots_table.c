@@ -53,7 +53,7 @@ static void draw_trouble(const struct drawing *d, const struct legend_row *row,
 	char text[sizeof(row->text)];
 	int x;
 
-	snprintf(text, sizeof(text), "%s", row->text);
+	text_format(text, sizeof(text), "%s", row->text);
 	short_names_use(&d->names, text);
 	if (row->kind == LEGEND_UNCOVERED) {
 		x = pane_text(p, 0, 0, 1, STYLE_ALERT_CRITICAL, "!") + 1;
@@ -134,7 +134,7 @@ static void put_cell(void *owner, size_t row, size_t column, struct table_cell *
 	o = owner_of(d, row);
 	if (column == COL_NAME) {
 		out->role = STYLE_STRONG;
-		snprintf(out->text, sizeof(out->text), "%s", o->addr);
+		text_format(out->text, sizeof(out->text), "%s", o->addr);
 		short_names_use(&d->names, out->text);
 	} else if (column == COL_SLOTS) {
 		snprintf(out->text, sizeof(out->text), "%zu%s", o->slots,

@@ -11,6 +11,7 @@
 
 #include "base/mem.h"
 #include "base/port.h"
+#include "base/text.h"
 #include "episodes/kept_writes.h"
 #include "episodes/probe.h"
 #include "episodes/second_master.h"
@@ -146,7 +147,7 @@ static void group_add(struct topology *t, const struct view_context *c,
 	const struct node *old;
 
 	row->group_id = g->id;
-	snprintf(row->name, sizeof(row->name), "%.79s", g->name);
+	text_format(row->name, sizeof(row->name), "%s", g->name);
 	row->owner = topology_index_find(owners, owner_count, model_node_resolve(c->model, g->master_id));
 	if (row->owner != NONE)
 		row->rank =
@@ -193,17 +194,17 @@ static void filter_rows(struct topology *t, const struct view_context *c)
 	topology_fill_all(t, c);
 	for (size_t i = 0; i < t->count; i++) {
 		struct topo_row *row = &t->rows[i];
-		char text[512];
+		char text[SENTENCE_BYTES];
 
 		if (row->kind == ROW_GROUP || row->kind == ROW_HEADING) {
 			heading = i;
 			group_name = row->name;
 			continue;
 		}
-		snprintf(text, sizeof(text), "%s %s %s %s %s",
-			 row->kind == ROW_NODE ? group_name : "", row->name,
-			 row->kind == ROW_NODE ? role_name(row->role) : "", row->state,
-			 row->version);
+		text_format(text, sizeof(text), "%s %s %s %s %s",
+			    row->kind == ROW_NODE ? group_name : "", row->name,
+			    row->kind == ROW_NODE ? role_name(row->role) : "", row->state,
+			    row->version);
 		if (!view_matches(&t->view, text))
 			continue;
 		/* kept <= heading < i: what is overwritten has been looked at. */

@@ -36,7 +36,7 @@ static void cell_text(const struct topo_row *row, enum column column, char out[s
 {
 	out[0] = '\0';
 	if (column == COL_VERSION)
-		snprintf(out, UNITS_BYTES, "%.23s", row->version[0] ? row->version : "?");
+		text_format(out, UNITS_BYTES, "%s", row->version[0] ? row->version : "?");
 	else if (column == COL_UPTIME)
 		uptime_text(row->uptime_s, out);
 	else if (column == COL_LAG && row->role == ROLE_REPLICA)
@@ -162,7 +162,7 @@ static int draw_heading_state(const struct pane *p, int y, int x, int room, cons
 }
 
 #define READY_FORMS 3
-#define READY_BYTES 128
+#define READY_BYTES WITH_ADDRESSES(3, 128)
 
 /* Writes from "if it fails, 10.0.0.2:6379 takes over" to "failover ok"; a form that there is not stays empty. Returns the one
  * that must fit before other facts are shown. */
@@ -180,10 +180,10 @@ static int ready_forms(const struct model *m, const struct topo_row *row, char f
 	if (!next)
 		return 2;
 	endpoint_format(&next->addr, addr);
-	text_format(forms[0], READY_BYTES, "%s%.64s %s", c->lost ? "" : "if it fails, ", addr, does);
+	text_format(forms[0], READY_BYTES, "%s%s %s", c->lost ? "" : "if it fails, ", addr, does);
 	if (harms)
 		return 0;
-	text_format(forms[1], READY_BYTES, "%s: %.64s", c->lost ? "next" : "if it fails", addr);
+	text_format(forms[1], READY_BYTES, "%s: %s", c->lost ? "next" : "if it fails", addr);
 	/* The candidate of a shard stands in the tree as well; how many slots it is about, nowhere else. */
 	return row->owner == NONE ? 1 : 2;
 }
@@ -262,7 +262,7 @@ static int detail_sentinels(const struct pane *p, int y, const struct view_conte
 {
 	const struct group *g = model_group(c->model, n->group_id);
 	const struct member_view *said = g ? group_replica_view(g, n->id) : NULL;
-	char text[256] = "", addr[ENDPOINT_TEXT_BYTES];
+	char text[SENTENCE_BYTES] = "", addr[ENDPOINT_TEXT_BYTES];
 	const struct node *who = said ? model_node(c->model, said->sentinel_id) : NULL;
 
 	if (node_is_master_of(c->model, n, g) && g->view_count > 0)
@@ -270,12 +270,12 @@ static int detail_sentinels(const struct pane *p, int y, const struct view_conte
 		    text, sizeof(text), "%zu of %zu call it down (s_down), %zu agreed (o_down)",
 		    group_sdown_count(c->model, g), g->view_count, group_odown_count(c->model, g));
 	else if (said)
-		snprintf(text, sizeof(text), "for %.80s:%s%s link to its master %s, priority %lld",
-			 who ? endpoint_format(&who->addr, addr) : "one",
-			 said->facts.flags & SFLAG_S_DOWN ? " down (s_down)," : "",
-			 said->facts.flags & SFLAG_DISCONNECTED ? " disconnected," : "",
-			 said->facts.master_link_ok == 1 ? "up" : "down",
-			 (long long)said->facts.priority);
+		text_format(text, sizeof(text), "for %s:%s%s link to its master %s, priority %lld",
+			    who ? endpoint_format(&who->addr, addr) : "one",
+			    said->facts.flags & SFLAG_S_DOWN ? " down (s_down)," : "",
+			    said->facts.flags & SFLAG_DISCONNECTED ? " disconnected," : "",
+			    said->facts.master_link_ok == 1 ? "up" : "down",
+			    (long long)said->facts.priority);
 	return detail_line(p, y, "Sentinels", STYLE_TEXT, text);
 }
 
@@ -299,7 +299,7 @@ static void draw_details(const struct pane *p, const struct view_context *c,
 			 const struct topo_row *row)
 {
 	const struct node *n = row ? model_node(c->model, row->node_id) : NULL;
-	char addr[ENDPOINT_TEXT_BYTES], dial[ENDPOINT_TEXT_BYTES], text[700], age[UNITS_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES], dial[ENDPOINT_TEXT_BYTES], text[SENTENCE_BYTES], age[UNITS_BYTES];
 	int y = 1;
 
 	for (int x = 0; x < p->width; x++)
@@ -307,22 +307,22 @@ static void draw_details(const struct pane *p, const struct view_context *c,
 	if (!row)
 		return;
 	if (!n) {
-		snprintf(text, sizeof(text), "%s  %s", row->state, row->more);
+		text_format(text, sizeof(text), "%s  %s", row->state, row->more);
 		detail_line(p, y, row->name, STYLE_TEXT, text);
 		return;
 	}
-	snprintf(text, sizeof(text), "%s  %s%s%s", endpoint_format(&n->addr, addr),
-		 role_name(row->role), endpoint_is_set(&n->dial) ? "  reached at " : "",
-		 endpoint_is_set(&n->dial) ? endpoint_format(&n->dial, dial) : "");
+	text_format(text, sizeof(text), "%s  %s%s%s", endpoint_format(&n->addr, addr),
+		    role_name(row->role), endpoint_is_set(&n->dial) ? "  reached at " : "",
+		    endpoint_is_set(&n->dial) ? endpoint_format(&n->dial, dial) : "");
 	y = detail_line(p, y, "node", STYLE_STRONG, text);
 	y = detail_line(p, y, "state", health_style(row->health), row->state);
 	y = detail_sentinels(p, y, c, n);
 	detail_values(n, text, sizeof(text));
 	y = detail_line(p, y, "values", row->stale ? STYLE_STALE : STYLE_TEXT, text);
 	units_age(c->now_ms - n->info_at_ms, age);
-	snprintf(text, sizeof(text), "%s%s%s%s%s", n->info_at_ms ? "last answer " : "never answered",
-		 n->info_at_ms ? age : "", n->info_at_ms ? " ago" : "", row->silent ? ": " : "",
-		 row->silent ? n->link.reason : "");
+	text_format(text, sizeof(text), "%s%s%s%s%s", n->info_at_ms ? "last answer " : "never answered",
+		    n->info_at_ms ? age : "", n->info_at_ms ? " ago" : "", row->silent ? ": " : "",
+		    row->silent ? n->link.reason : "");
 	y = detail_line(p, y, "heard", STYLE_TEXT, text);
 	snprintf(text, sizeof(text), "%s%s%s", n->cluster_id[0] ? n->cluster_id : n->run_id,
 		 n->sentinel_id[0] ? "  Sentinel id " : "", n->sentinel_id);

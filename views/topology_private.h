@@ -44,9 +44,9 @@ struct topo_row {
 	enum role role;
 	uint32_t owner; /* shards: index into topology.owned, NONE: no slots */
 	uint16_t rank;  /* its letter in the slot map */
-	char name[80];
+	char name[NAME_BYTES];
 	enum question refused; /* its state begins with that one's name: "info: BUSY Redis is ..." */
-	char state[320];
+	char state[WITH_ADDRESSES(3, 320)];
 	char more[100];     /* headings: a second fact, where there is room */
 	bool more_is_bad;
 	char version[24];

@@ -107,7 +107,7 @@ static void fill_failover(struct topo_row *row, const struct view_context *c, co
 
 	say(row, HEALTH_WARNING, "%s", phase[0] ? phase : "failover running");
 	if (leader && g->failover.phase != PHASE_TRY)
-		say(row, HEALTH_WARNING, "led by %.70s", endpoint_format(&leader->addr, addr));
+		say(row, HEALTH_WARNING, "led by %s", endpoint_format(&leader->addr, addr));
 }
 
 static void fill_note(struct topology *t, struct topo_row *row, const struct view_context *c)

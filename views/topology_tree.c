@@ -1,7 +1,6 @@
 /* The rows of one group, in the order of who follows whom. */
 #include "config.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -36,7 +35,7 @@ void topology_row_add_node(struct topology *t, const struct node *n, uint32_t gr
 	row->depth = (uint8_t)depth;
 	row->last = last;
 	row->lines = lines;
-	snprintf(row->name, sizeof(row->name), "%.79s", endpoint_format(&n->addr, addr));
+	text_format(row->name, sizeof(row->name), "%s", endpoint_format(&n->addr, addr));
 	name_widths_add(&t->widths, row->name, (int)depth * 2 + 2);
 }
 

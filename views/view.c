@@ -198,13 +198,13 @@ bool view_is_framed(int height, int width)
 
 struct pane view_frame(const struct view *v, const struct pane *p, const char *extra, bool focused)
 {
-	char title[64 + 160 + PROMPT_BYTES];
+	char title[SENTENCE_BYTES + PROMPT_BYTES];
 
 	pane_fill(p, STYLE_TEXT);
 	if (!view_is_framed(p->height, p->width))
 		return *p;
-	snprintf(title, sizeof(title), "%s%s%.150s%s%s", v->ops->title, extra[0] ? "  " : "", extra,
-		 v->filter[0] ? "  /" : "", v->filter);
+	text_format(title, sizeof(title), "%s%s%s%s%s", v->ops->title, extra[0] ? "  " : "", extra,
+		    v->filter[0] ? "  /" : "", v->filter);
 	return pane_box(p, title, focused);
 }
 
@@ -297,7 +297,7 @@ void name_widths_begin(struct name_widths *w, const struct view_context *c)
 
 void name_widths_add(struct name_widths *w, const char *name, int indent)
 {
-	char brief[100];
+	char brief[ENDPOINT_TEXT_BYTES];
 	int whole = indent + text_width(name), less;
 
 	text_format(brief, sizeof(brief), "%s", name);
@@ -318,7 +318,7 @@ struct short_names name_widths_for(const struct name_widths *w, int pane_width, 
 int sentence_draw(const struct pane *p, int y, int x, int columns, enum style_role role,
 		  const char *text)
 {
-	char shorter[512];
+	char shorter[SENTENCE_BYTES];
 
 	if (columns < 0 || columns > p->width - x)
 		columns = p->width - x;

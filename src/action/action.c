@@ -85,14 +85,14 @@ static void describe_targets(struct action *a, const struct model *m)
 	}
 	/* A test of the connection goes to one node many times. */
 	if (a->target_ids[a->target_count - 1] == n->id)
-		snprintf(a->sheet.target, sizeof(a->sheet.target), "%.70s  (%s)", addr,
-			 role_name(node_role(m, n)));
+		text_format(a->sheet.target, sizeof(a->sheet.target), "%s  (%s)", addr,
+			    role_name(node_role(m, n)));
 	else if (a->kind->in_turn)
-		snprintf(a->sheet.target, sizeof(a->sheet.target),
-			 "%zu Sentinels, one after the other, first %.45s", a->target_count, addr);
+		text_format(a->sheet.target, sizeof(a->sheet.target),
+			    "%zu Sentinels, one after the other, first %s", a->target_count, addr);
 	else
-		snprintf(a->sheet.target, sizeof(a->sheet.target), "%zu Sentinels: %.40s and %zu more",
-			 a->target_count, addr, a->target_count - 1);
+		text_format(a->sheet.target, sizeof(a->sheet.target), "%zu Sentinels: %s and %zu more",
+			    a->target_count, addr, a->target_count - 1);
 }
 
 const struct group *action_group(struct action *a, const struct model *m)
@@ -208,17 +208,17 @@ static void write_sheet(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct action_param *p = a->kind->param;
 	bool ready = prepare(a, m, now_ms);
-	snprintf(a->sheet.title, sizeof(a->sheet.title), "%s  %.48s", a->kind->label, a->subject);
+	text_format(a->sheet.title, sizeof(a->sheet.title), "%s  %s", a->kind->label, a->subject);
 	bind_nodes(a, m);
 	a->kind->brief(a, m, now_ms);
 	a->sheet.state = !ready ? SHEET_BLOCKED : p != NULL && !a->has_value ? SHEET_VALUE : SHEET_CONFIRM;
 	if (ready && a->kind->only_tells)
 		a->sheet.state = SHEET_DONE;
 	if (p != NULL)
-		snprintf(a->sheet.value, sizeof(a->sheet.value), "%s, %lld to %lld %s", p->name,
-			 (long long)p->min, (long long)p->max, p->unit);
+		text_format(a->sheet.value, sizeof(a->sheet.value), "%s, %lld to %lld %s", p->name,
+			    (long long)p->min, (long long)p->max, p->unit);
 	if (!ready)
-		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome), "%s", a->blocked);
+		text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "%s", a->blocked);
 	else if (!a->kind->needs_confirm)
 		a->sheet.confirm[0] = '\0';
 }
@@ -258,8 +258,8 @@ bool action_set_value(struct action *a, const struct model *m, const char *typed
 	if (p == NULL || a->sheet.state != SHEET_VALUE)
 		return false;
 	if (!number_parse(typed, strlen(typed), p->min, p->max, &value)) {
-		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome), "%s must be a number from %lld to %lld",
-			 p->name, (long long)p->min, (long long)p->max);
+		text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "%s must be a number from %lld to %lld",
+			    p->name, (long long)p->min, (long long)p->max);
 		return false;
 	}
 	struct action fresh = { .id = a->id, .kind = a->kind, .on = a->on, .refusal = a->refusal,
@@ -293,8 +293,8 @@ void action_preview(const struct action_kind *kind, const struct action_context 
 	memcpy(out->command, a->sheet.command, sizeof(out->command));
 	memcpy(out->target, a->sheet.target, sizeof(out->target));
 	/* What holds for all of them goes before what is in the way of one. */
-	snprintf(out->blocked, sizeof(out->blocked), "%s",
-		 refusal != NULL && kind->changes ? refusal : a->blocked);
+	text_format(out->blocked, sizeof(out->blocked), "%s",
+		    refusal != NULL && kind->changes ? refusal : a->blocked);
 	action_free(a);
 }
 
@@ -346,7 +346,7 @@ bool action_still_holds(struct action *a, const struct model *m, const char *pre
 	bool ready = a->kind->prepare(again, m, now_ms);
 	const struct action_bound *broken = broken_bound(a, m);
 	const char *changed = NULL;
-	char words[160], addr[ENDPOINT_TEXT_BYTES];
+	char words[SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
 	describe_targets(again, m);
 	if (ready && (again->old_master_id != a->old_master_id))
 		changed = "the master has changed";
@@ -355,20 +355,20 @@ bool action_still_holds(struct action *a, const struct model *m, const char *pre
 	else if (ready && again->fingerprint != a->fingerprint)
 		changed = "the facts on this sheet have changed: open it again";
 	else if (ready && broken != NULL) {
-		snprintf(words, sizeof(words), "%.120s was restarted",
-			 endpoint_format(&broken->addr, addr));
+		text_format(words, sizeof(words), "%s was restarted",
+			    endpoint_format(&broken->addr, addr));
 		changed = words;
 	} else if (ready && target_is_silent(a, again, m))
 		changed = "the server that it would go to no longer answers";
 	else if (ready && again->form != a->form) {
-		snprintf(words, sizeof(words), "%.120s: open it again", again->instead);
+		text_format(words, sizeof(words), "%s: open it again", again->instead);
 		changed = words;
 	} else if (ready && !same_command(a, again))
 		changed = "the command would be different now";
 	if (!ready || changed != NULL) {
 		a->sheet.state = SHEET_BLOCKED;
-		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome), "%s%.200s", prefix,
-			 changed != NULL ? changed : again->blocked);
+		text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "%s%s", prefix,
+			    changed != NULL ? changed : again->blocked);
 		stop_lines(a, m, now_ms);
 	} else {
 		/* A master that answers again can be asked for more. */
@@ -487,7 +487,7 @@ bool action_fall_back(struct action *a, const struct model *m, int64_t now_ms)
 		return false;
 	if (n != NULL)
 		endpoint_format(&n->addr, addr);
-	text_format(why, sizeof(why), "not possible: the user lacks %s at %.70s", a->may.lacks, addr);
+	text_format(why, sizeof(why), "not possible: the user lacks %s at %s", a->may.lacks, addr);
 	memcpy(lacks, a->may.lacks, sizeof(lacks));
 	if (a->sheet.state != SHEET_CONFIRM || !action_still_holds(a, m, "", now_ms))
 		return false;

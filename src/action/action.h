@@ -47,7 +47,7 @@ struct action_command {
 	uint32_t node_id;
 	bool lists_clients; /* CLIENT LIST: its answer comes as a census */
 	int argc;
-	char argv[ACTION_ARGV_MAX][NAME_BYTES];
+	char argv[ACTION_ARGV_MAX][NAME_BYTES]; /* a word may be a host */
 };
 
 /* A transaction that a server carries out by itself when the pause of its writes ends (src/app/standing_order.h). */
@@ -66,7 +66,7 @@ enum order_wish { ORDER_UNWANTED, ORDER_SOON, ORDER_NOW };
 struct action_order {
 	enum order_state state;
 	char client_id[24]; /* of its connection, which takes it back when it is closed */
-	char why[160];      /* ORDER_IMPOSSIBLE */
+	char why[WITH_ADDRESSES(1, 160)]; /* ORDER_IMPOSSIBLE */
 };
 
 #define FENCE_PROBES       3
@@ -75,7 +75,7 @@ struct action_order {
 /* min-replicas-to-write at the old master of a switchover under Sentinels: switchover_fence.c */
 struct action_fence {
 	size_t probes;                 /* of the master, answered */
-	char why[160];                 /* the fence is not possible; "" */
+	char why[WITH_ADDRESSES(1, 160)]; /* the fence is not possible; "" */
 	int64_t before, max_lag_s;     /* the master's settings */
 	int64_t replicas;              /* its temporary value, and the number of placeholders; 0: no fence */
 	int64_t offset;                /* the master's, where the placeholders attach */
@@ -93,7 +93,7 @@ struct action_may {
 	size_t questions;     /* so many were asked */
 	uint32_t node_id;     /* who was asked */
 	int64_t at_ms;        /* of the answer */
-	char command[160];    /* with which it was asked */
+	char command[WITH_ADDRESSES(1, 160)]; /* with which it was asked */
 	char lacks[PERMISSION_BYTES]; /* MAY_NO */
 	char words[160];      /* the server's, for MAY_NO and MAY_UNKNOWN */
 };
@@ -166,7 +166,7 @@ struct action_kind {
 /* What is over of an action that was sent, for who prints it as it happens. */
 struct action_step {
 	int64_t at_ms;
-	char words[100];
+	char words[WITH_ADDRESSES(2, 100)];
 };
 
 struct action {
@@ -181,7 +181,7 @@ struct action {
 	/* set by prepare */
 	uint32_t target_ids[ACTION_TARGETS_MAX]; /* nodes that the command goes to */
 	size_t target_count;
-	char whom[96];                  /* them in words; "" made of target_ids */
+	char whom[WITH_ADDRESSES(1, 96)]; /* them in words; "" made of target_ids */
 	size_t due, sent;               /* how many of them may be sent to by now, and were */
 	bool by_commands;               /* several different ones, as the kind says, and not argv to each target */
 	bool wrapped;                   /* that of the sheet has others around it: it goes by_commands once it is sent */
@@ -197,7 +197,7 @@ struct action {
 	int argc;
 	char argv[ACTION_ARGV_MAX][NAME_BYTES];
 	char subject[NAME_BYTES];
-	char blocked[220];              /* why not; "" when it can be done */
+	char blocked[SENTENCE_BYTES]; /* why not; "" when it can be done */
 	/* bound when the sheet opened; a change stops it from sending */
 	uint32_t old_master_id;
 	uint32_t candidate_id;          /* replica that the command names; 0: the server chooses */
@@ -213,8 +213,8 @@ struct action {
 	enum action_claim claim;        /* of its outcome */
 	bool told_resyncs;              /* its outcome names full resyncs */
 	size_t simple_form;             /* of by_commands: the one to take where a permission is missing */
-	char instead[220];              /* why it has not the form that was chosen */
-	char worse[220];                /* what clients would lose with the new master, while the old one answers */
+	char instead[SENTENCE_BYTES]; /* why it has not the form that was chosen */
+	char worse[SENTENCE_BYTES]; /* what clients would lose with the new master, while the old one answers */
 	bool anyway;                    /* the operator wants it all the same */
 	const char *refusal;            /* why nothing that changes something is sent; NULL */
 	int64_t held_until_ms;          /* nothing is sent before, though it was confirmed; the sheet says why */
@@ -224,7 +224,7 @@ struct action {
 	/* while followed */
 	int64_t sent_ms, deadline_ms;
 	int64_t replied_ms;             /* by a reply of the server, not by its lack; 0: none */
-	char outcome[220];              /* words for the stage */
+	char outcome[SENTENCE_BYTES]; /* words for the stage */
 	enum server_error refused;      /* class of the first error reply, and what it said */
 	char refused_words[160];
 	int64_t risk_bytes;             /* failover: not replicated, by the last look before it was sent */

@@ -47,7 +47,7 @@ void action_end(struct action *a, enum action_stage stage, const char *fmt, ...)
 	a->sheet.state = stage == ACTION_VERIFIED  ? SHEET_DONE
 			 : stage == ACTION_UNKNOWN ? SHEET_UNKNOWN
 						   : SHEET_FAILED;
-	snprintf(a->sheet.outcome, sizeof(a->sheet.outcome), "%s", a->outcome);
+	text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "%s", a->outcome);
 }
 
 void action_go_on(struct action *a, enum action_stage stage, const char *fmt, ...)
@@ -58,7 +58,7 @@ void action_go_on(struct action *a, enum action_stage stage, const char *fmt, ..
 	va_end(ap);
 	a->stage = stage;
 	a->sheet.state = SHEET_SENT;
-	snprintf(a->sheet.outcome, sizeof(a->sheet.outcome), "%s", a->outcome);
+	text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "%s", a->outcome);
 }
 
 void action_step(struct action *a, int64_t at_ms, const char *fmt, ...)
@@ -243,8 +243,8 @@ void action_facts_fill(const struct action *a, struct action_facts *out)
 {
 	out->action_id = a->id;
 	out->stage = a->stage;
-	snprintf(out->name, sizeof(out->name), "%s", a->kind->name);
-	snprintf(out->subject, sizeof(out->subject), "%s", a->subject);
+	text_format(out->name, sizeof(out->name), "%s", a->kind->name);
+	text_format(out->subject, sizeof(out->subject), "%s", a->subject);
 	out->outcome = a->outcome;
 }
 

@@ -15,7 +15,7 @@ const struct node *aimed_prepare(struct action *a, const struct model *m);
 /* True if the inquiry was lost and should be retried. since_ms is the time of the first try. */
 bool aimed_tries_again(const struct inquiry_answer *r, int64_t since_ms, int64_t now_ms);
 /* Formats why the command failed: the missing permission, or else the error text. */
-#define AIMED_WHY_BYTES 180
+#define AIMED_WHY_BYTES WITH_ADDRESSES(1, 180)
 char *aimed_why(const char *command, const struct inquiry_answer *r,
 		char out[static AIMED_WHY_BYTES]);
 /* These set the dialog's state before the action is sent. aimed_wait shows `words` and suspends the

@@ -37,7 +37,7 @@ void attached_follow(struct action *a, const struct model *m, int64_t now_ms)
 
 	units_duration(now_ms - a->sent_ms, took);
 	if (attached_is_linked(a, m)) {
-		action_end(a, ACTION_VERIFIED, "%.70s follows %.70s after %s, and has its %s keys",
+		action_end(a, ACTION_VERIFIED, "%s follows %s after %s, and has its %s keys",
 			   endpoint_format(&n->addr, addr), endpoint_format(&master->addr, to),
 			   took, units_count(n->info.keys, keys));
 		return;
@@ -51,7 +51,7 @@ void attached_follow(struct action *a, const struct model *m, int64_t now_ms)
 		return;
 	if (heard && n->info.role == ROLE_REPLICA) {
 		sync_trouble(m, n, now_ms, why, &since_ms);
-		action_end(a, ACTION_FAILED, "it is a replica, but not linked yet: %.150s", why);
+		action_end(a, ACTION_FAILED, "it is a replica, but not linked yet: %s", why);
 	} else if (heard) {
 		action_end(a, ACTION_FAILED, "it is still master after %s", took);
 	} else {

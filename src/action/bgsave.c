@@ -37,7 +37,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	if (n == NULL)
 		return false;
 	if (n->link.state != LINK_UP || n->info_at_ms == 0)
-		return action_block(a, "it does not answer%s%.160s", n->link.reason[0] != '\0' ? ": " : "",
+		return action_block(a, "it does not answer%s%s", n->link.reason[0] != '\0' ? ": " : "",
 				    n->link.reason);
 	plan->saves = n->info.rdb_saves;
 	plan->save_time = n->info.rdb_last_save_time;

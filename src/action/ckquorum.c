@@ -65,7 +65,7 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 	(void)now_ms;
 	if (n != NULL)
 		endpoint_format(&n->addr, addr);
-	sheet_line_add(&a->sheet, answer == ANSWER_OK ? HEALTH_OK : HEALTH_CRITICAL, "reply", "%.60s  %.150s",
+	sheet_line_add(&a->sheet, answer == ANSWER_OK ? HEALTH_OK : HEALTH_CRITICAL, "reply", "%s  %s",
 		       addr, text);
 	sort_reply(&a->sheet);
 	if (a->answered == a->target_count)

@@ -113,8 +113,7 @@ static bool can_count(struct action *a, const struct model *m)
 		const struct node *n = model_node(m, p->at[i].id);
 
 		if (!cluster_node_answers(n))
-			return action_block(a,
-					    "%.70s does not answer: keys of slot %u may be there",
+			return action_block(a, "%s does not answer: keys of slot %u may be there",
 					    endpoint_format(&n->addr, addr), p->slot);
 		if (is_hidden(p, n))
 			return action_block(a,
@@ -154,11 +153,11 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 		return action_block(a, "select a node of a cluster first");
 	member_is_subject(a, n);
 	if (!find_half(m, n, &h))
-		return action_block(
-		    a, "%s. If a reshard broke off, finish it: %s --cluster fix %.70s",
-		    n->member->open_count > 0 ? "its open slots are being moved"
-					      : "none of its slots is half-open",
-		    n->info.valkey ? "valkey-cli" : "redis-cli", endpoint_format(&n->addr, addr));
+		return action_block(a, "%s. If a reshard broke off, finish it: %s --cluster fix %s",
+				    n->member->open_count > 0 ? "its open slots are being moved"
+							      : "none of its slots is half-open",
+				    n->info.valkey ? "valkey-cli" : "redis-cli",
+				    endpoint_format(&n->addr, addr));
 	snprintf(slot, sizeof(slot), "%u", h.slot->slot);
 	const char *const argv[] = {"CLUSTER", "SETSLOT", slot, "STABLE"};
 	member_is_subject(a, h.node);
@@ -232,7 +231,7 @@ static bool say_keys(struct action *a, const struct model *m)
 		if (p->at[i].keys <= 0 || !n)
 			continue;
 		sum += p->at[i].keys;
-		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "keys", "%s of this slot at %.70s",
+		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "keys", "%s of this slot at %s",
 			       units_count(p->at[i].keys, keys), endpoint_format(&n->addr, addr));
 	}
 	if (hidden)
@@ -255,7 +254,7 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 
 	if (!n || !a->plan || !find_half(m, n, &h))
 		return;
-	sheet_line_add(&a->sheet, HEALTH_WARNING, "now", "%.170s: %s",
+	sheet_line_add(&a->sheet, HEALTH_WARNING, "now", "%s: %s",
 		       half_open_text(&h, text, sizeof(text)), half_open_cost(&h));
 	if (say_keys(a, m))
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "run instead", "%s",
@@ -299,13 +298,11 @@ static void counted_again(struct action *a, const struct model *m, struct counte
 		endpoint_format(&n->addr, addr);
 	if (!take_count(at, answer, text))
 		action_end(a, ACTION_FAILED,
-			   "nothing was changed: the keys at %.70s are not known: %.100s", addr,
-			   text);
+			   "nothing was changed: the keys at %s are not known: %s", addr, text);
 	else if (at->keys > 0)
-		action_end(
-		    a, ACTION_FAILED,
-		    "nothing was changed: %s keys of this slot are at %.70s, and would be lost",
-		    units_count(at->keys, keys), addr);
+		action_end(a, ACTION_FAILED,
+			   "nothing was changed: %s keys of this slot are at %s, and would be lost",
+			   units_count(at->keys, keys), addr);
 }
 
 static void replied(struct action *a, const struct model *m, size_t index, enum answer answer,
@@ -320,9 +317,9 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 	}
 	a->replied_ms = now_ms;
 	if (answer == ANSWER_REFUSED)
-		action_end(a, ACTION_REFUSED, "refused: %.180s", text);
+		action_end(a, ACTION_REFUSED, "refused: %s", text);
 	else
-		action_go_on(a, ACTION_ACCEPTED, "%.60s, reading its list of slots", text);
+		action_go_on(a, ACTION_ACCEPTED, "%s, reading its list of slots", text);
 }
 
 static bool is_open_still(const struct node *n, const struct plan *p)

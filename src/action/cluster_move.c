@@ -324,8 +324,7 @@ static void handed_over(struct action *a, enum answer answer, const char *text, 
 		if (a->refused == ERROR_NOPERM)
 			permission_format(lacks, sizeof(lacks), a->sheet.command, text);
 		v->refused = true;
-		steps_give_up(a, now_ms, "refused: %.180s",
-			      a->refused == ERROR_NOPERM ? lacks : text);
+		steps_give_up(a, now_ms, "refused: %s", a->refused == ERROR_NOPERM ? lacks : text);
 		return;
 	}
 	enter(a, MOVE_MASTER, now_ms);

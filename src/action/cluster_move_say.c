@@ -8,6 +8,7 @@
 
 #include "action/cluster_move_private.h"
 #include "action/failover_private.h"
+#include "base/text.h"
 #include "base/units.h"
 
 #define PAUSE_BASE_MS     80
@@ -86,19 +87,19 @@ static void say_commands(struct action *a, const struct node *master)
 
 	endpoint_format(&master->addr, addr);
 	if (cluster_move_redirects(master)) {
-		sheet_line_add(&a->sheet, HEALTH_OK, "before it", "%.60s  CLIENT LIST", addr);
+		sheet_line_add(&a->sheet, HEALTH_OK, "before it", "%s  CLIENT LIST", addr);
 		sheet_line_add(&a->sheet, HEALTH_OK, "after it",
-			       "%.60s  CLIENT KILL ID of each client with SSUBSCRIBE, so that it "
+			       "%s  CLIENT KILL ID of each client with SSUBSCRIBE, so that it "
 			       "subscribes again",
 			       addr);
 		return;
 	}
 	sheet_line_add(&a->sheet, HEALTH_OK, "before it",
-		       "%.60s  CLIENT LIST, CLIENT PAUSE 1000 WRITE, and CLIENT KILL ID of each "
+		       "%s  CLIENT LIST, CLIENT PAUSE 1000 WRITE, and CLIENT KILL ID of each "
 		       "blocked client (%s now), so that it asks the new master",
 		       addr, units_count(master->info.blocked_clients, blocked));
 	sheet_line_add(&a->sheet, HEALTH_OK, "after it",
-		       "%.60s  CLIENT UNPAUSE, and CLIENT KILL ID of each client with SSUBSCRIBE",
+		       "%s  CLIENT UNPAUSE, and CLIENT KILL ID of each client with SSUBSCRIBE",
 		       addr);
 }
 
@@ -132,7 +133,7 @@ void cluster_move_brief(struct action *a, const struct model *m, const struct gr
 {
 	const char *why;
 	const struct node *master = master_of(a, m, &why);
-	char text[260], addr[ENDPOINT_TEXT_BYTES];
+	char text[SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
 
 	a->wrapped = master && a->close_answers >= (cluster_move_redirects(master) ? 2 : 3);
 	if (master)
@@ -140,9 +141,9 @@ void cluster_move_brief(struct action *a, const struct model *m, const struct gr
 	if (a->wrapped) {
 		say_commands(a, master);
 	} else if (master && a->close_lacks[0] != '\0') {
-		snprintf(text, sizeof(text),
-			 "the user lacks %s at %.60s; to avoid it, allow " CLUSTER_MOVE_PERMISSIONS,
-			 a->close_lacks, endpoint_format(&master->addr, addr));
+		text_format(text, sizeof(text),
+			    "the user lacks %s at %s; to avoid it, allow " CLUSTER_MOVE_PERMISSIONS,
+			    a->close_lacks, endpoint_format(&master->addr, addr));
 		say_cost(a, master, text);
 	} else if (why) {
 		snprintf(text, sizeof(text), "it cannot be avoided: %s", why);

@@ -77,11 +77,11 @@ static bool sentinels_agree(struct action *a, const struct model *m, const struc
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	if (word == STRAY_MOVING)
-		return action_block(a, "%.70s is being replaced: wait until that is over",
+		return action_block(a, "%s is being replaced: wait until that is over",
 				    endpoint_format(&master->addr, addr));
 	if (word == STRAY_DISPUTED)
 		return action_block(
-		    a, "the Sentinels disagree: for %.70s this one is the right master. Press 6",
+		    a, "the Sentinels disagree: for %s this one is the right master. Press 6",
 		    endpoint_format(&model_node(m, by->sentinel_id)->addr, addr));
 	return true;
 }
@@ -91,18 +91,16 @@ static bool can_follow(struct action *a, const struct model *m, const struct nod
 {
 	char addr[ENDPOINT_TEXT_BYTES];
 
-	if (strlen(master->addr.host) >= NAME_BYTES)
-		return action_block(a, "the new master's address is too long to be sent");
 	if (!node_answers(n))
-		return action_block(a, "it does not answer: start it as a replica of %.70s",
+		return action_block(a, "it does not answer: start it as a replica of %s",
 				    endpoint_format(&master->addr, addr));
 	if (!node_says_master(n))
 		return action_block(a, "it is already a replica");
 	endpoint_format(&master->addr, addr);
 	if (!node_says_master(master))
-		return action_block(a, "%.70s took over, but is not master now", addr);
+		return action_block(a, "%s took over, but is not master now", addr);
 	if (!node_answers(master))
-		return action_block(a, "%.70s took over, but does not answer", addr);
+		return action_block(a, "%s took over, but does not answer", addr);
 	return sentinels_agree(a, m, n, master);
 }
 
@@ -115,7 +113,7 @@ static bool is_none(struct action *a, const struct model *m)
 
 	master = g ? model_node(m, g->master_id) : NULL;
 	if (n && master && n != master && node_says_master(n) && !node_answers(master))
-		return action_block(a, "%.70s took over, but does not answer",
+		return action_block(a, "%s took over, but does not answer",
 				    endpoint_format(&master->addr, addr));
 	return action_block(a, "it is not a second master");
 }
@@ -261,7 +259,7 @@ static void step_down_answered(struct action *a, size_t part, enum answer answer
 		d->sent = false;
 		break;
 	case STEP_DOWN_NO:
-		action_end(a, ACTION_REFUSED, "refused: %.180s", text);
+		action_end(a, ACTION_REFUSED, "refused: %s", text);
 		break;
 	case STEP_DOWN_OPEN:
 		break;
@@ -291,7 +289,7 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 static void say_more(struct action *a, const struct model *m)
 {
 	const struct demotion *d = a->plan;
-	char said[sizeof(a->outcome)], staying[120] = "";
+	char said[sizeof(a->outcome)], staying[SENTENCE_BYTES] = "";
 
 	if (felt_say_staying(a, m, staying, sizeof(staying)))
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "clients", "%s", staying);

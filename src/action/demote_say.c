@@ -45,10 +45,10 @@ static void say_data(struct action *a, const struct node *n, const struct node *
 	char addr[ENDPOINT_TEXT_BYTES], own[UNITS_BYTES], there[UNITS_BYTES];
 
 	endpoint_format(&master->addr, addr);
-	sheet_line_add(&a->sheet, HEALTH_OK, "after it", "it is a replica of %.70s", addr);
+	sheet_line_add(&a->sheet, HEALTH_OK, "after it", "it is a replica of %s", addr);
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "keys",
-		       "its %s keys are replaced by the %s of %.70s",
-		       units_count(n->info.keys, own), units_count(master->info.keys, there), addr);
+		       "its %s keys are replaced by the %s of %s", units_count(n->info.keys, own),
+		       units_count(master->info.keys, there), addr);
 	if (!rdb_can_load(n, master))
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "versions",
 			       "it cannot load that data: it would be EMPTIED and never get in "
@@ -89,7 +89,7 @@ static void say_unheard(struct action *a, const struct model *m, const struct no
 	if (!g || stray_word_of(m, g, n, master, &by) != STRAY_UNHEARD)
 		return;
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "Sentinels",
-		       "%.70s still sends clients to the old master: it has not heard of the new "
+		       "%s still sends clients to the old master: it has not heard of the new "
 		       "one yet",
 		       endpoint_format(&model_node(m, by->sentinel_id)->addr, addr));
 }
@@ -97,7 +97,7 @@ static void say_unheard(struct action *a, const struct model *m, const struct no
 static void say_commands(struct action *a, const struct node *master)
 {
 	const struct demotion *d = a->plan;
-	char text[240];
+	char text[SENTENCE_BYTES];
 
 	step_down_text(&d->down, &master->addr, text, sizeof(text));
 	sheet_line_add(&a->sheet, HEALTH_OK, "commands", "%s%s", text,

@@ -213,11 +213,10 @@ static void unanswered(struct action *a, const struct inquiry_answer *r, int64_t
 		aimed_block(a, "its clients are not known: %s", why);
 		d->step = DISCONNECT_WAITS;
 	} else if (d->step == DISCONNECT_WATCHES) {
-		action_end(a, ACTION_UNKNOWN, "%.70s was disconnected, and may be back: %.100s",
+		action_end(a, ACTION_UNKNOWN, "%s was disconnected, and may be back: %s",
 			   disconnect_whom(d, whom), why);
 	} else {
-		action_end(a, ACTION_FAILED, "nothing was closed, since the check failed: %.160s",
-			   why);
+		action_end(a, ACTION_FAILED, "nothing was closed, since the check failed: %s", why);
 	}
 }
 
@@ -270,8 +269,8 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 		return;
 	}
 	if (answer != ANSWER_OK) {
-		action_end(a, ACTION_UNKNOWN, "%zu of %zu were closed, more may be: %.100s",
-			   d->closed, d->count, text);
+		action_end(a, ACTION_UNKNOWN, "%zu of %zu were closed, more may be: %s", d->closed,
+			   d->count, text);
 		return;
 	}
 	d->closed += strcmp(text, "0") != 0;
@@ -283,7 +282,7 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 	else
 		action_go_on(
 		    a, ACTION_ACCEPTED,
-		    "closed %zu connection%s of %.100s; watching for 10 s whether it comes back",
+		    "closed %zu connection%s of %s; watching for 10 s whether it comes back",
 		    d->closed, d->closed == 1 ? "" : "s", disconnect_whom(d, whom));
 }
 

@@ -111,7 +111,7 @@ void disconnect_conclude(struct action *a, const struct census_client *back, int
 	const struct disconnect *d = a->plan;
 	char whom[DISCONNECT_WHOM_BYTES], closed[200], watched[UNITS_BYTES];
 
-	text_format(closed, sizeof(closed), "closed %zu connection%s of %.100s", d->closed,
+	text_format(closed, sizeof(closed), "closed %zu connection%s of %s", d->closed,
 		    d->closed == 1 ? "" : "s", disconnect_whom(d, whom));
 	if (!back) {
 		action_end(a, ACTION_VERIFIED, "%s; not back after %s", closed,

@@ -39,7 +39,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	a->sheet.form = a->form;
 	if (!group_failover_running(m, g, now_ms))
 		return ready;
-	char text[120];
+	char text[SENTENCE_BYTES];
 	group_failover_text(g, now_ms, text, sizeof(text));
 	return action_block(a, "a failover is already running%s%s", text[0] != '\0' ? ": " : "", text);
 }

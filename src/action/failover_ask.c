@@ -97,7 +97,7 @@ void failover_brief_permission(struct action *a, const struct model *m, int64_t 
 	case MAY_UNASKED:
 		break;
 	case MAY_ASKED:
-		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "permission", "asking %.60s", addr);
+		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "permission", "asking %s", addr);
 		break;
 	case MAY_YES:
 		if (now_ms - a->may.at_ms < 2000)
@@ -107,11 +107,11 @@ void failover_brief_permission(struct action *a, const struct model *m, int64_t 
 				       units_age(now_ms - a->may.at_ms, age));
 		break;
 	case MAY_NO:
-		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "permission", "lacks %s at %.60s: %.140s",
+		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "permission", "lacks %s at %s: %s",
 			       a->may.lacks, addr, a->may.words);
 		break;
 	case MAY_UNKNOWN:
-		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "permission", "not known: %.160s", a->may.words);
+		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "permission", "not known: %s", a->may.words);
 		break;
 	}
 }

@@ -46,7 +46,7 @@ static void brief_view(struct action *a, const struct node *n, const struct sent
 	char addr[ENDPOINT_TEXT_BYTES], quorum[UNITS_BYTES], known[UNITS_BYTES], replicas[UNITS_BYTES],
 		epoch[UNITS_BYTES];
 	sheet_line_add(&a->sheet, down ? HEALTH_WARNING : HEALTH_OK, "Sentinel",
-		       "%.60s  quorum %s, knows %s Sentinels, %s replicas, epoch %s, master %s",
+		       "%s  quorum %s, knows %s Sentinels, %s replicas, epoch %s, master %s",
 		       endpoint_format(&n->addr, addr), failover_exact(f->quorum, quorum),
 		       failover_exact(fact_add(f->num_other_sentinels, 1), known),
 		       failover_exact(f->num_slaves, replicas), failover_exact(f->config_epoch, epoch),
@@ -63,7 +63,7 @@ static void brief_views(struct action *a, const struct model *m, const struct gr
 		if (n == NULL || ++listed > SENTINELS_LISTED)
 			continue;
 		if (n->link.state != LINK_UP) {
-			sheet_line_add(&a->sheet, HEALTH_WARNING, "Sentinel", "%.60s  does not answer",
+			sheet_line_add(&a->sheet, HEALTH_WARNING, "Sentinel", "%s  does not answer",
 				       endpoint_format(&n->addr, addr));
 			continue;
 		}
@@ -73,7 +73,7 @@ static void brief_views(struct action *a, const struct model *m, const struct gr
 		sheet_line_add(&a->sheet, HEALTH_OK, "", "and %zu more Sentinels",
 			       listed - SENTINELS_LISTED);
 	if (g->ckquorum_at_ms != 0)
-		sheet_line_add(&a->sheet, g->ckquorum.ok ? HEALTH_OK : HEALTH_WARNING, "ckquorum", "%.200s",
+		sheet_line_add(&a->sheet, g->ckquorum.ok ? HEALTH_OK : HEALTH_WARNING, "ckquorum", "%s",
 			       g->ckquorum.message);
 }
 
@@ -94,7 +94,7 @@ static void brief_cluster(struct action *a, const struct model *m)
 
 static void brief_open_slots(struct action *a, const struct model *m, const struct group *g)
 {
-	char text[100];
+	char text[SENTENCE_BYTES];
 	if (open_slots_in_failover(model_node(m, g->master_id), text, sizeof(text)))
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "open slots", "%s", text);
 	if (migrations_in_failover(m, model_node(m, g->master_id), text, sizeof(text)))
@@ -105,16 +105,15 @@ static void brief_master(struct action *a, const struct model *m, const struct g
 {
 	const struct node *master = model_node(m, g->master_id);
 	struct verdict verdict;
-	char addr[ENDPOINT_TEXT_BYTES], clients[UNITS_BYTES], state[sizeof(verdict.text)];
+	char addr[ENDPOINT_TEXT_BYTES], clients[UNITS_BYTES];
 	if (master == NULL) {
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "master", "unknown");
 		return;
 	}
 	health_node(m, master, now_ms, &verdict);
-	text_shorten(verdict.text[0] != '\0' ? verdict.text : "up", 120, "...", state, sizeof(state));
-	sheet_line_add(&a->sheet, verdict.health, "master", "%.60s  %.180s, clients connected: %s",
+	sheet_line_add(&a->sheet, verdict.health, "master", "%s  %s, clients connected: %s",
 		       endpoint_format(&master->addr, addr),
-		       state,
+		       verdict.text[0] != '\0' ? verdict.text : "up",
 		       units_count(master->info_at_ms != 0 ? master->info.connected_clients : FACT_UNKNOWN,
 				   clients));
 }
@@ -137,7 +136,7 @@ static void brief_last(struct action *a, const struct group *g, int64_t now_ms)
 static void brief_no_safe_form(struct action *a, const struct model *m, const struct group *g)
 {
 	const struct node *master = model_node(m, g->master_id);
-	char why[120];
+	char why[SENTENCE_BYTES];
 	if (a->instead[0] == '\0' || a->in_plain_set || master == NULL || !node_answers(master))
 		return;
 	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "safe mode", "%s", a->instead);

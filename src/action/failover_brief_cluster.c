@@ -91,10 +91,9 @@ static void say_data(struct action *a, const struct model *m, const struct group
 	forecast_group(m, g, FORECAST_MANUAL, now_ms, &f, NULL);
 	const struct node *other = by_hand_choice(m, g, &f);
 	if (other && other != n && !by_hand_is_empty(m, g, other))
-		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "EMPTY",
-			       "%.70s has %s keys: select that one instead",
-			       endpoint_format(&other->addr, addr),
-			       failover_exact(other->info.keys, keys));
+		sheet_line_add(
+		    &a->sheet, HEALTH_CRITICAL, "EMPTY", "%s has %s keys: select that one instead",
+		    endpoint_format(&other->addr, addr), failover_exact(other->info.keys, keys));
 	else
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "EMPTY",
 			       "ALL KEYS of this shard will be gone: start its master if you can");
@@ -104,7 +103,7 @@ static void say_form(struct action *a, const struct model *m, const struct group
 		     const struct node *n)
 {
 	static const char takeover[] =
-	    "nobody is asked: %.60s takes the slots and a new epoch by itself. If %.60s still runs "
+	    "nobody is asked: %s takes the slots and a new epoch by itself. If %s still runs "
 	    "behind "
 	    "a cut network, TWO MASTERS take writes for the same keys, and one side's are lost";
 	static const char force[] = "the master does not take part: what it has not replicated is "
@@ -139,7 +138,7 @@ static void say_next(struct action *a, const struct model *m, const struct group
 	if (waiting > 1)
 		text_format(more, sizeof(more), " and %zu more", waiting - 1);
 	cluster_votes_of(m, d, NULL, &votes);
-	sheet_line_add(&a->sheet, HEALTH_WARNING, "next", "%.60s%s %s down, too. %s",
+	sheet_line_add(&a->sheet, HEALTH_WARNING, "next", "%s%s %s down, too. %s",
 		       endpoint_format(&master->addr, addr), more, waiting > 1 ? "are" : "is",
 		       votes.up + 1 < votes.needed
 			   ? "Select it after this one"

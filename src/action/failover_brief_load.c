@@ -19,7 +19,7 @@ void failover_brief_load(struct action *a, const struct model *m, const struct g
 	slow_cause_name(&speech, &causes.items[0], cause, sizeof(cause));
 	follows = slow_follows(causes.items[0].kind);
 	sheet_line_add(&a->sheet, follows ? HEALTH_WARNING : HEALTH_OK, "load",
-		       "slow because of %.150s. %s", cause,
+		       "slow because of %s. %s", cause,
 		       follows ? "That goes on at the new master: end it first"
 			       : "A failover to another host can help");
 }

@@ -53,7 +53,7 @@ static void say_promoted(struct action *a, const struct model *m, const struct f
 			       "none: no replica can be promoted, the answer will be NOGOODSLAVE");
 	else
 		sheet_line_add(&a->sheet, promotion_health(f), "promoted",
-			       "%.60s%s%.180s (as Sentinel %.60s sees it, %s ago)",
+			       "%s%s%s (as Sentinel %s sees it, %s ago)",
 			       f->candidate_id != 0 ? addr_of(m, f->candidate_id, addr) : "",
 			       f->candidate_id != 0 ? ": " : "", f->text, addr_of(m, f->by, by),
 			       units_age(now_ms - f->at_ms, ago));
@@ -79,7 +79,7 @@ static void say_others(struct action *a, const struct model *m, const struct gro
 			continue;
 		}
 		sheet_line_add(&a->sheet, f.second_master ? HEALTH_CRITICAL : HEALTH_WARNING,
-			       "would differ", "%.60s would promote %.60s: %.150s",
+			       "would differ", "%s would promote %s: %s",
 			       endpoint_format(&n->addr, addr),
 			       f.candidate_id != 0 ? addr_of(m, f.candidate_id, whom) : "none for certain",
 			       f.text);
@@ -128,10 +128,10 @@ static void say_chosen(struct action *a, const struct model *m, const struct gro
 	if (kind == KIND_SENTINEL && !switchover_is_planned(a))
 		return; /* likewise */
 	if (kind == KIND_CLUSTER)
-		sheet_line_add(&a->sheet, HEALTH_OK, "promoted", "%.70s, takes over %zu slots: %s",
+		sheet_line_add(&a->sheet, HEALTH_OK, "promoted", "%s, takes over %zu slots: %s",
 			       endpoint_format(&chosen->addr, addr), slot_count_of(d, g->master_id), why);
 	else
-		sheet_line_add(&a->sheet, HEALTH_OK, "promoted", "%.70s: %s",
+		sheet_line_add(&a->sheet, HEALTH_OK, "promoted", "%s: %s",
 			       endpoint_format(&chosen->addr, addr), why);
 	say_farther(a, m, g, far);
 }
@@ -240,12 +240,12 @@ static void say_replica(struct action *a, const struct model *m, const struct fo
 		bool wanted = r->passed_over == PASS_PRIORITY_0 || r->passed_over == PASS_NOFAILOVER ||
 			      r->passed_over == PASS_SUB_REPLICA;
 		sheet_line_add(&a->sheet, wanted ? HEALTH_OK : HEALTH_WARNING, "replica",
-			       "%.60s  cannot be promoted: %.150s%s", endpoint_format(&n->addr, addr),
+			       "%s  cannot be promoted: %s%s", endpoint_format(&n->addr, addr),
 			       forecast_reasons(r, why),
 			       resync_words(candidate, n, writes));
 		return;
 	}
-	sheet_line_add(&a->sheet, verdict.health, "replica", "%.60s  %s behind%s%s%s%.90s",
+	sheet_line_add(&a->sheet, verdict.health, "replica", "%s  %s behind%s%s%s%s",
 		       endpoint_format(&n->addr, addr), units_bytes(r->loss_bytes, bytes), priority,
 		       resync_words(candidate, n, writes), verdict.text[0] != '\0' ? ", " : "", verdict.text);
 }
@@ -291,7 +291,7 @@ static void say_resync(struct action *a, const struct model *m, const struct for
 	if (others == 0)
 		return;
 	sheet_line_add(&a->sheet, full > 0 ? HEALTH_WARNING : HEALTH_OK, "resync",
-		       "%zu of %zu others continue with a partial resync from %.60s, %zu need a full resync", partial,
+		       "%zu of %zu others continue with a partial resync from %s, %zu need a full resync", partial,
 		       others, endpoint_format(&candidate->addr, addr), full);
 }
 
@@ -308,7 +308,7 @@ static void say_versions(struct action *a, const struct model *m, const struct g
 	if (s.count > 1)
 		snprintf(more, sizeof(more), " and %zu more", s.count - 1);
 	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "versions",
-		       "%.60s (%s)%s cannot load the data of %.60s (%s): a full resync EMPTIES %s and never ends",
+		       "%s (%s)%s cannot load the data of %s (%s): a full resync EMPTIES %s and never ends",
 		       endpoint_format(&s.first->addr, other), server_text(s.first, version), more,
 		       endpoint_format(&s.promoted->addr, to), server_text(s.promoted, new_version),
 		       s.count > 1 ? "them" : "it");

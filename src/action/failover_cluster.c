@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "action/failover_private.h"
+#include "base/text.h"
 #include "model/server_config.h"
 #include "readiness/nearby.h"
 #include "verdict/hearsay.h"
@@ -57,11 +58,11 @@ static void name_command(struct action *a, const char *addr)
 	char word[FORM_WORD_BYTES] = "";
 	action_set_argv(a, form == CLUSTER_SAFE ? 2 : 3, argv);
 	a->loses_writes = form != CLUSTER_SAFE;
-	snprintf(a->subject, sizeof(a->subject), "%.*s", NAME_BYTES - 1, addr);
+	snprintf(a->subject, sizeof(a->subject), "%s", addr);
 	/* What may lose writes is typed differently. */
 	if (form != CLUSTER_SAFE)
 		snprintf(word, sizeof(word), "%s ", cluster_form_name(form));
-	snprintf(a->sheet.confirm, sizeof(a->sheet.confirm), "%s%.*s", word, (int)(NAME_BYTES - sizeof(word)), addr);
+	snprintf(a->sheet.confirm, sizeof(a->sheet.confirm), "%s%s", word, addr);
 	a->sheet.confirm_what = form == CLUSTER_SAFE  ? "the new master" :
 				form == CLUSTER_FORCE ? "FORCE and the new master" :
 							"TAKEOVER and the new master";
@@ -89,7 +90,7 @@ static bool refuse_takeover(struct action *a, const struct model *m, const struc
 		return action_block(a, "its master works again: no need for TAKEOVER");
 	if (needy == NULL)
 		return action_block(a, "its master works, and too few others can vote: start the lost masters");
-	return action_block(a, "its master works, and too few others can vote: help the shard of %.70s first",
+	return action_block(a, "its master works, and too few others can vote: help the shard of %s first",
 			    needy->name);
 }
 
@@ -104,9 +105,9 @@ bool failover_prepare_cluster(struct action *a, const struct model *m, const str
 		forecast_group(m, g, FORECAST_MANUAL, now_ms, &f, NULL);
 		chosen = nearby_choice(m, g, &f, by_hand_choice(m, g, &f), NULL);
 	}
-	snprintf(a->subject, sizeof(a->subject), "%s", g->name);
+	text_format(a->subject, sizeof(a->subject), "%s", g->name);
 	if (chosen == NULL && master != NULL && !failover_node_is_up(master))
-		return action_block(a, "no replica of this shard answers: start one, or the master %.70s",
+		return action_block(a, "no replica of this shard answers: start one, or the master %s",
 				    endpoint_format(&master->addr, addr));
 	if (chosen == NULL)
 		return action_block(a, "no replica of this shard answers: start one");
@@ -119,11 +120,11 @@ bool failover_prepare_cluster(struct action *a, const struct model *m, const str
 	a->epoch = master != NULL && master->member != NULL ? master->member->config_epoch : 0;
 	a->target_ids[a->target_count++] = chosen->id;
 	if (!failover_node_is_up(chosen))
-		return action_block(a, "%.70s does not answer", addr);
+		return action_block(a, "%s does not answer", addr);
 	if (chosen->info.role != ROLE_REPLICA)
-		return action_block(a, "%.70s is no replica", addr);
+		return action_block(a, "%s is no replica", addr);
 	if (replica_above(m, chosen) != NULL)
-		return action_block(a, "%.70s follows a replica, %.70s, and cannot take over: choose that one", addr,
+		return action_block(a, "%s follows a replica, %s, and cannot take over: choose that one", addr,
 				    endpoint_format(&replica_above(m, chosen)->addr, above));
 	if (fits == CLUSTER_TAKEOVER && master_works && a->form == 0)
 		return refuse_takeover(a, m, g, now_ms);

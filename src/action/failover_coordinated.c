@@ -70,16 +70,16 @@ void failover_say_coordinated(struct action *a, const struct model *m, const str
 	endpoint_format(&old->addr, addr);
 	if (hitch == WRITES_WAIT) {
 		writes_of(m, g, now_ms, &s);
-		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "writes", "paused for %s at %.60s: %s",
+		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "writes", "paused for %s at %s: %s",
 			       units_duration(c->paused_ms, age), addr, s.cure);
 	} else if (hitch == NEVER_BEGUN) {
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "master",
-			       "%.60s does not start it: the Sentinels' own user there "
+			       "%s does not start it: the Sentinels' own user there "
 			       "needs " COORDINATED_PERMISSIONS,
 			       addr);
 	} else {
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "master",
-			       "%.60s hangs, and may still carry this out when it continues", addr);
+			       "%s hangs, and may still carry this out when it continues", addr);
 	}
 }
 
@@ -91,12 +91,12 @@ bool failover_end_coordinated(struct action *a, const struct failover_record *f,
 
 	if (hitch == HANGS)
 		action_end(a, ACTION_UNKNOWN,
-			   "the Sentinels gave up, but %.70s hangs, and may still carry it out "
+			   "the Sentinels gave up, but %s hangs, and may still carry it out "
 			   "when it continues",
 			   endpoint_format(&old->addr, addr));
 	else if (hitch == NEVER_BEGUN)
 		action_end(a, ACTION_FAILED,
-			   "%.70s is still master and never started it: the Sentinels' own user "
+			   "%s is still master and never started it: the Sentinels' own user "
 			   "there needs " COORDINATED_PERMISSIONS,
 			   endpoint_format(&old->addr, addr));
 	return hitch == HANGS || hitch == NEVER_BEGUN;

@@ -111,7 +111,7 @@ void failover_end_at_deadline(struct action *a, const struct model *m, const str
 			   took, w.name_old, w.asked, needed ? "Sentinels" : "others", whose_end(a, m, kind));
 	else if (w.asked > 0 && w.name_other == w.asked && w.other != NULL && !failover_node_is_up(w.other))
 		action_end(a, ACTION_UNKNOWN,
-			   "for %zu of %zu %s the master is now %.70s, which redoubt cannot reach",
+			   "for %zu of %zu %s the master is now %s, which redoubt cannot reach",
 			   w.name_other, w.asked, needed ? "Sentinels" : "nodes",
 			   endpoint_format(&w.other->addr, addr));
 	else

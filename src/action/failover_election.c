@@ -158,7 +158,7 @@ void failover_hold_back(struct action *a, const struct model *m, int64_t now_ms)
 	a->held_until_ms = last_ms + apart_ms(m, n, timeout_ms);
 	if (a->held_until_ms > now_ms)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "waits",
-			       "%s, then the command is sent: %.60s may have been elected a moment "
+			       "%s, then the command is sent: %s may have been elected a moment "
 			       "ago, and servers refuse to elect it again so soon",
 			       units_duration(a->held_until_ms - now_ms, wait),
 			       endpoint_format(&n->addr, addr));

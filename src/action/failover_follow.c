@@ -4,9 +4,12 @@
 
 #include "action/cluster_move.h"
 #include "action/failover_private.h"
+#include "action/sentinels.h"
 #include "action/switchover.h"
 #include "action/takeover.h"
 #include "base/units.h"
+
+#define MISSING_MAX 64 /* replicas that are named or counted as not linked yet */
 
 bool failover_is_another(const struct model *m, const struct action *a, const struct node *n)
 {
@@ -95,7 +98,7 @@ void failover_say_steps(struct action *a, const struct failover_record *f)
 			return;
 		said[next] = true;
 		enum failover_step s = (enum failover_step)next;
-		action_step(a, f->step_ms[next], "%s%s%.70s", failover_step_words(f, s),
+		action_step(a, f->step_ms[next], "%s%s%s", failover_step_words(f, s),
 			    s == STEP_SELECTED ? " " : "", s == STEP_SELECTED ? f->new_master : "");
 		sheet_line_add(&a->sheet, step_health(f, s), step_label(f, s),
 			       "%lld ms (+%lld)%s%s",
@@ -137,20 +140,20 @@ size_t failover_attached(const struct action *a, const struct model *m, const st
 void failover_say_attached(struct action *a, const struct model *m, const struct group *g,
 			   const struct node *master)
 {
-	size_t of, attached = failover_attached(a, m, g, master, &of), len = 0;
-	char missing[160] = "", addr[ENDPOINT_TEXT_BYTES];
+	size_t of, attached = failover_attached(a, m, g, master, &of), count = 0;
+	uint32_t missing[MISSING_MAX];
+	char names[NODE_NAMES_BYTES];
 	if (of == 0)
 		return;
-	for (size_t i = 0; i < g->member_count && len + 1 < sizeof(missing); i++) {
+	for (size_t i = 0; i < g->member_count && count < MISSING_MAX; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
 		if (n == NULL || n == master || !failover_is_another(m, a, n) || is_attached(m, n, master))
 			continue;
-		int wrote = snprintf(missing + len, sizeof(missing) - len, "%s%.60s", len > 0 ? ", " : "; not yet ",
-				     endpoint_format(&n->addr, addr));
-		len += wrote > 0 ? (size_t)wrote : 0;
+		missing[count++] = n->id;
 	}
 	sheet_line_add(&a->sheet, attached == of ? HEALTH_OK : HEALTH_WARNING, "replicas",
-		       "%zu of %zu linked to it%s", attached, of, missing);
+		       "%zu of %zu linked to it%s%s", attached, of, count > 0 ? "; not yet " : "",
+		       count > 0 ? node_names(m, missing, count, names, sizeof(names)) : "");
 }
 
 /* --- all kinds ----------------------------------------------------------------------------------- */
@@ -179,13 +182,13 @@ static const struct group *followed_group(struct action *a, const struct model *
 
 static void end_without_group(struct action *a, const struct model *m)
 {
-	char proof[200];
+	char proof[SENTENCE_BYTES];
 	if (!a->by_commands || a->wrapped) {
 		action_end(a, ACTION_UNKNOWN, "its master is no longer listed");
 		return;
 	}
 	switchover_proof(a, m, proof, sizeof(proof));
-	action_end(a, ACTION_UNKNOWN, "the Sentinels no longer watch %.60s; %s", a->subject, proof);
+	action_end(a, ACTION_UNKNOWN, "the Sentinels no longer watch %s; %s", a->subject, proof);
 }
 
 void failover_follow(struct action *a, const struct model *m, int64_t now_ms)

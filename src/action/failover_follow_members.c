@@ -5,13 +5,14 @@
 #include "action/cluster_move.h"
 #include "action/failover_private.h"
 #include "action/felt.h"
+#include "base/text.h"
 #include "base/units.h"
 #include "model/slots.h"
 
 static void say_master(struct action *a, const struct node *n, const char *words)
 {
 	char addr[ENDPOINT_TEXT_BYTES], took[UNITS_BYTES];
-	sheet_line_add(&a->sheet, HEALTH_OK, "new master", "%.60s is master, %s after the "
+	sheet_line_add(&a->sheet, HEALTH_OK, "new master", "%s is master, %s after the "
 		       "command%s", endpoint_format(&n->addr, addr),
 		       units_duration(a->promoted_ms - a->sent_ms, took), words);
 }
@@ -24,14 +25,14 @@ static void say_old(struct action *a, const struct node *old, const struct node 
 	endpoint_format(&old->addr, addr);
 	(void)now;
 	if (!failover_node_is_up(old))
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "old master", "%.60s does not answer%s", addr,
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "old master", "%s does not answer%s", addr,
 			       failover_cluster_form(a) != CLUSTER_SAFE ?
 				       ": when it is back it follows, and writes that only it has are lost" : "");
 	else if (follows)
-		sheet_line_add(&a->sheet, HEALTH_OK, "old master", "%.60s follows the new one", addr);
+		sheet_line_add(&a->sheet, HEALTH_OK, "old master", "%s follows the new one", addr);
 	else
 		sheet_line_add(&a->sheet, old->info.role == ROLE_MASTER ? HEALTH_CRITICAL : HEALTH_WARNING,
-			       "old master", "%.60s %s", addr,
+			       "old master", "%s %s", addr,
 			       old->info.role == ROLE_MASTER ? "still master" :
 							       "still follows another master");
 }
@@ -99,7 +100,7 @@ static void say_cluster(struct action *a, const struct node *seconds, size_t slo
 			size_t asked, int64_t epoch)
 {
 	char by[ENDPOINT_TEXT_BYTES];
-	sheet_line_add(&a->sheet, slots > 0 ? HEALTH_OK : HEALTH_WARNING, "slots", "%zu%s%.60s%s", slots,
+	sheet_line_add(&a->sheet, slots > 0 ? HEALTH_OK : HEALTH_WARNING, "slots", "%zu%s%s%s", slots,
 		       seconds != NULL ? ", " : ", no other node knows it yet",
 		       seconds != NULL ? endpoint_format(&seconds->addr, by) : "",
 		       seconds != NULL ? " agrees" : "");
@@ -112,7 +113,7 @@ void failover_follow_cluster(struct action *a, const struct model *m, const stru
 {
 	const struct node *n = model_node(m, a->candidate_id);
 	const struct failover_record *f = g != NULL ? failover_record_of(a, m, g) : NULL;
-	char addr[ENDPOINT_TEXT_BYTES], first[UNITS_BYTES], all[UNITS_BYTES], felt[100], waited[104] = "";
+	char addr[ENDPOINT_TEXT_BYTES], first[UNITS_BYTES], all[UNITS_BYTES], felt[SENTENCE_BYTES], waited[SENTENCE_BYTES] = "";
 	size_t asked, reached;
 	if (!action_bound_is(m, &a->candidate, n) || !failover_says_master_since(n, a->sent_ms)) {
 		failover_say_steps(a, f);
@@ -134,9 +135,9 @@ void failover_follow_cluster(struct action *a, const struct model *m, const stru
 	say_old(a, old, n, old_follows(a, m, d->id, old, n));
 	cluster_move_say(a);
 	failover_say_steps(a, f);
-	snprintf(a->sheet.outcome, sizeof(a->sheet.outcome),
-		 "%.70s is master. %zu of %zu nodes know it",
-		 endpoint_format(&n->addr, addr), epoch > a->epoch ? reached : 0, asked);
+	text_format(a->sheet.outcome, sizeof(a->sheet.outcome),
+		    "%s is master. %zu of %zu nodes know it",
+		    endpoint_format(&n->addr, addr), epoch > a->epoch ? reached : 0, asked);
 	if (n->member == NULL || epoch <= a->epoch || slots == 0 || reached < asked || seconds == NULL ||
 	    !cluster_move_is_through(a))
 		return;
@@ -145,9 +146,9 @@ void failover_follow_cluster(struct action *a, const struct model *m, const stru
 	if (!felt_is_over(a, now_ms))
 		return;
 	if (felt_say(a, m, felt, sizeof(felt)))
-		snprintf(waited, sizeof(waited), "; %s", felt);
+		text_format(waited, sizeof(waited), "; %s", felt);
 	action_end(a, a->unconsented ? ACTION_FAILED : ACTION_VERIFIED,
-		   "%s%.70s is master of %zu slots after %s; %zu of %zu nodes agree after %s%s",
+		   "%s%s is master of %zu slots after %s; %zu of %zu nodes agree after %s%s",
 		   a->unconsented ? "not by the safe mode but by the cluster itself: " : "", addr, slots,
 		   units_duration(a->promoted_ms - a->sent_ms, first), reached, asked,
 		   units_duration(a->agreed_ms - a->sent_ms, all), waited);

@@ -5,6 +5,7 @@
 
 #include "action/failover_private.h"
 #include "action/switchover.h"
+#include "base/text.h"
 #include "base/units.h"
 #include "episodes/second_master.h"
 
@@ -69,7 +70,7 @@ static void say_writes(struct action *a, const struct progress *p, int64_t now_m
 	if (p->stray.bytes != FACT_UNKNOWN)
 		snprintf(bytes, sizeof(bytes), ", %s", units_bytes(p->stray.bytes, text));
 	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "old master",
-		       "%.60s still takes writes that WILL BE LOST: for %s%s. %s demote it 8 to 20 s "
+		       "%s still takes writes that WILL BE LOST: for %s%s. %s demote it 8 to 20 s "
 		       "after the promotion", endpoint_format(&p->old->addr, addr),
 		       units_age(now_ms - a->promoted_ms, age), bytes,
 		       a->loses_writes ? "redoubt demotes it now; should that fail, the Sentinels" : "The Sentinels");
@@ -83,14 +84,14 @@ static void say_old(struct action *a, const struct progress *p)
 		return;
 	endpoint_format(&p->old->addr, addr);
 	if (!failover_node_is_up(p->old))
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "old master", "%.60s does not answer", addr);
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "old master", "%s does not answer", addr);
 	else if (f != NULL && f->demoted_ms != 0)
 		sheet_line_add(&a->sheet, HEALTH_OK, "old master",
-			       "%.60s was demoted %s after the promotion. Writes to it that were LOST: %s",
+			       "%s was demoted %s after the promotion. Writes to it that were LOST: %s",
 			       addr, units_duration(f->demoted_ms - a->promoted_ms, took),
 			       units_bytes(f->stray_bytes, bytes));
 	else
-		sheet_line_add(&a->sheet, HEALTH_OK, "old master", "%.60s is a replica", addr);
+		sheet_line_add(&a->sheet, HEALTH_OK, "old master", "%s is a replica", addr);
 }
 
 static void say_master(struct action *a, const struct progress *p)
@@ -98,7 +99,7 @@ static void say_master(struct action *a, const struct progress *p)
 	char addr[ENDPOINT_TEXT_BYTES], took[UNITS_BYTES];
 	if (p->promoted)
 		sheet_line_add(&a->sheet, HEALTH_OK, "new master",
-			       "%.60s is master, %s after the command",
+			       "%s is master, %s after the command",
 			       endpoint_format(&p->master->addr, addr),
 			       units_duration(a->promoted_ms - a->sent_ms, took));
 }
@@ -113,7 +114,7 @@ static void say_sentinels(struct action *a, const struct model *m, const struct 
 			       "%zu of %zu reachable ones agree (%zu known)", p->naming, p->asked,
 			       group_sentinels_known(m, g));
 	if (asked != NULL && asked->link.state != LINK_UP)
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "asked", "%.60s no longer answers: redoubt watches "
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "asked", "%s no longer answers: redoubt watches "
 				"the others", endpoint_format(&asked->addr, addr));
 }
 
@@ -169,13 +170,13 @@ static void end_verified(struct action *a, const struct model *m, const struct g
 			 const struct progress *p)
 {
 	const struct failover_record *f = p->record;
-	char addr[ENDPOINT_TEXT_BYTES], first[UNITS_BYTES], all[UNITS_BYTES], known[40] = "", old[120] = "",
-		took[UNITS_BYTES], bytes[UNITS_BYTES], proof[200];
+	char addr[ENDPOINT_TEXT_BYTES], first[UNITS_BYTES], all[UNITS_BYTES], known[40] = "", old[SENTENCE_BYTES] = "",
+		took[UNITS_BYTES], bytes[UNITS_BYTES], proof[SENTENCE_BYTES];
 	if (a->by_commands) {
 		bool missed = switchover_missed(a, m, p->master, old, sizeof(old));
 		bool is_proved = switchover_proof(a, m, proof, sizeof(proof));
 		action_end(a, p->writes || !is_proved ? ACTION_UNKNOWN : missed ? ACTION_FAILED : ACTION_VERIFIED,
-			   "%.70s is master%s, all Sentinels agree; %s%s",
+			   "%s is master%s, all Sentinels agree; %s%s",
 			   endpoint_format(&p->master->addr, addr), old, p->writes ? FAILOVER_STILL_WRITES "; " : "", proof);
 		return;
 	}
@@ -190,7 +191,7 @@ static void end_verified(struct action *a, const struct model *m, const struct g
 		snprintf(old, sizeof(old), "; old master demoted after %s",
 			 units_duration(f->demoted_ms - a->sent_ms, took));
 	action_end(a, p->writes ? ACTION_UNKNOWN : ACTION_VERIFIED,
-		   "%.70s is master after %s, %zu of %zu reachable Sentinels agree after %s%s%s%s",
+		   "%s is master after %s, %zu of %zu reachable Sentinels agree after %s%s%s%s",
 		   endpoint_format(&p->master->addr, addr), units_duration(a->promoted_ms - a->sent_ms, first),
 		   p->naming, p->asked, units_duration(a->agreed_ms - a->sent_ms, all), known, old,
 		   p->writes ? "; " FAILOVER_STILL_WRITES : "");
@@ -198,17 +199,17 @@ static void end_verified(struct action *a, const struct model *m, const struct g
 
 static void say_waiting(struct action *a, const struct group *g, const struct progress *p, int64_t now_ms)
 {
-	char phase[120], addr[ENDPOINT_TEXT_BYTES];
+	char phase[SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
 	if (!p->promoted) {
 		group_failover_text(g, now_ms, phase, sizeof(phase));
 		if (phase[0] != '\0')
-			snprintf(a->sheet.outcome, sizeof(a->sheet.outcome), "accepted; %s", phase);
+			text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "accepted; %s", phase);
 		return;
 	}
-	snprintf(a->sheet.outcome, sizeof(a->sheet.outcome),
-		 "%.70s is master. %zu of %zu Sentinels agree%s",
-		 endpoint_format(&p->master->addr, addr), p->naming, p->asked,
-		 a->agreed_ms != 0 && (p->writes || p->undecided) ? ", waiting until the old master is demoted" : "");
+	text_format(a->sheet.outcome, sizeof(a->sheet.outcome),
+		    "%s is master. %zu of %zu Sentinels agree%s",
+		    endpoint_format(&p->master->addr, addr), p->naming, p->asked,
+		    a->agreed_ms != 0 && (p->writes || p->undecided) ? ", waiting until the old master is demoted" : "");
 }
 
 static bool is_aborted(const struct progress *p)
@@ -220,15 +221,15 @@ static bool is_aborted(const struct progress *p)
 static void end_aborted(struct action *a, const struct progress *p, int64_t now_ms)
 {
 	const struct failover_record *f = p->record;
-	char what[160], still[100] = "", addr[ENDPOINT_TEXT_BYTES], waited[40] = "", took[UNITS_BYTES];
+	char what[SENTENCE_BYTES], still[SENTENCE_BYTES] = "", addr[ENDPOINT_TEXT_BYTES], waited[40] = "", took[UNITS_BYTES];
 	int64_t paused_ms = failover_coordinated_paused_ms(a);
 	if (a->form == FORM_COORDINATED && failover_end_coordinated(a, f, p->old, now_ms))
 		return;
 	snprintf(what, sizeof(what), "%s", abort_cause_text(f->abort_cause));
 	if (f->abort_cause == ABORT_SLAVE_TIMEOUT && f->new_master[0] != '\0')
-		snprintf(what, sizeof(what), "%.70s was not promoted in time", f->new_master);
+		text_format(what, sizeof(what), "%s was not promoted in time", f->new_master);
 	if (failover_node_is_up(p->old) && failover_says_master_since(p->old, a->sent_ms))
-		snprintf(still, sizeof(still), "; %.70s is still master", endpoint_format(&p->old->addr, addr));
+		text_format(still, sizeof(still), "; %s is still master", endpoint_format(&p->old->addr, addr));
 	if (paused_ms > 0)
 		snprintf(waited, sizeof(waited), ", writes waited at least %s", units_duration(paused_ms, took));
 	action_end(a, ACTION_FAILED, "given up: %s (%s)%s%s", what, f->abort_reason, still, waited);

@@ -1,14 +1,14 @@
 /* A failover of a set that nobody watches: whether it can be done, and how, is the model's verdict. */
-#include <stdio.h>
 
 #include "action/failover_private.h"
 #include "action/takeover.h"
+#include "base/text.h"
 
 bool failover_prepare_plain(struct action *a, const struct model *m, const struct group *g, int64_t now_ms)
 {
 	struct takeover t;
-	snprintf(a->subject, sizeof(a->subject), "%s", g->name);
-	snprintf(a->sheet.confirm, sizeof(a->sheet.confirm), "%s", g->name);
+	text_format(a->subject, sizeof(a->subject), "%s", g->name);
+	text_format(a->sheet.confirm, sizeof(a->sheet.confirm), "%s", g->name);
 	takeover_of(m, g, a->on.node_id, now_ms, &t);
 	failover_fit_takeover(a, m, g, now_ms, &t);
 	a->sheet.confirm_what = t.how == TAKEOVER_DEAD	   ? "the dead master" :

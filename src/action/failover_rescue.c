@@ -23,7 +23,7 @@ bool failover_rescue_fits(struct action *a, const struct model *m, const struct 
 	return !n || loss_is_kept_by(m, g, n) ||
 	       action_block(
 		   a,
-		   "the Sentinels would promote %.70s, which is empty already: try again in a "
+		   "the Sentinels would promote %s, which is empty already: try again in a "
 		   "moment",
 		   endpoint_format(&n->addr, addr));
 }
@@ -38,15 +38,15 @@ void failover_brief_rescue(struct action *a, const struct model *m, const struct
 	if (!loss_is_kept_by(m, g, has))
 		has = model_node(m, loss->still_has_id);
 	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "be quick",
-		       "%.60s still has %lld keys, its master %lld: it copies that within seconds",
+		       "%s still has %lld keys, its master %lld: it copies that within seconds",
 		       endpoint_format(&has->addr, addr), (long long)has->info.keys,
 		       (long long)loss->now);
 	if (master)
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "lost", "what %.60s took in the last %s",
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "lost", "what %s took in the last %s",
 			       endpoint_format(&master->addr, addr),
 			       units_age(model_now_ms(m) - loss->since_ms, age));
 	if (master && g->view_count > 0)
 		sheet_line_add(&a->sheet, HEALTH_OK, "then",
-			       "redoubt makes %.60s a replica, as :demote does",
+			       "redoubt makes %s a replica, as :demote does",
 			       endpoint_format(&master->addr, addr));
 }

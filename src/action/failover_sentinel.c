@@ -1,8 +1,8 @@
 /* A failover through Sentinels: which of them is asked, and in which form. */
-#include <stdio.h>
 
 #include "action/failover_private.h"
 #include "action/switchover.h"
+#include "base/text.h"
 
 /* Where redoubt's user was refused before, another Sentinel may let him. */
 static bool is_refused(const struct node *n)
@@ -60,8 +60,8 @@ bool failover_prepare_sentinel(struct action *a, const struct model *m, const st
 	offer_forms(a, m, g, sentinel);
 	bool coordinated = a->form == FORM_COORDINATED;
 	action_set_argv(a, coordinated ? 4 : 3, argv);
-	snprintf(a->subject, sizeof(a->subject), "%s", g->name);
-	snprintf(a->sheet.confirm, sizeof(a->sheet.confirm), "%s", g->name);
+	text_format(a->subject, sizeof(a->subject), "%s", g->name);
+	text_format(a->sheet.confirm, sizeof(a->sheet.confirm), "%s", g->name);
 	a->sheet.confirm_what = "the set's name";
 	a->epoch = best != NULL ? best->facts.config_epoch : 0;
 	int64_t timeout_ms = best != NULL ? best->facts.failover_timeout_ms : FACT_UNKNOWN;

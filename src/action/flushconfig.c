@@ -34,7 +34,7 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 		if (n == NULL)
 			continue;
 		bool tells = tells_failure(n);
-		sheet_line_add(&a->sheet, tells ? HEALTH_OK : HEALTH_WARNING, "Sentinel", "%.60s  %.23s%s",
+		sheet_line_add(&a->sheet, tells ? HEALTH_OK : HEALTH_WARNING, "Sentinel", "%s  %s%s",
 			       endpoint_format(&n->addr, addr), n->info.version,
 			       tells ? "" : ": answers OK even if the file could not be written");
 	}
@@ -55,7 +55,7 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 		sure += a->reply_ms[i] != 0 && tells_failure(model_node(m, a->target_ids[i]));
 	memcpy(words, a->outcome, sizeof(words));
 	if (a->agreed < a->target_count)
-		action_end(a, ACTION_FAILED, "written by %zu of %zu Sentinels; %.160s", a->agreed,
+		action_end(a, ACTION_FAILED, "written by %zu of %zu Sentinels; %s", a->agreed,
 			   a->target_count, words);
 	else if (sure < a->agreed)
 		action_end(a, ACTION_UNKNOWN, "OK from %zu of %zu, but %zu of them answer OK even if it failed: "

@@ -106,17 +106,17 @@ static bool lets_go(struct action *a, const struct model *m, const struct node *
 	if (!cluster_node_answers(n))
 		return n->said_down ||
 		       action_block(a,
-				    "%.70s is up, but does not answer here: it would keep this one "
+				    "%s is up, but does not answer here: it would keep this one "
 				    "and bring it back",
 				    addr);
 	if (strcmp(n->member->master_id, a->argv[2]) == 0)
 		return action_block(
-		    a, "%.70s is still its replica: give that one another master first", addr);
+		    a, "%s is still its replica: give that one another master first", addr);
 	switch (gone ? cluster_lists(m, n, gone) : LISTED_FAILED) {
 	case LISTED_REACHED:
-		return action_block(a, "%.70s still reaches it", addr);
+		return action_block(a, "%s still reaches it", addr);
 	case LISTED_SILENT:
-		return action_block(a, "%.70s has not given it up yet: wait a moment", addr);
+		return action_block(a, "%s has not given it up yet: wait a moment", addr);
 	default:
 		return true;
 	}
@@ -217,7 +217,7 @@ static void say_missed(struct action *a, const struct model *m, const struct dep
 			continue;
 		sheet_line_add(
 		    &a->sheet, HEALTH_WARNING, "missed",
-		    "%.70s is down and still lists it: when it starts again, it brings this one "
+		    "%s is down and still lists it: when it starts again, it brings this one "
 		    "back. Forget that one, too, or repeat this then",
 		    endpoint_format(&n->addr, addr));
 	}
@@ -340,13 +340,12 @@ static void give_up(struct action *a, const struct model *m, size_t forgot, cons
 {
 	const struct plan *p = a->plan;
 	size_t count = p->count - forgot;
-	char names[100];
+	char names[NODE_NAMES_BYTES];
 
 	node_names(m, left, count < LEFT_NAMED_MAX ? count : LEFT_NAMED_MAX, names, sizeof(names));
-	action_end(
-	    a, forgot == 0 && p->refusal[0] != '\0' ? ACTION_REFUSED : ACTION_FAILED,
-	    "%zu of %zu nodes forgot it; not %.80s%s%.70s, which would bring it back: repeat this",
-	    forgot, p->count, names, p->refusal[0] != '\0' ? ": " : "", p->refusal);
+	action_end(a, forgot == 0 && p->refusal[0] != '\0' ? ACTION_REFUSED : ACTION_FAILED,
+		   "%zu of %zu nodes forgot it; not %s%s%s, which would bring it back: repeat this",
+		   forgot, p->count, names, p->refusal[0] != '\0' ? ": " : "", p->refusal);
 }
 
 /* Returns how many no longer list it; the first others are in left. */

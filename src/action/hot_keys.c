@@ -196,8 +196,8 @@ static void unanswered(struct action *a, const struct inquiry_answer *r)
 		aimed_block(a, "%s", why);
 		p->step = WAITS;
 	} else if (p->step == RESETS) {
-		action_end(a, ACTION_VERIFIED, "%.80s; the result stays in the server: %.100s",
-			   p->result, why);
+		action_end(a, ACTION_VERIFIED, "%s; the result stays in the server: %s", p->result,
+			   why);
 	} else {
 		action_end(a, ACTION_FAILED, "its result was not read: %s", why);
 	}
@@ -257,7 +257,7 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 				     &(struct inquiry_answer){.error = a->refused, .why = text},
 				     why));
 	else
-		action_end(a, ACTION_UNKNOWN, "%.100s: a session may run for 10 s", text);
+		action_end(a, ACTION_UNKNOWN, "%s: a session may run for 10 s", text);
 }
 
 const struct action_kind action_hot_keys = {

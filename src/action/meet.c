@@ -136,7 +136,7 @@ static bool find_address(struct action *a, const struct node *n, const struct no
 	if (is_loopback(out->host) && !is_loopback(host->addr.host))
 		return action_block(
 		    a,
-		    "it is reached as %.70s here, and the others are not on this host: "
+		    "it is reached as %s here, and the others are not on this host: "
 		    "start redoubt with its own address",
 		    out->host);
 	return true;
@@ -220,10 +220,9 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 	if (c.circle < c.others)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "lost, too",
 			       "%zu more: repeat this for each of them", c.others - c.circle);
-	sheet_line_add(&a->sheet, HEALTH_OK, "address", "%.70s, port %s, cluster bus %u",
-		       a->argv[2], a->argv[3],
-		       n->member->bus_port != 0 ? n->member->bus_port
-						: n->addr.port + BUS_PORT_ABOVE);
+	sheet_line_add(
+	    &a->sheet, HEALTH_OK, "address", "%s, port %s, cluster bus %u", a->argv[2], a->argv[3],
+	    n->member->bus_port != 0 ? n->member->bus_port : n->addr.port + BUS_PORT_ABOVE);
 	sheet_line_add(&a->sheet, HEALTH_OK, "the others",
 		       "learn of it from that one within seconds, if they reach its bus port");
 	failover_brief_permission(a, m, now_ms);

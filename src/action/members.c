@@ -19,8 +19,8 @@ void member_is_subject(struct action *a, const struct node *n)
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	endpoint_format(&n->addr, addr);
-	snprintf(a->subject, sizeof(a->subject), "%.*s", NAME_BYTES - 1, addr);
-	snprintf(a->sheet.confirm, sizeof(a->sheet.confirm), "%.*s", NAME_BYTES - 1, addr);
+	snprintf(a->subject, sizeof(a->subject), "%s", addr);
+	snprintf(a->sheet.confirm, sizeof(a->sheet.confirm), "%s", addr);
 }
 
 /* The ACL is judged first (server.c:processCommand), then the arguments: an unknown node, a slot or a port that

@@ -23,8 +23,8 @@ const struct node *action_node_prepare(struct action *a, const struct model *m)
 		return NULL;
 	}
 	endpoint_format(&n->addr, addr);
-	snprintf(a->subject, sizeof(a->subject), "%.*s", NAME_BYTES - 1, addr);
-	snprintf(a->sheet.confirm, sizeof(a->sheet.confirm), "%.*s", NAME_BYTES - 1, addr);
+	snprintf(a->subject, sizeof(a->subject), "%s", addr);
+	snprintf(a->sheet.confirm, sizeof(a->sheet.confirm), "%s", addr);
 	a->target_ids[a->target_count++] = n->id;
 	return n;
 }

@@ -30,7 +30,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 		return true;
 	if (n->link.lost_ms == 0)
 		return action_block(a, "there is no connection yet: %s", link_state_name(n->link.state));
-	return action_block(a, "no connection since %s: %.160s", units_age(now_ms - n->link.lost_ms, age),
+	return action_block(a, "no connection since %s: %s", units_age(now_ms - n->link.lost_ms, age),
 			    n->link.reason[0] != '\0' ? n->link.reason : link_state_name(n->link.state));
 }
 
@@ -73,12 +73,12 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 	(void)m, (void)now_ms;
 	if (answer == ANSWER_REFUSED) {
 		/* LOADING and MASTERDOWN are answers as well, but not that it serves. */
-		action_end(a, ACTION_REFUSED, "answers within %s, but refuses: %.150s",
+		action_end(a, ACTION_REFUSED, "answers within %s, but refuses: %s",
 			   round_trip_text(a->rtt_us[index], rtt), text);
 		return;
 	}
 	if (answer != ANSWER_OK) {
-		action_end(a, ACTION_FAILED, "round trip %zu of %zu: %.150s", index + 1, a->target_count, text);
+		action_end(a, ACTION_FAILED, "round trip %zu of %zu: %s", index + 1, a->target_count, text);
 		return;
 	}
 	if (a->agreed == a->target_count)

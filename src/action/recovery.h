@@ -55,13 +55,13 @@ struct recovery_command {
 };
 
 struct recovery_result {
-	bool is_complete;     /* the roles are consistent, and every setting is as before */
-	bool has_repaired;    /* a role or a setting had to be corrected */
-	size_t master;        /* index in the journal; JOURNAL_NONE: not known */
-	struct proof loss;    /* unknown without a master */
-	int64_t full_resyncs; /* FACT_UNKNOWN if not known */
-	char left[700];       /* what is still incomplete, or what recovery waits for */
-	char note[400];       /* a remark for the operator, or "" */
+	bool is_complete;          /* the roles are consistent, and every setting is as before */
+	bool has_repaired;         /* a role or a setting had to be corrected */
+	size_t master;             /* index in the journal; JOURNAL_NONE: not known */
+	struct proof loss;         /* unknown without a master */
+	int64_t full_resyncs;      /* FACT_UNKNOWN if not known */
+	char left[SENTENCE_BYTES]; /* what is still incomplete, or what recovery waits for */
+	char note[SENTENCE_BYTES]; /* a remark for the operator, or "" */
 };
 
 struct recovery {

@@ -84,10 +84,9 @@ static void say_own_replicas(struct action *a, const struct model *m, const stru
 		const struct node *n = model_node(m, bare->member_ids[i]);
 
 		if (n && n->id != bare->master_id && !node_answers(n))
-			sheet_line_add(
-			    &a->sheet, HEALTH_WARNING, "or else",
-			    "%.70s is its replica and is down: start that one, if you can",
-			    endpoint_format(&n->addr, addr));
+			sheet_line_add(&a->sheet, HEALTH_WARNING, "or else",
+				       "%s is its replica and is down: start that one, if you can",
+				       endpoint_format(&n->addr, addr));
 	}
 }
 
@@ -97,8 +96,8 @@ static void say_where_from(struct action *a, const struct spare *s)
 
 	if (s->of)
 		sheet_line_add(&a->sheet, s->left > 1 ? HEALTH_OK : HEALTH_WARNING, "taken from",
-			       "%.70s, which keeps %zu replica%s",
-			       endpoint_format(&s->of->addr, of), s->left, s->left == 1 ? "" : "s");
+			       "%s, which keeps %zu replica%s", endpoint_format(&s->of->addr, of),
+			       s->left, s->left == 1 ? "" : "s");
 	else
 		sheet_line_add(&a->sheet, HEALTH_OK, "taken from",
 			       "no other master: it has no slots and no keys");
@@ -116,16 +115,16 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 	const struct node *master = model_node(m, bare->master_id);
 	endpoint_format(&master->addr, addr);
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "for what",
-		       "%.70s has no replica: when it fails, its slots are down", addr);
+		       "%s has no replica: when it fails, its slots are down", addr);
 	say_own_replicas(a, m, bare);
 	say_where_from(a, &s);
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "full resync",
-		       "it drops its data and copies %s keys (%s in memory) from %.70s",
+		       "it drops its data and copies %s keys (%s in memory) from %s",
 		       units_count(master->info.keys, keys),
 		       units_bytes(master->info.used_memory_bytes, size), addr);
 	if (s.same_host)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "same host",
-			       "both run on %.70s: if it fails, both are gone", master->addr.host);
+			       "both run on %s: if it fails, both are gone", master->addr.host);
 	failover_brief_permission(a, m, now_ms);
 }
 

@@ -10,6 +10,7 @@
 
 #include "action/sentinels.h"
 #include "base/mem.h"
+#include "base/text.h"
 #include "base/units.h"
 #include "verdict/agreement_verdict.h"
 
@@ -26,12 +27,12 @@ struct plan {
 };
 
 /* The argument is a pattern: util.c:stringmatchlen takes what follows a backslash as it is. */
-static bool escape_glob(const char *name, char out[NAME_BYTES])
+static bool escape_glob(const char *name, char out[MASTER_NAME_BYTES])
 {
 	size_t len = 0;
 	for (; *name != '\0'; name++) {
 		bool special = strchr("*?[]\\", *name) != NULL;
-		if (len + special + 1 >= NAME_BYTES)
+		if (len + special + 1 >= MASTER_NAME_BYTES)
 			return false;
 		if (special)
 			out[len++] = '\\';
@@ -46,19 +47,19 @@ static bool escape_glob(const char *name, char out[NAME_BYTES])
 /* Sentinels other than this one that know everybody, by lists read after since_ms: those that are left
  * while it is blind. */
 static size_t sighted_without(const struct model *m, const struct group *g, const struct roll *r,
-			      uint32_t id, int64_t since_ms, char why[240])
+			      uint32_t id, int64_t since_ms, char why[SENTENCE_BYTES])
 {
 	size_t sighted = 0;
 	why[0] = '\0';
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct node *n = model_node(m, g->views[i].sentinel_id);
-		char lacks[160], addr[ENDPOINT_TEXT_BYTES];
+		char lacks[SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
 		if (n == NULL || n->id == id)
 			continue;
 		if (roll_is_known_to(r, m, &g->views[i], since_ms, lacks))
 			sighted++;
 		else
-			snprintf(why, 240, "%.70s: %.150s", endpoint_format(&n->addr, addr), lacks);
+			text_format(why, SENTENCE_BYTES, "%s: %s", endpoint_format(&n->addr, addr), lacks);
 	}
 	return sighted;
 }
@@ -74,16 +75,16 @@ static bool views_agree(struct action *a, const struct model *m, const struct gr
 			continue;
 		endpoint_format(&n->addr, addr);
 		if (v->facts.flags & (SFLAG_S_DOWN | SFLAG_O_DOWN))
-			return action_block(a, "Sentinel %.70s calls the master down: one that has forgotten "
+			return action_block(a, "Sentinel %s calls the master down: one that has forgotten "
 					       "the replicas could not fail over", addr);
 		if (!model_same_node(m, g->deployment_id, &v->facts.addr, &best->facts.addr) ||
 		    v->facts.config_epoch != best->facts.config_epoch)
-			return action_block(a, "Sentinel %.70s has another master or epoch: they must agree first",
+			return action_block(a, "Sentinel %s has another master or epoch: they must agree first",
 					    addr);
 		if (n->info.sentinel_tilt == 1)
-			return action_block(a, "Sentinel %.70s is in TILT", addr);
+			return action_block(a, "Sentinel %s is in TILT", addr);
 		if (v->replicas_at_ms == 0 || v->peers_at_ms == 0)
-			return action_block(a, "Sentinel %.70s has not been asked for its lists yet: wait a moment",
+			return action_block(a, "Sentinel %s has not been asked for its lists yet: wait a moment",
 					    addr);
 	}
 	return true;
@@ -102,7 +103,7 @@ static bool none_just_lost(struct action *a, const struct model *m, const struct
 			is_ghost |= model_node_resolve(m, ghosts[k].node_id) == r->lost[i];
 		const struct node *n = model_node(m, r->lost[i]);
 		if (!is_ghost && n != NULL)
-			return action_block(a, "%.70s has just gone down, and a reset would forget it: wait "
+			return action_block(a, "%s has just gone down, and a reset would forget it: wait "
 					"until it is back or down for %d s",
 					    endpoint_format(&n->addr, addr), GHOST_AFTER_MS / 1000);
 	}
@@ -110,7 +111,7 @@ static bool none_just_lost(struct action *a, const struct model *m, const struct
 		const struct node *n = model_node(m, i < r->replica_count ? r->replicas[i]
 								  : r->sentinels[i - r->replica_count]);
 		if (n != NULL && n->link.state != LINK_UP && n->link.last_reply_ms != 0)
-			return action_block(a, "%.70s no longer answers: wait until it is back or a ghost",
+			return action_block(a, "%s no longer answers: wait until it is back or a ghost",
 					    endpoint_format(&n->addr, addr));
 	}
 	return true;
@@ -120,7 +121,7 @@ static bool none_just_lost(struct action *a, const struct model *m, const struct
 static void blind_first(struct action *a, const struct model *m, const struct group *g,
 			const struct roll *r)
 {
-	char why[160];
+	char why[SENTENCE_BYTES];
 	for (size_t i = 1; i < a->target_count; i++) {
 		const struct sentinel_view *v = group_view_of(m, g, a->target_ids[i]);
 		if (v == NULL || roll_is_known_to(r, m, v, 0, why))
@@ -145,7 +146,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct group *g = sentinels_prepare(a, m);
 	struct plan *plan = mem_alloc(sizeof(*plan));
-	char pattern[NAME_BYTES], why[240];
+	char pattern[MASTER_NAME_BYTES], why[SENTENCE_BYTES];
 	a->plan = plan;
 	if (g == NULL)
 		return false;
@@ -174,7 +175,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 		return false;
 	size_t sighted = sighted_without(m, g, &plan->roll, a->target_ids[0], 0, why);
 	return sighted >= SIGHTED_MIN ||
-	       action_block(a, "only %zu others know the whole set (%.130s)", sighted, why);
+	       action_block(a, "only %zu others know the whole set (%s)", sighted, why);
 }
 
 /* --- what is said before ----------------------------------------------------------------------- */
@@ -193,7 +194,7 @@ static void brief_forgotten(struct action *a, const struct model *m, const struc
 		const struct node *n = model_node(m, ghosts[i].node_id);
 		if (n != NULL)
 			sheet_line_add(&a->sheet, HEALTH_WARNING, "forgotten",
-				       "%.70s, %s that has been down for %s, listed by %zu of %zu",
+				       "%s, %s that has been down for %s, listed by %zu of %zu",
 				       endpoint_format(&n->addr, addr),
 				       ghosts[i].is_sentinel ? "a Sentinel" : "a replica",
 				       units_age(now_ms - ghosts[i].since_ms, age), ghosts[i].listed_count,
@@ -207,11 +208,11 @@ static void brief_sentinels(struct action *a, const struct model *m, const struc
 	for (size_t i = 0; i < a->target_count; i++) {
 		const struct node *n = model_node(m, a->target_ids[i]);
 		const struct sentinel_view *v = group_view_of(m, g, a->target_ids[i]);
-		char addr[ENDPOINT_TEXT_BYTES], why[160];
+		char addr[ENDPOINT_TEXT_BYTES], why[SENTENCE_BYTES];
 		if (n == NULL || v == NULL)
 			continue;
 		bool knows = roll_is_known_to(&plan->roll, m, v, 0, why);
-		sheet_line_add(&a->sheet, knows ? HEALTH_OK : HEALTH_WARNING, "Sentinel", "%zu. %.70s  %.140s",
+		sheet_line_add(&a->sheet, knows ? HEALTH_OK : HEALTH_WARNING, "Sentinel", "%zu. %s  %s",
 			       i + 1, endpoint_format(&n->addr, addr),
 			       knows ? "knows the master, all replicas and Sentinels" : why);
 	}
@@ -239,13 +240,13 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 
 /* "reset: 10.0.0.1:26379; not reset: 10.0.0.3:26379", of which from `rest` on none was sent to. */
 static char *progress(const struct action *a, const struct model *m, size_t done, size_t rest,
-		      char out[160])
+		      char out[SENTENCE_BYTES])
 {
-	char did[80], left[80];
+	char did[NODE_NAMES_BYTES], left[NODE_NAMES_BYTES];
 	rest = rest < a->target_count ? rest : a->target_count;
 	node_names(m, a->target_ids, done, did, sizeof(did));
 	node_names(m, a->target_ids + rest, a->target_count - rest, left, sizeof(left));
-	snprintf(out, 160, "reset: %.68s; not reset: %.68s", did, left);
+	text_format(out, SENTENCE_BYTES, "reset: %s; not reset: %s", did, left);
 	return out;
 }
 
@@ -269,40 +270,40 @@ static void say_turns(struct action *a, const struct model *m, const char *why, 
 		enum health health = learnt && silent[0] == '\0' ? HEALTH_OK : HEALTH_WARNING;
 		target_name(a, m, i, addr);
 		if (learnt)
-			sheet_line_add(&a->sheet, health, "Sentinel", "%zu. %.70s  reset, complete again after %s%s",
+			sheet_line_add(&a->sheet, health, "Sentinel", "%zu. %s  reset, complete again after %s%s",
 				       i + 1, addr, units_duration(plan->took_ms[i], took), silent);
 		else if (a->reply_ms[i] != 0)
-			sheet_line_add(&a->sheet, health, "Sentinel", "%zu. %.70s  reset %s ago: %.120s", i + 1, addr,
+			sheet_line_add(&a->sheet, health, "Sentinel", "%zu. %s  reset %s ago: %s", i + 1, addr,
 				       units_age(now_ms - a->reply_ms[i], took), why);
 		else if (i < a->due)
-			sheet_line_add(&a->sheet, health, "Sentinel", "%zu. %.70s  asked, no reply yet%s",
+			sheet_line_add(&a->sheet, health, "Sentinel", "%zu. %s  asked, no reply yet%s",
 				       i + 1, addr, silent);
 		else
 			sheet_line_add(&a->sheet, silent[0] != '\0' ? HEALTH_WARNING : HEALTH_UNKNOWN, "Sentinel",
-				       "%zu. %.70s  not reset%s", i + 1, addr, silent);
+				       "%zu. %s  not reset%s", i + 1, addr, silent);
 	}
 }
 
 static void replied(struct action *a, const struct model *m, size_t index, enum answer answer,
 		    const char *text, int64_t now_ms)
 {
-	char addr[ENDPOINT_TEXT_BYTES], words[160];
+	char addr[ENDPOINT_TEXT_BYTES], words[SENTENCE_BYTES];
 	if (index + 1 != a->due)
 		return;
 	target_name(a, m, index, addr);
 	progress(a, m, index, index + 1, words);
 	if (answer == ANSWER_REFUSED)
-		action_end(a, index == 0 ? ACTION_REFUSED : ACTION_FAILED, "%.60s refused: %.90s; %.60s", addr,
+		action_end(a, index == 0 ? ACTION_REFUSED : ACTION_FAILED, "%s refused: %s; %s", addr,
 			   text, index == 0 ? "none was reset" : words);
 	else if (answer != ANSWER_OK)
-		action_end(a, ACTION_UNKNOWN, "%.60s: %.40s, but it may have been reset; %.100s", addr, text,
+		action_end(a, ACTION_UNKNOWN, "%s: %s, but it may have been reset; %s", addr, text,
 			   words);
 	else if (strcmp(text, "1") != 0)
 		/* sentinel.c:sentinelResetMastersByPattern counts what it has reset. */
-		action_end(a, ACTION_FAILED, "%.60s reset %.20s masters instead of one; %.100s", addr,
+		action_end(a, ACTION_FAILED, "%s reset %s masters instead of one; %s", addr,
 			   text, words);
 	else
-		action_go_on(a, ACTION_ACCEPTED, "%.60s is reset (%zu of %zu)", addr, index + 1,
+		action_go_on(a, ACTION_ACCEPTED, "%s is reset (%zu of %zu)", addr, index + 1,
 			     a->target_count);
 	say_turns(a, m, "it has not been asked since", now_ms);
 }
@@ -313,7 +314,7 @@ static void finish(struct action *a, const struct model *m, const struct group *
 	uint32_t still[ROLL_MAX], gone[ROLL_MAX];
 	size_t still_count = 0, gone_count = 0;
 	struct roll now;
-	char names[100], slowest[UNITS_BYTES];
+	char names[NODE_NAMES_BYTES], slowest[UNITS_BYTES];
 	int64_t longest_ms = 0;
 	roll_call(&now, m, g);
 	for (size_t i = 0; i < plan->roll.lost_count; i++) {
@@ -330,13 +331,13 @@ static void finish(struct action *a, const struct model *m, const struct group *
 	units_duration(longest_ms, slowest);
 	if (still_count > 0)
 		action_end(a, ACTION_FAILED,
-			   "%zu Sentinels are complete again, but still list %.90s: the master or a Sentinel "
+			   "%zu Sentinels are complete again, but still list %s: the master or a Sentinel "
 			   "that was not reset still reports it",
 			   a->target_count, node_names(m, still, still_count, names, sizeof(names)));
 	else
 		action_end(a, ACTION_VERIFIED,
 			   "%zu of %zu Sentinels were reset and know %zu replicas and %zu Sentinels again, each "
-			   "within %s; forgotten: %.80s",
+			   "within %s; forgotten: %s",
 			   a->target_count, a->target_count, plan->roll.replica_count,
 			   plan->roll.sentinel_count, slowest,
 			   node_names(m, gone, gone_count, names, sizeof(names)));
@@ -359,36 +360,36 @@ static const char *stop_reason(const struct action *a, const struct model *m, co
 
 /* The next one's turn, unless too few would know the set meanwhile. */
 static void next_turn(struct action *a, const struct model *m, const struct group *g, size_t index,
-		      char why[240])
+		      char why[SENTENCE_BYTES])
 {
 	const struct plan *plan = a->plan;
 	char addr[ENDPOINT_TEXT_BYTES], took[UNITS_BYTES], next[ENDPOINT_TEXT_BYTES];
 	const struct node *n = model_node(m, a->target_ids[index + 1]);
 	if (!action_bound_is(m, &a->targets[index + 1], n)) {
-		snprintf(why, 240, "the next one was restarted");
+		snprintf(why, SENTENCE_BYTES, "the next one was restarted");
 		return;
 	}
 	/* Somebody else may reset one of the others meanwhile: no word from before this turn counts. */
 	if (sighted_without(m, g, &plan->roll, n->id, a->reply_ms[index], why) < SIGHTED_MIN)
 		return;
 	a->due++;
-	action_go_on(a, ACTION_SENT, "%.60s was complete again after %s (%zu of %zu); now %.60s",
+	action_go_on(a, ACTION_SENT, "%s was complete again after %s (%zu of %zu); now %s",
 		     target_name(a, m, index, addr), units_duration(plan->took_ms[index], took), index + 1,
 		     a->target_count, target_name(a, m, index + 1, next));
 }
 
-static void follow_turn(struct action *a, const struct model *m, size_t index, char why[240],
+static void follow_turn(struct action *a, const struct model *m, size_t index, char why[SENTENCE_BYTES],
 			int64_t now_ms)
 {
 	const struct group *g = model_group(m, a->on.group_id);
 	struct plan *plan = a->plan;
-	char addr[ENDPOINT_TEXT_BYTES], words[160], age[UNITS_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES], words[SENTENCE_BYTES], age[UNITS_BYTES];
 	if (a->reply_ms[index] == 0)
 		return;
 	target_name(a, m, index, addr);
 	const char *stop = g != NULL ? stop_reason(a, m, g, now_ms) : "the group is gone";
 	if (stop != NULL) {
-		action_end(a, ACTION_FAILED, "stopped, %s; %.160s", stop,
+		action_end(a, ACTION_FAILED, "stopped, %s; %s", stop,
 			   progress(a, m, index + 1, index + 1, words));
 		return;
 	}
@@ -405,18 +406,18 @@ static void follow_turn(struct action *a, const struct model *m, size_t index, c
 			return;
 	}
 	if (blind_ms > KNOWS_AGAIN_MS) {
-		action_end(a, ACTION_FAILED, "stopped after %s at %.60s: %.70s; %.80s",
+		action_end(a, ACTION_FAILED, "stopped after %s at %s: %s; %s",
 			   units_duration(blind_ms, age), addr, why,
 			   progress(a, m, index + 1, index + 1, words));
 		return;
 	}
-	snprintf(a->sheet.outcome, sizeof(a->sheet.outcome), "%zu of %zu: %.60s is reset, %s: %.100s",
-		 index + 1, a->target_count, addr, units_age(blind_ms, age), why);
+	text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "%zu of %zu: %s is reset, %s: %s",
+		    index + 1, a->target_count, addr, units_age(blind_ms, age), why);
 }
 
 static void follow(struct action *a, const struct model *m, int64_t now_ms)
 {
-	char why[240] = "it is no longer asked";
+	char why[SENTENCE_BYTES] = "it is no longer asked";
 	follow_turn(a, m, a->due > 0 ? a->due - 1 : 0, why, now_ms);
 	say_turns(a, m, why, now_ms);
 }
@@ -471,10 +472,10 @@ static void ghost_brief(struct action *a, const struct model *m, int64_t now_ms)
 	endpoint_format(&n->addr, addr);
 	if (n->is_sentinel)
 		sheet_line_add(&a->sheet, HEALTH_OK, "why",
-			       "%.60s is gone but still counts: a failover needs more votes because of it", addr);
+			       "%s is gone but still counts: a failover needs more votes because of it", addr);
 	else
 		sheet_line_add(&a->sheet, HEALTH_OK, "why",
-			       "the Sentinels keep trying %.60s, and would make any server that answers there a "
+			       "the Sentinels keep trying %s, and would make any server that answers there a "
 			       "replica", addr);
 	sheet_line_add(&a->sheet, HEALTH_OK, "is it safe",
 		       "yes, and there is no other way. Two Sentinels always know everything, and if it comes "

@@ -68,7 +68,7 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 		return;
 	}
 	sheet_line_add(&a->sheet, HEALTH_OK, "for what",
-		       "after a restart it is still %s%.80s, whatever its file says now",
+		       "after a restart it is still %s%s, whatever its file says now",
 		       n->info.role == ROLE_REPLICA ? "a replica of " : "master",
 		       n->info.role == ROLE_REPLICA ? endpoint_format(&n->info.master, addr) : "");
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "and also",
@@ -83,9 +83,9 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 	if (answer == ANSWER_OK)
 		action_end(a, ACTION_VERIFIED, "its configuration file was written");
 	else if (answer == ANSWER_REFUSED)
-		action_end(a, ACTION_REFUSED, "refused: %.180s", text);
+		action_end(a, ACTION_REFUSED, "refused: %s", text);
 	else
-		action_end(a, ACTION_UNKNOWN, "no reply (%.150s)", text);
+		action_end(a, ACTION_UNKNOWN, "no reply (%s)", text);
 }
 
 const struct action_kind action_rewrite = {

@@ -6,6 +6,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/text.h"
+
 #define DOWN (SFLAG_S_DOWN | SFLAG_O_DOWN)
 
 bool sentinels_watch(const struct model *m, const struct action_context *on, int64_t now_ms)
@@ -147,21 +149,21 @@ static size_t known_of(const struct model *m, const struct sentinel_view *v, con
 }
 
 bool roll_is_known_to(const struct roll *r, const struct model *m, const struct sentinel_view *v,
-		      int64_t since_ms, char why[160])
+		      int64_t since_ms, char why[SENTENCE_BYTES])
 {
 	const struct node *n = model_node(m, v->sentinel_id);
 	size_t replicas = known_of(m, v, r->replicas, r->replica_count, false);
 	size_t sentinels = known_of(m, v, r->sentinels, r->sentinel_count, true);
 	if (n == NULL || n->link.state != LINK_UP)
-		snprintf(why, 160, "it does not answer");
+		snprintf(why, SENTENCE_BYTES, "it does not answer");
 	else if (v->at_ms <= since_ms || v->replicas_at_ms <= since_ms || v->peers_at_ms <= since_ms)
-		snprintf(why, 160, "it has not been asked since");
+		snprintf(why, SENTENCE_BYTES, "it has not been asked since");
 	else if (!model_same_node(m, n->deployment_id, &v->facts.addr, &r->master))
-		snprintf(why, 160, "it has another master");
+		snprintf(why, SENTENCE_BYTES, "it has another master");
 	else if (v->facts.flags & (DOWN | SFLAG_DISCONNECTED))
-		snprintf(why, 160, "it has no connection to the master");
+		snprintf(why, SENTENCE_BYTES, "it has no connection to the master");
 	else if (replicas < r->replica_count || sentinels < r->sentinel_count)
-		snprintf(why, 160, "it knows %zu of %zu replicas and %zu of %zu Sentinels", replicas,
+		snprintf(why, SENTENCE_BYTES, "it knows %zu of %zu replicas and %zu of %zu Sentinels", replicas,
 			 r->replica_count, sentinels, r->sentinel_count);
 	else
 		return true;
@@ -175,8 +177,8 @@ const struct group *sentinels_prepare(struct action *a, const struct model *m)
 	const struct group *g = action_group(a, m);
 	if (g == NULL)
 		return NULL;
-	snprintf(a->subject, sizeof(a->subject), "%s", g->name);
-	snprintf(a->sheet.confirm, sizeof(a->sheet.confirm), "%s", g->name);
+	text_format(a->subject, sizeof(a->subject), "%s", g->name);
+	text_format(a->sheet.confirm, sizeof(a->sheet.confirm), "%s", g->name);
 	a->old_master_id = model_node_resolve(m, g->master_id);
 	if (g->view_count == 0) {
 		a->sheet.confirm[0] = '\0';
@@ -211,7 +213,7 @@ void sentinels_brief_missed(struct action *a, const struct model *m, const struc
 		const struct node *n = model_node(m, g->views[i].sentinel_id);
 		char addr[ENDPOINT_TEXT_BYTES];
 		if (n != NULL && n->link.state != LINK_UP)
-			sheet_line_add(&a->sheet, HEALTH_WARNING, "missed", "%.60s does not answer: %s",
+			sheet_line_add(&a->sheet, HEALTH_WARNING, "missed", "%s does not answer: %s",
 				       endpoint_format(&n->addr, addr), what);
 	}
 	for (size_t i = 0; i < g->peer_count; i++) {
@@ -221,7 +223,7 @@ void sentinels_brief_missed(struct action *a, const struct model *m, const struc
 		for (size_t k = 0; k < g->view_count; k++)
 			has_view |= g->views[k].sentinel_id == g->peers[i].node_id;
 		if (n != NULL && !has_view && n->link.state != LINK_UP)
-			sheet_line_add(&a->sheet, HEALTH_WARNING, "missed", "%.60s never answered: %s",
+			sheet_line_add(&a->sheet, HEALTH_WARNING, "missed", "%s never answered: %s",
 				       endpoint_format(&n->addr, addr), what);
 	}
 }
@@ -233,17 +235,17 @@ bool sentinels_replied(struct action *a, const struct model *m, size_t index, en
 	char addr[ENDPOINT_TEXT_BYTES] = "?";
 	if (n != NULL)
 		endpoint_format(&n->addr, addr);
-	sheet_line_add(&a->sheet, answer == ANSWER_OK ? HEALTH_OK : HEALTH_CRITICAL, "reply", "%.60s  %.150s",
+	sheet_line_add(&a->sheet, answer == ANSWER_OK ? HEALTH_OK : HEALTH_CRITICAL, "reply", "%s  %s",
 		       addr, text);
 	/* The first that would not is what the outcome tells. */
 	if (answer != ANSWER_OK && a->answered - a->agreed == 1)
-		snprintf(a->outcome, sizeof(a->outcome), "%.60s: %.140s", addr, text);
+		text_format(a->outcome, sizeof(a->outcome), "%s: %s", addr, text);
 	if (a->answered < a->target_count)
 		return false;
 	if (a->agreed == 0 && answer == ANSWER_REFUSED) {
 		char words[sizeof(a->outcome)];
 		memcpy(words, a->outcome, sizeof(words));
-		action_end(a, ACTION_REFUSED, "refused by all: %.190s", words);
+		action_end(a, ACTION_REFUSED, "refused by all: %s", words);
 		return false;
 	}
 	return true;

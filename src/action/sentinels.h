@@ -22,11 +22,12 @@ uint64_t roll_fingerprint(const struct roll *r);
 /* By its own lists, all of them read after since_ms: the master, every living replica and every other
  * living Sentinel, none of them down or disconnected. False with what is missing in why. */
 bool roll_is_known_to(const struct roll *r, const struct model *m, const struct sentinel_view *v,
-		      int64_t since_ms, char why[160]);
+		      int64_t since_ms, char why[SENTENCE_BYTES]);
 
 /* kind->applies: a group that Sentinels watch. */
 bool sentinels_watch(const struct model *m, const struct action_context *on, int64_t now_ms);
-/* "10.0.0.1:26379 a b" of node ids, the rest counted; "none". Returns out. */
+#define NODE_NAMES_BYTES WITH_ADDRESSES(1, 20) /* at least one address, and the count of the rest */
+/* As many whole addresses as fit, the rest counted; "none". Returns out. */
 char *node_names(const struct model *m, const uint32_t *ids, size_t count, char *out, size_t size);
 /* What begins every command to all Sentinels: the group, its name as subject and confirmation, and as
  * targets all that answer. NULL and blocked when there is nobody to send to. */

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "action/sentinels.h"
+#include "base/text.h"
 #include "base/units.h"
 
 #define READ_BACK_MS 15000
@@ -129,7 +130,7 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct setting *s = setting_of(a);
 	const struct group *g = model_group(m, a->on.group_id);
-	char missed[80];
+	char missed[SENTENCE_BYTES];
 	(void)now_ms;
 	if (g == NULL || g->deployment_id != a->on.deployment_id || g->view_count == 0)
 		return;
@@ -141,13 +142,13 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 		if (n == NULL || !group_view_answers(m, v))
 			continue;
 		if (value == FACT_UNKNOWN)
-			sheet_line_add(&a->sheet, HEALTH_WARNING, "now", "%.60s has not reported its %s",
+			sheet_line_add(&a->sheet, HEALTH_WARNING, "now", "%s has not reported its %s",
 				       endpoint_format(&n->addr, addr), s->param.name);
 		else
-			sheet_line_add(&a->sheet, HEALTH_OK, "now", "%.60s  %s %lld",
+			sheet_line_add(&a->sheet, HEALTH_OK, "now", "%s  %s %lld",
 				       endpoint_format(&n->addr, addr), s->param.name, (long long)value);
 	}
-	snprintf(missed, sizeof(missed), "it keeps its own %s; set it again when it is back", s->param.name);
+	text_format(missed, sizeof(missed), "it keeps its own %s; set it again when it is back", s->param.name);
 	sentinels_brief_missed(a, m, g, missed);
 	if (a->has_value)
 		s->warn(a, m, g);
@@ -180,15 +181,15 @@ static size_t count_set(const struct action *a, const struct model *m, const str
 			if (n == NULL || n->id != model_node_resolve(m, a->target_ids[i]))
 				continue;
 			if (!group_view_answers(m, v) || v->at_ms <= since) {
-				snprintf(other, size, "%.60s has not reported it yet", endpoint_format(&n->addr, addr));
+				text_format(other, size, "%s has not reported it yet", endpoint_format(&n->addr, addr));
 				continue;
 			}
 			(*read)++;
 			if (fact_of(s, &v->facts) == a->value)
 				set++;
 			else
-				snprintf(other, size, "%.60s has %lld", endpoint_format(&n->addr, addr),
-					 (long long)fact_of(s, &v->facts));
+				text_format(other, size, "%s has %lld", endpoint_format(&n->addr, addr),
+					    (long long)fact_of(s, &v->facts));
 		}
 	}
 	return set;
@@ -198,7 +199,7 @@ static void follow(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct group *g = model_group(m, a->on.group_id);
 	const char *name = a->kind->param->name;
-	char other[100];
+	char other[SENTENCE_BYTES];
 	size_t read;
 	if (a->answered < a->target_count)
 		return;

@@ -100,7 +100,7 @@ enum step_down_result step_down_replied(struct step_down *d, size_t index, enum 
 void step_down_text(const struct step_down *d, const struct endpoint *to, char *out, size_t size)
 {
 	struct action_command c;
-	char words[256];
+	char words[SENTENCE_BYTES];
 
 	out[0] = '\0';
 	for (size_t i = ways[d->how].first; i <= ways[d->how].last; i++) {

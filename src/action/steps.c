@@ -5,6 +5,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "base/text.h"
 #include "base/units.h"
 #include "verdict/lag.h"
 
@@ -175,10 +176,10 @@ void steps_wait_for_level(struct action *a, const struct model *m, const struct 
 		endpoint_format(&n->addr, addr);
 	units_bytes(n ? lag_bytes_since(m, n, r->since_ms) : FACT_UNKNOWN, behind);
 	if (now_ms - r->since_ms > STEPS_LEVEL_MS)
-		steps_give_up(a, now_ms, "nothing was changed: %.70s is %s behind", addr, behind);
+		steps_give_up(a, now_ms, "nothing was changed: %s is %s behind", addr, behind);
 	else
-		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome), "waiting for %.70s, %s behind",
-			 addr, behind);
+		text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "waiting for %s, %s behind",
+			    addr, behind);
 }
 
 static bool says_in_pause(const struct steps *r, const struct node *n, enum role role)

@@ -53,7 +53,7 @@ struct steps {
 
 	steps_back *go_back;
 	int64_t given_up_ms;
-	char why[200]; /* why the switchover was aborted; "" if it was not */
+	char why[SENTENCE_BYTES]; /* why the switchover was aborted; "" if it was not */
 };
 
 /* --- transitions --- */

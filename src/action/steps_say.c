@@ -76,19 +76,19 @@ const char *steps_addr(const struct model *m, uint32_t id, char out[ENDPOINT_TEX
 void steps_say_command(struct action *a, const struct model *m, const struct action_command *c,
 		       const char *note)
 {
-	char addr[ENDPOINT_TEXT_BYTES], text[256];
+	char addr[ENDPOINT_TEXT_BYTES], text[SENTENCE_BYTES];
 
-	sheet_line_add(&a->sheet, HEALTH_OK, "", "%.60s  %s%s", steps_addr(m, c->node_id, addr),
+	sheet_line_add(&a->sheet, HEALTH_OK, "", "%s  %s%s", steps_addr(m, c->node_id, addr),
 		       action_words(c->argc, c->argv, text, sizeof(text)), note);
 }
 
 void steps_say_step_down(struct action *a, const struct model *m, const struct endpoint *to)
 {
 	const struct steps *r = a->plan;
-	char addr[ENDPOINT_TEXT_BYTES], text[220];
+	char addr[ENDPOINT_TEXT_BYTES], text[SENTENCE_BYTES];
 
 	step_down_text(&r->down, to, text, sizeof(text));
-	sheet_line_add(&a->sheet, HEALTH_OK, "", "%.60s  %s", steps_addr(m, r->old_id, addr), text);
+	sheet_line_add(&a->sheet, HEALTH_OK, "", "%s  %s", steps_addr(m, r->old_id, addr), text);
 }
 
 void steps_label(struct action *a, size_t first, const char *label)

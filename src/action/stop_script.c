@@ -143,7 +143,7 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 	a->replied_ms = now_ms;
 	if (answer != ANSWER_REFUSED) {
 		action_go_on(a, answer == ANSWER_OK ? ACTION_ACCEPTED : ACTION_SENT,
-			     "%.100s, waiting until it serves clients again", text);
+			     "%s, waiting until it serves clients again", text);
 	} else if (strncmp(text, "NOTBUSY", strlen("NOTBUSY")) == 0) {
 		action_end(a, ACTION_VERIFIED, "nothing was stopped: it had ended by itself");
 	} else if (strncmp(text, "UNKILLABLE", strlen("UNKILLABLE")) == 0) {
@@ -153,7 +153,7 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 		a->sheet.line_count = 0;
 		say_what_is_left(a, m);
 	} else {
-		action_end(a, ACTION_REFUSED, "refused: %.200s", text);
+		action_end(a, ACTION_REFUSED, "refused: %s", text);
 	}
 }
 
@@ -205,7 +205,7 @@ static void follow(struct action *a, const struct model *m, int64_t now_ms)
 
 	if (serves_again(a, n) &&
 	    (p->is_listed || client_list_is_long(n) || a->stage == ACTION_SENT))
-		action_end(a, ACTION_VERIFIED, "%s has ended, and the server answers again%s%.70s",
+		action_end(a, ACTION_VERIFIED, "%s has ended, and the server answers again%s%s",
 			   p->script, p->sender[0] ? "; likely sent by " : "", p->sender);
 	else if (now_ms - a->sent_ms > ENDS_MS && a->stage == ACTION_ACCEPTED && is_blocked(n))
 		action_end(a, ACTION_FAILED,

@@ -47,8 +47,7 @@ static void pause_answered(struct action *a, const struct model *m, enum answer 
 		/* Nor is a pause ended that somebody else may have made. */
 		s->run.sent = answer != ANSWER_REFUSED;
 		steps_give_up(a, now_ms,
-			      "nothing was changed: the master does not pause writes: %.120s",
-			      text);
+			      "nothing was changed: the master does not pause writes: %s", text);
 	} else {
 		if (old != NULL)
 			felt_begin(a, old, s->run.renewed_ms, false);
@@ -69,7 +68,7 @@ static void sentinel_answered(struct action *a, enum answer answer, const char *
 		steps_done(&s->run, SWITCH_FREEZE, now_ms);
 		return;
 	}
-	steps_give_up(a, now_ms, "nothing was changed: the Sentinel refused: %.130s", text);
+	steps_give_up(a, now_ms, "nothing was changed: the Sentinel refused: %s", text);
 }
 
 static void other_sentinel_answered(struct switchover *s, enum answer answer, const char *text,
@@ -105,7 +104,7 @@ static void target_answered(struct action *a, const struct model *m, size_t inde
 		snprintf(s->target.refusal, sizeof(s->target.refusal), "%s", text);
 		return;
 	}
-	steps_give_up(a, now_ms, "nothing was changed: replica-priority of %.60s: %.100s",
+	steps_give_up(a, now_ms, "nothing was changed: replica-priority of %s: %s",
 		      steps_addr(m, s->target.changes[change].node_id, addr), text);
 }
 

@@ -209,7 +209,7 @@ static void give_up_in_doubt(struct action *a, const struct model *m, uint32_t s
 	steps_give_up(a, now_ms,
 		      "no replica was promoted in time, and the old master takes writes "
 		      "again. THEY WILL BE LOST if "
-		      "Sentinel %.60s still promotes one",
+		      "Sentinel %s still promotes one",
 		      steps_addr(m, sentinel_id, addr));
 }
 

@@ -100,7 +100,7 @@ void switch_recall_say_left(const struct action *a, const struct model *m, char 
 
 	out[0] = '\0';
 	if (s->recall.changed)
-		text_format(out, size, "; %.60s may still have failover-timeout %lld, it was %lld",
+		text_format(out, size, "; %s may still have failover-timeout %lld, it was %lld",
 			    steps_addr(m, s->recall.sentinel_id, addr), (long long)s->recall.during,
 			    (long long)s->recall.before);
 }

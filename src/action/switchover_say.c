@@ -183,7 +183,7 @@ void switchover_say_left(const struct action *a, const struct model *m, char *ou
 void switchover_say(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct switchover *s = a->plan;
-	char left[200];
+	char left[SENTENCE_BYTES];
 
 	count_full_syncs(a, m, now_ms);
 	if (s->run.full_syncs > 0)
@@ -203,7 +203,7 @@ void switchover_say(struct action *a, const struct model *m, int64_t now_ms)
 	if (s->asked_ms != 0 && !s->ordered)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "clients",
 			       "were told READONLY while they waited: on each data node redoubt "
-			       "needs " SWITCHOVER_QUIET_PERMISSIONS " (%.80s)",
+			       "needs " SWITCHOVER_QUIET_PERMISSIONS " (%s)",
 			       a->order.why);
 	felt_say_lines(a, m);
 	say_steps(a);
@@ -250,8 +250,8 @@ bool switchover_missed(const struct action *a, const struct model *m, const stru
 	out[0] = '\0';
 	if (s->target.id == 0 || s->target.is_ours || n == master)
 		return false;
-	snprintf(out, size, ", not %.70s as chosen",
-		 n != NULL ? endpoint_format(&n->addr, addr) : "?");
+	text_format(out, size, ", not %s as chosen",
+		    n != NULL ? endpoint_format(&n->addr, addr) : "?");
 	return true;
 }
 
@@ -259,7 +259,7 @@ bool switchover_proof(struct action *a, const struct model *m, char *out, size_t
 {
 	const struct switchover *s = a->plan;
 	bool is_proved = steps_say_loss(a, m, out, size);
-	char waited[160] = "", left[200];
+	char waited[SENTENCE_BYTES] = "", left[SENTENCE_BYTES];
 
 	say_waited(a, m, waited, sizeof(waited));
 	switchover_say_left(a, m, left, sizeof(left));

@@ -86,17 +86,16 @@ static bool can_be_promoted(struct action *a, const struct model *m, const struc
 
 	endpoint_format(&n->addr, addr);
 	if (!f->known || f->more > 0)
-		return action_block(
-		    a, "%.70s cannot be chosen: the Sentinel's replicas are not known", addr);
-	if (r == NULL || r->hidden)
-		return action_block(a, "%.70s cannot be chosen: the Sentinel does not list it",
+		return action_block(a, "%s cannot be chosen: the Sentinel's replicas are not known",
 				    addr);
+	if (r == NULL || r->hidden)
+		return action_block(a, "%s cannot be chosen: the Sentinel does not list it", addr);
 	if (r->passed_over != 0)
-		return action_block(a, "%.70s cannot be promoted: %.120s", addr,
+		return action_block(a, "%s cannot be promoted: %s", addr,
 				    forecast_main_reason(r, why));
 	if (r->says_master)
 		return action_block(a,
-				    "%.70s cannot be promoted yet: it runs as a second master. The "
+				    "%s cannot be promoted yet: it runs as a second master. The "
 				    "Sentinels make it a replica "
 				    "within some 20 s: try again then",
 				    addr);
@@ -115,11 +114,10 @@ static bool is_at_rest(struct action *a, const struct model *m, const struct for
 		if (n == NULL || n->info_at_ms == 0 || n->info.priority == FACT_UNKNOWN ||
 		    n->info.priority == r->priority)
 			continue;
-		return action_block(
-		    a,
-		    "replica-priority of %.70s has just changed: another switchover "
-		    "may be on its way. Try again in 10 s",
-		    endpoint_format(&n->addr, addr));
+		return action_block(a,
+				    "replica-priority of %s has just changed: another switchover "
+				    "may be on its way. Try again in 10 s",
+				    endpoint_format(&n->addr, addr));
 	}
 	return true;
 }
@@ -131,8 +129,7 @@ static bool add_change(struct action *a, const struct model *m, struct switch_ta
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	if (n == NULL || n->link.state != LINK_UP || n->info_at_ms == 0)
-		return action_block(a,
-				    "replica-priority cannot be set at %.70s: it does not answer",
+		return action_block(a, "replica-priority cannot be set at %s: it does not answer",
 				    n != NULL ? endpoint_format(&n->addr, addr) : "?");
 	if (t->count == SWITCH_CHANGES_MAX)
 		return action_block(a, "more than %d replicas have replica-priority %d",
@@ -270,7 +267,7 @@ void switchover_brief_selected(struct action *a, const struct model *m, const st
 
 	if (n != NULL)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "selected",
-			       "%.70s may not be the one: in this mode the Sentinel chooses",
+			       "%s may not be the one: in this mode the Sentinel chooses",
 			       endpoint_format(&n->addr, addr));
 }
 
@@ -445,7 +442,7 @@ void switch_target_say_left(const struct switch_target *t, const struct model *m
 
 		if (c->state == PRIORITY_OVER || c->state == PRIORITY_PLANNED)
 			continue;
-		text_format(out, size, "; %.60s%s replica-priority %lld, it was %lld%s%.70s",
+		text_format(out, size, "; %s%s replica-priority %lld, it was %lld%s%s",
 			    n != NULL ? endpoint_format(&n->addr, addr) : "?",
 			    c->state < PRIORITY_BACK ? " may still have"
 						     : ": its configuration file may have",

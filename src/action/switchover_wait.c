@@ -29,7 +29,7 @@ static bool is_overtaken(struct action *a, const struct model *m, const struct g
 	if (master != NULL && master->id != model_node_resolve(m, s->run.old_id))
 		steps_give_up(
 		    a, now_ms,
-		    "nothing was sent: %.70s is master now, by another failover" TAKES_WRITES,
+		    "nothing was sent: %s is master now, by another failover" TAKES_WRITES,
 		    endpoint_format(&master->addr, addr));
 	else if (group_failover_running(m, g, now_ms))
 		steps_give_up(a, now_ms,
@@ -205,7 +205,7 @@ static void wait_for_demotion(struct switchover *s, const struct model *m, int64
 static void end_given_up(struct action *a, const struct model *m)
 {
 	const struct switchover *s = a->plan;
-	char left[200], waited[64] = "";
+	char left[SENTENCE_BYTES], waited[64] = "";
 	int64_t waited_ms = switchover_waited_ms(a);
 
 	switchover_say_left(a, m, left, sizeof(left));
@@ -237,7 +237,7 @@ static void go_on_alone(struct action *a, const struct model *m, int64_t now_ms)
 
 	if (s->run.step <= SWITCH_RECALL)
 		steps_give_up(a, now_ms,
-			      "the Sentinels no longer watch %.60s, its master is as before",
+			      "the Sentinels no longer watch %s, its master is as before",
 			      a->subject);
 	else if (s->run.step == SWITCH_NAMED || s->run.step == SWITCH_ASK_OTHER)
 		steps_enter(&s->run, SWITCH_STEP_DOWN, now_ms);

@@ -55,7 +55,7 @@ static void wait_for_check(struct action *a, const struct model *m, const struct
 	if (again.how == TAKEOVER_HANDOVER) {
 		steps_give_up(a, now_ms, "nothing was changed: the master answers again");
 	} else if (again.how == TAKEOVER_NONE) {
-		steps_give_up(a, now_ms, "nothing was changed: %.170s", again.why);
+		steps_give_up(a, now_ms, "nothing was changed: %s", again.why);
 	} else if (again.how == TAKEOVER_EMPTIED || all_asked(t, m) ||
 		   (now_ms - t->run.since_ms > CHECK_MS && n->info_at_ms > t->run.since_ms)) {
 		t->loss_bytes = again.loss_bytes;

@@ -33,7 +33,7 @@ static void pause_answered(struct action *a, const struct model *m, enum answer 
 		steps_enter(&t->run, TAKE_GIVE_UP, now_ms);
 	} else if (answer != ANSWER_OK) {
 		action_end(a, ACTION_FAILED,
-			   "nothing was changed: the master does not pause writes: %.120s", text);
+			   "nothing was changed: the master does not pause writes: %s", text);
 	} else {
 		look_at_clients(a, m, t->run.renewed_ms);
 		takeover_done(t, now_ms);
@@ -47,7 +47,7 @@ static void asked_to_lead(struct action *a, enum answer answer, const char *text
 	struct takeover_run *t = a->plan;
 
 	if (answer == ANSWER_REFUSED) {
-		steps_give_up(a, now_ms, "nothing was changed: refused: %.150s", text);
+		steps_give_up(a, now_ms, "nothing was changed: refused: %s", text);
 		return;
 	}
 	if (answer == ANSWER_OK)
@@ -72,7 +72,7 @@ static void unpause_answered(struct action *a, enum answer answer, int64_t now_m
 					     : "");
 	else if (result == UNPAUSE_UNKNOWN)
 		action_end(a, ACTION_UNKNOWN,
-			   "%.150s; when it answers again, writes may wait there for %d s", r->why,
+			   "%s; when it answers again, writes may wait there for %d s", r->why,
 			   TAKEOVER_PAUSE_MS / 1000);
 }
 
@@ -101,8 +101,7 @@ static void step_down_answered(struct action *a, size_t part, enum answer answer
 		break;
 	case STEP_DOWN_NO:
 		steps_give_up(a, now_ms,
-			      "nothing was changed: the old master does not step down: %.120s",
-			      text);
+			      "nothing was changed: the old master does not step down: %s", text);
 		break;
 	case STEP_DOWN_PERHAPS:
 		t->run.frozen = true;

@@ -7,6 +7,7 @@
 #include "action/failover_private.h"
 #include "action/takeover_private.h"
 #include "base/mem.h"
+#include "base/text.h"
 
 /* --- the ways --------------------------------------------------------------------------------- */
 
@@ -84,10 +85,10 @@ static enum takeover_way choose_way(struct action *a, const struct node *master)
 {
 	if (a->form == FORM_QUIET && takeover_pause_can_stick(master)) {
 		a->form = FORM_HAND_OVER;
-		snprintf(a->instead, sizeof(a->instead),
-			 "not possible: Redis %.20s can go on with a pause for ever, 6.2.6 or "
-			 "later can not",
-			 master->info.version);
+		text_format(a->instead, sizeof(a->instead),
+			    "not possible: Redis %s can go on with a pause for ever, 6.2.6 or "
+			    "later can not",
+			    master->info.version);
 	}
 	a->simple_form = a->form == FORM_QUIET              ? FORM_HAND_OVER
 			 : takeover_pause_can_stick(master) ? a->form

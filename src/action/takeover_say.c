@@ -33,7 +33,7 @@ static void say_others(struct action *a, const struct model *m, const struct end
 			steps_say_command(a, m, &c, "");
 		else
 			sheet_line_add(&a->sheet, HEALTH_WARNING, "",
-				       "%.60s does not answer: it must be told later",
+				       "%s does not answer: it must be told later",
 				       endpoint_format(&n->addr, addr));
 	}
 	if (t->more > 0)
@@ -95,7 +95,7 @@ static void say_address(struct action *a, const struct model *m)
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "to do",
-		       "point DNS, proxy, virtual IP or applications at %.70s%s",
+		       "point DNS, proxy, virtual IP or applications at %s%s",
 		       steps_addr(m, t->run.new_id, addr),
 		       answers ? ". Until then they can only read" : "");
 }
@@ -184,7 +184,8 @@ static const char *const step_words[STEPS_MAX] = {
 };
 
 /* What is left to be typed there. */
-static const char *follow_text(const struct takeover_run *t, const struct model *m, char out[160])
+static const char *follow_text(const struct takeover_run *t, const struct model *m,
+			       char out[SENTENCE_BYTES])
 {
 	const struct node *new = model_node(m, t->run.new_id);
 	struct action_command c;
@@ -192,33 +193,32 @@ static const char *follow_text(const struct takeover_run *t, const struct model 
 	if (!new)
 		return "";
 	steps_follow_command(&c, 0, &new->addr);
-	return action_words(c.argc, c.argv, out, 160);
+	return action_words(c.argc, c.argv, out, SENTENCE_BYTES);
 }
 
 static void say_other(struct action *a, const struct model *m, const struct takeover_other *o)
 {
 	const struct takeover_run *t = a->plan;
 	const struct node *n = model_node(m, o->id);
-	char addr[ENDPOINT_TEXT_BYTES], text[160];
+	char addr[ENDPOINT_TEXT_BYTES], text[SENTENCE_BYTES];
 
 	steps_addr(m, o->id, addr);
 	if (o->linked_ms == 0 && t->run.step == TAKE_END)
-		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "to do", "type at %.60s: %s", addr,
+		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "to do", "type at %s: %s", addr,
 			       follow_text(t, m, text));
 	if (o->linked_ms != 0) {
-		action_step(a, o->linked_ms, "%.70s follows it", addr);
-		sheet_line_add(&a->sheet, HEALTH_OK, "", "%5lld ms  %.60s follows it",
+		action_step(a, o->linked_ms, "%s follows it", addr);
+		sheet_line_add(&a->sheet, HEALTH_OK, "", "%5lld ms  %s follows it",
 			       (long long)(o->linked_ms - a->sent_ms), addr);
 	} else if (o->refused) {
-		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "", "%.60s does not follow: %.150s",
-			       addr, o->why);
+		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "", "%s does not follow: %s", addr,
+			       o->why);
 	} else if (!n || n->link.state != LINK_UP) {
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "", "%.60s does not answer", addr);
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "", "%s does not answer", addr);
 	} else if (strcmp(n->role_fast.state, "sync") == 0) {
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "", "%.60s does a full resync", addr);
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "", "%s does a full resync", addr);
 	} else if (o->told_ms != 0) {
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "", "%.60s is not linked to it yet",
-			       addr);
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "", "%s is not linked to it yet", addr);
 	}
 }
 
@@ -248,7 +248,7 @@ static void waited_text(const struct action *a, const struct model *m, char *out
 static void writes_text(struct action *a, const struct model *m, char *out, size_t size)
 {
 	const struct takeover_run *t = a->plan;
-	char bytes[UNITS_BYTES], waited[120];
+	char bytes[UNITS_BYTES], waited[SENTENCE_BYTES];
 
 	if (t->way == WAY_ORPHANED)
 		snprintf(out, size, "nothing was lost");
@@ -271,7 +271,7 @@ static void todo_text(const struct takeover_run *t, const struct model *m, char 
 {
 	const struct takeover_other *first = NULL;
 	size_t behind = t->more;
-	char addr[ENDPOINT_TEXT_BYTES], command[160], more[48] = "";
+	char addr[ENDPOINT_TEXT_BYTES], command[SENTENCE_BYTES], more[48] = "";
 
 	for (size_t i = 0; i < t->other_count; i++) {
 		behind += t->others[i].linked_ms == 0;
@@ -283,24 +283,8 @@ static void todo_text(const struct takeover_run *t, const struct model *m, char 
 		return;
 	if (behind > 1)
 		snprintf(more, sizeof(more), " (%zu more likewise)", behind - 1);
-	snprintf(out, size, ", and at %s type %s%s", steps_addr(m, first->id, addr),
-		 follow_text(t, m, command), more);
-}
-
-/* Added to what is said, as long as there is room. */
-static void say_whom_to_tell(char *said, size_t size)
-{
-	static const char *const texts[] = {
-	    ". Point DNS, proxy, virtual IP or applications at it",
-	    ". Point your applications at it",
-	};
-	size_t len = strlen(said);
-
-	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
-		if (len + strlen(texts[i]) < size) {
-			memcpy(said + len, texts[i], strlen(texts[i]) + 1);
-			return;
-		}
+	text_format(out, size, ", and at %s type %s%s", steps_addr(m, first->id, addr),
+		    follow_text(t, m, command), more);
 }
 
 static void end(struct action *a, const struct model *m)
@@ -308,13 +292,13 @@ static void end(struct action *a, const struct model *m)
 	const struct takeover_run *t = a->plan;
 	const struct node *new = model_node(m, t->run.new_id);
 	size_t linked = 0, of = t->other_count + t->more;
-	char addr[ENDPOINT_TEXT_BYTES], writes[170], others[80] = "", said[sizeof(a->outcome)];
+	char addr[ENDPOINT_TEXT_BYTES], writes[SENTENCE_BYTES], others[80] = "";
 	char todo[sizeof(a->outcome)];
 
 	for (size_t i = 0; i < t->other_count; i++)
 		linked += t->others[i].linked_ms != 0;
 	if (!new || !node_says_master(new)) {
-		action_end(a, ACTION_UNKNOWN, "%.70s was promoted, but is no longer master",
+		action_end(a, ACTION_UNKNOWN, "%s was promoted, but is no longer master",
 			   steps_addr(m, t->run.new_id, addr));
 		return;
 	}
@@ -322,13 +306,11 @@ static void end(struct action *a, const struct model *m)
 	if (of > 0)
 		snprintf(others, sizeof(others), ", %zu of %zu others follow it", linked, of);
 	todo_text(t, m, todo, sizeof(todo));
-	text_format(said, sizeof(said), "%.60s is master%s; %s", steps_addr(m, t->run.new_id, addr),
-		    others, writes);
-	if (t->way != WAY_ORPHANED)
-		say_whom_to_tell(said, sizeof(said) - strlen(todo));
-	/* Half a command is worse than none: the sheet has it whole. */
-	action_end(a, a->claim == CLAIM_NOT_PROVED ? ACTION_UNKNOWN : ACTION_VERIFIED, "%s%s", said,
-		   strlen(said) + strlen(todo) < sizeof(a->outcome) ? todo : "");
+	action_end(a, a->claim == CLAIM_NOT_PROVED ? ACTION_UNKNOWN : ACTION_VERIFIED,
+		   "%s is master%s; %s%s%s", steps_addr(m, t->run.new_id, addr), others, writes,
+		   t->way != WAY_ORPHANED ? ". Point DNS, proxy, virtual IP or applications at it"
+					  : "",
+		   todo);
 }
 
 /* They keep their connection, wherever their address leads by then. */
@@ -341,7 +323,7 @@ static void say_who_came_back(struct action *a, const struct model *m)
 		sheet_line_add(
 		    &a->sheet, HEALTH_WARNING, "reconnect",
 		    "once your applications' address leads to the new master, send CLIENT "
-		    "KILL TYPE normal to %.70s",
+		    "KILL TYPE normal to %s",
 		    steps_addr(m, t->run.old_id, addr));
 }
 

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/endpoint.h"
 #include "base/mem.h"
 #include "base/text.h"
 
@@ -57,7 +58,7 @@ static bool is_own(const char *variable, const struct options *o)
 /* Clean where it came in, and once more: a mail or a chat may act on what a terminal would. */
 static void say(struct env *env, const char *name, const char *value)
 {
-	char clean[1200];
+	char clean[SENTENCE_BYTES];
 	struct buf text = BUF_INIT;
 
 	text_clean(clean, sizeof(clean), value, strlen(value));

@@ -65,7 +65,7 @@ void app_say_trouble(struct app *app, const char *what, const char *why)
 		fprintf(stderr, "redoubt: %s: %s\n", what, why);
 		return;
 	}
-	app_notice(app, HEALTH_WARNING, "%s: %.150s", what, why);
+	app_notice(app, HEALTH_WARNING, "%s: %s", what, why);
 	app->notice_until_ms = clock_mono_ms() + TROUBLE_MS;
 }
 

@@ -77,7 +77,7 @@ struct app {
 	int64_t interval_ms;
 	int64_t poll_lag_ms; /* as last reported to the model */
 	char operator_name[160];       /* user, and where from */
-	char notice[200];              /* one line for the operator */
+	char notice[SENTENCE_BYTES]; /* one line for the operator */
 	enum health notice_health;
 	int64_t notice_until_ms;
 	struct app_action actions[APP_ACTIONS_MAX];

@@ -35,7 +35,7 @@ static const char *app_refusal(const struct app *app, uint32_t deployment_id)
 }
 
 const char *app_action_refusal(const struct app *app, const struct action_kind *kind,
-			       const struct action_context *on, char out[120])
+			       const struct action_context *on, char out[SENTENCE_BYTES])
 {
 	if (app->replay != NULL)
 		return "a replay: no action is possible";
@@ -46,7 +46,7 @@ const char *app_action_refusal(const struct app *app, const struct action_kind *
 		const struct action *other = app->actions[i].action;
 		if (other == NULL || !action_conflicts(other, on) || action_goes_beside(kind, other))
 			continue;
-		snprintf(out, 120, "a %s of %.80s is running", other->kind->name, other->subject);
+		text_format(out, SENTENCE_BYTES, "a %s of %s is running", other->kind->name, other->subject);
 		return out;
 	}
 	return app_refusal(app, on->deployment_id);
@@ -54,7 +54,7 @@ const char *app_action_refusal(const struct app *app, const struct action_kind *
 
 static void say_link(struct app *app, struct action *a)
 {
-	char words[200];
+	char words[SENTENCE_BYTES];
 	if (a->kind->about_link && a->target_count > 0 &&
 	    watch_describe(app->watch, a->target_ids[0], words, sizeof(words)))
 		sheet_line_add(&a->sheet, HEALTH_OK, "connection", "%s", words);
@@ -267,7 +267,7 @@ static void free_slot(struct app_action *slot)
 struct action *app_action_open(struct app *app, const struct action_kind *kind,
 			       const struct action_context *on)
 {
-	char words[120];
+	char words[SENTENCE_BYTES];
 	struct action *again = left_under_way(app, kind, on);
 	if (again != NULL)
 		return again;
@@ -318,7 +318,7 @@ static void say_finished(struct app *app, const struct action *a)
 
 static void action_report(struct app *app, const struct action *a)
 {
-	char command[256], ms[ACTION_WAITED_BYTES];
+	char command[SENTENCE_BYTES], ms[ACTION_WAITED_BYTES];
 	struct action_facts facts;
 	if (action_waited_fill(a, &facts, ms))
 		observe_action(app, action_target_now(a), &facts, ERROR_NONE, NULL);
@@ -507,7 +507,7 @@ static void demote_after_rescue(struct app *app, struct app_action *slot)
 		return;
 	struct action_context on = slot->action->on;
 	struct menu_entry preview;
-	char words[120];
+	char words[SENTENCE_BYTES];
 	on.node_id = model_node_resolve(app->model, slot->action->old_master_id);
 	action_preview(&action_demote, &on, app->model, NULL, clock_mono_ms(), &preview);
 	if (preview.blocked[0] != '\0' || app_action_refusal(app, &action_demote, &on, words) != NULL)
@@ -540,7 +540,7 @@ void app_actions_follow(struct app *app)
 			run_follow(app->run, slot->action);
 		if (action_is_over(slot->action) && !slot->open) {
 			app_notice(app, slot->action->stage == ACTION_VERIFIED ? HEALTH_OK : HEALTH_CRITICAL,
-				   "%s %.40s: %.130s", slot->action->kind->name, slot->action->subject,
+				   "%s %s: %s", slot->action->kind->name, slot->action->subject,
 				   slot->action->outcome);
 			free_slot(slot);
 		}
@@ -553,7 +553,7 @@ void app_actions_follow(struct app *app)
 
 void app_action_send(struct app *app, struct action *a)
 {
-	char words[120];
+	char words[SENTENCE_BYTES];
 	/* Another one may have begun since its sheet was opened: a drain goes on behind it. */
 	const char *why = app_action_refusal(app, a->kind, &a->on, words);
 	if (why != NULL) {
@@ -654,11 +654,11 @@ void app_actions_leave(struct app *app)
 		if (!is_on_its_way(a))
 			continue;
 		char last[sizeof(a->sheet.outcome)];
-		snprintf(last, sizeof(last), "%s", a->sheet.outcome);
+		text_format(last, sizeof(last), "%s", a->sheet.outcome);
 		if (action_is_held(a))
 			action_stop(a, clock_mono_ms());
 		else
-			action_end(a, ACTION_UNKNOWN, "quit before the end was seen: %.150s%s", last,
+			action_end(a, ACTION_UNKNOWN, "quit before the end was seen: %s%s", last,
 				   supervisor_has_guard(app->actions[i].supervisor) ? "; redoubt-guard goes on" : "");
 		action_report(app, a);
 		say_left(app, a);

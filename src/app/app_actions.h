@@ -28,9 +28,9 @@ struct app_action {
 };
 
 /* Why it cannot be sent now, whatever the servers are like: a recording, read-only, another one on
- * its way. NULL: nothing speaks against it. out is at least 120 bytes. */
+ * its way. NULL: nothing speaks against it. */
 const char *app_action_refusal(const struct app *app, const struct action_kind *kind,
-			       const struct action_context *on, char out[120]);
+			       const struct action_context *on, char out[SENTENCE_BYTES]);
 /* Opens an action's sheet and sends nothing. NULL with a notice when it may not even be opened. */
 struct action *app_action_open(struct app *app, const struct action_kind *kind,
 			       const struct action_context *on);

@@ -37,7 +37,7 @@ static void say_state(struct app_alerts *a, const char *why)
 		fprintf(stderr, "redoubt: on-alert %s%s\n", why ? "failed: " : "works again",
 			why ? why : "");
 	else if (why)
-		app_notice(app, HEALTH_WARNING, "on-alert failed: %.170s", why);
+		app_notice(app, HEALTH_WARNING, "on-alert failed: %s", why);
 }
 
 static void on_ended(void *owner, uint32_t number, const char *failure)

@@ -37,7 +37,7 @@ static void plan_again(const struct app *app, const struct drain *d, struct drai
 	struct host h;
 	struct host_move *now = NULL;
 	const struct node *to = model_node(app->model, move->to_id);
-	char why[80];
+	char why[SENTENCE_BYTES];
 	if (d->homeward || (to && host_replica_is_ready(app->model, to, why, sizeof(why))))
 		return;
 	size_t count = host_named(app->model, d->host, &h)
@@ -69,7 +69,7 @@ static void begin(struct app *app, const struct drain *d, struct drain_move *mov
 static void send_failover(struct app *app, const struct drain *d, struct drain_move *move)
 {
 	struct action *a = move->action;
-	char why[220];
+	char why[SENTENCE_BYTES];
 	if (a->may.state == MAY_ASKED) /* whether our user may */
 		return;
 	move->worse = a->worse[0] != '\0';
@@ -135,7 +135,7 @@ static void take_written(struct app *app, struct drain_move *move)
 	bool leaves = n && endpoint_equal(&n->addr, &move->from);
 	if (a->stage != ACTION_VERIFIED && (move->warning[0] == '\0' || leaves))
 		text_format(move->warning, sizeof(move->warning),
-			    "%.60s has its old role again after a restart: CONFIG REWRITE %.100s",
+			    "%s has its old role again after a restart: CONFIG REWRITE %s",
 			    a->subject, a->stage == ACTION_NONE ? a->sheet.outcome : a->outcome);
 	leave_action(app, move);
 }
@@ -233,7 +233,7 @@ static void end(struct app *app, struct drain *d, enum drain_state state)
 	for (size_t i = 0; i < d->count; i++)
 		if (d->moves[i].stage == MOVE_WAITS)
 			d->moves[i].stage = MOVE_LEFT;
-	text_format(d->outcome, sizeof(d->outcome), "%zu of %zu master%s moved %s %.80s%s", d->done,
+	text_format(d->outcome, sizeof(d->outcome), "%zu of %zu master%s moved %s %s%s", d->done,
 		    d->count, d->count == 1 ? "" : "s", d->homeward ? "back to" : "off", d->host,
 		    state == DRAIN_FAILED    ? ", then a move failed"
 		    : state == DRAIN_STOPPED ? ", then stopped"
@@ -323,11 +323,10 @@ static void say_back(struct app *app, const struct drain *d)
 	size_t away = drain_away_from(app, d->host);
 	if (away > 0)
 		app_notice(app, HEALTH_OK,
-			   "%.80s is back, all %zu nodes in sync.  :home moves %zu master%s back",
+			   "%s is back, all %zu nodes in sync.  :home moves %zu master%s back",
 			   d->host, d->nodes, away, away == 1 ? "" : "s");
 	else
-		app_notice(app, HEALTH_OK, "%.80s is back, all %zu nodes in sync", d->host,
-			   d->nodes);
+		app_notice(app, HEALTH_OK, "%s is back, all %zu nodes in sync", d->host, d->nodes);
 }
 
 static void count_back(const struct app *app, const struct host *h, struct drain *d)

@@ -46,11 +46,11 @@ struct drain_move {
 	bool worse;
 	int64_t due_ms; /* when its turn came; it starts only after a current poll of its nodes */
 	int64_t began_ms, ended_ms;
-	struct action *action; /* the running action, owned by the app */
-	size_t written;        /* members checked so far for a due CONFIG REWRITE */
-	bool unwritten;        /* the old master's configuration file still has its old role */
-	char text[240];        /* the obstacle, the progress or the outcome */
-	char warning[240];     /* manual work left after the switchover, or "" */
+	struct action *action;     /* the running action, owned by the app */
+	size_t written;            /* members checked so far for a due CONFIG REWRITE */
+	bool unwritten;            /* the old master's configuration file still has its old role */
+	char text[SENTENCE_BYTES]; /* the obstacle, the progress or the outcome */
+	char warning[SENTENCE_BYTES]; /* manual work left after the switchover, or "" */
 };
 
 /* A master that was moved, with its original address. */
@@ -67,7 +67,7 @@ struct drain {
 	bool stopping;
 	struct drain_move *moves;
 	size_t count, movable, done;
-	char outcome[240]; /* "3 of 4 masters moved"; "" until the drain ends */
+	char outcome[SENTENCE_BYTES]; /* "3 of 4 masters moved"; "" until the drain ends */
 	/* The masters moved off any host since redoubt started. Each drain inherits this list. */
 	struct drain_away *away;
 	size_t away_count, away_cap;

@@ -63,7 +63,7 @@ bool drain_lands_well(const struct app *app, const struct drain *d, const struct
 	bool found = host_named(app->model, d->host, &here);
 	bool wrong = d->homeward || (found && host_has(&here, next->id));
 	host_free(&here);
-	text_format(why, size, "the Sentinels would promote %.80s, %s",
+	text_format(why, size, "the Sentinels would promote %s, %s",
 		    endpoint_format(&next->addr, addr),
 		    d->homeward ? "not this one" : "on the same host");
 	return !wrong;
@@ -73,7 +73,7 @@ bool drain_lands_well(const struct app *app, const struct drain *d, const struct
 static void try_move(const struct app *app, const struct drain *d, struct drain_move *move)
 {
 	const struct action_context on = drain_context(move);
-	char words[220];
+	char words[SENTENCE_BYTES];
 	const char *refusal = app_action_refusal(app, &action_failover, &on, words);
 	struct action *a = action_open(&action_failover, &on, app->model, refusal, clock_mono_ms());
 	drain_choose_safe(app, a);
@@ -137,8 +137,7 @@ static bool may_plan(const struct app *app, char *why, size_t size)
 	if (app->replay)
 		text_format(why, size, "a replay: no action is possible");
 	else if (drain_is_moving(app))
-		text_format(why, size, "%.100s is being emptied: one host at a time",
-			    app->drain->host);
+		text_format(why, size, "%s is being emptied: one host at a time", app->drain->host);
 	else
 		return true;
 	return false;
@@ -194,7 +193,7 @@ struct drain *drain_open(struct app *app, const char *host, char *why, size_t si
 		return NULL;
 	if (!host_named(app->model, host, &h)) {
 		host_free(&h);
-		text_format(why, size, "no node runs on %.100s", host);
+		text_format(why, size, "no node runs on %s", host);
 		return NULL;
 	}
 	size_t count = host_moves(app->model, &h, app_now_ms(app), &moves);
@@ -282,7 +281,7 @@ struct drain *drain_open_home(struct app *app, const char *host, char *why, size
 	if (d)
 		d->nodes = h.count;
 	else
-		text_format(why, size, "nothing was moved away from %.100s since redoubt started",
+		text_format(why, size, "nothing was moved away from %s since redoubt started",
 			    host);
 	host_free(&h);
 	return d ? put(app, d) : NULL;

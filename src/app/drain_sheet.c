@@ -37,9 +37,9 @@ static void say_move(struct sheet *s, const struct drain_move *move)
 			    move->nearest       ? " (nearest)"
 			    : move->choices > 1 ? " or another"
 						: "");
-	sheet_line_add(s, stages[move->stage].health, stages[move->stage].label,
-		       "%.60s%s%.60s%s%.60s%s%s%.200s", name, name[0] ? "  " : "", from,
-		       goes ? " -> " : "", goes ? endpoint_format(&move->to, to) : "", took,
+	sheet_line_add(s, stages[move->stage].health, stages[move->stage].label, "%s%s%s%s%s%s%s%s",
+		       name, name[0] ? "  " : "", from, goes ? " -> " : "",
+		       goes ? endpoint_format(&move->to, to) : "", took,
 		       says && move->text[0] ? ": " : "", says ? move->text : "");
 }
 
@@ -104,10 +104,9 @@ static void say_end(const struct app *app, struct sheet *s, const struct drain *
 		set_outcome(s, d->state == DRAIN_DONE ? SHEET_DONE : SHEET_FAILED, "%s.",
 			    d->outcome);
 	else if (d->back)
-		set_outcome(s, SHEET_DONE, "%.80s is back, all %zu nodes in sync.", d->host,
-			    d->nodes);
+		set_outcome(s, SHEET_DONE, "%s is back, all %zu nodes in sync.", d->host, d->nodes);
 	else if (d->was_away)
-		set_outcome(s, SHEET_UNKNOWN, "%.80s is not back yet.", d->host);
+		set_outcome(s, SHEET_UNKNOWN, "%s is not back yet.", d->host);
 	else
 		set_outcome(s, d->state == DRAIN_FAILED ? SHEET_FAILED : state_of(answer),
 			    "%s%s%s it now.", d->outcome, d->outcome[0] ? ". " : "",
@@ -119,7 +118,7 @@ static void say_end(const struct app *app, struct sheet *s, const struct drain *
 static void say_plan(struct sheet *s, const struct drain *d)
 {
 	const char *wrong = s->confirm[0] != '\0' ? s->outcome : "";
-	char before[80];
+	char before[SENTENCE_BYTES];
 	text_format(before, sizeof(before), "%s", wrong);
 	if (d->movable == 0) {
 		set_outcome(s, SHEET_BLOCKED, "None of its masters can be moved.");
@@ -145,8 +144,7 @@ void drain_fill_sheet(const struct app *app, struct sheet *s)
 {
 	const struct drain *d = app->drain;
 	text_format(s->title, sizeof(s->title),
-		    d->homeward ? "Move masters back to %.100s" : "Move all masters off %.100s",
-		    d->host);
+		    d->homeward ? "Move masters back to %s" : "Move all masters off %s", d->host);
 	s->own_words = true;
 	s->keys = NULL;
 	s->line_count = 0;

@@ -44,7 +44,7 @@ struct follower {
 	int failures; /* tails in a row that brought nothing */
 	int64_t retry_ms;
 	bool is_broken; /* for good */
-	char trouble[200];
+	char trouble[WITH_ADDRESSES(1, 200)];
 	size_t tracked; /* lost writes whose keys were passed to changes_track */
 };
 

@@ -63,7 +63,7 @@ static void tell(const struct give_back *g, enum action_stage stage)
 
 	snprintf(command, sizeof(command), "writes of %s", endpoint_format(&g->from, from));
 	snprintf(facts.name, sizeof(facts.name), "%s", names[g->form]);
-	snprintf(facts.subject, sizeof(facts.subject), "%s", g->name);
+	text_format(facts.subject, sizeof(facts.subject), "%s", g->name);
 	app_tell_action(g->app, g->work->node_id, &facts);
 }
 
@@ -313,7 +313,7 @@ struct give_back *give_back_open(struct app *app, const struct kept_set *s, char
 	g->set_id = s->id;
 	g->from = s->old_master;
 	g->to = to ? to->addr : s->new_master;
-	snprintf(g->name, sizeof(g->name), "%s", group ? group->name : s->name);
+	text_format(g->name, sizeof(g->name), "%s", group ? group->name : s->name);
 	g->work = mem_alloc(sizeof(*g->work));
 	g->work->node_id = to ? to->id : s->facts.new_master_id;
 	app->give_back = g;

@@ -38,9 +38,10 @@ struct give_back {
 	enum give_form form;
 	char name[NAME_BYTES]; /* the set's name, which the operator types to confirm */
 	struct endpoint from, to;
-	struct plan *plan;  /* NULL until GIVE_PLANNED */
-	bool is_lost;       /* the writes are gone; the operator can only dismiss the report */
-	char unproven[200]; /* why some of the new master's changes are unknown, or "" */
+	struct plan *plan; /* NULL until GIVE_PLANNED */
+	bool is_lost;      /* the writes are gone; the operator can only dismiss the report */
+	/* Why some of the new master's changes are unknown, or "". */
+	char unproven[WITH_ADDRESSES(1, 200)];
 	/* Numbers of writes: that the plan can give back, that were given back under this plan, and
 	 * that were given back before it was made. */
 	size_t planned, given, before;

@@ -5,7 +5,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -64,7 +63,7 @@ static void add_stem(const struct give_back *g, time_t now, struct buf *out)
 	char name[40], when[20];
 	struct tm tm;
 
-	snprintf(name, sizeof(name), "%.39s", g->name);
+	text_format(name, sizeof(name), "%s", g->name);
 	for (char *c = name; *c; c++)
 		if (!strchr("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_",
 			    *c))

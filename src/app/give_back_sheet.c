@@ -205,7 +205,7 @@ void give_back_fill_sheet(const struct app *app, struct sheet *s)
 	const struct kept_set *set = give_set(g);
 	char from[ENDPOINT_TEXT_BYTES], to[ENDPOINT_TEXT_BYTES];
 
-	text_format(s->title, sizeof(s->title), "Writes that %.100s took after it was replaced",
+	text_format(s->title, sizeof(s->title), "Writes that %s took after it was replaced",
 		    endpoint_format(&g->from, from));
 	s->own_words = true;
 	s->line_count = 0;

@@ -12,7 +12,7 @@
 #include "net/tls.h"
 
 #define GUARD_NAME      "redoubt-guard"
-#define GUARD_WHY_BYTES 200
+#define GUARD_WHY_BYTES WITH_ADDRESSES(1, 200)
 
 struct guard;
 

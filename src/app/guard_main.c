@@ -120,7 +120,7 @@ static void log_outcome(const struct process *p, const struct recovery *r)
 					     [ACTION_FAILED] = "failed",
 					     [ACTION_UNKNOWN] = "unknown"};
 	const struct guard_job *job = &p->setup.job;
-	char path[JOURNAL_PATH_BYTES], time[CLOCK_ISO_BYTES], outcome[1400];
+	char path[JOURNAL_PATH_BYTES], time[CLOCK_ISO_BYTES], outcome[SENTENCE_BYTES];
 	enum action_stage stage = recovery_outcome(r, outcome, sizeof(outcome));
 	struct buf line = BUF_INIT, err = BUF_INIT;
 	struct logfile *log = job->log_path ? logfile_open(job->log_path, &err) : NULL;

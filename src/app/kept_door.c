@@ -113,7 +113,7 @@ static struct give_back *giving(const struct visitor *v)
 static void ask(struct visitor *v, const struct give_back *g)
 {
 	struct sheet *s = mem_alloc(sizeof(*s));
-	char line[400];
+	char line[SENTENCE_BYTES];
 
 	give_back_fill_sheet(v->door->app, s);
 	give_back_add_keys(g, s);
@@ -234,7 +234,7 @@ static void give(struct visitor *v, enum request request, const char *const *wor
 	bool dismisses = request == REQUEST_DISMISS;
 	struct app *app = v->door->app;
 	const struct kept_set *s = kept_list_find(app, name, target);
-	char why[200];
+	char why[SENTENCE_BYTES];
 
 	text_format(v->name, sizeof(v->name), "%s", name);
 	if (!s || (s->kept != NULL) == dismisses || (dismisses && s->facts.writes > 0)) {

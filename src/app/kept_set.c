@@ -82,7 +82,7 @@ void kept_set_becomes(struct kept_set *s, enum kept_state state, int64_t left, c
 		old_stream_close(s->stream);
 	s->facts.state = state;
 	s->facts.left = left;
-	snprintf(s->facts.why, sizeof(s->facts.why), "%.119s", why ? why : "");
+	text_format(s->facts.why, sizeof(s->facts.why), "%s", why ? why : "");
 	s->decide_by_ms = clock_mono_ms() + (int64_t)KEEPER_HOURS * 3600 * 1000;
 	if (kept_set_is_open(s) || s->busy)
 		return;
@@ -227,7 +227,7 @@ static void name_it(struct kept_set *s)
 			  *new = model_node(m, s->parting.new_id);
 
 	if (g)
-		snprintf(s->name, sizeof(s->name), "%s", g->name);
+		text_format(s->name, sizeof(s->name), "%s", g->name);
 	if (old)
 		s->old_master = old->addr;
 	if (new)

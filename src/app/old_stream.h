@@ -46,7 +46,7 @@ struct old_stream {
 	bool has_ended, is_full;
 	int failures; /* consecutive connections that delivered no data */
 	int64_t retry_ms;
-	char why[120]; /* why bytes were missed */
+	char why[WITH_ADDRESSES(1, 120)]; /* why bytes were missed */
 };
 
 struct old_stream *old_stream_new(struct app *app, uint32_t node_id, const char *replid);

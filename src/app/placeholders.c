@@ -8,6 +8,7 @@
 
 #include "app/app.h"
 #include "base/mem.h"
+#include "base/text.h"
 #include "net/reach.h"
 #include "net/resolver.h"
 #include "net/tail.h"
@@ -101,7 +102,7 @@ struct placeholders *placeholders_new(struct app *app, const struct node *master
 
 	*p =
 	    (struct placeholders){.watch = app->watch, .fence = fence, .resolver = config.resolver};
-	snprintf(p->group_name, sizeof(p->group_name), "%s", g ? g->name : "");
+	text_format(p->group_name, sizeof(p->group_name), "%s", g ? g->name : "");
 	memcpy(p->replid, master->info.replid, sizeof(p->replid));
 	reach_data_node(app->model, master, app->network->profiles, app->network->count, &config);
 	for (int64_t i = 0; i < fence->replicas; i++)

@@ -72,7 +72,7 @@ bool replay_go(struct app *app, int64_t at_ms, int64_t budget_us)
 	 * not at all. */
 	if (!player_can_advance(r->player, at_ms) && !jump(app, at_ms, &err) &&
 	    at_ms < player_now_ms(r->player)) {
-		app_notice(app, HEALTH_WARNING, "%.150s", buf_str(&err));
+		app_notice(app, HEALTH_WARNING, "%s", buf_str(&err));
 		buf_free(&err);
 		return true;
 	}

@@ -134,7 +134,7 @@ static int end(struct run *r, const struct drain *d)
 
 static int move(struct run *r)
 {
-	char why[200];
+	char why[SENTENCE_BYTES];
 	const struct drain *d = drain_open(r->app, r->app->options->drain, why, sizeof(why));
 	struct sheet sheet = {.state = SHEET_CONFIRM};
 	int status;

@@ -155,7 +155,7 @@ struct standing_order *standing_order_new(struct app *app, uint32_t action_id, c
 	    .addr = step_down_parking(&n->addr),
 	    .resolver = resolver_new(app->loop),
 	};
-	snprintf(o->master, sizeof(o->master), "%s", g ? g->name : "");
+	text_format(o->master, sizeof(o->master), "%s", g ? g->name : "");
 	config.resolver = o->resolver;
 	reach_data_node(app->model, n, app->network->profiles, app->network->count, &config);
 	o->link = link_new(&config);

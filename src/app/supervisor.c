@@ -90,7 +90,7 @@ static void say_progress(struct supervisor *s)
 static void say_commands(struct supervisor *s)
 {
 	const struct recovery *r = s->recovery;
-	char addr[ENDPOINT_TEXT_BYTES], words[256];
+	char addr[ENDPOINT_TEXT_BYTES], words[SENTENCE_BYTES];
 
 	for (const struct recovery_command *c = r->commands; c < r->commands + r->command_count;
 	     c++) {

@@ -11,6 +11,12 @@
 /* "[" host "]:" port NUL */
 #define ENDPOINT_TEXT_BYTES (ENDPOINT_HOST_BYTES + 9)
 
+/* An address that is cut names another server, so only drawing may shorten one. A text that stays in a fixed array,
+ * because its record is copied or stored as plain data, has room for its own words and `count` of the longest addresses. */
+#define WITH_ADDRESSES(count, words) ((count) * ENDPOINT_TEXT_BYTES + (words))
+/* Room for any one sentence, outcome or command. Records that exist for each node use WITH_ADDRESSES, to stay small. */
+#define SENTENCE_BYTES WITH_ADDRESSES(5, 640)
+
 struct endpoint {
 	uint16_t port;                  /* 0: host is the path of a Unix socket */
 	char host[ENDPOINT_HOST_BYTES]; /* cleaned; empty: nobody */

@@ -15,7 +15,7 @@
  * boundary. Returns the bytes written without the NUL. Newlines and tabs become one space. */
 size_t text_clean(char *dst, size_t size, const char *src, size_t len);
 
-/* snprintf and vsnprintf of clean strings: a character that the end of dst or a precision ("%.20s")
+/* snprintf and vsnprintf of clean strings: a character that the end of dst or a precision ("%.8s")
  * cuts is left out whole. */
 void text_format(char *dst, size_t size, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 void text_vformat(char *dst, size_t size, const char *fmt, va_list ap)

@@ -365,7 +365,7 @@ static const struct option_info *find_short(char c)
 /* "what: why", with foreign bytes cleaned: it goes to a terminal. */
 static bool fail(struct buf *err, const char *what, size_t len, const char *why)
 {
-	char clean[80];
+	char clean[ENDPOINT_TEXT_BYTES];
 	text_clean(clean, sizeof(clean), what, len);
 	struct buf whole = BUF_INIT;
 	buf_addf(&whole, "%s: %s", clean, why);

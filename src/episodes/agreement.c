@@ -107,7 +107,7 @@ static bool text_vote(const struct model *m, const struct group *g, const struct
 	if (leader[0] == '\0')
 		snprintf(out, size, "nobody");
 	else
-		text_format(out, size, "%.240s @%lld", leader, (long long)epoch);
+		text_format(out, size, "%s @%lld", leader, (long long)epoch);
 	return true;
 }
 
@@ -122,7 +122,7 @@ bool agreement_cell_text(const struct model *m, const struct group *g, const str
 		return false;
 	switch (which) {
 	case AGREE_MASTER:
-		snprintf(out, size, "%s", endpoint_format(model_known_as(m, g->deployment_id, &f->addr), addr));
+		text_format(out, size, "%s", endpoint_format(model_known_as(m, g->deployment_id, &f->addr), addr));
 		return endpoint_is_set(&f->addr);
 	case AGREE_EPOCH:
 		return text_number(f->config_epoch, out, size);
@@ -345,7 +345,7 @@ static void say_over(struct model *m, struct group *g, enum matter matter, const
 static bool say_dissent(struct model *m, struct group *g, enum matter matter)
 {
 	enum agreement_field which = AGREE_MASTER;
-	char text[ENDPOINT_TEXT_BYTES], detail[ENDPOINT_TEXT_BYTES + 64];
+	char text[ENDPOINT_TEXT_BYTES], detail[WITH_ADDRESSES(2, 64)];
 	const struct sentinel_view *v = dissenter(m, g, matter, &which);
 	if (v == NULL)
 		return false;
@@ -372,11 +372,11 @@ static bool is_named_alone(const struct model *m, const struct group *g, const s
 static void say_stray(struct model *m, struct group *g, const struct stray_master *stray)
 {
 	const struct node *n = model_node(m, stray->node_id);
-	char named[ENDPOINT_TEXT_BYTES], detail[ENDPOINT_TEXT_BYTES + 64];
+	char named[ENDPOINT_TEXT_BYTES], detail[WITH_ADDRESSES(2, 64)];
 	if (agreement_is_switching(m, g, m->now_ms) || is_named_alone(m, g, n) ||
 	    n->id == model_node_resolve(m, g->stray_id))
 		return;
-	text_format(detail, sizeof(detail), "a second master beside %.80s",
+	text_format(detail, sizeof(detail), "a second master beside %s",
 		    endpoint_format(&model_node(m, stray->master_id)->addr, named));
 	say_event(m, g, MATTER_MASTER, WHAT_ELSE, n, detail);
 	g->stray_id = n->id;

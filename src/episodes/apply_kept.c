@@ -174,7 +174,8 @@ static void tell(struct model *m, const struct group *g, struct kept_writes *k)
 
 /* --- observations -------------------------------------------------------------------------------- */
 
-static void take_node(const struct model *m, uint32_t *node_id, char out[static KEPT_MASTER_BYTES])
+static void take_node(const struct model *m, uint32_t *node_id,
+		      char out[static ENDPOINT_TEXT_BYTES])
 {
 	const struct node *n = node_get(m, *node_id);
 	char addr[ENDPOINT_TEXT_BYTES];
@@ -183,7 +184,7 @@ static void take_node(const struct model *m, uint32_t *node_id, char out[static 
 	if (*node_id > m->node_count)
 		*node_id = 0;
 	if (n)
-		text_format(out, KEPT_MASTER_BYTES, "%s", endpoint_format(&n->addr, addr));
+		text_format(out, ENDPOINT_TEXT_BYTES, "%s", endpoint_format(&n->addr, addr));
 }
 
 void apply_kept(struct model *m, const struct observation *obs)

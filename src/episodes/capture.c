@@ -33,7 +33,7 @@ void capture_note(struct model *m, struct node *n, const struct info_facts *f)
 {
 	struct capture *c = &n->capture;
 	struct node *stranger;
-	char addr[ENDPOINT_TEXT_BYTES], detail[160];
+	char addr[ENDPOINT_TEXT_BYTES], detail[SENTENCE_BYTES];
 
 	if (f->role != ROLE_REPLICA || !endpoint_equal(&f->master, &n->info.master) ||
 	    history_goes_on(m, n, f))
@@ -50,7 +50,7 @@ void capture_note(struct model *m, struct node *n, const struct info_facts *f)
 		stranger->is_stranger = true;
 	m->changed |= TOPIC_HEALTH;
 	text_format(detail, sizeof(detail),
-		    "was master with %lld keys, and now follows the stranger %.70s",
+		    "was master with %lld keys, and now follows the stranger %s",
 		    (long long)c->keys, endpoint_format(&f->master, addr));
 	model_node_event(m, EVENT_CAPTURED, n, detail);
 }

@@ -416,7 +416,7 @@ static void name_node(const struct node *n, char *out)
 {
 	char text[ENDPOINT_TEXT_BYTES];
 	if (n != NULL)
-		text_format(out, FAILOVER_ADDR_BYTES, "%s", endpoint_format(&n->addr, text));
+		text_format(out, ENDPOINT_TEXT_BYTES, "%s", endpoint_format(&n->addr, text));
 }
 
 void failover_set_new_master(const struct model *m, struct failover_record *f, const struct node *n)

@@ -14,7 +14,6 @@
 
 #define FAILOVERS_MAX          256 /* of the fleet; the oldest go first */
 #define FAILOVER_REPLICAS_MAX  32  /* further ones are counted, not timed */
-#define FAILOVER_ADDR_BYTES    80
 #define FAILOVER_OPERATOR_BYTES 96
 
 /* X(id, name, help): the steps of a failover, in their usual order. */
@@ -80,7 +79,7 @@ enum abort_cause {
 /* A member of the group but the old master: how it was before, and when it followed. */
 struct failover_replica {
 	uint32_t node_id;
-	char addr[FAILOVER_ADDR_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES];
 	int64_t offset, lag_bytes; /* before; FACT_UNKNOWN */
 	int8_t link_up;            /* before, to its master by its own word: 0, 1; -1 not known */
 	bool reachable;            /* before, from here */
@@ -111,7 +110,7 @@ struct failover_starter {
 	enum starter_state why;        /* SOUGHT: nobody is found so far */
 	int64_t sought_ms;             /* since then */
 	unsigned answered;             /* bits: of the places where it is asked */
-	char at[FAILOVER_ADDR_BYTES];  /* where it is a client, or could not be asked */
+	char at[ENDPOINT_TEXT_BYTES];  /* where it is a client, or could not be asked */
 	struct starter_facts client;   /* FOUND */
 	int64_t others;                /* clients that may as well have done it */
 };
@@ -128,8 +127,8 @@ struct failover_record {
 	uint32_t leader_id;       /* Sentinel node; 0 unknown */
 	uint32_t old_master_id;
 	uint32_t new_master_id;   /* whom it promotes: from STEP_SELECTED on */
-	char leader[FAILOVER_ADDR_BYTES]; /* these as they were called: nodes may leave; "" unknown */
-	char old_master[FAILOVER_ADDR_BYTES], new_master[FAILOVER_ADDR_BYTES];
+	char leader[ENDPOINT_TEXT_BYTES]; /* these as they were called: nodes may leave; "" unknown */
+	char old_master[ENDPOINT_TEXT_BYTES], new_master[ENDPOINT_TEXT_BYTES];
 	int64_t old_offset;       /* the old master's, last known */
 	enum failover_phase phase; /* with Sentinels */
 	int64_t phase_ms;
@@ -187,7 +186,7 @@ bool failover_waits_for(const struct model *m, const struct node *n);
 #define STARTER_PLACES 2
 size_t failover_starter_places(const struct model *m, const struct failover_record *f,
 			       uint32_t ids[STARTER_PLACES]);
-#define FAILOVER_STARTER_BYTES 320
+#define FAILOVER_STARTER_BYTES WITH_ADDRESSES(1, 320)
 /* "10.0.0.9:51234, name anna, user ops"; "" while it is not known. */
 void failover_starter_name(const struct failover_record *f, char *out, size_t size);
 /* "started by ...", or why that is not known; "" where nobody was asked. */

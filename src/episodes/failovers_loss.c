@@ -145,7 +145,7 @@ static void say_lost(struct model *m, const struct failover_record *f, const cha
 
 void failover_tell_loss(struct model *m, struct failover_record *f)
 {
-	char words[FAILOVER_LOSS_BYTES], detail[FAILOVER_LOSS_BYTES + FAILOVER_ADDR_BYTES + 60];
+	char words[FAILOVER_LOSS_BYTES], detail[FAILOVER_LOSS_BYTES + ENDPOINT_TEXT_BYTES + 60];
 
 	if (failover_missed_writes(f) && !f->missed_told) {
 		f->missed_told = true;

@@ -9,14 +9,13 @@
 #include "episodes/failovers.h"
 #include "facts/kept_facts.h"
 
-#define KEPT_WRITES_MAX   8 /* per group; its master may change many times in a night */
-#define KEPT_WORDS_BYTES  320
-#define KEPT_MASTER_BYTES 80
+#define KEPT_WRITES_MAX  8 /* per group; its master may change many times in a night */
+#define KEPT_WORDS_BYTES WITH_ADDRESSES(2, 320)
 
 struct kept_writes {
 	struct kept_facts facts;
 	/* The addresses are copied because the nodes may be removed. */
-	char old_master[KEPT_MASTER_BYTES], new_master[KEPT_MASTER_BYTES];
+	char old_master[ENDPOINT_TEXT_BYTES], new_master[ENDPOINT_TEXT_BYTES];
 	/* The values in the last event about these writes. */
 	enum kept_state told;
 	int64_t told_ms, told_writes, told_lost;

@@ -74,7 +74,7 @@ static struct slot_migration *add(struct model *m, struct cluster *c, const stru
 				     .range_count = f->range_count,
 				     .slots = f->slots,
 				     .since_ms = moment_of(m, n, f->created_s)};
-	snprintf(g->name, sizeof(g->name), "%s", f->name);
+	text_format(g->name, sizeof(g->name), "%s", f->name);
 	memcpy(g->ranges, f->ranges, sizeof(g->ranges));
 	return g;
 }
@@ -182,8 +182,8 @@ static void take(struct model *m, struct deployment *d, const struct node *n,
 		g->from = member_id(m, f->source);
 	if (source && is_snapshot(g->state) && is_snapshot(f->state))
 		note_keys(g, n);
-	snprintf(g->state, sizeof(g->state), "%s", f->state);
-	snprintf(g->message, sizeof(g->message), "%s", f->message);
+	text_format(g->state, sizeof(g->state), "%s", f->state);
+	text_format(g->message, sizeof(g->message), "%s", f->message);
 	g->remaining_bytes = f->remaining_bytes;
 	g->heard_ms = m->now_ms;
 	if (old) /* before anybody looked: no news */

@@ -11,7 +11,8 @@
 
 #define PROBE_EVERY_MS    100 /* from one write to the next */
 #define PROBE_OUTAGES_MAX 16
-#define PROBE_WORDS_BYTES 200
+#define PROBE_REASON_BYTES WITH_ADDRESSES(1, 128)
+#define PROBE_WORDS_BYTES (PROBE_REASON_BYTES + 72)
 
 struct probe_outage {
 	int64_t first_failed_ms; /* where none failed: when the loss was found */
@@ -19,7 +20,7 @@ struct probe_outage {
 	int64_t wall_ms;         /* of the first failed one */
 	int64_t failed;          /* writes */
 	int64_t lost;            /* acknowledged ones; FACT_UNKNOWN: could not be seen */
-	char reason[128];        /* of the first failed one */
+	char reason[PROBE_REASON_BYTES];        /* of the first failed one */
 };
 
 struct probe {
@@ -29,7 +30,7 @@ struct probe {
 	uint32_t node_id;        /* whom it writes to; 0 unknown */
 	int64_t acknowledged, failed, lost; /* writes */
 	int64_t latency_us;      /* of the last acknowledged one; FACT_UNKNOWN: none yet */
-	char barred[128];        /* why it cannot write at all, "" */
+	char barred[PROBE_REASON_BYTES];        /* why it cannot write at all, "" */
 	struct probe_outage outages[PROBE_OUTAGES_MAX]; /* newest last */
 	size_t outage_count;
 };

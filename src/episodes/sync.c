@@ -229,7 +229,7 @@ static void tell(struct model *m, const struct node *master, struct node *n, int
 		say_stuck(m, n, text);
 		return;
 	}
-	text_format(text, sizeof(text), "full resync from %.70s%s",
+	text_format(text, sizeof(text), "full resync from %s%s",
 		    master != NULL ? endpoint_format(&master->addr, addr) : "its master",
 		    count > 1 ? ", more than once" : "");
 	model_node_event(m, EVENT_RESYNC, n, text);
@@ -374,7 +374,7 @@ static void note_taken(struct model *m, struct node *n, const struct info_facts 
 static void note_emptied(struct model *m, struct node *n, const struct info_facts *f)
 {
 	struct sync_state *s = &n->sync;
-	char text[120];
+	char text[SENTENCE_BYTES];
 	if (s->emptied != 0 && (f->role != ROLE_REPLICA || f->master_link_up == 1)) {
 		s->emptied = 0;
 		model_node_event(m, EVENT_DATA_BACK, n, "in sync with its master");

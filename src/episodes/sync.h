@@ -19,7 +19,7 @@ const struct node *sync_in_vain(const struct model *m, const struct node *n);
 /* Returns the number of consecutive failed full resyncs; 0 if they do not form a loop. */
 int64_t sync_failures(const struct node *n);
 
-#define SYNC_TROUBLE_BYTES 160
+#define SYNC_TROUBLE_BYTES WITH_ADDRESSES(1, 160)
 /* The reason why a replica is not replicating. */
 struct sync_trouble {
 	int64_t since_ms; /* 0: unknown */

@@ -20,8 +20,10 @@ static inline int64_t fact_add(int64_t value, int64_t more)
 }
 
 #define ID_BYTES    41  /* 40 hex digits of a run id or cluster node id */
-#define NAME_BYTES  128 /* name of a Sentinel's master */
 #define SLOT_COUNT  16384
+#define MASTER_NAME_BYTES 128 /* name of a Sentinel's master */
+/* Such a name, or an address with a word before it: "cluster db1:6379", "TAKEOVER db1:6379". */
+#define NAME_BYTES WITH_ADDRESSES(1, 25)
 /* A master sends PING to its replicas, whether clients write or not. It has so many bytes in the replication stream. */
 #define REPL_PING_BYTES 14
 
@@ -111,7 +113,7 @@ enum sentinel_flag {
 /* One map of SENTINEL MASTERS, REPLICAS or SENTINELS; fields of the other two stay unknown.
  * sentinel.c:addReplySentinelRedisInstance. Ages and times in ms. */
 struct sentinel_instance {
-	char name[NAME_BYTES];
+	char name[MASTER_NAME_BYTES];
 	bool name_cleaned;      /* the name is not what the server said, byte for byte: nothing to send */
 	struct endpoint addr;   /* host empty: its name does not resolve at the Sentinel */
 	char run_id[ID_BYTES];
@@ -313,7 +315,7 @@ struct cluster_nodes_facts {
 struct sentinel_hello {
 	struct endpoint sentinel, master;
 	char run_id[ID_BYTES]; /* of the Sentinel */
-	char master_name[NAME_BYTES];
+	char master_name[MASTER_NAME_BYTES];
 };
 
 /* A message of a Sentinel. Kinds are in facts/event.h; unknown channels keep their name. */
@@ -322,12 +324,12 @@ struct sentinel_message {
 	char instance_type[12];    /* master, slave, sentinel, or "" */
 	char name[NAME_BYTES];     /* the instance's own name (ip:port of a replica, run id of a Sentinel) */
 	struct endpoint addr;      /* the instance; unset when the payload has none */
-	char master_name[NAME_BYTES];
+	char master_name[MASTER_NAME_BYTES];
 	struct endpoint master;
 	struct endpoint new_master; /* +switch-master */
 	char run_id[ID_BYTES];     /* +vote-for-leader: the candidate */
 	int64_t epoch;             /* +new-epoch, +vote-for-leader */
-	char detail[192];          /* what follows the address, or the whole payload when not understood */
+	char detail[WITH_ADDRESSES(2, 192)]; /* what follows the address, or the whole payload when not understood */
 };
 
 #endif

@@ -390,7 +390,7 @@ static void add_name(const struct model *m, uint32_t node_id, const char *before
 	const struct node *n = model_node(m, node_id);
 	char addr[ENDPOINT_TEXT_BYTES];
 	size_t len = strlen(out);
-	text_format(out + len, size - len, "%s%.48s", before,
+	text_format(out + len, size - len, "%s%s", before,
 		    n != NULL ? endpoint_format(&n->addr, addr) : "?");
 }
 

@@ -69,7 +69,7 @@ struct forecast {
 	int64_t loss_bytes, loss_ms; /* at risk with the candidate; FACT_UNKNOWN */
 	size_t eligible, count, more;
 	struct forecast_replica replicas[FORECAST_REPLICAS_MAX]; /* in the order of choice */
-	char text[200];              /* why this one: "lowest priority 50", "highest offset, 1.2 MB ahead" */
+	char text[WITH_ADDRESSES(4, 200)]; /* why this one: "lowest priority 50", "highest offset, 1.2 MB ahead" */
 };
 
 /* A manual failover acts on the data of one Sentinel as it is: offsets may be 10 s old. A crash is

@@ -180,7 +180,7 @@ static void name_by_hand(const struct model *m, const struct group *g, struct fo
 	enum cluster_form form = n != NULL ? cluster_form_for(m, g, n) : CLUSTER_SAFE;
 	char addr[ENDPOINT_TEXT_BYTES];
 	if (n != NULL)
-		text_format(out->text, sizeof(out->text), "none automatically; %.70s by hand%s%s%s",
+		text_format(out->text, sizeof(out->text), "none automatically; %s by hand%s%s%s",
 			    endpoint_format(&n->addr, addr), form != CLUSTER_SAFE ? ", with " : "",
 			    form != CLUSTER_SAFE ? cluster_form_name(form) : "",
 			    by_hand_is_empty(m, g, n) ? ", but it has NO KEYS" : "");

@@ -5,6 +5,7 @@
 #ifndef FORECAST_RESTART_COST_H
 #define FORECAST_RESTART_COST_H
 
+#include "base/endpoint.h"
 #include "forecast/forecast.h"
 
 /* The data that a server has on disk after a clean shutdown. */
@@ -41,7 +42,7 @@ void restart_cost_of(const struct model *m, const struct node *n, bool moved_fir
  */
 enum health restart_loss(const struct restart_cost *c);
 
-#define RESTART_TEXT_BYTES 240
+#define RESTART_TEXT_BYTES WITH_ADDRESSES(1, 240)
 /* Writes "a full resync of 6.2 GB, about 46 s: it has an append-only file", or "a partial resync if it is back within
  * 40 s, ...". "": there is nothing to say. */
 const char *restart_cost_text(const struct restart_cost *c, char out[static RESTART_TEXT_BYTES]);

@@ -147,7 +147,7 @@ static void judge_memory(const struct model *m, const struct group *g, const str
 {
 	const struct info_facts *f = &n->info;
 	int64_t used = data_of(master, f);
-	char why[110], most[UNITS_BYTES], data[UNITS_BYTES];
+	char why[SENTENCE_BYTES], most[UNITS_BYTES], data[UNITS_BYTES];
 
 	if (used == FACT_UNKNOWN || f->maxmemory_bytes <= 0)
 		return;
@@ -185,17 +185,17 @@ static void judge_clients(const struct info_facts *master, const struct info_fac
 static void judge_users(const struct node *master, const struct node *n, struct successor *out)
 {
 	struct missing_user user;
-	char cure[80];
+	char cure[SENTENCE_BYTES];
 
 	if (!users_find_missing(master, n, &user))
 		return;
-	text_format(cure, sizeof(cure), "add the user %.30s with ACL SETUSER", user.name);
+	text_format(cure, sizeof(cure), "add the user %s with ACL SETUSER", user.name);
 	if (!user.client)
 		found(out, SUCCESSOR_COSTS, cure,
-		      "lacks its master's user %.30s: a client with that user would be refused",
+		      "lacks its master's user %s: a client with that user would be refused",
 		      user.name);
 	else if (found(out, SUCCESSOR_WORSE, cure,
-		       "would refuse the logins of %.60s: it has no user %.30s",
+		       "would refuse the logins of %s: it has no user %s",
 		       application_briefly(user.client), user.name))
 		out->harm = "refuse logins";
 }
@@ -248,7 +248,7 @@ static void judge_keys(const struct info_facts *master, const struct info_facts 
 	     "raise its maxmemory, and restart it without its data files"}};
 	bool evicted = f->evicted_keys > 0;
 	int64_t apart, missing;
-	char has[UNITS_BYTES], all[UNITS_BYTES], gone[UNITS_BYTES], why[70] = "";
+	char has[UNITS_BYTES], all[UNITS_BYTES], gone[UNITS_BYTES], why[SENTENCE_BYTES] = "";
 
 	if (master->keys <= 0 || f->keys == FACT_UNKNOWN ||
 	    master->master_repl_offset == FACT_UNKNOWN || f->slave_repl_offset == FACT_UNKNOWN)
@@ -296,7 +296,7 @@ static void judge_replicas(const struct model *m, const struct group *g, const s
 {
 	bool told;
 	int64_t wanted = server_config_of(n, CONFIG_MIN_REPLICAS, &told), left;
-	char why[110], count[40];
+	char why[SENTENCE_BYTES], count[40];
 
 	if (n->info.good_replicas == FACT_UNKNOWN)
 		return;
@@ -506,7 +506,7 @@ char *successor_words(const struct node *replica, const struct successor *s, cha
 	char addr[ENDPOINT_TEXT_BYTES];
 	size_t len;
 
-	text_format(out, size, "%.70s %s", endpoint_format(&replica->addr, addr), s->text);
+	text_format(out, size, "%s %s", endpoint_format(&replica->addr, addr), s->text);
 	len = strlen(out);
 	if (s->cure[0] && len + strlen(s->cure) + sizeof(". ") <= size)
 		text_format(out + len, size - len, ". %c%s", toupper((unsigned char)s->cure[0]),

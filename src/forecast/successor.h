@@ -6,6 +6,7 @@
 #ifndef FORECAST_SUCCESSOR_H
 #define FORECAST_SUCCESSOR_H
 
+#include "base/endpoint.h"
 #include "forecast/forecast.h"
 
 enum successor_state {
@@ -19,16 +20,15 @@ enum successor_state {
 
 struct successor {
 	enum successor_state state;
-	char text
-	    /* The worst finding, to follow the server's name: "would refuse every write: ...". */
-	    [150];
-	char cure[80]; /* "raise its maxmemory", or "" */
+	/* The worst finding, to follow the server's name: "would refuse every write: ...". */
+	char text[WITH_ADDRESSES(2, 150)];
+	char cure[WITH_ADDRESSES(1, 80)]; /* "raise its maxmemory", or "" */
 	/* For SUCCESSOR_WORSE, the words after "would": "refuse writes"; else "". */
 	const char *harm;
 	bool is_shut; /* it would refuse replicas, so a switchover would end without a master */
 };
 
-#define SUCCESSOR_TEXT_BYTES 300
+#define SUCCESSOR_TEXT_BYTES WITH_ADDRESSES(4, 300)
 
 /* with_master: the old master will become its replica, as in every switchover. */
 void successor_of(const struct model *m, const struct group *g, const struct node *replica,

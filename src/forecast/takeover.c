@@ -151,7 +151,7 @@ static bool is_dead(const struct model *m, const struct group *g, const struct n
 	struct witnesses w;
 
 	if (refuses_us(master))
-		return refuse(out, "the master is there, but does not answer redoubt: %.120s",
+		return refuse(out, "the master is there, but does not answer redoubt: %s",
 			      master->link.reason[0] ? master->link.reason : "no INFO from it");
 	out->unsure = master->link.lost_ms == 0;
 	if (out->unsure)
@@ -220,7 +220,7 @@ static bool can_hand_over(const struct model *m, const struct node *master, cons
 	if (!node_version_from(master, 6, 2))
 		return refuse(
 		    out,
-		    "the master runs %.20s, and only Redis 6.2 or later can hand over. Stop what "
+		    "the master runs %s, and only Redis 6.2 or later can hand over. Stop what "
 		    "writes, then the master, and press f again",
 		    master->info.version);
 	if (master->info.replica_count == 0)

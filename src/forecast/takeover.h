@@ -25,7 +25,7 @@ struct takeover {
 	/* TAKEOVER_NONE because the master hangs: time of its last reply; else 0. */
 	int64_t hangs_ms;
 	bool unsure; /* TAKEOVER_NONE only for now: the next replies decide */
-	char why[200];
+	char why[WITH_ADDRESSES(2, 200)];
 };
 
 /* chosen_id is the replica that the operator selected; 0 selects the one with the most data. */

@@ -54,7 +54,7 @@ void version_step_of(const struct model *m, const struct node *n, const struct v
 enum health path_health(enum path_kind kind);
 /* Returns the name for JSON: "cannot-copy". */
 const char *path_name(enum path_kind kind);
-#define PATH_TEXT_BYTES 240
+#define PATH_TEXT_BYTES WITH_ADDRESSES(2, 240)
 const char *path_text(const struct path_finding *f, char out[static PATH_TEXT_BYTES]);
 
 enum way_back_state {

@@ -86,7 +86,7 @@ const char *way_back_text(const struct model *m, const struct way_back *w,
 	else if (w->state == WAY_BACK_CLOSED)
 		SAY("none to %s: a master has no copy on that version left", to);
 	else if (last)
-		SAY("to %s until %.100s is upgraded, not after that", to,
+		SAY("to %s until %s is upgraded, not after that", to,
 		    endpoint_format(&last->addr, addr));
 	else
 		SAY("to %s while each master or one of its replicas runs it", to);

@@ -20,8 +20,9 @@ struct alert_message {
 	int64_t since_ms;   /* monotonic; 0 unknown */
 	/* These three and `kind` are the same in the message that resolves the alert. */
 	char deployment[NAME_BYTES], subject[NAME_BYTES], addr[ENDPOINT_TEXT_BYTES];
-	char text[TROUBLE_TEXT_BYTES], todo[240];
-	char held[1000]; /* changes that were held back since the last message; "": none */
+	char text[TROUBLE_TEXT_BYTES], todo[SENTENCE_BYTES];
+	/* Changes that were held back since the last message; "": none. */
+	char held[744 + 2 * NAME_BYTES];
 };
 
 struct alert_book;

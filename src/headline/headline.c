@@ -204,7 +204,7 @@ static void name_master(const struct telling *t, char *text, size_t size)
 	    t->h->health < HEALTH_WARNING || !text[0])
 		return;
 	PUT(rest, "%s", text);
-	text_format(text, size, "%.60s: %s", t->g->name, rest);
+	text_format(text, size, "%s: %s", t->g->name, rest);
 }
 
 /* Data at stake and outages come first, then the news, then what else is wrong. */

@@ -17,23 +17,27 @@ enum headline_topic { HEADLINE_TROUBLE, HEADLINE_WELL, HEADLINE_CHANGE };
 struct headline {
 	enum health health;
 	enum headline_topic topic;
-	char state[16];       /* "NO MASTER" */
-	bool is_health;       /* `state` is only the name of `health` */
-	bool is_unsettled;    /* the servers are well, but clients may not be back yet */
-	char text[240];       /* "for 8 s, and no automatic failover: 2 of 3 Sentinels are down" */
-	char brief[120];      /* a short form of `text`; "": none */
-	char least[120];      /* the part of `text` to keep beside `todo`; "": its first clause */
-	bool least_yields;    /* omit `least` if `todo` does not fit beside it */
-	char outage[48];      /* "no master for 5.7 s", or "" */
-	char todo[300];       /* "start 26380 or 26381", or "" */
-	int64_t since_ms;     /* start of the age in `text`; 0: unknown */
-	char todo_brief[200]; /* the most urgent part of `todo`, if that has more; else "" */
-	bool todo_names_it;   /* `todo` names the server */
-	bool unprotected;     /* the headline reports that there is no automatic failover */
+	char state[16];    /* "NO MASTER" */
+	bool is_health;    /* `state` is only the name of `health` */
+	bool is_unsettled; /* the servers are well, but clients may not be back yet */
+	/* "for 8 s, and no automatic failover: 2 of 3 Sentinels are down" */
+	char text[SENTENCE_BYTES];
+	char brief[SENTENCE_BYTES]; /* a short form of `text`; "": none */
+	/* The part of `text` to keep beside `todo`; "": its first clause. */
+	char least[SENTENCE_BYTES];
+	bool least_yields;         /* omit `least` if `todo` does not fit beside it */
+	char outage[48];           /* "no master for 5.7 s", or "" */
+	char todo[SENTENCE_BYTES]; /* "start 26380 or 26381", or "" */
+	int64_t since_ms;          /* start of the age in `text`; 0: unknown */
+	/* The most urgent part of `todo`, if that has more; else "". */
+	char todo_brief[SENTENCE_BYTES];
+	bool todo_names_it; /* `todo` names the server */
+	bool unprotected;   /* the headline reports that there is no automatic failover */
 	enum headline_key key;
-	bool key_follows;  /* the key is the step after `todo`, not an alternative to it */
-	bool key_is_todo;  /* the key performs `todo` */
-	char key_does[90]; /* "promote 6381"; "": the key's default description */
+	bool key_follows; /* the key is the step after `todo`, not an alternative to it */
+	bool key_is_todo; /* the key performs `todo` */
+	/* "promote 6381"; "": the key's default description. */
+	char key_does[WITH_ADDRESSES(1, 90)];
 };
 
 /*
@@ -55,7 +59,7 @@ void headline_todo(const struct headline *h, const char *key_name, char *out, si
  * "press f to fail over", "press f". It returns the number of forms.
  */
 #define HEADLINE_FORMS      4
-#define HEADLINE_TODO_BYTES 400
+#define HEADLINE_TODO_BYTES SENTENCE_BYTES
 size_t headline_todo_forms(const struct headline *h, const char *key_name,
 			   char out[static HEADLINE_FORMS][HEADLINE_TODO_BYTES]);
 

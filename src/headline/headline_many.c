@@ -54,7 +54,7 @@ static void say_where(struct telling *t, const char *prefix)
 
 	while (len > 0 && !t->said[0] && (n = model_next_member(t->m, t->d->id, &cursor)))
 		if (strncmp(n->addr.host, prefix, len) != 0)
-			PUT(t->said, " at %.55s%s", prefix, prefix[len - 1] == '.' ? "*" : "");
+			PUT(t->said, " at %s%s", prefix, prefix[len - 1] == '.' ? "*" : "");
 }
 
 /* True if many do not answer. Then t->about counts them, all members and the masters among them, and t->said has the zone
@@ -218,7 +218,7 @@ void headline_cluster_down(struct telling *t)
 {
 	bool waits = a_replica_waits(t), many = count_gone(t), mends;
 	struct headline *h = t->h;
-	char advice[60];
+	char advice[SENTENCE_BYTES];
 
 	by_hand_advice(t->m, t->d, t->now_ms, advice, sizeof(advice));
 	mends = waits && !advice[0];
@@ -229,7 +229,7 @@ void headline_cluster_down(struct telling *t)
 	if (mends || (many && !waits))
 		return;
 	if (headline_start(t, START_FAILED, 0) && may_have_moved(t)) {
-		PUT(h->todo_brief, "%.150s, or CLUSTER MEET", h->todo);
+		PUT(h->todo_brief, "%s, or CLUSTER MEET", h->todo);
 		ADD(h->todo, "; if they run at new addresses, CLUSTER MEET them");
 	}
 	if (!h->todo[0])

@@ -192,10 +192,10 @@ static void add_since(struct telling *t, const struct group *g, int64_t write_ms
 static void say_kept_first(struct telling *t, const struct group *g, const struct kept_writes *k)
 {
 	struct headline *h = t->h;
-	char words[KEPT_WORDS_BYTES], name[PROBLEM_NAME_BYTES], set[64] = "";
+	char words[KEPT_WORDS_BYTES], name[PROBLEM_NAME_BYTES], set[WITH_ADDRESSES(1, 64)] = "";
 
 	if (t->d->kind == KIND_SENTINEL && t->d->group_count > 1)
-		PUT(set, "%.60s: ", g->name);
+		PUT(set, "%s: ", g->name);
 	PUT(t->said, "%s", h->brief[0] ? h->brief : h->text);
 	problem_quote(&t->speech, k->old_master[0] ? k->old_master : "the old master", name,
 		      sizeof(name));

@@ -20,7 +20,7 @@ static void say_blocker(struct telling *t, const struct readiness_reason *why)
 	const struct problem_row *row = problem_row(why->problem.kind);
 	struct headline *h = t->h;
 	struct speech brief = t->speech;
-	char todo[200];
+	char todo[SENTENCE_BYTES];
 
 	t->said[0] = '\0';
 	/* Only the reason itself has what another part of the program said. */
@@ -275,7 +275,6 @@ static void put_beside(struct headline *h, const char *none, const char *why, bo
 	PUT(h->least, "%s", none);
 	if (!is_news && !is_cured)
 		ADD(h->least, "; %s", h->brief);
-	h->brief[text_fit(h->brief, 90)] = '\0';
 	ADD(h->brief, "; %s", none);
 }
 
@@ -284,7 +283,7 @@ void headline_add_unprotected(struct telling *t)
 	struct headline *h = t->h, cure = {0};
 	bool is_news = h->topic == HEADLINE_WELL;
 	const struct readiness_reason *why;
-	char none[100] = "no automatic failover", name[61];
+	char none[SENTENCE_BYTES] = "no automatic failover", name[NAME_BYTES];
 
 	if ((t->d->kind != KIND_SENTINEL && t->d->kind != KIND_CLUSTER) ||
 	    h->health == HEALTH_UNKNOWN || !h->text[0] || tells_of_failovers(t) ||

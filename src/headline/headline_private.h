@@ -25,8 +25,8 @@ struct telling {
 	const struct verdict *verdict;
 	int64_t now_ms;
 	struct speech speech;
-	struct problem about; /* values for the templates; initially the verdict's lead */
-	char said[300];       /* the value of {said} */
+	struct problem about;      /* values for the templates; initially the verdict's lead */
+	char said[SENTENCE_BYTES]; /* the value of {said} */
 	struct headline *h;
 	const struct group *weighed; /* the group whose readiness is cached in `ready` */
 	struct readiness ready;

@@ -224,8 +224,7 @@ static void add_todo(const struct collecting *c, const struct headline *h, uint3
 	if (!text[0] || todos->count == HEADLINE_TODOS_MAX)
 		return;
 	out = todos->text[todos->count];
-	text_format(out, sizeof(todos->text[0]), "%.100s%s%s", g ? g->name : "", g ? ": " : "",
-		    text);
+	text_format(out, sizeof(todos->text[0]), "%s%s%s", g ? g->name : "", g ? ": " : "", text);
 	for (size_t i = 0; i < todos->count; i++)
 		if (strcmp(todos->text[i], out) == 0)
 			return;

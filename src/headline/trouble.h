@@ -32,7 +32,7 @@ bool trouble_same_subject(const struct trouble_subject *a, const struct trouble_
 void trouble_subject_text(const struct model *m, const struct trouble_subject *s, char *out,
 			  size_t size);
 /* trouble_text writes "NO MASTER for 8 s: 10.0.0.1:6379 is down", like the headline in JSON. */
-#define TROUBLE_TEXT_BYTES 320
+#define TROUBLE_TEXT_BYTES SENTENCE_BYTES
 void trouble_text(const struct headline *h, char out[static TROUBLE_TEXT_BYTES]);
 
 /* Converts a verdict of health_deployment or health_group into an alert. */

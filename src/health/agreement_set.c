@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "episodes/sync.h"
 #include "health/health.h"
 
@@ -38,7 +39,7 @@ static bool cell_text(const struct node *n, enum set_agreement_field which, char
 		snprintf(out, size, "%s", role_name(f->role));
 		return f->role != ROLE_UNKNOWN;
 	case SET_AGREE_FOLLOWS:
-		snprintf(out, size, "%s", is_replica ? endpoint_format(&f->master, addr) : "none");
+		text_format(out, size, "%s", is_replica ? endpoint_format(&f->master, addr) : "none");
 		return f->role != ROLE_UNKNOWN;
 	case SET_AGREE_LINK:
 		snprintf(out, size, "%s", !is_replica		   ? "-"

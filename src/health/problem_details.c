@@ -113,10 +113,9 @@ static void way(const struct detail *d)
 	guess.port = n->addr.port;
 	endpoint_format(&n->addr, from);
 	if (!model_find_node(d->m, n->deployment_id, &guess))
-		WRITE(d, "behind NAT? --map %.70s=%.70s", from, endpoint_format(&guess, to));
+		WRITE(d, "behind NAT? --map %s=%s", from, endpoint_format(&guess, to));
 	else /* that one leads to another member */
-		WRITE(d, "name a port that leads to it as a target, or --map %.70s=HOST:PORT",
-		      from);
+		WRITE(d, "name a port that leads to it as a target, or --map %s=HOST:PORT", from);
 }
 
 static void out_of_reach(const struct detail *d)
@@ -130,8 +129,7 @@ static void out_of_reach(const struct detail *d)
 	}
 	for (size_t cursor = 0; (n = model_next_member(d->m, d->d->id, &cursor));)
 		if (n->link.state != LINK_UP && node_is_well_out_of_reach(d->m, n))
-			WRITE(d, "%s%.60s", d->out[0] ? " and " : "",
-			      endpoint_format(&n->addr, addr));
+			WRITE(d, "%s%s", d->out[0] ? " and " : "", endpoint_format(&n->addr, addr));
 }
 
 /* --- what clients get ------------------------------------------------------------------------------- */
@@ -411,7 +409,7 @@ static void cluster_cause(const struct detail *d)
 	size_t uncovered = d->d->cluster ? SLOT_COUNT - d->d->cluster->assigned : 0;
 	struct cluster_votes votes;
 	struct cluster_words w;
-	char advice[60];
+	char advice[SENTENCE_BYTES];
 
 	cluster_words_of(d->m, d->d, &w);
 	cluster_votes_of(d->m, d->d, NULL, &votes);
@@ -438,7 +436,7 @@ static void meet_them(const struct detail *d)
 		const struct node *n = model_node(d->m, d->d->groups[i]->master_id);
 
 		if (n && n != d->other && cluster_has_moved(n, d->now_ms) && named++ < most)
-			WRITE(d, "%sCLUSTER MEET %.60s %u %u", d->out[0] ? ", " : "", n->addr.host,
+			WRITE(d, "%sCLUSTER MEET %s %u %u", d->out[0] ? ", " : "", n->addr.host,
 			      n->addr.port, n->member->bus_port);
 	}
 	if (named > most)

@@ -9,8 +9,6 @@
 #include "health/slow.h"
 #include "health/stops.h"
 
-#define SENTENCE_BYTES 640
-
 struct writing {
 	const struct speech *s;
 	const struct problem *p;
@@ -254,10 +252,10 @@ static void write_subject(const struct speech *s, const struct problem *p, enum 
 	const struct group *g = model_group(s->m, p->group_id);
 	const struct deployment *d = g ? model_deployment(s->m, g->deployment_id) : NULL;
 	bool has_name = scope == SCOPE_ALL && d && d->kind == KIND_SENTINEL;
-	char name[PROBLEM_NAME_BYTES], set[61] = "";
+	char name[PROBLEM_NAME_BYTES], set[NAME_BYTES] = "";
 
 	if (has_name)
-		text_format(out, size, "%.60s: ", g->name);
+		text_format(out, size, "%s: ", g->name);
 	else if (g && scope == SCOPE_ALL)
 		problem_quote(s, g->name, set, sizeof(set));
 	if (n && problem_row(p->kind)->of_node) {

@@ -5,7 +5,7 @@
 #include "model/short_names.h"
 #include "verdict/problem.h"
 
-#define PROBLEM_TEXT_BYTES 260
+#define PROBLEM_TEXT_BYTES SENTENCE_BYTES
 
 /*
  * The context and options for formatting. With only m and now_ms set, the text is short and has
@@ -52,7 +52,7 @@ void problem_tell_briefly(const struct speech *s, const struct problem *p, enum 
  * problem_name_node writes a server's name as the status line shows it: "6380" if all servers share
  * a host, "10.0.0.1" if they share a port.
  */
-#define PROBLEM_NAME_BYTES 80
+#define PROBLEM_NAME_BYTES NAME_BYTES
 char *problem_name_node(const struct speech *s, const struct node *n,
 			char out[static PROBLEM_NAME_BYTES]);
 

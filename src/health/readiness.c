@@ -399,7 +399,7 @@ static void add_by_hand(const struct weighing *w)
 	if (!f.known || f.candidate_id == w->f.candidate_id)
 		return;
 	if (n != NULL)
-		ADD(w->r, " after a crash, %.60s by hand", endpoint_format(&n->addr, addr));
+		ADD(w->r, " after a crash, %s by hand", endpoint_format(&n->addr, addr));
 	else if (f.tie)
 		ADD(w->r, " after a crash, one of %zu by hand", f.rivals);
 	else
@@ -423,7 +423,7 @@ static void sum_up(const struct weighing *w, const char *who)
 	}
 	ADD(r, "%s%s", who, who[0] != '\0' ? ", " : "");
 	if (next != NULL)
-		ADD(r, "%.60s next", endpoint_format(&next->addr, addr));
+		ADD(r, "%s next", endpoint_format(&next->addr, addr));
 	else
 		ADD(r, "%zu replica%s to choose from", w->f.eligible, w->f.eligible == 1 ? "" : "s");
 	if (next != NULL && w->d->kind == KIND_SENTINEL)
@@ -434,7 +434,7 @@ void readiness_of(const struct model *m, const struct group *g, int64_t now_ms, 
 {
 	struct weighing w = { .m = m, .d = model_deployment(m, g->deployment_id), .g = g, .now_ms = now_ms, .r = out };
 	struct problems faults = { 0 };
-	char who[80] = "";
+	char who[SENTENCE_BYTES] = "";
 	*out = (struct readiness){ .verdict = READY_YES };
 	if (w.d == NULL)
 		return;

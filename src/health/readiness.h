@@ -10,7 +10,7 @@
 struct readiness_reason {
 	struct problem problem;
 	enum ready verdict;
-	char text[180];
+	char text[WITH_ADDRESSES(4, 180)];
 };
 struct readiness {
 	enum ready verdict;          /* the worst reason's */
@@ -22,7 +22,7 @@ struct readiness {
 	size_t lead;                 /* the reason that `text` has; reason_count: none */
 	bool has_next;               /* the rules choose a replica, or one of several that are equal */
 	uint32_t next_id;            /* that replica; 0: none for certain */
-	char text[260];              /* one line: "failover ok: 3 of 3 Sentinels, 2 needed, 10.0.0.2:6379 next" */
+	char text[SENTENCE_BYTES]; /* one line: "failover ok: 3 of 3 Sentinels, 2 needed, 10.0.0.2:6379 next" */
 };
 
 /* After a crash now. A reason that stands only against an operator's command says so. */

@@ -94,7 +94,7 @@ static const char *action_stage_name(enum action_stage stage)
 
 static void apply_note(struct model *m, const struct action_facts *a, const struct node *n)
 {
-	char detail[1024];
+	char detail[SENTENCE_BYTES];
 	text_format(detail, sizeof(detail), "%s, by %s", a->outcome, a->operator_name);
 	model_event(m, &(struct event_args){ .kind = EVENT_NOTE,
 					     .deployment_id = n != NULL ? n->deployment_id : 0,
@@ -135,7 +135,7 @@ void apply_action(struct model *m, const struct observation *obs, struct node *n
 		apply_note(m, a, n);
 		return;
 	}
-	char addr[ENDPOINT_TEXT_BYTES] = "", detail[1024];
+	char addr[ENDPOINT_TEXT_BYTES] = "", detail[SENTENCE_BYTES];
 	/* Whether one may is known from then on; that a sheet was opened is no event. */
 	if (a->stage == ACTION_NONE) {
 		if (n != NULL)

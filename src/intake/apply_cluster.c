@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/text.h"
 #include "model/cluster_private.h"
 
 /* A record of a failover may be opened this much later than the first node named the new master. */
@@ -157,8 +158,8 @@ static void tell_master(struct model *m, const struct node *n, const char *maste
 
 	if (!old || !new || old == new || old->group_id == new->group_id || new->group_id == 0)
 		return;
-	snprintf(detail, sizeof(detail), "%s, not %s", endpoint_format(&new->addr, a),
-		 endpoint_format(&old->addr, b));
+	text_format(detail, sizeof(detail), "%s, not %s", endpoint_format(&new->addr, a),
+		    endpoint_format(&old->addr, b));
 	model_node_event_by(m, EVENT_REPLICA_MOVED, n, detail, model_heard(m));
 }
 

@@ -4,6 +4,8 @@
 
 #include "model/model_private.h"
 
+#include "base/text.h"
+
 /* sentinel.c:sentinelResetMasterAndChangeAddress clears the flags with the address. */
 static void switch_master(struct model *m, struct group *g, const struct node *sentinel,
 			  const struct sentinel_message *msg)
@@ -82,18 +84,18 @@ static void message_detail(const struct sentinel_message *msg, enum event_kind k
 {
 	char text[ENDPOINT_TEXT_BYTES];
 	if (kind == EVENT_SWITCH_MASTER)
-		snprintf(out, size, EVENT_DETAIL_NEW_MASTER "%s", endpoint_format(&msg->new_master, text));
+		text_format(out, size, EVENT_DETAIL_NEW_MASTER "%s", endpoint_format(&msg->new_master, text));
 	else if (kind == EVENT_VOTE_FOR_LEADER)
 		snprintf(out, size, "for %s in epoch %lld", msg->run_id, (long long)msg->epoch);
 	else if (kind == EVENT_NEW_EPOCH)
 		snprintf(out, size, "epoch %lld", (long long)msg->epoch);
 	else if (msg->instance_type[0] != '\0' && strcmp(msg->instance_type, "master") != 0)
-		snprintf(out, size, "%s%s%s",
-			 strcmp(msg->instance_type, "slave") == 0 ? "replica" : msg->instance_type,
-			 msg->detail[0] != '\0' ? " " : "", msg->detail);
+		text_format(out, size, "%s%s%s",
+			    strcmp(msg->instance_type, "slave") == 0 ? "replica" : msg->instance_type,
+			    msg->detail[0] != '\0' ? " " : "", msg->detail);
 	else
 		/* "#quorum 2/2": the mark only separates it from the address. */
-		snprintf(out, size, "%s", msg->detail + (msg->detail[0] == '#'));
+		text_format(out, size, "%s", msg->detail + (msg->detail[0] == '#'));
 }
 
 static enum event_what message_what(const struct sentinel_message *msg)
@@ -112,7 +114,7 @@ void apply_message(struct model *m, const struct observation *obs, struct node *
 	enum event_kind kind = event_kind_find(msg->channel);
 	struct deployment *d = deployment_get(m, n->deployment_id);
 	struct group *g = d != NULL ? group_find(d, msg->master_name) : NULL;
-	char addr[ENDPOINT_TEXT_BYTES] = "", source[ENDPOINT_TEXT_BYTES], detail[640];
+	char addr[ENDPOINT_TEXT_BYTES] = "", source[ENDPOINT_TEXT_BYTES], detail[SENTENCE_BYTES];
 	const struct node *about = node_by_addr(m, &msg->addr);
 	if (endpoint_is_set(&msg->addr))
 		endpoint_format(&msg->addr, addr);

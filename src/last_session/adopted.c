@@ -87,7 +87,7 @@ static void take_groups(struct adopted *a, const struct model *old, const uint32
 			*to = (struct adopted_group){.deployment_id = here[d->id],
 						     .id = g->id,
 						     .epoch = adopted_epoch(d, g)};
-			snprintf(to->name, sizeof(to->name), "%s", g->name);
+			text_format(to->name, sizeof(to->name), "%s", g->name);
 			if (master)
 				to->master = master->addr;
 		}
@@ -368,7 +368,7 @@ static void tell_gap(struct model *m, const struct deployment *d)
 void adopted_tell(struct model *m, const struct deployment *d, const struct group *g,
 		  const char *what)
 {
-	char detail[300];
+	char detail[SENTENCE_BYTES];
 
 	tell_gap(m, d);
 	text_format(detail, sizeof(detail), EVENT_DETAIL_MEANWHILE "%s", what);

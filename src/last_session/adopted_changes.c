@@ -49,7 +49,7 @@ void adopted_tell_cluster(struct model *m, const struct deployment *d,
 			  const struct adopted_group *then, const struct adopted_slots *slots)
 {
 	int64_t epochs = epochs_since(d, then);
-	char what[80];
+	char what[SENTENCE_BYTES];
 
 	/* Each election is an epoch. */
 	if (epochs <= (int64_t)adopted_slots_tell(slots, m, d))

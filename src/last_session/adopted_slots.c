@@ -1,9 +1,9 @@
 /* The slots of a cluster, then and now. Of a master that another member of its shard replaced, they did not move. */
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "base/buf.h"
 #include "base/mem.h"
+#include "base/text.h"
 #include "last_session/adopted_private.h"
 #include "model/model_private.h"
 #include "model/slots.h"
@@ -142,8 +142,8 @@ static void tell_handover(struct model *m, const struct deployment *d, const str
 {
 	char from[ENDPOINT_TEXT_BYTES], to[ENDPOINT_TEXT_BYTES], what[2 * ENDPOINT_TEXT_BYTES + 40];
 
-	snprintf(what, sizeof(what), "the master moved from %s to %s",
-		 endpoint_format(&h->from->addr, from), endpoint_format(&h->to->addr, to));
+	text_format(what, sizeof(what), "the master moved from %s to %s",
+		    endpoint_format(&h->from->addr, from), endpoint_format(&h->to->addr, to));
 	adopted_tell(m, d, model_group(m, h->to->group_id), what);
 }
 

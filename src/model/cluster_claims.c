@@ -2,10 +2,10 @@
  * whom. Each is one node's opinion, kept with who has it. */
 #include "model/cluster_private.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/text.h"
 
 /* In a large cluster the turn comes round slowly: a claim that the others no longer share is
  * dropped after this. */
@@ -127,8 +127,8 @@ static void claims_detail(const struct model *m, const struct cluster_member *cm
 		if (count++ == 0)
 			by = node_get(m, cm->claims[i].by);
 	}
-	snprintf(out, size, "reported by %s%s", by ? endpoint_format(&by->addr, text) : "?",
-		 count > 1 ? " and others" : "");
+	text_format(out, size, "reported by %s%s", by ? endpoint_format(&by->addr, text) : "?",
+		    count > 1 ? " and others" : "");
 }
 
 static bool says_gone(const struct fail_claim *c)

@@ -112,7 +112,7 @@ static void up_text(const struct model *m, const struct deployment *d,
 void cluster_judge_state(struct model *m, struct deployment *d)
 {
 	struct cluster_words w;
-	char addr[ENDPOINT_TEXT_BYTES] = "", detail[128] = "";
+	char addr[ENDPOINT_TEXT_BYTES] = "", detail[SENTENCE_BYTES] = "";
 	bool down;
 
 	if (d->kind != KIND_CLUSTER)

@@ -1,6 +1,5 @@
 /* Groups: a master and its replicas. Works out who follows whom and who belongs where, from what
  * the nodes say of themselves first, and from what their deployment says where they are silent. */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -101,7 +100,7 @@ struct group *group_obtain(struct model *m, struct deployment *d, const char *na
 	if (found)
 		return d->groups[at];
 	struct group *g = group_insert(m, d, at);
-	snprintf(g->name, sizeof(g->name), "%s", name);
+	text_format(g->name, sizeof(g->name), "%s", name);
 	m->changed |= TOPIC_TOPOLOGY;
 	d->regroup = true;
 	return g;
@@ -511,10 +510,10 @@ static void name_deployment(struct model *m, struct deployment *d)
 	if (d->kind == KIND_SENTINEL && d->group_count == 1)
 		text_format(d->name, sizeof(d->name), "%s", first->name);
 	else if (d->kind == KIND_SENTINEL && d->group_count > 1)
-		text_format(d->name, sizeof(d->name), "%.90s and %zu more", first->name,
+		text_format(d->name, sizeof(d->name), "%s and %zu more", first->name,
 			 d->group_count - 1);
 	else if (d->kind == KIND_CLUSTER && first != NULL && strncmp(d->name, "cluster ", 8) != 0)
-		text_format(d->name, sizeof(d->name), "cluster %.110s", name);
+		text_format(d->name, sizeof(d->name), "cluster %s", name);
 	/* The master may change; what scripts and logs call the deployment does not, also not in the next
 	 * run: it is called by the target that was given. */
 	d->name_settled = d->complete_ms != 0 && first != NULL &&

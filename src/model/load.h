@@ -99,7 +99,7 @@ struct load_detail {
 	int64_t needed_ms;                /* when the details were last needed */
 	struct command_uses recent, past; /* last 10 s; last 10 min of the costliest commands */
 	struct load_log slow_log, large_replies;
-	char cause[96]; /* of a slow master, for the event that ends it */
+	char cause[WITH_ADDRESSES(1, 96)]; /* of a slow master, for the event that ends it */
 };
 
 /* A run of replies that probably waited for an fsync; see load_fsyncs.h. */

@@ -7,9 +7,9 @@
 struct menu_entry {
 	const char *name;     /* as typed behind `:` */
 	const char *label, *help;
-	char command[256];
-	char target[96];      /* whom it goes to; "" nobody */
-	char blocked[220];    /* why it cannot be done now; "" it can */
+	char command[WITH_ADDRESSES(2, 256)];
+	char target[WITH_ADDRESSES(1, 96)]; /* whom it goes to; "" nobody */
+	char blocked[SENTENCE_BYTES]; /* why it cannot be done now; "" it can */
 	bool needs_confirm;
 };
 

@@ -53,7 +53,7 @@ struct node_link {
 	int64_t lost_ms;         /* when trouble began, 0 while well: "down since" */
 	enum server_error error; /* class of the trouble */
 	enum link_cause cause;
-	char reason[160];        /* in words, "" while well */
+	char reason[WITH_ADDRESSES(1, 160)]; /* in words, "" while well */
 	bool open;               /* up, with neither a password nor TLS */
 	bool fell_silent;        /* the trouble began with a reply that was overdue */
 	bool woke;               /* silent, and something came: it is up with the next answer to a question */
@@ -120,7 +120,7 @@ struct refusal {
 	enum question question;
 	enum server_error error;
 	int64_t at_ms;         /* last time */
-	char arg[NAME_BYTES];  /* master name, or "" */
+	char arg[MASTER_NAME_BYTES];  /* master name, or "" */
 	char text[128];        /* in its words */
 };
 
@@ -461,8 +461,8 @@ struct group {
 	int64_t split_ms;             /* the same on whom they name as master */
 	uint32_t stray_id;            /* node of which +disagreement said that it is a second master */
 	int64_t gone_since_ms;        /* no Sentinel lists it any more since */
-	char rival_name[NAME_BYTES];  /* under which other Sentinels watch its master, by their hello */
-	char rival_addr[80];          /* of one of those */
+	char rival_name[MASTER_NAME_BYTES];  /* under which other Sentinels watch its master, by their hello */
+	char rival_addr[ENDPOINT_TEXT_BYTES];          /* of one of those */
 	int64_t rival_ms;             /* of that hello; 0: none came */
 	struct group_writes writes;
 	struct comeback comeback;

@@ -7,6 +7,7 @@
 
 #include "base/mem.h"
 #include "base/number.h"
+#include "base/text.h"
 #include "model/model_private.h"
 #include "model/clients.h"
 #include "model/load.h"
@@ -383,7 +384,7 @@ struct node *node_obtain_unplaced(struct model *m, uint32_t deployment_id, uint3
 				  const struct sentinel_instance *f)
 {
 	char id[NAME_BYTES + 16];
-	snprintf(id, sizeof(id), "%u/%s", group_id, f->name);
+	text_format(id, sizeof(id), "%u/%s", group_id, f->name);
 	struct node *n = node_by_key(m, "unplaced:", id);
 	if (n == NULL || n->deployment_id != deployment_id) {
 		n = node_new(m, deployment_id, &f->addr);

@@ -22,14 +22,14 @@ struct sheet_line {
 	enum health health; /* how it is drawn */
 	bool before;        /* as it was then, and is not looked at any more */
 	char label[20];
-	char text[300];
+	char text[SENTENCE_BYTES];
 };
 
 struct sheet {
 	enum sheet_state state;
 	char title[64 + NAME_BYTES];
-	char command[256];
-	char target[96];          /* node it goes to, with its role */
+	char command[SENTENCE_BYTES];
+	char target[WITH_ADDRESSES(2, 96)]; /* node it goes to, with its role */
 	char value[64];           /* what the number is: "quorum, 1 to 2147483647 Sentinels" */
 	char confirm[NAME_BYTES]; /* what must be typed; "" when no confirmation is needed */
 	const char *confirm_what; /* what that is; static; NULL: plain enough */
@@ -38,7 +38,7 @@ struct sheet {
 	const char *forms[SHEET_FORMS_MAX]; /* of the command, to choose from; static; none: one only */
 	size_t form_count, form;
 	int scroll, scroll_max;   /* of the lines; how far it goes is known when it is drawn */
-	char outcome[256];        /* the verdict in one sentence; "" until there is one */
+	char outcome[SENTENCE_BYTES]; /* the verdict in one sentence; "" until there is one */
 	const char *keys;         /* static; what else can be pressed once nothing is asked; NULL: nothing */
 	bool own_words;           /* the outcome needs none before it */
 	int64_t opened_ms;

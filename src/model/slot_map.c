@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/text.h"
 #include "base/units.h"
 #include "facts/slot_text.h"
 
@@ -116,9 +117,9 @@ static uint64_t move_tell(struct model *m, const struct deployment *d, struct sl
 	if (mv->total > 0)
 		snprintf(in_all, sizeof(in_all), "; %u within %s", mv->total + mv->untold,
 			 units_age(mv->last_ms - mv->since_ms, age));
-	snprintf(detail, sizeof(detail), "%s: %s -> %s%s", slots_text(&told, slots),
-		 from ? endpoint_format(&from->addr, a) : "no owner",
-		 to ? endpoint_format(&to->addr, b) : "no owner", in_all);
+	text_format(detail, sizeof(detail), "%s: %s -> %s%s", slots_text(&told, slots),
+		    from ? endpoint_format(&from->addr, a) : "no owner",
+		    to ? endpoint_format(&to->addr, b) : "no owner", in_all);
 	slots_text_cut(&told, args.n);
 	mv->total += mv->untold;
 	mv->untold = 0;

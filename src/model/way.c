@@ -189,13 +189,13 @@ static bool is_confirmed(const struct model *m, const struct node *n)
 void way_note_contest(struct model *m, struct node *sentinel, const struct node *n,
 		      const struct sentinel_instance *f, enum question question)
 {
-	char text[128], addr[ENDPOINT_TEXT_BYTES];
+	char text[WITH_ADDRESSES(1, 128)], addr[ENDPOINT_TEXT_BYTES];
 
 	if (n == NULL || f->run_id[0] == '\0' || has_run_id(n, f->run_id) ||
 	    !is_led_astray(m, n, f) || !is_confirmed(m, n))
 		return;
 	text_format(text, sizeof(text),
-		    "another server at %.30s: sets with the same addresses need a section each",
+		    "another server at %s: sets with the same addresses need a section each",
 		    endpoint_format(&f->addr, addr));
 	apply_answer(
 	    m, &(struct observation){.question = question, .error = ERROR_OTHER, .text = text},

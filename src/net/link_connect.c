@@ -10,6 +10,7 @@
 #include <sys/un.h>
 
 #include "base/mem.h"
+#include "base/text.h"
 #include "net/resolver.h"
 #include "net/tls.h"
 
@@ -169,7 +170,7 @@ static void look_up_failed(struct link *l, const char *why)
 	char text[REASON_BYTES], whole[REASON_BYTES];
 
 	snprintf(text, sizeof(text), "name look-up: %s", why);
-	snprintf(whole, sizeof(whole), "%s", text);
+	text_format(whole, sizeof(whole), "%s", text);
 	if (link_has_proxy(l))
 		link_proxy_reason(l, text, whole);
 	link_drop(l, LINK_FAILED, ERROR_OTHER, whole);

@@ -7,7 +7,7 @@
 #include "net/socks.h"
 #include "net/stream.h"
 
-#define REASON_BYTES 160
+#define REASON_BYTES WITH_ADDRESSES(1, 160)
 
 enum step {
 	STEP_BACKOFF,
@@ -30,7 +30,7 @@ struct request {
 	uint8_t kind;     /* enum request_kind */
 	uint8_t question;
 	bool expired;     /* its asker was told TIMEOUT: a late reply is dropped */
-	char arg[NAME_BYTES];
+	char arg[MASTER_NAME_BYTES];
 };
 
 /* Whom a link takes the server for: that decides which credentials are tried. */

@@ -2,9 +2,8 @@
 #include "config.h"
 #include "net/link_private.h"
 
-#include <stdio.h>
-
 #include "base/mem.h"
+#include "base/text.h"
 
 bool link_has_proxy(const struct link *l)
 {
@@ -16,8 +15,8 @@ void link_proxy_reason(const struct link *l, const char *why, char out[REASON_BY
 {
 	char addr[ENDPOINT_TEXT_BYTES];
 
-	snprintf(out, REASON_BYTES, "proxy %.60s: %.90s",
-		 endpoint_format(&l->config.proxy->addr, addr), why);
+	text_format(out, REASON_BYTES, "proxy %s: %s",
+		    endpoint_format(&l->config.proxy->addr, addr), why);
 }
 
 /* False when the attempt is over. */

@@ -9,6 +9,7 @@
 #include "base/number.h"
 #include "base/port.h"
 #include "base/text.h"
+#include "episodes/probe.h"
 #include "facts/permission.h"
 #include "net/prober_private.h"
 #include "net/reach.h"
@@ -77,7 +78,7 @@ static const struct node *whom(const struct target *t)
 
 void prober_fail_write(struct target *t, const char *why)
 {
-	char words[128];
+	char words[PROBE_REASON_BYTES];
 
 	text_format(words, sizeof(words), "%s", why);
 	t->state = WRITE_IDLE;
@@ -250,23 +251,23 @@ static bool follow_moved(struct target *t, const struct reply *reply)
 /* "the user lacks +set: NOPERM ..."; acl.c: "access one of the keys used as arguments", later
  * "access a key". */
 static void refusal_words(const char *command, const struct reply *reply, enum server_error error,
-			  char out[128])
+			  char out[PROBE_REASON_BYTES])
 {
-	char words[128];
+	char words[PROBE_REASON_BYTES];
 
 	text_clean(words, sizeof(words), reply->str, reply->len);
 	if (error != ERROR_NOPERM)
 		memcpy(out, words, sizeof(words));
 	else if (strstr(words, "access one of the keys") || strstr(words, "access a key"))
-		text_format(out, 128, "the user lacks ~redoubt:probe:*: %s", words);
+		text_format(out, PROBE_REASON_BYTES, "the user lacks ~redoubt:probe:*: %s", words);
 	else
-		permission_format(out, 128, command, words);
+		permission_format(out, PROBE_REASON_BYTES, command, words);
 }
 
 static void refused(struct target *t, const char *command, const struct reply *reply)
 {
 	enum server_error error = error_classify(reply->str, reply->len);
-	char words[128];
+	char words[PROBE_REASON_BYTES];
 
 	if (follow_moved(t, reply))
 		return;

@@ -27,7 +27,7 @@
 #define CHECK_S        0.1
 #define KEEP_ALIVE_MS  900
 #define WORKING_MS     1000 /* a connection that lasted so long was working, even without bytes */
-#define WHY_BYTES      200
+#define WHY_BYTES      WITH_ADDRESSES(1, 200)
 
 #define COUNTED "min-replicas-to-write is set, and it would be counted as a replica"
 
@@ -197,7 +197,7 @@ static void finish(struct tail *t, const char *why)
 	if (!t->link && t->next == NEXT_END)
 		return;
 	hang_up(t);
-	snprintf(t->why, sizeof(t->why), "%s", why);
+	text_format(t->why, sizeof(t->why), "%s", why);
 	wait_for(t, NEXT_END, 0.);
 }
 
@@ -467,7 +467,7 @@ static void dial(struct tail *t)
 		finish(t, "the server is no longer known");
 		return;
 	}
-	snprintf(t->master, sizeof(t->master), "%s", g ? g->name : "");
+	text_format(t->master, sizeof(t->master), "%s", g ? g->name : "");
 	reach_data_node(c->model, n, c->profiles, c->profile_count, &config);
 	t->heard = false;
 	t->getack_matched = 0;

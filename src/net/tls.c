@@ -20,11 +20,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/endpoint.h"
 #include "base/mem.h"
 #include "base/port.h"
+#include "base/text.h"
 #include "net/tls_trust.h"
 
-#define WORDS_BYTES 160
+#define WORDS_BYTES WITH_ADDRESSES(1, 160)
 #define HOST_BYTES  256
 #define HEAD_BYTES  3   /* of a TLS record: type, and 3.x */
 
@@ -159,16 +161,18 @@ static bool speaks_tls(const struct session *t)
 static void say_certificate(const struct session *t)
 {
 	long result = SSL_get_verify_result(t->ssl);
-	const char *or = t->also[0] ? " or " : "";
+	/* A reason has room for one address of any length: a second name is told whole or left out. */
+	const char *also = strlen(t->asked_for) + strlen(t->also) < WITH_ADDRESSES(1, 80) ? t->also : "";
+	const char *or = also[0] ? " or " : "";
 
 	if (result == X509_V_ERR_HOSTNAME_MISMATCH)
-		snprintf(words, sizeof(words),
-			 "certificate refused: hostname mismatch (asked for %.50s%s%.40s)", t->asked_for,
-			 or, t->also);
+		text_format(words, sizeof(words),
+			    "certificate refused: hostname mismatch (asked for %s%s%s)", t->asked_for,
+			    or, also);
 	else if (result == X509_V_ERR_IP_ADDRESS_MISMATCH)
-		snprintf(words, sizeof(words),
-			 "certificate refused: IP address mismatch (asked for %.50s%s%.40s)", t->asked_for,
-			 or, t->also);
+		text_format(words, sizeof(words),
+			    "certificate refused: IP address mismatch (asked for %s%s%s)", t->asked_for,
+			    or, also);
 	else if (t->trusts_nobody)
 		snprintf(words, sizeof(words),
 			 "certificate refused: no certificate authorities on this machine (--cacert)");
@@ -192,7 +196,7 @@ static void say_reason(const struct session *t, unsigned long error)
 	for (size_t i = 0; i < sizeof(SERVER_SAYS) / sizeof(SERVER_SAYS[0]); i++) {
 		if (SERVER_SAYS[i].reason != reason)
 			continue;
-		snprintf(words, sizeof(words), "%s", SERVER_SAYS[i].text);
+		text_format(words, sizeof(words), "%s", SERVER_SAYS[i].text);
 		return;
 	}
 	snprintf(words, sizeof(words), "TLS: %s", text ? text : "unknown error");
@@ -379,8 +383,8 @@ static enum stream_status start_failed(struct stream *s, struct session *t)
 	unsigned long error = ERR_peek_error();
 	const char *text = ERR_reason_error_string(error);
 
-	snprintf(words, sizeof(words), "TLS for %.80s: %s", t->asked_for,
-		 text ? text : "cannot be set up");
+	text_format(words, sizeof(words), "TLS for %s: %s", t->asked_for,
+		    text ? text : "cannot be set up");
 	SSL_free(t->ssl);
 	free(t);
 	s->words = words;

@@ -46,7 +46,7 @@ static void ask_rewrites(struct entry *e, const struct node *n, int64_t now_ms)
 	e->rewrites_errors = n->info.errors_err;
 }
 
-/* After each INFO, in a question or two where the server takes several names. A link keeps NAME_BYTES of each. */
+/* After each INFO, in a question or two where the server takes several names. A link keeps MASTER_NAME_BYTES of each. */
 void watch_ask_config(struct entry *e)
 {
 	const struct node *n = model_node(e->watch->config.model, e->id);
@@ -64,7 +64,7 @@ void watch_ask_config(struct entry *e)
 		e->config_ms[c] = now_ms;
 		if (is_same_as_before(c))
 			continue;
-		if (names.len + strlen(server_config_name(c)) + 1 >= NAME_BYTES)
+		if (names.len + strlen(server_config_name(c)) + 1 >= MASTER_NAME_BYTES)
 			ask_for(e, &names);
 		if (names.len > 0)
 			buf_addch(&names, ' ');

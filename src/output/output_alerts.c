@@ -24,7 +24,7 @@ static void append(void *owner, const struct trouble *t)
 {
 	const struct listing *l = owner;
 	const struct ack *a = ack_of(l->m, t);
-	char subject[NAME_BYTES], text[TROUBLE_TEXT_BYTES], todo[240];
+	char subject[NAME_BYTES], text[TROUBLE_TEXT_BYTES], todo[SENTENCE_BYTES];
 	json_t *o;
 
 	if (!trouble_is_real(t))

@@ -1,7 +1,5 @@
 #include "output/output_domains.h"
 
-#include <stdlib.h>
-
 #include "output/output_values.h"
 #include "readiness/domains.h"
 
@@ -36,6 +34,6 @@ json_t *domains_json(const struct model *m, const struct deployment *d, int64_t 
 
 	for (size_t i = 0; i < count; i++)
 		json_array_append_new(list, domain_json(&all[i]));
-	free(all);
+	domains_free(all, count);
 	return list;
 }

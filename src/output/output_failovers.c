@@ -100,7 +100,7 @@ static json_t *started_by_json(const struct failover_record *f)
 
 static json_t *failover_json(const struct model *m, const struct failover_record *f, int64_t now_ms)
 {
-	char iso[CLOCK_ISO_BYTES], outcome[256];
+	char iso[CLOCK_ISO_BYTES], outcome[SENTENCE_BYTES];
 	int64_t end = f->over ? failover_end_ms(f) : now_ms;
 	failover_outcome_text(f, outcome, sizeof(outcome));
 	json_t *o = json_object();

@@ -122,7 +122,7 @@ static void head_row(struct report *r, const char *name, const char *value)
 
 static void head_source(struct report *r, const struct report_options *o)
 {
-	char iso[CLOCK_ISO_BYTES], text[512];
+	char iso[CLOCK_ISO_BYTES], text[SENTENCE_BYTES];
 	bool now = o->recording == NULL && !o->frozen;
 	text_format(text, sizeof(text), "%s by %s", clock_format_iso(o->wall_ms, iso), o->operator_name);
 	head_row(r, now ? "Written" : "Moment shown", text);
@@ -135,7 +135,7 @@ static void head_source(struct report *r, const struct report_options *o)
 
 static void head(struct report *r)
 {
-	char from[CLOCK_ISO_BYTES], to[CLOCK_ISO_BYTES], length[UNITS_BYTES], text[512];
+	char from[CLOCK_ISO_BYTES], to[CLOCK_ISO_BYTES], length[UNITS_BYTES], text[SENTENCE_BYTES];
 	buf_addstr(r->out, "# Incident report: ");
 	report_text(r, r->d->name);
 	buf_addstr(r->out, "\n\n| | |\n| --- | --- |\n");
@@ -168,7 +168,7 @@ static void verdict_row(struct report *r, const char *name, const struct verdict
 static void verdict(struct report *r)
 {
 	struct verdict v;
-	char phase[120];
+	char phase[SENTENCE_BYTES];
 	buf_addstr(r->out, "\n## Verdict\n\n");
 	health_deployment(r->m, r->d, r->o->now_ms, &v);
 	report_judge_lost(r, &v);
@@ -486,7 +486,7 @@ void report_write(const struct model *m, const struct report_options *o, struct 
 
 static void failover_head(struct report *r, const struct failover_record *f, const struct report_options *o)
 {
-	char iso[CLOCK_ISO_BYTES], text[512];
+	char iso[CLOCK_ISO_BYTES], text[SENTENCE_BYTES];
 	buf_addstr(r->out, "# Failover: ");
 	report_text(r, f->name);
 	buf_addf(r->out, ", %s\n\n| | |\n| --- | --- |\n", clock_format_iso(f->wall_ms, iso));

@@ -173,7 +173,7 @@ static void rivals(struct report *r, const struct failover_record *f)
 
 static void outcome(struct report *r, const struct failover_record *f)
 {
-	char text[256], took[UNITS_BYTES];
+	char text[SENTENCE_BYTES], took[UNITS_BYTES];
 	failover_outcome_text(f, text, sizeof(text));
 	buf_addstr(r->out, "- Outcome: **");
 	report_text(r, text);

@@ -38,7 +38,7 @@ const struct zone *zone_of(const struct model *m, const struct node *n)
 
 const char *domain_loss_at(const struct domain *d, size_t i)
 {
-	return i < d->crash.count ? d->crash.reasons[i].text : NULL;
+	return i < STOP_REASONS_MAX ? d->effects[i] : NULL;
 }
 
 const char *domain_loss(const struct domain *d)
@@ -60,6 +60,7 @@ struct domains {
 
 static void add_domain(struct domains *all, const char *name, bool is_zone, const struct host *h)
 {
+	struct stop_verdict crash;
 	struct domain *one;
 
 	if (h->count == 0)
@@ -69,8 +70,10 @@ static void add_domain(struct domains *all, const char *name, bool is_zone, cons
 	*one = (struct domain){.is_zone = is_zone, .node_id = h->ids[0]};
 	text_format(one->name, sizeof(one->name), "%s", name);
 	host_count(all->m, h, all->now_ms, &one->here);
-	stop_judge_crash(all->m, h->ids, h->count, all->now_ms, &one->crash);
-	one->loss = stop_answer_health(one->crash.answer);
+	stop_judge_crash(all->m, h->ids, h->count, all->now_ms, &crash);
+	for (size_t i = 0; i < crash.count; i++)
+		one->effects[i] = mem_strdup(crash.reasons[i].text);
+	one->loss = stop_answer_health(crash.answer);
 }
 
 static void add_node(struct host *h, uint32_t id)
@@ -180,4 +183,12 @@ size_t domains_of(const struct model *m, const struct deployment *d, int64_t now
 	add_hosts(&all);
 	*out = all.items;
 	return all.count;
+}
+
+void domains_free(struct domain *domains, size_t count)
+{
+	for (size_t i = 0; i < count; i++)
+		for (size_t k = 0; k < STOP_REASONS_MAX; k++)
+			free(domains[i].effects[k]);
+	free(domains);
 }

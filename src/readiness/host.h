@@ -6,6 +6,7 @@
 #ifndef READINESS_HOST_H
 #define READINESS_HOST_H
 
+#include "base/endpoint.h"
 #include "readiness/stop_gate.h"
 
 #define HOST_NAMES_MAX 8
@@ -57,8 +58,8 @@ struct host_move {
 	size_t choices; /* number of replicas, if all run elsewhere and any would do; else 0 */
 	bool nearest;   /* to_id was preferred to an equal replica farther from the master */
 	bool worse;     /* a replica could be promoted, but clients would lose keys or writes */
-	char name[NAME_BYTES]; /* the group's name */
-	char why[220];         /* if to_id is set: what remains to be done, or "" */
+	char name[NAME_BYTES];    /* the group's name */
+	char why[SENTENCE_BYTES]; /* if to_id is set: what remains to be done, or "" */
 };
 /*
  * Plans a switchover for each master on the host, and returns their number. The caller frees *out,

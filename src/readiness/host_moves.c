@@ -35,15 +35,15 @@ bool host_leads(const struct model *m, const struct group *g, const struct node 
 static bool can_take_over(const struct model *m, const struct forecast_replica *r,
 			  const struct node *n, char *why, size_t size)
 {
-	char reasons[FORECAST_REASONS_BYTES], addr[ENDPOINT_TEXT_BYTES], state[80];
+	char reasons[FORECAST_REASONS_BYTES], addr[ENDPOINT_TEXT_BYTES], state[SENTENCE_BYTES];
 	bool ready = host_replica_is_ready(m, n, state, sizeof(state));
 	if (ready && r->passed_over == 0)
 		return true;
 	endpoint_format(&n->addr, addr);
 	if (!ready)
-		text_format(why, size, "%.80s %s", addr, state);
+		text_format(why, size, "%s %s", addr, state);
 	else
-		text_format(why, size, "%.80s cannot be promoted: %.120s", addr,
+		text_format(why, size, "%s cannot be promoted: %s", addr,
 			    forecast_main_reason(r, reasons));
 	return false;
 }
@@ -56,7 +56,7 @@ static bool is_fed_through(const struct model *m, const struct host *h, const st
 	char addr[ENDPOINT_TEXT_BYTES];
 	if (!up || !host_has(h, up->id) || host_leads(m, g, up))
 		return false;
-	text_format(why, size, "%.80s gets its data from a replica here",
+	text_format(why, size, "%s gets its data from a replica here",
 		    endpoint_format(&n->addr, addr));
 	return true;
 }
@@ -85,7 +85,7 @@ const struct node *host_replica_elsewhere(const struct model *m, const struct ho
 	forecast_group(m, g, which, now_ms, f, NULL);
 	for (size_t i = 0; i < f->count && !found; i++) {
 		const struct node *n = model_node(m, f->replicas[i].node_id);
-		char reason[220];
+		char reason[SENTENCE_BYTES];
 		struct successor s = {.state = SUCCESSOR_FINE};
 		if (!n || host_has(h, n->id)) {
 			here += n != NULL;

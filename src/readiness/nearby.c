@@ -59,7 +59,7 @@ static const struct node *candidate_at(const struct model *m, const struct group
 				       const struct host *excluded)
 {
 	const struct node *n = model_node(m, r->node_id);
-	char why[80];
+	char why[SENTENCE_BYTES];
 
 	if (!n || r->passed_over != 0 || r->hidden || (excluded && host_has(excluded, n->id)))
 		return NULL;

@@ -85,7 +85,7 @@ const char *rejoin_wait_name(enum rejoin_wait wait);
  * rejoin_words describes the state, as text that follows the node's address: "loads its data, 40
  * %", "is ready".
  */
-#define REJOIN_WORDS_BYTES 220
+#define REJOIN_WORDS_BYTES WITH_ADDRESSES(2, 220)
 char *rejoin_words(const struct model *m, const struct node *n, const struct rejoin_goal *goal,
 		   const struct rejoin *r, char out[static REJOIN_WORDS_BYTES]);
 

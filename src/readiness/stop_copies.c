@@ -89,7 +89,8 @@ static void judge_staying(struct stopping *s, struct copies *c)
 
 static void judge_master(struct stopping *s, const struct copies *c)
 {
-	char addr[ENDPOINT_TEXT_BYTES], other[ENDPOINT_TEXT_BYTES], why[220], crash[220];
+	char addr[ENDPOINT_TEXT_BYTES], other[ENDPOINT_TEXT_BYTES], why[SENTENCE_BYTES],
+	    crash[SENTENCE_BYTES];
 	const struct node *to = host_replica_elsewhere(s->m, &s->nodes, c->g, FORECAST_MANUAL,
 						       s->now_ms, NULL, why, sizeof(why));
 	endpoint_format(&c->master->addr, addr);
@@ -116,7 +117,7 @@ static void judge_crashed_master(struct stopping *s, const struct copies *c,
 				 enum deployment_kind kind)
 {
 	const struct stop_reason r = about(c, STOP_MASTER_STAYS, STOP_NO, NULL);
-	char why[220];
+	char why[SENTENCE_BYTES];
 	if (kind == KIND_REPLICATION)
 		stop_against(s, r, "no automatic failover of %s: standalone replication has none",
 			     c->g->name);
@@ -147,7 +148,7 @@ static void judge_writes(struct stopping *s, const struct copies *c)
 
 static void judge_replicas(struct stopping *s, const struct copies *c)
 {
-	char addr[ENDPOINT_TEXT_BYTES], why[220];
+	char addr[ENDPOINT_TEXT_BYTES], why[SENTENCE_BYTES];
 	endpoint_format(&c->master->addr, addr);
 	judge_writes(s, c);
 	if (c->staying == 0)

@@ -6,6 +6,7 @@
 #ifndef READINESS_STOP_GATE_H
 #define READINESS_STOP_GATE_H
 
+#include "base/endpoint.h"
 #include "readiness/rejoin.h"
 
 enum stop_answer { STOP_YES, STOP_LESS_SAFE, STOP_UNKNOWN, STOP_NO }; /* by increasing severity */
@@ -42,7 +43,7 @@ enum stop_answer { STOP_YES, STOP_LESS_SAFE, STOP_UNKNOWN, STOP_NO }; /* by incr
 enum stop_kind { STOP_REASONS(X) };
 #undef X
 
-#define STOP_TEXT_BYTES 300
+#define STOP_TEXT_BYTES WITH_ADDRESSES(3, 300)
 struct stop_reason {
 	enum stop_kind kind;
 	enum stop_answer answer;

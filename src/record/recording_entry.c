@@ -25,7 +25,7 @@
 #define KEEP_REPLY_BYTES (1024u * 1024)      /* larger ones are written whole: lists of 900 masters */
 #define KEEP_TOTAL_BYTES (32u * 1024 * 1024) /* for all sources of a stream together */
 #define SOURCES_MAX      (1024u * 1024)
-#define TEXT_BYTES       1024 /* a reason, a command, an outcome */
+#define TEXT_BYTES       SENTENCE_BYTES /* a reason, a command, an outcome */
 
 /* Who was asked what. */
 struct source {

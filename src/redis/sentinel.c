@@ -376,7 +376,7 @@ static bool parse_instance(struct sentinel_message *out, struct span body)
 		if (!parse_master(out, body))
 			return false;
 		out->addr = out->master;
-		memcpy(out->name, out->master_name, sizeof(out->name));
+		memcpy(out->name, out->master_name, sizeof(out->master_name));
 		return true;
 	case ROLE_REPLICA:
 		snprintf(out->instance_type, sizeof(out->instance_type), "slave");
@@ -395,7 +395,7 @@ static bool parse_switch(struct sentinel_message *out, struct span body)
 	if (!last_addr(&body, &out->new_master) || !last_addr(&body, &out->master) || body.len == 0)
 		return false;
 	text_clean(out->master_name, sizeof(out->master_name), body.s, body.len);
-	memcpy(out->name, out->master_name, sizeof(out->name));
+	memcpy(out->name, out->master_name, sizeof(out->master_name));
 	out->addr = out->master;
 	return true;
 }

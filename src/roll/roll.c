@@ -95,7 +95,7 @@ static unsigned depth_of(const struct model *m, const struct node *n)
 
 static bool lacks_data(const struct model *m, const struct node *n)
 {
-	char why[80];
+	char why[SENTENCE_BYTES];
 
 	return n->info.role == ROLE_REPLICA && !host_replica_is_ready(m, n, why, sizeof(why));
 }

@@ -112,7 +112,7 @@ bool roll_goal_make(const struct model *m, const struct deployment *d, const cha
 const char *roll_state_name(enum roll_state state);
 const char *roll_action_name(enum roll_action action);
 const char *roll_role_name(const struct roll_member *member); /* master replica sentinel, or "" */
-#define ROLL_TEXT_BYTES 300
+#define ROLL_TEXT_BYTES WITH_ADDRESSES(3, 300)
 char *roll_member_name(const struct roll_member *member, char out[static ENDPOINT_TEXT_BYTES]);
 /* Writes the node's address, or the host's name. */
 char *roll_step_name(const struct roll_plan *p, const struct roll_step *s,

@@ -7,7 +7,7 @@
 #include "model/model_private.h"
 #include "model/roll_goal.h"
 
-#define DETAIL_BYTES 400
+#define DETAIL_BYTES SENTENCE_BYTES
 
 char *roll_goal_words(const struct roll_goal *g, char out[static ROLL_WORDS_BYTES])
 {

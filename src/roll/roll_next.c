@@ -16,7 +16,7 @@ struct step {
 	struct host nodes; /* that stop, of all deployments */
 	struct version wanted;
 	int64_t now_ms;
-	char why[220]; /* of the first replica that cannot take over */
+	char why[SENTENCE_BYTES]; /* of the first replica that cannot take over */
 };
 
 /* --- who takes over ------------------------------------------------------------------------------- */

@@ -53,7 +53,7 @@ static void name_words(char *out, const char *name, const struct model *m, int64
 
 	if (verdict->health != HEALTH_OK)
 		problem_tell_briefly(&speech, &verdict->lead, SCOPE_SET, words, sizeof(words));
-	text_format(out, ATTENTION_BYTES, "%.40s%s%s", name, name[0] && words[0] ? ": " : "", words);
+	text_format(out, ATTENTION_BYTES, "%s%s%s", name, name[0] && words[0] ? ": " : "", words);
 }
 
 /* An operator knows of it. */

@@ -9,7 +9,7 @@
 
 #include "health/health.h"
 
-#define ATTENTION_BYTES 120
+#define ATTENTION_BYTES WITH_ADDRESSES(3, 120)
 #define ATTENTION_NAME  "redoubt" /* begins the title */
 
 struct attention_subject;

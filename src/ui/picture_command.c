@@ -29,7 +29,7 @@ static void picture_done(const char *path, int error, void *owner)
 	if (error == 0)
 		app_notice(app, HEALTH_OK, "picture saved: %s", name);
 	else
-		app_notice(app, HEALTH_WARNING, "no picture, %.120s: %s", name, strerror(error));
+		app_notice(app, HEALTH_WARNING, "no picture, %s: %s", name, strerror(error));
 }
 
 /* A `:` line that asks for it is still on the screen: the next frame is without. */

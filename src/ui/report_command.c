@@ -12,6 +12,7 @@
 #include "output/report_save.h"
 #include "ui/ui_private.h"
 
+#define STEM_NAME_BYTES 25 /* of the deployment in a file name, so that the number still fits */
 /* What is told: an incident and what led to it. */
 #define REPORT_SPAN_MS 3600000
 
@@ -24,7 +25,7 @@ static void report_done(const char *path, int error, void *owner)
 	if (error == 0)
 		app_notice(app, HEALTH_OK, "report written: %s", name);
 	else
-		app_notice(app, HEALTH_WARNING, "no report, %.120s: %s", name, strerror(error));
+		app_notice(app, HEALTH_WARNING, "no report, %s: %s", name, strerror(error));
 }
 
 bool ui_expand_home(const char *path, char *out, size_t size)
@@ -76,7 +77,7 @@ void ui_write_report(struct ui *ui, const char *path)
 		report_write(c.model, &o, &text);
 		text_format(called, sizeof(called), "%s", d->name);
 	} else {
-		text_format(called, sizeof(called), "%.25s-failover-%u", d->name, failover_id);
+		text_format(called, sizeof(called), "%.*s-failover-%u", STEM_NAME_BYTES, d->name, failover_id);
 	}
 	report_name(called, o.wall_ms, "md", name, sizeof(name));
 	app->report_save = report_save_start(app->loop, &text, where, name, report_done, app);

@@ -125,8 +125,7 @@ void ui_aim_tell(const struct ui *ui, struct sheet *sheet)
 		return;
 	memmove(first + 1, first, sheet->line_count++ * sizeof(*first));
 	*first = (struct sheet_line){.health = HEALTH_WARNING, .label = "line 2"};
-	text_format(
-	    first->text, sizeof(first->text),
-	    "this is for %.70s, which needs help. For your selection, %.70s, type :failover",
-	    g->name, selected->name);
+	text_format(first->text, sizeof(first->text),
+		    "this is for %s, which needs help. For your selection, %s, type :failover",
+		    g->name, selected->name);
 }

@@ -45,7 +45,7 @@ static bool is_shown_again(const struct app *app, const char *host)
 bool ui_drain_open(struct ui *ui, const char *host, struct buf *err)
 {
 	const struct node *n = model_node(ui->app->model, ui_action_context(ui).node_id);
-	char why[200];
+	char why[SENTENCE_BYTES];
 	if (!is_shown_again(ui->app, host)) {
 		if (host[0] == '\0' && !n) {
 			buf_addstr(err, "which host? Select a node, or type :drain HOST");
@@ -62,7 +62,7 @@ bool ui_drain_open(struct ui *ui, const char *host, struct buf *err)
 
 bool ui_drain_home(struct ui *ui, const char *host, struct buf *err)
 {
-	char why[200];
+	char why[SENTENCE_BYTES];
 	const struct drain *last = ui->app->drain;
 	if (!drain_open_home(ui->app, host[0] || !last ? host : last->host, why, sizeof(why))) {
 		buf_addstr(err, why);

@@ -47,12 +47,12 @@ static const struct kept_set *find_set(struct ui *ui, const char *name)
 bool ui_give_back_open(struct ui *ui, const char *name, struct buf *err)
 {
 	const struct kept_set *s = find_set(ui, name);
-	char why[200];
+	char why[SENTENCE_BYTES];
 
 	if (ui_refuses_past(ui))
 		return true;
 	if (!s) {
-		buf_addf(err, "no writes%s%.100s are kept", name[0] ? " of " : "", name);
+		buf_addf(err, "no writes%s%s are kept", name[0] ? " of " : "", name);
 		return false;
 	}
 	ui_leave_sheet(ui);
@@ -109,7 +109,7 @@ static void confirm(struct ui *ui)
 		text_format(s->outcome, sizeof(s->outcome), "Not sent: that is another name");
 		prompt_clear(&ui->typed);
 	} else if (!give_back_start(ui->app)) {
-		text_format(s->outcome, sizeof(s->outcome), "Not sent: %.200s",
+		text_format(s->outcome, sizeof(s->outcome), "Not sent: %s",
 			    buf_str(&ui->app->give_back->outcome));
 	} else { /* the result begins with the keys that are left */
 		s->scroll = 0;

@@ -8,6 +8,7 @@
 
 #include "app/keeper.h"
 #include "base/mem.h"
+#include "base/text.h"
 #include "ui/ui_private.h"
 
 #define SET_PREFIX "set-"
@@ -31,12 +32,12 @@ static void say_title(const struct ui *ui, struct action_menu *am)
 	const struct node *n = model_node(ui->app->model, am->on.node_id);
 	char addr[ENDPOINT_TEXT_BYTES];
 	if (n != NULL && g != NULL && strcmp(endpoint_format(&n->addr, addr), g->name) != 0)
-		snprintf(am->menu.title, sizeof(am->menu.title), "Actions  %.80s of %.80s", addr, g->name);
+		text_format(am->menu.title, sizeof(am->menu.title), "Actions  %s of %s", addr, g->name);
 	else if (n != NULL)
-		snprintf(am->menu.title, sizeof(am->menu.title), "Actions  %.80s",
-			 endpoint_format(&n->addr, addr));
+		text_format(am->menu.title, sizeof(am->menu.title), "Actions  %s",
+			    endpoint_format(&n->addr, addr));
 	else
-		snprintf(am->menu.title, sizeof(am->menu.title), "Actions  %.80s", g != NULL ? g->name : "");
+		text_format(am->menu.title, sizeof(am->menu.title), "Actions  %s", g != NULL ? g->name : "");
 }
 
 /* No action of its own but several failovers: its sheet plans them. */
@@ -45,13 +46,13 @@ static void add_drain(const struct ui *ui, struct action_menu *am, bool selected
 	const struct app *app = ui->app;
 	const struct node *n = model_node(app->model, am->on.node_id);
 	struct menu_entry *e = &am->menu.entries[am->menu.count];
-	char words[120];
+	char words[SENTENCE_BYTES];
 	if (am->menu.count == MENU_ENTRIES_MAX || n == NULL || !endpoint_is_set(&n->addr))
 		return;
 	*e = (struct menu_entry){ .name = DRAIN, .label = "Drain its host",
 				  .help = "before a reboot: each master there is failed over to another host",
 				  .needs_confirm = true };
-	snprintf(e->command, sizeof(e->command), "a safe failover of each master on %.100s", n->addr.host);
+	text_format(e->command, sizeof(e->command), "a safe failover of each master on %s", n->addr.host);
 	const char *refusal = app_action_refusal(app, &action_failover, &am->on, words);
 	snprintf(e->blocked, sizeof(e->blocked), "%s", refusal != NULL ? refusal : "");
 	am->kinds[am->menu.count] = NULL;
@@ -73,13 +74,13 @@ static void add_give_back(const struct ui *ui, struct action_menu *am, bool sele
 		*e = (struct menu_entry){ .name = GIVE_BACK, .label = "Give writes back",
 					  .help = "what the old master took after the failover: to the new one, or to a file",
 					  .needs_confirm = true };
-		snprintf(e->command, sizeof(e->command), "%lld writes of %.100s",
-			 (long long)(s->facts.state == KEPT_GIVEN_BACK ? s->facts.left : s->facts.writes), old);
+		text_format(e->command, sizeof(e->command), "%lld writes of %s",
+			    (long long)(s->facts.state == KEPT_GIVEN_BACK ? s->facts.left : s->facts.writes), old);
 	} else {
 		*e = (struct menu_entry){ .name = GIVE_BACK, .label = "Dismiss lost writes",
 					  .help = "what the old master took after the failover is gone: line 2 need not mention it any more",
 					  .needs_confirm = true };
-		snprintf(e->command, sizeof(e->command), "writes of %.100s", old);
+		text_format(e->command, sizeof(e->command), "writes of %s", old);
 	}
 	am->kinds[am->menu.count] = NULL;
 	if (selected)
@@ -92,7 +93,7 @@ static void add_action(const struct ui *ui, struct action_menu *am, const struct
 {
 	const struct app *app = ui->app;
 	struct menu_entry *e = &am->menu.entries[am->menu.count];
-	char words[120];
+	char words[SENTENCE_BYTES];
 	const char *refusal = app_action_refusal(app, kind, on, words);
 	action_preview(kind, on, app->model, refusal, app_now_ms(app), e);
 	/* In a recording also what changes nothing is impossible. */

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/text.h"
 #include "ui/ui_private.h"
 
 #define SHEET_PAGE    8
@@ -72,7 +73,7 @@ static void name_deployment(struct ui *ui, const struct deployment *d)
 	size_t len = strlen(sheet->title);
 	if (model_deployment_count(ui->app->model) < 2 || strcmp(d->name, ui->sheet->subject) == 0)
 		return;
-	snprintf(sheet->title + len, sizeof(sheet->title) - len, "  in %s", d->name);
+	text_format(sheet->title + len, sizeof(sheet->title) - len, "  in %s", d->name);
 }
 
 bool ui_refuses_past(struct ui *ui)
@@ -204,7 +205,7 @@ static void say_not_sent(struct sheet *sheet)
 	if (strncmp(sheet->outcome, words, sizeof(words) - 1) == 0)
 		return;
 	memcpy(why, sheet->outcome, sizeof(why));
-	snprintf(sheet->outcome, sizeof(sheet->outcome), "%s%.230s", words, why);
+	text_format(sheet->outcome, sizeof(sheet->outcome), "%s%s", words, why);
 }
 
 /* Enter sends what has been read on the screen. One that comes together with the name is out of a paste

@@ -33,8 +33,7 @@ static void say_two_named(const struct model *m, const struct group *g,
 	out->split_since_ms = out->since_ms = since_ms;
 	if (most != NULL)
 		endpoint_format(&most->facts.addr, ours);
-	text_format(out->text, sizeof(out->text),
-		    "two masters%s: %.50s, but %.50s for Sentinel %.50s",
+	text_format(out->text, sizeof(out->text), "two masters%s: %s, but %s for Sentinel %s",
 		    units_for(now_ms, out->split_since_ms, age), ours,
 		    endpoint_format(&v->facts.addr, theirs), endpoint_format(&n->addr, who));
 }
@@ -54,7 +53,7 @@ static void say_split(const struct model *m, const struct group *g, bool switchi
 	out->split_brain = true;
 	out->split_since_ms = out->since_ms = stray.since_ms;
 	text_format(out->text, sizeof(out->text),
-		    "two masters%s: %.60s is the real one, %.60s the old one",
+		    "two masters%s: %s is the real one, %s the old one",
 		    units_for(now_ms, stray.since_ms, age),
 		    endpoint_format(&model_node(m, stray.master_id)->addr, named),
 		    endpoint_format(&model_node(m, stray.node_id)->addr, other));
@@ -72,7 +71,7 @@ static void say_switching(const struct model *m, const struct group *g,
 		     best->facts.config_epoch <= v->facts.config_epoch;
 	char who[ENDPOINT_TEXT_BYTES], what[ENDPOINT_TEXT_BYTES];
 	agreement_cell_text(m, g, v, f, what, sizeof(what));
-	text_format(out->text, sizeof(out->text), "switching: Sentinel %.60s %s %s %.60s",
+	text_format(out->text, sizeof(out->text), "switching: Sentinel %s %s %s %s",
 		    endpoint_format(&n->addr, who), ahead ? "already has" : "still has",
 		    agreement_title(f), what);
 }
@@ -98,8 +97,7 @@ static bool note_dissent(const struct model *m, const struct group *g,
 		if (passing)
 			say_switching(m, g, v, f, out);
 		else
-			text_format(out->text, sizeof(out->text),
-				    "Sentinel %.70s has a different %s",
+			text_format(out->text, sizeof(out->text), "Sentinel %s has a different %s",
 				    endpoint_format(&n->addr, addr), agreement_title(f));
 	}
 	return dissents;

@@ -5,6 +5,7 @@
 #ifndef VERDICT_AGREEMENT_VERDICT_H
 #define VERDICT_AGREEMENT_VERDICT_H
 
+#include "base/endpoint.h"
 #include "episodes/agreement.h"
 
 struct agreement {
@@ -21,7 +22,8 @@ struct agreement {
 	int64_t split_since_ms;
 	uint32_t sentinel_id; /* node id of the dissenting Sentinel that `text` names; 0: none */
 	int64_t since_ms;     /* start of the difference in `text`; 0 while all agree */
-	char text[200]; /* the worst difference; "switching: ..." if passing; "" if all agree */
+	/* The worst difference; "switching: ..." if passing; "" if all agree. */
+	char text[WITH_ADDRESSES(4, 200)];
 };
 
 void agreement_of(const struct model *m, const struct group *g, int64_t now_ms,

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "base/text.h"
 #include "model/cluster_state.h"
 
 /* A node that joins or leaves is not known to all for a moment; slots make it urgent. */
@@ -94,7 +95,7 @@ char *cluster_doubt_text(const struct cluster_doubt *doubt, char *out, size_t si
 
 	if (doubt->claim->how == CLAIM_DOWN)
 		snprintf(down, sizeof(down), " down (%s), which answers", claim_word(doubt->claim));
-	snprintf(out, size, "%.70s %s %.70s%s", endpoint_format(&doubt->by->addr, by),
-		 verbs[doubt->claim->how], endpoint_format(&doubt->about->addr, about), down);
+	text_format(out, size, "%s %s %s%s", endpoint_format(&doubt->by->addr, by),
+		    verbs[doubt->claim->how], endpoint_format(&doubt->about->addr, about), down);
 	return out;
 }

@@ -12,7 +12,7 @@ struct cluster_doubt {
 	const struct fail_claim *claim;
 };
 
-#define CLUSTER_DOUBT_BYTES 240
+#define CLUSTER_DOUBT_BYTES WITH_ADDRESSES(2, 240)
 
 /*
  * Returns the total number of such differences, and stores at most max. Takes time linear in the

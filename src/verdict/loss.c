@@ -82,7 +82,7 @@ static bool dump_is_there(const struct model *m, const struct group *g)
 static void write_text(const struct model *m, const char *age, struct data_loss *out)
 {
 	const struct node *has = model_node(m, out->still_has_id);
-	char addr[ENDPOINT_TEXT_BYTES], kept[ENDPOINT_TEXT_BYTES + 60], full[sizeof(kept) + 200];
+	char addr[ENDPOINT_TEXT_BYTES], kept[ENDPOINT_TEXT_BYTES + 60];
 	if (out->cause == LOSS_HINT) {
 		text_format(out->what, sizeof(out->what),
 			    "empty since its start %s ago, and its older replica had data", age);
@@ -110,9 +110,9 @@ static void write_text(const struct model *m, const char *age, struct data_loss 
 					 : "master restarted without them";
 	text_format(out->what, sizeof(out->what), "%s ago: %lld keys before, %lld now, %s", age,
 		    (long long)out->before, (long long)out->now, how);
-	text_format(full, sizeof(full), "DATA LOST %s ago, %lld keys before, %lld now: %s; %s", age,
+	text_format(out->text, sizeof(out->text),
+		    "DATA LOST %s ago, %lld keys before, %lld now: %s; %s", age,
 		    (long long)out->before, (long long)out->now, how, kept);
-	text_shorten(full, sizeof(out->text) - 1, "...", out->text, sizeof(out->text));
 }
 
 /* True if the keys that the new master lacks are the old master's lost writes, and redoubt has all of those. */
@@ -211,7 +211,7 @@ static void begin(struct model *m, struct group *g, const struct node *master,
 
 static void end(struct model *m, struct group *g, const struct node *master, const char *why)
 {
-	char text[80];
+	char text[SENTENCE_BYTES];
 	bool was_said = g->loss.cause == LOSS_RESTART || g->loss.cause == LOSS_FAILOVER;
 	text_format(text, sizeof(text), "%s: %lld keys now", why, (long long)master->info.keys);
 	g->loss.since_ms = 0;

@@ -14,7 +14,7 @@ struct data_loss {
 	uint32_t still_has_id; /* a responding member that has most of the missing keys; 0: none */
 	bool at_master; /* that member is a second master, not a replica that could be promoted */
 	bool in_dump;   /* the master's RDB file still has the keys */
-	char text[240];
+	char text[WITH_ADDRESSES(2, 240)];
 	char what[140]; /* `text` without the advice; empty for LOSS_DELETED */
 };
 

@@ -58,7 +58,7 @@ static const char *party(const struct node *n, const struct open_slot *o, char *
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	if (n)
-		snprintf(out, size, "%.70s", endpoint_format(&n->addr, addr));
+		text_format(out, size, "%s", endpoint_format(&n->addr, addr));
 	else
 		snprintf(out, size, "unknown node %.8s", o->peer);
 	return out;
@@ -66,11 +66,11 @@ static const char *party(const struct node *n, const struct open_slot *o, char *
 
 char *half_open_text(const struct half_open_slot *h, char *out, size_t size)
 {
-	char from[80], to[80];
+	char from[ENDPOINT_TEXT_BYTES], to[ENDPOINT_TEXT_BYTES];
 
-	snprintf(out, size, "slot %u is half-open from %s to %s", h->slot->slot,
-		 party(h->from, h->slot, from, sizeof(from)),
-		 party(h->to, h->slot, to, sizeof(to)));
+	text_format(out, size, "slot %u is half-open from %s to %s", h->slot->slot,
+		    party(h->from, h->slot, from, sizeof(from)),
+		    party(h->to, h->slot, to, sizeof(to)));
 	return out;
 }
 

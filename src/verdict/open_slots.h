@@ -13,7 +13,7 @@ struct half_open_slot {
 	const struct open_slot *slot;
 };
 
-#define HALF_OPEN_BYTES 240
+#define HALF_OPEN_BYTES WITH_ADDRESSES(4, 240)
 
 /*
  * Returns the total number of half-open slots, and stores at most max. Takes time linear in the

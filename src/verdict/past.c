@@ -121,7 +121,7 @@ void past_of(const struct model *m, const struct group *g, struct past *out)
 
 static void tell(struct model *m, const struct node *n, int64_t at_ms, const char *what)
 {
-	char detail[100], wall[CLOCK_ISO_BYTES];
+	char detail[SENTENCE_BYTES], wall[CLOCK_ISO_BYTES];
 
 	snprintf(detail, sizeof(detail), "%s at %s, before redoubt started", what,
 		 clock_format_hms(m->wall_ms - (m->now_ms - at_ms), wall));

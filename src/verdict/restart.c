@@ -47,7 +47,7 @@ char *restart_way(const struct node *below, char out[static RESTART_WAY_BYTES])
 	const struct endpoint *e = &below->addr;
 
 	text_format(out, RESTART_WAY_BYTES,
-		    "replicaof %.60s %u in its configuration file, or --replicaof %.60s %u on its "
+		    "replicaof %s %u in its configuration file, or --replicaof %s %u on its "
 		    "command line",
 		    e->host, e->port, e->host, e->port);
 	return out;

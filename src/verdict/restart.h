@@ -17,7 +17,7 @@ const struct node *restart_below(const struct model *m, const struct node *n);
  * restart_way writes "replicaof 127.0.0.1 6380 in its configuration file, or --replicaof 127.0.0.1
  * 6380 on its command line".
  */
-#define RESTART_WAY_BYTES 200
+#define RESTART_WAY_BYTES WITH_ADDRESSES(2, 200)
 char *restart_way(const struct node *below, char out[static RESTART_WAY_BYTES]);
 /*
  * True for a lost master whose append-only file has writes that the new master lacks. Starting it

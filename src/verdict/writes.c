@@ -483,7 +483,7 @@ void writes_of_all(const struct model *m, const struct deployment *d, int64_t no
 		return;
 	char reason[sizeof(out->reason)];
 	text_format(reason, sizeof(reason), "%s", out->reason);
-	REASON(out, "%zu of %zu masters: %.80s", refused, d->group_count, reason);
+	REASON(out, "%zu of %zu masters: %s", refused, d->group_count, reason);
 }
 
 /* --- what else is to be asked --------------------------------------------------------------------

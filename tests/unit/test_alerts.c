@@ -14,7 +14,7 @@ struct scene {
 	struct alert_message last;
 	size_t fired, over;
 	/* as a pager has it: by deployment, subject and kind */
-	char open[16][300];
+	char open[16][2 * NAME_BYTES + 44];
 	size_t open_count;
 };
 

@@ -94,7 +94,7 @@ static void lost_with(const struct world *w, const char *name, enum health loss,
 		fail_msg("%s is not there", name);
 	assert_has(domain_loss(&all[i]), text);
 	assert_int_equal(all[i].loss, loss);
-	free(all);
+	domains_free(all, count);
 }
 
 static void a_set_on_three_hosts(void **state)

@@ -8,11 +8,11 @@
 /* "NO MASTER | for 8 s | no master for 8 s | start 6380" */
 static const char *said(const struct world *w, bool short_names)
 {
-	static char out[700];
+	static char out[3 * SENTENCE_BYTES];
 	const struct deployment *d = only_deployment(w);
 	struct verdict v;
 	struct headline h;
-	char todo[240];
+	char todo[SENTENCE_BYTES];
 
 	health_deployment(w->m, d, w->now, &v);
 	headline_of(w->m, d, &v, w->now, short_names, &h);

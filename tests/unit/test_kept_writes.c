@@ -9,10 +9,10 @@
 
 static const char *said(const struct world *w, struct headline *h)
 {
-	static char out[700];
+	static char out[3 * SENTENCE_BYTES];
 	const struct deployment *d = only_deployment(w);
 	struct verdict v;
-	char todo[240];
+	char todo[SENTENCE_BYTES];
 
 	health_deployment(w->m, d, w->now, &v);
 	headline_of(w->m, d, &v, w->now, true, h);

@@ -300,7 +300,7 @@ static void nothing_quotes_a_password(void **state)
 	static const char *const script[] = { "+OK\r\n", "*3\r\n$10\r\npsubscribe\r\n$1\r\n*\r\n:1\r\n"
 					      "*4\r\n$8\r\npmessage\r\n$1\r\n*\r\n$5\r\n+what\r\n"
 					      "$13\r\never s3cretpw\r\n", NULL };
-	char banner[400];
+	char banner[REASON_BYTES + 240];
 	WITH_FAKE(o, f);
 
 	(void)state;

@@ -101,7 +101,7 @@ static void hold_domain(const struct world *w, const struct state *s, const char
 		if (has_replica(s, host, PROMOTED))
 			assert_int_not_equal(all[i].loss, HEALTH_OK);
 	}
-	free(all);
+	domains_free(all, count);
 }
 
 static enum stop_answer hold_host(const struct world *w, const struct state *s, const char *name)
