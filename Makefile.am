@@ -624,6 +624,7 @@ UNIT_TESTS = \
 	tests/unit/test_actions_slots \
 	tests/unit/test_actions_reset \
 	tests/unit/test_actions_set \
+	tests/unit/test_addresses \
 	tests/unit/test_adopted \
 	tests/unit/test_adopted_gap \
 	tests/unit/test_advice \

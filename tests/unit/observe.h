@@ -12,7 +12,9 @@
 
 #define T0   1000000LL
 #define WALL 1795170667120LL
+#ifndef HOST /* a test may give its servers another one */
 #define HOST "127.0.0.1"
+#endif
 
 struct world {
 	struct model *m;
@@ -204,7 +206,7 @@ static inline void info_sentinel(struct world *w, uint32_t id, int run)
 
 /* slave0:... for a replica at a port. */
 #define LISTED(n, port, offset)                                                                    \
-	"slave" #n ":ip=127.0.0.1,port=" #port ",state=online,offset=" #offset ",lag=0\r\n"
+	"slave" #n ":ip=" HOST ",port=" #port ",state=online,offset=" #offset ",lag=0\r\n"
 
 /* --- an address that moves --------------------------------------------------------------------- */
 

@@ -67,7 +67,7 @@ static inline void finish(struct run *r)
 static inline void no_command(struct run *r)
 {
 	struct action_command c;
-	char text[256];
+	char text[SENTENCE_BYTES];
 
 	if (action_next(r->a, r->w.m, r->w.now, &c))
 		fail_msg("sent: %s", action_words(c.argc, c.argv, text, sizeof(text)));
@@ -78,7 +78,7 @@ static inline void command_is(struct run *r, int port, const char *words, enum a
 			      const char *text)
 {
 	struct action_command c;
-	char sent_text[256];
+	char sent_text[SENTENCE_BYTES];
 
 	if (!action_next(r->a, r->w.m, r->w.now, &c))
 		fail_msg("nothing was sent, but should be: %s; %s", words, r->a->outcome);
@@ -104,7 +104,7 @@ static inline void role_at(struct run *r, int port, enum role role, int of, int6
 
 static inline void asked(struct run *r, const char *words, enum answer answer, const char *text)
 {
-	char argv[ACTION_ASK_ARGV][NAME_BYTES], said[256];
+	char argv[ACTION_ASK_ARGV][NAME_BYTES], said[SENTENCE_BYTES];
 	struct action_facts facts;
 	int argc = action_ask(r->a, r->w.m, argv, r->w.now);
 
@@ -119,7 +119,7 @@ static inline void steps_down(struct run *r, enum answer answer, const char *tex
 	enum answer before = heard ? ANSWER_OK : answer;
 
 	command_is(r, OLD, "MULTI", before, "OK");
-	command_is(r, OLD, "REPLICAOF 127.0.0.1 21002", before, "QUEUED");
+	command_is(r, OLD, "REPLICAOF " HOST " 21002", before, "QUEUED");
 	command_is(r, OLD, "CLIENT KILL TYPE normal SKIPME yes", before, "QUEUED");
 	command_is(r, OLD, "CLIENT KILL TYPE pubsub", before, "QUEUED");
 	command_is(r, OLD, "EXEC", answer, text);

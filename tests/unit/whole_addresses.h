@@ -1,0 +1,102 @@
+/* The longest host name that DNS allows, and the rule that every text keeps it whole. */
+#ifndef TESTS_WHOLE_ADDRESSES_H
+#define TESTS_WHOLE_ADDRESSES_H
+
+#include <stdlib.h>
+
+#include "action/action.h"
+#include "captured.h"
+#include "headless.h"
+#include "views/view.h"
+
+#define FIRST_LABEL "zq7"
+#define LABEL_60    ".abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefg"
+#define LONG_HOST   FIRST_LABEL LABEL_60 LABEL_60 LABEL_60 LABEL_60 ".svc.local"
+
+_Static_assert(sizeof(LONG_HOST) == ENDPOINT_HOST_BYTES, "the longest host that an endpoint holds");
+
+static size_t addresses_seen, addresses_cut;
+
+/* True if the text begins with less than the whole port of a server. */
+static inline bool is_cut_port(const struct model *m, const char *text)
+{
+	long port = strtol(text, NULL, 10);
+	const struct node *n;
+
+	if (*text < '0' || *text > '9')
+		return *text == '\0';
+	for (size_t cursor = 0; (n = model_next_node(m, &cursor));)
+		if (port > 0 && (port == n->addr.port / 10 || port < 1000))
+			return true;
+	return false;
+}
+
+/* Wherever the first label appears, the whole host follows, and after a colon the whole port. */
+static inline void check_text(const struct model *m, const char *what, const char *text)
+{
+	const size_t len = strlen(LONG_HOST);
+
+	for (const char *at = text; (at = strstr(at, FIRST_LABEL)); at++) {
+		addresses_seen++;
+		if (strncmp(at, LONG_HOST, len) == 0 &&
+		    (at[len] != ':' || !is_cut_port(m, at + len + 1)))
+			continue;
+		if (addresses_cut++ < 20)
+			print_error("cut in %s: %.400s\n", what, at - text > 80 ? at - 80 : text);
+	}
+}
+
+/* Leaves out what wrapping and a frame put between the characters of a text. */
+static inline void add_squeezed(struct buf *out, const char *text)
+{
+	for (; *text; text++)
+		if (!strchr(" \n|", *text))
+			buf_addch(out, *text);
+}
+
+static inline void check_drawn(const struct buf *drawn, const char *text)
+{
+	struct buf all = BUF_INIT, part = BUF_INIT;
+
+	add_squeezed(&all, buf_str(drawn));
+	add_squeezed(&part, text);
+	if (!strstr(buf_str(&all), buf_str(&part)) && addresses_cut++ < 20)
+		fprintf(stderr, "the dialog lacks \"%s\":\n%s\n", text, buf_str(drawn));
+	buf_free(&all);
+	buf_free(&part);
+}
+
+/* The parts of a dialog that cannot be scrolled are on the screen in full. The screen draws in ASCII. */
+static inline void check_dialog(struct screen *screen, const struct model *m, const struct sheet *s)
+{
+	const struct view_context c = {.model = m};
+	struct pane whole = pane_whole(screen);
+	struct buf drawn = BUF_INIT;
+
+	assert_true(screen_frame_begin(screen));
+	pane_fill(&whole, STYLE_TEXT);
+	sheet_draw(&whole, &c, s, NULL);
+	screen_dump(screen, &drawn, false);
+	check_drawn(&drawn, s->command);
+	check_drawn(&drawn, s->target);
+	check_drawn(&drawn, s->state == SHEET_CONFIRM ? s->confirm : s->outcome);
+	buf_free(&drawn);
+}
+
+static inline void check_action(const struct model *m, const struct action *a)
+{
+	const struct sheet *s = &a->sheet;
+	const char *const texts[] = {s->title,   s->command, s->target,  s->confirm, s->outcome,
+				     a->subject, a->blocked, a->instead, a->worse,   a->outcome};
+
+	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
+		check_text(m, a->kind->name, texts[i]);
+	for (size_t i = 0; i < s->line_count; i++)
+		check_text(m, a->kind->name, s->lines[i].text);
+	for (size_t i = 0; i < a->step_count; i++)
+		check_text(m, a->kind->name, a->steps[i].words);
+	for (int i = 0; i < a->argc; i++)
+		check_text(m, a->kind->name, a->argv[i]);
+}
+
+#endif
