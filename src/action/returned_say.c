@@ -7,7 +7,8 @@
 #include "action/returned.h"
 #include "base/text.h"
 
-#define OTHERS_BYTES 24 /* " and 12345 others" */
+#define CLAUSE_BYTES 120 /* of a list of clients in a closing line */
+#define OTHERS_BYTES 24  /* " and 12345 others" */
 
 typedef size_t count_of(const struct returned_group *g);
 
@@ -114,12 +115,12 @@ static void append(char *out, size_t size, const char *text)
 
 void returned_say(const struct returned *r, const char *old, char *out, size_t size)
 {
-	char text[120];
+	char text[WITH_ADDRESSES(1, CLAUSE_BYTES)];
 
 	say_waited(r, out, size);
-	say_staying(r, old, false, text, sizeof(text));
+	say_staying(r, old, false, text, CLAUSE_BYTES + strnlen(old, ENDPOINT_TEXT_BYTES));
 	append(out, size, text);
-	say_missing(r, text, sizeof(text));
+	say_missing(r, text, CLAUSE_BYTES);
 	append(out, size, text);
 }
 

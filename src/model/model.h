@@ -121,7 +121,7 @@ struct refusal {
 	enum server_error error;
 	int64_t at_ms;         /* last time */
 	char arg[MASTER_NAME_BYTES];  /* master name, or "" */
-	char text[128];        /* in its words */
+	char text[WITH_ADDRESSES(1, 128)]; /* in its words */
 };
 
 /* The cluster's state by CLUSTER INFO: episodes/agreement_cluster.h names the fields. */
@@ -250,7 +250,7 @@ struct node {
 	size_t refusal_count, refusal_cap;
 	enum question refused;   /* of the first of them; ASK_NONE: none */
 	enum server_error refused_error;
-	char refused_text[160];  /* in its words, "and N more" */
+	char refused_text[WITH_ADDRESSES(1, 160)]; /* in its words, "and N more" */
 
 	int64_t watchers;        /* data node: Sentinels that listen there; 0 none or not known */
 	uint32_t also_listed_in; /* data node: another group whose Sentinels list it as their replica; 0 none */

@@ -54,6 +54,8 @@ static bool covers(const struct state_record *record, const char *name, size_t l
 static size_t check_members(const struct state_record *record, char *body)
 {
 	size_t count = 0;
+	for (char *at = body; (at = strchr(at, '[')) != NULL; at++) /* a bound may have a comma */
+		memset(at + 1, ' ', strcspn(at + 1, "]"));
 	for (char *end; (end = strpbrk(body, ",;")) != NULL; body = end + 1) {
 		char name[64];
 		char *bracket = memchr(body, '[', (size_t)(end - body));
