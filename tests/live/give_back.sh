@@ -10,6 +10,8 @@ need_redoubt
 command -v tmux >/dev/null || skip_all "no tmux here"
 # shellcheck source=switchover/set.sh
 . "$SRC/tests/live/switchover/set.sh"
+# shellcheck source=actions/give_back.sh
+. "$SRC/tests/live/actions/give_back.sh"
 
 # late COMMAND...: each line from standard input goes to the old master at once.
 late() {
@@ -21,15 +23,11 @@ get() {
 	cli "$new" -n "$1" get "$2"
 }
 
-open_sheet() {
-	wait_for 60 "the sheet" line_says give-back "$1" && sheet_listens
-}
-
 start_set
 cd "$WORK" || exit
 cli "$(master_port)" set before 1 >/dev/null # a master without keys is a worry of its own
 screen_redoubt 140x50 --log "$LOG" "127.0.0.1:${S[0]}"
-wait_screen 'Sentinels +3 of 3 up' 60
+wait_sentinels 3
 
 # --- one write is refused, in the middle of others ---------------------------------------------------
 
@@ -43,9 +41,10 @@ fail_over
 } | late
 wait_for 60 "it is a replica" eval '[ "$(info_field "$old" replication role)" = slave ]'
 cli "$new" config set proto-max-bulk-len 1mb >/dev/null
-open_sheet 'can go back +166 writes' || bail "the sheet has them all" "$(screen_text)"
+open_give_back 166 || bail "the sheet has them all" "$(screen_text)"
 answer mymaster
-check "one is refused" wait_screen '165 writes given back.*1 left' 30
+check "one is refused" given_back 165 1
+equal "it is left to the operator" 1 "$(lost_writes .left)"
 equal "the others are in their databases" "1 3 2 1 80 80" \
 	"$(get 0 zero) $(get 3 three) $(get 3 counted) $(get 5 counted) $(get 1 turns) $(get 2 turns)"
 
@@ -53,14 +52,15 @@ equal "the others are in their databases" "1 3 2 1 80 80" \
 for ((i = 0; i < 200; i++)); do printf '%s\n' "select 3" "append three ." "select 0" "append zero ."; done | cli "$new" >/dev/null
 cli "$new" config set proto-max-bulk-len 512mb >/dev/null
 leave_sheet
-open_sheet 'can go back +1 write on' || bail "the refused one is still there" "$(screen_text)"
+open_give_back 1 || bail "the refused one is still there" "$(screen_text)"
 answer mymaster
-check "and goes back later" wait_screen '1 write given back' 30
+check "and goes back later" given_back 1
+equal "nothing is left" "given-back 0" "$(lost_writes '"\(.state) \(.left)"')"
 equal "it is whole" 2000001 "$(cli "$new" strlen big)"
 equal "no other one went twice" "2 1" "$(get 3 counted) $(get 5 counted)"
 for ((i = 0; i < 200; i++)); do echo "append big ."; done | cli "$new" >/dev/null
 leave_sheet
-check "redoubt goes on" wait_screen 'Sentinels +3 of 3 up' 30
+check "redoubt goes on" wait_sentinels 3
 
 # --- what was given back is not saved once more ------------------------------------------------------
 
@@ -69,14 +69,13 @@ fail_over
 printf '%s\n' "incr once" "select 3" "incr once" "setrange large 2000000 x" | late
 wait_for 60 "it is a replica" eval '[ "$(info_field "$old" replication role)" = slave ]'
 cli "$new" config set proto-max-bulk-len 1mb >/dev/null
-open_sheet 'can go back +3 writes'
+open_give_back 3
 answer mymaster
-wait_screen '2 writes given back.*1 left' 30
+given_back 2 1
 leave_sheet
-open_sheet 'can go back +1 write on'
-screen_keys Tab
-wait_screen '\[save to a file\]' && answer mymaster
-check "the rest is saved" wait_screen 'Saved to .*redoubt-writes-mymaster' 30
+open_give_back 1
+save_to_file mymaster
+check "the rest is saved" saved_to mymaster
 file=$(echo "$WORK"/redoubt-writes-mymaster-*.resp)
 equal "that one alone" "SELECT SETRANGE" "$(grep -aioE 'select|setrange|incr' "$file" | tr '[:lower:]' '[:upper:]' | paste -sd' ')"
 screen_keys C-c

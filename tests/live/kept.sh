@@ -11,6 +11,8 @@ can_serve || skip_all "built without libmicrohttpd"
 build_tool judge
 # shellcheck source=switchover/set.sh
 . "$SRC/tests/live/switchover/set.sh"
+# shellcheck source=actions/give_back.sh
+. "$SRC/tests/live/actions/give_back.sh"
 WRITERS=() # pids of four programs that write new keys: two ask the Sentinels for the master, two stay with theirs
 
 # redoubt runs as a user with no more than the permissions of docs/acl.md.
@@ -227,17 +229,15 @@ if command -v tmux >/dev/null; then
 	wait_for 180 "it settles" settled
 	cd "$WORK" || exit
 	screen_redoubt 140x50 --log "$LOG" "127.0.0.1:${S[0]}"
-	wait_screen 'Sentinels +3 of 3 up' 60
+	wait_sentinels 3
 	fail_over
 	set_keys 1 300 file | pipe_to "$old" >/dev/null
 	cli "$old" set secret-name secret-value >/dev/null
-	check "the headline says what to do" wait_screen '301 writes of the old one are kept +to do: give them back' 60
-	type_line give-back
-	check "the sheet counts them" wait_screen 'can go back +301 writes on 301 keys' 30
-	sheet_listens
-	screen_keys Tab
-	wait_screen '\[save to a file\]' && answer mymaster
-	check "they are saved" wait_screen 'Saved to .*redoubt-writes-mymaster' 30
+	wait_equal 60 "the screen's redoubt keeps them" "complete 301" lost_writes '"\(.state) \(.writes)"'
+	check "the dialog counts them" open_give_back 301
+	check "and their keys" screen_has '\b301 keys'
+	save_to_file mymaster
+	check "they are saved" saved_to mymaster
 	file=$(echo "$WORK"/redoubt-writes-mymaster-*.resp)
 	equal "to a file that only its user can read" 600 "$(stat -c %a "$file")"
 	equal "which redis-cli takes" "errors: 0, replies: 302" "$(pipe_to "$new" <"$file")"

@@ -11,6 +11,8 @@ can_serve || skip_all "built without libmicrohttpd"
 command -v tmux >/dev/null || skip_all "no tmux here"
 # shellcheck source=switchover/set.sh
 . "$SRC/tests/live/switchover/set.sh"
+# shellcheck source=actions/give_back.sh
+. "$SRC/tests/live/actions/give_back.sh"
 
 # write_after_failover COUNT: fails over, and writes to the old master before it becomes a replica.
 write_after_failover() {
@@ -39,14 +41,10 @@ screen_stop
 
 # --- those that are started when it has ended -------------------------------------------------------
 
-state() {
-	redoubt --lost-writes --format json | jq -rs '.[-1].state'
-}
-
 write_after_failover 200
 stop_redoubt
 start_redoubt
-wait_equal 30 "it knows from its history what it lost" lost state
+wait_equal 30 "it knows from its history what it lost" lost lost_writes .state
 screen_redoubt 120x40 "127.0.0.1:${S[0]}"
 check "who comes after it reads that they are gone" wait_screen 'WRITES LOST .* are gone for good: the redoubt that kept' 60
 type_line give-back
@@ -56,10 +54,10 @@ answer mymaster
 check "the loss is dismissed" wait_screen 'The loss was dismissed' 10
 leave_sheet
 check "line 2 says nothing of it any more" wait_lacks 'WRITES LOST' 10
-wait_equal 30 "the other one hears of it" dismissed state
+wait_equal 30 "the other one hears of it" dismissed lost_writes .state
 screen_stop
 stop_redoubt
 REMEMBERS=1 screen_redoubt 120x40 "127.0.0.1:${S[0]}"
-wait_screen 'Sentinels +3 of 3 up' 60
+wait_sentinels 3
 check "nor does it to whoever comes then" screen_lacks 'WRITES LOST'
 finish

@@ -12,6 +12,8 @@ can_serve || skip_all "built without libmicrohttpd"
 command -v tmux >/dev/null || skip_all "no tmux here"
 # shellcheck source=switchover/set.sh
 . "$SRC/tests/live/switchover/set.sh"
+# shellcheck source=actions/give_back.sh
+. "$SRC/tests/live/actions/give_back.sh"
 
 # all_nodes COMMAND...
 all_nodes() {
@@ -87,16 +89,15 @@ if [ -n "${REDOUBT_IN_NAMESPACE:-}" ] && mkdir "$WORK/small" && mount -t tmpfs -
 	wait_for 180 "it settles" settled
 	cd "$WORK/small" || exit
 	screen_redoubt 140x40 "127.0.0.1:${S[0]}"
-	wait_screen 'Sentinels +3 of 3 up' 60
+	wait_sentinels 3
 	fail_over
 	echo "# $(late 3000)"
-	wait_for 60 "the sheet" line_says give-back 'can go back +3000 writes' && sheet_listens
-	screen_keys Tab
-	wait_screen '\[save to a file\]' && answer mymaster
+	open_give_back 3000
+	save_to_file mymaster
 	check "a full disk: it says so" wait_screen 'No space left on device' 30
 	check "no half of a file stays" eval '[ -z "$(ls "$WORK/small")" ]'
 	leave_sheet
-	check "the writes are still kept" wait_for 60 "the sheet" line_says give-back 'can go back +3000 writes'
+	check "the writes are still kept" open_give_back 3000
 	screen_stop
 	cd "$WORK" || exit
 	umount -l "$WORK/small" # the terminal may still be in it

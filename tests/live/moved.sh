@@ -7,6 +7,8 @@
 . "$(dirname "$0")/lib.sh"
 # shellcheck source=failovers/steps.sh
 . "$(dirname "$0")/failovers/steps.sh"
+# shellcheck source=actions/dialog.sh
+. "$(dirname "$0")/actions/dialog.sh"
 need_redoubt
 command -v tmux >/dev/null || skip_all "no tmux here"
 
@@ -48,8 +50,10 @@ take_back() {
 	screen_keys Escape
 	local before
 	before=$(verified_count meet)
-	select_node "127.0.0.1:$1" && line_says meet "$(dialog_asks "127.0.0.1:$1")" || return 1
-	screen_has "CLUSTER MEET 127.0.0.1 $1" && confirm_dialog "127.0.0.1:$1" &&
+	select_node "$1" || return 1
+	# Gossip may have found the node meanwhile, and then the dialog refuses.
+	line_says meet "$(prompt_for "127.0.0.1:$1")" || { wait_for 20 "it was found" is_whole "$1"; return; }
+	screen_has "CLUSTER MEET 127.0.0.1 $1" && confirm_permitted "127.0.0.1:$1" &&
 		wait_for 60 "it is verified" has_met "$before"
 }
 for port in "${NEW[@]:1}"; do

@@ -11,6 +11,8 @@
 . "$(dirname "$0")/lib.sh"
 # shellcheck source=failovers/steps.sh
 . "$(dirname "$0")/failovers/steps.sh"
+# shellcheck source=actions/dialog.sh
+. "$(dirname "$0")/actions/dialog.sh"
 need_redoubt
 command -v tmux >/dev/null || skip_all "no tmux here"
 server_has 602 || skip_all "a master hands over from Redis 6.2 on"
@@ -168,7 +170,7 @@ all_up() {
 # fail_over MASTER
 fail_over() {
 	screen_keys f
-	confirm_dialog "127.0.0.1:$1"
+	confirm_permitted "127.0.0.1:$1"
 }
 
 # lose before|after PORT WORDS: sets THROUGH, with which redoubt reaches that server through a relay that loses the first
@@ -345,7 +347,7 @@ check "the menu opens on it, whatever is selected" wait_screen "> .* REPLICAOF 1
 screen_keys Enter
 check "the sheet says what is lost" wait_screen 'lost .* last save: 1 '
 check "and the command" wait_screen "REPLICAOF 127.0.0.1 $now"
-confirm_dialog "127.0.0.1:$dead"
+confirm_permitted "127.0.0.1:$dead"
 check "the demotion is verified" logged "demote verified: .*REPLICAOF 127.0.0.1 $now" 60
 wait_check 60 "by its own word" follows "$dead" "$now"
 leave_sheet
@@ -364,7 +366,7 @@ open_screen "${PATIENT[@]}" "127.0.0.1:$old" "127.0.0.1:$now"
 expect_recorded "the old master is a second one by its history" "alert(\"data-loss\"; $old) and node($old).role == \"master\""
 wait_for 60 "its writes are kept" recording_holds "$LOG.rec" 'master.kept_writes.bytes > 0'
 check "the sheet says what is kept" retry_for 60 "the dialog of demote" line_says demote 'kept +[0-9]+ B'
-confirm_dialog "127.0.0.1:$old"
+confirm_permitted "127.0.0.1:$old"
 check "the demotion is verified" logged "demote verified: .*REPLICAOF 127.0.0.1 $now" 60
 wait_check 60 "it is a replica" follows "$old" "$now"
 screen_stop

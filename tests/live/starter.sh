@@ -7,6 +7,8 @@
 . "$(dirname "$0")/lib.sh"
 # shellcheck source=failovers/steps.sh
 . "$(dirname "$0")/failovers/steps.sh"
+# shellcheck source=actions/dialog.sh
+. "$(dirname "$0")/actions/dialog.sh"
 need_redoubt
 server_has 700 || skip_all "before 7.0 CLIENT LIST does not tell subcommands"
 
@@ -176,9 +178,9 @@ wait_for 60 "redoubt watches both" is_polled "${CLUSTER[0]}"
 export SUDO_USER=anna
 screen_redoubt 120x40 --record "$WORK/operator.rec" "127.0.0.1:${CLUSTER[0]}"
 wait_for 60 "it has the replica" recording_holds "$WORK/operator.rec" "replica(${CLUSTER[0]}).link == \"up\""
-select_node "127.0.0.1:${CLUSTER[0]}"
-retry_for 60 "the dialog of failover" line_says failover "$(dialog_asks "127.0.0.1:${CLUSTER[0]}")"
-confirm_dialog "127.0.0.1:${CLUSTER[0]}"
+select_node "${CLUSTER[0]}"
+retry_for 60 "the dialog of failover" line_says failover "$(prompt_for "127.0.0.1:${CLUSTER[0]}")"
+confirm_permitted "127.0.0.1:${CLUSTER[0]}"
 wait_check 60 "another redoubt: its operator is named" is_told
 end_watch
 equal "another redoubt: as the operator, in the record" anna "$(starter operator)"

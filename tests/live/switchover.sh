@@ -19,15 +19,13 @@ KILLS=${SWITCHOVER_KILLS-replica-priority set|Sentinel asked} # empty: never
 STILL=() # how long writes stood still, in ms, each round
 # shellcheck source=switchover/set.sh
 . "$SRC/tests/live/switchover/set.sh"
+# shellcheck source=actions/dialog.sh
+. "$SRC/tests/live/actions/dialog.sh"
 
 # The replica is selected, and the name typed.
 switch_on_screen() {
-	type_line "node 127.0.0.1:$CHOSEN"
-	wait_screen "Node +127.0.0.1:$CHOSEN" || return 1
-	wait_for 60 "its sheet" line_says failover 'Type .* to go ahead' && sheet_listens && wait_screen '\[safe\]' &&
-		wait_screen "promoted +127.0.0.1:$CHOSEN: selected by you" &&
-		wait_screen "127.0.0.1:$CHOSEN +CONFIG SET replica-priority 1 " &&
-		wait_screen 'permission +yes' && answer mymaster
+	select_node "$CHOSEN" && wait_for 60 "its dialog" line_says failover "$PROMPT" && wait_screen "$GRACEFUL" &&
+		wait_screen "127.0.0.1:$CHOSEN +CONFIG SET replica-priority 1 " && confirm_permitted mymaster
 }
 
 start_set
@@ -36,14 +34,13 @@ full=$(full_syncs)
 # --- on the screen ----------------------------------------------------------------------------------
 
 screen_redoubt 140x60 --log "$LOG" "127.0.0.1:${S[0]}"
-wait_screen 'Sentinels +3 of 3 up' 60
+wait_sentinels 3
 choose
 old=$(master_port)
 count
 check "the selected replica is asked for" switch_on_screen
-check "it is master, and nothing was lost" \
-	wait_screen "Done: 127.0.0.1:$CHOSEN is master.*no write was lost" 90
-waited=$(screen_text | grep -oE 'writes waited [0-9.]+ s' | head -1)
+check "it is master, and nothing was lost" action_ends failover verified "127.0.0.1:$CHOSEN .*no write was lost"
+waited=$(action_event failover verified | grep -oE 'writes waited [0-9.]+ s' | head -1)
 count_over
 check "four writers lost nothing" nothing_lost
 leave_sheet

@@ -84,6 +84,11 @@ confirm() {
 	wait_screen "$(prompt_for "$1")" && sheet_listens && submit "$1"
 }
 
+# confirm_permitted NAME: the same, once the dialog has checked the user's permissions.
+confirm_permitted() {
+	wait_screen 'permission +yes' && confirm "$1"
+}
+
 # action_event ACTION STAGES [REGEX]: prints the matching +action events since the mark.
 action_event() {
 	new_events | grep -E -- "\+action .* $1 ($2): .*${3:-}"
