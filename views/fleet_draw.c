@@ -213,7 +213,7 @@ static void put_cell(void *owner, size_t row, size_t column, struct table_cell *
 		out->role = r->id == d->context->deployment_id ? STYLE_TITLE : STYLE_STRONG;
 		text_format(out->text, sizeof(out->text), "%s", r->name);
 	} else if (column == COL_VERDICT) {
-		snprintf(out->text, sizeof(out->text), "%s", verdict_of(r, &out->role));
+		text_format(out->text, sizeof(out->text), "%s", verdict_of(r, &out->role));
 	} else {
 		numbers[column].put(r, d->context->now_ms, out->text);
 		if (numbers[column].bad && numbers[column].bad(r))

@@ -151,7 +151,7 @@ static int64_t heard_value(const struct view_context *c, const struct node *n)
 
 static void put_text(char *out, const char *text)
 {
-	snprintf(out, NODE_CELL_BYTES, "%s", text);
+	text_format(out, NODE_CELL_BYTES, "%s", text);
 }
 static void put_address(const struct node_row *row, int64_t value, char *out)
 {
