@@ -67,7 +67,7 @@ libkept_a_SOURCES = \
 # The rooms of the model are one library; scripts/check-calls holds their order.
 libmodel_a_SOURCES = \
 	src/facts/agreement_fields.h src/facts/alerts.h src/facts/event.c src/facts/event.h \
-	src/facts/event_crowd.c src/facts/event_notable.c src/facts/event_private.h src/facts/facts.h \
+	src/facts/event_crowd.c src/facts/event_notable.c src/facts/event_ring.h src/facts/facts.h \
 	src/facts/info_fields.h src/facts/kept_facts.h src/facts/key_facts.h src/facts/load_facts.h \
 	src/facts/observation.c src/facts/observation.h src/facts/permission.c src/facts/permission.h \
 	src/facts/slot_text.c src/facts/slot_text.h src/facts/trouble_kinds.h src/facts/zone.h \
@@ -84,7 +84,7 @@ libmodel_a_SOURCES = \
 	src/model/load_fsyncs.c src/model/load_fsyncs.h \
 	src/model/load_log.h src/model/load_past.c src/model/load_past.h src/model/load_uses.c src/model/menu_items.h \
 	src/model/model.c src/model/model.h src/model/model_event.c \
-	src/model/model_private.h src/model/node.c src/model/node_settings.c src/model/node_settings.h \
+	src/model/store.h src/model/node.c src/model/node_settings.c src/model/node_settings.h \
 	src/model/rdb_version.c src/model/rdb_version.h src/model/roll_goal.c src/model/roll_goal.h \
 	src/model/series.c src/model/series.h src/model/server_config.c src/model/server_config.h \
 	src/model/sheet.c src/model/sheet.h src/model/short_names.c src/model/short_names.h src/model/slot_map.c \
@@ -96,7 +96,7 @@ libmodel_a_SOURCES = \
 	src/episodes/agreement_cluster.h src/episodes/agreement_private.h src/episodes/apply_kept.c \
 	src/episodes/capture.c src/episodes/event_seconds.c src/episodes/failovers.c src/episodes/failovers.h \
 	src/episodes/failovers_busy.c src/episodes/failovers_fate.c src/episodes/failovers_loss.c \
-	src/episodes/failovers_members.c src/episodes/failovers_private.h src/episodes/failovers_sentinel.c \
+	src/episodes/failovers_members.c src/episodes/failovers_store.h src/episodes/failovers_sentinel.c \
 	src/episodes/failovers_starter.c src/episodes/group_failover.c src/episodes/group_failover.h \
 	src/episodes/kept_writes.c src/episodes/kept_writes.h src/episodes/migrations.c src/episodes/migrations.h \
 	src/episodes/probe.c src/episodes/probe.h src/episodes/repeats.c src/episodes/second_master.c \
@@ -129,13 +129,13 @@ libmodel_a_SOURCES = \
 	src/health/clients_judge.c src/health/clients_judge.h src/health/clients_leak.c \
 	src/health/clients_monitors.c src/health/clients_script.c src/health/clients_words.c src/health/health.c \
 	src/health/health.h src/health/health_astray.c src/health/health_cluster.c src/health/health_link.c \
-	src/health/health_private.h src/health/health_repeats.c src/health/health_replica.c \
+	src/health/health_checks.h src/health/health_repeats.c src/health/health_replica.c \
 	src/health/health_sentinel.c src/health/health_shard.c src/health/health_storage.c \
 	src/health/health_writes.c src/health/hot_shard.c src/health/hot_shard.h src/health/kept_advice.c \
 	src/health/kept_advice.h src/health/outlook.c src/health/outlook.h \
 	src/health/problem_details.c src/health/problem_log.c \
 	src/health/problem_words.c src/health/problem_words.h src/health/slow.c src/health/slow.h \
-	src/health/readiness.c src/health/readiness.h src/health/readiness_private.h src/health/readiness_votes.c \
+	src/health/readiness.c src/health/readiness.h src/health/readiness_private.h src/health/readiness_votes.c src/health/readiness_votes.h \
 	src/health/slow_clients.c src/health/slow_clients.h \
 	src/health/slow_causes.c src/health/slow_causes.h src/health/slow_events.c src/health/slow_rules.c \
 	src/health/slow_rules.h src/health/slow_words.c src/health/start.c src/health/start.h src/health/stops.c \
@@ -253,7 +253,7 @@ libaction_a_SOURCES = \
 	src/action/rewrite.c \
 	src/action/sentinels.c src/action/sentinels.h \
 	src/action/set.c \
-	src/action/failover.c src/action/failover_private.h \
+	src/action/failover.c src/action/failover.h \
 	src/action/failover_ask.c \
 	src/action/failover_brief.c \
 	src/action/failover_brief_cluster.c \

@@ -3,7 +3,7 @@
 
 #include <stdio.h>
 
-#include "action/failover_private.h"
+#include "action/failover.h"
 #include "base/units.h"
 #include "episodes/sync.h"
 

@@ -13,7 +13,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "action/failover_private.h"
+#include "action/failover.h"
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/units.h"

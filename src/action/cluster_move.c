@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "action/cluster_move_private.h"
-#include "action/failover_private.h"
+#include "action/failover.h"
 #include "action/felt.h"
 #include "base/mem.h"
 

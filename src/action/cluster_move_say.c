@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "action/cluster_move_private.h"
-#include "action/failover_private.h"
+#include "action/failover.h"
 #include "base/text.h"
 #include "base/units.h"
 

@@ -12,7 +12,7 @@
 #include <string.h>
 
 #include "action/demote_private.h"
-#include "action/failover_private.h"
+#include "action/failover.h"
 #include "action/felt.h"
 #include "action/nodes.h"
 #include "base/text.h"

@@ -5,7 +5,7 @@
 #include <stdio.h>
 
 #include "action/demote_private.h"
-#include "action/failover_private.h"
+#include "action/failover.h"
 #include "action/nodes.h"
 #include "base/units.h"
 #include "episodes/kept_writes.h"

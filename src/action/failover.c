@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "action/cluster_move.h"
-#include "action/failover_private.h"
+#include "action/failover.h"
 #include "action/felt.h"
 #include "action/switchover.h"
 #include "action/takeover.h"

@@ -19,7 +19,7 @@
 #include <stdio.h>
 
 #include "action/cluster_move.h"
-#include "action/failover_private.h"
+#include "action/failover.h"
 #include "action/switchover.h"
 #include "action/takeover.h"
 #include "base/port.h"

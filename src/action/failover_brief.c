@@ -2,7 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "action/failover_private.h"
+#include "action/failover.h"
 #include "action/switchover.h"
 #include "base/text.h"
 #include "base/units.h"

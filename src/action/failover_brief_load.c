@@ -1,5 +1,5 @@
 /* The sheet's line on a slow master: whether the cause follows to the new one. */
-#include "action/failover_private.h"
+#include "action/failover.h"
 #include "health/slow_causes.h"
 
 void failover_brief_load(struct action *a, const struct model *m, const struct group *g,

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "action/failover_private.h"
+#include "action/failover.h"
 #include "base/text.h"
 #include "model/server_config.h"
 #include "readiness/nearby.h"

@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "action/failover_private.h"
+#include "action/failover.h"
 #include "base/mem.h"
 #include "base/units.h"
 #include "verdict/writes.h"

@@ -2,7 +2,7 @@
  * master's own fresh word and that of everybody else who answers. */
 #include <stdio.h>
 
-#include "action/failover_private.h"
+#include "action/failover.h"
 #include "base/units.h"
 
 /* At the deadline the old master's own word must be this fresh to prove that nothing happened. */

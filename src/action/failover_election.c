@@ -15,7 +15,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "action/failover_private.h"
+#include "action/failover.h"
 #include "base/number.h"
 #include "base/text.h"
 #include "base/units.h"

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "action/cluster_move.h"
-#include "action/failover_private.h"
+#include "action/failover.h"
 #include "action/sentinels.h"
 #include "action/switchover.h"
 #include "action/takeover.h"

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "action/cluster_move.h"
-#include "action/failover_private.h"
+#include "action/failover.h"
 #include "action/felt.h"
 #include "base/text.h"
 #include "base/units.h"

@@ -1,6 +1,6 @@
 /* A failover of a set that nobody watches: whether it can be done, and how, is the model's verdict. */
 
-#include "action/failover_private.h"
+#include "action/failover.h"
 #include "action/takeover.h"
 #include "base/text.h"
 

@@ -2,7 +2,7 @@
  * emptiness. Waiting for it to be level, or pausing writes, would be waiting for that. */
 #include "config.h"
 
-#include "action/failover_private.h"
+#include "action/failover.h"
 #include "base/units.h"
 
 bool failover_is_rescue(const struct model *m, const struct group *g, struct data_loss *out)

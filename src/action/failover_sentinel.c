@@ -1,6 +1,6 @@
 /* A failover through Sentinels: which of them is asked, and in which form. */
 
-#include "action/failover_private.h"
+#include "action/failover.h"
 #include "action/switchover.h"
 #include "base/text.h"
 

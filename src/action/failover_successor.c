@@ -3,7 +3,7 @@
  * clients would lose. */
 #include "config.h"
 
-#include "action/failover_private.h"
+#include "action/failover.h"
 #include "base/text.h"
 #include "forecast/successor.h"
 #include "readiness/nearby.h"

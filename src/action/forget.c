@@ -12,7 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "action/failover_private.h"
+#include "action/failover.h"
 #include "action/sentinels.h"
 #include "base/mem.h"
 #include "base/units.h"

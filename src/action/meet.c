@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "action/failover_private.h"
+#include "action/failover.h"
 #include "base/units.h"
 #include "readiness/spares.h"
 #include "verdict/cluster_lists.h"

@@ -4,7 +4,7 @@
 
 #include <stdio.h>
 
-#include "action/failover_private.h"
+#include "action/failover.h"
 #include "action/nodes.h"
 #include "base/units.h"
 #include "readiness/spares.h"

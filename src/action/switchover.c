@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "action/failover_private.h"
+#include "action/failover.h"
 #include "action/switchover_private.h"
 #include "base/mem.h"
 #include "base/text.h"

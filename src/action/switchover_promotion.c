@@ -3,7 +3,7 @@
 
 #include <stdio.h>
 
-#include "action/failover_private.h"
+#include "action/failover.h"
 #include "action/felt.h"
 #include "action/switchover_private.h"
 

@@ -18,8 +18,9 @@
 #include "config/configfile.h"
 #include "facts/event.h"
 #include "tui/keys.h"
-#include "ui/ui_private.h"
+#include "ui/ui.h"
 #include "views/keymap.h"
+#include "views/view.h"
 
 #define LINE_BYTES  1024
 #define LINE_WISHED 66
@@ -122,8 +123,7 @@ static void man_keys(struct buf *out)
 	const char *group = "";
 	for (size_t i = 0; i < key_binding_count; i++) {
 		const struct key_binding *b = &key_bindings[i];
-		size_t screen = ui_screen_of(b->command);
-		if (screen < SCREEN_COUNT && !ui_screen_exists(screen))
+		if (ui_screen_is_missing(b->command))
 			continue;
 		if (strcmp(group, b->group) != 0)
 			buf_addf(out, ".SS %s\n", b->group);
@@ -256,8 +256,7 @@ static void key_names(struct buf *out)
 {
 	for (size_t i = 0; i < key_binding_count; i++) {
 		const struct key_binding *b = &key_bindings[i];
-		size_t screen = ui_screen_of(b->command);
-		if (screen < SCREEN_COUNT && !ui_screen_exists(screen))
+		if (ui_screen_is_missing(b->command))
 			continue;
 		buf_addf(out, "bound %s\n", b->name);
 		for (size_t k = 0; k < sizeof(b->keys) / sizeof(b->keys[0]); k++) {

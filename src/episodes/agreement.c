@@ -7,7 +7,7 @@
 #include "base/units.h"
 #include "episodes/group_failover.h"
 #include "episodes/second_master.h"
-#include "model/model_private.h"
+#include "model/store.h"
 
 _Static_assert(AGREE_COUNT <= AGREEMENT_FIELDS_MAX, "room in struct sentinel_view");
 

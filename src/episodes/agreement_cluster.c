@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "model/model_private.h"
+#include "model/store.h"
 
 _Static_assert(CLUSTER_AGREE_COUNT <= CLUSTER_DISSENT_MAX, "room in struct node");
 

@@ -6,7 +6,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "episodes/kept_writes.h"
-#include "model/model_private.h"
+#include "model/store.h"
 
 #define TOLD_AGAIN_MS 10000
 

@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "model/model_private.h"
+#include "model/store.h"
 
 /* By then a former replica under another name has shown that it has the same history. */
 #define SHOWS_WITHIN_MS 2000

@@ -7,7 +7,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "episodes/failovers_private.h"
+#include "episodes/failovers_store.h"
 
 /* How far back the words of an outage are looked for. */
 #define LOOK_BACK_EVENTS 2048

@@ -3,7 +3,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "episodes/failovers_private.h"
+#include "episodes/failovers_store.h"
 #include "model/load.h"
 
 /* A record begins with the old master's last reply, up to a poll before the command did. */

@@ -1,5 +1,5 @@
 /* Finds out why an old master was replaced: it crashed, it hung, or it was cut off. */
-#include "episodes/failovers_private.h"
+#include "episodes/failovers_store.h"
 
 #define UPTIME_ROUNDS_MS 1000
 /* A reply that took so long has waited for the server, not for the network. */

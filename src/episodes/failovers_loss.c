@@ -3,7 +3,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "episodes/failovers_private.h"
+#include "episodes/failovers_store.h"
 #include "episodes/kept_writes.h"
 #include "episodes/second_master.h"
 

@@ -4,7 +4,7 @@
 
 #include "base/number.h"
 #include "base/text.h"
-#include "episodes/failovers_private.h"
+#include "episodes/failovers_store.h"
 
 /* A shard whose master failed and that nobody takes over from. */
 #define NO_PROMOTION_MS 600000

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "episodes/failovers_private.h"
+#include "episodes/failovers_store.h"
 
 /* A reply of the leader that was under way when its failover ended or moved on. */
 #define JUST_ENDED_MS 2000

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "episodes/failovers_private.h"
+#include "episodes/failovers_store.h"
 
 #define SOUGHT_MS 10000
 /* How long before its first sign the command may have been sent. idle= has whole seconds. A Sentinel speaks

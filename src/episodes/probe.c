@@ -5,8 +5,8 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "episodes/failovers_private.h"
-#include "model/model_private.h"
+#include "episodes/failovers_store.h"
+#include "model/store.h"
 
 /* A write may begin to wait before anybody else sees trouble, and the first good one comes when the
  * new master is announced: so far from the failover's first and last word it still belongs to it. */

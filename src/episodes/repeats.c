@@ -3,7 +3,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "model/model_private.h"
+#include "model/store.h"
 
 /* A role that was seen within this time of the first look is no promotion. */
 #define FIRST_LOOK_MS 3000

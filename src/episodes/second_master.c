@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "episodes/failovers.h"
-#include "model/model_private.h"
+#include "model/store.h"
 
 /* A promotion keeps the old replication id as the second one, up to the offset at which the promoted
  * one began a history of its own: replication.c:shiftReplicationId. */

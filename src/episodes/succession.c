@@ -5,7 +5,7 @@
 
 #include "episodes/failovers.h"
 #include "episodes/second_master.h"
-#include "model/model_private.h"
+#include "model/store.h"
 
 static bool is_id(const char *replid)
 {

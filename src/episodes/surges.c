@@ -4,10 +4,10 @@
 #include <stdio.h>
 
 #include "base/units.h"
-#include "model/clients.h"
 #include "model/client_errors.h"
-#include "model/model_private.h"
+#include "model/clients.h"
 #include "model/series.h"
+#include "model/store.h"
 
 #define LOOK_MS      5000
 #define OVER_MS      30000 /* so long without more: it is over */

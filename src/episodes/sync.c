@@ -5,8 +5,8 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "model/model_private.h"
 #include "model/rdb_version.h"
+#include "model/store.h"
 
 /* So many in a row, and it will not succeed by itself. */
 #define FAILS_AGAIN 3

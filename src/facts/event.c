@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "facts/event_private.h"
+#include "facts/event_ring.h"
 
 /* How far back a message may join an earlier one of its kind. Bounds the search in a storm. */
 #define MERGE_LOOK_BACK 512

@@ -1,6 +1,6 @@
 /* What happens to many servers of a large deployment at once is a few events, not hundreds: the first ones are
  * told one by one, and within a second the others of a kind become one event that counts them. */
-#include "facts/event_private.h"
+#include "facts/event_ring.h"
 
 #include <string.h>
 

@@ -1,6 +1,6 @@
 /* Which events an operator wants to see first. One failover makes some thirty: most are steps of what
  * another one tells whole. A new kind is notable until it is listed here. */
-#include "facts/event_private.h"
+#include "facts/event_ring.h"
 
 #define BRIEF_MS  1000
 #define LOOK_BACK 512 /* events; bounds the search in a storm */

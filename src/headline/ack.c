@@ -9,7 +9,7 @@
 #include "base/text.h"
 #include "headline/kept_acks.h"
 #include "model/hooks.h"
-#include "model/model_private.h"
+#include "model/store.h"
 
 /* What flaps is not over at once. */
 #define CALM_MS 60000

@@ -6,7 +6,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "headline/ack.h"
-#include "health/health_private.h"
+#include "health/health_checks.h"
 
 #define MINUTE_MS 60000
 /* So long it must be gone, and four times as long each time it comes back within the hour. */

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "forecast/by_hand.h"
-#include "health/health_private.h"
+#include "health/health_checks.h"
 #include "model/slots.h"
 #include "readiness/domains.h"
 

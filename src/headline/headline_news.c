@@ -8,7 +8,7 @@
 #include "base/clock.h"
 #include "base/units.h"
 #include "episodes/kept_writes.h"
-#include "health/health_private.h"
+#include "health/health_checks.h"
 #include "health/kept_advice.h"
 #include "verdict/comeback.h"
 #include "verdict/past.h"

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "forecast/takeover.h"
-#include "health/health_private.h"
+#include "health/health_checks.h"
 #include "health/slow.h"
 #include "verdict/hearsay.h"
 #include "verdict/writes.h"

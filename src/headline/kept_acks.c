@@ -4,7 +4,7 @@
 
 #include "base/clock.h"
 #include "base/text.h"
-#include "model/model_private.h"
+#include "model/store.h"
 
 #define FIELDS     7
 #define LINE_BYTES (2 * CLOCK_ISO_BYTES + 3 * NAME_BYTES + sizeof(((struct kept_ack *)0)->by))

@@ -4,7 +4,7 @@
 
 #include "base/text.h"
 #include "episodes/kept_writes.h"
-#include "health/health_private.h"
+#include "health/health_checks.h"
 #include "model/contact.h"
 
 static const char *const names[] = {

@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "health/health.h"
-#include "model/model_private.h"
 #include "model/hooks.h"
+#include "model/store.h"
 #include "model/users.h"
 
 /* Buffers take this much of maxmemory where clients do not read their answers: the server throws keys away for them

@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "model/model_private.h"
+#include "model/store.h"
 
 #define WATCHED_FROM      24 /* clients */
 #define FULL_SOON_MINUTES 10

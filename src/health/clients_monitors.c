@@ -3,7 +3,7 @@
 #include "health/clients_judge.h"
 
 #include "model/load.h"
-#include "model/model_private.h"
+#include "model/store.h"
 
 bool clients_monitors_known(const struct node *n)
 {

@@ -6,7 +6,7 @@
 
 #include "base/text.h"
 #include "model/load_commands.h"
-#include "model/model_private.h"
+#include "model/store.h"
 
 #define LIST_AGAIN_MS    60000
 #define SENDER_LISTED_MS 150000 /* before it began */

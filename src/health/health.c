@@ -1,4 +1,4 @@
-#include "health/health_private.h"
+#include "health/health_checks.h"
 
 #include <string.h>
 
@@ -12,7 +12,7 @@
 #include "health/slow.h"
 #include "model/contact.h"
 #include "model/knocks.h"
-#include "model/model_private.h"
+#include "model/store.h"
 #include "model/poll_lag.h"
 #include "model/unfinished_switchover.h"
 #include "verdict/hearsay.h"

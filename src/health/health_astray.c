@@ -1,6 +1,6 @@
 /* Writes that succeed and never reach the master: at a replica that allows them, or at one that was promoted beside it. Every
  * replica takes messages, and passes none on to its master. */
-#include "health/health_private.h"
+#include "health/health_checks.h"
 
 #include "episodes/second_master.h"
 #include "model/client_errors.h"

@@ -1,5 +1,5 @@
 /* What is wrong with a cluster as a whole: its slots, its state, and what its nodes say of each other. */
-#include "health/health_private.h"
+#include "health/health_checks.h"
 
 #include <string.h>
 

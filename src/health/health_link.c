@@ -1,5 +1,5 @@
 /* A node that does not answer us: what that means. */
-#include "health/health_private.h"
+#include "health/health_checks.h"
 
 #include "episodes/group_failover.h"
 #include "model/contact.h"

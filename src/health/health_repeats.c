@@ -1,5 +1,5 @@
 /* What is small once and a trouble when it happens again and again. */
-#include "health/health_private.h"
+#include "health/health_checks.h"
 
 #include "episodes/failovers.h"
 #include "model/load_log.h"

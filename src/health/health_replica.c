@@ -1,5 +1,5 @@
 /* What a data node says of its role and its replication, against what its deployment says it is. */
-#include "health/health_private.h"
+#include "health/health_checks.h"
 
 #include <string.h>
 
@@ -10,9 +10,9 @@
 #include "episodes/sync.h"
 #include "forecast/takeover.h"
 #include "health/outlook.h"
+#include "model/clients.h"
 #include "model/cluster_state.h"
 #include "model/rdb_version.h"
-#include "model/clients.h"
 #include "verdict/loss.h"
 #include "verdict/restart.h"
 #include "verdict/self_replication.h"

@@ -1,5 +1,5 @@
 /* What the Sentinels of a master say of it, and whether they can do their work. */
-#include "health/health_private.h"
+#include "health/health_checks.h"
 
 #include "episodes/group_failover.h"
 #include "verdict/agreement_verdict.h"

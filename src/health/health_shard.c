@@ -1,5 +1,5 @@
 /* Finds what is wrong with one shard of a cluster, though each of its nodes runs. */
-#include "health/health_private.h"
+#include "health/health_checks.h"
 
 #include "verdict/hearsay.h"
 

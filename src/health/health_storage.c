@@ -1,5 +1,5 @@
 /* What a data node's memory and disk do to it while it still serves its clients. */
-#include "health/health_private.h"
+#include "health/health_checks.h"
 
 #include "episodes/agreement.h"
 #include <string.h>

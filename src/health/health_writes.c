@@ -1,5 +1,5 @@
 /* A server that answers, and yet refuses what clients want of it. */
-#include "health/health_private.h"
+#include "health/health_checks.h"
 
 #include <string.h>
 

@@ -3,11 +3,11 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
-#include "model/model_private.h"
-#include "verdict/slot_heat.h"
 #include "health/slow.h"
 #include "health/slow_rules.h"
 #include "model/hooks.h"
+#include "model/store.h"
+#include "verdict/slot_heat.h"
 
 #define HOT_PERCENT     50
 #define COOL_PERCENT    35 /* over below this */

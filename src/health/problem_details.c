@@ -13,7 +13,7 @@
 #include "forecast/by_hand.h"
 #include "forecast/successor.h"
 #include "forecast/takeover.h"
-#include "health/health_private.h"
+#include "health/health_checks.h"
 #include "health/kept_advice.h"
 #include "health/readiness.h"
 #include "health/start.h"

@@ -4,10 +4,10 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "health/health_private.h"
+#include "health/health_checks.h"
 #include "health/problem_words.h"
 #include "model/hooks.h"
-#include "model/model_private.h"
+#include "model/store.h"
 
 #define PATIENCE_MS   2000 /* before either event */
 #define GROUPS_A_TURN 4    /* keeps the cost of a second the same for any number of masters */

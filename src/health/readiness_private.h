@@ -3,6 +3,7 @@
 #define HEALTH_READINESS_PRIVATE_H
 
 #include "health/readiness.h"
+#include "health/readiness_votes.h"
 
 /* The context of one evaluation of a master. The reasons are collected in r. */
 struct weighing {
@@ -22,20 +23,7 @@ void readiness_against(struct weighing *w, struct problem p, const char *said);
 /* Calls readiness_against with a problem built from the given initializers, the kind first. */
 #define AGAINST(w, said, ...) readiness_against(w, (struct problem){.kind = __VA_ARGS__}, said)
 
-struct votes {
-	size_t known;  /* voters: every Sentinel ever known, including stale entries */
-	size_t usable; /* responding and not in TILT, or reported as up by their peers */
-	size_t tilted;
-	int64_t quorum; /* the highest quorum of any Sentinel; or FACT_UNKNOWN */
-	size_t needed;  /* votes needed: sentinel.c:sentinelGetLeader */
-	size_t ckquorum_ok, ckquorum_bad;
-	const struct sentinel_view *bad; /* a Sentinel whose CKQUORUM fails */
-};
-
 /* --- readiness_votes.c --- */
-/* Counts the Sentinels' votes. The nodes in `gone` do not count as usable. */
-void readiness_count_votes(const struct model *m, const struct group *g, const uint32_t *gone,
-			   size_t gone_count, int64_t now_ms, struct votes *out);
 void readiness_judge_votes(struct weighing *w, const struct votes *v);
 /* Adds the reasons that follow from a running or recent failover. */
 void readiness_judge_last(struct weighing *w);

@@ -6,7 +6,7 @@
 #include "episodes/failovers.h"
 #include "forecast/by_hand.h"
 #include "health/health.h"
-#include "model/model_private.h"
+#include "model/store.h"
 #include "verdict/hearsay.h"
 #include "verdict/sentinels.h"
 

@@ -7,7 +7,7 @@
 #include "health/slow_causes.h"
 #include "model/hooks.h"
 #include "model/load_commands.h"
-#include "model/model_private.h"
+#include "model/store.h"
 
 #define OVER_MS  10000 /* without a slow span */
 #define STALE_MS 60000

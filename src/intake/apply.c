@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "model/model_private.h"
+#include "model/store.h"
 #include "model/poll_lag.h"
 #include "model/unfinished_switchover.h"
 #include "model/way.h"

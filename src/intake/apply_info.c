@@ -9,7 +9,7 @@
 #include "model/clients.h"
 #include "model/in_step.h"
 #include "model/knocks.h"
-#include "model/model_private.h"
+#include "model/store.h"
 #include "model/series.h"
 
 /* Keeps the node's own copy; the replicas array is reused. */

@@ -2,7 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "model/model_private.h"
+#include "model/store.h"
 
 #include "base/text.h"
 

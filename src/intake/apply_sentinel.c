@@ -7,7 +7,7 @@
 
 #include "base/mem.h"
 #include "facts/agreement_fields.h"
-#include "model/model_private.h"
+#include "model/store.h"
 #include "model/way.h"
 
 static void bound_instance(struct sentinel_instance *f)

@@ -7,7 +7,7 @@
 #include "model/hooks.h"
 #include "model/knocks.h"
 #include "model/load_past.h"
-#include "model/model_private.h"
+#include "model/store.h"
 #include "model/node_settings.h"
 #include "model/poll_lag.h"
 #include "model/way.h"

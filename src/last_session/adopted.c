@@ -9,11 +9,11 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "episodes/failovers.h"
-#include "facts/event_private.h"
+#include "facts/event_ring.h"
 #include "last_session/adopted_private.h"
 #include "model/hooks.h"
-#include "model/model_private.h"
 #include "model/series.h"
+#include "model/store.h"
 
 /* Until a group of today turns out to be one of then. */
 #define OLD_IDS       0x40000000u

@@ -4,7 +4,7 @@
 #include "base/buf.h"
 #include "base/text.h"
 #include "last_session/adopted_private.h"
-#include "model/model_private.h"
+#include "model/store.h"
 
 int64_t adopted_epoch(const struct deployment *d, const struct group *g)
 {

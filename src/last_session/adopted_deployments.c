@@ -4,7 +4,7 @@
 #include "base/mem.h"
 #include "last_session/adopted.h"
 #include "last_session/adopted_private.h"
-#include "model/model_private.h"
+#include "model/store.h"
 
 /* Where a node of then was announced or reached. */
 struct place {

@@ -3,8 +3,8 @@
 
 #include "base/mem.h"
 #include "last_session/adopted_private.h"
-#include "model/model_private.h"
 #include "model/series.h"
+#include "model/store.h"
 
 struct graph {
 	struct endpoint addr;

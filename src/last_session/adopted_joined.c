@@ -2,7 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "episodes/failovers_private.h"
+#include "episodes/failovers_store.h"
 #include "last_session/adopted_private.h"
 
 #define SAME_MS 10000 /* from its last word to the end of that session */

@@ -4,7 +4,7 @@
 #include "base/mem.h"
 #include "episodes/kept_writes.h"
 #include "last_session/adopted_private.h"
-#include "model/model_private.h"
+#include "model/store.h"
 
 struct item {
 	uint32_t group_id; /* in the model of the last session */

@@ -3,7 +3,7 @@
 
 #include "base/mem.h"
 #include "last_session/adopted_private.h"
-#include "model/model_private.h"
+#include "model/store.h"
 
 struct adopted_nodes {
 	struct adopted_node *items;

@@ -5,8 +5,8 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "last_session/adopted_private.h"
-#include "model/model_private.h"
 #include "model/slots.h"
+#include "model/store.h"
 
 #define SHOWN 4 /* ranges */
 

@@ -6,10 +6,10 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "episodes/failovers.h"
-#include "episodes/failovers_private.h"
-#include "facts/event_private.h"
+#include "episodes/failovers_store.h"
+#include "facts/event_ring.h"
 #include "last_session/adopted_private.h"
-#include "model/model_private.h"
+#include "model/store.h"
 
 #define ENOUGH 64 /* members of one deployment */
 

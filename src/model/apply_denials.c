@@ -1,7 +1,7 @@
 /* What the answers of data nodes say of commands that they refuse. */
 #include <string.h>
 
-#include "model/model_private.h"
+#include "model/store.h"
 
 #define TRIES_AGAIN_MS   1200   /* a client that waited in vain */
 #define CLIENTS_EVERY_MS 800    /* CLIENT LIST */

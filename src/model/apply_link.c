@@ -6,7 +6,7 @@
 #include "facts/permission.h"
 #include "model/contact.h"
 #include "model/load.h"
-#include "model/model_private.h"
+#include "model/store.h"
 #include "model/series.h"
 
 static bool is_trouble(enum link_state s)

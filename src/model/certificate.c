@@ -1,6 +1,6 @@
 #include "model/certificate.h"
 
-#include "model/model_private.h"
+#include "model/store.h"
 
 #define SOON_S       (INT64_C(14) * 24 * 3600)
 #define SOON_OF_LIFE 4

@@ -6,7 +6,7 @@
 
 #include "base/mem.h"
 #include "model/clients.h"
-#include "model/model_private.h"
+#include "model/store.h"
 
 const struct culprit *culprit_of(const struct node *n, enum client_fault fault)
 {

@@ -7,7 +7,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "model/clients.h"
-#include "model/model_private.h"
+#include "model/store.h"
 
 /* A change of masters, or a slip at a prompt, gives a few errors within a moment. */
 #define LASTS_MS     900

@@ -6,8 +6,8 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "model/load.h"
-#include "model/model_private.h"
 #include "model/series.h"
+#include "model/store.h"
 
 #define PAUSE_MS_PER_CLIENT 20 /* a line takes 4 us of CPU, and up to 17 us on a busy host */
 #define PAUSE_MOST_MS       240000

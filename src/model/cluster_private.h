@@ -5,7 +5,7 @@
 #ifndef MODEL_CLUSTER_PRIVATE_H
 #define MODEL_CLUSTER_PRIVATE_H
 
-#include "model/model_private.h"
+#include "model/store.h"
 
 /* --- slots (slot_map.c) --- */
 /* Returns the member with this cluster node id, or NULL. */

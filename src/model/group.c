@@ -5,7 +5,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "model/model_private.h"
+#include "model/store.h"
 #include "model/slots.h"
 
 /* Longer chains of replicas than this are cycles. */

@@ -1,7 +1,7 @@
 /* Two deployments of Sentinels turn out to be one: what each Sentinel said of its masters stays. */
 #include <stdlib.h>
 
-#include "model/model_private.h"
+#include "model/store.h"
 
 /* Lists of members are by node id; the shorter way is to take them whole where there are none yet:
  * the next answer has them all. */

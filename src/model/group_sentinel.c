@@ -1,5 +1,5 @@
 /* Which node is in which of the sets that Sentinels watch, by what they list. */
-#include "model/model_private.h"
+#include "model/store.h"
 
 /* The Sentinels name a promoted replica this long after the end of the failover at the latest. */
 #define EARLY_STANDS_MS 5000

@@ -11,7 +11,7 @@
 #include "base/port.h"
 #include "base/text.h"
 #include "facts/agreement_fields.h"
-#include "model/model_private.h"
+#include "model/store.h"
 
 void view_release(struct sentinel_view *v)
 {

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "model/model_private.h"
+#include "model/store.h"
 #include "model/way.h"
 
 /* Out of reach for so long a process may be back: until then one that has its id is another one. */

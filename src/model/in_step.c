@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "model/model_private.h"
+#include "model/store.h"
 
 /* A write may be on its way for so long, also between continents. */
 #define ON_ITS_WAY_MS 250

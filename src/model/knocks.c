@@ -1,7 +1,7 @@
 #include "model/knocks.h"
 
 #include "model/client_errors.h"
-#include "model/model_private.h"
+#include "model/store.h"
 
 #define QUIET_MS 4000
 /* A short stall of the server or the network can make a single knock fail. */

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "model/model_private.h"
+#include "model/store.h"
 
 #define POINTS_FEW   6 /* of a calm master among very many nodes */
 #define CALM_PERCENT 15

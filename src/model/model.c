@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
-#include "model/model_private.h"
+#include "model/store.h"
 
 #define LATE_AFTER_MS 2000
 /* A member counts as gone when the others were listed again this much later without it. */

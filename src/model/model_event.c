@@ -1,5 +1,5 @@
 /* How the model writes its own events. */
-#include "model/model_private.h"
+#include "model/store.h"
 
 #define MANY_MEMBERS 50 /* fewer are told one by one, whatever happens */
 

@@ -8,7 +8,7 @@
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
-#include "model/model_private.h"
+#include "model/store.h"
 #include "model/clients.h"
 #include "model/load.h"
 #include "model/load_past.h"

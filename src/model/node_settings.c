@@ -4,7 +4,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "model/model_private.h"
+#include "model/store.h"
 
 /* Settings that operators change by CONFIG SET, the worst to lose first. None holds a password, a path or an address.
  * Stored lines have the values in this order: add new names at the end. */

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "base/number.h"
-#include "model/model_private.h"
+#include "model/store.h"
 
 int64_t node_late_ms(const struct model *m, const struct node *n, int64_t now_ms)
 {

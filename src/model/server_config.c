@@ -6,7 +6,7 @@
 
 #include "model/load_fsyncs.h"
 #include "model/load_past.h"
-#include "model/model_private.h"
+#include "model/store.h"
 
 static const struct {
 	const char *name;

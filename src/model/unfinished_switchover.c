@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/number.h"
-#include "model/model_private.h"
+#include "model/store.h"
 
 #define WALL_MAX_MS (INT64_C(1) << 46)
 

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "model/model_private.h"
+#include "model/store.h"
 #include "model/way.h"
 
 #define LISTED                                                                                     \

@@ -1,7 +1,7 @@
 /* Counts what runs on a machine, and words the verdict on its reboot. The rules are those of stop_gate.h. */
 #include "base/text.h"
 #include "episodes/probe.h"
-#include "health/readiness_private.h"
+#include "health/readiness_votes.h"
 #include "readiness/host_private.h"
 
 /* INFO counts all connections but those of replicas: a Sentinel has two, a replica one to its

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "model/model_private.h"
+#include "model/store.h"
 #include "verdict/hearsay.h"
 
 /* Sentinels ping each other every second. */

@@ -2,7 +2,7 @@
 #include "readiness/stop_private.h"
 
 #include "episodes/group_failover.h"
-#include "health/readiness_private.h"
+#include "health/readiness_votes.h"
 #include "readiness/host_private.h"
 #include "readiness/rejoin_private.h"
 #include "verdict/hearsay.h"

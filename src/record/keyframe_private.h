@@ -15,8 +15,8 @@
 
 #include "base/buf.h"
 #include "base/text.h"
-#include "facts/event_private.h"
-#include "model/model_private.h"
+#include "facts/event_ring.h"
+#include "model/store.h"
 
 /* Ids are never reused: the index by id grows with every node that ever was. */
 #define STATE_NODE_IDS_MAX (1u << 20)

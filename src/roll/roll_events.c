@@ -4,8 +4,8 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "model/hooks.h"
-#include "model/model_private.h"
 #include "model/roll_goal.h"
+#include "model/store.h"
 
 #define DETAIL_BYTES SENTENCE_BYTES
 

@@ -6,11 +6,18 @@
 #ifndef UI_UI_H
 #define UI_UI_H
 
+#include "views/keymap.h"
+
 struct screen_ops;
+struct typed_command;
 
 /* For app_run. */
 extern const struct screen_ops ui_screen_ops;
 
 unsigned ui_screens_missing(void); /* bit n: screen n */
+/* True if the command opens a screen that this build lacks. */
+bool ui_screen_is_missing(enum command cmd);
+/* The commands that take an argument or have no key, for the help and the manual; false behind the last one. */
+bool ui_line_command_at(size_t index, struct typed_command *out);
 
 #endif

@@ -265,7 +265,5 @@ void ui_give_back_close(struct ui *ui);
 /* --- ui_line_commands.c --- */
 void ui_line_run(struct ui *ui, const char *text);
 void ui_line_complete(void *user, const char *text, struct line_candidates *out);
-/* The commands that take an argument or have no key, for the help and the manual; false behind the last one. */
-bool ui_line_command_at(size_t index, struct typed_command *out);
 
 #endif

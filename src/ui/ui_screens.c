@@ -49,6 +49,12 @@ size_t ui_screen_of(enum command cmd)
 	return i;
 }
 
+bool ui_screen_is_missing(enum command cmd)
+{
+	size_t screen = ui_screen_of(cmd);
+	return screen < SCREEN_COUNT && !ui_screen_exists(screen);
+}
+
 unsigned ui_screens_missing(void)
 {
 	unsigned missing = 0;

@@ -6,7 +6,7 @@
 #include "episodes/group_failover.h"
 #include "episodes/probe.h"
 #include "model/knocks.h"
-#include "model/model_private.h"
+#include "model/store.h"
 #include "model/users.h"
 
 /* Libraries wait longer after each failed try. Celery's pauses grow to 32 s (kombu/connection.py:ensure_connection). */

@@ -1,7 +1,7 @@
 #include "verdict/hearsay.h"
 
-#include "model/model_private.h"
 #include "model/server_config.h"
+#include "model/store.h"
 #include "verdict/lag.h"
 
 /* Sentinels ping each second (SENTINEL_PING_PERIOD): who missed some may be gone, long before down-after. */

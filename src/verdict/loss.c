@@ -7,7 +7,7 @@
 #include "base/units.h"
 #include "episodes/kept_writes.h"
 #include "model/hooks.h"
-#include "model/model_private.h"
+#include "model/store.h"
 
 /* Whoever has not brought the data back by then has to live without it: it stays in the log. */
 #define STANDS_MS 3600000

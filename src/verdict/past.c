@@ -7,7 +7,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "model/hooks.h"
-#include "model/model_private.h"
+#include "model/store.h"
 
 /* Servers of one set are started one after the other; who started after the promotion came back. */
 #define STARTED_TOGETHER_MS 60000

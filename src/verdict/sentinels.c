@@ -6,7 +6,7 @@
 #include "episodes/agreement.h"
 #include "episodes/second_master.h"
 #include "model/client_errors.h"
-#include "model/model_private.h"
+#include "model/store.h"
 #include "verdict/writes.h"
 
 /* Ids are compared each with each; more Sentinels than this watch no master. */

@@ -3,7 +3,7 @@
 #include "base/units.h"
 #include "model/contact.h"
 #include "model/hooks.h"
-#include "model/model_private.h"
+#include "model/store.h"
 #include "verdict/comeback.h"
 #include "verdict/writes.h"
 

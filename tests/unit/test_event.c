@@ -1,7 +1,7 @@
 /* The log: each thing once, with who saw it, in order, within its bounds. */
 #include "config.h"
 
-#include "facts/event_private.h"
+#include "facts/event_ring.h"
 #include "observe.h"
 
 static uint64_t add(struct event_log *log, enum event_kind kind, int64_t at_ms, const char *source,

@@ -5,7 +5,7 @@
 
 #include "worlds.h"
 
-#include "episodes/failovers_private.h"
+#include "episodes/failovers_store.h"
 #include "views/failovers_private.h"
 
 /* A record that ended, of the world's master; steps are filled by the caller. */

@@ -10,7 +10,7 @@ static struct buf headers(void)
 {
 	static const char *const names[] = { "base/endpoint.h", "model/roll_goal.h", "facts/facts.h", "model/model.h",
 					     "model/load_past.h", "facts/event.h", "episodes/failovers.h", "episodes/probe.h", "facts/kept_facts.h", "episodes/kept_writes.h", "model/series.h", "model/streak.h",
-					     "model/model_private.h", "facts/zone.h", "model/load.h",
+					     "model/store.h", "facts/zone.h", "model/load.h",
 					     "model/node_settings.h", "model/clients.h", "facts/load_facts.h" };
 	const char *srcdir = getenv("REDOUBT_SRCDIR");
 	struct buf text = BUF_INIT;

@@ -2,7 +2,7 @@
  * linker puts the counters in between). Twice the nodes may cost twice as many, never four times. */
 #include "config.h"
 
-#include "model/model_private.h"
+#include "model/store.h"
 #include "views/nodes_private.h"
 #include "views/slots_private.h"
 #include "worlds.h"

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "headline/event_words.h"
-#include "model/model_private.h"
+#include "model/store.h"
 #include "record/keyframe.h"
 #include "record/older_words.h"
 #include "recorded.h"

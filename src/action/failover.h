@@ -1,6 +1,7 @@
-/* The parts of the failover: what each kind of deployment takes to prepare, to brief and to follow. */
-#ifndef ACTION_FAILOVER_PRIVATE_H
-#define ACTION_FAILOVER_PRIVATE_H
+/* The :failover action: how it is prepared, described and followed for each kind of deployment. Switchovers and other
+ * actions use parts of it. */
+#ifndef ACTION_FAILOVER_H
+#define ACTION_FAILOVER_H
 
 #include "action/action.h"
 #include "episodes/failovers.h"

@@ -1,6 +1,6 @@
-/* Inside the log: what event.c and keyframe_events.c share. */
-#ifndef FACTS_EVENT_PRIVATE_H
-#define FACTS_EVENT_PRIVATE_H
+/* The ring behind the event log, for code that saves, loads or imports events. */
+#ifndef FACTS_EVENT_RING_H
+#define FACTS_EVENT_RING_H
 
 #include "base/pool.h"
 #include "facts/event.h"

@@ -1,9 +1,9 @@
-/* What the files that keep the failover records share. Nothing outside src/model includes this. */
-#ifndef EPISODES_FAILOVERS_PRIVATE_H
-#define EPISODES_FAILOVERS_PRIVATE_H
+/* Write access to the failover records, for the files that track failovers, the probe and the import of the history. */
+#ifndef EPISODES_FAILOVERS_STORE_H
+#define EPISODES_FAILOVERS_STORE_H
 
 #include "episodes/failovers.h"
-#include "model/model_private.h"
+#include "model/store.h"
 
 /* Late words: a Sentinel's switch, the old master's demotion (8 to 20 s after the promotion). */
 #define FAILOVER_LATE_MS 60000

@@ -1,9 +1,6 @@
-/*
- * Internal interface of the health checks. Each find_* function checks one thing, and appends the
- * problems that it finds to the list.
- */
-#ifndef HEALTH_HEALTH_PRIVATE_H
-#define HEALTH_HEALTH_PRIVATE_H
+/* The single health checks. Each looks at one thing, and adds the problems that it finds to a list. */
+#ifndef HEALTH_HEALTH_CHECKS_H
+#define HEALTH_HEALTH_CHECKS_H
 
 #include "health/health.h"
 #include "verdict/down_since.h"

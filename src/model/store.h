@@ -1,6 +1,7 @@
-/* Inside the model: what the files of its rooms share, and what src/record saves. */
-#ifndef MODEL_MODEL_PRIVATE_H
-#define MODEL_MODEL_PRIVATE_H
+/* Write access to the model: its structure, and the functions that change it. Only the model's own layers and the key
+ * frames may include this (scripts/check-layers); all other code reads through model.h. */
+#ifndef MODEL_STORE_H
+#define MODEL_STORE_H
 
 #include <uthash.h>
 
