@@ -13,9 +13,9 @@
 #include "base/locale.h"
 #include "base/port.h"
 #include "demo/demo.h"
-#include "app/guard.h"
-#include "app/network.h"
-#include "app/run_kept.h"
+#include "switchover/guard.h"
+#include "net/network.h"
+#include "cli/run_kept.h"
 #include "config/options.h"
 #include "ui/ui.h"
 

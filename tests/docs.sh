@@ -74,7 +74,7 @@ done < <(sed -n '/^## Keys/,/^## Commands/p' "$src/docs/screens.md" | sed '1,/^|
 # Each state that the second line of the screen can have.
 while read -r state; do
 	grep -Fq "\`$state\`" "$src/docs/screens.md" || fail "docs/screens.md has no state $state"
-done < <(grep -ohE '"[A-Z][A-Z ]+"' "$src"/src/headline/headline*.c | tr -d '"' | sort -u)
+done < <(grep -ohE '"[A-Z][A-Z ]+"' "$src"/src/status_line/*.c | tr -d '"' | sort -u)
 
 # --- links -----------------------------------------------------------------------------------------
 
@@ -104,11 +104,11 @@ done
 
 # --- paths -----------------------------------------------------------------------------------------
 
-# Each file and folder of the sources that a page names is there: `src/net/link.c`, `health_*.c`, `tests/unit/test_lag`.
+# Each file and folder of the sources that a page names is there: `src/net/link.c`, `health_*.c`, `tests/unit/replication/test_lag`.
 exists() {
 	case $1 in
 	*/*) compgen -G "$1" || compgen -G "$1.c" ;;
-	*) compgen -G "*/$1" || compgen -G "*/*/$1" ;;
+	*) compgen -G "*/$1" || compgen -G "*/*/$1" || compgen -G "tests/unit/*/$1" ;;
 	esac
 }
 for file in README.md docs/*.md; do
@@ -116,7 +116,7 @@ for file in README.md docs/*.md; do
 		case $path in *NAME*) continue ;; esac
 		exists "$path" >/dev/null || fail "$file: there is no $path"
 	done < <({
-		grep -oE '(^|[^[:alnum:]_./$)-])(src|tui|views|tests|scripts|bench|contrib|themes)/[[:alnum:]_./*-]+' "$file" |
+		grep -oE '(^|[^[:alnum:]_./$)-])(src|tui|views|tools|tests|scripts|bench|contrib|themes)/[[:alnum:]_./*-]+' "$file" |
 			sed 's/^[^a-z]//; s/[.]*$//'
 		grep -oE '`[a-z0-9_*]+\.[ch]`' "$file" | tr -d '`'
 	} | sort -u)
@@ -128,13 +128,13 @@ while read -r path; do
 done < <(cat README.md docs/*.md | grep -oE '=[^ `]* tests/[a-z_/]+\.sh|`tests/[a-z_/]+\.sh ' | grep -oE 'tests/[a-z_/]+\.sh' | sort -u)
 
 # Each name of the code, as `model_apply` or `UI_KEYS`, that the pages on how it works have is there too.
-find src tui views tests/unit tests/live Makefile.am -type f -exec cat {} + | tr -cs 'A-Za-z0-9_' '\n' | sort -u >"$work/words"
+find src tui views tools tests/unit tests/live Makefile.am -type f -exec cat {} + | tr -cs 'A-Za-z0-9_' '\n' | sort -u >"$work/words"
 for file in docs/architecture.md docs/contributing.md; do
 	while read -r name; do
 		grep -Fqx -e "$name" "$work/words" || fail "$file: nothing is called $name"
 	done < <(grep -oE '`[A-Za-z0-9]+_[A-Za-z0-9_]+`' "$file" | tr -d '`' | sort -u)
 done
-for file in tests/unit/*.h; do
+for file in tests/unit/helpers/*.h; do
 	grep -q "\<${file##*/}" tests/unit/README || fail "tests/unit/README does not name ${file##*/}"
 done
 

@@ -44,7 +44,7 @@ misuse() {
 }
 
 # What it left behind: memory, and descriptors that it opened itself. The test's hold on its ports lasts
-# as long as it does (tests/unit/live.c).
+# as long as it does (tests/unit/helpers/live.c).
 left_behind() {
 	messages "$1" | awk -v RS= '/(definitely|indirectly) lost in/
 		/Open (file descriptor|AF_)/ && !/<inherited from parent>/ && !/live_free_port/'
@@ -83,7 +83,7 @@ replays() {
 
 tests() {
 	local file
-	for file in tests/unit/test_* tests/golden/golden; do
+	for file in tests/unit/*/test_* tests/golden/golden; do
 		[ -x "$file" ] && [ -f "$file" ] && echo "$(basename "$file") ./$file"
 	done
 	replays

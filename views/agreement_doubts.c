@@ -1,7 +1,7 @@
 /* Nodes of a cluster that have lost or forgotten another one, or call it down while it answers. */
 #include "config.h"
 
-#include "verdict/cluster_doubts.h"
+#include "cluster/cluster_doubts.h"
 #include "views/agreement_private.h"
 
 #define DOUBT_LINES 8

@@ -6,7 +6,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "health/readiness.h"
+#include "failover/readiness.h"
 #include "views/agreement_private.h"
 
 #define LINES_MAX 20000 /* of servers that list without end */

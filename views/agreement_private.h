@@ -4,7 +4,7 @@
 #define VIEWS_AGREEMENT_PRIVATE_H
 
 #include "base/buf.h"
-#include "verdict/agreement_verdict.h"
+#include "sentinel/agreement_verdict.h"
 #include "views/parts.h"
 
 enum agree_kind {

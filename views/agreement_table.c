@@ -10,9 +10,9 @@
 #include "base/port.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "episodes/agreement_cluster.h"
-#include "forecast/forecast.h"
-#include "health/agreement_set.h"
+#include "cluster/agreement_cluster.h"
+#include "failover/forecast.h"
+#include "replication/agreement_set.h"
 #include "views/agreement_private.h"
 
 #define MEASURED     64 /* speakers whose words decide how wide a column is */

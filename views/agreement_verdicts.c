@@ -7,10 +7,10 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "episodes/agreement_cluster.h"
-#include "episodes/kept_writes.h"
-#include "forecast/successor.h"
-#include "health/readiness.h"
+#include "cluster/agreement_cluster.h"
+#include "lost_writes/kept_writes.h"
+#include "failover/successor.h"
+#include "failover/readiness.h"
 #include "views/agreement_private.h"
 
 #define DISSENT_LINES 12 /* of a cluster; the table has them all */

@@ -8,7 +8,7 @@
 
 #include "base/mem.h"
 #include "base/units.h"
-#include "forecast/forecast.h"
+#include "failover/forecast.h"
 #include "views/agreement_private.h"
 
 #define LISTED_MAX 200

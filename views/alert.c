@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "headline/ack.h"
+#include "alert/ack.h"
 #include "views/header_private.h"
 
 #define NOTICE_ROOM 12 /* rows; with fewer, a notice has one line, else up to half of them */

@@ -2,7 +2,7 @@
 #ifndef VIEWS_FAILOVERS_PRIVATE_H
 #define VIEWS_FAILOVERS_PRIVATE_H
 
-#include "episodes/failovers.h"
+#include "failover/failovers.h"
 #include "views/parts.h"
 
 #define FAILOVER_OUTCOME_BYTES WITH_ADDRESSES(2, 200)

@@ -8,10 +8,10 @@
 #include "base/mem.h"
 #include "base/port.h"
 #include "base/text.h"
-#include "headline/headline.h"
-#include "verdict/hearsay.h"
-#include "verdict/lag.h"
-#include "verdict/writes.h"
+#include "status_line/headline.h"
+#include "health/hearsay.h"
+#include "replication/lag.h"
+#include "health/writes.h"
 #include "views/fleet_private.h"
 
 #define SINCE_JITTER_MS 3000 /* servers count whole seconds: a "since" of theirs wobbles */

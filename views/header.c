@@ -7,7 +7,7 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "episodes/probe.h"
+#include "probe/probe.h"
 #include "views/header_private.h"
 
 #define LABEL_COLUMNS  16

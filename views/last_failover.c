@@ -8,7 +8,7 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "episodes/failovers.h"
+#include "failover/failovers.h"
 #include "views/parts.h"
 
 #define AT_ONCE_MS 50

@@ -3,9 +3,9 @@
 
 #include <string.h>
 
-#include "health/slow_clients.h"
-#include "health/stops.h"
-#include "verdict/slot_heat.h"
+#include "cluster/slot_heat.h"
+#include "load/slow_clients.h"
+#include "load/stops.h"
 #include "views/load_private.h"
 
 #define WAIT_LEAST_MS 20

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "health/slow_clients.h"
+#include "load/slow_clients.h"
 #include "views/load_private.h"
 
 #define FRESH_MS     15000

@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#include "health/stops.h"
+#include "load/stops.h"
 #include "views/load_private.h"
 
 #define BUSY_STEP 10 /* percent: calm rows do not change places each second */

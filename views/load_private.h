@@ -5,7 +5,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "health/hot_shard.h"
+#include "load/hot_shard.h"
 #include "tui/table.h"
 #include "views/load.h"
 #include "views/parts.h"

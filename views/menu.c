@@ -2,7 +2,7 @@
  * them whom the selected one goes to, and why it cannot be done now. Nothing is sent from here. */
 #include "config.h"
 
-#include "model/menu_items.h"
+#include "action/menu_items.h"
 
 #include <string.h>
 

@@ -1,5 +1,5 @@
 /* The machine that a node runs on: can it be rebooted now? */
-#include "readiness/host.h"
+#include "maintenance/host.h"
 #include "views/node_private.h"
 
 #define REASONS_SHOWN 3 /* :drain has all */

@@ -9,7 +9,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "health/readiness.h"
+#include "failover/readiness.h"
 #include "views/node_private.h"
 
 #define SENTINELS_ASKED 16

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/units.h"
-#include "verdict/lag.h"
+#include "replication/lag.h"
 #include "views/node_private.h"
 #include "views/outlook.h"
 

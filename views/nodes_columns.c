@@ -8,7 +8,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "verdict/lag.h"
+#include "replication/lag.h"
 #include "views/nodes_private.h"
 #include "views/topology_private.h"
 

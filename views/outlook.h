@@ -2,7 +2,7 @@
 #ifndef VIEWS_OUTLOOK_H
 #define VIEWS_OUTLOOK_H
 
-#include "health/outlook.h"
+#include "replication/outlook.h"
 
 #define OUTLOOK_BYTES 80
 

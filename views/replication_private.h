@@ -4,7 +4,7 @@
 
 #include "base/units.h"
 #include "tui/table.h"
-#include "verdict/lag.h"
+#include "replication/lag.h"
 #include "views/outlook.h"
 #include "views/parts.h"
 

@@ -8,7 +8,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "episodes/sync.h"
+#include "replication/sync.h"
 #include "model/series.h"
 #include "views/replication_private.h"
 

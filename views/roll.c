@@ -7,7 +7,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "roll/roll.h"
+#include "maintenance/roll.h"
 #include "tui/table.h"
 #include "views/parts.h"
 

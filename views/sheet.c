@@ -2,7 +2,7 @@
  * prompt. When room is short the lines between are scrolled, never the command or the prompt. */
 #include "config.h"
 
-#include "model/sheet.h"
+#include "action/sheet.h"
 
 #include <limits.h>
 #include <stdio.h>

@@ -9,8 +9,8 @@
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "episodes/migrations.h"
-#include "verdict/open_slots.h"
+#include "cluster/migrations.h"
+#include "cluster/open_slots.h"
 #include "views/slots_private.h"
 
 #define ID_UNCOVERED  ((uint64_t)1 << 40)

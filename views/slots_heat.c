@@ -6,7 +6,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "verdict/slot_heat.h"
+#include "cluster/slot_heat.h"
 #include "views/slots_private.h"
 
 #define LEVELS 8

@@ -2,9 +2,9 @@
 #ifndef VIEWS_SLOTS_PRIVATE_H
 #define VIEWS_SLOTS_PRIVATE_H
 
-#include "model/slots.h"
+#include "cluster/slot_heat.h"
+#include "cluster/slots.h"
 #include "tui/table.h"
-#include "verdict/slot_heat.h"
 #include "views/parts.h"
 
 #define SLOTS_CELLS_A_RUN 8 /* map cells for each range of slots with one owner */

@@ -2,7 +2,7 @@
 #ifndef VIEWS_TOPOLOGY_PRIVATE_H
 #define VIEWS_TOPOLOGY_PRIVATE_H
 
-#include "health/readiness.h"
+#include "failover/readiness.h"
 #include "views/parts.h"
 
 enum row_kind { ROW_GROUP, ROW_NOTE, ROW_NODE, ROW_HEADING };

@@ -7,13 +7,13 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "episodes/kept_writes.h"
-#include "episodes/probe.h"
-#include "episodes/second_master.h"
-#include "forecast/successor.h"
+#include "lost_writes/kept_writes.h"
+#include "probe/probe.h"
+#include "replication/second_master.h"
+#include "failover/successor.h"
 #include "health/problem_words.h"
-#include "verdict/hearsay.h"
-#include "verdict/lag.h"
+#include "health/hearsay.h"
+#include "replication/lag.h"
 #include "views/topology_private.h"
 
 #define STALE_SENTINEL_MS 15000

@@ -3,7 +3,7 @@
 #ifndef VIEWS_UNSEEN_H
 #define VIEWS_UNSEEN_H
 
-#include "verdict/outages.h"
+#include "health/outages.h"
 #include "views/parts.h"
 
 struct unseen_mark {

@@ -2,7 +2,7 @@
 #ifndef VIEWS_VIEW_H
 #define VIEWS_VIEW_H
 
-#include "health/aim.h"
+#include "action/aim.h"
 #include "health/health.h"
 #include "model/model.h"
 #include "tui/graph.h"

@@ -10,13 +10,13 @@
 #define ACTION_ACTION_H
 
 #include "action/inquiry.h"
-#include "facts/permission.h"
-#include "health/aim.h"
+#include "model/permission.h"
+#include "action/aim.h"
 #include "health/health.h"
-#include "model/census.h"
-#include "model/menu_items.h"
+#include "clients/census.h"
+#include "action/menu_items.h"
 #include "model/model.h"
-#include "model/sheet.h"
+#include "action/sheet.h"
 
 #define ACTION_ARGV_MAX    8
 #define ACTION_TARGETS_MAX 16
@@ -50,7 +50,7 @@ struct action_command {
 	char argv[ACTION_ARGV_MAX][NAME_BYTES]; /* a word may be a host */
 };
 
-/* A transaction that a server carries out by itself when the pause of its writes ends (src/app/standing_order.h). */
+/* A transaction that a server carries out by itself when the pause of its writes ends (src/switchover/standing_order.h). */
 enum order_state {
 	ORDER_NONE,        /* not known yet whether it can be left there */
 	ORDER_READY,
@@ -209,7 +209,7 @@ struct action {
 	struct action_may may;
 	struct action_order order;
 	struct action_fence fence;
-	bool suspended;                 /* its own steps wait, or were abandoned: src/app/supervisor.h */
+	bool suspended;                 /* its own steps wait, or were abandoned: src/switchover/supervisor.h */
 	enum action_claim claim;        /* of its outcome */
 	bool told_resyncs;              /* its outcome names full resyncs */
 	size_t simple_form;             /* of by_commands: the one to take where a permission is missing */

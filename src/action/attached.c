@@ -3,9 +3,9 @@
 
 #include <stdio.h>
 
-#include "action/failover.h"
 #include "base/units.h"
-#include "episodes/sync.h"
+#include "failover/failover.h"
+#include "replication/sync.h"
 
 /* To be linked, or to begin to copy. */
 #define LINK_MS 20000

@@ -13,13 +13,13 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "action/failover.h"
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/units.h"
-#include "model/slots.h"
-#include "verdict/cluster_lists.h"
-#include "verdict/open_slots.h"
+#include "cluster/cluster_lists.h"
+#include "cluster/open_slots.h"
+#include "cluster/slots.h"
+#include "failover/failover.h"
 
 #define HALF_MAX 64
 /* A reshard opens one side right after the other. */

@@ -12,10 +12,10 @@
 #include <string.h>
 
 #include "action/demote_private.h"
-#include "action/failover.h"
-#include "action/felt.h"
 #include "action/nodes.h"
 #include "base/text.h"
+#include "failover/failover.h"
+#include "switchover/felt.h"
 
 #define ASK_WORD "redoubt-asks-permission"
 #define LOOK_MS  300 /* writes are lost meanwhile */

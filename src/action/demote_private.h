@@ -2,8 +2,8 @@
 #ifndef ACTION_DEMOTE_PRIVATE_H
 #define ACTION_DEMOTE_PRIVATE_H
 
-#include "action/step_down.h"
-#include "episodes/second_master.h"
+#include "replication/second_master.h"
+#include "switchover/step_down.h"
 
 enum demote_step {
 	DEMOTE_LOOK, /* CLIENT LIST, to recognize clients that later stay on this server */

@@ -5,11 +5,11 @@
 #include <stdio.h>
 
 #include "action/demote_private.h"
-#include "action/failover.h"
 #include "action/nodes.h"
 #include "base/units.h"
-#include "episodes/kept_writes.h"
-#include "model/rdb_version.h"
+#include "failover/failover.h"
+#include "lost_writes/kept_writes.h"
+#include "replication/rdb_version.h"
 
 /* Says how much is lost, by how far the server's replication stream went on after the two masters parted. A server that was
  * restarted since then has no offset in common with the other one. */

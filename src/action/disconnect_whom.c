@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "model/load_log.h"
+#include "load/load_log.h"
 
 #define AGE_SLACK_S 2 /* both ages are whole seconds */
 

@@ -12,11 +12,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "action/failover.h"
 #include "action/sentinels.h"
 #include "base/mem.h"
 #include "base/units.h"
-#include "verdict/cluster_lists.h"
+#include "cluster/cluster_lists.h"
+#include "failover/failover.h"
 
 #define RETRY_MS          1000
 #define TELL_FOR_MS       40000 /* of the 60 s: later may be too late */

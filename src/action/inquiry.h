@@ -1,12 +1,12 @@
 /* An inquiry is a query by an action whose reply is longer than a line of text, or must not be
  * logged. An action has at most one pending inquiry, and may send it as soon as its dialog opens.
- * src/app/app_inquiry.c sends the inquiry and parses the reply. */
+ * src/action/app_inquiry.c sends the inquiry and parses the reply. */
 #ifndef ACTION_INQUIRY_H
 #define ACTION_INQUIRY_H
 
-#include "facts/key_facts.h"
-#include "facts/observation.h"
-#include "model/census.h"
+#include "clients/census.h"
+#include "model/key_facts.h"
+#include "model/observation.h"
 
 #define INQUIRY_WORDS_MAX 4
 

@@ -9,10 +9,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "action/failover.h"
 #include "base/units.h"
-#include "readiness/spares.h"
-#include "verdict/cluster_lists.h"
+#include "cluster/cluster_lists.h"
+#include "failover/failover.h"
+#include "maintenance/spares.h"
 
 /* What a server takes when none is named: cluster.h:CLUSTER_PORT_INCR. */
 #define BUS_PORT_ABOVE 10000

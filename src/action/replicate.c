@@ -4,10 +4,10 @@
 
 #include <stdio.h>
 
-#include "action/failover.h"
 #include "action/nodes.h"
 #include "base/units.h"
-#include "readiness/spares.h"
+#include "failover/failover.h"
+#include "maintenance/spares.h"
 
 /* The bare shard that the selection is about, and who is to help. False: `why` not. */
 static bool choose(const struct model *m, const struct action_context *on,

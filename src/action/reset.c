@@ -12,7 +12,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "verdict/agreement_verdict.h"
+#include "sentinel/agreement_verdict.h"
 
 /* Of the others at least so many must know everything while one is blind. */
 #define SIGHTED_MIN 2

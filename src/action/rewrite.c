@@ -5,7 +5,7 @@
 
 #include "action/nodes.h"
 #include "base/text.h"
-#include "model/node_settings.h"
+#include "maintenance/node_settings.h"
 
 bool rewrite_is_due(const struct model *m, const struct node *n, const struct endpoint *unwritten)
 {

@@ -6,10 +6,10 @@
 #include "action/aimed.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "health/clients_judge.h"
-#include "model/client_errors.h"
-#include "verdict/restart.h"
-#include "verdict/script_race.h"
+#include "clients/client_errors.h"
+#include "clients/clients_judge.h"
+#include "health/restart.h"
+#include "health/script_race.h"
 
 #define ENDS_MS 10000
 

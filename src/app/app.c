@@ -1,8 +1,8 @@
 #include "config.h"
 
 #include "app/app.h"
-#include "app/ack_keeper.h"
-#include "app/archive.h"
+#include "alert/ack_keeper.h"
+#include "history/archive.h"
 
 #include <errno.h>
 #include <pwd.h>
@@ -12,29 +12,29 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "app/app_actions.h"
-#include "app/app_recordings.h"
-#include "app/drain.h"
-#include "app/give_back.h"
-#include "app/journal_scan.h"
-#include "app/keeper.h"
-#include "app/kept_door.h"
-#include "app/neighbours.h"
-#include "app/look_back.h"
-#include "app/replay.h"
-#include "app/roll_keeper.h"
-#include "app/run_gate.h"
-#include "app/run_moves.h"
-#include "app/run_roll.h"
-#include "app/serve.h"
+#include "action/app_actions.h"
+#include "history/app_recordings.h"
+#include "maintenance/drain.h"
+#include "lost_writes/give_back.h"
+#include "switchover/journal_scan.h"
+#include "lost_writes/keeper.h"
+#include "lost_writes/kept_door.h"
+#include "lost_writes/neighbours.h"
+#include "history/look_back.h"
+#include "recording/replay.h"
+#include "maintenance/roll_keeper.h"
+#include "cli/run_gate.h"
+#include "cli/run_moves.h"
+#include "cli/run_roll.h"
+#include "cli/serve.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "net/listens.h"
-#include "net/prober.h"
+#include "probe/prober.h"
 #include "output/output_metrics.h"
 #include "output/report_save.h"
-#include "record/recorder.h"
+#include "recording/recorder.h"
 
 /* Ages, deadlines and settled events are looked at so often; numbers come with the polls. */
 #define TICK_S 0.2

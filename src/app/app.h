@@ -7,13 +7,13 @@
 
 #include <ev.h>
 
-#include "app/app_actions.h"
-#include "app/app_alerts.h"
-#include "app/logfile.h"
-#include "app/network.h"
+#include "action/app_actions.h"
+#include "alert/app_alerts.h"
+#include "output/logfile.h"
+#include "net/network.h"
 #include "config/options.h"
 #include "model/model.h"
-#include "net/watch.h"
+#include "poll/watch.h"
 #include "output/output.h"
 
 struct drain;

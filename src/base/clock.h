@@ -1,5 +1,5 @@
 /* The two clocks. Ages and intervals come from the monotonic one, display and logs from the wall
- * clock. src/model never calls these: time is an argument there. */
+ * clock. The pure layers never call these: time is an argument there. */
 #ifndef BASE_CLOCK_H
 #define BASE_CLOCK_H
 

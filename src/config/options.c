@@ -12,7 +12,7 @@
 #include "base/text.h"
 #include "config/options_private.h"
 #include "config/target.h"
-#include "record/recording_writer.h"
+#include "recording/recording_writer.h"
 
 enum option_type {
 	OPTION_FLAG,     /* bool */

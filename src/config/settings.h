@@ -10,7 +10,7 @@
 #include "config/configvalue.h"
 #include "config/target.h"
 #include "config/zones.h"
-#include "facts/facts.h"
+#include "model/facts.h"
 #include "net/address_map.h"
 
 /* Which links of a deployment speak TLS: Sentinels and data nodes may differ. */

@@ -6,7 +6,7 @@
 #include <stddef.h>
 
 #include "base/buf.h"
-#include "facts/zone.h"
+#include "model/zone.h"
 
 struct zones {
 	struct zone *items; /* owned; one item for each pattern of a zone */

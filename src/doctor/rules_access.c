@@ -5,7 +5,7 @@
 #include <strings.h>
 
 #include "base/text.h"
-#include "episodes/sync.h"
+#include "replication/sync.h"
 
 #define STILL_REFUSED_MS 15000
 

@@ -3,9 +3,9 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "verdict/cluster_doubts.h"
-#include "model/slots.h"
-#include "model/rdb_version.h"
+#include "cluster/cluster_doubts.h"
+#include "cluster/slots.h"
+#include "replication/rdb_version.h"
 
 #define OPEN_LONG_MS 600000
 #define MOST_PERCENT 90

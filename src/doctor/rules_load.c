@@ -5,8 +5,8 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "episodes/failovers.h"
-#include "health/stops.h"
+#include "failover/failovers.h"
+#include "load/stops.h"
 
 #define SLOW_LOG_MOST_US   100000
 #define LATE_FSYNC_EVERY_S 3600

@@ -6,9 +6,9 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "model/client_errors.h"
-#include "model/rdb_version.h"
-#include "verdict/writes.h"
+#include "clients/client_errors.h"
+#include "health/writes.h"
+#include "replication/rdb_version.h"
 
 #define HIT_RATE_LEAST  80 /* percent */
 #define READS_LEAST     10000

@@ -5,9 +5,9 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "forecast/forecast.h"
-#include "verdict/agreement_verdict.h"
-#include "verdict/sentinels.h"
+#include "failover/forecast.h"
+#include "sentinel/agreement_verdict.h"
+#include "sentinel/sentinels.h"
 
 #define NOTICED_LATE_MS    30000
 #define NOTICED_HASTILY_MS 1000

@@ -5,9 +5,9 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "episodes/sync.h"
-#include "forecast/successor.h"
-#include "model/rdb_version.h"
+#include "failover/successor.h"
+#include "replication/rdb_version.h"
+#include "replication/sync.h"
 
 #define SMALLER_PERCENT 97 /* "1gb" and "1050m" are meant to be the same */
 

@@ -2,8 +2,8 @@
 #ifndef HEALTH_HEALTH_H
 #define HEALTH_HEALTH_H
 
-#include "episodes/group_failover.h"
-#include "verdict/problem.h"
+#include "failover/group_failover.h"
+#include "health/problem.h"
 
 const char *health_name(enum health h); /* ok unknown warning critical */
 enum health health_worse(enum health a, enum health b);

@@ -2,9 +2,9 @@
  * replica takes messages, and passes none on to its master. */
 #include "health/health_checks.h"
 
-#include "episodes/second_master.h"
-#include "model/client_errors.h"
-#include "verdict/comeback.h"
+#include "clients/client_errors.h"
+#include "clients/comeback.h"
+#include "replication/second_master.h"
 
 /* CLIENT LIST shows an idle connection with the last write that it sent while the server was master. */
 #define DEMOTED_MS 35000

@@ -2,8 +2,8 @@
 #ifndef HEALTH_HEALTH_CHECKS_H
 #define HEALTH_HEALTH_CHECKS_H
 
+#include "health/down_since.h"
 #include "health/health.h"
-#include "verdict/down_since.h"
 
 /* --- one node --- */
 /* Checks a node that does not respond to redoubt. */

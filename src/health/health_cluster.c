@@ -3,12 +3,12 @@
 
 #include <string.h>
 
-#include "model/cluster_state.h"
-#include "model/rdb_version.h"
+#include "cluster/cluster_doubts.h"
+#include "cluster/cluster_lists.h"
+#include "cluster/cluster_state.h"
+#include "cluster/open_slots.h"
 #include "model/server_config.h"
-#include "verdict/cluster_doubts.h"
-#include "verdict/cluster_lists.h"
-#include "verdict/open_slots.h"
+#include "replication/rdb_version.h"
 
 /* The other nodes do not hear of CLUSTER DELSLOTS, and go on sending clients there. Returns the number of slots without an
  * owner if the node counts as many, else 0. */

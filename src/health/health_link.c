@@ -1,12 +1,12 @@
 /* A node that does not answer us: what that means. */
 #include "health/health_checks.h"
 
-#include "episodes/group_failover.h"
+#include "failover/group_failover.h"
+#include "failover/latest_failover.h"
+#include "health/hearsay.h"
+#include "health/past.h"
+#include "health/writes.h"
 #include "model/contact.h"
-#include "verdict/hearsay.h"
-#include "verdict/latest_failover.h"
-#include "verdict/past.h"
-#include "verdict/writes.h"
 
 /* A server that closes its clients and lives (a promotion, CLIENT KILL) takes a new connection at once, one
  * that died refuses it. Until one of the two is known clients may be served. */

@@ -1,8 +1,8 @@
 /* What is small once and a trouble when it happens again and again. */
 #include "health/health_checks.h"
 
-#include "episodes/failovers.h"
-#include "model/load_log.h"
+#include "failover/failovers.h"
+#include "load/load_log.h"
 
 #define RESTARTS_LEAST  3
 #define GAPS_OVER       4

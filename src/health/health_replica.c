@@ -3,19 +3,19 @@
 
 #include <string.h>
 
-#include "episodes/agreement.h"
-#include "episodes/group_failover.h"
-#include "episodes/kept_writes.h"
-#include "episodes/second_master.h"
-#include "episodes/sync.h"
-#include "forecast/takeover.h"
-#include "health/outlook.h"
-#include "model/clients.h"
-#include "model/cluster_state.h"
-#include "model/rdb_version.h"
-#include "verdict/loss.h"
-#include "verdict/restart.h"
-#include "verdict/self_replication.h"
+#include "clients/clients.h"
+#include "cluster/cluster_state.h"
+#include "failover/group_failover.h"
+#include "failover/takeover.h"
+#include "health/restart.h"
+#include "lost_writes/kept_writes.h"
+#include "replication/loss.h"
+#include "replication/outlook.h"
+#include "replication/rdb_version.h"
+#include "replication/second_master.h"
+#include "replication/self_replication.h"
+#include "replication/sync.h"
+#include "sentinel/agreement.h"
 
 /* A change of masters goes through this. */
 #define ORPHANED_IS_NEWS_MS 2000

@@ -1,9 +1,9 @@
 /* What the Sentinels of a master say of it, and whether they can do their work. */
 #include "health/health_checks.h"
 
-#include "episodes/group_failover.h"
-#include "verdict/agreement_verdict.h"
-#include "verdict/sentinels.h"
+#include "failover/group_failover.h"
+#include "sentinel/agreement_verdict.h"
+#include "sentinel/sentinels.h"
 
 /* Sentinels say hello every 2 s (sentinel.c:SENTINEL_PUBLISH_PERIOD). */
 #define RIVALS_SILENT_MS 10000

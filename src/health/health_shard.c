@@ -1,7 +1,7 @@
 /* Finds what is wrong with one shard of a cluster, though each of its nodes runs. */
 #include "health/health_checks.h"
 
-#include "verdict/hearsay.h"
+#include "health/hearsay.h"
 
 /* A replica that follows a new master is linked to it by then. */
 #define UNLINKED_S   2

@@ -1,11 +1,11 @@
 /* What a data node's memory and disk do to it while it still serves its clients. */
 #include "health/health_checks.h"
 
-#include "episodes/agreement.h"
+#include "sentinel/agreement.h"
 #include <string.h>
 
-#include "forecast/successor.h"
-#include "health/clients_judge.h"
+#include "clients/clients_judge.h"
+#include "failover/successor.h"
 
 static bool failed(const char *status)
 {

@@ -4,13 +4,13 @@
 #include <string.h>
 
 #include "base/units.h"
-#include "health/clients_judge.h"
+#include "clients/client_errors.h"
+#include "clients/clients_judge.h"
+#include "clients/comeback.h"
+#include "failover/latest_failover.h"
+#include "health/writes.h"
 #include "model/certificate.h"
-#include "model/client_errors.h"
 #include "model/knocks.h"
-#include "verdict/comeback.h"
-#include "verdict/latest_failover.h"
-#include "verdict/writes.h"
 
 /* PROBLEM_NONE: others say more of it. */
 static const enum problem_kind kinds[] = {

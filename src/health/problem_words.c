@@ -5,9 +5,9 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "health/clients_judge.h"
-#include "health/slow.h"
-#include "health/stops.h"
+#include "clients/clients_judge.h"
+#include "load/slow.h"
+#include "load/stops.h"
 
 struct writing {
 	const struct speech *s;

@@ -2,8 +2,8 @@
 #ifndef HEALTH_PROBLEM_WORDS_H
 #define HEALTH_PROBLEM_WORDS_H
 
+#include "health/problem.h"
 #include "model/short_names.h"
-#include "verdict/problem.h"
 
 #define PROBLEM_TEXT_BYTES SENTENCE_BYTES
 

@@ -1,9 +1,9 @@
 #include "health/start.h"
 
 #include "base/text.h"
-#include "forecast/by_hand.h"
-#include "verdict/hearsay.h"
-#include "verdict/restart.h"
+#include "failover/by_hand.h"
+#include "health/hearsay.h"
+#include "health/restart.h"
 
 /* A server that only closed its connections is back at once, and one that hangs is not started. */
 #define DOWN_LEAST_MS 2000

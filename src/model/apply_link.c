@@ -3,9 +3,9 @@
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "facts/permission.h"
+#include "model/permission.h"
 #include "model/contact.h"
-#include "model/load.h"
+#include "load/load.h"
 #include "model/store.h"
 #include "model/series.h"
 

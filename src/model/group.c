@@ -6,7 +6,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "model/store.h"
-#include "model/slots.h"
+#include "cluster/slots.h"
 
 /* Longer chains of replicas than this are cycles. */
 #define CHAIN_MAX 16

@@ -1,5 +1,5 @@
 /*
- * Declares the hooks that src/intake calls after an observation or a tick, so that higher layers
+ * Declares the hooks that model_apply calls after an observation or a tick, so that higher layers
  * can update their state and log events.
  */
 #ifndef MODEL_HOOKS_H

@@ -1,6 +1,6 @@
 #include "model/knocks.h"
 
-#include "model/client_errors.h"
+#include "clients/client_errors.h"
 #include "model/store.h"
 
 #define QUIET_MS 4000

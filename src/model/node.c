@@ -9,9 +9,9 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "model/store.h"
-#include "model/clients.h"
-#include "model/load.h"
-#include "model/load_past.h"
+#include "clients/clients.h"
+#include "load/load.h"
+#include "load/load_past.h"
 #include "model/series.h"
 
 /* Members that turn up so soon after the first listing were there all the time. */

@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "model/load_fsyncs.h"
-#include "model/load_past.h"
+#include "load/load_fsyncs.h"
+#include "load/load_past.h"
 #include "model/store.h"
 
 static const struct {

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "model/load.h"
+#include "load/load.h"
 
 bool users_next(const char **list, char out[static SETTING_VALUE_BYTES])
 {

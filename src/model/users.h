@@ -1,13 +1,13 @@
 /*
  * Compares the ACL users of a master and its replicas. Users are not replicated, so a replica that
- * lacks one rejects that user's clients once it is promoted. model/node_settings.h stores the
+ * lacks one rejects that user's clients once it is promoted. maintenance/node_settings.h stores the
  * names.
  */
 #ifndef MODEL_USERS_H
 #define MODEL_USERS_H
 
-#include "model/clients.h"
-#include "model/node_settings.h"
+#include "clients/clients.h"
+#include "maintenance/node_settings.h"
 
 /* Copies the next name of a space-separated list and advances *list. Returns false at the end. */
 bool users_next(const char **list, char out[static SETTING_VALUE_BYTES]);

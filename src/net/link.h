@@ -11,7 +11,7 @@
 #include <stdint.h>
 
 #include "base/endpoint.h"
-#include "facts/observation.h"
+#include "model/observation.h"
 #include "redis/credentials.h"
 #include "redis/reply.h"
 

@@ -8,7 +8,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "model/census.h"
+#include "clients/census.h"
 
 static struct link *all_links;
 

@@ -4,7 +4,7 @@
 
 #include "model/model.h"
 #include "net/link.h"
-#include "net/watch.h"
+#include "poll/watch.h"
 
 /* Both fill in address, credentials and TLS. The caller sets loop, resolver, callbacks and
  * timeout. */

@@ -9,7 +9,7 @@
 #include <stdbool.h>
 
 #include "base/buf.h"
-#include "facts/facts.h"
+#include "model/facts.h"
 #include "net/stream.h"
 
 struct tls_options {           /* each may be NULL */

@@ -1,7 +1,7 @@
 #include "output/output_alerts.h"
 
+#include "alert/ack.h"
 #include "base/clock.h"
-#include "headline/ack.h"
 #include "output/output_values.h"
 
 struct listing {

@@ -1,7 +1,7 @@
 #include "output/output_domains.h"
 
+#include "maintenance/domains.h"
 #include "output/output_values.h"
-#include "readiness/domains.h"
 
 static const char *loss_name(enum health loss)
 {

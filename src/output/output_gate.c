@@ -3,8 +3,8 @@
 #include <stdlib.h>
 
 #include "base/clock.h"
-#include "model/rdb_version.h"
 #include "output/output_values.h"
+#include "replication/rdb_version.h"
 
 static void add_json(json_t *o, struct buf *out)
 {

@@ -5,8 +5,8 @@
 
 #include "base/units.h"
 #include "health/health.h"
-#include "health/slow_causes.h"
-#include "model/load_commands.h"
+#include "load/load_commands.h"
+#include "load/slow_causes.h"
 #include "output/output_values.h"
 
 #define COMMANDS_LISTED 10

@@ -5,19 +5,19 @@
 
 #include <stdlib.h>
 
+#include "alert/ack.h"
 #include "base/mem.h"
 #include "doctor/doctor.h"
-#include "episodes/failovers.h"
-#include "episodes/kept_writes.h"
-#include "forecast/forecast.h"
-#include "headline/ack.h"
+#include "failover/failovers.h"
+#include "failover/forecast.h"
+#include "failover/readiness.h"
 #include "health/health.h"
-#include "health/readiness.h"
+#include "health/writes.h"
+#include "lost_writes/kept_writes.h"
 #include "output/metric_lines.h"
 #include "output/output_load.h"
 #include "output/output_metrics_servers.h"
-#include "verdict/agreement_verdict.h"
-#include "verdict/writes.h"
+#include "sentinel/agreement_verdict.h"
 
 /* --- masters: what only redoubt knows -------------------------------------------------------------- */
 

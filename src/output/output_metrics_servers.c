@@ -6,7 +6,7 @@
 
 #include "health/health.h"
 #include "model/certificate.h"
-#include "verdict/lag.h"
+#include "replication/lag.h"
 
 static const struct info_metric {
 	const char *name, *type, *help;

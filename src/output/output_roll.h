@@ -2,7 +2,7 @@
 #ifndef OUTPUT_OUTPUT_ROLL_H
 #define OUTPUT_OUTPUT_ROLL_H
 
-#include "roll/roll.h"
+#include "maintenance/roll.h"
 
 /* restart_command is the deployment's setting, or NULL. */
 void output_roll_text(const struct roll_plan *p, const char *restart_command, int64_t wall_ms,

@@ -3,18 +3,18 @@
 #include <string.h>
 
 #include "base/clock.h"
-#include "episodes/agreement_cluster.h"
-#include "episodes/kept_writes.h"
-#include "episodes/probe.h"
-#include "forecast/forecast.h"
-#include "forecast/successor.h"
+#include "cluster/agreement_cluster.h"
+#include "lost_writes/kept_writes.h"
+#include "probe/probe.h"
+#include "failover/forecast.h"
+#include "failover/successor.h"
 #include "health/health.h"
 #include "health/problem_words.h"
-#include "health/readiness.h"
+#include "failover/readiness.h"
 #include "output/output_values.h"
-#include "verdict/agreement_verdict.h"
-#include "verdict/loss.h"
-#include "verdict/sentinels.h"
+#include "sentinel/agreement_verdict.h"
+#include "replication/loss.h"
+#include "sentinel/sentinels.h"
 
 static json_t *reason_ids(unsigned passed_over)
 {

@@ -2,7 +2,7 @@
 #ifndef OUTPUT_REPORT_PRIVATE_H
 #define OUTPUT_REPORT_PRIVATE_H
 
-#include "episodes/failovers.h"
+#include "failover/failovers.h"
 #include "health/health.h"
 #include "output/report.h"
 

@@ -5,11 +5,11 @@
 #include <string.h>
 
 #include "base/units.h"
-#include "episodes/probe.h"
+#include "probe/probe.h"
 #include "health/health.h"
-#include "model/slots.h"
+#include "cluster/slots.h"
 #include "output/report_private.h"
-#include "verdict/lag.h"
+#include "replication/lag.h"
 
 #define DEPTH_MAX  16
 #define RANGES_MAX 64

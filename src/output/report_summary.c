@@ -1,10 +1,10 @@
 /* What a report begins with: four numbers, and a paragraph for the ticket. */
 #include "base/clock.h"
 #include "base/units.h"
-#include "episodes/kept_writes.h"
-#include "headline/headline.h"
+#include "health/outages.h"
+#include "lost_writes/kept_writes.h"
 #include "output/report_private.h"
-#include "verdict/outages.h"
+#include "status_line/headline.h"
 
 #define OUTAGES_LISTED 50
 

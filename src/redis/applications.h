@@ -4,7 +4,7 @@
 #define REDIS_APPLICATIONS_H
 
 #include "base/buf.h"
-#include "model/clients.h"
+#include "clients/clients.h"
 
 /* Appends "total=24", then for each application a line "kind=1 name=report ..." and some lines
  * "id=7 port=..." for its connections. `census` must come from census_parse_all. */

@@ -5,7 +5,7 @@
 #ifndef REDIS_BUS_SECRET_H
 #define REDIS_BUS_SECRET_H
 
-#include "facts/observation.h"
+#include "model/observation.h"
 #include "redis/reply.h"
 
 /* Replaces such a host. */

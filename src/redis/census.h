@@ -2,7 +2,7 @@
 #ifndef REDIS_CENSUS_H
 #define REDIS_CENSUS_H
 
-#include "model/census.h"
+#include "clients/census.h"
 
 /* Returns false if the text is not a client list. Free with census_done in either case. */
 bool census_parse(struct client_census *out, const char *text, size_t len);

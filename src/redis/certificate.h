@@ -3,7 +3,7 @@
 #ifndef REDIS_CERTIFICATE_H
 #define REDIS_CERTIFICATE_H
 
-#include "facts/facts.h"
+#include "model/facts.h"
 #include "redis/reply.h"
 
 #define CERTIFICATE_NUMBERS 7

@@ -2,7 +2,7 @@
 #ifndef REDIS_CLUSTER_H
 #define REDIS_CLUSTER_H
 
-#include "facts/facts.h"
+#include "model/facts.h"
 
 struct cluster_scratch { /* storage of the lines; zero to begin with */
 	struct cluster_node_line *lines;

@@ -8,7 +8,7 @@
 #include "base/buf.h"
 #include "base/mem.h"
 #include "base/number.h"
-#include "model/node_settings.h"
+#include "maintenance/node_settings.h"
 #include "model/server_config.h"
 
 #define COMMAND_WORDS_MAX 4

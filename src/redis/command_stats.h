@@ -2,7 +2,7 @@
 #ifndef REDIS_COMMAND_STATS_H
 #define REDIS_COMMAND_STATS_H
 
-#include "facts/facts.h"
+#include "model/facts.h"
 
 /* Keeps the commands that have used the most time. Skips invalid lines. */
 void command_stats_parse(struct commands_facts *out, const char *text, size_t len);

@@ -5,7 +5,7 @@
 #define REDIS_CULPRITS_H
 
 #include "base/buf.h"
-#include "facts/facts.h"
+#include "model/facts.h"
 #include "redis/reply.h"
 
 /* Both append at most one line for each fault: "fault=login addr=10.0.0.7:5000 name=billing

@@ -7,7 +7,7 @@
 
 #include "base/number.h"
 #include "base/text.h"
-#include "facts/facts.h"
+#include "model/facts.h"
 
 /* Names differ in length, their ends and the middle: reading all of a name would cost more than
  * the rare memcmp too many. */

@@ -2,7 +2,7 @@
 #ifndef REDIS_INFO_H
 #define REDIS_INFO_H
 
-#include "facts/facts.h"
+#include "model/facts.h"
 
 /* Resets out (keeping its replicas array's memory) and fills it from len bytes of INFO. Lines that
  * are not known or do not parse are passed over: the fact stays unknown. False when the text has

@@ -6,7 +6,7 @@
 
 #include "base/number.h"
 #include "base/text.h"
-#include "facts/observation.h"
+#include "model/observation.h"
 #include "redis/field.h"
 
 enum { SPECIAL_RANGES };

@@ -2,7 +2,7 @@
 #ifndef REDIS_MIGRATIONS_H
 #define REDIS_MIGRATIONS_H
 
-#include "facts/facts.h"
+#include "model/facts.h"
 #include "redis/reply.h"
 
 /* Returns false if the reply is not a list with one map for each migration. */

@@ -3,7 +3,7 @@
 #ifndef REDIS_PARSE_H
 #define REDIS_PARSE_H
 
-#include "facts/observation.h"
+#include "model/observation.h"
 #include "redis/reply.h"
 
 struct parser; /* scratch storage, reused so that a poll allocates nothing */

@@ -2,7 +2,7 @@
 #ifndef REDIS_SENTINEL_H
 #define REDIS_SENTINEL_H
 
-#include "facts/facts.h"
+#include "model/facts.h"
 #include "redis/reply.h"
 
 /* One map of SENTINEL MASTERS, REPLICAS or SENTINELS. What is missing in it stays unknown, the address

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "base/number.h"
-#include "facts/facts.h"
+#include "model/facts.h"
 
 /* A word of a value that has several. */
 struct token {

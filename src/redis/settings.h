@@ -6,7 +6,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "model/node_settings.h"
+#include "maintenance/node_settings.h"
 #include "model/server_config.h"
 #include "redis/reply.h"
 

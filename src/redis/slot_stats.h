@@ -2,7 +2,7 @@
 #ifndef REDIS_SLOT_STATS_H
 #define REDIS_SLOT_STATS_H
 
-#include "facts/facts.h"
+#include "model/facts.h"
 #include "redis/reply.h"
 
 /* Returns false if the reply is not such a list. */

@@ -3,8 +3,8 @@
 
 #include <string.h>
 
+#include "alert/ack.h"
 #include "base/number.h"
-#include "headline/ack.h"
 #include "ui/ui_private.h"
 
 #define STANDARD_S 3600

@@ -6,7 +6,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "headline/ack.h"
+#include "alert/ack.h"
 #include "health/problem_words.h"
 
 /* A deployment is pieced together from the answers of many: until then anything may look wrong. */

@@ -10,8 +10,8 @@
 #include "ui/ui_theme.h"
 #include "base/clock.h"
 #include "base/text.h"
-#include "record/recorder.h"
-#include "record/keyframe.h"
+#include "recording/recorder.h"
+#include "recording/keyframe.h"
 #include "views/roll.h"
 
 #define FRAME_MS         33   /* at most 30 frames a second */

@@ -4,11 +4,11 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "episodes/second_master.h"
-#include "forecast/by_hand.h"
-#include "headline/headline.h"
+#include "failover/by_hand.h"
+#include "health/hearsay.h"
+#include "replication/second_master.h"
+#include "status_line/headline.h"
 #include "ui/ui_private.h"
-#include "verdict/hearsay.h"
 
 #define READING_MS 5000
 

@@ -1,15 +1,15 @@
-/* The sheet of a host that is emptied. What happens is src/app/drain.c's, and what the sheet says drain_sheet.c's;
+/* The sheet of a host that is emptied. What happens is src/maintenance/drain.c's, and what the sheet says drain_sheet.c's;
  * leaving it does not end the drain. */
 #include "config.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#include "app/drain.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "base/units.h"
+#include "maintenance/drain.h"
 #include "ui/ui_private.h"
 
 /* --- opening and leaving ---------------------------------------------------------------------- */

@@ -1,16 +1,16 @@
-/* Opens, draws and leaves the sheet of kept writes, and takes its keys. src/app/give_back.c does what it offers, and
+/* Opens, draws and leaves the sheet of kept writes, and takes its keys. src/lost_writes/give_back.c does what it offers, and
  * give_back_sheet.c writes its lines. Leaving the sheet does not stop a run. */
 #include "config.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#include "app/give_back.h"
-#include "app/keeper.h"
-#include "app/kept_list.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "lost_writes/give_back.h"
+#include "lost_writes/keeper.h"
+#include "lost_writes/kept_list.h"
 #include "ui/ui_private.h"
 
 /* --- opening and leaving ------------------------------------------------------------------------- */

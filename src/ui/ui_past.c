@@ -6,13 +6,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "app/archive.h"
-#include "app/replay.h"
 #include "base/background_job.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "last_session/adopted.h"
+#include "history/adopted.h"
+#include "history/archive.h"
+#include "recording/replay.h"
 #include "ui/ui_private.h"
 
 #define GROWN_S       10 /* what a file that is written to has more by now than when it was opened */

@@ -4,10 +4,10 @@
 
 #include <string.h>
 
-#include "app/replay.h"
-#include "app/roll_keeper.h"
 #include "base/text.h"
-#include "roll/roll.h"
+#include "maintenance/roll.h"
+#include "maintenance/roll_keeper.h"
+#include "recording/replay.h"
 #include "ui/ui_private.h"
 #include "views/roll.h"
 

@@ -2,9 +2,9 @@
 #ifndef TESTS_FUZZ_FACTS_H
 #define TESTS_FUZZ_FACTS_H
 
-#include "facts/load_facts.h"
-#include "facts/facts.h"
-#include "facts/observation.h"
+#include "load/load_facts.h"
+#include "model/facts.h"
+#include "model/observation.h"
 
 void fuzz_check_info(const struct info_facts *f);
 void fuzz_check_instance(const struct sentinel_instance *f);

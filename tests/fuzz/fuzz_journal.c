@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "action/recovery.h"
-#include "app/journal_file.h"
+#include "switchover/journal_file.h"
+#include "switchover/recovery.h"
 #include "fuzz.h"
 
 static void check_journal(const struct journal *j)

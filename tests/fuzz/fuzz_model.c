@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "fuzz_model.h"
-#include "record/keyframe.h"
+#include "recording/keyframe.h"
 
 #define STEPS_MAX 400
 

@@ -6,13 +6,13 @@
 
 #include "fuzz_facts.h"
 #include "fuzz_model.h"
-#include "episodes/failovers.h"
-#include "headline/event_words.h"
+#include "failover/failovers.h"
+#include "events/event_words.h"
 #include "health/health.h"
-#include "model/slots.h"
+#include "cluster/slots.h"
 #include "output/output.h"
 #include "output/report.h"
-#include "verdict/lag.h"
+#include "replication/lag.h"
 
 /* --- what must hold ---------------------------------------------------------------------------- */
 

@@ -7,7 +7,7 @@
 #include "base/mem.h"
 #include "fuzz.h"
 #include "fuzz_facts.h"
-#include "model/node_settings.h"
+#include "maintenance/node_settings.h"
 #include "model/version.h"
 #include "redis/applications.h"
 #include "redis/bus_secret.h"

@@ -10,10 +10,10 @@
 
 #include "fuzz.h"
 #include "fuzz_facts.h"
-#include "record/keyframe.h"
-#include "record/player.h"
-#include "record/recording.h"
-#include "record/recording_delta.h"
+#include "recording/keyframe.h"
+#include "recording/player.h"
+#include "recording/recording.h"
+#include "recording/recording_delta.h"
 
 struct play {
 	struct model *m;

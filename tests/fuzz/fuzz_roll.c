@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "fuzz.h"
-#include "roll/roll_others.h"
+#include "maintenance/roll_others.h"
 
 static void check_marks(const struct roll_goal *g)
 {

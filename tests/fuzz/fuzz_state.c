@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "fuzz.h"
-#include "headline/event_words.h"
-#include "record/keyframe.h"
-#include "record/keyframe_private.h"
+#include "events/event_words.h"
+#include "recording/keyframe.h"
+#include "recording/keyframe_private.h"
 
 #define BASE_MS   1000000
 #define STEPS_MAX 64 /* bytes */

@@ -5,9 +5,9 @@
 
 #include "fuzz.h"
 #include "fuzz_facts.h"
-#include "forecast/forecast.h"
-#include "health/readiness.h"
-#include "verdict/agreement_verdict.h"
+#include "failover/forecast.h"
+#include "failover/readiness.h"
+#include "sentinel/agreement_verdict.h"
 
 #define GHOSTS_MAX 5
 

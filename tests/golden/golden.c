@@ -16,8 +16,8 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "app/network.h"
-#include "app/replay.h"
+#include "net/network.h"
+#include "recording/replay.h"
 #include "cases.h"
 #include "frame.h"
 #include "tui/screen_private.h"

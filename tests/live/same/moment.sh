@@ -49,10 +49,10 @@ same_moment() {
 # outputs_agree STATE RECORDING: no output contradicts another one, at any moment of it.
 outputs_agree() {
 	local judge
-	judge=$(dirname "$REDOUBT")/tests/unit/test_outputs_agree
+	judge=$(dirname "$REDOUBT")/tests/unit/output/test_outputs_agree
 	if [ -x "$judge" ]; then
 		check "$1: no output contradicts another one" "$judge" "$2"
 	else
-		skip "$1: whether outputs contradict each other: make tests/unit/test_outputs_agree builds what tells"
+		skip "$1: whether outputs contradict each other: make tests/unit/output/test_outputs_agree builds what tells"
 	fi
 }

@@ -1,9 +1,0 @@
-/* --serve: monitors without a terminal, and serves the results to other programs. */
-#ifndef APP_SERVE_H
-#define APP_SERVE_H
-
-struct app;
-
-int run_serve(struct app *app); /* returns the exit status */
-
-#endif

@@ -1,0 +1,25 @@
+# Memory, text, numbers, addresses, clocks, files, threads, and differences between systems.
+
+libbase_a_SOURCES += \
+	src/base/address_pattern.c src/base/address_pattern.h \
+	src/base/background_job.c src/base/background_job.h \
+	src/base/buf.c src/base/buf.h \
+	src/base/channel.c src/base/channel.h \
+	src/base/clock.c src/base/clock.h \
+	src/base/endpoint.c src/base/endpoint.h \
+	src/base/file.c src/base/file.h \
+	src/base/file_replace.c src/base/file_replace.h \
+	src/base/locale.c src/base/locale.h \
+	src/base/mem.c src/base/mem.h \
+	src/base/number.c src/base/number.h \
+	src/base/pool.c src/base/pool.h \
+	src/base/port.c src/base/port.h \
+	src/base/process.c src/base/process.h \
+	src/base/state_folder.c src/base/state_folder.h \
+	src/base/text.c src/base/text.h \
+	src/base/textfile.c src/base/textfile.h \
+	src/base/thread.c src/base/thread.h \
+	src/base/units.c src/base/units.h \
+	src/base/user_group.c src/base/user_group.h \
+	src/base/words.c src/base/words.h \
+	src/base/writer.c src/base/writer.h

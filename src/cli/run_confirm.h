@@ -1,0 +1,23 @@
+/* Prints an action's confirmation dialog on a plain terminal, and reads the name that confirms
+ * it. */
+#ifndef CLI_RUN_CONFIRM_H
+#define CLI_RUN_CONFIRM_H
+
+#include "action/sheet.h"
+#include "app/app.h"
+
+enum confirm {
+	CONFIRM_YES,
+	CONFIRM_OTHER,   /* a wrong name, or an empty line */
+	CONFIRM_LATE,    /* no input for five minutes */
+	CONFIRM_BLOCKED, /* the action is no longer possible; the dialog has the reason */
+	CONFIRM_STOPPED, /* by a signal */
+};
+
+/* True if standard input and standard error are terminals. */
+bool run_can_ask(void);
+/* Prompts on standard error, because standard output may be a file. The event loop keeps running
+ * meanwhile, and may block the dialog. */
+enum confirm run_ask(struct app *app, const struct sheet *sheet);
+
+#endif

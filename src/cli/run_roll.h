@@ -1,0 +1,11 @@
+/* --roll: prints the plan of a rolling restart. It stores nothing, and sends nothing that changes
+ * a server. */
+#ifndef CLI_RUN_ROLL_H
+#define CLI_RUN_ROLL_H
+
+struct app;
+
+/* Returns the exit status. */
+int run_roll(struct app *app);
+
+#endif

@@ -1,0 +1,176 @@
+/* --switchover: one master is moved to a replica. */
+#include "config.h"
+
+#include "cli/run_moves.h"
+
+#include "base/clock.h"
+#include "base/text.h"
+#include "cli/run.h"
+#include "cli/run_find.h"
+#include "failover/takeover.h"
+
+#define REPLICAS_DEADLINES 3
+
+/* Whether a plain set's master is dead: its replicas say that in their next answers. */
+static void wait_for_replicas(struct run *r, const struct action_context *on)
+{
+	const struct app *app = r->app;
+	const struct deployment *d = model_deployment(app->model, on->deployment_id);
+	int64_t until_ms = clock_mono_ms() + REPLICAS_DEADLINES * app->options->timeout_ms;
+	bool first = true;
+
+	while (d && d->kind == KIND_REPLICATION && !app->quitting && clock_mono_ms() < until_ms) {
+		const struct group *g = model_group(app->model, on->group_id);
+		struct takeover of = {.unsure = false};
+
+		if (g)
+			takeover_of(app->model, g, on->node_id, clock_mono_ms(), &of);
+		if (!of.unsure)
+			return;
+		if (first)
+			watch_poll_now(app->watch);
+		first = false;
+		ev_run(app->loop, EVRUN_ONCE);
+	}
+}
+
+/* The answers to what the sheet asks the servers: whether our user may. Each has its deadline. */
+static void wait_for_permission(struct run *r, const struct action *a)
+{
+	while (!r->app->quitting && a->may.state == MAY_ASKED)
+		ev_run(r->app->loop, EVRUN_ONCE);
+}
+
+/* Who is asked by name is the one that is promoted, or nobody is. */
+static bool takes_that_replica(const struct run *r, const struct action *a)
+{
+	return a->on.node_id == 0 ||
+	       a->candidate_id == model_node_resolve(r->app->model, a->on.node_id);
+}
+
+/* Nobody reads the sheet, and it has not the form that loses nothing. A plain set has two of those. */
+static bool needs_consent(const struct run *r, const struct action *a)
+{
+	return (a->loses_writes || (a->instead[0] && !a->in_plain_set)) && r->app->options->yes &&
+	       !r->app->options->may_lose_writes;
+}
+
+/* 0: it can be sent. */
+static int prepare(struct run *r, const struct action *a)
+{
+	char text[sizeof(a->sheet.command) + sizeof(a->instead) + 100];
+
+	wait_for_permission(r, a);
+	if (r->app->quitting)
+		return run_stopped(r);
+	if (a->worse[0] && !a->anyway)
+		return run_end(r, EXIT_WORSE, 0, a->worse);
+	if (a->sheet.state != SHEET_CONFIRM)
+		return run_end(r, EXIT_REFUSED, 0, a->sheet.outcome);
+	if (!takes_that_replica(r, a)) {
+		text_format(text, sizeof(text),
+			    "the replica cannot be chosen here: %s%sleave --to out", a->instead,
+			    a->instead[0] ? "; " : "");
+		return run_end(r, EXIT_REFUSED, 0, text);
+	}
+	if (needs_consent(r, a)) {
+		text_format(text, sizeof(text), "%s%s can lose writes, and needs --may-lose-writes",
+			    a->loses_writes ? a->sheet.command : a->instead,
+			    a->loses_writes ? "" : "; the other mode");
+		return run_end(r, EXIT_REFUSED, 0, text);
+	}
+	if (r->app->options->yes)
+		run_warn(r, &a->sheet);
+	return run_confirmed(r, &a->sheet);
+}
+
+/* A planned move is followed by a restart. */
+static void write_role(struct run *r, const struct action_context *on)
+{
+	struct action *a = app_action_open(r->app, &action_rewrite, on);
+	char text[sizeof(a->sheet.outcome) + sizeof(a->subject) + 60];
+
+	if (!a)
+		return;
+	app_action_send(r->app, a);
+	while (a->stage == ACTION_SENT && r->signals < 2)
+		ev_run(r->app->loop, EVRUN_ONCE);
+	if (a->stage != ACTION_VERIFIED) {
+		text_format(text, sizeof(text),
+			    "%s has its old role again after a restart: CONFIG REWRITE: %s",
+			    a->subject, a->sheet.outcome);
+		run_say(r, RUN_WARNING, on->node_id, text);
+	}
+	app_action_close(r->app, a);
+}
+
+static void write_roles(struct run *r, const struct action *moved)
+{
+	const struct model *m = r->app->model;
+	const struct endpoint *unwritten = moved->unwritten ? &moved->old_master.addr : NULL;
+	const struct group *g;
+
+	for (size_t i = 0; r->signals < 2; i++) {
+		const struct node *n;
+
+		g = model_group(m, moved->on.group_id);
+		if (!g || i >= g->member_count)
+			return;
+		n = model_node(m, g->member_ids[i]);
+		if (n && rewrite_is_due(m, n, unwritten))
+			write_role(r, &(struct action_context){.deployment_id = n->deployment_id,
+							       .group_id = g->id,
+							       .node_id = n->id});
+	}
+}
+
+static int send_and_follow(struct run *r, struct action *a)
+{
+	char text[sizeof(a->sheet.outcome) + 40];
+
+	run_take_signals(r);
+	app_action_send(r->app, a);
+	if (a->stage == ACTION_NONE)
+		return run_end(r, EXIT_REFUSED, 0, a->sheet.outcome);
+	while (!action_is_over(a) && run_goes_on(r, a))
+		ev_run(r->app->loop, EVRUN_ONCE);
+	run_follow(r, a);
+	if (action_is_over(a) && a->new_master_id != 0)
+		write_roles(r, a);
+	if (action_is_over(a))
+		return run_end(r, run_status(r), a->new_master_id, a->outcome);
+	text_format(text, sizeof(text), "it continues without redoubt: %s", a->sheet.outcome);
+	return run_end(r, 128 + r->app->signal_number, a->new_master_id, text);
+}
+
+static int move(struct run *r)
+{
+	const struct options *o = r->app->options;
+	struct run_found found;
+	struct buf words = BUF_INIT;
+	struct action *a;
+	int status = 0;
+	bool ok = run_find(r->app->model, o->switchover, o->to, &found, &words);
+
+	r->deployment_id = found.on.deployment_id;
+	if (!ok || found.already)
+		status = run_end(r, ok ? 0 : EXIT_REFUSED, 0, buf_str(&words));
+	buf_free(&words);
+	if (!ok || found.already)
+		return status;
+	wait_for_replicas(r, &found.on);
+	a = app_action_open(r->app, &action_failover, &found.on);
+	if (!a)
+		return run_end(r, EXIT_REFUSED, 0, r->app->notice);
+	if (o->anyway && a->worse[0]) {
+		action_insist(a, r->app->model, clock_mono_ms());
+		app_action_ask(r->app, a);
+	}
+	status = prepare(r, a);
+	return status != 0 ? status : send_and_follow(r, a);
+}
+
+int run_switchover(struct app *app)
+{
+	return run_planned(app, app->options->switchover, move);
+}

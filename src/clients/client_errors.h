@@ -1,0 +1,65 @@
+/*
+ * Tracks errors that a server returns to some clients while it serves redoubt and the other clients
+ * normally. INFO counts the errors from Redis 6.2 on; CLIENT LIST and ACL LOG identify the client
+ * (the culprit).
+ */
+#ifndef CLIENTS_CLIENT_ERRORS_H
+#define CLIENTS_CLIENT_ERRORS_H
+
+#include "model/model.h"
+
+/*
+ * True if the server's error counters are already high, so that a second INFO is needed to see
+ * whether they still grow.
+ */
+bool client_errors_want_second_look(const struct node *n);
+/* True while the counter for this fault grows, whether or not that counts as a problem. */
+bool client_errors_go_on(const struct node *n, enum client_fault fault);
+/* Returns the current run of errors for this fault if it is reported as a problem; else NULL. */
+const struct error_run *client_errors_of(const struct node *n, enum client_fault fault);
+/*
+ * True if these errors are a problem, but are not reported until the server has been asked for the
+ * affected client.
+ */
+bool client_errors_await_culprit(const struct model *m, const struct node *n,
+				 enum client_fault fault);
+/*
+ * True while NOPERM errors are attributed to an optional command (CLIENT SETNAME or SETINFO). The
+ * next denied command may be an essential one.
+ */
+bool client_errors_seem_harmless(const struct node *n);
+/* True for a replica that accepts writes from clients. */
+bool node_is_writable_replica(const struct node *n);
+/*
+ * True if CLIENT LIST showed a client that writes to a writable replica. Commands that usually
+ * store temporary results, such as SINTERSTORE, do not count.
+ */
+bool client_writes_to_writable(const struct node *n);
+/* True if the server has so many clients that CLIENT LIST would stall it. */
+bool client_list_is_long(const struct node *n);
+/*
+ * Returns the client that has this fault, or NULL if the server has not been asked. The address is
+ * empty if the server's reply named no client.
+ */
+const struct culprit *culprit_of(const struct node *n, enum client_fault fault);
+/* Writes "billing at 10.0.0.7", or "a client at 10.0.0.7". */
+void culprit_words(const struct culprit *c, char *out, size_t size);
+
+/* Counts the connections that maxclients limits (networking.c:acceptCommonHandler); connected_clients must be known. */
+int64_t clients_held(const struct info_facts *f);
+/* True if the server is so close to maxclients that the limit explains rejected connections. */
+bool clients_nearly_fill(const struct info_facts *f);
+/*
+ * True if protected mode explains rejected connections: a server without a password then rejects
+ * all remote clients.
+ */
+bool clients_meet_protected_mode(const struct node *n);
+
+/* Called by model_apply with a new INFO reply f, before f replaces n->info. */
+void client_errors_note(struct model *m, struct node *n, const struct info_facts *f);
+/* Logs events; call after n->info is updated. */
+void client_errors_say(struct model *m, struct node *n);
+/* Applies a CLIENT LIST or ACL LOG reply, or an error reply to either. */
+void apply_culprits(struct model *m, const struct observation *obs, struct node *n);
+
+#endif

@@ -1,0 +1,46 @@
+/*
+ * Tracks atomic slot migrations (Valkey 9, Redis 8.4). A master sends whole slot ranges to another
+ * master, which takes ownership of all of them at the end. Until then no slot is open, and CLUSTER
+ * NODES shows nothing.
+ */
+#ifndef CLUSTER_MIGRATIONS_H
+#define CLUSTER_MIGRATIONS_H
+
+#include "cluster/slot_text.h"
+#include "model/model.h"
+
+/*
+ * True for Redis, where the target starts a migration, retries it after a failure, and knows the
+ * outcome. In Valkey the source does.
+ */
+bool migrations_are_imports(const struct node *n);
+/* Returns a number that changes with each migration, however short: the bytes that Valkey has sent, or the epoch of a Redis
+ * master, which it raises when it gets slots. */
+int64_t migrations_mark(const struct node *n);
+/*
+ * True if n should be asked for its migrations: one is running or new, or its outcome is still
+ * unknown. asked_mark is migrations_mark at the last request.
+ */
+bool migrations_wait_for(const struct model *m, const struct node *n, int64_t asked_mark);
+
+#define MIGRATION_TEXT_BYTES 200
+/*
+ * Writes "1000 slots, 0-999". Several ranges are shortened to "1500 slots, first 0", to leave room
+ * for the progress.
+ */
+char *migration_slots_text(const struct slot_migration *g, char out[static SLOTS_TEXT_BYTES]);
+/* "snapshotting for 15 s, 40 %, about 22 s left" */
+char *migration_progress_text(const struct model *m, const struct slot_migration *g, int64_t now_ms,
+			      char out[static MIGRATION_TEXT_BYTES]);
+/* Returns the progress from 0 to 1; negative if unknown. */
+double migration_done(const struct model *m, const struct slot_migration *g);
+/* Returns the estimated remaining time, or FACT_UNKNOWN. */
+int64_t migration_left_ms(const struct model *m, const struct slot_migration *g, int64_t now_ms);
+/*
+ * Describes what a failover of this master would do to a running migration. Returns false if the
+ * master takes part in none.
+ */
+bool migrations_in_failover(const struct model *m, const struct node *master, char *out,
+			    size_t size);
+
+#endif

@@ -1,0 +1,13 @@
+# Options, the configuration file, and targets.
+
+libconfig_a_SOURCES += \
+	src/config/configfile.c src/config/configfile.h \
+	src/config/configvalue.c src/config/configvalue.h \
+	src/config/history_limits.c src/config/history_limits.h \
+	src/config/options.c src/config/options.h \
+	src/config/options_file.c \
+	src/config/options_help.c \
+	src/config/options_private.h \
+	src/config/settings.c src/config/settings.h \
+	src/config/target.c src/config/target.h \
+	src/config/zones.c src/config/zones.h

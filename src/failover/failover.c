@@ -1,0 +1,161 @@
+/* failover: SENTINEL FAILOVER, CLUSTER FAILOVER or FAILOVER, by the kind of deployment.
+ *
+ * A reply of OK means only that the server took the command. The outcome is read back: from the
+ * new master's own word, and from everybody else's. */
+#include <stdio.h>
+#include <string.h>
+
+#include "switchover/cluster_move.h"
+#include "failover/failover.h"
+#include "switchover/felt.h"
+#include "switchover/switchover.h"
+#include "switchover/takeover.h"
+#include "base/units.h"
+
+bool failover_node_is_up(const struct node *n)
+{
+	return n != NULL && n->link.state == LINK_UP && n->info_at_ms != 0;
+}
+
+const char *failover_exact(int64_t value, char *out)
+{
+	if (value == FACT_UNKNOWN)
+		return "?";
+	snprintf(out, UNITS_BYTES, "%lld", (long long)value);
+	return out;
+}
+
+static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
+{
+	const struct group *g = action_group(a, m);
+	const struct deployment *d = g != NULL ? model_deployment(m, g->deployment_id) : NULL;
+	if (d == NULL)
+		return false;
+	a->old_master_id = model_node_resolve(m, g->master_id);
+	bool ready = d->kind == KIND_SENTINEL ? failover_prepare_sentinel(a, m, g) :
+		     d->kind == KIND_CLUSTER  ? failover_prepare_cluster(a, m, g, now_ms) :
+						failover_prepare_plain(a, m, g, now_ms);
+	ready = ready && failover_successor_fits(a, m, g);
+	a->sheet.form = a->form;
+	if (!group_failover_running(m, g, now_ms))
+		return ready;
+	char text[SENTENCE_BYTES];
+	group_failover_text(g, now_ms, text, sizeof(text));
+	return action_block(a, "a failover is already running%s%s", text[0] != '\0' ? ": " : "", text);
+}
+
+static bool next(struct action *a, const struct model *m, int64_t now_ms, struct action_command *out)
+{
+	return a->wrapped	 ? cluster_move_next(a, m, now_ms, out) :
+	       a->in_plain_set ? takeover_next(a, m, now_ms, out) :
+				 switchover_next(a, m, now_ms, out);
+}
+
+static void replied(struct action *a, const struct model *m, size_t index, enum answer answer, const char *text,
+		    int64_t now_ms)
+{
+	if (a->wrapped)
+		cluster_move_replied(a, index, answer, text, now_ms);
+	else if (a->in_plain_set)
+		takeover_replied(a, m, index, answer, text, now_ms);
+	else
+		switchover_replied(a, m, index, answer, text, now_ms);
+}
+
+static bool stop(struct action *a, int64_t now_ms)
+{
+	return a->wrapped      ? cluster_move_stop(a, now_ms) :
+	       a->in_plain_set ? takeover_stop(a, now_ms) :
+				 switchover_stop(a, now_ms);
+}
+
+static bool heard(struct action *a, enum answer answer, const char *text, int64_t now_ms)
+{
+	return switchover_fence_heard(a, answer, text) || cluster_move_heard(a, answer, text) ||
+	       failover_election_heard(a, answer, text, now_ms);
+}
+
+/* Its plan is one: under Sentinels, in the safe form. */
+static bool is_switchover(const struct action *a)
+{
+	return a->by_commands && !a->in_plain_set && !a->wrapped;
+}
+
+/* A graceful switchover has a journal. A failover that may lose writes changes no setting, and promises nothing. */
+static bool journal(struct action *a, const struct model *m, int64_t now_ms, struct journal *out)
+{
+	const struct group *g = model_group(m, a->on.group_id);
+	const struct node *old = model_node(m, a->old_master_id);
+	bool is_graceful = a->in_plain_set ? takeover_is_graceful(a) :
+			   a->variant > 0  ? failover_cluster_form(a) == CLUSTER_SAFE :
+					     is_switchover(a);
+	if (g == NULL || old == NULL || !is_graceful)
+		return false;
+	journal_begin(out, m, g, old, model_node(m, a->candidate_id));
+	if (is_switchover(a))
+		switchover_journal(a, m, g, now_ms, out);
+	return true;
+}
+
+static void progress(const struct action *a, struct journal *j)
+{
+	if (a->in_plain_set)
+		takeover_progress(a, j);
+	else if (is_switchover(a))
+		switchover_progress(a, j);
+	else
+		j->progress.roles |= a->by_commands ? cluster_move_has_asked(a) : !a->suspended;
+}
+
+static enum order_wish order(const struct action *a, uint32_t *node_id)
+{
+	return is_switchover(a) ? switchover_order(a, node_id) : ORDER_UNWANTED;
+}
+
+static uint32_t clients_of(struct action *a, const struct model *m, int64_t now_ms)
+{
+	const struct group *g = model_group(m, a->on.group_id);
+	uint32_t id = is_switchover(a) && g != NULL ? switchover_clients_of(a, m, g) : 0;
+	return id != 0 ? id : felt_wants(a, now_ms);
+}
+
+static void clients_are(struct action *a, uint32_t node_id, const struct client_census *c, int64_t now_ms)
+{
+	if (!is_switchover(a) || !switchover_clients_are(a, node_id, c))
+		felt_see(a, node_id, c, now_ms);
+}
+
+static int64_t waited_ms(const struct action *a)
+{
+	int64_t ms, paused_ms = failover_coordinated_paused_ms(a);
+	if (a->in_plain_set)
+		return takeover_waited_ms(a);
+	if (is_switchover(a))
+		return switchover_waited_ms(a);
+	felt_waited(a, &ms);
+	return ms == FACT_UNKNOWN && paused_ms > 0 ? paused_ms : ms;
+}
+
+const struct action_kind action_failover = {
+	.name = "failover",
+	.label = "Failover",
+	.help = "promote a replica in place of the master",
+	.needs_confirm = true,
+	.changes = true,
+	.live = true,
+	.prepare = prepare,
+	.ask = failover_ask,
+	.heard = heard,
+	.brief = failover_brief,
+	.follow = failover_follow,
+	.next = next,
+	.command_replied = replied,
+	.listed = cluster_move_listed,
+	.stop = stop,
+	.journal = journal,
+	.progress = progress,
+	.order = order,
+	.clients_of = clients_of,
+	.clients_are = clients_are,
+	.waited_ms = waited_ms,
+};

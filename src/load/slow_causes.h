@@ -1,0 +1,69 @@
+/*
+ * Summarizes where a master's time goes, for the screen and the outputs: the causes of slowness,
+ * the causes that are ruled out, and the commands.
+ */
+#ifndef LOAD_SLOW_CAUSES_H
+#define LOAD_SLOW_CAUSES_H
+
+#include "load/slow.h"
+
+#define SLOW_CAUSES_MAX 12
+
+struct slow_causes {
+	/*
+	 * The main cause first, then by `share` (0 if unknown). A cause's row says whether it
+	 * persists after a failover.
+	 */
+	struct problem items[SLOW_CAUSES_MAX];
+	size_t count;
+	bool is_slow; /* false: the causes are only warnings or informational */
+	int64_t mean_wait_ms, longest_stop_ms; /* FACT_UNKNOWN unless is_slow */
+};
+void slow_causes_of(const struct model *m, const struct node *n, int64_t now_ms,
+		    struct slow_causes *out);
+/* Returns the group's master and fills in at least one cause if it is slow; else returns NULL. */
+const struct node *slow_master_of(const struct model *m, const struct group *g, int64_t now_ms,
+				  struct slow_causes *out);
+/* True if the cause would persist on a new master. */
+bool slow_follows(enum problem_kind kind);
+/* Writes a cause in a few words, to follow "because of": "KEYS by report", "its disk". */
+void slow_cause_name(const struct speech *s, const struct problem *p, char *out, size_t size);
+/*
+ * Writes a cause with its figures: "KEYS by report (10.0.0.7:36866): 62 % of the time, up to 1.4 s
+ * a call".
+ */
+void slow_cause_words(const struct speech *s, const struct problem *p, char *out, size_t size);
+/*
+ * Lists the causes that measurements have ruled out: "network (<1 ms), saving, disk". Writes "" if
+ * nothing was measured.
+ */
+void slow_not_causes(const struct node *n, const struct slow_causes *causes, bool briefly,
+		     char *out, size_t size);
+
+/*
+ * The main thread's times as fractions of 1, in the spans that make the master slow or else in the
+ * last span. Negative: unknown.
+ */
+struct slow_times {
+	double busy, in_commands, on_cpu;
+};
+struct slow_times slow_times_of(const struct node *n);
+/* Returns the current minimum round-trip time to n. n->load must be set. */
+int64_t slow_network_ms(const struct node *n);
+
+struct command_row {
+	char name[COMMAND_NAME_BYTES];
+	double share; /* fraction of the time, 0 to 1 */
+	double per_second, each_ms;
+	int64_t longest_us;           /* from the slow log; 0: no entry in this period */
+	char client[SLOW_ADDR_BYTES]; /* "report", "2 clients", or "" */
+	bool is_cause;
+};
+struct command_table {
+	struct command_row rows[COMMAND_STATS_MAX]; /* sorted by share */
+	size_t count;
+	int64_t ms; /* length of the measured period; 0: none yet */
+};
+void slow_commands_of(const struct node *n, int64_t now_ms, struct command_table *out);
+
+#endif

@@ -1,0 +1,10 @@
+/* Reads the expiry of hash fields from the payload of a RESTORE, which is a value in RDB format. */
+#ifndef LOST_WRITES_DUMP_PAYLOAD_H
+#define LOST_WRITES_DUMP_PAYLOAD_H
+
+#include "lost_writes/kept.h"
+
+/* Returns when the first field expires: INT64_MAX if none does, 0 if that cannot be determined. */
+int64_t dump_first_field_expiry(const struct kept_word *payload);
+
+#endif

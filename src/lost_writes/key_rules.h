@@ -1,0 +1,30 @@
+/* Finds the key arguments of a command, using the server's reply to COMMAND. */
+#ifndef LOST_WRITES_KEY_RULES_H
+#define LOST_WRITES_KEY_RULES_H
+
+#include "lost_writes/kept.h"
+#include "redis/reply.h"
+
+struct key_rules;
+
+/* Parses the reply to COMMAND or COMMAND INFO. Returns NULL if the reply is invalid. */
+struct key_rules *key_rules_new(const struct reply *command);
+void key_rules_free(struct key_rules *r); /* accepts NULL */
+
+enum keys_known {
+	KEYS_KNOWN,   /* the command has at least one key */
+	KEYS_NONE,    /* affects all keys or none: FLUSHALL, SWAPDB, FUNCTION */
+	KEYS_UNKNOWN, /* only the server knows the keys, or some are not named */
+};
+/* Stores up to `max` argv indexes of keys in `keys`. Sets *count to the total number of keys, which
+ * is less than argc. */
+enum keys_known key_rules_find(const struct key_rules *r, const struct kept_write *w, size_t *keys,
+			       size_t max, size_t *count);
+
+/* Each command has a number below key_rules_count, which can index a table. */
+size_t key_rules_count(const struct key_rules *r);
+/* Returns the command's number, or SIZE_MAX if COMMAND did not list it. */
+size_t key_rules_number(const struct key_rules *r, const struct kept_write *w);
+const char *key_rules_name(const struct key_rules *r, size_t number); /* "zadd", "xgroup|create" */
+
+#endif

@@ -1,0 +1,165 @@
+/* Which nodes run on a machine, by whatever names they are announced. */
+#include "maintenance/host_private.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "base/mem.h"
+#include "base/text.h"
+
+/* --- names ------------------------------------------------------------------------------------ */
+
+static bool goes_by(const struct host *h, const char *name, size_t len)
+{
+	for (size_t i = 0; i < h->name_count; i++)
+		if (strncasecmp(h->names[i], name, len) == 0 && h->names[i][len] == '\0')
+			return true;
+	return false;
+}
+
+bool host_is_called(const struct host *h, const char *name)
+{
+	return goes_by(h, name, strlen(name));
+}
+
+static void add_name(struct host *h, const char *name, size_t len)
+{
+	if (len == 0 || len >= sizeof(h->names[0]) || h->name_count == HOST_NAMES_MAX ||
+	    goes_by(h, name, len))
+		return;
+	memcpy(h->names[h->name_count], name, len);
+	h->names[h->name_count++][len] = '\0';
+}
+
+/* What the node is announced by, and what that stands for. How a target was written says nothing:
+ * one forwarding host may lead to many machines. */
+static bool each_name(const struct node *n, struct host *h,
+		      bool (*look)(struct host *, const char *, size_t))
+{
+	const char *at = endpoint_is_set(&n->dial) ? "" : n->host_addrs;
+	if (look(h, n->addr.host, strlen(n->addr.host)))
+		return true;
+	if (n->member && look(h, n->member->hostname, strlen(n->member->hostname)))
+		return true;
+	for (size_t len; *at != '\0'; at += len, at += *at == ' ') {
+		len = strcspn(at, " ");
+		if (look(h, at, len))
+			return true;
+	}
+	return false;
+}
+
+static bool is_known_name(struct host *h, const char *name, size_t len)
+{
+	return len > 0 && goes_by(h, name, len);
+}
+
+static bool learn_name(struct host *h, const char *name, size_t len)
+{
+	add_name(h, name, len);
+	return false;
+}
+
+/* --- nodes ------------------------------------------------------------------------------------ */
+
+bool host_has(const struct host *h, uint32_t node_id)
+{
+	size_t low = 0, high = h->count;
+	while (low < high) {
+		size_t middle = low + (high - low) / 2;
+		if (h->ids[middle] < node_id)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return low < h->count && h->ids[low] == node_id;
+}
+
+/* Each name that is new may lead to more nodes, and these to more names: mostly there is one. */
+static void gather(const struct model *m, struct host *h)
+{
+	size_t known = 0;
+	while (known != h->name_count) {
+		size_t cursor = 0;
+		const struct node *n;
+		known = h->name_count;
+		h->count = 0;
+		while ((n = model_next_node(m, &cursor)) != NULL) {
+			if (!each_name(n, h, is_known_name))
+				continue;
+			each_name(n, h, learn_name);
+			h->ids = mem_grow(h->ids, &h->cap, h->count + 1, sizeof(*h->ids));
+			h->ids[h->count++] = n->id;
+		}
+	}
+}
+
+void host_names_of(const struct node *n, struct host *out)
+{
+	each_name(n, out, learn_name);
+}
+
+bool host_of(const struct model *m, const struct node *n, struct host *out)
+{
+	memset(out, 0, sizeof(*out));
+	text_format(out->name, sizeof(out->name), "%s", n->addr.host);
+	each_name(n, out, learn_name);
+	gather(m, out);
+	return out->count > 0;
+}
+
+/* As it is announced, else as a target was written. */
+static const struct node *node_typed(const struct model *m, const char *typed)
+{
+	struct host wanted = {.count = 0};
+	const struct node *n, *written = NULL;
+	struct endpoint ep;
+	size_t cursor = 0;
+	add_name(&wanted, typed, strlen(typed));
+	if (endpoint_parse(&ep, typed, 1))
+		add_name(&wanted, ep.host, strlen(ep.host));
+	while ((n = model_next_node(m, &cursor)) != NULL) {
+		if (each_name(n, &wanted, is_known_name))
+			return n;
+		if (is_known_name(&wanted, n->dial.host, strlen(n->dial.host)))
+			written = n;
+	}
+	return written;
+}
+
+bool host_named(const struct model *m, const char *typed, struct host *out)
+{
+	const struct node *n = node_typed(m, typed);
+	memset(out, 0, sizeof(*out));
+	return n && host_of(m, n, out);
+}
+
+void host_free(struct host *h)
+{
+	free(h->ids);
+	h->ids = NULL;
+	h->count = h->cap = 0;
+}
+
+/* --- after a reboot --------------------------------------------------------------------------- */
+
+size_t host_nodes_back(const struct model *m, const struct host *h, char *waits, size_t size)
+{
+	char addr[ENDPOINT_TEXT_BYTES], words[REJOIN_WORDS_BYTES];
+	size_t back = 0;
+	waits[0] = '\0';
+	for (size_t i = 0; i < h->count; i++) {
+		const struct node *n = model_node(m, h->ids[i]);
+		struct rejoin r;
+		if (!n)
+			continue;
+		rejoin_of(m, n, NULL, &r);
+		back += r.state == REJOIN_READY;
+		if (r.state != REJOIN_READY && waits[0] == '\0')
+			text_format(waits, size, "%s %s", endpoint_format(&n->addr, addr),
+				    rejoin_words(m, n, NULL, &r, words));
+	}
+	return back;
+}

@@ -1,0 +1,21 @@
+/* Internal interface of the files that evaluate a host. */
+#ifndef MAINTENANCE_HOST_PRIVATE_H
+#define MAINTENANCE_HOST_PRIVATE_H
+
+#include "failover/forecast.h"
+#include "maintenance/host.h"
+
+/* Adds n's own host names and addresses to out, without looking at other nodes. */
+void host_names_of(const struct node *n, struct host *out);
+/* True if n is the group's master and clients need it. False for a cluster master without slots. */
+bool host_leads(const struct model *m, const struct group *g, const struct node *n);
+/*
+ * Returns the best replica outside host h that can be promoted. If there is none, returns NULL and
+ * writes the reason into why. *worse is then set if a replica could be promoted but would be worse
+ * for clients, and why describes that replica. worse may be NULL.
+ */
+const struct node *host_replica_elsewhere(const struct model *m, const struct host *h,
+					  const struct group *g, enum forecast_case which,
+					  int64_t now_ms, bool *worse, char *why, size_t size);
+
+#endif

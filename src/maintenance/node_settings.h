@@ -1,0 +1,96 @@
+/*
+ * Keeps a server's non-secret settings and ACL user names, to compare them before and after a
+ * restart: no server reports which settings its configuration file lacks. They are requested by
+ * name, and only while a plan or a command needs them (watch_want_settings). User names are also
+ * read for model/users.h. Passwords and their hashes are never read.
+ */
+#ifndef MAINTENANCE_NODE_SETTINGS_H
+#define MAINTENANCE_NODE_SETTINGS_H
+
+#include "model/model.h"
+
+#define SETTINGS_MAX        64
+#define SETTING_NAME_BYTES  40
+#define SETTING_VALUE_BYTES 112
+#define USERS_BYTES         480
+
+struct setting {
+	char name[SETTING_NAME_BYTES], value[SETTING_VALUE_BYTES];
+};
+
+/* Holds one reply to CONFIG GET or ACL USERS, or a node's merged replies. */
+struct node_settings {
+	struct setting items[SETTINGS_MAX];
+	size_t count;
+	char users[USERS_BYTES]; /* space-separated; "": not reported, or too many */
+	int64_t sets,
+	    /* CONFIG SET calls and user changes, if the server never wrote its file; 7.0+. */
+	    user_sets;
+	char run_id[ID_BYTES]; /* of the process that was asked */
+	int64_t at_ms;         /* when the last round of requests was completed; 0: not yet */
+	bool round_runs;       /* the settings have arrived, the users not yet */
+};
+
+/* Returns the name of the index-th setting to request; NULL past the end. */
+const char *settings_name(size_t index);
+/* True once the node's current process has reported its settings or refused to. */
+bool settings_are_read(const struct node *n);
+/* Returns the value of a setting; NULL if it was not reported. */
+const char *settings_value(const struct node *n, const char *name);
+/*
+ * settings_store serializes the settings as one printable line, to be kept until after the restart.
+ * It returns false if they have not been read yet.
+ */
+#define SETTINGS_LINE_BYTES 850
+bool settings_store(const struct node *n, char out[static SETTINGS_LINE_BYTES]);
+
+enum setting_change_kind {
+	SETTING_CHANGED,   /* name: the setting; before, now: its values */
+	SETTING_USER_LOST, /* name: the user */
+	SETTING_USER_NEW,
+	SETTING_ONLY_HERE, /* now: the value on this node; before: on the others */
+	SETTING_USER_ONLY_HERE,
+	SETTING_UNWRITTEN, /* name: the command; now: how often it ran */
+};
+
+struct setting_change {
+	enum setting_change_kind kind;
+	char name[SETTING_VALUE_BYTES], before[SETTING_VALUE_BYTES], now[SETTING_VALUE_BYTES];
+};
+
+#define SETTING_CHANGES_MAX 16
+struct setting_changes {
+	/* The first changes; `more` counts the rest. */
+	struct setting_change items[SETTING_CHANGES_MAX];
+	size_t count, more;
+};
+
+/*
+ * Compares a line from settings_store with the node's current settings. A setting that exists in
+ * only one of the two versions is not a change.
+ */
+void settings_compare(const char *stored, const struct node *n, struct setting_changes *out);
+/*
+ * Finds the settings and users that no other member of n's group has; they were probably set
+ * manually. If n never wrote its configuration file, also lists the commands that have changed
+ * settings since its start.
+ */
+void settings_only_here(const struct model *m, const struct node *n, struct setting_changes *out);
+
+#define SETTING_TEXT_BYTES 320
+/*
+ * Describes a change, as text that follows the node's name: "came back with another maxmemory: 12
+ * GB before, no limit now".
+ */
+const char *setting_change_text(const struct setting_change *c,
+				char out[static SETTING_TEXT_BYTES]);
+/*
+ * Explains why n's settings cannot be compared or saved, as text that follows the node's name: "has
+ * no configuration file: ...". Returns "" if they can.
+ */
+const char *settings_limit_text(const struct node *n, char out[static SETTING_TEXT_BYTES]);
+
+/* Applies the reply or error to ASK_SETTINGS, ASK_UNWRITTEN or ASK_USERS. */
+void apply_settings(struct model *m, const struct observation *obs, struct node *n);
+
+#endif

@@ -1,0 +1,130 @@
+/*
+ * Holds the persistent state of a rolling restart: its goal, and for each node the facts that were
+ * only available before its restart. The order and the progress are not stored; roll.h derives them
+ * from the servers.
+ *
+ * Every change is a line of text. The lines reach the model as ACTION_ROLL observations, so
+ * recordings contain them, and they also form the plan file. A later line overrides an earlier one:
+ *
+ *   goal BEGAN SINCE HOSTS TO FROM BY  starts a new plan
+ *   hold 0|1                           1: do not switch masters over
+ *   skip KEY 0|1                       1: skip this node
+ *   was KEY RUN FOLLOWS                run id and role of the node before its restart
+ *   settings KEY TEXT                  settings of the node before its restart
+ *   file KEY FOLLOWS                   the node's configuration file was rewritten with this role
+ *   done KEY RUN MS RESYNC             the process with this run id was ready after MS
+ *   over WHEN                          the plan was completed
+ *   others WORDS                       other redoubt processes with a plan; not in the file
+ *   end                                the plan was removed; not in the file
+ *
+ * Times are ms since 1970, and "-" stands for an empty word.
+ */
+#ifndef MAINTENANCE_ROLL_GOAL_H
+#define MAINTENANCE_ROLL_GOAL_H
+
+#include "base/buf.h"
+#include "model/model.h"
+
+#define ROLL_TO_BYTES       36
+#define ROLL_KEY_BYTES      ENDPOINT_TEXT_BYTES
+#define ROLL_SETTINGS_BYTES 850
+#define ROLL_LINE_BYTES     (ROLL_KEY_BYTES + ROLL_SETTINGS_BYTES + 46)
+#define ROLL_OTHERS_BYTES   280
+
+enum roll_resync { ROLL_RESYNC_UNKNOWN, ROLL_RESYNC_PARTIAL, ROLL_RESYNC_FULL };
+
+struct roll_mark {
+	char key[ROLL_KEY_BYTES];
+	bool skipped;
+	bool was_master;              /* before its restart */
+	char run_before[ID_BYTES];    /* "": not seen before its restart */
+	char follows[ROLL_KEY_BYTES]; /* the role assumed in its file: an address, "master" or "" */
+	bool rewritten; /* CONFIG REWRITE succeeded, but no "file" line records that yet */
+	char settings[ROLL_SETTINGS_BYTES]; /* before its restart; "": not known */
+	char run_done[ID_BYTES]; /* run id of the process that the next two fields describe */
+	int64_t ready_after_ms;  /* or FACT_UNKNOWN */
+	enum roll_resync resync;
+};
+
+struct roll_goal {
+	int64_t began_wall_ms;
+	int64_t since_wall_ms;    /* every process must have started after this time; 0: any time */
+	char to[ROLL_TO_BYTES];   /* the target version: "Valkey 9.1"; "": any */
+	char from[ROLL_TO_BYTES]; /* the version that the masters ran at the start */
+	bool by_hosts, holds_masters;
+	char by[160];         /* the operator who started it */
+	int64_t over_wall_ms; /* 0: still in progress */
+	char others[ROLL_OTHERS_BYTES];
+	struct roll_mark **marks; /* sorted by key; owned */
+	size_t mark_count, mark_cap;
+};
+
+void roll_goal_free(struct roll_goal *g); /* g may be NULL */
+/* True if both goals have the same version, restart time and mode. */
+bool roll_goal_is_same(const struct roll_goal *a, const struct roll_goal *b);
+/* True from an hour after completion on. :roll then starts a new plan. */
+bool roll_goal_is_past(const struct roll_goal *g, int64_t wall_ms);
+
+/*
+ * Writes the key that identifies the node across a restart: its cluster node id, else its address.
+ */
+char *roll_key(const struct node *n, char out[static ROLL_KEY_BYTES]);
+/* Writes the node's current role in the format of roll_mark.follows. */
+char *roll_follows(const struct model *m, const struct node *n, char out[static ROLL_KEY_BYTES]);
+/* Returns the node's entry, or NULL if it has none. */
+const struct roll_mark *roll_mark_of(const struct roll_goal *g, const struct node *n);
+const char *roll_resync_name(enum roll_resync r); /* "", "partial", "full" */
+#define ROLL_WORDS_BYTES 120
+/* Writes "to Redis 8.0.6", "host by host" or both; "": a plain restart. */
+char *roll_goal_words(const struct roll_goal *g, char out[static ROLL_WORDS_BYTES]);
+/*
+ * Describes the restart of the node's current process, as far as it was observed: "back after 41 s,
+ * full resync", or "".
+ */
+char *roll_back_words(const struct roll_mark *mark, const struct node *n,
+		      char out[static ROLL_WORDS_BYTES]);
+
+/* --- lines: each function appends one complete line to out --- */
+void roll_line_goal(const struct roll_goal *g, struct buf *out);
+void roll_line_hold(bool holds, struct buf *out);
+void roll_line_skip(const char *key, bool skipped, struct buf *out);
+void roll_line_was(const struct node *n, const char *follows, struct buf *out);
+void roll_line_settings(const struct node *n, const char *settings, struct buf *out);
+void roll_line_file(const struct node *n, const char *follows, struct buf *out);
+void roll_line_done(const struct node *n, int64_t ready_after_ms, enum roll_resync resync,
+		    struct buf *out);
+void roll_line_over(int64_t wall_ms, struct buf *out);
+void roll_line_others(const char *words, struct buf *out);
+#define ROLL_LINE_END "end\n"
+
+enum roll_change {
+	ROLL_LINE_REFUSED, /* malformed, from a later release, or there is no goal */
+	ROLL_LINE_QUIET,   /* applied, but needs no event */
+	ROLL_LINE_BEGAN,
+	ROLL_LINE_HELD,
+	ROLL_LINE_SKIPPED,
+	ROLL_LINE_DONE,
+	ROLL_LINE_OVER,
+	ROLL_LINE_ENDED,
+};
+/*
+ * Applies one line to *goal, which may be NULL before and after. Sets *mark to the node entry that
+ * the line refers to, or to NULL.
+ */
+enum roll_change roll_line_take(struct roll_goal **goal, const char *line,
+				const struct roll_mark **mark);
+
+/* --- the plan file: this header, then lines --- */
+#define ROLL_FILE_HEAD "redoubt roll 1\n"
+/*
+ * Copies the next complete line and advances *text past it. Returns false if there is none. An
+ * overlong line is copied as "".
+ */
+bool roll_next_line(const char **text, char out[static ROLL_LINE_BYTES]);
+/*
+ * Parses a plan file and skips invalid lines. The caller owns the result; NULL if the file has no
+ * goal.
+ */
+struct roll_goal *roll_goal_parse(const char *text);
+
+#endif

@@ -1,0 +1,35 @@
+# Deployments, groups and nodes, and the observations that change them.
+
+libfacts_a_SOURCES += \
+	src/model/facts.h \
+	src/model/info_fields.h \
+	src/model/key_facts.h \
+	src/model/observation.c src/model/observation.h \
+	src/model/permission.c src/model/permission.h \
+	src/model/zone.h
+
+libstore_a_SOURCES += \
+	src/model/apply_denials.c \
+	src/model/apply_link.c \
+	src/model/certificate.c src/model/certificate.h \
+	src/model/contact.c src/model/contact.h \
+	src/model/deployment.c \
+	src/model/group.c \
+	src/model/hooks.h \
+	src/model/identity.c \
+	src/model/knocks.c src/model/knocks.h \
+	src/model/model.c src/model/model.h \
+	src/model/node.c \
+	src/model/series.c src/model/series.h \
+	src/model/server_config.c src/model/server_config.h \
+	src/model/short_names.c src/model/short_names.h \
+	src/model/store.h \
+	src/model/streak.h \
+	src/model/users.c src/model/users.h \
+	src/model/version.c src/model/version.h \
+	src/model/way.c src/model/way.h
+
+libintake_a_SOURCES += \
+	src/model/apply.c \
+	src/model/apply_info.c \
+	src/model/model_apply.c

@@ -1,0 +1,31 @@
+# Text, JSON, metrics, and incident reports.
+
+liboutput_a_SOURCES += \
+	src/output/json_text.c src/output/json_text.h \
+	src/output/metric_lines.c src/output/metric_lines.h \
+	src/output/output.c src/output/output.h \
+	src/output/output_alerts.c src/output/output_alerts.h \
+	src/output/output_domains.c src/output/output_domains.h \
+	src/output/output_failovers.c src/output/output_failovers.h \
+	src/output/output_findings.c src/output/output_findings.h \
+	src/output/output_gate.c src/output/output_gate.h \
+	src/output/output_info.h \
+	src/output/output_json.c \
+	src/output/output_load.c src/output/output_load.h \
+	src/output/output_metrics.c src/output/output_metrics.h \
+	src/output/output_metrics_servers.c src/output/output_metrics_servers.h \
+	src/output/output_roll.c src/output/output_roll.h \
+	src/output/output_text.c \
+	src/output/output_values.c src/output/output_values.h \
+	src/output/output_verdicts.c src/output/output_verdicts.h \
+	src/output/report.c src/output/report.h \
+	src/output/report_failovers.c \
+	src/output/report_kept.c \
+	src/output/report_load.c \
+	src/output/report_private.h \
+	src/output/report_save.c src/output/report_save.h \
+	src/output/report_state.c \
+	src/output/report_summary.c
+
+libruntime_a_SOURCES += \
+	src/output/logfile.c src/output/logfile.h

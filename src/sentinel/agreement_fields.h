@@ -1,0 +1,42 @@
+/* Lists the values that redoubt compares between the Sentinels of one master. */
+#ifndef SENTINEL_AGREEMENT_FIELDS_H
+#define SENTINEL_AGREEMENT_FIELDS_H
+
+#include <stdbool.h>
+
+/*
+ * X(id, name, title, binding, grave, help)
+ * - name: the field's name in JSON.
+ * - binding: a difference between two Sentinels counts as a disagreement. The other values may
+ *   differ for a while in a healthy deployment, and are only marked.
+ * - grave: a difference does harm now (another master), not only at the next failover (another
+ *   quorum or timeout).
+ */
+#define AGREEMENT_FIELDS(X)                                                                        \
+	X(AGREE_MASTER, "master", "master", true, true, "address of the master")                   \
+	X(AGREE_EPOCH, "config_epoch", "epoch", true, true,                                        \
+	  "configuration epoch: the higher one wins")                                              \
+	X(AGREE_STATE, "flags", "flags", false, false, "s_down, o_down, a failover that it leads") \
+	X(AGREE_QUORUM, "quorum", "quorum", true, false,                                           \
+	  "Sentinels that must call the master down")                                              \
+	X(AGREE_SENTINELS, "known_sentinels", "Sentinels", false, false,                           \
+	  "known, itself included; dead ones count for the majority")                              \
+	X(AGREE_REPLICAS, "known_replicas", "replicas", false, false, "known")                     \
+	X(AGREE_DOWN_AFTER, "down_after_ms", "down-after", true, false,                            \
+	  "how long the master must be silent until it calls it down")                             \
+	X(AGREE_FAILOVER_TIMEOUT, "failover_timeout_ms", "failover-timeout", true, false,          \
+	  "limit of each phase; after a failed failover it waits twice as long")                   \
+	X(AGREE_PARALLEL_SYNCS, "parallel_syncs", "parallel-syncs", true, false,                   \
+	  "replicas that switch to a new master at once")                                          \
+	X(AGREE_VOTE, "voted_leader", "vote", false, false, "its last vote, and the epoch of it")  \
+	X(AGREE_TILT, "tilt", "TILT", false, false, "distrusts its clock and does not act")        \
+	X(AGREE_VERSION, "version", "version", false, false, "of the server")
+
+enum agreement_field {
+#define X(id, name, title, binding, grave, help) id,
+	AGREEMENT_FIELDS(X)
+#undef X
+	    AGREE_COUNT
+};
+
+#endif

@@ -1,0 +1,22 @@
+# Sentinels: their views of a master, their disagreements, and their faults.
+
+libfacts_a_SOURCES += \
+	src/sentinel/agreement_fields.h
+
+libstore_a_SOURCES += \
+	src/sentinel/group_merge.c \
+	src/sentinel/group_sentinel.c \
+	src/sentinel/group_views.c \
+	src/sentinel/listed.c
+
+libtracking_a_SOURCES += \
+	src/sentinel/agreement.c src/sentinel/agreement.h \
+	src/sentinel/agreement_private.h
+
+libanalysis_a_SOURCES += \
+	src/sentinel/agreement_verdict.c src/sentinel/agreement_verdict.h \
+	src/sentinel/sentinels.c src/sentinel/sentinels.h
+
+libintake_a_SOURCES += \
+	src/sentinel/apply_message.c \
+	src/sentinel/apply_sentinel.c

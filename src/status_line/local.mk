@@ -1,0 +1,9 @@
+# The status line: the state of a deployment, what it means for clients, and what to do.
+
+libstatus_a_SOURCES += \
+	src/status_line/headline.c src/status_line/headline.h \
+	src/status_line/headline_lines.h \
+	src/status_line/headline_many.c \
+	src/status_line/headline_news.c \
+	src/status_line/headline_outage.c \
+	src/status_line/headline_private.h

@@ -1,0 +1,18 @@
+# `make check` leaves them out unless TESTS names them. The longest start first; the soak and the torture are run manually.
+LONG_LIVE_TESTS = acl failover doctor lab actions screen probe drills applications kept same_word plain failovers reshard \
+	switchover_faults record partition doctor_rules containers kept_prefetch deployments members promotion agreement alerts \
+	kept_limits faults comeback drain cluster scripts history sentinel nearby give_back_differential takeover
+.PHONY: check-unit check-core check-live check-large
+check-unit:
+	@$(MAKE) $(AM_MAKEFLAGS) check TESTS="tests/golden/golden $(UNIT_TESTS)"
+check-core:
+	@$(MAKE) $(AM_MAKEFLAGS) check TESTS="`cd $(srcdir) && echo tests/live/core_*.sh`"
+check-live:
+	@$(MAKE) $(AM_MAKEFLAGS) check TESTS="`cd $(srcdir) && \
+		{ printf 'tests/live/%s.sh\n' $(LONG_LIVE_TESTS); ls tests/live/*.sh; } | \
+		$(AWK) '!seen[$$0]++ && !/\/(lib|rack|soak|torture)\.sh$$/ { printf "%s ", $$0 }'`"
+# Watching 1,000 nodes under the sanitizers takes a whole core, so this test runs alone.
+check-large:
+	@$(MAKE) $(AM_MAKEFLAGS) check TESTS=tests/live/rack.sh
+clean-local:
+	rm -f tests/live/*.log tests/live/*.trs

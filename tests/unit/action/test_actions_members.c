@@ -1,0 +1,341 @@
+/* Actions on the nodes of a cluster: who is told what, what stands against it, and by whose lists it came true. */
+#include "config.h"
+
+#include "tests/unit/helpers/members.h"
+
+/* --- replicate --------------------------------------------------------------------------------- */
+
+/* 7004 left 7001 for 7002, which has two then. */
+static struct world bare_master(void)
+{
+	struct world w = cluster_world();
+
+	info_replica_as(&w, id_at(&w, 7004), "cluster", 7004, HOST, 7002, 100, INFO_LINKED);
+	cluster_nodes(&w, 7004, LINE_SLAVE(CID4, 7004, "myself,", "", CID2, 2) MASTERS);
+	tick(&w, 1000);
+	return w;
+}
+
+static void gives_a_replica(void **state)
+{
+	struct world w = bare_master();
+	struct action *a = open_on(&w, &action_replicate, 7001);
+
+	(void)state;
+	assert_string_equal(a->sheet.command, "CLUSTER REPLICATE " CID1);
+	assert_string_equal(a->sheet.target, "127.0.0.1:7004  (replica)");
+	assert_string_equal(a->sheet.confirm, "127.0.0.1:7004");
+	assert_true(has_line(a, "for what", "127.0.0.1:7001 has no replica"));
+	assert_true(has_line(a, "taken from", "127.0.0.1:7002, which keeps 1 replica"));
+	assert_true(has_line(a, "full resync", "it drops its data"));
+	sent(a, &w);
+	action_replied(a, w.m, 0, ANSWER_OK, "OK", w.now);
+	w.now += 400;
+	info_replica_as(&w, id_at(&w, 7004), "cluster", 7004, HOST, 7001, 0,
+			"master_link_status:down\r\n");
+	assert_false(action_follow(a, w.m, w.now));
+	w.now += 400;
+	info_replica_as(&w, id_at(&w, 7004), "cluster", 7004, HOST, 7001, 100, INFO_LINKED);
+	assert_true(action_follow(a, w.m, w.now));
+	assert_int_equal(a->stage, ACTION_VERIFIED);
+	assert_has(a->outcome, "127.0.0.1:7004 follows 127.0.0.1:7001");
+	action_free(a);
+	world_end(&w);
+}
+
+/* A new server at the address of the replica that it replaces: it is in the group of that one still. */
+static void gives_back_its_own(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	info_master_as(&w, id_at(&w, 7006), "cluster", 7006, 0, "# Keyspace\r\n# Replication\r\n");
+	cluster_nodes(&w, 7006, LINE_MASTER(CID6, 7006, "myself,", "", 9, "") MASTERS);
+	tick(&w, 1000);
+	assert_ptr_equal(group_of(&w, 7006), group_of(&w, 7003));
+	for (int port = 7003; port <= 7006; port += 3) {
+		struct action *a = open_on(&w, &action_replicate, port);
+
+		assert_string_equal(a->sheet.command, "CLUSTER REPLICATE " CID3);
+		assert_string_equal(a->sheet.confirm, "127.0.0.1:7006");
+		assert_false(has_line(a, "or else", ""));
+		action_free(a);
+	}
+	world_end(&w);
+}
+
+/* The selected one moves, not the best one. */
+static void gives_the_selected(void **state)
+{
+	struct world w = bare_master();
+	struct action *a = open_on(&w, &action_replicate, 7005);
+
+	(void)state;
+	assert_string_equal(a->sheet.command, "CLUSTER REPLICATE " CID1);
+	assert_string_equal(a->sheet.confirm, "127.0.0.1:7005");
+	assert_true(action_recheck(a, w.m, w.now));
+	link_lost(&w, 7004);
+	not_sent(a, &w, "only replica");
+	blocked(&w, &action_replicate, 7001, "no other shard has a replica to spare");
+	blocked(&w, &action_replicate, 7006, "only replica");
+	world_end(&w);
+	w = cluster_world();
+	blocked(&w, &action_replicate, 7004, "every master has a replica");
+	const struct action_context on = {.deployment_id = node_at(&w, 7001)->deployment_id,
+					  .group_id = 0,
+					  .node_id = id_at(&w, 7001)};
+	assert_false(action_applies(&action_replicate, &on, w.m, w.now));
+	world_end(&w);
+}
+
+/* While a master is down, each of its replicas may be needed there. */
+static void gives_none_of_a_failing_shard(void **state)
+{
+	struct world w = bare_master();
+	struct action *a = open_on(&w, &action_replicate, 7001);
+
+	(void)state;
+	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
+	link_lost(&w, 7002);
+	not_sent(a, &w, "no other shard has a replica to spare");
+	world_end(&w);
+}
+
+/* An empty node goes first: it costs no shard anything. One with keys would refuse. */
+static void gives_an_empty_node(void **state)
+{
+	struct world w = bare_master();
+
+	(void)state;
+	info_master_as(&w, id_at(&w, 7006), "cluster", 7006, 0,
+		       "# Keyspace\r\ndb0:keys=3,expires=0,avg_ttl=0\r\n# Replication\r\n");
+	cluster_nodes(&w, 7006, LINE_MASTER(CID6, 7006, "myself,", "", 9, "") MASTERS);
+	tick(&w, 1000);
+	struct action *a = open_on(&w, &action_replicate, 7001);
+	assert_string_equal(a->sheet.confirm, "127.0.0.1:7004");
+	action_free(a);
+	info_master_as(&w, id_at(&w, 7006), "cluster", 7006, 0, "# Keyspace\r\n# Replication\r\n");
+	a = open_on(&w, &action_replicate, 7001);
+	assert_string_equal(a->sheet.confirm, "127.0.0.1:7006");
+	assert_true(has_line(a, "taken from", "no other master"));
+	action_free(a);
+	world_end(&w);
+}
+
+static void is_replica(struct world *w, const char *host, int port, const char *of)
+{
+	uint32_t id = find_at(w, host, port)->id;
+
+	link_state(w, id, LINK_UP, NULL);
+	info_replica_as(w, id, "cluster", port, of, 7001, 100, INFO_LINKED);
+}
+
+/* 10.0.0.1:7001 lacks one; 10.0.0.2:7001 has three, two of them on the host of the first. */
+static struct world two_hosts(void)
+{
+	struct world w = world_new();
+	uint32_t first = target_host(&w, "10.0.0.1", 7001), other;
+
+	link_state(&w, first, LINK_UP, NULL);
+	info_master_as(&w, first, "cluster", 1, 100, "");
+	struct cluster_scratch scratch = {0};
+	struct cluster_nodes_facts facts = {0};
+	struct observation o = observe(&w, ASK_CLUSTER_NODES, first);
+	const char *text = CID1 " 10.0.0.1:7001@17001 myself,master - 0 0 1 connected 0-8191\n" CID2
+				" 10.0.0.2:7001@17001 master - 0 0 2 connected 8192-16383\n" CID3
+				" 10.0.0.1:7002@17002 slave " CID2 " 0 0 2 connected\n" CID4
+				" 10.0.0.1:7003@17003 slave " CID2 " 0 0 2 connected\n" CID5
+				" 10.0.0.3:7004@17004 slave " CID2 " 0 0 2 connected\n";
+	assert_true(cluster_nodes_parse(&facts, &scratch, text, strlen(text)));
+	o.u.cluster_nodes = &facts;
+	apply(&w, &o);
+	cluster_scratch_done(&scratch);
+	other = find_at(&w, "10.0.0.2", 7001)->id;
+	link_state(&w, other, LINK_UP, NULL);
+	info_master_as(&w, other, "cluster", 2, 100, "");
+	is_replica(&w, "10.0.0.1", 7002, "10.0.0.2");
+	is_replica(&w, "10.0.0.1", 7003, "10.0.0.2");
+	is_replica(&w, "10.0.0.3", 7004, "10.0.0.2");
+	tick(&w, 1000);
+	return w;
+}
+
+/* One that would fail together with its master is the last choice. */
+static void gives_one_of_another_host(void **state)
+{
+	struct world w = two_hosts();
+	const struct node *n = find_at(&w, "10.0.0.1", 7001);
+	const struct action_context on = {
+	    .deployment_id = n->deployment_id, .group_id = n->group_id, .node_id = n->id};
+	struct action *a = action_open(&action_replicate, &on, w.m, NULL, w.now);
+
+	(void)state;
+	assert_string_equal(a->sheet.confirm, "10.0.0.3:7004");
+	assert_false(has_line(a, "same host", ""));
+	action_free(a);
+	link_state(&w, find_at(&w, "10.0.0.3", 7004)->id, LINK_FAILED, "refused");
+	a = action_open(&action_replicate, &on, w.m, NULL, w.now);
+	assert_string_equal(a->sheet.confirm, "10.0.0.1:7002");
+	assert_true(has_line(a, "same host", "both run on 10.0.0.1"));
+	action_free(a);
+	world_end(&w);
+}
+
+/* --- meet -------------------------------------------------------------------------------------- */
+
+#define ALONE CID6 " 127.0.0.1:7006@%d myself,master - 0 0 0 connected%s\n"
+
+static void is_alone(struct world *w, int bus_port, const char *slots)
+{
+	char text[200];
+
+	snprintf(text, sizeof(text), ALONE, bus_port, slots);
+	cluster_nodes(w, 7006, text);
+}
+
+static struct world lost_node(int bus_port)
+{
+	struct world w = cluster_world();
+
+	all_list(&w, "");
+	info_master_as(&w, id_at(&w, 7006), "cluster", 7006, 0, "# Keyspace\r\n# Replication\r\n");
+	is_alone(&w, bus_port, "");
+	return w;
+}
+
+/* The others do not answer it where it looks for them. */
+static void lists_only_itself(struct world *w, int port)
+{
+	struct buf text = BUF_INIT;
+
+	for (int other = 7001; other <= 7006; other++)
+		buf_addf(&text, "%.40s 127.0.0.1:%d@1%d %s - 0 0 %d disconnected\n",
+			 node_at(w, other)->cluster_id, other, other,
+			 other == port ? "myself,master" : "master,fail?", other - 7000);
+	cluster_nodes(w, port, buf_str(&text));
+	buf_free(&text);
+}
+
+static void meets(void **state)
+{
+	struct world w = lost_node(17006);
+	struct action *a = open_on(&w, &action_meet, 7006);
+
+	(void)state;
+	assert_string_equal(a->sheet.command, "CLUSTER MEET 127.0.0.1 7006");
+	assert_string_equal(a->sheet.target, "127.0.0.1:7001  (master)");
+	assert_string_equal(a->sheet.confirm, "127.0.0.1:7006");
+	assert_true(has_line(a, "lost", "it and 5 of 5 other nodes do not"));
+	assert_true(has_line(a, "address", "127.0.0.1, port 7006, cluster bus 17006"));
+	sent(a, &w);
+	action_replied(a, w.m, 0, ANSWER_OK, "OK", w.now);
+	assert_false(action_follow(a, w.m, w.now));
+	w.now += 700;
+	lists(&w, 7006, "");
+	assert_true(action_follow(a, w.m, w.now));
+	assert_int_equal(a->stage, ACTION_VERIFIED);
+	assert_has(a->outcome, "it and 5 of 5 others know each other after 0.7 s");
+	action_free(a);
+	blocked(&w, &action_meet, 7006, "most others know it");
+	world_end(&w);
+	w = lost_node(27006);
+	a = open_on(&w, &action_meet, 7006);
+	assert_string_equal(a->sheet.command, "CLUSTER MEET 127.0.0.1 7006 27006");
+	sent(a, &w);
+	action_replied(a, w.m, 0, ANSWER_OK, "OK", w.now);
+	w.now += 60000;
+	assert_true(action_follow(a, w.m, w.now));
+	assert_int_equal(a->stage, ACTION_FAILED);
+	assert_has(a->outcome, "do they reach its cluster bus port?");
+	action_free(a);
+	world_end(&w);
+}
+
+/* Without its nodes.conf a master takes the slots of its keys for its own, and loses both when it is back. */
+static void meets_no_keys(void **state)
+{
+	struct world w = lost_node(17006);
+
+	(void)state;
+	is_alone(&w, 17006, " 0-100");
+	struct action *a = open_on(&w, &action_meet, 7006);
+	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
+	action_free(a);
+	info_master_as(&w, id_at(&w, 7006), "cluster", 7006, 0,
+		       "# Keyspace\r\ndb0:keys=3,expires=0,avg_ttl=0\r\n# Replication\r\n");
+	blocked(&w, &action_meet, 7006, "it has slots and keys of its own");
+	world_end(&w);
+}
+
+/* All have other addresses than before: they gather around one, node by node. */
+static void meets_one_by_one(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	for (int port = 7001; port <= 7006; port++)
+		lists_only_itself(&w, port);
+	struct action *a = open_on(&w, &action_meet, 7002);
+	assert_string_equal(a->sheet.target, "127.0.0.1:7001  (master)");
+	assert_true(has_line(a, "lost, too", "4 more: repeat this for each of them"));
+	sent(a, &w);
+	action_replied(a, w.m, 0, ANSWER_OK, "OK", w.now);
+	w.now += 100;
+	lists(&w, 7001, "");
+	assert_false(action_follow(a, w.m, w.now));
+	lists(&w, 7002, "");
+	for (int port = 7003; port <= 7006; port++)
+		lists_only_itself(&w, port);
+	assert_true(action_follow(a, w.m, w.now));
+	assert_int_equal(a->stage, ACTION_VERIFIED);
+	assert_has(a->outcome, "it and 1 of 1 others know each other after 0.1 s. 4 more are lost");
+	action_free(a);
+	blocked(&w, &action_meet, 7002, "most others know it");
+	world_end(&w);
+}
+
+/* It was alone when redoubt came: a cluster by itself, beside the one that it belongs to. */
+static void meets_from_outside(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	target(&w, 7007);
+	link_up(&w, 7007);
+	info_master_as(&w, id_at(&w, 7007), "cluster", 7007, 0, "# Keyspace\r\n# Replication\r\n");
+	cluster_nodes(&w, 7007,
+		      CID("7777") " 127.0.0.1:7007@17007 myself,master - 0 0 0 connected\n");
+	const struct node *n = node_at(&w, 7007);
+	const struct action_context on = {
+	    .deployment_id = n->deployment_id, .group_id = n->group_id, .node_id = n->id};
+	assert_int_equal(model_deployment_count(w.m), 2);
+	assert_true(action_applies(&action_meet, &on, w.m, w.now));
+	struct action *a = action_open(&action_meet, &on, w.m, NULL, w.now);
+	assert_string_equal(a->sheet.command, "CLUSTER MEET 127.0.0.1 7007");
+	assert_string_equal(a->sheet.target, "127.0.0.1:7001  (master)");
+	action_free(a);
+	/* One with slots is a cluster of its own. */
+	cluster_nodes(
+	    &w, 7007,
+	    CID("7777") " 127.0.0.1:7007@17007 myself,master - 0 0 1 connected 0-16383\n");
+	assert_false(action_applies(&action_meet, &on, w.m, w.now));
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(gives_a_replica),
+	    cmocka_unit_test(gives_back_its_own),
+	    cmocka_unit_test(gives_the_selected),
+	    cmocka_unit_test(gives_none_of_a_failing_shard),
+	    cmocka_unit_test(gives_an_empty_node),
+	    cmocka_unit_test(gives_one_of_another_host),
+	    cmocka_unit_test(meets),
+	    cmocka_unit_test(meets_no_keys),
+	    cmocka_unit_test(meets_one_by_one),
+	    cmocka_unit_test(meets_from_outside),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

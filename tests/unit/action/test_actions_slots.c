@@ -1,0 +1,145 @@
+/* A half-open slot is closed, unless keys would be lost. */
+#include "config.h"
+
+#include "tests/unit/helpers/members.h"
+
+/* A slot of 7001 is open there alone, for long enough. */
+static struct world half_open(const char *open)
+{
+	struct world w = cluster_world();
+	char text[400];
+
+	snprintf(text, sizeof(text),
+		 CID1 " 127.0.0.1:7001@17001 myself,master - 0 0 1 connected 0-5460 %s\n", open);
+	cluster_nodes(&w, 7001, text);
+	w.now += 1000;
+	lists(&w, 7002, "");
+	lists(&w, 7003, "");
+	w.now += 15000;
+	cluster_nodes(&w, 7001, text);
+	return w;
+}
+
+/* The answers to COUNTKEYSINSLOT of the open sheet; the first question is of the permission. */
+static void counted(struct world *w, struct action *a, const char *keys)
+{
+	char argv[ACTION_ASK_ARGV][NAME_BYTES];
+	struct action_facts facts;
+
+	assert_int_equal(action_ask(a, w->m, argv, w->now), 4);
+	action_asked(a, ANSWER_REFUSED, ERROR_OTHER, "ERR Invalid or out of range slot", w->now,
+		     &facts);
+	for (int i = 0; i < 2; i++) {
+		assert_int_equal(action_ask(a, w->m, argv, w->now), 3);
+		assert_string_equal(argv[1], "COUNTKEYSINSLOT");
+		action_asked(a, ANSWER_OK, ERROR_NONE, i == 0 ? keys : "0", w->now, &facts);
+		action_brief_again(a, w->m, w->now);
+	}
+	assert_int_equal(action_ask(a, w->m, argv, w->now), 0);
+}
+
+static void closes(void **state)
+{
+	struct world w = half_open("[42->-" CID2 "]");
+	struct action *a = open_on(&w, &action_close_slot, 7001);
+	struct action_command c;
+
+	(void)state;
+	assert_string_equal(a->sheet.command, "CLUSTER SETSLOT 42 STABLE");
+	assert_string_equal(a->sheet.target, "127.0.0.1:7001  (master)");
+	assert_true(
+	    has_line(a, "now", "slot 42 is half-open from 127.0.0.1:7001 to 127.0.0.1:7002"));
+	assert_true(has_line(a, "keys", "being counted"));
+	counted(&w, a, "0");
+	assert_true(has_line(a, "keys", "none of this slot at another master"));
+	sent(a, &w);
+	for (size_t i = 0; i < 2; i++) {
+		assert_true(action_next(a, w.m, w.now, &c));
+		assert_string_equal(c.argv[1], "COUNTKEYSINSLOT");
+	}
+	assert_false(action_next(a, w.m, w.now, &c));
+	action_replied(a, w.m, 0, ANSWER_OK, "0", w.now);
+	assert_false(action_next(a, w.m, w.now, &c));
+	action_replied(a, w.m, 1, ANSWER_OK, "0", w.now);
+	assert_true(action_next(a, w.m, w.now, &c));
+	assert_string_equal(c.argv[3], "STABLE");
+	assert_int_equal(c.node_id, id_at(&w, 7001));
+	action_replied(a, w.m, 2, ANSWER_OK, "OK", w.now);
+	assert_false(action_follow(a, w.m, w.now));
+	w.now += 1000;
+	lists(&w, 7001, "");
+	assert_true(action_follow(a, w.m, w.now));
+	assert_int_equal(a->stage, ACTION_VERIFIED);
+	action_free(a);
+	world_end(&w);
+}
+
+/* Keys that were moved before it broke off. */
+static void closes_over_no_keys(void **state)
+{
+	struct world w = half_open("[42->-" CID2 "]");
+	struct action *a = open_on(&w, &action_close_slot, 7001);
+	struct action_command c;
+
+	(void)state;
+	counted(&w, a, "12");
+	assert_int_equal(a->sheet.state, SHEET_BLOCKED);
+	assert_has(a->sheet.outcome, "closing it would lose keys");
+	assert_true(has_line(a, "keys", "12 of this slot at 127.0.0.1:7002"));
+	assert_true(has_line(a, "run instead", "redis-cli --cluster fix 127.0.0.1:7001"));
+	action_free(a);
+	/* They came after the sheet was opened. */
+	a = open_on(&w, &action_close_slot, 7001);
+	counted(&w, a, "0");
+	sent(a, &w);
+	while (action_next(a, w.m, w.now, &c))
+		;
+	action_replied(a, w.m, 0, ANSWER_OK, "3", w.now);
+	assert_int_equal(a->stage, ACTION_FAILED);
+	assert_has(a->outcome, "nothing was changed: 3 keys of this slot are at 127.0.0.1:7002");
+	assert_false(action_next(a, w.m, w.now, &c));
+	action_free(a);
+	link_lost(&w, 7003);
+	blocked(&w, &action_close_slot, 7001,
+		"127.0.0.1:7003 does not answer: keys of slot 42 may be");
+	world_end(&w);
+}
+
+/* Only the importing node can have keys that nobody asks for. */
+static void closes_an_import(void **state)
+{
+	struct world w = half_open("[6000-<-" CID2 "]");
+	struct action *a = open_on(&w, &action_close_slot, 7002);
+	char argv[ACTION_ASK_ARGV][NAME_BYTES];
+	struct action_facts facts;
+
+	(void)state;
+	assert_string_equal(a->sheet.command, "CLUSTER SETSLOT 6000 STABLE");
+	assert_string_equal(a->sheet.confirm, "127.0.0.1:7001");
+	action_ask(a, w.m, argv, w.now);
+	action_asked(a, ANSWER_REFUSED, ERROR_OTHER, "ERR Invalid or out of range slot", w.now,
+		     &facts);
+	assert_int_equal(action_ask(a, w.m, argv, w.now), 3);
+	assert_int_equal(a->may.node_id, id_at(&w, 7001));
+	action_asked(a, ANSWER_OK, ERROR_NONE, "0", w.now, &facts);
+	assert_int_equal(action_ask(a, w.m, argv, w.now), 0);
+	action_free(a);
+	/* Whichever node is selected: what is typed is the name of the one that has it open. */
+	a = open_on(&w, &action_close_slot, 7003);
+	assert_string_equal(a->sheet.confirm, "127.0.0.1:7001");
+	action_free(a);
+	cluster_nodes(&w, 7001, LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-5460"));
+	blocked(&w, &action_close_slot, 7003, "none of its slots is half-open");
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(closes),
+	    cmocka_unit_test(closes_over_no_keys),
+	    cmocka_unit_test(closes_an_import),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

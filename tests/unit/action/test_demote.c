@@ -1,0 +1,279 @@
+/* Tests how a second master is made a replica before the Sentinels do it: which one it is, when that is refused, and what
+ * becomes of its clients. */
+#include "config.h"
+
+#include "tests/unit/helpers/takeovers.h"
+
+/* Makes a set as SENTINEL FAILOVER leaves it: all Sentinels name the new master, but the old one still takes writes. */
+static struct world failed_over(void)
+{
+	struct world w = sentinel_world();
+
+	tick(&w, 1000);
+	info_master(&w, NEW, 5100, "");
+	for (int port = 26001; port <= 26003; port++)
+		masters(&w, port, NEW, 1, 0);
+	for (int port = 26001; port <= 26003; port++)
+		replicas(&w, port, OLD, 0, OTHER, 0);
+	info_replica(&w, OTHER, NEW, 5100);
+	tick(&w, 1000);
+	info_master(&w, NEW, 5100, LISTED(0, 21003, 5100));
+	info_master(&w, OLD, 5900, "");
+	return w;
+}
+
+/* Sends the action with the node at this port selected. Any node will do, since the menu can be opened from line 2. */
+static struct run demoting(int port)
+{
+	struct run r = {.w = failed_over()};
+
+	r.a = open_on(&r.w, &action_demote, port);
+	sent(r.a, &r.w);
+	no_command(&r); /* until its clients are known */
+	census_is(&r, OLD,
+		  "id=7 addr=10.0.0.9:5001 fd=8 name=web age=90 idle=0 flags=N db=0 sub=0 "
+		  "psub=0 multi=-1 events=r cmd=set user=default\n");
+	return r;
+}
+
+static void follows_the_new_one(struct run *r)
+{
+	r->w.now += 1000;
+	info_replica(&r->w, OLD, NEW, 5200);
+	action_follow(r->a, r->w.m, r->w.now);
+}
+
+/* Nothing is lost that a keeper has. */
+static void a_sheet_says_what_is_kept(void **state)
+{
+	struct world w = failed_over();
+	const struct kept_facts facts = {.state = KEPT_GROWING,
+					 .parting = 1,
+					 .writes = 3,
+					 .old_master_id = id_at(&w, OLD),
+					 .new_master_id = id_at(&w, NEW)};
+	struct observation o = observe(&w, ASK_KEPT, 0);
+	struct action *a;
+
+	(void)state;
+	o.u.kept = &facts;
+	apply(&w, &o);
+	a = open_on(&w, &action_demote, NEW);
+	assert_true(has_line(a, "kept", "writes there since the other one took over"));
+	assert_false(has_line(a, "lost", ""));
+	action_free(a);
+	world_end(&w);
+}
+
+static void a_sheet_says_what_it_costs(void **state)
+{
+	struct world w = failed_over();
+	struct action *a = open_on(&w, &action_demote, NEW);
+
+	(void)state;
+	assert_string_equal(a->sheet.command, "REPLICAOF 127.0.0.1 21002");
+	assert_has(a->sheet.target, "127.0.0.1:21001  (master)");
+	assert_string_equal(a->sheet.confirm, "127.0.0.1:21001");
+	assert_true(has_line(a, "lost", "what was written there since the other one took over"));
+	assert_true(has_line(a, "after it", "it is a replica of 127.0.0.1:21002"));
+	assert_true(has_line(a, "clients", "each sees one closed connection"));
+	assert_true(has_line(a, "commands", "MULTI; REPLICAOF 127.0.0.1 21002; CLIENT KILL"));
+	action_free(a);
+	world_end(&w);
+}
+
+static void demotes_within_one_transaction(void **state)
+{
+	static const int selected[] = {OLD, NEW, OTHER, 26002};
+
+	(void)state;
+	for (size_t i = 0; i < 4; i++) {
+		struct run r = demoting(selected[i]);
+
+		steps_down(&r, ANSWER_OK, "OK 4 1");
+		assert_int_equal(r.a->stage, ACTION_ACCEPTED);
+		command_is(&r, OLD, "CONFIG REWRITE", ANSWER_OK, "OK");
+		no_command(&r);
+		follows_the_new_one(&r);
+		assert_int_equal(r.a->stage, ACTION_ACCEPTED); /* some clients may stay */
+		r.w.now += 3000;
+		census_is(&r, OLD,
+			  "id=20 addr=10.0.0.9:5010 fd=8 name= age=0 idle=0 flags=N db=0 "
+			  "sub=0 psub=0 multi=-1 events=r cmd=ping user=default\n");
+		action_follow(r.a, r.w.m, r.w.now);
+		assert_int_equal(r.a->stage, ACTION_VERIFIED);
+		assert_has(r.a->outcome, "127.0.0.1:21001 follows 127.0.0.1:21002 after ");
+		assert_null(strstr(r.a->outcome, "clients"));
+		assert_false(r.a->unwritten);
+		finish(&r);
+	}
+}
+
+static void names_clients_that_stay(void **state)
+{
+	struct run r = demoting(OLD);
+
+	(void)state;
+	steps_down(&r, ANSWER_OK, "OK 4 1");
+	command_is(&r, OLD, "CONFIG REWRITE", ANSWER_REFUSED, "NOPERM no permissions");
+	follows_the_new_one(&r);
+	r.w.now += 3000;
+	census_is(&r, OLD,
+		  "id=19 addr=10.0.0.9:5009 fd=8 name=web age=3 idle=0 flags=N db=0 sub=0 psub=0 "
+		  "multi=-1 events=r cmd=set user=default\n");
+	r.w.now += 500;
+	action_follow(r.a, r.w.m, r.w.now);
+	assert_int_equal(r.a->stage, ACTION_VERIFIED);
+	assert_has(r.a->outcome, "; 1 client is still connected to 127.0.0.1:21001: 10.0.0.9 web");
+	assert_true(r.a->unwritten);
+	assert_true(has_line(r.a, "restart", "unless you run CONFIG REWRITE there: NOPERM"));
+	finish(&r);
+}
+
+/* The demotion does not wait for a list of clients that never comes, since writes are lost meanwhile. */
+static void waits_for_no_list(void **state)
+{
+	struct run r = {.w = failed_over()};
+
+	(void)state;
+	r.a = open_on(&r.w, &action_demote, OLD);
+	sent(r.a, &r.w);
+	no_command(&r);
+	r.w.now += 301;
+	steps_down(&r, ANSWER_REFUSED, "EXECABORT no");
+	assert_int_equal(r.a->stage, ACTION_REFUSED);
+	finish(&r);
+}
+
+static void without_the_permission_to_close_clients(void **state)
+{
+	struct run r = {.w = failed_over()};
+
+	(void)state;
+	r.a = open_on(&r.w, &action_demote, OLD);
+	asked(&r, "REPLICAOF", ANSWER_REFUSED, "ERR value is not an integer or out of range");
+	asked(&r, "CLIENT KILL TYPE", ANSWER_REFUSED, "NOPERM no permissions for 'client|kill'");
+	assert_int_equal(r.a->sheet.state, SHEET_CONFIRM);
+	action_brief_again(r.a, r.w.m, r.w.now);
+	assert_true(has_line(r.a, "clients", "READONLY"));
+	sent(r.a, &r.w);
+	r.w.now += 301;
+	command_is(&r, OLD, "REPLICAOF 127.0.0.1 21002", ANSWER_OK, "OK");
+	command_is(&r, OLD, "CONFIG REWRITE", ANSWER_OK, "OK");
+	finish(&r);
+	r.w = failed_over();
+	r.a = open_on(&r.w, &action_demote, OLD);
+	asked(&r, "REPLICAOF", ANSWER_REFUSED, "NOPERM no permissions for 'replicaof'");
+	assert_int_equal(r.a->sheet.state, SHEET_BLOCKED);
+	finish(&r);
+}
+
+/* A failover that lost writes goes on until the old master is demoted. :demote brings that about, so it need not wait. */
+static void goes_beside_a_failover_that_loses_writes(void **state)
+{
+	struct world w = sentinel_world();
+	struct action *a = at_once_sent(&w, OLD);
+
+	(void)state;
+	assert_false(action_goes_beside(&action_demote, a));
+	a->new_master_id = id_at(&w, NEW);
+	assert_true(action_goes_beside(&action_demote, a));
+	assert_false(action_goes_beside(&action_failover, a));
+	a->by_commands = true;
+	assert_false(action_goes_beside(&action_demote, a));
+	a->by_commands = false;
+	action_free(a);
+	world_end(&w);
+}
+
+/* --- what the Sentinels say ------------------------------------------------------------------- */
+
+/* The newer epoch is right, and a Sentinel with an older one takes it over. */
+static void a_sentinel_that_has_not_heard(void **state)
+{
+	struct world w = failed_over();
+	struct action *a;
+
+	(void)state;
+	masters(&w, 26003, OLD, 0, 0);
+	a = open_on(&w, &action_demote, OLD);
+	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
+	assert_true(
+	    has_line(a, "Sentinels", "127.0.0.1:26003 still sends clients to the old master"));
+	action_free(a);
+	world_end(&w);
+}
+
+static void sentinels_that_disagree(void **state)
+{
+	struct world w = failed_over();
+
+	(void)state;
+	masters(&w, 26003, OLD, 1, 0);
+	blocked(&w, &action_demote, OLD,
+		"the Sentinels disagree: for 127.0.0.1:26003 this one is the right master");
+	world_end(&w);
+}
+
+/* The Sentinel that leads a failover has the new epoch, but names the old master until all replicas follow. */
+static void the_leader_is_not_through(void **state)
+{
+	struct world w = failed_over();
+	struct action *a;
+
+	(void)state;
+	masters(&w, 26003, OLD, 1, SFLAG_FAILOVER_IN_PROGRESS);
+	replicas(&w, 26003, NEW, SFLAG_PROMOTED, OTHER, SFLAG_RECONF_SENT);
+	a = open_on(&w, &action_demote, OLD);
+	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
+	assert_false(has_line(a, "Sentinels", ""));
+	action_free(a);
+	world_end(&w);
+}
+
+static void the_new_one_is_replaced_as_well(void **state)
+{
+	struct world w = failed_over();
+
+	(void)state;
+	masters(&w, 26003, NEW, 1, SFLAG_FAILOVER_IN_PROGRESS);
+	blocked(&w, &action_demote, OLD,
+		"127.0.0.1:21002 is being replaced: wait until that is over");
+	world_end(&w);
+}
+
+static void looks_again_before_it_is_sent(void **state)
+{
+	struct world w = failed_over();
+	struct action *a = open_on(&w, &action_demote, OLD);
+
+	(void)state;
+	info_replica(&w, OLD, NEW, 5200);
+	not_sent(a, &w, "it is not a second master");
+	blocked(&w, &action_demote, OLD, "it is not a second master");
+	info_master(&w, OLD, 5900, "");
+	a = open_on(&w, &action_demote, OLD);
+	link_lost(&w, NEW);
+	not_sent(a, &w, "127.0.0.1:21002 took over, but does not answer");
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(a_sheet_says_what_is_kept),
+	    cmocka_unit_test(a_sheet_says_what_it_costs),
+	    cmocka_unit_test(demotes_within_one_transaction),
+	    cmocka_unit_test(names_clients_that_stay),
+	    cmocka_unit_test(waits_for_no_list),
+	    cmocka_unit_test(without_the_permission_to_close_clients),
+	    cmocka_unit_test(goes_beside_a_failover_that_loses_writes),
+	    cmocka_unit_test(a_sentinel_that_has_not_heard),
+	    cmocka_unit_test(sentinels_that_disagree),
+	    cmocka_unit_test(the_leader_is_not_through),
+	    cmocka_unit_test(the_new_one_is_replaced_as_well),
+	    cmocka_unit_test(looks_again_before_it_is_sent),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,356 @@
+/* Configuration and password files as people and their editors write them. */
+#include "config.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cmocka.h>
+
+#include "base/textfile.h"
+#include "config/configfile.h"
+#include "net/network.h"
+#include "tui/theme.h"
+
+/* Each is the same file. */
+static void same_settings(const char *text, size_t len)
+{
+	struct config c;
+	struct buf err = BUF_INIT;
+
+	if (!config_parse(&c, text, len, "f", &err))
+		fail_msg("%s", buf_str(&err));
+	assert_int_equal(c.interval_ms, 2000);
+	assert_int_equal(c.read_only, 1);
+	assert_int_equal(c.deployment_count, 1);
+	assert_string_equal(c.deployments[0].name, "Prod");
+	assert_int_equal(c.deployments[0].target_count, 2);
+	assert_string_equal(c.deployments[0].label, "PROD");
+	assert_string_equal(c.deployments[0].password, "s3cret");
+	config_done(&c);
+	buf_free(&err);
+}
+
+static const char plain[] = "[ui]\ninterval = 2\nread-only = yes\n\n[deployment Prod]\n"
+			    "targets = h:1, h:2\nlabel = PROD\npassword = s3cret\n";
+
+static size_t to_utf16(const char *text, bool big, bool mark, char *out)
+{
+	size_t used = 0;
+
+	if (mark) {
+		out[used++] = (char)(big ? 0xfe : 0xff);
+		out[used++] = (char)(big ? 0xff : 0xfe);
+	}
+	for (; *text; text++) {
+		out[used++] = (char)(big ? 0 : *text);
+		out[used++] = (char)(big ? *text : 0);
+	}
+	return used;
+}
+
+static void test_encodings_and_lines(void **state)
+{
+	char text[1024], *to;
+	size_t len;
+
+	(void)state;
+	same_settings(plain, strlen(plain));
+	same_settings(plain, strlen(plain) - 1); /* no last newline */
+	for (int kind = 0; kind < 4; kind++) {
+		len = to_utf16(plain, kind & 1, kind & 2, text);
+		same_settings(text, len);
+	}
+	for (int kind = 0; kind < 2; kind++) { /* CRLF, CR */
+		to = text;
+		for (const char *s = plain; *s; s++) {
+			if (*s != '\n')
+				*to++ = *s;
+			else
+				*to++ = '\r';
+			if (*s == '\n' && kind == 0)
+				*to++ = '\n';
+		}
+		same_settings(text, (size_t)(to - text));
+	}
+	snprintf(text, sizeof(text), "\xef\xbb\xbf%s", plain);
+	same_settings(text, strlen(text));
+}
+
+static void test_letters_quotes_and_comments(void **state)
+{
+	static const char *const texts[] = {
+	    "[UI] # general\nInterval = \"2\"\nREAD-ONLY = Yes ; always\n[Deployment Prod]\n"
+	    "Targets = \"h:1\", 'h:2' # both\nlabel = 'PROD' # eu\npassword=s3cret\n",
+	    "[ui]\ninterval\xc2\xa0= 2\xc2\xa0\n\xc2\xa0read-only = "
+	    "TRUE\n[deployment\xc2\xa0Prod]\n"
+	    "targets = h:1,\xc2\xa0h:2\nlabel = PROD\xc2\xa0\n\tpassword\t=\ts3cret\t\n",
+	    "[ui]\ninterval = 2 # seconds\nread-only = ON #yes\n[deployment Prod]\n"
+	    "targets = \"h:1, h:2\"\nlabel = \"PROD\" ; eu\npassword = s3cret",
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(texts) / sizeof(*texts); i++)
+		same_settings(texts[i], strlen(texts[i]));
+}
+
+static void value_is(enum value_kind kind, const char *raw, const char *want, const char *why)
+{
+	struct buf out = BUF_INIT, err = BUF_INIT;
+	bool ok = config_value(kind, raw, strlen(raw), &out, &err);
+
+	assert_int_equal(ok, want != NULL);
+	if (want)
+		assert_string_equal(buf_str(&out), want);
+	if (why)
+		assert_non_null(strstr(buf_str(&err), why));
+	else
+		assert_string_equal(buf_str(&err), "");
+	buf_free(&out);
+	buf_free(&err);
+}
+
+/* What worked as it was written goes on working; what can be read in two ways is said. */
+static void test_value_that_holds_marks(void **state)
+{
+	(void)state;
+	value_is(VALUE_TEXT, " TEAM #1", "TEAM #1", NULL);
+	value_is(VALUE_TEXT, " C#", "C#", NULL);
+	value_is(VALUE_TEXT, " say \"hi\"", "say \"hi\"", NULL);
+	value_is(VALUE_TEXT, " EU # old", "EU # old", "taken as a part of it: put a comment");
+	value_is(VALUE_TEXT, " \"EU # old\"", "EU # old", NULL);
+	value_is(VALUE_TEXT, " \"a\" and \"b\"", "\"a\" and \"b\"", NULL);
+	value_is(VALUE_SECRET, " a#b'c\"", "a#b'c\"", NULL);
+	value_is(VALUE_SECRET, " #a #b", "#a #b", NULL);
+	value_is(VALUE_SECRET, " \"a", "\"a", NULL);
+	value_is(VALUE_SECRET, " \"hunter2\"", "\"hunter2\"",
+		 "the quotes are taken as a part of it");
+	value_is(VALUE_SECRET, " hunter2 # main", "hunter2 # main", "is taken as a part of it");
+	value_is(VALUE_KEYS, " ? # \"", "? # \"", NULL);
+}
+
+static void test_label_of_another_page(void **state)
+{
+	static const char text[] =
+	    "[deployment caf\xe9]\ntargets = h\nlabel = M\xdcNCHEN \x80\nlog = x\n";
+	static const char unknown[] = "[deployment a]\ntargets = h\nlabel = \xc7\xe8\xe2\xe0\n";
+	struct config c;
+	struct buf err = BUF_INIT;
+
+	(void)state;
+	assert_false(config_parse(&c, text, strlen(text), "f", &err));
+	assert_string_equal(buf_str(&err), "f:4: log: unknown key");
+	config_done(&c);
+	buf_reset(&err);
+	assert_true(config_parse(&c, text, strlen(text) - 8, "f", &err));
+	assert_string_equal(c.deployments[0].name, "caf\xc3\xa9");
+	assert_string_equal(c.deployments[0].label, "M\xc3\x9cNCHEN \xe2\x82\xac");
+	config_done(&c);
+	assert_false(config_parse(&c, unknown, strlen(unknown), "f", &err));
+	assert_string_equal(buf_str(&err),
+			    "f:3: label: is not UTF-8: save the file in that encoding");
+	config_done(&c);
+	buf_free(&err);
+}
+
+static void test_credentials_of_masters(void **state)
+{
+	static const char text[] =
+	    "[deployment a]\ntargets = h\nmaster-password = cache=a=b\n"
+	    "master-user = cache = me\nmaster-pass-file = queue = \"/q # 1\" # old\n";
+	static const char quoted[] =
+	    "[deployment a]\ntargets = h\nmaster-password = cache=\"hunter2\"\n";
+	struct config c;
+	struct buf err = BUF_INIT, out = BUF_INIT;
+
+	(void)state;
+	if (!config_parse(&c, text, strlen(text), "f", &err))
+		fail_msg("%s", buf_str(&err));
+	assert_int_equal(c.deployments[0].master_count, 2);
+	assert_string_equal(c.deployments[0].masters[0].password, "a=b");
+	assert_string_equal(c.deployments[0].masters[0].user, "me");
+	assert_string_equal(c.deployments[0].masters[1].pass_file, "/q # 1");
+	assert_true(settings_have_password(&c.deployments[0]));
+	settings_print(&c.deployments[0], &out);
+	assert_non_null(strstr(out.data, "master-password = cache=******\n"));
+	config_done(&c);
+	assert_true(config_parse(&c, quoted, strlen(quoted), "f", &err));
+	assert_int_equal(c.deployments[0].masters[0].password[0], '"');
+	config_done(&c);
+	buf_free(&err);
+	buf_free(&out);
+}
+
+/* --- password files ----------------------------------------------------------------------- */
+
+/* The password as it goes to the server. */
+static void password_is(const char *bytes, size_t len, const char *want)
+{
+	char path[] = "typed-XXXXXX", host[] = "h", expect[128];
+	int fd = mkstemp(path);
+	struct options o = {.interval_ms = 1000};
+	struct network n;
+	struct endpoint node;
+	struct buf err = BUF_INIT, out = BUF_INIT;
+
+	assert_true(fd >= 0);
+	assert_int_equal(write(fd, bytes, len), len);
+	close(fd);
+	assert_true(settings_add_target(&o.cli, host, &err));
+	assert_true(settings_set(&o.cli, "pass-file", path, 0, &err));
+	if (!network_build(&n, &o, NULL, &err))
+		fail_msg("%s", buf_str(&err));
+	endpoint_parse(&node, "h", 6379);
+	assert_true(credentials_append_auth(n.profiles[0].credentials, &node, NULL, CREDENTIAL_DATA,
+					    false, 0, &out));
+	snprintf(expect, sizeof(expect), "*2\r\n$4\r\nAUTH\r\n$%zu\r\n%s\r\n", strlen(want), want);
+	assert_string_equal(buf_str(&out), expect);
+	network_free(&n);
+	settings_done(&o.cli);
+	buf_free(&out);
+	buf_free(&err);
+	unlink(path);
+}
+
+static void test_password_files(void **state)
+{
+	/* U+010A: a byte of it is a newline's. */
+	static const char capital[] = "\xff\xfe\x0a\x01x\0\r\0\n\0";
+	static const struct {
+		const char *text, *want;
+	} files[] = {
+	    {"s3cret", "s3cret"},           {"s3cret\n", "s3cret"},
+	    {"s3cret\r\n", "s3cret"},       {"s3cret\r", "s3cret"},
+	    {"s3cret\rsecond\r", "s3cret"}, {"\xef\xbb\xbfs3cret\r\nsecond", "s3cret"},
+	    {" s 3 \n", " s 3 "},           {"\"s#3\" ;\n", "\"s#3\" ;"},
+	    {"caf\xe9\n", "caf\xe9"}, /* bytes are bytes */
+	};
+	char text[128];
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(files) / sizeof(*files); i++)
+		password_is(files[i].text, strlen(files[i].text), files[i].want);
+	for (int kind = 0; kind < 4; kind++)
+		password_is(text, to_utf16("s3cret\r\nsecond\r\n", kind & 1, kind & 2, text),
+			    "s3cret");
+	password_is(capital, sizeof(capital) - 1, "\xc4\x8ax");
+}
+
+/* --- targets ------------------------------------------------------------------------------- */
+
+static void test_password_in_uri(void **state)
+{
+	static const char *const passwords[] = {"a#b", "a/b",   "a?b",  "a@b",
+						"a:b", "#/?@:", "a@b/0"};
+	char uri[64];
+	struct target t;
+	struct buf err = BUF_INIT;
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(passwords) / sizeof(*passwords); i++) {
+		snprintf(uri, sizeof(uri), "redis://me:%s@h:7/0", passwords[i]);
+		if (!target_parse(&t, uri, &err))
+			fail_msg("%s", buf_str(&err));
+		assert_string_equal(t.password, passwords[i]);
+		assert_string_equal(t.addr.host, "h");
+		assert_int_equal(t.addr.port, 7);
+		target_done(&t);
+	}
+	assert_false(target_parse(&t, "redis://:50%off@h", &err));
+	assert_string_equal(buf_str(&err), "write a % in the password as %25");
+	target_done(&t);
+	buf_free(&err);
+}
+
+static void refused_as(const char *before, const char *word, const char *why)
+{
+	struct settings s = {0};
+	struct buf err = BUF_INIT;
+
+	assert_true(!before || settings_add_target(&s, before, &err));
+	assert_int_equal(settings_add_target(&s, word, &err), why == NULL);
+	if (why && !strstr(buf_str(&err), why))
+		fail_msg("%s: %s", word, buf_str(&err));
+	settings_done(&s);
+	buf_free(&err);
+}
+
+/* The resolver would make a stranger's address of each refused one. */
+static void test_mistyped_addresses(void **state)
+{
+	static const char *const strangers[] = {"10.1.2",     "10.1.2:6379",       "010.0.0.1",
+						"0x0a.1.2.3", "redis://:pw@26999", "26999:6379",
+						"3232235777"};
+	static const char *const meant[] = {"10.0.0.1", "127.1:7000",   "0:6379", "0",
+					    "1a",       "6379.example", "::1"};
+
+	(void)state;
+	refused_as("db1", "26999", "did you mean db1:26999?");
+	refused_as("[::1]:26379", "26380", "did you mean [::1]:26380?");
+	refused_as(NULL, "6379", "did you mean 127.0.0.1:6379?");
+	for (size_t i = 0; i < sizeof(strangers) / sizeof(*strangers); i++)
+		refused_as(NULL, strangers[i], "four numbers");
+	for (size_t i = 0; i < sizeof(meant) / sizeof(*meant); i++)
+		refused_as(NULL, meant[i], NULL);
+}
+
+/* --- themes -------------------------------------------------------------------------------- */
+
+static void test_themes(void **state)
+{
+	static const char text[] = "Critical = \"#FF0000\" Default BOLD # loud\r\n\xc2\xa0[16]\r\n"
+				   "critical\xc2\xa0= Bright-Red\r\n";
+	char wide[512], path[] = "./typed-XXXXXX";
+	struct theme t;
+	struct buf err = BUF_INIT;
+	size_t len;
+	int fd;
+
+	(void)state;
+	assert_true(theme_load(&t, "Light", &err));
+	assert_string_equal(t.name, "light");
+	assert_true(theme_load(&t, "DEFAULT", &err));
+	for (int kind = 0; kind < 2; kind++) {
+		fd = mkstemp(path);
+		assert_true(fd >= 0);
+		len = strlen(text);
+		memcpy(wide, text, len);
+		if (kind == 1)
+			len = to_utf16(
+			    "critical = #ff0000 default bold\r\n[16]\r\ncritical = bright-red\r\n",
+			    false, true, wide);
+		assert_int_equal(write(fd, wide, len), len);
+		close(fd);
+		if (!theme_load(&t, path, &err))
+			fail_msg("%s", buf_str(&err));
+		assert_int_equal(t.full[STYLE_CRITICAL].fg_rgb, 0xff0000);
+		assert_int_equal(t.full[STYLE_CRITICAL].attrs, ATTR_BOLD);
+		assert_int_equal(t.sixteen[STYLE_CRITICAL].fg, 9);
+		unlink(path);
+		strcpy(path + strlen(path) - 6, "XXXXXX");
+	}
+	buf_free(&err);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(test_encodings_and_lines),
+	    cmocka_unit_test(test_letters_quotes_and_comments),
+	    cmocka_unit_test(test_value_that_holds_marks),
+	    cmocka_unit_test(test_label_of_another_page),
+	    cmocka_unit_test(test_credentials_of_masters),
+	    cmocka_unit_test(test_password_files),
+	    cmocka_unit_test(test_password_in_uri),
+	    cmocka_unit_test(test_mistyped_addresses),
+	    cmocka_unit_test(test_themes),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

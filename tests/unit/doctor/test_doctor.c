@@ -1,0 +1,416 @@
+/* Each rule of the doctor: what makes it speak, and that a good set-up makes none but "one host". */
+#include "config.h"
+
+#include <regex.h>
+
+#include "tests/unit/helpers/candidates.h"
+#include "tests/unit/helpers/captured.h"
+#include "tests/unit/helpers/findings.h"
+
+/* --- Sentinels --------------------------------------------------------------------------------- */
+
+/* All Sentinels have it so. */
+static void all_say(struct world *w, struct sentinel_instance s)
+{
+	s.num_other_sentinels = 2;
+	for (int port = 26001; port <= 26003; port++)
+		listed(w, ASK_SENTINEL_MASTERS, id_at(w, port), NULL, &s, 1);
+}
+
+static void a_good_set_has_one_host_only(void **state)
+{
+	struct world w = listed_world();
+	const struct findings *all = examined(&w, "memory-unlimited, min-replicas-unset");
+
+	(void)state;
+	assert_int_equal(all->count, 1);
+	assert_string_equal(all->items[0].rule->id, "one-host");
+	assert_int_equal(examined(&w, "ONE-HOST memory-unlimited,min-replicas-unset")->count, 0);
+	world_end(&w);
+}
+
+static void settings_of_sentinels(void **state)
+{
+	struct sentinel_instance s = instance("mymaster", 21001, SFLAG_MASTER);
+	struct world w = listed_world();
+
+	(void)state;
+	s.quorum = 4;
+	all_say(&w, s);
+	says(&w, "quorum-out-of-reach", "quorum 4 of 3 Sentinels");
+	is_quiet(&w, "quorum-no-majority");
+	s.quorum = 1;
+	all_say(&w, s);
+	says(&w, "quorum-no-majority", "quorum 1 of 3 Sentinels, a majority is 2");
+	s.quorum = 2;
+	s.down_after_ms = 60000;
+	s.failover_timeout_ms = 180000;
+	all_say(&w, s);
+	says(&w, "down-after-long", "after 1 m 0 s");
+	s.down_after_ms = 200;
+	s.failover_timeout_ms = 100;
+	all_say(&w, s);
+	says(&w, "down-after-short", "200 ms");
+	says(&w, "failover-timeout", "failover-timeout 0.1 s");
+	is_quiet(&w, "parallel-syncs-all");
+	world_end(&w);
+}
+
+/* The one that is asked lists so many others. */
+static struct world sentinels(int others)
+{
+	struct world w = world_new();
+	struct sentinel_instance s = instance("mymaster", 21001, SFLAG_MASTER), peers[8];
+
+	s.num_other_sentinels = others;
+	target(&w, 26001);
+	link_up(&w, 26001);
+	info_sentinel(&w, id_at(&w, 26001), 26001);
+	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26001), NULL, &s, 1);
+	for (int i = 0; i < others; i++) {
+		peers[i] = instance("peer", 26002 + i, SFLAG_SENTINEL);
+		snprintf(peers[i].run_id, ID_BYTES, "%040d", 26002 + i);
+	}
+	listed(&w, ASK_SENTINEL_SENTINELS, id_at(&w, 26001), "mymaster", peers, (size_t)others);
+	return w;
+}
+
+static void number_of_sentinels(void **state)
+{
+	struct world w = sentinels(1);
+
+	(void)state;
+	says(&w, "sentinels-few", "2 Sentinels");
+	says(&w, "no-candidate", "it has no replica");
+	world_end(&w);
+	w = sentinels(2);
+	is_quiet(&w, "sentinels-few");
+	is_quiet(&w, "sentinels-even");
+	world_end(&w);
+	w = sentinels(3);
+	says(&w, "sentinels-even", "4 Sentinels bear no more failures than 3");
+	world_end(&w);
+}
+
+static void replicas_that_load_together(void **state)
+{
+	struct sentinel_instance s = instance("mymaster", 21001, SFLAG_MASTER),
+				 three[3] = {good(21002), good(21003), good(21004)};
+	struct world w = listed_world();
+
+	(void)state;
+	for (int port = 26001; port <= 26003; port++)
+		listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, port), "mymaster", three, 3);
+	is_quiet(&w, "parallel-syncs-all");
+	s.parallel_syncs = 5;
+	all_say(&w, s);
+	says(&w, "parallel-syncs-all", "parallel-syncs 5");
+	world_end(&w);
+}
+
+static void sentinels_that_differ(void **state)
+{
+	struct sentinel_instance s = instance("mymaster", 21001, SFLAG_MASTER);
+	struct world w = listed_world();
+
+	(void)state;
+	is_quiet(&w, "settings-differ");
+	s.num_other_sentinels = 2;
+	s.quorum = 3;
+	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26003), NULL, &s, 1);
+	says(&w, "settings-differ", "quorum");
+	world_end(&w);
+}
+
+static void nobody_to_promote(void **state)
+{
+	struct world w = listed_world();
+	struct sentinel_instance a = good(21002), b = good(21003);
+
+	(void)state;
+	is_quiet(&w, "no-candidate");
+	a.priority = b.priority = 0;
+	for (int port = 26001; port <= 26003; port++)
+		lists(&w, port, a, b);
+	says(&w, "no-candidate", "none of its 2 replicas");
+	world_end(&w);
+}
+
+/* Two on the master's host, one elsewhere. */
+static void sentinels_beside_their_master(void **state)
+{
+	struct world w = world_new();
+	struct sentinel_instance s = instance("mymaster", 21001, SFLAG_MASTER), others[2];
+
+	(void)state;
+	s.num_other_sentinels = 2;
+	target(&w, 26001);
+	link_up(&w, 26001);
+	info_sentinel(&w, id_at(&w, 26001), 26001);
+	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26001), NULL, &s, 1);
+	replicas(&w, 26001, 21002, 0, 21003, 0);
+	others[0] = instance("a", 26002, SFLAG_SENTINEL);
+	others[1] = instance("b", 26003, SFLAG_SENTINEL);
+	others[1].addr = at_host("10.0.0.9", 26003);
+	snprintf(others[0].run_id, ID_BYTES, "%040d", 26002);
+	snprintf(others[1].run_id, ID_BYTES, "%040d", 26003);
+	listed(&w, ASK_SENTINEL_SENTINELS, id_at(&w, 26001), "mymaster", others, 2);
+	link_up(&w, 26002);
+	info_sentinel(&w, id_at(&w, 26002), 26002);
+	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26002), NULL, &s, 1);
+	says(&w, "sentinels-with-master", "2 of 3 Sentinels run on the master's host");
+	is_quiet(&w, "one-host");
+	says(&w, "replicas-with-master", "master and replicas");
+	world_end(&w);
+}
+
+/* --- replication and servers -------------------------------------------------------------------- */
+
+#define MASTER_INFO                                                                                \
+	INFO_HEAD                                                                                  \
+	"%s# Replication\r\nrole:master\r\nconnected_slaves:2\r\nmaster_replid:%040d\r\n"          \
+	"master_repl_offset:%lld\r\n" INFO_BACKLOG
+
+/* What the master's INFO says beside the usual. */
+static void master_says(struct world *w, int64_t offset, const char *more)
+{
+	infof(w, id_at(w, 21001), MASTER_INFO, "standalone", 21001, more, 1, (long long)offset,
+	      (long long)offset - 1048575);
+}
+
+static void what_info_tells(void **state)
+{
+	static const struct {
+		const char *id, *info, *text;
+	} rows[] = {
+	    {"save-fails", "rdb_last_bgsave_status:err\r\n", "last save (RDB) failed"},
+	    {"save-fails", "aof_last_write_status:err\r\n", "append-only file failed"},
+	    {"memory-unlimited", "used_memory:2000000\r\nmaxmemory:0\r\n", "2.0 MB used"},
+	    {"memory-short", "used_memory:950\r\nmaxmemory:1000\r\nmaxmemory_policy:noeviction\r\n",
+	     "95 % of maxmemory"},
+	    {"clients-refused", "rejected_connections:7\r\nmaxclients:100\r\n", "7 connections"},
+	    {"clients-many", "connected_clients:95\r\nmaxclients:100\r\n", "95 of 100 clients"},
+	    {"hit-rate-low", "keyspace_hits:30000\r\nkeyspace_misses:70000\r\n", "30 % of reads"},
+	    {"hit-rate-low", "keyspace_hits:79600\r\nkeyspace_misses:20400\r\n", "79 % of reads"},
+	    {"hit-rate-low", "keyspace_hits:40\r\nkeyspace_misses:99960\r\n", "1 % of reads"},
+	    {"hit-rate-low", "keyspace_hits:0\r\nkeyspace_misses:100000\r\n", "0 % of reads"},
+	    {"nothing-saved",
+	     "uptime_in_seconds:9000\r\naof_enabled:0\r\nrdb_saves:0\r\n"
+	     "rdb_changes_since_last_save:5\r\n# Keyspace\r\ndb0:keys=12,expires=0,avg_ttl=0\r\n",
+	     "12 keys"},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+		struct world w = listed_world();
+
+		if (strcmp(rows[i].id, "memory-unlimited") != 0)
+			is_quiet(&w, rows[i].id);
+		master_says(&w, 5000, rows[i].info);
+		says(&w, rows[i].id, rows[i].text);
+		world_end(&w);
+	}
+}
+
+/* "more than 90 %" is not said of 90. */
+static void at_the_threshold(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	master_says(&w, 5000, "connected_clients:90\r\nmaxclients:100\r\n");
+	is_quiet(&w, "clients-many");
+	master_says(&w, 5000, "connected_clients:91\r\nmaxclients:100\r\n");
+	says(&w, "clients-many", "91 of 100 clients");
+	master_says(&w, 5000, "keyspace_hits:80000\r\nkeyspace_misses:20000\r\n");
+	is_quiet(&w, "hit-rate-low");
+	world_end(&w);
+}
+
+static void replicas_that_are_behind(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	is_quiet(&w, "lag-high");
+	info_master(&w, 21001, 20005000, LISTED(0, 21002, 20005000) LISTED(1, 21003, 5000));
+	says(&w, "lag-high", "20 MB behind its master");
+	assert_string_equal(found(&w, "lag-high")->subject, "127.0.0.1:21003");
+	world_end(&w);
+}
+
+static void a_backlog_of_seconds(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	master_says(&w, 5000, "");
+	w.now += 1000;
+	master_says(&w, 105000, "");
+	says(&w, "backlog-short", "1.0 MB holds the writes of 10 s");
+	world_end(&w);
+}
+
+static void versions_that_differ(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	is_quiet(&w, "versions-apart");
+	infof(&w, id_at(&w, 21003),
+	      "# Server\r\nredis_version:7.2.1\r\nredis_mode:standalone\r\nrun_id:%040d\r\n"
+	      "# "
+	      "Replication\r\nrole:slave\r\nmaster_host:127.0.0.1\r\nmaster_port:"
+	      "21001\r\n" INFO_LINKED,
+	      21003);
+	says(&w, "versions-apart", "the master runs 7.0.15, a replica 7.2.1");
+	world_end(&w);
+}
+
+static void clocks_that_differ(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	master_says(&w, 5000, "server_time_usec:1795170667120000\r\n");
+	is_quiet(&w, "clocks-apart");
+	infof(&w, id_at(&w, 21002), INFO_HEAD "server_time_usec:1795170672120000\r\n", "standalone",
+	      21002);
+	says(&w, "clocks-apart", "127.0.0.1:21002 is 5.0 s ahead of that of 127.0.0.1:21001");
+	world_end(&w);
+}
+
+/* --- clusters ---------------------------------------------------------------------------------- */
+
+static void slots_of_a_cluster(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	is_quiet(&w, "slots-uncovered");
+	is_quiet(&w, "slots-uneven");
+	cluster_nodes(&w, 7001, LINE_MASTER(CID1, 7001, "myself,", "", 4, " 0-1000"));
+	says(&w, "slots-uncovered", "4460 of 16384 slots");
+	says(&w, "slots-uneven", "5462 slots, another 1001");
+	/* A command to copy names a node that answers. */
+	assert_string_equal(found(&w, "slots-uneven")->advice,
+			    "redis-cli --cluster rebalance " HOST ":7001");
+	link_lost(&w, 7001);
+	assert_string_equal(found(&w, "slots-uneven")->advice,
+			    "redis-cli --cluster rebalance " HOST ":7002");
+	world_end(&w);
+}
+
+static void a_slot_that_stays_open(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	cluster_nodes(&w, 7001,
+		      LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-5460 [42->-" CID2 "]"));
+	is_quiet(&w, "slots-open");
+	w.now += 700000;
+	says(&w, "slots-open", "slot 42 has been open for 11 m");
+	world_end(&w);
+}
+
+#define LINE_AT(id, host, port, my, slots)                                                         \
+	id " " host ":" #port "@1" #port " " my "master - 0 0 1 connected" slots "\n"
+
+static void masters_on_one_host(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	target(&w, 7001);
+	link_up(&w, 7001);
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 100, "");
+	cluster_nodes(&w, 7001,
+		      LINE_AT(CID1, "127.0.0.1", 7001, "myself,", " 0-5460")
+			  LINE_AT(CID2, "127.0.0.1", 7002, "", " 5461-10922")
+			      LINE_AT(CID3, "10.0.0.3", 7003, "", " 10923-16383"));
+	says(&w, "masters-together", "2 of 3 masters run on 127.0.0.1");
+	says(&w, "master-alone", "5461 slots, and no replica");
+	assert_int_equal(found(&w, "master-alone")->more, 2);
+	world_end(&w);
+}
+
+/* --- all --------------------------------------------------------------------------------------- */
+
+static void ids_are_unique_and_known(void **state)
+{
+	const struct doctor_rule *a, *b;
+	const char *subject;
+
+	(void)state;
+	for (size_t i = 0; (a = doctor_rule_at(i, &subject)); i++) {
+		assert_true(doctor_has_rule(a->id, strlen(a->id)));
+		assert_int_equal((a->of_group != NULL) + (a->of_node != NULL) + (a->of_all != NULL),
+				 1);
+		for (size_t k = 0; k < i; k++) {
+			b = doctor_rule_at(k, &subject);
+			assert_string_not_equal(a->id, b->id);
+		}
+	}
+	assert_false(doctor_has_rule("one", 3));
+}
+
+/* As tests/live/doctor/findings.sh has it: `found ID...`, or "ID is found" where it is looked at otherwise. */
+static bool makes(const char *script, const char *id)
+{
+	struct buf text = captured_load(script), pattern = BUF_INIT;
+	regex_t regex;
+	bool made;
+
+	buf_addf(&pattern, "((rule|names|found)( [a-z-]+)* %s|%s is found)([^a-z-]|$)", id, id);
+	assert_int_equal(regcomp(&regex, buf_str(&pattern), REG_EXTENDED | REG_NOSUB), 0);
+	made = regexec(&regex, buf_str(&text), 0, NULL, 0) == 0;
+	regfree(&regex);
+	buf_free(&pattern);
+	buf_free(&text);
+	return made;
+}
+
+static void real_servers_make_each_condition(void **state)
+{
+	const struct doctor_rule *rule;
+	const char *subject;
+
+	(void)state;
+	for (size_t i = 0; (rule = doctor_rule_at(i, &subject)); i++)
+		if (!makes("../live/doctor.sh", rule->id) &&
+		    !makes("../live/doctor_rules.sh", rule->id) &&
+		    !makes("../live/doctor_ahead.sh", rule->id) &&
+		    !makes("../live/load.sh", rule->id) &&
+		    !makes("../live/mistakes.sh", rule->id) &&
+		    !makes("../live/certificates.sh", rule->id) &&
+		    !makes("../live/data.sh", rule->id))
+			fail_msg("%s: no live test makes its condition", rule->id);
+	assert_false(makes("../live/doctor_rules.sh", "slots"));
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(a_good_set_has_one_host_only),
+	    cmocka_unit_test(settings_of_sentinels),
+	    cmocka_unit_test(number_of_sentinels),
+	    cmocka_unit_test(replicas_that_load_together),
+	    cmocka_unit_test(sentinels_that_differ),
+	    cmocka_unit_test(nobody_to_promote),
+	    cmocka_unit_test(sentinels_beside_their_master),
+	    cmocka_unit_test(what_info_tells),
+	    cmocka_unit_test(at_the_threshold),
+	    cmocka_unit_test(replicas_that_are_behind),
+	    cmocka_unit_test(a_backlog_of_seconds),
+	    cmocka_unit_test(versions_that_differ),
+	    cmocka_unit_test(clocks_that_differ),
+	    cmocka_unit_test(slots_of_a_cluster),
+	    cmocka_unit_test(a_slot_that_stays_open),
+	    cmocka_unit_test(masters_on_one_host),
+	    cmocka_unit_test(ids_are_unique_and_known),
+	    cmocka_unit_test(real_servers_make_each_condition),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,440 @@
+/* Rules of the doctor on what servers are told to do: who is let in, and settings that CONFIG GET shows. */
+#include "config.h"
+
+#include "tests/unit/helpers/candidates.h"
+#include "tests/unit/helpers/config_said.h"
+#include "tests/unit/helpers/findings.h"
+
+/* --- passwords --------------------------------------------------------------------------------- */
+
+/* Its link came up; open: for anybody. */
+static void comes_up(struct world *w, int port, bool open)
+{
+	const struct link_facts facts = {.state = LINK_UP, .open = open};
+	struct observation o = observe(w, ASK_LINK, id_at(w, port));
+
+	o.u.link = &facts;
+	apply(w, &o);
+}
+
+#define ERRORS(word, count) "# Errorstats\r\nerrorstat_" word ":count=" count "\r\n"
+
+static void master_counts(struct world *w, const char *errors)
+{
+	w->now += 1000;
+	infof(w, id_at(w, 21001),
+	      INFO_HEAD
+	      "%s# Replication\r\nrole:master\r\nconnected_slaves:1\r\nmaster_replid:%040d\r\n"
+	      "master_repl_offset:5000\r\n",
+	      "standalone", 21001, errors, 1);
+}
+
+static void a_replica_without_masterauth(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	for (int looks = 0; looks < 2; looks++)
+		master_counts(&w, ERRORS("NOAUTH", "5"));
+	is_quiet(&w, "masterauth");
+	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 100, INFO_UNLINKED);
+	is_quiet(&w, "masterauth"); /* the count stands still: it is something else */
+	master_counts(&w, ERRORS("NOAUTH", "6"));
+	says(&w, "masterauth", "127.0.0.1:21001, which refuses logins");
+	assert_string_equal(found(&w, "masterauth")->subject, "127.0.0.1:21002");
+	w.now += 20000;
+	master_counts(&w, ERRORS("NOAUTH", "6"));
+	is_quiet(&w, "masterauth");
+	master_counts(&w, ERRORS("WRONGPASS", "1"));
+	says(&w, "masterauth", "missing or wrong");
+	info_replica(&w, 21002, 21001, 5000);
+	is_quiet(&w, "masterauth");
+	world_end(&w);
+}
+
+/* At a first look: the refusals are those of logins long ago. */
+static void a_replica_that_is_cut_off(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	w.now += 1000;
+	infof(&w, id_at(&w, 21001),
+	      INFO_HEAD
+	      "uptime_in_seconds:5000\r\n" ERRORS("NOAUTH", "7") "# Replication\r\nrole:master\r\n",
+	      "standalone", 21001);
+	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 100,
+			"master_link_status:down\r\nmaster_link_down_since_seconds:9\r\n");
+	is_quiet(&w, "masterauth");
+	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 100,
+			"master_link_status:down\r\nmaster_link_down_since_seconds:6\r\n");
+	says(&w, "masterauth", "missing or wrong");
+	world_end(&w);
+}
+
+/* The PING with which each replica starts is counted, too: of those that have logged in since the master has a list. */
+static void a_replica_that_waits_for_its_data(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	master_counts(&w, ERRORS("NOAUTH", "1"));
+	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 100, INFO_UNLINKED);
+	says(&w, "masterauth", "missing or wrong");
+	infof(&w, id_at(&w, 21001),
+	      INFO_HEAD ERRORS(
+		  "NOAUTH",
+		  "1") "# Replication\r\nrole:master\r\nconnected_slaves:1\r\n"
+		       "slave0:ip=127.0.0.1,port=21002,state=wait_bgsave,offset=0,lag=0\r\n",
+	      "standalone", 21001);
+	is_quiet(&w, "masterauth");
+	world_end(&w);
+}
+
+static void sentinels_without_auth_pass(void **state)
+{
+	struct sentinel_instance s = instance("mymaster", 21001, SFLAG_MASTER | SFLAG_S_DOWN);
+	struct world w = listed_world();
+
+	(void)state;
+	master_counts(&w, ERRORS("NOAUTH", "5"));
+	master_counts(&w, ERRORS("NOAUTH", "6"));
+	is_quiet(&w, "auth-pass");
+	for (int port = 26001; port <= 26003; port++)
+		listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, port), NULL, &s, 1);
+	says(&w, "auth-pass", "auth-pass is missing or wrong");
+	world_end(&w);
+}
+
+/* The rule's advice has these words, in this order. */
+static void advises(const struct world *w, const char *id, const char *const *steps)
+{
+	const char *advice = found(w, id)->rule->advice, *at = advice;
+
+	for (size_t i = 0; steps[i]; i++) {
+		at = strstr(at, steps[i]);
+		if (!at) {
+			fail_msg("%s: \"%s\" is not where it belongs in: %s", id, steps[i], advice);
+			return;
+		}
+	}
+}
+
+static void a_server_for_everybody(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	config_said(&w, 21001, "protected-mode", "no");
+	config_said(&w, 21001, "bind", "* -::*");
+	is_quiet(&w, "no-password"); /* it wanted ours */
+	comes_up(&w, 21001, true);
+	says(&w, "no-password", "who reaches it can do everything");
+	/* Another order locks out clients, Sentinels or replicas: tried with real ones. */
+	advises(&w, "no-password",
+		(const char *const[]){"clients", "auth-pass", "masteruser default", "masterauth",
+				      "requirepass", "CONFIG REWRITE", NULL});
+	config_said(&w, 21001, "bind", "127.0.0.1 -::1");
+	is_quiet(&w, "no-password");
+	config_said(&w, 21001, "bind", "127.0.0.1 10.0.0.1");
+	says(&w, "no-password", "protected mode is off");
+	config_said(&w, 21001, "protected-mode", "yes");
+	is_quiet(&w, "no-password");
+	/* Before 7.0 that counts only where no address is named. */
+	infof(&w, id_at(&w, 21001),
+	      "redis_version:6.2.14\r\nredis_mode:standalone\r\nrun_id:%040d\r\nrole:master\r\n",
+	      21001);
+	says(&w, "no-password", "does not count before 7.0 where bind is set");
+	config_said(&w, 21001, "bind", "");
+	is_quiet(&w, "no-password");
+	comes_up(&w, 26001, true);
+	is_quiet(&w, "sentinel-no-password"); /* 127.0.0.1: others do not reach it */
+	world_end(&w);
+}
+
+static void a_sentinel_for_everybody(void **state)
+{
+	const struct link_facts facts = {.state = LINK_UP, .open = true};
+	struct world w = world_new();
+	struct observation o;
+
+	(void)state;
+	target_host(&w, "10.0.0.1", 26379);
+	o = observe(&w, ASK_LINK, find_at(&w, "10.0.0.1", 26379)->id);
+	o.u.link = &facts;
+	apply(&w, &o);
+	info_sentinel(&w, o.node_id, 26379);
+	says(&w, "sentinel-no-password", "neither a password nor TLS");
+	/* requirepass does nothing there: the file has a line "user default on nopass", which a Sentinel writes. */
+	advises(&w, "sentinel-no-password",
+		(const char *const[]){"clients", "sentinel-pass", "ACL SETUSER default",
+				      "FLUSHCONFIG", NULL});
+	world_end(&w);
+}
+
+static void refuses_config(struct world *w, int port, enum server_error error)
+{
+	struct observation o = observe(w, ASK_CONFIG, id_at(w, port));
+
+	o.answer = ANSWER_REFUSED;
+	o.error = error;
+	o.text = "no";
+	apply(w, &o);
+}
+
+/* That it may not look is said once, and nothing is worse for it. */
+static void settings_that_nobody_may_see(void **state)
+{
+	struct world w = listed_world();
+	size_t before = examined(&w, NULL)->count;
+
+	(void)state;
+	refuses_config(&w, 21001, ERROR_LOADING);
+	is_quiet(&w, "settings-hidden");
+	refuses_config(&w, 21001, ERROR_NOPERM);
+	refuses_config(&w, 21002, ERROR_UNKNOWN_COMMAND);
+	says(&w, "settings-hidden", "the user lacks +config|get");
+	assert_int_equal(found(&w, "settings-hidden")->rule->severity, FINDING_INFO);
+	assert_int_equal(found(&w, "settings-hidden")->more, 1);
+	assert_int_equal(examined(&w, "config-renamed")->count, before + 1);
+	config_said(&w, 21001, "save", "");
+	says(&w, "settings-hidden", "it has no command CONFIG");
+	world_end(&w);
+}
+
+/* --- replication ------------------------------------------------------------------------------- */
+
+static void writes_at(struct world *w, int64_t offset, const char *more)
+{
+	infof(w, id_at(w, 21001),
+	      INFO_HEAD
+	      "%s# Replication\r\nrole:master\r\nconnected_slaves:2\r\nmaster_replid:%040d\r\n"
+	      "master_repl_offset:%lld\r\n" INFO_BACKLOG,
+	      "standalone", 21001, more, 1, (long long)offset, (long long)offset - 1048575);
+}
+
+static void a_buffer_of_seconds(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	writes_at(&w, 5000, "");
+	w.now += 1000;
+	writes_at(&w, 2005000, "");   /* 2 MB/s */
+	is_quiet(&w, "buffer-short"); /* not told */
+	config_said(&w, 21001, "client-output-buffer-limit",
+		    "normal 0 0 0 slave 268435456 67108864 60 pubsub 33554432 8388608 60");
+	is_quiet(&w, "buffer-short");
+	config_said(&w, 21001, "client-output-buffer-limit",
+		    "normal 0 0 0 replica 40000000 0 0 pubsub 33554432 8388608 60");
+	says(&w, "buffer-short", "for more than 20 s is cut off");
+	config_said(&w, 21001, "client-output-buffer-limit", "slave 0 20000000 10");
+	says(&w, "buffer-short", "for more than 20 s is cut off");
+	config_said(&w, 21001, "client-output-buffer-limit", "slave 0 0 0");
+	is_quiet(&w, "buffer-short");
+	world_end(&w);
+}
+
+static void a_replica_that_takes_writes(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 100,
+			INFO_LINKED "slave_read_only:1\r\n");
+	is_quiet(&w, "replica-writable");
+	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 100,
+			INFO_LINKED "slave_read_only:0\r\n");
+	says(&w, "replica-writable", "takes writes");
+	world_end(&w);
+}
+
+static void replicas_that_cannot_be_spared(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	is_quiet(&w, "min-replicas-many");
+	writes_at(&w, 5000, "# Replication\r\nmin_slaves_good_slaves:2\r\n");
+	config_said(&w, 21001, "min-replicas-to-write", "1");
+	is_quiet(&w, "min-replicas-many");
+	config_said(&w, 21001, "min-replicas-to-write", "2");
+	says(&w, "min-replicas-many",
+	     "2 with 2 replicas: it refuses writes when one of them is down");
+	config_said(&w, 21001, "min-replicas-to-write", "3");
+	says(&w, "min-replicas-many", "3 with 2 replicas: it refuses writes");
+	world_end(&w);
+}
+
+/* --- servers ----------------------------------------------------------------------------------- */
+
+#define KEYS(keys, expire) "# Keyspace\r\ndb0:keys=" keys ",expires=" expire ",avg_ttl=0\r\n"
+
+static void data_that_are_not_saved(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	writes_at(&w, 5000, "aof_enabled:0\r\n" KEYS("12", "0"));
+	is_quiet(&w, "nothing-saved");
+	config_said(&w, 21001, "save", "3600 1");
+	is_quiet(&w, "nothing-saved");
+	config_said(&w, 21001, "save", "");
+	says(&w, "nothing-saved", "12 keys, and nothing is saved");
+	writes_at(&w, 5000, "aof_enabled:1\r\n" KEYS("12", "0"));
+	is_quiet(&w, "nothing-saved");
+	world_end(&w);
+}
+
+static void memory_against_its_use(void **state)
+{
+	static const struct {
+		const char *id, *quiet, *info, *text;
+	} rows[] = {
+	    {"queue-evicted",
+	     "maxmemory:100\r\nmaxmemory_policy:allkeys-lru\r\ntotal_blocking_keys:0\r\n",
+	     "maxmemory:100\r\nmaxmemory_policy:allkeys-lru\r\ntotal_blocking_keys:1\r\n",
+	     "allkeys-lru deletes any key"},
+	    {"queue-evicted",
+	     "maxmemory:100\r\nmaxmemory_policy:noeviction\r\nblocked_clients:3\r\n",
+	     "maxmemory:100\r\nmaxmemory_policy:allkeys-lfu\r\nblocked_clients:3\r\n",
+	     "clients wait for entries"},
+	    {"cache-refuses",
+	     "maxmemory:100\r\nmaxmemory_policy:noeviction\r\n" KEYS("2000", "100"),
+	     "maxmemory:100\r\nmaxmemory_policy:noeviction\r\n" KEYS("2000", "1960"),
+	     "98 % of its keys"},
+	    {"cache-refuses",
+	     "maxmemory:100\r\nmaxmemory_policy:noeviction\r\n" KEYS("100000", "89999"),
+	     "maxmemory:100\r\nmaxmemory_policy:noeviction\r\n" KEYS("100000", "99600"),
+	     "99 % of its keys"},
+	    {"fragmentation",
+	     "mem_fragmentation_ratio:13.4\r\nmem_fragmentation_bytes:12000000\r\n",
+	     "mem_fragmentation_ratio:1.9\r\nmem_fragmentation_bytes:250000000\r\n",
+	     "1.9 times the memory of its data: 250 MB more"},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+		struct world w = listed_world();
+
+		writes_at(&w, 5000, rows[i].quiet);
+		is_quiet(&w, rows[i].id);
+		writes_at(&w, 5000, rows[i].info);
+		says(&w, rows[i].id, rows[i].text);
+		world_end(&w);
+	}
+}
+
+static void huge_pages(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	config_said(&w, 21001, "disable-thp", "yes");
+	is_quiet(&w, "huge-pages");
+	config_said(&w, 21001, "disable-thp", "no");
+	says(&w, "huge-pages", "disable-thp is no");
+	world_end(&w);
+}
+
+static void replicas_that_are_never_told(void **state)
+{
+	struct sentinel_instance s = instance("mymaster", 21001, SFLAG_MASTER);
+	struct world w = listed_world();
+
+	(void)state;
+	is_quiet(&w, "parallel-syncs-none");
+	s.parallel_syncs = 0;
+	for (int port = 26001; port <= 26003; port++)
+		listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, port), NULL, &s, 1);
+	says(&w, "parallel-syncs-none", "parallel-syncs 0");
+	world_end(&w);
+}
+
+/* --- clusters ---------------------------------------------------------------------------------- */
+
+#define SLAVE_OF(id, port, master)                                                                 \
+	id " 127.0.0.1:" #port "@1" #port " slave " master " 0 0 1 connected\n"
+
+/* 7001 has two replicas, 7002 none. */
+static struct world lopsided_cluster(void)
+{
+	struct world w = world_new();
+
+	target(&w, 7001);
+	link_up(&w, 7001);
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 100, "");
+	cluster_nodes(&w, 7001,
+		      LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-8000")
+			  LINE_MASTER(CID2, 7002, "", "", 2, " 8001-16383")
+			      SLAVE_OF(CID3, 7003, CID1) SLAVE_OF(CID4, 7004, CID1));
+	for (int port = 7002; port <= 7004; port++)
+		link_up(&w, port);
+	info_master_as(&w, id_at(&w, 7002), "cluster", 7002, 100, "");
+	for (int port = 7003; port <= 7004; port++)
+		info_replica_as(&w, id_at(&w, port), "cluster", port, HOST, 7001, 100, INFO_LINKED);
+	return w;
+}
+
+static void a_shard_without_reserve(void **state)
+{
+	struct world w = lopsided_cluster();
+
+	(void)state;
+	says(&w, "master-alone", "no replica");
+	is_quiet(&w, "full-coverage");
+	is_quiet(&w, "migration-barred");
+	config_said(&w, 7001, "cluster-require-full-coverage", "yes");
+	says(&w, "full-coverage", "when 127.0.0.1:7002 dies, all keys are refused");
+	config_said(&w, 7001, "cluster-require-full-coverage", "no");
+	is_quiet(&w, "full-coverage");
+	for (int port = 7003; port <= 7004; port++) {
+		config_said(&w, port, "cluster-allow-replica-migration", "yes");
+		config_said(&w, port, "cluster-migration-barrier", "1");
+	}
+	is_quiet(&w, "migration-barred");
+	for (int port = 7003; port <= 7004; port++)
+		config_said(&w, port, "cluster-migration-barrier", "2");
+	says(&w, "migration-barred",
+	     "it has 2 replicas and keeps them, and 127.0.0.1:7002 has none");
+	world_end(&w);
+}
+
+static void a_busy_shard(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	is_quiet(&w, "load-uneven");
+	for (int port = 7001; port <= 7003; port++)
+		infof(&w, id_at(&w, port),
+		      INFO_HEAD "instantaneous_ops_per_sec:%d\r\n# Replication\r\nrole:master\r\n"
+				"# Keyspace\r\ndb0:keys=%d,expires=0,avg_ttl=0\r\n",
+		      "cluster", port, port == 7002 ? 9000 : 1000, 20000);
+	says(&w, "load-uneven", "127.0.0.1:7002 has 9");
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(a_replica_without_masterauth),
+	    cmocka_unit_test(a_replica_that_waits_for_its_data),
+	    cmocka_unit_test(a_replica_that_is_cut_off),
+	    cmocka_unit_test(sentinels_without_auth_pass),
+	    cmocka_unit_test(a_server_for_everybody),
+	    cmocka_unit_test(a_sentinel_for_everybody),
+	    cmocka_unit_test(settings_that_nobody_may_see),
+	    cmocka_unit_test(a_buffer_of_seconds),
+	    cmocka_unit_test(a_replica_that_takes_writes),
+	    cmocka_unit_test(replicas_that_cannot_be_spared),
+	    cmocka_unit_test(data_that_are_not_saved),
+	    cmocka_unit_test(memory_against_its_use),
+	    cmocka_unit_test(huge_pages),
+	    cmocka_unit_test(replicas_that_are_never_told),
+	    cmocka_unit_test(a_shard_without_reserve),
+	    cmocka_unit_test(a_busy_shard),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

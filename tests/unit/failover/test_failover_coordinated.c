@@ -1,0 +1,170 @@
+/* SENTINEL FAILOVER COORDINATED: what the sheet tells of it, by the Sentinels' messages as captured and by
+ * the master's own word. */
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <setjmp.h>
+
+#include <cmocka.h>
+
+#include "tests/unit/helpers/actions.h"
+#include "tests/unit/helpers/published.h"
+
+#define MASTER 21001
+
+struct run {
+	struct play p;
+	struct action *a;
+};
+
+static struct run begin(struct play p)
+{
+	struct run r = {.p = p};
+
+	valkey_sentinels(&r.p.w, "9.1.2");
+	r.a = open_form(&r.p.w, MASTER, "COORDINATED");
+	action_sent(r.a, r.p.w.now);
+	report(&r.p.w, r.a);
+	action_replied(r.a, r.p.w.m, 0, ANSWER_OK, "OK", r.p.w.now);
+	return r;
+}
+
+static void finish(struct run *r)
+{
+	action_free(r->a);
+	world_end(&r->p.w);
+}
+
+static bool follow(struct run *r)
+{
+	return action_follow(r->a, r->p.w.m, r->p.w.now);
+}
+
+/* INFO of Valkey 9.1.2, as it was while all replicas were stopped, and without that. */
+static void master_says(struct run *r, int64_t after_ms, bool waits)
+{
+	r->p.w.now += after_ms;
+	infof(&r->p.w, id_at(&r->p.w, MASTER),
+	      INFO_HEAD "# Clients\r\npaused_reason:%s\r\npaused_actions:%s\r\n"
+			"# Replication\r\nrole:master\r\nmaster_failover_state:%s\r\n"
+			"master_replid:%040d\r\nmaster_repl_offset:5000\r\n",
+	      "standalone", MASTER, waits ? "failover_in_progress" : "none",
+	      waits ? "write" : "none", waits ? "waiting-for-sync" : "no-failover", 1);
+}
+
+static void is_followed(void **state)
+{
+	struct run r = begin(PLAY(coordinated));
+
+	(void)state;
+	while (r.p.next < r.p.end) {
+		bool promoted = strcmp(r.p.next->channel, "+promoted-slave") == 0;
+
+		publish_next(&r.p);
+		if (promoted) {
+			info_replica(&r.p.w, MASTER, 21003, 5000);
+			info_master(&r.p.w, 21003, 5000, LISTED(0, 21001, 5000));
+		}
+		if (r.p.next < r.p.end)
+			assert_false(follow(&r));
+	}
+	assert_true(follow(&r));
+	assert_int_equal(r.a->stage, ACTION_VERIFIED);
+	assert_has(r.a->outcome, "127.0.0.1:21003 is master after");
+	assert_true(has_line(r.a, "elected", "1052 ms (+44)  127.0.0.1:26001"));
+	assert_true(has_line(r.a, "selected", "1111 ms (+59)  127.0.0.1:21003"));
+	assert_true(has_line(r.a, "ended", "3241 ms"));
+	finish(&r);
+}
+
+/* Clients wait meanwhile: how long, and what ends it; then who it was, and who is master still. */
+static void says_that_writes_wait(void **state)
+{
+	struct run r = begin(PLAY(coordinated_aborted));
+
+	(void)state;
+	play_to(&r.p, 26001, "+failover-state-wait-promotion");
+	for (int i = 0; i < 5; i++)
+		master_says(&r, 1000, true);
+	assert_false(follow(&r));
+	assert_true(has_line(r.a, "writes",
+			     "paused for 4.0 s at 127.0.0.1:21001: end it by FAILOVER ABORT and "
+			     "CLIENT UNPAUSE"));
+	play_out(&r.p);
+	master_says(&r, 100, false);
+	assert_true(follow(&r));
+	assert_int_equal(r.a->stage, ACTION_FAILED);
+	assert_string_equal(
+	    r.a->outcome,
+	    "given up: 127.0.0.1:21002 was not promoted in time (-failover-abort-slave-timeout); "
+	    "127.0.0.1:21001 is still master, writes waited at least 4.0 s");
+	finish(&r);
+}
+
+/* The Sentinels' user lacks +failover: the master refuses them, and nobody says so. */
+static void says_that_the_master_never_began(void **state)
+{
+	struct run r = begin(PLAY(coordinated_aborted));
+
+	(void)state;
+	play_to(&r.p, 26001, "+failover-state-wait-promotion");
+	master_says(&r, 1000, false);
+	assert_false(follow(&r));
+	assert_false(has_line(r.a, "master", "")); /* it may be about to */
+	master_says(&r, 1100, false);
+	assert_false(follow(&r));
+	assert_true(has_line(r.a, "master", "needs +failover and +client|pause"));
+	play_out(&r.p);
+	assert_true(follow(&r));
+	assert_int_equal(r.a->stage, ACTION_FAILED);
+	assert_string_equal(r.a->outcome,
+			    "127.0.0.1:21001 is still master and never started it: the Sentinels' "
+			    "own user there needs +failover and +client|pause");
+	finish(&r);
+}
+
+/* Who hangs has the command in its socket; who is dead has not. */
+static void a_master_that_hangs_may_do_it_yet(void **state)
+{
+	static const struct {
+		enum link_state state;
+		const char *reason;
+		enum action_stage stage;
+		const char *words;
+	} cases[] = {
+	    {LINK_SILENT, "no reply within 2 s", ACTION_UNKNOWN,
+	     "the Sentinels gave up, but 127.0.0.1:21001 hangs, and may still carry it out when it "
+	     "continues"},
+	    {LINK_LOST, "Connection refused", ACTION_FAILED,
+	     "given up: 127.0.0.1:21002 was not promoted in time (-failover-abort-slave-timeout)"},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < 2; i++) {
+		struct run r = begin(PLAY(coordinated_aborted));
+
+		play_to(&r.p, 26001, "+failover-state-wait-promotion");
+		r.p.w.now += 2000;
+		link_state(&r.p.w, id_at(&r.p.w, MASTER), cases[i].state, cases[i].reason);
+		assert_false(follow(&r));
+		assert_int_equal(
+		    has_line(r.a, "master", "may still carry this out when it continues"), i == 0);
+		play_out(&r.p);
+		assert_true(follow(&r));
+		assert_int_equal(r.a->stage, cases[i].stage);
+		assert_string_equal(r.a->outcome, cases[i].words);
+		finish(&r);
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(is_followed),
+	    cmocka_unit_test(says_that_writes_wait),
+	    cmocka_unit_test(says_that_the_master_never_began),
+	    cmocka_unit_test(a_master_that_hangs_may_do_it_yet),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,169 @@
+/* The forms of a failover through Sentinels: which one the sheet opens with, and what takes it away. */
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <setjmp.h>
+
+#include <cmocka.h>
+
+#include "tests/unit/helpers/actions.h"
+#include "tests/unit/helpers/candidates.h"
+
+#define MASTER 21001
+#define NOPERM "NOPERM this user has no permissions to run the '%s' command"
+
+static const char *form_of(const struct action *a)
+{
+	return a->sheet.form < a->sheet.form_count ? a->sheet.forms[a->sheet.form] : "";
+}
+
+/* Of the first line with that text. */
+static enum health health_of(const struct action *a, const char *part)
+{
+	for (size_t i = 0; i < a->sheet.line_count; i++)
+		if (strstr(a->sheet.lines[i].text, part))
+			return a->sheet.lines[i].health;
+	fail_msg("no line has \"%s\"", part);
+	return HEALTH_UNKNOWN;
+}
+
+static void the_safe_one_comes_first(void **state)
+{
+	struct world w = listed_world();
+	struct action *a = open_on(&w, &action_failover, MASTER);
+
+	(void)state;
+	assert_string_equal(form_of(a), "safe");
+	assert_true(a->by_commands);
+	assert_false(has_line(a, "after it", ""));
+	assert_true(has_line(a, "writes", "none is lost"));
+	/* The next one says what it costs. */
+	assert_true(action_choose(a, w.m, 1, w.now));
+	assert_string_equal(form_of(a), "at once");
+	assert_false(a->by_commands);
+	assert_int_equal(health_of(a, "WRITES OF THE NEXT 8 TO 20 s CAN BE LOST"), HEALTH_CRITICAL);
+	assert_int_equal(health_of(a, "need a full resync, unless nothing is written"),
+			 HEALTH_CRITICAL);
+	assert_true(has_line(a, "after it", "Mode safe loses none (Tab)"));
+	action_free(a);
+	world_end(&w);
+}
+
+static void a_silent_master_leaves_one_form(void **state)
+{
+	struct world w = listed_world();
+	struct action *a;
+
+	(void)state;
+	link_lost(&w, MASTER);
+	a = open_on(&w, &action_failover, MASTER);
+	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
+	assert_int_equal(a->sheet.form_count, 0);
+	assert_false(a->by_commands);
+	assert_false(has_line(a, "safe mode", ""));
+	/* It is back: what is on the sheet can be sent still, and there is a choice again. */
+	link_up(&w, MASTER);
+	w.now += 100;
+	info_master(&w, MASTER, 5000, LISTED(0, 21002, 5000));
+	action_watch(a, w.m, w.now);
+	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
+	assert_string_equal(form_of(a), "at once");
+	assert_true(action_choose(a, w.m, 0, w.now));
+	assert_string_equal(form_of(a), "safe");
+	action_free(a);
+	world_end(&w);
+}
+
+/* What was read on the sheet can't be done without it. */
+static void a_master_that_falls_silent_stops_the_safe_one(void **state)
+{
+	struct world w = listed_world();
+	struct action *a = open_on(&w, &action_failover, MASTER);
+
+	(void)state;
+	link_lost(&w, MASTER);
+	action_watch(a, w.m, w.now);
+	assert_int_equal(a->sheet.state, SHEET_BLOCKED);
+	assert_string_equal(a->sheet.outcome, "the master does not answer: open it again");
+	action_free(a);
+	world_end(&w);
+}
+
+static void an_old_master_knows_no_pause(void **state)
+{
+	struct world w = listed_world();
+	struct action *a;
+
+	(void)state;
+	infof(&w, id_at(&w, MASTER),
+	      "# Server\r\nredis_version:6.0.16\r\nredis_mode:standalone\r\nrun_id:%040d\r\n"
+	      "# Replication\r\nrole:master\r\nmaster_repl_offset:5000\r\n",
+	      MASTER);
+	a = open_on(&w, &action_failover, MASTER);
+	assert_int_equal(a->sheet.form_count, 0);
+	assert_true(has_line(a, "safe mode", "from Redis 6.2 on, the master runs 6.0.16"));
+	assert_true(has_line(a, "after it", "CAN BE LOST"));
+	action_free(a);
+	world_end(&w);
+}
+
+/* --- a permission is missing ---------------------------------------------------------------------
+ */
+
+/* The next question is that one; the answer is the server's refusal of a command, or of its words. */
+static void asked(struct action *a, const struct world *w, const char *first, const char *refused)
+{
+	char argv[ACTION_ASK_ARGV][NAME_BYTES], text[120] = "ERR syntax error";
+	struct action_facts facts;
+
+	assert_int_equal(action_ask(a, w->m, argv, w->now), 3);
+	assert_string_equal(argv[0], first);
+	if (refused)
+		snprintf(text, sizeof(text), NOPERM, refused);
+	action_asked(a, ANSWER_REFUSED, refused ? ERROR_NOPERM : ERROR_OTHER, text, w->now, &facts);
+	if (!action_fall_back(a, w->m, w->now))
+		action_brief_again(a, w->m, w->now);
+}
+
+static void a_missing_permission_leaves_the_quick_one(void **state)
+{
+	static const char *const missing[] = {"client|pause", "replicaof"};
+	struct world w = listed_world();
+
+	(void)state;
+	for (size_t i = 0; i < 2; i++) {
+		struct action *a = open_on(&w, &action_failover, MASTER);
+
+		asked(a, &w, "SENTINEL", NULL);
+		asked(a, &w, "CLIENT", i == 0 ? missing[i] : NULL);
+		if (i == 1)
+			asked(a, &w, "REPLICAOF", missing[i]);
+		assert_string_equal(form_of(a), "at once");
+		assert_int_equal(a->sheet.state, SHEET_CONFIRM);
+		assert_has(a->instead, missing[i]);
+		assert_int_equal(health_of(a, "not possible: the user lacks +"), HEALTH_CRITICAL);
+		assert_true(has_line(a, "",
+				     "it needs +client|pause +client|unpause +client|kill "
+				     "+replicaof +config|rewrite on each"));
+		assert_int_equal(health_of(a, "CAN BE LOST"), HEALTH_CRITICAL);
+		assert_false(has_line(a, "after it", "Tab"));
+		/* Its own permission is asked for, and what it says stays. */
+		asked(a, &w, "SENTINEL", NULL);
+		assert_true(has_line(a, "safe mode", "127.0.0.1:21001"));
+		action_free(a);
+	}
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(the_safe_one_comes_first),
+	    cmocka_unit_test(a_silent_master_leaves_one_form),
+	    cmocka_unit_test(a_master_that_falls_silent_stops_the_safe_one),
+	    cmocka_unit_test(an_old_master_knows_no_pause),
+	    cmocka_unit_test(a_missing_permission_leaves_the_quick_one),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,124 @@
+/* Faults of a cluster in which each node runs, and says cluster_state:ok. */
+#include "tests/unit/helpers/told.h"
+
+#define SHARDS_A_AND_B                                                                             \
+	LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-5460")                                       \
+	LINE_MASTER(CID2, 7002, "", "", 2, " 5461-10922")                                          \
+	LINE_SLAVE(CID4, 7004, "", "", CID1, 1) LINE_SLAVE(CID5, 7005, "", "", CID2, 2)
+#define MASTER_C(port)   LINE_MASTER(CID3, port, "", "", 3, " 10923-16383")
+#define REPLICA_C(flags) LINE_SLAVE(CID6, 7006, "", flags, CID3, 3)
+#define LOST_C(flags)    CID3 " :0@0 master,noaddr" flags " - 0 0 3 disconnected 10923-16383\n"
+#define CUT_OFF                                                                                    \
+	"master_link_status:down\r\nmaster_sync_in_progress:0\r\n"                                 \
+	"master_link_down_since_seconds:5\r\n"
+
+static void a_shard_has_no_replica_that_may_take_over(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	cluster_nodes(&w, 7001, SHARDS_A_AND_B MASTER_C(7003) REPLICA_C(",nofailover"));
+	assert_told(&w,
+		    "7003: no automatic failover: its only replica has cluster-replica-no-failover",
+		    "CONFIG SET cluster-replica-no-failover no at 7006");
+	cluster_nodes(&w, 7001, SHARDS_A_AND_B MASTER_C(7003) REPLICA_C(""));
+	assert_fine(&w);
+	world_end(&w);
+}
+
+static void one_replica_that_may_take_over_is_enough(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	cluster_nodes(&w, 7001,
+		      SHARDS_A_AND_B MASTER_C(7003) REPLICA_C(",nofailover")
+			  LINE_SLAVE(CID("7777"), 7007, "", "", CID3, 3));
+	link_up(&w, 7007);
+	info_replica_as(&w, id_at(&w, 7007), "cluster", 7007, HOST, 7003, 100, INFO_LINKED);
+	cluster_info(&w, 7007, true, 3);
+	assert_fine(&w);
+	world_end(&w);
+}
+
+static void a_master_came_back_without_its_file(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	info_replica_as(&w, id_at(&w, 7006), "cluster", 7006, HOST, 7003, 100,
+			INFO_LINKED "# Keyspace\r\ndb0:keys=40,expires=0\r\n");
+	cluster_nodes(&w, 7003, LINE_MASTER(CID3, 7003, "myself,", "", 3, " 10923-16383"));
+	cluster_nodes(&w, 7001, SHARDS_A_AND_B LOST_C("") REPLICA_C(""));
+	assert_lacks(line_of(&w).todo, "FORCE"); /* that master still answers us */
+	cluster_nodes(&w, 7003, LINE_MASTER(CID("7777"), 7003, "myself,", "", 0, ""));
+	cluster_nodes(&w, 7001, SHARDS_A_AND_B LOST_C("") REPLICA_C(""));
+	assert_critical(&w, "NO MASTER", "for 5461 slots: their master likely lost its nodes.conf",
+			"CLUSTER FAILOVER FORCE at 7006");
+	assert_has(line_of(&w).text, "7006 has 40 keys");
+	/* The new node's own list changes nothing. */
+	cluster_nodes(&w, 7003, LINE_MASTER(CID("7777"), 7003, "myself,", "", 0, ""));
+	assert_has(line_of(&w).todo, "CLUSTER FAILOVER FORCE at 7006");
+	assert_lacks(line_of(&w).text, "; no automatic failover");
+	/* Valkey calls such a master failed, and its replica is elected. */
+	cluster_nodes(&w, 7001, SHARDS_A_AND_B LOST_C(",fail") REPLICA_C(""));
+	assert_lacks(line_of(&w).todo, "FORCE");
+	world_end(&w);
+}
+
+static void a_node_that_refuses_its_clients_is_not_called_writable(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	cluster_info(&w, 7006, false, 3);
+	assert_has(line_of(&w).text, "says cluster_state:fail");
+	assert_string_equal(line_of(&w).outage, "");
+	world_end(&w);
+}
+
+static void a_master_begins_to_announce_a_wrong_port(void **state)
+{
+	struct world w = cluster_world();
+	uint32_t master = id_at(&w, 7001);
+
+	(void)state;
+	cluster_nodes(&w, 7001, LINE_MASTER(CID1, 7009, "myself,", "", 1, " 0-5460"));
+	info_replica_as(&w, id_at(&w, 7004), "cluster", 7004, HOST, 7009, 100, CUT_OFF);
+	infof(&w, master, INFO_HEAD "role:master\r\nconnected_slaves:0\r\n", "cluster", 7001);
+	assert_has(line_of(&w).text, "master 7009 is up, but its replica does not reach it");
+	assert_has(line_of(&w).todo, "check cluster-announce-port");
+	assert_string_equal(line_of(&w).outage, "");
+	world_end(&w);
+}
+
+static void a_master_is_found_at_a_wrong_port(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	target(&w, 7001);
+	link_up(&w, 7001);
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 100, "");
+	cluster_nodes(&w, 7001, SHARDS_A_AND_B MASTER_C(7009) REPLICA_C(""));
+	link_refused(&w, 7009);
+	link_up(&w, 7006);
+	info_replica_as(&w, id_at(&w, 7006), "cluster", 7006, HOST, 7009, 100, CUT_OFF);
+	assert_critical(&w, "CRITICAL", "master 7009 is up, but its replica does not reach it",
+			"check cluster-announce-port");
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(a_shard_has_no_replica_that_may_take_over),
+	    cmocka_unit_test(one_replica_that_may_take_over_is_enough),
+	    cmocka_unit_test(a_master_came_back_without_its_file),
+	    cmocka_unit_test(a_node_that_refuses_its_clients_is_not_called_writable),
+	    cmocka_unit_test(a_master_begins_to_announce_a_wrong_port),
+	    cmocka_unit_test(a_master_is_found_at_a_wrong_port),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,52 @@
+/* Lines of CLIENT LIST, and a model that is told of them. */
+#ifndef TESTS_CLIENT_LINES_H
+#define TESTS_CLIENT_LINES_H
+
+#include "clients/clients.h"
+#include "observe.h"
+#include "redis/applications.h"
+#include "redis/census.h"
+#include "redis/parse.h"
+
+#define BUSY_WITH(kind)                                                                            \
+	"BUSY Redis is busy running a script. You can only call " kind " KILL or SHUTDOWN NOSAVE."
+
+/* Appends count connections from 10.0.0.7, whose ports are their ids. more: fields that replace the usual ones. */
+static inline void add_clients(struct buf *list, int first_id, int count, const char *name,
+			       const char *more)
+{
+	for (int id = first_id; id < first_id + count; id++)
+		buf_addf(list,
+			 "id=%d addr=10.0.0.7:%d name=%s age=50 idle=0 flags=N sub=0 psub=0 omem=0 "
+			 "cmd=get user=default %s\n",
+			 id, id, name, more);
+}
+
+static inline void answers(struct world *w, int port, enum question q, const char *arg,
+			   enum reply_type type, const char *text)
+{
+	const struct reply reply = {.type = type, .str = text, .len = strlen(text)};
+	struct observation o = observe(w, q, id_at(w, port));
+	struct parser *parser = parser_new();
+
+	o.arg = arg;
+	parse_reply(parser, &reply, &o);
+	apply(w, &o);
+	parser_free(parser);
+}
+
+/* Empties the list. */
+static inline void lists_all(struct world *w, int port, const char *arg, struct buf *list)
+{
+	struct client_census census;
+	struct buf picked = BUF_INIT;
+
+	census_parse_all(&census, buf_str(list), list->len);
+	applications_pick(&picked, &census);
+	answers(w, port, ASK_APPLICATIONS, arg, REPLY_STRING, buf_str(&picked));
+	census_done(&census);
+	buf_free(&picked);
+	buf_free(list);
+}
+
+#endif

@@ -1,0 +1,362 @@
+#include "config.h"
+
+#include "statements.h"
+
+#include "alert/alert_book.h"
+#include "base/mem.h"
+#include "output/output.h"
+#include "output/output_metrics.h"
+#include "output/report.h"
+#include "recorded.h"
+#include "statement_rows.h"
+
+/* A long recording is looked at more rarely. */
+#define STEP_MS     200
+#define MOMENTS_MAX 300
+
+struct playing {
+	struct replay replay;
+	int64_t now_ms, wall_ms;
+	struct screen *screen;
+	struct alerts alert_rules;
+	struct alert_book *alert_book;
+	struct buf json, text, metrics, report;
+	struct moment moment;
+};
+
+/* --- the JSON -------------------------------------------------------------------------------- */
+
+static void say_word(struct moment *m, const char *output, const char *name)
+{
+	const char *text = json_word(m->deployment, name);
+
+	if (text[0])
+		say(m, output, "", text);
+}
+
+static void say_alerts(struct moment *m)
+{
+	const json_t *alert;
+	size_t i;
+
+	json_array_foreach(m->alerts, i, alert)
+	{
+		const json_t *age = json_object_get(alert, "age_ms");
+		struct statement *s =
+		    say(m, "alert", json_word(alert, "addr"), json_word(alert, "message"));
+
+		if (json_is_integer(age))
+			s->age_ms = json_integer_value(age);
+	}
+}
+
+static void say_writes(struct moment *m, const char *about, const json_t *of)
+{
+	const json_t *writes = json_object_get(of, "writes");
+	const json_t *age = json_object_get(writes, "since_ms");
+	const char *reason = json_word(writes, "reason");
+
+	if (reason[0] && json_is_integer(age))
+		say(m, "writes", about, reason)->age_ms = json_integer_value(age);
+}
+
+/* The verdict and each reason that it does not name itself. */
+static void say_readiness(struct moment *m, const json_t *master)
+{
+	const json_t *readiness = json_object_get(master, "readiness"), *reason;
+	const char *message = json_word(readiness, "message");
+	char text[STATEMENT_TEXT];
+	size_t i;
+
+	snprintf(text, sizeof(text), "%s", message);
+	json_array_foreach(json_object_get(readiness, "reasons"), i, reason)
+	{
+		size_t len = strlen(text);
+
+		if (!strstr(message, json_string_value(reason)))
+			snprintf(text + len, sizeof(text) - len, "; %s", json_string_value(reason));
+	}
+	if (text[0])
+		say(m, "ready", master_addr(master), text);
+	/* Of a plain set it says whether that can be done by hand. */
+	if (strncmp(message, "no automatic failover", 21) == 0)
+		return;
+	snprintf(text, sizeof(text), "can fail over now: %s", json_word(readiness, "verdict"));
+	say(m, "readiness.verdict", master_addr(master), text);
+}
+
+static void say_json(struct moment *m)
+{
+	const char *health = json_word(m->deployment, "health");
+	const json_t *master;
+
+	say_word(m, "headline", "headline");
+	say_word(m, "summary", "summary");
+	say(m, "JSON", "", health)->health = health;
+	say_alerts(m);
+	say_writes(m, "", m->deployment);
+	for (size_t i = 0; (master = master_at(m, i)); i++) {
+		say_writes(m, master_addr(master), master);
+		say_readiness(m, master);
+	}
+}
+
+/* --- text ------------------------------------------------------------------------------------ */
+
+static const char *health_in(const char *line)
+{
+	static const char *const words[][2] = {
+	    {"  critical: ", "critical"}, {"  warning: ", "warning"}, {"  unknown: ", "unknown"}};
+
+	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
+		if (strstr(line, words[i][0]))
+			return words[i][1];
+	return "ok";
+}
+
+static bool begins_with_role(const char *text)
+{
+	static const char *const roles[] = {"master ", "replica ", "sentinel ", "unknown "};
+
+	for (size_t i = 0; i < sizeof(roles) / sizeof(roles[0]); i++)
+		if (strncmp(text, roles[i], strlen(roles[i])) == 0)
+			return true;
+	return false;
+}
+
+/* "  127.0.0.1:6400    master    up    7.0.15": a server's own line of --once. */
+static void take_server_line(struct moment *m, const char *output, const char *line)
+{
+	const char *begin = line + strspn(line, " "), *addr = server_named(m, begin);
+	const char *behind = begin + strlen(addr);
+
+	if (addr[0] && find_server(begin, addr) == begin &&
+	    begins_with_role(behind + strspn(behind, " ")))
+		say(m, output, addr, begin)->health = health_in(line);
+}
+
+/* The part of --once about this deployment; the caller's to free. */
+static char *part_of(const struct moment *m, const char *text)
+{
+	char begin[NAME_BYTES + 8];
+	const char *part, *end;
+	char *copy;
+
+	snprintf(begin, sizeof(begin), "\n\n%s  ", json_word(m->deployment, "name"));
+	part = strstr(text, begin);
+	if (!part) {
+		fail_msg("%s: --once lacks \"%s\":\n%s", m->recording, begin + 2, text);
+		return mem_strdup("");
+	}
+	copy = mem_strdup(part + 2);
+	end = strstr(part + 2, "\n\n");
+	if (end)
+		copy[end - part - 2] = '\0';
+	return copy;
+}
+
+static void say_text(struct moment *m, const char *text)
+{
+	char *part = part_of(m, text), *end = strchr(part, '\n'), *sentence;
+
+	if (end)
+		*end = '\0';
+	sentence = strstr(part + strlen(json_word(m->deployment, "name")) + 2, ": ");
+	if (sentence)
+		say(m, "--once", "", sentence + 2)->health = health_in(part);
+	if (end)
+		each_line(m, "--once", end + 1, take_server_line);
+	free(part);
+}
+
+static int64_t master_metric(const struct moment *m, const char *metric, const json_t *master)
+{
+	char series[3 * NAME_BYTES];
+	const char *line;
+
+	snprintf(series, sizeof(series), "\n%s{deployment=\"%s\",master=\"%s\"} ", metric,
+		 json_word(m->deployment, "name"), master_name(master));
+	line = strstr(m->metrics, series);
+	return line ? strtoll(line + strlen(series), NULL, 10) : FACT_UNKNOWN;
+}
+
+static void say_metric(struct moment *m, const char *name, const json_t *master)
+{
+	int64_t value = master_metric(m, name, master);
+	char text[80];
+
+	snprintf(text, sizeof(text), "%s %lld", name, (long long)value);
+	if (value != FACT_UNKNOWN)
+		say(m, "metrics", master_addr(master), text);
+}
+
+static void say_metrics(struct moment *m)
+{
+	const json_t *master;
+
+	static const char *const health[] = {"ok", "warning", "critical", "unknown"};
+	char series[2 * NAME_BYTES];
+	const char *line;
+
+	snprintf(series, sizeof(series), "redoubt_health{deployment=\"%s\"} ",
+		 json_word(m->deployment, "name"));
+	line = strstr(m->metrics, series);
+	if (line && line[strlen(series)] >= '0' && line[strlen(series)] <= '3')
+		say(m, "metrics", "", series)->health = health[line[strlen(series)] - '0'];
+	for (size_t i = 0; (master = master_at(m, i)); i++) {
+		say_metric(m, "redoubt_failover_possible", master);
+		say_metric(m, "redoubt_master_writable", master);
+	}
+}
+
+static void take_report_line(struct moment *m, const char *output, const char *line)
+{
+	if (strncmp(line, "Now: ", 5) == 0)
+		say(m, output, "", line + 5);
+}
+
+static void say_report(struct playing *p, const struct deployment *d)
+{
+	const struct report_options options = {.deployment_id = d->id,
+					       .now_ms = p->now_ms,
+					       .wall_ms = p->wall_ms,
+					       .operator_name = "",
+					       .version = ""};
+
+	buf_reset(&p->report);
+	report_write(p->replay.m, &options, &p->report);
+	each_line(&p->moment, "report", buf_str(&p->report), take_report_line);
+}
+
+/* What on-alert is told now, as its environment has it. */
+static void say_on_alert(struct playing *p, const struct deployment *d)
+{
+	struct alert_message message;
+
+	while (alert_book_next(p->alert_book, p->replay.m, p->now_ms, &message)) {
+		if (!message.resolved && strcmp(message.deployment, d->name) == 0)
+			say(&p->moment, "on-alert", message.addr, message.text);
+		alert_book_done(p->alert_book, message.number, true, p->now_ms);
+	}
+}
+
+/* --- a recording ----------------------------------------------------------------------------- */
+
+static void look_at(struct playing *p, const struct deployment *d, const json_t *deployment)
+{
+	const struct view_context c = {.model = p->replay.m,
+				       .now_ms = p->now_ms,
+				       .live_now_ms = p->now_ms,
+				       .wall_ms = p->wall_ms,
+				       .shown_wall_ms = p->wall_ms,
+				       .interval_ms = p->replay.interval,
+				       .deployment_id = d->id,
+				       .deployment_count = 1,
+				       .notice = "",
+				       .log_error = ""};
+	struct moment *m = &p->moment;
+
+	m->deployment = deployment;
+	m->alerts = json_object_get(deployment, "alerts");
+	m->nodes = json_object_get(deployment, "nodes");
+	m->metrics = buf_str(&p->metrics);
+	m->log = model_events(p->replay.m);
+	m->count = 0;
+	say_json(m);
+	say_text(m, buf_str(&p->text));
+	say_metrics(m);
+	say_screens(m, p->screen, &c);
+	say_report(p, d);
+	say_on_alert(p, d);
+}
+
+static json_t *write_outputs(struct playing *p)
+{
+	const struct model *m = p->replay.m;
+	json_error_t error;
+	json_t *json;
+
+	buf_reset(&p->json);
+	buf_reset(&p->text);
+	buf_reset(&p->metrics);
+	output_snapshot_json(m, p->now_ms, p->wall_ms, NULL, &p->json);
+	output_snapshot_text(m, p->now_ms, p->wall_ms, NULL, &p->text);
+	output_metrics(m, p->now_ms, NULL, &p->metrics);
+	json = json_loads(buf_str(&p->json), 0, &error);
+	if (!json)
+		fail_msg("%s: the JSON is none: %s", p->moment.recording, error.text);
+	return json;
+}
+
+static void look_at_all(struct playing *p, void (*look)(const struct moment *))
+{
+	json_t *json = write_outputs(p);
+	const json_t *list = json_object_get(json, "deployments");
+	const struct deployment *d;
+	size_t cursor = 0, i = 0;
+
+	alert_book_look(p->alert_book, p->replay.m, p->now_ms);
+	while ((d = model_next_deployment(p->replay.m, &cursor))) {
+		look_at(p, d, json_array_get(list, i++));
+		look(&p->moment);
+	}
+	json_decref(json);
+}
+
+static void name_recording(struct moment *m, const char *path)
+{
+	const char *slash = strrchr(path, '/');
+
+	snprintf(m->recording, sizeof(m->recording), "%s", slash ? slash + 1 : path);
+	if (strstr(m->recording, ".rec"))
+		*strstr(m->recording, ".rec") = '\0';
+}
+
+static struct playing *playing_new(const char *path)
+{
+	struct playing *p = mem_alloc(sizeof(*p));
+
+	name_recording(&p->moment, path);
+	p->replay = replay_open(path);
+	p->screen = open_for_rows();
+	p->alert_rules = ALERTS_DEFAULT;
+	p->alert_rules.critical_for_s = p->alert_rules.warning_for_s = 1;
+	p->alert_book = alert_book_new(&p->alert_rules);
+	return p;
+}
+
+static void playing_free(struct playing *p)
+{
+	alert_book_free(p->alert_book);
+	screen_close(p->screen);
+	replay_close(&p->replay);
+	buf_free(&p->json);
+	buf_free(&p->text);
+	buf_free(&p->metrics);
+	buf_free(&p->report);
+	free(p);
+}
+
+static void look_when(struct playing *p, int64_t at_ms, void (*look)(const struct moment *))
+{
+	advance(&p->replay, at_ms, 0);
+	p->now_ms = at_ms;
+	p->wall_ms = player_wall_ms(p->replay.p, at_ms);
+	p->moment.after_ms = at_ms - player_begin_ms(p->replay.p);
+	look_at_all(p, look);
+}
+
+/* Not at its begin, when the first answers are still to come; and at its end, which is what --once shows. */
+void statements_play(const char *path, void (*look)(const struct moment *))
+{
+	struct playing *p = playing_new(path);
+	int64_t begin_ms = player_begin_ms(p->replay.p), end_ms = player_end_ms(p->replay.p);
+	int64_t step_ms = (end_ms - begin_ms) / MOMENTS_MAX;
+
+	if (step_ms < STEP_MS)
+		step_ms = STEP_MS;
+	for (int64_t at_ms = begin_ms + step_ms; at_ms < end_ms; at_ms += step_ms)
+		look_when(p, at_ms, look);
+	look_when(p, end_ms, look);
+	playing_free(p);
+}

@@ -1,0 +1,201 @@
+/* For tests of a takeover in a plain set: its commands one after the other, each answered a moment later. */
+#ifndef TESTS_TAKEOVERS_H
+#define TESTS_TAKEOVERS_H
+
+#include "switchover/takeover.h"
+#include "actions.h"
+#include "redis/census.h"
+#include "redis/parse.h"
+
+#define OLD   21001
+#define NEW   21002
+#define OTHER 21003
+
+static inline struct world plain_world(void)
+{
+	struct world w = world_new();
+
+	target(&w, OLD);
+	link_up(&w, OLD);
+	info_master(&w, OLD, 5000, LISTED(0, 21002, 5000) LISTED(1, 21003, 4000));
+	for (int port = NEW; port <= OTHER; port++) {
+		link_up(&w, port);
+		info_replica_as(&w, id_at(&w, port), "standalone", port, HOST, OLD, 5000,
+				INFO_LINKED "sync_full:0\r\n");
+	}
+	return w;
+}
+
+static inline void info_orphan(struct world *w, int port, int64_t offset)
+{
+	info_replica_as(w, id_at(w, port), "standalone", port, HOST, OLD, offset,
+			"master_link_status:down\r\nmaster_link_down_since_seconds:2\r\n");
+}
+
+static inline struct world dead_world(void)
+{
+	struct world w = plain_world();
+
+	w.now += 1000;
+	link_lost(&w, OLD);
+	w.now += 1000;
+	info_orphan(&w, NEW, 5100);
+	info_orphan(&w, OTHER, 4900);
+	return w;
+}
+
+struct run {
+	struct world w;
+	struct action *a;
+};
+
+static inline struct run begin(struct world w, int port)
+{
+	struct run r = {.w = w};
+
+	r.a = open_on(&r.w, &action_failover, port);
+	sent(r.a, &r.w);
+	return r;
+}
+
+static inline void finish(struct run *r)
+{
+	action_free(r->a);
+	world_end(&r->w);
+}
+
+static inline void no_command(struct run *r)
+{
+	struct action_command c;
+	char text[SENTENCE_BYTES];
+
+	if (action_next(r->a, r->w.m, r->w.now, &c))
+		fail_msg("sent: %s", action_words(c.argc, c.argv, text, sizeof(text)));
+}
+
+/* The next one is that, to that port; it is answered a moment later. */
+static inline void command_is(struct run *r, int port, const char *words, enum answer answer,
+			      const char *text)
+{
+	struct action_command c;
+	char sent_text[SENTENCE_BYTES];
+
+	if (!action_next(r->a, r->w.m, r->w.now, &c))
+		fail_msg("nothing was sent, but should be: %s; %s", words, r->a->outcome);
+	assert_string_equal(action_words(c.argc, c.argv, sent_text, sizeof(sent_text)), words);
+	assert_int_equal(node_at(&r->w, port)->id, c.node_id);
+	r->w.now += 5;
+	action_replied(r->a, r->w.m, r->a->command_count - 1, answer, text, r->w.now);
+}
+
+/* ROLE as it is asked while this goes on. */
+static inline void role_at(struct run *r, int port, enum role role, int of, int64_t offset)
+{
+	struct role_facts facts = {.role = role, .offset = offset};
+	struct observation o = observe(&r->w, ASK_ROLE, id_at(&r->w, port));
+
+	if (role == ROLE_REPLICA) {
+		facts.master = at_host(HOST, of);
+		snprintf(facts.state, sizeof(facts.state), "connected");
+	}
+	o.u.role = &facts;
+	apply(&r->w, &o);
+}
+
+static inline void asked(struct run *r, const char *words, enum answer answer, const char *text)
+{
+	char argv[ACTION_ASK_ARGV][NAME_BYTES], said[SENTENCE_BYTES];
+	struct action_facts facts;
+	int argc = action_ask(r->a, r->w.m, argv, r->w.now);
+
+	assert_has(action_words(argc, argv, said, sizeof(said)), words);
+	action_asked(r->a, answer, error_classify(text, strlen(text)), text, r->w.now, &facts);
+}
+
+/* The old master makes itself a replica and closes its clients' connections, in one transaction. */
+static inline void steps_down(struct run *r, enum answer answer, const char *text)
+{
+	bool heard = answer == ANSWER_OK || answer == ANSWER_REFUSED;
+	enum answer before = heard ? ANSWER_OK : answer;
+
+	command_is(r, OLD, "MULTI", before, "OK");
+	command_is(r, OLD, "REPLICAOF " HOST " 21002", before, "QUEUED");
+	command_is(r, OLD, "CLIENT KILL TYPE normal SKIPME yes", before, "QUEUED");
+	command_is(r, OLD, "CLIENT KILL TYPE pubsub", before, "QUEUED");
+	command_is(r, OLD, "EXEC", answer, text);
+}
+
+static inline void new_leads(struct run *r)
+{
+	r->w.now += 100;
+	role_at(r, NEW, ROLE_MASTER, 0, 5100);
+}
+
+static inline void new_counts(struct run *r, int full_syncs)
+{
+	infof(&r->w, id_at(&r->w, NEW),
+	      INFO_HEAD "role:master\r\n" LISTED(
+		  0, 21003, 5100) "master_replid:%040d\r\nmaster_replid2:%040d\r\n"
+				  "master_repl_offset:5100\r\nsecond_repl_offset:5101\r\n"
+				  "sync_full:%d\r\n",
+	      "standalone", NEW, 2, 1, full_syncs);
+}
+
+/* Those that were told follow the new master, which has served so many full resyncs by then. */
+static inline void all_follow_after(struct run *r, bool old, int full_syncs)
+{
+	r->w.now += 100;
+	if (old)
+		role_at(r, OLD, ROLE_REPLICA, NEW, 5100);
+	role_at(r, OTHER, ROLE_REPLICA, NEW, 5100);
+	no_command(r);
+	r->w.now += 100;
+	new_counts(r, full_syncs);
+	no_command(r);
+	action_follow(r->a, r->w.m, r->w.now);
+}
+
+static inline void all_follow(struct run *r, bool old)
+{
+	all_follow_after(r, old, 0);
+}
+
+#define NO_PAUSE "NOPERM this user has no permissions to run the 'client|pause' command"
+
+/* For a user who may not pause writes. */
+static inline struct run begin_with_failover(struct world w, int port)
+{
+	struct run r = {.w = w};
+
+	r.a = open_on(&r.w, &action_failover, port);
+	asked(&r, "CLIENT PAUSE", ANSWER_REFUSED, NO_PAUSE);
+	assert_true(action_fall_back(r.a, r.w.m, r.w.now));
+	sent(r.a, &r.w);
+	return r;
+}
+
+static inline struct run begin_with_pause(void)
+{
+	struct run r = {.w = plain_world()};
+
+	r.a = open_on(&r.w, &action_failover, OLD);
+	sent(r.a, &r.w);
+	command_is(&r, OLD, "CLIENT PAUSE 3000 WRITE", ANSWER_OK, "OK");
+	r.w.now += 50;
+	role_at(&r, OLD, ROLE_MASTER, 0, 5100);
+	role_at(&r, NEW, ROLE_REPLICA, OLD, 5100);
+	return r;
+}
+
+/* The action wants the clients of the server at this port, and gets the list. */
+static inline void census_is(struct run *r, int port, const char *list)
+{
+	struct client_census c;
+
+	assert_int_equal(action_wants_clients(r->a, r->w.m, r->w.now), id_at(&r->w, port));
+	assert_true(census_parse(&c, list, strlen(list)));
+	action_sees_clients(r->a, id_at(&r->w, port), &c, r->w.now);
+	census_done(&c);
+}
+
+#endif

@@ -1,0 +1,228 @@
+/* Tests what text, JSON, metrics, report and screen say of the writes of an old master. */
+#include "config.h"
+
+#include <jansson.h>
+
+#include "tests/unit/helpers/kept_world.h"
+#include "output/output.h"
+#include "output/output_metrics.h"
+#include "output/report.h"
+#include "tests/unit/helpers/worlds.h"
+
+static struct world lost_world(void)
+{
+	struct world w = replaced_world();
+	struct kept_facts f = facts_of(&w, KEPT_PARTLY, 20);
+
+	f.lost_bytes = 192000;
+	snprintf(f.why, sizeof(f.why), "its backlog was too small");
+	keep(&w, &f);
+	return w;
+}
+
+static json_t *kept_json(const struct world *w)
+{
+	struct buf out = BUF_INIT;
+	json_t *whole, *kept;
+
+	output_snapshot_json(w->m, w->now, WALL, NULL, &out);
+	whole = json_loads(buf_str(&out), 0, NULL);
+	assert_non_null(whole);
+	kept = json_object_get(
+	    json_array_get(json_object_get(json_array_get(json_object_get(whole, "deployments"), 0),
+					   "masters"),
+			   0),
+	    "kept_writes");
+	assert_non_null(kept);
+	json_incref(kept);
+	json_decref(whole);
+	buf_free(&out);
+	return kept;
+}
+
+static void assert_text(const json_t *o, const char *name, const char *value)
+{
+	assert_string_equal(json_string_value(json_object_get(o, name)), value);
+}
+
+static void json(void **state)
+{
+	struct world w = replaced_world();
+	json_t *o = kept_json(&w);
+
+	(void)state;
+	assert_true(json_is_null(o));
+	json_decref(o);
+	world_end(&w);
+	w = lost_world();
+	o = kept_json(&w);
+	assert_text(o, "state", "partly");
+	assert_text(o, "old_master", "127.0.0.1:21001");
+	assert_text(o, "new_master", "127.0.0.1:21002");
+	assert_has(json_string_value(json_object_get(o, "message")), "backlog was too small");
+	assert_int_equal(json_integer_value(json_object_get(o, "count")), 20);
+	assert_int_equal(json_integer_value(json_object_get(o, "bytes")), 2000);
+	assert_int_equal(json_integer_value(json_object_get(o, "lost_bytes")), 192000);
+	assert_has(json_string_value(json_object_get(o, "since")), "T");
+	json_decref(o);
+	/* Nobody has to decide on them any more. */
+	kept(&w, KEPT_DISMISSED, 20);
+	o = kept_json(&w);
+	assert_true(json_is_null(o));
+	json_decref(o);
+	world_end(&w);
+}
+
+static void metrics(void **state)
+{
+	struct world w = replaced_world();
+	struct buf out = BUF_INIT;
+
+	(void)state;
+	output_metrics(w.m, w.now, NULL, &out);
+	assert_null(strstr(out.data, "redoubt_kept_writes{"));
+	world_end(&w);
+	w = lost_world();
+	buf_reset(&out);
+	output_metrics(w.m, w.now, NULL, &out);
+	assert_has(out.data,
+		   "\nredoubt_kept_writes{deployment=\"mymaster\",master=\"mymaster\"} 20\n");
+	assert_has(
+	    out.data,
+	    "\nredoubt_lost_write_bytes{deployment=\"mymaster\",master=\"mymaster\"} 192000\n");
+	assert_has(out.data, "id=\"lost-writes\",severity=\"warning\"} 1\n");
+	kept(&w, KEPT_GIVEN_BACK, 20);
+	buf_reset(&out);
+	output_metrics(w.m, w.now, NULL, &out);
+	assert_has(out.data,
+		   "\nredoubt_kept_writes{deployment=\"mymaster\",master=\"mymaster\"} 0\n");
+	assert_has(out.data,
+		   "\nredoubt_lost_write_bytes{deployment=\"mymaster\",master=\"mymaster\"} 0\n");
+	buf_free(&out);
+	world_end(&w);
+}
+
+static void text(void **state)
+{
+	struct world w = lost_world();
+	struct buf out = BUF_INIT;
+
+	(void)state;
+	output_snapshot_text(w.m, w.now, WALL, NULL, &out);
+	assert_has(out.data, "mymaster  sentinel  warning: WRITES LOST  127.0.0.1:21002 is master");
+	assert_has(out.data, " to do      save the others to a file (:give-back)\n");
+	/* The writes are mentioned even where something else is wrong with the set. */
+	link_lost(&w, 21003);
+	w.now += 9000;
+	buf_reset(&out);
+	output_snapshot_text(w.m, w.now, WALL, NULL, &out);
+	assert_has(out.data, "  writes     192 kB of writes to 127.0.0.1:21001 are gone for good");
+	buf_free(&out);
+	world_end(&w);
+}
+
+/* --- the report -------------------------------------------------------------------------------- */
+
+static void write_report(const struct world *w, struct buf *out)
+{
+	const struct report_options o = {.deployment_id = only_deployment(w)->id,
+					 .now_ms = w->now,
+					 .wall_ms = WALL + w->now - T0,
+					 .operator_name = "ann",
+					 .version = "1.0"};
+
+	buf_reset(out);
+	report_write(w->m, &o, out);
+}
+
+static void no_report_says_ok(void **state)
+{
+	struct world w = replaced_world();
+	struct buf out = BUF_INIT;
+
+	(void)state;
+	write_report(&w, &out);
+	assert_has(out.data, "## Verdict\n\n- mymaster: **ok**");
+	assert_null(strstr(out.data, "## Writes to old masters"));
+	kept(&w, KEPT_COMPLETE, 311);
+	write_report(&w, &out);
+	assert_has(out.data, "## Verdict\n\n- mymaster: **warning**, mymaster: 311 writes of "
+			     "127.0.0.1:21001 are kept");
+	assert_has(out.data, "| 311 writes of 127.0.0.1:21001 are kept | **to be decided** |");
+	kept(&w, KEPT_GIVEN_BACK, 311);
+	write_report(&w, &out);
+	assert_has(out.data, "## Verdict\n\n- mymaster: **ok**");
+	assert_has(out.data, "were given back to the new master | done |");
+	buf_free(&out);
+	world_end(&w);
+}
+
+/* Replication offsets tell how much was lost where nobody kept the writes. */
+static void nor_when_nobody_kept_them(void **state)
+{
+	struct world w = sentinel_world();
+	struct buf out = BUF_INIT;
+
+	(void)state;
+	w.now += 1000;
+	message(&w, 26001, "+try-failover", ABOUT_MASTER);
+	message(&w, 26001, "+selected-slave", ABOUT_REPLICA);
+	for (int port = 26001; port <= 26003; port++)
+		message(&w, port, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21002");
+	infof(&w, id_at(&w, 21002),
+	      INFO_HEAD "# Replication\r\nrole:master\r\nconnected_slaves:1\r\n" LISTED(
+		  0, 21003,
+		  5300) "master_replid:%040d\r\nmaster_replid2:%040d\r\nmaster_repl_offset:5300\r\n"
+			"second_repl_offset:5101\r\n",
+	      "standalone", 21002, 2, 1);
+	w.now += 100;
+	info_master(&w, 21001, 9100, "");
+	w.now += 1000;
+	follows_new_master(&w);
+	tick(&w, 400000);
+	follows_new_master(&w);
+	write_report(&w, &out);
+	assert_has(out.data, "## Verdict\n\n- mymaster: **warning**, up to 4.0 kB of writes to "
+			     "127.0.0.1:21001 were lost in the failover of ");
+	assert_has(out.data, "in that time were LOST");
+	kept(&w, KEPT_COMPLETE, 50);
+	write_report(&w, &out);
+	assert_has(out.data, "in that time are kept");
+	assert_has(out.data, "| never | none |");
+	kept(&w, KEPT_NOTHING, 0);
+	write_report(&w, &out);
+	assert_has(out.data, "no write to it was lost");
+	assert_has(out.data, "## Verdict\n\n- mymaster: **ok**");
+	buf_free(&out);
+	world_end(&w);
+}
+
+/* --- the screen -------------------------------------------------------------------------------- */
+
+static void on_the_dashboard(void **state)
+{
+	struct world w = replaced_world();
+	char *drawn;
+
+	(void)state;
+	kept(&w, KEPT_COMPLETE, 311);
+	drawn = draw_fresh(&topology_view, &w, "", 22, 80);
+	assert_has(drawn, "311 writes of 127.0.0.1:21001 are kept");
+	free(drawn);
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(json),
+	    cmocka_unit_test(metrics),
+	    cmocka_unit_test(text),
+	    cmocka_unit_test(no_report_says_ok),
+	    cmocka_unit_test(nor_when_nobody_kept_them),
+	    cmocka_unit_test(on_the_dashboard),
+	};
+
+	setlocale(LC_ALL, "C.UTF-8");
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,285 @@
+/* When all servers fall silent at once, redoubt reports its own loss of contact, and no outage. */
+#include "tests/unit/helpers/told.h"
+
+#include "alert/trouble.h"
+#include "failover/failovers.h"
+#include "failover/readiness.h"
+#include "health/outages.h"
+#include "model/contact.h"
+
+static const int all_ports[] = {21001, 21002, 21003, 26001, 26002, 26003};
+#define SERVERS (sizeof(all_ports) / sizeof(all_ports[0]))
+
+static void answer(struct world *w, int port)
+{
+	if (node_at(w, port)->link.state != LINK_UP)
+		link_up(w, port);
+	if (port == 21001) {
+		master_adds(w, LISTED(0, 21002, 5000)
+				   LISTED(1, 21003, 5000) "connected_clients:30\r\n");
+	} else if (port < 26000) {
+		info_replica(w, port, 21001, 5000);
+	} else {
+		info_sentinel(w, id_at(w, port), port);
+		masters(w, port, 21001, 0, 0);
+	}
+}
+
+/* Returns a world in which the first `count` servers have timed out, 20 s ago. */
+static struct world silent_world(size_t count)
+{
+	struct world w = listed_world();
+
+	model_set_interval(w.m, 1000);
+	for (int second = 0; second < 26; second++) {
+		tick(&w, 1000);
+		for (size_t i = second < 3 ? 0 : count; i < SERVERS; i++)
+			answer(&w, all_ports[i]);
+		for (size_t i = 0; second == 5 && i < count; i++)
+			link_state(&w, id_at(&w, all_ports[i]), LINK_SILENT, "no reply within 2 s");
+	}
+	return w;
+}
+
+static void count_alert(void *owner, const struct trouble *t)
+{
+	assert_int_equal(t->kind, TROUBLE_UNKNOWN);
+	++*(int *)owner;
+}
+
+static void silence_of_all_is_no_outage(void **state)
+{
+	struct world w = silent_world(SERVERS);
+	struct readiness ready;
+	struct verdict row;
+	int alerts = 0;
+
+	(void)state;
+	assert_string_equal(line_of(&w).state, "NO CONTACT");
+	assert_int_equal(line_of(&w).health, HEALTH_UNKNOWN);
+	assert_has(line_of(&w).text, "none of 6 servers answers for 23 s");
+	health_node(w.m, node_at(&w, 21001), w.now, &row);
+	assert_int_equal(row.health, HEALTH_UNKNOWN);
+	readiness_of(w.m, group_of(&w, 21001), w.now, &ready);
+	assert_int_equal(ready.verdict, READY_UNKNOWN);
+	troubles_each(w.m, only_deployment(&w), w.now, count_alert, &alerts);
+	assert_int_equal(alerts, 1);
+	assert_int_equal(events_of(&w, EVENT_NO_CONTACT), 1);
+	world_end(&w);
+}
+
+static void servers_that_reconnect_one_by_one_leave_no_trace(void **state)
+{
+	struct world w = silent_world(SERVERS);
+	struct outages outages;
+
+	(void)state;
+	for (size_t i = SERVERS; i-- > 0;) {
+		assert_int_equal(line_of(&w).health, HEALTH_UNKNOWN);
+		answer(&w, all_ports[i]);
+		tick(&w, 200);
+	}
+	assert_string_equal(line_of(&w).state, "OK");
+	assert_int_equal(events_of(&w, EVENT_NO_CONTACT_OVER), 1);
+	assert_int_equal(events_of(&w, EVENT_LINK_LOST) + events_of(&w, EVENT_LINK_BACK), 0);
+	outages_of(w.m, only_deployment(&w), 0, w.now, &outages);
+	assert_int_equal(outages.count, 0);
+	outages_free(&outages);
+	world_end(&w);
+}
+
+static void a_master_that_stays_silent_is_reported_afterwards(void **state)
+{
+	struct world w = silent_world(SERVERS);
+
+	(void)state;
+	for (int second = 0; second < 12; second++) {
+		for (size_t i = 1; i < SERVERS; i++)
+			answer(&w, all_ports[i]);
+		tick(&w, 1000);
+	}
+	assert_string_equal(line_of(&w).state, "NO ANSWER");
+	assert_int_equal(events_of(&w, EVENT_LINK_LOST), 1);
+	world_end(&w);
+}
+
+static void a_master_that_restarted_meanwhile_had_an_outage(void **state)
+{
+	struct world w = silent_world(SERVERS);
+
+	(void)state;
+	for (size_t i = 1; i < SERVERS; i++)
+		answer(&w, all_ports[i]);
+	link_up(&w, 21001);
+	info_master_as(&w, id_at(&w, 21001), "standalone", 1, 5000,
+		       LISTED(0, 21002, 5000) LISTED(1, 21003, 5000));
+	tick(&w, 1000);
+	assert_int_equal(events_of(&w, EVENT_RESTARTED), 1);
+	assert_string_equal(line_of(&w).state, "RECOVERING");
+	world_end(&w);
+}
+
+static void the_outage_of_a_failover_meanwhile_has_no_known_length(void **state)
+{
+	struct world w = silent_world(SERVERS);
+
+	(void)state;
+	answer(&w, 26001);
+	message(&w, 26001, "+odown", ABOUT_MASTER);
+	message(&w, 26001, "+try-failover", ABOUT_MASTER);
+	message(&w, 26001, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21002");
+	link_up(&w, 21002);
+	info_master(&w, 21002, 5000, "");
+	assert_int_equal(model_failover_count(w.m), 1);
+	assert_int_equal(failover_unwritable_ms(model_failover_at(w.m, 0)), FACT_UNKNOWN);
+	assert_int_equal(failover_two_masters_ms(model_failover_at(w.m, 0), w.now), FACT_UNKNOWN);
+	world_end(&w);
+}
+
+static void one_server_that_answers_proves_the_network(void **state)
+{
+	struct world w = silent_world(SERVERS - 1);
+
+	(void)state;
+	assert_int_equal(line_of(&w).health, HEALTH_CRITICAL);
+	assert_int_equal(events_of(&w, EVENT_NO_CONTACT), 0);
+	world_end(&w);
+}
+
+static void refused_connections_prove_the_network(void **state)
+{
+	struct world w = silent_world(SERVERS);
+
+	(void)state;
+	for (size_t i = 0; i < SERVERS; i++)
+		link_refused(&w, all_ports[i]);
+	tick(&w, 200);
+	assert_int_equal(line_of(&w).health, HEALTH_CRITICAL);
+	assert_int_equal(events_of(&w, EVENT_LINK_LOST), SERVERS);
+	world_end(&w);
+}
+
+static void a_single_server_proves_nothing(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	model_set_interval(w.m, 1000);
+	target(&w, 21001);
+	link_up(&w, 21001);
+	info_master(&w, 21001, 5000, "");
+	tick(&w, 3000);
+	link_state(&w, id_at(&w, 21001), LINK_SILENT, "no reply within 2 s");
+	tick(&w, 1000);
+	assert_false(contact_is_lost(only_deployment(&w)));
+	assert_string_equal(line_of(&w).state, "NO ANSWER");
+	world_end(&w);
+}
+
+static void report_poll_lag(struct world *w, const char *ms)
+{
+	struct action_facts facts = {.stage = ACTION_VERIFIED,
+				     .name = ACTION_POLL_LAG,
+				     .command = ms,
+				     .operator_name = "op",
+				     .outcome = ""};
+	struct observation o = observe(w, ASK_ACTION, 0);
+
+	o.u.action = &facts;
+	apply(w, &o);
+}
+
+static void a_stall_of_redoubt_is_no_loss_of_contact(void **state)
+{
+	struct world w = silent_world(0);
+
+	(void)state;
+	report_poll_lag(&w, "4000");
+	tick(&w, 5000);
+	assert_string_equal(line_of(&w).state, "OK");
+	tick(&w, 2000);
+	assert_string_equal(line_of(&w).state, "NO CONTACT");
+	world_end(&w);
+}
+
+static void a_stall_of_redoubt_does_not_hide_a_hung_master(void **state)
+{
+	struct world w = silent_world(0);
+
+	(void)state;
+	report_poll_lag(&w, "4000");
+	tick(&w, 5000);
+	link_state(&w, id_at(&w, 21001), LINK_SILENT, "no reply within 2 s");
+	assert_string_equal(line_of(&w).state, "NO ANSWER");
+	assert_int_equal(events_of(&w, EVENT_LINK_LOST), 1);
+	world_end(&w);
+}
+
+static void a_master_is_not_late_while_its_poll_is(void **state)
+{
+	struct world w = silent_world(0);
+
+	(void)state;
+	report_poll_lag(&w, "2000");
+	tick(&w, 3000);
+	for (size_t i = 1; i < SERVERS; i++)
+		answer(&w, all_ports[i]);
+	assert_string_equal(line_of(&w).state, "OK");
+	report_poll_lag(&w, "0");
+	assert_int_equal(line_of(&w).health, HEALTH_WARNING);
+	world_end(&w);
+}
+
+/* Far from the servers, the first Sentinel's peers are listed and polled some round trips after its masters. */
+static void sentinels_that_were_not_polled_yet_are_not_missing(void **state)
+{
+	struct world w = world_new();
+	struct readiness ready;
+
+	(void)state;
+	target(&w, 26001);
+	link_up(&w, 26001);
+	info_sentinel(&w, id_at(&w, 26001), 26001);
+	masters(&w, 26001, 21001, 0, 0);
+	assert_int_equal(line_of(&w).health, HEALTH_UNKNOWN);
+	peers(&w, 26001, 26002, 26003);
+	link_up(&w, 26002);
+	link_up(&w, 26003);
+	readiness_of(w.m, only_deployment(&w)->groups[0], w.now, &ready);
+	assert_null(readiness_reason(&ready, PROBLEM_SENTINELS_FEW));
+	world_end(&w);
+}
+
+/* Far from the servers, the master's first INFO is on the screen before the replicas have answered. */
+static void replicas_that_were_not_polled_yet_are_no_warning(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	target(&w, 21001);
+	link_up(&w, 21001);
+	info_master(&w, 21001, 5000, LISTED(0, 21002, 5000));
+	assert_int_equal(line_of(&w).health, HEALTH_UNKNOWN);
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(silence_of_all_is_no_outage),
+	    cmocka_unit_test(servers_that_reconnect_one_by_one_leave_no_trace),
+	    cmocka_unit_test(a_master_that_stays_silent_is_reported_afterwards),
+	    cmocka_unit_test(a_master_that_restarted_meanwhile_had_an_outage),
+	    cmocka_unit_test(the_outage_of_a_failover_meanwhile_has_no_known_length),
+	    cmocka_unit_test(one_server_that_answers_proves_the_network),
+	    cmocka_unit_test(refused_connections_prove_the_network),
+	    cmocka_unit_test(a_single_server_proves_nothing),
+	    cmocka_unit_test(a_stall_of_redoubt_is_no_loss_of_contact),
+	    cmocka_unit_test(a_stall_of_redoubt_does_not_hide_a_hung_master),
+	    cmocka_unit_test(a_master_is_not_late_while_its_poll_is),
+	    cmocka_unit_test(sentinels_that_were_not_polled_yet_are_not_missing),
+	    cmocka_unit_test(replicas_that_were_not_polled_yet_are_no_warning),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

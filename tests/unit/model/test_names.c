@@ -1,0 +1,304 @@
+/* Identity is a node, not a text: servers that go by a host name here and by an address there, and
+ * entries of lists that have no address at all. */
+#include "config.h"
+
+#include "failover/forecast.h"
+#include "sentinel/agreement_verdict.h"
+#include "tests/unit/helpers/observe.h"
+
+/* The Sentinel names the master by its host name, and the others by its address. */
+static void names_master(struct world *w, int sentinel_port, const char *host, uint32_t flags)
+{
+	struct sentinel_instance item = instance("mymaster", 21001, SFLAG_MASTER | flags);
+
+	item.addr = at_host(host, 21001);
+	listed(w, ASK_SENTINEL_MASTERS, id_at(w, sentinel_port), NULL, &item, 1);
+}
+
+/* The master has answered under both of them. */
+static struct world two_names_world(void)
+{
+	struct world w = sentinel_world();
+	uint32_t id;
+
+	names_master(&w, 26002, "db1", 0);
+	id = find_at(&w, "db1", 21001)->id;
+	link_state(&w, id, LINK_UP, NULL);
+	info_master_as(&w, id, "standalone", 21001, 5000,
+		       LISTED(0, 21002, 5000) LISTED(1, 21003, 4000));
+	return w;
+}
+
+static void one_master_under_two_names(void **state)
+{
+	struct world w = two_names_world();
+	struct endpoint name = at_host("db1", 21001), addr = at_host(HOST, 21001),
+			other = at_host(HOST, 21002);
+	struct agreement a;
+	const struct group *g = group_of(&w, 21001);
+
+	(void)state;
+	assert_true(model_same_node(w.m, g->deployment_id, &name, &addr));
+	assert_false(model_same_node(w.m, g->deployment_id, &name, &other));
+	assert_true(node_is_at(w.m, node_at(&w, 21001), &name));
+	agreement_of(w.m, g, w.now, &a);
+	assert_true(a.agree);
+	assert_false(a.split_brain);
+	assert_string_equal(a.text, "");
+	world_end(&w);
+}
+
+static void down_is_counted_whatever_it_is_called(void **state)
+{
+	struct world w = two_names_world();
+
+	(void)state;
+	for (int port = 26001; port <= 26003; port++)
+		names_master(&w, port, port == 26002 ? "db1" : HOST, SFLAG_S_DOWN | SFLAG_O_DOWN);
+	assert_int_equal(group_sdown_count(w.m, group_of(&w, 21001)), 3);
+	assert_int_equal(group_odown_count(w.m, group_of(&w, 21001)), 3);
+	world_end(&w);
+}
+
+/* One Sentinel lists a replica by name and by address: there is nobody else to choose. */
+static void listed_twice_is_one_candidate(void **state)
+{
+	struct world w = sentinel_world();
+	struct sentinel_instance list[2] = {instance("a", 21002, SFLAG_SLAVE),
+					    instance("b", 21002, SFLAG_SLAVE | SFLAG_S_DOWN)};
+	struct forecast f;
+	uint32_t id;
+
+	(void)state;
+	w.now += 1000;
+	list[0].addr = at_host("replica", 21002);
+	list[0].info_refresh_ms = list[1].info_refresh_ms = 100;
+	for (int port = 26001; port <= 26003; port++)
+		listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, port), "mymaster", list, 2);
+	id = find_at(&w, "replica", 21002)->id;
+	link_state(&w, id, LINK_UP, NULL);
+	info_replica_as(&w, id, "standalone", 21002, HOST, 21001, 5000, INFO_LINKED);
+	assert_int_equal(find_at(&w, "replica", 21002)->id, id_at(&w, 21002));
+	forecast_group(w.m, group_of(&w, 21001), FORECAST_MANUAL, w.now, &f, NULL);
+	assert_int_equal(f.count, 1);
+	assert_string_equal(f.text, "the only one that can be promoted");
+	assert_int_equal(f.candidate_id, id_at(&w, 21002));
+	/* The next list says the same. */
+	w.now += 1000;
+	for (int port = 26001; port <= 26003; port++)
+		listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, port), "mymaster", list, 2);
+	forecast_group(w.m, group_of(&w, 21001), FORECAST_MANUAL, w.now, &f, NULL);
+	assert_int_equal(f.count, 1);
+	assert_string_equal(f.text, "the only one that can be promoted");
+	assert_int_equal(f.candidate_id, id_at(&w, 21002));
+	assert_false(node_at(&w, 21002)->said_down);
+	world_end(&w);
+}
+
+/* --- entries without an address
+ * ------------------------------------------------------------------- */
+
+static void a_replica_whose_name_is_gone(void **state)
+{
+	struct world w = sentinel_world();
+	struct sentinel_instance list[3] = {unresolved(":6379", SFLAG_SLAVE),
+					    instance("a", 21002, SFLAG_SLAVE),
+					    instance("b", 21003, SFLAG_SLAVE)};
+	const struct group *g = group_of(&w, 21001);
+	const struct node *n = NULL;
+	char words[FORECAST_REASONS_BYTES];
+	struct forecast f;
+	struct verdict v;
+
+	(void)state;
+	list[1].info_refresh_ms = list[2].info_refresh_ms = 100;
+	for (int round = 0; round < 3; round++) {
+		w.now += 1000;
+		for (int port = 26001; port <= 26003; port++)
+			listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, port), "mymaster", list, 3);
+	}
+	assert_int_equal(node_count(&w), 7);
+	assert_int_equal(g->member_count, 4);
+	for (size_t i = 0; i < g->member_count; i++)
+		if (!endpoint_is_set(&model_node(w.m, g->member_ids[i])->addr))
+			n = model_node(w.m, g->member_ids[i]);
+	assert_non_null(n);
+	health_node(w.m, n, w.now, &v);
+	assert_string_equal(v.text, "not reachable: its name does not resolve at the Sentinels");
+	assert_int_equal(v.health, HEALTH_WARNING);
+	assert_int_equal(node_role(w.m, n), ROLE_REPLICA);
+	forecast_group(w.m, g, FORECAST_CRASH, w.now, &f, NULL);
+	assert_true(f.known);
+	assert_int_equal(f.eligible, 2);
+	assert_int_equal(f.replicas[2].node_id, n->id);
+	assert_string_equal(forecast_reasons(&f.replicas[2], words),
+			    "its name does not resolve at the Sentinel");
+	world_end(&w);
+}
+
+static void lists_masters(struct world *w, int port, struct sentinel_instance *list, size_t count)
+{
+	listed(w, ASK_SENTINEL_MASTERS, id_at(w, port), NULL, list, count);
+}
+
+/* Two masters, of which one has no address: both are shown, and when its name resolves it is that
+ * server. */
+static void a_master_whose_name_is_gone(void **state)
+{
+	struct world w = sentinel_world();
+	struct sentinel_instance list[2] = {instance("mymaster", 21001, SFLAG_MASTER),
+					    unresolved("old", SFLAG_MASTER)};
+	const struct deployment *d = only_deployment(&w);
+	const struct group *g;
+	struct agreement a;
+	struct verdict v;
+	uint32_t id;
+
+	(void)state;
+	for (int port = 26001; port <= 26003; port++)
+		lists_masters(&w, port, list, 2);
+	assert_int_equal(d->group_count, 2);
+	g = d->groups[1];
+	assert_string_equal(g->name, "old");
+	id = g->master_id;
+	assert_non_null(model_node(w.m, id));
+	health_group(w.m, g, w.now, &v);
+	assert_int_equal(v.health, HEALTH_CRITICAL);
+	assert_string_equal(
+	    v.text, "master ?:6379 not reachable: its name does not resolve at the Sentinels");
+	assert_string_equal(group_status(w.m, g), "sdown");
+	health_group(w.m, d->groups[0], w.now, &v);
+	assert_int_equal(v.health, HEALTH_OK);
+	/* One of them knows the address: the others say nothing against it. */
+	w.now += 1000;
+	list[1] = instance("old", 21009, SFLAG_MASTER);
+	lists_masters(&w, 26001, list, 2);
+	assert_int_equal(model_node_resolve(w.m, id), id_at(&w, 21009));
+	assert_int_equal(model_node_resolve(w.m, g->master_id), id_at(&w, 21009));
+	assert_int_equal(node_at(&w, 21009)->link.state, LINK_NONE);
+	assert_int_equal(node_count(&w), 7);
+	agreement_of(w.m, g, w.now, &a);
+	assert_true(a.agree);
+	assert_int_equal(events_of(&w, EVENT_NODE_LEFT), 0);
+	world_end(&w);
+}
+
+static void a_sentinel_whose_name_is_gone(void **state)
+{
+	struct world w = sentinel_world();
+	struct sentinel_instance peer = unresolved("", SFLAG_SENTINEL);
+
+	(void)state;
+	snprintf(peer.run_id, ID_BYTES, "%040d", 77);
+	memcpy(peer.name, peer.run_id, ID_BYTES);
+	for (int port = 26001; port <= 26003; port++)
+		listed(&w, ASK_SENTINEL_SENTINELS, id_at(&w, port), "mymaster", &peer, 1);
+	assert_int_equal(node_count(&w), 7);
+	assert_int_equal(group_sentinels_known(w.m, group_of(&w, 21001)), 4);
+	w.now += 1000;
+	peer.addr = at_host(HOST, 26077);
+	listed(&w, ASK_SENTINEL_SENTINELS, id_at(&w, 26001), "mymaster", &peer, 1);
+	assert_int_equal(node_count(&w), 7);
+	assert_int_equal(node_at(&w, 26077)->addr.port, 26077);
+	world_end(&w);
+}
+
+/* --- host names in a cluster
+ * ---------------------------------------------------------------------- */
+
+#define LINE_NAMED(id, port, my, name, slots)                                                      \
+	id " 127.0.0.1:" #port "@1" #port "," name " " my "master - 0 0 1 connected " slots "\n"
+
+/* MOVED may name it by either, and a target that was written by its name and is dead is one of
+ * them. */
+static void a_cluster_node_has_two_names(void **state)
+{
+	struct world w = world_new();
+	uint32_t dead = target_host(&w, "n2", 7002);
+	const struct node *n;
+
+	(void)state;
+	link_state(&w, dead, LINK_FAILED, "Connection refused");
+	target(&w, 7001);
+	link_up(&w, 7001);
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 100, "");
+	cluster_nodes(&w, 7001,
+		      LINE_NAMED(CID1, 7001, "myself,", "n1", "0-5460")
+			  LINE_NAMED(CID2, 7002, "", "n2", "5461-10922")
+			      LINE_NAMED(CID3, 7003, "", "n3", "10923-16383"));
+	cluster_nodes(&w, 7001,
+		      LINE_NAMED(CID1, 7001, "myself,", "n1", "0-5460")
+			  LINE_NAMED(CID2, 7002, "", "n2", "5461-10922")
+			      LINE_NAMED(CID3, 7003, "", "n3", "10923-16383"));
+	assert_int_equal(node_count(&w), 3);
+	assert_int_equal(find_at(&w, "n3", 7003)->id, id_at(&w, 7003));
+	assert_string_equal(node_at(&w, 7003)->member->hostname, "n3");
+	n = node_at(&w, 7002);
+	assert_int_equal(n->id, dead);
+	assert_string_equal(n->addr.host, HOST);
+	/* It is still tried where the operator said that it is. */
+	assert_string_equal(n->dial.host, "n2");
+	/* Another name: the old one is nobody's. */
+	cluster_nodes(&w, 7001,
+		      LINE_NAMED(CID1, 7001, "myself,", "n1", "0-5460")
+			  LINE_NAMED(CID3, 7003, "", "m3", "10923-16383"));
+	assert_null(find_at(&w, "n3", 7003));
+	assert_int_equal(find_at(&w, "m3", 7003)->id, id_at(&w, 7003));
+	world_end(&w);
+}
+
+/* --- a name and an address of which neither answers
+ * ------------------------------------------------ */
+
+static void resolved(struct world *w, uint32_t id, const char *addrs)
+{
+	struct observation o = observe(w, ASK_RESOLVED, id);
+
+	o.u.addrs = addrs;
+	apply(w, &o);
+}
+
+static void dead_under_two_names(void **state)
+{
+	static const struct {
+		const char *addrs;
+		size_t nodes;
+	} cases[] = {{"127.0.0.1 ::1", 2}, {"127.0.0.1 127.0.0.2", 3}, {"127.0.0.2", 3}};
+
+	(void)state;
+	for (size_t i = 0; i < 2 * sizeof(cases) / sizeof(cases[0]); i++) {
+		struct world w = world_new();
+		uint32_t named;
+
+		target(&w, 21002);
+		link_up(&w, 21002);
+		/* Its replica names it by address, the operator by name. */
+		info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 10, "");
+		named = target_host(&w, "db1", 21001);
+		if (i % 2)
+			link_state(&w, id_at(&w, 21001), LINK_FAILED, "Connection refused");
+		resolved(&w, named, cases[i / 2].addrs);
+		link_state(&w, named, LINK_FAILED, "Connection refused");
+		if (!(i % 2))
+			link_state(&w, id_at(&w, 21001), LINK_FAILED, "Connection refused");
+		if (node_count(&w) != cases[i / 2].nodes)
+			fail_msg("%s: %zu nodes", cases[i / 2].addrs, node_count(&w));
+		world_end(&w);
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(one_master_under_two_names),
+	    cmocka_unit_test(down_is_counted_whatever_it_is_called),
+	    cmocka_unit_test(listed_twice_is_one_candidate),
+	    cmocka_unit_test(a_replica_whose_name_is_gone),
+	    cmocka_unit_test(a_master_whose_name_is_gone),
+	    cmocka_unit_test(a_sentinel_whose_name_is_gone),
+	    cmocka_unit_test(a_cluster_node_has_two_names),
+	    cmocka_unit_test(dead_under_two_names),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,352 @@
+/* No output cuts an address. The golden recordings are played with a host name of 253 characters in the place of
+ * 127.0.0.1, and a switchover is made between such hosts. */
+#include "config.h"
+
+#include <glob.h>
+
+#include "tests/unit/helpers/whole_addresses.h"
+
+#define HOST LONG_HOST
+
+#include "alert/alert_book.h"
+#include "base/mem.h"
+#include "events/event_words.h"
+#include "output/output.h"
+#include "output/output_metrics.h"
+#include "output/report.h"
+#include "recording/player.h"
+#include "tests/unit/helpers/takeovers.h"
+#include "tui/prompt.h"
+
+#define RECORDED_HOST "127.0.0.1"
+#define MOMENTS       8  /* of each recording */
+#define NODES_TRIED   3  /* at each moment, on which every action is opened */
+#define DRAWN_ONE_IN  7  /* of those turns: drawing is slow */
+#define FOLLOW_ROUNDS 12 /* of 20 s each, after which every action has timed out */
+
+struct playing {
+	struct model *m;
+	struct parser *parser;
+	struct screen *screen;
+	struct alert_book *alert_book;
+	struct event_stream text_log, json_log;
+	int64_t now_ms, wall_ms;
+	size_t turn;
+};
+
+/* --- a recording with another host ----------------------------------------------------------- */
+
+static void add_renamed(struct buf *out, const char *text, size_t len)
+{
+	const size_t host_len = strlen(RECORDED_HOST);
+
+	buf_add(out, "", 0);
+	for (size_t i = 0; i < len;)
+		if (len - i >= host_len && memcmp(text + i, RECORDED_HOST, host_len) == 0) {
+			buf_addstr(out, LONG_HOST);
+			i += host_len;
+		} else {
+			buf_addch(out, text[i++]);
+		}
+}
+
+static struct reply *renamed_reply(const struct reply *r)
+{
+	struct reply *copy = mem_alloc(sizeof(*copy));
+	struct buf text = BUF_INIT;
+
+	*copy = *r;
+	if (r->str)
+		add_renamed(&text, r->str, r->len);
+	copy->str = text.data;
+	copy->len = text.len;
+	copy->elements = mem_alloc((r->element_count + 1) * sizeof(struct reply *));
+	for (size_t i = 0; i < r->element_count; i++)
+		copy->elements[i] = renamed_reply(r->elements[i]);
+	return copy;
+}
+
+static void free_reply(struct reply *r)
+{
+	for (size_t i = 0; i < r->element_count; i++)
+		free_reply(r->elements[i]);
+	free(r->elements);
+	free((char *)r->str);
+	free(r);
+}
+
+/* Other replies name only clients, and their addresses are always numbers. */
+static bool names_servers(enum question q)
+{
+	return q == ASK_INFO || q == ASK_ROLE || q == ASK_SENTINEL_MASTERS ||
+	       q == ASK_SENTINEL_REPLICAS || q == ASK_SENTINEL_SENTINELS ||
+	       q == ASK_SENTINEL_HELLO || q == ASK_CLUSTER_NODES || q == ASK_MESSAGE;
+}
+
+static unsigned on_observe(const struct observation *recorded, void *owner)
+{
+	struct playing *p = owner;
+	struct observation obs = *recorded;
+	struct target_facts renamed;
+	struct reply *reply = NULL;
+	unsigned changed;
+
+	if (obs.question == ASK_TARGET && strcmp(obs.u.target->addr.host, RECORDED_HOST) == 0) {
+		renamed = *obs.u.target;
+		renamed.addr = at_host(LONG_HOST, renamed.addr.port);
+		obs.u.target = &renamed;
+	} else if (obs.raw && names_servers(obs.question)) {
+		obs.raw = reply = renamed_reply(obs.raw);
+		parse_reply(p->parser, reply, &obs);
+	}
+	changed = model_apply(p->m, &obs);
+	if (reply)
+		free_reply(reply);
+	return changed;
+}
+
+static void on_tick(int64_t now_ms, int64_t wall_ms, void *owner)
+{
+	struct playing *p = owner;
+
+	model_tick(p->m, now_ms, wall_ms);
+}
+
+static void on_interval(int64_t interval_ms, void *owner)
+{
+	struct playing *p = owner;
+
+	model_set_interval(p->m, interval_ms);
+}
+
+/* --- what is said at one moment -------------------------------------------------------------- */
+
+static void check_output(const struct playing *p, const char *what, struct buf *out)
+{
+	check_text(p->m, what, buf_str(out));
+	buf_free(out);
+}
+
+static void check_outputs(struct playing *p)
+{
+	struct buf out = BUF_INIT;
+	const struct deployment *d;
+
+	output_snapshot_json(p->m, p->now_ms, p->wall_ms, NULL, &out);
+	check_output(p, "JSON", &out);
+	output_snapshot_text(p->m, p->now_ms, p->wall_ms, NULL, &out);
+	check_output(p, "--once", &out);
+	output_metrics(p->m, p->now_ms, NULL, &out);
+	check_output(p, "metrics", &out);
+	event_stream_pump(&p->text_log, p->m, FORMAT_TEXT, p->now_ms, true, &out);
+	event_stream_pump(&p->json_log, p->m, FORMAT_JSON, p->now_ms, true, &out);
+	check_output(p, "log", &out);
+	for (size_t cursor = 0; (d = model_next_deployment(p->m, &cursor));) {
+		const struct report_options options = {.deployment_id = d->id,
+						       .now_ms = p->now_ms,
+						       .wall_ms = p->wall_ms,
+						       .operator_name = "",
+						       .version = ""};
+
+		report_write(p->m, &options, &out);
+		check_output(p, "report", &out);
+	}
+}
+
+static void check_alerts(struct playing *p)
+{
+	struct alert_message message;
+
+	alert_book_look(p->alert_book, p->m, p->now_ms);
+	while (alert_book_next(p->alert_book, p->m, p->now_ms, &message)) {
+		const char *const texts[] = {message.deployment, message.subject, message.addr,
+					     message.text,       message.todo,    message.held};
+
+		for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
+			check_text(p->m, "on-alert", texts[i]);
+		alert_book_done(p->alert_book, message.number, true, p->now_ms);
+	}
+}
+
+/* Sends it to servers that all give this answer and change nothing. */
+static void check_sent(const struct playing *p, struct action *a, enum answer answer)
+{
+	const char *text = answer == ANSWER_OK ? "OK" : "ERR no";
+	struct action_command c;
+	int64_t now_ms = p->now_ms;
+
+	action_sent(a, now_ms);
+	for (int round = 0; round < FOLLOW_ROUNDS && !action_is_over(a); round++, now_ms += 20000) {
+		while (!a->by_commands && a->sent < a->due && !action_is_over(a))
+			action_replied(a, p->m, a->sent++, answer, text, now_ms);
+		while (a->by_commands && action_next(a, p->m, now_ms, &c)) {
+			for (int i = 0; i < c.argc; i++)
+				check_text(p->m, "a command", c.argv[i]);
+			action_replied(a, p->m, a->command_count - 1, answer, text, now_ms);
+		}
+		action_follow(a, p->m, now_ms);
+		check_action(p->m, a);
+	}
+	if (p->turn % DRAWN_ONE_IN == 0)
+		check_dialog(p->screen, p->m, &a->sheet);
+}
+
+static void check_kind(struct playing *p, const struct action_kind *kind,
+		       const struct action_context *on)
+{
+	struct action *a = action_open(kind, on, p->m, NULL, p->now_ms);
+
+	if (a->sheet.form_count > 1)
+		action_choose(a, p->m, p->turn % a->sheet.form_count, p->now_ms);
+	a->order.state = ORDER_IMPOSSIBLE;
+	check_action(p->m, a);
+	if (p->turn % DRAWN_ONE_IN == 0)
+		check_dialog(p->screen, p->m, &a->sheet);
+	assert_true(strlen(a->sheet.confirm) < PROMPT_BYTES);
+	if (a->sheet.state == SHEET_CONFIRM && action_recheck(a, p->m, p->now_ms))
+		check_sent(p, a, p->turn % 5 == 0 ? ANSWER_REFUSED : ANSWER_OK);
+	action_free(a);
+}
+
+/* The nodes, the forms of a command and the answers take turns. */
+static void check_actions(struct playing *p)
+{
+	for (int i = 0; i < NODES_TRIED && model_node_count(p->m) > 0; i++, p->turn++) {
+		const struct node *n = NULL;
+		size_t cursor = 0;
+
+		for (size_t k = 0; k <= p->turn % model_node_count(p->m); k++)
+			n = model_next_node(p->m, &cursor);
+		assert_non_null(n);
+		const struct deployment *d = model_deployment(p->m, n->deployment_id);
+		struct action_context on = {
+		    .deployment_id = n->deployment_id, .group_id = n->group_id, .node_id = n->id};
+
+		if (on.group_id == 0 && d && d->group_count > 0)
+			on.group_id = d->groups[0]->id;
+		for (size_t k = 0; k < action_kind_count; k++)
+			if (action_applies(action_kinds[k], &on, p->m, p->now_ms))
+				check_kind(p, action_kinds[k], &on);
+	}
+}
+
+static void check_events(const struct playing *p)
+{
+	const struct event_log *log = model_events(p->m);
+	char words[EVENT_WORDS_BYTES];
+
+	for (size_t i = 0; i < event_log_count(log); i++) {
+		event_words(p->m, event_log_at(log, i), words);
+		check_text(p->m, "an event", words);
+	}
+}
+
+static void play(const char *path, struct screen *screen)
+{
+	struct alerts rules = ALERTS_DEFAULT;
+	struct buf err = BUF_INIT;
+	struct player *player = player_open(path, &err);
+	struct playing p = {.parser = parser_new(), .screen = screen};
+	const struct player_sink sink = {on_observe, on_tick, on_interval, &p};
+
+	if (!player)
+		fail_msg("%s: %s", path, buf_str(&err));
+	const int64_t begin_ms = player_begin_ms(player), end_ms = player_end_ms(player);
+
+	rules.critical_for_s = rules.warning_for_s = 1;
+	p.alert_book = alert_book_new(&rules);
+	p.m = player_seek(player, begin_ms, &err);
+	assert_non_null(p.m);
+	for (int i = 1; i <= MOMENTS; i++) {
+		p.now_ms = begin_ms + (end_ms - begin_ms) * i / MOMENTS;
+		p.wall_ms = player_wall_ms(player, p.now_ms);
+		player_advance(player, p.now_ms, 0, &sink);
+		check_outputs(&p);
+		check_alerts(&p);
+		check_actions(&p);
+	}
+	check_events(&p);
+	alert_book_free(p.alert_book);
+	model_free(p.m);
+	parser_free(p.parser);
+	player_free(player);
+	buf_free(&err);
+}
+
+/* --- the tests ------------------------------------------------------------------------------- */
+
+static void recordings_keep_addresses_whole(void **state)
+{
+	const char *folder = getenv("REDOUBT_SRCDIR");
+	struct screen *screen = open_headless(80, 40, true);
+	char pattern[1024];
+	glob_t golden;
+
+	(void)state;
+	addresses_cut = 0;
+	snprintf(pattern, sizeof(pattern), "%s/tests/golden/*.rec", folder ? folder : ".");
+	assert_int_equal(glob(pattern, 0, NULL, &golden), 0);
+	for (size_t i = 0; i < golden.gl_pathc; i++) {
+		addresses_seen = 0;
+		play(golden.gl_pathv[i], screen);
+		if (addresses_seen == 0)
+			fail_msg("%s: no server got the long name", golden.gl_pathv[i]);
+	}
+	globfree(&golden);
+	screen_close(screen);
+	assert_int_equal(addresses_cut, 0);
+}
+
+static void a_switchover_sends_and_names_whole_addresses(void **state)
+{
+	struct screen *screen = open_headless(80, 24, true);
+	struct run r = begin_with_failover(plain_world(), OLD);
+
+	(void)state;
+	addresses_cut = 0;
+	check_action(r.w.m, r.a);
+	command_is(&r, OLD, "FAILOVER TO " HOST " 21002 TIMEOUT 10000", ANSWER_OK, "OK");
+	new_leads(&r);
+	command_is(&r, OTHER, "REPLICAOF " HOST " 21002", ANSWER_OK, "OK");
+	all_follow(&r, true);
+	assert_has(r.a->outcome, HOST ":21002 is master, 2 of 2 others follow it");
+	check_action(r.w.m, r.a);
+	check_dialog(screen, r.w.m, &r.a->sheet);
+	assert_int_equal(addresses_cut, 0);
+	finish(&r);
+	screen_close(screen);
+}
+
+static void the_command_to_type_is_whole(void **state)
+{
+	struct run r = begin_with_failover(plain_world(), OLD);
+
+	(void)state;
+	command_is(&r, OLD, "FAILOVER TO " HOST " 21002 TIMEOUT 10000", ANSWER_OK, "OK");
+	new_leads(&r);
+	command_is(&r, OTHER, "REPLICAOF " HOST " 21002", ANSWER_REFUSED, "ERR no");
+	for (int i = 0; i < FOLLOW_ROUNDS && !action_is_over(r.a); i++) {
+		struct action_command c;
+
+		r.w.now += 20000;
+		role_at(&r, OLD, ROLE_REPLICA, NEW, 5100);
+		new_counts(&r, 0);
+		action_next(r.a, r.w.m, r.w.now, &c);
+		action_follow(r.a, r.w.m, r.w.now);
+	}
+	assert_has(r.a->outcome, "at " HOST ":21003 type REPLICAOF " HOST " 21002");
+	finish(&r);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(recordings_keep_addresses_whole),
+	    cmocka_unit_test(a_switchover_sends_and_names_whole_addresses),
+	    cmocka_unit_test(the_command_to_type_is_whole),
+	};
+
+	if (!headless_ready())
+		return 77;
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,203 @@
+/* What Prometheus reads: each series once, absent values left out, text of servers kept inside its quotes. */
+#include "config.h"
+
+#include <stdlib.h>
+
+#include "tests/unit/helpers/candidates.h"
+#include "tests/unit/helpers/failover_records.h"
+#include "output/json_text.h"
+#include "output/output_metrics.h"
+
+static char *metrics(const struct world *w)
+{
+	struct buf out = BUF_INIT;
+	char *text;
+
+	output_metrics(w->m, w->now, NULL, &out);
+	text = strdup(buf_str(&out));
+	buf_free(&out);
+	return text;
+}
+
+static int compare(const void *a, const void *b)
+{
+	return strcmp(*(char *const *)a, *(char *const *)b);
+}
+
+/* A name with its labels twice would spoil the whole scrape. */
+static void assert_each_once(char *text)
+{
+	char *lines[2000];
+	size_t count = 0;
+
+	for (char *line = strtok(text, "\n"); line; line = strtok(NULL, "\n")) {
+		char *end = strrchr(line, ' ');
+
+		if (line[0] != '#')
+			*end = '\0';
+		assert_true(count < 2000);
+		lines[count++] = line;
+	}
+	qsort(lines, count, sizeof(lines[0]), compare);
+	for (size_t i = 1; i < count; i++)
+		assert_string_not_equal(lines[i], lines[i - 1]);
+}
+
+static void a_set(void **state)
+{
+	struct world w = listed_world();
+	char *text = metrics(&w);
+
+	(void)state;
+	assert_has(text, "\nredoubt_health{deployment=\"mymaster\"} 0\n");
+	assert_has(text,
+		   "\nredoubt_master_writable{deployment=\"mymaster\",master=\"mymaster\"} 1\n");
+	assert_has(text, "candidate=\"127.0.0.1:21002\"} 1\n");
+	assert_has(text, "\nredoubt_member{deployment=\"mymaster\",master=\"mymaster\","
+			 "instance=\"127.0.0.1:21003\"} 1\n");
+	assert_has(text, "\nredis_up{deployment=\"mymaster\",instance=\"127.0.0.1:26003\"} 1\n");
+	assert_has(text,
+		   "redis_master_link_up{deployment=\"mymaster\",instance=\"127.0.0.1:21002\","
+		   "master_host=\"127.0.0.1\",master_port=\"21001\"} 1\n");
+	assert_null(strstr(text, "} -"));
+	assert_each_once(text);
+	free(text);
+	link_lost(&w, 21003);
+	text = metrics(&w);
+	assert_has(text, "\nredis_up{deployment=\"mymaster\",instance=\"127.0.0.1:21003\"} 0\n");
+	assert_null(strstr(
+	    text, "redis_master_repl_offset{deployment=\"mymaster\",instance=\"127.0.0.1:21003\""));
+	free(text);
+	world_end(&w);
+}
+
+static void sets_of_one_name(void **state)
+{
+	struct world w = world_new();
+	struct sentinel_instance s = instance("a\"b\\c", 21001, SFLAG_MASTER);
+	char *text;
+
+	(void)state;
+	for (int port = 26001; port <= 26002; port++) {
+		target(&w, port);
+		link_up(&w, port);
+		info_sentinel(&w, id_at(&w, port), port);
+		s.addr = at_host(HOST, port - 5000);
+		listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, port), NULL, &s, 1);
+	}
+	assert_int_equal(model_deployment_count(w.m), 2);
+	text = metrics(&w);
+	assert_has(text, "redoubt_health{deployment=\"a\\\"b\\\\c\"} ");
+	assert_has(text, "redoubt_health{deployment=\"a\\\"b\\\\c #2\"} ");
+	assert_each_once(text);
+	free(text);
+	world_end(&w);
+}
+
+/* The Sentinel that was not elected has a record of the failover, too, in which nothing was promoted. */
+static void two_tried(void **state)
+{
+	struct world w = sentinel_world();
+	char *text;
+
+	(void)state;
+	link_lost(&w, 21001);
+	message(&w, 26001, "+try-failover", ABOUT_MASTER);
+	message(&w, 26001, "+elected-leader", ABOUT_MASTER);
+	message(&w, 26001, "+selected-slave", ABOUT_REPLICA);
+	w.now += 2000;
+	role(&w, 21002, ROLE_MASTER);
+	message(&w, 26002, "+try-failover", ABOUT_MASTER);
+	assert_int_equal(records(&w), 2);
+	text = metrics(&w);
+	assert_has(text, "master=\"mymaster\",step=\"writable\"} 2\n");
+	assert_has(text, "\nredoubt_last_failover_outage_seconds{deployment=\"mymaster\",");
+	assert_each_once(text);
+	free(text);
+	world_end(&w);
+}
+
+/* Of whom nobody knows the address no series could be told from another's. */
+static void names_that_do_not_resolve(void **state)
+{
+	struct sentinel_instance masters[3] = {instance("mymaster", 21001, SFLAG_MASTER),
+					       unresolved("old", SFLAG_MASTER),
+					       unresolved("older", SFLAG_MASTER)},
+				 replicas[3] = {good(21002), unresolved("a", SFLAG_SLAVE),
+						unresolved("b", SFLAG_SLAVE)},
+				 peers[2] = {unresolved("", SFLAG_SENTINEL),
+					     unresolved("", SFLAG_SENTINEL)};
+	struct world w = listed_world();
+	char *text;
+
+	(void)state;
+	for (int i = 0; i < 2; i++) {
+		snprintf(peers[i].run_id, ID_BYTES, "%040d", 77 + i);
+		memcpy(peers[i].name, peers[i].run_id, ID_BYTES);
+	}
+	for (int port = 26001; port <= 26003; port++) {
+		listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, port), NULL, masters, 3);
+		listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, port), "mymaster", replicas, 3);
+		listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, port), "old", replicas + 1, 1);
+		listed(&w, ASK_SENTINEL_SENTINELS, id_at(&w, port), "mymaster", peers, 2);
+	}
+	assert_int_equal(node_count(&w), 13);
+	text = metrics(&w);
+	assert_has(text, "\nredis_up{deployment=\"mymaster and 2 more\","
+			 "instance=\"127.0.0.1:21001\"} 1\n");
+	assert_null(strstr(text, "instance=\"?"));
+	assert_has(text, "subject=\"0000000000000000000000000000000000000078\",id=\"sentinel\"");
+	assert_each_once(text);
+	free(text);
+	world_end(&w);
+}
+
+static void a_cluster(void **state)
+{
+	struct world w = cluster_world();
+	char *text = metrics(&w);
+
+	(void)state;
+	assert_has(text, "redoubt_cluster_slots_uncovered{");
+	assert_has(text, "redoubt_finding{");
+	assert_each_once(text);
+	free(text);
+	world_end(&w);
+}
+
+static void json_is_written_as_jansson_does(void **state)
+{
+	json_t *all = json_loads(
+	    "{\"a\":[],\"b\":{},\"c\\n\":[0,-7,9223372036854775807,0.1234567890123,2.0,1e30],"
+	    "\"d\":[true,false,null,\"\",\"\\u00e4/\\u007f\",\"\\\"\",\"\\\\\",\"a\\u0001\"],"
+	    "\"e\":[[[[[[[[[[{\"deep\":1}]]]]]]]]]]}",
+	    0, NULL);
+
+	(void)state;
+	assert_non_null(all);
+	for (size_t indent = 0; indent <= 2; indent += 2) {
+		char *theirs = json_dumps(all, (indent ? JSON_INDENT(2) : JSON_COMPACT) |
+						   JSON_REAL_PRECISION(10));
+		struct buf ours = BUF_INIT;
+
+		json_text_add(all, indent, &ours);
+		assert_string_equal(buf_str(&ours), theirs);
+		buf_free(&ours);
+		free(theirs);
+	}
+	json_decref(all);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(json_is_written_as_jansson_does),
+	    cmocka_unit_test(a_set),
+	    cmocka_unit_test(sets_of_one_name),
+	    cmocka_unit_test(two_tried),
+	    cmocka_unit_test(names_that_do_not_resolve),
+	    cmocka_unit_test(a_cluster),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

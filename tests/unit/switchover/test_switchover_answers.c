@@ -1,0 +1,188 @@
+/* A switchover whose commands are refused, or have no answer: who is master then, and what is said of it. */
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <setjmp.h>
+
+#include <cmocka.h>
+
+#include "tests/unit/helpers/switchovers.h"
+
+/* "All have every write" is no reason where there is none of them. */
+static void nobody_to_promote_changes_nothing(void **state)
+{
+	struct run r = begin();
+	struct sentinel_instance a = good(21002), b = good(21003);
+
+	(void)state;
+	command_is(&r, MASTER, "CLIENT PAUSE 2500 WRITE", ANSWER_OK, "OK");
+	a.flags |= SFLAG_S_DOWN;
+	b.flags |= SFLAG_S_DOWN;
+	for (int port = 26001; port <= 26003; port++)
+		lists(&r.w, port, a, b);
+	r.w.now += 50;
+	role_at(&r.w, MASTER, ROLE_MASTER, 7000);
+	no_command(&r);
+	r.w.now += 2100;
+	command_is_first(&r, MASTER, "CLIENT UNPAUSE");
+	finish(&r);
+}
+
+/* The Sentinels were asked and died: the old master is one again, before writes go on there. */
+static void without_a_new_master_the_old_one_goes_on(void **state)
+{
+	struct run r = begin();
+
+	(void)state;
+	frozen(&r);
+	link_refused(&r.w, SENTINEL);
+	waits(&r, 1000);
+	r.w.now += 100;
+	link_refused(&r.w, 26002);
+	polled(&r, 26003);
+	command_is(&r, 26003, "SENTINEL FAILOVER mymaster", ANSWER_LOST, NULL);
+	link_refused(&r.w, 26003);
+	waits(&r, 1000);
+	r.w.now += 100;
+	command_is(&r, MASTER, "REPLICAOF NO ONE", ANSWER_OK, "OK");
+	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
+	assert_int_equal(r.a->stage, ACTION_FAILED);
+	assert_has(
+	    r.a->outcome,
+	    "the Sentinel that was asked died before a replica was promoted; no write was lost");
+	finish(&r);
+}
+
+static bool has_step(struct run *r, const char *words)
+{
+	action_follow(r->a, r->w.m, r->w.now);
+	for (size_t i = 0; i < r->a->step_count; i++)
+		if (strcmp(r->a->steps[i].words, words) == 0)
+			return true;
+	return false;
+}
+
+/* The reply to what makes it read-only is lost: it may be so all the same, and nobody would be master. */
+static void the_way_back_is_sent_until_it_is_taken(void **state)
+{
+	struct run r = begin();
+
+	(void)state;
+	drained(&r);
+	command_is(&r, SENTINEL, "SENTINEL FAILOVER mymaster", ANSWER_OK, "OK");
+	command_is(&r, MASTER, "REPLICAOF 127.0.0.1 0", ANSWER_TIMEOUT, NULL);
+	message(&r.w, SENTINEL, "-failover-abort-no-good-slave", ABOUT_MASTER);
+	command_is(&r, MASTER, "REPLICAOF NO ONE", ANSWER_LOST, NULL);
+	no_command(&r); /* not at once */
+	assert_false(has_step(&r, "replica promoted"));
+	assert_false(has_step(&r, "old master is read-only"));
+	r.w.now += 600;
+	command_is(&r, MASTER, "REPLICAOF NO ONE", ANSWER_OK, "OK");
+	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
+	assert_has(r.a->outcome,
+		   "the Sentinel gave up: no replica can be promoted; no write was lost");
+	finish(&r);
+	r = begin();
+	frozen(&r);
+	message(&r.w, SENTINEL, "-failover-abort-no-good-slave", ABOUT_MASTER);
+	command_is(&r, MASTER, "REPLICAOF NO ONE", ANSWER_LOST, NULL);
+	r.w.now += 15100;
+	command_is(&r, MASTER, "REPLICAOF NO ONE", ANSWER_LOST, NULL);
+	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_LOST, NULL);
+	assert_has(r.a->outcome, "the old master may refuse writes");
+	finish(&r);
+}
+
+/* It closed our connection, and we do not get another one: the Sentinel has read that it is master. */
+static void promoted_by_the_sentinels_word(void **state)
+{
+	const char *replica = "slave 127.0.0.1:21003 127.0.0.1 21003 @ mymaster 127.0.0.1 21001";
+	struct run r = begin();
+
+	(void)state;
+	frozen(&r);
+	message(&r.w, SENTINEL, "+try-failover", ABOUT_MASTER);
+	message(&r.w, SENTINEL, "+selected-slave", replica);
+	no_command(&r);
+	message(&r.w, SENTINEL, "+promoted-slave", replica);
+	/* It would list the old master until all have followed by its own looks. */
+	command_is_first(&r, SENTINEL, "SENTINEL SET mymaster failover-timeout 1");
+	command_is(&r, 21002, "REPLICAOF 127.0.0.1 21003", ANSWER_OK, "OK");
+	action_replied(r.a, r.w.m, r.a->command_count - 2, ANSWER_OK, "OK", r.w.now);
+	named_at(&r, 21003);
+	command_is_first(&r, MASTER, "MULTI");
+	finish(&r);
+}
+
+/* It would take writes that are lost: they wait there until the Sentinels have demoted it. */
+static void who_is_not_demoted_gets_no_writes(void **state)
+{
+	struct run r = begin();
+
+	(void)state;
+	drained(&r);
+	command_is(&r, SENTINEL, "SENTINEL FAILOVER mymaster", ANSWER_OK, "OK");
+	command_is(&r, MASTER, "REPLICAOF 127.0.0.1 0", ANSWER_REFUSED, "NOPERM replicaof");
+	r.w.now += 100;
+	promoted_at(&r, 21002);
+	named_at(&r, 21002);
+	steps_down(&r, 21002, ANSWER_REFUSED, "EXECABORT Transaction discarded");
+	command_is(&r, MASTER, "REPLICAOF 127.0.0.1 21002", ANSWER_REFUSED, "NOPERM replicaof");
+	command_is(&r, MASTER, "CLIENT KILL TYPE normal SKIPME yes", ANSWER_OK, "4");
+	r.w.now += 2000;
+	command_is(&r, MASTER, "CLIENT PAUSE 2500 WRITE", ANSWER_OK, "OK");
+	assert_false(switchover_is_through(r.a));
+	role_at(&r.w, MASTER, ROLE_REPLICA, 7000);
+	no_command(&r);
+	assert_true(switchover_is_through(r.a));
+	assert_true(has_step(&r, "old master demoted by the Sentinels"));
+	assert_false(has_step(&r, "writes go on"));
+	finish(&r);
+}
+
+/* Nor do the Sentinels demote it: it takes writes again as soon as the pause is not renewed. */
+static void never_demoted(int64_t deadline_ms)
+{
+	struct run r = begin();
+
+	r.a->deadline_ms = deadline_ms;
+	drained(&r);
+	command_is(&r, SENTINEL, "SENTINEL FAILOVER mymaster", ANSWER_OK, "OK");
+	command_is(&r, MASTER, "REPLICAOF 127.0.0.1 0", ANSWER_REFUSED, "ERR unknown command");
+	r.w.now += 100;
+	promoted_at(&r, 21002);
+	named_at(&r, 21002);
+	steps_down(&r, 21002, ANSWER_REFUSED, "EXECABORT Transaction discarded");
+	command_is(&r, MASTER, "REPLICAOF 127.0.0.1 21002", ANSWER_REFUSED, "ERR unknown command");
+	command_is(&r, MASTER, "CLIENT KILL TYPE normal SKIPME yes", ANSWER_OK, "4");
+	waits(&r, 31000);
+	assert_true(switchover_is_through(r.a));
+	for (int i = 0; i < 62 && !action_is_over(r.a); i++)
+		action_follow(r.a, r.w.m, r.w.now += 1000);
+	assert_int_equal(r.a->stage, ACTION_UNKNOWN);
+	assert_has(r.a->outcome, "the old master still takes writes that WILL BE LOST");
+	assert_null(strstr(r.a->outcome, "; no write was lost"));
+	finish(&r);
+}
+
+/* By failover-timeout, of 10 s and of 180 s. */
+static void who_is_never_demoted_takes_writes_that_are_lost(void **state)
+{
+	(void)state;
+	never_demoted(25000);
+	never_demoted(365000);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(nobody_to_promote_changes_nothing),
+	    cmocka_unit_test(without_a_new_master_the_old_one_goes_on),
+	    cmocka_unit_test(the_way_back_is_sent_until_it_is_taken),
+	    cmocka_unit_test(promoted_by_the_sentinels_word),
+	    cmocka_unit_test(who_is_not_demoted_gets_no_writes),
+	    cmocka_unit_test(who_is_never_demoted_takes_writes_that_are_lost),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

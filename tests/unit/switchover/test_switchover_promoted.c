@@ -1,0 +1,165 @@
+/* A switchover in which more than one node could be taken for the promoted replica: the old master is told to follow
+ * whoever is, and loses all that the other one lacks. */
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <setjmp.h>
+
+#include <cmocka.h>
+
+#include "tests/unit/helpers/switchovers.h"
+
+/* 26003 has missed the last failover: it names 21002 as it did before. */
+static struct run begin_with_an_old_word(void)
+{
+	struct run r = {.w = listed_world()};
+
+	masters(&r.w, 26003, 21002, 0, 0);
+	masters(&r.w, 26001, MASTER, 1, 0);
+	masters(&r.w, 26002, MASTER, 1, 0);
+	tick(&r.w, 100);
+	assert_int_equal(master_port(&r.w, group_of(&r.w, MASTER)), MASTER);
+	return r;
+}
+
+static void send_failover(struct run *r)
+{
+	looked(&r->w, RIGHT_MOMENT);
+	r->a = open_on(&r->w, &action_failover, MASTER);
+	r->a->order.state = ORDER_IMPOSSIBLE;
+	sent(r->a, &r->w);
+}
+
+/* Its host died with the master of then, and its peers list it still. */
+static void a_dead_sentinel_names_nobody(void **state)
+{
+	struct run r = begin_with_an_old_word();
+
+	(void)state;
+	link_refused(&r.w, 26003);
+	send_failover(&r);
+	frozen(&r);
+	masters(&r.w, 26001, 21003, 2, 0);
+	command_is_first(&r, SENTINEL, "SENTINEL SET mymaster failover-timeout 1");
+	command_is(&r, 21002, "REPLICAOF 127.0.0.1 21003", ANSWER_OK, "OK");
+	finish(&r);
+}
+
+static void a_sentinel_that_dissents_names_nobody(void **state)
+{
+	struct run r = begin_with_an_old_word();
+
+	(void)state;
+	send_failover(&r);
+	frozen(&r);
+	masters(&r.w, 26003, 21002, 0, 0); /* again */
+	no_command(&r);
+	message(&r.w, 26002, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21003");
+	command_is_first(&r, SENTINEL, "SENTINEL SET mymaster failover-timeout 1");
+	command_is(&r, 21002, "REPLICAOF 127.0.0.1 21003", ANSWER_OK, "OK");
+	finish(&r);
+}
+
+/* What it would fail over has another master: that one's replicas are not this one's. */
+static void a_sentinel_that_dissents_is_not_asked(void **state)
+{
+	struct run r = begin_with_an_old_word();
+
+	(void)state;
+	send_failover(&r);
+	frozen(&r);
+	link_refused(&r.w, SENTINEL);
+	link_refused(&r.w, 26002);
+	waits(&r, 1000);
+	r.w.now += 100;
+	command_is(&r, MASTER, "REPLICAOF NO ONE", ANSWER_OK, "OK");
+	finish(&r);
+}
+
+/* Its process runs, and may still promote one: the word "refused" alone proves no death. */
+static void a_sentinel_with_a_wrong_certificate_is_waited_for(void **state)
+{
+	struct run r = begin_with_an_old_word();
+
+	(void)state;
+	send_failover(&r);
+	frozen(&r);
+	link_state(&r.w, id_at(&r.w, SENTINEL), LINK_FAILED, "certificate refused: has expired");
+	link_refused(&r.w, 26002);
+	waits(&r, 1000);
+	r.w.now += 100;
+	no_command(&r);
+	finish(&r);
+}
+
+/* It would fail over the new master, whose writes nobody has paused. It tells the third one by itself. */
+static void a_sentinel_that_has_switched_is_not_asked(void **state)
+{
+	struct run r = begin();
+
+	(void)state;
+	frozen(&r);
+	promoted_at(&r, 21003);
+	link_refused(&r.w, SENTINEL);
+	masters(&r.w, 26002, 21003, 1, 0);
+	waits(&r, 500);
+	no_command(&r);
+	masters(&r.w, 26003, 21003, 1, 0);
+	command_is_first(&r, MASTER, "MULTI");
+	finish(&r);
+}
+
+/* A crashed master of before is back, and no Sentinel has demoted it yet. */
+static void a_second_master_is_not_the_promoted_one(void **state)
+{
+	struct run r = begin_with(21003, 1, 100);
+
+	(void)state;
+	info_master(&r.w, 21002, 9000, "");
+	sent(r.a, &r.w);
+	command_is(&r, MASTER, "CLIENT PAUSE 2500 WRITE", ANSWER_OK, "OK");
+	r.w.now += 50;
+	role_at(&r.w, MASTER, ROLE_MASTER, 7000);
+	role_at(&r.w, 21002, ROLE_MASTER, 9000);
+	role_at(&r.w, 21003, ROLE_REPLICA, 7000);
+	command_is(&r, SENTINEL, "SENTINEL FAILOVER mymaster", ANSWER_OK, "OK");
+	command_is(&r, MASTER, "REPLICAOF 127.0.0.1 0", ANSWER_OK, "OK");
+	r.w.now += 50;
+	role_at(&r.w, 21002, ROLE_MASTER, 9000);
+	no_command(&r);
+	role_at(&r.w, 21003, ROLE_MASTER, 7000);
+	no_command(&r);
+	named_at(&r, 21003);
+	command_is_first(&r, MASTER, "MULTI");
+	command_is_first(&r, MASTER, "REPLICAOF 127.0.0.1 21003");
+	finish(&r);
+}
+
+/* Without its file it starts as a master, and has nothing. */
+static void a_replica_that_restarts_is_not_the_promoted_one(void **state)
+{
+	struct run r = begin();
+
+	(void)state;
+	frozen(&r);
+	r.w.now += 50;
+	role_at(&r.w, 21002, ROLE_MASTER, 0);
+	no_command(&r);
+	promoted_at(&r, 21003);
+	finish(&r);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(a_dead_sentinel_names_nobody),
+	    cmocka_unit_test(a_sentinel_that_dissents_names_nobody),
+	    cmocka_unit_test(a_sentinel_that_dissents_is_not_asked),
+	    cmocka_unit_test(a_sentinel_with_a_wrong_certificate_is_waited_for),
+	    cmocka_unit_test(a_sentinel_that_has_switched_is_not_asked),
+	    cmocka_unit_test(a_second_master_is_not_the_promoted_one),
+	    cmocka_unit_test(a_replica_that_restarts_is_not_the_promoted_one),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,42 @@
+/* A frame as a picture: what servers say stays text in it. */
+#include "config.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "tests/unit/helpers/headless.h"
+#include "tui/pane.h"
+
+static void draws_what_is_on_the_screen(void **state)
+{
+	struct screen *s = open_headless(30, 3, false);
+	struct pane w = pane_whole(s);
+	struct buf out = BUF_INIT;
+
+	(void)state;
+	assert_true(screen_frame_begin(s));
+	pane_text(&w, 0, 2, -1, STYLE_CRITICAL, "</text><script>x&y</script>");
+	pane_text(&w, 1, 0, -1, STYLE_ALERT_WARNING, " RECOVERED ");
+	screen_frame_end(s);
+	screen_svg(s, &out);
+	assert_non_null(strstr(buf_str(&out), "<svg xmlns=\"http://www.w3.org/2000/svg\" "));
+	assert_non_null(strstr(buf_str(&out), "&lt;/text>&lt;script>x&amp;y&lt;/script></text>"));
+	assert_null(strstr(buf_str(&out), "<script"));
+	/* Its background is as wide as its cells, its text begins where the letters do. */
+	assert_non_null(strstr(buf_str(&out), "<rect x=\"0.0\" y=\"17\" width=\"92.4\""));
+	assert_non_null(strstr(buf_str(&out), "<text x=\"8.4\" y=\"30\" textLength=\"75.6\""));
+	assert_non_null(strstr(buf_str(&out), ">RECOVERED</text>"));
+	buf_free(&out);
+	screen_close(s);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {cmocka_unit_test(draws_what_is_on_the_screen)};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,91 @@
+/* The replication pane: lag in numbers, bars and words. */
+#include "config.h"
+
+#include "tests/unit/helpers/worlds.h"
+
+static void test_replication_words(void **state)
+{
+	struct world w = shown_set();
+	char *text;
+
+	(void)state;
+	text = draw_fresh(&replication_view, &w, "", 22, 80);
+	assert_has(text, "full bar: 1 MB behind");
+	assert_has(line_with(text, "10.0.0.4:6379"), "584 kB");
+	assert_has(text, "full resync risk in");
+	free(text);
+	text = draw_fresh(&replication_view, &w, "", 60, 200);
+	assert_has(line_with(text, "10.0.0.4:6379"), "kB/s");
+	assert_has(line_with(text, "10.0.0.4:6379"), "full resync risk in");
+	assert_has(line_with(text, "10.0.0.2:6379"), "linked");
+	assert_has(line_with(text, "mymaster"), "writes 80 kB/s");
+	free(text);
+	shown_replica(&w, id_of(&w, "10.0.0.3", 6379), "standalone", 3, "10.0.0.1", 6379, 0,
+		     "master_link_status:down\r\nmaster_link_down_since_seconds:3\r\nmaster_sync_"
+		     "in_progress:1\r\n"
+		     "master_sync_total_bytes:1000000\r\nmaster_sync_read_bytes:400000\r\n");
+	text = draw_fresh(&replication_view, &w, "", 22, 80);
+	assert_has(line_with(text, "10.0.0.3:6379"), "full resync 40 %");
+	free(text);
+	kill_master(&w);
+	text = draw_fresh(&replication_view, &w, "", 22, 80);
+	assert_has(line_with(text, "10.0.0.4:6379"), "link down 12 s");
+	free(text);
+	model_free(w.m);
+}
+
+/* What is in flight on a healthy link is no forecast of trouble. */
+static void test_replication_is_calm(void **state)
+{
+	struct world w = shown_set();
+	char *text;
+
+	(void)state;
+	for (int i = 0; i < 15; i++) {
+		w.now += 1000;
+		data_nodes_say(&w, 6000000 + i * 80000, 3000 + i * 2000);
+	}
+	text = draw_fresh(&replication_view, &w, "", 60, 200);
+	assert_lacks(text, "full resync");
+	assert_has(line_with(text, "10.0.0.4:6379"), "●");
+	free(text);
+	model_free(w.m);
+}
+
+/* What one came for is not what is cut: at any width, on any screen. */
+static void test_a_full_resync_ahead_is_said(void **state)
+{
+	static const struct view_ops *const lists[] = {&replication_view, &topology_view};
+	struct world w = shown_set();
+	struct view_context c;
+	char *text;
+
+	(void)state;
+	data_nodes_say(&w, 9000000, 3000000);
+	for (int width = 80; width <= 200; width += 5)
+		for (size_t i = 0; i < 2; i++) {
+			text = draw_fresh(lists[i], &w, "", 20, width);
+			assert_has(line_with(text, "10.0.0.4:6379"), "full resync if the link drops");
+			free(text);
+		}
+	c = context(&w);
+	for (int width = 80; width <= 200; width += 5) {
+		text = draw_dashboard(&c, 24, width, false, "a full resync ahead");
+		assert_has(text, "full resync if the link drops");
+		assert_has(text, "replica full resync");
+		free(text);
+	}
+	model_free(w.m);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(test_replication_words),
+	    cmocka_unit_test(test_replication_is_calm),
+	    cmocka_unit_test(test_a_full_resync_ahead_is_said),
+	};
+
+	setlocale(LC_ALL, "C.UTF-8");
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

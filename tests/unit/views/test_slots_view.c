@@ -1,0 +1,133 @@
+/* The screen of slots: what is found there, and what shards are called. */
+#include "config.h"
+
+#include "tests/unit/helpers/worlds.h"
+
+static void says(const struct world *w, const char *sought, const char *words)
+{
+	char *frame = draw_fresh(&slots_view, w, sought, 24, 100);
+
+	if (!strstr(frame, words))
+		fail_msg("\"%s\" does not give \"%s\":\n%s", sought, words, frame);
+	free(frame);
+}
+
+static void finds_a_slot(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	says(&w, "13000", "slot 13000  owner 127.0.0.1:7003  (C)   for key 13000 type {13000}");
+	says(&w, "0", "slot 0  owner 127.0.0.1:7001  (A)");
+	says(&w, "16383", "slot 16383  owner 127.0.0.1:7003  (C)");
+	says(&w, "7002", "slot 7002  owner 127.0.0.1:7002  (B)   for port 7002 type :7002");
+	world_end(&w);
+}
+
+static void finds_a_shard(void **state)
+{
+	static const char *const names[] = {":7002", "127.0.0.1:7002", "B"};
+	struct world w = cluster_world();
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+		says(&w, names[i], "shard B  127.0.0.1:7002  slots 5461-10922");
+	says(&w, ":7005", "shard B  127.0.0.1:7002  master of 127.0.0.1:7005  slots 5461-10922");
+	says(&w, "127.0.0.1", "3 shards   for key 127.0.0.1 type {127.0.0.1}");
+	world_end(&w);
+}
+
+/* A port that is no slot's number needs no colon. */
+static void finds_a_high_port(void **state)
+{
+	struct world w = many_shards(3, "");
+
+	(void)state;
+	says(&w, "20001", "shard B  127.0.0.1:20001  slots 5461-10921");
+	says(&w, "30001", "key in slot 10391");
+	world_end(&w);
+}
+
+static void finds_a_key(void **state)
+{
+	static const char *const keys[] = {"foo",   "{13000}", "007", "user:1000", "Z",
+					   "16384", ":",       "[",   "!"};
+	struct world w = cluster_world();
+	char expected[64];
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
+		snprintf(expected, sizeof(expected), "key in slot %u  owner",
+			 slot_of_key(keys[i], strlen(keys[i])));
+		says(&w, keys[i], expected);
+	}
+	says(&w, ":7009", "key in slot 4302  owner 127.0.0.1:7001  (A)   no node has that address");
+	says(&w, "10.0.0.7:7002", "no node has that address");
+	world_end(&w);
+}
+
+static size_t selected(const struct world *w, const char *sought)
+{
+	struct view_context c = context(w);
+	struct view *v = view_new(&slots_view);
+	struct selection row = {0};
+
+	view_set_filter(v, sought);
+	free(draw_view(v, &c, 24, 100, false));
+	v->ops->selection(v, &row);
+	view_free(v);
+	return row.node_id;
+}
+
+static void selects_the_owner(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	assert_int_equal(selected(&w, ":7003"), id_at(&w, 7003));
+	assert_int_equal(selected(&w, "7003"), id_at(&w, 7002));
+	assert_int_equal(selected(&w, "13000"), id_at(&w, 7003));
+	world_end(&w);
+}
+
+/* Of 62 shards two have no letter: they go by their address, and nobody else has their mark. */
+static void more_shards_than_letters(void **state)
+{
+	char open[80], *frame;
+	struct world w;
+
+	(void)state;
+	snprintf(open, sizeof(open), " [16383->-%040d]", 61);
+	w = many_shards(62, open);
+	frame = draw_fresh(&slots_view, &w, "", 24, 100);
+	assert_has(frame, "slot 16383 migrating 127.0.0.1:20061 to 127.0.0.1:20060");
+	assert_has(frame, "A 127.0.0.1:20000 ");
+	free(frame);
+	says(&w, ":20061", "shard 127.0.0.1:20061  slots 16119-16383");
+	says(&w, ":20061", "+ 127.0.0.1:20061 ");
+	says(&w, "A", "shard A  127.0.0.1:20000");
+	world_end(&w);
+}
+
+/* Of 101 shards none has a whole percent. */
+static void small_shares_are_whole(void **state)
+{
+	struct world w = many_shards(101, "");
+
+	(void)state;
+	says(&w, "", "127.0.0.1:20000   162 0.99 %  ok");
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(finds_a_slot),           cmocka_unit_test(finds_a_shard),
+	    cmocka_unit_test(finds_a_high_port),      cmocka_unit_test(finds_a_key),
+	    cmocka_unit_test(selects_the_owner),      cmocka_unit_test(more_shards_than_letters),
+	    cmocka_unit_test(small_shares_are_whole),
+	};
+
+	setlocale(LC_ALL, "C.UTF-8");
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
