@@ -15,7 +15,7 @@
 #include "demo/demo.h"
 #include "switchover/guard.h"
 #include "net/network.h"
-#include "cli/run_kept.h"
+#include "cli/run_lost_writes.h"
 #include "config/options.h"
 #include "ui/ui.h"
 

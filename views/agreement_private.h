@@ -84,7 +84,7 @@ void agree_verdicts_add(struct agree_view *t, const struct view_context *c, cons
 void agree_replicas_add(struct agree_view *t, const struct view_context *c, const struct group *g);
 void agree_ghosts_add(struct agree_view *t, const struct view_context *c, const struct group *g);
 void agree_cluster_add(struct agree_view *t, const struct view_context *c, const struct deployment *d);
-/* agreement_doubts.c */
+/* agreement_cluster_nodes.c */
 void agree_doubts_add(struct agree_view *t, const struct view_context *c, const struct deployment *d);
 void agree_shards_add(struct agree_view *t, const struct deployment *d);
 

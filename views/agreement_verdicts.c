@@ -8,7 +8,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "cluster/agreement_cluster.h"
-#include "lost_writes/kept_writes.h"
+#include "lost_writes/lost_writes.h"
 #include "failover/successor.h"
 #include "failover/readiness.h"
 #include "views/agreement_private.h"

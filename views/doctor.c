@@ -8,7 +8,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "doctor/doctor.h"
-#include "maintenance/domains.h"
+#include "maintenance/fault_domains.h"
 #include "tui/table.h"
 #include "views/parts.h"
 

@@ -3,7 +3,7 @@
 #ifndef VIEWS_EVENT_ROWS_H
 #define VIEWS_EVENT_ROWS_H
 
-#include "events/event_words.h"
+#include "events/event_format.h"
 #include "views/parts.h"
 
 /* The list's ids are the events' sequence numbers. */

@@ -11,7 +11,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "views/event_rows.h"
-#include "views/unseen.h"
+#include "views/unseen_events.h"
 
 /* An event may still gain sources, and so begin to match, for this long (the widest merge window).
  */

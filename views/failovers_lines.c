@@ -8,7 +8,7 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "lost_writes/kept_writes.h"
+#include "lost_writes/lost_writes.h"
 #include "views/failovers_private.h"
 
 #define LINE_COLUMNS 78 /* within the frame, on a screen of 80 */

@@ -9,9 +9,9 @@
 #include "base/port.h"
 #include "base/text.h"
 #include "status_line/headline.h"
-#include "health/hearsay.h"
+#include "health/peer_report.h"
 #include "replication/lag.h"
-#include "health/writes.h"
+#include "health/availability.h"
 #include "views/fleet_private.h"
 
 #define SINCE_JITTER_MS 3000 /* servers count whole seconds: a "since" of theirs wobbles */

@@ -6,8 +6,8 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "views/legend.h"
 #include "views/parts.h"
-#include "views/signs.h"
 
 #define COLUMN_LEAST  58
 #define COLUMNS_MAX   3

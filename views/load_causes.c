@@ -5,7 +5,7 @@
 
 #include "cluster/slot_heat.h"
 #include "load/slow_clients.h"
-#include "load/stops.h"
+#include "load/stalls.h"
 #include "views/load_private.h"
 
 #define WAIT_LEAST_MS 20

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "load/load_commands.h"
+#include "load/commandstats.h"
 #include "views/load_private.h"
 
 #define PAST_MS    600000

@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#include "load/stops.h"
+#include "load/stalls.h"
 #include "views/load_private.h"
 
 #define BUSY_STEP 10 /* percent: calm rows do not change places each second */

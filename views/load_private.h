@@ -13,7 +13,7 @@
 #define LOAD_TOPICS (TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH | TOPIC_VALUES)
 #define LOAD_FRAME  2 /* rows taken by a pane's frame */
 
-/* --- load_words.c --- */
+/* --- load_format.c --- */
 /* Each returns out. */
 char *load_percent(double percent,
 		   char out[static UNITS_BYTES]);            /* "62 %" "0.2 %"; negative: "?" */

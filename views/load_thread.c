@@ -3,7 +3,7 @@
 
 #include <math.h>
 
-#include "load/load_past.h"
+#include "load/load_history.h"
 #include "views/load_private.h"
 
 #define LABEL        14

@@ -2,7 +2,7 @@
 
 libviews_a_SOURCES += \
 	views/agreement.c \
-	views/agreement_doubts.c \
+	views/agreement_cluster_nodes.c \
 	views/agreement_draw.c \
 	views/agreement_lines.c \
 	views/agreement_private.h \
@@ -24,29 +24,31 @@ libviews_a_SOURCES += \
 	views/footer.c \
 	views/header.c \
 	views/header_private.h \
+	views/health_order.c views/health_order.h \
 	views/help.c \
 	views/keymap.c views/keymap.h \
 	views/keytable.c \
 	views/last_failover.c \
+	views/legend.c views/legend.h \
 	views/load.c views/load.h \
 	views/load_causes.c \
 	views/load_clients.c \
 	views/load_commands.c \
+	views/load_format.c \
 	views/load_lines.c \
 	views/load_masters.c \
 	views/load_private.h \
 	views/load_slow_log.c \
 	views/load_table.c \
 	views/load_thread.c \
-	views/load_words.c \
 	views/menu.c \
 	views/node.c \
-	views/node_brief.c \
 	views/node_facts.c \
 	views/node_host.c \
 	views/node_others.c \
 	views/node_own.c \
 	views/node_private.h \
+	views/node_summary.c \
 	views/nodes.c \
 	views/nodes_columns.c views/nodes_columns.h \
 	views/nodes_folds.c \
@@ -59,7 +61,6 @@ libviews_a_SOURCES += \
 	views/replication_words.c \
 	views/roll.c views/roll.h \
 	views/sheet.c \
-	views/signs.c views/signs.h \
 	views/slots.c \
 	views/slots_draw.c \
 	views/slots_find.c \
@@ -72,6 +73,5 @@ libviews_a_SOURCES += \
 	views/topology_private.h \
 	views/topology_rows.c \
 	views/topology_tree.c \
-	views/unseen.c views/unseen.h \
-	views/view.c views/view.h \
-	views/worst.c views/worst.h
+	views/unseen_events.c views/unseen_events.h \
+	views/view.c views/view.h

@@ -9,8 +9,8 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "health/hearsay.h"
-#include "health/restart.h"
+#include "health/peer_report.h"
+#include "health/restart_advice.h"
 #include "views/node_private.h"
 #include "views/topology_private.h"
 

@@ -32,7 +32,7 @@ void node_facts_build(struct node_facts *f, const struct view_context *c, const 
 void node_facts_done(struct node_facts *f);
 /* Leaves the lines that pass the view's filter, below the titles of their sections. */
 void node_facts_filter(struct node_facts *f, const struct view *v);
-/* Leaves what a few lines have room for, the worst first (node_brief.c). */
+/* Leaves what a few lines have room for, the worst first (node_summary.c). */
 void node_facts_shorten(struct node_facts *f);
 
 /* --- node_others.c, node_own.c --- */

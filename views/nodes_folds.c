@@ -9,7 +9,7 @@
 #include "base/port.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "maintenance/domains.h"
+#include "maintenance/fault_domains.h"
 #include "views/nodes_private.h"
 
 #define FOLDED_FROM 100 /* nodes; fewer are shown one by one unless somebody says otherwise */

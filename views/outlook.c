@@ -4,7 +4,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "health/problem_words.h"
+#include "health/problem_format.h"
 
 const char *outlook_write(const struct outlook *o, char out[OUTLOOK_BYTES])
 {

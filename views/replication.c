@@ -11,7 +11,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "views/replication_private.h"
-#include "views/worst.h"
+#include "views/health_order.h"
 
 #define ID_GROUP     ((uint64_t)1 << 32)
 #define ID_NOTE      ((uint64_t)2 << 32)

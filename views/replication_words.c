@@ -8,7 +8,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "replication/sync.h"
+#include "replication/full_resync.h"
 #include "model/series.h"
 #include "views/replication_private.h"
 

@@ -8,7 +8,7 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "events/event_words.h"
+#include "events/event_format.h"
 #include "model/short_names.h"
 #include "views/parts.h"
 

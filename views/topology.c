@@ -12,13 +12,13 @@
 #include "base/mem.h"
 #include "base/port.h"
 #include "base/text.h"
-#include "lost_writes/kept_writes.h"
+#include "lost_writes/lost_writes.h"
 #include "probe/probe.h"
 #include "replication/second_master.h"
 #include "cluster/slots.h"
-#include "health/hearsay.h"
+#include "health/peer_report.h"
 #include "views/topology_private.h"
-#include "views/worst.h"
+#include "views/health_order.h"
 
 static struct topology *topology_of(struct view *v)
 {

@@ -7,7 +7,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "health/problem_words.h"
+#include "health/problem_format.h"
 #include "views/topology_private.h"
 
 static void uptime_text(int64_t seconds, char *out)

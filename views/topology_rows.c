@@ -7,12 +7,12 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "lost_writes/kept_writes.h"
+#include "lost_writes/lost_writes.h"
 #include "probe/probe.h"
 #include "replication/second_master.h"
 #include "failover/successor.h"
-#include "health/problem_words.h"
-#include "health/hearsay.h"
+#include "health/problem_format.h"
+#include "health/peer_report.h"
 #include "replication/lag.h"
 #include "views/topology_private.h"
 

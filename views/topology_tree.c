@@ -7,7 +7,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "views/topology_private.h"
-#include "views/worst.h"
+#include "views/health_order.h"
 
 #define DEPTH_MAX 12 /* deeper chains are drawn at this depth */
 

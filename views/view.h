@@ -2,7 +2,7 @@
 #ifndef VIEWS_VIEW_H
 #define VIEWS_VIEW_H
 
-#include "action/aim.h"
+#include "action/action_target.h"
 #include "health/health.h"
 #include "model/model.h"
 #include "tui/graph.h"

@@ -9,11 +9,11 @@
 #ifndef ACTION_ACTION_H
 #define ACTION_ACTION_H
 
-#include "action/inquiry.h"
+#include "action/query.h"
 #include "model/permission.h"
-#include "action/aim.h"
+#include "action/action_target.h"
 #include "health/health.h"
-#include "clients/census.h"
+#include "clients/client_list.h"
 #include "action/menu_items.h"
 #include "model/model.h"
 #include "action/sheet.h"
@@ -50,7 +50,7 @@ struct action_command {
 	char argv[ACTION_ARGV_MAX][NAME_BYTES]; /* a word may be a host */
 };
 
-/* A transaction that a server carries out by itself when the pause of its writes ends (src/switchover/standing_order.h). */
+/* A transaction that a server carries out by itself when the pause of its writes ends (src/switchover/queued_demotion.h). */
 enum order_state {
 	ORDER_NONE,        /* not known yet whether it can be left there */
 	ORDER_READY,
@@ -72,7 +72,7 @@ struct action_order {
 #define FENCE_PROBES       3
 #define FENCE_REPLICAS_MAX 16
 
-/* min-replicas-to-write at the old master of a switchover under Sentinels: switchover_fence.c */
+/* min-replicas-to-write at the old master of a switchover under Sentinels: sentinel_fence.c */
 struct action_fence {
 	size_t probes;                 /* of the master, answered */
 	char why[WITH_ADDRESSES(1, 160)]; /* the fence is not possible; "" */

@@ -10,13 +10,13 @@
 #include <unistd.h>
 
 #include "app/app.h"
-#include "action/app_inquiry.h"
+#include "action/app_query.h"
 #include "maintenance/drain.h"
-#include "lost_writes/keeper.h"
+#include "lost_writes/write_store.h"
 #include "switchover/journal_scan.h"
-#include "switchover/placeholders.h"
+#include "switchover/placeholder_replicas.h"
 #include "cli/run.h"
-#include "switchover/standing_order.h"
+#include "switchover/queued_demotion.h"
 #include "switchover/supervisor.h"
 #include "base/clock.h"
 #include "base/mem.h"

@@ -8,7 +8,7 @@
  *   importing alone   What it has of that slot would never be asked for again.
  * So the keys of the slot are counted where none may be (redis-cli.c:clusterManagerFixOpenSlot looks for them
  * alike), when the sheet opens and again before anything is changed. */
-#include "action/members.h"
+#include "action/cluster_common.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -16,7 +16,7 @@
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/units.h"
-#include "cluster/cluster_lists.h"
+#include "cluster/node_listing.h"
 #include "cluster/open_slots.h"
 #include "cluster/slots.h"
 #include "failover/failover.h"

@@ -15,7 +15,7 @@
 #include "action/nodes.h"
 #include "base/text.h"
 #include "failover/failover.h"
-#include "switchover/felt.h"
+#include "switchover/client_impact.h"
 
 #define ASK_WORD "redoubt-asks-permission"
 #define LOOK_MS  300 /* writes are lost meanwhile */

@@ -1,9 +1,9 @@
-/* The state of the actions `disconnect` and `end-monitor`. disconnect_whom.c finds the clients,
- * disconnect.c closes their connections, and disconnect_say.c formats the dialog. */
+/* The state of the actions `disconnect` and `end-monitor`. disconnect_match.c finds the clients,
+ * disconnect.c closes their connections, and disconnect_dialog.c formats the dialog. */
 #ifndef ACTION_DISCONNECT_H
 #define ACTION_DISCONNECT_H
 
-#include "action/aimed.h"
+#include "action/targeted.h"
 
 #define DISCONNECT_WATCH_MS 10000 /* how long to watch whether the client reconnects */
 

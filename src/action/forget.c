@@ -6,7 +6,7 @@
  *
  * A new server at the address of a dead one has another id, and the old one stays in the lists. It has no node here:
  * where `gone` is NULL, it is meant. */
-#include "action/members.h"
+#include "action/cluster_common.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -15,7 +15,7 @@
 #include "action/sentinels.h"
 #include "base/mem.h"
 #include "base/units.h"
-#include "cluster/cluster_lists.h"
+#include "cluster/node_listing.h"
 #include "failover/failover.h"
 
 #define RETRY_MS          1000

@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-#include "action/aimed.h"
+#include "action/targeted.h"
 #include "base/text.h"
 #include "base/units.h"
 

@@ -3,16 +3,16 @@
  *
  * One member is told where it is; the others learn of it by gossip (cluster.c:clusterProcessGossipSection), also a new
  * address of one that they know. */
-#include "action/members.h"
+#include "action/cluster_common.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/units.h"
-#include "cluster/cluster_lists.h"
+#include "cluster/node_listing.h"
 #include "failover/failover.h"
-#include "maintenance/spares.h"
+#include "maintenance/spare_replicas.h"
 
 /* What a server takes when none is named: cluster.h:CLUSTER_PORT_INCR. */
 #define BUS_PORT_ABOVE 10000

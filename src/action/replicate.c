@@ -1,13 +1,13 @@
 /* replicate: CLUSTER REPLICATE. A master without a replica gets one: an idle node, or a replica of a shard that
  * has several. */
-#include "action/members.h"
+#include "action/cluster_common.h"
 
 #include <stdio.h>
 
 #include "action/nodes.h"
 #include "base/units.h"
 #include "failover/failover.h"
-#include "maintenance/spares.h"
+#include "maintenance/spare_replicas.h"
 
 /* The bare shard that the selection is about, and who is to help. False: `why` not. */
 static bool choose(const struct model *m, const struct action_context *on,

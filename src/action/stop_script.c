@@ -3,12 +3,12 @@
 
 #include <string.h>
 
-#include "action/aimed.h"
+#include "action/targeted.h"
 #include "base/text.h"
 #include "base/units.h"
+#include "clients/client_checks.h"
 #include "clients/client_errors.h"
-#include "clients/clients_judge.h"
-#include "health/restart.h"
+#include "health/restart_advice.h"
 #include "health/script_race.h"
 
 #define ENDS_MS 10000

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "alert/kept_acks.h"
+#include "alert/saved_acks.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/number.h"

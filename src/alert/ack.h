@@ -6,7 +6,7 @@
 #ifndef ALERT_ACK_H
 #define ALERT_ACK_H
 
-#include "alert/trouble.h"
+#include "alert/active_alert.h"
 
 #define ACK_SECONDS_MAX (7 * 86400)
 

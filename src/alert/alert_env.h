@@ -2,7 +2,7 @@
 #ifndef ALERT_ALERT_ENV_H
 #define ALERT_ALERT_ENV_H
 
-#include "alert/alert_book.h"
+#include "alert/alert_state.h"
 #include "config/options.h"
 
 /* Returns a NULL-terminated copy of redoubt's environment, without the variables that may hold a

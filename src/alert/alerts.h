@@ -1,4 +1,4 @@
-/* Thresholds: from when on a number is worth a word. 0: never. And when an alert is sent, see alert_book.h. */
+/* Thresholds: from when on a number is worth a word. 0: never. And when an alert is sent, see alert_state.h. */
 #ifndef ALERT_ALERTS_H
 #define ALERT_ALERTS_H
 

@@ -1,8 +1,8 @@
 #include "config.h"
 
 #include "app/app.h"
-#include "alert/ack_keeper.h"
-#include "history/archive.h"
+#include "alert/ack_store.h"
+#include "history/history_store.h"
 
 #include <errno.h>
 #include <pwd.h>
@@ -17,14 +17,14 @@
 #include "maintenance/drain.h"
 #include "lost_writes/give_back.h"
 #include "switchover/journal_scan.h"
-#include "lost_writes/keeper.h"
-#include "lost_writes/kept_door.h"
-#include "lost_writes/neighbours.h"
-#include "history/look_back.h"
+#include "lost_writes/write_store.h"
+#include "lost_writes/control_socket.h"
+#include "lost_writes/peer_poller.h"
+#include "history/history_load.h"
 #include "recording/replay.h"
-#include "maintenance/roll_keeper.h"
+#include "maintenance/roll_session.h"
 #include "cli/run_gate.h"
-#include "cli/run_moves.h"
+#include "cli/run_commands.h"
 #include "cli/run_roll.h"
 #include "cli/serve.h"
 #include "base/clock.h"

@@ -2,6 +2,7 @@
 
 libbase_a_SOURCES += \
 	src/base/address_pattern.c src/base/address_pattern.h \
+	src/base/argv.c src/base/argv.h \
 	src/base/background_job.c src/base/background_job.h \
 	src/base/buf.c src/base/buf.h \
 	src/base/channel.c src/base/channel.h \
@@ -15,11 +16,10 @@ libbase_a_SOURCES += \
 	src/base/pool.c src/base/pool.h \
 	src/base/port.c src/base/port.h \
 	src/base/process.c src/base/process.h \
-	src/base/state_folder.c src/base/state_folder.h \
+	src/base/state_dir.c src/base/state_dir.h \
 	src/base/text.c src/base/text.h \
 	src/base/textfile.c src/base/textfile.h \
 	src/base/thread.c src/base/thread.h \
 	src/base/units.c src/base/units.h \
 	src/base/user_group.c src/base/user_group.h \
-	src/base/words.c src/base/words.h \
 	src/base/writer.c src/base/writer.h

@@ -6,7 +6,7 @@
 
 #include "action/action.h"
 #include "app/app.h"
-#include "cli/run_lines.h"
+#include "cli/run_output.h"
 
 struct run {
 	struct app *app;

@@ -1,7 +1,7 @@
 /* --drain: every master leaves a host. What is done is src/maintenance/drain.c's. */
 #include "config.h"
 
-#include "cli/run_moves.h"
+#include "cli/run_commands.h"
 
 #include "base/clock.h"
 #include "base/text.h"

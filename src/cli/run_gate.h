@@ -4,7 +4,7 @@
 #define CLI_RUN_GATE_H
 
 #include "app/app.h"
-#include "maintenance/stop_gate.h"
+#include "maintenance/stop_check.h"
 
 enum gate_status { GATE_YES, GATE_LESS_SAFE, GATE_NO, GATE_UNKNOWN };
 

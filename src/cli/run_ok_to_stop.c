@@ -1,4 +1,4 @@
-/* --ok-to-stop: asks maintenance/stop_gate.h once, or with --within until waiting cannot help any more. */
+/* --ok-to-stop: asks maintenance/stop_check.h once, or with --within until waiting cannot help any more. */
 #include "config.h"
 
 #include "cli/run_gate.h"

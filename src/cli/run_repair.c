@@ -1,7 +1,7 @@
 /* --repair: finishes or rolls back a switchover that was interrupted. */
 #include "config.h"
 
-#include "cli/run_moves.h"
+#include "cli/run_commands.h"
 
 #include "base/clock.h"
 #include "cli/run.h"

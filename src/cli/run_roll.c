@@ -6,7 +6,7 @@
 #include "base/clock.h"
 #include "cli/run_gate.h"
 #include "maintenance/roll_file.h"
-#include "maintenance/roll_keeper.h"
+#include "maintenance/roll_session.h"
 #include "output/output_roll.h"
 
 static struct roll_goal *kept_goal(const struct app *app, const struct deployment *d)

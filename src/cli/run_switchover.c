@@ -1,13 +1,13 @@
 /* --switchover: one master is moved to a replica. */
 #include "config.h"
 
-#include "cli/run_moves.h"
+#include "cli/run_commands.h"
 
 #include "base/clock.h"
 #include "base/text.h"
 #include "cli/run.h"
 #include "cli/run_find.h"
-#include "failover/takeover.h"
+#include "failover/promotion_plan.h"
 
 #define REPLICAS_DEADLINES 3
 

@@ -5,7 +5,7 @@
 #ifndef CLIENTS_CLIENTS_H
 #define CLIENTS_CLIENTS_H
 
-#include "clients/census.h"
+#include "clients/client_list.h"
 #include "model/model.h"
 
 #define APPLICATIONS_MAX 64  /* further ones are only counted */
@@ -101,7 +101,7 @@ struct script {
 	bool is_unkillable; /* the script has written, so the server refused to kill it */
 };
 
-/* The client state of one node. clients_judge.h derives problems from it. */
+/* The client state of one node. client_checks.h derives problems from it. */
 struct clients {
 	char run_id[ID_BYTES];
 	int64_t listed_ms; /* 0: there is no list */

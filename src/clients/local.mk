@@ -1,17 +1,17 @@
 # The clients of a server: applications, their errors, harmful clients, recovery after an outage.
 
 libstore_a_SOURCES += \
-	src/clients/census.c src/clients/census.h \
-	src/clients/client_culprits.c \
 	src/clients/client_errors.c src/clients/client_errors.h \
-	src/clients/clients.c src/clients/clients.h
+	src/clients/client_list.c src/clients/client_list.h \
+	src/clients/clients.c src/clients/clients.h \
+	src/clients/error_sources.c
 
 libanalysis_a_SOURCES += \
-	src/clients/comeback.c src/clients/comeback.h
+	src/clients/client_recovery.c src/clients/client_recovery.h
 
 libdiagnosis_a_SOURCES += \
-	src/clients/clients_judge.c src/clients/clients_judge.h \
-	src/clients/clients_leak.c \
-	src/clients/clients_monitors.c \
-	src/clients/clients_script.c \
-	src/clients/clients_words.c
+	src/clients/busy_script.c \
+	src/clients/client_checks.c src/clients/client_checks.h \
+	src/clients/client_format.c \
+	src/clients/connection_leak.c \
+	src/clients/monitors.c

@@ -26,7 +26,7 @@ bool slot_map_confirms(const struct model *m, const struct cluster *c,
 bool slot_map_take(struct model *m, struct deployment *d, const struct node *by,
 		   const struct cluster_nodes_facts *f, int64_t asked_ms);
 
-/* --- reports of nodes about each other (cluster_claims.c) --- */
+/* --- reports of nodes about each other (failure_reports.c) --- */
 /* Records the failure flags that node `by` reports for cm. */
 void claims_take(struct model *m, struct cluster_member *cm, uint32_t by, uint32_t flags);
 /*
@@ -40,14 +40,14 @@ void claims_expire(struct model *m, struct cluster_member *cm, const struct node
 /* Decides from the failure reports whether the cluster considers n down, and logs changes. */
 void claims_judge(struct model *m, const struct deployment *d, struct node *n);
 
-/* --- additional sources of an event (event_seconds.c) --- */
+/* --- additional sources of an event (event_sources.c) --- */
 /*
  * Adds `by` as a source to each recent event that its reply confirms. f is NULL for CLUSTER INFO.
  */
 void cluster_second_events(struct model *m, const struct deployment *d, const struct node *by,
 			   const struct cluster_nodes_facts *f);
 
-/* --- identical replies (cluster_again.c) --- */
+/* --- identical replies (nodes_digest.c) --- */
 /* Remembers the digest of a reply that was parsed in full. */
 void cluster_note_said(const struct model *m, struct deployment *d, const struct node *by,
 		       const struct observation *obs);

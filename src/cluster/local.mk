@@ -6,22 +6,22 @@ libfacts_a_SOURCES += \
 libstore_a_SOURCES += \
 	src/cluster/apply_slot_keys.c \
 	src/cluster/apply_slot_stats.c \
-	src/cluster/cluster_again.c src/cluster/cluster_again.h \
-	src/cluster/cluster_claims.c \
 	src/cluster/cluster_private.h \
 	src/cluster/cluster_state.c src/cluster/cluster_state.h \
+	src/cluster/failure_reports.c \
+	src/cluster/nodes_digest.c src/cluster/nodes_digest.h \
 	src/cluster/slot_map.c \
 	src/cluster/slot_shares.c \
 	src/cluster/slots.c src/cluster/slots.h
 
 libtracking_a_SOURCES += \
 	src/cluster/agreement_cluster.c src/cluster/agreement_cluster.h \
-	src/cluster/event_seconds.c \
+	src/cluster/event_sources.c \
 	src/cluster/migrations.c src/cluster/migrations.h
 
 libanalysis_a_SOURCES += \
-	src/cluster/cluster_doubts.c src/cluster/cluster_doubts.h \
-	src/cluster/cluster_lists.c src/cluster/cluster_lists.h \
+	src/cluster/dissent.c src/cluster/dissent.h \
+	src/cluster/node_listing.c src/cluster/node_listing.h \
 	src/cluster/open_slots.c src/cluster/open_slots.h \
 	src/cluster/slot_heat.c src/cluster/slot_heat.h
 

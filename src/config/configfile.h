@@ -6,7 +6,7 @@
 #include <stdint.h>
 
 #include "base/buf.h"
-#include "base/words.h"
+#include "base/argv.h"
 #include "config/settings.h"
 #include "alert/alerts.h"
 #include "views/keymap.h"

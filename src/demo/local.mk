@@ -9,5 +9,5 @@ libdemo_a_SOURCES += \
 	src/demo/demo_load.c src/demo/demo_load.h \
 	src/demo/demo_servers.c src/demo/demo_servers.h
 else
-libdemo_a_SOURCES += src/demo/demo.h src/demo/demo_none.c
+libdemo_a_SOURCES += src/demo/demo.h src/demo/demo_disabled.c
 endif

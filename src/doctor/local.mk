@@ -3,7 +3,7 @@
 libdoctor_a_SOURCES += \
 	src/doctor/doctor.c src/doctor/doctor.h \
 	src/doctor/doctor_private.h \
-	src/doctor/places.c \
+	src/doctor/locations.c \
 	src/doctor/rules_access.c \
 	src/doctor/rules_cluster.c \
 	src/doctor/rules_host.c \

@@ -5,7 +5,7 @@
 #include <strings.h>
 
 #include "base/text.h"
-#include "replication/sync.h"
+#include "replication/full_resync.h"
 
 #define STILL_REFUSED_MS 15000
 

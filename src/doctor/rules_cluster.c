@@ -3,7 +3,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "cluster/cluster_doubts.h"
+#include "cluster/dissent.h"
 #include "cluster/slots.h"
 #include "replication/rdb_version.h"
 

@@ -6,7 +6,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "failover/failovers.h"
-#include "load/stops.h"
+#include "load/stalls.h"
 
 #define SLOW_LOG_MOST_US   100000
 #define LATE_FSYNC_EVERY_S 3600

@@ -7,7 +7,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "clients/client_errors.h"
-#include "health/writes.h"
+#include "health/availability.h"
 #include "replication/rdb_version.h"
 
 #define HIT_RATE_LEAST  80 /* percent */
@@ -105,7 +105,7 @@ static bool never_saves(const struct node *n)
 }
 
 /* No server tells whether there is a dump.rdb, so one that is really new has this finding too. Where there are replicas,
- * loss.c has better evidence. */
+ * data_loss.c has better evidence. */
 static bool began_new_file(const struct examined *e, const struct node *n, char *text)
 {
 	const struct info_facts *f = &n->info;

@@ -6,9 +6,9 @@
 
 #include "base/text.h"
 #include "base/units.h"
+#include "replication/full_resync.h"
 #include "replication/lag.h"
 #include "replication/rdb_version.h"
-#include "replication/sync.h"
 
 #define BEHIND_BYTES    (10 * 1000 * 1000)
 #define BEHIND_S        10

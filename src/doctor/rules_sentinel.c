@@ -7,7 +7,7 @@
 #include "base/units.h"
 #include "failover/forecast.h"
 #include "sentinel/agreement_verdict.h"
-#include "sentinel/sentinels.h"
+#include "sentinel/faults.h"
 
 #define NOTICED_LATE_MS    30000
 #define NOTICED_HASTILY_MS 1000

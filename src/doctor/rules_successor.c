@@ -6,8 +6,8 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "failover/successor.h"
+#include "replication/full_resync.h"
 #include "replication/rdb_version.h"
-#include "replication/sync.h"
 
 #define SMALLER_PERCENT 97 /* "1gb" and "1050m" are meant to be the same */
 

@@ -1,4 +1,4 @@
-/* Rules on TLS certificates. One that clients refuse already is a problem: health/health_writes.c. */
+/* Rules on TLS certificates. One that clients refuse already is a problem: health/check_refusals.c. */
 #include "doctor/doctor_private.h"
 
 #include "base/text.h"

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "maintenance/domains.h"
+#include "maintenance/fault_domains.h"
 
 static const char *zone_place(const struct examined *e, const struct node *n)
 {

@@ -22,7 +22,7 @@ enum severity { SEVERITY_INFO, SEVERITY_NOTICE, SEVERITY_WARNING, SEVERITY_CRITI
 enum event_origin { ORIGIN_SENTINEL, ORIGIN_OWN };
 
 /* X(id, wire name, origin, severity, merge window ms, help). Within the window the same event from
- * another Sentinel joins the first one, and so does another cluster node that says the same (event_seconds.c).
+ * another Sentinel joins the first one, and so does another cluster node that says the same (event_sources.c).
  * Sentinel's kinds: sentinel.c:sentinelEvent callers. */
 #define EVENT_KINDS(X)                                                                                                       \
 	X(EVENT_UNKNOWN, "?", ORIGIN_SENTINEL, SEVERITY_INFO, 0, "a message unknown to redoubt")   \

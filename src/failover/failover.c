@@ -5,11 +5,11 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "switchover/cluster_move.h"
+#include "switchover/cluster_switchover.h"
 #include "failover/failover.h"
-#include "switchover/felt.h"
-#include "switchover/switchover.h"
-#include "switchover/takeover.h"
+#include "switchover/client_impact.h"
+#include "switchover/sentinel_switchover.h"
+#include "switchover/standalone_switchover.h"
 #include "base/units.h"
 
 bool failover_node_is_up(const struct node *n)

@@ -5,10 +5,10 @@
 
 #include "action/action.h"
 #include "failover/failovers.h"
-#include "failover/by_hand.h"
+#include "failover/manual_failover.h"
 #include "failover/forecast.h"
-#include "failover/takeover.h"
-#include "replication/loss.h"
+#include "failover/promotion_plan.h"
+#include "replication/data_loss.h"
 
 /* replication.c: FAILOVER without TIMEOUT pauses writes for as long as it takes. */
 #define FAILOVER_PLAIN_TIMEOUT_TEXT "10000"
@@ -19,7 +19,7 @@
 /* Index of sheet.forms; 0 is what a sheet opens with. */
 enum failover_form {
 	/* Under Sentinels. */
-	FORM_SAFE = 0,        /* the switchover that loses nothing, switchover.h */
+	FORM_SAFE = 0,        /* the switchover that loses nothing, sentinel_switchover.h */
 	FORM_AT_ONCE = 1,     /* SENTINEL FAILOVER alone: all there is without the master */
 	FORM_COORDINATED = 2, /* Sentinels of Valkey 9: an election, and the master hands over */
 	/* Plain set: each is for a user who lacks a permission for the one before. */
@@ -54,7 +54,7 @@ bool failover_rescue_fits(struct action *a, const struct model *m, const struct 
 void failover_brief_rescue(struct action *a, const struct model *m, const struct group *g,
 			   const struct data_loss *loss);
 
-/* --- failover_successor.c: what clients would have with the new master --- */
+/* --- failover_candidate.c: what clients would have with the new master --- */
 /* For the safe form through Sentinels: the node that is selected, or a replica that is no worse master where the
  * Sentinels could choose one that is. */
 uint32_t failover_fit_replica(const struct action *a, const struct model *m, const struct group *g);

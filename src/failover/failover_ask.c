@@ -18,10 +18,10 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "switchover/cluster_move.h"
+#include "switchover/cluster_switchover.h"
 #include "failover/failover.h"
-#include "switchover/switchover.h"
-#include "switchover/takeover.h"
+#include "switchover/sentinel_switchover.h"
+#include "switchover/standalone_switchover.h"
 #include "base/port.h"
 #include "base/units.h"
 

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "failover/failover.h"
-#include "switchover/switchover.h"
+#include "switchover/sentinel_switchover.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "cluster/migrations.h"

@@ -6,7 +6,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "failover/failover.h"
-#include "switchover/cluster_move.h"
+#include "switchover/cluster_switchover.h"
 
 static void add(char *out, size_t size, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 static void add(char *out, size_t size, const char *fmt, ...)

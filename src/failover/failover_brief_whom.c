@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "failover/failover.h"
-#include "switchover/switchover.h"
-#include "switchover/takeover.h"
+#include "switchover/sentinel_switchover.h"
+#include "switchover/standalone_switchover.h"
 #include "base/units.h"
 #include "replication/rdb_version.h"
 #include "cluster/slots.h"

@@ -1,5 +1,5 @@
 /* A failover of a cluster's shard: CLUSTER FAILOVER goes to the replica that is to take over. Of its forms
- * only those are offered that can work now, the one that may lose least first (failover/by_hand.h). */
+ * only those are offered that can work now, the one that may lose least first (failover/manual_failover.h). */
 #include <stdio.h>
 #include <string.h>
 
@@ -7,7 +7,7 @@
 #include "base/text.h"
 #include "model/server_config.h"
 #include "maintenance/nearby.h"
-#include "health/hearsay.h"
+#include "health/peer_report.h"
 
 /* An election may follow, and the others have to hear of it. */
 #define ELECTION_MS 10000

@@ -7,7 +7,7 @@
 #include "base/mem.h"
 #include "base/units.h"
 #include "failover/failover.h"
-#include "health/writes.h"
+#include "health/availability.h"
 
 /* It pauses writes as soon as it is told to: an INFO of so much later has that. */
 #define BEGUN_MS 2000

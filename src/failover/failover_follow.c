@@ -2,11 +2,11 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "switchover/cluster_move.h"
+#include "switchover/cluster_switchover.h"
 #include "failover/failover.h"
 #include "action/sentinels.h"
-#include "switchover/switchover.h"
-#include "switchover/takeover.h"
+#include "switchover/sentinel_switchover.h"
+#include "switchover/standalone_switchover.h"
 #include "base/units.h"
 
 #define MISSING_MAX 64 /* replicas that are named or counted as not linked yet */

@@ -2,9 +2,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "switchover/cluster_move.h"
+#include "switchover/cluster_switchover.h"
 #include "failover/failover.h"
-#include "switchover/felt.h"
+#include "switchover/client_impact.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "cluster/slots.h"

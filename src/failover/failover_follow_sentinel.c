@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "failover/failover.h"
-#include "switchover/switchover.h"
+#include "switchover/sentinel_switchover.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "replication/second_master.h"

@@ -1,7 +1,7 @@
 /* A failover of a set that nobody watches: whether it can be done, and how, is the model's verdict. */
 
 #include "failover/failover.h"
-#include "switchover/takeover.h"
+#include "switchover/standalone_switchover.h"
 #include "base/text.h"
 
 bool failover_prepare_plain(struct action *a, const struct model *m, const struct group *g, int64_t now_ms)

@@ -1,7 +1,7 @@
 /* A failover through Sentinels: which of them is asked, and in which form. */
 
 #include "failover/failover.h"
-#include "switchover/switchover.h"
+#include "switchover/sentinel_switchover.h"
 #include "base/text.h"
 
 /* Where redoubt's user was refused before, another Sentinel may let him. */

@@ -225,7 +225,7 @@ bool failover_lost_race(const struct model *m, const struct failover_record *f);
 bool failover_lost_to(const struct failover_record *f, const struct failover_record *winner);
 /* Returns the first sign that there is a new master; 0: there is none. */
 int64_t failover_replaced_ms(const struct failover_record *f);
-/* True if the old master's writes were thrown away, and no keeper (kept_writes.h) knows of them. */
+/* True if the old master's writes were thrown away, and no keeper (lost_writes.h) knows of them. */
 bool failover_discarded(const struct model *m, const struct failover_record *f);
 #define FAILOVER_LOSS_BYTES 48
 /* Writes "up to 5.6 kB of writes", or "writes" where nobody knows how many. */

@@ -4,7 +4,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "failover/failovers_store.h"
-#include "lost_writes/kept_writes.h"
+#include "lost_writes/lost_writes.h"
 #include "replication/second_master.h"
 
 /* A keeper that has the writes says so within this time. */

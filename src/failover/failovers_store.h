@@ -47,11 +47,11 @@ void failover_old_master_said(const struct model *m, struct failover_record *f, 
 /* Makes the event of writes that were thrown away, when it is due. */
 void failover_tell_loss(struct model *m, struct failover_record *f);
 
-/* --- what was wrong with the old master (failovers_fate.c) --- */
+/* --- what was wrong with the old master (failovers_cause.c) --- */
 void failover_fate_begin(const struct model *m, struct failover_record *f, const struct node *old);
 void failover_fate_settle(const struct model *m, struct failover_record *f);
 
-/* --- who started it (failovers_starter.c) --- */
+/* --- who started it (failovers_initiator.c) --- */
 void failovers_seek_starters(struct model *m);
 void failovers_take_starters(struct model *m, const struct observation *obs, const struct node *n);
 void failover_starter_expire(struct model *m, struct failover_record *f);

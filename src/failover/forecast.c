@@ -13,7 +13,7 @@
 #include "base/units.h"
 #include "replication/second_master.h"
 #include "replication/lag.h"
-#include "sentinel/sentinels.h"
+#include "sentinel/faults.h"
 
 /* sentinel.c: SENTINEL_PING_PERIOD and SENTINEL_INFO_PERIOD; 30 s is three times the latter. */
 #define PING_PERIOD_MS        1000

@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "failover/by_hand.h"
-#include "health/hearsay.h"
+#include "failover/manual_failover.h"
+#include "health/peer_report.h"
 #include "replication/lag.h"
 
 #define AGE_MAX_MS (INT64_C(1) << 50) /* no limit */

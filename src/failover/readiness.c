@@ -1,16 +1,16 @@
 #include "failover/readiness_private.h"
 
 #include "base/text.h"
-#include "failover/by_hand.h"
-#include "failover/takeover.h"
+#include "failover/manual_failover.h"
+#include "failover/promotion_plan.h"
 #include "health/health_checks.h"
-#include "health/problem_words.h"
-#include "health/start.h"
+#include "health/problem_format.h"
+#include "health/start_advice.h"
 #include "model/store.h"
 #include "sentinel/agreement_verdict.h"
-#include "health/hearsay.h"
-#include "sentinel/sentinels.h"
-#include "health/writes.h"
+#include "health/peer_report.h"
+#include "sentinel/faults.h"
+#include "health/availability.h"
 
 const char *ready_name(enum ready r)
 {

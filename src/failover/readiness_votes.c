@@ -3,12 +3,12 @@
 #include "failover/readiness_private.h"
 
 #include "base/text.h"
-#include "failover/by_hand.h"
 #include "failover/failovers.h"
+#include "failover/manual_failover.h"
 #include "health/health.h"
-#include "health/hearsay.h"
+#include "health/peer_report.h"
 #include "model/store.h"
-#include "sentinel/sentinels.h"
+#include "sentinel/faults.h"
 
 /* A CKQUORUM older than this is no word of now. Each Sentinel's comes every five rounds times their
  * number, and what leaves does so after three rounds or more. */

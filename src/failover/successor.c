@@ -6,9 +6,9 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "failover/distance.h"
-#include "health/writes.h"
-#include "model/users.h"
-#include "replication/sync.h"
+#include "health/availability.h"
+#include "model/acl_users.h"
+#include "replication/full_resync.h"
 
 /* A full cache and its replica may differ by this much: their clients' buffers are counted too. */
 #define CACHE_PERCENT 3

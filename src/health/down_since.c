@@ -1,6 +1,6 @@
 #include "health/down_since.h"
 
-#include "health/hearsay.h"
+#include "health/peer_report.h"
 
 bool node_others_lost(const struct model *m, const struct node *n)
 {

@@ -1,11 +1,11 @@
 /*
  * Defines problems: records of what is wrong, without any text. health*.c and readiness*.c find
- * them, problem_kinds.h has the templates for each kind, and problem_words.h formats the sentences.
+ * them, problem_kinds.h has the templates for each kind, and problem_format.h formats the sentences.
  */
 #ifndef HEALTH_PROBLEM_H
 #define HEALTH_PROBLEM_H
 
-#include "alert/trouble_kinds.h"
+#include "alert/alert_kinds.h"
 #include "model/model.h"
 
 /* Whether an automatic failover can still work with this problem. */

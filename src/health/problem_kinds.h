@@ -2,7 +2,7 @@
  * Lists every kind of problem, including all that may prevent a failover: its severity, its alert,
  * its texts and its advice. Among equally severe problems, the one listed first has priority.
  *
- * PROBLEM(id, members of struct problem_row). problem_words.c lists the placeholders in braces.
+ * PROBLEM(id, members of struct problem_row). problem_format.c lists the placeholders in braces.
  * problem.h and problem.c include this file, each with its own definition of PROBLEM.
  */
 

@@ -1,6 +1,6 @@
 /*
- * The rows of problem_kinds.h for problems that clients cause. clients_judge.h finds them, and
- * clients_words.c fills their placeholders. Scripts rank among the outages and the rest among the
+ * The rows of problem_kinds.h for problems that clients cause. client_checks.h finds them, and
+ * client_format.c fills their placeholders. Scripts rank among the outages and the rest among the
  * warnings, so this file is included twice.
  */
 

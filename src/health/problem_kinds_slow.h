@@ -2,7 +2,7 @@
  * The rows of problem_kinds.h for a master that responds, but slowly: one row for each cause.
  *
  * {count} is the percentage of the time spent in the command or in forks, else in all work; {of} is
- * the percentage on a CPU. slow_words.c fills the other placeholders.
+ * the percentage on a CPU. slow_format.c fills the other placeholders.
  */
 
 #define WAITS    "[; clients wait up to {wait}]"

@@ -5,7 +5,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "health/health_checks.h"
-#include "health/problem_words.h"
+#include "health/problem_format.h"
 #include "model/hooks.h"
 #include "model/store.h"
 

@@ -1,8 +1,8 @@
 #include "health/script_race.h"
 
 #include "failover/group_failover.h"
-#include "health/restart.h"
-#include "sentinel/sentinels.h"
+#include "health/restart_advice.h"
+#include "sentinel/faults.h"
 
 /* A Sentinel learns that the master is back with its next PING: a second, and a tick of its timer. */
 #define NEXT_PING_MS 1200

@@ -7,15 +7,15 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "alert/ack_keeper.h"
+#include "alert/ack_store.h"
 #include "app/app.h"
 #include "base/background_job.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "history/archive.h"
-#include "history/archive_shared.h"
-#include "history/look_back.h"
+#include "history/history_load.h"
+#include "history/history_shared.h"
+#include "history/history_store.h"
 #include "recording/recorder.h"
 #include "recording/recording_writer.h"
 

@@ -1,21 +1,21 @@
 # The automatic history: its files, their rotation, and the import of the previous session.
 
 libimport_a_SOURCES += \
-	src/history/adopted.c src/history/adopted.h \
-	src/history/adopted_changes.c \
-	src/history/adopted_deployments.c \
-	src/history/adopted_graphs.c \
-	src/history/adopted_joined.c \
-	src/history/adopted_kept.c \
-	src/history/adopted_nodes.c \
-	src/history/adopted_private.h \
-	src/history/adopted_slots.c \
-	src/history/adopted_strangers.c
+	src/history/history_import.c src/history/history_import.h \
+	src/history/history_import_private.h \
+	src/history/import_changes.c \
+	src/history/import_deployments.c \
+	src/history/import_failovers.c \
+	src/history/import_graphs.c \
+	src/history/import_identity.c \
+	src/history/import_lost_writes.c \
+	src/history/import_nodes.c \
+	src/history/import_slots.c
 
 libruntime_a_SOURCES += \
 	src/history/app_recordings.c src/history/app_recordings.h \
-	src/history/archive.c src/history/archive.h \
-	src/history/archive_files.c src/history/archive_files.h \
-	src/history/archive_shared.c src/history/archive_shared.h \
-	src/history/archive_spare.c src/history/archive_spare.h \
-	src/history/look_back.c src/history/look_back.h
+	src/history/history_files.c src/history/history_files.h \
+	src/history/history_load.c src/history/history_load.h \
+	src/history/history_sampling.c src/history/history_sampling.h \
+	src/history/history_shared.c src/history/history_shared.h \
+	src/history/history_store.c src/history/history_store.h

@@ -2,7 +2,7 @@
 #ifndef LOAD_HOT_SHARD_H
 #define LOAD_HOT_SHARD_H
 
-#include "load/load_past.h"
+#include "load/load_history.h"
 #include "load/slow_causes.h"
 
 /* Fills in the problem and returns true if n is the master of a hot shard. */

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "load/load_fsyncs.h"
+#include "load/fsync_waits.h"
 
 #define SPAN_MS       1750 /* two polls, also where the first was answered a little late */
 #define QUICKEST_MS   300000

@@ -5,7 +5,7 @@
 #ifndef LOAD_LOAD_H
 #define LOAD_LOAD_H
 
-#include "load/load_facts.h"
+#include "load/slow_log_facts.h"
 #include "model/model.h"
 
 /* X(id, its name in recordings). Times are milliseconds of the main thread. */
@@ -102,7 +102,7 @@ struct load_detail {
 	char cause[WITH_ADDRESSES(1, 96)]; /* of a slow master, for the event that ends it */
 };
 
-/* A run of replies that probably waited for an fsync; see load_fsyncs.h. */
+/* A run of replies that probably waited for an fsync; see fsync_waits.h. */
 struct fsync_waits {
 	int64_t from_ms; /* 0: there is none */
 	int64_t answers, late_answers, prompt_in_a_row;

@@ -1,15 +1,15 @@
 # Slow masters: load figures, the slow log, stalls, and their causes.
 
 libfacts_a_SOURCES += \
-	src/load/load_facts.h
+	src/load/slow_log_facts.h
 
 libstore_a_SOURCES += \
+	src/load/command_history.c \
+	src/load/commandstats.c src/load/commandstats.h \
+	src/load/fsync_waits.c src/load/fsync_waits.h \
 	src/load/load.c src/load/load.h \
-	src/load/load_commands.c src/load/load_commands.h \
-	src/load/load_fsyncs.c src/load/load_fsyncs.h \
-	src/load/load_log.c src/load/load_log.h \
-	src/load/load_past.c src/load/load_past.h \
-	src/load/load_uses.c
+	src/load/load_history.c src/load/load_history.h \
+	src/load/slow_calls.c src/load/slow_calls.h
 
 libdiagnosis_a_SOURCES += \
 	src/load/hot_shard.c src/load/hot_shard.h \
@@ -17,6 +17,6 @@ libdiagnosis_a_SOURCES += \
 	src/load/slow_causes.c src/load/slow_causes.h \
 	src/load/slow_clients.c src/load/slow_clients.h \
 	src/load/slow_events.c \
+	src/load/slow_format.c \
 	src/load/slow_rules.c src/load/slow_rules.h \
-	src/load/slow_words.c \
-	src/load/stops.c src/load/stops.h
+	src/load/stalls.c src/load/stalls.h

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "load/load_commands.h"
+#include "load/commandstats.h"
 #include "poll/poll_lag.h"
 
 #define SPANS_LEAST       3

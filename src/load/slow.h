@@ -5,8 +5,8 @@
 #ifndef LOAD_SLOW_H
 #define LOAD_SLOW_H
 
-#include "health/problem_words.h"
-#include "load/load_log.h"
+#include "health/problem_format.h"
+#include "load/slow_calls.h"
 #include "load/slow_rules.h"
 
 /* A single stall is shown this long, because another one may follow. */
@@ -44,7 +44,7 @@ bool slow_wants_answers(const struct node *n);
 /* True if a snapshot has seen symptoms, and needs more INFO replies to decide. */
 bool slow_wants_look(const struct model *m, const struct node *n);
 
-/* Expands a placeholder of problem_kinds_slow.h, for problem_words.c. */
+/* Expands a placeholder of problem_kinds_slow.h, for problem_format.c. */
 enum word slow_word(const struct speech *s, const struct problem *p, const char *word, char *out,
 		    size_t size);
 

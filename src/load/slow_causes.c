@@ -3,9 +3,9 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "clients/clients_judge.h"
+#include "clients/client_checks.h"
 #include "health/health.h"
-#include "load/load_commands.h"
+#include "load/commandstats.h"
 
 #define FAR_MS 20
 

@@ -2,8 +2,8 @@
 
 #include <string.h>
 
-#include "load/load_commands.h"
-#include "load/load_past.h"
+#include "load/commandstats.h"
+#include "load/load_history.h"
 #include "load/slow.h"
 
 #define NEW_S        1

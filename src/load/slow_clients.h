@@ -5,7 +5,7 @@
 #ifndef LOAD_SLOW_CLIENTS_H
 #define LOAD_SLOW_CLIENTS_H
 
-#include "clients/clients_judge.h"
+#include "clients/client_checks.h"
 
 /*
  * Returns the application, or NULL unless a client list taken during the problem points to exactly

@@ -4,7 +4,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "failover/failovers.h"
-#include "load/load_commands.h"
+#include "load/commandstats.h"
 #include "load/slow_causes.h"
 #include "model/hooks.h"
 #include "model/store.h"

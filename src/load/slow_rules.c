@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "load/load_commands.h"
+#include "load/commandstats.h"
 
 #define MEAN_WAIT_MS    15
 #define QUEUE_MS        30 /* late, while the main thread has no break */

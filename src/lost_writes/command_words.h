@@ -7,7 +7,7 @@
 
 #include "base/buf.h"
 #include "base/number.h"
-#include "lost_writes/kept.h"
+#include "lost_writes/write_buffer.h"
 
 /* Ignores upper and lower case. */
 static inline bool word_is(const struct kept_word *w, const char *name)

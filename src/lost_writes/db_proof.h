@@ -6,7 +6,7 @@
 #ifndef LOST_WRITES_DB_PROOF_H
 #define LOST_WRITES_DB_PROOF_H
 
-#include "lost_writes/kept.h"
+#include "lost_writes/write_buffer.h"
 
 #define DB_PROOF_WITNESSES 8
 

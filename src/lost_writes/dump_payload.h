@@ -2,7 +2,7 @@
 #ifndef LOST_WRITES_DUMP_PAYLOAD_H
 #define LOST_WRITES_DUMP_PAYLOAD_H
 
-#include "lost_writes/kept.h"
+#include "lost_writes/write_buffer.h"
 
 /* Returns when the first field expires: INT64_MAX if none does, 0 if that cannot be determined. */
 int64_t dump_first_field_expiry(const struct kept_word *payload);

@@ -152,7 +152,7 @@ static void read_xadd(struct effects *e, const struct kept_write *w)
 		*e = (struct effects){.key = e->key, .is_void = true};
 }
 
-/* Servers replicate these as PEXPIREAT or SET, and lifetimes.c converts them for those that do not. */
+/* Servers replicate these as PEXPIREAT or SET, and ttl.c converts them for those that do not. */
 static void read_unexpected(struct effects *e, const struct kept_write *w)
 {
 	(void)w;

@@ -5,7 +5,7 @@
 #ifndef LOST_WRITES_EFFECTS_H
 #define LOST_WRITES_EFFECTS_H
 
-#include "lost_writes/kept.h"
+#include "lost_writes/write_buffer.h"
 
 enum key_effect {
 	EFFECT_OTHER,    /* keeps or removes the key's expiry, for example by emptying a list */

@@ -15,8 +15,8 @@
 #include "base/text.h"
 #include "lost_writes/command_words.h"
 #include "lost_writes/give_back_private.h"
-#include "lost_writes/keeper.h"
-#include "net/reach.h"
+#include "lost_writes/write_store.h"
+#include "net/link_route.h"
 #include "net/resolver.h"
 #include "redis/info.h"
 

@@ -14,8 +14,8 @@
 
 #include "action/sheet.h"
 #include "config/options.h"
-#include "lost_writes/kept_set.h"
 #include "lost_writes/plan.h"
+#include "lost_writes/write_set.h"
 
 struct give_back_work;
 
@@ -75,7 +75,7 @@ void give_back_free(struct app *app);
 /* Returns the number of writes that the operator has to handle manually. */
 size_t give_back_left(const struct give_back *g);
 
-/* give_back_sheet.c */
+/* give_back_dialog.c */
 void give_back_fill_sheet(const struct app *app, struct sheet *s);
 /* Adds one page of keys to the dialog, with the result for each key. */
 void give_back_add_keys(const struct give_back *g, struct sheet *out);

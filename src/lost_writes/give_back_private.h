@@ -3,7 +3,7 @@
 #define LOST_WRITES_GIVE_BACK_PRIVATE_H
 
 #include "base/background_job.h"
-#include "lost_writes/follower.h"
+#include "lost_writes/conflict_tracker.h"
 #include "lost_writes/give_back.h"
 #include "lost_writes/rewrite.h"
 #include "net/link.h"

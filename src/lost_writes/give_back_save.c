@@ -13,7 +13,7 @@
 #include "app/app.h"
 #include "base/clock.h"
 #include "base/mem.h"
-#include "base/state_folder.h"
+#include "base/state_dir.h"
 #include "base/text.h"
 #include "lost_writes/export.h"
 #include "lost_writes/give_back_private.h"

@@ -2,7 +2,7 @@
 #ifndef LOST_WRITES_KEY_RULES_H
 #define LOST_WRITES_KEY_RULES_H
 
-#include "lost_writes/kept.h"
+#include "lost_writes/write_buffer.h"
 #include "redis/reply.h"
 
 struct key_rules;

@@ -5,7 +5,7 @@
 #ifndef LOST_WRITES_KEY_TABLE_H
 #define LOST_WRITES_KEY_TABLE_H
 
-#include "lost_writes/kept.h"
+#include "lost_writes/write_buffer.h"
 
 #define NO_KEY UINT32_MAX
 

@@ -10,8 +10,8 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "lost_writes/db_proof.h"
-#include "lost_writes/keeper.h"
-#include "lost_writes/parting.h"
+#include "lost_writes/divergence.h"
+#include "lost_writes/write_store.h"
 #include "net/tail.h"
 
 #define LEAD_BYTES     ((int64_t)2 << 20) /* before the wanted byte; they may prove the database */

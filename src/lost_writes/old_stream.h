@@ -2,14 +2,14 @@
  * the bytes that it missed.
  *
  * The prefetch (prefetch.h) has one reader for each master, which is idle while the master is
- * healthy. After a failover, a kept set (kept_set.h) takes over the reader and its connection.
+ * healthy. After a failover, a kept set (write_set.h) takes over the reader and its connection.
  *
  * A value may look like commands, so reading starts only at a known command boundary: an offset
  * that a server has reported. */
 #ifndef LOST_WRITES_OLD_STREAM_H
 #define LOST_WRITES_OLD_STREAM_H
 
-#include "lost_writes/kept.h"
+#include "lost_writes/write_buffer.h"
 #include "model/model.h"
 
 #define OLD_STREAM_BOUNDARIES 32

@@ -6,7 +6,7 @@
 #ifndef LOST_WRITES_PLAN_H
 #define LOST_WRITES_PLAN_H
 
-#include "lost_writes/changes.h"
+#include "lost_writes/key_changes.h"
 #include "lost_writes/key_table.h"
 
 /* Limits of one group: a transaction blocks the server, and each WATCH takes time proportional to

@@ -8,8 +8,8 @@
 #include "app/app.h"
 #include "base/mem.h"
 #include "failover/group_failover.h"
-#include "lost_writes/keeper.h"
 #include "lost_writes/prefetch_private.h"
+#include "lost_writes/write_store.h"
 #include "model/server_config.h"
 #include "model/streak.h"
 

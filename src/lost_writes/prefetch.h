@@ -5,8 +5,8 @@
 #ifndef LOST_WRITES_PREFETCH_H
 #define LOST_WRITES_PREFETCH_H
 
+#include "lost_writes/divergence.h"
 #include "lost_writes/old_stream.h"
-#include "lost_writes/parting.h"
 
 struct prefetch;
 

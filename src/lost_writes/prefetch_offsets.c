@@ -5,8 +5,8 @@
 
 #include "app/app.h"
 #include "base/clock.h"
-#include "lost_writes/keeper.h"
 #include "lost_writes/prefetch_private.h"
+#include "lost_writes/write_store.h"
 #include "redis/reply.h"
 
 #define SHORT_BACKLOG_POLLS 6 /* a backlog that lasts fewer poll intervals needs fast polls */

@@ -6,7 +6,7 @@
 #include <ev.h>
 
 #include "lost_writes/prefetch.h"
-#include "lost_writes/progress.h"
+#include "lost_writes/replica_progress.h"
 
 struct watched_master {
 	struct prefetch *prefetch;

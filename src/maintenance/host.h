@@ -7,7 +7,7 @@
 #define MAINTENANCE_HOST_H
 
 #include "base/endpoint.h"
-#include "maintenance/stop_gate.h"
+#include "maintenance/stop_check.h"
 
 #define HOST_NAMES_MAX 8
 

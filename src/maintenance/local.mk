@@ -7,24 +7,24 @@ libstore_a_SOURCES += \
 libforecast_a_SOURCES += \
 	src/maintenance/node_settings_compare.c \
 	src/maintenance/restart_cost.c src/maintenance/restart_cost.h \
-	src/maintenance/version_path.c src/maintenance/version_path.h \
-	src/maintenance/version_path_words.c
+	src/maintenance/upgrade_path.c src/maintenance/upgrade_path.h \
+	src/maintenance/upgrade_path_format.c
 
 libsafety_a_SOURCES += \
-	src/maintenance/domains.c src/maintenance/domains.h \
+	src/maintenance/fault_domains.c src/maintenance/fault_domains.h \
 	src/maintenance/host.c src/maintenance/host.h \
-	src/maintenance/host_judge.c \
-	src/maintenance/host_moves.c \
+	src/maintenance/host_check.c \
 	src/maintenance/host_private.h \
+	src/maintenance/host_switchovers.c \
 	src/maintenance/nearby.c src/maintenance/nearby.h \
 	src/maintenance/rejoin.c src/maintenance/rejoin.h \
+	src/maintenance/rejoin_format.c \
 	src/maintenance/rejoin_private.h \
 	src/maintenance/rejoin_sentinel.c \
-	src/maintenance/rejoin_words.c \
-	src/maintenance/spares.c src/maintenance/spares.h \
+	src/maintenance/spare_replicas.c src/maintenance/spare_replicas.h \
 	src/maintenance/staleness.c src/maintenance/staleness.h \
+	src/maintenance/stop_check.c src/maintenance/stop_check.h \
 	src/maintenance/stop_copies.c \
-	src/maintenance/stop_gate.c src/maintenance/stop_gate.h \
 	src/maintenance/stop_private.h \
 	src/maintenance/stop_server.c \
 	src/maintenance/stop_votes.c
@@ -32,21 +32,21 @@ libsafety_a_SOURCES += \
 libplanning_a_SOURCES += \
 	src/maintenance/roll.c src/maintenance/roll.h \
 	src/maintenance/roll_advice.c \
+	src/maintenance/roll_command.c \
 	src/maintenance/roll_events.c \
+	src/maintenance/roll_format.c \
 	src/maintenance/roll_next.c \
 	src/maintenance/roll_order.c \
-	src/maintenance/roll_others.c src/maintenance/roll_others.h \
+	src/maintenance/roll_peers.c src/maintenance/roll_peers.h \
 	src/maintenance/roll_private.h \
-	src/maintenance/roll_settings.c \
-	src/maintenance/roll_typed.c \
-	src/maintenance/roll_words.c
+	src/maintenance/roll_settings.c
 
 libruntime_a_SOURCES += \
 	src/maintenance/drain.c src/maintenance/drain.h \
+	src/maintenance/drain_dialog.c \
 	src/maintenance/drain_plan.c \
 	src/maintenance/drain_private.h \
-	src/maintenance/drain_sheet.c \
 	src/maintenance/gate_nodes.c src/maintenance/gate_nodes.h \
 	src/maintenance/roll_file.c src/maintenance/roll_file.h \
-	src/maintenance/roll_keeper.c src/maintenance/roll_keeper.h \
-	src/maintenance/roll_notes.c src/maintenance/roll_notes.h
+	src/maintenance/roll_record.c src/maintenance/roll_record.h \
+	src/maintenance/roll_session.c src/maintenance/roll_session.h

@@ -5,7 +5,7 @@
 #include "base/text.h"
 #include "failover/distance.h"
 #include "failover/successor.h"
-#include "maintenance/domains.h"
+#include "maintenance/fault_domains.h"
 #include "replication/rdb_version.h"
 
 /* --- distance --------------------------------------------------------------------------------- */

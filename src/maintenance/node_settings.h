@@ -2,7 +2,7 @@
  * Keeps a server's non-secret settings and ACL user names, to compare them before and after a
  * restart: no server reports which settings its configuration file lacks. They are requested by
  * name, and only while a plan or a command needs them (watch_want_settings). User names are also
- * read for model/users.h. Passwords and their hashes are never read.
+ * read for model/acl_users.h. Passwords and their hashes are never read.
  */
 #ifndef MAINTENANCE_NODE_SETTINGS_H
 #define MAINTENANCE_NODE_SETTINGS_H

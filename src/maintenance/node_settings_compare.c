@@ -6,7 +6,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "model/users.h"
+#include "model/acl_users.h"
 #include "model/version.h"
 
 /* A stored line is "app default;0;noeviction;?;": the users, then each value. The parser lets no semicolon into them. */

@@ -3,13 +3,13 @@
 
 #include <string.h>
 
-#include "cluster/cluster_lists.h"
+#include "cluster/node_listing.h"
 #include "failover/group_failover.h"
-#include "health/hearsay.h"
+#include "health/peer_report.h"
 #include "maintenance/staleness.h"
-#include "replication/in_step.h"
-#include "replication/loss.h"
-#include "replication/sync.h"
+#include "replication/catch_up.h"
+#include "replication/data_loss.h"
+#include "replication/full_resync.h"
 
 /* The start of a process is known to a second, and a reply takes its time. */
 #define START_SLACK_MS 900

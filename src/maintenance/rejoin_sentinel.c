@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "health/hearsay.h"
+#include "health/peer_report.h"
 #include "model/store.h"
 
 /* Sentinels ping each other every second. */

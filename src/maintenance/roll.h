@@ -9,8 +9,8 @@
 #include "action/sheet.h"
 #include "maintenance/restart_cost.h"
 #include "maintenance/roll_goal.h"
-#include "maintenance/stop_gate.h"
-#include "maintenance/version_path.h"
+#include "maintenance/stop_check.h"
+#include "maintenance/upgrade_path.h"
 #include "model/short_names.h"
 
 /* In the order in which a plan lists its steps. */
@@ -108,7 +108,7 @@ const struct node *roll_cost(const struct roll_plan *p, struct restart_cost *out
 bool roll_goal_make(const struct model *m, const struct deployment *d, const char *to,
 		    int64_t since_wall_ms, int64_t wall_ms, struct roll_goal *out);
 
-/* --- text (roll_words.c), with full addresses --- */
+/* --- text (roll_format.c), with full addresses --- */
 const char *roll_state_name(enum roll_state state);
 const char *roll_action_name(enum roll_action action);
 const char *roll_role_name(const struct roll_member *member); /* master replica sentinel, or "" */
@@ -145,7 +145,7 @@ struct roll_reader {
 void roll_advise(const struct roll_plan *p, const struct roll_reader *reader, struct sheet *out);
 
 enum roll_command_kind { ROLL_OWN_COMMAND, ROLL_ON_HOST, ROLL_DELETES_POD };
-/* Writes the shell command that restarts the step, for the operator to copy (roll_typed.c). */
+/* Writes the shell command that restarts the step, for the operator to copy (roll_command.c). */
 enum roll_command_kind roll_command(const struct roll_plan *p, const struct roll_step *s,
 				    const char *restart_command, char out[static ROLL_TEXT_BYTES]);
 

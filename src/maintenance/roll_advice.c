@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "health/restart.h"
+#include "health/restart_advice.h"
 #include "replication/rdb_version.h"
 
 #define NAMED_MAX 3 /* nodes or findings of one kind; further ones are counted */

@@ -14,10 +14,10 @@
 #include "base/file.h"
 #include "base/file_replace.h"
 #include "base/mem.h"
-#include "base/state_folder.h"
+#include "base/state_dir.h"
 #include "base/text.h"
 #include "base/writer.h"
-#include "history/archive.h"
+#include "history/history_store.h"
 #include "maintenance/roll_goal.h"
 
 #define FILE_BYTES (64 << 20)

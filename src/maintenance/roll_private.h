@@ -14,7 +14,7 @@ void roll_judge_next(struct roll_plan *p, const struct roll_step *s, int64_t now
 /* Returns the goal's version; major 0: any. */
 struct version roll_wanted(const struct roll_goal *g);
 /*
- * roll_words.c: describes what an away or returning member is waiting for, as text that follows its
+ * roll_format.c: describes what an away or returning member is waiting for, as text that follows its
  * name.
  */
 char *roll_wait_words(const struct roll_plan *p, const struct roll_member *member,

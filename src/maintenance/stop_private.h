@@ -3,7 +3,7 @@
 #define MAINTENANCE_STOP_PRIVATE_H
 
 #include "maintenance/host.h"
-#include "maintenance/stop_gate.h"
+#include "maintenance/stop_check.h"
 
 struct stopping {
 	const struct model *m;

@@ -4,7 +4,7 @@
 #include "base/text.h"
 #include "maintenance/node_settings.h"
 #include "maintenance/restart_cost.h"
-#include "maintenance/version_path.h"
+#include "maintenance/upgrade_path.h"
 
 static enum stop_kind kind_of(enum path_kind kind)
 {

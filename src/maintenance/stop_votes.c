@@ -4,10 +4,10 @@
 #include "cluster/open_slots.h"
 #include "failover/group_failover.h"
 #include "failover/readiness_votes.h"
-#include "health/hearsay.h"
+#include "health/peer_report.h"
 #include "maintenance/host_private.h"
 #include "maintenance/rejoin_private.h"
-#include "sentinel/sentinels.h"
+#include "sentinel/faults.h"
 
 /* --- Sentinels -------------------------------------------------------------------------------- */
 

@@ -6,7 +6,7 @@
 #include "model/store.h"
 #include "poll/poll_lag.h"
 #include "switchover/unfinished_switchover.h"
-#include "model/way.h"
+#include "model/route.h"
 
 /* ROLE is asked in quick succession of the replica that is being promoted: it says master half a
  * second to two seconds before any Sentinel announces the switch. */

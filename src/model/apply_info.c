@@ -7,8 +7,8 @@
 #include "base/text.h"
 #include "clients/client_errors.h"
 #include "clients/clients.h"
-#include "replication/in_step.h"
-#include "model/knocks.h"
+#include "replication/catch_up.h"
+#include "model/connect_probe.h"
 #include "model/store.h"
 #include "model/series.h"
 

@@ -7,7 +7,7 @@
 
 #include "model/model.h"
 
-/* --- write availability (writes_events.c) --- */
+/* --- write availability (availability_events.c) --- */
 /*
  * Update whether and since when a master accepts writes, and log changes. Called after each
  * observation of the master, and at each tick.
@@ -15,7 +15,7 @@
 void node_judge_writes(struct model *m, uint32_t node_id);
 void group_judge_writes(struct model *m, struct group *g);
 
-/* --- data loss (loss.c) --- */
+/* --- data loss (data_loss.c) --- */
 /* Called after an INFO reply has been applied and the groups have been updated. */
 void loss_note(struct model *m, const struct observation *obs);
 
@@ -23,7 +23,7 @@ void loss_note(struct model *m, const struct observation *obs);
 /* Called after a reply has been applied. */
 void slow_note(struct model *m, const struct observation *obs);
 
-/* --- client problems, hot shards, stalls (clients_judge.c, hot_shard.c, stops.c) --- */
+/* --- client problems, hot shards, stalls (client_checks.c, hot_shard.c, stalls.c) --- */
 /* Called after every observation. */
 void clients_note(struct model *m, const struct observation *obs);
 /* Checks whether a master is a hot shard, at the end of a load span. n may be NULL. */
@@ -35,11 +35,11 @@ void stops_note(const struct node *n);
 /* Called once a second. */
 void problem_log_note(struct model *m, struct deployment *d);
 
-/* --- events from before redoubt started (past.c) --- */
+/* --- events from before redoubt started (prior_events.c) --- */
 /* Called once, as soon as all members have replied. */
 void past_note(struct model *m, struct deployment *d);
 
-/* --- history imported from the previous session (adopted.c) --- */
+/* --- history imported from the previous session (history_import.c) --- */
 /*
  * Maps the imported events and failovers to the current nodes, and logs what has changed since.
  * Called once all members have replied.

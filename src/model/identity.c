@@ -5,7 +5,7 @@
 
 #include "base/text.h"
 #include "model/store.h"
-#include "model/way.h"
+#include "model/route.h"
 
 /* Out of reach for so long a process may be back: until then one that has its id is another one. */
 #define MAY_COME_BACK_MS 60000

@@ -2,32 +2,32 @@
 
 libfacts_a_SOURCES += \
 	src/model/facts.h \
+	src/model/hot_key_facts.h \
 	src/model/info_fields.h \
-	src/model/key_facts.h \
 	src/model/observation.c src/model/observation.h \
 	src/model/permission.c src/model/permission.h \
 	src/model/zone.h
 
 libstore_a_SOURCES += \
-	src/model/apply_denials.c \
+	src/model/acl_users.c src/model/acl_users.h \
 	src/model/apply_link.c \
+	src/model/apply_refusals.c \
 	src/model/certificate.c src/model/certificate.h \
+	src/model/connect_probe.c src/model/connect_probe.h \
 	src/model/contact.c src/model/contact.h \
 	src/model/deployment.c \
 	src/model/group.c \
 	src/model/hooks.h \
 	src/model/identity.c \
-	src/model/knocks.c src/model/knocks.h \
 	src/model/model.c src/model/model.h \
 	src/model/node.c \
+	src/model/route.c src/model/route.h \
 	src/model/series.c src/model/series.h \
 	src/model/server_config.c src/model/server_config.h \
 	src/model/short_names.c src/model/short_names.h \
 	src/model/store.h \
 	src/model/streak.h \
-	src/model/users.c src/model/users.h \
-	src/model/version.c src/model/version.h \
-	src/model/way.c src/model/way.h
+	src/model/version.c src/model/version.h
 
 libintake_a_SOURCES += \
 	src/model/apply.c \

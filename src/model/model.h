@@ -127,7 +127,7 @@ struct refusal {
 /* The cluster's state by CLUSTER INFO: cluster/agreement_cluster.h names the fields. */
 #define CLUSTER_DISSENT_MAX 10
 
-/* Full synchronisations, by the count of the node that serves them: replication/sync.h. */
+/* Full synchronisations, by the count of the node that serves them: replication/full_resync.h. */
 struct sync_state {
 	/* of who serves them */
 	int64_t due;             /* counted, but nobody knows yet whose they were */
@@ -144,7 +144,7 @@ struct sync_state {
 	int64_t skipped, skipped_ms; /* commands of its master that it failed at, and when it did last; 0: none */
 };
 
-/* Whether a replica keeps up with its master: replication/in_step.h. */
+/* Whether a replica keeps up with its master: replication/catch_up.h. */
 struct in_step {
 	bool kept, behind;       /* it reached the last mark in time, or it did not; neither: there was none yet */
 	bool errors_grew;        /* since its first INFO */
@@ -155,7 +155,7 @@ struct in_step {
 	int64_t errors_ms;       /* unexpected_error_replies was first seen at its present count; 0: that is 0 */
 };
 
-/* What a data node's answers, one after the other, say of commands that it refuses: writes.h judges it. */
+/* What a data node's answers, one after the other, say of commands that it refuses: availability.h judges it. */
 struct node_denials {
 	double per_s;            /* refused between the last two INFOs; negative unknown */
 	int64_t oom_ms, misconf_ms, noreplicas_ms; /* when INFO last counted more of these errors; 0 never */
@@ -175,7 +175,7 @@ struct node_denials {
 	int64_t ping_ms;
 };
 
-/* Whether a master takes new connections: knocks.h. */
+/* Whether a master takes new connections: connect_probe.h. */
 struct knocks {
 	int64_t connected_ms;    /* when it was last seen to take one */
 	int64_t failed;          /* tries of redoubt since then */
@@ -295,7 +295,7 @@ struct node {
 	struct node_surges surges;
 	struct clients *clients;      /* clients/clients.h; owned; NULL until something calls for it */
 	struct load *load;            /* a master's: load/load.h; owned, else NULL */
-	struct load_past *load_past;  /* a master's, and of one that was: load/load_past.h; owned, else NULL */
+	struct load_past *load_past;  /* a master's, and of one that was: load/load_history.h; owned, else NULL */
 	struct node_settings *settings; /* maintenance/node_settings.h; owned; NULL until somebody wants them */
 	struct series *series;        /* the last ten minutes; owned, NULL until the first INFO */
 };
@@ -364,7 +364,7 @@ struct group_writes {
 	int64_t said_ms;
 };
 
-/* A master's clients, and what became of them in its last outage: clients/comeback.h. */
+/* A master's clients, and what became of them in its last outage: clients/client_recovery.h. */
 #define COMEBACK_CLIENTS_MAX INT32_MAX
 #define COMEBACK_UNCOUNTED   (-1)
 struct comeback {
@@ -401,7 +401,7 @@ enum loss_cause {
 	LOSS_HINT,     /* empty since a restart, when we came; a replica has held much */
 };
 
-/* The keys that a group's master had last, and what became of them: replication/loss.h. */
+/* The keys that a group's master had last, and what became of them: replication/data_loss.h. */
 struct loss {
 	uint32_t master_id;
 	char run_id[ID_BYTES];
@@ -454,7 +454,7 @@ struct group {
 	struct loss loss;
 	uint32_t led_by;              /* the last master known, also while there is none */
 	struct probe *probe;          /* the probe: probe/probe.h; owned, NULL until it is on */
-	struct kept_writes *kept;     /* of old masters: lost_writes/kept_writes.h; owned, latest last */
+	struct kept_writes *kept;     /* of old masters: lost_writes/lost_writes.h; owned, latest last */
 	size_t kept_count;
 	int64_t disagreement_ms;      /* +disagreement on settings was said then; 0: not, or it is over */
 	int64_t epoch_ms;             /* the same on the epoch; each has its own end */
@@ -527,7 +527,7 @@ struct cluster {
 	bool down;                    /* for clients: see cluster/cluster_state.h */
 	int64_t down_since_ms;
 	bool state_due;               /* whether it is down must be judged anew, at the next tick */
-	/* What the last whole CLUSTER NODES came to, for answers that are like it: cluster_again.h */
+	/* What the last whole CLUSTER NODES came to, for answers that are like it: nodes_digest.h */
 	uint64_t said;                /* digest; 0: the next one is read whole */
 	int64_t said_ms;
 	uint32_t said_by;             /* node */
@@ -712,7 +712,7 @@ const struct member_view *group_replica_answering(const struct model *m, const s
 const char *deployment_kind_name(enum deployment_kind k); /* sentinel cluster replication unknown */
 
 /* True for a former master that never followed the one that took over (*master): it takes writes of its own, or will when
- * it is back. Only of plain sets: elsewhere somebody demotes it. In succession.c. */
+ * it is back. Only of plain sets: elsewhere somebody demotes it. In lineage.c. */
 bool left_behind_by(const struct model *m, const struct node *n, const struct node **master);
 
 #endif

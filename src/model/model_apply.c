@@ -1,16 +1,16 @@
 /* Time and the one way in: what is learnt is stored, then judged where a verdict has events. */
-#include "lost_writes/kept_writes.h"
+#include "lost_writes/lost_writes.h"
 #include "replication/second_master.h"
 #include "clients/client_errors.h"
 #include "clients/clients.h"
 #include "model/contact.h"
 #include "model/hooks.h"
-#include "model/knocks.h"
-#include "load/load_past.h"
+#include "model/connect_probe.h"
+#include "load/load_history.h"
 #include "model/store.h"
 #include "maintenance/node_settings.h"
 #include "poll/poll_lag.h"
-#include "model/way.h"
+#include "model/route.h"
 
 /* Who is down in a plain set counts as gone that much later. */
 #define PLAIN_LEAVE_AFTER_MS 3600000

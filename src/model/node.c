@@ -11,7 +11,7 @@
 #include "model/store.h"
 #include "clients/clients.h"
 #include "load/load.h"
-#include "load/load_past.h"
+#include "load/load_history.h"
 #include "model/series.h"
 
 /* Members that turn up so soon after the first listing were there all the time. */

@@ -4,7 +4,7 @@
 #define MODEL_OBSERVATION_H
 
 #include "model/facts.h"
-#include "lost_writes/kept_facts.h"
+#include "lost_writes/lost_writes_facts.h"
 
 struct reply; /* redis/reply.h: the model never looks inside */
 struct applications_facts; /* clients/clients.h */
@@ -106,7 +106,7 @@ enum action_stage { ACTION_NONE, ACTION_SENT, ACTION_ACCEPTED, ACTION_REFUSED, A
 
 #define ACTION_NOTE "note" /* the name of an operator's remark: nothing was sent, outcome is the text */
 /* An acknowledgement of all that is wrong; command: for so many seconds, 0 takes it back. Or one of a session before; command:
- * its line (kept_acks.h). */
+ * its line (saved_acks.h). */
 #define ACTION_ACK  "ack"
 #define ACTION_ALERT "on-alert" /* how that command does; VERIFIED: it works again */
 /* For how long writes waited for a failover of ours, told right before its end; command: ms */
@@ -159,7 +159,7 @@ struct observation {
 	enum server_error error;
 	const char *text;            /* cleaned; error reply or reason; or NULL */
 	/* ASK_CLUSTER_NODES, live: of what all nodes of a settled cluster say alike; 0: it was not made. Again: others
-	 * have just said that, and u has nothing but the line of who was asked (cluster_again.h) */
+	 * have just said that, and u has nothing but the line of who was asked (nodes_digest.h) */
 	uint64_t digest;
 	bool again;
 	const struct reply *raw;     /* as it came, for the recorder: what parse_reply was given */

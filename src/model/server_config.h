@@ -41,7 +41,7 @@
 	X(CONFIG_IGNORES_MAXMEMORY, "replica-ignore-maxmemory", "", 1)                             \
 	X(CONFIG_SLOW_LOG_US, "slowlog-log-slower-than", "", 10000) /* negative: off */            \
 	X(CONFIG_LATENCY_MS, "latency-monitor-threshold", "", 0)    /* 0: off */                   \
-	X(CONFIG_UNREAD_DUMP, "dir", "", 0) /* size of dump.rdb in it: poll/watch_dump.c */         \
+	X(CONFIG_UNREAD_DUMP, "dir", "", 0) /* size of dump.rdb in it: poll/watch_rdb_file.c */         \
 	/* for health checks; requested last */                                                    \
 	X(CONFIG_DATABASES, "databases", "", 16)                                                   \
 	X(CONFIG_NOTIFIES, "notify-keyspace-events", "", 0)           /* 1: any events */          \

@@ -139,7 +139,7 @@ struct sentinel_view *group_view_obtain(const struct model *m, struct group *g, 
 /* Whom the one that they name follows, if that is what says master and is followed; else the one named. */
 const struct node *group_real_master(const struct model *m, const struct sentinel_view *best,
 				     const struct node *named);
-/* Masters and replicas as the Sentinels list them (group_sentinel.c). */
+/* Masters and replicas as the Sentinels list them (membership.c). */
 void groups_place_listed(struct model *m, struct deployment *d);
 /* Works the groups out anew where the named one has said since that it follows another master. */
 void groups_look_for_masters(const struct model *m, struct deployment *d);
@@ -218,16 +218,16 @@ struct kept_writes;
 void kept_adopt(const struct model *m, uint32_t group_id, const struct kept_writes *k);
 /* Hands what is kept of a group's old masters to another group; NULL: to the one that has the new master now. */
 void kept_move(const struct model *m, struct group *from, struct group *to);
-/* --- what clients are refused (apply_denials.c) --- */
+/* --- what clients are refused (apply_refusals.c) --- */
 /* Each answer, before its facts are taken; INFO with what it says now. */
 void denials_answer(struct node *n, const struct observation *obs);
 void denials_info(struct node *n, const struct info_facts *f, int64_t now_ms);
 void apply_clients(struct model *m, const struct observation *obs, struct node *n);
 /* After an INFO was taken: evictions, refused clients and clients that suddenly grew (surges.c). */
 void surges_note(struct model *m, struct node *n);
-/* capture.c. f is newer than n->info. */
+/* foreign_master.c. f is newer than n->info. */
 void capture_note(struct model *m, struct node *n, const struct info_facts *f);
-/* repeats.c. f is newer than n->info; at a restart n->info is the last one of the old process. */
+/* repeat_counts.c. f is newer than n->info; at a restart n->info is the last one of the old process. */
 void repeats_note(struct model *m, struct node *n, const struct info_facts *f);
 void repeats_note_restart(struct model *m, struct node *n);
 /* What an operator's command was refused for, or that it no longer is. Of a refusal obs has the class and
@@ -235,7 +235,7 @@ void repeats_note_restart(struct model *m, struct node *n);
 void node_note_action(struct model *m, struct node *n, const struct observation *obs);
 /* Its master lists it, now. */
 void sync_listed(struct node *n, bool online, int64_t now_ms);
-/* Before the new INFO takes the place of the last one (sync.c). */
+/* Before the new INFO takes the place of the last one (full_resync.c). */
 void sync_note(struct model *m, struct node *n, const struct info_facts *f);
 /* --- who is who (identity.c) --- */
 /* The node at a line's address, or at the host name that it announces. */
@@ -258,7 +258,7 @@ struct node *group_master_by(struct model *m, const struct group *g, const struc
 struct node *sentinel_obtain(struct model *m, uint32_t deployment_id, const struct sentinel_instance *f);
 /* Another member, whose server answers at this one's address; NULL: none as far as is known. */
 struct node *node_leads_to(const struct model *m, const struct node *n, const char *run_id);
-/* --- members reached at a target's address instead of their own (way.c) --- */
+/* --- members reached at a target's address instead of their own (route.c) --- */
 /* Of a node that has just told its run id; the node to go on with. */
 struct node *way_by_run_id(struct model *m, struct node *n);
 /* Of a data node as a Sentinel lists it; the node to go on with. */
@@ -322,7 +322,7 @@ void failovers_waited(struct model *m, const struct action_facts *a, const struc
 void failovers_leader_state(struct model *m, struct group *g, const struct node *sentinel,
 			    const struct sentinel_instance *f);
 /* True when a failover waited for the node to say master. */
-/* succession.c: call when these facts of a master's INFO are others than before. */
+/* lineage.c: call when these facts of a master's INFO are others than before. */
 bool succession_changes(const struct info_facts *a, const struct info_facts *b);
 void node_note_succession(struct model *m, struct node *n);
 bool node_note_promotion(struct model *m, const struct node *n);

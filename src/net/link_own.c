@@ -8,7 +8,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "clients/census.h"
+#include "clients/client_list.h"
 
 static struct link *all_links;
 

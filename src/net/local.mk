@@ -11,9 +11,9 @@ libnet_a_SOURCES += \
 	src/net/link_pending.c \
 	src/net/link_private.h \
 	src/net/link_proxy.c \
+	src/net/link_route.c src/net/link_route.h \
 	src/net/listens.c src/net/listens.h \
-	src/net/local.c src/net/local.h \
-	src/net/reach.c src/net/reach.h \
+	src/net/local_socket.c src/net/local_socket.h \
 	src/net/resolver.c src/net/resolver.h \
 	src/net/socks.c src/net/socks.h \
 	src/net/stream.c src/net/stream.h \

@@ -13,7 +13,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "model/server_config.h"
-#include "net/reach.h"
+#include "net/link_route.h"
 #include "net/resolver.h"
 #include "redis/info.h"
 

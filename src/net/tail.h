@@ -11,7 +11,7 @@
  *   ends as soon as the model shows the setting. A replica of that master has the same bytes.
  * - It prevents repl-timeout with a newline, but only after an INFO that allows it to stay. If
  *   redoubt loses contact, the master counts the tail no longer than it counts a placeholder of a
- *   switchover's fence (src/switchover/switchover_fence.c).
+ *   switchover's fence (src/switchover/sentinel_fence.c).
  * - A server that waits for its replicas during SHUTDOWN requests an acknowledgement and then sends
  *   nothing more. The tail disconnects in that case.
  *

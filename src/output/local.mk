@@ -2,7 +2,7 @@
 
 liboutput_a_SOURCES += \
 	src/output/json_text.c src/output/json_text.h \
-	src/output/metric_lines.c src/output/metric_lines.h \
+	src/output/metric_writer.c src/output/metric_writer.h \
 	src/output/output.c src/output/output.h \
 	src/output/output_alerts.c src/output/output_alerts.h \
 	src/output/output_domains.c src/output/output_domains.h \
@@ -20,8 +20,8 @@ liboutput_a_SOURCES += \
 	src/output/output_verdicts.c src/output/output_verdicts.h \
 	src/output/report.c src/output/report.h \
 	src/output/report_failovers.c \
-	src/output/report_kept.c \
 	src/output/report_load.c \
+	src/output/report_lost_writes.c \
 	src/output/report_private.h \
 	src/output/report_save.c src/output/report_save.h \
 	src/output/report_state.c \

@@ -18,7 +18,7 @@
 #include "output/output_values.h"
 #include "output/output_verdicts.h"
 #include "cluster/agreement_cluster.h"
-#include "cluster/cluster_doubts.h"
+#include "cluster/dissent.h"
 #include "cluster/cluster_state.h"
 #include "model/certificate.h"
 #include "status_line/headline.h"
@@ -26,7 +26,7 @@
 #include "cluster/migrations.h"
 #include "cluster/open_slots.h"
 #include "cluster/slots.h"
-#include "replication/sync.h"
+#include "replication/full_resync.h"
 
 #define RANGES_MAX 4096
 

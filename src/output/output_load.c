@@ -5,7 +5,7 @@
 
 #include "base/units.h"
 #include "health/health.h"
-#include "load/load_commands.h"
+#include "load/commandstats.h"
 #include "load/slow_causes.h"
 #include "output/output_values.h"
 

@@ -4,7 +4,7 @@
 
 #include <jansson.h>
 
-#include "output/metric_lines.h"
+#include "output/metric_writer.h"
 
 /* Each returns a new reference, which is JSON null if the master is not slow or the node's load was
  * not measured. */

@@ -3,7 +3,7 @@
 #ifndef OUTPUT_OUTPUT_METRICS_SERVERS_H
 #define OUTPUT_OUTPUT_METRICS_SERVERS_H
 
-#include "output/metric_lines.h"
+#include "output/metric_writer.h"
 
 void output_metrics_servers(struct metrics *w);
 

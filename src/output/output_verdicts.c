@@ -4,17 +4,17 @@
 
 #include "base/clock.h"
 #include "cluster/agreement_cluster.h"
-#include "lost_writes/kept_writes.h"
+#include "lost_writes/lost_writes.h"
 #include "probe/probe.h"
 #include "failover/forecast.h"
 #include "failover/successor.h"
 #include "health/health.h"
-#include "health/problem_words.h"
+#include "health/problem_format.h"
 #include "failover/readiness.h"
 #include "output/output_values.h"
 #include "sentinel/agreement_verdict.h"
-#include "replication/loss.h"
-#include "sentinel/sentinels.h"
+#include "replication/data_loss.h"
+#include "sentinel/faults.h"
 
 static json_t *reason_ids(unsigned passed_over)
 {

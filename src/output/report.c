@@ -9,7 +9,7 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "events/event_words.h"
+#include "events/event_format.h"
 #include "health/health.h"
 #include "output/report_private.h"
 

@@ -34,7 +34,7 @@ void report_replication(struct report *r);
 void report_slots(struct report *r);
 void report_clients(struct report *r);
 void report_load(struct report *r);
-void report_kept(struct report *r);            /* report_kept.c */
+void report_kept(struct report *r);            /* report_lost_writes.c */
 /* What is well now is not, if writes were thrown away meanwhile. */
 void report_judge_lost(const struct report *r, struct verdict *v);
 void report_findings(struct report *r);

@@ -2,7 +2,7 @@
 #include "base/clock.h"
 #include "base/units.h"
 #include "health/outages.h"
-#include "lost_writes/kept_writes.h"
+#include "lost_writes/lost_writes.h"
 #include "output/report_private.h"
 #include "status_line/headline.h"
 

@@ -10,20 +10,20 @@ libnet_a_SOURCES += \
 	src/poll/watch_applications.c \
 	src/poll/watch_certificate.c \
 	src/poll/watch_clients.c \
+	src/poll/watch_cluster_nodes.c \
 	src/poll/watch_config.c \
+	src/poll/watch_connect_probe.c \
 	src/poll/watch_culprits.c \
-	src/poll/watch_dump.c \
 	src/poll/watch_groups.c \
 	src/poll/watch_hurry.c \
-	src/poll/watch_knock.c \
+	src/poll/watch_initiator.c \
 	src/poll/watch_load.c \
-	src/poll/watch_masters.c \
-	src/poll/watch_nodes.c \
 	src/poll/watch_observe.c \
 	src/poll/watch_password.c \
 	src/poll/watch_poll.c \
 	src/poll/watch_private.h \
+	src/poll/watch_rdb_file.c \
+	src/poll/watch_sentinel_masters.c \
 	src/poll/watch_settings.c \
 	src/poll/watch_slots.c \
-	src/poll/watch_starter.c \
 	src/poll/watch_users.c

@@ -9,7 +9,7 @@
 #include <ev.h>
 
 #include "base/buf.h"
-#include "clients/census.h"
+#include "clients/client_list.h"
 #include "model/model.h"
 #include "net/socks.h"
 #include "redis/credentials.h"

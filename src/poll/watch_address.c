@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "base/clock.h"
-#include "model/way.h"
+#include "model/route.h"
 #include "redis/parse.h"
 
 static void tell(struct entry *e, const struct endpoint *addr)

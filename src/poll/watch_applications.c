@@ -7,7 +7,7 @@
 #include "load/load.h"
 #include "load/slow_clients.h"
 #include "redis/applications.h"
-#include "redis/census.h"
+#include "redis/client_list_parse.h"
 
 #define EVERY_MS        10000
 #define REQUESTS_MS     1000 /* a key that is held down asks no more often */

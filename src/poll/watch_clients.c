@@ -6,7 +6,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "redis/census.h"
+#include "redis/client_list_parse.h"
 
 struct pending_census {
 	struct pending_census *next;

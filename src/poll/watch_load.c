@@ -3,9 +3,9 @@
 #include "poll/watch_private.h"
 
 #include "base/clock.h"
-#include "load/load_commands.h"
-#include "load/load_log.h"
+#include "load/commandstats.h"
 #include "load/slow.h"
+#include "load/slow_calls.h"
 #include "redis/slow_log.h"
 
 #define LOOKED_AT_MS 3000

@@ -7,11 +7,11 @@
 
 #include "base/clock.h"
 #include "failover/failovers.h"
-#include "clients/clients_judge.h"
+#include "clients/client_checks.h"
 #include "load/slow.h"
 #include "clients/client_errors.h"
 #include "cluster/open_slots.h"
-#include "health/writes.h"
+#include "health/availability.h"
 
 #define AWAITED_LINES_MAX 3300 /* of CLUSTER NODES, a round: 33 nodes of a hundred, 3 of a thousand */
 #define SECOND_LOOK_MS 900 /* after the first INFO; beyond a failover's pause, and a writer's next try */

@@ -49,13 +49,13 @@ struct entry { /* a node that is watched */
 	int64_t stats_ms;         /* not before that for those from the first on */
 	int64_t slot_keys_ms;     /* when it was asked for an open slot's keys; not before that again */
 	int64_t config_ms[CONFIG_COUNT]; /* when each setting was asked for, since the link came up */
-	struct dump_check *dump_check; /* watch_dump.c; NULL: none */
+	struct dump_check *dump_check; /* watch_rdb_file.c; NULL: none */
 	int64_t config_refused_ms; /* 0: it was not */
 	int64_t settings_ms;     /* watch_settings.c asks not before that */
 	bool settings_round;     /* its questions are on their way */
 	struct link *greeting;   /* a second link that watch_password.c makes for a moment; owned */
 	int64_t greeting_ms;     /* the next one is not made before this time */
-	struct link *knock;      /* a second link that watch_knock.c makes for a moment; owned */
+	struct link *knock;      /* a second link that watch_connect_probe.c makes for a moment; owned */
 	int64_t knock_ms;        /* the next one is not made before this time */
 	int64_t users_ms;        /* watch_users.c asked last; after a refusal a later time; 0: never */
 	int64_t culprits_ms, acl_log_ms, rivals_ms; /* watch_culprits.c asks not before these */
@@ -205,7 +205,7 @@ void watch_note_config(struct entry *e, bool is_barred);
 void watch_ask_settings(struct entry *e); /* after each INFO */
 void watch_note_settings(struct entry *e, const struct observation *obs);
 
-/* --- watch_knock.c --- */
+/* --- watch_connect_probe.c --- */
 void watch_knock(struct entry *e); /* after each INFO */
 
 /* --- watch_password.c --- */
@@ -258,7 +258,7 @@ const struct reply *watch_pick_function(const struct reply *reply, struct reply 
 /* Returns the summary of that reply, in *out; or the reply itself if it is an error. */
 const struct reply *watch_pick_applications(struct entry *e, const struct reply *reply, struct reply *out);
 
-/* watch_starter.c: who started a failover by hand */
+/* watch_initiator.c: who started a failover by hand */
 
 void watch_ask_starters(struct watch *w);
 /* Of a reply to that the few lines that matter, in *out; or the reply itself. */
@@ -286,7 +286,7 @@ bool watch_take_clients(struct watch *w, uint32_t token, const struct reply *rep
 void watch_abandon_censuses(struct watch *w, uint32_t node_id);
 void watch_forget_censuses(struct watch *w); /* calls nothing back */
 
-/* watch_masters.c: SENTINEL MASTERS of hundreds, while all is well */
+/* watch_sentinel_masters.c: SENTINEL MASTERS of hundreds, while all is well */
 
 /* It said something that it had not said before. */
 void watch_sentinel_has_news(struct entry *e);
@@ -297,7 +297,7 @@ bool watch_masters_are_due(const struct entry *e);
 /* In how many rounds lists of replicas and Sentinels are asked for once. */
 unsigned watch_lists_every(const struct watch *w);
 
-/* watch_nodes.c: CLUSTER NODES that says nothing new */
+/* watch_cluster_nodes.c: CLUSTER NODES that says nothing new */
 
 uint64_t watch_hash(uint64_t h, const char *s, size_t len);
 
@@ -308,7 +308,7 @@ bool watch_knows_nodes(struct entry *e, const struct reply *reply, struct observ
 /* Of such a reply the line of who was asked, in *out. */
 const struct reply *watch_own_line(const struct reply *reply, struct reply *out);
 
-/* watch_dump.c: returns the answer to CONFIG GET with the value of CONFIG_UNREAD_DUMP in place of the server's folder. */
+/* watch_rdb_file.c: returns the answer to CONFIG GET with the value of CONFIG_UNREAD_DUMP in place of the server's folder. */
 struct picked_dump {
 	struct reply whole, value, *elements[2 * CONFIG_COUNT];
 	char text[24];

@@ -1,9 +1,9 @@
-/* Asks a master and its replicas for the names of their users: see model/users.h. */
+/* Asks a master and its replicas for the names of their users: see model/acl_users.h. */
 #include "config.h"
 #include "poll/watch_private.h"
 
 #include "base/clock.h"
-#include "model/users.h"
+#include "model/acl_users.h"
 
 #define EVERY_MS   30000
 #define MENDING_MS 3000   /* while a user is missing, somebody may be adding it */

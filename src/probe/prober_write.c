@@ -12,7 +12,7 @@
 #include "probe/probe.h"
 #include "model/permission.h"
 #include "probe/prober_private.h"
-#include "net/reach.h"
+#include "net/link_route.h"
 #include "redis/parse.h"
 
 #define HOPS_MAX        3 /* MOVED from one to the next */

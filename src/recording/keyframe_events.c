@@ -5,7 +5,7 @@
 #include "base/mem.h"
 #include "recording/keyframe.h"
 #include "recording/keyframe_private.h"
-#include "recording/older_words.h"
+#include "recording/legacy_fields.h"
 
 /* --- which ones -------------------------------------------------------------------------------- */
 

@@ -1,6 +1,6 @@
 /* What a key frame has of groups and deployments. */
 #include "sentinel/agreement.h"
-#include "lost_writes/kept_writes.h"
+#include "lost_writes/lost_writes.h"
 #include "probe/probe.h"
 #include "recording/keyframe_fields.h"
 

@@ -5,7 +5,7 @@
 #include "failover/failovers.h"
 #include "model/series.h"
 #include "recording/keyframe_fields.h"
-#include "recording/older_words.h"
+#include "recording/legacy_fields.h"
 
 /* --- facts ------------------------------------------------------------------------------------- */
 

@@ -11,21 +11,21 @@ librecording_a_SOURCES += \
 	src/recording/keyframe_fields_load.c \
 	src/recording/keyframe_fields_node.c \
 	src/recording/keyframe_fields_roll.c \
-	src/recording/keyframe_fields_stops.c \
+	src/recording/keyframe_fields_stalls.c \
 	src/recording/keyframe_hooks.c \
 	src/recording/keyframe_private.h \
 	src/recording/keyframe_read.c \
 	src/recording/keyframe_reader.h \
 	src/recording/keyframe_schema.c \
 	src/recording/keyframe_wire.c \
-	src/recording/older_words.c src/recording/older_words.h \
+	src/recording/legacy_fields.c src/recording/legacy_fields.h \
 	src/recording/player.c src/recording/player.h \
 	src/recording/recorder.c src/recording/recorder.h \
 	src/recording/recording.c src/recording/recording.h \
 	src/recording/recording_delta.c src/recording/recording_delta.h \
 	src/recording/recording_entry.c src/recording/recording_entry.h \
-	src/recording/recording_kept.c src/recording/recording_kept.h \
-	src/recording/recording_writer.c src/recording/recording_writer.h
+	src/recording/recording_writer.c src/recording/recording_writer.h \
+	src/recording/reply_cache.c src/recording/reply_cache.h
 
 libruntime_a_SOURCES += \
 	src/recording/replay.c src/recording/replay.h

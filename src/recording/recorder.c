@@ -9,7 +9,7 @@
 #include "base/mem.h"
 #include "base/port.h"
 #include "base/text.h"
-#include "history/adopted.h"
+#include "history/history_import.h"
 #include "recording/keyframe.h"
 #include "recording/recording_entry.h"
 #include "recording/recording_writer.h"

@@ -8,10 +8,10 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "recording/keyframe_fields.h"
-#include "recording/older_words.h"
+#include "recording/legacy_fields.h"
 #include "recording/recording.h"
 #include "recording/recording_delta.h"
-#include "recording/recording_kept.h"
+#include "recording/reply_cache.h"
 #include "redis/parse.h"
 #include "redis/reply.h"
 
@@ -33,7 +33,7 @@ struct source {
 	uint32_t node_id;
 	enum question question;
 	char *arg;       /* or NULL */
-	struct buf last; /* reply kept for the next one's delta; a writer's is packed: recording_kept.h */
+	struct buf last; /* reply kept for the next one's delta; a writer's is packed: reply_cache.h */
 	size_t last_len; /* of that reply itself; 0: none */
 	const struct buf *pattern; /* by which it is packed */
 	UT_hash_handle hh;

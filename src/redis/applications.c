@@ -9,7 +9,7 @@
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
-#include "redis/census.h"
+#include "redis/client_list_parse.h"
 
 /* --- picking ------------------------------------------------------------------------------------- */
 

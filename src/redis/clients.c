@@ -8,7 +8,7 @@
 #include "base/buf.h"
 #include "base/number.h"
 #include "base/text.h"
-#include "redis/census.h"
+#include "redis/client_list_parse.h"
 
 #define OPERATOR_HEAD "redoubt-"
 #define OPERATOR_TAIL "-failover"

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/number.h"
-#include "clients/census.h"
+#include "clients/client_list.h"
 
 static bool skip(const char **at, const char *end, const char *word)
 {

@@ -6,7 +6,7 @@
 
 #include "base/number.h"
 #include "base/text.h"
-#include "redis/census.h"
+#include "redis/client_list_parse.h"
 
 /* Clients and entries of the log that were idle for longer have no part in what is counted now. */
 #define RECENT_S    30

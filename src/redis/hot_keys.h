@@ -3,7 +3,7 @@
 #ifndef REDIS_HOT_KEYS_H
 #define REDIS_HOT_KEYS_H
 
-#include "model/key_facts.h"
+#include "model/hot_key_facts.h"
 #include "redis/reply.h"
 
 void hot_keys_parse(struct hot_keys_facts *out, const struct reply *reply);

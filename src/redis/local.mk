@@ -3,8 +3,8 @@
 libredis_a_SOURCES += \
 	src/redis/applications.c src/redis/applications.h \
 	src/redis/bus_secret.c src/redis/bus_secret.h \
-	src/redis/census.c src/redis/census.h \
 	src/redis/certificate.c src/redis/certificate.h \
+	src/redis/client_list_parse.c src/redis/client_list_parse.h \
 	src/redis/clients.c \
 	src/redis/cluster.c src/redis/cluster.h \
 	src/redis/command.c \

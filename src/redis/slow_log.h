@@ -4,7 +4,7 @@
 #define REDIS_SLOW_LOG_H
 
 #include "base/buf.h"
-#include "load/load_facts.h"
+#include "load/slow_log_facts.h"
 #include "redis/reply.h"
 
 /* Appends a line for each entry, without user data. It names only the commands in `known`, from

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "replication/sync.h"
+#include "replication/full_resync.h"
 #include "health/health.h"
 
 static const char *const titles[] = {

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "replication/sync.h"
+#include "replication/full_resync.h"
 #include "model/series.h"
 
 /* Trends look back this far: long enough to be calm, short enough to follow an incident. */

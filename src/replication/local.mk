@@ -1,21 +1,21 @@
 # Replication: lag, full resyncs, data loss, and second masters (split brain).
 
 libstore_a_SOURCES += \
-	src/replication/in_step.c src/replication/in_step.h \
+	src/replication/catch_up.c src/replication/catch_up.h \
 	src/replication/rdb_version.c src/replication/rdb_version.h
 
 libtracking_a_SOURCES += \
-	src/replication/capture.c \
-	src/replication/second_master.c src/replication/second_master.h \
-	src/replication/succession.c \
-	src/replication/sync.c src/replication/sync.h
+	src/replication/foreign_master.c \
+	src/replication/full_resync.c src/replication/full_resync.h \
+	src/replication/lineage.c \
+	src/replication/second_master.c src/replication/second_master.h
 
 libanalysis_a_SOURCES += \
+	src/replication/data_loss.c src/replication/data_loss.h \
 	src/replication/lag.c src/replication/lag.h \
-	src/replication/loss.c src/replication/loss.h \
-	src/replication/second_named.c \
+	src/replication/second_master_agreement.c \
 	src/replication/self_replication.c src/replication/self_replication.h
 
 libdiagnosis_a_SOURCES += \
 	src/replication/agreement_set.c src/replication/agreement_set.h \
-	src/replication/outlook.c src/replication/outlook.h
+	src/replication/lag_forecast.c src/replication/lag_forecast.h

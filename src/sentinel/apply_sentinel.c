@@ -8,7 +8,7 @@
 #include "base/mem.h"
 #include "sentinel/agreement_fields.h"
 #include "model/store.h"
-#include "model/way.h"
+#include "model/route.h"
 
 static void bound_instance(struct sentinel_instance *f)
 {

@@ -5,9 +5,9 @@ libfacts_a_SOURCES += \
 
 libstore_a_SOURCES += \
 	src/sentinel/group_merge.c \
-	src/sentinel/group_sentinel.c \
 	src/sentinel/group_views.c \
-	src/sentinel/listed.c
+	src/sentinel/listed_facts.c \
+	src/sentinel/membership.c
 
 libtracking_a_SOURCES += \
 	src/sentinel/agreement.c src/sentinel/agreement.h \
@@ -15,7 +15,7 @@ libtracking_a_SOURCES += \
 
 libanalysis_a_SOURCES += \
 	src/sentinel/agreement_verdict.c src/sentinel/agreement_verdict.h \
-	src/sentinel/sentinels.c src/sentinel/sentinels.h
+	src/sentinel/faults.c src/sentinel/faults.h
 
 libintake_a_SOURCES += \
 	src/sentinel/apply_message.c \

@@ -1,8 +1,8 @@
 #include "status_line/headline_private.h"
 
-#include "clients/comeback.h"
+#include "clients/client_recovery.h"
 #include "failover/latest_failover.h"
-#include "health/writes.h"
+#include "health/availability.h"
 #include "replication/second_master.h"
 
 /* --- the writer ------------------------------------------------------------------------------------ */
@@ -16,7 +16,7 @@ static const struct line {
 	const char *outage, *todo;
 } lines[] = {
 #define LINE(id, ...) [LINE_##id] = {__VA_ARGS__},
-#include "status_line/headline_lines.h"
+#include "status_line/headline_sentences.h"
 #undef LINE
 };
 

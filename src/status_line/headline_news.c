@@ -7,12 +7,12 @@
 
 #include "base/clock.h"
 #include "base/units.h"
-#include "clients/comeback.h"
+#include "clients/client_recovery.h"
+#include "health/availability.h"
 #include "health/health_checks.h"
-#include "health/past.h"
-#include "health/writes.h"
-#include "lost_writes/kept_advice.h"
-#include "lost_writes/kept_writes.h"
+#include "health/prior_events.h"
+#include "lost_writes/advice.h"
+#include "lost_writes/lost_writes.h"
 
 #define RECOVERED_MS    300000 /* so long an outage is the first thing to know, if nothing worse is */
 #define ONE_INCIDENT_MS 60000 /* a crash, its failover and the restart are within this */

@@ -3,10 +3,10 @@
 
 #include <string.h>
 
-#include "failover/takeover.h"
+#include "failover/promotion_plan.h"
+#include "health/availability.h"
 #include "health/health_checks.h"
-#include "health/hearsay.h"
-#include "health/writes.h"
+#include "health/peer_report.h"
 #include "load/slow.h"
 
 #define OTHERS_LOOKED_AT 8    /* masters in trouble, for one line */

@@ -1,6 +1,6 @@
 /*
  * Internal interface of the files that build the headline. Each builder chooses a row of
- * headline_lines.h and fills in its values; it returns false if its case does not apply.
+ * headline_sentences.h and fills in its values; it returns false if its case does not apply.
  */
 #ifndef STATUS_LINE_HEADLINE_PRIVATE_H
 #define STATUS_LINE_HEADLINE_PRIVATE_H
@@ -8,12 +8,12 @@
 #include "base/text.h"
 #include "failover/latest_failover.h"
 #include "failover/readiness.h"
-#include "health/start.h"
+#include "health/start_advice.h"
 #include "status_line/headline.h"
 
 enum line_id {
 #define LINE(id, ...) LINE_##id,
-#include "status_line/headline_lines.h"
+#include "status_line/headline_sentences.h"
 #undef LINE
 	LINE_COUNT
 };
@@ -71,7 +71,7 @@ bool headline_before(struct telling *t);
  */
 void headline_add_kept(struct telling *t, const struct group *g);
 
-/* --- headline_many.c --- */
+/* --- headline_many_down.c --- */
 void headline_cluster_down(struct telling *t);
 /* Reports that a large part of the servers does not respond, most likely for one common cause. */
 bool headline_many_gone(struct telling *t);

@@ -2,8 +2,8 @@
 
 libstatus_a_SOURCES += \
 	src/status_line/headline.c src/status_line/headline.h \
-	src/status_line/headline_lines.h \
-	src/status_line/headline_many.c \
+	src/status_line/headline_many_down.c \
 	src/status_line/headline_news.c \
 	src/status_line/headline_outage.c \
-	src/status_line/headline_private.h
+	src/status_line/headline_private.h \
+	src/status_line/headline_sentences.h

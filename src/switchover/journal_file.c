@@ -15,7 +15,7 @@
 #include "base/file.h"
 #include "base/file_replace.h"
 #include "base/mem.h"
-#include "base/state_folder.h"
+#include "base/state_dir.h"
 #include "base/text.h"
 #include "base/writer.h"
 

@@ -11,7 +11,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "switchover/recovery.h"
-#include "switchover/unfinished.h"
+#include "switchover/unfinished_report.h"
 
 #define EVERY_MS 5000
 #define CLOSE_MS 1000

@@ -4,42 +4,42 @@ libstore_a_SOURCES += \
 	src/switchover/unfinished_switchover.c src/switchover/unfinished_switchover.h
 
 libprocedures_a_SOURCES += \
-	src/switchover/cluster_move.c src/switchover/cluster_move.h \
-	src/switchover/cluster_move_private.h \
-	src/switchover/cluster_move_say.c \
-	src/switchover/felt.c src/switchover/felt.h \
+	src/switchover/client_impact.c src/switchover/client_impact.h \
+	src/switchover/cluster_switchover.c src/switchover/cluster_switchover.h \
+	src/switchover/cluster_switchover_dialog.c \
+	src/switchover/cluster_switchover_private.h \
 	src/switchover/journal.c src/switchover/journal.h \
-	src/switchover/proof.c src/switchover/proof.h \
+	src/switchover/loss_proof.c src/switchover/loss_proof.h \
+	src/switchover/reconnects.c src/switchover/reconnects.h \
+	src/switchover/reconnects_format.c \
 	src/switchover/recovery.c src/switchover/recovery.h \
+	src/switchover/recovery_format.c \
 	src/switchover/recovery_private.h \
 	src/switchover/recovery_roles.c \
-	src/switchover/recovery_say.c \
 	src/switchover/recovery_sentinel.c \
 	src/switchover/recovery_settings.c \
 	src/switchover/repair.c \
-	src/switchover/returned.c src/switchover/returned.h \
-	src/switchover/returned_say.c \
+	src/switchover/sentinel_dialog.c \
+	src/switchover/sentinel_fence.c \
+	src/switchover/sentinel_journal.c \
+	src/switchover/sentinel_leader.c \
+	src/switchover/sentinel_priority.c \
+	src/switchover/sentinel_promotion.c \
+	src/switchover/sentinel_replicas.c \
+	src/switchover/sentinel_replies.c \
+	src/switchover/sentinel_stages.c \
+	src/switchover/sentinel_switchover.c src/switchover/sentinel_switchover.h \
+	src/switchover/sentinel_switchover_private.h \
+	src/switchover/sentinel_timeout.c \
+	src/switchover/sentinel_timing.c \
+	src/switchover/standalone_dialog.c \
+	src/switchover/standalone_plan.c \
+	src/switchover/standalone_replies.c \
+	src/switchover/standalone_switchover.c src/switchover/standalone_switchover.h \
+	src/switchover/standalone_switchover_private.h \
 	src/switchover/step_down.c src/switchover/step_down.h \
 	src/switchover/steps.c src/switchover/steps.h \
-	src/switchover/steps_say.c \
-	src/switchover/switchover.c src/switchover/switchover.h \
-	src/switchover/switchover_answers.c \
-	src/switchover/switchover_fence.c \
-	src/switchover/switchover_journal.c \
-	src/switchover/switchover_leader.c \
-	src/switchover/switchover_moment.c \
-	src/switchover/switchover_others.c \
-	src/switchover/switchover_private.h \
-	src/switchover/switchover_promotion.c \
-	src/switchover/switchover_recall.c \
-	src/switchover/switchover_say.c \
-	src/switchover/switchover_target.c \
-	src/switchover/switchover_wait.c \
-	src/switchover/takeover.c src/switchover/takeover.h \
-	src/switchover/takeover_answers.c \
-	src/switchover/takeover_plan.c \
-	src/switchover/takeover_private.h \
-	src/switchover/takeover_say.c
+	src/switchover/steps_format.c
 
 libruntime_a_SOURCES += \
 	src/switchover/guard.c src/switchover/guard.h \
@@ -47,8 +47,8 @@ libruntime_a_SOURCES += \
 	src/switchover/guard_protocol.c src/switchover/guard_protocol.h \
 	src/switchover/journal_file.c src/switchover/journal_file.h \
 	src/switchover/journal_scan.c src/switchover/journal_scan.h \
-	src/switchover/placeholders.c src/switchover/placeholders.h \
+	src/switchover/placeholder_replicas.c src/switchover/placeholder_replicas.h \
+	src/switchover/queued_demotion.c src/switchover/queued_demotion.h \
 	src/switchover/recovery_run.c src/switchover/recovery_run.h \
-	src/switchover/standing_order.c src/switchover/standing_order.h \
 	src/switchover/supervisor.c src/switchover/supervisor.h \
-	src/switchover/unfinished.c src/switchover/unfinished.h
+	src/switchover/unfinished_report.c src/switchover/unfinished_report.h

@@ -13,7 +13,7 @@
 
 #include "action/action.h"
 #include "switchover/journal.h"
-#include "switchover/proof.h"
+#include "switchover/loss_proof.h"
 
 #define RECOVERY_COMMANDS_MAX 128
 
@@ -113,7 +113,7 @@ bool recovery_decide(struct recovery *r, int64_t now_ms);
 /* Handles the reply to commands[index]. `text` is the server's error, or "". */
 void recovery_replied(struct recovery *r, size_t index, enum answer answer, const char *text);
 
-/* --- recovery_say.c --- */
+/* --- recovery_format.c --- */
 /* Returns the stage in which a switchover or a repair with this result ends, and writes its closing
  * line. */
 enum action_stage recovery_outcome(const struct recovery *r, char *out, size_t size);

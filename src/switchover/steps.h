@@ -1,5 +1,5 @@
-/* The step runner shared by all switchovers: under Sentinels (switchover.h), in standalone
- * replication (takeover.h) and in a cluster (cluster_move.h). Each of these defines its own steps
+/* The step runner shared by all switchovers: under Sentinels (sentinel_switchover.h), in standalone
+ * replication (standalone_switchover.h) and in a cluster (cluster_switchover.h). Each of these defines its own steps
  * and their order. This module has the common rules: when a command is sent and retried, how long a
  * pause lasts, when a replica has every write, how to roll back, and how to prove that no write was
  * lost.
@@ -10,7 +10,7 @@
 #define SWITCHOVER_STEPS_H
 
 #include "switchover/journal.h"
-#include "switchover/proof.h"
+#include "switchover/loss_proof.h"
 #include "switchover/step_down.h"
 
 #define STEPS_MAX      28
@@ -133,7 +133,7 @@ enum unpause steps_unpause_answered(struct steps *r, enum answer answer, int64_t
 bool steps_thaw_answered(struct steps *r, enum answer answer, const char *lead, int next,
 			 int64_t now_ms);
 
-/* --- proof and reporting: steps_say.c --- */
+/* --- proof and reporting: steps_format.c --- */
 
 /* Counts the full resyncs that the new master has served. Its INFO must be newer than the last
  * replica's link. */

@@ -9,7 +9,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "net/reach.h"
+#include "net/link_route.h"
 #include "switchover/guard.h"
 #include "switchover/journal_scan.h"
 #include "switchover/recovery_run.h"

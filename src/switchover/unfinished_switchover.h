@@ -1,6 +1,6 @@
 /*
  * Marks a group whose switchover an earlier process left unfinished, according to its journal
- * (switchover/unfinished.h).
+ * (switchover/unfinished_report.h).
  */
 #ifndef SWITCHOVER_UNFINISHED_SWITCHOVER_H
 #define SWITCHOVER_UNFINISHED_SWITCHOVER_H

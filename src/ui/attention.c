@@ -7,7 +7,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "alert/ack.h"
-#include "health/problem_words.h"
+#include "health/problem_format.h"
 
 /* A deployment is pieced together from the answers of many: until then anything may look wrong. */
 #define GRACE_MS   5000

@@ -4,15 +4,15 @@ libui_a_SOURCES += \
 	src/ui/ack_command.c \
 	src/ui/attention.c src/ui/attention.h \
 	src/ui/crash.c src/ui/crash.h \
-	src/ui/key_first.c src/ui/key_first.h \
-	src/ui/picture_command.c \
+	src/ui/key_priority.c src/ui/key_priority.h \
 	src/ui/report_command.c \
+	src/ui/screenshot_command.c \
 	src/ui/ui.c src/ui/ui.h \
-	src/ui/ui_aim.c \
 	src/ui/ui_clients.c \
 	src/ui/ui_command.c \
 	src/ui/ui_drain.c \
 	src/ui/ui_give_back.c \
+	src/ui/ui_history.c src/ui/ui_history.h \
 	src/ui/ui_life.c \
 	src/ui/ui_line.c src/ui/ui_line.h \
 	src/ui/ui_line_commands.c \
@@ -20,10 +20,10 @@ libui_a_SOURCES += \
 	src/ui/ui_menu.c src/ui/ui_menu.h \
 	src/ui/ui_mouse.c src/ui/ui_mouse.h \
 	src/ui/ui_open.c \
-	src/ui/ui_past.c src/ui/ui_past.h \
 	src/ui/ui_private.h \
 	src/ui/ui_replay.c src/ui/ui_replay.h \
 	src/ui/ui_roll.c src/ui/ui_roll.h \
 	src/ui/ui_screens.c \
 	src/ui/ui_sheet.c \
+	src/ui/ui_target.c \
 	src/ui/ui_theme.c src/ui/ui_theme.h

@@ -1,4 +1,4 @@
-/* The sheet of a host that is emptied. What happens is src/maintenance/drain.c's, and what the sheet says drain_sheet.c's;
+/* The sheet of a host that is emptied. What happens is src/maintenance/drain.c's, and what the sheet says drain_dialog.c's;
  * leaving it does not end the drain. */
 #include "config.h"
 

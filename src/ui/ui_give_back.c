@@ -1,5 +1,5 @@
 /* Opens, draws and leaves the sheet of kept writes, and takes its keys. src/lost_writes/give_back.c does what it offers, and
- * give_back_sheet.c writes its lines. Leaving the sheet does not stop a run. */
+ * give_back_dialog.c writes its lines. Leaving the sheet does not stop a run. */
 #include "config.h"
 
 #include <stdlib.h>
@@ -9,8 +9,8 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "lost_writes/give_back.h"
-#include "lost_writes/keeper.h"
-#include "lost_writes/kept_list.h"
+#include "lost_writes/write_list.h"
+#include "lost_writes/write_store.h"
 #include "ui/ui_private.h"
 
 /* --- opening and leaving ------------------------------------------------------------------------- */

@@ -8,7 +8,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "ui/crash.h"
-#include "ui/key_first.h"
+#include "ui/key_priority.h"
 #include "ui/ui_menu.h"
 #include "ui/ui_private.h"
 #include "ui/ui_theme.h"

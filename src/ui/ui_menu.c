@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lost_writes/keeper.h"
+#include "lost_writes/write_store.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "ui/ui_private.h"

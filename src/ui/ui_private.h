@@ -13,7 +13,7 @@
 #include "ui/ui.h"
 #include "ui/ui_line.h"
 #include "ui/ui_load.h"
-#include "ui/ui_past.h"
+#include "ui/ui_history.h"
 #include "ui/ui_replay.h"
 #include "views/view.h"
 
@@ -193,7 +193,7 @@ const struct action_kind *ui_advised_action(const struct ui *ui, uint32_t deploy
 struct action_context ui_aim_within(struct ui *ui, const struct action_kind *kind);
 bool ui_disconnect(struct ui *ui, const char *argument, struct buf *err); /* :disconnect [NAME|ADDRESS] */
 
-/* --- ui_aim.c --- */
+/* --- ui_target.c --- */
 /* Returns what that key acts on: the set or shard for which line 2 names it, else the selection. A selection that needs the
  * same help comes first. */
 struct action_context ui_aim(struct ui *ui, enum headline_key key);
@@ -234,7 +234,7 @@ void ui_write_report(struct ui *ui, const char *path);
 /* "~/x" as a shell would take it. False: too long. */
 bool ui_expand_home(const char *path, char *out, size_t size);
 
-/* --- picture_command.c --- */
+/* --- screenshot_command.c --- */
 /* The next frame, as a picture; path as for a report. */
 void ui_want_picture(struct ui *ui, const char *path);
 /* The frame was drawn. */

@@ -9,7 +9,7 @@
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
-#include "ui/ui_past.h"
+#include "ui/ui_history.h"
 #include "ui/ui_private.h"
 
 /* So long at a time it is played or gone through what lies on the way: keys wait no longer. */

@@ -6,7 +6,7 @@
 
 #include "base/text.h"
 #include "maintenance/roll.h"
-#include "maintenance/roll_keeper.h"
+#include "maintenance/roll_session.h"
 #include "recording/replay.h"
 #include "ui/ui_private.h"
 #include "views/roll.h"

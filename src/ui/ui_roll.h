@@ -1,5 +1,5 @@
 /* Handles `:roll` and the keys of its screen. views/roll.c draws the screen, and
- * src/maintenance/roll_keeper.c stores the plan. */
+ * src/maintenance/roll_session.c stores the plan. */
 #ifndef UI_UI_ROLL_H
 #define UI_UI_ROLL_H
 

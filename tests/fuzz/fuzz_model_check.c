@@ -7,7 +7,7 @@
 #include "fuzz_facts.h"
 #include "fuzz_model.h"
 #include "failover/failovers.h"
-#include "events/event_words.h"
+#include "events/event_format.h"
 #include "health/health.h"
 #include "cluster/slots.h"
 #include "output/output.h"

@@ -11,7 +11,7 @@
 #include "model/version.h"
 #include "redis/applications.h"
 #include "redis/bus_secret.h"
-#include "redis/census.h"
+#include "redis/client_list_parse.h"
 #include "redis/cluster.h"
 #include "redis/culprits.h"
 #include "redis/hot_keys.h"

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "fuzz.h"
-#include "events/event_words.h"
+#include "events/event_format.h"
 #include "recording/keyframe.h"
 #include "recording/keyframe_private.h"
 

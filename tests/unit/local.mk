@@ -13,17 +13,17 @@ UNIT_TESTS += \
 	tests/unit/action/test_app_actions \
 	tests/unit/action/test_demote \
 	tests/unit/alert/test_alerts \
-	tests/unit/alert/test_kept_acks \
 	tests/unit/alert/test_on_alert \
+	tests/unit/alert/test_saved_acks \
 	tests/unit/base/test_background_job \
 	tests/unit/base/test_base \
 	tests/unit/base/test_file_replace \
 	tests/unit/base/test_writer \
 	tests/unit/cli/test_run \
 	tests/unit/clients/test_client_errors \
+	tests/unit/clients/test_client_recovery \
 	tests/unit/clients/test_clients \
 	tests/unit/clients/test_clients_shut_out \
-	tests/unit/clients/test_comeback \
 	tests/unit/cluster/test_cluster_events \
 	tests/unit/cluster/test_migrations \
 	tests/unit/cluster/test_model_cluster \
@@ -32,67 +32,67 @@ UNIT_TESTS += \
 	tests/unit/cluster/test_slot_text \
 	tests/unit/cluster/test_slots \
 	tests/unit/config/test_config \
+	tests/unit/config/test_edited_files \
 	tests/unit/config/test_history_limits \
-	tests/unit/config/test_typed \
 	tests/unit/doctor/test_doctor \
 	tests/unit/doctor/test_doctor_ahead \
 	tests/unit/doctor/test_doctor_settings \
 	tests/unit/events/test_event \
-	tests/unit/events/test_event_words \
-	tests/unit/failover/test_action_cluster \
-	tests/unit/failover/test_action_sentinel \
+	tests/unit/events/test_event_format \
 	tests/unit/failover/test_election \
 	tests/unit/failover/test_failover \
+	tests/unit/failover/test_failover_action_cluster \
+	tests/unit/failover/test_failover_action_sentinel \
 	tests/unit/failover/test_failover_coordinated \
+	tests/unit/failover/test_failover_dialog \
 	tests/unit/failover/test_failover_forms \
-	tests/unit/failover/test_failover_sheet \
 	tests/unit/failover/test_failovers \
 	tests/unit/failover/test_failovers_cluster \
+	tests/unit/failover/test_failovers_initiator \
 	tests/unit/failover/test_forecast \
 	tests/unit/failover/test_forecast_cluster \
 	tests/unit/failover/test_forecast_cost \
 	tests/unit/failover/test_promotion \
 	tests/unit/failover/test_readiness \
 	tests/unit/failover/test_rescue \
-	tests/unit/failover/test_starter \
 	tests/unit/failover/test_successor \
+	tests/unit/health/test_availability \
+	tests/unit/health/test_availability_cluster \
 	tests/unit/health/test_health \
-	tests/unit/health/test_hearsay \
 	tests/unit/health/test_outages \
-	tests/unit/health/test_past \
+	tests/unit/health/test_peer_report \
+	tests/unit/health/test_prior_events \
 	tests/unit/health/test_problems \
 	tests/unit/health/test_quiet_faults \
-	tests/unit/health/test_restart \
+	tests/unit/health/test_restart_advice \
 	tests/unit/health/test_shards \
 	tests/unit/health/test_surges \
-	tests/unit/health/test_writes \
-	tests/unit/health/test_writes_in_cluster \
-	tests/unit/history/test_adopted \
-	tests/unit/history/test_adopted_gap \
-	tests/unit/history/test_archive \
-	tests/unit/history/test_archive_spare \
-	tests/unit/load/test_load_past \
+	tests/unit/history/test_history_import \
+	tests/unit/history/test_history_import_gap \
+	tests/unit/history/test_history_sampling \
+	tests/unit/history/test_history_store \
+	tests/unit/load/test_load_history \
 	tests/unit/load/test_slow \
+	tests/unit/load/test_slow_calls \
 	tests/unit/load/test_slow_hints \
-	tests/unit/load/test_slow_log \
-	tests/unit/lost_writes/test_changes \
-	tests/unit/lost_writes/test_kept \
-	tests/unit/lost_writes/test_kept_offsets \
-	tests/unit/lost_writes/test_kept_outputs \
-	tests/unit/lost_writes/test_kept_writes \
+	tests/unit/lost_writes/test_divergence \
+	tests/unit/lost_writes/test_key_changes \
 	tests/unit/lost_writes/test_key_rules \
-	tests/unit/lost_writes/test_parting \
+	tests/unit/lost_writes/test_lost_writes \
+	tests/unit/lost_writes/test_lost_writes_outputs \
 	tests/unit/lost_writes/test_plan \
-	tests/unit/lost_writes/test_progress \
+	tests/unit/lost_writes/test_replica_progress \
 	tests/unit/lost_writes/test_rewrite \
-	tests/unit/maintenance/test_domains \
-	tests/unit/maintenance/test_gates \
+	tests/unit/lost_writes/test_write_buffer \
+	tests/unit/lost_writes/test_write_buffer_offsets \
+	tests/unit/maintenance/test_fault_domains \
 	tests/unit/maintenance/test_host \
 	tests/unit/maintenance/test_nearby \
 	tests/unit/maintenance/test_one_verdict \
 	tests/unit/maintenance/test_roll \
-	tests/unit/maintenance/test_successor_moves \
-	tests/unit/maintenance/test_versions \
+	tests/unit/maintenance/test_stop_check \
+	tests/unit/maintenance/test_switchover_targets \
+	tests/unit/maintenance/test_upgrade_path \
 	tests/unit/model/test_contact \
 	tests/unit/model/test_large \
 	tests/unit/model/test_model_discovery \
@@ -100,8 +100,8 @@ UNIT_TESTS += \
 	tests/unit/model/test_model_limits \
 	tests/unit/model/test_model_members \
 	tests/unit/model/test_names \
+	tests/unit/model/test_route \
 	tests/unit/model/test_series \
-	tests/unit/model/test_way \
 	tests/unit/net/test_http_server \
 	tests/unit/net/test_link \
 	tests/unit/net/test_link_greeting \
@@ -120,44 +120,44 @@ UNIT_TESTS += \
 	tests/unit/probe/test_probe \
 	tests/unit/recording/test_keyframe \
 	tests/unit/recording/test_keyframe_tables \
-	tests/unit/recording/test_older_words \
+	tests/unit/recording/test_legacy_fields \
 	tests/unit/recording/test_recording \
 	tests/unit/recording/test_recording_damage \
 	tests/unit/recording/test_recording_file \
 	tests/unit/recording/test_recording_format \
-	tests/unit/redis/test_census \
+	tests/unit/redis/test_client_list_parse \
 	tests/unit/redis/test_cluster \
 	tests/unit/redis/test_credentials \
 	tests/unit/redis/test_info \
 	tests/unit/redis/test_reply \
 	tests/unit/redis/test_sentinel \
+	tests/unit/replication/test_data_loss \
+	tests/unit/replication/test_full_resync \
 	tests/unit/replication/test_lag \
-	tests/unit/replication/test_loss \
-	tests/unit/replication/test_outlook \
+	tests/unit/replication/test_lag_forecast \
 	tests/unit/replication/test_second_master \
-	tests/unit/replication/test_sync \
 	tests/unit/sentinel/test_agreement \
 	tests/unit/sentinel/test_agreement_masters \
-	tests/unit/sentinel/test_sentinels \
+	tests/unit/sentinel/test_faults \
 	tests/unit/status_line/test_advice \
-	tests/unit/status_line/test_first_look \
+	tests/unit/status_line/test_first_poll \
 	tests/unit/status_line/test_headline \
-	tests/unit/status_line/test_many \
-	tests/unit/switchover/test_cluster_move \
+	tests/unit/status_line/test_headline_many_down \
+	tests/unit/switchover/test_cluster_switchover \
 	tests/unit/switchover/test_journal_file \
-	tests/unit/switchover/test_proof \
+	tests/unit/switchover/test_loss_proof \
+	tests/unit/switchover/test_reconnects \
 	tests/unit/switchover/test_recovery \
-	tests/unit/switchover/test_returned \
-	tests/unit/switchover/test_switchover \
-	tests/unit/switchover/test_switchover_answers \
-	tests/unit/switchover/test_switchover_fence \
-	tests/unit/switchover/test_switchover_promoted \
-	tests/unit/switchover/test_switchover_silence \
-	tests/unit/switchover/test_takeover \
-	tests/unit/switchover/test_takeover_answers \
-	tests/unit/switchover/test_takeover_silence \
-	tests/unit/switchover/test_takeover_ways \
-	tests/unit/switchover/test_unfinished \
+	tests/unit/switchover/test_sentinel_fence \
+	tests/unit/switchover/test_sentinel_promotion \
+	tests/unit/switchover/test_sentinel_replies \
+	tests/unit/switchover/test_sentinel_switchover \
+	tests/unit/switchover/test_sentinel_switchover_silence \
+	tests/unit/switchover/test_standalone_methods \
+	tests/unit/switchover/test_standalone_replies \
+	tests/unit/switchover/test_standalone_switchover \
+	tests/unit/switchover/test_standalone_switchover_silence \
+	tests/unit/switchover/test_unfinished_report \
 	tests/unit/tui/test_list \
 	tests/unit/tui/test_pane \
 	tests/unit/tui/test_prompt \
@@ -168,7 +168,7 @@ UNIT_TESTS += \
 	tests/unit/tui/test_theme \
 	tests/unit/tui/test_theme_colours \
 	tests/unit/ui/test_attention \
-	tests/unit/ui/test_key_first \
+	tests/unit/ui/test_key_priority \
 	tests/unit/ui/test_ui_line \
 	tests/unit/views/test_agreement_view \
 	tests/unit/views/test_dashboard \

@@ -4,7 +4,7 @@
 #include <stdio.h>
 
 #include "alert/ack.h"
-#include "alert/alert_book.h"
+#include "alert/alert_state.h"
 #include "tests/unit/helpers/worlds.h"
 
 struct scene {

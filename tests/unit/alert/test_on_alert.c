@@ -7,7 +7,7 @@
 
 #include "alert/alert_env.h"
 #include "alert/alert_runner.h"
-#include "base/words.h"
+#include "base/argv.h"
 #include "tests/unit/helpers/run_until.h"
 
 /* "[a] [b c]", or why it is refused. */

@@ -10,7 +10,7 @@
 #include <cmocka.h>
 
 #include "cli/run_find.h"
-#include "cli/run_lines.h"
+#include "cli/run_output.h"
 #include "tests/unit/helpers/candidates.h"
 #include "config/options.h"
 #include "tests/unit/helpers/observe.h"

@@ -1,10 +1,10 @@
 /* A server's clients by application, the problems that they cause, and the actions on them. */
 #include "tests/unit/helpers/told.h"
 
-#include "action/aimed.h"
+#include "action/targeted.h"
 #include "tests/unit/helpers/actions.h"
 #include "tests/unit/helpers/client_lines.h"
-#include "clients/clients_judge.h"
+#include "clients/client_checks.h"
 
 static const struct clients *master_clients(const struct world *w)
 {

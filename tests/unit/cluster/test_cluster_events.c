@@ -1,7 +1,7 @@
 /* What changes between two lists of a cluster's nodes, told once, whoever lists it first. */
 #include "config.h"
 
-#include "cluster/cluster_again.h"
+#include "cluster/nodes_digest.h"
 #include "tests/unit/helpers/observe.h"
 
 #define CID7 "7777777777777777777777777777777777777777"

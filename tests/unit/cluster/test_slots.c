@@ -3,10 +3,10 @@
 
 #include "tests/unit/helpers/findings.h"
 #include "failover/failovers.h"
-#include "events/event_words.h"
+#include "events/event_format.h"
 #include "status_line/headline.h"
 #include "cluster/slots.h"
-#include "cluster/cluster_doubts.h"
+#include "cluster/dissent.h"
 #include "cluster/open_slots.h"
 #include "tests/unit/helpers/observe.h"
 

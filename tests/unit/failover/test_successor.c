@@ -4,8 +4,8 @@
 #include "tests/unit/helpers/client_lines.h"
 #include "tests/unit/helpers/config_said.h"
 #include "failover/successor.h"
-#include "health/writes.h"
-#include "model/users.h"
+#include "health/availability.h"
+#include "model/acl_users.h"
 
 /* Parts of the INFO of a master and its two replicas. */
 #define HEAD "# Server\r\nredis_version:7.0.15\r\nredis_mode:standalone\r\nrun_id:%040d\r\n"

@@ -3,7 +3,7 @@
 
 #include "model/permission.h"
 #include "failover/readiness.h"
-#include "health/writes.h"
+#include "health/availability.h"
 #include "tests/unit/helpers/observe.h"
 
 static struct verdict of_node(const struct world *w, int port)

@@ -1,9 +1,9 @@
 /* The table of problems, the writer of its sentences, and which of several problems leads. */
 #include "tests/unit/helpers/candidates.h"
 
-#include "alert/trouble.h"
+#include "alert/active_alert.h"
 #include "failover/readiness.h"
-#include "health/problem_words.h"
+#include "health/problem_format.h"
 #include "status_line/headline_private.h"
 
 /* --- the table ---------------------------------------------------------------------------------- */

@@ -5,7 +5,7 @@
 #include "clients/clients.h"
 #include "observe.h"
 #include "redis/applications.h"
-#include "redis/census.h"
+#include "redis/client_list_parse.h"
 #include "redis/parse.h"
 
 #define BUSY_WITH(kind)                                                                            \

@@ -4,7 +4,7 @@
 
 #include "candidates.h"
 
-#include "alert/trouble.h"
+#include "alert/active_alert.h"
 #include "failover/failovers.h"
 #include "load/slow_causes.h"
 #include "redis/command_stats.h"

@@ -2,9 +2,9 @@
 #ifndef TESTS_TAKEOVERS_H
 #define TESTS_TAKEOVERS_H
 
-#include "switchover/takeover.h"
+#include "switchover/standalone_switchover.h"
 #include "actions.h"
-#include "redis/census.h"
+#include "redis/client_list_parse.h"
 #include "redis/parse.h"
 
 #define OLD   21001

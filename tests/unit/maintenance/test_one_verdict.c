@@ -7,7 +7,7 @@
 #include "app/app.h"
 #include "maintenance/drain.h"
 #include "tests/unit/helpers/places.h"
-#include "maintenance/domains.h"
+#include "maintenance/fault_domains.h"
 #include "maintenance/roll.h"
 
 #define COUNT(a) (sizeof(a) / sizeof((a)[0]))

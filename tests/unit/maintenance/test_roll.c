@@ -8,8 +8,8 @@
 
 #include "base/mem.h"
 #include "maintenance/roll_file.h"
-#include "maintenance/roll_notes.h"
-#include "maintenance/roll_others.h"
+#include "maintenance/roll_peers.h"
+#include "maintenance/roll_record.h"
 #include "output/output_roll.h"
 #include "recording/keyframe.h"
 

@@ -1,7 +1,7 @@
 /* When all servers fall silent at once, redoubt reports its own loss of contact, and no outage. */
 #include "tests/unit/helpers/told.h"
 
-#include "alert/trouble.h"
+#include "alert/active_alert.h"
 #include "failover/failovers.h"
 #include "failover/readiness.h"
 #include "health/outages.h"

@@ -8,9 +8,9 @@
 
 #define HOST LONG_HOST
 
-#include "alert/alert_book.h"
+#include "alert/alert_state.h"
 #include "base/mem.h"
-#include "events/event_words.h"
+#include "events/event_format.h"
 #include "output/output.h"
 #include "output/output_metrics.h"
 #include "output/report.h"

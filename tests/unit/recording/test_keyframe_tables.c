@@ -9,9 +9,9 @@
 static struct buf headers(void)
 {
 	static const char *const names[] = { "base/endpoint.h", "maintenance/roll_goal.h", "model/facts.h", "model/model.h",
-					     "load/load_past.h", "events/event.h", "failover/failovers.h", "probe/probe.h", "lost_writes/kept_facts.h", "lost_writes/kept_writes.h", "model/series.h", "model/streak.h",
+					     "load/load_history.h", "events/event.h", "failover/failovers.h", "probe/probe.h", "lost_writes/lost_writes_facts.h", "lost_writes/lost_writes.h", "model/series.h", "model/streak.h",
 					     "model/store.h", "model/zone.h", "load/load.h",
-					     "maintenance/node_settings.h", "clients/clients.h", "load/load_facts.h" };
+					     "maintenance/node_settings.h", "clients/clients.h", "load/slow_log_facts.h" };
 	const char *srcdir = getenv("REDOUBT_SRCDIR");
 	struct buf text = BUF_INIT;
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {

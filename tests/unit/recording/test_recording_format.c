@@ -6,7 +6,7 @@
 #include "recording/recording.h"
 #include "recording/recording_delta.h"
 #include "recording/recording_entry.h"
-#include "recording/recording_kept.h"
+#include "recording/reply_cache.h"
 
 /* --- line deltas ------------------------------------------------------------------------------- */
 

@@ -1,10 +1,10 @@
 /* Situations in which the obvious advice does harm, or nothing: line 2 names the real cause. */
 #include "tests/unit/helpers/kept_world.h"
-#include "replication/loss.h"
+#include "replication/data_loss.h"
 #include "tests/unit/helpers/told.h"
 
 #include "tests/unit/helpers/config_said.h"
-#include "events/event_words.h"
+#include "events/event_format.h"
 #include "failover/failovers.h"
 #include "failover/readiness.h"
 

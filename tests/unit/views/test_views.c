@@ -1,7 +1,7 @@
 /* The views over models that are built from observations: what an operator must find on the screen. */
 #include "config.h"
 
-#include "views/signs.h"
+#include "views/legend.h"
 #include "tests/unit/helpers/worlds.h"
 
 #include "views/load.h"

@@ -1,0 +1,92 @@
+#include "action/action_target.h"
+
+#include <string.h>
+
+#include "base/text.h"
+#include "load/slow.h"
+
+bool aim_is_empty(const struct aim *aim)
+{
+	return aim->whom == AIM_NOBODY && aim->cause == PROBLEM_NONE && !aim->has_key;
+}
+
+/* Two entries of the slow log by one client are the same client. */
+bool aim_is_same(const struct aim *a, const struct aim *b)
+{
+	return a->whom == b->whom && a->port == b->port && strcmp(a->name, b->name) == 0 &&
+	       strcmp(a->host, b->host) == 0 && a->cause == b->cause;
+}
+
+struct aim aim_at_application(const struct application *a)
+{
+	struct aim aim = {.whom = a->kind == CLIENT_MONITOR ? AIM_MONITORS : AIM_APPLICATION};
+
+	if (!client_kind_may_be_closed(a->kind))
+		return (struct aim){.whom = AIM_NOBODY};
+	memcpy(aim.name, a->name, sizeof(aim.name));
+	memcpy(aim.host, a->host, sizeof(aim.host));
+	memcpy(aim.user, a->user, sizeof(aim.user));
+	return aim;
+}
+
+struct aim aim_at_connection(const struct application *a, const struct connection *c)
+{
+	struct aim aim = aim_at_application(a);
+
+	if (aim.whom == AIM_NOBODY)
+		return aim;
+	aim.whom = AIM_CONNECTION;
+	aim.port = (uint16_t)c->port;
+	aim.client_id = c->id;
+	return aim;
+}
+
+struct aim aim_at_slow_call(int64_t slow_id, bool has_key, const char *command, const char *name,
+			    const char *addr)
+{
+	struct aim aim = {
+	    .whom = addr[0] ? AIM_CONNECTION : AIM_NOBODY, .has_key = has_key, .slow_id = slow_id};
+
+	text_format(aim.command, sizeof(aim.command), "%s", command);
+	text_format(aim.name, sizeof(aim.name), "%s", name);
+	aim.port = client_address_split(addr, strlen(addr), aim.host);
+	return aim;
+}
+
+static struct aim aim_at_blamed(const struct node *n, enum problem_kind kind)
+{
+	struct aim aim = {.whom = AIM_NOBODY};
+	struct blame b;
+
+	slow_blame(n, kind, &b);
+	if (b.client)
+		aim =
+		    aim_at_slow_call(0, false, b.client->command, b.client->client, b.client->addr);
+	else if (kind == PROBLEM_SLOW_COMMAND && n->load)
+		memcpy(aim.command, n->load->told.command, sizeof(aim.command));
+	aim.has_key = b.key != NULL;
+	aim.slow_id = b.key ? b.key->id : 0;
+	aim.is_large_reply = kind == PROBLEM_SLOW_REPLIES;
+	return aim;
+}
+
+struct aim aim_at_problem(const struct model *m, const struct problem *p)
+{
+	const struct node *n = model_node(m, p->node_id);
+	struct aim aim = {.whom = AIM_NOBODY};
+
+	if (p->kind == PROBLEM_MONITORED) {
+		aim.whom = AIM_MONITORS;
+	} else if (p->kind == PROBLEM_BUFFERS) {
+		aim.whom = AIM_READERS;
+	} else if (p->kind == PROBLEM_LEAK && n && n->clients) {
+		aim.whom = AIM_APPLICATION;
+		memcpy(aim.name, n->clients->leak.who.name, sizeof(aim.name));
+		memcpy(aim.host, n->clients->leak.who.host, sizeof(aim.host));
+		memcpy(aim.user, n->clients->leak.who.user, sizeof(aim.user));
+	} else if (n) {
+		aim = aim_at_blamed(n, p->kind);
+	}
+	aim.cause = p->kind;
+	return aim;
+}

@@ -1,0 +1,254 @@
+#include "alert/active_alert.h"
+
+#include <string.h>
+
+#include "base/text.h"
+#include "health/health_checks.h"
+#include "lost_writes/lost_writes.h"
+#include "model/contact.h"
+
+static const char *const names[] = {
+#define X(id, name, help) name,
+    TROUBLES(X)
+#undef X
+};
+
+const char *trouble_name(enum trouble_kind kind)
+{
+	return names[kind];
+}
+
+enum trouble_kind trouble_find(const char *name)
+{
+	enum trouble_kind kind = 0;
+
+	while (kind < TROUBLE_COUNT && strcmp(names[kind], name) != 0)
+		kind++;
+	return kind;
+}
+
+bool trouble_same_subject(const struct trouble_subject *a, const struct trouble_subject *b)
+{
+	return a->deployment_id == b->deployment_id && a->group_id == b->group_id &&
+	       a->node_id == b->node_id;
+}
+
+bool trouble_is_real(const struct trouble *t)
+{
+	return t->health >= HEALTH_WARNING ||
+	       (t->health == HEALTH_UNKNOWN && t->of.group_id == 0 && t->of.node_id == 0);
+}
+
+bool trouble_hides(const struct trouble *t, const struct trouble_subject *of,
+		   enum trouble_kind kind, enum health health)
+{
+	if (t->of.deployment_id != of->deployment_id)
+		return false;
+	if (t->kind == TROUBLE_CLUSTER_DOWN || (t->kind == TROUBLE_UNKNOWN && trouble_is_real(t)))
+		return true;
+	if (!trouble_same_subject(&t->of, of))
+		return false;
+	if (t->kind == TROUBLE_UNKNOWN || t->kind == kind)
+		return true;
+	/* These are told beside whatever else is wrong. */
+	if (t->kind == TROUBLE_LOST_WRITES || kind == TROUBLE_LOST_WRITES)
+		return false;
+	return t->health >= health && kind > TROUBLE_OUTAGE;
+}
+
+/* --- words ------------------------------------------------------------------------------------- */
+
+void trouble_subject_text(const struct model *m, const struct trouble_subject *s, char *out,
+			  size_t size)
+{
+	const struct deployment *d = model_deployment(m, s->deployment_id);
+	const struct group *g = model_group(m, s->group_id);
+	const struct node *n = model_node(m, s->node_id);
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	text_format(out, size, "%s",
+		    g   ? g->name
+		    : n ? endpoint_format(&n->addr, addr)
+		    : d ? d->name
+			: "");
+}
+
+void trouble_text(const struct headline *h, char out[static TROUBLE_TEXT_BYTES])
+{
+	text_format(out, TROUBLE_TEXT_BYTES, "%s  %s%s%s", h->state, h->text,
+		    h->outage[0] ? "  " : "", h->outage);
+}
+
+/* --- its kind ---------------------------------------------------------------------------------- */
+
+static enum trouble_kind kind_of(const struct model *m, const struct verdict *v,
+				 const struct headline *h)
+{
+	const struct problem_row *row = problem_row(v->lead.kind);
+	const struct node *n = row->of_node ? model_node(m, v->lead.node_id) : NULL;
+
+	if (v->health <= HEALTH_UNKNOWN)
+		return TROUBLE_UNKNOWN;
+	if (v->health == HEALTH_CRITICAL)
+		return row->alert;
+	if (v->lead.kind == PROBLEM_WRITES_KEPT || row->alert == TROUBLE_NO_FAILOVER ||
+	    row->alert == TROUBLE_SLOW)
+		return row->alert;
+	if (h->unprotected)
+		return TROUBLE_NO_FAILOVER;
+	if (n && n->is_sentinel)
+		return TROUBLE_SENTINEL;
+	return n && node_role(m, n) == ROLE_REPLICA ? TROUBLE_REPLICA : TROUBLE_WARNING;
+}
+
+void trouble_of(const struct model *m, const struct deployment *d, const struct verdict *v,
+		int64_t now_ms, struct trouble *out)
+{
+	const struct group *g = model_group(m, v->lead.group_id);
+
+	*out = (struct trouble){.of = {d->id, g ? g->id : 0, g ? 0 : v->lead.node_id},
+				.about_id = v->lead.node_id};
+	headline_of_alert(m, d, v, now_ms, &out->headline);
+	out->health = out->headline.health;
+	out->kind = kind_of(m, v, &out->headline);
+	out->event = out->headline.unprotected ? EVENT_UNKNOWN : problem_row(v->lead.kind)->event;
+	/* "no automatic failover: 2 of 3 Sentinels are down" is said of their only master, not of each of them. */
+	if (out->headline.unprotected && !g)
+		out->of = (struct trouble_subject){d->id, d->groups[0]->id, 0};
+	if (out->about_id == 0 && g)
+		out->about_id = g->master_id;
+	/* All that is said of its parts then. */
+	if (out->kind == TROUBLE_CLUSTER_DOWN)
+		out->of.group_id = out->of.node_id = 0;
+}
+
+/* --- all of them ------------------------------------------------------------------------------- */
+
+struct looking {
+	const struct model *m;
+	const struct deployment *d;
+	int64_t now_ms;
+	void (*take)(void *owner, const struct trouble *t);
+	void *owner;
+	bool said_unprotected;
+};
+
+static void say(struct looking *l, const struct verdict *v)
+{
+	struct trouble t;
+
+	if (v->health == HEALTH_OK)
+		return;
+	trouble_of(l->m, l->d, v, l->now_ms, &t);
+	if (t.kind != TROUBLE_NO_FAILOVER || l->d->group_count > 1 || !l->said_unprotected)
+		l->take(l->owner, &t);
+	l->said_unprotected |= t.kind == TROUBLE_NO_FAILOVER;
+}
+
+static void say_kept(struct looking *l, const struct group *g, const struct kept_writes *k)
+{
+	struct verdict v = {.health = HEALTH_WARNING,
+			    .lead = {.kind = PROBLEM_WRITES_KEPT,
+				     .health = HEALTH_WARNING,
+				     .deployment_id = l->d->id,
+				     .group_id = g->id,
+				     .since_ms = k->facts.since_ms}};
+	struct trouble t;
+
+	trouble_of(l->m, l->d, &v, l->now_ms, &t);
+	t.about_id = model_node_resolve(l->m, k->facts.old_master_id);
+	l->take(l->owner, &t);
+}
+
+static void say_parts(struct looking *l)
+{
+	const struct node *n;
+	struct verdict v;
+
+	for (size_t i = 0; i < l->d->group_count; i++) {
+		const struct kept_writes *k = kept_open_of(l->d->groups[i], NULL);
+
+		health_group(l->m, l->d->groups[i], l->now_ms, &v);
+		if (v.lead.kind != PROBLEM_WRITES_KEPT)
+			say(l, &v);
+		if (k)
+			say_kept(l, l->d->groups[i], k);
+	}
+	for (size_t cursor = 0; (n = model_next_member(l->m, l->d->id, &cursor));)
+		if (n->group_id == 0) {
+			health_loose_node(l->m, n, l->now_ms, &v);
+			say(l, &v);
+		}
+}
+
+void troubles_each(const struct model *m, const struct deployment *d, int64_t now_ms,
+		   void (*take)(void *owner, const struct trouble *t), void *owner)
+{
+	struct looking l = {.m = m, .d = d, .now_ms = now_ms, .take = take, .owner = owner};
+	bool has_told = health_has_told(m, d) && !contact_is_lost(d);
+	struct verdict whole;
+	struct trouble t;
+
+	if (has_told) {
+		health_cluster(m, d, now_ms, &whole);
+	} else { /* that is the deployment's trouble, whoever it begins with */
+		health_deployment(m, d, now_ms, &whole);
+		whole.lead.group_id = 0;
+	}
+	if (whole.health != HEALTH_OK) {
+		trouble_of(m, d, &whole, now_ms, &t);
+		t.of.node_id = 0;
+		t.about_id = has_told ? t.about_id : 0;
+		take(owner, &t);
+	}
+	if (has_told && !(d->cluster && d->cluster->down))
+		say_parts(&l);
+}
+
+/* --- what there is to do ------------------------------------------------------------------------ */
+
+struct collecting {
+	const struct model *m;
+	const struct deployment *d;
+	struct headline_todos *todos;
+};
+
+static void add_todo(const struct collecting *c, const struct headline *h, uint32_t group_id)
+{
+	const struct group *g =
+	    h->todo_names_it || c->d->group_count < 2 ? NULL : model_group(c->m, group_id);
+	struct headline_todos *todos = c->todos;
+	char text[HEADLINE_TODO_BYTES], *out;
+
+	headline_todo(h, NULL, text, sizeof(text));
+	if (!text[0] || todos->count == HEADLINE_TODOS_MAX)
+		return;
+	out = todos->text[todos->count];
+	text_format(out, sizeof(todos->text[0]), "%s%s%s", g ? g->name : "", g ? ": " : "", text);
+	for (size_t i = 0; i < todos->count; i++)
+		if (strcmp(todos->text[i], out) == 0)
+			return;
+	todos->count++;
+}
+
+static void add_todo_of(void *owner, const struct trouble *t)
+{
+	if (t->health >= HEALTH_WARNING)
+		add_todo(owner, &t->headline, t->of.group_id);
+}
+
+/* Lists the advice of the headline, then that of each alert. */
+void headline_todos_of(const struct model *m, const struct deployment *d, int64_t now_ms,
+		       struct headline_todos *out)
+{
+	struct collecting c = {m, d, out};
+	struct verdict v;
+	struct headline h;
+
+	out->count = 0;
+	health_deployment(m, d, now_ms, &v);
+	v.bad_groups = 0; /* each has an alert of its own */
+	headline_of(m, d, &v, now_ms, false, &h);
+	add_todo(&c, &h, v.lead.group_id);
+	troubles_each(m, d, now_ms, add_todo_of, &c);
+}

@@ -1,0 +1,46 @@
+/*
+ * Decides when an alert found by active_alert.h fires and when it is resolved. There is no queue: a
+ * notification that could not be sent in time is replaced by the current state once the rate limit
+ * allows.
+ *
+ * An alert fires when it has lasted for its `for` time, and again if it gets worse. An alert that
+ * is hidden by an equally severe one is not resolved. The resolution is reported after a delay that
+ * quadruples each time the alert returns, so a flapping problem is one alert.
+ */
+#ifndef ALERT_ALERT_STATE_H
+#define ALERT_ALERT_STATE_H
+
+#include "alert/active_alert.h"
+
+struct alert_message {
+	uint32_t number; /* for alert_book_done */
+	bool resolved;
+	enum trouble_kind kind;
+	enum health health; /* the severity when it fired */
+	int64_t since_ms;   /* monotonic; 0 unknown */
+	/* These three and `kind` are the same in the message that resolves the alert. */
+	char deployment[NAME_BYTES], subject[NAME_BYTES], addr[ENDPOINT_TEXT_BYTES];
+	char text[TROUBLE_TEXT_BYTES], todo[SENTENCE_BYTES];
+	/* Changes that were held back since the last message; "": none. */
+	char held[744 + 2 * NAME_BYTES];
+};
+
+struct alert_book;
+struct alert_book *alert_book_new(const struct alerts *rules); /* rules is borrowed */
+void alert_book_free(struct alert_book *b);
+
+/* Updates the alerts from the model. Call once a second. */
+void alert_book_look(struct alert_book *b, const struct model *m, int64_t now_ms);
+/*
+ * Fills in the most severe message that is due, and marks it as sent. Returns false if none is due,
+ * or the limit per minute is reached.
+ */
+bool alert_book_next(struct alert_book *b, const struct model *m, int64_t now_ms,
+		     struct alert_message *out);
+/*
+ * Records whether a message was delivered. A failed one is retried a minute later, up to three
+ * times.
+ */
+void alert_book_done(struct alert_book *b, uint32_t number, bool arrived, int64_t now_ms);
+
+#endif

@@ -1,0 +1,104 @@
+#include "base/argv.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/textfile.h"
+
+struct splitting {
+	const char *at;
+	struct words *words;
+	size_t cap;
+	struct buf word;
+	bool open; /* a word has begun; "" is one, too */
+	struct buf *err;
+};
+
+static void end_word(struct splitting *s)
+{
+	struct words *w = s->words;
+
+	if (!s->open)
+		return;
+	w->argv = mem_grow(w->argv, &s->cap, w->count + 2, sizeof(*w->argv));
+	w->argv[w->count++] = mem_strdup(buf_str(&s->word));
+	w->argv[w->count] = NULL;
+	buf_reset(&s->word);
+	s->open = false;
+}
+
+/* A shell looks into double quotes: whoever writes "$HOST" there expects that. */
+static void take_quoted(struct splitting *s)
+{
+	char quote = *s->at++;
+	size_t len = strcspn(s->at, quote == '"' ? "\"$`\\" : "'");
+
+	if (s->at[len] == '\0')
+		buf_addf(s->err, "a %c is not closed", quote);
+	else if (s->at[len] != quote)
+		buf_addf(s->err,
+			 "%c in \"...\" means something to a shell, and there is none: use '...'",
+			 s->at[len]);
+	buf_add(&s->word, s->at, len);
+	s->at += len + (s->at[len] == quote);
+	s->open = true;
+}
+
+static void take_plain(struct splitting *s)
+{
+	if (strchr("|&<>()$`\\*?[", *s->at))
+		buf_addf(s->err,
+			 "%c means something to a shell, and there is none: put it in '...', or "
+			 "the command in a script",
+			 *s->at);
+	else if (*s->at == ';' || (*s->at == '#' && !s->open))
+		buf_addf(
+		    s->err,
+		    "%c could begin a comment: put that on a line of its own, or the %c in '...'",
+		    *s->at, *s->at);
+	else if (*s->at == '~' && !s->open)
+		buf_addstr(s->err, "~ is not expanded: write the whole path");
+	buf_addch(&s->word, *s->at++);
+	s->open = true;
+}
+
+static void take_words(struct splitting *s)
+{
+	while (*s->at && s->err->len == 0) {
+		size_t blank = textfile_blank(s->at, strlen(s->at));
+
+		if (blank > 0)
+			end_word(s);
+		else if (*s->at == '"' || *s->at == '\'')
+			take_quoted(s);
+		else
+			take_plain(s);
+		s->at += blank;
+	}
+	end_word(s);
+}
+
+bool words_split(const char *text, struct words *out, struct buf *err)
+{
+	struct splitting s = {.at = text, .words = out, .err = err};
+
+	*out = (struct words){.count = 0};
+	take_words(&s);
+	buf_free(&s.word);
+	if (err->len == 0 && (out->count == 0 || !out->argv[0][0]))
+		buf_addstr(err, "must name a command");
+	else if (err->len == 0 && strcspn(out->argv[0], "=") < strcspn(out->argv[0], "/"))
+		buf_addf(err, "%s in front of a command needs a shell: use env", out->argv[0]);
+	if (err->len > 0)
+		words_free(out);
+	return err->len == 0;
+}
+
+void words_free(struct words *w)
+{
+	for (size_t i = 0; i < w->count; i++)
+		free(w->argv[i]);
+	free(w->argv);
+	*w = (struct words){.count = 0};
+}

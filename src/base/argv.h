@@ -1,0 +1,20 @@
+/* Splits a command line into arguments, for a program that is run without a shell. Quotes keep
+ * spaces within an argument. Other shell syntax is rejected, never passed on literally. */
+#ifndef BASE_ARGV_H
+#define BASE_ARGV_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "base/buf.h"
+
+struct words {
+	char **argv; /* NULL-terminated and owned; NULL if there are no words */
+	size_t count;
+};
+
+/* Returns false with the reason in err. */
+bool words_split(const char *text, struct words *out, struct buf *err);
+void words_free(struct words *w);
+
+#endif

@@ -1,0 +1,46 @@
+#include "base/state_dir.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#define PATH_BYTES 4096
+
+/* Each part of the path that is missing; mode 0700, as XDG has it. */
+static bool make_folder(const char *path, struct buf *err)
+{
+	char part[PATH_BYTES];
+
+	for (const char *slash = strchr(path + 1, '/');; slash = strchr(slash + 1, '/')) {
+		snprintf(part, sizeof(part), "%.*s",
+			 slash ? (int)(slash - path) : (int)strlen(path), path);
+		if (mkdir(part, 0700) != 0 && errno != EEXIST && (!slash || errno != EROFS)) {
+			buf_addf(err, "%s: %s", part, strerror(errno));
+			return false;
+		}
+		if (!slash)
+			return true;
+	}
+}
+
+bool state_folder_path(char *out, size_t size)
+{
+	const char *state = getenv("XDG_STATE_HOME"), *home = getenv("HOME");
+
+	if (state && state[0] == '/')
+		snprintf(out, size, "%s/redoubt", state);
+	else if (home && home[0] == '/')
+		snprintf(out, size, "%s/.local/state/redoubt", home);
+	else
+		return false;
+	return true;
+}
+
+bool state_folder(char *out, size_t size, struct buf *err)
+{
+	if (!state_folder_path(out, size))
+		buf_addstr(err, "neither XDG_STATE_HOME nor HOME is set");
+	return err->len == 0 && make_folder(out, err);
+}

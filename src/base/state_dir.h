@@ -1,0 +1,15 @@
+/* The state directory, for files that outlive a session: $XDG_STATE_HOME/redoubt or ~/.local/state/redoubt. */
+#ifndef BASE_STATE_DIR_H
+#define BASE_STATE_DIR_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "base/buf.h"
+
+/* Writes the path to `out`, and creates missing directories with mode 0700. Blocks. False with the reason in err. */
+bool state_folder(char *out, size_t size, struct buf *err);
+/* Writes the path without touching the disk. False if neither XDG_STATE_HOME nor HOME is an absolute path. */
+bool state_folder_path(char *out, size_t size);
+
+#endif

@@ -1,0 +1,39 @@
+/* Prints the progress of a command-line switchover: one line of text or one JSON object per
+ * event. */
+#ifndef CLI_RUN_OUTPUT_H
+#define CLI_RUN_OUTPUT_H
+
+#include <stdint.h>
+
+#include "config/options.h"
+#include "output/logfile.h"
+
+enum run_event { RUN_WARNING, RUN_START, RUN_STEP, RUN_MOVED, RUN_END };
+
+struct run_line {
+	enum run_event event;
+	int64_t mono_ms;        /* time of the event */
+	const char *deployment; /* "" if unknown */
+	const char *subject;    /* the group or master */
+	const char *addr;       /* the node concerned, or "" */
+	const char *detail;
+	int status; /* for RUN_END: the exit status */
+};
+
+struct run_lines {
+	struct logfile *to; /* never blocks, because paused clients may depend on us */
+	enum output_format format;
+};
+
+/* If the writer thread cannot be started, prints the error and returns false. */
+bool run_lines_open(struct run_lines *r, enum output_format format);
+void run_lines_add(struct run_lines *r, const struct run_line *line);
+/* Waits up to a second for pending output, and reports dropped lines on standard error. */
+void run_lines_close(struct run_lines *r);
+
+/* Returns the name of an exit status, such as "verified" or "refused". */
+const char *run_outcome(int status);
+/* Formats one line, including its newline. */
+void run_line_format(const struct run_line *line, enum output_format format, struct buf *out);
+
+#endif

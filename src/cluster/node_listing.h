@@ -1,0 +1,37 @@
+/* Reports how one cluster node (`by`) lists another (`about`) in its latest CLUSTER NODES reply. */
+#ifndef CLUSTER_NODE_LISTING_H
+#define CLUSTER_NODE_LISTING_H
+
+#include "model/model.h"
+
+enum listed {
+	LISTED_UNKNOWN, /* `by` does not respond, or has not been polled yet */
+	LISTED_NOT,     /* no line, or only a handshake line */
+	LISTED_FAILED,  /* flagged fail or noaddr */
+	LISTED_SILENT,  /* flagged fail?: unreachable, but not yet declared failed */
+	LISTED_REACHED,
+};
+
+enum listed cluster_lists(const struct model *m, const struct node *by, const struct node *about);
+/*
+ * Returns how each member lists `about`, in the order of d->member_ids, in linear time. The caller
+ * frees the array.
+ */
+enum listed *cluster_lists_all(const struct model *m, const struct deployment *d,
+			       const struct node *about);
+enum listed cluster_lists_at(const struct deployment *d, const enum listed *all, uint32_t id);
+/* True if n responds to redoubt, and runs in cluster mode. */
+bool cluster_node_answers(const struct node *n);
+/*
+ * Returns the member with this cluster node id, even if another server has its address now; or
+ * NULL.
+ */
+const struct node *cluster_member_of_id(const struct model *m, const struct deployment *d,
+					const char *id);
+/*
+ * Returns the id of a dead member that nodes still list although it has no address any more, or
+ * another server has that address. "": none.
+ */
+const char *cluster_dead_id(const struct model *m, const struct deployment *d);
+
+#endif

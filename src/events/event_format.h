@@ -1,0 +1,15 @@
+/*
+ * Describes an event in plain words: "6391 is master now (was 6389)". Displays show the event's
+ * name next to this text, so that it can be searched for.
+ */
+#ifndef EVENTS_EVENT_FORMAT_H
+#define EVENTS_EVENT_FORMAT_H
+
+#include "model/model.h"
+
+#define EVENT_WORDS_BYTES SENTENCE_BYTES
+
+/* Writes full addresses; model/short_names.h can shorten them. */
+void event_words(const struct model *m, const struct event *e, char out[static EVENT_WORDS_BYTES]);
+
+#endif

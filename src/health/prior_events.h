@@ -1,0 +1,20 @@
+/*
+ * Reconstructs what happened before redoubt started from what the servers still report: since when
+ * the master has its role, and which server was started after the others.
+ */
+#ifndef HEALTH_PRIOR_EVENTS_H
+#define HEALTH_PRIOR_EVENTS_H
+
+#include "model/model.h"
+
+struct past {
+	bool was_replica;        /* the master was promoted since its start */
+	int64_t master_since_ms; /* 0: unknown, as after SENTINEL RESET */
+	/* The member that was restarted last while others kept running; 0: none. */
+	uint32_t restarted_id;
+	int64_t restarted_ms;
+};
+
+void past_of(const struct model *m, const struct group *g, struct past *out);
+
+#endif

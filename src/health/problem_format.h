@@ -1,0 +1,74 @@
+/* Formats the sentences about problems from the templates in problem_kinds.h. */
+#ifndef HEALTH_PROBLEM_FORMAT_H
+#define HEALTH_PROBLEM_FORMAT_H
+
+#include "health/problem.h"
+#include "model/short_names.h"
+
+#define PROBLEM_TEXT_BYTES SENTENCE_BYTES
+
+/*
+ * The context and options for formatting. With only m and now_ms set, the text is short and has
+ * full addresses.
+ */
+struct speech {
+	const struct model *m; /* NULL: only the problem itself is known */
+	int64_t now_ms;
+	const struct short_names *names; /* NULL: full addresses */
+	const char *said, *who;          /* the values of {said} and {who}; NULL: none */
+	bool with_means, with_todo;      /* expand {means} and {todo} where the template has them */
+	bool without_ages, briefly;
+};
+
+/*
+ * Expands a template, which may contain:
+ * - {word}: a placeholder for a value from the problem or the model. problem_format.c and
+ *   problem_details.c list them.
+ * - [a|b]: the first alternative whose placeholders all have values; else nothing.
+ * - {one|many}: the singular or the plural, by the problem's count.
+ *
+ * Returns false if a placeholder outside brackets has no value. A NULL template writes "".
+ */
+bool problem_write(const struct speech *s, const struct problem *p, const char *template, char *out,
+		   size_t size);
+
+/*
+ * How a sentence names its subject: not at all (on the server's own row), by name, by role and
+ * name, or by role, name and group.
+ */
+enum problem_scope { SCOPE_ROW, SCOPE_NAME, SCOPE_SET, SCOPE_ALL };
+/*
+ * Writes "replica 127.0.0.1:6381 down 8 s: Connection refused". A NULL template selects the kind's
+ * `words`.
+ */
+void problem_tell(const struct speech *s, const struct problem *p, enum problem_scope scope,
+		  const char *template, char *out, size_t size);
+
+/* Like problem_tell, with the kind's `brief` template. */
+void problem_tell_briefly(const struct speech *s, const struct problem *p, enum problem_scope scope,
+			  char *out, size_t size);
+
+/*
+ * problem_name_node writes a server's name as the status line shows it: "6380" if all servers share
+ * a host, "10.0.0.1" if they share a port.
+ */
+#define PROBLEM_NAME_BYTES NAME_BYTES
+char *problem_name_node(const struct speech *s, const struct node *n,
+			char out[static PROBLEM_NAME_BYTES]);
+
+/* Copies a text, and shortens its addresses as the status line does. Returns out. */
+char *problem_quote(const struct speech *s, const char *text, char *out, size_t size);
+
+/*
+ * The result of expanding a placeholder. problem_detail expands those that are read from the model,
+ * for problem_format.c; out is empty on entry, and has room for a sentence.
+ */
+enum word {
+	WORD_UNKNOWN, /* there is no such placeholder */
+	WORD_MISSING, /* the placeholder has no value now */
+	WORD_WRITTEN,
+};
+enum word problem_detail(const struct speech *s, const struct problem *p, const char *word,
+			 char *out, size_t size);
+
+#endif

@@ -1,0 +1,90 @@
+/* Counts what a server goes through again and again: restarts, lost replicas, failed saves. check_repeats.c judges it. */
+#include <string.h>
+
+#include "base/text.h"
+#include "base/units.h"
+#include "model/store.h"
+
+/* A role that was seen within this time of the first look is no promotion. */
+#define FIRST_LOOK_MS 3000
+
+static bool failed(const char *status)
+{
+	return strcmp(status, "err") == 0;
+}
+
+void repeats_note_restart(struct model *m, struct node *n)
+{
+	const struct info_facts *last = &n->info;
+
+	streak_note(&n->restarts, RESTARTS_GAP_MS, m->now_ms);
+	if (failed(last->aof_last_write_status) || failed(last->rdb_last_bgsave_status))
+		n->restart_cause = RESTART_DISK;
+	else if (last->loading == 1)
+		n->restart_cause = RESTART_LOADING;
+	/* A disk may have failed again after the last look. */
+	else if (n->restarts.count == 1 || n->restart_cause == RESTART_LOADING)
+		n->restart_cause = RESTART_UNKNOWN;
+}
+
+/* Each restart of a replica ends its link, too. */
+static bool has_restarted_member(const struct model *m, const struct node *master)
+{
+	const struct group *g = model_group(m, master->group_id);
+
+	for (size_t i = 0; g && i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+
+		if (n && streak_goes_on(&n->restarts, RELINKS_GAP_MS, m->now_ms))
+			return true;
+	}
+	return false;
+}
+
+/* Each replica asks a new master once, which is no lost link. */
+static void note_relinks(struct model *m, struct node *n, const struct info_facts *f)
+{
+	bool was_promoted = n->role_ms - n->joined_ms > FIRST_LOOK_MS;
+	bool flapped = relinks_flap(&n->relinks, m->now_ms);
+	char detail[80], took[UNITS_BYTES];
+
+	if (f->role != ROLE_MASTER || (was_promoted && m->now_ms - n->role_ms < RELINKS_GAP_MS) ||
+	    n->info.sync_partial_ok == FACT_UNKNOWN ||
+	    f->sync_partial_ok <= n->info.sync_partial_ok || has_restarted_member(m, n))
+		return;
+	streak_note(&n->relinks, RELINKS_GAP_MS, m->now_ms);
+	if (flapped || !relinks_flap(&n->relinks, m->now_ms))
+		return;
+	text_format(detail, sizeof(detail), "lost its replicas %lld times in %s",
+		    (long long)n->relinks.count, units_age(m->now_ms - n->relinks.first_ms, took));
+	model_node_event(m, EVENT_LINK_FLAPS, n, detail);
+}
+
+/* rdb_saves counts each try as it begins (rdb.c:rdbSaveBackground); before 7.0 only tries that INFO shows are counted. */
+static void note_saves(struct model *m, struct node *n, const struct info_facts *f)
+{
+	const struct info_facts *last = &n->info;
+	bool begins = !failed(last->rdb_last_bgsave_status);
+	bool tried = f->rdb_bgsave_in_progress != 1 &&
+		     (last->rdb_bgsave_in_progress == 1 || f->rdb_saves > last->rdb_saves);
+
+	if (!failed(f->rdb_last_bgsave_status) || !(begins || tried))
+		return;
+	if (!streak_goes_on(&n->failed_saves, SAVES_GAP_MS, m->now_ms))
+		n->save_relapses = 0;
+	streak_note(&n->failed_saves, SAVES_GAP_MS, m->now_ms);
+	n->save_relapses += begins;
+	if (n->restart_cause == RESTART_UNKNOWN)
+		n->restart_cause =
+		    RESTART_DISK; /* earlier runs may have ended before we saw this */
+	if (begins)
+		model_node_event(m, EVENT_SAVE_FAILED, n, "could not save to disk");
+}
+
+void repeats_note(struct model *m, struct node *n, const struct info_facts *f)
+{
+	if (n->is_sentinel || n->info_at_ms == 0 || strcmp(n->info.run_id, f->run_id) != 0)
+		return;
+	note_relinks(m, n, f);
+	note_saves(m, n, f);
+}

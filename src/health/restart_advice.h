@@ -1,0 +1,28 @@
+/*
+ * Decides how a server that is down must be restarted. With its old configuration file, a replaced
+ * master comes back as a master and accepts writes that will be lost: for about ten seconds under
+ * Sentinels, and until somebody notices in standalone replication. In a cluster it becomes a
+ * replica by itself.
+ */
+#ifndef HEALTH_RESTART_ADVICE_H
+#define HEALTH_RESTART_ADVICE_H
+
+#include "model/model.h"
+
+/*
+ * Returns the master that n must replicate from when it starts; NULL if n can be started unchanged.
+ */
+const struct node *restart_below(const struct model *m, const struct node *n);
+/*
+ * restart_way writes "replicaof 127.0.0.1 6380 in its configuration file, or --replicaof 127.0.0.1
+ * 6380 on its command line".
+ */
+#define RESTART_WAY_BYTES WITH_ADDRESSES(2, 200)
+char *restart_way(const struct node *below, char out[static RESTART_WAY_BYTES]);
+/*
+ * True for a lost master whose append-only file has writes that the new master lacks. Starting it
+ * as a replica would discard them.
+ */
+bool restart_drops_writes(const struct model *m, const struct node *n);
+
+#endif

@@ -1,0 +1,17 @@
+/* Finds the history that a `redoubt --serve` on this host shares with other users through file permissions.
+ *
+ * A directory or file is trusted only if nobody but root, this user and the directory's owner can write it. */
+#ifndef HISTORY_HISTORY_SHARED_H
+#define HISTORY_HISTORY_SHARED_H
+
+#include "base/buf.h"
+#include "history/history_files.h"
+
+#define ARCHIVE_SHARED_DEFAULT "/var/lib/redoubt" /* as in contrib/systemd/redoubt.service */
+
+/* Adds the trusted recordings in the directory. Blocks. `why` receives the first reason for skipping something. A missing or
+ * unreadable directory is reported only if the user configured it (is_named). */
+void archive_shared_add(struct archive_files *f, const char *folder, bool is_named,
+			struct buf *why);
+
+#endif

@@ -1,0 +1,71 @@
+/* The history: redoubt records every session into the state directory without being asked. The recording is rotated regularly,
+ * and old files are deleted to stay within the limits of the `history` setting.
+ *
+ * A file's name begins with a hash of the session's targets. Files of other targets are listed too, because they may show the
+ * same deployments through another server. */
+#ifndef HISTORY_HISTORY_STORE_H
+#define HISTORY_HISTORY_STORE_H
+
+#include "base/buf.h"
+#include "config/history_limits.h"
+#include "history/history_files.h"
+#include "model/model.h"
+#include "recording/recorder.h"
+
+struct archive;
+struct ev_loop;
+
+#define ARCHIVE_PATH_BYTES 4096
+#define ARCHIVE_KEY_BYTES  20
+
+struct archive_config {
+	struct ev_loop *loop;
+	const char *targets; /* the session's targets, as text */
+	bool is_service; /* --serve has its own files, because it keeps them longer than a screen */
+	bool keeps;      /* record this session; if false, only a shared history is read */
+	struct history_limits limits;
+	const char *group;    /* name or id of a group that may read the files; NULL: none */
+	const char *shared;   /* directory of a shared history (history_shared.h); NULL: none */
+	bool shared_is_named; /* the user configured it, so it is an error if it is missing */
+	struct recorder_config recorder; /* path and max_bytes are ignored */
+};
+
+/* Where the files of a history are. It has no pointers, so a background job can work on a copy. */
+struct archive_location {
+	char folder[ARCHIVE_PATH_BYTES / 2]; /* "": this session keeps no history */
+	char key[ARCHIVE_KEY_BYTES];
+	char shared[ARCHIVE_PATH_BYTES]; /* "": none */
+	bool shared_is_named;
+};
+
+/* Writes the prefix of the file names for these targets, and returns `out`. */
+char *archive_key(const char *targets, char out[static ARCHIVE_KEY_BYTES]);
+
+/* Creates the first file. Blocks, so call it before the loop starts. Never returns NULL: `err` explains why the session cannot
+ * be recorded, or why the group cannot read it. */
+struct archive *archive_open(const struct archive_config *c, struct buf *err);
+/* True if this session is recorded. */
+bool archive_keeps(const struct archive *h);
+/* Returns the path of the current file, or "". */
+const char *archive_path(const struct archive *h);
+const struct archive_location *archive_location(const struct archive *h);
+
+/* These three work like the recorder's functions of the same names, and accept a NULL archive. archive_tick also rotates the
+ * file: a background job creates the next one, and recording continues in the current one until that job has ended. */
+void archive_add(struct archive *h, const struct model *m, const struct observation *obs);
+void archive_tick(struct archive *h, const struct model *m, int64_t now_ms, int64_t wall_ms);
+void archive_interval(struct archive *h, int64_t interval_ms, int64_t now_ms);
+
+/* Returns why recording has stopped, or "". Recording is retried every five minutes. */
+const char *archive_trouble(const struct archive *h);
+/* Queues all buffered observations for writing. Does not wait for the disk. */
+void archive_flush(struct archive *h, const struct model *m);
+/* Writes a last key frame, and waits up to timeout_ms for each file that is still being written. */
+void archive_close(struct archive *h, const struct model *m, int timeout_ms);
+
+/* Lists all files, including shared ones, newest first. Blocks. Free the list with archive_files_free. Unless it is NULL, `why`
+ * receives the reason if a shared file is not trusted. */
+void archive_files(const struct archive_location *where, struct archive_files *out,
+		   struct buf *why);
+
+#endif

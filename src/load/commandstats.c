@@ -1,0 +1,276 @@
+#include "load/commandstats.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+
+#define LONG_CALL_US   10000
+#define LONG_CALLS_US  100000 /* in all */
+#define STOP_PERCENT   70     /* a command that ran for so much of a stop was its cause */
+#define FELT_MS        250    /* a question that comes during a stop waits for a part of it only */
+#define SPAN_SLACK_MS  1750
+#define DETAIL_PERCENT 5
+#define SURE_US        (INT64_C(5) * LOAD_COMMAND_LEAST_US)
+
+/* What the commands grew by since the last commandstats. */
+struct growth {
+	struct command_stat
+	    items[COMMAND_STATS_MAX]; /* the largest first; `share` is the one before */
+	size_t count;
+	struct command_stat transactions; /* EXEC repeats the time of its commands */
+	int64_t ms;
+};
+
+static bool is_one_of(const char *name, const char *const *list)
+{
+	while (*list && strcmp(*list, name) != 0)
+		list++;
+	return *list != NULL;
+}
+
+bool command_is_script(const char *name)
+{
+	static const char *const scripts[] = {"EVAL",  "EVAL_RO",  "EVALSHA", "EVALSHA_RO",
+					      "FCALL", "FCALL_RO", NULL};
+
+	return is_one_of(name, scripts);
+}
+
+bool command_takes_keys(const char *name)
+{
+	static const char *const many[] = {
+	    "BITOP",      "DEL",         "EXISTS",     "JSON.MGET",   "JSON.MSET",  "MGET",
+	    "MSET",       "MSETEX",      "MSETNX",     "PFCOUNT",     "PFMERGE",    "SDIFF",
+	    "SDIFFSTORE", "SINTER",      "SINTERCARD", "SINTERSTORE", "SUNION",     "SUNIONSTORE",
+	    "TOUCH",      "UNLINK",      "WATCH",      "ZDIFF",       "ZDIFFSTORE", "ZINTER",
+	    "ZINTERCARD", "ZINTERSTORE", "ZUNION",     "ZUNIONSTORE", NULL};
+
+	return is_one_of(name, many);
+}
+
+bool command_forks(const char *name)
+{
+	static const char *const forks[] = {"BGSAVE", "BGREWRITEAOF", "PSYNC", "SYNC", NULL};
+
+	return is_one_of(name, forks);
+}
+
+static struct command_stat growth_of(const struct load *l, const struct command_stat *now)
+{
+	struct command_stat grown = *now;
+	size_t i = 0;
+
+	while (i < l->command_count && strcmp(l->commands[i].name, now->name) != 0)
+		i++;
+	if (i < l->command_count) {
+		grown.calls -= l->commands[i].calls;
+		grown.us -= l->commands[i].us;
+		grown.share = l->commands[i].share;
+	} else if (!l->commands_whole && now->us < LOAD_COMMAND_LEAST_US) {
+		grown.calls = 0;
+	}
+	grown.calls = load_bounded(grown.calls);
+	grown.us = grown.calls > 0 ? load_bounded(grown.us) : 0;
+	return grown;
+}
+
+static int by_time(const void *a, const void *b)
+{
+	const struct command_stat *x = a, *y = b;
+
+	return x->us != y->us ? (x->us < y->us ? 1 : -1) : strcmp(x->name, y->name);
+}
+
+static void measure(const struct load *l, const struct commands_facts *f, struct growth *out)
+{
+	for (size_t i = 0; i < f->count; i++) {
+		struct command_stat c = growth_of(l, &f->items[i]);
+
+		if (strcmp(c.name, "EXEC") == 0)
+			out->transactions = c;
+		else if (c.calls > 0)
+			out->items[out->count++] = c;
+	}
+	qsort(out->items, out->count, sizeof(*out->items), by_time);
+}
+
+static bool has_long_calls(const struct command_stat *c)
+{
+	return c->us >= LONG_CALLS_US && c->us >= c->calls * LONG_CALL_US;
+}
+
+/* Long calls let clients wait, many short ones do not. A script's time includes that of its commands. */
+static struct command_stat heaviest(const struct growth *g)
+{
+	for (size_t i = 0; i < g->count; i++)
+		if (has_long_calls(&g->items[i]) && g->items[i].us * 3 > g->items[0].us)
+			return g->items[i];
+	return g->items[0];
+}
+
+/* Scripts count twice, and a module's command (FT.SEARCH) counts what its own threads did: this is the least it can be. */
+static int64_t in_commands_ms(const struct growth *g)
+{
+	int64_t scripts = 0, others = 0;
+
+	for (size_t i = 0; i < g->count; i++)
+		if (!strchr(g->items[i].name, '.'))
+			*(command_is_script(g->items[i].name) ? &scripts : &others) +=
+			    g->items[i].us;
+	return (scripts > others ? scripts : others) / 1000;
+}
+
+static void name_command(struct load_span *s, const struct command_stat *c, int64_t measured_ms)
+{
+	s->measured_ms = measured_ms;
+	s->command_ms = c->us / 1000 < measured_ms ? c->us / 1000 : measured_ms;
+	s->calls = c->calls;
+	memcpy(s->command, c->name, sizeof(s->command));
+}
+
+static void explain_span(struct load_span *s, const struct growth *g, const struct command_stat *c)
+{
+	int64_t ms = in_commands_ms(g);
+
+	if (g->ms <= 0 || g->ms > 2 * s->ms + SPAN_SLACK_MS)
+		return;
+	name_command(s, c, g->ms);
+	if (s->grown[LOAD_BUSY_MS] == 0)
+		s->grown[LOAD_COMMANDS_MS] = ms >= g->ms ? s->ms : ms * 1000 / g->ms * s->ms / 1000;
+}
+
+/* --- stops --------------------------------------------------------------------------------------- */
+
+void load_blame_stop(const struct model *m, struct load *l, const struct command_stat *calls)
+{
+	struct load_span *s = load_open_span(l);
+	int64_t ms = calls->us / 1000;
+
+	if (s) {
+		if (s->measured_ms == 0 || strcmp(s->command, calls->name) != 0)
+			name_command(s, calls, s->ms);
+		s->command_stopped = true;
+	}
+	if (l->stop.is_told || l->stop.ms == 0 || ms * 100 < l->stop.ms * STOP_PERCENT)
+		return;
+	memcpy(l->stop.command, calls->name, sizeof(l->stop.command));
+	/* It began before our question was sent. */
+	if (calls->calls == 1 && ms <= l->stop.ms + model_late_after(m))
+		l->stop.ms = ms;
+}
+
+/* Leaves out what the command took before the last `ms`, at the rate that it had: a calm master's commandstats are up to a
+ * minute apart. */
+static struct command_stat within(const struct growth *g, struct command_stat c, int64_t ms)
+{
+	int64_t before_us = g->ms > ms ? c.share * (g->ms - ms) : 0;
+
+	c.us = load_bounded(c.us - before_us);
+	return c;
+}
+
+/* Short calls hold clients up only together, in a transaction. */
+static void look_for_stop(const struct model *m, struct load *l, const struct growth *g,
+			  const struct command_stat *most)
+{
+	const struct load_span *s = load_open_span(l);
+	int64_t late_ms = l->stop.is_open ? l->stop.ms : s ? s->late_ms : 0;
+	int64_t least_us = 1000 * (l->stop.is_open ? late_ms * STOP_PERCENT / 100 : LOAD_STOP_MS);
+	int64_t ms = s ? s->ms : late_ms;
+	struct command_stat c = within(g, *most, ms);
+	int64_t together_us = within(g, g->transactions, ms).us;
+
+	if (late_ms < FELT_MS)
+		return;
+	if (has_long_calls(most) ? c.us >= least_us
+				 : together_us >= least_us && c.us * 2 >= together_us)
+		load_blame_stop(m, l, &c);
+}
+
+/* --- the reply ----------------------------------------------------------------------------------- */
+
+static int64_t thousandths(int64_t us, int64_t ms)
+{
+	return ms <= 0 ? 0 : us / ms < 1000 ? us / ms : 1000;
+}
+
+static void keep_commands(struct load *l, const struct commands_facts *f, int64_t ms, bool whole)
+{
+	struct command_stat kept[COMMAND_STATS_MAX];
+	size_t count = 0;
+
+	for (size_t i = 0; i < f->count; i++)
+		if (whole || f->items[i].us >= LOAD_COMMAND_LEAST_US) {
+			kept[count] = f->items[i];
+			kept[count++].share = thousandths(growth_of(l, &f->items[i]).us, ms);
+		}
+	free(l->commands);
+	l->commands = count > 0
+			  ? memcpy(mem_alloc(count * sizeof(*kept)), kept, count * sizeof(*kept))
+			  : NULL;
+	l->command_count = count;
+	l->commands_whole = whole;
+}
+
+static bool was_kept(const struct load *l, const char *name)
+{
+	for (size_t i = 0; i < l->command_count; i++)
+		if (strcmp(l->commands[i].name, name) == 0)
+			return true;
+	return l->commands_whole;
+}
+
+/* The growth of a command that was too small to be kept includes calls from before, which only a large one can hide. */
+static void note_uses(const struct model *m, struct load *l, const struct growth *g)
+{
+	struct command_stat sure[COMMAND_STATS_MAX];
+	size_t count = 0;
+
+	for (size_t i = 0; i < g->count; i++)
+		if (g->items[i].us >= SURE_US || was_kept(l, g->items[i].name))
+			sure[count++] = g->items[i];
+	if (count > 0 || l->commands_whole)
+		load_note_uses(l->detail, sure, count, model_now_ms(m), g->ms);
+}
+
+static void compare(const struct model *m, struct load *l, const struct growth *g,
+		    const struct command_stat *most)
+{
+	struct load_span *s = load_open_span(l);
+
+	if (s)
+		explain_span(s, g, most);
+	look_for_stop(m, l, g, most);
+	if (model_node_count(m) <= LOAD_MANY_NODES &&
+	    thousandths(most->us, g->ms) >= DETAIL_PERCENT * 10)
+		load_need_detail(l, model_now_ms(m));
+	if (l->detail && g->ms > 0)
+		note_uses(m, l, g);
+}
+
+void load_commands(const struct model *m, const struct observation *obs, struct node *n)
+{
+	struct load *l = n->load;
+	int64_t now_ms = model_now_ms(m);
+	struct growth g = {0};
+	struct command_stat most;
+
+	if (!l)
+		return;
+	g.ms = l->commands_ms != 0 ? load_bounded(now_ms - l->commands_ms)
+				   : load_bounded(load_bounded(n->info.uptime_s) * 1000);
+	measure(l, obs->u.commands, &g);
+	most = heaviest(&g);
+	/* The first ones count from the server's start: a reason to look again, and no more. */
+	l->had_long_calls =
+	    has_long_calls(&most) && (l->commands_ms != 0 || most.us >= LOAD_STOP_MS * 1000);
+	l->had_scripts = command_is_script(most.name);
+	if (l->had_long_calls || (obs->arg && strcmp(obs->arg, LOAD_LOOKED_AT) == 0))
+		load_need_detail(l, now_ms);
+	if (l->commands_ms != 0)
+		compare(m, l, &g, &most);
+	l->stop.is_open = false;
+	l->commands_ms = now_ms;
+	keep_commands(l, obs->u.commands, g.ms, l->detail != NULL);
+}

@@ -1,0 +1,16 @@
+/*
+ * Detects waits for the disk under appendfsync always, which no counter shows before Redis 7.2. A
+ * request waits for the rest of the running fsync, so the delays are uneven and some replies are
+ * prompt.
+ */
+#ifndef LOAD_FSYNC_WAITS_H
+#define LOAD_FSYNC_WAITS_H
+
+#include "load/load.h"
+
+/* Records the round-trip time of one INFO request to the master. */
+void load_note_fsync_wait(const struct model *m, struct node *n, int64_t ms);
+/* True if no counter of this master would show that it waits for its disk. */
+bool load_hides_fsyncs(const struct node *n);
+
+#endif

@@ -1,0 +1,13 @@
+/* Gives advice on the writes that an old master accepted after it was replaced. */
+#ifndef LOST_WRITES_ADVICE_H
+#define LOST_WRITES_ADVICE_H
+
+#include "health/problem_format.h"
+
+/* The command with which an operator decides about these writes. */
+#define KEPT_HOW ":give-back"
+
+/* Writes "give them back (:give-back)". Returns false if there is nothing to do yet. */
+bool kept_advice(const struct speech *s, const struct group *g, char *out, size_t size);
+
+#endif

@@ -1,0 +1,54 @@
+/* Tracks the replication offsets of one master's replicas, and detects stalled replicas.
+ *
+ * A replica acknowledges only once per second, which can be longer than the backlog lasts. So the
+ * offsets that the replica reports itself count as well. A lag below 1/16 of the backlog is
+ * harmless, and does not count as a stall. */
+#ifndef LOST_WRITES_REPLICA_PROGRESS_H
+#define LOST_WRITES_REPLICA_PROGRESS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#define PROGRESS_REPLICAS_MAX 8
+
+struct replica_progress {
+	uint32_t node_id;
+	int64_t offset;      /* 0: not known */
+	int64_t behind_ms;   /* since when it has lagged at this offset; 0: no lag */
+	int64_t stalled_ms;  /* since when it has been stalled; 0: it is not */
+	int64_t promoted_at; /* its offset when it was promoted; 0: not known */
+	bool reports;        /* it reported this offset itself */
+	bool is_promoted, is_down;
+	int64_t info_at_ms; /* time of the last INFO that was processed */
+	int pending;        /* ROLE commands without a reply */
+};
+
+struct progress {
+	int64_t master_offset, backlog_bytes;
+	/* How long a lagging replica may make no progress: if it reports its offset itself, and if
+	 * it only acknowledges. */
+	int64_t report_ms, ack_ms;
+	struct replica_progress replicas[PROGRESS_REPLICAS_MAX];
+	size_t count;
+};
+
+/* Finds or adds a replica. Returns NULL if there are too many. */
+struct replica_progress *progress_of(struct progress *p, uint32_t node_id);
+void progress_master_at(struct progress *p, int64_t offset, int64_t now_ms);
+/* Records an offset that the replica reported after the master's latest offset was measured. */
+void progress_reported(const struct progress *p, struct replica_progress *r, int64_t offset,
+		       int64_t now_ms);
+void progress_acknowledged(struct replica_progress *r, int64_t offset);
+void progress_promoted(struct replica_progress *r, int64_t now_ms);
+
+/* The replicas' signs of a coming failover. Replicas that are down, or that stalled before
+ * `since_ms`, are ignored. */
+struct progress_summary {
+	int64_t least_offset; /* 0: none is known */
+	int64_t promoted_at;  /* offset of a promoted replica; 0: none is known */
+	bool has_stalled, has_promoted, has_current;
+};
+struct progress_summary progress_sum_up(const struct progress *p, int64_t since_ms);
+
+#endif

@@ -1,0 +1,194 @@
+#include "maintenance/fault_domains.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/address_pattern.h"
+#include "base/mem.h"
+#include "base/text.h"
+#include "maintenance/host_private.h"
+
+/* --- zones ------------------------------------------------------------------------------------- */
+
+static bool is_in(const struct zone *z, const struct host *named)
+{
+	for (size_t i = 0; i < named->name_count; i++)
+		if (address_pattern_matches(z->pattern, named->names[i]))
+			return true;
+	return false;
+}
+
+const struct zone *zone_of(const struct model *m, const struct node *n)
+{
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+	size_t count;
+	const struct zone *zones = model_zones(m, &count);
+	struct host named = {.count = 0};
+
+	if (!d || count == 0)
+		return NULL;
+	host_names_of(n, &named);
+	for (size_t i = 0; i < count; i++)
+		if (zones[i].profile == d->profile && is_in(&zones[i], &named))
+			return &zones[i];
+	return NULL;
+}
+
+/* --- what is lost ------------------------------------------------------------------------------ */
+
+const char *domain_loss_at(const struct domain *d, size_t i)
+{
+	return i < STOP_REASONS_MAX ? d->effects[i] : NULL;
+}
+
+const char *domain_loss(const struct domain *d)
+{
+	const char *first = domain_loss_at(d, 0);
+
+	if (first)
+		return first;
+	return d->here.masters > 0 ? "its masters fail over" : "all goes on without it";
+}
+
+struct domains {
+	const struct model *m;
+	const struct deployment *d;
+	int64_t now_ms;
+	struct domain *items;
+	size_t count, cap;
+};
+
+static void add_domain(struct domains *all, const char *name, bool is_zone, const struct host *h)
+{
+	struct stop_verdict crash;
+	struct domain *one;
+
+	if (h->count == 0)
+		return;
+	all->items = mem_grow(all->items, &all->cap, all->count + 1, sizeof(*all->items));
+	one = &all->items[all->count++];
+	*one = (struct domain){.is_zone = is_zone, .node_id = h->ids[0]};
+	text_format(one->name, sizeof(one->name), "%s", name);
+	host_count(all->m, h, all->now_ms, &one->here);
+	stop_judge_crash(all->m, h->ids, h->count, all->now_ms, &crash);
+	for (size_t i = 0; i < crash.count; i++)
+		one->effects[i] = mem_strdup(crash.reasons[i].text);
+	one->loss = stop_answer_health(crash.answer);
+}
+
+static void add_node(struct host *h, uint32_t id)
+{
+	h->ids = mem_grow(h->ids, &h->cap, h->count + 1, sizeof(*h->ids));
+	h->ids[h->count++] = id;
+}
+
+/* --- each zone, each host ---------------------------------------------------------------------- */
+
+static bool came_before(const struct zone *zones, size_t at)
+{
+	for (size_t i = 0; i < at; i++)
+		if (zones[i].profile == zones[at].profile &&
+		    strcmp(zones[i].name, zones[at].name) == 0)
+			return true;
+	return false;
+}
+
+/* It may have several patterns. */
+static void add_zone(struct domains *all, const char *name)
+{
+	struct host h = {.count = 0};
+	const struct node *n;
+	size_t cursor = 0;
+
+	while ((n = model_next_member(all->m, all->d->id, &cursor))) {
+		const struct zone *z = zone_of(all->m, n);
+
+		if (z && strcmp(z->name, name) == 0)
+			add_node(&h, n->id);
+	}
+	add_domain(all, name, true, &h);
+	host_free(&h);
+}
+
+static void add_zones(struct domains *all)
+{
+	size_t count;
+	const struct zone *zones = model_zones(all->m, &count);
+
+	for (size_t i = 0; i < count; i++)
+		if (zones[i].profile == all->d->profile && !came_before(zones, i))
+			add_zone(all, zones[i].name);
+}
+
+/* Of a machine's nodes those of this deployment; each is marked in seen. */
+static void keep_members(const struct domains *all, struct host *h, struct host *seen)
+{
+	size_t kept = 0;
+
+	for (size_t i = 0; i < h->count; i++) {
+		const struct node *n = model_node(all->m, h->ids[i]);
+
+		if (!n || n->deployment_id != all->d->id)
+			continue;
+		h->ids[kept++] = n->id;
+		add_node(seen, n->id);
+	}
+	h->count = kept;
+}
+
+static bool was_seen(const struct host *seen, uint32_t id)
+{
+	for (size_t i = 0; i < seen->count; i++)
+		if (seen->ids[i] == id)
+			return true;
+	return false;
+}
+
+static int by_loss(const void *a, const void *b)
+{
+	const struct domain *x = a, *y = b;
+
+	if (x->loss != y->loss)
+		return (int)y->loss - (int)x->loss;
+	return strcmp(x->name, y->name);
+}
+
+static void add_hosts(struct domains *all)
+{
+	struct host seen = {.count = 0};
+	const struct node *n;
+	size_t cursor = 0, first = all->count;
+
+	while ((n = model_next_member(all->m, all->d->id, &cursor))) {
+		struct host h;
+
+		if (was_seen(&seen, n->id))
+			continue;
+		host_of(all->m, n, &h);
+		keep_members(all, &h, &seen);
+		add_domain(all, h.name, false, &h);
+		host_free(&h);
+	}
+	host_free(&seen);
+	if (all->count > first)
+		qsort(all->items + first, all->count - first, sizeof(*all->items), by_loss);
+}
+
+size_t domains_of(const struct model *m, const struct deployment *d, int64_t now_ms,
+		  struct domain **out)
+{
+	struct domains all = {.m = m, .d = d, .now_ms = now_ms};
+
+	add_zones(&all);
+	add_hosts(&all);
+	*out = all.items;
+	return all.count;
+}
+
+void domains_free(struct domain *domains, size_t count)
+{
+	for (size_t i = 0; i < count; i++)
+		for (size_t k = 0; k < STOP_REASONS_MAX; k++)
+			free(domains[i].effects[k]);
+	free(domains);
+}

@@ -1,0 +1,234 @@
+#include "maintenance/upgrade_path.h"
+
+#include "replication/rdb_version.h"
+
+/* Findings by kind while they are collected. */
+struct found {
+	struct path_finding of[PATH_KINDS];
+	struct version to;
+};
+
+static void note(struct found *f, enum path_kind kind, const struct node *other)
+{
+	if (f->of[kind].other_id == 0)
+		f->of[kind] = (struct path_finding){kind, other->id, f->to, version_of(other)};
+}
+
+static void hand_over(const struct found *f, struct version_path *out)
+{
+	out->count = 0;
+	for (size_t i = 0; i < PATH_KINDS; i++)
+		if (f->of[i].other_id != 0)
+			out->items[out->count++] = f->of[i];
+}
+
+static bool is_wanted(const struct version *v)
+{
+	return v && v->major != 0;
+}
+
+/* True for a data node whose version is known, and is not that one. */
+static bool runs_other(const struct node *n, const struct version *v)
+{
+	return n && !n->is_sentinel && version_of(n).major != 0 && !version_is_run_by(v, n);
+}
+
+/* Bus extension 4 is the internal secret in Redis (cluster_legacy.h:CLUSTERMSG_EXT_TYPE_INTERNALSECRET) and the IPv4
+ * address for clients in Valkey (CLUSTERMSG_EXT_TYPE_CLIENT_IPV4). */
+bool versions_clash(const struct version *a, const struct version *b)
+{
+	return a->major >= 8 && b->major >= 8 && a->product != b->product;
+}
+
+static void judge_bus(struct found *f, const struct node *other)
+{
+	const struct version v = version_of(other);
+
+	if (other->info.mode != MODE_CLUSTER)
+		return;
+	if (versions_clash(&f->to, &v))
+		note(f, PATH_CLASH, other);
+	if (!version_from(&v, 7, 0) && version_from(&f->to, 7, 2))
+		note(f, PATH_SKIPS_7_0, other);
+}
+
+/* --- the way back --------------------------------------------------------------------------------- */
+
+static bool has_all_data(const struct node *n)
+{
+	return node_answers(n) && (n->info.role == ROLE_MASTER || n->info.master_link_up == 1);
+}
+
+/* Counts the members of another version that have the data of their set. *last is one of them. */
+static size_t old_copies(const struct model *m, const struct group *g, const struct version *to,
+			 const struct node **last)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; g && i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+
+		if (runs_other(n, to) && has_all_data(n)) {
+			*last = n;
+			count++;
+		}
+	}
+	return count;
+}
+
+static struct version oldest_other(const struct model *m, uint32_t deployment_id,
+				   const struct version *to)
+{
+	struct version oldest = {0};
+	const struct node *n;
+
+	for (size_t at = 0; (n = model_next_member(m, deployment_id, &at));) {
+		const struct version v = version_of(n);
+
+		if (runs_other(n, to) &&
+		    (oldest.major == 0 || !version_from(&v, oldest.major, oldest.minor)))
+			oldest = v;
+	}
+	return oldest;
+}
+
+/* A cluster's master without slots has no data to go back with. */
+static bool holds_data(const struct deployment *d, const struct group *g)
+{
+	return d->kind != KIND_CLUSTER || g->first_slot != SLOT_COUNT;
+}
+
+void way_back_of(const struct model *m, uint32_t deployment_id, const struct version *wanted,
+		 const struct version *from, struct way_back *out)
+{
+	const struct deployment *d = model_deployment(m, deployment_id);
+	struct version to;
+
+	*out = (struct way_back){0};
+	if (!d || !is_wanted(wanted))
+		return;
+	to = version_settle(m, deployment_id, wanted);
+	out->to = oldest_other(m, deployment_id, &to);
+	if (out->to.major == 0 && is_wanted(from) && !version_meets(from, &to))
+		out->to = *from;
+	if (out->to.major == 0)
+		return;
+	out->state = rdb_can_copy(&out->to, &to) ? WAY_BACK_STAYS : WAY_BACK_OPEN;
+	for (size_t i = 0; out->state == WAY_BACK_OPEN && i < d->group_count; i++) {
+		const struct node *last = NULL;
+		size_t count = old_copies(m, d->groups[i], &to, &last);
+
+		if (count == 0 && holds_data(d, d->groups[i]))
+			*out = (struct way_back){.state = WAY_BACK_CLOSED, .to = out->to};
+		else if (count == 1 && out->last_id == 0)
+			out->last_id = last->id;
+	}
+}
+
+static bool ends_way_back(const struct model *m, const struct node *n, const struct version *to)
+{
+	const struct node *last = NULL;
+	struct way_back way;
+
+	if (old_copies(m, model_group(m, n->group_id), to, &last) != 1 || last != n)
+		return false;
+	way_back_of(m, n->deployment_id, to, NULL, &way);
+	return way.state == WAY_BACK_OPEN;
+}
+
+/* --- the whole way, and one step ------------------------------------------------------------------ */
+
+static void judge_copies(struct found *f, const struct node *n)
+{
+	const struct version own = version_of(n);
+
+	if (!rdb_can_copy(&f->to, &own)) {
+		note(f, PATH_CANNOT_COPY, n);
+		return;
+	}
+	note(f, rdb_can_copy(&own, &f->to) ? PATH_BOTH_WAYS : PATH_ONE_WAY, n);
+	if (!rdb_can_read_files(&f->to, &own))
+		note(f, PATH_OWN_FILES, n);
+	if (n->info.mode == MODE_CLUSTER &&
+	    !(rdb_can_read_files(&f->to, &own) && rdb_can_read_files(&own, &f->to)))
+		note(f, PATH_NO_RESHARDING, n);
+}
+
+/* A newer replica under a master of the wanted version gets its data from that master: this is the way back. */
+static bool copies_wanted(const struct model *m, const struct node *n, const struct version *to)
+{
+	const struct group *g = model_group(m, n->group_id);
+	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+
+	return master && version_is_run_by(to, master);
+}
+
+void version_path_of(const struct model *m, uint32_t deployment_id, const struct version *wanted,
+		     struct version_path *out)
+{
+	struct found f = {0};
+	const struct node *n;
+
+	out->count = 0;
+	if (!is_wanted(wanted))
+		return;
+	f.to = version_settle(m, deployment_id, wanted);
+	for (size_t at = 0; (n = model_next_member(m, deployment_id, &at));) {
+		const struct version own = version_of(n);
+
+		if (!runs_other(n, &f.to))
+			continue;
+		judge_bus(&f, n);
+		if (!rdb_can_copy(&f.to, &own) && copies_wanted(m, n, &f.to))
+			note(&f, PATH_OWN_FILES, n);
+		else
+			judge_copies(&f, n);
+	}
+	if (f.of[PATH_ONE_WAY].other_id != 0 || f.of[PATH_CANNOT_COPY].other_id != 0 ||
+	    f.of[PATH_CLASH].other_id != 0)
+		f.of[PATH_BOTH_WAYS].other_id = 0;
+	hand_over(&f, out);
+}
+
+static void judge_set(struct found *f, const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+
+	for (size_t i = 0; master && i < g->member_count; i++) {
+		const struct node *other = model_node(m, g->member_ids[i]);
+		struct version v;
+
+		if (!other || other == n)
+			continue;
+		v = version_of(other);
+		if (other == master && !rdb_can_copy(&f->to, &v))
+			note(f, PATH_CANNOT_COPY, other);
+		if (n == master && !rdb_can_copy(&v, &f->to))
+			note(f, PATH_STRANDS, other);
+	}
+}
+
+void version_step_of(const struct model *m, const struct node *n, const struct version *wanted,
+		     struct version_path *out)
+{
+	const struct version own = version_of(n);
+	struct found f = {.to = own};
+	const struct node *other;
+
+	out->count = 0;
+	if (is_wanted(wanted) && !version_meets(&own, wanted))
+		f.to = version_settle(m, n->deployment_id, wanted);
+	if (n->is_sentinel || f.to.major == 0)
+		return;
+	judge_set(&f, m, n);
+	for (size_t at = 0;
+	     runs_other(n, &f.to) && (other = model_next_member(m, n->deployment_id, &at));)
+		if (other != n && runs_other(other, &f.to))
+			judge_bus(&f, other);
+	if (!rdb_can_read_files(&f.to, &own))
+		note(&f, PATH_OWN_FILES, n);
+	if (ends_way_back(m, n, &f.to))
+		note(&f, PATH_ENDS_WAY_BACK, n);
+	hand_over(&f, out);
+}

@@ -1,0 +1,91 @@
+#include "model/acl_users.h"
+
+#include <string.h>
+
+#include "base/text.h"
+#include "load/load.h"
+
+bool users_next(const char **list, char out[static SETTING_VALUE_BYTES])
+{
+	size_t len;
+
+	*list += strspn(*list, " ");
+	len = strcspn(*list, " ");
+	text_format(out, SETTING_VALUE_BYTES, "%.*s", (int)len, *list);
+	*list += len;
+	return len > 0;
+}
+
+bool users_have(const char *list, const char *user)
+{
+	size_t len = strlen(user);
+
+	for (size_t own; *list; list += own + (list[own] == ' '))
+		if ((own = strcspn(list, " ")) == len && memcmp(list, user, len) == 0)
+			return true;
+	return false;
+}
+
+/* Returns "" while its present process has not told them. */
+static const char *users_of(const struct node *n)
+{
+	return n && n->settings && strcmp(n->settings->run_id, n->info.run_id) == 0
+		   ? n->settings->users
+		   : "";
+}
+
+bool users_matter(const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+
+	if (!master || g->member_count < 2 || !node_answers(n) || !node_version_from(n, 6, 0) ||
+	    model_node_count(m) > LOAD_MANY_NODES)
+		return false;
+	if (n == master)
+		return g->comeback.last_count > 0 || users_of(n)[0];
+	return users_of(master)[0] && strcmp(users_of(master), "default") != 0;
+}
+
+/* Sentinels, replicas and redoubt have their own ways to tell of a refused login. */
+static const struct application *client_of(const struct node *master, const char *user)
+{
+	const struct clients *c = node_clients(master);
+
+	for (size_t i = 0; c && i < c->application_count; i++)
+		if (c->applications[i].kind == CLIENT_APPLICATION &&
+		    strcmp(c->applications[i].user, user) == 0)
+			return &c->applications[i];
+	return NULL;
+}
+
+bool users_find_missing(const struct node *master, const struct node *replica,
+			struct missing_user *out)
+{
+	const char *list = users_of(master), *own = users_of(replica);
+	struct missing_user user;
+
+	*out = (struct missing_user){0};
+	if (!own[0] || strcmp(list, own) == 0)
+		return false;
+	while (!out->client && users_next(&list, user.name)) {
+		if (users_have(own, user.name))
+			continue;
+		user.client = client_of(master, user.name);
+		if (user.client || !out->name[0])
+			*out = user;
+	}
+	return out->name[0] != '\0';
+}
+
+bool users_differ(const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+	struct missing_user user;
+
+	for (size_t i = 0; users_of(master)[0] && i < g->member_count; i++)
+		if (users_find_missing(master, model_node(m, g->member_ids[i]), &user))
+			return true;
+	return false;
+}

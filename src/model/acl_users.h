@@ -1,0 +1,36 @@
+/*
+ * Compares the ACL users of a master and its replicas. Users are not replicated, so a replica that
+ * lacks one rejects that user's clients once it is promoted. maintenance/node_settings.h stores the
+ * names.
+ */
+#ifndef MODEL_ACL_USERS_H
+#define MODEL_ACL_USERS_H
+
+#include "clients/clients.h"
+#include "maintenance/node_settings.h"
+
+/* Copies the next name of a space-separated list and advances *list. Returns false at the end. */
+bool users_next(const char **list, char out[static SETTING_VALUE_BYTES]);
+bool users_have(const char *list, const char *user);
+
+/*
+ * True if n should be asked for its users: n is a master with clients and a replica, or a replica
+ * whose master has users other than "default".
+ */
+bool users_matter(const struct model *m, const struct node *n);
+
+struct missing_user {
+	char name[SETTING_VALUE_BYTES];
+	const struct application
+	    *client; /* a client of the master with that user; NULL: none was listed */
+};
+/*
+ * Finds a user of the master that the replica lacks, preferably one with a connected client.
+ * Returns false if none is known to be missing.
+ */
+bool users_find_missing(const struct node *master, const struct node *replica,
+			struct missing_user *out);
+/* True if some member of n's group lacks a user of its master. */
+bool users_differ(const struct model *m, const struct node *n);
+
+#endif

@@ -1,0 +1,51 @@
+#include "model/connect_probe.h"
+
+#include "clients/client_errors.h"
+#include "model/store.h"
+
+#define QUIET_MS 4000
+/* A short stall of the server or the network can make a single knock fail. */
+#define FAILED_LEAST 2
+
+/* A full server would count the knock as a client that it turned away. */
+bool knock_is_due(const struct model *m, const struct node *n, int64_t now_ms)
+{
+	return node_answers(n) && node_is_master_of(m, n, model_group(m, n->group_id)) &&
+	       n->info.connections_received != FACT_UNKNOWN && !clients_nearly_fill(&n->info) &&
+	       (n->knocks.failed > 0 || now_ms - n->knocks.connected_ms >= QUIET_MS);
+}
+
+bool node_takes_no_connections(const struct node *n)
+{
+	return n->knocks.is_shut && node_answers(n);
+}
+
+static void note_connection(struct model *m, struct node *n)
+{
+	if (n->knocks.is_shut)
+		m->changed |= TOPIC_HEALTH;
+	n->knocks = (struct knocks){.connected_ms = m->now_ms};
+}
+
+void knocks_note_info(struct model *m, struct node *n, const struct info_facts *f)
+{
+	if (n->info_at_ms == 0 || f->role != ROLE_MASTER || clients_nearly_fill(f) ||
+	    f->connections_received != n->info.connections_received ||
+	    f->rejected_connections != n->info.rejected_connections) {
+		note_connection(m, n);
+	} else if (n->knocks.failed >= FAILED_LEAST && !n->knocks.is_shut) {
+		n->knocks.is_shut = true;
+		m->changed |= TOPIC_HEALTH;
+	}
+}
+
+void apply_knock(struct model *m, const struct observation *obs, struct node *n)
+{
+	if (obs->answer == ANSWER_OK) {
+		note_connection(m, n);
+		return;
+	}
+	if (n->knocks.failed == 0)
+		n->knocks.failed_ms = m->now_ms;
+	n->knocks.failed += n->knocks.failed < FAILED_LEAST;
+}

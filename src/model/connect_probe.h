@@ -1,0 +1,20 @@
+/*
+ * Detects a master that serves its existing connections but accepts no new ones, because of a
+ * firewall, a changed bind address or port, or a lack of file descriptors. No counter shows the
+ * clients that are locked out, and redoubt's own connection is an old one. So when INFO has counted
+ * no new connection for a while, redoubt probes ("knocks"): it opens a connection and sends QUIT.
+ */
+#ifndef MODEL_CONNECT_PROBE_H
+#define MODEL_CONNECT_PROBE_H
+
+#include "model/model.h"
+
+bool knock_is_due(const struct model *m, const struct node *n, int64_t now_ms);
+/* True while the probes fail, INFO still works, and no other client has connected. */
+bool node_takes_no_connections(const struct node *n);
+
+/* Called by model_apply with a new INFO reply f, before f replaces n->info. */
+void knocks_note_info(struct model *m, struct node *n, const struct info_facts *f);
+void apply_knock(struct model *m, const struct observation *obs, struct node *n);
+
+#endif

@@ -1,0 +1,276 @@
+/* Ways to members whose announced addresses lead nowhere from here: containers, port-forwards, tunnels. A target that
+ * leads to one is known by the run id that the Sentinels list with the address.
+ *
+ * A new run id is a restart, unless that process was already running while the old one still answered, or the Sentinels see
+ * another one at the address. Then the way leads elsewhere, and the target is opened anew. In a plain set, and right after
+ * a restart, nobody lists the id: src/poll/watch_address.c asks for the address. */
+#include <stdio.h>
+#include <string.h>
+
+#include "base/text.h"
+#include "model/route.h"
+#include "model/store.h"
+
+#define LISTED                                                                                     \
+	"listed:" /* prefix of keys: the run id with which Sentinels list the server at its address */
+
+/* INFO gives the age of a process in whole seconds, and a Sentinel's list was on its way. */
+#define START_SLACK_MS 2000
+
+static bool has_run_id(const struct node *n, const char *run_id)
+{
+	return strcmp(n->run_id, run_id) == 0;
+}
+
+/* "": none lists it. */
+static const char *listed_run(const struct node *n)
+{
+	for (const struct node_key *key = n->keys; key != NULL; key = key->next) {
+		const char *at = strstr(key->text, "/" LISTED);
+
+		if (at != NULL)
+			return at + sizeof("/" LISTED) - 1;
+	}
+	return "";
+}
+
+static void forget_listed(struct model *m, struct node *n)
+{
+	char before[ID_BYTES];
+
+	text_format(before, sizeof(before), "%s", listed_run(n));
+	if (before[0] != '\0')
+		node_drop_key(m, n, LISTED, before);
+}
+
+static void note_listed(struct model *m, struct node *n, const char *run_id)
+{
+	if (strcmp(listed_run(n), run_id) == 0)
+		return;
+	forget_listed(m, n);
+	node_add_key(m, n, LISTED, run_id);
+}
+
+/* --- the way in --------------------------------------------------------------------------------------- */
+
+/* Nobody lists it where it was written: what it is to the others is not known yet. */
+static bool is_unplaced_target(const struct node *n)
+{
+	return n->is_target && !endpoint_is_set(&n->dial) && listed_run(n)[0] == '\0';
+}
+
+/* At the member's own address nothing answers, or a server that only has the same address here. */
+void way_forget_own_word(struct model *m, struct node *member)
+{
+	if (member->run_id[0] != '\0')
+		node_drop_key(m, member, "run:", member->run_id);
+	member->run_id[0] = '\0';
+	member->info_at_ms = member->role_fast_at_ms = member->link.last_reply_ms = 0;
+	member->leads_to = 0;
+}
+
+struct node *way_found(struct model *m, struct node *a, struct node *b)
+{
+	const bool is_news = (a->link.lost_ms != 0 && b->link.state == LINK_UP) ||
+			     (b->link.lost_ms != 0 && a->link.state == LINK_UP);
+	struct node *n = node_merge(m, a, b);
+
+	if (is_news)
+		model_node_event(m, EVENT_LINK_BACK, n, NULL);
+	return n;
+}
+
+static struct node *join(struct model *m, struct node *member, struct node *target)
+{
+	const struct endpoint addr = member->addr, dial = target->addr;
+	const bool was_answered = member->link.state == LINK_UP,
+		   was_lost = member->link.lost_ms != 0;
+	struct node_link link = target->link;
+
+	way_forget_own_word(m, member);
+
+	struct node *n = node_merge(m, member, target);
+
+	if (n == member && was_answered)
+		link.state = LINK_CONNECTING; /* by the other way */
+	n->link = link;
+	n->addr = addr;
+	n->dial = dial;
+	note_listed(m, n, n->run_id);
+	if (was_lost && link.lost_ms == 0)
+		model_node_event(m, EVENT_LINK_BACK, n, NULL);
+	return n;
+}
+
+struct node *way_by_run_id(struct model *m, struct node *n)
+{
+	struct node *member = node_by_key(m, LISTED, n->run_id);
+
+	return member != NULL && member != n && is_unplaced_target(n) ? join(m, member, n) : n;
+}
+
+/* --- by its own address: in plain sets, and right after a restart -------------------------------- */
+
+static bool has_no_way(const struct node *n)
+{
+	return n != NULL && n->link.state == LINK_FAILED && n->info_at_ms == 0;
+}
+
+/* Out of reach where it announces itself, or met elsewhere. */
+static bool is_far(const struct model *m, const struct node *of, const struct endpoint *addr)
+{
+	const struct node *n = model_find_node(m, of->deployment_id, addr);
+
+	return has_no_way(n) || (n != NULL && n != of && endpoint_is_set(&n->dial));
+}
+
+bool way_is_sought(const struct model *m, const struct node *n)
+{
+	const struct deployment *d = deployment_get(m, n->deployment_id);
+
+	if (d == NULL || d->kind == KIND_CLUSTER || n->is_sentinel || n->listed_by != 0 ||
+	    !is_unplaced_target(n) || !node_answers(n))
+		return false;
+	if (n->info.role == ROLE_REPLICA)
+		return n->info.master_link_up == 1 && is_far(m, n, &n->info.master);
+	for (size_t i = 0; i < n->info.replica_count; i++)
+		if (is_far(m, n, &n->info.replicas[i].addr))
+			return true;
+	return false;
+}
+
+void way_own_address(struct model *m, const struct observation *obs, struct node *n)
+{
+	struct endpoint own;
+
+	if (!is_unplaced_target(n) || !endpoint_parse(&own, obs->u.addrs, 0) || own.port == 0 ||
+	    endpoint_equal(&own, &n->addr))
+		return;
+
+	struct node *member = node_by_addr(m, &own);
+
+	if (member == NULL) /* it will be listed there */
+		member = node_new(m, n->deployment_id, &own);
+	if (member != NULL && member != n && member->info_at_ms == 0)
+		join(m, member, n);
+}
+
+/* --- and with Sentinels ----------------------------------------------------------------------------------- */
+
+/* Both processes were there when the Sentinel last asked the one at the address. */
+static bool is_led_astray(const struct model *m, const struct node *n,
+			  const struct sentinel_instance *f)
+{
+	const int64_t asked_ms = f->info_refresh_ms > 0 ? m->now_ms - f->info_refresh_ms : 0;
+
+	return endpoint_is_set(&n->dial) && node_answers(n) && n->run_id[0] != '\0' &&
+	       n->info.uptime_s != FACT_UNKNOWN && asked_ms > 0 &&
+	       asked_ms + START_SLACK_MS < n->info_at_ms &&
+	       asked_ms > n->info_at_ms - n->info.uptime_s * 1000 + START_SLACK_MS;
+}
+
+/* By another Sentinel: then the two see two networks, in which the address is not the same server. */
+static bool is_confirmed(const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+
+	for (size_t i = 0; g != NULL && i < g->view_count; i++) {
+		const struct sentinel_view *v = &g->views[i];
+		const struct member_view *listed =
+		    member_view_find(v->replicas, v->replica_count, n->id);
+
+		if (has_run_id(n, v->facts.run_id) ||
+		    (listed != NULL && has_run_id(n, listed->facts.run_id)))
+			return true;
+	}
+	return false;
+}
+
+void way_note_contest(struct model *m, struct node *sentinel, const struct node *n,
+		      const struct sentinel_instance *f, enum question question)
+{
+	char text[WITH_ADDRESSES(1, 128)], addr[ENDPOINT_TEXT_BYTES];
+
+	if (n == NULL || f->run_id[0] == '\0' || has_run_id(n, f->run_id) ||
+	    !is_led_astray(m, n, f) || !is_confirmed(m, n))
+		return;
+	text_format(text, sizeof(text),
+		    "another server at %s: sets with the same addresses need a section each",
+		    endpoint_format(&f->addr, addr));
+	apply_answer(
+	    m, &(struct observation){.question = question, .error = ERROR_OTHER, .text = text},
+	    sentinel);
+}
+
+/* One that is reached by a way of its own is not given up for a list that is older than its restart. */
+static bool holds_its_way(const struct model *m, const struct node *n,
+			  const struct sentinel_instance *f)
+{
+	return endpoint_is_set(&n->dial) && node_answers(n) &&
+	       (!is_led_astray(m, n, f) || is_confirmed(m, n));
+}
+
+struct node *way_listed(struct model *m, struct node *n, const struct sentinel_instance *f)
+{
+	if (n == NULL || f->run_id[0] == '\0' || !endpoint_is_set(&f->addr))
+		return n;
+	if (!has_run_id(n, f->run_id)) {
+		if (holds_its_way(m, n, f))
+			return n;
+		if (is_led_astray(m, n, f))
+			way_lost(m, n);
+
+		struct node *same = node_by_key(m, "run:", f->run_id);
+
+		if (same != NULL && same != n && is_unplaced_target(same))
+			return join(m, n, same);
+	}
+	note_listed(m, n, f->run_id);
+	return n;
+}
+
+/* --- and out of it ------------------------------------------------------------------------------------ */
+
+bool way_leads_elsewhere(const struct model *m, const struct node *n, const struct info_facts *f)
+{
+	if (!endpoint_is_set(&n->dial) || n->run_id[0] == '\0' || has_run_id(n, f->run_id))
+		return false;
+
+	const struct node *same = node_by_key(m, "run:", f->run_id);
+	const struct node *listed = node_by_key(m, LISTED, f->run_id);
+
+	if ((same != NULL && same != n) || (listed != NULL && listed != n))
+		return true;
+	/* One that restarted has not run for longer than the other one is gone. */
+	return f->uptime_s != FACT_UNKNOWN &&
+	       m->now_ms - f->uptime_s * 1000 + START_SLACK_MS < n->info_at_ms;
+}
+
+void way_lost(struct model *m, struct node *n)
+{
+	const struct endpoint target = n->dial;
+	char text[ENDPOINT_TEXT_BYTES];
+
+	endpoint_format(&target, text);
+	node_drop_key(m, n, "", text);
+	forget_listed(m, n);
+	way_forget_own_word(m, n);
+	n->dial = (struct endpoint){0};
+	n->is_target = false;
+	n->link.state = LINK_LOST;
+	n->link.since_ms = n->link.lost_ms = m->now_ms;
+	n->link.cause = LINK_CAUSE_OTHER;
+	text_format(n->link.reason, sizeof(n->link.reason), "%s leads to another server now", text);
+	model_node_event(m, EVENT_LINK_LOST, n, n->link.reason);
+	target_add(m, deployment_get(m, n->deployment_id), &target);
+	m->changed |= TOPIC_NODES | TOPIC_HEALTH;
+}
+
+/* One that was not tried yet may be a copy with the same id. */
+void way_hello(struct model *m, struct node *n, const char *sentinel_id)
+{
+	struct node *same = node_by_key(m, "sentinel:", sentinel_id);
+
+	if (has_no_way(n) && same != NULL && same != n && is_unplaced_target(same))
+		join(m, n, same);
+}

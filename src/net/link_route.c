@@ -1,0 +1,48 @@
+#include "config.h"
+
+#include "net/link_route.h"
+
+#include <stdio.h>
+
+#include "net/address_map.h"
+
+static const struct net_profile *profile_of(const struct model *m, const struct node *n,
+					    const struct net_profile *profiles, size_t count)
+{
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+
+	return &profiles[d && d->profile < count ? d->profile : 0];
+}
+
+static void dial_to(const struct node *n, const struct net_profile *p, struct link_config *out)
+{
+	bool as_written = endpoint_is_set(&n->dial);
+
+	out->credentials = p->credentials;
+	out->proxy = &p->proxy;
+	out->addr = out->identity = as_written ? n->dial : n->addr;
+	if (p->map && !as_written)
+		address_map_apply(p->map, &out->addr);
+	snprintf(out->hostname, sizeof(out->hostname), "%s", n->member ? n->member->hostname : "");
+}
+
+void reach_data_node(const struct model *m, const struct node *n,
+		     const struct net_profile *profiles, size_t profile_count,
+		     struct link_config *out)
+{
+	const struct net_profile *p = profile_of(m, n, profiles, profile_count);
+
+	dial_to(n, p, out);
+	out->credential_kind = CREDENTIAL_DATA;
+	out->tls = p->tls_data;
+}
+
+void reach_sentinel(const struct model *m, const struct node *n, const struct net_profile *profiles,
+		    size_t profile_count, struct link_config *out)
+{
+	const struct net_profile *p = profile_of(m, n, profiles, profile_count);
+
+	dial_to(n, p, out);
+	out->credential_kind = CREDENTIAL_SENTINEL;
+	out->tls = p->tls_sentinel;
+}

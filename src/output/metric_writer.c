@@ -1,0 +1,131 @@
+#include "output/metric_writer.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/text.h"
+
+struct called {
+	const struct deployment *d;
+	size_t nth; /* of those with this name */
+};
+
+/* --- deployments by name ------------------------------------------------------------------------- */
+
+static int by_id(const void *a, const void *b)
+{
+	uint32_t x = ((const struct called *)a)->d->id, y = ((const struct called *)b)->d->id;
+
+	return (x > y) - (x < y);
+}
+
+static int by_name(const void *a, const void *b)
+{
+	int order =
+	    strcmp(((const struct called *)a)->d->name, ((const struct called *)b)->d->name);
+
+	return order ? order : by_id(a, b);
+}
+
+void metrics_tell_apart(struct metrics *w)
+{
+	const struct deployment *d;
+	size_t cursor = 0, cap = 0;
+
+	while ((d = model_next_deployment(w->m, &cursor))) {
+		w->called = mem_grow(w->called, &cap, w->count + 1, sizeof(*w->called));
+		w->called[w->count++] = (struct called){.d = d, .nth = 1};
+	}
+	if (w->count == 0)
+		return;
+	qsort(w->called, w->count, sizeof(*w->called), by_name);
+	for (size_t i = 1; i < w->count; i++)
+		if (strcmp(w->called[i].d->name, w->called[i - 1].d->name) == 0)
+			w->called[i].nth = w->called[i - 1].nth + 1;
+	qsort(w->called, w->count, sizeof(*w->called), by_id);
+}
+
+static const char *called(const struct metrics *w, const struct deployment *d, char *out,
+			  size_t size)
+{
+	const struct called key = {.d = d}, *found = NULL;
+
+	if (w->called)
+		found = bsearch(&key, w->called, w->count, sizeof(key), by_id);
+	if (!found || found->nth == 1)
+		return d->name;
+	text_format(out, size, "%s #%zu", d->name, found->nth);
+	return out;
+}
+
+void metrics_end(struct metrics *w)
+{
+	free(w->called);
+}
+
+/* --- lines ------------------------------------------------------------------------------------- */
+
+void metric_begin(struct metrics *w, const char *name, const char *type, const char *help)
+{
+	w->name = name;
+	buf_addf(w->out, "# HELP %s %s\n# TYPE %s %s\n", name, help, name, type);
+}
+
+static void put_label(struct metrics *w, const char *name, const char *value)
+{
+	buf_addf(w->out, "%s=\"", name);
+	for (; *value; value++) {
+		if (*value == '\n')
+			buf_addstr(w->out, "\\n");
+		else if (*value == '"' || *value == '\\')
+			buf_addf(w->out, "\\%c", *value);
+		else
+			buf_addch(w->out, *value);
+	}
+	buf_addch(w->out, '"');
+}
+
+void metric_of_deployment(struct metrics *w, const struct deployment *d)
+{
+	char name[NAME_BYTES + 12];
+
+	buf_addf(w->out, "%s{", w->name);
+	put_label(w, "deployment", called(w, d, name, sizeof(name)));
+}
+
+void metric_label(struct metrics *w, const char *name, const char *value)
+{
+	buf_addch(w->out, ',');
+	put_label(w, name, value);
+}
+
+void metric_of_node(struct metrics *w, const struct deployment *d, const struct node *n)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	metric_of_deployment(w, d);
+	metric_label(w, "instance", endpoint_format(&n->addr, addr));
+}
+
+void metric_of_group(struct metrics *w, const struct deployment *d, const struct group *g)
+{
+	metric_of_deployment(w, d);
+	metric_label(w, "master", g->name);
+}
+
+void metric_value(struct metrics *w, int64_t number)
+{
+	buf_addf(w->out, "} %" PRId64 "\n", number);
+}
+
+void metric_real(struct metrics *w, double number)
+{
+	buf_addf(w->out, "} %.6g\n", number);
+}
+
+void metric_seconds(struct metrics *w, double seconds)
+{
+	buf_addf(w->out, "} %.3f\n", seconds);
+}

@@ -1,0 +1,72 @@
+/* Adds to the incident report the writes that old masters took after they were replaced. Nobody may close the ticket before
+ * it is decided what becomes of them. */
+#include "base/clock.h"
+#include "base/text.h"
+#include "base/units.h"
+#include "lost_writes/lost_writes.h"
+#include "output/report_private.h"
+
+/* True if writes were lost and nobody kept them. Only the growth of the old master's stream is known then, Sentinels'
+ * messages included. */
+static bool is_lost(const struct report *r, const struct failover_record *f)
+{
+	return report_tells(r, f) && f->stray_bytes != FACT_UNKNOWN && f->stray_bytes > 0 &&
+	       !kept_of_failover(r->m, f);
+}
+
+void report_judge_lost(const struct report *r, struct verdict *v)
+{
+	char bytes[UNITS_BYTES], at[16];
+
+	for (size_t i = model_failover_count(r->m); v->health == HEALTH_OK && i-- > 0;) {
+		const struct failover_record *f = model_failover_at(r->m, i);
+
+		if (!is_lost(r, f))
+			continue;
+		v->health = HEALTH_WARNING;
+		v->lead.since_ms = 0;
+		text_format(v->text, sizeof(v->text),
+			    "up to %s of writes to %s were lost in the failover of %s",
+			    units_bytes(f->stray_bytes, bytes), f->old_master,
+			    report_time(f->wall_ms, at));
+	}
+}
+
+static void row(struct report *r, const struct group *g, const struct kept_writes *k)
+{
+	char words[KEPT_WORDS_BYTES], at[16];
+	const struct kept_facts *f = &k->facts;
+	bool is_open = kept_is_open(k);
+
+	buf_addstr(r->out, "| ");
+	report_text(r, g->name);
+	buf_addf(r->out, " | %s | ",
+		 f->since_ms != 0 ? report_time(report_wall(r, f->since_ms), at) : "?");
+	if (is_open)
+		kept_words(f, k->old_master, words);
+	else
+		kept_deed(f, k->old_master, words);
+	report_text(r, words);
+	buf_addstr(r->out, is_open ? " | **to be decided** |\n" : " | done |\n");
+}
+
+void report_kept(struct report *r)
+{
+	bool any = false;
+
+	for (size_t i = 0; i < r->d->group_count; i++) {
+		const struct group *g = r->d->groups[i];
+
+		for (size_t k = 0; k < g->kept_count; k++) {
+			if (g->kept[k].facts.state == KEPT_NOTHING)
+				continue;
+			if (!any)
+				buf_addstr(r->out,
+					   "\n## Writes to old masters\n\nTaken after another "
+					   "one had replaced them.\n\n| Master | Since | What "
+					   "became of them | |\n| --- | --- | --- | --- |\n");
+			any = true;
+			row(r, g, &g->kept[k]);
+		}
+	}
+}

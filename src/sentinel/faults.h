@@ -1,0 +1,41 @@
+/*
+ * Finds the faults that keep the Sentinels of a master from doing their work. Health, readiness,
+ * screens and JSON all use these functions, so that they agree.
+ */
+#ifndef SENTINEL_FAULTS_H
+#define SENTINEL_FAULTS_H
+
+#include "health/problem.h"
+
+/* Adds every fault that applies to the list, at most one of each kind. */
+void sentinels_find_faults(const struct model *m, const struct group *g, struct problems *list);
+
+/*
+ * True if the master responds to redoubt, and has done so since any Sentinel flagged it as down.
+ * Clients can then reach it.
+ */
+bool sentinels_err(const struct model *m, const struct group *g);
+/* True if that Sentinel lists a replica that it could promote. */
+bool sentinel_has_candidate(const struct sentinel_view *v);
+/* True if the replica has left priority 0 since the Sentinel's last INFO. A Sentinel asks every 10 s, and anew before it
+ * chooses after a crash (sentinel.c:sentinelSendPeriodicCommands). */
+bool priority_was_raised(const struct node *n, const struct member_view *v);
+/*
+ * True if the Sentinels are about to replace the master, even if it is up: one reports it as o_down
+ * and lists a replica that it could promote.
+ */
+bool sentinels_may_depose(const struct model *m, const struct group *g);
+/* True if the Sentinels send clients to a replica of the real master. */
+bool sentinels_misdirect(const struct model *m, const struct group *g);
+/*
+ * True if all responding Sentinels have flagged the master s_down for longer than they need to
+ * agree, and none has reached o_down.
+ */
+bool sentinels_stuck(const struct model *m, const struct group *g, int64_t now_ms);
+/*
+ * True if the Sentinel of g->views[view] has the same id as a responding Sentinel earlier in that
+ * list. The other Sentinels count the two as one.
+ */
+bool sentinels_is_double(const struct model *m, const struct group *g, size_t view);
+
+#endif

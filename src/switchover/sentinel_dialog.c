@@ -1,0 +1,270 @@
+/* What is said of a switchover: each command beforehand, each step, and what is proved at the end. */
+#include "config.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/text.h"
+#include "switchover/client_impact.h"
+#include "switchover/sentinel_switchover_private.h"
+
+#define PAUSE_BASE_MS     470 /* the Sentinel's timer, and its next poll of the replica */
+#define PAUSE_ROUND_TRIPS 4
+
+/* --- before anything is sent ---------------------------------------------------------------------
+ */
+
+static void say_priorities(struct action *a, const struct model *m, bool back)
+{
+	const struct switchover *s = a->plan;
+
+	for (size_t i = 0; i < s->target.count; i++) {
+		const struct priority_change *p = &s->target.changes[i];
+		struct action_command c;
+
+		switch_target_command(p, back ? p->before : p->during, &c);
+		steps_say_command(a, m, &c, back ? "  (back)" : "  (for a moment)");
+	}
+}
+
+static void say_stage(struct action *a, const struct model *m, enum switch_stage stage,
+		      const char *note)
+{
+	struct action_command c;
+
+	switchover_command(a, m, stage, &c);
+	steps_say_command(a, m, &c, note);
+}
+
+static void say_timeout(struct action *a, const struct model *m)
+{
+	const struct switchover *s = a->plan;
+	struct action_command c;
+
+	if (s->recall.before == 0)
+		return;
+	switch_recall_command(a, JOURNAL_TIMEOUT_END_MS, &c);
+	steps_say_command(a, m, &c, "  (for a moment)");
+	switch_recall_command(a, s->recall.before, &c);
+	steps_say_command(a, m, &c, "  (back)");
+}
+
+/* Follows the line about writes, whose promise needs a condition if the next line warns that there is no fence. */
+static void brief_fence(struct action *a, const struct model *m)
+{
+	struct sheet_line *lines = a->sheet.lines;
+	size_t at = a->sheet.line_count;
+
+	switch_fence_brief(a, m);
+	if (a->sheet.line_count > at && lines[at].health == HEALTH_WARNING)
+		text_append(lines[at - 1].text, sizeof(lines[at - 1].text),
+			    " as long as redoubt stays connected");
+}
+
+void switchover_brief(struct action *a, const struct model *m)
+{
+	const struct switchover *s = a->plan;
+	const struct node *chosen;
+	size_t first;
+
+	if (!switchover_is_planned(a))
+		return;
+	/* Before the commands: what it costs must not be below the end of a small screen. */
+	sheet_line_add(&a->sheet, HEALTH_OK, "writes",
+		       "wait %.1f s (%.1f s at most if redoubt dies); none is lost",
+		       (double)steps_predict_pause_ms(m, model_group(m, a->on.group_id),
+						      PAUSE_BASE_MS, PAUSE_ROUND_TRIPS) /
+			   1000.,
+		       (double)s->run.limit_ms / 1000.);
+	brief_fence(a, m);
+	sheet_line_add(&a->sheet, HEALTH_OK, "clients",
+		       "see one closed connection, and ask the Sentinels again");
+	sheet_line_add(&a->sheet, HEALTH_OK, "start",
+		       "within 10 s, at the best moment; nothing is held before");
+	first = a->sheet.line_count;
+	say_priorities(a, m, false);
+	say_stage(a, m, SWITCH_PAUSE, "");
+	switch_fence_brief_command(a, m, false);
+	say_stage(a, m, SWITCH_ASK, "  (or one with fewer clients)");
+	say_priorities(a, m, true);
+	sheet_line_add(&a->sheet, HEALTH_OK, "", "other replicas  REPLICAOF NEW-MASTER PORT");
+	say_timeout(a, m);
+	chosen = model_node(m, s->target.id);
+	steps_say_step_down(
+	    a, m, chosen ? &chosen->addr : &(struct endpoint){.host = STEP_DOWN_UNKNOWN_HOST});
+	switch_fence_brief_command(a, m, true);
+	say_stage(a, m, SWITCH_RELEASE, "");
+	say_stage(a, m, SWITCH_WRITE, "");
+	if (s->target.id == 0)
+		sheet_line_add(
+		    &a->sheet, HEALTH_OK, "",
+		    "one replica  CONFIG SET replica-priority 1  (for a moment, if it is "
+		    "nearer, or the Sentinel polls them at different times)");
+	steps_label(a, first, "commands");
+}
+
+/* --- on its way ----------------------------------------------------------------------------------
+ */
+
+static const char *const stage_words[STEPS_MAX] = {
+    [SWITCH_CHOOSE] = "replica-priority set",
+    [SWITCH_SEEN] = "the Sentinel has read it",
+    [SWITCH_LEVEL] = "replicas nearly level",
+    [SWITCH_MOMENT] = "the right moment",
+    [SWITCH_PAUSE] = "writes paused",
+    [SWITCH_DRAIN] = "replicas have every write",
+    [SWITCH_ARM] = "old master is safe without redoubt",
+    [SWITCH_ASK] = "Sentinel asked",
+    [SWITCH_PROMOTION] = "replica promoted",
+    [SWITCH_RECALL] = "no replica promoted, telling the Sentinel to give up",
+    [SWITCH_ASK_OTHER] = "the Sentinel does not answer, asking another one",
+    [SWITCH_FREEZE] = "old master is read-only",
+    [SWITCH_NAMED] = "Sentinels name the new master",
+    [SWITCH_STEP_DOWN] = "old master follows the new one, its clients' connections are closed",
+    [SWITCH_RELEASE] = "writes go on",
+    [SWITCH_SEND_AWAY] = "old connections closed",
+    [SWITCH_WRITE] = "old master's file says replica",
+    [SWITCH_HOLD] = "old master demoted by the Sentinels",
+};
+
+static void say_steps(struct action *a)
+{
+	const struct switchover *s = a->plan;
+	const char *words[STEPS_MAX];
+
+	memcpy(words, stage_words, sizeof(words));
+	if (s->fence == FENCE_NONE)
+		words[SWITCH_ARM] = "old master prepared; no fence was raised";
+	steps_say_done(a, s->target.count > 0 ? SWITCH_CHOOSE : SWITCH_LEVEL, words);
+}
+
+/* All others follow the new master by their own word. */
+static bool all_linked(const struct model *m, const struct group *g, const struct node *master)
+{
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+
+		if (n != NULL && n != master &&
+		    (n->info.role != ROLE_REPLICA || n->info.master_link_up != 1 ||
+		     model_find_node(m, n->deployment_id, &n->info.master) != master))
+			return false;
+	}
+	return true;
+}
+
+/* The new master counts them: known by its first INFO after everybody was linked. */
+static void count_full_syncs(struct action *a, const struct model *m, int64_t now_ms)
+{
+	struct switchover *s = a->plan;
+	const struct group *g = model_group(m, a->on.group_id);
+	const struct node *n = model_node(m, s->run.new_id);
+
+	if (g == NULL || n == NULL || s->run.full_syncs != FACT_UNKNOWN)
+		return;
+	if (!all_linked(m, g, n))
+		s->linked_ms = 0;
+	else if (s->linked_ms == 0)
+		s->linked_ms = now_ms;
+	else if (n->info_at_ms > s->linked_ms)
+		steps_count_full_syncs(&s->run, n);
+	s->run.rejoined = s->linked_ms != 0;
+}
+
+void switchover_say_left(const struct action *a, const struct model *m, char *out, size_t size)
+{
+	const struct switchover *s = a->plan;
+	size_t length;
+
+	switch_target_say_left(&s->target, m, out, size);
+	length = strlen(out);
+	switch_recall_say_left(a, m, out + length, size - length);
+}
+
+void switchover_say(struct action *a, const struct model *m, int64_t now_ms)
+{
+	const struct switchover *s = a->plan;
+	char left[SENTENCE_BYTES];
+
+	count_full_syncs(a, m, now_ms);
+	if (s->run.full_syncs > 0)
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "resync",
+			       "%lld replicas needed a full resync", (long long)s->run.full_syncs);
+	else if (s->run.full_syncs == 0)
+		sheet_line_add(&a->sheet, HEALTH_OK, "resync", "no replica needed a full resync");
+	switchover_say_left(a, m, left, sizeof(left));
+	if (s->run.step >= SWITCH_TIDY && left[0] != '\0')
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "settings", "%s", left + 2);
+	if (s->unwritten[0] != '\0')
+		sheet_line_add(
+		    &a->sheet, HEALTH_WARNING, "file",
+		    "after a restart the old master is master again, unless you run CONFIG REWRITE "
+		    "there: %s",
+		    s->unwritten);
+	if (s->asked_ms != 0 && !s->ordered)
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "clients",
+			       "were told READONLY while they waited: on each data node redoubt "
+			       "needs " SWITCHOVER_QUIET_PERMISSIONS " (%s)",
+			       a->order.why);
+	felt_say_lines(a, m);
+	say_steps(a);
+	if (switchover_holds_writes(s))
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "writes", "wait for %.1f s",
+			       (double)(now_ms - s->run.paused_ms) / 1000.);
+}
+
+/* --- at the end ----------------------------------------------------------------------------------
+ */
+
+int64_t switchover_waited_ms(const struct action *a)
+{
+	const struct switchover *s = a->plan;
+	int64_t ms;
+
+	if (!s)
+		return FACT_UNKNOWN;
+	if (s->run.why[0] != '\0')
+		return !s->in_doubt && s->run.paused_ms != 0 && s->run.released_ms != 0
+			   ? s->run.released_ms - s->run.paused_ms
+			   : FACT_UNKNOWN;
+	/* Where nobody may look at the clients: until they could find the new master. */
+	if (!felt_waited(a, &ms) && s->run.over_ms[SWITCH_RELEASE] != 0)
+		ms = s->run.over_ms[SWITCH_RELEASE] - s->run.over_ms[SWITCH_PAUSE];
+	return ms;
+}
+
+static void say_waited(const struct action *a, const struct model *m, char *out, size_t size)
+{
+	int64_t ms = switchover_waited_ms(a);
+
+	if (!felt_say(a, m, out, size) && ms != FACT_UNKNOWN)
+		snprintf(out, size, "writes were paused for %.1f s", (double)ms / 1000.);
+}
+
+bool switchover_missed(const struct action *a, const struct model *m, const struct node *master,
+		       char *out, size_t size)
+{
+	const struct switchover *s = a->plan;
+	const struct node *n = model_node(m, s->target.id);
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	out[0] = '\0';
+	if (s->target.id == 0 || s->target.is_ours || n == master)
+		return false;
+	text_format(out, size, ", not %s as chosen",
+		    n != NULL ? endpoint_format(&n->addr, addr) : "?");
+	return true;
+}
+
+bool switchover_proof(struct action *a, const struct model *m, char *out, size_t size)
+{
+	const struct switchover *s = a->plan;
+	bool is_proved = steps_say_loss(a, m, out, size);
+	char waited[SENTENCE_BYTES] = "", left[SENTENCE_BYTES];
+
+	say_waited(a, m, waited, sizeof(waited));
+	switchover_say_left(a, m, left, sizeof(left));
+	if (s->run.full_syncs == 0)
+		proof_append_resyncs(0, out, size);
+	text_append(out, size, "%s%s%s", waited[0] != '\0' ? ", " : "", waited, left);
+	return is_proved;
+}

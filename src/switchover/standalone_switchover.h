@@ -1,0 +1,49 @@
+/* Promotes a replica in standalone replication, where no Sentinel does. Each command is verified
+ * before the next one is sent. There are five methods:
+ *
+ *   PAUSE     The master answers. Pause its writes, and wait until the replica has every byte. Make
+ *             the old master a replica and disconnect its clients (step_down.h), so that it refuses
+ *             writes even if the pause ends. Send REPLICAOF NO ONE to the replica, then CLIENT
+ *             UNPAUSE. For a moment each replicates from the other and there is no master; there
+ *             are never two.
+ *   HANDOVER  The same with the FAILOVER command, if our user lacks a permission or the server's
+ *             pause may never expire. Waiting clients get UNBLOCKED.
+ *   DEAD      The master does not answer. Check again that no replica reaches it, then send
+ *             REPLICAOF NO ONE to the candidate.
+ *   ORPHANED  There is no master, because the method PAUSE was interrupted. Send REPLICAOF NO ONE
+ *             to the node that the others still replicate from.
+ *   EMPTIED   The master restarted without its data. Send REPLICAOF NO ONE to a replica that still
+ *             has the data.
+ *
+ * The other replicas are then pointed at the new master; otherwise they would keep replicating from
+ * the old one.
+ *
+ * These functions do no I/O. They receive replies and the model, and return the next command. */
+#ifndef SWITCHOVER_STANDALONE_SWITCHOVER_H
+#define SWITCHOVER_STANDALONE_SWITCHOVER_H
+
+#include "action/action.h"
+#include "failover/promotion_plan.h"
+
+/* Chooses the method, and creates the action's plan. */
+void takeover_plan(struct action *a, const struct model *m, const struct group *g,
+		   const struct takeover *of);
+/* Adds each command with its node, and the effect on writes, to the dialog. */
+void takeover_brief(struct action *a, const struct model *m, int64_t now_ms);
+/* Implement the callbacks of struct action_kind. */
+int takeover_ask(const struct action *a, size_t questions, const char *word, uint32_t *node_id,
+		 char argv[ACTION_ASK_ARGV][NAME_BYTES]);
+bool takeover_next(struct action *a, const struct model *m, int64_t now_ms,
+		   struct action_command *out);
+void takeover_replied(struct action *a, const struct model *m, size_t index, enum answer answer,
+		      const char *text, int64_t now_ms);
+bool takeover_stop(struct action *a, int64_t now_ms);
+void takeover_progress(const struct action *a, struct journal *j);
+/* True if the method involves the old master and is meant to lose no write. */
+bool takeover_is_graceful(const struct action *a);
+/* Shows the completed steps in the dialog, and ends the action after the last one. */
+void takeover_follow(struct action *a, const struct model *m, int64_t now_ms);
+/* Returns how long writes waited, as reported in the closing line, or FACT_UNKNOWN. */
+int64_t takeover_waited_ms(const struct action *a);
+
+#endif

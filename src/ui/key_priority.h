@@ -1,0 +1,18 @@
+/* Gives key presses priority over replies. libev handles all ready watchers in one iteration, which
+ * after a poll can be a thousand replies. With this module, a key pressed meanwhile is handled
+ * next, and its frame is drawn. */
+#ifndef UI_KEY_PRIORITY_H
+#define UI_KEY_PRIORITY_H
+
+#include <ev.h>
+#include <stdint.h>
+
+#define KEY_FIRST_MS 4 /* minimum time between two checks of the terminal */
+
+/* Gives the terminal's watcher the highest priority. Call before ev_io_start. */
+void key_first_init(ev_io *keys);
+/* Checks the terminal for input; call between pieces of work within one iteration. *looked_ms
+ * stores the time of the last check, and starts as 0. */
+void key_first(struct ev_loop *loop, ev_io *keys, int64_t now_ms, int64_t *looked_ms);
+
+#endif

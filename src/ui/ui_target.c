@@ -1,0 +1,131 @@
+/* Finds what a key is for while line 2 says "press f" or "press a": the cursor may stand anywhere then. */
+#include "config.h"
+
+#include <string.h>
+
+#include "base/text.h"
+#include "failover/manual_failover.h"
+#include "health/peer_report.h"
+#include "replication/second_master.h"
+#include "status_line/headline.h"
+#include "ui/ui_private.h"
+
+#define READING_MS 5000
+
+void ui_aim_note(struct ui *ui)
+{
+	if (!ui->past)
+		ui->advice[ui->judged.key] = (struct advice){ui->judged, app_now_ms(ui->app)};
+}
+
+const struct verdict *ui_aim_lately(const struct ui *ui, uint32_t deployment_id,
+				    enum headline_key key)
+{
+	const struct advice *a = &ui->advice[key];
+	bool is_fresh = a->drawn_ms != 0 && app_now_ms(ui->app) - a->drawn_ms <= READING_MS;
+
+	return is_fresh && a->judged.deployment_id == deployment_id ? &a->judged.verdict : NULL;
+}
+
+/* Returns the set or shard for which the deployment's line 2 names that key, or did a moment ago; else NULL. */
+static const struct group *advised(const struct ui *ui, uint32_t deployment_id,
+				   enum headline_key key)
+{
+	const struct model *m = ui->app->model;
+	const struct deployment *d = model_deployment(m, deployment_id);
+	int64_t now_ms = app_now_ms(ui->app);
+	const struct verdict *earlier = ui_aim_lately(ui, deployment_id, key);
+	const struct group *needy = NULL;
+	struct headline h;
+	struct verdict v;
+
+	if (!d)
+		return NULL;
+	health_deployment(m, d, now_ms, &v);
+	headline_of(m, d, &v, now_ms, false, &h);
+	if (h.key != key && !earlier)
+		return NULL;
+	if (h.key != key)
+		v = *earlier;
+	/* Of a cluster's lost masters, the one that leads may have no replica, or need no help. */
+	if (d->kind == KIND_CLUSTER && (v.lead.kind == PROBLEM_CLUSTER_DOWN || v.lead.of_master))
+		needy = by_hand_first(m, d, now_ms);
+	return needy ? needy : model_group(m, v.lead.group_id);
+}
+
+/* True if the key would help there as well. */
+static bool has_the_same_need(const struct model *m, const struct group *g, enum headline_key key)
+{
+	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+	struct stray_master stray;
+
+	if (!master)
+		return false;
+	return key == HEADLINE_ACTIONS ? stray_master_of(m, g, &stray) : !hearsay_is_up(m, master);
+}
+
+/* The cursor of the fleet may stand on another deployment than the one of line 2. */
+static const struct group *advised_on_screen(struct ui *ui, enum headline_key key, bool is_moved)
+{
+	struct view *v = ui_focused_view(ui);
+	struct selection s = {0};
+	const struct group *g;
+
+	if (v->ops == &fleet_view && is_moved)
+		v->ops->selection(v, &s);
+	g = advised(ui, s.deployment_id, key);
+	return g ? g : advised(ui, ui->deployment_id, key);
+}
+
+struct action_context ui_aim(struct ui *ui, enum headline_key key)
+{
+	const struct list *l = &ui_focused_view(ui)->list;
+	bool is_moved = (l->chosen && !l->held) || ui_focused_view(ui)->filter[0] != '\0' ||
+			ui->current == SCREEN_NODE;
+	const struct group *g = ui->past ? NULL : advised_on_screen(ui, key, is_moved), *selected;
+	struct action_context on = ui_action_context(ui);
+
+	selected = model_group(ui->app->model, on.group_id);
+	ui->passed_over_id = 0;
+	/* The menu has line 2's action beside those of a client or key that was selected by hand. */
+	if (!g || g == selected ||
+	    (is_moved && key == HEADLINE_ACTIONS && !aim_is_empty(&on.aim)) ||
+	    (is_moved && on.deployment_id == g->deployment_id &&
+	     has_the_same_need(ui->app->model, selected, key)))
+		return on;
+	if (g->deployment_id != ui->deployment_id)
+		ui_show_deployment(ui, g->deployment_id);
+	ui->passed_over_id = is_moved ? on.group_id : 0;
+	return (struct action_context){.deployment_id = g->deployment_id, .group_id = g->id};
+}
+
+struct action_context ui_aim_at_second_master(struct ui *ui)
+{
+	const struct model *m = ui->app->model;
+	struct action_context on = ui_action_context(ui);
+	const struct deployment *d = model_deployment(m, on.deployment_id);
+
+	if (action_applies(&action_demote, &on, m, app_now_ms(ui->app)))
+		return on;
+	for (size_t i = 0; d && i < d->group_count; i++)
+		if (has_the_same_need(m, d->groups[i], HEADLINE_ACTIONS))
+			return (struct action_context){.deployment_id = d->id,
+						       .group_id = d->groups[i]->id};
+	return on;
+}
+
+void ui_aim_tell(const struct ui *ui, struct sheet *sheet)
+{
+	const struct group *selected = model_group(ui->app->model, ui->passed_over_id);
+	const struct group *g = model_group(ui->app->model, ui->sheet->on.group_id);
+	struct sheet_line *first = &sheet->lines[0];
+
+	if (!selected || !g || ui->sheet->kind != &action_failover ||
+	    ui->sheet->stage != ACTION_NONE || sheet->line_count == SHEET_LINES_MAX)
+		return;
+	memmove(first + 1, first, sheet->line_count++ * sizeof(*first));
+	*first = (struct sheet_line){.health = HEALTH_WARNING, .label = "line 2"};
+	text_format(first->text, sizeof(first->text),
+		    "this is for %s, which needs help. For your selection, %s, type :failover",
+		    g->name, selected->name);
+}

@@ -1,0 +1,366 @@
+/* Members whose announced addresses lead nowhere from here, and targets that lead to them. */
+#include "config.h"
+
+#include "cluster/slots.h"
+#include "model/route.h"
+#include "tests/unit/helpers/observe.h"
+
+/* Sentinel 26001 watches 21001 and its replica 21002; "here" has ports that lead to them. A server's run id is a
+ * number, at first that of its port. */
+static struct world containers(void)
+{
+	struct world w = world_new();
+	uint32_t seed = target_host(&w, "here", 26379);
+	link_state(&w, seed, LINK_UP, NULL);
+	info_sentinel(&w, seed, 26001);
+	return w;
+}
+
+static void lists(struct world *w, enum question q, int port, int run, int64_t asked_ms_ago)
+{
+	bool is_master = q == ASK_SENTINEL_MASTERS;
+	struct sentinel_instance s =
+	    instance(is_master ? "mymaster" : "a", port, is_master ? SFLAG_MASTER : SFLAG_SLAVE);
+	snprintf(s.run_id, ID_BYTES, "%040d", run);
+	s.info_refresh_ms = asked_ms_ago;
+	listed(w, q, find_at(w, "here", 26379)->id, is_master ? NULL : "mymaster", &s, 1);
+}
+
+static void lists_both(struct world *w)
+{
+	lists(w, ASK_SENTINEL_MASTERS, 21001, 21001, 500);
+	lists(w, ASK_SENTINEL_REPLICAS, 21002, 21002, 500);
+}
+
+static const struct node *here(const struct world *w, int port)
+{
+	return find_at(w, "here", port);
+}
+
+static void answers(struct world *w, int port, int run, int uptime_s)
+{
+	const struct node *n = here(w, port);
+	link_state(w, n->id, LINK_UP, NULL);
+	infof(w, n->id, INFO_HEAD "uptime_in_seconds:%d\r\n# Replication\r\nrole:master\r\n",
+	      "standalone", run, uptime_s);
+}
+
+static void assert_met(const struct world *w, int port, int announced)
+{
+	const struct node *n = here(w, port);
+	assert_non_null(n);
+	assert_int_equal(n->id, id_at(w, announced));
+	assert_string_equal(n->addr.host, HOST);
+	assert_int_equal(n->addr.port, announced);
+	assert_string_equal(n->dial.host, "here");
+	assert_int_equal(n->dial.port, port);
+	assert_int_equal(n->link.state, LINK_UP);
+}
+
+static void targets_in_any_order(void **state)
+{
+	(void)state;
+	for (int order = 0; order < 4; order++) {
+		struct world w = containers();
+		if (order & 1)
+			lists_both(&w);
+		target_host(&w, "here", 1);
+		target_host(&w, "here", 2);
+		answers(&w, order & 2 ? 1 : 2, order & 2 ? 21001 : 21002, 100);
+		if (!(order & 1))
+			lists_both(&w);
+		answers(&w, order & 2 ? 2 : 1, order & 2 ? 21002 : 21001, 100);
+		assert_met(&w, 1, 21001);
+		assert_met(&w, 2, 21002);
+		assert_int_equal(node_count(&w), 3);
+		assert_int_equal(only_deployment(&w)->group_count, 1);
+		assert_int_equal(events_of(&w, EVENT_LINK_LOST), 0);
+		world_end(&w);
+	}
+}
+
+/* What the master said of it, by its announced address, holds for the target that turns out to be it. */
+static void a_replica_that_waits_for_its_data(void **state)
+{
+	struct world w = containers();
+	struct verdict v;
+
+	(void)state;
+	target_host(&w, "here", 1);
+	target_host(&w, "here", 2);
+	lists_both(&w);
+	link_state(&w, here(&w, 1)->id, LINK_UP, NULL);
+	infof(&w, here(&w, 1)->id,
+	      INFO_HEAD "# Replication\r\nrole:master\r\n"
+			"slave0:ip=127.0.0.1,port=21002,state=wait_bgsave,offset=0,lag=0\r\n",
+	      "standalone", 21001);
+	link_state(&w, here(&w, 2)->id, LINK_UP, NULL);
+	info_replica_as(&w, here(&w, 2)->id, "standalone", 21002, HOST, 21001, 1,
+			"master_link_status:down\r\nmaster_sync_in_progress:0\r\n"
+			"master_link_down_since_seconds:-1\r\n");
+	assert_met(&w, 2, 21002);
+	health_node(w.m, node_at(&w, 21002), w.now, &v);
+	assert_has(v.text, "full resync");
+	world_end(&w);
+}
+
+static struct world met(void)
+{
+	struct world w = containers();
+	lists_both(&w);
+	target_host(&w, "here", 1);
+	answers(&w, 1, 21001, 100);
+	assert_met(&w, 1, 21001);
+	return w;
+}
+
+/* By whoever hears of it first. */
+static void a_restart(void **state)
+{
+	struct world w = met();
+	(void)state;
+	w.now += 5000;
+	answers(&w, 1, 5, 1);
+	assert_met(&w, 1, 21001);
+	assert_int_equal(events_of(&w, EVENT_RESTARTED), 1);
+	lists(&w, ASK_SENTINEL_MASTERS, 21001, 21001, 4000);
+	lists(&w, ASK_SENTINEL_MASTERS, 21001, 5, 100);
+	w.now += 5000;
+	lists(&w, ASK_SENTINEL_MASTERS, 21001, 6, 10);
+	answers(&w, 1, 6, 0);
+	assert_met(&w, 1, 21001);
+	assert_int_equal(node_count(&w), 3);
+	assert_int_equal(events_of(&w, EVENT_LINK_LOST), 0);
+	world_end(&w);
+}
+
+static void assert_lost(const struct world *w)
+{
+	const struct node *member = node_at(w, 21001), *stranger = here(w, 1);
+	assert_non_null(stranger);
+	assert_int_not_equal(stranger->id, member->id);
+	assert_true(stranger->is_target);
+	assert_false(member->is_target);
+	assert_false(endpoint_is_set(&member->dial));
+	assert_int_equal(member->info_at_ms, 0);
+	assert_string_equal(member->link.reason, "here:1 leads to another server now");
+	assert_int_equal(events_of(w, EVENT_LINK_LOST), 1);
+}
+
+/* Another server has been there for long: no restart. It may be a stranger, or the other member. */
+static void a_tunnel_that_leads_elsewhere(void **state)
+{
+	struct world w = met();
+	(void)state;
+	w.now += 5000;
+	answers(&w, 1, 5, 1000);
+	assert_lost(&w);
+	answers(&w, 1, 5, 1000);
+	assert_int_not_equal(here(&w, 1)->deployment_id, node_at(&w, 21001)->deployment_id);
+	world_end(&w);
+
+	w = met();
+	w.now += 5000;
+	answers(&w, 1, 21002, 0);
+	assert_lost(&w);
+	answers(&w, 1, 21002, 0);
+	assert_met(&w, 1, 21002);
+	world_end(&w);
+}
+
+/* It had just been started, and the Sentinel still sees the one of before. */
+static void a_stranger_that_looks_like_a_restart(void **state)
+{
+	struct world w = met();
+	(void)state;
+	w.now += 5000;
+	answers(&w, 1, 5, 1);
+	lists(&w, ASK_SENTINEL_MASTERS, 21001, 21001, 6000);
+	assert_met(&w, 1, 21001);
+	w.now += 20000;
+	answers(&w, 1, 5, 21);
+	lists(&w, ASK_SENTINEL_MASTERS, 21001, 21001, 9000);
+	assert_lost(&w);
+	world_end(&w);
+}
+
+/* Two sets in two networks with the same addresses, as tunnels to two machines lead to: the first one keeps them, and
+ * nothing goes to and fro. */
+static void the_same_addresses_twice(void **state)
+{
+	struct world w = met();
+	struct verdict v;
+	(void)state;
+	uint32_t other = target_host(&w, "there", 26379), data = target_host(&w, "there", 1);
+	link_state(&w, other, LINK_UP, NULL);
+	info_sentinel(&w, other, 26009);
+	link_state(&w, data, LINK_UP, NULL);
+	infof(&w, data, INFO_HEAD "uptime_in_seconds:100\r\n# Replication\r\nrole:master\r\n",
+	      "standalone", 9);
+	for (int i = 0; i < 5; i++) {
+		w.now += 4000;
+		answers(&w, 1, 21001, 100 + 4 * i);
+		lists(&w, ASK_SENTINEL_MASTERS, 21001, 21001, 500);
+		struct sentinel_instance s = instance("other", 21001, SFLAG_MASTER);
+		snprintf(s.run_id, ID_BYTES, "%040d", 9);
+		s.info_refresh_ms = 3000;
+		listed(&w, ASK_SENTINEL_MASTERS, other, NULL, &s, 1);
+	}
+	assert_met(&w, 1, 21001);
+	assert_int_equal(events_of(&w, EVENT_LINK_LOST), 0);
+	health_node(w.m, model_node(w.m, other), w.now, &v);
+	assert_non_null(strstr(v.text, "sets with the same addresses need a section each"));
+	world_end(&w);
+}
+
+/* Two ports for one server, and what it is to the others known before or after. */
+static void one_process_given_twice(void **state)
+{
+	(void)state;
+	for (int late = 0; late < 2; late++) {
+		struct world w = containers();
+		target_host(&w, "here", 1);
+		target_host(&w, "here", 3);
+		if (!late)
+			lists_both(&w);
+		answers(&w, 3, 21001, 100);
+		answers(&w, 1, 21001, 100);
+		if (late)
+			lists_both(&w);
+		assert_int_equal(here(&w, 1)->id, here(&w, 3)->id);
+		assert_int_equal(here(&w, 1)->id, id_at(&w, 21001));
+		assert_int_equal(here(&w, 1)->addr.port, 21001);
+		assert_int_equal(node_count(&w), 3);
+		world_end(&w);
+	}
+}
+
+/* The address exists here as well, and is another one's. */
+static void a_namesake_here(void **state)
+{
+	struct world w = containers();
+	(void)state;
+	lists_both(&w);
+	link_up(&w, 21001);
+	info_master(&w, 21001, 10, "");
+	lists(&w, ASK_SENTINEL_MASTERS, 21001, 7, 100);
+	target_host(&w, "here", 1);
+	answers(&w, 1, 7, 100);
+	assert_int_equal(here(&w, 1)->id, id_at(&w, 21001));
+	assert_string_equal(here(&w, 1)->dial.host, "here");
+	assert_string_equal(here(&w, 1)->run_id + 39, "7");
+	world_end(&w);
+}
+
+/* --- a plain set: who is who nobody lists --------------------------------------------------------------- */
+
+static void tells_address(struct world *w, int port, const char *addr)
+{
+	struct observation o = observe(w, ASK_RESOLVED, here(w, port)->id);
+	o.arg = WAY_ITSELF;
+	o.u.addrs = addr;
+	apply(w, &o);
+}
+
+static void a_plain_set(void **state)
+{
+	struct world w = world_new();
+	(void)state;
+	for (int port = 1; port <= 3; port++) {
+		uint32_t id = target_host(&w, "here", port);
+		link_state(&w, id, LINK_UP, NULL);
+		if (port == 1)
+			info_master_as(&w, id, "standalone", 1, 10,
+				       LISTED(0, 21002, 10) LISTED(1, 21003, 10));
+		else
+			info_replica_as(&w, id, "standalone", port, HOST, 21001, 10, INFO_LINKED);
+		/* They may be reached yet. */
+		assert_false(way_is_sought(w.m, here(&w, port)));
+	}
+	for (int port = 21001; port <= 21003; port++)
+		link_state(&w, id_at(&w, port), LINK_FAILED, "no route to host");
+	assert_true(way_is_sought(w.m, here(&w, 3)));
+	tells_address(&w, 3, "127.0.0.1:21003");
+	assert_true(way_is_sought(w.m, here(&w, 1)));
+	tells_address(&w, 1, "127.0.0.1:21001");
+	assert_true(way_is_sought(w.m, here(&w, 2)));
+	tells_address(&w, 2, "127.0.0.1:21002");
+	for (int port = 1; port <= 3; port++) {
+		assert_met(&w, port, 21000 + port);
+		assert_false(way_is_sought(w.m, here(&w, port)));
+	}
+	assert_int_equal(node_count(&w), 3);
+	assert_int_equal(only_deployment(&w)->group_count, 1);
+	assert_int_equal(only_deployment(&w)->groups[0]->member_count, 3);
+	world_end(&w);
+}
+
+static void an_address_that_is_none(void **state)
+{
+	struct world w = world_new();
+	uint32_t id = target_host(&w, "here", 1);
+	(void)state;
+	answers(&w, 1, 1, 1);
+	tells_address(&w, 1, "nonsense");
+	tells_address(&w, 1, "/tmp/socket");
+	tells_address(&w, 1, "here:1");
+	assert_int_equal(here(&w, 1)->id, id);
+	assert_false(endpoint_is_set(&here(&w, 1)->dial));
+	assert_int_equal(node_count(&w), 1);
+	world_end(&w);
+}
+
+/* CLUSTER NODES of node 1 or 2, which have half of the slots each. */
+static void nodes_of(struct world *w, int port)
+{
+	struct cluster_scratch scratch = {0};
+	struct cluster_nodes_facts facts = {0};
+	struct observation o = observe(w, ASK_CLUSTER_NODES, here(w, port)->id);
+	const char *text = port == 1 ? LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-8191")
+					   LINE_MASTER(CID2, 7002, "", "", 2, " 8192-16383")
+				     : LINE_MASTER(CID1, 7001, "", "", 1, " 0-8191")
+					   LINE_MASTER(CID2, 7002, "myself,", "", 2, " 8192-16383");
+
+	assert_true(cluster_nodes_parse(&facts, &scratch, text, strlen(text)));
+	o.u.cluster_nodes = &facts;
+	apply(w, &o);
+	cluster_scratch_done(&scratch);
+}
+
+/* The first one lists the second by an address to which nothing leads. */
+static void slots_of_a_cluster(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	target_host(&w, "here", 1);
+	target_host(&w, "here", 2);
+	for (int port = 1; port <= 2; port++) {
+		link_state(&w, here(&w, port)->id, LINK_UP, NULL);
+		infof(&w, here(&w, port)->id, INFO_HEAD "# Replication\r\nrole:master\r\n",
+		      "cluster", 7000 + port);
+		nodes_of(&w, port);
+	}
+	assert_int_equal(node_count(&w), 2);
+	for (int port = 7001; port <= 7002; port++)
+		assert_int_equal(slot_count_of(only_deployment(&w), id_at(&w, port)), 8192);
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(targets_in_any_order),
+	    cmocka_unit_test(a_replica_that_waits_for_its_data),
+	    cmocka_unit_test(slots_of_a_cluster),
+	    cmocka_unit_test(a_restart),
+	    cmocka_unit_test(a_tunnel_that_leads_elsewhere),
+	    cmocka_unit_test(a_stranger_that_looks_like_a_restart),
+	    cmocka_unit_test(the_same_addresses_twice),
+	    cmocka_unit_test(one_process_given_twice),
+	    cmocka_unit_test(a_namesake_here),
+	    cmocka_unit_test(a_plain_set),
+	    cmocka_unit_test(an_address_that_is_none),
+	};
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

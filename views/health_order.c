@@ -1,0 +1,55 @@
+#include "config.h"
+
+#include "views/health_order.h"
+
+#include <stdlib.h>
+
+#include "base/mem.h"
+
+static size_t groups_add(struct ranked_group *out, size_t count, const struct deployment *d,
+			 const enum health *healths, enum health wanted)
+{
+	for (size_t i = 0; i < d->group_count; i++)
+		if (healths[i] == wanted)
+			out[count++] = (struct ranked_group){.group = d->groups[i],
+							     .is_bad = wanted >= HEALTH_WARNING};
+	return count;
+}
+
+struct ranked_group *worst_groups(const struct view_context *c, const struct deployment *d,
+				  bool by_health)
+{
+	struct ranked_group *out = mem_alloc((d->group_count + 1) * sizeof(*out));
+	enum health *healths = mem_alloc((d->group_count + 1) * sizeof(*healths));
+	size_t count = 0;
+
+	for (size_t i = 0; i < d->group_count; i++) {
+		struct verdict verdict = {.health = HEALTH_OK};
+
+		if (by_health)
+			health_group(c->model, d->groups[i], c->now_ms, &verdict);
+		/* What nobody knows yet is no trouble. */
+		healths[i] = verdict.health == HEALTH_UNKNOWN ? HEALTH_OK : verdict.health;
+	}
+	count = groups_add(out, count, d, healths, HEALTH_CRITICAL);
+	count = groups_add(out, count, d, healths, HEALTH_WARNING);
+	groups_add(out, count, d, healths, HEALTH_OK);
+	free(healths);
+	return out;
+}
+
+void worst_members(const struct view_context *c, const struct node **members, size_t count)
+{
+	const struct node **well = mem_alloc((count + 1) * sizeof(const struct node *));
+	size_t bad = 0, rest = 0;
+
+	for (size_t i = 0; i < count; i++) {
+		if (node_lead(c->model, members[i], c->now_ms).health >= HEALTH_WARNING)
+			members[bad++] = members[i];
+		else
+			well[rest++] = members[i];
+	}
+	for (size_t i = 0; i < rest; i++)
+		members[bad + i] = well[i];
+	free(well);
+}

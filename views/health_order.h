@@ -1,0 +1,20 @@
+/* Sorts unhealthy groups and nodes first, so that they stay visible in a list that does not fit. */
+#ifndef VIEWS_HEALTH_ORDER_H
+#define VIEWS_HEALTH_ORDER_H
+
+#include "views/view.h"
+
+struct ranked_group {
+	const struct group *group;
+	bool is_bad; /* needs attention */
+};
+
+/* Returns all groups of a deployment in display order; the caller frees the array. With by_health,
+ * critical groups come first, then those with warnings; otherwise the order is unchanged. The
+ * health of each group is evaluated once. */
+struct ranked_group *worst_groups(const struct view_context *c, const struct deployment *d,
+				  bool by_health);
+/* Moves the members that need attention to the front, and keeps the order otherwise. */
+void worst_members(const struct view_context *c, const struct node **members, size_t count);
+
+#endif

@@ -1,0 +1,19 @@
+/* The legend: the symbols and colours of the screens with their meanings. It is the first part of
+ * the help. */
+#ifndef VIEWS_LEGEND_H
+#define VIEWS_LEGEND_H
+
+#include <stddef.h>
+
+#include "tui/theme.h"
+
+struct sign {
+	const char *heading;      /* starts a new section, or NULL */
+	const char *utf8, *ascii; /* the symbol; ascii is NULL if it is the same */
+	enum style_role role;
+	const char *meaning;
+};
+extern const struct sign legend_entries[];
+extern const size_t sign_count;
+
+#endif
