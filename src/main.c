@@ -114,7 +114,7 @@ static int run(const struct options *o)
 {
 	raise_descriptor_limit();
 	if (o->mode == RUN_KEPT)
-		return run_kept(o);
+		return run_lost_writes(o);
 	if (o->mode == RUN_SCREEN && (!isatty(STDIN_FILENO) || !isatty(STDOUT_FILENO)))
 		return usage_error("not a terminal: use --once or --events where there is none");
 	return o->demo != DEMO_NONE ? run_demo(o) : run_on(o, NULL);
@@ -174,7 +174,7 @@ int main(int argc, char **argv)
 	keep_memory_private();
 	keep_standard_descriptors();
 	port_return_large_blocks();
-	locale_use();
+	locale_init();
 	if (argc == 1 && strcmp(argv[0], GUARD_NAME) == 0)
 		return guard_main();
 	guard_set_program(argv[0]);

@@ -112,7 +112,7 @@ static void plain_blanks(struct buf *text)
 	size_t used = 0, blank;
 
 	for (size_t i = 0; i < text->len; i += blank > 1 ? blank : 1) {
-		blank = textfile_blank(text->data + i, text->len - i);
+		blank = textfile_space_len(text->data + i, text->len - i);
 		text->data[used++] = blank > 1 ? ' ' : text->data[i];
 	}
 	text->len = used;

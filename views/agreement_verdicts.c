@@ -64,7 +64,7 @@ static void split_add(struct agree_view *t, const struct view_context *c, const 
 		if (n && node_says_master(n) && !is_named(c->model, g, n))
 			agree_text_add(t, ABOUT_SPLIT, g->id, n->id, STYLE_CRITICAL, -1, 2, "%s runs as master%s", ADDR(c, n->id),
 				       node_is_master_of(c->model, n, g)   ? ""
-				       : kept_grows_at(c->model, g, n->id) ? ": writes to it are kept here"
+				       : lost_writes_growing_at(c->model, g, n->id) ? ": writes to it are kept here"
 									   : ": writes to it WILL BE LOST");
 	}
 }
@@ -156,7 +156,7 @@ static void drawbacks_add(struct agree_view *t, const struct view_context *c, co
 
 	for (size_t cursor = 0; (n = successor_next_drawback(c->model, g, f, &cursor, &s));)
 		agree_text_add(t, ABOUT_FORECAST, g->id, n->id, STYLE_WARNING, GLYPH_WARNING, 2, "%s",
-			       successor_words(n, &s, text, sizeof(text)));
+			       successor_text(n, &s, text, sizeof(text)));
 }
 
 static void forecast_add(struct agree_view *t, const struct view_context *c, const struct group *g)
@@ -385,7 +385,7 @@ void agree_replicas_add(struct agree_view *t, const struct view_context *c, cons
 /* --- ghosts -------------------------------------------------------------------------------- */
 
 static void ghost_add(struct agree_view *t, const struct view_context *c, const struct group *g,
-		      const struct ghost *ghost)
+		      const struct stale_entry *ghost)
 {
 	char age[UNITS_BYTES] = "?";
 	size_t shown = ghost->listed_count < 8 ? ghost->listed_count : 8;
@@ -405,8 +405,8 @@ static void ghost_add(struct agree_view *t, const struct view_context *c, const 
 
 void agree_ghosts_add(struct agree_view *t, const struct view_context *c, const struct group *g)
 {
-	struct ghost ghosts[GHOSTS_MAX];
-	size_t count = agreement_ghosts(c->model, g, c->now_ms, ghosts, GHOSTS_MAX);
+	struct stale_entry ghosts[GHOSTS_MAX];
+	size_t count = agreement_stale_entries(c->model, g, c->now_ms, ghosts, GHOSTS_MAX);
 	char key[KEYMAP_HINT_BYTES];
 
 	if (count == 0)
@@ -416,7 +416,7 @@ void agree_ghosts_add(struct agree_view *t, const struct view_context *c, const 
 		ghost_add(t, c, g, &ghosts[i]);
 	agree_text_add(t, ABOUT_GHOSTS, g->id, 0, STYLE_DIM, -1, 2,
 		       "A dead Sentinel still counts for the majority. If it is gone for good, clear it with "
-		       "%s on its row: " GHOST_CURE ".",
+		       "%s on its row: " STALE_ENTRY_ADVICE ".",
 		       keymap_hint(c->keys, CMD_ACTIONS, key));
 }
 

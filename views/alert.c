@@ -227,20 +227,20 @@ static struct pane draw_ack(const struct pane *line, const struct view_context *
 			    const struct deployment *d, const struct verdict *verdict)
 {
 	const struct ack *a;
-	struct trouble t;
+	struct active_alert t;
 	size_t any = 0;
 	char text[120], until[ACK_UNTIL_BYTES];
 	int room;
 
 	if (!ack_next(c->model, d->id, &any))
 		return *line;
-	trouble_of(c->model, d, verdict, c->now_ms, &t);
+	active_alert_of(c->model, d, verdict, c->now_ms, &t);
 	a = ack_of(c->model, &t);
 	if (!ack_covers(a, &t))
 		return *line;
 	text_format(text, sizeof(text),
 		    line->width < ACK_LONG ? " ack %.*s %s " : " acknowledged by %.*s until %s ",
-		    (int)strcspn(a->by, " "), a->by, ack_until(a, c->now_ms, until));
+		    (int)strcspn(a->by, " "), a->by, ack_expiry_text(a, c->now_ms, until));
 	room = line->width - text_width(text);
 	if (room < text_width(text))
 		return *line;

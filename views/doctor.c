@@ -21,7 +21,7 @@ struct doctor {
 	struct findings *found;     /* owned */
 	size_t shown[FINDINGS_MAX]; /* that pass the filter */
 	size_t count;
-	struct domain *domains; /* owned; their rows stand below the findings */
+	struct fault_domain *domains; /* owned; their rows stand below the findings */
 	size_t domain_count;
 	size_t *shown_domains; /* owned */
 	size_t shown_domain_count;
@@ -56,7 +56,7 @@ static const struct finding *finding_at(const struct doctor *d, size_t row)
 }
 
 /* NULL: the row is a finding. */
-static const struct domain *domain_at(const struct doctor *d, size_t row)
+static const struct fault_domain *domain_at(const struct doctor *d, size_t row)
 {
 	size_t at = row - d->count;
 
@@ -66,9 +66,9 @@ static const struct domain *domain_at(const struct doctor *d, size_t row)
 
 /* --- rows -------------------------------------------------------------------------------------- */
 
-static void domain_text(const struct domain *d, char *out, size_t size)
+static void domain_text(const struct fault_domain *d, char *out, size_t size)
 {
-	text_format(out, size, "if lost: %s (%s)", domain_loss(d), d->here.text);
+	text_format(out, size, "if lost: %s (%s)", fault_domain_impact(d), d->here.text);
 }
 
 static bool matches(const struct view *v, const struct finding *f)
@@ -80,7 +80,7 @@ static bool matches(const struct view *v, const struct finding *f)
 	return view_matches(v, text);
 }
 
-static bool domain_matches(const struct view *v, const struct domain *d)
+static bool domain_matches(const struct view *v, const struct fault_domain *d)
 {
 	char text[SENTENCE_BYTES], loss[SENTENCE_BYTES];
 
@@ -95,7 +95,7 @@ static void add_domains(struct doctor *d, const struct view_context *c, const st
 	domains_free(d->domains, d->domain_count);
 	free(d->shown_domains);
 	d->domains = NULL;
-	d->domain_count = of ? domains_of(c->model, of, c->now_ms, &d->domains) : 0;
+	d->domain_count = of ? fault_domains_of(c->model, of, c->now_ms, &d->domains) : 0;
 	d->shown_domains = mem_alloc((d->domain_count + 1) * sizeof(*d->shown_domains));
 	d->shown_domain_count = 0;
 	for (size_t i = 0; d->domain_count > 1 && i < d->domain_count; i++) {
@@ -161,7 +161,7 @@ static const struct table_column columns[COLUMNS] = {
     [COL_TEXT] = {.title = "finding", .least = 10, .most = TABLE_REST, .text = sentence_draw},
 };
 
-static void put_domain(const struct domain *d, size_t column, struct table_cell *out)
+static void put_domain(const struct fault_domain *d, size_t column, struct table_cell *out)
 {
 	out->role = STYLE_TEXT;
 	if (column == COL_SUBJECT)
@@ -218,7 +218,7 @@ static void draw_details(const struct pane *p, const struct finding *f)
 
 /* A reboot takes the nodes of all deployments on the host. */
 static void draw_reboot(const struct pane *p, int y, const struct view_context *c,
-			const struct domain *d)
+			const struct fault_domain *d)
 {
 	const struct node *n = model_node(c->model, d->node_id);
 	struct host_verdict v;
@@ -227,22 +227,23 @@ static void draw_reboot(const struct pane *p, int y, const struct view_context *
 	if (!n)
 		return;
 	host_of(c->model, n, &h);
-	host_judge(c->model, &h, c->now_ms, &v);
+	host_check_reboot(c->model, &h, c->now_ms, &v);
 	host_free(&h);
 	y = draw_line(p, y, "reboot?", STYLE_STRONG, v.answer);
 	if (v.stop.count > 0)
 		draw_line(p, y, "because", STYLE_TEXT, v.stop.reasons[0].text);
 }
 
-static void draw_domain(const struct pane *p, const struct view_context *c, const struct domain *d)
+static void draw_domain(const struct pane *p, const struct view_context *c,
+			const struct fault_domain *d)
 {
 	const char *text;
 	int y = draw_line(p, 0, d->is_zone ? "zone" : "host", STYLE_STRONG, d->name);
 
 	y = draw_line(p, y, "there", STYLE_TEXT, d->here.text);
-	if (!domain_loss_at(d, 0))
-		y = draw_line(p, y, "if lost", STYLE_STRONG, domain_loss(d));
-	for (size_t i = 0; (text = domain_loss_at(d, i)); i++)
+	if (!fault_domain_impact_at(d, 0))
+		y = draw_line(p, y, "if lost", STYLE_STRONG, fault_domain_impact(d));
+	for (size_t i = 0; (text = fault_domain_impact_at(d, i)); i++)
 		y = draw_line(p, y, i == 0 ? "if lost" : "", STYLE_STRONG, text);
 	if (!d->is_zone)
 		draw_reboot(p, y, c, d);
@@ -254,7 +255,7 @@ static void doctor_draw(struct view *v, const struct view_context *c, const stru
 	struct doctor *d = doctor_of(v);
 	struct pane in = view_frame(v, p, "", focused), list, details;
 	const struct finding *selected = finding_at(d, v->list.selected);
-	const struct domain *domain = domain_at(d, v->list.selected);
+	const struct fault_domain *domain = domain_at(d, v->list.selected);
 	int rows = (int)(d->count + d->shown_domain_count) + 1;
 
 	if (!selected && !domain) {

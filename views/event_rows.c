@@ -80,22 +80,22 @@ void event_seen_by(const struct event *e, const struct view_context *c, bool bri
 
 static void words_of(const struct drawing *d, const struct event *e, char *out)
 {
-	char words[EVENT_WORDS_BYTES];
+	char words[EVENT_DESCRIPTION_BYTES];
 
-	event_words(d->context->model, e, words);
-	short_names_use(&d->names, words);
+	event_describe(d->context->model, e, words);
+	short_names_apply(&d->names, words);
 	if (d->names_master && e->group_id != 0 && e->subject[0] &&
 	    strcmp(e->subject, e->addr) != 0)
-		text_format(out, EVENT_WORDS_BYTES, "%s: %s", e->subject, words);
+		text_format(out, EVENT_DESCRIPTION_BYTES, "%s: %s", e->subject, words);
 	else
-		text_format(out, EVENT_WORDS_BYTES, "%s", words);
+		text_format(out, EVENT_DESCRIPTION_BYTES, "%s", words);
 }
 
 static void seen_text(const struct drawing *d, const struct event *e, bool brief, char *out,
 		      size_t size)
 {
 	event_seen_by(e, d->context, brief, out, size);
-	short_names_use(&d->names, out);
+	short_names_apply(&d->names, out);
 }
 
 /* --- cells --------------------------------------------------------------------------------------- */
@@ -143,7 +143,7 @@ static void paint_rest(const struct drawing *d, const struct pane *cell, int roo
 static void paint_words(void *owner, size_t row, const struct pane *cell)
 {
 	const struct drawing *d = owner;
-	char words[EVENT_WORDS_BYTES];
+	char words[EVENT_DESCRIPTION_BYTES];
 	int end;
 
 	(void)row;

@@ -68,13 +68,13 @@ void events_view_seen(struct view *v)
 static bool event_passes(const struct events *ev, const struct view_context *c,
 			 const struct event *e)
 {
-	char words[EVENT_WORDS_BYTES];
+	char words[EVENT_DESCRIPTION_BYTES];
 	struct buf text = BUF_INIT;
 	bool passes;
 
 	if (!ev->filter[0])
 		return true;
-	event_words(c->model, e, words);
+	event_describe(c->model, e, words);
 	buf_addf(&text, "%s %s %s %s %s %s", e->name, e->subject, e->addr, e->detail, severity_name(e->severity),
 		 words);
 	for (size_t i = 0; i < e->source_count; i++)
@@ -209,7 +209,7 @@ static int detail_line(const struct pane *p, int y, const char *label, enum styl
 
 static void draw_details(const struct pane *p, const struct event *e, const struct view_context *c)
 {
-	char text[EVENT_WORDS_BYTES], stamp[CLOCK_ISO_BYTES];
+	char text[EVENT_DESCRIPTION_BYTES], stamp[CLOCK_ISO_BYTES];
 	struct buf sources = BUF_INIT;
 	int y = 1;
 
@@ -217,7 +217,7 @@ static void draw_details(const struct pane *p, const struct event *e, const stru
 		pane_glyph(p, 0, x, STYLE_BORDER, GLYPH_TREE_DASH);
 	if (!e)
 		return;
-	event_words(c->model, e, text);
+	event_describe(c->model, e, text);
 	y = detail_line(p, y, "what", severity_style(e->severity), text);
 	text_format(text, sizeof(text), "%s  %s: %s", e->name, severity_name(e->severity),
 		    event_kind_info(e->kind)->help);

@@ -241,9 +241,9 @@ static void add_spans(struct filling *w)
 	int64_t last_ms = since(w, failover_unwritable_from_ms(r));
 	int64_t master_ms = since(w, r->step_ms[STEP_ROLE_MASTER]);
 	int64_t two_ms = failover_two_masters_ms(r, w->c->now_ms);
-	const struct kept_writes *kept = kept_of_failover(w->c->model, r);
-	bool is_lost = !kept || kept->facts.state == KEPT_PARTLY || kept->facts.state == KEPT_LOST ||
-		       kept->facts.state == KEPT_DISMISSED;
+	const struct kept_writes *kept = lost_writes_of_failover(w->c->model, r);
+	bool is_lost = !kept || kept->facts.state == LOST_WRITES_PARTLY_GONE || kept->facts.state == LOST_WRITES_GONE ||
+		       kept->facts.state == LOST_WRITES_DISMISSED;
 	char text[UNITS_BYTES], words[120];
 
 	if (last_ms >= 0 && master_ms > last_ms)
@@ -253,9 +253,9 @@ static void add_spans(struct filling *w)
 	if (two_ms != FACT_UNKNOWN && two_ms > 0) {
 		add_bar(w, STYLE_CRITICAL, "two masters", master_ms, master_ms + two_ms);
 		if (r->stray_bytes != FACT_UNKNOWN && r->stray_bytes > 0 && !failover_discarded(w->c->model, r) &&
-		    (!kept || kept->facts.state != KEPT_NOTHING)) {
+		    (!kept || kept->facts.state != LOST_WRITES_NONE)) {
 			text_format(words, sizeof(words), "%s written to the old master meanwhile %s",
-				    units_bytes(r->stray_bytes, text), kept_fate(kept));
+				    units_bytes(r->stray_bytes, text), lost_writes_outcome_text(kept));
 			add(w, LINE_TEXT, is_lost ? STYLE_CRITICAL : STYLE_STRONG, words);
 		}
 	}

@@ -40,31 +40,31 @@ static void fleet_done(struct view *v)
 
 /* Where redoubt cannot reach the master the word of the others stands. */
 static bool is_served(const struct view_context *c, const struct group *g,
-		      const struct service *service)
+		      const struct availability *service)
 {
 	const struct node *master = model_node(c->model, g->master_id);
 
-	if (service->state == SERVICE_UNKNOWN && service->why == DENIED_NOT)
-		return master && hearsay_is_up(c->model, master);
-	return service->state == SERVICE_OK || service->state == SERVICE_SHAKY;
+	if (service->state == AVAILABILITY_UNKNOWN && service->why == DENIED_NOT)
+		return master && peer_report_is_up(c->model, master);
+	return service->state == AVAILABILITY_OK || service->state == AVAILABILITY_DEGRADED;
 }
 
 static bool takes_writes(const struct view_context *c, const struct group *g)
 {
-	struct service service;
+	struct availability service;
 
-	writes_of(c->model, g, c->now_ms, &service);
+	availability_of_writes(c->model, g, c->now_ms, &service);
 	return is_served(c, g, &service);
 }
 
 static bool takes_reads(const struct view_context *c, const struct node *owner)
 {
 	const struct group *g = owner ? model_group(c->model, owner->group_id) : NULL;
-	struct service service;
+	struct availability service;
 
 	if (!g)
 		return false;
-	reads_of(c->model, g, c->now_ms, &service);
+	availability_of_reads(c->model, g, c->now_ms, &service);
 	return is_served(c, g, &service);
 }
 

@@ -16,8 +16,8 @@ static size_t groups_add(struct ranked_group *out, size_t count, const struct de
 	return count;
 }
 
-struct ranked_group *worst_groups(const struct view_context *c, const struct deployment *d,
-				  bool by_health)
+struct ranked_group *health_order_groups(const struct view_context *c, const struct deployment *d,
+					 bool by_health)
 {
 	struct ranked_group *out = mem_alloc((d->group_count + 1) * sizeof(*out));
 	enum health *healths = mem_alloc((d->group_count + 1) * sizeof(*healths));
@@ -38,7 +38,7 @@ struct ranked_group *worst_groups(const struct view_context *c, const struct dep
 	return out;
 }
 
-void worst_members(const struct view_context *c, const struct node **members, size_t count)
+void health_order_members(const struct view_context *c, const struct node **members, size_t count)
 {
 	const struct node **well = mem_alloc((count + 1) * sizeof(const struct node *));
 	size_t bad = 0, rest = 0;

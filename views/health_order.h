@@ -12,9 +12,9 @@ struct ranked_group {
 /* Returns all groups of a deployment in display order; the caller frees the array. With by_health,
  * critical groups come first, then those with warnings; otherwise the order is unchanged. The
  * health of each group is evaluated once. */
-struct ranked_group *worst_groups(const struct view_context *c, const struct deployment *d,
-				  bool by_health);
+struct ranked_group *health_order_groups(const struct view_context *c, const struct deployment *d,
+					 bool by_health);
 /* Moves the members that need attention to the front, and keeps the order otherwise. */
-void worst_members(const struct view_context *c, const struct node **members, size_t count);
+void health_order_members(const struct view_context *c, const struct node **members, size_t count);
 
 #endif

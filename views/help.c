@@ -98,8 +98,8 @@ static struct help_entry help_entry_of(const struct help_page *h, const char *te
 
 static void signs_add(struct help_page *h, bool is_ascii)
 {
-	for (size_t i = 0; i < sign_count; i++) {
-		const struct sign *s = &legend_entries[i];
+	for (size_t i = 0; i < legend_entry_count; i++) {
+		const struct legend_entry *s = &legend_entries[i];
 		struct help_entry e = help_entry_of(h, s->meaning, KEY_COLUMNS);
 
 		if (s->heading)

@@ -3,7 +3,7 @@
 #include "views/legend.h"
 
 /* Themes differ, so each sign is drawn in its colour and no text names one. */
-const struct sign legend_entries[] = {
+const struct legend_entry legend_entries[] = {
     {"Signs", "● ok", "* ok", STYLE_OK, "nothing is wrong; a step is done"},
     {NULL, "◐ warning", "! warning", STYLE_WARNING, "needs attention; its row has this colour"},
     {NULL, "✖ critical", "X critical", STYLE_CRITICAL, "down, or clients notice; its row too"},
@@ -56,4 +56,4 @@ const struct sign legend_entries[] = {
     {NULL, "F", NULL, STYLE_STRONG, "a failover"},
     {NULL, "─", "-", STYLE_DIM, "not yet played; a skipped step"},
 };
-const size_t sign_count = sizeof(legend_entries) / sizeof(legend_entries[0]);
+const size_t legend_entry_count = sizeof(legend_entries) / sizeof(legend_entries[0]);

@@ -7,13 +7,13 @@
 
 #include "tui/theme.h"
 
-struct sign {
+struct legend_entry {
 	const char *heading;      /* starts a new section, or NULL */
 	const char *utf8, *ascii; /* the symbol; ascii is NULL if it is the same */
 	enum style_role role;
 	const char *meaning;
 };
-extern const struct sign legend_entries[];
-extern const size_t sign_count;
+extern const struct legend_entry legend_entries[];
+extern const size_t legend_entry_count;
 
 #endif

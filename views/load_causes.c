@@ -26,7 +26,7 @@ struct causes_pane {
 struct subject {
 	const struct view_context *c;
 	const struct node *n;
-	struct speech speech;
+	struct format_ctx speech;
 	struct slow_causes causes;
 	struct load_lines *lines;
 	char name[PROBLEM_NAME_BYTES];
@@ -66,20 +66,21 @@ static bool can_act(const struct subject *s)
 	return !s->c->replay && !s->c->read_only;
 }
 
-static const char *offer_for(const struct problem *p, const struct aim *aim)
+static const char *offer_for(const struct problem *p, const struct action_target *aim)
 {
 
 	if (p->kind == PROBLEM_SLOW_BIG_KEY)
-		return aim->whom == AIM_NOBODY ? "look at the key"
-					       : "look at the key, or to disconnect the client";
-	return aim->whom == AIM_NOBODY
+		return aim->whom == ACTION_TARGET_NONE
+			   ? "look at the key"
+			   : "look at the key, or to disconnect the client";
+	return aim->whom == ACTION_TARGET_NONE
 		   ? NULL
 		   : "disconnect the client; it can come back while its program runs";
 }
 
 static void add_offer(const struct subject *s, const struct problem *p)
 {
-	const struct aim aim = aim_at_problem(s->c->model, p);
+	const struct action_target aim = action_target_of_problem(s->c->model, p);
 	const char *offer = offer_for(p, &aim);
 	char key[KEYMAP_HINT_BYTES];
 
@@ -96,13 +97,13 @@ static void add_todo(const struct subject *s, const struct problem *p, bool lead
 	char text[LOAD_LINE_BYTES], key[KEYMAP_HINT_BYTES];
 
 	if (leads && can_act(s) && row->key == HEADLINE_ACTIONS &&
-	    problem_write(&s->speech, p, row->key_does, text, sizeof(text))) {
+	    problem_expand_template(&s->speech, p, row->key_does, text, sizeof(text))) {
 		load_line_add(s->lines, NULL, STYLE_STRONG, "to do: press %s to %s",
 			      keymap_hint(s->c->keys, CMD_ACTIONS, key), text)
 		    ->rank = RANK_TODO;
 		return;
 	}
-	if (row->todo && problem_write(&s->speech, p, row->todo, text, sizeof(text)))
+	if (row->todo && problem_expand_template(&s->speech, p, row->todo, text, sizeof(text)))
 		load_line_add(s->lines, NULL, STYLE_STRONG, "to do: %s", text)->rank =
 		    leads ? RANK_TODO : RANK_MEANS;
 	if (leads && load_explains(p->kind))
@@ -117,10 +118,10 @@ static const char *why_no_slot(const struct subject *s)
 
 	if (hot_shard_top_slot(s->c->model, s->n, &slot, &percent))
 		return "none, the load is spread; moving slots to other shards helps";
-	switch (slot_heat_why(s->c->model, d, HEAT_LOAD)) {
-	case SLOT_HEAT_OLD:
+	switch (slot_heat_status(s->c->model, d, HEAT_LOAD)) {
+	case SLOT_HEAT_UNSUPPORTED:
 		return "unknown (needs Valkey 8.0 or Redis 8.2)";
-	case SLOT_HEAT_BARRED:
+	case SLOT_HEAT_FORBIDDEN:
 		return "unknown (needs +cluster|slot-stats)";
 	case SLOT_HEAT_OFF:
 		return "unknown (needs the setting cluster-slot-stats-enabled)";
@@ -162,12 +163,12 @@ static void add_likely_client(const struct subject *s, const struct problem *p)
 {
 	const struct application *a = slow_likely_client(s->n, p->kind);
 	char who[LOAD_LINE_BYTES];
-	struct blame logged;
+	struct slow_call_source logged;
 
-	slow_blame(s->n, p->kind, &logged);
+	slow_find_source(s->n, p->kind, &logged);
 	if (!a || logged.client)
 		return;
-	client_words(a->name, a->user, a->host, who, sizeof(who));
+	client_text(a->name, a->user, a->host, who, sizeof(who));
 	load_line_add(s->lines, NULL, STYLE_TEXT, "likely by %s%s", who,
 		      why_likely(s->n, p->kind, a))
 	    ->rank = RANK_TODO;
@@ -187,11 +188,11 @@ static void add_sender_hint(const struct subject *s)
 static void add_cause(const struct subject *s, const struct problem *p, bool leads)
 {
 	char text[LOAD_LINE_BYTES];
-	struct speech speech = s->speech;
+	struct format_ctx speech = s->speech;
 
 	/* The title has the time, but that of a stop which goes on is its news. */
 	speech.without_ages = p->kind != PROBLEM_SLOW_AGAIN && p->kind != PROBLEM_SLOW_SCRIPT;
-	slow_cause_words(&speech, p, text, sizeof(text));
+	slow_cause_text(&speech, p, text, sizeof(text));
 	head(load_line_add(s->lines, NULL,
 			   p->health == HEALTH_OK ? STYLE_TEXT : health_style(p->health), "%s",
 			   text),
@@ -210,7 +211,7 @@ static void add_cause(const struct subject *s, const struct problem *p, bool lea
 /* As line 2 has it. */
 static char *wait_text(int64_t ms, char out[static UNITS_BYTES])
 {
-	return ms >= 100 ? units_duration(ms, out) : load_late(ms / 10 * 10, out);
+	return ms >= 100 ? units_duration(ms, out) : load_format_latency(ms / 10 * 10, out);
 }
 
 static void add_waits(const struct subject *s)
@@ -238,7 +239,7 @@ static void add_failover(const struct subject *s)
 	if (!s->causes.is_slow || s->causes.count == 0 || !g || g->member_count < 2)
 		return;
 	load_line_add(s->lines, NULL, STYLE_TEXT, "%s",
-		      slow_follows(s->causes.items[0].kind)
+		      slow_survives_failover(s->causes.items[0].kind)
 			  ? "a failover does not help: the load follows to the new master"
 			  : "a failover to another host can help")
 	    ->rank = RANK_MEANS;
@@ -249,7 +250,7 @@ static void add_cleared(const struct subject *s)
 	char text[LOAD_LINE_BYTES];
 	struct load_line *line;
 
-	slow_not_causes(s->n, &s->causes, !s->c->zoomed, text, sizeof(text));
+	slow_ruled_out_text(s->n, &s->causes, !s->c->zoomed, text, sizeof(text));
 	if (!text[0])
 		return;
 	line = load_line_add(s->lines, NULL, STYLE_DIM, "%s: %s",
@@ -263,18 +264,18 @@ static void add_calm(const struct subject *s)
 	char rate[UNITS_BYTES], late[UNITS_BYTES], busy[24] = "";
 	struct load_point now;
 
-	if (!load_past_now(s->n, &now)) {
+	if (!load_history_current(s->n, &now)) {
 		head(load_line_add(s->lines, NULL, STYLE_DIM, "%s is being measured", s->name),
 		     HEALTH_UNKNOWN, RANK_LEAD);
 		return;
 	}
 	if (load_point_busy(&now) >= 0)
 		text_format(busy, sizeof(busy), "%d %% busy, ", load_point_busy(&now));
-	head(load_line_add(s->lines, NULL, STYLE_TEXT,
-			   "%s is not slow: %s%s commands/s, answers %s%s", s->name, busy,
-			   units_count(units_calm(s->n->info.ops_per_sec), rate),
-			   now.late_ms < WAIT_LEAST_MS ? "on time" : "late by up to ",
-			   now.late_ms < WAIT_LEAST_MS ? "" : load_late(now.late_ms, late)),
+	head(load_line_add(
+		 s->lines, NULL, STYLE_TEXT, "%s is not slow: %s%s commands/s, answers %s%s",
+		 s->name, busy, units_count(units_calm(s->n->info.ops_per_sec), rate),
+		 now.late_ms < WAIT_LEAST_MS ? "on time" : "late by up to ",
+		 now.late_ms < WAIT_LEAST_MS ? "" : load_format_latency(now.late_ms, late)),
 	     HEALTH_OK, s->causes.count > 0 ? RANK_MEANS : RANK_LEAD);
 	s->lines->items[s->lines->count - 1].has_glyph = s->causes.count == 0;
 }
@@ -289,7 +290,7 @@ static bool add_trouble(const struct subject *s)
 	if (v.lead.kind == PROBLEM_NONE || load_explains(v.lead.kind) ||
 	    (v.health != HEALTH_CRITICAL && s->n->load && node_answers(s->n)))
 		return false;
-	problem_tell(&s->speech, &v.lead, SCOPE_ROW, NULL, text, sizeof(text));
+	problem_format(&s->speech, &v.lead, SCOPE_ROW, NULL, text, sizeof(text));
 	head(load_line_add(s->lines, NULL, health_style(v.health), "%s: %s", s->name, text),
 	     v.health, RANK_LEAD);
 	if (s->causes.count == 0 && problem_row(v.lead.kind)->key != HEADLINE_ACTIONS)
@@ -303,37 +304,38 @@ static void add_longest_stop(const struct subject *s)
 {
 	const struct group *g = model_group(s->c->model, s->n->group_id);
 	const struct node *who = s->n;
-	const struct past_stop *stop = g ? stops_longest_of(s->c->model, g, &who) : NULL;
-	char took[UNITS_BYTES], at[UNITS_BYTES], cause[STOPS_TEXT_BYTES], limit[100] = "",
+	const struct past_stop *stop = g ? stalls_longest_in_group(s->c->model, g, &who) : NULL;
+	char took[UNITS_BYTES], at[UNITS_BYTES], cause[STALL_TEXT_BYTES], limit[100] = "",
 									  name[PROBLEM_NAME_BYTES];
-	struct patience p = {0};
+	struct failure_timeout p = {0};
 
 	if (!stop) {
 		if (s->n->load_past && !s->causes.is_slow && node_answers(s->n))
 			load_line_add(s->lines, NULL, STYLE_DIM, "no stop of 1 s or more since %s",
-				      s->c->now_ms - s->n->load_past->first_ms >= STOPS_KEPT_MS
+				      s->c->now_ms - s->n->load_past->first_ms >=
+					      STALLS_RETENTION_MS
 					  ? "this time yesterday"
-					  : load_clock(s->c, s->n->load_past->first_ms, at))
+					  : load_format_clock(s->c, s->n->load_past->first_ms, at))
 			    ->rank = RANK_PAST;
 		return;
 	}
-	if (stops_patience(s->c->model, g, &p))
+	if (failure_timeout_of(s->c->model, g, &p))
 		text_format(limit, sizeof(limit), "; %s would bring a failover",
-			    stops_limit(&p, at));
+			    failure_timeout_text(&p, at));
 	bool is_near = limit[0] && stop->ms > p.ms / 2;
 
 	load_line_add(s->lines, NULL, is_near ? STYLE_STRONG : STYLE_TEXT,
 		      "longest stop%s%s: %s%s%s", who != s->n ? ", of " : " in 24 h",
-		      who != s->n ? problem_name_node(&s->speech, who, name) : "",
-		      units_duration(stop->ms, took), stops_cause(stop, cause), limit)
+		      who != s->n ? problem_node_name(&s->speech, who, name) : "",
+		      units_duration(stop->ms, took), stall_cause_text(stop, cause), limit)
 	    ->rank = is_near ? RANK_OTHER : RANK_PAST;
 }
 
 static void add_rhythm(const struct subject *s)
 {
-	char rhythm[STOPS_TEXT_BYTES];
+	char rhythm[STALL_TEXT_BYTES];
 
-	if (stops_rhythm(s->c->model, s->n, rhythm, sizeof(rhythm)))
+	if (stalls_period_text(s->c->model, s->n, rhythm, sizeof(rhythm)))
 		load_line_add(s->lines, NULL, STYLE_TEXT, "%s stops %s", s->name, rhythm)->rank =
 		    RANK_CLEARED;
 }
@@ -341,7 +343,7 @@ static void add_rhythm(const struct subject *s)
 static void add_stops(const struct subject *s)
 {
 	const struct load_past *past = s->n->load_past;
-	char from[UNITS_BYTES], took[UNITS_BYTES], lasted[UNITS_BYTES], cause[STOPS_TEXT_BYTES];
+	char from[UNITS_BYTES], took[UNITS_BYTES], lasted[UNITS_BYTES], cause[STALL_TEXT_BYTES];
 
 	if (!past || past->stop_count == 0)
 		return;
@@ -352,8 +354,9 @@ static void add_stops(const struct subject *s)
 		bool is_burst = stop->until_ms - stop->from_ms > stop->ms + 1000;
 
 		load_line_add(s->lines, NULL, STYLE_TEXT, "%s  %s%s%s%s%s",
-			      load_clock(s->c, stop->from_ms, from), is_burst ? "up to " : "",
-			      units_duration(stop->ms, took), stops_cause(stop, cause),
+			      load_format_clock(s->c, stop->from_ms, from),
+			      is_burst ? "up to " : "", units_duration(stop->ms, took),
+			      stall_cause_text(stop, cause),
 			      is_burst ? ", again and again for " : "",
 			      is_burst ? units_age(stop->until_ms - stop->from_ms, lasted) : "");
 	}
@@ -366,7 +369,7 @@ static bool is_delayed(const struct subject *s)
 {
 	struct problem p;
 
-	return s->n->load && slow_find_delay(s->n, &p);
+	return s->n->load && slow_find_network_delay(s->n, &p);
 }
 
 static void add_lines(const struct subject *s)
@@ -389,7 +392,8 @@ static void add_lines(const struct subject *s)
 		add_stops(s);
 }
 
-static enum load_pane evidence_for(const struct slow_causes *causes, const struct aim *aim)
+static enum load_pane evidence_for(const struct slow_causes *causes,
+				   const struct action_target *aim)
 {
 	enum problem_kind kind = causes->count > 0 ? causes->items[0].kind : PROBLEM_NONE;
 
@@ -397,7 +401,7 @@ static enum load_pane evidence_for(const struct slow_causes *causes, const struc
 	    kind == PROBLEM_SLOW_BUSY || kind == PROBLEM_SLOW_AGAIN || kind == PROBLEM_SLOW_SCRIPT)
 		return LOAD_COMMAND_LIST;
 	if (kind == PROBLEM_SLOW_CONNECTIONS || kind == PROBLEM_SLOW_REPLIES ||
-	    kind == PROBLEM_SLOW_LIMIT || is_hot_shard(kind) || aim->whom != AIM_NOBODY)
+	    kind == PROBLEM_SLOW_LIMIT || is_hot_shard(kind) || aim->whom != ACTION_TARGET_NONE)
 		return LOAD_CLIENTS;
 	return kind == PROBLEM_NONE ? LOAD_CAUSES : LOAD_THREAD;
 }
@@ -412,7 +416,7 @@ static void write_title(struct causes_pane *pane, const struct subject *s)
 
 	text_format(pane->title, sizeof(pane->title), "%s%s%s%s%s", has_name ? g->name : "",
 		    has_name ? " " : "", s->name, has_begin ? "  since " : "",
-		    has_begin ? load_clock(s->c, s->causes.items[0].since_ms, since) : "");
+		    has_begin ? load_format_clock(s->c, s->causes.items[0].since_ms, since) : "");
 }
 
 static void causes_rebuild(struct view *v, const struct view_context *c)
@@ -421,7 +425,7 @@ static void causes_rebuild(struct view *v, const struct view_context *c)
 	struct short_names names;
 	struct subject s = {.c = c,
 			    .n = model_node(c->model, c->node_id),
-			    .speech = load_speech(c, &names),
+			    .speech = load_format_ctx(c, &names),
 			    .lines = &pane->lines};
 
 	pane->lines.count = 0;
@@ -431,10 +435,10 @@ static void causes_rebuild(struct view *v, const struct view_context *c)
 		load_line_add(s.lines, NULL, STYLE_DIM, "no master is known");
 		return;
 	}
-	problem_name_node(&s.speech, s.n, s.name);
+	problem_node_name(&s.speech, s.n, s.name);
 	slow_causes_of(c->model, s.n, c->now_ms, &s.causes);
 	if (s.causes.count > 0)
-		pane->selection.aim = aim_at_problem(c->model, &s.causes.items[0]);
+		pane->selection.aim = action_target_of_problem(c->model, &s.causes.items[0]);
 	pane->evidence = s.causes.count > 0 || node_answers(s.n)
 			     ? evidence_for(&s.causes, &pane->selection.aim)
 			     : LOAD_THREAD;

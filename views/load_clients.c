@@ -61,13 +61,13 @@ static void put_counts(struct load_row *row, int64_t unread, int64_t commands, i
 		load_cell_number(row, SENT, (double)sent, units_bytes(sent, text));
 }
 
-static bool is_aimed_at(const struct application *a, const struct aim *aim)
+static bool is_aimed_at(const struct application *a, const struct action_target *aim)
 {
-	if (aim->whom == AIM_MONITORS)
+	if (aim->whom == ACTION_TARGET_MONITORS)
 		return a->kind == CLIENT_MONITOR;
-	if (a->kind != CLIENT_APPLICATION || aim->whom == AIM_NOBODY)
+	if (a->kind != CLIENT_APPLICATION || aim->whom == ACTION_TARGET_NONE)
 		return false;
-	if (aim->whom == AIM_READERS)
+	if (aim->whom == ACTION_TARGET_SLOW_READERS)
 		return a->unread_bytes >= UNREAD_LEAST;
 	return strcmp(a->name, aim->name) == 0 && strcmp(a->host, aim->host) == 0;
 }
@@ -79,7 +79,7 @@ static void add_application(struct load_table *t, const struct application *a, s
 	char text[UNITS_BYTES];
 
 	row->health = health;
-	row->selection.aim = aim_at_application(a);
+	row->selection.aim = action_target_of_application(a);
 	load_cell_text(row, NAME, "%s", application_label(a));
 	load_cell_text(row, FROM, "%s", a->host[0] ? a->host : "several");
 	load_cell_number(row, COUNT, (double)a->count, units_count(a->count, text));
@@ -104,7 +104,7 @@ static enum health blame_of(const struct model *m, const struct slow_causes *cau
 			    const struct application *a)
 {
 	for (size_t i = 0; i < causes->count; i++) {
-		struct aim aim = aim_at_problem(m, &causes->items[i]);
+		struct action_target aim = action_target_of_problem(m, &causes->items[i]);
 
 		if (is_aimed_at(a, &aim) || is_suspect(m, &causes->items[i], a))
 			return causes->items[i].health;
@@ -137,7 +137,7 @@ static void add_connections(struct load_table *t, const struct clients *list, si
 	for (size_t i = 0; i < count; i++) {
 		struct load_row *row = load_row_add(t, (uint64_t)all[i].id * 2 + 2, index);
 
-		row->selection.aim = aim_at_connection(a, &all[i]);
+		row->selection.aim = action_target_of_connection(a, &all[i]);
 		load_cell_text(row, NAME, "id %lld", (long long)all[i].id);
 		load_cell_text(row, FROM, "%s:%lld", a->host, (long long)all[i].port);
 		put_seconds(row, IDLE, all[i].idle_s);
@@ -156,8 +156,8 @@ static void say_why_none(struct load_table *t, const struct view_context *c, con
 	enum clients_state state = clients_state(n);
 	char count[UNITS_BYTES], key[KEYMAP_HINT_BYTES];
 
-	if (state == CLIENTS_UNASKED || (c->replay && state == CLIENTS_MANY))
-		text_format(t->empty, sizeof(t->empty), "%s", load_why_unasked(c, n));
+	if (state == CLIENTS_NOT_REQUESTED || (c->replay && state == CLIENTS_MANY))
+		text_format(t->empty, sizeof(t->empty), "%s", load_no_data_reason(c, n));
 	else if (state == CLIENTS_MANY)
 		text_format(t->empty, sizeof(t->empty),
 			    "%s clients, and a list of them holds the server up: %s asks once",

@@ -33,7 +33,7 @@ static const char *const column_names[] = {"command", "time",    "bar",    "call
 
 static const struct slow_call *newest_call(const struct node *n, const char *command)
 {
-	const struct load_log *log = load_log_of(n->load, ASK_SLOW_LOG);
+	const struct load_log *log = slow_calls_of(n->load, ASK_SLOW_LOG);
 
 	for (size_t i = 0; i < log->count; i++)
 		if (strcmp(log->calls[i].command, command) == 0)
@@ -49,16 +49,16 @@ static struct load_row *add_command(struct load_table *t, const struct node *n,
 	char text[UNITS_BYTES];
 
 	load_cell_text(row, NAME, "%s", c->name);
-	load_cell_number(row, SHARE, c->share * 100, load_percent(c->share * 100, text));
+	load_cell_number(row, SHARE, c->share * 100, load_format_percent(c->share * 100, text));
 	load_cell_number(row, BAR, c->share, c->share >= 0.01 ? " " : "");
-	load_cell_number(row, RATE, c->per_second, load_rate(c->per_second, text));
-	load_cell_number(row, EACH, c->each_ms, load_time(c->each_ms * 1000, text));
+	load_cell_number(row, RATE, c->per_second, load_format_rate(c->per_second, text));
+	load_cell_number(row, EACH, c->each_ms, load_format_time(c->each_ms * 1000, text));
 	load_cell_text(row, CLIENT, "%s", c->client);
 	if (!call)
 		return row;
 	load_cell_number(row, LONGEST, (double)c->longest_us,
-			 load_time((double)c->longest_us, text));
-	row->selection.aim = load_aim_at_call(call);
+			 load_format_time((double)c->longest_us, text));
+	row->selection.aim = load_target_of_call(call);
 	return row;
 }
 
@@ -70,7 +70,7 @@ static void say_why_none(struct load_table *t, const struct view_context *c, con
 		text_format(t->empty, sizeof(t->empty), "unknown: INFO commandstats is refused%s",
 			    refusal->error == ERROR_NOPERM ? " (needs +info)" : "");
 	else
-		text_format(t->empty, sizeof(t->empty), "%s", load_why_unasked(c, n));
+		text_format(t->empty, sizeof(t->empty), "%s", load_no_data_reason(c, n));
 }
 
 static void fill(struct load_table *t, const struct view_context *c, const struct node *n)
@@ -97,11 +97,12 @@ static void add_past(const struct view_context *c, const struct node *n, const c
 	char most[UNITS_BYTES];
 	struct load_line *line;
 
-	load_command_past(n->load, command, c->now_ms, PAST_MS / PAST_STEPS, values, PAST_STEPS);
+	command_history_series(n->load, command, c->now_ms, PAST_MS / PAST_STEPS, values,
+			       PAST_STEPS);
 	if (graph_max(values, PAST_STEPS) <= 0)
 		return;
 	load_line_add(out, "10 minutes", STYLE_TEXT, "up to %s of the time",
-		      load_percent(graph_max(values, PAST_STEPS), most));
+		      load_format_percent(graph_max(values, PAST_STEPS), most));
 	line = load_line_add(out, "", STYLE_TEXT, "%s", "");
 	for (; line->value_count < PAST_STEPS; line->value_count++)
 		line->values[line->value_count] = values[line->value_count];
@@ -110,7 +111,7 @@ static void add_past(const struct view_context *c, const struct node *n, const c
 static void details(const struct load_row *row, const struct view_context *c, const struct node *n,
 		    struct load_lines *out)
 {
-	const struct load_log *log = load_log_of(n->load, ASK_SLOW_LOG);
+	const struct load_log *log = slow_calls_of(n->load, ASK_SLOW_LOG);
 	const char *command = row->cells[NAME].text, *label = "slow calls";
 	char at[UNITS_BYTES], took[UNITS_BYTES], call[LOAD_CELL_BYTES];
 
@@ -123,8 +124,9 @@ static void details(const struct load_row *row, const struct view_context *c, co
 		if (strcmp(s->command, command) != 0)
 			continue;
 		load_line_add(out, label, STYLE_TEXT, "%s %7s  %s  %s%s%s",
-			      load_clock(c, s->at_ms, at), load_time((double)s->amount, took),
-			      load_call_text(s, call), s->client, s->client[0] ? " " : "", s->addr);
+			      load_format_clock(c, s->at_ms, at),
+			      load_format_time((double)s->amount, took), load_call_text(s, call),
+			      s->client, s->client[0] ? " " : "", s->addr);
 		label = "";
 	}
 	if (label[0] && log->at_ms != 0 && log->refused == ERROR_NONE)

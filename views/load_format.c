@@ -4,7 +4,7 @@
 #include "base/clock.h"
 #include "views/load_private.h"
 
-char *load_percent(double percent, char out[static UNITS_BYTES])
+char *load_format_percent(double percent, char out[static UNITS_BYTES])
 {
 	if (percent < 0)
 		text_format(out, UNITS_BYTES, "?");
@@ -15,7 +15,7 @@ char *load_percent(double percent, char out[static UNITS_BYTES])
 	return out;
 }
 
-char *load_time(double us, char out[static UNITS_BYTES])
+char *load_format_time(double us, char out[static UNITS_BYTES])
 {
 	if (us < 0.5)
 		text_format(out, UNITS_BYTES, "<1 us");
@@ -28,7 +28,7 @@ char *load_time(double us, char out[static UNITS_BYTES])
 	return out;
 }
 
-char *load_late(int64_t ms, char out[static UNITS_BYTES])
+char *load_format_latency(int64_t ms, char out[static UNITS_BYTES])
 {
 	if (ms >= 1000)
 		return units_duration(ms, out);
@@ -36,7 +36,7 @@ char *load_late(int64_t ms, char out[static UNITS_BYTES])
 	return out;
 }
 
-char *load_rate(double per_s, char out[static UNITS_BYTES])
+char *load_format_rate(double per_s, char out[static UNITS_BYTES])
 {
 	if (per_s > 0 && per_s < 9.95)
 		text_format(out, UNITS_BYTES, "%.1f", per_s < 0.1 ? 0.1 : per_s);
@@ -46,7 +46,7 @@ char *load_rate(double per_s, char out[static UNITS_BYTES])
 	return out;
 }
 
-char *load_clock(const struct view_context *c, int64_t at_ms, char out[static UNITS_BYTES])
+char *load_format_clock(const struct view_context *c, int64_t at_ms, char out[static UNITS_BYTES])
 {
 	char text[CLOCK_ISO_BYTES];
 
@@ -54,21 +54,21 @@ char *load_clock(const struct view_context *c, int64_t at_ms, char out[static UN
 	return out;
 }
 
-const char *load_why_unasked(const struct view_context *c, const struct node *n)
+const char *load_no_data_reason(const struct view_context *c, const struct node *n)
 {
 	if (!node_answers(n))
 		return "unknown: the master does not answer";
 	return c->replay ? "not in the recording at this moment" : "being asked for";
 }
 
-struct speech load_speech(const struct view_context *c, struct short_names *names)
+struct format_ctx load_format_ctx(const struct view_context *c, struct short_names *names)
 {
 	const struct deployment *d = model_deployment(c->model, c->deployment_id);
 
 	*names = (struct short_names){0};
 	if (d)
 		short_names_of(c->model, d, names);
-	return (struct speech){.m = c->model, .now_ms = c->now_ms, .names = names};
+	return (struct format_ctx){.m = c->model, .now_ms = c->now_ms, .names = names};
 }
 
 struct selection load_selection(const struct view_context *c)

@@ -43,9 +43,9 @@ static void put_figures(struct load_row *row, const struct node *n)
 			 units_count(units_calm(n->info.ops_per_sec), text));
 	load_cell_number(row, CLIENTS, (double)n->info.connected_clients,
 			 units_count(n->info.connected_clients, text));
-	if (!load_past_now(n, &now))
+	if (!load_history_current(n, &now))
 		return;
-	load_cell_number(row, LATE, now.late_ms, load_late(now.late_ms, text));
+	load_cell_number(row, LATE, now.late_ms, load_format_latency(now.late_ms, text));
 	if (load_point_busy(&now) < 0)
 		return;
 	text_format(text, sizeof(text), "%d %%", load_point_busy(&now));
@@ -53,7 +53,7 @@ static void put_figures(struct load_row *row, const struct node *n)
 	load_cell_number(row, BAR, load_point_busy(&now), " ");
 }
 
-static void put_state(struct load_row *row, const struct view_context *c, struct speech speech,
+static void put_state(struct load_row *row, const struct view_context *c, struct format_ctx speech,
 		      const struct node *n)
 {
 	char text[PROBLEM_TEXT_BYTES];
@@ -68,27 +68,27 @@ static void put_state(struct load_row *row, const struct view_context *c, struct
 	if (lead.kind == PROBLEM_NONE)
 		return;
 	row->health = lead.health;
-	row->selection.aim = aim_at_problem(c->model, &lead);
+	row->selection.aim = action_target_of_problem(c->model, &lead);
 	speech.without_ages = speech.briefly = true;
 	if (load_explains(lead.kind))
 		slow_cause_name(&speech, &lead, text, sizeof(text));
 	else
-		problem_tell(&speech, &lead, SCOPE_ROW, NULL, text, sizeof(text));
+		problem_format(&speech, &lead, SCOPE_ROW, NULL, text, sizeof(text));
 	load_cell_text(row, STATE, "%s", text);
 }
 
 static void add_master(struct load_table *t, const struct view_context *c,
-		       const struct speech *speech, const struct deployment *d, size_t index)
+		       const struct format_ctx *speech, const struct deployment *d, size_t index)
 {
 	const struct group *g = d->groups[index];
 	const struct node *n = model_node(c->model, g->master_id), *who;
-	const struct past_stop *stop = stops_longest_of(c->model, g, &who);
+	const struct past_stop *stop = stalls_longest_in_group(c->model, g, &who);
 	struct load_row *row = load_row_add(t, g->id, index);
 	char name[PROBLEM_NAME_BYTES], text[UNITS_BYTES];
 
 	row->selection =
 	    (struct selection){.deployment_id = d->id, .group_id = g->id, .node_id = n ? n->id : 0};
-	problem_name_node(speech, n, name);
+	problem_node_name(speech, n, name);
 	if (d->kind == KIND_SENTINEL)
 		load_cell_text(row, NAME, "%s %s", g->name, name);
 	else if (g->letter != 0 && owner_has_letter(g->letter - 1))
@@ -117,7 +117,7 @@ static void fill(struct load_table *t, const struct view_context *c, const struc
 {
 	const struct deployment *d = model_deployment(c->model, c->deployment_id);
 	struct short_names names;
-	const struct speech speech = load_speech(c, &names);
+	const struct format_ctx speech = load_format_ctx(c, &names);
 
 	(void)shown;
 	if (!d || d->group_count == 0)

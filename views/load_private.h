@@ -15,17 +15,17 @@
 
 /* --- load_format.c --- */
 /* Each returns out. */
-char *load_percent(double percent,
-		   char out[static UNITS_BYTES]);            /* "62 %" "0.2 %"; negative: "?" */
-char *load_time(double us, char out[static UNITS_BYTES]);    /* "5 us" "868 ms" "1.4 s" */
-char *load_late(int64_t ms, char out[static UNITS_BYTES]);   /* "<1 ms" "80 ms" "1.2 s" */
-char *load_rate(double per_s, char out[static UNITS_BYTES]); /* "0.7" "402" "2.8k" */
-char *load_clock(const struct view_context *c, int64_t at_ms, char out[static UNITS_BYTES]);
+char *load_format_percent(double percent,
+			  char out[static UNITS_BYTES]);         /* "62 %" "0.2 %"; negative: "?" */
+char *load_format_time(double us, char out[static UNITS_BYTES]); /* "5 us" "868 ms" "1.4 s" */
+char *load_format_latency(int64_t ms, char out[static UNITS_BYTES]); /* "<1 ms" "80 ms" "1.2 s" */
+char *load_format_rate(double per_s, char out[static UNITS_BYTES]);  /* "0.7" "402" "2.8k" */
+char *load_format_clock(const struct view_context *c, int64_t at_ms, char out[static UNITS_BYTES]);
 /* Returns why a pane has no data from the master. */
-const char *load_why_unasked(const struct view_context *c, const struct node *n);
+const char *load_no_data_reason(const struct view_context *c, const struct node *n);
 /* Returns a formatting context with the short names of the shown deployment, which it stores in
  * `names`. */
-struct speech load_speech(const struct view_context *c, struct short_names *names);
+struct format_ctx load_format_ctx(const struct view_context *c, struct short_names *names);
 /* Returns a selection of the master that is shown. */
 struct selection load_selection(const struct view_context *c);
 
@@ -124,7 +124,7 @@ void load_table_paint_glyph(void *owner, size_t row, const struct pane *cell);
 		.title = "", .least = 1, .paint = load_table_paint_glyph                           \
 	}
 
-extern const enum command load_table_takes[];
+extern const enum command load_table_commands[];
 void load_table_done(struct view *v);
 void load_table_rebuild(struct view *v, const struct view_context *c);
 void load_table_draw(struct view *v, const struct view_context *c, const struct pane *p,
@@ -136,7 +136,7 @@ void load_table_selection(const struct view *v, struct selection *out);
 
 /* The members of view_ops that all tables share. */
 #define LOAD_TABLE_OPS                                                                             \
-	.topics = LOAD_TOPICS, .uses_filter = true, .takes = load_table_takes,                     \
+	.topics = LOAD_TOPICS, .uses_filter = true, .takes = load_table_commands,                  \
 	.sort = load_table_sort, .done = load_table_done, .rebuild = load_table_rebuild,           \
 	.draw = load_table_draw, .wanted_height = load_table_height,                               \
 	.selection = load_table_selection
@@ -151,6 +151,6 @@ bool load_is_script(enum problem_kind kind);
 /* --- load_slow_log.c --- */
 /* Writes "HGETALL cart:...". Returns out. */
 char *load_call_text(const struct slow_call *call, char out[static LOAD_CELL_BYTES]);
-struct aim load_aim_at_call(const struct slow_call *call);
+struct action_target load_target_of_call(const struct slow_call *call);
 
 #endif

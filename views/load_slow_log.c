@@ -30,17 +30,17 @@ char *load_call_text(const struct slow_call *call, char out[static LOAD_CELL_BYT
 	return out;
 }
 
-struct aim load_aim_at_call(const struct slow_call *call)
+struct action_target load_target_of_call(const struct slow_call *call)
 {
-	return aim_at_slow_call(call->id, call->key_bytes > 0, call->command, call->client,
-				call->addr);
+	return action_target_of_slow_call(call->id, call->key_bytes > 0, call->command,
+					  call->client, call->addr);
 }
 
 /* A row's item counts through the slow log, then on through the large replies. */
 static const struct slow_call *call_at(const struct node *n, size_t item)
 {
 	const struct load_log *log =
-	    load_log_of(n->load, item < SLOW_CALLS_MAX ? ASK_SLOW_LOG : ASK_LARGE_REPLIES);
+	    slow_calls_of(n->load, item < SLOW_CALLS_MAX ? ASK_SLOW_LOG : ASK_LARGE_REPLIES);
 
 	return item % SLOW_CALLS_MAX < log->count ? &log->calls[item % SLOW_CALLS_MAX] : NULL;
 }
@@ -50,7 +50,7 @@ static void put_when(struct load_row *row, const struct view_context *c, int64_t
 	char text[UNITS_BYTES];
 
 	if (c->now_ms - at_ms < DAY_MS)
-		load_clock(c, at_ms, text);
+		load_format_clock(c, at_ms, text);
 	else
 		text_format(text, sizeof(text), "%lld d ago",
 			    (long long)((c->now_ms - at_ms) / DAY_MS));
@@ -64,14 +64,14 @@ static void add_call(struct load_table *t, const struct view_context *c,
 	struct load_row *row = load_row_add(t, (uint64_t)call->id * 2 + is_reply + 1, item);
 	char text[LOAD_CELL_BYTES];
 
-	row->selection.aim = load_aim_at_call(call);
+	row->selection.aim = load_target_of_call(call);
 	put_when(row, c, call->at_ms);
 	if (is_reply) {
 		load_cell_number(row, REPLY, (double)call->amount, units_bytes(call->amount, text));
 		row->selection.aim.has_key = false; /* its id is none of the slow log */
 	} else {
 		load_cell_number(row, TOOK, (double)call->amount,
-				 load_time((double)call->amount, text));
+				 load_format_time((double)call->amount, text));
 	}
 	load_cell_text(row, CALL, "%s", load_call_text(call, text));
 	load_cell_text(row, CLIENT, "%s", call->client);
@@ -84,7 +84,7 @@ static void add_call(struct load_table *t, const struct view_context *c,
 
 static void say_why_none(struct load_table *t, const struct view_context *c, const struct node *n)
 {
-	const struct load_log *log = load_log_of(n->load, ASK_SLOW_LOG);
+	const struct load_log *log = slow_calls_of(n->load, ASK_SLOW_LOG);
 	int64_t least_us = n->config[CONFIG_SLOW_LOG_US];
 	char least[UNITS_BYTES];
 
@@ -95,12 +95,12 @@ static void say_why_none(struct load_table *t, const struct view_context *c, con
 	else if (least_us != FACT_UNKNOWN && least_us < 0)
 		text_format(t->empty, sizeof(t->empty), "off: slowlog-log-slower-than is negative");
 	else if (log->at_ms == 0)
-		text_format(t->empty, sizeof(t->empty), "%s", load_why_unasked(c, n));
+		text_format(t->empty, sizeof(t->empty), "%s", load_no_data_reason(c, n));
 	else if (least_us == FACT_UNKNOWN)
 		text_format(t->empty, sizeof(t->empty), "empty");
 	else
 		text_format(t->empty, sizeof(t->empty), "empty; it takes calls of %s or more",
-			    load_time((double)least_us, least));
+			    load_format_time((double)least_us, least));
 }
 
 static void fill(struct load_table *t, const struct view_context *c, const struct node *n)

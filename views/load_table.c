@@ -12,8 +12,8 @@
 #define LIST_LEAST    4 /* rows above the details */
 #define DETAILS_LEAST 3
 
-const enum command load_table_takes[] = {CMD_ENTER, CMD_ACTIONS, CMD_SORT_NEXT, CMD_SORT_REVERSE,
-					 CMD_NONE};
+const enum command load_table_commands[] = {CMD_ENTER, CMD_ACTIONS, CMD_SORT_NEXT, CMD_SORT_REVERSE,
+					    CMD_NONE};
 
 static struct load_table *table_of(struct view *v)
 {

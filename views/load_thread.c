@@ -48,7 +48,7 @@ static void add_rate(struct load_lines *facts, const char *label, const struct l
 	char rate[UNITS_BYTES];
 
 	load_line_add(facts, label, STYLE_TEXT, "%s%s/s",
-		      units_count(units_calm(slow_a_second(s, counter)), rate), unit);
+		      units_count(units_calm(slow_per_second(s, counter)), rate), unit);
 }
 
 static void add_fork(struct load_lines *facts, const struct info_facts *f)
@@ -60,7 +60,7 @@ static void add_fork(struct load_lines *facts, const struct info_facts *f)
 
 	if (f->fork_us > 0)
 		load_line_add(facts, "last fork", STYLE_TEXT, "%s%s",
-			      load_time((double)f->fork_us, took), runs);
+			      load_format_time((double)f->fork_us, took), runs);
 	else if (f->fork_us == 0)
 		load_line_add(facts, "last fork", STYLE_TEXT, "none");
 }
@@ -98,7 +98,7 @@ static void add_facts(struct load_lines *facts, const struct node *n)
 		add_rate(facts, "commands", s, LOAD_COMMANDS, "");
 		load_line_add(
 		    facts, "replies", STYLE_TEXT, "%s",
-		    units_speed((double)units_calm(slow_a_second(s, LOAD_SENT_BYTES)), speed));
+		    units_speed((double)units_calm(slow_per_second(s, LOAD_SENT_BYTES)), speed));
 	}
 	add_fork(facts, &n->info);
 	add_disk(facts, &n->info);
@@ -127,7 +127,7 @@ static int8_t commands_percent(const struct node *n, int64_t now_ms)
 	slow_commands_of(n, now_ms, &table);
 	for (size_t i = 0; i < table.count; i++)
 		sum += table.rows[i].share;
-	return (int8_t)(table.ms == 0 ? LOAD_PERCENT_UNTOLD : sum < 1 ? sum * 100 : 100);
+	return (int8_t)(table.ms == 0 ? LOAD_PERCENT_UNKNOWN : sum < 1 ? sum * 100 : 100);
 }
 
 static void thread_rebuild(struct view *v, const struct view_context *c)
@@ -137,7 +137,7 @@ static void thread_rebuild(struct view *v, const struct view_context *c)
 
 	pane->selection = load_selection(c);
 	pane->count = pane->facts.count = 0;
-	if (!n || !load_past_now(n, &pane->now))
+	if (!n || !load_history_current(n, &pane->now))
 		return;
 	for (; pane->count < n->load_past->point_count; pane->count++)
 		pane->points[pane->count] = n->load_past->points[pane->count];
@@ -194,7 +194,7 @@ static char *figure(enum line line, float value, char out[static UNITS_BYTES])
 	if (isnan(value))
 		text_format(out, UNITS_BYTES, "?");
 	else if (line == LATE)
-		load_late((int64_t)value, out);
+		load_format_latency((int64_t)value, out);
 	else
 		text_format(out, UNITS_BYTES, "%.0f %%", (double)value);
 	return out;
@@ -209,7 +209,7 @@ static int64_t step_of(const struct view_context *c)
 static bool graph_misleads(const struct thread_pane *pane, enum line line)
 {
 	return line == BUSY && pane->count > 0 &&
-	       pane->points[pane->count - 1].busy == LOAD_PERCENT_UNTOLD &&
+	       pane->points[pane->count - 1].busy == LOAD_PERCENT_UNKNOWN &&
 	       value_of(&pane->now, BUSY) > 2 * most_of(pane, BUSY) + GRAPH_STEP;
 }
 

@@ -212,11 +212,11 @@ static void add_link_line(struct node_facts *f, const struct view_context *c, co
 /* As it is, it would come back as a second master. */
 static void add_restart(struct node_facts *f, const struct view_context *c, const struct node *n)
 {
-	const struct node *below = restart_below(c->model, n);
-	char way[RESTART_WAY_BYTES];
+	const struct node *below = restart_needs_replicaof(c->model, n);
+	char way[RESTART_REPLICAOF_BYTES];
 
-	if (below && !node_answers(n) && !hearsay_is_up(c->model, n))
-		facts_add(f, "start with", STYLE_WARNING, "%s", restart_way(below, way));
+	if (below && !node_answers(n) && !peer_report_is_up(c->model, n))
+		facts_add(f, "start with", STYLE_WARNING, "%s", restart_replicaof_text(below, way));
 }
 
 static void add_link(struct node_facts *f, const struct view_context *c, const struct node *n)

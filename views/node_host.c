@@ -15,7 +15,7 @@ void facts_add_host(struct node_facts *f, const struct view_context *c, const st
 	struct host h;
 	struct host_verdict v;
 	if (host_of(c->model, n, &h)) {
-		host_judge(c->model, &h, c->now_ms, &v);
+		host_check_reboot(c->model, &h, c->now_ms, &v);
 		facts_section(f, "Its host");
 		bool drain_first = v.here.masters > 0 && v.stop.answer >= STOP_UNKNOWN;
 		/* That a master runs there is no trouble. */

@@ -53,11 +53,11 @@ static void add_replica_facts(struct node_facts *f, const struct view_context *c
 	const struct info_facts *i = &n->info;
 	char a[ENDPOINT_TEXT_BYTES], b[UNITS_BYTES], d[UNITS_BYTES];
 	struct lag lag;
-	struct outlook outlook;
+	struct lag_forecast outlook;
 	enum style_role lag_role;
 
 	lag_of(c->model, n, c->now_ms, &lag);
-	outlook_of(c->model, n, &lag, &outlook);
+	lag_forecast_of(c->model, n, &lag, &outlook);
 	/* The lag is its master's word as much as its own. */
 	lag_role = lag.current ? facts_own_role(f) : STYLE_STALE;
 	facts_add(f, "follows", facts_own_role(f), "%s",
@@ -79,7 +79,7 @@ static void add_replica_facts(struct node_facts *f, const struct view_context *c
 					      : units_age(lag.seconds * 1000, d));
 	if (lag.off_backlog)
 		facts_add(f, "headroom", STYLE_WARNING, "none: %s",
-			  outlook_write(&outlook, a));
+			  outlook_format(&outlook, a));
 	else
 		facts_add(f, "headroom", lag_role, "%s%s",
 			  facts_bytes(lag.backlog_headroom_bytes, b),

@@ -6,16 +6,16 @@
 #include "base/units.h"
 #include "health/problem_format.h"
 
-const char *outlook_write(const struct outlook *o, char out[OUTLOOK_BYTES])
+const char *outlook_format(const struct lag_forecast *o, char out[OUTLOOK_BYTES])
 {
-	const struct problem resync = outlook_problem(o);
-	const struct speech speech = {.with_todo = false};
+	const struct problem resync = lag_forecast_problem(o);
+	const struct format_ctx speech = {.with_todo = false};
 	char when[UNITS_BYTES];
 
-	if (o->kind == OUTLOOK_CATCHES_UP)
+	if (o->kind == LAG_FORECAST_CATCHES_UP)
 		text_format(out, OUTLOOK_BYTES, "catches up in %s", units_age(o->in_ms, when));
 	else
-		problem_write(&speech, &resync, problem_row(resync.kind)->words, out,
-			      OUTLOOK_BYTES);
+		problem_expand_template(&speech, &resync, problem_row(resync.kind)->words, out,
+					OUTLOOK_BYTES);
 	return out;
 }

@@ -7,6 +7,6 @@
 #define OUTLOOK_BYTES 80
 
 /* Formats a phrase such as "full resync if the link drops", or "". Returns out. */
-const char *outlook_write(const struct outlook *o, char out[OUTLOOK_BYTES]);
+const char *outlook_format(const struct lag_forecast *o, char out[OUTLOOK_BYTES]);
 
 #endif

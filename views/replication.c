@@ -82,7 +82,7 @@ static void note_add(struct replication *r, const struct view_context *c)
 
 	replication_fill_row(&r->rows[of], c);
 	if (r->rows[of].bar_means_nothing) /* the message stands where the bar would */
-		outlook_write(&r->rows[of].outlook, words);
+		outlook_format(&r->rows[of].outlook, words);
 	else
 		replication_row_words(&r->rows[of], words, sizeof(words));
 	if (!words[0])
@@ -146,7 +146,7 @@ static void group_add(struct replication *r, const struct view_context *c,
 			replicas[count++] = n;
 	}
 	if (r->crowded && ranked->is_bad)
-		worst_members(c, replicas, count);
+		health_order_members(c, replicas, count);
 	for (size_t i = 0; i < count; i++)
 		replica_add(r, c, g, replicas[i], most);
 	free(replicas);
@@ -199,7 +199,7 @@ static void replication_rebuild(struct view *v, const struct view_context *c)
 	r->filled_all = false;
 	/* A shard's name is its master's address, which a narrow pane has better use for. */
 	headings = !(r->narrow && d && d->kind == KIND_CLUSTER);
-	ranked = d ? worst_groups(c, d, r->crowded) : NULL;
+	ranked = d ? health_order_groups(c, d, r->crowded) : NULL;
 	for (size_t i = 0; d && i < d->group_count; i++)
 		group_add(r, c, &ranked[i], headings, &most);
 	free(ranked);

@@ -133,7 +133,7 @@ static void put_cell(void *owner, size_t number, size_t column, struct table_cel
 	} else if (!words_replace_numbers(owner, row)) {
 		put_number(owner, row, column, out);
 	}
-	short_names_use(&((const struct repl_drawing *)owner)->names, out->text);
+	short_names_apply(&((const struct repl_drawing *)owner)->names, out->text);
 }
 
 /* --- lines that are no cells --------------------------------------------------------------- */
@@ -152,7 +152,7 @@ static void draw_heading(const struct repl_drawing *d, const struct repl_row *ro
 		bool fits;
 
 		text_format(text, sizeof(text), "%s", row->facts[i]);
-		short_names_use(&d->names, text);
+		short_names_apply(&d->names, text);
 		fits = x + 2 + text_width(text) <= end;
 		if (!fits && i > 0)
 			break;
@@ -175,8 +175,8 @@ static bool draw_line(void *owner, size_t number, const struct pane *p)
 
 	replication_fill_row(row, d->context);
 	brief = *row;
-	short_names_use(&d->names, brief.name);
-	short_names_use(&d->names, brief.message);
+	short_names_apply(&d->names, brief.name);
+	short_names_apply(&d->names, brief.message);
 	row = &brief;
 	if (row->heading)
 		draw_heading(d, row, p);

@@ -19,7 +19,7 @@ struct repl_row {
 	enum health health;
 	char name[NAME_BYTES];
 	char message[WITH_ADDRESSES(2, 160)]; /* what is the matter now */
-	struct outlook outlook;
+	struct lag_forecast outlook;
 	/* heading: of its master, "" where there is none; the first is a warning */
 	char facts[REPL_FACTS][WITH_ADDRESSES(1, 80)];
 	char trend[UNITS_BYTES];

@@ -29,9 +29,9 @@ say(struct repl_row *row, enum health h, const char *fmt, ...)
 const char *replication_row_words(const struct repl_row *row, char *out, size_t size)
 {
 	char outlook[OUTLOOK_BYTES];
-	bool first = outlook_is_resync(&row->outlook);
+	bool first = lag_forecast_is_resync(&row->outlook);
 
-	outlook_write(&row->outlook, outlook);
+	outlook_format(&row->outlook, outlook);
 	text_format(out, size, "%s%s%s", first ? outlook : row->message,
 		    row->message[0] && outlook[0] ? "; " : "", first ? row->message : outlook);
 	return out;
@@ -73,7 +73,7 @@ static void fill_replica(struct repl_row *row, const struct view_context *c)
 {
 	const struct node *n = model_node(c->model, row->node_id);
 	struct verdict verdict;
-	char trouble[SYNC_TROUBLE_BYTES], age[UNITS_BYTES];
+	char trouble[REPLICATION_FAULT_BYTES], age[UNITS_BYTES];
 	int64_t since_ms;
 
 	if (!n)
@@ -97,15 +97,15 @@ static void fill_replica(struct repl_row *row, const struct view_context *c)
 		say(row, verdict.health >= HEALTH_WARNING ? verdict.health : HEALTH_CRITICAL,
 		    "is a master: does not replicate");
 		return;
-	} else if (sync_trouble(c->model, n, c->now_ms, trouble, &since_ms)) {
+	} else if (replication_fault_text(c->model, n, c->now_ms, trouble, &since_ms)) {
 		row->bar_means_nothing = true;
 		say(row, HEALTH_WARNING, "%s", trouble);
 	} else if (row->lag.syncing) {
 		fill_sync(row);
 		return;
 	}
-	outlook_of(c->model, n, &row->lag, &row->outlook);
-	if (outlook_is_resync(&row->outlook))
+	lag_forecast_of(c->model, n, &row->lag, &row->outlook);
+	if (lag_forecast_is_resync(&row->outlook))
 		row->health = health_worse(row->health, HEALTH_WARNING);
 	if (row->message[0])
 		return;

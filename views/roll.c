@@ -24,7 +24,7 @@ struct row {
 	uint32_t node_id, group_id;
 	bool is_phase;
 	char *keys; /* owned; NULL for a phase */
-	char name[ENDPOINT_TEXT_BYTES], roles[ROLL_WORDS_BYTES], version[24];
+	char name[ENDPOINT_TEXT_BYTES], roles[ROLL_SHORT_TEXT_BYTES], version[24];
 	char words[ROLL_TEXT_BYTES];
 };
 
@@ -35,7 +35,7 @@ struct roll {
 	int room;       /* rows that the last frame had for steps */
 	uint64_t at_id; /* of the row that the plan is at */
 	struct sheet advice;
-	char title[NAME_BYTES + ROLL_WORDS_BYTES + 24], progress[2 * ROLL_WORDS_BYTES];
+	char title[NAME_BYTES + ROLL_SHORT_TEXT_BYTES + 24], progress[2 * ROLL_SHORT_TEXT_BYTES];
 	const char *enter; /* what that key does; static; NULL: nothing of its own */
 	bool has_plan, holds_masters;
 	struct roll_goal supposed;
@@ -64,7 +64,7 @@ static void roll_done(struct view *v)
 	free(roll_of(v)->rows);
 }
 
-void roll_view_suppose(struct view *v, uint32_t deployment_id, const struct roll_goal *goal)
+void roll_view_preview(struct view *v, uint32_t deployment_id, const struct roll_goal *goal)
 {
 	roll_of(v)->supposed_id = goal ? deployment_id : 0;
 	if (goal)
@@ -118,7 +118,7 @@ static void add_step(struct roll *r, const struct roll_plan *p, const struct rol
 	roll_step_name(p, s, row->name);
 	roll_step_roles(p, s, row->roles);
 	text_format(row->version, sizeof(row->version), "%s", roll_step_version(s));
-	short_names_use(names, roll_step_words(p, s, row->words));
+	short_names_apply(names, roll_step_text(p, s, row->words));
 }
 
 static bool needs_a_look(const struct roll_step *s)
@@ -201,8 +201,9 @@ static const char *why_no_action(const struct view_context *c)
 
 static void take_plan(struct roll *r, const struct view_context *c, const struct roll_plan *p)
 {
-	struct roll_reader reader = {.has_keys = !c->replay, .cannot_act = why_no_action(c)};
-	char goal[ROLL_WORDS_BYTES], since[ROLL_WORDS_BYTES];
+	struct roll_advice_options reader = {.has_keys = !c->replay,
+					     .cannot_act = why_no_action(c)};
+	char goal[ROLL_SHORT_TEXT_BYTES], since[ROLL_SHORT_TEXT_BYTES];
 
 	if (c->settings)
 		reader.restart_command =
@@ -210,11 +211,11 @@ static void take_plan(struct roll *r, const struct view_context *c, const struct
 	short_names_of(c->model, p->deployment, &reader.names);
 	add_rows(r, p, &reader.names);
 	roll_advise(p, &reader, &r->advice);
-	roll_goal_words(p->goal, goal);
+	roll_goal_text(p->goal, goal);
 	text_format(r->title, sizeof(r->title), "Rolling restart%s%s: %s", goal[0] ? " " : "", goal,
 		    p->deployment->name);
 	text_format(r->progress, sizeof(r->progress), " %zu of %zu done, since %s ", p->done,
-		    p->step_count, roll_since_words(p->goal, c->shown_wall_ms, since));
+		    p->step_count, roll_since_text(p->goal, c->shown_wall_ms, since));
 	r->holds_masters = p->goal->holds_masters;
 	if (p->stance == ROLL_ALL_DONE && !c->replay)
 		r->enter = "end the plan";

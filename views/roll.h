@@ -9,7 +9,7 @@ extern const struct view_ops roll_view;
 
 /* Shows the plan for this goal instead of the deployment's own, for a replay, in which no plan can
  * be started. NULL undoes that. */
-void roll_view_suppose(struct view *v, uint32_t deployment_id, const struct roll_goal *goal);
+void roll_view_preview(struct view *v, uint32_t deployment_id, const struct roll_goal *goal);
 /* Returns the member keys of the selected step, each followed by a space. Returns "" if the
  * selected row is not a step, or the step is done. */
 const char *roll_view_selected(const struct view *v, bool *is_skipped);

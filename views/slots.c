@@ -263,7 +263,7 @@ static void open_text(const struct slots *s, const struct half_open_slot *h, int
 	if (h->slot->half)
 		text_format(out, size,
 			    "slot %u half-open %s to %s: %s; type :close-slot, or run %s",
-			    h->slot->slot, party_name(&from), party_name(&to), half_open_cost(h),
+			    h->slot->slot, party_name(&from), party_name(&to), half_open_impact(h),
 			    half_open_remedy(h, remedy, sizeof(remedy)));
 	else
 		text_format(out, size, "slot %u %s %s to %s%s%s", h->slot->slot,
@@ -377,7 +377,7 @@ static unsigned slots_act(struct view *v, const struct view_context *c, enum com
 	if (cmd == CMD_BACK)
 		return view_drop_filter(v) ? EFFECT_REDRAW : EFFECT_NONE;
 	if (cmd == CMD_BY)
-		return slots_by(v, slots_ways[(slots_of(v)->by + 1) % SLOTS_WAYS]) ? EFFECT_REDRAW
+		return slots_by(v, slots_modes[(slots_of(v)->by + 1) % SLOTS_MODES]) ? EFFECT_REDRAW
 										   : EFFECT_NONE;
 	return view_list_act(v, cmd);
 }
@@ -418,7 +418,7 @@ const struct view_ops slots_view = {
     .topics = TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH | TOPIC_VALUES,
     .state_size = sizeof(struct slots),
     .uses_filter = true,
-    .ways = slots_ways,
+    .ways = slots_modes,
     .by = slots_by,
     .by_hint = "by keys, load",
     .filter_help = "find",

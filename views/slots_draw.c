@@ -245,7 +245,7 @@ static bool is_unserved(enum slot_state state)
 	return state == SLOT_FAIL || state == SLOT_REFUSED;
 }
 
-const char *slots_owner_word(const struct owner *o)
+const char *slots_owner_state_text(const struct owner *o)
 {
 	if (o->state == SLOT_FAIL)
 		return "FAILED";

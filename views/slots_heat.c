@@ -11,14 +11,14 @@
 
 #define LEVELS 8
 
-const char *const slots_ways[] = {"owner", "keys", "load", NULL};
+const char *const slots_modes[] = {"owner", "keys", "load", NULL};
 
 bool slots_by(struct view *v, const char *way)
 {
 	struct slots *s = (struct slots *)(void *)v;
 
-	for (int i = 0; slots_ways[i]; i++) {
-		if (strcmp(slots_ways[i], way) != 0)
+	for (int i = 0; slots_modes[i]; i++) {
+		if (strcmp(slots_modes[i], way) != 0)
 			continue;
 		s->by = (enum slots_by)i;
 		v->stale = true;
@@ -41,7 +41,7 @@ void slots_heat_build(struct slots *s, const struct view_context *c, const struc
 	s->heat_known = 0;
 	if (s->by == SLOTS_BY_OWNER)
 		return;
-	s->heat_why = slot_heat_why(c->model, d, figure);
+	s->heat_why = slot_heat_status(c->model, d, figure);
 	if (s->heat_why != SLOT_HEAT_KNOWN)
 		return;
 	for (unsigned i = 0; i < SLOT_COUNT; i++) {
@@ -61,9 +61,9 @@ bool slots_heat_is_shown(const struct slots *s)
 
 const char *slots_title(const struct slots *s)
 {
-	static const char *const titles[SLOTS_WAYS] = {"", "by keys", "by load"};
+	static const char *const titles[SLOTS_MODES] = {"", "by keys", "by load"};
 
-	return slots_heat_is_shown(s) || s->heat_why == SLOT_HEAT_WAITS ? titles[s->by] : "";
+	return slots_heat_is_shown(s) || s->heat_why == SLOT_HEAT_PENDING ? titles[s->by] : "";
 }
 
 static int level_of(const struct slots *s, int64_t value)
@@ -115,7 +115,7 @@ static const char *owner_text(const struct slots *s, unsigned slot, char out[sta
 	if (r == RANK_NONE)
 		return out;
 	slots_owner_name(&s->owners[r], name);
-	short_names_use(&s->widths.names, name);
+	short_names_apply(&s->widths.names, name);
 	text_format(out, NAME_BYTES, " (%s)", name);
 	return out;
 }
@@ -123,11 +123,11 @@ static const char *owner_text(const struct slots *s, unsigned slot, char out[sta
 /* Why the map has owners only; quietly, since the shards' own figures stand below it. */
 static const char *absence(const struct slots *s)
 {
-	if (s->heat_why == SLOT_HEAT_BARRED)
+	if (s->heat_why == SLOT_HEAT_FORBIDDEN)
 		return "keys and load per slot: our user needs +cluster|slot-stats";
 	if (s->heat_why == SLOT_HEAT_OFF)
 		return "load per slot: cluster-slot-stats-enabled is off";
-	if (s->heat_why == SLOT_HEAT_OLD)
+	if (s->heat_why == SLOT_HEAT_UNSUPPORTED)
 		return "keys and load per slot: needs Valkey 8 or Redis 8.2";
 	if (s->heat_known + s->uncovered < SLOT_COUNT)
 		return s->by == SLOTS_BY_LOAD ? "measuring, takes about 20 s" : "counting";

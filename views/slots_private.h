@@ -28,8 +28,8 @@ struct owner {
 	bool hottest, largest; /* stands out by commands; by memory */
 };
 
-/* The modes of the map, in the order of slots_ways. */
-enum slots_by { SLOTS_BY_OWNER, SLOTS_BY_KEYS, SLOTS_BY_LOAD, SLOTS_WAYS };
+/* The modes of the map, in the order of slots_modes. */
+enum slots_by { SLOTS_BY_OWNER, SLOTS_BY_KEYS, SLOTS_BY_LOAD, SLOTS_MODES };
 
 enum legend_kind { LEGEND_UNCOVERED, LEGEND_OPEN, LEGEND_OWNER };
 
@@ -66,7 +66,7 @@ struct slots {
 	/* How to search for another meaning of the text, or "". */
 	char found_hint[WITH_ADDRESSES(1, 80)];
 	enum slots_by by;
-	enum slot_heat_why heat_why;
+	enum slot_heat_status heat_why;
 	int64_t heat[SLOT_COUNT], heat_max; /* FACT_UNKNOWN if not reported */
 	size_t heat_known;
 	unsigned heat_top; /* the slot with the highest value */
@@ -88,12 +88,12 @@ void slots_table_draw(struct slots *s, const struct view_context *c, const struc
 
 /* slots_draw.c */
 enum health slots_owner_health(const struct owner *o);
-const char *slots_owner_word(const struct owner *o); /* ok, FAILED, ... */
-int slots_map_cells(const struct slots *s);          /* the useful number of map cells */
+const char *slots_owner_state_text(const struct owner *o); /* ok, FAILED, ... */
+int slots_map_cells(const struct slots *s);                /* the useful number of map cells */
 void slots_draw(struct view *v, const struct view_context *c, const struct pane *p, bool focused);
 
 /* slots_heat.c */
-extern const char *const slots_ways[];
+extern const char *const slots_modes[];
 bool slots_by(struct view *v, const char *way);
 void slots_heat_build(struct slots *s, const struct view_context *c, const struct deployment *d);
 bool slots_heat_is_shown(const struct slots *s);

@@ -54,7 +54,7 @@ static void draw_trouble(const struct drawing *d, const struct legend_row *row,
 	int x;
 
 	text_format(text, sizeof(text), "%s", row->text);
-	short_names_use(&d->names, text);
+	short_names_apply(&d->names, text);
 	if (row->kind == LEGEND_UNCOVERED) {
 		x = pane_text(p, 0, 0, 1, STYLE_ALERT_CRITICAL, "!") + 1;
 		sentence_draw(p, 0, x, -1, STYLE_CRITICAL, text);
@@ -91,7 +91,7 @@ static void put_state(const struct owner *o, struct table_cell *out)
 	bool ok = slots_owner_health(o) == HEALTH_OK;
 
 	out->role = health_style(slots_owner_health(o));
-	text_format(out->text, sizeof(out->text), "%s%s%s%s%s", slots_owner_word(o),
+	text_format(out->text, sizeof(out->text), "%s%s%s%s%s", slots_owner_state_text(o),
 		    ok && o->hottest ? ", hottest" : "", ok && o->largest ? ", largest" : "",
 		    o->trouble[0] ? "  " : "", o->trouble);
 }
@@ -135,7 +135,7 @@ static void put_cell(void *owner, size_t row, size_t column, struct table_cell *
 	if (column == COL_NAME) {
 		out->role = STYLE_STRONG;
 		text_format(out->text, sizeof(out->text), "%s", o->addr);
-		short_names_use(&d->names, out->text);
+		short_names_apply(&d->names, out->text);
 	} else if (column == COL_SLOTS) {
 		snprintf(out->text, sizeof(out->text), "%zu%s", o->slots,
 			 d->table.titled ? "" : " slots");

@@ -208,7 +208,7 @@ static void draw_event(const struct pane *row, int x, int columns, const struct 
 	const struct event *e = event_at_hand(model_events(c->model));
 	const struct deployment *d;
 	struct short_names names;
-	char age[UNITS_BYTES], text[EVENT_WORDS_BYTES];
+	char age[UNITS_BYTES], text[EVENT_DESCRIPTION_BYTES];
 	int end;
 
 	if (!e || columns < EVENT_LEAST / 2)
@@ -217,11 +217,11 @@ static void draw_event(const struct pane *row, int x, int columns, const struct 
 		pane_glyph(row, 0, x, severity_style(e->severity),
 			   e->severity == SEVERITY_CRITICAL ? GLYPH_DOWN : GLYPH_WARNING);
 	units_age(c->timeline->now_ms > e->mono_ms ? c->timeline->now_ms - e->mono_ms : 0, age);
-	event_words(c->model, e, text);
+	event_describe(c->model, e, text);
 	d = model_deployment(c->model, e->deployment_id);
 	if (d) {
 		short_names_of(c->model, d, &names);
-		short_names_use(&names, text);
+		short_names_apply(&names, text);
 	}
 	columns -= 2 + (int)strlen(age) + (int)strlen("   ago");
 	end = sentence_draw(row, 0, x + 2, columns, STYLE_TEXT, text);

@@ -76,7 +76,7 @@ static void loose_add(struct topology *t, const struct view_context *c, bool sen
 				 sentinels ? "Sentinels" : "Unassigned");
 		}
 		up += n->link.state == LINK_UP;
-		well += n->link.state == LINK_UP || node_is_well_out_of_reach(c->model, n);
+		well += n->link.state == LINK_UP || node_is_up_but_out_of_reach(c->model, n);
 		topology_row_add_node(t, n, 0, 0, true, 0);
 		t->rows[t->count - 1].silent = t->crowded && n->link.state != LINK_UP;
 	}
@@ -130,7 +130,7 @@ static void notes_add(struct topology *t, const struct view_context *c, const st
 		topology_row_add(t, ID_FAILOVER | g->id, ROW_NOTE)->group_id = g->id;
 	if (ckquorum)
 		topology_row_add(t, ID_CKQUORUM | g->id, ROW_NOTE)->group_id = g->id;
-	if (kept_open_of(g, NULL))
+	if (lost_writes_latest_open(g, NULL))
 		topology_row_add(t, ID_KEPT | g->id, ROW_NOTE)->group_id = g->id;
 	if (probe_of(g) != NULL)
 		topology_row_add(t, ID_CLIENT | g->id, ROW_NOTE)->group_id = g->id;
@@ -228,7 +228,7 @@ static bool a_sentinel_is_away(const struct view_context *c)
 	size_t cursor = 0;
 
 	while ((n = model_next_member(c->model, c->deployment_id, &cursor)))
-		if (n->is_sentinel && n->link.state != LINK_UP && !node_is_well_out_of_reach(c->model, n))
+		if (n->is_sentinel && n->link.state != LINK_UP && !node_is_up_but_out_of_reach(c->model, n))
 			return true;
 	return false;
 }
@@ -237,7 +237,7 @@ static bool a_sentinel_is_away(const struct view_context *c)
 static void groups_add(struct topology *t, const struct view_context *c, const struct deployment *d,
 		       const struct index_entry *owners, size_t owner_count)
 {
-	struct ranked_group *ranked = worst_groups(c, d, t->crowded);
+	struct ranked_group *ranked = health_order_groups(c, d, t->crowded);
 	size_t count = d->group_count, sentinels_at = count;
 
 	if (t->crowded && a_sentinel_is_away(c))

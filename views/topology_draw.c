@@ -107,7 +107,7 @@ static void draw_state(const struct pane *p, int y, int x, int room, enum style_
 	clause = text_clause(state, room);
 	text_format(text, sizeof(text), "%.*s", clause ? (int)clause : (int)strlen(state), state);
 	if (!clause && !row->silent && row->resync.kind != PROBLEM_NONE)
-		problem_tell_briefly(&(struct speech){0}, &row->resync, SCOPE_ROW, text, sizeof(text));
+		problem_format_brief(&(struct format_ctx){0}, &row->resync, SCOPE_ROW, text, sizeof(text));
 	sentence_draw(p, y, x, room, style, text);
 }
 
@@ -196,7 +196,7 @@ static void draw_heading(const struct pane *p, int y, const struct model *m, con
 	int x = 0, room, form = 0, least = ready_forms(m, row, ready), shortest;
 
 	for (size_t i = 0; i < READY_FORMS; i++)
-		short_names_use(&l->names, ready[i]);
+		short_names_apply(&l->names, ready[i]);
 	shortest = text_width(ready[READY_FORMS - 1]);
 	if (row->owner != NONE) {
 		char letter[2] = {owner_letter(row->rank), '\0'};
@@ -221,8 +221,8 @@ static void draw_row(const struct pane *p, int y, const struct model *m, const s
 	enum style_role style = health_style(row.health);
 	struct pane node = pane_sub(p, y, 2 * row.depth, 1, p->width - 2 * row.depth); /* all but the tree's lines */
 
-	short_names_use(&l->names, row.name);
-	short_names_use(&l->names, row.state);
+	short_names_apply(&l->names, row.name);
+	short_names_apply(&l->names, row.state);
 	if (row.kind == ROW_NODE)
 		draw_node(p, y, &row, l);
 	else if (row.kind == ROW_NOTE)

@@ -69,7 +69,7 @@ void topology_weigh(struct topology *t, const struct view_context *c, const stru
 	    .verdict = ready_words(r),
 	    .style = health_style(readiness_health(r)),
 	    .tells_next = !r->running && (r->verdict == READY_YES || readiness_lead_is(r, PROBLEM_NEXT_IS_WORSE)),
-	    .lost = master && master->link.lost_ms != 0 && !hearsay_is_up(c->model, master),
+	    .lost = master && master->link.lost_ms != 0 && !peer_report_is_up(c->model, master),
 	    .candidate_id = f.candidate_id};
 	t->chance.harm = successor_harm(c->model, g, &f, &t->chance.certain);
 }
@@ -124,11 +124,11 @@ static void fill_note(struct topology *t, struct topo_row *row, const struct vie
 		if (nth < r->reason_count)
 			say(row, ready_health(r->reasons[nth].verdict), "%s", r->reasons[nth].text);
 	} else if (row->id >= ID_KEPT) {
-		const struct kept_writes *k = kept_open_of(g, NULL);
-		char words[KEPT_WORDS_BYTES];
+		const struct kept_writes *k = lost_writes_latest_open(g, NULL);
+		char words[LOST_WRITES_TEXT_BYTES];
 
 		if (k) {
-			kept_words(&k->facts, k->old_master, words);
+			lost_writes_text(&k->facts, k->old_master, words);
 			say(row, HEALTH_WARNING, "%s", words);
 		}
 	} else if (row->id >= ID_CLIENT) {
@@ -219,11 +219,11 @@ static const struct problem *find_resync(const struct problems *list)
 static void say_problem(struct topo_row *row, const struct view_context *c, const struct problem *p,
 			const char *template)
 {
-	const struct speech speech = {
+	const struct format_ctx speech = {
 	    .m = c->model, .now_ms = c->now_ms, .with_means = true, .with_todo = true};
 	char text[PROBLEM_TEXT_BYTES];
 
-	problem_tell(&speech, p, SCOPE_ROW, template, text, sizeof(text));
+	problem_format(&speech, p, SCOPE_ROW, template, text, sizeof(text));
 	say(row, p->health, "%s", text);
 }
 
@@ -232,7 +232,7 @@ static void say_problem(struct topo_row *row, const struct view_context *c, cons
 static void fill_trouble(struct topo_row *row, const struct view_context *c, const struct node *n,
 			 const struct problems *list)
 {
-	const struct problem *lead = problems_lead(list), *resync = find_resync(list);
+	const struct problem *lead = problems_worst(list), *resync = find_resync(list);
 	const char *brief = lead ? problem_row(lead->kind)->brief : NULL;
 
 	if (!lead)
@@ -256,7 +256,7 @@ static void fill_state(struct topo_row *row, const struct view_context *c, const
 		       const struct group *g, const struct problems *list)
 {
 	const char *change = row->old_master ? "" : role_change(c->model, n, g, c->now_ms);
-	const struct problem *lead = problems_lead(list);
+	const struct problem *lead = problems_worst(list);
 	bool tells_role = lead && is_about_role(lead->kind);
 	struct stray_master stray;
 

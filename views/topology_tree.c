@@ -156,7 +156,7 @@ static size_t members_of(const struct view_context *c, const struct group *g, bo
 			out[count++] = n;
 	}
 	if (worst_first)
-		worst_members(c, out, count);
+		health_order_members(c, out, count);
 	return count;
 }
 

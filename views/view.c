@@ -301,7 +301,7 @@ void name_widths_add(struct name_widths *w, const char *name, int indent)
 	int whole = indent + text_width(name), less;
 
 	text_format(brief, sizeof(brief), "%s", name);
-	short_names_use(&w->names, brief);
+	short_names_apply(&w->names, brief);
 	less = indent + text_width(brief);
 	w->whole = whole > w->whole ? whole : w->whole;
 	w->brief = less > w->brief ? less : w->brief;

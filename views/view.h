@@ -89,7 +89,7 @@ enum effect {
 /* What is selected: for actions. Any may be 0. */
 struct selection {
 	uint32_t deployment_id, group_id, node_id;
-	struct aim aim; /* what is selected within that node */
+	struct action_target aim; /* what is selected within that node */
 };
 
 struct view;

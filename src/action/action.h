@@ -28,7 +28,7 @@
 struct action_context {       /* what it acts on, fixed when the sheet opens */
 	uint32_t deployment_id, group_id;
 	uint32_t node_id;     /* the selected node; 0: the group as such */
-	struct aim aim;       /* what is selected within that node */
+	struct action_target aim;       /* what is selected within that node */
 };
 
 /* What a node was when the sheet opened. An id alone is not enough: a moving address (a virtual IP, a
@@ -143,7 +143,7 @@ struct action_kind {
 	void (*command_replied)(struct action *a, const struct model *m, size_t index, enum answer answer,
 				const char *text, int64_t now_ms);
 	/* The answer to one that lists_clients; where there is none, command_replied is told. */
-	void (*listed)(struct action *a, size_t index, const struct client_census *census);
+	void (*listed)(struct action *a, size_t index, const struct client_list_reply *census);
 	/* Of one that goes by_commands: as action_stop. */
 	bool (*stop)(struct action *a, int64_t now_ms);
 	/* Writes its journal, once, before the first command. False, or NULL: it needs none. */
@@ -155,12 +155,12 @@ struct action_kind {
 	/* The node whose clients it wants to know now, once for each time that it is named; 0: none. And who they are; NULL:
 	 * there is no answer. */
 	uint32_t (*clients_of)(struct action *a, const struct model *m, int64_t now_ms);
-	void (*clients_are)(struct action *a, uint32_t node_id, const struct client_census *c, int64_t now_ms);
+	void (*clients_are)(struct action *a, uint32_t node_id, const struct client_list_reply *c, int64_t now_ms);
 	/* For how long writes waited for it, as its closing line says; FACT_UNKNOWN. NULL: they do not wait. */
 	int64_t (*waited_ms)(const struct action *a);
 	/* Its next inquiry, also before anything is sent; false: none is due. And the answer, or its absence. */
-	bool (*inquire)(struct action *a, const struct model *m, int64_t now_ms, struct inquiry *out);
-	void (*informed)(struct action *a, const struct model *m, const struct inquiry_answer *r, int64_t now_ms);
+	bool (*inquire)(struct action *a, const struct model *m, int64_t now_ms, struct action_query *out);
+	void (*informed)(struct action *a, const struct model *m, const struct query_reply *r, int64_t now_ms);
 };
 
 /* What is over of an action that was sent, for who prints it as it happens. */
@@ -205,7 +205,7 @@ struct action {
 	int64_t epoch;
 	uint64_t fingerprint;           /* of whatever else the sheet says that must not change */
 	void *plan;                     /* the kind's own; owned, one block */
-	struct felt *felt;              /* what clients feel of a move; owned; NULL: it is none, or not yet */
+	struct client_impact *felt;              /* what clients feel of a move; owned; NULL: it is none, or not yet */
 	struct action_may may;
 	struct action_order order;
 	struct action_fence fence;
@@ -306,13 +306,13 @@ void action_replied(struct action *a, const struct model *m, size_t index, enum 
 void action_refused(struct action *a, const struct model *m, size_t index, enum server_error error,
 		    const char *text, int64_t now_ms);
 /* The answer to a command that lists_clients. */
-void action_listed(struct action *a, size_t index, const struct client_census *census);
+void action_listed(struct action *a, size_t index, const struct client_list_reply *census);
 /* The next command of one that goes by_commands; false: none is due. Call until then. */
 bool action_next(struct action *a, const struct model *m, int64_t now_ms, struct action_command *out);
 enum order_wish action_order_wish(const struct action *a, uint32_t *node_id);
 /* As in struct action_kind. */
 uint32_t action_wants_clients(struct action *a, const struct model *m, int64_t now_ms);
-void action_sees_clients(struct action *a, uint32_t node_id, const struct client_census *c, int64_t now_ms);
+void action_sees_clients(struct action *a, uint32_t node_id, const struct client_list_reply *c, int64_t now_ms);
 /* Sentinels have a node write its configuration file when they give it another role or master. By its ROLE
  * after a setting was put back: the file may hold the other value. */
 bool action_file_is_stale(const struct endpoint *upstream, const struct role_facts *now);

@@ -157,7 +157,7 @@ void action_refused(struct action *a, const struct model *m, size_t index, enum 
 	action_replied(a, m, index, ANSWER_REFUSED, text, now_ms);
 }
 
-void action_listed(struct action *a, size_t index, const struct client_census *census)
+void action_listed(struct action *a, size_t index, const struct client_list_reply *census)
 {
 	if (!action_is_over(a) && !a->suspended)
 		a->kind->listed(a, index, census);
@@ -187,7 +187,7 @@ uint32_t action_wants_clients(struct action *a, const struct model *m, int64_t n
 		   : 0;
 }
 
-void action_sees_clients(struct action *a, uint32_t node_id, const struct client_census *c,
+void action_sees_clients(struct action *a, uint32_t node_id, const struct client_list_reply *c,
 			 int64_t now_ms)
 {
 	if (!action_is_over(a) && a->kind->clients_are != NULL)

@@ -5,47 +5,50 @@
 #include "base/text.h"
 #include "load/slow.h"
 
-bool aim_is_empty(const struct aim *aim)
+bool action_target_is_empty(const struct action_target *aim)
 {
-	return aim->whom == AIM_NOBODY && aim->cause == PROBLEM_NONE && !aim->has_key;
+	return aim->whom == ACTION_TARGET_NONE && aim->cause == PROBLEM_NONE && !aim->has_key;
 }
 
 /* Two entries of the slow log by one client are the same client. */
-bool aim_is_same(const struct aim *a, const struct aim *b)
+bool action_target_is_same(const struct action_target *a, const struct action_target *b)
 {
 	return a->whom == b->whom && a->port == b->port && strcmp(a->name, b->name) == 0 &&
 	       strcmp(a->host, b->host) == 0 && a->cause == b->cause;
 }
 
-struct aim aim_at_application(const struct application *a)
+struct action_target action_target_of_application(const struct application *a)
 {
-	struct aim aim = {.whom = a->kind == CLIENT_MONITOR ? AIM_MONITORS : AIM_APPLICATION};
+	struct action_target aim = {.whom = a->kind == CLIENT_MONITOR ? ACTION_TARGET_MONITORS
+								      : ACTION_TARGET_APPLICATION};
 
 	if (!client_kind_may_be_closed(a->kind))
-		return (struct aim){.whom = AIM_NOBODY};
+		return (struct action_target){.whom = ACTION_TARGET_NONE};
 	memcpy(aim.name, a->name, sizeof(aim.name));
 	memcpy(aim.host, a->host, sizeof(aim.host));
 	memcpy(aim.user, a->user, sizeof(aim.user));
 	return aim;
 }
 
-struct aim aim_at_connection(const struct application *a, const struct connection *c)
+struct action_target action_target_of_connection(const struct application *a,
+						 const struct connection *c)
 {
-	struct aim aim = aim_at_application(a);
+	struct action_target aim = action_target_of_application(a);
 
-	if (aim.whom == AIM_NOBODY)
+	if (aim.whom == ACTION_TARGET_NONE)
 		return aim;
-	aim.whom = AIM_CONNECTION;
+	aim.whom = ACTION_TARGET_CONNECTION;
 	aim.port = (uint16_t)c->port;
 	aim.client_id = c->id;
 	return aim;
 }
 
-struct aim aim_at_slow_call(int64_t slow_id, bool has_key, const char *command, const char *name,
-			    const char *addr)
+struct action_target action_target_of_slow_call(int64_t slow_id, bool has_key, const char *command,
+						const char *name, const char *addr)
 {
-	struct aim aim = {
-	    .whom = addr[0] ? AIM_CONNECTION : AIM_NOBODY, .has_key = has_key, .slow_id = slow_id};
+	struct action_target aim = {.whom = addr[0] ? ACTION_TARGET_CONNECTION : ACTION_TARGET_NONE,
+				    .has_key = has_key,
+				    .slow_id = slow_id};
 
 	text_format(aim.command, sizeof(aim.command), "%s", command);
 	text_format(aim.name, sizeof(aim.name), "%s", name);
@@ -53,15 +56,15 @@ struct aim aim_at_slow_call(int64_t slow_id, bool has_key, const char *command, 
 	return aim;
 }
 
-static struct aim aim_at_blamed(const struct node *n, enum problem_kind kind)
+static struct action_target aim_at_blamed(const struct node *n, enum problem_kind kind)
 {
-	struct aim aim = {.whom = AIM_NOBODY};
-	struct blame b;
+	struct action_target aim = {.whom = ACTION_TARGET_NONE};
+	struct slow_call_source b;
 
-	slow_blame(n, kind, &b);
+	slow_find_source(n, kind, &b);
 	if (b.client)
-		aim =
-		    aim_at_slow_call(0, false, b.client->command, b.client->client, b.client->addr);
+		aim = action_target_of_slow_call(0, false, b.client->command, b.client->client,
+						 b.client->addr);
 	else if (kind == PROBLEM_SLOW_COMMAND && n->load)
 		memcpy(aim.command, n->load->told.command, sizeof(aim.command));
 	aim.has_key = b.key != NULL;
@@ -70,17 +73,17 @@ static struct aim aim_at_blamed(const struct node *n, enum problem_kind kind)
 	return aim;
 }
 
-struct aim aim_at_problem(const struct model *m, const struct problem *p)
+struct action_target action_target_of_problem(const struct model *m, const struct problem *p)
 {
 	const struct node *n = model_node(m, p->node_id);
-	struct aim aim = {.whom = AIM_NOBODY};
+	struct action_target aim = {.whom = ACTION_TARGET_NONE};
 
 	if (p->kind == PROBLEM_MONITORED) {
-		aim.whom = AIM_MONITORS;
+		aim.whom = ACTION_TARGET_MONITORS;
 	} else if (p->kind == PROBLEM_BUFFERS) {
-		aim.whom = AIM_READERS;
+		aim.whom = ACTION_TARGET_SLOW_READERS;
 	} else if (p->kind == PROBLEM_LEAK && n && n->clients) {
-		aim.whom = AIM_APPLICATION;
+		aim.whom = ACTION_TARGET_APPLICATION;
 		memcpy(aim.name, n->clients->leak.who.name, sizeof(aim.name));
 		memcpy(aim.host, n->clients->leak.who.host, sizeof(aim.host));
 		memcpy(aim.user, n->clients->leak.who.user, sizeof(aim.user));

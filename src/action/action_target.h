@@ -9,16 +9,16 @@
 #include "clients/clients.h"
 #include "health/problem.h"
 
-enum aim_whom {
-	AIM_NOBODY,
-	AIM_APPLICATION, /* all connections with this name and host, and this user if set */
-	AIM_CONNECTION,  /* the connection from this host and port */
-	AIM_MONITORS,    /* all MONITOR clients; if host is set, only that application's */
-	AIM_READERS,     /* all clients that do not read their replies */
+enum action_target_kind {
+	ACTION_TARGET_NONE,
+	ACTION_TARGET_APPLICATION, /* all connections with this name and host, and this user if set */
+	ACTION_TARGET_CONNECTION, /* the connection from this host and port */
+	ACTION_TARGET_MONITORS,   /* all MONITOR clients; if host is set, only that application's */
+	ACTION_TARGET_SLOW_READERS, /* all clients that do not read their replies */
 };
 
-struct aim {
-	enum aim_whom whom;
+struct action_target {
+	enum action_target_kind whom;
 	char name[CLIENT_NAME_BYTES], host[CLIENT_HOST_BYTES], user[48];
 	uint16_t port;
 	int64_t client_id;                /* 0: unknown */
@@ -29,21 +29,22 @@ struct aim {
 	enum problem_kind cause; /* PROBLEM_NONE: none is selected */
 };
 
-bool aim_is_empty(const struct aim *aim);
-bool aim_is_same(const struct aim *a, const struct aim *b);
-/* Sentinels, replicas and redoubt give AIM_NOBODY. */
-struct aim aim_at_application(const struct application *a);
-struct aim aim_at_connection(const struct application *a, const struct connection *c);
+bool action_target_is_empty(const struct action_target *aim);
+bool action_target_is_same(const struct action_target *a, const struct action_target *b);
+/* Sentinels, replicas and redoubt give ACTION_TARGET_NONE. */
+struct action_target action_target_of_application(const struct application *a);
+struct action_target action_target_of_connection(const struct application *a,
+						 const struct connection *c);
 /*
  * Returns the target for a slow log entry. addr is like "10.0.0.7:5000"; name and command may be
  * "".
  */
-struct aim aim_at_slow_call(int64_t slow_id, bool has_key, const char *command, const char *name,
-			    const char *addr);
+struct action_target action_target_of_slow_call(int64_t slow_id, bool has_key, const char *command,
+						const char *name, const char *addr);
 /*
  * Returns the target for a server's problem: the client, command and key that the model blames for
  * it.
  */
-struct aim aim_at_problem(const struct model *m, const struct problem *p);
+struct action_target action_target_of_problem(const struct model *m, const struct problem *p);
 
 #endif

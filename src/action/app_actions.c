@@ -199,14 +199,14 @@ static void keep_placeholders(struct app *app, struct app_action *slot, const st
 	struct action *a = slot->action;
 	bool has_order = a->order.state == ORDER_READY || a->order.state == ORDER_PLACED;
 	if (wish == ORDER_UNWANTED || !has_order || a->suspended || a->fence.replicas == 0) {
-		placeholders_free(slot->placeholders);
+		placeholder_replicas_free(slot->placeholders);
 		slot->placeholders = NULL;
 		return;
 	}
 	if (slot->placeholders == NULL && n != NULL)
-		slot->placeholders = placeholders_new(app, n, &a->fence);
+		slot->placeholders = placeholder_replicas_new(app, n, &a->fence);
 	if (slot->placeholders != NULL && wish == ORDER_NOW)
-		placeholders_attach(slot->placeholders);
+		placeholder_replicas_attach(slot->placeholders);
 }
 
 static void keep_order(struct app *app, struct app_action *slot)
@@ -217,23 +217,23 @@ static void keep_order(struct app *app, struct app_action *slot)
 	const struct node *n = model_node(app->model, node_id);
 	/* An order that the server has not confirmed must not reach it late. */
 	if (wish == ORDER_UNWANTED || (a->suspended && a->order.state != ORDER_PLACED)) {
-		standing_order_free(slot->order);
+		queued_demotion_free(slot->order);
 		slot->order = NULL;
 	} else if (!a->suspended && slot->order == NULL && n != NULL) {
-		slot->order = standing_order_new(app, a->id, n);
+		slot->order = queued_demotion_new(app, a->id, n);
 	}
 	if (slot->order != NULL && wish == ORDER_NOW)
-		standing_order_place(slot->order);
+		queued_demotion_place(slot->order);
 	keep_placeholders(app, slot, n, wish);
 }
 
 /* Before each command: the guard must know what may have been sent. */
 static void keep_guard(struct app_action *slot)
 {
-	supervisor_note_progress(slot->supervisor, slot->order != NULL ? standing_order_fd(slot->order) : -1);
+	supervisor_report_progress(slot->supervisor, slot->order != NULL ? queued_demotion_fd(slot->order) : -1);
 }
 
-static void clients_came(uint32_t action_id, const struct client_census *census, const char *why, void *owner)
+static void clients_came(uint32_t action_id, const struct client_list_reply *census, const char *why, void *owner)
 {
 	struct app *app = owner;
 	struct app_action *slot = app_action_slot(app, action_id);
@@ -258,8 +258,8 @@ static void ask_clients(struct app *app, struct app_action *slot)
 static void free_slot(struct app_action *slot)
 {
 	supervisor_free(slot->supervisor);
-	placeholders_free(slot->placeholders);
-	standing_order_free(slot->order);
+	placeholder_replicas_free(slot->placeholders);
+	queued_demotion_free(slot->order);
 	action_free(slot->action);
 	*slot = (struct app_action){ .action = NULL };
 }
@@ -283,9 +283,9 @@ struct action *app_action_open(struct app *app, const struct action_kind *kind,
 		app->actions[i] = (struct app_action){ .action = a, .open = true };
 		say_link(app, a);
 		if (kind == &action_repair)
-			journal_scan_brief(app->journals, a);
+			journal_scan_describe(app->journals, a);
 		app_action_ask(app, a);
-		app_inquire(app, &app->actions[i]);
+		app_send_query(app, &app->actions[i]);
 		return a;
 	}
 	app_notice(app, HEALTH_WARNING, "%d actions are already running", APP_ACTIONS_MAX);
@@ -346,7 +346,7 @@ void app_action_changed(struct app *app, struct action *a, enum action_stage bef
 	app_redraw(app);
 }
 
-void app_action_informed(struct app *app, struct app_action *slot, const struct inquiry_answer *answer)
+void app_action_informed(struct app *app, struct app_action *slot, const struct query_reply *answer)
 {
 	struct action *a = slot->action;
 	enum action_stage before = a->stage;
@@ -422,7 +422,7 @@ static void send_due(struct app *app, struct app_action *slot)
 	}
 }
 
-static void clients_listed(uint32_t tag, const struct client_census *census, const char *why, void *owner)
+static void clients_listed(uint32_t tag, const struct client_list_reply *census, const char *why, void *owner)
 {
 	struct app *app = owner;
 	struct app_action *slot = action_of_tag(app, tag);
@@ -487,7 +487,7 @@ static bool sheet_follows(struct app *app, struct app_action *slot)
 			action_report(app, a);
 		report_change(app, slot, stage);
 	}
-	supervisor_brief(slot->supervisor);
+	supervisor_describe(slot->supervisor);
 	bool changed = memcmp(before, &a->sheet, sizeof(*before)) != 0;
 	free(before);
 	return changed;
@@ -530,14 +530,14 @@ void app_actions_follow(struct app *app)
 		if (sheet_follows(app, slot))
 			app_redraw(app);
 		supervisor_prepare(slot->supervisor);
-		app_inquire(app, slot);
+		app_send_query(app, slot);
 		send_due(app, slot);
 		send_commands(app, slot);
 		ask_clients(app, slot);
 		keep_order(app, slot);
 		keep_guard(slot);
 		if (app->run != NULL)
-			run_follow(app->run, slot->action);
+			run_print_progress(app->run, slot->action);
 		if (action_is_over(slot->action) && !slot->open) {
 			app_notice(app, slot->action->stage == ACTION_VERIFIED ? HEALTH_OK : HEALTH_CRITICAL,
 				   "%s %s: %s", slot->action->kind->name, slot->action->subject,
@@ -548,7 +548,7 @@ void app_actions_follow(struct app *app)
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++)
 		demote_after_rescue(app, &app->actions[i]);
 	follow_roles(app);
-	drain_follow(app);
+	drain_advance(app);
 }
 
 void app_action_send(struct app *app, struct action *a)
@@ -618,7 +618,7 @@ bool app_actions_hold(struct app *app)
 	bool any = drain_is_moving(app);
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++)
 		any |= is_on_its_way(app->actions[i].action) && app->actions[i].action->kind->changes;
-	bool keeps = keeper_open(app->keeper) > 0;
+	bool keeps = write_store_count_undecided(app->write_store) > 0;
 	if ((!any && !keeps) || asked)
 		return false;
 	app->leave_asked_ms = now_ms;

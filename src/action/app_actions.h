@@ -19,10 +19,10 @@ struct app_action {
 	bool open; /* on the screen as a sheet */
 	int64_t sent_us[ACTION_TARGETS_MAX];
 	struct supervisor *supervisor; /* of a failover or a repair that was sent; else NULL */
-	struct standing_order *order; /* NULL: none is wanted */
-	struct placeholders *placeholders; /* NULL: none are wanted */
+	struct queued_demotion *order; /* NULL: none is wanted */
+	struct placeholder_replicas *placeholders; /* NULL: none are wanted */
 	uint32_t clients_of; /* whose clients were asked for; 0: there is no question */
-	struct inquiry inquiry; /* the last one */
+	struct action_query inquiry; /* the last one */
 	bool has_demoted;       /* a rescue has begun to demote the emptied master */
 	bool inquires;          /* its answer is on its way */
 };
@@ -41,7 +41,7 @@ void app_action_send(struct app *app, struct action *a);
 /* Returns the slot of that action; NULL: it was left meanwhile. */
 struct app_action *app_action_slot(struct app *app, uint32_t action_id);
 /* Hands an action the answer to its inquiry, and tells what comes of that. */
-void app_action_informed(struct app *app, struct app_action *slot, const struct inquiry_answer *answer);
+void app_action_informed(struct app *app, struct app_action *slot, const struct query_reply *answer);
 /* What has become of its standing order. */
 void app_action_order(struct app *app, uint32_t action_id, enum order_state state, const char *client_id,
 		      const char *why);

@@ -18,11 +18,11 @@ static void add_word(struct buf *wire, const char *word, size_t len)
 	buf_addstr(wire, "\r\n");
 }
 
-static void write_command(struct buf *wire, const struct inquiry *q)
+static void write_command(struct buf *wire, const struct action_query *q)
 {
 	size_t count = 0;
 
-	while (count < INQUIRY_WORDS_MAX && q->words[count])
+	while (count < QUERY_ARGS_MAX && q->words[count])
 		count++;
 	buf_addf(wire, "*%zu\r\n", count + (q->key != NULL));
 	for (size_t i = 0; i < count; i++)
@@ -31,7 +31,7 @@ static void write_command(struct buf *wire, const struct inquiry *q)
 		add_word(wire, q->key, q->key_len);
 }
 
-static void take_value(struct inquiry_answer *out, const struct reply *value)
+static void take_value(struct query_reply *out, const struct reply *value)
 {
 	if (value && value->type == REPLY_INTEGER)
 		out->number = value->integer;
@@ -43,9 +43,9 @@ static void take_value(struct inquiry_answer *out, const struct reply *value)
 
 static void take_reply(struct app *app, struct app_action *slot, const struct reply *reply)
 {
-	const struct inquiry *q = &slot->inquiry;
-	struct inquiry_answer answer = {.answer = ANSWER_OK, .why = "", .number = FACT_UNKNOWN};
-	struct client_census clients = {0};
+	const struct action_query *q = &slot->inquiry;
+	struct query_reply answer = {.answer = ANSWER_OK, .why = "", .number = FACT_UNKNOWN};
+	struct client_list_reply clients = {0};
 	struct hot_keys_facts hot_keys;
 
 	answer.clients = &clients;
@@ -60,13 +60,13 @@ static void take_reply(struct app *app, struct app_action *slot, const struct re
 		answer.why = "its answer is no list of clients";
 	}
 	app_action_informed(app, slot, &answer);
-	census_done(&clients);
+	client_list_done(&clients);
 }
 
 static void take_failure(struct app *app, struct app_action *slot, const struct reply *error,
 			 const char *why)
 {
-	struct inquiry_answer answer = {.answer = ANSWER_LOST, .why = why, .number = FACT_UNKNOWN};
+	struct query_reply answer = {.answer = ANSWER_LOST, .why = why, .number = FACT_UNKNOWN};
 	char words[200];
 
 	if (error) {
@@ -93,7 +93,7 @@ static void on_reply(uint32_t action_id, const struct reply *reply, const char *
 	app_actions_follow(app);
 }
 
-void app_inquire(struct app *app, struct app_action *slot)
+void app_send_query(struct app *app, struct app_action *slot)
 {
 	struct action *a = slot->action;
 	struct buf wire = BUF_INIT;

@@ -6,6 +6,6 @@ struct app;
 struct app_action;
 
 /* Sends the action's next inquiry, if one is due and none is pending. */
-void app_inquire(struct app *app, struct app_action *slot);
+void app_send_query(struct app *app, struct app_action *slot);
 
 #endif

@@ -71,7 +71,7 @@ static int find_half(const struct model *m, const struct node *n, struct half_op
 
 static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)
 {
-	const struct node *n = member_selected(m, on);
+	const struct node *n = cluster_selected_member(m, on);
 	struct half_open_slot half;
 
 	(void)now_ms;
@@ -112,7 +112,7 @@ static bool can_count(struct action *a, const struct model *m)
 	for (size_t i = 0; i < p->count; i++) {
 		const struct node *n = model_node(m, p->at[i].id);
 
-		if (!cluster_node_answers(n))
+		if (!cluster_node_responds(n))
 			return action_block(a, "%s does not answer: keys of slot %u may be there",
 					    endpoint_format(&n->addr, addr), p->slot);
 		if (is_hidden(p, n))
@@ -134,7 +134,7 @@ static bool may_close(struct action *a, const struct model *m, const struct half
 	if (!owner || (owner == h->node) == h->slot->importing)
 		return action_block(a, "slot %u %s: run %s", h->slot->slot,
 				    owner ? "has another owner by now" : "has no owner", fix);
-	if (!cluster_node_answers(h->node))
+	if (!cluster_node_responds(h->node))
 		return action_block(a, "it does not answer");
 	if (now_ms - h->slot->since_ms < HALF_SETTLES_MS)
 		return action_block(a, "it was opened a moment ago: a reshard may be starting");
@@ -143,7 +143,7 @@ static bool may_close(struct action *a, const struct model *m, const struct half
 
 static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 {
-	const struct node *n = member_selected(m, &a->on);
+	const struct node *n = cluster_selected_member(m, &a->on);
 	struct half_open_slot h;
 	char slot[8], addr[ENDPOINT_TEXT_BYTES];
 
@@ -151,7 +151,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	a->sheet.confirm_what = "the node that has it open";
 	if (!n)
 		return action_block(a, "select a node of a cluster first");
-	member_is_subject(a, n);
+	cluster_set_subject(a, n);
 	if (!find_half(m, n, &h))
 		return action_block(a, "%s. If a reshard broke off, finish it: %s --cluster fix %s",
 				    n->member->open_count > 0 ? "its open slots are being moved"
@@ -160,7 +160,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 				    endpoint_format(&n->addr, addr));
 	snprintf(slot, sizeof(slot), "%u", h.slot->slot);
 	const char *const argv[] = {"CLUSTER", "SETSLOT", slot, "STABLE"};
-	member_is_subject(a, h.node);
+	cluster_set_subject(a, h.node);
 	action_set_argv(a, 4, argv);
 	a->target_ids[a->target_count++] = h.node->id;
 	take_counted(a, m, &h);
@@ -173,9 +173,9 @@ static int ask(const struct action *a, const struct model *m, size_t questions, 
 	       char argv[ACTION_ASK_ARGV][NAME_BYTES])
 {
 	struct plan *p = a->plan;
-	int argc = p && questions == 0
-		       ? member_ask(model_node(m, a->target_ids[0]), "SETSLOT", 2, argv)
-		       : 0;
+	int argc = p && questions == 0 ? cluster_permission_check(model_node(m, a->target_ids[0]),
+								  "SETSLOT", 2, argv)
+				       : 0;
 
 	if (!p || argc > 0) {
 		if (p)
@@ -248,14 +248,14 @@ static bool say_keys(struct action *a, const struct model *m)
 
 static void brief(struct action *a, const struct model *m, int64_t now_ms)
 {
-	const struct node *n = member_selected(m, &a->on);
+	const struct node *n = cluster_selected_member(m, &a->on);
 	struct half_open_slot h;
 	char text[HALF_OPEN_BYTES], fix[HALF_OPEN_BYTES];
 
 	if (!n || !a->plan || !find_half(m, n, &h))
 		return;
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "now", "%s: %s",
-		       half_open_text(&h, text, sizeof(text)), half_open_cost(&h));
+		       half_open_text(&h, text, sizeof(text)), half_open_impact(&h));
 	if (say_keys(a, m))
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "run instead", "%s",
 			       half_open_remedy(&h, fix, sizeof(fix)));

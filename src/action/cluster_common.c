@@ -6,7 +6,7 @@
 
 #define ASK_WORD "redoubt-asks-permission"
 
-const struct node *member_selected(const struct model *m, const struct action_context *on)
+const struct node *cluster_selected_member(const struct model *m, const struct action_context *on)
 {
 	const struct deployment *d = model_deployment(m, on->deployment_id);
 	const struct node *n = action_node(m, on);
@@ -14,7 +14,7 @@ const struct node *member_selected(const struct model *m, const struct action_co
 	return d && d->kind == KIND_CLUSTER && n && n->member ? n : NULL;
 }
 
-void member_is_subject(struct action *a, const struct node *n)
+void cluster_set_subject(struct action *a, const struct node *n)
 {
 	char addr[ENDPOINT_TEXT_BYTES];
 
@@ -25,8 +25,8 @@ void member_is_subject(struct action *a, const struct node *n)
 
 /* The ACL is judged first (server.c:processCommand), then the arguments: an unknown node, a slot or a port that
  * is no number. */
-int member_ask(const struct node *n, const char *subcommand, size_t words,
-	       char argv[ACTION_ASK_ARGV][NAME_BYTES])
+int cluster_permission_check(const struct node *n, const char *subcommand, size_t words,
+			     char argv[ACTION_ASK_ARGV][NAME_BYTES])
 {
 	int argc = 0;
 

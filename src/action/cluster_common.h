@@ -6,13 +6,13 @@
 
 /* Returns the selected node, or else the master of the selected shard. Returns NULL if that node is
  * not a cluster member. */
-const struct node *member_selected(const struct model *m, const struct action_context *on);
+const struct node *cluster_selected_member(const struct model *m, const struct action_context *on);
 /* Makes the node's address the action's subject, and the text that the operator types to
  * confirm. */
-void member_is_subject(struct action *a, const struct node *n);
+void cluster_set_subject(struct action *a, const struct node *n);
 /* Builds a permission check for kind->ask: a CLUSTER subcommand with `words` invalid arguments.
  * Returns argc, or 0 if the server has no ACLs (before Redis 6). */
-int member_ask(const struct node *n, const char *subcommand, size_t words,
-	       char argv[ACTION_ASK_ARGV][NAME_BYTES]);
+int cluster_permission_check(const struct node *n, const char *subcommand, size_t words,
+			     char argv[ACTION_ASK_ARGV][NAME_BYTES]);
 
 #endif

@@ -46,8 +46,8 @@ static const struct node *loose_stray(const struct model *m, const struct node *
 }
 
 /* The selected node, or that of its set: who opens the menu need not look for it first. */
-const struct node *demote_whom(const struct model *m, const struct action_context *on,
-			       const struct node **master)
+const struct node *demote_find_second_master(const struct model *m, const struct action_context *on,
+					     const struct node **master)
 {
 	const struct node *n = action_node(m, on), *stray;
 
@@ -62,7 +62,7 @@ static bool applies(const struct model *m, const struct action_context *on, int6
 	const struct node *master;
 
 	(void)now_ms;
-	return demote_whom(m, on, &master) != NULL;
+	return demote_find_second_master(m, on, &master) != NULL;
 }
 
 /* --- may it be done? -------------------------------------------------------------------------- */
@@ -120,7 +120,7 @@ static bool is_none(struct action *a, const struct model *m)
 
 static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 {
-	const struct node *master = NULL, *n = demote_whom(m, &a->on, &master);
+	const struct node *master = NULL, *n = demote_find_second_master(m, &a->on, &master);
 	struct demotion *d = mem_alloc(sizeof(*d));
 	const struct group *g;
 	char port[8];
@@ -197,10 +197,10 @@ static void look_at_clients(struct action *a, const struct node *old, const stru
 			    int64_t now_ms)
 {
 	if (!a->felt) {
-		felt_begin(a, old, now_ms, false);
-		felt_promoted(a, master->id, false);
+		client_impact_begin(a, old, now_ms, false);
+		client_impact_promoted(a, master->id, false);
 	}
-	if (felt_wants(a, now_ms) == 0 || now_ms - a->sent_ms > LOOK_MS)
+	if (client_impact_node_to_list(a, now_ms) == 0 || now_ms - a->sent_ms > LOOK_MS)
 		enter(a->plan, DEMOTE_STEP_DOWN);
 }
 
@@ -247,12 +247,12 @@ static void step_down_answered(struct action *a, size_t part, enum answer answer
 		return;
 	switch (step_down_replied(&d->down, part, answer, text)) {
 	case STEP_DOWN_YES:
-		felt_closed(a, now_ms);
+		client_impact_disconnected(a, now_ms);
 		enter(d, d->by_sentinels ? DEMOTE_WRITE : DEMOTE_FOLLOW);
 		action_go_on(a, ACTION_ACCEPTED, "it takes no writes any more");
 		break;
 	case STEP_DOWN_PERHAPS: /* its role will tell */
-		felt_closed(a, now_ms);
+		client_impact_disconnected(a, now_ms);
 		enter(d, d->by_sentinels ? DEMOTE_WRITE : DEMOTE_FOLLOW);
 		break;
 	case STEP_DOWN_AGAIN:
@@ -291,7 +291,7 @@ static void say_more(struct action *a, const struct model *m)
 	const struct demotion *d = a->plan;
 	char said[sizeof(a->outcome)], staying[SENTENCE_BYTES] = "";
 
-	if (felt_say_staying(a, m, staying, sizeof(staying)))
+	if (client_impact_format_staying(a, m, staying, sizeof(staying)))
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "clients", "%s", staying);
 	if (a->unwritten)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "restart",
@@ -312,7 +312,7 @@ static void follow(struct action *a, const struct model *m, int64_t now_ms)
 
 	if (d->linked_ms == 0 && attached_is_linked(a, m))
 		d->linked_ms = now_ms;
-	if (d->step == DEMOTE_FOLLOW && !felt_is_over(a, now_ms))
+	if (d->step == DEMOTE_FOLLOW && !client_impact_is_over(a, now_ms))
 		return;
 	attached_follow(a, m, d->linked_ms != 0 ? d->linked_ms : now_ms);
 	if (a->stage == ACTION_VERIFIED)
@@ -332,7 +332,7 @@ static bool stop(struct action *a, int64_t now_ms)
 static uint32_t clients_of(struct action *a, const struct model *m, int64_t now_ms)
 {
 	(void)m;
-	return felt_wants(a, now_ms);
+	return client_impact_node_to_list(a, now_ms);
 }
 
 const struct action_kind action_demote = {
@@ -346,11 +346,11 @@ const struct action_kind action_demote = {
     .prepare = prepare,
     .ask = ask,
     .heard = heard,
-    .brief = demote_brief,
+    .brief = demote_describe,
     .follow = follow,
     .next = next,
     .command_replied = replied,
     .stop = stop,
     .clients_of = clients_of,
-    .clients_are = felt_see,
+    .clients_are = client_impact_handle_list,
 };

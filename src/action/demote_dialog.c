@@ -20,7 +20,7 @@ static void say_lost(struct action *a, const struct model *m, const struct node 
 	int64_t bytes = stray_bytes(n, master), changes = n->info.rdb_changes_since_last_save;
 	char text[UNITS_BYTES], age[UNITS_BYTES];
 
-	if (bytes != 0 && g && kept_grows_at(m, g, n->id))
+	if (bytes != 0 && g && lost_writes_growing_at(m, g, n->id))
 		sheet_line_add(
 		    &a->sheet, HEALTH_OK, "kept",
 		    "%s%swrites there since the other one took over: :give-back brings them to it",
@@ -104,9 +104,9 @@ static void say_commands(struct action *a, const struct node *master)
 		       d->by_sentinels ? "; CONFIG REWRITE" : "");
 }
 
-void demote_brief(struct action *a, const struct model *m, int64_t now_ms)
+void demote_describe(struct action *a, const struct model *m, int64_t now_ms)
 {
-	const struct node *master, *n = demote_whom(m, &a->on, &master);
+	const struct node *master, *n = demote_find_second_master(m, &a->on, &master);
 
 	if (!n || n->info_at_ms == 0)
 		return;

@@ -29,10 +29,10 @@ struct demotion {
 
 /* Returns the selected node if it is a second master, else the second master of its group, or NULL.
  * Sets *master to the master that it should replicate from. */
-const struct node *demote_whom(const struct model *m, const struct action_context *on,
-			       const struct node **master);
+const struct node *demote_find_second_master(const struct model *m, const struct action_context *on,
+					     const struct node **master);
 
 /* Fills the confirmation dialog. */
-void demote_brief(struct action *a, const struct model *m, int64_t now_ms);
+void demote_describe(struct action *a, const struct model *m, int64_t now_ms);
 
 #endif

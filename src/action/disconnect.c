@@ -19,23 +19,24 @@
 static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)
 {
 	(void)now_ms;
-	return aimed_node(m, on) && on->aim.whom != AIM_NOBODY && on->aim.whom != AIM_MONITORS;
+	return targeted_node(m, on) && on->aim.whom != ACTION_TARGET_NONE &&
+	       on->aim.whom != ACTION_TARGET_MONITORS;
 }
 
 static bool applies_to_monitors(const struct model *m, const struct action_context *on,
 				int64_t now_ms)
 {
-	const struct node *n = aimed_node(m, on);
+	const struct node *n = targeted_node(m, on);
 
 	(void)now_ms;
-	return n &&
-	       (on->aim.whom == AIM_MONITORS || (n->clients && n->clients->monitors.who.count > 0));
+	return n && (on->aim.whom == ACTION_TARGET_MONITORS ||
+		     (n->clients && n->clients->monitors.who.count > 0));
 }
 
 /* Builds the command from the aim alone, so that the check before sending prepares the same one. */
 static void write_command(struct action *a)
 {
-	const struct aim *aim = &a->on.aim;
+	const struct action_target *aim = &a->on.aim;
 	char id[24] = "<id>";
 
 	if (aim->client_id != 0)
@@ -50,16 +51,16 @@ static void write_command(struct action *a)
 
 static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 {
-	const struct node *n = aimed_prepare(a, m);
+	const struct node *n = targeted_prepare(a, m);
 	struct disconnect *d;
 
 	a->by_commands = true;
-	if (a->kind == &action_end_monitor && a->on.aim.whom != AIM_MONITORS)
-		a->on.aim = (struct aim){.whom = AIM_MONITORS};
+	if (a->kind == &action_end_monitor && a->on.aim.whom != ACTION_TARGET_MONITORS)
+		a->on.aim = (struct action_target){.whom = ACTION_TARGET_MONITORS};
 	write_command(a);
 	if (!n)
 		return false;
-	if (a->on.aim.whom == AIM_NOBODY)
+	if (a->on.aim.whom == ACTION_TARGET_NONE)
 		return action_block(a,
 				    "select a client on the screen Load, or type :disconnect NAME");
 	if (node_script(n))
@@ -69,7 +70,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	return true;
 }
 
-static void found(struct action *a, const struct model *m, const struct client_census *census,
+static void found(struct action *a, const struct model *m, const struct client_list_reply *census,
 		  int64_t now_ms)
 {
 	struct disconnect *d;
@@ -78,7 +79,7 @@ static void found(struct action *a, const struct model *m, const struct client_c
 	d = a->plan;
 	d->step = DISCONNECT_WAITS;
 	if (d->count == 0) {
-		aimed_block(a, "%s", disconnect_why_nobody(a, census));
+		targeted_block(a, "%s", disconnect_no_match_reason(a, census));
 		return;
 	}
 	a->on.aim.client_id = d->count == 1 ? d->clients[0].id : 0;
@@ -87,7 +88,7 @@ static void found(struct action *a, const struct model *m, const struct client_c
 	write_command(a);
 	action_command_text(a, a->sheet.command, sizeof(a->sheet.command));
 	action_brief_again(a, m, now_ms);
-	aimed_go_on(a);
+	targeted_resume(a);
 }
 
 /* --- once it is confirmed ------------------------------------------------------------------------ */
@@ -100,14 +101,14 @@ static void enter(struct disconnect *d, enum disconnect_step step, int64_t now_m
 
 static int compare_id(const void *key, const void *item)
 {
-	const struct census_client *a = key, *b = item;
+	const struct client_entry *a = key, *b = item;
 
 	return (a->id > b->id) - (a->id < b->id);
 }
 
-static bool is_still_there(const struct census_client *c, const struct client_census *census)
+static bool is_still_there(const struct client_entry *c, const struct client_list_reply *census)
 {
-	const struct census_client *now =
+	const struct client_entry *now =
 	    census->count > 0 ? bsearch(c, census->clients, census->count, sizeof(*c), compare_id)
 			      : NULL;
 
@@ -115,7 +116,7 @@ static bool is_still_there(const struct census_client *c, const struct client_ce
 	       strcmp(now->host, c->host) == 0 && strcmp(now->name, c->name) == 0;
 }
 
-static void check_clients(struct action *a, const struct client_census *census, int64_t now_ms)
+static void check_clients(struct action *a, const struct client_list_reply *census, int64_t now_ms)
 {
 	struct disconnect *d = a->plan;
 	size_t kept = 0;
@@ -130,7 +131,7 @@ static void check_clients(struct action *a, const struct client_census *census, 
 	enter(d, DISCONNECT_CHECKS_SERVER, now_ms);
 }
 
-static void check_server(struct action *a, const struct inquiry_answer *r, int64_t now_ms)
+static void check_server(struct action *a, const struct query_reply *r, int64_t now_ms)
 {
 	char line[ID_BYTES + 16];
 
@@ -141,11 +142,11 @@ static void check_server(struct action *a, const struct inquiry_answer *r, int64
 }
 
 /* A connection that is younger than the last CLIENT KILL, of the same kind and owner as one that was closed. */
-static bool is_back(const struct disconnect *d, const struct census_client *c, int64_t now_ms)
+static bool is_back(const struct disconnect *d, const struct client_entry *c, int64_t now_ms)
 {
 	if (c->id <= d->clients[d->count - 1].id || c->age_s > (now_ms - d->step_ms) / 1000 + 1)
 		return false;
-	for (const struct census_client *old = d->clients; old < d->clients + d->count; old++)
+	for (const struct client_entry *old = d->clients; old < d->clients + d->count; old++)
 		if (old->kind == c->kind && strcmp(old->name, c->name) == 0 &&
 		    strcmp(old->host, c->host) == 0 && strcmp(old->user, c->user) == 0 &&
 		    (c->name[0] || strcmp(old->command, c->command) == 0))
@@ -153,7 +154,8 @@ static bool is_back(const struct disconnect *d, const struct census_client *c, i
 	return false;
 }
 
-static void check_reconnect(struct action *a, const struct client_census *census, int64_t now_ms)
+static void check_reconnect(struct action *a, const struct client_list_reply *census,
+			    int64_t now_ms)
 {
 	size_t i = 0;
 
@@ -164,7 +166,7 @@ static void check_reconnect(struct action *a, const struct client_census *census
 			   "it was disconnected, and may be back: redoubt reads only the first "
 			   "10,000 clients");
 	else
-		disconnect_conclude(a, i < census->count ? &census->clients[i] : NULL, now_ms);
+		disconnect_finish(a, i < census->count ? &census->clients[i] : NULL, now_ms);
 }
 
 static bool is_due(const struct disconnect *d, int64_t now_ms)
@@ -174,7 +176,8 @@ static bool is_due(const struct disconnect *d, int64_t now_ms)
 	return d->step != DISCONNECT_WAITS && d->step != DISCONNECT_CLOSES;
 }
 
-static bool inquire(struct action *a, const struct model *m, int64_t now_ms, struct inquiry *out)
+static bool inquire(struct action *a, const struct model *m, int64_t now_ms,
+		    struct action_query *out)
 {
 	const struct node *n = model_node(m, a->target_ids[0]);
 	struct disconnect *d = a->plan;
@@ -185,12 +188,13 @@ static bool inquire(struct action *a, const struct model *m, int64_t now_ms, str
 		enter(d, DISCONNECT_CHECKS_CLIENTS, now_ms);
 	if (!is_due(d, now_ms))
 		return false;
-	*out = (struct inquiry){
+	*out = (struct action_query){
 	    .node_id = a->target_ids[0], .reads = READS_CLIENTS, .words = {"CLIENT", "LIST"}};
 	if (d->step == DISCONNECT_FINDS)
-		aimed_wait(a, "asking the server for its clients");
+		targeted_wait(a, "asking the server for its clients");
 	if (d->step == DISCONNECT_CHECKS_SERVER)
-		*out = (struct inquiry){.node_id = a->target_ids[0], .words = {"INFO", "server"}};
+		*out =
+		    (struct action_query){.node_id = a->target_ids[0], .words = {"INFO", "server"}};
 	if (d->step == DISCONNECT_CHECKS_CLIENTS && d->count == 1 && n &&
 	    node_version_from(n, 6, 2)) {
 		text_format(d->id_text, sizeof(d->id_text), "%" PRId64, d->clients[0].id);
@@ -200,27 +204,27 @@ static bool inquire(struct action *a, const struct model *m, int64_t now_ms, str
 	return true;
 }
 
-static void unanswered(struct action *a, const struct inquiry_answer *r, int64_t now_ms)
+static void unanswered(struct action *a, const struct query_reply *r, int64_t now_ms)
 {
 	struct disconnect *d = a->plan;
-	char why[AIMED_WHY_BYTES], whom[DISCONNECT_WHOM_BYTES];
+	char why[TARGETED_ERROR_BYTES], whom[DISCONNECT_CLIENTS_BYTES];
 
-	if (aimed_tries_again(
+	if (targeted_should_retry(
 		r, d->step_ms + (d->step == DISCONNECT_WATCHES ? DISCONNECT_WATCH_MS : 0), now_ms))
 		return;
-	aimed_why(d->step == DISCONNECT_CHECKS_SERVER ? "INFO" : "CLIENT LIST", r, why);
+	targeted_format_error(d->step == DISCONNECT_CHECKS_SERVER ? "INFO" : "CLIENT LIST", r, why);
 	if (d->step == DISCONNECT_FINDS) {
-		aimed_block(a, "its clients are not known: %s", why);
+		targeted_block(a, "its clients are not known: %s", why);
 		d->step = DISCONNECT_WAITS;
 	} else if (d->step == DISCONNECT_WATCHES) {
 		action_end(a, ACTION_UNKNOWN, "%s was disconnected, and may be back: %s",
-			   disconnect_whom(d, whom), why);
+			   disconnect_format_clients(d, whom), why);
 	} else {
 		action_end(a, ACTION_FAILED, "nothing was closed, since the check failed: %s", why);
 	}
 }
 
-static void informed(struct action *a, const struct model *m, const struct inquiry_answer *r,
+static void informed(struct action *a, const struct model *m, const struct query_reply *r,
 		     int64_t now_ms)
 {
 	const struct disconnect *d = a->plan;
@@ -247,7 +251,7 @@ static bool next(struct action *a, const struct model *m, int64_t now_ms,
 	if (d->step != DISCONNECT_CLOSES || d->sent == d->count ||
 	    d->sent - d->answered >= PENDING_MAX)
 		return false;
-	aimed_send(a, out);
+	targeted_send(a, out);
 	text_format(out->argv[3], NAME_BYTES, "%" PRId64, d->clients[d->sent++].id);
 	return true;
 }
@@ -257,15 +261,15 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 		    const char *text, int64_t now_ms)
 {
 	struct disconnect *d = a->plan;
-	char why[AIMED_WHY_BYTES], whom[DISCONNECT_WHOM_BYTES];
+	char why[TARGETED_ERROR_BYTES], whom[DISCONNECT_CLIENTS_BYTES];
 
 	(void)m;
 	(void)index;
 	if (answer == ANSWER_REFUSED) {
 		action_end(a, ACTION_REFUSED, "refused: %s",
-			   aimed_why("CLIENT KILL",
-				     &(struct inquiry_answer){.error = a->refused, .why = text},
-				     why));
+			   targeted_format_error(
+			       "CLIENT KILL",
+			       &(struct query_reply){.error = a->refused, .why = text}, why));
 		return;
 	}
 	if (answer != ANSWER_OK) {
@@ -283,12 +287,12 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 		action_go_on(
 		    a, ACTION_ACCEPTED,
 		    "closed %zu connection%s of %s; watching for 10 s whether it comes back",
-		    d->closed, d->closed == 1 ? "" : "s", disconnect_whom(d, whom));
+		    d->closed, d->closed == 1 ? "" : "s", disconnect_format_clients(d, whom));
 }
 
 #define DISCONNECTS                                                                                \
 	.needs_confirm = true, .changes = true, .yields = true, .prepare = prepare,                \
-	.brief = disconnect_brief, .inquire = inquire, .informed = informed, .next = next,         \
+	.brief = disconnect_describe, .inquire = inquire, .informed = informed, .next = next,      \
 	.command_replied = replied
 
 const struct action_kind action_disconnect = {

@@ -27,21 +27,23 @@ struct disconnect {
 	bool are_successors;
 	size_t count;
 	/* The connections to close, sorted by id; the final check drops those that have left. */
-	struct census_client clients[];
+	struct client_entry clients[];
 };
 
 /* Stores the clients that match the action's aim in a->plan, which is reallocated. */
-void disconnect_find(struct action *a, const struct model *m, const struct client_census *census,
-		     int64_t now_ms);
-const char *disconnect_why_nobody(const struct action *a, const struct client_census *census);
+void disconnect_find(struct action *a, const struct model *m,
+		     const struct client_list_reply *census, int64_t now_ms);
+const char *disconnect_no_match_reason(const struct action *a,
+				       const struct client_list_reply *census);
 
 /* Formats "report at 10.0.0.7", or "3 clients" if they belong to different applications. */
-#define DISCONNECT_WHOM_BYTES 140
-char *disconnect_whom(const struct disconnect *d, char out[static DISCONNECT_WHOM_BYTES]);
+#define DISCONNECT_CLIENTS_BYTES 140
+char *disconnect_format_clients(const struct disconnect *d,
+				char out[static DISCONNECT_CLIENTS_BYTES]);
 bool disconnect_is_one_application(const struct disconnect *d);
-void disconnect_brief(struct action *a, const struct model *m, int64_t now_ms);
+void disconnect_describe(struct action *a, const struct model *m, int64_t now_ms);
 /* Ends the action. `back` is the client's oldest new connection, or NULL if it has not
  * reconnected. */
-void disconnect_conclude(struct action *a, const struct census_client *back, int64_t now_ms);
+void disconnect_finish(struct action *a, const struct client_entry *back, int64_t now_ms);
 
 #endif

@@ -9,14 +9,14 @@
 
 #define AGE_SLACK_S 2 /* both ages are whole seconds */
 
-static bool is_of_application(const struct aim *aim, const struct census_client *c)
+static bool is_of_application(const struct action_target *aim, const struct client_entry *c)
 {
 	return strcmp(c->name, aim->name) == 0 &&
 	       (!aim->host[0] || strcmp(c->host, aim->host) == 0) &&
 	       (!aim->user[0] || strcmp(c->user, aim->user) == 0);
 }
 
-static bool is_that_connection(const struct aim *aim, const struct census_client *c)
+static bool is_that_connection(const struct action_target *aim, const struct client_entry *c)
 {
 	if (c->port != aim->port || strcmp(c->host, aim->host) != 0)
 		return false;
@@ -27,55 +27,55 @@ static bool is_that_connection(const struct aim *aim, const struct census_client
 	       (aim->port != 0 || strcmp(c->name, aim->name) == 0);
 }
 
-static bool sent_the_command(const struct aim *aim, const struct census_client *c)
+static bool sent_the_command(const struct action_target *aim, const struct client_entry *c)
 {
 	char typed[COMMAND_NAME_BYTES];
 
-	command_as_typed(typed, c->command, strlen(c->command));
+	command_display_name(typed, c->command, strlen(c->command));
 	return aim->command[0] && strcmp(typed, aim->command) == 0;
 }
 
 /* A client of the slow log may have connected anew since. Without a name it cannot be told from others. */
-static bool is_its_successor(const struct aim *aim, const struct census_client *c)
+static bool is_its_successor(const struct action_target *aim, const struct client_entry *c)
 {
-	return aim->whom == AIM_CONNECTION && aim->name[0] && is_of_application(aim, c) &&
+	return aim->whom == ACTION_TARGET_CONNECTION && aim->name[0] && is_of_application(aim, c) &&
 	       sent_the_command(aim, c);
 }
 
-static bool is_aimed_at(const struct aim *aim, const struct census_client *c)
+static bool is_aimed_at(const struct action_target *aim, const struct client_entry *c)
 {
 	switch (aim->whom) {
-	case AIM_APPLICATION:
+	case ACTION_TARGET_APPLICATION:
 		return c->kind == CLIENT_APPLICATION && is_of_application(aim, c);
-	case AIM_CONNECTION:
+	case ACTION_TARGET_CONNECTION:
 		return is_that_connection(aim, c) &&
 		       (aim->port != 0 || aim->client_id != 0 || sent_the_command(aim, c));
-	case AIM_MONITORS:
+	case ACTION_TARGET_MONITORS:
 		return c->kind == CLIENT_MONITOR && (!aim->host[0] || is_of_application(aim, c));
-	case AIM_READERS:
+	case ACTION_TARGET_SLOW_READERS:
 		return c->unread_bytes >= CLIENT_UNREAD_BYTES;
-	case AIM_NOBODY:
+	case ACTION_TARGET_NONE:
 		break;
 	}
 	return false;
 }
 
 /* Another redoubt has no name either. Selected by itself, such a connection is closed all the same. */
-static bool may_be_redoubt(const struct aim *aim, const struct census_client *c)
+static bool may_be_redoubt(const struct action_target *aim, const struct client_entry *c)
 {
-	return aim->whom == AIM_APPLICATION && !c->name[0] &&
+	return aim->whom == ACTION_TARGET_APPLICATION && !c->name[0] &&
 	       (strcmp(c->command, "info") == 0 || strcmp(c->command, "cluster|info") == 0);
 }
 
-typedef bool client_test(const struct aim *aim, const struct census_client *c);
+typedef bool client_test(const struct action_target *aim, const struct client_entry *c);
 
-static struct disconnect *gather(struct action *a, const struct client_census *census,
+static struct disconnect *gather(struct action *a, const struct client_list_reply *census,
 				 client_test *fits)
 {
 	struct disconnect *d = a->plan;
 
 	d = a->plan = mem_realloc(d, sizeof(*d) + census->count * sizeof(d->clients[0]));
-	for (const struct census_client *c = census->clients; c < census->clients + census->count;
+	for (const struct client_entry *c = census->clients; c < census->clients + census->count;
 	     c++) {
 		if (!client_kind_may_be_closed(c->kind) || !fits(&a->on.aim, c))
 			continue;
@@ -87,17 +87,19 @@ static struct disconnect *gather(struct action *a, const struct client_census *c
 	return d;
 }
 
-static bool is_protected(const struct aim *aim, const struct client_census *census)
+static bool is_protected(const struct action_target *aim, const struct client_list_reply *census)
 {
-	for (size_t i = 0; aim->whom <= AIM_CONNECTION && i < census->count; i++)
+	for (size_t i = 0; aim->whom <= ACTION_TARGET_CONNECTION && i < census->count; i++)
 		if (!client_kind_may_be_closed(census->clients[i].kind) &&
-		    (aim->whom == AIM_CONNECTION ? is_that_connection
-						 : is_of_application)(aim, &census->clients[i]))
+		    (aim->whom == ACTION_TARGET_CONNECTION
+			 ? is_that_connection
+			 : is_of_application)(aim, &census->clients[i]))
 			return true;
 	return false;
 }
 
-const char *disconnect_why_nobody(const struct action *a, const struct client_census *census)
+const char *disconnect_no_match_reason(const struct action *a,
+				       const struct client_list_reply *census)
 {
 	const struct disconnect *d = a->plan;
 
@@ -107,16 +109,17 @@ const char *disconnect_why_nobody(const struct action *a, const struct client_ce
 		return "they may be other redoubts: select a single connection";
 	if (census->left_out > 0)
 		return "it is not among the first 10,000 clients, and redoubt reads no more";
-	if (a->on.aim.whom == AIM_MONITORS)
+	if (a->on.aim.whom == ACTION_TARGET_MONITORS)
 		return "no MONITOR runs there";
-	return a->on.aim.whom == AIM_READERS ? "no client has 2 MB of unread answers now"
-					     : "that client is not connected now";
+	return a->on.aim.whom == ACTION_TARGET_SLOW_READERS
+		   ? "no client has 2 MB of unread answers now"
+		   : "that client is not connected now";
 }
 
 /* Returns how many seconds ago the slow log has the last call from the aim's address; 0: it has none. */
-static int64_t logged_ago_s(const struct node *n, const struct aim *aim, int64_t now_ms)
+static int64_t logged_ago_s(const struct node *n, const struct action_target *aim, int64_t now_ms)
 {
-	const struct load_log *log = load_log_of(n ? n->load : NULL, ASK_SLOW_LOG);
+	const struct load_log *log = slow_calls_of(n ? n->load : NULL, ASK_SLOW_LOG);
 	char host[CLIENT_HOST_BYTES];
 
 	for (size_t i = 0; aim->command[0] && aim->port != 0 && i < log->count; i++) {
@@ -129,10 +132,10 @@ static int64_t logged_ago_s(const struct node *n, const struct aim *aim, int64_t
 	return 0;
 }
 
-void disconnect_find(struct action *a, const struct model *m, const struct client_census *census,
-		     int64_t now_ms)
+void disconnect_find(struct action *a, const struct model *m,
+		     const struct client_list_reply *census, int64_t now_ms)
 {
-	const struct aim *aim = &a->on.aim;
+	const struct action_target *aim = &a->on.aim;
 	int64_t ago_s = logged_ago_s(model_node(m, a->target_ids[0]), aim, now_ms);
 	struct disconnect *d = gather(a, census, is_aimed_at);
 

@@ -56,7 +56,7 @@ static bool is_former_member(const struct node *n)
 static const char *find_gone(const struct model *m, const struct action_context *on,
 			     const struct node **gone)
 {
-	const struct node *n = member_selected(m, on);
+	const struct node *n = cluster_selected_member(m, on);
 	const char *id = "";
 
 	*gone = n;
@@ -84,8 +84,8 @@ static void take_listers(struct action *a, const struct model *m, const struct d
 
 	a->plan = p;
 	while ((n = model_next_member(m, d->id, &cursor))) {
-		if (n == gone || !cluster_node_answers(n) ||
-		    (gone && cluster_lists(m, n, gone) == LISTED_NOT))
+		if (n == gone || !cluster_node_responds(n) ||
+		    (gone && node_listing_of(m, n, gone) == LISTED_MISSING))
 			continue;
 		if (a->target_count < ACTION_TARGETS_MAX)
 			a->target_ids[a->target_count++] = n->id;
@@ -103,7 +103,7 @@ static bool lets_go(struct action *a, const struct model *m, const struct node *
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	endpoint_format(&n->addr, addr);
-	if (!cluster_node_answers(n))
+	if (!cluster_node_responds(n))
 		return n->said_down ||
 		       action_block(a,
 				    "%s is up, but does not answer here: it would keep this one "
@@ -112,10 +112,10 @@ static bool lets_go(struct action *a, const struct model *m, const struct node *
 	if (strcmp(n->member->master_id, a->argv[2]) == 0)
 		return action_block(
 		    a, "%s is still its replica: give that one another master first", addr);
-	switch (gone ? cluster_lists(m, n, gone) : LISTED_FAILED) {
+	switch (gone ? node_listing_of(m, n, gone) : LISTED_FAILED) {
 	case LISTED_REACHED:
 		return action_block(a, "%s still reaches it", addr);
-	case LISTED_SILENT:
+	case LISTED_PFAIL:
 		return action_block(a, "%s has not given it up yet: wait a moment", addr);
 	default:
 		return true;
@@ -161,7 +161,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 		return action_block(a, "select a node of a cluster first");
 	const char *const argv[] = {"CLUSTER", "FORGET", gone ? gone->cluster_id : id};
 	if (gone)
-		member_is_subject(a, gone);
+		cluster_set_subject(a, gone);
 	else
 		id_is_subject(a, id);
 	action_set_argv(a, 3, argv);
@@ -180,7 +180,7 @@ static int ask(const struct action *a, const struct model *m, size_t questions, 
 	if (!p || questions >= p->count || questions >= ASKED_MAX)
 		return 0;
 	*node_id = p->nodes[questions].id;
-	if (member_ask(model_node(m, *node_id), "FORGET", 1, argv) == 0)
+	if (cluster_permission_check(model_node(m, *node_id), "FORGET", 1, argv) == 0)
 		return 0;
 	/* Since Redis 7.2 servers look an unknown one up by as many bytes as an id has, and read past the end of a shorter
 	 * word (cluster_legacy.c:clusterBlacklistExists). */
@@ -213,7 +213,7 @@ static void say_missed(struct action *a, const struct model *m, const struct dep
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	while ((n = model_next_member(m, d->id, &cursor))) {
-		if (n == gone || cluster_node_answers(n) || ++missed > MISSED_LISTED)
+		if (n == gone || cluster_node_responds(n) || ++missed > MISSED_LISTED)
 			continue;
 		sheet_line_add(
 		    &a->sheet, HEALTH_WARNING, "missed",
@@ -320,18 +320,18 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 /* all: as what each lists it; NULL: it is an id without a node, which is off a list that was read after the last one
  * that had it. */
 static bool has_forgotten(const struct action *a, const struct model *m, const struct deployment *d,
-			  const struct told *t, const enum listed *all)
+			  const struct told *t, const enum node_listing *all)
 {
 	const struct node *n = model_node(m, t->id);
 
-	if (!t->heard || t->refused || !n || !cluster_node_answers(n))
+	if (!t->heard || t->refused || !n || !cluster_node_responds(n))
 		return false;
 	/* It is minutes until the lists of a large cluster were all read: there it counts one less. */
 	if (d->member_count > CLAIMS_KEPT_NODES && n->cluster_info_at_ms > a->sent_ms &&
 	    n->cluster_info.known_nodes > 0 && n->cluster_info.known_nodes < t->knew)
 		return true;
 	if (all)
-		return cluster_lists_at(d, all, n->id) == LISTED_NOT;
+		return node_listing_at(d, all, n->id) == LISTED_MISSING;
 	return strcmp(d->cluster->dead_id, a->argv[2]) != 0 ||
 	       (n->member->self_ms > d->cluster->dead_id_ms && n->member->self_ms > a->sent_ms);
 }
@@ -353,7 +353,7 @@ static size_t count_forgot(const struct action *a, const struct model *m,
 			   const struct deployment *d, uint32_t left[LEFT_NAMED_MAX])
 {
 	const struct node *gone = cluster_member_of_id(m, d, a->argv[2]);
-	enum listed *all = gone ? cluster_lists_all(m, d, gone) : NULL;
+	enum node_listing *all = gone ? node_listing_by_all(m, d, gone) : NULL;
 	const struct plan *p = a->plan;
 	size_t forgot = 0;
 

@@ -30,7 +30,7 @@ static bool has_command(const struct node *n)
 
 static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)
 {
-	const struct node *n = aimed_node(m, on);
+	const struct node *n = targeted_node(m, on);
 
 	(void)now_ms;
 	return n && (has_command(n) || action_for_aim(m, on) == &action_hot_keys);
@@ -41,7 +41,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	/* COUNT is 10 by default. */
 	static const char *const start[] = {"HOTKEYS", "START", "METRICS",  "2",
 					    "CPU",     "NET",   "DURATION", "10"};
-	const struct node *n = aimed_prepare(a, m);
+	const struct node *n = targeted_prepare(a, m);
 	struct plan *p;
 
 	a->by_commands = true;
@@ -61,7 +61,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 
 static void brief(struct action *a, const struct model *m, int64_t now_ms)
 {
-	const struct node *n = aimed_node(m, &a->on);
+	const struct node *n = targeted_node(m, &a->on);
 
 	(void)now_ms;
 	if (n && !a->plan)
@@ -130,12 +130,12 @@ static void first_look(struct action *a, const struct model *m, const struct hot
 		show_valkey(a, f);
 	} else if (f->has_session) {
 		show_others(a, f);
-		aimed_block(
+		targeted_block(
 		    a, "these keys are of another session, which %s %s: redoubt leaves it alone",
 		    f->is_active ? "has run for" : "is over and took",
 		    units_age(f->duration_ms, took));
 	} else {
-		aimed_go_on(a);
+		targeted_resume(a);
 	}
 }
 
@@ -155,7 +155,7 @@ static void take_result(struct action *a, const struct hot_keys_facts *f, int64_
 	if (!f->has_session || f->started_wall_ms != p->started_wall_ms) {
 		action_end(a, ACTION_FAILED,
 			   "somebody else has reset the session, or started another one");
-	} else if (f->is_active && now_ms - p->step_ms > AIMED_PATIENCE_MS) {
+	} else if (f->is_active && now_ms - p->step_ms > TARGETED_RETRY_MS) {
 		action_end(a, ACTION_UNKNOWN, "the session does not end: HOTKEYS STOP ends it");
 	} else if (f->is_active) {
 		p->due_ms = now_ms + AGAIN_MS;
@@ -169,7 +169,8 @@ static void take_result(struct action *a, const struct hot_keys_facts *f, int64_
 	}
 }
 
-static bool inquire(struct action *a, const struct model *m, int64_t now_ms, struct inquiry *out)
+static bool inquire(struct action *a, const struct model *m, int64_t now_ms,
+		    struct action_query *out)
 {
 	struct plan *p = a->plan;
 
@@ -179,21 +180,21 @@ static bool inquire(struct action *a, const struct model *m, int64_t now_ms, str
 	if (p->step == WAITS && a->stage == ACTION_SENT)
 		enter(p, LOOKS_AGAIN, now_ms);
 	if (p->step == LOOKS)
-		aimed_wait(a, "asking the server whether it measures already");
-	*out = (struct inquiry){.node_id = a->target_ids[0],
-				.reads = READS_HOT_KEYS,
-				.words = {"HOTKEYS", p->step == RESETS ? "RESET" : "GET"}};
+		targeted_wait(a, "asking the server whether it measures already");
+	*out = (struct action_query){.node_id = a->target_ids[0],
+				     .reads = READS_HOT_KEYS,
+				     .words = {"HOTKEYS", p->step == RESETS ? "RESET" : "GET"}};
 	return p->step != WAITS && p->step != STARTS && now_ms >= p->due_ms;
 }
 
-static void unanswered(struct action *a, const struct inquiry_answer *r)
+static void unanswered(struct action *a, const struct query_reply *r)
 {
 	struct plan *p = a->plan;
-	char why[AIMED_WHY_BYTES];
+	char why[TARGETED_ERROR_BYTES];
 
-	aimed_why(p->step == RESETS ? "HOTKEYS RESET" : "HOTKEYS GET", r, why);
+	targeted_format_error(p->step == RESETS ? "HOTKEYS RESET" : "HOTKEYS GET", r, why);
 	if (p->step == LOOKS) {
-		aimed_block(a, "%s", why);
+		targeted_block(a, "%s", why);
 		p->step = WAITS;
 	} else if (p->step == RESETS) {
 		action_end(a, ACTION_VERIFIED, "%s; the result stays in the server: %s", p->result,
@@ -203,13 +204,13 @@ static void unanswered(struct action *a, const struct inquiry_answer *r)
 	}
 }
 
-static void informed(struct action *a, const struct model *m, const struct inquiry_answer *r,
+static void informed(struct action *a, const struct model *m, const struct query_reply *r,
 		     int64_t now_ms)
 {
 	struct plan *p = a->plan;
 
 	if (r->answer != ANSWER_OK) {
-		if (p->step == RESETS || !aimed_tries_again(r, p->step_ms, now_ms))
+		if (p->step == RESETS || !targeted_should_retry(r, p->step_ms, now_ms))
 			unanswered(a, r);
 	} else if (p->step == LOOKS) {
 		first_look(a, m, r->hot_keys);
@@ -237,13 +238,13 @@ static bool next(struct action *a, const struct model *m, int64_t now_ms,
 
 	(void)m;
 	(void)now_ms;
-	return p->step == STARTS && a->command_count == 0 && aimed_send(a, out);
+	return p->step == STARTS && a->command_count == 0 && targeted_send(a, out);
 }
 
 static void replied(struct action *a, const struct model *m, size_t index, enum answer answer,
 		    const char *text, int64_t now_ms)
 {
-	char why[AIMED_WHY_BYTES];
+	char why[TARGETED_ERROR_BYTES];
 
 	(void)m;
 	(void)index;
@@ -253,9 +254,9 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 		action_go_on(a, ACTION_ACCEPTED, "measuring for 10 s");
 	else if (answer == ANSWER_REFUSED)
 		action_end(a, ACTION_REFUSED, "refused: %s",
-			   aimed_why("HOTKEYS START",
-				     &(struct inquiry_answer){.error = a->refused, .why = text},
-				     why));
+			   targeted_format_error(
+			       "HOTKEYS START",
+			       &(struct query_reply){.error = a->refused, .why = text}, why));
 	else
 		action_end(a, ACTION_UNKNOWN, "%s: a session may run for 10 s", text);
 }

@@ -44,7 +44,7 @@ struct plan {
 static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)
 {
 	(void)now_ms;
-	return on->aim.has_key && aimed_node(m, on);
+	return on->aim.has_key && targeted_node(m, on);
 }
 
 static const struct node *replica_of(const struct model *m, const struct node *logged)
@@ -63,7 +63,7 @@ static const struct node *replica_of(const struct model *m, const struct node *l
 
 static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 {
-	const struct node *n = aimed_prepare(a, m), *replica = n ? replica_of(m, n) : NULL;
+	const struct node *n = targeted_prepare(a, m), *replica = n ? replica_of(m, n) : NULL;
 	struct plan *p;
 
 	(void)now_ms;
@@ -92,7 +92,8 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 			       "its name is fetched from the slow log, and is shown only here");
 }
 
-static bool inquire(struct action *a, const struct model *m, int64_t now_ms, struct inquiry *out)
+static bool inquire(struct action *a, const struct model *m, int64_t now_ms,
+		    struct action_query *out)
 {
 	struct plan *p = a->plan;
 
@@ -100,7 +101,7 @@ static bool inquire(struct action *a, const struct model *m, int64_t now_ms, str
 	if (a->stage != ACTION_SENT)
 		return false;
 	p->step_ms = p->step_ms != 0 ? p->step_ms : now_ms;
-	const struct inquiry steps[] = {
+	const struct action_query steps[] = {
 	    [FETCH] = {.reads = READS_SLOW_KEY,
 		       .words = {"SLOWLOG", "GET", "128"},
 		       .slow_id = a->on.aim.slow_id},
@@ -130,13 +131,13 @@ static void say_to_copy(struct action *a)
 	const struct plan *p = a->plan;
 	char word[sizeof(a->sheet.lines[0].text) - 20];
 
-	if (!copy_word(p->key, p->key_len, word, sizeof(word)))
+	if (!suggest_quote_arg(p->key, p->key_len, word, sizeof(word)))
 		return;
 	sheet_line_add(&a->sheet, HEALTH_OK, "to copy", "TYPE %s", word);
 	sheet_line_add(&a->sheet, HEALTH_OK, "to copy", "MEMORY USAGE %s", word);
 }
 
-static void take_key(struct action *a, const struct inquiry_answer *r)
+static void take_key(struct action *a, const struct query_reply *r)
 {
 	struct plan *p = a->plan;
 	char name[sizeof(a->sheet.lines[0].text)];
@@ -174,7 +175,7 @@ static void take_databases(struct plan *p, const char *info)
 	}
 }
 
-static void take_type(struct plan *p, const struct inquiry_answer *r)
+static void take_type(struct plan *p, const struct query_reply *r)
 {
 	text_clean(p->type_name, sizeof(p->type_name), r->bytes ? r->bytes : "", r->len);
 	for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++)
@@ -201,8 +202,7 @@ static void conclude(struct action *a, int64_t bytes)
 }
 
 /* Returns the step behind the one that was answered. */
-static enum step advance(struct action *a, const struct node *replica,
-			 const struct inquiry_answer *r)
+static enum step advance(struct action *a, const struct node *replica, const struct query_reply *r)
 {
 	struct plan *p = a->plan;
 
@@ -239,12 +239,12 @@ static enum step advance(struct action *a, const struct node *replica,
 	return MEMORY;
 }
 
-static void give_up(struct action *a, const struct model *m, const struct inquiry_answer *r,
+static void give_up(struct action *a, const struct model *m, const struct query_reply *r,
 		    int64_t now_ms)
 {
 	const struct plan *p = a->plan;
 	char command[40], lacks[PERMISSION_BYTES];
-	struct inquiry q = {.words = {""}};
+	struct action_query q = {.words = {""}};
 
 	inquire(a, m, now_ms, &q);
 	text_format(command, sizeof(command), "%s %s", q.words[0], q.words[1] ? q.words[1] : "");
@@ -261,20 +261,20 @@ static void give_up(struct action *a, const struct model *m, const struct inquir
 }
 
 /* A user that may not send SELECT has never left database 0. */
-static bool can_do_without(const struct plan *p, const struct inquiry_answer *r)
+static bool can_do_without(const struct plan *p, const struct query_reply *r)
 {
 	return r->answer == ANSWER_REFUSED &&
 	       (p->step == NO_TOUCH ||
 		(p->step == SELECT && strcmp(p->databases[p->database], "0") == 0));
 }
 
-static void informed(struct action *a, const struct model *m, const struct inquiry_answer *r,
+static void informed(struct action *a, const struct model *m, const struct query_reply *r,
 		     int64_t now_ms)
 {
 	struct plan *p = a->plan;
 
 	/* A new connection to the replica has neither the database nor READONLY. */
-	if (p->step == FETCH && aimed_tries_again(r, p->step_ms, now_ms))
+	if (p->step == FETCH && targeted_should_retry(r, p->step_ms, now_ms))
 		return;
 	if (r->answer == ANSWER_OK || can_do_without(p, r))
 		p->step = advance(a, model_node(m, a->target_ids[0]), r);

@@ -49,7 +49,7 @@ static const struct node *find_host(const struct model *m, const struct node *n)
 	size_t cursor = 0;
 
 	while ((other = model_next_member(m, d->id, &cursor))) {
-		if (other == n || !cluster_node_answers(other))
+		if (other == n || !cluster_node_responds(other))
 			continue;
 		if (other->cluster_info.state_ok && other->member->slot_count > 0)
 			return other;
@@ -66,10 +66,10 @@ struct company {
 
 /* all: as what each other lists it. */
 static bool knows(const struct model *m, const struct deployment *d, const struct node *n,
-		  const enum listed *all, const struct node *other)
+		  const enum node_listing *all, const struct node *other)
 {
-	return n->deployment_id == d->id && cluster_lists_at(d, all, other->id) == LISTED_REACHED &&
-	       cluster_lists(m, n, other) == LISTED_REACHED;
+	return n->deployment_id == d->id && node_listing_at(d, all, other->id) == LISTED_REACHED &&
+	       node_listing_of(m, n, other) == LISTED_REACHED;
 }
 
 static struct company company_of(const struct model *m, const struct node *n,
@@ -82,9 +82,10 @@ static struct company company_of(const struct model *m, const struct node *n,
 
 	if (!d)
 		return c;
-	enum listed *of_n = cluster_lists_all(m, d, n), *of_host = cluster_lists_all(m, d, host);
+	enum node_listing *of_n = node_listing_by_all(m, d, n),
+			  *of_host = node_listing_by_all(m, d, host);
 	while ((other = model_next_member(m, d->id, &cursor))) {
-		if (other == n || !cluster_node_answers(other))
+		if (other == n || !cluster_node_responds(other))
 			continue;
 		c.others++;
 		if (other != host && !knows(m, d, host, of_host, other))
@@ -104,8 +105,8 @@ static bool is_among_them(const struct company *c)
 
 static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)
 {
-	const struct node *n = member_selected(m, on);
-	const struct node *host = n && cluster_node_answers(n) ? find_host(m, n) : NULL;
+	const struct node *n = cluster_selected_member(m, on);
+	const struct node *host = n && cluster_node_responds(n) ? find_host(m, n) : NULL;
 	struct company c = company_of(m, n, host);
 
 	(void)now_ms;
@@ -161,14 +162,14 @@ static bool would_lose_keys(const struct model *m, const struct node *n)
 	size_t cursor = 0;
 
 	while ((other = model_next_member(m, d->id, &cursor)))
-		if (other != n && other->member && cluster_lists(m, n, other) != LISTED_NOT)
+		if (other != n && other->member && node_listing_of(m, n, other) != LISTED_MISSING)
 			return false;
 	return n->member->slot_count > 0 && n->info.keys != 0;
 }
 
 static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 {
-	const struct node *n = member_selected(m, &a->on), *host;
+	const struct node *n = cluster_selected_member(m, &a->on), *host;
 	struct company c;
 	struct endpoint at;
 
@@ -178,8 +179,8 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 		return action_block(a, "select a node of a cluster first");
 	/* It may be in another deployment in the end. */
 	a->on.node_id = n->id;
-	member_is_subject(a, n);
-	if (!cluster_node_answers(n))
+	cluster_set_subject(a, n);
+	if (!cluster_node_responds(n))
 		return action_block(a, "it does not answer");
 	host = find_host(m, n);
 	if (!host)
@@ -201,7 +202,7 @@ static int ask(const struct action *a, const struct model *m, size_t questions, 
 {
 	(void)node_id;
 	return questions == 0 && a->target_count > 0
-		   ? member_ask(model_node(m, a->target_ids[0]), "MEET", 2, argv)
+		   ? cluster_permission_check(model_node(m, a->target_ids[0]), "MEET", 2, argv)
 		   : 0;
 }
 
@@ -209,9 +210,9 @@ static int ask(const struct action *a, const struct model *m, size_t questions, 
 
 static void brief(struct action *a, const struct model *m, int64_t now_ms)
 {
-	const struct node *n = member_selected(m, &a->on);
+	const struct node *n = cluster_selected_member(m, &a->on);
 
-	if (!n || a->argc < 4 || !cluster_node_answers(n))
+	if (!n || a->argc < 4 || !cluster_node_responds(n))
 		return;
 	struct company c = company_of(m, n, model_node(m, a->target_ids[0]));
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "lost",
@@ -233,7 +234,7 @@ static const char *what_next(const struct model *m, const struct node *n)
 {
 	bool idle = node_is_former_master(n) && n->info.keys == 0;
 
-	return idle && shard_barest(m, model_deployment(m, n->deployment_id))
+	return idle && largest_shard_without_replica(m, model_deployment(m, n->deployment_id))
 		   ? ". A master lacks a replica: :replicate makes it one"
 		   : "";
 }

@@ -31,7 +31,7 @@ void attached_follow(struct action *a, const struct model *m, int64_t now_ms)
 	const struct node *master = failover_bound_node(m, a->on.deployment_id, &a->old_master);
 	char addr[ENDPOINT_TEXT_BYTES], to[ENDPOINT_TEXT_BYTES], took[UNITS_BYTES],
 	    keys[UNITS_BYTES];
-	char why[SYNC_TROUBLE_BYTES] = "it is not linked";
+	char why[REPLICATION_FAULT_BYTES] = "it is not linked";
 	int64_t since_ms;
 	bool heard = is_heard(a, n);
 
@@ -43,14 +43,14 @@ void attached_follow(struct action *a, const struct model *m, int64_t now_ms)
 		return;
 	}
 	/* That takes as long as it takes. */
-	if (heard && sync_running(m, n)) {
+	if (heard && full_resync_is_running(m, n)) {
 		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome), "full resync for %s", took);
 		return;
 	}
 	if (now_ms - a->sent_ms < LINK_MS)
 		return;
 	if (heard && n->info.role == ROLE_REPLICA) {
-		sync_trouble(m, n, now_ms, why, &since_ms);
+		replication_fault_text(m, n, now_ms, why, &since_ms);
 		action_end(a, ACTION_FAILED, "it is a replica, but not linked yet: %s", why);
 	} else if (heard) {
 		action_end(a, ACTION_FAILED, "it is still master after %s", took);

@@ -11,12 +11,12 @@
 
 /* The bare shard that the selection is about, and who is to help. False: `why` not. */
 static bool choose(const struct model *m, const struct action_context *on,
-		   const struct group **bare, struct spare *spare, const char **why)
+		   const struct group **bare, struct spare_replica *spare, const char **why)
 {
-	const struct node *n = member_selected(m, on);
+	const struct node *n = cluster_selected_member(m, on);
 	const struct group *own = n ? model_group(m, n->group_id) : NULL;
 
-	*bare = own && shard_is_bare(m, own) ? own : NULL;
+	*bare = own && shard_lacks_replica(m, own) ? own : NULL;
 	if (!n) {
 		*why = "select a node of a cluster first";
 		return false;
@@ -24,29 +24,30 @@ static bool choose(const struct model *m, const struct action_context *on,
 	if (*bare) {
 		*why =
 		    "no other shard has a replica to spare, and no empty node is there: start one";
-		return spare_is(m, *bare, n, spare) || spare_for(m, *bare, spare);
+		return spare_replica_check(m, *bare, n, spare) ||
+		       spare_replica_find(m, *bare, spare);
 	}
-	*bare = shard_barest(m, model_deployment(m, on->deployment_id));
+	*bare = largest_shard_without_replica(m, model_deployment(m, on->deployment_id));
 	*why = *bare ? "it cannot be spared: it is its master's only replica, or no replica at all"
 		     : "every master has a replica";
-	return *bare && spare_is(m, *bare, n, spare);
+	return *bare && spare_replica_check(m, *bare, n, spare);
 }
 
 static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)
 {
 	const struct group *bare;
-	struct spare spare;
+	struct spare_replica spare;
 	const char *why;
 
 	(void)now_ms;
 	return choose(m, on, &bare, &spare, &why) ||
-	       (bare && member_selected(m, on)->group_id == bare->id);
+	       (bare && cluster_selected_member(m, on)->group_id == bare->id);
 }
 
 static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct group *bare;
-	struct spare spare;
+	struct spare_replica spare;
 	const char *why;
 	bool can = choose(m, &a->on, &bare, &spare, &why);
 	const struct node *master = bare ? model_node(m, bare->master_id) : NULL;
@@ -54,11 +55,11 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	(void)now_ms;
 	a->sheet.confirm_what = "the new replica";
 	if (master)
-		member_is_subject(a, master);
+		cluster_set_subject(a, master);
 	if (!can || !master)
 		return action_block(a, "%s", why);
 	const char *const argv[] = {"CLUSTER", "REPLICATE", master->cluster_id};
-	member_is_subject(a, spare.node);
+	cluster_set_subject(a, spare.node);
 	action_set_argv(a, 3, argv);
 	a->target_ids[a->target_count++] = spare.node->id;
 	a->old_master_id = master->id;
@@ -70,7 +71,7 @@ static int ask(const struct action *a, const struct model *m, size_t questions, 
 {
 	(void)node_id;
 	return questions == 0 && a->target_count > 0
-		   ? member_ask(model_node(m, a->target_ids[0]), "REPLICATE", 1, argv)
+		   ? cluster_permission_check(model_node(m, a->target_ids[0]), "REPLICATE", 1, argv)
 		   : 0;
 }
 
@@ -90,7 +91,7 @@ static void say_own_replicas(struct action *a, const struct model *m, const stru
 	}
 }
 
-static void say_where_from(struct action *a, const struct spare *s)
+static void say_where_from(struct action *a, const struct spare_replica *s)
 {
 	char of[ENDPOINT_TEXT_BYTES];
 
@@ -106,7 +107,7 @@ static void say_where_from(struct action *a, const struct spare *s)
 static void brief(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct group *bare;
-	struct spare s;
+	struct spare_replica s;
 	const char *why;
 	char addr[ENDPOINT_TEXT_BYTES], keys[UNITS_BYTES], size[UNITS_BYTES];
 

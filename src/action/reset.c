@@ -94,8 +94,8 @@ static bool views_agree(struct action *a, const struct model *m, const struct gr
 static bool none_just_lost(struct action *a, const struct model *m, const struct group *g,
 			   const struct roll *r, int64_t now_ms)
 {
-	struct ghost ghosts[GHOSTS_MAX];
-	size_t count = agreement_ghosts(m, g, now_ms, ghosts, GHOSTS_MAX);
+	struct stale_entry ghosts[GHOSTS_MAX];
+	size_t count = agreement_stale_entries(m, g, now_ms, ghosts, GHOSTS_MAX);
 	char addr[ENDPOINT_TEXT_BYTES];
 	for (size_t i = 0; i < r->lost_count; i++) {
 		bool is_ghost = false;
@@ -105,7 +105,7 @@ static bool none_just_lost(struct action *a, const struct model *m, const struct
 		if (!is_ghost && n != NULL)
 			return action_block(a, "%s has just gone down, and a reset would forget it: wait "
 					"until it is back or down for %d s",
-					    endpoint_format(&n->addr, addr), GHOST_AFTER_MS / 1000);
+					    endpoint_format(&n->addr, addr), STALE_ENTRY_AFTER_MS / 1000);
 	}
 	for (size_t i = 0; i < r->replica_count + r->sentinel_count; i++) {
 		const struct node *n = model_node(m, i < r->replica_count ? r->replicas[i]
@@ -184,8 +184,8 @@ static void brief_forgotten(struct action *a, const struct model *m, const struc
 			    int64_t now_ms)
 {
 	const struct plan *plan = a->plan;
-	struct ghost ghosts[GHOSTS_MAX];
-	size_t count = agreement_ghosts(m, g, now_ms, ghosts, GHOSTS_MAX);
+	struct stale_entry ghosts[GHOSTS_MAX];
+	size_t count = agreement_stale_entries(m, g, now_ms, ghosts, GHOSTS_MAX);
 	char addr[ENDPOINT_TEXT_BYTES], age[UNITS_BYTES];
 	if (plan->roll.lost_count == 0)
 		sheet_line_add(&a->sheet, HEALTH_OK, "forgotten",

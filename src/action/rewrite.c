@@ -42,7 +42,7 @@ static void brief_settings(struct action *a, const struct model *m, const struct
 
 	sheet_line_add(&a->sheet, HEALTH_OK, "for what",
 		       "a restart keeps what CONFIG SET has changed, and its role");
-	settings_only_here(m, n, &own);
+	settings_unique_to_node(m, n, &own);
 	for (size_t i = 0; i < own.count && i < OWN_SETTINGS_SHOWN; i++)
 		sheet_line_add(&a->sheet, HEALTH_OK, "", "it %s",
 			       setting_change_text(&own.items[i], text));

@@ -27,7 +27,7 @@ static bool is_blocked(const struct node *n)
 /* The selected server, else any of its deployment: the Sentinels may have replaced it, or it never told its role. */
 static const struct node *blocked_node(const struct model *m, const struct action_context *on)
 {
-	const struct node *n = aimed_node(m, on);
+	const struct node *n = targeted_node(m, on);
 	size_t cursor = 0;
 
 	if (is_blocked(n))
@@ -56,7 +56,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	action_node_prepare(a, m);
 	if (s->kind == SCRIPT_OTHER)
 		return action_block(a, "a command of a module blocks it, which no KILL stops");
-	if (script_is_overtaken(m, n, now_ms))
+	if (script_kill_is_too_late(m, n, now_ms))
 		return action_block(
 		    a, "the Sentinels are about to replace it: if it served clients "
 		       "again now, their writes would be lost. Wait for the new master");
@@ -64,7 +64,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	    a, 2,
 	    (const char *const[]){s->kind == SCRIPT_FUNCTION ? "FUNCTION" : "SCRIPT", "KILL"});
 	p = a->plan = mem_alloc(sizeof(*p));
-	script_words(n, p->script, sizeof(p->script));
+	script_text(n, p->script, sizeof(p->script));
 	return true;
 }
 
@@ -105,7 +105,7 @@ static void say_what_is_left(struct action *a, const struct model *m)
 /* A replaced master that serves again is a second master until it is demoted. */
 static void say_failover(struct action *a, const struct model *m, const struct node *n)
 {
-	if (n->info.role == ROLE_MASTER && restart_below(m, n))
+	if (n->info.role == ROLE_MASTER && restart_needs_replicaof(m, n))
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "replaced",
 			       "it comes back as a second master, whose writes will be lost: type "
 			       ":demote at once");
@@ -121,7 +121,7 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 		return;
 	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "now", "%s blocks it%s: no client is served",
 		       p->script, units_for(now_ms, n->info_at_ms, since));
-	script_senders_words(n, who, sizeof(who));
+	script_senders_text(n, who, sizeof(who));
 	if (who[0])
 		sheet_line_add(&a->sheet, HEALTH_OK, "sent by", "likely %s", who);
 	if (!node_script(n)->is_unkillable) {
@@ -163,19 +163,20 @@ static bool serves_again(const struct action *a, const struct node *n)
 }
 
 /* Right after the end the sender's last command is still the script. */
-static bool inquire(struct action *a, const struct model *m, int64_t now_ms, struct inquiry *out)
+static bool inquire(struct action *a, const struct model *m, int64_t now_ms,
+		    struct action_query *out)
 {
 	const struct plan *p = a->plan;
 	const struct node *n = model_node(m, a->target_ids[0]);
 
 	(void)now_ms;
-	*out = (struct inquiry){
+	*out = (struct action_query){
 	    .node_id = a->target_ids[0], .reads = READS_CLIENTS, .words = {"CLIENT", "LIST"}};
 	return p && a->stage == ACTION_ACCEPTED && !p->is_listed && serves_again(a, n) &&
 	       !client_list_is_long(n);
 }
 
-static void informed(struct action *a, const struct model *m, const struct inquiry_answer *r,
+static void informed(struct action *a, const struct model *m, const struct query_reply *r,
 		     int64_t now_ms)
 {
 	struct plan *p = a->plan;
@@ -185,11 +186,11 @@ static void informed(struct action *a, const struct model *m, const struct inqui
 	(void)now_ms;
 	p->is_listed = true;
 	for (size_t i = 0; r->answer == ANSWER_OK && i < r->clients->count; i++) {
-		const struct census_client *c = &r->clients->clients[i];
+		const struct client_entry *c = &r->clients->clients[i];
 
 		if (!c->runs_script)
 			continue;
-		client_words(c->name, c->user, c->host, who, sizeof(who));
+		client_text(c->name, c->user, c->host, who, sizeof(who));
 		if (p->sender[0] && strcmp(p->sender, who) != 0) {
 			p->sender[0] = '\0';
 			return;

@@ -40,7 +40,7 @@ static bool is_plain(char c)
 	       (c != '\0' && strchr("_-.:@/", c));
 }
 
-bool copy_word(const char *bytes, size_t len, char *out, size_t size)
+bool suggest_quote_arg(const char *bytes, size_t len, char *out, size_t size)
 {
 	size_t odd = 0, at = 0;
 
@@ -78,7 +78,7 @@ static bool write_rule(const char *command, char out[static COMMAND_NAME_BYTES +
 }
 
 /* ACL SETUSER makes a user that is not there. So a name that cleaning may have changed or cut is left to the operator. */
-void copy_forbid(struct sheet *s, const char *user, const char *command)
+void suggest_acl_deny(struct sheet *s, const char *user, const char *command)
 {
 	char rule[COMMAND_NAME_BYTES + 1], word[200] = "<user>";
 	size_t len = strlen(user);
@@ -86,7 +86,7 @@ void copy_forbid(struct sheet *s, const char *user, const char *command)
 	if (!write_rule(command, rule))
 		return;
 	if (len > 0 && len < 40 && !strchr(user, '\\'))
-		copy_word(user, len, word, sizeof(word));
+		suggest_quote_arg(user, len, word, sizeof(word));
 	sheet_line_add(s, HEALTH_OK, "to copy", "ACL SETUSER %s %s", word, rule);
 	sheet_line_add(s, HEALTH_WARNING, "", "forbids %s at once to %s, on this server only",
 		       command,
@@ -94,7 +94,7 @@ void copy_forbid(struct sheet *s, const char *user, const char *command)
 						    : "all clients of that user");
 }
 
-void copy_remedies(struct sheet *s, enum problem_kind cause)
+void suggest_remedies(struct sheet *s, enum problem_kind cause)
 {
 	for (const struct remedy *r = remedies; r < remedies + REMEDY_COUNT; r++) {
 		if (r->cause != cause)
@@ -104,9 +104,9 @@ void copy_remedies(struct sheet *s, enum problem_kind cause)
 	}
 }
 
-static const char *command_of(const struct aim *aim)
+static const char *command_of(const struct action_target *aim)
 {
-	return aim->whom == AIM_MONITORS ? "MONITOR" : aim->command;
+	return aim->whom == ACTION_TARGET_MONITORS ? "MONITOR" : aim->command;
 }
 
 static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)
@@ -117,18 +117,18 @@ static bool applies(const struct model *m, const struct action_context *on, int6
 	(void)now_ms;
 	for (size_t i = 0; i < REMEDY_COUNT; i++)
 		has_any |= remedies[i].cause == on->aim.cause;
-	return has_any && aimed_node(m, on);
+	return has_any && targeted_node(m, on);
 }
 
 static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 {
-	if (!aimed_prepare(a, m))
+	if (!targeted_prepare(a, m))
 		return false;
 	a->target_count = 0;
 	return applies(m, &a->on, now_ms) || action_block(a, "select a cause on the screen Load");
 }
 
-static const char *user_of(const struct node *n, const struct aim *aim)
+static const char *user_of(const struct node *n, const struct action_target *aim)
 {
 	const struct clients *c = node_clients(n);
 	const char *user = aim->user;
@@ -148,13 +148,13 @@ static const char *user_of(const struct node *n, const struct aim *aim)
 
 static void brief(struct action *a, const struct model *m, int64_t now_ms)
 {
-	const struct node *n = aimed_node(m, &a->on);
+	const struct node *n = targeted_node(m, &a->on);
 
 	(void)now_ms;
 	if (!n)
 		return;
-	copy_forbid(&a->sheet, user_of(n, &a->on.aim), command_of(&a->on.aim));
-	copy_remedies(&a->sheet, a->on.aim.cause);
+	suggest_acl_deny(&a->sheet, user_of(n, &a->on.aim), command_of(&a->on.aim));
+	suggest_remedies(&a->sheet, a->on.aim.cause);
 	a->sheet.own_words = a->sheet.line_count > 0;
 	text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "redoubt sends none of these");
 }

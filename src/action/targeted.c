@@ -7,16 +7,16 @@
 
 #include "base/text.h"
 
-const struct node *aimed_node(const struct model *m, const struct action_context *on)
+const struct node *targeted_node(const struct model *m, const struct action_context *on)
 {
 	const struct node *n = action_node(m, on);
 
 	return n && !n->is_sentinel ? n : NULL;
 }
 
-const struct node *aimed_prepare(struct action *a, const struct model *m)
+const struct node *targeted_prepare(struct action *a, const struct model *m)
 {
-	if (aimed_node(m, &a->on))
+	if (targeted_node(m, &a->on))
 		return action_node_prepare(a, m);
 	action_block(a, "select a master or a replica first");
 	return NULL;
@@ -24,38 +24,38 @@ const struct node *aimed_prepare(struct action *a, const struct model *m)
 
 const struct action_kind *action_for_aim(const struct model *m, const struct action_context *on)
 {
-	const struct aim *aim = &on->aim;
+	const struct action_target *aim = &on->aim;
 
 	/* A reader who comes a moment too late must find why, and not a failover under the cursor. */
 	if (aim->cause == PROBLEM_SCRIPT_RUNS || aim->cause == PROBLEM_SCRIPT_OVERTAKEN)
 		return &action_stop_script;
 	if (aim->cause == PROBLEM_HOT_SHARD)
 		return &action_hot_keys;
-	if (aim->whom == AIM_MONITORS)
+	if (aim->whom == ACTION_TARGET_MONITORS)
 		return &action_end_monitor;
-	if (aim->has_key && (aim->whom == AIM_NOBODY || aim->cause == PROBLEM_SLOW_BIG_KEY))
+	if (aim->has_key && (aim->whom == ACTION_TARGET_NONE || aim->cause == PROBLEM_SLOW_BIG_KEY))
 		return &action_look_at_key;
-	if (aim->whom != AIM_NOBODY)
+	if (aim->whom != ACTION_TARGET_NONE)
 		return &action_disconnect;
 	return action_to_copy.applies(m, on, 0) ? &action_to_copy : NULL;
 }
 
-bool aimed_tries_again(const struct inquiry_answer *r, int64_t since_ms, int64_t now_ms)
+bool targeted_should_retry(const struct query_reply *r, int64_t since_ms, int64_t now_ms)
 {
-	return r->answer == ANSWER_LOST && now_ms - since_ms < AIMED_PATIENCE_MS;
+	return r->answer == ANSWER_LOST && now_ms - since_ms < TARGETED_RETRY_MS;
 }
 
-char *aimed_why(const char *command, const struct inquiry_answer *r,
-		char out[static AIMED_WHY_BYTES])
+char *targeted_format_error(const char *command, const struct query_reply *r,
+			    char out[static TARGETED_ERROR_BYTES])
 {
 	if (r->error == ERROR_NOPERM)
-		permission_format(out, AIMED_WHY_BYTES, command, r->why);
+		permission_format(out, TARGETED_ERROR_BYTES, command, r->why);
 	else
-		text_format(out, AIMED_WHY_BYTES, "%s", r->why);
+		text_format(out, TARGETED_ERROR_BYTES, "%s", r->why);
 	return out;
 }
 
-void aimed_wait(struct action *a, const char *words)
+void targeted_wait(struct action *a, const char *words)
 {
 	if (a->sheet.state != SHEET_CONFIRM)
 		return;
@@ -63,7 +63,7 @@ void aimed_wait(struct action *a, const char *words)
 	text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "%s", words);
 }
 
-void aimed_go_on(struct action *a)
+void targeted_resume(struct action *a)
 {
 	if (a->sheet.state != SHEET_ASKS)
 		return;
@@ -72,7 +72,7 @@ void aimed_go_on(struct action *a)
 }
 
 /* A sheet that is blocked already keeps its reason. */
-void aimed_block(struct action *a, const char *fmt, ...)
+void targeted_block(struct action *a, const char *fmt, ...)
 {
 	va_list ap;
 
@@ -84,7 +84,7 @@ void aimed_block(struct action *a, const char *fmt, ...)
 	va_end(ap);
 }
 
-bool aimed_send(struct action *a, struct action_command *out)
+bool targeted_send(struct action *a, struct action_command *out)
 {
 	*out = (struct action_command){.node_id = a->target_ids[0], .argc = a->argc};
 	memcpy(out->argv, a->argv, sizeof(out->argv));

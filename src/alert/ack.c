@@ -14,29 +14,29 @@
 /* What flaps is not over at once. */
 #define CALM_MS 60000
 
-static struct trouble_subject subject_of(const struct ack *a)
+static struct alert_subject subject_of(const struct ack *a)
 {
-	return (struct trouble_subject){a->deployment_id, a->group_id, a->node_id};
+	return (struct alert_subject){a->deployment_id, a->group_id, a->node_id};
 }
 
-static struct ack *find(const struct model *m, const struct trouble *t)
+static struct ack *find(const struct model *m, const struct active_alert *t)
 {
 	for (size_t i = 0; i < m->ack_count; i++) {
-		const struct trouble_subject of = subject_of(&m->acks[i]);
+		const struct alert_subject of = subject_of(&m->acks[i]);
 
-		if (trouble_same_subject(&of, &t->of) &&
-		    strcmp(m->acks[i].kind, trouble_name(t->kind)) == 0)
+		if (alert_same_subject(&of, &t->of) &&
+		    strcmp(m->acks[i].kind, alert_kind_name(t->kind)) == 0)
 			return &m->acks[i];
 	}
 	return NULL;
 }
 
-const struct ack *ack_of(const struct model *m, const struct trouble *t)
+const struct ack *ack_of(const struct model *m, const struct active_alert *t)
 {
 	return find(m, t);
 }
 
-bool ack_covers(const struct ack *a, const struct trouble *t)
+bool ack_covers(const struct ack *a, const struct active_alert *t)
 {
 	return a && a->health >= t->health;
 }
@@ -54,7 +54,7 @@ const struct ack *ack_next(const struct model *m, uint32_t deployment_id, size_t
 
 #define HALF_A_DAY_MS 43200000
 
-char *ack_until(const struct ack *a, int64_t now_ms, char out[static ACK_UNTIL_BYTES])
+char *ack_expiry_text(const struct ack *a, int64_t now_ms, char out[static ACK_UNTIL_BYTES])
 {
 	char text[CLOCK_ISO_BYTES];
 
@@ -71,10 +71,10 @@ char *ack_until(const struct ack *a, int64_t now_ms, char out[static ACK_UNTIL_B
 
 static void tell(struct model *m, enum event_kind kind, const struct ack *a, const char *detail)
 {
-	const struct trouble_subject of = subject_of(a);
-	char subject[NAME_BYTES], text[TROUBLE_TEXT_BYTES + sizeof(a->by) + 80];
+	const struct alert_subject of = subject_of(a);
+	char subject[NAME_BYTES], text[ALERT_TEXT_BYTES + sizeof(a->by) + 80];
 
-	trouble_subject_text(m, &of, subject, sizeof(subject));
+	alert_subject_text(m, &of, subject, sizeof(subject));
 	text_format(text, sizeof(text), "%s, %s", a->kind, detail);
 	model_event(m, &(struct event_args){.kind = kind,
 					    .deployment_id = a->deployment_id,
@@ -101,7 +101,7 @@ struct noting {
 	const char *by;
 };
 
-static struct ack *find_or_add(struct model *m, const struct trouble *t)
+static struct ack *find_or_add(struct model *m, const struct active_alert *t)
 {
 	struct ack *a = find(m, t);
 
@@ -111,14 +111,14 @@ static struct ack *find_or_add(struct model *m, const struct trouble *t)
 	return &m->acks[m->ack_count++];
 }
 
-static void note_one(void *owner, const struct trouble *t)
+static void note_one(void *owner, const struct active_alert *t)
 {
 	const struct noting *n = owner;
 	struct model *m = n->m;
 	struct ack *a;
-	char detail[TROUBLE_TEXT_BYTES + sizeof(a->by) + 40], until[ACK_UNTIL_BYTES];
+	char detail[ALERT_TEXT_BYTES + sizeof(a->by) + 40], until[ACK_UNTIL_BYTES];
 
-	if (!trouble_is_real(t))
+	if (!active_alert_is_real(t))
 		return;
 	a = find_or_add(m, t);
 	*a = (struct ack){.deployment_id = t->of.deployment_id,
@@ -129,26 +129,26 @@ static void note_one(void *owner, const struct trouble *t)
 			  .noted_wall_ms = m->wall_ms,
 			  .until_ms = m->now_ms + n->seconds * 1000,
 			  .until_wall_ms = m->wall_ms + n->seconds * 1000};
-	snprintf(a->kind, sizeof(a->kind), "%s", trouble_name(t->kind));
+	snprintf(a->kind, sizeof(a->kind), "%s", alert_kind_name(t->kind));
 	text_format(a->by, sizeof(a->by), "%s", n->by);
 	text_format(detail, sizeof(detail), "by %s until %s", a->by,
-		    ack_until(a, m->now_ms, until));
+		    ack_expiry_text(a, m->now_ms, until));
 	tell(m, EVENT_ACK, a, detail);
 }
 
 struct keeping {
 	struct model *m;
-	struct kept_ack kept;
+	struct saved_ack kept;
 };
 
 /* Of a session before: that it was noted is in its log. */
-static void keep_one(void *owner, const struct trouble *t)
+static void keep_one(void *owner, const struct active_alert *t)
 {
 	const struct keeping *k = owner;
 	struct model *m = k->m;
 	struct ack *a;
 
-	if (!kept_ack_is_about(m, &k->kept, t))
+	if (!saved_ack_matches(m, &k->kept, t))
 		return;
 	a = find_or_add(m, t);
 	*a = (struct ack){.deployment_id = t->of.deployment_id,
@@ -159,7 +159,7 @@ static void keep_one(void *owner, const struct trouble *t)
 			  .noted_wall_ms = k->kept.noted_wall_ms,
 			  .until_ms = m->now_ms + k->kept.until_wall_ms - m->wall_ms,
 			  .until_wall_ms = k->kept.until_wall_ms};
-	snprintf(a->kind, sizeof(a->kind), "%s", trouble_name(t->kind));
+	snprintf(a->kind, sizeof(a->kind), "%s", alert_kind_name(t->kind));
 	text_format(a->by, sizeof(a->by), "%s", k->kept.by);
 	m->changed |= TOPIC_HEALTH;
 }
@@ -174,7 +174,7 @@ static void take_back(struct model *m, uint32_t deployment_id, const char *by)
 			end(m, i, why);
 }
 
-void acks_note(struct model *m, const struct observation *obs)
+void acks_observe(struct model *m, const struct observation *obs)
 {
 	const struct action_facts *a = obs->question == ASK_ACTION ? obs->u.action : NULL;
 	const struct node *n = model_node(m, obs->node_id);
@@ -184,8 +184,8 @@ void acks_note(struct model *m, const struct observation *obs)
 
 	if (!a || !d || strcmp(a->name, ACTION_ACK) != 0)
 		return;
-	if (kept_ack_parse(a->command, &keeping.kept)) {
-		troubles_each(m, d, m->now_ms, keep_one, &keeping);
+	if (saved_ack_parse(a->command, &keeping.kept)) {
+		active_alerts_each(m, d, m->now_ms, keep_one, &keeping);
 		return;
 	}
 	if (!number_parse(a->command, strlen(a->command), 0, ACK_SECONDS_MAX, &noting.seconds))
@@ -194,20 +194,21 @@ void acks_note(struct model *m, const struct observation *obs)
 	if (noting.seconds == 0)
 		take_back(m, d->id, a->operator_name);
 	else
-		troubles_each(m, d, m->now_ms, note_one, &noting);
+		active_alerts_each(m, d, m->now_ms, note_one, &noting);
 }
 
 /* --- their end ----------------------------------------------------------------------------------- */
 
 /* Of those of its deployment: whatever may still be there. */
-static void look_at(void *owner, const struct trouble *t)
+static void look_at(void *owner, const struct active_alert *t)
 {
 	struct model *m = owner;
 
 	for (size_t i = 0; i < m->ack_count; i++) {
-		const struct trouble_subject of = subject_of(&m->acks[i]);
+		const struct alert_subject of = subject_of(&m->acks[i]);
 
-		if (trouble_hides(t, &of, trouble_find(m->acks[i].kind), m->acks[i].health))
+		if (active_alert_hides(t, &of, alert_kind_by_name(m->acks[i].kind),
+				       m->acks[i].health))
 			m->acks[i].seen_ms = m->now_ms;
 	}
 }
@@ -220,7 +221,7 @@ static void look(struct model *m)
 	while ((d = model_next_deployment(m, &cursor))) {
 		any = 0;
 		if (ack_next(m, d->id, &any))
-			troubles_each(m, d, m->now_ms, look_at, m);
+			active_alerts_each(m, d, m->now_ms, look_at, m);
 	}
 }
 

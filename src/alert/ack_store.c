@@ -29,23 +29,23 @@
 
 /* One update of the file, made by a background job. */
 struct change {
-	struct ack_keeper *keeper; /* not for the job's thread */
-	char path[ARCHIVE_PATH_BYTES];
+	struct ack_store *keeper; /* not for the job's thread */
+	char path[HISTORY_PATH_BYTES];
 	struct buf added, removed;
 	struct buf lines; /* all lines of this session after the update */
 	int error;
 };
 
-struct ack_keeper {
+struct ack_store {
 	struct app *app;
-	char path[ARCHIVE_PATH_BYTES];
+	char path[HISTORY_PATH_BYTES];
 	struct background_job *job; /* NULL: no update is running */
 	int error;                  /* errno of the last update, or 0 */
 	int said;                   /* the error that was last shown */
 	int64_t started_wall_ms, looked_ms;
-	size_t count, at;                       /* of those that wait; which is looked at next */
-	struct kept_ack waiting[KEPT_ACKS_MAX]; /* of a session before, not found again yet */
-	struct buf lines;                       /* as the file has them */
+	size_t count, at;                         /* of those that wait; which is looked at next */
+	struct saved_ack waiting[SAVED_ACKS_MAX]; /* of a session before, not found again yet */
+	struct buf lines;                         /* as the file has them */
 };
 
 static const char not_kept[] = "acknowledgements are not kept";
@@ -75,23 +75,23 @@ static void cut(struct buf *text)
 {
 	char *end = text->data;
 
-	for (size_t lines = 0; *end && lines <= KEPT_ACKS_MAX; lines++)
+	for (size_t lines = 0; *end && lines <= SAVED_ACKS_MAX; lines++)
 		end += strcspn(end, "\n") + 1;
 	*end = '\0';
 	text->len = (size_t)(end - text->data);
 }
 
 /* Appends the file's lines; a damaged one has none. */
-static bool read_lines(const char *path, struct kept_ack *acks, size_t *count, struct buf *out)
+static bool read_lines(const char *path, struct saved_ack *acks, size_t *count, struct buf *out)
 {
 	struct buf text = BUF_INIT;
 	struct stat st;
 	bool ok = file_read(path, FILE_BYTES, &text, &st) && file_is_private(path, &st) &&
 		  strlen(buf_str(&text)) == text.len &&
-		  kept_acks_parse(buf_str(&text), acks, count);
+		  saved_acks_parse(buf_str(&text), acks, count);
 
 	if (ok)
-		buf_addstr(out, buf_str(&text) + strlen(KEPT_ACKS_HEAD));
+		buf_addstr(out, buf_str(&text) + strlen(SAVED_ACKS_HEADER));
 	buf_free(&text);
 	return ok;
 }
@@ -100,17 +100,17 @@ static bool read_lines(const char *path, struct kept_ack *acks, size_t *count, s
 static int merge_change(int fd, void *data)
 {
 	const struct change *c = data;
-	struct kept_ack *acks = mem_alloc(KEPT_ACKS_MAX * sizeof(*acks));
+	struct saved_ack *acks = mem_alloc(SAVED_ACKS_MAX * sizeof(*acks));
 	struct buf before = BUF_INIT, after = BUF_INIT;
 	size_t count, written;
 	int result = FILE_REPLACE_DELETE;
 
 	read_lines(c->path, acks, &count, &before);
-	buf_addstr(&after, KEPT_ACKS_HEAD);
+	buf_addstr(&after, SAVED_ACKS_HEADER);
 	add_lines(&after, buf_str(&before), buf_str(&c->removed));
 	add_lines(&after, buf_str(&c->added), buf_str(&before));
 	cut(&after);
-	if (after.len > strlen(KEPT_ACKS_HEAD))
+	if (after.len > strlen(SAVED_ACKS_HEADER))
 		result = writer_put(fd, &after, &written);
 	buf_free(&before);
 	buf_free(&after);
@@ -138,13 +138,13 @@ static void free_change(void *data)
 /* --- what holds again ------------------------------------------------------------------------------ */
 
 /* All that it may have been about is known, and nothing of it was found. */
-static bool is_over(const struct ack_keeper *k, const struct kept_ack *a, int64_t now_ms)
+static bool is_over(const struct ack_store *k, const struct saved_ack *a, int64_t now_ms)
 {
 	const struct deployment *d;
 	size_t cursor = 0, known = 0;
 
 	while ((d = model_next_deployment(k->app->model, &cursor))) {
-		if (!kept_ack_may_concern(a, d))
+		if (!saved_ack_may_concern(a, d))
 			continue;
 		if (d->complete_ms == 0 || now_ms - d->complete_ms < OVER_MS)
 			return false;
@@ -153,7 +153,7 @@ static bool is_over(const struct ack_keeper *k, const struct kept_ack *a, int64_
 	return known > 0;
 }
 
-static bool holds_again(const struct ack_keeper *k, const struct kept_ack *a)
+static bool holds_again(const struct ack_store *k, const struct saved_ack *a)
 {
 	const struct model *m = k->app->model;
 	const struct deployment *d;
@@ -162,12 +162,12 @@ static bool holds_again(const struct ack_keeper *k, const struct kept_ack *a)
 	size_t cursor = 0, first = 0;
 
 	while ((d = model_next_deployment(m, &cursor)))
-		if (kept_ack_holds(m, d, a, k->started_wall_ms))
+		if (saved_ack_still_applies(m, d, a, k->started_wall_ms))
 			break;
 	member = d ? model_next_member(m, d->id, &first) : NULL;
 	if (!member)
 		return false;
-	kept_ack_format(a, &line);
+	saved_ack_format(a, &line);
 	line.data[line.len - 1] = '\0';
 	app_keep_ack(k->app, member->id, line.data);
 	buf_free(&line);
@@ -175,12 +175,12 @@ static bool holds_again(const struct ack_keeper *k, const struct kept_ack *a)
 }
 
 /* A few at a time: each goes through all that is wrong. */
-static void look(struct ack_keeper *k, int64_t now_ms)
+static void look(struct ack_store *k, int64_t now_ms)
 {
 	size_t some = k->count < AT_ONCE ? k->count : AT_ONCE;
 
 	while (some-- > 0) {
-		const struct kept_ack *a;
+		const struct saved_ack *a;
 
 		k->at = k->at > 0 && k->at <= k->count ? k->at - 1 : k->count - 1;
 		a = &k->waiting[k->at];
@@ -196,7 +196,7 @@ static void look(struct ack_keeper *k, int64_t now_ms)
 static void end_change(void *data)
 {
 	struct change *c = data;
-	struct ack_keeper *k = c->keeper;
+	struct ack_store *k = c->keeper;
 
 	k->job = NULL;
 	k->error = c->error;
@@ -207,7 +207,7 @@ static void end_change(void *data)
 	free_change(c);
 }
 
-static void start_change(struct ack_keeper *k, const char *lines)
+static void start_change(struct ack_store *k, const char *lines)
 {
 	struct change *c = mem_alloc(sizeof(*c));
 
@@ -219,22 +219,22 @@ static void start_change(struct ack_keeper *k, const char *lines)
 	k->job = background_job_start(k->app->loop, write_change, end_change, c);
 }
 
-static void save(struct ack_keeper *k)
+static void save(struct ack_store *k)
 {
 	struct buf lines = BUF_INIT;
 
 	if (k->job)
 		return;
-	kept_acks_format(k->app->model, &lines);
+	saved_acks_format(k->app->model, &lines);
 	for (size_t i = 0; i < k->count; i++)
-		kept_ack_format(&k->waiting[i], &lines);
+		saved_ack_format(&k->waiting[i], &lines);
 	if (strcmp(buf_str(&lines), buf_str(&k->lines)) != 0)
 		start_change(k, buf_str(&lines));
 	buf_free(&lines);
 }
 
 /* Once, until it works again. */
-static void say_trouble(struct ack_keeper *k)
+static void say_trouble(struct ack_store *k)
 {
 	int error = k->error;
 
@@ -243,7 +243,7 @@ static void say_trouble(struct ack_keeper *k)
 	k->said = error;
 }
 
-void ack_keeper_tick(struct ack_keeper *k)
+void ack_store_tick(struct ack_store *k)
 {
 	int64_t now_ms = clock_mono_ms();
 
@@ -257,7 +257,7 @@ void ack_keeper_tick(struct ack_keeper *k)
 
 /* --- life ------------------------------------------------------------------------------------------ */
 
-static void take_file(struct ack_keeper *k)
+static void take_file(struct ack_store *k)
 {
 	if (access(k->path, F_OK) != 0 || read_lines(k->path, k->waiting, &k->count, &k->lines))
 		return;
@@ -267,13 +267,13 @@ static void take_file(struct ack_keeper *k)
 			k->path);
 }
 
-struct ack_keeper *ack_keeper_new(struct app *app, const char *targets)
+struct ack_store *ack_store_new(struct app *app, const char *targets)
 {
-	char folder[ARCHIVE_PATH_BYTES / 2], key[ARCHIVE_KEY_BYTES];
+	char folder[HISTORY_PATH_BYTES / 2], key[HISTORY_KEY_BYTES];
 	struct buf err = BUF_INIT;
-	struct ack_keeper *k;
+	struct ack_store *k;
 
-	if (!state_folder(folder, sizeof(folder), &err)) {
+	if (!state_dir(folder, sizeof(folder), &err)) {
 		app_say_trouble(app, not_kept, buf_str(&err));
 		buf_free(&err);
 		return NULL;
@@ -281,12 +281,12 @@ struct ack_keeper *ack_keeper_new(struct app *app, const char *targets)
 	k = mem_alloc(sizeof(*k));
 	k->app = app;
 	k->started_wall_ms = clock_wall_ms();
-	snprintf(k->path, sizeof(k->path), "%s/%s.acks", folder, archive_key(targets, key));
+	snprintf(k->path, sizeof(k->path), "%s/%s.acks", folder, history_store_key(targets, key));
 	take_file(k);
 	return k;
 }
 
-void ack_keeper_free(struct ack_keeper *k)
+void ack_store_free(struct ack_store *k)
 {
 	if (!k)
 		return;

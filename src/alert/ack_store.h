@@ -5,14 +5,14 @@
 #define ALERT_ACK_STORE_H
 
 struct app;
-struct ack_keeper;
+struct ack_store;
 
-/* Reads the file, so call it before the loop starts. `targets` is the same text as in archive_config. Returns NULL if the state
+/* Reads the file, so call it before the loop starts. `targets` is the same text as in history_store_config. Returns NULL if the state
  * directory cannot be used. A damaged file is ignored and later replaced. Both cases are shown to the operator. */
-struct ack_keeper *ack_keeper_new(struct app *app, const char *targets);
+struct ack_store *ack_store_new(struct app *app, const char *targets);
 /* Starts a background job if the acknowledgements have changed. Accepts NULL. */
-void ack_keeper_tick(struct ack_keeper *k);
+void ack_store_tick(struct ack_store *k);
 /* Saves the last changes, waiting a few seconds at most. Accepts NULL. */
-void ack_keeper_free(struct ack_keeper *k);
+void ack_store_free(struct ack_store *k);
 
 #endif

@@ -9,57 +9,57 @@
 
 static const char *const names[] = {
 #define X(id, name, help) name,
-    TROUBLES(X)
+    ALERT_KINDS(X)
 #undef X
 };
 
-const char *trouble_name(enum trouble_kind kind)
+const char *alert_kind_name(enum alert_kind kind)
 {
 	return names[kind];
 }
 
-enum trouble_kind trouble_find(const char *name)
+enum alert_kind alert_kind_by_name(const char *name)
 {
-	enum trouble_kind kind = 0;
+	enum alert_kind kind = 0;
 
-	while (kind < TROUBLE_COUNT && strcmp(names[kind], name) != 0)
+	while (kind < ALERT_COUNT && strcmp(names[kind], name) != 0)
 		kind++;
 	return kind;
 }
 
-bool trouble_same_subject(const struct trouble_subject *a, const struct trouble_subject *b)
+bool alert_same_subject(const struct alert_subject *a, const struct alert_subject *b)
 {
 	return a->deployment_id == b->deployment_id && a->group_id == b->group_id &&
 	       a->node_id == b->node_id;
 }
 
-bool trouble_is_real(const struct trouble *t)
+bool active_alert_is_real(const struct active_alert *t)
 {
 	return t->health >= HEALTH_WARNING ||
 	       (t->health == HEALTH_UNKNOWN && t->of.group_id == 0 && t->of.node_id == 0);
 }
 
-bool trouble_hides(const struct trouble *t, const struct trouble_subject *of,
-		   enum trouble_kind kind, enum health health)
+bool active_alert_hides(const struct active_alert *t, const struct alert_subject *of,
+			enum alert_kind kind, enum health health)
 {
 	if (t->of.deployment_id != of->deployment_id)
 		return false;
-	if (t->kind == TROUBLE_CLUSTER_DOWN || (t->kind == TROUBLE_UNKNOWN && trouble_is_real(t)))
+	if (t->kind == ALERT_CLUSTER_DOWN || (t->kind == ALERT_UNKNOWN && active_alert_is_real(t)))
 		return true;
-	if (!trouble_same_subject(&t->of, of))
+	if (!alert_same_subject(&t->of, of))
 		return false;
-	if (t->kind == TROUBLE_UNKNOWN || t->kind == kind)
+	if (t->kind == ALERT_UNKNOWN || t->kind == kind)
 		return true;
 	/* These are told beside whatever else is wrong. */
-	if (t->kind == TROUBLE_LOST_WRITES || kind == TROUBLE_LOST_WRITES)
+	if (t->kind == ALERT_LOST_WRITES || kind == ALERT_LOST_WRITES)
 		return false;
-	return t->health >= health && kind > TROUBLE_OUTAGE;
+	return t->health >= health && kind > ALERT_OUTAGE;
 }
 
 /* --- words ------------------------------------------------------------------------------------- */
 
-void trouble_subject_text(const struct model *m, const struct trouble_subject *s, char *out,
-			  size_t size)
+void alert_subject_text(const struct model *m, const struct alert_subject *s, char *out,
+			size_t size)
 {
 	const struct deployment *d = model_deployment(m, s->deployment_id);
 	const struct group *g = model_group(m, s->group_id);
@@ -73,52 +73,52 @@ void trouble_subject_text(const struct model *m, const struct trouble_subject *s
 			: "");
 }
 
-void trouble_text(const struct headline *h, char out[static TROUBLE_TEXT_BYTES])
+void alert_headline_text(const struct headline *h, char out[static ALERT_TEXT_BYTES])
 {
-	text_format(out, TROUBLE_TEXT_BYTES, "%s  %s%s%s", h->state, h->text,
+	text_format(out, ALERT_TEXT_BYTES, "%s  %s%s%s", h->state, h->text,
 		    h->outage[0] ? "  " : "", h->outage);
 }
 
 /* --- its kind ---------------------------------------------------------------------------------- */
 
-static enum trouble_kind kind_of(const struct model *m, const struct verdict *v,
-				 const struct headline *h)
+static enum alert_kind kind_of(const struct model *m, const struct verdict *v,
+			       const struct headline *h)
 {
 	const struct problem_row *row = problem_row(v->lead.kind);
 	const struct node *n = row->of_node ? model_node(m, v->lead.node_id) : NULL;
 
 	if (v->health <= HEALTH_UNKNOWN)
-		return TROUBLE_UNKNOWN;
+		return ALERT_UNKNOWN;
 	if (v->health == HEALTH_CRITICAL)
 		return row->alert;
-	if (v->lead.kind == PROBLEM_WRITES_KEPT || row->alert == TROUBLE_NO_FAILOVER ||
-	    row->alert == TROUBLE_SLOW)
+	if (v->lead.kind == PROBLEM_WRITES_KEPT || row->alert == ALERT_NO_FAILOVER ||
+	    row->alert == ALERT_SLOW)
 		return row->alert;
 	if (h->unprotected)
-		return TROUBLE_NO_FAILOVER;
+		return ALERT_NO_FAILOVER;
 	if (n && n->is_sentinel)
-		return TROUBLE_SENTINEL;
-	return n && node_role(m, n) == ROLE_REPLICA ? TROUBLE_REPLICA : TROUBLE_WARNING;
+		return ALERT_SENTINEL;
+	return n && node_role(m, n) == ROLE_REPLICA ? ALERT_REPLICA : ALERT_WARNING;
 }
 
-void trouble_of(const struct model *m, const struct deployment *d, const struct verdict *v,
-		int64_t now_ms, struct trouble *out)
+void active_alert_of(const struct model *m, const struct deployment *d, const struct verdict *v,
+		     int64_t now_ms, struct active_alert *out)
 {
 	const struct group *g = model_group(m, v->lead.group_id);
 
-	*out = (struct trouble){.of = {d->id, g ? g->id : 0, g ? 0 : v->lead.node_id},
-				.about_id = v->lead.node_id};
+	*out = (struct active_alert){.of = {d->id, g ? g->id : 0, g ? 0 : v->lead.node_id},
+				     .about_id = v->lead.node_id};
 	headline_of_alert(m, d, v, now_ms, &out->headline);
 	out->health = out->headline.health;
 	out->kind = kind_of(m, v, &out->headline);
 	out->event = out->headline.unprotected ? EVENT_UNKNOWN : problem_row(v->lead.kind)->event;
 	/* "no automatic failover: 2 of 3 Sentinels are down" is said of their only master, not of each of them. */
 	if (out->headline.unprotected && !g)
-		out->of = (struct trouble_subject){d->id, d->groups[0]->id, 0};
+		out->of = (struct alert_subject){d->id, d->groups[0]->id, 0};
 	if (out->about_id == 0 && g)
 		out->about_id = g->master_id;
 	/* All that is said of its parts then. */
-	if (out->kind == TROUBLE_CLUSTER_DOWN)
+	if (out->kind == ALERT_CLUSTER_DOWN)
 		out->of.group_id = out->of.node_id = 0;
 }
 
@@ -128,21 +128,21 @@ struct looking {
 	const struct model *m;
 	const struct deployment *d;
 	int64_t now_ms;
-	void (*take)(void *owner, const struct trouble *t);
+	void (*take)(void *owner, const struct active_alert *t);
 	void *owner;
 	bool said_unprotected;
 };
 
 static void say(struct looking *l, const struct verdict *v)
 {
-	struct trouble t;
+	struct active_alert t;
 
 	if (v->health == HEALTH_OK)
 		return;
-	trouble_of(l->m, l->d, v, l->now_ms, &t);
-	if (t.kind != TROUBLE_NO_FAILOVER || l->d->group_count > 1 || !l->said_unprotected)
+	active_alert_of(l->m, l->d, v, l->now_ms, &t);
+	if (t.kind != ALERT_NO_FAILOVER || l->d->group_count > 1 || !l->said_unprotected)
 		l->take(l->owner, &t);
-	l->said_unprotected |= t.kind == TROUBLE_NO_FAILOVER;
+	l->said_unprotected |= t.kind == ALERT_NO_FAILOVER;
 }
 
 static void say_kept(struct looking *l, const struct group *g, const struct kept_writes *k)
@@ -153,9 +153,9 @@ static void say_kept(struct looking *l, const struct group *g, const struct kept
 				     .deployment_id = l->d->id,
 				     .group_id = g->id,
 				     .since_ms = k->facts.since_ms}};
-	struct trouble t;
+	struct active_alert t;
 
-	trouble_of(l->m, l->d, &v, l->now_ms, &t);
+	active_alert_of(l->m, l->d, &v, l->now_ms, &t);
 	t.about_id = model_node_resolve(l->m, k->facts.old_master_id);
 	l->take(l->owner, &t);
 }
@@ -166,7 +166,7 @@ static void say_parts(struct looking *l)
 	struct verdict v;
 
 	for (size_t i = 0; i < l->d->group_count; i++) {
-		const struct kept_writes *k = kept_open_of(l->d->groups[i], NULL);
+		const struct kept_writes *k = lost_writes_latest_open(l->d->groups[i], NULL);
 
 		health_group(l->m, l->d->groups[i], l->now_ms, &v);
 		if (v.lead.kind != PROBLEM_WRITES_KEPT)
@@ -176,18 +176,18 @@ static void say_parts(struct looking *l)
 	}
 	for (size_t cursor = 0; (n = model_next_member(l->m, l->d->id, &cursor));)
 		if (n->group_id == 0) {
-			health_loose_node(l->m, n, l->now_ms, &v);
+			health_ungrouped_node(l->m, n, l->now_ms, &v);
 			say(l, &v);
 		}
 }
 
-void troubles_each(const struct model *m, const struct deployment *d, int64_t now_ms,
-		   void (*take)(void *owner, const struct trouble *t), void *owner)
+void active_alerts_each(const struct model *m, const struct deployment *d, int64_t now_ms,
+			void (*take)(void *owner, const struct active_alert *t), void *owner)
 {
 	struct looking l = {.m = m, .d = d, .now_ms = now_ms, .take = take, .owner = owner};
-	bool has_told = health_has_told(m, d) && !contact_is_lost(d);
+	bool has_told = health_any_member_reported(m, d) && !contact_is_lost(d);
 	struct verdict whole;
-	struct trouble t;
+	struct active_alert t;
 
 	if (has_told) {
 		health_cluster(m, d, now_ms, &whole);
@@ -196,7 +196,7 @@ void troubles_each(const struct model *m, const struct deployment *d, int64_t no
 		whole.lead.group_id = 0;
 	}
 	if (whole.health != HEALTH_OK) {
-		trouble_of(m, d, &whole, now_ms, &t);
+		active_alert_of(m, d, &whole, now_ms, &t);
 		t.of.node_id = 0;
 		t.about_id = has_told ? t.about_id : 0;
 		take(owner, &t);
@@ -231,7 +231,7 @@ static void add_todo(const struct collecting *c, const struct headline *h, uint3
 	todos->count++;
 }
 
-static void add_todo_of(void *owner, const struct trouble *t)
+static void add_todo_of(void *owner, const struct active_alert *t)
 {
 	if (t->health >= HEALTH_WARNING)
 		add_todo(owner, &t->headline, t->of.group_id);
@@ -250,5 +250,5 @@ void headline_todos_of(const struct model *m, const struct deployment *d, int64_
 	v.bad_groups = 0; /* each has an alert of its own */
 	headline_of(m, d, &v, now_ms, false, &h);
 	add_todo(&c, &h, v.lead.group_id);
-	troubles_each(m, d, now_ms, add_todo_of, &c);
+	active_alerts_each(m, d, now_ms, add_todo_of, &c);
 }

@@ -78,7 +78,7 @@ char **alert_env_new(const struct alert_message *message, int64_t since_wall_ms,
 			add(&env, *variable);
 	if (since_wall_ms != 0)
 		clock_format_iso(since_wall_ms, since);
-	say(&env, "ID", trouble_name(message->kind));
+	say(&env, "ID", alert_kind_name(message->kind));
 	say(&env, "STATE", message->resolved ? "resolved" : "firing");
 	say(&env, "SEVERITY", health_name(message->health));
 	say(&env, "DEPLOYMENT", message->deployment);

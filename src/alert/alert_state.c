@@ -17,7 +17,7 @@
 #define GRACE_MS 5000
 
 struct alert {
-	struct trouble_subject of;
+	struct alert_subject of;
 	struct alert_message words; /* as it was seen last */
 	enum health health;
 	int64_t since_ms[HEALTH_CRITICAL +
@@ -36,7 +36,7 @@ struct alert {
 	int64_t not_before_ms;
 };
 
-struct alert_book {
+struct alert_state {
 	const struct alerts *rules;
 	struct alert *alerts; /* owned */
 	size_t count, cap;
@@ -48,15 +48,15 @@ struct alert_book {
 	bool holds_back; /* more was due than could be told */
 };
 
-struct alert_book *alert_book_new(const struct alerts *rules)
+struct alert_state *alert_state_new(const struct alerts *rules)
 {
-	struct alert_book *b = mem_alloc(sizeof(*b));
+	struct alert_state *b = mem_alloc(sizeof(*b));
 
 	b->rules = rules;
 	return b;
 }
 
-void alert_book_free(struct alert_book *b)
+void alert_state_free(struct alert_state *b)
 {
 	if (!b)
 		return;
@@ -67,35 +67,35 @@ void alert_book_free(struct alert_book *b)
 /* --- what is there ------------------------------------------------------------------------------- */
 
 struct look {
-	struct alert_book *book;
+	struct alert_state *book;
 	const struct model *m;
 	int64_t now_ms;
 };
 
-static struct alert *obtain(struct alert_book *b, const struct trouble *t)
+static struct alert *obtain(struct alert_state *b, const struct active_alert *t)
 {
 	for (size_t i = 0; i < b->count; i++)
 		if (b->alerts[i].words.kind == t->kind &&
-		    trouble_same_subject(&b->alerts[i].of, &t->of))
+		    alert_same_subject(&b->alerts[i].of, &t->of))
 			return &b->alerts[i];
 	b->alerts = mem_grow(b->alerts, &b->cap, b->count + 1, sizeof(*b->alerts));
 	b->alerts[b->count] = (struct alert){.of = t->of, .words.kind = t->kind};
 	return &b->alerts[b->count++];
 }
 
-static void take_words(struct alert *a, const struct model *m, const struct trouble *t)
+static void take_words(struct alert *a, const struct model *m, const struct active_alert *t)
 {
 	const struct node *n = model_node(m, t->about_id);
 	struct alert_message *w = &a->words;
 
 	w->since_ms = t->headline.since_ms;
-	trouble_text(&t->headline, w->text);
+	alert_headline_text(&t->headline, w->text);
 	headline_todo(&t->headline, NULL, w->todo, sizeof(w->todo));
 	if (a->open) /* a shard is called as its master, which may be another one by now */
 		return;
 	text_format(w->deployment, sizeof(w->deployment), "%s",
 		    model_deployment(m, t->of.deployment_id)->name);
-	trouble_subject_text(m, &t->of, w->subject, sizeof(w->subject));
+	alert_subject_text(m, &t->of, w->subject, sizeof(w->subject));
 	w->addr[0] = '\0';
 	if (n)
 		endpoint_format(&n->addr, w->addr);
@@ -121,21 +121,21 @@ static void take_ack(struct alert *a, const struct ack *ack)
 }
 
 /* What was not seen may be hidden behind something as bad. */
-static void look_behind(struct alert_book *b, const struct trouble *t)
+static void look_behind(struct alert_state *b, const struct active_alert *t)
 {
 	for (size_t i = 0; i < b->count; i++)
-		if (trouble_hides(t, &b->alerts[i].of, b->alerts[i].words.kind,
-				  b->alerts[i].health))
+		if (active_alert_hides(t, &b->alerts[i].of, b->alerts[i].words.kind,
+				       b->alerts[i].health))
 			b->alerts[i].hidden = b->round;
 }
 
-static void see(void *owner, const struct trouble *t)
+static void see(void *owner, const struct active_alert *t)
 {
 	const struct look *l = owner;
 	struct alert *a;
 
 	look_behind(l->book, t);
-	if (!trouble_is_real(t))
+	if (!active_alert_is_real(t))
 		return;
 	a = obtain(l->book, t);
 	take_words(a, l->m, t);
@@ -153,7 +153,7 @@ static bool is_forgotten(const struct alert *a, int64_t now_ms)
 	       (a->told_ms == 0 || now_ms - a->gone_ms >= CALM_MAX_MS);
 }
 
-static void look_for_gone(struct alert_book *b, int64_t now_ms)
+static void look_for_gone(struct alert_state *b, int64_t now_ms)
 {
 	for (size_t i = b->count; i-- > 0;) {
 		struct alert *a = &b->alerts[i];
@@ -167,7 +167,7 @@ static void look_for_gone(struct alert_book *b, int64_t now_ms)
 	}
 }
 
-void alert_book_look(struct alert_book *b, const struct model *m, int64_t now_ms)
+void alert_state_update(struct alert_state *b, const struct model *m, int64_t now_ms)
 {
 	struct look l = {b, m, now_ms};
 	const struct deployment *d;
@@ -176,14 +176,14 @@ void alert_book_look(struct alert_book *b, const struct model *m, int64_t now_ms
 	if (b->round++ == 0)
 		b->first_look_ms = now_ms;
 	while ((d = model_next_deployment(m, &cursor)))
-		troubles_each(m, d, now_ms, see, &l);
+		active_alerts_each(m, d, now_ms, see, &l);
 	look_for_gone(b, now_ms);
 }
 
 /* --- what is due --------------------------------------------------------------------------------- */
 
 /* The worst of what has lasted. */
-static enum health lasted(const struct alert_book *b, const struct alert *a, int64_t now_ms)
+static enum health lasted(const struct alert_state *b, const struct alert *a, int64_t now_ms)
 {
 	enum health h = a->seen == b->round ? a->health : HEALTH_OK;
 
@@ -202,7 +202,7 @@ static bool is_over(const struct alert *a, int64_t now_ms)
 	return a->open && a->gone_ms != 0 && now_ms - a->gone_ms >= a->calm_ms;
 }
 
-static bool is_due(const struct alert_book *b, const struct alert *a, int64_t now_ms)
+static bool is_due(const struct alert_state *b, const struct alert *a, int64_t now_ms)
 {
 	enum health health = lasted(b, a, now_ms), told = a->told;
 
@@ -213,7 +213,7 @@ static bool is_due(const struct alert_book *b, const struct alert *a, int64_t no
 	return is_over(a, now_ms) || (health > told && health > a->known);
 }
 
-static struct alert *worst_due(struct alert_book *b, int64_t now_ms)
+static struct alert *worst_due(struct alert_state *b, int64_t now_ms)
 {
 	struct alert *worst = NULL;
 
@@ -245,7 +245,7 @@ static void fire(struct alert *a, enum health health, int64_t now_ms)
 }
 
 /* It counts as told; what the message says is in a->words. */
-static bool tell(struct alert_book *b, struct alert *a, int64_t now_ms)
+static bool tell(struct alert_state *b, struct alert *a, int64_t now_ms)
 {
 	bool over = is_over(a, now_ms);
 
@@ -269,11 +269,11 @@ static void hold(struct alert_message *out, const struct alert *a, size_t *more)
 	else
 		text_format(out->held + len, sizeof(out->held) - len, "%s%s %s %s", len ? ", " : "",
 			    a->words.resolved ? "over:" : "firing:", a->words.subject,
-			    trouble_name(a->words.kind));
+			    alert_kind_name(a->words.kind));
 }
 
 /* All that had to wait goes with the first one that need not. */
-static void tell_held_back(struct alert_book *b, int64_t now_ms, struct alert_message *out)
+static void tell_held_back(struct alert_state *b, int64_t now_ms, struct alert_message *out)
 {
 	struct alert *a;
 	size_t more = 0, len;
@@ -305,15 +305,15 @@ static void say_over(const struct model *m, const struct alert *a, int64_t now_m
 	if (g)
 		health_group(m, g, now_ms, &v);
 	else if (n)
-		health_loose_node(m, n, now_ms, &v);
+		health_ungrouped_node(m, n, now_ms, &v);
 	else
 		health_deployment(m, d, now_ms, &v);
 	headline_of(m, d, &v, now_ms, false, &h);
-	trouble_text(&h, out->text);
+	alert_headline_text(&h, out->text);
 	headline_todo(&h, NULL, out->todo, sizeof(out->todo));
 }
 
-static bool has_room(struct alert_book *b, int64_t now_ms)
+static bool has_room(struct alert_state *b, int64_t now_ms)
 {
 	if (b->minute_ms == 0 || now_ms - b->minute_ms >= MINUTE_MS) {
 		b->minute_ms = now_ms;
@@ -322,8 +322,8 @@ static bool has_room(struct alert_book *b, int64_t now_ms)
 	return b->told < b->rules->per_minute;
 }
 
-bool alert_book_next(struct alert_book *b, const struct model *m, int64_t now_ms,
-		     struct alert_message *out)
+bool alert_state_next_message(struct alert_state *b, const struct model *m, int64_t now_ms,
+			      struct alert_message *out)
 {
 	struct alert *a = worst_due(b, now_ms);
 
@@ -359,7 +359,7 @@ static void untell(struct alert *a, int64_t now_ms)
 	a->open = true;
 }
 
-void alert_book_done(struct alert_book *b, uint32_t number, bool arrived, int64_t now_ms)
+void alert_state_message_done(struct alert_state *b, uint32_t number, bool arrived, int64_t now_ms)
 {
 	for (size_t i = 0; i < b->count; i++) {
 		struct alert *a = &b->alerts[i];

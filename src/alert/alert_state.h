@@ -13,34 +13,34 @@
 #include "alert/active_alert.h"
 
 struct alert_message {
-	uint32_t number; /* for alert_book_done */
+	uint32_t number; /* for alert_state_message_done */
 	bool resolved;
-	enum trouble_kind kind;
+	enum alert_kind kind;
 	enum health health; /* the severity when it fired */
 	int64_t since_ms;   /* monotonic; 0 unknown */
 	/* These three and `kind` are the same in the message that resolves the alert. */
 	char deployment[NAME_BYTES], subject[NAME_BYTES], addr[ENDPOINT_TEXT_BYTES];
-	char text[TROUBLE_TEXT_BYTES], todo[SENTENCE_BYTES];
+	char text[ALERT_TEXT_BYTES], todo[SENTENCE_BYTES];
 	/* Changes that were held back since the last message; "": none. */
 	char held[744 + 2 * NAME_BYTES];
 };
 
-struct alert_book;
-struct alert_book *alert_book_new(const struct alerts *rules); /* rules is borrowed */
-void alert_book_free(struct alert_book *b);
+struct alert_state;
+struct alert_state *alert_state_new(const struct alerts *rules); /* rules is borrowed */
+void alert_state_free(struct alert_state *b);
 
 /* Updates the alerts from the model. Call once a second. */
-void alert_book_look(struct alert_book *b, const struct model *m, int64_t now_ms);
+void alert_state_update(struct alert_state *b, const struct model *m, int64_t now_ms);
 /*
  * Fills in the most severe message that is due, and marks it as sent. Returns false if none is due,
  * or the limit per minute is reached.
  */
-bool alert_book_next(struct alert_book *b, const struct model *m, int64_t now_ms,
-		     struct alert_message *out);
+bool alert_state_next_message(struct alert_state *b, const struct model *m, int64_t now_ms,
+			      struct alert_message *out);
 /*
  * Records whether a message was delivered. A failed one is retried a minute later, up to three
  * times.
  */
-void alert_book_done(struct alert_book *b, uint32_t number, bool arrived, int64_t now_ms);
+void alert_state_message_done(struct alert_state *b, uint32_t number, bool arrived, int64_t now_ms);
 
 #endif

@@ -18,7 +18,7 @@
 
 struct app_alerts {
 	struct app *app;
-	struct alert_book *book;
+	struct alert_state *book;
 	struct alert_runner *runner;
 	int64_t looked_ms;
 	bool fails; /* that was said */
@@ -44,7 +44,7 @@ static void on_ended(void *owner, uint32_t number, const char *failure)
 {
 	struct app_alerts *a = owner;
 
-	alert_book_done(a->book, number, !failure, clock_mono_ms());
+	alert_state_message_done(a->book, number, !failure, clock_mono_ms());
 	say_state(a, failure);
 }
 
@@ -78,9 +78,9 @@ void app_alerts_tick(struct app_alerts *a)
 	if (!a || now_ms - a->looked_ms < LOOK_MS)
 		return;
 	a->looked_ms = now_ms;
-	alert_book_look(a->book, a->app->model, now_ms);
+	alert_state_update(a->book, a->app->model, now_ms);
 	while (alert_runner_has_room(a->runner) &&
-	       alert_book_next(a->book, a->app->model, now_ms, &message))
+	       alert_state_next_message(a->book, a->app->model, now_ms, &message))
 		run(a, &message, now_ms);
 }
 
@@ -104,7 +104,7 @@ struct app_alerts *app_alerts_new(struct app *app)
 		return NULL;
 	a = mem_alloc(sizeof(*a));
 	a->app = app;
-	a->book = alert_book_new(&o->config.alerts);
+	a->book = alert_state_new(&o->config.alerts);
 	a->runner = alert_runner_new(app->loop, o->config.alerts.timeout_s, on_ended, a);
 	try_to_find(a);
 	return a;
@@ -115,6 +115,6 @@ void app_alerts_free(struct app_alerts *a)
 	if (!a)
 		return;
 	alert_runner_free(a->runner);
-	alert_book_free(a->book);
+	alert_state_free(a->book);
 	free(a);
 }

@@ -8,38 +8,39 @@
 #include "alert/ack.h"
 #include "base/buf.h"
 
-struct kept_ack {
+struct saved_ack {
 	int64_t noted_wall_ms, until_wall_ms;
 	enum health health;
-	enum trouble_kind kind;
+	enum alert_kind kind;
 	char deployment[NAME_BYTES], subject[NAME_BYTES], by[sizeof(((struct ack *)0)->by)];
 };
 
-#define KEPT_ACKS_HEAD "redoubt acknowledgements 1\n"
-#define KEPT_ACKS_MAX  2000
+#define SAVED_ACKS_HEADER "redoubt acknowledgements 1\n"
+#define SAVED_ACKS_MAX    2000
 
 /* Appends a line for each acknowledgement in the model. */
-void kept_acks_format(const struct model *m, struct buf *out);
-void kept_ack_format(const struct kept_ack *a, struct buf *out);
+void saved_acks_format(const struct model *m, struct buf *out);
+void saved_ack_format(const struct saved_ack *a, struct buf *out);
 /* Parses one line, given without its newline. */
-bool kept_ack_parse(const char *line, struct kept_ack *out);
+bool saved_ack_parse(const char *line, struct saved_ack *out);
 /*
- * Parses a whole file; out must have room for KEPT_ACKS_MAX. On false, *count lines were valid, and
+ * Parses a whole file; out must have room for SAVED_ACKS_MAX. On false, *count lines were valid, and
  * the next one is invalid or exceeds the limit.
  */
-bool kept_acks_parse(const char *text, struct kept_ack *out, size_t *count);
+bool saved_acks_parse(const char *text, struct saved_ack *out, size_t *count);
 
 /*
  * True if the acknowledgement may belong to d, judging by the name. An unnamed cluster or
  * standalone deployment always matches, because it is named after a server that may have changed.
  */
-bool kept_ack_may_concern(const struct kept_ack *a, const struct deployment *d);
-bool kept_ack_is_about(const struct model *m, const struct kept_ack *a, const struct trouble *t);
+bool saved_ack_may_concern(const struct saved_ack *a, const struct deployment *d);
+bool saved_ack_matches(const struct model *m, const struct saved_ack *a,
+		       const struct active_alert *t);
 /*
  * True if the acknowledged alert is still active and no worse. An alert that began after the
  * acknowledgement, before or after redoubt's start at started_wall_ms, is a different incident.
  */
-bool kept_ack_holds(const struct model *m, const struct deployment *d, const struct kept_ack *a,
-		    int64_t started_wall_ms);
+bool saved_ack_still_applies(const struct model *m, const struct deployment *d,
+			     const struct saved_ack *a, int64_t started_wall_ms);
 
 #endif

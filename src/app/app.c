@@ -111,7 +111,7 @@ void app_set_interval(struct app *app, int64_t interval_ms)
 	watch_set_interval(app->watch, interval_ms);
 	if (app->recorder != NULL)
 		recorder_interval(app->recorder, interval_ms, clock_mono_ms());
-	archive_interval(app->archive, interval_ms, clock_mono_ms());
+	history_store_interval(app->history, interval_ms, clock_mono_ms());
 	model_set_interval(app->model, interval_ms);
 }
 
@@ -133,7 +133,7 @@ unsigned app_observe(struct app *app, const struct observation *obs)
 {
 	if (app->recorder != NULL)
 		recorder_add(app->recorder, app->model, obs);
-	archive_add(app->archive, app->model, obs);
+	history_store_add(app->history, app->model, obs);
 	unsigned topics = model_apply(app->model, obs);
 	app->pending |= topics;
 	/* Here and not once a turn: what a line says must depend on what came, not on when we slept. */
@@ -146,7 +146,7 @@ void app_tick(struct app *app, int64_t now_ms, int64_t wall_ms)
 {
 	if (app->recorder != NULL)
 		recorder_tick(app->recorder, app->model, now_ms, wall_ms);
-	archive_tick(app->archive, app->model, now_ms, wall_ms);
+	history_store_tick(app->history, app->model, now_ms, wall_ms);
 	app->pending |= model_tick(app->model, now_ms, wall_ms);
 	app_pump_events(app, false);
 }
@@ -158,7 +158,7 @@ static unsigned app_sink(const struct observation *obs, void *owner)
 	if (app->prober != NULL && (topics & (TOPIC_NODES | TOPIC_TOPOLOGY)))
 		prober_follow(app->prober);
 	if (topics & (TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH))
-		keeper_follow(app->keeper);
+		write_store_model_changed(app->write_store);
 	/* Numbers alone decide no action, but for those that are asked for one. */
 	if ((topics & ~(unsigned)TOPIC_VALUES) || obs->question == ASK_ROLE ||
 	    obs->question == ASK_SENTINEL_REPLICAS)
@@ -228,24 +228,24 @@ static void start_keeper(struct app *app)
 	struct buf err = BUF_INIT;
 	if (!o->keep_writes || o->no_keep_writes || (o->mode != RUN_SCREEN && o->mode != RUN_SERVE))
 		return;
-	app->keeper = keeper_new(app);
-	app->neighbours = neighbours_new(app);
-	app->kept_door = kept_door_new(app, &err);
-	if (app->kept_door == NULL)
+	app->write_store = write_store_new(app);
+	app->peer_poller = peer_poller_new(app);
+	app->control_socket = control_socket_new(app, &err);
+	if (app->control_socket == NULL)
 		app_say_trouble(app, "--give-back and --lost-writes cannot ask this redoubt", buf_str(&err));
 	buf_free(&err);
 }
 
 static void stop_keeper(struct app *app)
 {
-	kept_door_free(app->kept_door);
-	app->kept_door = NULL;
-	neighbours_free(app->neighbours);
-	app->neighbours = NULL;
+	control_socket_free(app->control_socket);
+	app->control_socket = NULL;
+	peer_poller_free(app->peer_poller);
+	app->peer_poller = NULL;
 	give_back_free(app);
-	keeper_say_left(app->keeper);
-	keeper_free(app->keeper);
-	app->keeper = NULL;
+	write_store_print_discarded(app->write_store);
+	write_store_free(app->write_store);
+	app->write_store = NULL;
 }
 
 /* --- outputs ----------------------------------------------------------------------------------- */
@@ -300,12 +300,12 @@ static void tick_world(struct app *app)
 	app_tick(app, clock_mono_ms(), clock_wall_ms());
 	app_actions_follow(app);
 	journal_scan_tick(app->journals);
-	ack_keeper_tick(app->ack_keeper);
+	ack_store_tick(app->ack_store);
 	app_rolls_tick(app);
-	keeper_tick(app->keeper);
+	write_store_tick(app->write_store);
 	give_back_tick(app);
-	kept_door_tick(app->kept_door);
-	neighbours_tick(app->neighbours);
+	control_socket_tick(app->control_socket);
+	peer_poller_tick(app->peer_poller);
 	app_alerts_tick(app->alerts);
 	app_recordings_tick(app);
 }
@@ -347,8 +347,8 @@ static void on_flush(struct ev_loop *loop, ev_prepare *w, int revents)
 	struct app *app = w->data;
 	(void)loop, (void)revents;
 	app_flush(app);
-	if (app->look_back != NULL) {
-		look_back_go_on(app);
+	if (app->history_load != NULL) {
+		history_load_finish(app);
 		app_flush(app);
 	}
 }
@@ -542,7 +542,7 @@ bool output_losses(const char *what, const struct logfile_losses *losses)
 static void app_stop(struct app *app)
 {
 	struct logfile_losses losses = { 0 };
-	drain_leave(app);
+	drain_print_unfinished(app);
 	app_actions_leave(app);
 	/* Before the loop turns again: nothing more is sent. */
 	drain_free(app);
@@ -552,7 +552,7 @@ static void app_stop(struct app *app)
 	journal_scan_free(app->journals);
 	stop_keeper(app);
 	app_alerts_free(app->alerts);
-	ack_keeper_free(app->ack_keeper);
+	ack_store_free(app->ack_store);
 	app_rolls_free(app);
 	app_pump_events(app, true);
 	app_recordings_close(app);

@@ -19,12 +19,12 @@
 struct drain;
 struct give_back;
 struct journal_scan;
-struct keeper;
-struct kept_door;
-struct neighbours;
+struct write_store;
+struct control_socket;
+struct peer_poller;
 struct look_back;
-struct ack_keeper;
-struct archive;
+struct ack_store;
+struct history_store;
 struct prober;
 struct recorder;
 struct replay;
@@ -58,10 +58,10 @@ struct app {
 	struct recorder *recorder;     /* --record; NULL without */
 	struct record_reopening *record_reopening; /* after SIGHUP, until the old file is closed; else NULL */
 	uint64_t record_inode;         /* of the file */
-	struct ack_keeper *ack_keeper; /* NULL: acknowledgements are not kept */
-	struct archive *archive;       /* the history; NULL: none is kept */
+	struct ack_store *ack_store; /* NULL: acknowledgements are not kept */
+	struct history_store *history;       /* the history; NULL: none is kept */
 	char no_history[300];          /* why */
-	struct look_back *look_back;   /* the session before, as long as something of it is still to be played */
+	struct look_back *history_load;   /* the session before, as long as something of it is still to be played */
 	int64_t looked_ms; /* the history until then is no news; 0: there is none */
 	const struct credentials **secrets; /* that it keeps out */
 	struct replay *replay;         /* --replay; NULL live */
@@ -85,10 +85,10 @@ struct app {
 	struct app_alerts *alerts;     /* on-alert; NULL: there is none */
 	struct drain *drain;           /* the last host that was emptied, or is being; NULL none */
 	struct roll_keeper *rolls;     /* of rolling restarts, a list; NULL none */
-	struct keeper *keeper;         /* of old masters' writes; NULL: none are kept */
+	struct write_store *write_store;         /* of old masters' writes; NULL: none are kept */
 	struct give_back *give_back;   /* those that somebody decides on, or that go back; NULL none */
-	struct kept_door *kept_door;   /* where --give-back and --lost-writes ask; NULL: they cannot */
-	struct neighbours *neighbours; /* other redoubts of the same user; NULL: nothing is kept */
+	struct control_socket *control_socket;   /* where --give-back and --lost-writes ask; NULL: they cannot */
+	struct peer_poller *peer_poller; /* other redoubts of the same user; NULL: nothing is kept */
 	ev_timer tick, settle;
 	ev_signal on_int, on_term, on_hup;
 	ev_prepare flush;

@@ -8,7 +8,7 @@
 
 struct splitting {
 	const char *at;
-	struct words *words;
+	struct argv_list *words;
 	size_t cap;
 	struct buf word;
 	bool open; /* a word has begun; "" is one, too */
@@ -17,7 +17,7 @@ struct splitting {
 
 static void end_word(struct splitting *s)
 {
-	struct words *w = s->words;
+	struct argv_list *w = s->words;
 
 	if (!s->open)
 		return;
@@ -66,7 +66,7 @@ static void take_plain(struct splitting *s)
 static void take_words(struct splitting *s)
 {
 	while (*s->at && s->err->len == 0) {
-		size_t blank = textfile_blank(s->at, strlen(s->at));
+		size_t blank = textfile_space_len(s->at, strlen(s->at));
 
 		if (blank > 0)
 			end_word(s);
@@ -79,11 +79,11 @@ static void take_words(struct splitting *s)
 	end_word(s);
 }
 
-bool words_split(const char *text, struct words *out, struct buf *err)
+bool argv_split(const char *text, struct argv_list *out, struct buf *err)
 {
 	struct splitting s = {.at = text, .words = out, .err = err};
 
-	*out = (struct words){.count = 0};
+	*out = (struct argv_list){.count = 0};
 	take_words(&s);
 	buf_free(&s.word);
 	if (err->len == 0 && (out->count == 0 || !out->argv[0][0]))
@@ -91,14 +91,14 @@ bool words_split(const char *text, struct words *out, struct buf *err)
 	else if (err->len == 0 && strcspn(out->argv[0], "=") < strcspn(out->argv[0], "/"))
 		buf_addf(err, "%s in front of a command needs a shell: use env", out->argv[0]);
 	if (err->len > 0)
-		words_free(out);
+		argv_free(out);
 	return err->len == 0;
 }
 
-void words_free(struct words *w)
+void argv_free(struct argv_list *w)
 {
 	for (size_t i = 0; i < w->count; i++)
 		free(w->argv[i]);
 	free(w->argv);
-	*w = (struct words){.count = 0};
+	*w = (struct argv_list){.count = 0};
 }

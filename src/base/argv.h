@@ -8,13 +8,13 @@
 
 #include "base/buf.h"
 
-struct words {
+struct argv_list {
 	char **argv; /* NULL-terminated and owned; NULL if there are no words */
 	size_t count;
 };
 
 /* Returns false with the reason in err. */
-bool words_split(const char *text, struct words *out, struct buf *err);
-void words_free(struct words *w);
+bool argv_split(const char *text, struct argv_list *out, struct buf *err);
+void argv_free(struct argv_list *w);
 
 #endif

@@ -47,7 +47,7 @@ static bool is_misread(const char *charset)
 	return charset[0] && !is_utf8(charset) && strcmp(nl_langinfo(CODESET), "UTF-8") == 0;
 }
 
-void locale_use(void)
+void locale_init(void)
 {
 	const char *charset = charset_asked_for();
 

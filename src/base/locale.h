@@ -4,6 +4,6 @@
 
 /* Numbers keep the C format. ssh passes on the locale names of the client machine; if this host
  * does not know a UTF-8 locale by that name, another UTF-8 locale is used. */
-void locale_use(void);
+void locale_init(void);
 
 #endif

@@ -50,7 +50,7 @@ ssize_t port_send(int fd, const void *data, size_t len)
 	return send(fd, data, len, MSG_NOSIGNAL);
 }
 
-bool port_peer_is_us(int fd)
+bool port_peer_is_same_user(int fd)
 {
 #if defined(__linux__)
 	struct ucred peer;

@@ -12,7 +12,7 @@ int port_socket(int family);
 /* Like send(), but raises no SIGPIPE. */
 ssize_t port_send(int fd, const void *data, size_t len);
 /* True if the peer of a Unix socket is a process of the same user. */
-bool port_peer_is_us(int fd);
+bool port_peer_is_same_user(int fd);
 /* Like pipe(); both ends are closed on exec. */
 bool port_pipe(int fds[2]);
 

@@ -81,7 +81,7 @@ void process_close_others(const int *keep, size_t count)
 	closedir(dir);
 }
 
-void process_use_null(void)
+void process_stdio_to_null(void)
 {
 	int fd = open("/dev/null", O_RDWR | O_CLOEXEC);
 
@@ -123,7 +123,7 @@ static _Noreturn void become(const char *path, char *const *argv, char *const *e
 	const char *why;
 
 	setsid(); /* no terminal, and whatever it starts can be killed with it */
-	process_use_null();
+	process_stdio_to_null();
 	if (input >= 0)
 		dup2(input, STDIN_FILENO);
 	if (output >= 0) {

@@ -20,6 +20,6 @@ pid_t process_start(const char *path, char *const *argv, char *const *env, int i
  * connection. */
 void process_close_others(const int *keep, size_t count);
 /* Redirects standard input, output and error to /dev/null. */
-void process_use_null(void);
+void process_stdio_to_null(void);
 
 #endif

@@ -25,7 +25,7 @@ static bool make_folder(const char *path, struct buf *err)
 	}
 }
 
-bool state_folder_path(char *out, size_t size)
+bool state_dir_path(char *out, size_t size)
 {
 	const char *state = getenv("XDG_STATE_HOME"), *home = getenv("HOME");
 
@@ -38,9 +38,9 @@ bool state_folder_path(char *out, size_t size)
 	return true;
 }
 
-bool state_folder(char *out, size_t size, struct buf *err)
+bool state_dir(char *out, size_t size, struct buf *err)
 {
-	if (!state_folder_path(out, size))
+	if (!state_dir_path(out, size))
 		buf_addstr(err, "neither XDG_STATE_HOME nor HOME is set");
 	return err->len == 0 && make_folder(out, err);
 }

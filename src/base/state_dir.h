@@ -8,8 +8,8 @@
 #include "base/buf.h"
 
 /* Writes the path to `out`, and creates missing directories with mode 0700. Blocks. False with the reason in err. */
-bool state_folder(char *out, size_t size, struct buf *err);
+bool state_dir(char *out, size_t size, struct buf *err);
 /* Writes the path without touching the disk. False if neither XDG_STATE_HOME nor HOME is an absolute path. */
-bool state_folder_path(char *out, size_t size);
+bool state_dir_path(char *out, size_t size);
 
 #endif

@@ -172,7 +172,7 @@ bool textfile_to_utf8(const char *text, struct buf *out)
 	return left == 0;
 }
 
-size_t textfile_blank(const char *s, size_t len)
+size_t textfile_space_len(const char *s, size_t len)
 {
 	static const char *const wide[] = {"\xc2\xa0", "\xe2\x80\x87", "\xe2\x80\xaf",
 					   "\xef\xbb\xbf"};

@@ -17,6 +17,6 @@ bool textfile_decode(const char *data, size_t len, struct buf *out, struct buf *
 bool textfile_to_utf8(const char *text, struct buf *out);
 
 /* Returns the length in bytes of the white space character at s, including Unicode spaces; 0 for any other character. */
-size_t textfile_blank(const char *s, size_t len);
+size_t textfile_space_len(const char *s, size_t len);
 
 #endif

@@ -21,10 +21,10 @@ static void add_line(struct run *r, struct run_line line, uint32_t node_id)
 	line.addr = n ? endpoint_format(&n->addr, addr) : "";
 	line.deployment = d ? d->name : "";
 	line.subject = r->subject;
-	run_lines_add(&r->out, &line);
+	run_output_add(&r->out, &line);
 }
 
-void run_say(struct run *r, enum run_event event, uint32_t node_id, const char *detail)
+void run_print(struct run *r, enum run_event event, uint32_t node_id, const char *detail)
 {
 	add_line(r, (struct run_line){.event = event, .mono_ms = clock_mono_ms(), .detail = detail},
 		 node_id);
@@ -48,7 +48,7 @@ int run_stopped(struct run *r)
 	return run_end(r, 128 + r->app->signal_number, 0, "nothing was sent");
 }
 
-void run_warn(struct run *r, const struct sheet *s)
+void run_print_warnings(struct run *r, const struct sheet *s)
 {
 	char text[sizeof(s->lines[0].label) + sizeof(s->lines[0].text) + 2];
 
@@ -59,7 +59,7 @@ void run_warn(struct run *r, const struct sheet *s)
 			continue;
 		text_format(text, sizeof(text), "%s%s%s", l->label, l->label[0] ? ": " : "",
 			    l->text);
-		run_say(r, RUN_WARNING, 0, text);
+		run_print(r, RUN_WARNING, 0, text);
 	}
 }
 
@@ -67,7 +67,7 @@ int run_confirmed(struct run *r, const struct sheet *sheet)
 {
 	if (r->app->options->yes)
 		return 0;
-	switch (run_ask(r->app, sheet)) {
+	switch (run_prompt(r->app, sheet)) {
 	case CONFIRM_STOPPED:
 		return run_stopped(r);
 	case CONFIRM_BLOCKED:
@@ -90,12 +90,12 @@ static void on_signal(struct ev_loop *loop, ev_signal *w, int revents)
 
 	(void)loop, (void)revents;
 	if (app_note_signal(r->app, w->signum))
-		run_say(r, RUN_WARNING, 0,
-			"stopping: the switchover is finished or rolled back first");
+		run_print(r, RUN_WARNING, 0,
+			  "stopping: the switchover is finished or rolled back first");
 	r->signals = r->app->stop_requests;
 }
 
-void run_take_signals(struct run *r)
+void run_catch_signals(struct run *r)
 {
 	ev_signal *const watchers[] = {&r->app->on_int, &r->app->on_term, &r->app->on_hup};
 
@@ -105,7 +105,7 @@ void run_take_signals(struct run *r)
 	}
 }
 
-bool run_goes_on(struct run *r, struct action *a)
+bool run_should_continue(struct run *r, struct action *a)
 {
 	if (r->signals == 0)
 		return true;
@@ -127,11 +127,12 @@ static void say_start(struct run *r, const struct action *a)
 		text_format(r->subject, sizeof(r->subject), "%s", g ? g->name : a->subject);
 	text_format(text, sizeof(text), "%s%s%s, to %s", s->command, form ? ", mode: " : "",
 		    form ? form : "", s->target);
-	run_say(r, a->kind == &action_failover || a->kind == &action_repair ? RUN_START : RUN_STEP,
-		a->old_master_id, text);
+	run_print(r,
+		  a->kind == &action_failover || a->kind == &action_repair ? RUN_START : RUN_STEP,
+		  a->old_master_id, text);
 }
 
-void run_follow(struct run *r, const struct action *a)
+void run_print_progress(struct run *r, const struct action *a)
 {
 	/* One that is over may be open still when the next one has begun. */
 	if (!a->kind->changes || a->stage == ACTION_NONE || a->id < r->action_id)
@@ -190,7 +191,7 @@ static bool some_setting_is_asked(const struct model *m)
 
 	while ((d = model_next_deployment(m, &cursor)))
 		for (size_t i = 0; i < d->group_count; i++)
-			if (successor_is_asked(m, d->groups[i]))
+			if (successor_awaits_replies(m, d->groups[i]))
 				return true;
 	return false;
 }
@@ -210,7 +211,7 @@ static int look_and_move(struct run *r, int (*move)(struct run *r))
 
 	if (o->read_only)
 		return run_end(r, EXIT_REFUSED, 0, "read-only: no action can be triggered");
-	if (!o->yes && !run_can_ask())
+	if (!o->yes && !run_can_prompt())
 		return run_end(r, EXIT_UNCONFIRMED, 0,
 			       "there is no terminal to ask on: needs --yes");
 	app_settle(r->app);
@@ -222,12 +223,12 @@ static int look_and_move(struct run *r, int (*move)(struct run *r))
 	return move(r);
 }
 
-int run_planned(struct app *app, const char *name, int (*move)(struct run *r))
+int run_main(struct app *app, const char *name, int (*move)(struct run *r))
 {
 	struct run r = {.app = app};
 	int status;
 
-	if (!run_lines_open(&r.out, app->options->format))
+	if (!run_output_open(&r.out, app->options->format))
 		return EXIT_OUTPUT;
 	text_clean(r.name, sizeof(r.name), name, strlen(name));
 	memcpy(r.subject, r.name, sizeof(r.subject));
@@ -238,6 +239,6 @@ int run_planned(struct app *app, const char *name, int (*move)(struct run *r))
 	ev_signal_stop(app->loop, &app->on_int);
 	ev_signal_stop(app->loop, &app->on_term);
 	ev_signal_stop(app->loop, &app->on_hup);
-	run_lines_close(&r.out);
+	run_output_close(&r.out);
 	return status;
 }

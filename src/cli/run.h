@@ -10,7 +10,7 @@
 
 struct run {
 	struct app *app;
-	struct run_lines out;
+	struct run_output out;
 	char name[ENDPOINT_TEXT_BYTES]; /* the master or host named on the command line */
 	/* The context of the lines that are printed now. */
 	uint32_t deployment_id;            /* 0: none */
@@ -22,32 +22,32 @@ struct run {
 	uint32_t new_master_id;
 	uint32_t demote_id; /* id of the last demotion that was printed */
 	size_t steps;       /* number of the action's steps printed so far */
-	int signals;        /* stop signals received since run_take_signals */
+	int signals;        /* stop signals received since run_catch_signals */
 };
 
 /* Opens the output, polls until the deployments are known, and calls `move`. Returns the exit
  * status. */
-int run_planned(struct app *app, const char *name, int (*move)(struct run *r));
+int run_main(struct app *app, const char *name, int (*move)(struct run *r));
 
-void run_say(struct run *r, enum run_event event, uint32_t node_id, const char *detail);
+void run_print(struct run *r, enum run_event event, uint32_t node_id, const char *detail);
 /* Prints the last line. Returns `status`. */
 int run_end(struct run *r, int status, uint32_t node_id, const char *detail);
 /* Ends a run that a signal stopped before anything was sent. Returns the exit status. */
 int run_stopped(struct run *r);
 /* Prints the dialog's warnings, for a run in which the dialog is not shown. */
-void run_warn(struct run *r, const struct sheet *sheet);
+void run_print_warnings(struct run *r, const struct sheet *sheet);
 /* Asks for confirmation on the terminal, unless --yes was given. Returns 0 to proceed; otherwise
  * the run has ended, and the result is its exit status. */
 int run_confirmed(struct run *r, const struct sheet *sheet);
 
 /* From now on, counts stop signals instead of exiting, because paused clients may depend on our
  * next command. */
-void run_take_signals(struct run *r);
+void run_catch_signals(struct run *r);
 /* Handles stop signals; call after each iteration of the loop. `a` is the running action, or NULL.
  * Returns false if the program must exit now. */
-bool run_goes_on(struct run *r, struct action *a);
+bool run_should_continue(struct run *r, struct action *a);
 /* Prints an action's new steps. The app calls this whenever an action may have advanced. */
-void run_follow(struct run *r, const struct action *a);
+void run_print_progress(struct run *r, const struct action *a);
 /* Returns the exit status for the last action, once it has ended. */
 int run_status(const struct run *r);
 int run_status_of(enum action_stage stage, bool has_moved);

@@ -19,7 +19,7 @@ struct typed {
 	bool over;
 };
 
-bool run_can_ask(void)
+bool run_can_prompt(void)
 {
 	return isatty(STDIN_FILENO) && isatty(STDERR_FILENO);
 }
@@ -75,7 +75,7 @@ static void print_sheet(const struct sheet *s)
 			print_line(&s->lines[i]);
 }
 
-enum confirm run_ask(struct app *app, const struct sheet *sheet)
+enum confirm run_prompt(struct app *app, const struct sheet *sheet)
 {
 	struct typed typed = {.over = false};
 	int64_t deadline_ms = clock_mono_ms() + WAIT_MS;

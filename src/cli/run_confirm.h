@@ -15,9 +15,9 @@ enum confirm {
 };
 
 /* True if standard input and standard error are terminals. */
-bool run_can_ask(void);
+bool run_can_prompt(void);
 /* Prompts on standard error, because standard output may be a file. The event loop keeps running
  * meanwhile, and may block the dialog. */
-enum confirm run_ask(struct app *app, const struct sheet *sheet);
+enum confirm run_prompt(struct app *app, const struct sheet *sheet);
 
 #endif

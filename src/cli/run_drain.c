@@ -21,7 +21,7 @@ static void say_move(struct run *r, const struct drain_move *move, enum run_even
 	r->deployment_id = move->deployment_id;
 	text_format(r->subject, sizeof(r->subject), "%s", move->name);
 	text_format(text, sizeof(text), "%s%s", what, words);
-	run_say(r, event, event == RUN_MOVED && now ? now->id : 0, text);
+	run_print(r, event, event == RUN_MOVED && now ? now->id : 0, text);
 }
 
 static void say_blocked(struct run *r, const struct drain *d)
@@ -72,7 +72,7 @@ static void follow(struct run *r, const struct drain *d)
 		if (!drain_is_moving(r->app))
 			break;
 		now = running(d);
-		if (!run_goes_on(r, now)) {
+		if (!run_should_continue(r, now)) {
 			/* One that was taken back is over, and with it the plan. */
 			if (now && action_is_over(now))
 				app_actions_follow(r->app);
@@ -90,12 +90,12 @@ static void judge_reboot(struct run *r, const struct drain *d)
 	int64_t until_ms = clock_mono_ms() + (d->done > 0 && d->done == d->count ? SETTLE_MS : 0);
 
 	if (r->signals == 0)
-		gate_look(r->app);
-	drain_judge(r->app);
+		gate_poll(r->app);
+	drain_check_host_now(r->app);
 	while (r->signals == 0 && clock_mono_ms() < until_ms &&
-	       gate_may_pass(r->app, &d->verdict.stop)) {
-		gate_look_again(r->app);
-		drain_judge(r->app);
+	       gate_transient_reason(r->app, &d->verdict.stop)) {
+		gate_poll_again(r->app);
+		drain_check_host_now(r->app);
 	}
 }
 
@@ -143,13 +143,13 @@ static int move(struct run *r)
 		return run_end(r, EXIT_REFUSED, 0, why);
 	r->several = true;
 	if (d->movable > 0) {
-		drain_fill_sheet(r->app, &sheet);
+		drain_fill_dialog(r->app, &sheet);
 		status = run_confirmed(r, &sheet);
 		if (status != 0)
 			return status;
 	}
 	say_blocked(r, d);
-	run_take_signals(r);
+	run_catch_signals(r);
 	if (d->movable > 0 && drain_start(r->app))
 		follow(r, d);
 	if (!drain_is_moving(r->app))
@@ -159,5 +159,5 @@ static int move(struct run *r)
 
 int run_drain(struct app *app)
 {
-	return run_planned(app, app->options->drain, move);
+	return run_main(app, app->options->drain, move);
 }

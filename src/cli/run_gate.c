@@ -25,7 +25,7 @@ static int64_t pause_ms(const struct app *app)
 	return app->interval_ms / (hurried ? POLL_HURRY_FACTOR : 1);
 }
 
-int64_t gate_patience_ms(const struct app *app)
+int64_t gate_wait_limit_ms(const struct app *app)
 {
 	int64_t ms = PATIENCE_LOOKS * pause_ms(app);
 
@@ -62,7 +62,7 @@ static void turn(struct app *app, int64_t ms, int64_t asked_ms)
 	ev_timer_stop(app->loop, &timer);
 }
 
-void gate_look_again(struct app *app)
+void gate_poll_again(struct app *app)
 {
 	turn(app, pause_ms(app), 0);
 	int64_t asked_ms = clock_mono_ms();
@@ -73,7 +73,7 @@ void gate_look_again(struct app *app)
 	app_tick(app, clock_mono_ms(), clock_wall_ms());
 }
 
-void gate_ask_lists(struct app *app, const struct node *n)
+void gate_request_node_lists(struct app *app, const struct node *n)
 {
 	const struct deployment *d = model_deployment(app->model, n->deployment_id);
 	const struct node *by;
@@ -82,21 +82,22 @@ void gate_ask_lists(struct app *app, const struct node *n)
 	if (!app->watch || !d || d->kind != KIND_CLUSTER || !node_answers(n))
 		return;
 	while (lines < LIST_LINES_MAX && (by = model_next_member(app->model, d->id, &cursor)))
-		if (rejoin_wants_list(app->model, by, n) && watch_ask_list(app->watch, by->id))
+		if (rejoin_needs_cluster_nodes(app->model, by, n) &&
+		    watch_ask_list(app->watch, by->id))
 			lines += d->member_count;
 }
 
-const struct stop_reason *gate_may_pass(struct app *app, const struct stop_verdict *v)
+const struct stop_reason *gate_transient_reason(struct app *app, const struct stop_verdict *v)
 {
 	const struct stop_reason *first = NULL;
 
 	for (size_t i = 0; i < v->count && v->reasons[i].answer >= STOP_UNKNOWN; i++) {
 		const struct node *other = model_node(app->model, v->reasons[i].other_id);
 
-		if (!first && stop_reason_may_pass(&v->reasons[i]))
+		if (!first && stop_reason_is_temporary(&v->reasons[i]))
 			first = &v->reasons[i];
 		if (other && v->reasons[i].member.wait == WAIT_CLUSTER_NODES)
-			gate_ask_lists(app, other);
+			gate_request_node_lists(app, other);
 	}
 	return first;
 }
@@ -118,27 +119,27 @@ static bool ask_for_proofs(struct app *app)
 		rejoin_of(app->model, n, goal, &r);
 		if (r.state != REJOIN_UNPROVED || r.wait == WAIT_LOGIN || r.wait == WAIT_ACCESS)
 			continue;
-		gate_ask_lists(app, n);
+		gate_request_node_lists(app, n);
 		return true;
 	}
 	return false;
 }
 
-void gate_look(struct app *app)
+void gate_poll(struct app *app)
 {
 	if (!app->watch)
 		return;
 	watch_want_settings(app->watch, 0);
 	app_settle(app);
-	int64_t until_ms = clock_mono_ms() + gate_patience_ms(app);
+	int64_t until_ms = clock_mono_ms() + gate_wait_limit_ms(app);
 
 	/* The rate of writes takes two answers. */
 	do
-		gate_look_again(app);
+		gate_poll_again(app);
 	while (!app->quitting && clock_mono_ms() < until_ms && ask_for_proofs(app));
 }
 
-const char *gate_unreached(const struct model *m, bool *refused)
+const char *gate_unreachable_reason(const struct model *m, bool *refused)
 {
 	const struct node *n;
 	const char *why = "";
@@ -160,7 +161,7 @@ const char *gate_unreached(const struct model *m, bool *refused)
 	return why;
 }
 
-bool gate_read_goal(const struct options *o, struct rejoin_goal *out)
+bool gate_parse_goal(const struct options *o, struct rejoin_goal *out)
 {
 	struct buf why = BUF_INIT;
 	bool ok = false;

@@ -14,21 +14,21 @@ int run_wait_ready(struct app *app);
 
 /* Replaces app_settle: also reads the settings, and polls again for some seconds while missing
  * replies keep a node from being proved ready. */
-void gate_look(struct app *app);
+void gate_poll(struct app *app);
 /* Waits for one interval, polls every node, and returns when the nodes that are up have replied. */
-void gate_look_again(struct app *app);
+void gate_poll_again(struct app *app);
 /* Requests CLUSTER NODES early from the nodes that do not yet list n as connected. */
-void gate_ask_lists(struct app *app, const struct node *n);
+void gate_request_node_lists(struct app *app, const struct node *n);
 /* Returns the worst reason against a stop that may clear by itself, or NULL. Also requests the
  * replies that are missing for the verdict. */
-const struct stop_reason *gate_may_pass(struct app *app, const struct stop_verdict *v);
+const struct stop_reason *gate_transient_reason(struct app *app, const struct stop_verdict *v);
 /* Returns how long to wait for missing replies. */
-int64_t gate_patience_ms(const struct app *app);
+int64_t gate_wait_limit_ms(const struct app *app);
 /* If no node answers, returns the error of one link; otherwise NULL. Sets *refused if all nodes
  * refuse redoubt's login. */
-const char *gate_unreached(const struct model *m, bool *refused);
+const char *gate_unreachable_reason(const struct model *m, bool *refused);
 /* Parses --to and --since. If one is invalid, prints the error and returns false. */
-bool gate_read_goal(const struct options *o, struct rejoin_goal *out);
+bool gate_parse_goal(const struct options *o, struct rejoin_goal *out);
 /* Writes the text to standard output and frees it. Returns `status`, or the exit status for a write
  * error. */
 int gate_print(struct buf *text, int status);

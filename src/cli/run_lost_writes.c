@@ -107,18 +107,18 @@ static void answer(struct conversation *c, const char *name)
 
 static void read_line(struct conversation *c, const char *line)
 {
-	switch ((enum door_line)line[0]) {
-	case DOOR_PRINT:
+	switch ((enum control_line)line[0]) {
+	case CONTROL_PRINT:
 		fprintf(stdout, "%s\n", line + 1);
 		break;
-	case DOOR_SHEET:
+	case CONTROL_DIALOG:
 		if (!c->options->yes)
 			fprintf(stderr, "%s\n", line + 1);
 		break;
-	case DOOR_ASK:
+	case CONTROL_PROMPT:
 		answer(c, line + 1);
 		break;
-	case DOOR_END:
+	case CONTROL_END:
 		conclude(c, (int)strtol(line + 1, NULL, 10));
 		break;
 	}
@@ -196,8 +196,8 @@ static int ask_all(const struct options *o, const char *folder, const char *requ
 		int fd = -1;
 
 		snprintf(path, sizeof(path), "%s/%s", folder, entry->d_name);
-		if (door_is_named(entry->d_name))
-			fd = local_connect(path);
+		if (control_socket_name_matches(entry->d_name))
+			fd = local_socket_connect(path);
 		if (fd < 0)
 			continue;
 		(*found)++;
@@ -227,7 +227,7 @@ static void format_request(const struct options *o, const char *verb, struct buf
 	buf_addch(out, '\n');
 }
 
-int run_kept(const struct options *o)
+int run_lost_writes(const struct options *o)
 {
 	char folder[PATH_MAX_BYTES];
 	struct buf request = BUF_INIT, err = BUF_INIT;
@@ -237,11 +237,11 @@ int run_kept(const struct options *o)
 
 	if (applies && o->read_only)
 		return end(o, EXIT_REFUSED, "read-only: nothing can be given back");
-	if (o->give_back && !o->dry_run && !o->yes && !run_can_ask())
+	if (o->give_back && !o->dry_run && !o->yes && !run_can_prompt())
 		return end(o, EXIT_UNCONFIRMED, "there is no terminal to ask on: needs --yes");
 	take_signals();
 	format_request(o, verb, &request);
-	status = local_folder(folder, sizeof(folder), &err)
+	status = local_socket_dir(folder, sizeof(folder), &err)
 		     ? ask_all(o, folder, buf_str(&request), &found)
 		     : NOT_HERE;
 	/* Only a person may dismiss a loss, so --yes does not. */

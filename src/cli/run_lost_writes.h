@@ -6,6 +6,6 @@
 #include "config/options.h"
 
 /* Returns the exit status. */
-int run_kept(const struct options *o);
+int run_lost_writes(const struct options *o);
 
 #endif

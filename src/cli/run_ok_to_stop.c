@@ -18,7 +18,7 @@ static void say_unknown(struct stop_verdict *v, const char *start, const char *r
 	v->answer = STOP_UNKNOWN;
 	v->count = 1;
 	v->more = 0;
-	v->reasons[0] = (struct stop_reason){.kind = STOP_UNASKED, .answer = STOP_UNKNOWN};
+	v->reasons[0] = (struct stop_reason){.kind = STOP_NOT_POLLED, .answer = STOP_UNKNOWN};
 	text_format(v->reasons[0].text, sizeof(v->reasons[0].text), "%s%s", start, rest);
 }
 
@@ -27,7 +27,7 @@ static void judge(struct app *app, const struct version *to, struct gate_nodes *
 {
 	const struct model *m = app->model;
 	bool refused;
-	const char *unreached = gate_unreached(m, &refused);
+	const char *unreached = gate_unreachable_reason(m, &refused);
 
 	gate_nodes_find(m, app->options->ok_to_stop, nodes);
 	if (unreached)
@@ -35,9 +35,9 @@ static void judge(struct app *app, const struct version *to, struct gate_nodes *
 	else if (nodes->missing[0] != '\0')
 		say_unknown(v, nodes->missing, " is in none of the deployments");
 	else if (nodes->has_host)
-		stop_judge_host(m, nodes->ids, nodes->count, to, model_now_ms(m), v);
+		stop_check_host(m, nodes->ids, nodes->count, to, model_now_ms(m), v);
 	else
-		stop_judge(m, nodes->ids, nodes->count, to, model_now_ms(m), v);
+		stop_check(m, nodes->ids, nodes->count, to, model_now_ms(m), v);
 }
 
 static int answer(struct app *app, const struct gate_nodes *nodes, const struct stop_verdict *v)
@@ -65,21 +65,21 @@ int run_ok_to_stop(struct app *app)
 	struct rejoin_goal goal;
 	const struct stop_reason *passing;
 
-	if (!gate_read_goal(app->options, &goal))
+	if (!gate_parse_goal(app->options, &goal))
 		return EXIT_USAGE;
 	const struct version *to = goal.version.major != 0 ? &goal.version : NULL;
 	struct stop_verdict *v = mem_alloc(sizeof(*v));
 
-	gate_look(app);
+	gate_poll(app);
 	judge(app, to, &nodes, v);
 	/* A script gets the answer alone. */
-	for (bool says_why = isatty(STDERR_FILENO);
-	     !app->quitting && clock_mono_ms() < until_ms && (passing = gate_may_pass(app, v));
+	for (bool says_why = isatty(STDERR_FILENO); !app->quitting && clock_mono_ms() < until_ms &&
+						    (passing = gate_transient_reason(app, v));
 	     says_why = false) {
 		if (says_why)
 			fprintf(stderr, "redoubt: waiting: %s\n", passing->text);
 		watch_want_settings(app->watch, 0);
-		gate_look_again(app);
+		gate_poll_again(app);
 		judge(app, to, &nodes, v);
 	}
 	int status = answer(app, &nodes, v);

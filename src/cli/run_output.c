@@ -101,14 +101,14 @@ void run_line_format(const struct run_line *line, enum output_format format, str
 		format_text(line, iso, out);
 }
 
-bool run_lines_open(struct run_lines *r, enum output_format format)
+bool run_output_open(struct run_output *r, enum output_format format)
 {
 	r->format = format;
 	r->to = logfile_open_fd(STDOUT_FILENO);
 	return r->to != NULL || output_failed("the steps", EAGAIN) == 0;
 }
 
-void run_lines_add(struct run_lines *r, const struct run_line *line)
+void run_output_add(struct run_output *r, const struct run_line *line)
 {
 	struct buf out = BUF_INIT;
 
@@ -117,7 +117,7 @@ void run_lines_add(struct run_lines *r, const struct run_line *line)
 	buf_free(&out);
 }
 
-void run_lines_close(struct run_lines *r)
+void run_output_close(struct run_output *r)
 {
 	struct logfile_losses losses = {.error = 0};
 

@@ -20,16 +20,16 @@ struct run_line {
 	int status; /* for RUN_END: the exit status */
 };
 
-struct run_lines {
+struct run_output {
 	struct logfile *to; /* never blocks, because paused clients may depend on us */
 	enum output_format format;
 };
 
 /* If the writer thread cannot be started, prints the error and returns false. */
-bool run_lines_open(struct run_lines *r, enum output_format format);
-void run_lines_add(struct run_lines *r, const struct run_line *line);
+bool run_output_open(struct run_output *r, enum output_format format);
+void run_output_add(struct run_output *r, const struct run_line *line);
 /* Waits up to a second for pending output, and reports dropped lines on standard error. */
-void run_lines_close(struct run_lines *r);
+void run_output_close(struct run_output *r);
 
 /* Returns the name of an exit status, such as "verified" or "refused". */
 const char *run_outcome(int status);

@@ -10,13 +10,13 @@
 
 static int send_and_follow(struct run *r, struct action *a)
 {
-	run_take_signals(r);
+	run_catch_signals(r);
 	app_action_send(r->app, a);
 	if (a->stage == ACTION_NONE)
 		return run_end(r, EXIT_REFUSED, 0, a->sheet.outcome);
-	while (!action_is_over(a) && run_goes_on(r, a))
+	while (!action_is_over(a) && run_should_continue(r, a))
 		ev_run(r->app->loop, EVRUN_ONCE);
-	run_follow(r, a);
+	run_print_progress(r, a);
 	if (action_is_over(a))
 		return run_end(r, run_status(r), 0, a->outcome);
 	return run_end(r, 128 + r->app->signal_number, 0, "redoubt-guard goes on with it");
@@ -37,7 +37,7 @@ static int repair_group(struct run *r, const struct action_context *on)
 	if (!a || a->sheet.state != SHEET_CONFIRM)
 		return run_end(r, EXIT_REFUSED, 0, a ? a->sheet.outcome : r->app->notice);
 	if (r->app->options->yes)
-		run_warn(r, &a->sheet);
+		run_print_warnings(r, &a->sheet);
 	status = run_confirmed(r, &a->sheet);
 	return status != 0 ? status : send_and_follow(r, a);
 }
@@ -56,5 +56,5 @@ static int repair(struct run *r)
 
 int run_repair(struct app *app)
 {
-	return run_planned(app, app->options->repair, repair);
+	return run_main(app, app->options->repair, repair);
 }

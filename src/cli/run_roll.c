@@ -21,8 +21,8 @@ static struct roll_goal *kept_goal(const struct app *app, const struct deploymen
 }
 
 /* Appends the deployment's plan, and returns its status. */
-static int add_plan(const struct app *app, const struct deployment *d, const struct roll_wish *wish,
-		    struct buf *out)
+static int add_plan(const struct app *app, const struct deployment *d,
+		    const struct roll_request *wish, struct buf *out)
 {
 	const char *command = app_settings(app, d->id)->restart_command;
 	struct roll_goal wished, *kept = kept_goal(app, d);
@@ -31,7 +31,7 @@ static int add_plan(const struct app *app, const struct deployment *d, const str
 
 	roll_goal_make(app->model, d, wish->to, wish->since_wall_ms, clock_wall_ms(), &wished);
 	wished.by_hosts = wish->by_hosts;
-	p = roll_plan_new(app->model, d, roll_wish_fits(wish, &wished, kept) ? kept : &wished,
+	p = roll_plan_new(app->model, d, roll_request_fits(wish, &wished, kept) ? kept : &wished,
 			  model_now_ms(app->model));
 	if (app->options->format == FORMAT_JSON)
 		output_roll_json(p, command, out);
@@ -49,7 +49,7 @@ static int worse(int a, int b)
 	return a == 2 || b == 2 ? 2 : a > b ? a : b;
 }
 
-static int add_plans(const struct app *app, const struct roll_wish *wish, struct buf *out)
+static int add_plans(const struct app *app, const struct roll_request *wish, struct buf *out)
 {
 	const struct deployment *d;
 	size_t cursor = 0;
@@ -65,14 +65,14 @@ static int add_plans(const struct app *app, const struct roll_wish *wish, struct
 
 int run_roll(struct app *app)
 {
-	struct roll_wish wish = {.to = app->options->to, .by_hosts = app->options->roll_hosts};
+	struct roll_request wish = {.to = app->options->to, .by_hosts = app->options->roll_hosts};
 	struct buf out = BUF_INIT;
 	struct rejoin_goal goal;
 
-	if (!gate_read_goal(app->options, &goal))
+	if (!gate_parse_goal(app->options, &goal))
 		return EXIT_USAGE;
 	wish.since_wall_ms = goal.since_wall_ms;
-	gate_look(app);
+	gate_poll(app);
 	if (app->signal_number != 0)
 		return 128 + app->signal_number;
 	return gate_print(&out, add_plans(app, &wish, &out));

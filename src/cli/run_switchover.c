@@ -21,10 +21,10 @@ static void wait_for_replicas(struct run *r, const struct action_context *on)
 
 	while (d && d->kind == KIND_REPLICATION && !app->quitting && clock_mono_ms() < until_ms) {
 		const struct group *g = model_group(app->model, on->group_id);
-		struct takeover of = {.unsure = false};
+		struct promotion_plan of = {.unsure = false};
 
 		if (g)
-			takeover_of(app->model, g, on->node_id, clock_mono_ms(), &of);
+			promotion_plan_of(app->model, g, on->node_id, clock_mono_ms(), &of);
 		if (!of.unsure)
 			return;
 		if (first)
@@ -80,7 +80,7 @@ static int prepare(struct run *r, const struct action *a)
 		return run_end(r, EXIT_REFUSED, 0, text);
 	}
 	if (r->app->options->yes)
-		run_warn(r, &a->sheet);
+		run_print_warnings(r, &a->sheet);
 	return run_confirmed(r, &a->sheet);
 }
 
@@ -99,7 +99,7 @@ static void write_role(struct run *r, const struct action_context *on)
 		text_format(text, sizeof(text),
 			    "%s has its old role again after a restart: CONFIG REWRITE: %s",
 			    a->subject, a->sheet.outcome);
-		run_say(r, RUN_WARNING, on->node_id, text);
+		run_print(r, RUN_WARNING, on->node_id, text);
 	}
 	app_action_close(r->app, a);
 }
@@ -128,13 +128,13 @@ static int send_and_follow(struct run *r, struct action *a)
 {
 	char text[sizeof(a->sheet.outcome) + 40];
 
-	run_take_signals(r);
+	run_catch_signals(r);
 	app_action_send(r->app, a);
 	if (a->stage == ACTION_NONE)
 		return run_end(r, EXIT_REFUSED, 0, a->sheet.outcome);
-	while (!action_is_over(a) && run_goes_on(r, a))
+	while (!action_is_over(a) && run_should_continue(r, a))
 		ev_run(r->app->loop, EVRUN_ONCE);
-	run_follow(r, a);
+	run_print_progress(r, a);
 	if (action_is_over(a) && a->new_master_id != 0)
 		write_roles(r, a);
 	if (action_is_over(a))
@@ -172,5 +172,5 @@ static int move(struct run *r)
 
 int run_switchover(struct app *app)
 {
-	return run_planned(app, app->options->switchover, move);
+	return run_main(app, app->options->switchover, move);
 }

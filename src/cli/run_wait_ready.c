@@ -22,7 +22,7 @@ struct waiting {
 	/* the worst of the last look */
 	const struct node *node; /* NULL: all are ready, or one is missing */
 	struct rejoin worst;
-	const char *unreached; /* and refused: as gate_unreached tells them */
+	const char *unreached; /* and refused: as gate_unreachable_reason tells them */
 	bool refused;
 	size_t looks; /* in a row with that state */
 	/* the last line */
@@ -41,7 +41,7 @@ static void judge_node(struct waiting *w, const struct node *n)
 	if (r.wait == WAIT_VERSION && rejoin_started_after(m, n, w->began_wall_ms + 1000))
 		r.state = REJOIN_STUCK;
 	if (r.wait == WAIT_CLUSTER_NODES)
-		gate_ask_lists(w->app, n);
+		gate_request_node_lists(w->app, n);
 	if (r.state > w->worst.state) {
 		w->node = n;
 		w->worst = r;
@@ -54,7 +54,7 @@ static void judge(struct waiting *w)
 	const struct rejoin before = w->worst;
 
 	gate_nodes_find(m, w->app->options->wait_ready, &w->nodes);
-	w->unreached = gate_unreached(m, &w->refused);
+	w->unreached = gate_unreachable_reason(m, &w->refused);
 	w->node = NULL;
 	w->worst = (struct rejoin){.state = REJOIN_READY};
 	if (w->nodes.missing[0] != '\0')
@@ -65,17 +65,17 @@ static void judge(struct waiting *w)
 	    before.state == w->worst.state && before.wait == w->worst.wait ? w->looks + 1 : 1;
 }
 
-/* Returns WAITING_GOES_ON, or how it ends. */
+/* Returns WAITING_CONTINUES, or how it ends. */
 static enum waiting_outcome outcome_of(const struct waiting *w, bool late)
 {
 	if (w->worst.state == REJOIN_READY)
-		return w->looks >= READY_LOOKS ? WAITING_READY : WAITING_GOES_ON;
+		return w->looks >= READY_LOOKS ? WAITING_READY : WAITING_CONTINUES;
 	if (w->worst.state == REJOIN_STUCK && (late || w->looks >= STUCK_LOOKS))
 		return WAITING_STUCK;
 	if ((w->refused || w->worst.wait == WAIT_LOGIN) && w->looks >= STUCK_LOOKS)
 		return WAITING_UNKNOWN;
 	if (!late)
-		return WAITING_GOES_ON;
+		return WAITING_CONTINUES;
 	return w->worst.state == REJOIN_UNPROVED || w->unreached ? WAITING_UNKNOWN : WAITING_LATE;
 }
 
@@ -121,11 +121,11 @@ static int wait_until(struct waiting *w, int64_t until_ms)
 		judge(w);
 		enum waiting_outcome outcome = outcome_of(w, clock_mono_ms() >= until_ms);
 
-		if (outcome != WAITING_GOES_ON)
+		if (outcome != WAITING_CONTINUES)
 			return say(w, outcome);
 		if (has_news(w) && say(w, outcome) != 0)
 			return EXIT_OUTPUT;
-		gate_look_again(w->app);
+		gate_poll_again(w->app);
 	}
 	return 128 + w->app->signal_number;
 }
@@ -136,7 +136,7 @@ int run_wait_ready(struct app *app)
 	    app->options->within_ms != 0 ? app->options->within_ms : WITHIN_DEFAULT_MS;
 	struct waiting w = {.app = app, .began_wall_ms = clock_wall_ms()};
 
-	if (!gate_read_goal(app->options, &w.goal))
+	if (!gate_parse_goal(app->options, &w.goal))
 		return EXIT_USAGE;
 	int status = wait_until(&w, clock_mono_ms() + within_ms);
 

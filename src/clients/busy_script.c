@@ -54,21 +54,21 @@ size_t script_senders(const struct node *n,
 	return count;
 }
 
-void script_senders_words(const struct node *n, char *out, size_t size)
+void script_senders_text(const struct node *n, char *out, size_t size)
 {
 	const struct application *a[SCRIPT_SENDERS_MAX];
 	size_t count = script_senders(n, a);
 
 	out[0] = '\0';
 	if (count == 1)
-		client_words(a[0]->name, a[0]->user, a[0]->host, out, size);
+		client_text(a[0]->name, a[0]->user, a[0]->host, out, size);
 	else if (count == 2)
-		text_format(out, size, "%s or %s", application_briefly(a[0]),
-			    application_briefly(a[1]));
+		text_format(out, size, "%s or %s", application_short_name(a[0]),
+			    application_short_name(a[1]));
 }
 
 /* A server that runs scripts is listed ahead, while it still can be. */
-enum clients_need clients_need_for_scripts(const struct node *n)
+enum client_list_need client_list_need_for_scripts(const struct node *n)
 {
 	const struct clients *c = n->clients;
 
@@ -86,8 +86,8 @@ static void note_calls(const struct model *m, struct node *n, const struct comma
 
 	for (size_t i = 0; i < f->count; i++)
 		if (command_is_script(f->items[i].name))
-			calls = load_bounded(calls + f->items[i].calls);
-	if (calls == 0 || calls == clients_keep(n)->script_calls)
+			calls = load_clamp(calls + f->items[i].calls);
+	if (calls == 0 || calls == clients_obtain(n)->script_calls)
 		return;
 	n->clients->script_calls = calls;
 	n->clients->scripts_grew_ms = m->now_ms;
@@ -97,7 +97,7 @@ static void note_calls(const struct model *m, struct node *n, const struct comma
 
 static void note_busy(struct model *m, struct node *n, const char *words)
 {
-	struct script *s = &clients_keep(n)->script;
+	struct script *s = &clients_obtain(n)->script;
 	enum script_kind kind = strstr(words, "FUNCTION KILL") ? SCRIPT_FUNCTION
 				: strstr(words, "SCRIPT KILL") ? SCRIPT_EVAL
 							       : SCRIPT_OTHER;
@@ -114,7 +114,7 @@ static bool is_unkillable(const struct observation *obs)
 	       strncmp(obs->text, "UNKILLABLE", strlen("UNKILLABLE")) == 0;
 }
 
-void script_note(struct model *m, const struct observation *obs, struct node *n)
+void script_observe(struct model *m, const struct observation *obs, struct node *n)
 {
 	struct script *s;
 

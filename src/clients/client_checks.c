@@ -76,7 +76,7 @@ int node_buffers_percent(const struct node *n)
 	return percent >= 100 ? 100 : percent < 1 ? 1 : (int)percent;
 }
 
-bool clients_want_second_look(const struct node *n)
+bool client_checks_need_second_poll(const struct node *n)
 {
 	return node_answers(n) && has_unread(n) && node_buffers_percent(n) == 0;
 }
@@ -96,21 +96,21 @@ static void note_unread(struct model *m, struct node *n)
 /* --- users that a replica lacks --------------------------------------------------------------------- */
 
 /* The master's list tells whether any client has such a user. */
-enum clients_need clients_need_for_users(const struct model *m, const struct node *n)
+enum client_list_need client_list_need_for_users(const struct model *m, const struct node *n)
 {
 	const struct clients *c = node_clients(n);
 
 	if (n->info.role != ROLE_MASTER ||
 	    (c && c->total == n->info.connected_clients &&
 	     n->info_at_ms - c->listed_ms < USERS_LIST_MS) ||
-	    !users_matter(m, n) || !users_differ(m, n))
+	    !acl_users_need_poll(m, n) || !acl_users_differ(m, n))
 		return NEEDS_NO_LIST;
 	return NEEDS_LIST_AGAIN;
 }
 
 /* --- all of them ---------------------------------------------------------------------------------- */
 
-void clients_problems(const struct node *n, struct problems *list)
+void client_checks_find_problems(const struct node *n, struct problems *list)
 {
 	const struct clients *c = n->clients;
 	struct problem *p;
@@ -137,13 +137,13 @@ static void note_info(struct model *m, struct node *n)
 		n->clients = NULL;
 	}
 	if (n->clients || has_unread(n)) {
-		memcpy(clients_keep(n)->run_id, n->run_id, sizeof(n->run_id));
+		memcpy(clients_obtain(n)->run_id, n->run_id, sizeof(n->run_id));
 		note_unread(m, n);
 	}
-	leak_note_info(m, n);
+	leak_observe_info(m, n);
 }
 
-void clients_note(struct model *m, const struct observation *obs)
+void client_checks_observe(struct model *m, const struct observation *obs)
 {
 	enum question q = obs->question;
 	struct node *n;
@@ -157,7 +157,7 @@ void clients_note(struct model *m, const struct observation *obs)
 	if (q == ASK_INFO && obs->answer == ANSWER_OK && n->info_at_ms == m->now_ms)
 		note_info(m, n);
 	if (q == ASK_APPLICATIONS && !obs->arg && n->clients)
-		leak_note_list(m, n);
-	monitors_note(m, obs, n);
-	script_note(m, obs, n);
+		leak_observe_client_list(m, n);
+	monitors_observe(m, obs, n);
+	script_observe(m, obs, n);
 }

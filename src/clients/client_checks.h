@@ -10,7 +10,7 @@
 #include "health/problem_format.h"
 
 /* Adds the node's problems of problem_kinds_clients.h. */
-void clients_problems(const struct node *n, struct problems *list);
+void client_checks_find_problems(const struct node *n, struct problems *list);
 /* True if it is known whether a MONITOR is running on n. */
 bool clients_monitors_known(const struct node *n);
 /* Returns the problem kind for a server that replies with BUSY. */
@@ -23,29 +23,29 @@ enum problem_kind script_problem(const struct node *n);
 size_t script_senders(const struct node *n,
 		      const struct application *out[static SCRIPT_SENDERS_MAX]);
 /* Writes "billing at 10.0.0.7", "billing or web", or "". */
-void script_senders_words(const struct node *n, char *out, size_t size);
+void script_senders_text(const struct node *n, char *out, size_t size);
 
 /* How urgently a CLIENT LIST is needed to identify the cause of a problem or symptom. */
-enum clients_need {
+enum client_list_need {
 	NEEDS_NO_LIST,
 	NEEDS_LIST_AGAIN, /* to see whether the problem continues */
 	NEEDS_LIST_NOW,
 };
-enum clients_need clients_need_for_monitors(const struct node *n);
-enum clients_need clients_need_for_growth(const struct node *n);
-enum clients_need clients_need_for_scripts(const struct node *n);
-enum clients_need clients_need_for_users(const struct model *m, const struct node *n);
+enum client_list_need client_list_need_for_monitors(const struct node *n);
+enum client_list_need client_list_need_for_growth(const struct node *n);
+enum client_list_need client_list_need_for_scripts(const struct node *n);
+enum client_list_need client_list_need_for_users(const struct model *m, const struct node *n);
 /* True if a second INFO is needed to see whether replies stay unread. */
-bool clients_want_second_look(const struct node *n);
+bool client_checks_need_second_poll(const struct node *n);
 
 /* Expands a placeholder of problem_kinds_clients.h, for problem_format.c. */
-enum word clients_word(const struct speech *s, const struct problem *p, const char *word, char *out,
-		       size_t size);
+enum placeholder_result client_placeholder(const struct format_ctx *s, const struct problem *p,
+					   const char *word, char *out, size_t size);
 
 /* Internal to the checks in this directory. */
-void monitors_note(struct model *m, const struct observation *obs, struct node *n);
-void leak_note_info(struct model *m, struct node *n);
-void leak_note_list(struct model *m, struct node *n);
-void script_note(struct model *m, const struct observation *obs, struct node *n);
+void monitors_observe(struct model *m, const struct observation *obs, struct node *n);
+void leak_observe_info(struct model *m, struct node *n);
+void leak_observe_client_list(struct model *m, struct node *n);
+void script_observe(struct model *m, const struct observation *obs, struct node *n);
 
 #endif

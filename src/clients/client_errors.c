@@ -110,12 +110,12 @@ const struct error_run *client_errors_of(const struct node *n, enum client_fault
 	return r && r->said ? r : NULL;
 }
 
-bool client_errors_go_on(const struct node *n, enum client_fault fault)
+bool client_errors_are_growing(const struct node *n, enum client_fault fault)
 {
 	return run_of(n, fault) != NULL;
 }
 
-bool client_errors_want_second_look(const struct node *n)
+bool client_errors_need_second_poll(const struct node *n)
 {
 	const struct info_facts *f = &n->info;
 
@@ -129,21 +129,21 @@ bool client_errors_want_second_look(const struct node *n)
 		(f->errors_noperm > 0 && f->errors_noperm > f->uptime_s / OPTIONAL_EVERY_S));
 }
 
-int64_t clients_held(const struct info_facts *f)
+int64_t clients_counted_for_maxclients(const struct info_facts *f)
 {
 	return f->connected_clients + (f->connected_slaves > 0 ? f->connected_slaves : 0) +
 	       (f->cluster_connections > 0 ? f->cluster_connections : 0);
 }
 
-bool clients_nearly_fill(const struct info_facts *f)
+bool clients_near_maxclients(const struct info_facts *f)
 {
 	return f->maxclients > 0 && f->connected_clients != FACT_UNKNOWN &&
-	       clients_held(f) >= f->maxclients - f->maxclients / 10 - 1;
+	       clients_counted_for_maxclients(f) >= f->maxclients - f->maxclients / 10 - 1;
 }
 
-bool clients_meet_protected_mode(const struct node *n)
+bool clients_refused_by_protected_mode(const struct node *n)
 {
-	return n->link.open && !clients_nearly_fill(&n->info) &&
+	return n->link.open && !clients_near_maxclients(&n->info) &&
 	       server_config_of(n, CONFIG_PROTECTED, NULL) != 0;
 }
 
@@ -155,7 +155,7 @@ bool node_is_writable_replica(const struct node *n)
 }
 
 /* Replicas are made writable on purpose for SINTERSTORE and its like. Scripts and transactions may only read. */
-bool client_writes_to_writable(const struct node *n)
+bool client_writes_to_writable_replica(const struct node *n)
 {
 	static const char *const passed_over[] = {"sort", "del",  "unlink",  "expire", "pexpire",
 						  "exec", "eval", "evalsha", "fcall"};
@@ -305,7 +305,7 @@ static bool has_events(const struct node *n, enum client_fault fault)
 	return rule_of(&n->info, fault)->verb && (fault != FAULT_TURNED_AWAY || n->is_sentinel);
 }
 
-void client_errors_say(struct model *m, struct node *n)
+void client_errors_log(struct model *m, struct node *n)
 {
 	for (size_t i = 0; i < n->error_run_count; i++) {
 		struct error_run *r = &n->error_runs[i];
@@ -319,7 +319,7 @@ void client_errors_say(struct model *m, struct node *n)
 		if (!has_events(n, r->fault))
 			continue;
 		if (c && c->addr[0])
-			culprit_words(c, who, sizeof(who));
+			culprit_text(c, who, sizeof(who));
 		text_format(detail, sizeof(detail), "%s %s%s%s", rule_of(&n->info, r->fault)->verb,
 			    rule_of(&n->info, r->fault)->whom, who[0] ? " of " : "", who);
 		model_node_event(m, EVENT_CLIENT_ERRORS, n, detail);
@@ -435,7 +435,8 @@ static int64_t not_of_clients(const struct model *m, const struct node *n,
 /* A full data node is told as that; a master's READONLY is of scripts that may not write. */
 static bool is_another_matter(const struct info_facts *f, enum client_fault fault)
 {
-	return (fault == FAULT_TURNED_AWAY && f->mode != MODE_SENTINEL && clients_nearly_fill(f)) ||
+	return (fault == FAULT_TURNED_AWAY && f->mode != MODE_SENTINEL &&
+		clients_near_maxclients(f)) ||
 	       (fault == FAULT_WRITES_TO_REPLICA && f->role != ROLE_REPLICA) ||
 	       (fault == FAULT_COMMAND_FAILS && f->role != ROLE_MASTER);
 }
@@ -470,7 +471,7 @@ static void note_usual(struct model *m, const struct node *n, const struct info_
 		g->usual_errors_ms = m->now_ms;
 }
 
-void client_errors_note(struct model *m, struct node *n, const struct info_facts *f)
+void client_errors_update(struct model *m, struct node *n, const struct info_facts *f)
 {
 	for (enum client_fault fault = 0; n->info_at_ms != 0 && fault < FAULT_COUNT; fault++)
 		note_errors(m, n, fault, new_errors(m, n, f, fault));

@@ -12,9 +12,9 @@
  * True if the server's error counters are already high, so that a second INFO is needed to see
  * whether they still grow.
  */
-bool client_errors_want_second_look(const struct node *n);
+bool client_errors_need_second_poll(const struct node *n);
 /* True while the counter for this fault grows, whether or not that counts as a problem. */
-bool client_errors_go_on(const struct node *n, enum client_fault fault);
+bool client_errors_are_growing(const struct node *n, enum client_fault fault);
 /* Returns the current run of errors for this fault if it is reported as a problem; else NULL. */
 const struct error_run *client_errors_of(const struct node *n, enum client_fault fault);
 /*
@@ -34,7 +34,7 @@ bool node_is_writable_replica(const struct node *n);
  * True if CLIENT LIST showed a client that writes to a writable replica. Commands that usually
  * store temporary results, such as SINTERSTORE, do not count.
  */
-bool client_writes_to_writable(const struct node *n);
+bool client_writes_to_writable_replica(const struct node *n);
 /* True if the server has so many clients that CLIENT LIST would stall it. */
 bool client_list_is_long(const struct node *n);
 /*
@@ -43,22 +43,22 @@ bool client_list_is_long(const struct node *n);
  */
 const struct culprit *culprit_of(const struct node *n, enum client_fault fault);
 /* Writes "billing at 10.0.0.7", or "a client at 10.0.0.7". */
-void culprit_words(const struct culprit *c, char *out, size_t size);
+void culprit_text(const struct culprit *c, char *out, size_t size);
 
 /* Counts the connections that maxclients limits (networking.c:acceptCommonHandler); connected_clients must be known. */
-int64_t clients_held(const struct info_facts *f);
+int64_t clients_counted_for_maxclients(const struct info_facts *f);
 /* True if the server is so close to maxclients that the limit explains rejected connections. */
-bool clients_nearly_fill(const struct info_facts *f);
+bool clients_near_maxclients(const struct info_facts *f);
 /*
  * True if protected mode explains rejected connections: a server without a password then rejects
  * all remote clients.
  */
-bool clients_meet_protected_mode(const struct node *n);
+bool clients_refused_by_protected_mode(const struct node *n);
 
 /* Called by model_apply with a new INFO reply f, before f replaces n->info. */
-void client_errors_note(struct model *m, struct node *n, const struct info_facts *f);
+void client_errors_update(struct model *m, struct node *n, const struct info_facts *f);
 /* Logs events; call after n->info is updated. */
-void client_errors_say(struct model *m, struct node *n);
+void client_errors_log(struct model *m, struct node *n);
 /* Applies a CLIENT LIST or ACL LOG reply, or an error reply to either. */
 void apply_culprits(struct model *m, const struct observation *obs, struct node *n);
 

@@ -24,7 +24,7 @@ static void application(const struct node *n, const struct problem *p, char out[
 	const struct client_name *who = whose(n, p);
 
 	if (who && who->host[0])
-		client_words(who->name, who->user, who->host, out, WORD_BYTES);
+		client_text(who->name, who->user, who->host, out, WORD_BYTES);
 }
 
 /* Its name, else its host. */
@@ -63,7 +63,7 @@ static void unread(const struct node *n, const struct problem *p, char out[stati
 static void script(const struct node *n, const struct problem *p, char out[static WORD_BYTES])
 {
 	(void)p;
-	script_words(n, out, WORD_BYTES);
+	script_text(n, out, WORD_BYTES);
 }
 
 static void kill_command(const struct node *n, const struct problem *p, char out[static WORD_BYTES])
@@ -78,39 +78,41 @@ static void kill_command(const struct node *n, const struct problem *p, char out
 static void sender(const struct node *n, const struct problem *p, char out[static WORD_BYTES])
 {
 	(void)p;
-	script_senders_words(n, out, WORD_BYTES);
+	script_senders_text(n, out, WORD_BYTES);
 }
 
 /* Returns the columns that line 2 needs to name the server, and its set where there are several. */
-static int name_columns(const struct speech *s, const struct node *n)
+static int name_columns(const struct format_ctx *s, const struct node *n)
 {
 	const struct deployment *d = model_deployment(s->m, n->deployment_id);
 	const struct group *g = model_group(s->m, n->group_id);
 	char name[PROBLEM_NAME_BYTES];
 
-	return text_width(problem_name_node(s, n, name)) +
+	return text_width(problem_node_name(s, n, name)) +
 	       (d && g && d->group_count > 1 ? text_width(g->name) + 2 : 0);
 }
 
 /* Writes "script likely by billing", unless that would push what to do off a line of 80 columns. */
-static enum word script_by(const struct speech *s, const struct node *n, char *out, size_t size)
+static enum placeholder_result script_by(const struct format_ctx *s, const struct node *n,
+					 char *out, size_t size)
 {
 	const struct application *a[SCRIPT_SENDERS_MAX];
 	size_t count = n ? script_senders(n, a) : 0;
 	char what[WORD_BYTES], who[WORD_BYTES];
 
 	if (count == 0)
-		return WORD_MISSING;
-	script_words(n, what, sizeof(what));
-	script_senders_words(n, who, sizeof(who));
+		return PLACEHOLDER_MISSING;
+	script_text(n, what, sizeof(what));
+	script_senders_text(n, who, sizeof(who));
 	text_format(out, size, "%s likely by %s",
 		    node_script(n)->kind == SCRIPT_EVAL ? "script" : what,
-		    count == 1 ? application_briefly(a[0]) : who);
-	return text_width(out) + name_columns(s, n) <= SCRIPT_COLUMNS ? WORD_WRITTEN : WORD_MISSING;
+		    count == 1 ? application_short_name(a[0]) : who);
+	return text_width(out) + name_columns(s, n) <= SCRIPT_COLUMNS ? PLACEHOLDER_WRITTEN
+								      : PLACEHOLDER_MISSING;
 }
 
-enum word clients_word(const struct speech *s, const struct problem *p, const char *word, char *out,
-		       size_t size)
+enum placeholder_result client_placeholder(const struct format_ctx *s, const struct problem *p,
+					   const char *word, char *out, size_t size)
 {
 	static const struct {
 		const char *word;
@@ -132,7 +134,7 @@ enum word clients_word(const struct speech *s, const struct problem *p, const ch
 		if (n)
 			words[i].write(n, p, text);
 		text_format(out, size, "%s", text);
-		return text[0] ? WORD_WRITTEN : WORD_MISSING;
+		return text[0] ? PLACEHOLDER_WRITTEN : PLACEHOLDER_MISSING;
 	}
-	return WORD_UNKNOWN;
+	return PLACEHOLDER_UNKNOWN;
 }

@@ -8,9 +8,9 @@ bool client_kind_may_be_closed(enum client_kind kind)
 	return kind == CLIENT_APPLICATION || kind == CLIENT_MONITOR;
 }
 
-bool client_is_unused(const struct census_client *c)
+bool client_is_unused(const struct client_entry *c)
 {
-	return c->idle_s >= CLIENT_UNUSED_S && c->wait == CLIENT_WAITS_NOT && c->channels <= 0 &&
+	return c->idle_s >= CLIENT_UNUSED_S && c->wait == CLIENT_NOT_BLOCKED && c->channels <= 0 &&
 	       c->patterns <= 0 && c->shard_channels <= 0;
 }
 
@@ -33,7 +33,7 @@ uint16_t client_address_split(const char *addr, size_t len, char host[static CLI
 	return (uint16_t)port;
 }
 
-void command_as_typed(char out[static COMMAND_NAME_BYTES], const char *name, size_t len)
+void command_display_name(char out[static COMMAND_NAME_BYTES], const char *name, size_t len)
 {
 	char typed[COMMAND_NAME_BYTES];
 

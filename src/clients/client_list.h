@@ -7,7 +7,7 @@
 
 #include "model/facts.h"
 
-#define CENSUS_CLIENTS_MAX 10000 /* further clients are only counted */
+#define CLIENT_LIST_ENTRIES_MAX 10000 /* further clients are only counted */
 
 #define CLIENT_NAME_BYTES 64
 #define CLIENT_HOST_BYTES 64
@@ -26,12 +26,12 @@ enum client_kind {
 };
 
 enum client_wait {
-	CLIENT_WAITS_NOT,
-	CLIENT_HELD,   /* blocked in a non-blocking command: the server is paused */
-	CLIENT_LISTENS /* in a blocking command (BLPOP, WAIT), paused or not */
+	CLIENT_NOT_BLOCKED,
+	CLIENT_BLOCKED_BY_PAUSE,  /* blocked in a non-blocking command: the server is paused */
+	CLIENT_BLOCKED_BY_COMMAND /* in a blocking command (BLPOP, WAIT), paused or not */
 };
 
-struct census_client {
+struct client_entry {
 	int64_t id; /* increases with each new connection */
 	enum client_wait wait;
 	enum client_kind kind;
@@ -53,12 +53,12 @@ struct census_client {
 	int64_t commands, sent_bytes; /* since it connected; FACT_UNKNOWN in older servers */
 };
 
-struct client_census {
-	struct census_client *clients; /* application clients, the oldest connection first */
-	size_t count, left_out;        /* left_out: clients beyond CENSUS_CLIENTS_MAX */
-	size_t replicas, sentinels;    /* connection counts; replicas includes the master link */
-	size_t redoubts;               /* our connections, and others named redoubt-... */
-	int64_t newest_id;             /* the highest id of all connections */
+struct client_list_reply {
+	struct client_entry *clients; /* application clients, the oldest connection first */
+	size_t count, left_out;       /* left_out: clients beyond CLIENT_LIST_ENTRIES_MAX */
+	size_t replicas, sentinels;   /* connection counts; replicas includes the master link */
+	size_t redoubts;              /* our connections, and others named redoubt-... */
+	int64_t newest_id;            /* the highest id of all connections */
 };
 
 /* False for Sentinels, replicas and redoubt. */
@@ -66,13 +66,13 @@ bool client_kind_may_be_closed(enum client_kind kind);
 /*
  * True if the connection has been idle for CLIENT_UNUSED_S, and is neither blocked nor subscribed.
  */
-bool client_is_unused(const struct census_client *c);
+bool client_is_unused(const struct client_entry *c);
 /*
  * Splits "10.0.0.9:5000", "[::1]:5000" or "/run/redis.sock:0". Writes the sanitized host and
  * returns the port.
  */
 uint16_t client_address_split(const char *addr, size_t len, char host[static CLIENT_HOST_BYTES]);
 /* Converts a command name such as "client|list" to "CLIENT LIST", and sanitizes it. */
-void command_as_typed(char out[static COMMAND_NAME_BYTES], const char *name, size_t len);
+void command_display_name(char out[static COMMAND_NAME_BYTES], const char *name, size_t len);
 
 #endif

@@ -125,7 +125,7 @@ static void count(const struct model *m, struct group *g, const struct node *mas
 	c->has_events = master->config[CONFIG_NOTIFIES] == 1;
 }
 
-bool comeback_is_written(const struct group *g, int64_t since_ms, int64_t now_ms)
+bool client_recovery_has_writes(const struct group *g, int64_t since_ms, int64_t now_ms)
 {
 	const struct comeback *c = &g->comeback;
 
@@ -167,18 +167,18 @@ static bool had_outage(const struct comeback *c, int64_t now_ms)
 	       !is_first_look;
 }
 
-bool comeback_is_recent(const struct group *g, int64_t now_ms)
+bool client_recovery_had_outage(const struct group *g, int64_t now_ms)
 {
 	return had_outage(&g->comeback, now_ms);
 }
 
-static enum comeback_state state_of(const struct comeback *c, int64_t now_ms)
+static enum client_recovery_state state_of(const struct comeback *c, int64_t now_ms)
 {
 	if (!had_outage(c, now_ms))
-		return COMEBACK_DONE;
+		return CLIENT_RECOVERY_DONE;
 	if (may_sleep(c, now_ms) || may_still_come(c, now_ms))
-		return COMEBACK_RUNS;
-	return c->is_held ? COMEBACK_IN_DOUBT : COMEBACK_DONE;
+		return CLIENT_RECOVERY_PENDING;
+	return c->is_held ? CLIENT_RECOVERY_IN_DOUBT : CLIENT_RECOVERY_DONE;
 }
 
 static bool gave_clients_errors(const struct node *n)
@@ -243,40 +243,42 @@ static bool has_moved_on(const struct deployment *d, int64_t now_ms)
 {
 	for (size_t i = 0; d->kind == KIND_CLUSTER && i < d->group_count; i++)
 		if (d->groups[i]->comeback.written_ms == d->groups[i]->comeback.counted_ms &&
-		    comeback_is_written(d->groups[i], 0, now_ms))
+		    client_recovery_has_writes(d->groups[i], 0, now_ms))
 			return true;
 	return false;
 }
 
-static enum comeback_state judge(const struct model *m, const struct group *g, bool may_be_quiet,
-				 int64_t now_ms)
+static enum client_recovery_state judge(const struct model *m, const struct group *g,
+					bool may_be_quiet, int64_t now_ms)
 {
-	enum comeback_state state = state_of(&g->comeback, now_ms);
+	enum client_recovery_state state = state_of(&g->comeback, now_ms);
 
 	if (cannot_be_found(m, g))
-		return COMEBACK_IN_DOUBT;
-	if (state != COMEBACK_RUNS && may_be_quiet && is_quiet(g, now_ms))
-		return COMEBACK_QUIET;
-	return state == COMEBACK_DONE && lost_a_used_server(m, g, now_ms) ? COMEBACK_IN_DOUBT
-									  : state;
+		return CLIENT_RECOVERY_IN_DOUBT;
+	if (state != CLIENT_RECOVERY_PENDING && may_be_quiet && is_quiet(g, now_ms))
+		return CLIENT_RECOVERY_QUIET;
+	return state == CLIENT_RECOVERY_DONE && lost_a_used_server(m, g, now_ms)
+		   ? CLIENT_RECOVERY_IN_DOUBT
+		   : state;
 }
 
-void comeback_of(const struct model *m, const struct deployment *d, const struct group *only,
-		 int64_t now_ms, struct comeback_verdict *out)
+void client_recovery_of(const struct model *m, const struct deployment *d, const struct group *only,
+			int64_t now_ms, struct client_recovery *out)
 {
 	bool may_be_quiet = !has_moved_on(d, now_ms);
 
-	*out = (struct comeback_verdict){.state = COMEBACK_DONE};
+	*out = (struct client_recovery){.state = CLIENT_RECOVERY_DONE};
 	for (size_t i = 0; i < d->group_count; i++) {
 		const struct comeback *c = &d->groups[i]->comeback;
-		enum comeback_state state = only && d->groups[i] != only
-						? COMEBACK_DONE
-						: judge(m, d->groups[i], may_be_quiet, now_ms);
-		int64_t before = state == COMEBACK_QUIET ? c->writers : c->before;
+		enum client_recovery_state state =
+		    only && d->groups[i] != only ? CLIENT_RECOVERY_DONE
+						 : judge(m, d->groups[i], may_be_quiet, now_ms);
+		int64_t before = state == CLIENT_RECOVERY_QUIET ? c->writers : c->before;
 
 		if (state > out->state)
-			*out = (struct comeback_verdict){.state = state};
-		if (state < out->state || state < COMEBACK_QUIET || before == COMEBACK_UNCOUNTED)
+			*out = (struct client_recovery){.state = state};
+		if (state < out->state || state < CLIENT_RECOVERY_QUIET ||
+		    before == COMEBACK_UNCOUNTED)
 			continue;
 		out->back += smaller(c->clients, before);
 		out->before += before;
@@ -293,7 +295,7 @@ static void note_outage(struct group *g, int64_t now_ms)
 {
 	struct comeback *c = &g->comeback;
 	bool goes_on = c->is_out || c->awaits_write ||
-		       (state_of(c, now_ms) == COMEBACK_RUNS &&
+		       (state_of(c, now_ms) == CLIENT_RECOVERY_PENDING &&
 			(c->is_held || now_ms - c->ended_ms <= RETRY_MOST_MS));
 	int64_t clients = c->clients > c->earlier_clients ? c->clients : c->earlier_clients;
 	/* Writes that had paused may have been over. */
@@ -336,7 +338,7 @@ static void note_master(const struct model *m, struct comeback *c, const struct 
 
 	if (old != master)
 		c->left_id = c->master_id;
-	c->lacks_user = users_find_missing(old, master, &user);
+	c->lacks_user = acl_users_find_missing(old, master, &user);
 	c->lacked_database =
 	    old != master && server_lacks_database(master, old) ? old->info.last_database : 0;
 	c->master_id = master->id;
@@ -360,16 +362,16 @@ static bool can_be_held(const struct model *m, const struct group *g)
 	return false;
 }
 
-void comeback_note(struct model *m, struct group *g, bool refuses)
+void client_recovery_update(struct model *m, struct group *g, bool refuses)
 {
 	const struct node *master = model_node(m, g->master_id);
 	struct comeback *c = &g->comeback;
-	enum comeback_state before = state_of(c, m->now_ms);
+	enum client_recovery_state before = state_of(c, m->now_ms);
 	bool had_failed = c->has_failed;
 	bool is_new = master && (strcmp(master->run_id, c->run_id) != 0 ||
 				 model_node(m, c->master_id) != master);
 	bool is_out = refuses || (cannot_be_found(m, g) && !has_just_lost_a_sentinel(m, g)) ||
-		      hangs(master) || (master && node_takes_no_connections(master)) ||
+		      hangs(master) || (master && node_accepts_no_connections(master)) ||
 		      (is_lost(master) && m->now_ms - master->link.lost_ms >= BLIP_MS);
 
 	if (is_out || c->is_out || (is_new && c->counted_ms != 0))
@@ -380,7 +382,7 @@ void comeback_note(struct model *m, struct group *g, bool refuses)
 	count(m, g, master);
 	await_write(c, m->now_ms);
 	/* A server that begins to hang once all is over holds nobody. */
-	c->is_held = state_of(c, m->now_ms) != COMEBACK_DONE && can_be_held(m, g);
+	c->is_held = state_of(c, m->now_ms) != CLIENT_RECOVERY_DONE && can_be_held(m, g);
 	if (c->is_held)
 		c->held_ms = m->now_ms;
 	if (state_of(c, m->now_ms) != before || c->has_failed != had_failed)

@@ -32,7 +32,7 @@ static int64_t list_us(const struct load *l)
 /* The pause pays for the last list. The average may be of times with more clients, so it only counts up to a limit. */
 int64_t clients_list_pause_ms(const struct node *n)
 {
-	int64_t count = load_bounded(n->info.connected_clients), least_ms, ms = list_us(n->load);
+	int64_t count = load_clamp(n->info.connected_clients), least_ms, ms = list_us(n->load);
 
 	if (node_clients(n) && n->clients->total < count)
 		count = n->clients->total;
@@ -49,14 +49,15 @@ enum clients_state clients_state(const struct node *n)
 		return CLIENTS_LISTED;
 	if (refused != ERROR_NONE)
 		return refused == ERROR_NOPERM ? CLIENTS_FORBIDDEN : CLIENTS_REFUSED;
-	return n->info.connected_clients > CLIENTS_LISTED_MAX ? CLIENTS_MANY : CLIENTS_UNASKED;
+	return n->info.connected_clients > CLIENTS_LISTED_MAX ? CLIENTS_MANY
+							      : CLIENTS_NOT_REQUESTED;
 }
 
 const char *clients_why_unknown(enum clients_state state)
 {
 	static const char *const words[] = {
 	    [CLIENTS_LISTED] = "",
-	    [CLIENTS_UNASKED] = "not asked for yet",
+	    [CLIENTS_NOT_REQUESTED] = "not asked for yet",
 	    [CLIENTS_MANY] = "over 2,000 clients: listed only on request",
 	    [CLIENTS_FORBIDDEN] = "needs +client|list",
 	    [CLIENTS_REFUSED] = "the server refuses CLIENT LIST",
@@ -90,7 +91,7 @@ const char *application_label(const struct application *a)
 	return a->name[0] ? a->name : labels[a->kind];
 }
 
-const char *application_briefly(const struct application *a)
+const char *application_short_name(const struct application *a)
 {
 	return a->name[0] ? a->name : a->host;
 }
@@ -114,7 +115,7 @@ struct client_name client_name_of(const struct application *a)
 	return who;
 }
 
-void client_words(const char *name, const char *user, const char *host, char *out, size_t size)
+void client_text(const char *name, const char *user, const char *host, char *out, size_t size)
 {
 	bool has_user = user[0] && strcmp(user, "default") != 0;
 
@@ -130,7 +131,7 @@ const struct script *node_script(const struct node *n)
 	return n->clients && n->clients->script.kind != SCRIPT_NONE ? &n->clients->script : NULL;
 }
 
-void script_words(const struct node *n, char *out, size_t size)
+void script_text(const struct node *n, char *out, size_t size)
 {
 	const struct script *s = node_script(n);
 
@@ -141,7 +142,7 @@ void script_words(const struct node *n, char *out, size_t size)
 			    s && s->kind == SCRIPT_FUNCTION ? "function" : "script");
 }
 
-struct clients *clients_keep(struct node *n)
+struct clients *clients_obtain(struct node *n)
 {
 	if (!n->clients) {
 		n->clients = mem_alloc(sizeof(*n->clients));
@@ -186,7 +187,7 @@ static void take_list(struct clients *c, const struct applications_facts *f, int
 /* The list from before a script began tells who may have sent it, so BUSY does not drop it. */
 void apply_applications(struct model *m, const struct observation *obs, struct node *n)
 {
-	struct clients *c = clients_keep(n);
+	struct clients *c = clients_obtain(n);
 
 	c->answered_ms = m->now_ms;
 	c->refused = obs->answer == ANSWER_MALFORMED ? ERROR_OTHER : obs->error;
@@ -208,25 +209,25 @@ static int64_t least_memory_lately(const struct node *n)
 	return least > 0 && least < (float)CLIENT_FIGURE_MAX ? (int64_t)least : 0;
 }
 
-void clients_note_memory(struct node *n, const struct info_facts *f)
+void clients_record_memory(struct node *n, const struct info_facts *f)
 {
 	if (f->client_buffers_bytes < BUFFERS_SMALL_BYTES)
 		return;
 	if (n->info_at_ms == 0)
-		clients_keep(n);
+		clients_obtain(n);
 	else if (n->info.client_buffers_bytes < BUFFERS_SMALL_BYTES)
-		clients_keep(n)->unread.memory_before_bytes = least_memory_lately(n);
+		clients_obtain(n)->unread.memory_before_bytes = least_memory_lately(n);
 }
 
-void clients_doubled(struct model *m, struct node *n, const char *detail)
+void clients_defer_doubled_event(struct model *m, struct node *n, const char *detail)
 {
-	struct clients *c = clients_keep(n);
+	struct clients *c = clients_obtain(n);
 
 	text_format(c->doubled, sizeof(c->doubled), "%s", detail);
 	c->doubled_ms = m->now_ms;
 }
 
-void clients_say_doubled(struct model *m, struct node *n)
+void clients_log_doubled_event(struct model *m, struct node *n)
 {
 	struct clients *c = n->clients;
 	const struct application *a = c->listed_ms >= c->doubled_ms ? clients_largest(c) : NULL;
@@ -234,7 +235,7 @@ void clients_say_doubled(struct model *m, struct node *n)
 
 	text_format(detail, sizeof(detail), "%s", c->doubled);
 	if (a) {
-		client_words(a->name, a->user, a->host, who, sizeof(who));
+		client_text(a->name, a->user, a->host, who, sizeof(who));
 		text_format(detail, sizeof(detail), "%s; %lld are of %s", c->doubled,
 			    (long long)a->count, who);
 	}

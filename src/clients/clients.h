@@ -71,7 +71,7 @@ struct unread_answers {
 };
 
 /* To find connection leaks, connected_clients is sampled at this many different intervals. */
-#define LEAK_PACES 3
+#define LEAK_INTERVALS 3
 struct client_growth {
 	int64_t clients, at_ms;
 	int64_t from, from_ms; /* every sample since this one was higher than the last */
@@ -119,7 +119,7 @@ struct clients {
 	enum server_error refused; /* ERROR_NONE: the request was not refused */
 	struct monitors monitors;
 	struct unread_answers unread;
-	struct client_growth growth[LEAK_PACES];
+	struct client_growth growth[LEAK_INTERVALS];
 	struct leak leak;
 	struct script script;
 	/* Script calls in commandstats; when they last grew. */
@@ -131,10 +131,10 @@ struct clients {
 
 enum clients_state {
 	CLIENTS_LISTED,
-	CLIENTS_UNASKED,   /* not requested, or the reply is pending */
-	CLIENTS_MANY,      /* more than CLIENTS_LISTED_MAX: only on request */
-	CLIENTS_FORBIDDEN, /* redoubt's user lacks +client|list */
-	CLIENTS_REFUSED,   /* the server has no such command, or is busy */
+	CLIENTS_NOT_REQUESTED, /* not requested, or the reply is pending */
+	CLIENTS_MANY,          /* more than CLIENTS_LISTED_MAX: only on request */
+	CLIENTS_FORBIDDEN,     /* redoubt's user lacks +client|list */
+	CLIENTS_REFUSED,       /* the server has no such command, or is busy */
 };
 
 /*
@@ -156,28 +156,28 @@ const struct connection *clients_connections(const struct clients *c, const stru
 /* Returns the application's name, else "(no name)", "Sentinels", "replicas" or "redoubt". */
 const char *application_label(const struct application *a);
 /* Returns the application's name, else its host. */
-const char *application_briefly(const struct application *a);
+const char *application_short_name(const struct application *a);
 /* Returns the application that has half of all connections or more; NULL: there is none. */
 const struct application *clients_largest(const struct clients *c);
 struct client_name client_name_of(const struct application *a);
 /* Writes "billing at 10.0.0.7". Without a name it uses the user, or else "a client". */
-void client_words(const char *name, const char *user, const char *host, char *out, size_t size);
+void client_text(const char *name, const char *user, const char *host, char *out, size_t size);
 /* Returns the script that blocks the server; NULL if the server does not reply with BUSY. */
 const struct script *node_script(const struct node *n);
 /* Writes "function report_all", or "a script". */
-void script_words(const struct node *n, char *out, size_t size);
+void script_text(const struct node *n, char *out, size_t size);
 
 /* For model_apply and model_tick. */
-struct clients *clients_keep(struct node *n); /* allocates n->clients if needed */
+struct clients *clients_obtain(struct node *n); /* allocates n->clients if needed */
 void apply_applications(struct model *m, const struct observation *obs, struct node *n);
 /* Before f replaces n->info. */
-void clients_note_memory(struct node *n, const struct info_facts *f);
+void clients_record_memory(struct node *n, const struct info_facts *f);
 /*
  * Defers a +clients-doubled event until CLIENT LIST has identified the application, or until the
- * next INFO. clients_say_doubled then logs the event.
+ * next INFO. clients_log_doubled_event then logs the event.
  */
-void clients_doubled(struct model *m, struct node *n, const char *detail);
-void clients_say_doubled(struct model *m, struct node *n);
+void clients_defer_doubled_event(struct model *m, struct node *n, const char *detail);
+void clients_log_doubled_event(struct model *m, struct node *n);
 void clients_expire(const struct model *m, struct node *n);
 void clients_free(struct clients *c);
 

@@ -17,7 +17,7 @@
 /* So many looks in a row each find more clients than the one before, and so many more in all. */
 static const struct {
 	int64_t step_ms, steps, more;
-} paces[LEAK_PACES] = {{1750, 5, 20}, {15000, 4, 100}, {150000, 4, 100}};
+} paces[LEAK_INTERVALS] = {{1750, 5, 20}, {15000, 4, 100}, {150000, 4, 100}};
 
 static int64_t clients_now(const struct node *n)
 {
@@ -57,19 +57,19 @@ static bool is_steady(const struct node *n, size_t pace)
 	       (pace > 0 || fills_up(n, g, FULL_MINUTES));
 }
 
-/* Returns the quickest pace at which the clients grow steadily; LEAK_PACES: none. */
+/* Returns the quickest pace at which the clients grow steadily; LEAK_INTERVALS: none. */
 static size_t steady_pace(const struct node *n)
 {
 	size_t pace = 0;
 
 	if (node_said_since(n, n->role_ms) != 0 && n->info_at_ms - n->role_ms < SETTLE_MS)
-		return LEAK_PACES;
-	while (pace < LEAK_PACES && !is_steady(n, pace))
+		return LEAK_INTERVALS;
+	while (pace < LEAK_INTERVALS && !is_steady(n, pace))
 		pace++;
 	return pace;
 }
 
-enum clients_need clients_need_for_growth(const struct node *n)
+enum client_list_need client_list_need_for_growth(const struct node *n)
 {
 	const struct clients *c = n->clients;
 
@@ -107,15 +107,15 @@ static void follow(struct model *m, struct node *n)
 		end(m, n->clients);
 }
 
-void leak_note_info(struct model *m, struct node *n)
+void leak_observe_info(struct model *m, struct node *n)
 {
 	struct clients *c;
-	bool stepped[LEAK_PACES + 1] = {false};
+	bool stepped[LEAK_INTERVALS + 1] = {false};
 
 	if (!n->clients && clients_now(n) < WATCHED_FROM)
 		return;
-	c = clients_keep(n);
-	for (size_t pace = 0; pace < LEAK_PACES; pace++) {
+	c = clients_obtain(n);
+	for (size_t pace = 0; pace < LEAK_INTERVALS; pace++) {
 		struct client_growth *g = &c->growth[pace];
 
 		/* Growth is counted from the last look at which there was none. */
@@ -129,7 +129,7 @@ void leak_note_info(struct model *m, struct node *n)
 	if (c->leak.since_ms != 0)
 		follow(m, n);
 	if (c->doubled[0] && m->now_ms > c->doubled_ms)
-		clients_say_doubled(m, n);
+		clients_log_doubled_event(m, n);
 }
 
 /* A pool opens a connection when all others are in use; a leak leaves all but its newest ones alone. */
@@ -160,15 +160,15 @@ static void update(struct leak *l, const struct clients *c, int64_t rate)
 		l->who.count = a->count;
 }
 
-void leak_note_list(struct model *m, struct node *n)
+void leak_observe_client_list(struct model *m, struct node *n)
 {
 	struct clients *c = n->clients;
 	size_t pace = steady_pace(n);
-	const struct client_growth *g = pace < LEAK_PACES ? &c->growth[pace] : NULL;
+	const struct client_growth *g = pace < LEAK_INTERVALS ? &c->growth[pace] : NULL;
 	const struct application *a = g && c->refused == ERROR_NONE ? leaking(n, pace) : NULL;
 
 	if (c->doubled[0])
-		clients_say_doubled(m, n);
+		clients_log_doubled_event(m, n);
 	c->leak.is_due = false;
 	if (c->leak.since_ms != 0) {
 		update(&c->leak, c, g ? per_minute(g) : 0);

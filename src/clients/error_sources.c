@@ -16,12 +16,12 @@ const struct culprit *culprit_of(const struct node *n, enum client_fault fault)
 	return NULL;
 }
 
-void culprit_words(const struct culprit *c, char *out, size_t size)
+void culprit_text(const struct culprit *c, char *out, size_t size)
 {
 	char host[CLIENT_HOST_BYTES];
 
 	client_address_split(c->addr, strlen(c->addr), host);
-	client_words(c->name, c->user, host, out, size);
+	client_text(c->name, c->user, host, out, size);
 }
 
 static bool is_in_client_list(enum client_fault fault)
@@ -32,7 +32,7 @@ static bool is_in_client_list(enum client_fault fault)
 
 bool client_list_is_long(const struct node *n)
 {
-	return n->info.connected_clients > CENSUS_CLIENTS_MAX;
+	return n->info.connected_clients > CLIENT_LIST_ENTRIES_MAX;
 }
 
 static const struct culprit *told_of(const struct observation *obs, enum client_fault fault)
@@ -55,7 +55,7 @@ void apply_culprits(struct model *m, const struct observation *obs, struct node 
 
 		if (c)
 			all[count++] = *c;
-		else if (is_asked && client_errors_go_on(n, fault))
+		else if (is_asked && client_errors_are_growing(n, fault))
 			all[count++].fault = fault;
 	}
 	if (obs->question == ASK_CULPRITS)
@@ -64,5 +64,5 @@ void apply_culprits(struct model *m, const struct observation *obs, struct node 
 	n->culprits = all;
 	n->culprit_count = count;
 	m->changed |= TOPIC_HEALTH;
-	client_errors_say(m, n);
+	client_errors_log(m, n);
 }

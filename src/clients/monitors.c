@@ -14,7 +14,7 @@ bool clients_monitors_known(const struct node *n)
 	return n->load && n->load->commands_ms != 0;
 }
 
-enum clients_need clients_need_for_monitors(const struct node *n)
+enum client_list_need client_list_need_for_monitors(const struct node *n)
 {
 	const struct monitors *o = n->clients ? &n->clients->monitors : NULL;
 
@@ -31,7 +31,7 @@ static void note_calls(struct node *n, int64_t calls)
 
 	if (calls == 0 && !n->clients)
 		return;
-	o = &clients_keep(n)->monitors;
+	o = &clients_obtain(n)->monitors;
 	o->is_due |= calls != o->calls && calls > 0;
 	o->calls = calls;
 }
@@ -71,7 +71,7 @@ static void note_list(struct model *m, struct node *n, const struct applications
 		o->since_ms = node_said_since(n, m->now_ms);
 }
 
-void monitors_note(struct model *m, const struct observation *obs, struct node *n)
+void monitors_observe(struct model *m, const struct observation *obs, struct node *n)
 {
 	if (obs->question == ASK_COMMANDS && obs->answer == ANSWER_OK)
 		note_calls(n, obs->u.commands->monitor_calls);

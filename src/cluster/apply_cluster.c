@@ -266,7 +266,7 @@ static void take_line(struct model *m, struct node *n, struct node *observer,
 		open_slots_take(m, n, line);
 	}
 	if (n != observer)
-		claims_take(m, cm, observer->id, line->flags);
+		failure_reports_record(m, cm, observer->id, line->flags);
 }
 
 /* Replicas that just became known may be in what their masters said before. */
@@ -399,8 +399,8 @@ void apply_cluster_nodes(struct model *m, const struct observation *obs, struct 
 		if (member != n || (f->count == 1 && !n->was_reset))
 			member->claimed_ms = m->now_ms;
 		take_line(m, member, n, line);
-		claims_expire(m, member->member, n, f->count);
-		claims_judge(m, d, member);
+		failure_reports_expire(m, member->member, n, f->count);
+		failure_reports_evaluate(m, d, member);
 		if (!line->link_connected && !(line->flags & (CFLAG_PFAIL | CFLAG_FAIL)))
 			unlinked |= CLUSTER_UNLINKED_BIT(member->id);
 	}
@@ -411,19 +411,19 @@ void apply_cluster_nodes(struct model *m, const struct observation *obs, struct 
 		d->complete_ms = m->now_ms;
 	m->changed |= TOPIC_VALUES;
 	if (obs->again) {
-		cluster_said_again(m, d, n);
+		nodes_digest_confirm(m, d, n);
 		return;
 	}
 	if (m->node_count != nodes_before)
 		list_replicas_again(m, d);
-	claims_take_missing(m, d, n, f);
+	failure_reports_record_missing(m, d, n, f);
 	note_lost_owner(m, d->cluster, f);
-	if (slot_map_take(m, d, n, f, obs->sent_ms)) {
+	if (slot_map_update(m, d, n, f, obs->sent_ms)) {
 		d->regroup = true;
 		cluster_judge_state(m, d);
 	}
-	cluster_second_events(m, d, n, f);
-	cluster_note_said(m, d, n, obs);
+	cluster_add_event_sources(m, d, n, f);
+	nodes_digest_record(m, d, n, obs);
 }
 
 /* --- the cluster's state ----------------------------------------------------------------------- */
@@ -448,7 +448,7 @@ void apply_cluster_info(struct model *m, const struct observation *obs, struct n
 	n->cluster_info_at_ms = m->now_ms;
 	tell_epoch(m, d, n);
 	if (d != NULL)
-		cluster_second_events(m, d, n, NULL);
+		cluster_add_event_sources(m, d, n, NULL);
 	m->changed |= turned ? TOPIC_VALUES | TOPIC_HEALTH : TOPIC_VALUES;
 	/* What is shown of a small cluster does not wait for the next tick. */
 	if (d != NULL && news && d->member_count <= JUDGED_AT_ONCE)

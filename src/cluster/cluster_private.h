@@ -23,35 +23,36 @@ bool slot_map_confirms(const struct model *m, const struct cluster *c,
  * Updates the slot map from a reply whose lines have all been applied. Returns true if a slot
  * changed owner.
  */
-bool slot_map_take(struct model *m, struct deployment *d, const struct node *by,
-		   const struct cluster_nodes_facts *f, int64_t asked_ms);
+bool slot_map_update(struct model *m, struct deployment *d, const struct node *by,
+		     const struct cluster_nodes_facts *f, int64_t asked_ms);
 
 /* --- reports of nodes about each other (failure_reports.c) --- */
 /* Records the failure flags that node `by` reports for cm. */
-void claims_take(struct model *m, struct cluster_member *cm, uint32_t by, uint32_t flags);
+void failure_reports_record(struct model *m, struct cluster_member *cm, uint32_t by,
+			    uint32_t flags);
 /*
  * Records the members that are missing from the reply of `by`. Call after all lines have been
  * applied.
  */
-void claims_take_missing(struct model *m, struct deployment *d, const struct node *by,
-			 const struct cluster_nodes_facts *f);
-void claims_expire(struct model *m, struct cluster_member *cm, const struct node *observer,
-		   size_t nodes);
+void failure_reports_record_missing(struct model *m, struct deployment *d, const struct node *by,
+				    const struct cluster_nodes_facts *f);
+void failure_reports_expire(struct model *m, struct cluster_member *cm, const struct node *observer,
+			    size_t nodes);
 /* Decides from the failure reports whether the cluster considers n down, and logs changes. */
-void claims_judge(struct model *m, const struct deployment *d, struct node *n);
+void failure_reports_evaluate(struct model *m, const struct deployment *d, struct node *n);
 
 /* --- additional sources of an event (event_sources.c) --- */
 /*
  * Adds `by` as a source to each recent event that its reply confirms. f is NULL for CLUSTER INFO.
  */
-void cluster_second_events(struct model *m, const struct deployment *d, const struct node *by,
-			   const struct cluster_nodes_facts *f);
+void cluster_add_event_sources(struct model *m, const struct deployment *d, const struct node *by,
+			       const struct cluster_nodes_facts *f);
 
 /* --- identical replies (nodes_digest.c) --- */
 /* Remembers the digest of a reply that was parsed in full. */
-void cluster_note_said(const struct model *m, struct deployment *d, const struct node *by,
-		       const struct observation *obs);
+void nodes_digest_record(const struct model *m, struct deployment *d, const struct node *by,
+			 const struct observation *obs);
 /* Records that `by` sent an identical reply, of which only its own line is applied. */
-void cluster_said_again(struct model *m, struct deployment *d, const struct node *by);
+void nodes_digest_confirm(struct model *m, struct deployment *d, const struct node *by);
 
 #endif

@@ -20,25 +20,26 @@ bool node_refuses_clients(const struct node *n)
 	return is_heard(n) && !n->cluster_info.state_ok;
 }
 
-bool cluster_is_alone(const struct deployment *d, const struct node *n)
+bool cluster_node_is_alone(const struct deployment *d, const struct node *n)
 {
 	return is_heard(n) && n->cluster_info.known_nodes == 1 && d->member_count > 1 &&
 	       !n->was_reset;
 }
 
-bool cluster_has_moved(const struct node *n, int64_t now_ms)
+bool cluster_node_has_moved(const struct node *n, int64_t now_ms)
 {
 	return is_heard(n) && n->member && n->member->misplaced_ms != 0 &&
 	       now_ms - n->member->misplaced_ms <= MISPLACED_MS;
 }
 
-void cluster_words_of(const struct model *m, const struct deployment *d, struct cluster_words *out)
+void cluster_state_count(const struct model *m, const struct deployment *d,
+			 struct cluster_state_counts *out)
 {
 	const struct cluster *c = d->cluster;
 	const struct node *n;
 	size_t cursor = 0;
 
-	*out = (struct cluster_words){.owners = c ? c->owner_count : 0};
+	*out = (struct cluster_state_counts){.owners = c ? c->owner_count : 0};
 	for (size_t i = 0; i < out->owners; i++) {
 		n = model_node(m, c->owners[i]);
 		if (!n || !is_heard(n))
@@ -54,7 +55,7 @@ void cluster_words_of(const struct model *m, const struct deployment *d, struct 
 			continue;
 		}
 		/* Its state is that of another cluster. */
-		if (cluster_is_alone(d, n))
+		if (cluster_node_is_alone(d, n))
 			continue;
 		out->nodes++;
 		out->refusing += !n->cluster_info.state_ok;
@@ -64,7 +65,7 @@ void cluster_words_of(const struct model *m, const struct deployment *d, struct 
 }
 
 /* Most of the masters with slots refuse their clients, or all that can be asked from here. */
-static bool cluster_words_down(const struct cluster_words *w)
+static bool cluster_words_down(const struct cluster_state_counts *w)
 {
 	if (w->owners_refusing * 2 > w->owners)
 		return true;
@@ -74,7 +75,7 @@ static bool cluster_words_down(const struct cluster_words *w)
 					: w->refusing == w->nodes);
 }
 
-static void down_text(const struct cluster_words *w, char *out, size_t size)
+static void down_text(const struct cluster_state_counts *w, char *out, size_t size)
 {
 	size_t silent = w->owners - w->owners_answering, len;
 
@@ -93,7 +94,7 @@ static void down_text(const struct cluster_words *w, char *out, size_t size)
 
 /* Writes what is still refused; nothing if all keys are served. */
 static void up_text(const struct model *m, const struct deployment *d,
-		    const struct cluster_words *w, char *out, size_t size)
+		    const struct cluster_state_counts *w, char *out, size_t size)
 {
 	size_t lost = SLOT_COUNT - d->cluster->assigned;
 
@@ -111,7 +112,7 @@ static void up_text(const struct model *m, const struct deployment *d,
 
 void cluster_judge_state(struct model *m, struct deployment *d)
 {
-	struct cluster_words w;
+	struct cluster_state_counts w;
 	char addr[ENDPOINT_TEXT_BYTES] = "", detail[SENTENCE_BYTES] = "";
 	bool down;
 
@@ -121,7 +122,7 @@ void cluster_judge_state(struct model *m, struct deployment *d)
 	/* Who the masters are shows with the first list of nodes. */
 	if (!d->cluster->mapped)
 		return;
-	cluster_words_of(m, d, &w);
+	cluster_state_count(m, d, &w);
 	down = cluster_words_down(&w);
 	/* When the last one that says fail dies, the cluster is not well for that: somebody who
 	 * answers must say so. */

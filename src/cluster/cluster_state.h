@@ -7,7 +7,7 @@
 /*
  * Counts of nodes by reported cluster_state. An owner is a master that has slots in the slot map.
  */
-struct cluster_words {
+struct cluster_state_counts {
 	size_t nodes;               /* nodes that respond */
 	size_t owners;              /* all owners */
 	size_t owners_answering;    /* owners that respond */
@@ -26,10 +26,11 @@ bool node_refuses_clients(const struct node *n);
  * True if n knows no other node although the deployment has some, so its nodes.conf is lost. False
  * after CLUSTER RESET.
  */
-bool cluster_is_alone(const struct deployment *d, const struct node *n);
+bool cluster_node_is_alone(const struct deployment *d, const struct node *n);
 /* True if n responds, but other nodes list it under another address. */
-bool cluster_has_moved(const struct node *n, int64_t now_ms);
+bool cluster_node_has_moved(const struct node *n, int64_t now_ms);
 /* Fills in the counts. Takes time linear in the number of nodes. */
-void cluster_words_of(const struct model *m, const struct deployment *d, struct cluster_words *out);
+void cluster_state_count(const struct model *m, const struct deployment *d,
+			 struct cluster_state_counts *out);
 
 #endif

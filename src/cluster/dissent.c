@@ -33,8 +33,8 @@ static bool is_odd(const struct node *n, const struct fail_claim *c, size_t forg
 	return owns_slots(n) || now_ms - c->since_ms >= UNKNOWN_IS_NEWS_MS;
 }
 
-size_t cluster_doubts(const struct model *m, const struct deployment *d, int64_t now_ms,
-		      struct cluster_doubt *out, size_t max)
+size_t cluster_find_dissents(const struct model *m, const struct deployment *d, int64_t now_ms,
+			     struct cluster_dissent *out, size_t max)
 {
 	size_t count = 0, cursor = 0, answering = 0;
 	const struct node *n;
@@ -54,14 +54,14 @@ size_t cluster_doubts(const struct model *m, const struct deployment *d, int64_t
 			    !is_odd(n, c, forgotten, answering, now_ms))
 				continue;
 			if (count < max)
-				out[count] = (struct cluster_doubt){by, n, c};
+				out[count] = (struct cluster_dissent){by, n, c};
 			count++;
 		}
 	}
 	return count;
 }
 
-const char *claim_word(const struct fail_claim *c)
+const char *claim_flag_name(const struct fail_claim *c)
 {
 	static const char *const words[] = {[CLAIM_NOADDR] = "noaddr",
 					    [CLAIM_HANDSHAKE] = "handshake",
@@ -72,7 +72,7 @@ const char *claim_word(const struct fail_claim *c)
 	return words[c->how];
 }
 
-const char *cluster_doubt_cost(const struct cluster_doubt *doubt)
+const char *cluster_dissent_impact(const struct cluster_dissent *doubt)
 {
 	if (doubt->claim->how == CLAIM_DOWN && !node_refuses_clients(doubt->by))
 		return "no harm to clients while most masters reach it";
@@ -85,7 +85,7 @@ const char *cluster_doubt_cost(const struct cluster_doubt *doubt)
 	return "clients that ask it are not redirected";
 }
 
-char *cluster_doubt_text(const struct cluster_doubt *doubt, char *out, size_t size)
+char *cluster_dissent_text(const struct cluster_dissent *doubt, char *out, size_t size)
 {
 	static const char *const verbs[] = {[CLAIM_DOWN] = "calls",
 					    [CLAIM_NOADDR] = "has lost the address of",
@@ -94,7 +94,8 @@ char *cluster_doubt_text(const struct cluster_doubt *doubt, char *out, size_t si
 	char by[ENDPOINT_TEXT_BYTES], about[ENDPOINT_TEXT_BYTES], down[40] = "";
 
 	if (doubt->claim->how == CLAIM_DOWN)
-		snprintf(down, sizeof(down), " down (%s), which answers", claim_word(doubt->claim));
+		snprintf(down, sizeof(down), " down (%s), which answers",
+			 claim_flag_name(doubt->claim));
 	text_format(out, size, "%s %s %s%s", endpoint_format(&doubt->by->addr, by),
 		    verbs[doubt->claim->how], endpoint_format(&doubt->about->addr, about), down);
 	return out;

@@ -7,27 +7,27 @@
 
 #include "model/model.h"
 
-struct cluster_doubt {
+struct cluster_dissent {
 	const struct node *by, *about;
 	const struct fail_claim *claim;
 };
 
-#define CLUSTER_DOUBT_BYTES WITH_ADDRESSES(2, 240)
+#define CLUSTER_DISSENT_BYTES WITH_ADDRESSES(2, 240)
 
 /*
  * Returns the total number of such differences, and stores at most max. Takes time linear in the
  * nodes and their claims.
  */
-size_t cluster_doubts(const struct model *m, const struct deployment *d, int64_t now_ms,
-		      struct cluster_doubt *out, size_t max);
+size_t cluster_find_dissents(const struct model *m, const struct deployment *d, int64_t now_ms,
+			     struct cluster_dissent *out, size_t max);
 /*
  * Returns the claim as a CLUSTER NODES flag (fail, fail?, noaddr, handshake), or "missing" if there
  * is no line.
  */
-const char *claim_word(const struct fail_claim *c);
+const char *claim_flag_name(const struct fail_claim *c);
 /* Writes "127.0.0.1:7001 does not know 127.0.0.1:7003". */
-char *cluster_doubt_text(const struct cluster_doubt *doubt, char *out, size_t size);
+char *cluster_dissent_text(const struct cluster_dissent *doubt, char *out, size_t size);
 /* Returns the effect on clients: "clients that ask it are not redirected". */
-const char *cluster_doubt_cost(const struct cluster_doubt *doubt);
+const char *cluster_dissent_impact(const struct cluster_dissent *doubt);
 
 #endif

@@ -75,8 +75,8 @@ static bool is_outdated(const struct event_log *log, const struct event *e)
 	return false;
 }
 
-void cluster_second_events(struct model *m, const struct deployment *d, const struct node *by,
-			   const struct cluster_nodes_facts *f)
+void cluster_add_event_sources(struct model *m, const struct deployment *d, const struct node *by,
+			       const struct cluster_nodes_facts *f)
 {
 	size_t count = event_log_count(m->events);
 

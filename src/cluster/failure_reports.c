@@ -39,7 +39,7 @@ static void claim_set(struct model *m, struct cluster_member *cm, uint32_t by, e
 	c->at_ms = m->now_ms;
 }
 
-void claims_take(struct model *m, struct cluster_member *cm, uint32_t by, uint32_t flags)
+void failure_reports_record(struct model *m, struct cluster_member *cm, uint32_t by, uint32_t flags)
 {
 	struct fail_claim *c;
 
@@ -51,8 +51,8 @@ void claims_take(struct model *m, struct cluster_member *cm, uint32_t by, uint32
 		*c = cm->claims[--cm->claim_count];
 }
 
-void claims_take_missing(struct model *m, struct deployment *d, const struct node *by,
-			 const struct cluster_nodes_facts *f)
+void failure_reports_record_missing(struct model *m, struct deployment *d, const struct node *by,
+				    const struct cluster_nodes_facts *f)
 {
 	for (size_t i = 0; f->malformed == 0 && i < d->member_count; i++) {
 		const struct node *n = member_at(m, d, i);
@@ -74,8 +74,8 @@ void claims_take_missing(struct model *m, struct deployment *d, const struct nod
 	}
 }
 
-void claims_expire(struct model *m, struct cluster_member *cm, const struct node *observer,
-		   size_t nodes)
+void failure_reports_expire(struct model *m, struct cluster_member *cm, const struct node *observer,
+			    size_t nodes)
 {
 	for (size_t i = cm->claim_count; i-- > 0;) {
 		const struct node *by = node_get(m, cm->claims[i].by);
@@ -183,7 +183,7 @@ static void say_changes(struct model *m, const struct node *n, uint32_t was, uin
 		model_node_event_by(m, EVENT_NODE_PFAIL_OVER, n, NULL, says_well(m, n));
 }
 
-void claims_judge(struct model *m, const struct deployment *d, struct node *n)
+void failure_reports_evaluate(struct model *m, const struct deployment *d, struct node *n)
 {
 	struct cluster_member *cm = n->member;
 	uint32_t was = cm->flags & CFLAG_FAIL ? CFLAG_FAIL : cm->flags & CFLAG_PFAIL, now = 0;

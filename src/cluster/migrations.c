@@ -79,14 +79,14 @@ static struct slot_migration *add(struct model *m, struct cluster *c, const stru
 	return g;
 }
 
-static struct slots_told all_slots(const struct slot_migration *g)
+static struct slot_summary all_slots(const struct slot_migration *g)
 {
-	return (struct slots_told){g->ranges, g->range_count, g->slots, false};
+	return (struct slot_summary){g->ranges, g->range_count, g->slots, false};
 }
 
 char *migration_slots_text(const struct slot_migration *g, char out[static SLOTS_TEXT_BYTES])
 {
-	const struct slots_told told = all_slots(g);
+	const struct slot_summary told = all_slots(g);
 
 	if (g->range_count <= 1)
 		return slots_text(&told, out);
@@ -102,7 +102,7 @@ static void tell(struct model *m, const struct deployment *d, const struct slot_
 	char detail[2 * ENDPOINT_TEXT_BYTES + SLOTS_TEXT_BYTES + 200];
 	bool failed = g->over_ms != 0 && strcmp(g->state, "success") != 0 &&
 		      strcmp(g->state, "completed") != 0;
-	const struct slots_told told = all_slots(g);
+	const struct slot_summary told = all_slots(g);
 	struct event_args args = {.kind = g->over_ms != 0 ? EVENT_MIGRATION_OVER : EVENT_MIGRATION,
 				  .use_severity = failed,
 				  .severity = SEVERITY_WARNING,
@@ -268,18 +268,18 @@ static bool tells_of(const struct model *m, const struct slot_migration *g, cons
 	return model_node_resolve(m, g->to) == n->id || model_node_resolve(m, g->from) == n->id;
 }
 
-int64_t migrations_mark(const struct node *n)
+int64_t migrations_change_counter(const struct node *n)
 {
 	if (!migrations_are_imports(n))
 		return n->info.slot_export_bytes;
 	return n->info.role == ROLE_MASTER ? n->cluster_info.my_epoch : 0;
 }
 
-bool migrations_wait_for(const struct model *m, const struct node *n, int64_t asked_mark)
+bool migrations_need_poll(const struct model *m, const struct node *n, int64_t asked_mark)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
 
-	if (migrations_mark(n) > 0 && migrations_mark(n) != asked_mark)
+	if (migrations_change_counter(n) > 0 && migrations_change_counter(n) != asked_mark)
 		return true;
 	if (n->cluster_info.migrations_running > 0 && n->info.role == ROLE_MASTER)
 		return true;
@@ -313,7 +313,7 @@ static double keys_in_all(const struct model *m, const struct slot_migration *g)
 	return (double)from->info.keys * g->slots / (double)owned;
 }
 
-double migration_done(const struct model *m, const struct slot_migration *g)
+double migration_progress(const struct model *m, const struct slot_migration *g)
 {
 	double keys = keys_in_all(m, g);
 
@@ -340,7 +340,7 @@ int64_t migration_left_ms(const struct model *m, const struct slot_migration *g,
 char *migration_progress_text(const struct model *m, const struct slot_migration *g, int64_t now_ms,
 			      char out[static MIGRATION_TEXT_BYTES])
 {
-	double done = migration_done(m, g);
+	double done = migration_progress(m, g);
 	int64_t left_ms = migration_left_ms(m, g, now_ms);
 	char age[UNITS_BYTES], percent[16] = "", left[UNITS_BYTES + 16] = "", text[UNITS_BYTES];
 
@@ -353,8 +353,8 @@ char *migration_progress_text(const struct model *m, const struct slot_migration
 	return out;
 }
 
-bool migrations_in_failover(const struct model *m, const struct node *master, char *out,
-			    size_t size)
+bool migrations_failover_warning(const struct model *m, const struct node *master, char *out,
+				 size_t size)
 {
 	const struct deployment *d = master ? model_deployment(m, master->deployment_id) : NULL;
 

@@ -16,12 +16,12 @@
 bool migrations_are_imports(const struct node *n);
 /* Returns a number that changes with each migration, however short: the bytes that Valkey has sent, or the epoch of a Redis
  * master, which it raises when it gets slots. */
-int64_t migrations_mark(const struct node *n);
+int64_t migrations_change_counter(const struct node *n);
 /*
  * True if n should be asked for its migrations: one is running or new, or its outcome is still
- * unknown. asked_mark is migrations_mark at the last request.
+ * unknown. asked_mark is migrations_change_counter at the last request.
  */
-bool migrations_wait_for(const struct model *m, const struct node *n, int64_t asked_mark);
+bool migrations_need_poll(const struct model *m, const struct node *n, int64_t asked_mark);
 
 #define MIGRATION_TEXT_BYTES 200
 /*
@@ -33,14 +33,14 @@ char *migration_slots_text(const struct slot_migration *g, char out[static SLOTS
 char *migration_progress_text(const struct model *m, const struct slot_migration *g, int64_t now_ms,
 			      char out[static MIGRATION_TEXT_BYTES]);
 /* Returns the progress from 0 to 1; negative if unknown. */
-double migration_done(const struct model *m, const struct slot_migration *g);
+double migration_progress(const struct model *m, const struct slot_migration *g);
 /* Returns the estimated remaining time, or FACT_UNKNOWN. */
 int64_t migration_left_ms(const struct model *m, const struct slot_migration *g, int64_t now_ms);
 /*
  * Describes what a failover of this master would do to a running migration. Returns false if the
  * master takes part in none.
  */
-bool migrations_in_failover(const struct model *m, const struct node *master, char *out,
-			    size_t size);
+bool migrations_failover_warning(const struct model *m, const struct node *master, char *out,
+				 size_t size);
 
 #endif

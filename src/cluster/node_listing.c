@@ -13,16 +13,17 @@ static const struct fail_claim *claim_of(const struct model *m, const struct nod
 	return NULL;
 }
 
-bool cluster_node_answers(const struct node *n)
+bool cluster_node_responds(const struct node *n)
 {
 	return n->link.state == LINK_UP && n->member && n->info.mode == MODE_CLUSTER;
 }
 
 /* By its claim on that one, if it has one. */
-static enum listed judge(const struct model *m, const struct deployment *d, const struct node *by,
-			 const struct node *about, const struct fail_claim *c)
+static enum node_listing judge(const struct model *m, const struct deployment *d,
+			       const struct node *by, const struct node *about,
+			       const struct fail_claim *c)
 {
-	if (!cluster_node_answers(by) || by->member->self_ms < by->link.since_ms)
+	if (!cluster_node_responds(by) || by->member->self_ms < by->link.since_ms)
 		return LISTED_UNKNOWN;
 	if (!c && about->member->flags & CFLAG_FAIL && d->member_count > CLAIMS_KEPT_NODES &&
 	    model_node_resolve(m, about->member->claimed_by) != by->id)
@@ -30,11 +31,12 @@ static enum listed judge(const struct model *m, const struct deployment *d, cons
 	if (!c)
 		return LISTED_REACHED;
 	if (c->how >= CLAIM_HANDSHAKE)
-		return LISTED_NOT;
-	return c->fail || c->how == CLAIM_NOADDR ? LISTED_FAILED : LISTED_SILENT;
+		return LISTED_MISSING;
+	return c->fail || c->how == CLAIM_NOADDR ? LISTED_FAILED : LISTED_PFAIL;
 }
 
-enum listed cluster_lists(const struct model *m, const struct node *by, const struct node *about)
+enum node_listing node_listing_of(const struct model *m, const struct node *by,
+				  const struct node *about)
 {
 	const struct deployment *d = model_deployment(m, about->deployment_id);
 
@@ -57,10 +59,10 @@ static size_t place_of(const struct deployment *d, uint32_t id)
 	return low < d->member_count && d->member_ids[low] == id ? low : d->member_count;
 }
 
-enum listed *cluster_lists_all(const struct model *m, const struct deployment *d,
-			       const struct node *about)
+enum node_listing *node_listing_by_all(const struct model *m, const struct deployment *d,
+				       const struct node *about)
 {
-	enum listed *all = mem_alloc((d->member_count + 1) * sizeof(*all));
+	enum node_listing *all = mem_alloc((d->member_count + 1) * sizeof(*all));
 
 	for (size_t i = 0; about->member && i < d->member_count; i++) {
 		const struct node *by = model_node(m, d->member_ids[i]);
@@ -78,7 +80,8 @@ enum listed *cluster_lists_all(const struct model *m, const struct deployment *d
 	return all;
 }
 
-enum listed cluster_lists_at(const struct deployment *d, const enum listed *all, uint32_t id)
+enum node_listing node_listing_at(const struct deployment *d, const enum node_listing *all,
+				  uint32_t id)
 {
 	size_t place = place_of(d, id);
 
@@ -104,7 +107,7 @@ const char *cluster_dead_id(const struct model *m, const struct deployment *d)
 	const struct node *n;
 
 	while (c && c->dead_id[0] != '\0' && (n = model_next_member(m, d->id, &cursor)))
-		if (cluster_node_answers(n) && n->member->self_ms <= c->dead_id_ms)
+		if (cluster_node_responds(n) && n->member->self_ms <= c->dead_id_ms)
 			return c->dead_id;
 	return "";
 }

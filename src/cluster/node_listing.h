@@ -4,24 +4,26 @@
 
 #include "model/model.h"
 
-enum listed {
+enum node_listing {
 	LISTED_UNKNOWN, /* `by` does not respond, or has not been polled yet */
-	LISTED_NOT,     /* no line, or only a handshake line */
+	LISTED_MISSING, /* no line, or only a handshake line */
 	LISTED_FAILED,  /* flagged fail or noaddr */
-	LISTED_SILENT,  /* flagged fail?: unreachable, but not yet declared failed */
+	LISTED_PFAIL,   /* flagged fail?: unreachable, but not yet declared failed */
 	LISTED_REACHED,
 };
 
-enum listed cluster_lists(const struct model *m, const struct node *by, const struct node *about);
+enum node_listing node_listing_of(const struct model *m, const struct node *by,
+				  const struct node *about);
 /*
  * Returns how each member lists `about`, in the order of d->member_ids, in linear time. The caller
  * frees the array.
  */
-enum listed *cluster_lists_all(const struct model *m, const struct deployment *d,
-			       const struct node *about);
-enum listed cluster_lists_at(const struct deployment *d, const enum listed *all, uint32_t id);
+enum node_listing *node_listing_by_all(const struct model *m, const struct deployment *d,
+				       const struct node *about);
+enum node_listing node_listing_at(const struct deployment *d, const enum node_listing *all,
+				  uint32_t id);
 /* True if n responds to redoubt, and runs in cluster mode. */
-bool cluster_node_answers(const struct node *n);
+bool cluster_node_responds(const struct node *n);
 /*
  * Returns the member with this cluster node id, even if another server has its address now; or
  * NULL.

@@ -5,7 +5,7 @@
 /* Pings that wait, and who is heard, are known from what was read whole: at most so old. */
 #define SAID_FRESH_MS 500
 
-uint64_t cluster_said(const struct model *m, const struct node *n, int64_t now_ms)
+uint64_t nodes_digest_reusable(const struct model *m, const struct node *n, int64_t now_ms)
 {
 	const struct deployment *d = deployment_get(m, n->deployment_id);
 	const struct cluster *c = d ? d->cluster : NULL;
@@ -44,8 +44,8 @@ static bool adds_nothing(const struct model *m, const struct deployment *d,
 	return slot_map_confirms(m, d->cluster, f);
 }
 
-void cluster_note_said(const struct model *m, struct deployment *d, const struct node *by,
-		       const struct observation *obs)
+void nodes_digest_record(const struct model *m, struct deployment *d, const struct node *by,
+			 const struct observation *obs)
 {
 	struct cluster *c = d->cluster;
 
@@ -56,7 +56,7 @@ void cluster_note_said(const struct model *m, struct deployment *d, const struct
 }
 
 /* Who said it first was not listed by another one then. */
-void cluster_said_again(struct model *m, struct deployment *d, const struct node *by)
+void nodes_digest_confirm(struct model *m, struct deployment *d, const struct node *by)
 {
 	struct node *first = node_get(m, d->cluster->said_by);
 

@@ -12,6 +12,6 @@
  * no full parse: no node is flagged as failing or missing, no slot has two claimants, and no slot
  * has just changed owner. Returns 0 if the next reply must be parsed in full.
  */
-uint64_t cluster_said(const struct model *m, const struct node *n, int64_t now_ms);
+uint64_t nodes_digest_reusable(const struct model *m, const struct node *n, int64_t now_ms);
 
 #endif

@@ -9,16 +9,16 @@
 #define COUNT_HOLDS_MS 10000 /* then its source is silent, or refuses */
 #define IDLE_FROM_MS   10000
 
-bool open_slots_wait_for(const struct node *n)
+bool open_slots_need_poll(const struct node *n)
 {
 	return n->member && n->member->wanted_ms > n->member->self_ms;
 }
 
-bool open_slots_first_look(const struct model *m, const struct node *n)
+bool open_slots_need_initial_poll(const struct model *m, const struct node *n)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
 
-	return open_slots_wait_for(n) && d && model_now_ms(m) - d->complete_ms < FIRST_LOOK_MS;
+	return open_slots_need_poll(n) && d && model_now_ms(m) - d->complete_ms < FIRST_LOOK_MS;
 }
 
 static size_t find_half_open(const struct model *m, const struct deployment *d, bool importing,
@@ -76,7 +76,7 @@ char *half_open_text(const struct half_open_slot *h, char *out, size_t size)
 
 /* cluster.c:getNodeByQuery: for a key that it does not have a migrating node sends clients on, and
  * who does not import the slot sends them back. */
-const char *half_open_cost(const struct half_open_slot *h)
+const char *half_open_impact(const struct half_open_slot *h)
 {
 	return h->slot->importing ? "clients are served, but no reshard can start"
 				  : "new keys in it are refused";
@@ -105,7 +105,7 @@ char *half_open_remedy(const struct half_open_slot *h, char *out, size_t size)
 	return out;
 }
 
-int open_slots_to_count(const struct node *n)
+int open_slots_next_to_count(const struct node *n)
 {
 	const struct open_slot *next = NULL;
 
@@ -165,7 +165,7 @@ char *open_keys_text(const struct open_slot *o, int64_t now_ms, char out[static 
 	return out;
 }
 
-bool open_slots_in_failover(const struct node *master, char *out, size_t size)
+bool open_slots_failover_warning(const struct node *master, char *out, size_t size)
 {
 	const struct cluster_member *cm = master ? master->member : NULL;
 

@@ -24,9 +24,9 @@ size_t half_open_slots(const struct model *m, const struct deployment *d,
 /* Writes "slot 42 is half-open from 127.0.0.1:7001 to 127.0.0.1:7002". */
 char *half_open_text(const struct half_open_slot *h, char *out, size_t size);
 /* Returns the effect on clients. */
-const char *half_open_cost(const struct half_open_slot *h);
+const char *half_open_impact(const struct half_open_slot *h);
 /* Returns the migrating slot of n whose key count is oldest; -1 if no slot is migrating. */
-int open_slots_to_count(const struct node *n);
+int open_slots_next_to_count(const struct node *n);
 #define OPEN_KEYS_BYTES 120
 /* Writes ", 217k keys left: about 16 s at 14k/s", or "" while the count is unknown. */
 char *open_keys_text(const struct open_slot *o, int64_t now_ms, char out[static OPEN_KEYS_BYTES]);
@@ -38,7 +38,7 @@ int64_t open_keys_left_ms(const struct open_slot *o, int64_t now_ms);
  * Describes what a failover would do to the master's open slots. Returns false if it has none, or
  * if the migration continues on the promoted replica.
  */
-bool open_slots_in_failover(const struct node *master, char *out, size_t size);
+bool open_slots_failover_warning(const struct node *master, char *out, size_t size);
 /* From Redis 8.4 on, a node reports no keys for a slot that it neither owns nor imports, even if it has some
  * (cluster.c:clusterCanAccessKeysInSlot). */
 bool hides_keys_of_other_slots(const struct node *n);
@@ -48,11 +48,11 @@ char *half_open_remedy(const struct half_open_slot *h, char *out, size_t size);
  * True if n's next CLUSTER NODES reply is needed to decide whether a slot is half-open. n is then
  * polled in every round.
  */
-bool open_slots_wait_for(const struct node *n);
+bool open_slots_need_poll(const struct node *n);
 /*
- * Like open_slots_wait_for, but only in the first seconds, so that a snapshot taken during a
+ * Like open_slots_need_poll, but only in the first seconds, so that a snapshot taken during a
  * resharding terminates.
  */
-bool open_slots_first_look(const struct model *m, const struct node *n);
+bool open_slots_need_initial_poll(const struct model *m, const struct node *n);
 
 #endif

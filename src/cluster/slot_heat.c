@@ -2,12 +2,12 @@
 
 #define HOLDS_MS 60000 /* they are asked every 20 s, a piece at a time */
 
-bool slot_heat_is_counted_by(const struct node *n)
+bool slot_heat_is_supported(const struct node *n)
 {
 	return n->info.valkey ? node_version_from(n, 8, 0) : node_version_from(n, 8, 2);
 }
 
-unsigned slot_heat_next(const struct node *n, unsigned from)
+unsigned slot_heat_next_owned(const struct node *n, unsigned from)
 {
 	for (size_t i = 0; n->member && i < n->member->slot_count; i++)
 		if (n->member->slots[i].last >= from)
@@ -22,7 +22,7 @@ static bool anybody_counts(const struct model *m, const struct deployment *d)
 
 	while ((n = model_next_member(m, d->id, &cursor)))
 		if (n->info_at_ms != 0 && n->member && n->member->slot_count > 0 &&
-		    slot_heat_is_counted_by(n))
+		    slot_heat_is_supported(n))
 			return true;
 	return false;
 }
@@ -44,8 +44,8 @@ static bool is_known(const struct slot_heat *h, enum heat_figure figure, int64_t
 	return false;
 }
 
-enum slot_heat_why slot_heat_why(const struct model *m, const struct deployment *d,
-				 enum heat_figure figure)
+enum slot_heat_status slot_heat_status(const struct model *m, const struct deployment *d,
+				       enum heat_figure figure)
 {
 	const struct slot_heat *h = d->cluster ? d->cluster->heat : NULL;
 	int64_t now_ms = model_now_ms(m);
@@ -53,11 +53,11 @@ enum slot_heat_why slot_heat_why(const struct model *m, const struct deployment 
 	if (h && is_known(h, figure, now_ms))
 		return SLOT_HEAT_KNOWN;
 	if (h && h->refused == ERROR_NOPERM)
-		return SLOT_HEAT_BARRED;
+		return SLOT_HEAT_FORBIDDEN;
 	if (h ? h->refused != ERROR_NONE : !anybody_counts(m, d))
-		return SLOT_HEAT_OLD;
+		return SLOT_HEAT_UNSUPPORTED;
 	return h && figure == HEAT_LOAD && is_known(h, HEAT_KEYS, now_ms) &&
 		       !is_known(h, HEAT_CPU, now_ms)
 		   ? SLOT_HEAT_OFF
-		   : SLOT_HEAT_WAITS;
+		   : SLOT_HEAT_PENDING;
 }

@@ -8,17 +8,17 @@
 #include "model/model.h"
 
 /* True if the server has CLUSTER SLOT-STATS: Valkey from 8.0, Redis from 8.2. */
-bool slot_heat_is_counted_by(const struct node *n);
+bool slot_heat_is_supported(const struct node *n);
 /* Returns the first slot at or after `from` that n owns; SLOT_COUNT if there is none. */
-unsigned slot_heat_next(const struct node *n, unsigned from);
+unsigned slot_heat_next_owned(const struct node *n, unsigned from);
 
 /* Whether figures are available, and if not, why. */
-enum slot_heat_why {
+enum slot_heat_status {
 	SLOT_HEAT_KNOWN,
-	SLOT_HEAT_OLD,    /* the servers lack the command */
-	SLOT_HEAT_BARRED, /* redoubt's user lacks the permission */
-	SLOT_HEAT_OFF,    /* HEAT_LOAD only: the servers do not measure CPU time */
-	SLOT_HEAT_WAITS,  /* the replies are pending */
+	SLOT_HEAT_UNSUPPORTED, /* the servers lack the command */
+	SLOT_HEAT_FORBIDDEN,   /* redoubt's user lacks the permission */
+	SLOT_HEAT_OFF,         /* HEAT_LOAD only: the servers do not measure CPU time */
+	SLOT_HEAT_PENDING,     /* the replies are pending */
 };
 /*
  * Returns the figure that the slot's owner reported; FACT_UNKNOWN if it is missing or stale.
@@ -27,7 +27,7 @@ enum slot_heat_why {
 int64_t slot_heat_figure(const struct slot_heat *h, enum heat_figure figure, unsigned slot,
 			 int64_t now_ms);
 /* Returns SLOT_HEAT_KNOWN, or the reason why the figure is unavailable. */
-enum slot_heat_why slot_heat_why(const struct model *m, const struct deployment *d,
-				 enum heat_figure figure);
+enum slot_heat_status slot_heat_status(const struct model *m, const struct deployment *d,
+				       enum heat_figure figure);
 
 #endif

@@ -100,7 +100,7 @@ static uint64_t move_tell(struct model *m, const struct deployment *d, struct sl
 {
 	const struct node *from = node_get(m, mv->from), *to = node_get(m, mv->to);
 	const struct node *about = to ? to : from;
-	const struct slots_told told = {mv->ranges, mv->range_count, mv->untold, mv->total > 0};
+	const struct slot_summary told = {mv->ranges, mv->range_count, mv->untold, mv->total > 0};
 	char a[ENDPOINT_TEXT_BYTES] = "", b[ENDPOINT_TEXT_BYTES] = "", in_all[64] = "";
 	char age[UNITS_BYTES], slots[SLOTS_TEXT_BYTES];
 	char detail[2 * ENDPOINT_TEXT_BYTES + SLOTS_TEXT_BYTES + 80];
@@ -393,8 +393,8 @@ bool slot_map_confirms(const struct model *m, const struct cluster *c,
 	return c->mapped && slots == c->assigned;
 }
 
-bool slot_map_take(struct model *m, struct deployment *d, const struct node *by,
-		   const struct cluster_nodes_facts *f, int64_t asked_ms)
+bool slot_map_update(struct model *m, struct deployment *d, const struct node *by,
+		     const struct cluster_nodes_facts *f, int64_t asked_ms)
 {
 	struct cluster *c = d->cluster;
 	if (slot_map_confirms(m, c, f))

@@ -54,7 +54,7 @@ void slots_others_text(int64_t others, char *out, size_t size)
 		snprintf(out, size, " and %lld other%s", (long long)others, others == 1 ? "" : "s");
 }
 
-char *slots_text(const struct slots_told *s, char out[static SLOTS_TEXT_BYTES])
+char *slots_text(const struct slot_summary *s, char out[static SLOTS_TEXT_BYTES])
 {
 	unsigned named = 0;
 	size_t len;
@@ -77,9 +77,9 @@ char *slots_text(const struct slots_told *s, char out[static SLOTS_TEXT_BYTES])
 	return out;
 }
 
-void slots_text_cut(const struct slots_told *s, int64_t cut[static 3])
+void slots_text_cut(const struct slot_summary *s, int64_t cut[static 3])
 {
-	struct slots_told first = *s;
+	struct slot_summary first = *s;
 	char text[SLOTS_TEXT_BYTES], others[SLOTS_TEXT_BYTES];
 
 	if (s->range_count <= SHORT_RANGES)

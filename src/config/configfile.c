@@ -223,11 +223,11 @@ static void init_ui(struct config *c)
 
 static bool set_on_alert(struct config *c, const char *value, int line, struct buf *err)
 {
-	words_free(&c->command);
+	argv_free(&c->command);
 	free(c->on_alert);
 	c->on_alert = mem_strdup(value);
 	c->on_alert_line = line;
-	return words_split(value, &c->command, err);
+	return argv_split(value, &c->command, err);
 }
 
 static bool set_alert(struct config *c, const char *key, const char *value, int line, struct buf *err)
@@ -392,7 +392,7 @@ static bool check_line(struct parsing *p, char *line)
 static void skip_indent(struct parsing *p)
 {
 	size_t blank;
-	while ((blank = textfile_blank(p->text, p->left)) > 0) {
+	while ((blank = textfile_space_len(p->text, p->left)) > 0) {
 		p->text += blank;
 		p->left -= blank;
 	}
@@ -405,7 +405,7 @@ static void tidy_names(char *line)
 	bool section = line[0] == '[', name = false;
 	size_t end = strcspn(line, section ? "]" : "=:"), len = strlen(line), used = 0, at = 0;
 	while (at < end) {
-		size_t blank = textfile_blank(line + at, end - at);
+		size_t blank = textfile_space_len(line + at, end - at);
 		name = name || (section && blank > 0);
 		char c = line[at];
 		line[used++] = blank > 0 ? ' ' : (char)(!name && c >= 'A' && c <= 'Z' ? c | 0x20 : c);
@@ -560,7 +560,7 @@ void config_done(struct config *c)
 	for (size_t i = 0; i < c->deployment_count; i++)
 		settings_done(&c->deployments[i]);
 	free(c->deployments);
-	words_free(&c->command);
+	argv_free(&c->command);
 	free(c->on_alert);
 	buf_free(&c->notes);
 	for (size_t i = 0; i < UI_KEY_COUNT; i++)

@@ -62,7 +62,7 @@ struct config {
 	char *theme, *log_file, *node_columns, *muted_findings, *history, *history_group, *history_from;
 	struct alerts alerts;
 	char *on_alert;       /* as it stands in the file; NULL: none */
-	struct words command; /* that it means */
+	struct argv_list command; /* that it means */
 	int on_alert_line;
 	struct keymap keys;
 	struct settings *deployments; /* owned, in the file's order */

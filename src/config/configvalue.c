@@ -32,12 +32,12 @@ static struct span trim_wide(struct span v)
 {
 	size_t blank, end;
 
-	while ((blank = textfile_blank(v.s, v.len)) > 0)
+	while ((blank = textfile_space_len(v.s, v.len)) > 0)
 		v = (struct span){v.s + blank, v.len - blank};
 	for (end = 0; end < v.len;) {
 		size_t at = end;
 
-		while (at < v.len && (blank = textfile_blank(v.s + at, v.len - at)) > 0)
+		while (at < v.len && (blank = textfile_space_len(v.s + at, v.len - at)) > 0)
 			at += blank;
 		if (at == v.len)
 			break;
@@ -110,7 +110,7 @@ static void take_plain(struct span v, struct buf *out)
 	v.len = find_mark(v, 1, '#');
 	v = trim_wide(v);
 	for (size_t i = 0; i < v.len; i += blank ? blank : 1) {
-		blank = textfile_blank(v.s + i, v.len - i);
+		blank = textfile_space_len(v.s + i, v.len - i);
 		buf_addch(out, blank ? ' ' : v.s[i]);
 	}
 }

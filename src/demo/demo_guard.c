@@ -646,7 +646,7 @@ _Noreturn void demo_guard_run(int socket_fd, enum demo_kind kind)
 	prctl(PR_SET_NAME, GUARD_NAME);
 	/* Servers write their configuration, passwords included, with 0644 less this. */
 	umask(077);
-	process_use_null();
+	process_stdio_to_null();
 	process_close_others(&socket_fd, 1);
 	(void)!chdir("/");
 	if (start(&guard, kind, &err)) {

@@ -35,14 +35,14 @@ const struct doctor_rule *doctor_rule_at(size_t index, const char **subject)
 	return NULL;
 }
 
-const struct node *examined_master(const struct examined *e, const struct group *g)
+const struct node *doctor_master_of(const struct doctor_ctx *e, const struct group *g)
 {
 	const struct node *n = model_node(e->m, g->master_id);
 
-	return n && examined_data_node(n) && n->info.role == ROLE_MASTER ? n : NULL;
+	return n && doctor_is_data_node(n) && n->info.role == ROLE_MASTER ? n : NULL;
 }
 
-bool examined_same_host(const struct node *a, const struct node *b)
+bool doctor_same_host(const struct node *a, const struct node *b)
 {
 	return !endpoint_is_unix(&a->addr) && strcasecmp(a->addr.host, b->addr.host) == 0;
 }
@@ -63,7 +63,7 @@ static void take(struct finding *f, const char *subject, const char *text, uint3
 	f->node_id = node_id;
 }
 
-static void look_at_groups(const struct examined *e, struct finding *f)
+static void look_at_groups(const struct doctor_ctx *e, struct finding *f)
 {
 	char text[FINDING_TEXT_BYTES];
 
@@ -75,7 +75,7 @@ static void look_at_groups(const struct examined *e, struct finding *f)
 	}
 }
 
-static void look_at_nodes(const struct examined *e, struct finding *f)
+static void look_at_nodes(const struct doctor_ctx *e, struct finding *f)
 {
 	char text[FINDING_TEXT_BYTES], addr[ENDPOINT_TEXT_BYTES];
 	const struct node *n;
@@ -87,19 +87,19 @@ static void look_at_nodes(const struct examined *e, struct finding *f)
 }
 
 /* The one that it is about, if that answers; else any other. */
-static const struct node *node_to_ask(const struct examined *e, uint32_t node_id)
+static const struct node *node_to_ask(const struct doctor_ctx *e, uint32_t node_id)
 {
 	const struct node *n = model_node(e->m, node_id);
 	size_t cursor = 0;
 
-	if (n && examined_data_node(n))
+	if (n && doctor_is_data_node(n))
 		return n;
-	while ((n = model_next_member(e->m, e->d->id, &cursor)) && !examined_data_node(n))
+	while ((n = model_next_member(e->m, e->d->id, &cursor)) && !doctor_is_data_node(n))
 		;
 	return n;
 }
 
-static void advise(const struct examined *e, struct finding *f)
+static void advise(const struct doctor_ctx *e, struct finding *f)
 {
 	const char *advice = f->rule->advice, *place = strstr(advice, NODE_PLACE);
 	const struct node *n = place ? node_to_ask(e, f->node_id) : NULL;
@@ -112,7 +112,8 @@ static void advise(const struct examined *e, struct finding *f)
 		text_format(f->advice, sizeof(f->advice), "%s", advice);
 }
 
-static bool rule_holds(const struct examined *e, const struct doctor_rule *rule, struct finding *f)
+static bool rule_holds(const struct doctor_ctx *e, const struct doctor_rule *rule,
+		       struct finding *f)
 {
 	char text[FINDING_TEXT_BYTES];
 
@@ -145,7 +146,7 @@ static bool is_on_one_host(const struct model *m, const struct deployment *d)
 	size_t cursor = 0, count = 0;
 
 	while ((n = model_next_member(m, d->id, &cursor))) {
-		if (first && !examined_same_host(first, n))
+		if (first && !doctor_same_host(first, n))
 			return false;
 		first = n;
 		count++;
@@ -180,7 +181,7 @@ static bool is_muted(const struct doctor_rule *rule, const char *muted)
 void doctor_examine(const struct model *m, const struct deployment *d, int64_t now_ms,
 		    const char *muted, struct findings *out)
 {
-	struct examined e = {.m = m, .d = d, .now_ms = now_ms, .one_host = is_on_one_host(m, d)};
+	struct doctor_ctx e = {.m = m, .d = d, .now_ms = now_ms, .one_host = is_on_one_host(m, d)};
 	const struct doctor_rule *rule;
 	const char *subject;
 

@@ -17,7 +17,7 @@ enum finding_severity { FINDING_INFO, FINDING_WARNING, FINDING_CRITICAL };
 #define FINDING_SUBJECT_BYTES NAME_BYTES
 #define FINDING_ADVICE_BYTES  WITH_ADDRESSES(1, 512)
 
-struct examined;
+struct doctor_ctx;
 
 struct doctor_rule {
 	const char *id; /* used in JSON and the configuration; never changes */
@@ -30,9 +30,9 @@ struct doctor_rule {
 	 * Exactly one check is set: per group, per node, or for the whole deployment. It returns
 	 * true if the rule applies, and writes the figures into text.
 	 */
-	bool (*of_group)(const struct examined *e, const struct group *g, char *text);
-	bool (*of_node)(const struct examined *e, const struct node *n, char *text);
-	bool (*of_all)(const struct examined *e, char *text);
+	bool (*of_group)(const struct doctor_ctx *e, const struct group *g, char *text);
+	bool (*of_node)(const struct doctor_ctx *e, const struct node *n, char *text);
+	bool (*of_all)(const struct doctor_ctx *e, char *text);
 };
 
 /* One finding for each rule that applies, however many nodes or groups it affects. */

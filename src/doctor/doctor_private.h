@@ -4,7 +4,7 @@
 
 #include "doctor/doctor.h"
 
-struct examined {
+struct doctor_ctx {
 	const struct model *m;
 	const struct deployment *d;
 	int64_t now_ms;
@@ -21,7 +21,7 @@ extern const struct rule_file access_rules, sentinel_rules, replication_rules, n
     memory_rules, cluster_rules, host_rules, zone_rules, successor_rules, tls_rules, load_rules;
 
 /* True for a data node that responds and has reported its INFO. */
-static inline bool examined_data_node(const struct node *n)
+static inline bool doctor_is_data_node(const struct node *n)
 {
 	return !n->is_sentinel && node_answers(n);
 }
@@ -30,26 +30,27 @@ static inline bool examined_data_node(const struct node *n)
  * True if the master has real replicas. Redis counts the connections of an atomic slot migration as
  * replicas, too.
  */
-static inline bool examined_feeds_replicas(const struct group *g, const struct node *master)
+static inline bool doctor_master_has_replicas(const struct group *g, const struct node *master)
 {
 	return master->info.connected_slaves > 0 && g->member_count > 1;
 }
 
 /* Returns a node's location, which is its host or its zone; NULL if unknown. */
-typedef const char *node_location_fn(const struct examined *e, const struct node *n);
+typedef const char *node_location_fn(const struct doctor_ctx *e, const struct node *n);
 
 /* The location that holds the largest number of a cluster's masters with slots. */
-struct crowd {
+struct location_count {
 	size_t masters, most; /* all masters, and those at `place` */
 	const char *place;    /* "": no location is known */
 };
 
-void examined_crowd(const struct examined *e, node_location_fn *place, struct crowd *out);
+void doctor_top_location(const struct doctor_ctx *e, node_location_fn *place,
+			 struct location_count *out);
 /* True if the group has replicas, and all are at the same location as their master. */
-bool examined_replicas_with_master(const struct examined *e, const struct group *g,
-				   node_location_fn *place);
+bool doctor_replicas_share_location(const struct doctor_ctx *e, const struct group *g,
+				    node_location_fn *place);
 
-const struct node *examined_master(const struct examined *e, const struct group *g);
-bool examined_same_host(const struct node *a, const struct node *b);
+const struct node *doctor_master_of(const struct doctor_ctx *e, const struct group *g);
+bool doctor_same_host(const struct node *a, const struct node *b);
 
 #endif

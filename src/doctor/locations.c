@@ -11,8 +11,8 @@ static bool is_same(const char *a, const char *b)
 	return a && b && strcasecmp(a, b) == 0;
 }
 
-bool examined_replicas_with_master(const struct examined *e, const struct group *g,
-				   node_location_fn *place)
+bool doctor_replicas_share_location(const struct doctor_ctx *e, const struct group *g,
+				    node_location_fn *place)
 {
 	const struct node *master = model_node(e->m, g->master_id);
 	size_t replicas = 0;
@@ -34,12 +34,13 @@ static int by_name(const void *a, const void *b)
 	return strcasecmp(*(const char *const *)a, *(const char *const *)b);
 }
 
-void examined_crowd(const struct examined *e, node_location_fn *place, struct crowd *out)
+void doctor_top_location(const struct doctor_ctx *e, node_location_fn *place,
+			 struct location_count *out)
 {
 	const char **places = mem_alloc((e->d->group_count + 1) * sizeof(*places));
 	size_t known = 0, run = 0;
 
-	*out = (struct crowd){.place = ""};
+	*out = (struct location_count){.place = ""};
 	for (size_t i = 0; i < e->d->group_count; i++) {
 		const struct node *n = model_node(e->m, e->d->groups[i]->master_id);
 

@@ -15,7 +15,7 @@ static bool turns_logins_away(const struct node *n)
 {
 	const struct node_denials *d = &n->denials;
 
-	if (!examined_data_node(n) || n->link.open)
+	if (!doctor_is_data_node(n) || n->link.open)
 		return false;
 	if (d->no_login_ms != 0)
 		return n->info_at_ms - d->no_login_ms <= STILL_REFUSED_MS;
@@ -36,14 +36,15 @@ static bool tried_all_the_time(const struct node *master, const struct node *rep
 	       (noauth > 0 ? noauth : 0) + (wrong > 0 ? wrong : 0) >= down_s;
 }
 
-static bool cannot_log_in(const struct examined *e, const struct node *n, char *text)
+static bool cannot_log_in(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	const struct node *master = model_node(e->m, n->upstream_id);
 	char addr[ENDPOINT_TEXT_BYTES];
 
-	if (!examined_data_node(n) || n->info.role != ROLE_REPLICA || n->info.master_link_up != 0 ||
-	    n->info.sync_read_bytes > 0 || !master || !turns_logins_away(master) ||
-	    !tried_all_the_time(master, n) || sync_running(e->m, n))
+	if (!doctor_is_data_node(n) || n->info.role != ROLE_REPLICA ||
+	    n->info.master_link_up != 0 || n->info.sync_read_bytes > 0 || !master ||
+	    !turns_logins_away(master) || !tried_all_the_time(master, n) ||
+	    full_resync_is_running(e->m, n))
 		return false;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "it has no link to %s, which refuses logins: masterauth is missing or wrong",
@@ -51,7 +52,7 @@ static bool cannot_log_in(const struct examined *e, const struct node *n, char *
 	return true;
 }
 
-static bool sentinels_cannot_log_in(const struct examined *e, const struct node *n, char *text)
+static bool sentinels_cannot_log_in(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	text_format(text, FINDING_TEXT_BYTES,
 		    "Sentinels say down, but it answers, and refuses logins: their auth-pass is "
@@ -60,7 +61,7 @@ static bool sentinels_cannot_log_in(const struct examined *e, const struct node 
 }
 
 /* CONFIG is for those who may do everything: that it answered is the proof. */
-static bool lets_anybody_in(const struct examined *e, const struct node *n, char *text)
+static bool lets_anybody_in(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	bool told, bind_told, is_off = server_config_of(n, CONFIG_PROTECTED, &told) == 0;
 	int64_t bound = server_config_of(n, CONFIG_LOOPBACK, &bind_told);
@@ -71,7 +72,7 @@ static bool lets_anybody_in(const struct examined *e, const struct node *n, char
 	text_format(text, FINDING_TEXT_BYTES,
 		    "no password, and protected mode %s: who reaches it can do everything",
 		    is_off ? "is off" : "does not count before 7.0 where bind is set");
-	return examined_data_node(n) && n->link.open && told && bound != 1 && (is_off || is_void);
+	return doctor_is_data_node(n) && n->link.open && told && bound != 1 && (is_off || is_void);
 }
 
 static bool is_own_machine(const char *host)
@@ -80,7 +81,7 @@ static bool is_own_machine(const char *host)
 	       strcasecmp(host, "localhost") == 0;
 }
 
-static bool sentinel_lets_anybody_in(const struct examined *e, const struct node *n, char *text)
+static bool sentinel_lets_anybody_in(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	(void)e;
 	text_format(text, FINDING_TEXT_BYTES,
@@ -89,13 +90,13 @@ static bool sentinel_lets_anybody_in(const struct examined *e, const struct node
 	       !is_own_machine(n->addr.host);
 }
 
-static bool settings_hidden(const struct examined *e, const struct node *n, char *text)
+static bool settings_hidden(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	(void)e;
 	text_format(text, FINDING_TEXT_BYTES, "its settings could not be looked at: %s",
 		    n->config_refused == ERROR_NOPERM ? "the user lacks +config|get"
 						      : "it has no command CONFIG");
-	return examined_data_node(n) && n->config_refused != ERROR_NONE;
+	return doctor_is_data_node(n) && n->config_refused != ERROR_NONE;
 }
 
 static const struct doctor_rule rules[] = {

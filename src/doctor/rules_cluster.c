@@ -14,7 +14,7 @@
 #define KEYS_LEAST   10000 /* below, chance decides */
 #define OPS_LEAST    1000
 
-static bool uncovered(const struct examined *e, char *text)
+static bool uncovered(const struct doctor_ctx *e, char *text)
 {
 	const struct cluster *c = e->d->cluster;
 
@@ -25,7 +25,7 @@ static bool uncovered(const struct examined *e, char *text)
 	return true;
 }
 
-static bool alone(const struct examined *e, const struct group *g, char *text)
+static bool alone(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	if (!e->d->cluster || g->member_count != 1)
 		return false;
@@ -34,7 +34,7 @@ static bool alone(const struct examined *e, const struct group *g, char *text)
 	return slot_count_of(e->d, g->master_id) > 0;
 }
 
-static bool open_long(const struct examined *e, const struct node *n, char *text)
+static bool open_long(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	const struct cluster_member *cm = n->member;
 	char age[UNITS_BYTES];
@@ -51,18 +51,18 @@ static bool open_long(const struct examined *e, const struct node *n, char *text
 	return false;
 }
 
-static bool nodes_disagree(const struct examined *e, char *text)
+static bool nodes_disagree(const struct doctor_ctx *e, char *text)
 {
-	struct cluster_doubt first;
+	struct cluster_dissent first;
 
-	if (!e->d->cluster || cluster_doubts(e->m, e->d, e->now_ms, &first, 1) == 0)
+	if (!e->d->cluster || cluster_find_dissents(e->m, e->d, e->now_ms, &first, 1) == 0)
 		return false;
-	cluster_doubt_text(&first, text, FINDING_TEXT_BYTES);
+	cluster_dissent_text(&first, text, FINDING_TEXT_BYTES);
 	return true;
 }
 
 /* Returns the master that has nearly all slots; NULL: none has. */
-static const struct node *holder_of_most(const struct examined *e)
+static const struct node *holder_of_most(const struct doctor_ctx *e)
 {
 	for (size_t i = 0; e->d->cluster && i < e->d->group_count; i++)
 		if (slot_count_of(e->d, e->d->groups[i]->master_id) * 100 >=
@@ -71,7 +71,7 @@ static const struct node *holder_of_most(const struct examined *e)
 	return NULL;
 }
 
-static bool one_has_most(const struct examined *e, char *text)
+static bool one_has_most(const struct doctor_ctx *e, char *text)
 {
 	const struct node *n = holder_of_most(e);
 	size_t slots = n ? slot_count_of(e->d, n->id) : 0;
@@ -92,9 +92,9 @@ static bool one_has_most(const struct examined *e, char *text)
 }
 
 /* An old master that comes back has no slots for a moment either, but it has keys, or claims its old slots. */
-static bool has_no_slots(const struct examined *e, const struct group *g, char *text)
+static bool has_no_slots(const struct doctor_ctx *e, const struct group *g, char *text)
 {
-	const struct node *n = e->d->cluster ? examined_master(e, g) : NULL;
+	const struct node *n = e->d->cluster ? doctor_master_of(e, g) : NULL;
 
 	text_format(text, FINDING_TEXT_BYTES,
 		    "this master has no slots: it serves no key, and has no vote");
@@ -103,7 +103,7 @@ static bool has_no_slots(const struct examined *e, const struct group *g, char *
 	       e->d->cluster->assigned == SLOT_COUNT && slot_count_of(e->d, n->id) == 0;
 }
 
-static bool uneven(const struct examined *e, char *text)
+static bool uneven(const struct doctor_ctx *e, char *text)
 {
 	size_t least = SLOT_COUNT, most = 0;
 
@@ -122,14 +122,14 @@ static bool uneven(const struct examined *e, char *text)
 /* --- load -------------------------------------------------------------------------------------- */
 
 /* The master with most of it, if that is more than three times what the others have on average; NULL: none is. */
-static const struct node *crowded_master(const struct examined *e,
+static const struct node *crowded_master(const struct doctor_ctx *e,
 					 int64_t (*load)(const struct node *), int64_t least)
 {
 	const struct node *most = NULL;
 	int64_t sum = 0, masters = 0;
 
 	for (size_t i = 0; e->d->cluster && i < e->d->group_count; i++) {
-		const struct node *n = examined_master(e, e->d->groups[i]);
+		const struct node *n = doctor_master_of(e, e->d->groups[i]);
 
 		if (!n || slot_count_of(e->d, n->id) == 0 || load(n) < 0)
 			continue;
@@ -153,7 +153,7 @@ static int64_t ops_of(const struct node *n)
 	return n->info.ops_per_sec;
 }
 
-static bool load_uneven(const struct examined *e, char *text)
+static bool load_uneven(const struct doctor_ctx *e, char *text)
 {
 	const struct node *keys = crowded_master(e, keys_of, KEYS_LEAST),
 			  *ops = crowded_master(e, ops_of, OPS_LEAST), *n = keys ? keys : ops;
@@ -171,7 +171,7 @@ static bool load_uneven(const struct examined *e, char *text)
 
 /* --- a shard that has nobody in reserve --------------------------------------------------------- */
 
-static const struct group *bare_shard(const struct examined *e)
+static const struct group *bare_shard(const struct doctor_ctx *e)
 {
 	for (size_t i = 0; e->d->cluster && i < e->d->group_count; i++)
 		if (e->d->groups[i]->member_count == 1 &&
@@ -180,7 +180,7 @@ static const struct group *bare_shard(const struct examined *e)
 	return NULL;
 }
 
-static bool all_or_nothing(const struct examined *e, char *text)
+static bool all_or_nothing(const struct doctor_ctx *e, char *text)
 {
 	const struct group *bare = bare_shard(e);
 	const struct node *n = NULL;
@@ -206,7 +206,7 @@ static bool would_move(const struct node *n, int64_t replicas)
 	       replicas > server_config_of(n, CONFIG_MIGRATION_BARRIER, NULL);
 }
 
-static bool keeps_spares(const struct examined *e, const struct group *g, char *text)
+static bool keeps_spares(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	const struct group *bare;
 	const struct node *n = NULL;
@@ -230,13 +230,13 @@ static bool keeps_spares(const struct examined *e, const struct group *g, char *
 	return told;
 }
 
-static bool far_apart(const struct examined *e, char *text)
+static bool far_apart(const struct doctor_ctx *e, char *text)
 {
 	const struct node *n, *old = NULL, *new = NULL;
 	char a[SERVER_TEXT_BYTES], b[SERVER_TEXT_BYTES];
 
 	for (size_t at = 0; (n = model_next_member(e->m, e->d->id, &at));) {
-		if (!examined_data_node(n) || n->info.mode != MODE_CLUSTER ||
+		if (!doctor_is_data_node(n) || n->info.mode != MODE_CLUSTER ||
 		    version_of(n).major == 0)
 			continue;
 		if (!node_version_from(n, 7, 0))
@@ -247,7 +247,7 @@ static bool far_apart(const struct examined *e, char *text)
 	if (!old || !new)
 		return false;
 	text_format(text, FINDING_TEXT_BYTES, "%s and %s share this cluster: go to Redis 7.0 first",
-		    server_text(old, a), server_text(new, b));
+		    server_version_text(old, a), server_version_text(new, b));
 	return true;
 }
 

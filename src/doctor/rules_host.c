@@ -3,31 +3,31 @@
 
 #include "base/text.h"
 
-static bool one_machine(const struct examined *e, char *text)
+static bool one_machine(const struct doctor_ctx *e, char *text)
 {
 	text_format(text, FINDING_TEXT_BYTES, "all of its nodes run on one host");
 	return e->one_host;
 }
 
-static const char *host_place(const struct examined *e, const struct node *n)
+static const char *host_place(const struct doctor_ctx *e, const struct node *n)
 {
 	(void)e;
 	return n->addr.host;
 }
 
-static bool goes_with_its_master(const struct examined *e, const struct group *g, char *text)
+static bool goes_with_its_master(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	text_format(text, FINDING_TEXT_BYTES, "master and replicas run on one host");
-	return !e->one_host && examined_replicas_with_master(e, g, host_place);
+	return !e->one_host && doctor_replicas_share_location(e, g, host_place);
 }
 
-static bool masters_together(const struct examined *e, char *text)
+static bool masters_together(const struct doctor_ctx *e, char *text)
 {
-	struct crowd c;
+	struct location_count c;
 
 	if (e->one_host || !e->d->cluster)
 		return false;
-	examined_crowd(e, host_place, &c);
+	doctor_top_location(e, host_place, &c);
 	text_format(text, FINDING_TEXT_BYTES, "%zu of %zu masters run on %s", c.most, c.masters,
 		    c.place);
 	return c.masters > 1 && c.masters - c.most < c.masters / 2 + 1;

@@ -14,7 +14,7 @@
 #define FAILOVERS_TOLD_MS  3600000 /* after the last of them */
 
 /* INFO tells of the last fork also where it was before redoubt's start. */
-static bool forks_long(const struct node *master, const struct patience *p, char *text)
+static bool forks_long(const struct node *master, const struct failure_timeout *p, char *text)
 {
 	char took[UNITS_BYTES], limit[UNITS_BYTES];
 
@@ -22,33 +22,33 @@ static bool forks_long(const struct node *master, const struct patience *p, char
 		return false;
 	text_format(text, FINDING_TEXT_BYTES, "its last fork stopped it for %s (%s %s)",
 		    units_duration(master->info.fork_us / 1000, took), p->brief,
-		    stops_limit(p, limit));
+		    failure_timeout_text(p, limit));
 	return true;
 }
 
-static bool stops_long(const struct examined *e, const struct group *g, char *text)
+static bool stops_long(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	const struct node *n = NULL;
-	const struct past_stop *stop = stops_longest_of(e->m, g, &n);
-	char took[UNITS_BYTES], ago[UNITS_BYTES], limit[UNITS_BYTES], cause[STOPS_TEXT_BYTES],
-	    rhythm[STOPS_TEXT_BYTES];
-	struct patience p;
+	const struct past_stop *stop = stalls_longest_in_group(e->m, g, &n);
+	char took[UNITS_BYTES], ago[UNITS_BYTES], limit[UNITS_BYTES], cause[STALL_TEXT_BYTES],
+	    rhythm[STALL_TEXT_BYTES];
+	struct failure_timeout p;
 
-	if (!stops_patience(e->m, g, &p))
+	if (!failure_timeout_of(e->m, g, &p))
 		return false;
 	if (!stop || stop->ms <= p.ms / 2)
-		return forks_long(examined_master(e, g), &p, text);
-	stops_rhythm(e->m, n, rhythm, sizeof(rhythm));
+		return forks_long(doctor_master_of(e, g), &p, text);
+	stalls_period_text(e->m, n, rhythm, sizeof(rhythm));
 	text_format(text, FINDING_TEXT_BYTES, "stood still for %s%s (%s %s), %s ago%s%s",
-		    units_duration(stop->ms, took), stops_cause(stop, cause), p.brief,
-		    stops_limit(&p, limit),
+		    units_duration(stop->ms, took), stall_cause_text(stop, cause), p.brief,
+		    failure_timeout_text(&p, limit),
 		    units_age(e->now_ms > stop->until_ms ? e->now_ms - stop->until_ms : 0, ago),
 		    rhythm[0] ? "; it stops " : "", rhythm);
 	return true;
 }
 
 /* Counts the latest failovers without a crash that followed each other within minutes. */
-static int count_needless(const struct examined *e, const struct group *g, int64_t *within_ms)
+static int count_needless(const struct doctor_ctx *e, const struct group *g, int64_t *within_ms)
 {
 	int64_t last_ms = 0, next_ms = 0;
 	int count = 0;
@@ -71,38 +71,38 @@ static int count_needless(const struct examined *e, const struct group *g, int64
 	return count;
 }
 
-static bool fails_over_in_vain(const struct examined *e, const struct group *g, char *text)
+static bool fails_over_in_vain(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	int64_t within_ms;
 	int count = count_needless(e, g, &within_ms);
-	char within[UNITS_BYTES], took[UNITS_BYTES], cause[STOPS_TEXT_BYTES], setting[60] = "",
+	char within[UNITS_BYTES], took[UNITS_BYTES], cause[STALL_TEXT_BYTES], setting[60] = "",
 									      longest[180] = "";
 	const struct past_stop *stop;
 	const struct node *n;
-	struct patience p;
+	struct failure_timeout p;
 
 	if (count < FAILOVERS_LEAST)
 		return false;
-	if (stops_patience(e->m, g, &p))
+	if (failure_timeout_of(e->m, g, &p))
 		text_format(setting, sizeof(setting), ": %s is %" PRId64, p.setting, p.ms);
-	stop = stops_longest_of(e->m, g, &n);
+	stop = stalls_longest_in_group(e->m, g, &n);
 	if (stop)
 		text_format(longest, sizeof(longest), "; the longest stop was %s%s",
-			    units_duration(stop->ms, took), stops_cause(stop, cause));
+			    units_duration(stop->ms, took), stall_cause_text(stop, cause));
 	text_format(text, FINDING_TEXT_BYTES, "%d failovers in %s without a crash%s%s", count,
 		    units_age(within_ms, within), setting, longest);
 	return true;
 }
 
 /* Returns FACT_UNKNOWN unless the master has told it. */
-static int64_t setting_of(const struct examined *e, const struct group *g, enum server_config c)
+static int64_t setting_of(const struct doctor_ctx *e, const struct group *g, enum server_config c)
 {
-	const struct node *master = examined_master(e, g);
+	const struct node *master = doctor_master_of(e, g);
 
 	return master ? master->config[c] : FACT_UNKNOWN;
 }
 
-static bool slow_log_off(const struct examined *e, const struct group *g, char *text)
+static bool slow_log_off(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	int64_t us = setting_of(e, g, CONFIG_SLOW_LOG_US);
 	char least[UNITS_BYTES];
@@ -128,9 +128,9 @@ static const struct past_stop *unexplained_stop(const struct node *n)
 }
 
 /* The monitor is off by default, and is only missed where it would have told something. */
-static bool latency_monitor_off(const struct examined *e, const struct group *g, char *text)
+static bool latency_monitor_off(const struct doctor_ctx *e, const struct group *g, char *text)
 {
-	const struct past_stop *stop = unexplained_stop(examined_master(e, g));
+	const struct past_stop *stop = unexplained_stop(doctor_master_of(e, g));
 	char took[UNITS_BYTES];
 
 	if (!stop || setting_of(e, g, CONFIG_LATENCY_MS) != 0)
@@ -142,13 +142,13 @@ static bool latency_monitor_off(const struct examined *e, const struct group *g,
 }
 
 /* The count is from the server's start on, so a few on a bad day are outgrown. */
-static bool fsyncs_late(const struct examined *e, const struct node *n, char *text)
+static bool fsyncs_late(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	const struct info_facts *f = &n->info;
 	char up[UNITS_BYTES];
 
 	(void)e;
-	if (!examined_data_node(n) || f->aof_enabled != 1 || f->uptime_s < 0 ||
+	if (!doctor_is_data_node(n) || f->aof_enabled != 1 || f->uptime_s < 0 ||
 	    f->late_fsyncs <= 1 + f->uptime_s / LATE_FSYNC_EVERY_S)
 		return false;
 	text_format(text, FINDING_TEXT_BYTES,

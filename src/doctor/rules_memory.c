@@ -20,25 +20,25 @@ static bool is_queue(const struct node *n)
 	return n->info.blocked_clients > 0 && n->denials.paused_ms == 0;
 }
 
-static bool evicts_queue(const struct examined *e, const struct node *n, char *text)
+static bool evicts_queue(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	(void)e;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "clients wait for entries of a queue here, and %s deletes any key when memory "
 		    "is full",
 		    n->info.maxmemory_policy);
-	return examined_data_node(n) && n->info.maxmemory_bytes > 0 &&
+	return doctor_is_data_node(n) && n->info.maxmemory_bytes > 0 &&
 	       strncmp(n->info.maxmemory_policy, "allkeys-", 8) == 0 && is_queue(n);
 }
 
-static bool keeps_cache(const struct examined *e, const struct node *n, char *text)
+static bool keeps_cache(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	double keys = (double)n->info.keys, expire = (double)n->info.volatile_keys;
 
 	(void)e;
-	if (!examined_data_node(n) || n->info.role != ROLE_MASTER || n->info.maxmemory_bytes <= 0 ||
-	    strcmp(n->info.maxmemory_policy, "noeviction") != 0 || keys < CACHE_LEAST_KEYS ||
-	    expire * 100 < keys * CACHE_PERCENT || is_queue(n))
+	if (!doctor_is_data_node(n) || n->info.role != ROLE_MASTER ||
+	    n->info.maxmemory_bytes <= 0 || strcmp(n->info.maxmemory_policy, "noeviction") != 0 ||
+	    keys < CACHE_LEAST_KEYS || expire * 100 < keys * CACHE_PERCENT || is_queue(n))
 		return false;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "%.0f %% of its keys expire, as in a cache, but it refuses writes when full",
@@ -46,12 +46,12 @@ static bool keeps_cache(const struct examined *e, const struct node *n, char *te
 	return true;
 }
 
-static bool fragmented(const struct examined *e, const struct node *n, char *text)
+static bool fragmented(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	char wasted[UNITS_BYTES];
 
 	(void)e;
-	if (!examined_data_node(n) || n->info.fragmentation < FRAGMENTED ||
+	if (!doctor_is_data_node(n) || n->info.fragmentation < FRAGMENTED ||
 	    n->info.fragmentation_bytes < FRAGMENTED_BYTES)
 		return false;
 	text_format(text, FINDING_TEXT_BYTES, "it takes %.1f times the memory of its data: %s more",
@@ -75,13 +75,13 @@ static bool copies_huge_pages(const struct node *n)
 	return major < 5 || (major == 5 && minor < 8);
 }
 
-static bool takes_huge_pages(const struct examined *e, const struct node *n, char *text)
+static bool takes_huge_pages(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	bool told;
 
 	(void)e;
 	text_format(text, FINDING_TEXT_BYTES, "disable-thp is no: it takes transparent huge pages");
-	return examined_data_node(n) && server_config_of(n, CONFIG_NO_HUGE_PAGES, &told) == 0 &&
+	return doctor_is_data_node(n) && server_config_of(n, CONFIG_NO_HUGE_PAGES, &told) == 0 &&
 	       told && copies_huge_pages(n);
 }
 

@@ -16,9 +16,9 @@
 #define UNSAVED_LEAST_S 3600
 #define CLOCKS_APART_MS 1000
 
-static bool memory_short(const struct examined *e, const struct node *n, char *text)
+static bool memory_short(const struct doctor_ctx *e, const struct node *n, char *text)
 {
-	int percent = examined_data_node(n) ? writes_memory_short(n) : 0;
+	int percent = doctor_is_data_node(n) ? maxmemory_warning_percent(n) : 0;
 
 	(void)e;
 	text_format(text, FINDING_TEXT_BYTES, "%d %% of maxmemory is used, and nothing is evicted",
@@ -27,25 +27,25 @@ static bool memory_short(const struct examined *e, const struct node *n, char *t
 	return percent > 0 && (n->info.role != ROLE_REPLICA || percent <= 100);
 }
 
-static bool memory_unlimited(const struct examined *e, const struct node *n, char *text)
+static bool memory_unlimited(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	char used[UNITS_BYTES];
 
 	(void)e;
-	if (!examined_data_node(n) || n->info.maxmemory_bytes != 0)
+	if (!doctor_is_data_node(n) || n->info.maxmemory_bytes != 0)
 		return false;
 	text_format(text, FINDING_TEXT_BYTES, "no maxmemory, %s used",
 		    units_bytes(n->info.used_memory_bytes, used));
 	return true;
 }
 
-static bool hits_rarely(const struct examined *e, const struct node *n, char *text)
+static bool hits_rarely(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	double hits = (double)n->info.keyspace_hits, reads = hits + (double)n->info.keyspace_misses,
 	       percent;
 
 	(void)e;
-	if (!examined_data_node(n) || hits < 0 || n->info.keyspace_misses < 0 ||
+	if (!doctor_is_data_node(n) || hits < 0 || n->info.keyspace_misses < 0 ||
 	    reads < READS_LEAST || 100 * hits >= HIT_RATE_LEAST * reads)
 		return false;
 	percent = units_percent(hits, reads);
@@ -55,25 +55,25 @@ static bool hits_rarely(const struct examined *e, const struct node *n, char *te
 	return true;
 }
 
-static bool turned_away(const struct examined *e, const struct node *n, char *text)
+static bool turned_away(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	(void)e;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "%" PRId64 " connections were refused since it started: %smaxclients %" PRId64,
 		    n->info.rejected_connections,
-		    clients_meet_protected_mode(n) ? "by protected mode, or " : "",
+		    clients_refused_by_protected_mode(n) ? "by protected mode, or " : "",
 		    n->info.maxclients);
-	return examined_data_node(n) && n->info.rejected_connections > 0;
+	return doctor_is_data_node(n) && n->info.rejected_connections > 0;
 }
 
-static bool nearly_full(const struct examined *e, const struct node *n, char *text)
+static bool nearly_full(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	(void)e;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "%" PRId64 " of %" PRId64 " clients, %" PRId64 " of them blocked",
 		    n->info.connected_clients, n->info.maxclients,
 		    n->info.blocked_clients > 0 ? n->info.blocked_clients : 0);
-	return examined_data_node(n) && n->info.maxclients > 0 &&
+	return doctor_is_data_node(n) && n->info.maxclients > 0 &&
 	       (double)n->info.connected_clients * 100 > (double)n->info.maxclients * CLIENTS_MOST;
 }
 
@@ -82,7 +82,7 @@ static bool failed(const char *status)
 	return status[0] && strcmp(status, "ok") != 0;
 }
 
-static bool cannot_save(const struct examined *e, const struct node *n, char *text)
+static bool cannot_save(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	bool rdb = failed(n->info.rdb_last_bgsave_status),
 	     aof = failed(n->info.aof_last_write_status);
@@ -90,7 +90,7 @@ static bool cannot_save(const struct examined *e, const struct node *n, char *te
 	(void)e;
 	text_format(text, FINDING_TEXT_BYTES, "the last %s failed",
 		    rdb ? "save (RDB)" : "write to its append-only file");
-	return examined_data_node(n) && (rdb || aof);
+	return doctor_is_data_node(n) && (rdb || aof);
 }
 
 /* By its settings; without them, by what it did in an hour. */
@@ -106,13 +106,13 @@ static bool never_saves(const struct node *n)
 
 /* No server tells whether there is a dump.rdb, so one that is really new has this finding too. Where there are replicas,
  * data_loss.c has better evidence. */
-static bool began_new_file(const struct examined *e, const struct node *n, char *text)
+static bool began_new_file(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	const struct info_facts *f = &n->info;
 	char age[UNITS_BYTES];
 
 	(void)e;
-	if (!examined_data_node(n) || !server_began_new_file(n))
+	if (!doctor_is_data_node(n) || !server_started_with_empty_aof(n))
 		return false;
 	text_format(
 	    text, FINDING_TEXT_BYTES,
@@ -122,12 +122,12 @@ static bool began_new_file(const struct examined *e, const struct node *n, char 
 }
 
 /* Its replicas copy what it comes back with. */
-static bool saves_nothing(const struct examined *e, const struct group *g, char *text)
+static bool saves_nothing(const struct doctor_ctx *e, const struct group *g, char *text)
 {
-	const struct node *n = examined_master(e, g);
+	const struct node *n = doctor_master_of(e, g);
 	char keys[UNITS_BYTES];
 
-	if (!n || n->info.keys <= 0 || !examined_feeds_replicas(g, n) || !never_saves(n))
+	if (!n || n->info.keys <= 0 || !doctor_master_has_replicas(g, n) || !never_saves(n))
 		return false;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "%s keys, and nothing is saved: a restart loses them, on its replicas too",
@@ -135,14 +135,14 @@ static bool saves_nothing(const struct examined *e, const struct group *g, char 
 	return true;
 }
 
-static bool versions_apart(const struct examined *e, const struct group *g, char *text)
+static bool versions_apart(const struct doctor_ctx *e, const struct group *g, char *text)
 {
-	const struct node *master = examined_master(e, g);
+	const struct node *master = doctor_master_of(e, g);
 
 	for (size_t i = 0; master && i < g->member_count; i++) {
 		const struct node *n = model_node(e->m, g->member_ids[i]);
 
-		if (!n || !examined_data_node(n) || !rdb_can_load(n, master) ||
+		if (!n || !doctor_is_data_node(n) || !rdb_can_load(n, master) ||
 		    (strcmp(n->info.version, master->info.version) == 0 &&
 		     n->info.valkey == master->info.valkey))
 			continue;
@@ -159,7 +159,7 @@ static int64_t ahead_ms(const struct node *n)
 	return n->info.server_time_us / 1000 - n->info_at_ms;
 }
 
-static bool clocks_apart(const struct examined *e, char *text)
+static bool clocks_apart(const struct doctor_ctx *e, char *text)
 {
 	const struct node *n, *least = NULL, *most = NULL;
 	size_t cursor = 0;

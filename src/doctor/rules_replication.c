@@ -14,12 +14,12 @@
 #define BEHIND_S        10
 #define BACKLOG_LEAST_S 60
 
-static bool behind(const struct examined *e, const struct node *n, char *text)
+static bool behind(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	struct lag lag;
 	char bytes[UNITS_BYTES];
 
-	if (!examined_data_node(n) || n->info.role != ROLE_REPLICA)
+	if (!doctor_is_data_node(n) || n->info.role != ROLE_REPLICA)
 		return false;
 	lag_of_now(e->m, n, e->now_ms, &lag);
 	if (lag.bytes > BEHIND_BYTES) {
@@ -32,23 +32,23 @@ static bool behind(const struct examined *e, const struct node *n, char *text)
 	return lag.link_up && lag.seconds > BEHIND_S;
 }
 
-static bool cannot_load(const struct examined *e, const struct node *n, char *text)
+static bool cannot_load(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	const struct node *up = model_node(e->m, n->upstream_id);
 	char own[SERVER_TEXT_BYTES], other[SERVER_TEXT_BYTES];
 
-	if (!examined_data_node(n) || n->info.role != ROLE_REPLICA || !up || rdb_can_load(n, up))
+	if (!doctor_is_data_node(n) || n->info.role != ROLE_REPLICA || !up || rdb_can_load(n, up))
 		return false;
 	text_format(text, FINDING_TEXT_BYTES, "%s cannot load the data of %s: %s",
-		    server_text(n, own), server_text(up, other),
+		    server_version_text(n, own), server_version_text(up, other),
 		    n->info.master_link_up == 1 ? "its next full resync will fail"
 						: "every full resync fails");
 	return true;
 }
 
-static bool copies_again(const struct examined *e, const struct node *n, char *text)
+static bool copies_again(const struct doctor_ctx *e, const struct node *n, char *text)
 {
-	int64_t failures = n->is_sentinel ? 0 : sync_failures(n);
+	int64_t failures = n->is_sentinel ? 0 : full_resync_failures(n);
 
 	if (cannot_load(e, n, text))
 		return false;
@@ -57,13 +57,13 @@ static bool copies_again(const struct examined *e, const struct node *n, char *t
 	return failures > 0;
 }
 
-static bool backlog_short(const struct examined *e, const struct group *g, char *text)
+static bool backlog_short(const struct doctor_ctx *e, const struct group *g, char *text)
 {
-	const struct node *master = examined_master(e, g);
+	const struct node *master = doctor_master_of(e, g);
 	char size[UNITS_BYTES];
 	double lasts_s;
 
-	if (!master || !examined_feeds_replicas(g, master) || master->repl_rate_bytes_s <= 0 ||
+	if (!master || !doctor_master_has_replicas(g, master) || master->repl_rate_bytes_s <= 0 ||
 	    master->info.backlog_size_bytes <= 0)
 		return false;
 	lasts_s = (double)master->info.backlog_size_bytes / master->repl_rate_bytes_s;
@@ -72,9 +72,9 @@ static bool backlog_short(const struct examined *e, const struct group *g, char 
 	return lasts_s < BACKLOG_LEAST_S;
 }
 
-static bool writes_alone(const struct examined *e, const struct group *g, char *text)
+static bool writes_alone(const struct doctor_ctx *e, const struct group *g, char *text)
 {
-	const struct node *master = examined_master(e, g);
+	const struct node *master = doctor_master_of(e, g);
 
 	text_format(text, FINDING_TEXT_BYTES,
 		    "it would take writes even if it were cut off from all replicas");
@@ -84,17 +84,17 @@ static bool writes_alone(const struct examined *e, const struct group *g, char *
 	       master->info.good_replicas == FACT_UNKNOWN;
 }
 
-static bool is_writable(const struct examined *e, const struct node *n, char *text)
+static bool is_writable(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	(void)e;
 	text_format(text, FINDING_TEXT_BYTES, "this replica takes writes: replica-read-only is no");
-	return examined_data_node(n) && n->info.role == ROLE_REPLICA && n->info.read_only == 0;
+	return doctor_is_data_node(n) && n->info.role == ROLE_REPLICA && n->info.read_only == 0;
 }
 
 /* INFO has the number of good replicas only where some are asked for. */
-static bool wants_many(const struct examined *e, const struct group *g, char *text)
+static bool wants_many(const struct doctor_ctx *e, const struct group *g, char *text)
 {
-	const struct node *master = examined_master(e, g);
+	const struct node *master = doctor_master_of(e, g);
 	int64_t replicas = (int64_t)g->member_count - 1, wanted;
 	bool told;
 
@@ -154,7 +154,7 @@ static double replica_room_bytes(const struct node *master, const struct node *n
 	return room > 0 ? (double)room : INFINITY;
 }
 
-static double least_room_bytes(const struct examined *e, const struct group *g,
+static double least_room_bytes(const struct doctor_ctx *e, const struct group *g,
 			       const struct node *master)
 {
 	double least = INFINITY;
@@ -168,13 +168,13 @@ static double least_room_bytes(const struct examined *e, const struct group *g,
 	return has_second_channel(master) ? least : 0;
 }
 
-static bool buffer_short(const struct examined *e, const struct group *g, char *text)
+static bool buffer_short(const struct doctor_ctx *e, const struct group *g, char *text)
 {
-	const struct node *master = examined_master(e, g);
+	const struct node *master = doctor_master_of(e, g);
 	bool told;
 	double lasts_s;
 
-	if (!master || !examined_feeds_replicas(g, master) || master->repl_rate_bytes_s <= 0)
+	if (!master || !doctor_master_has_replicas(g, master) || master->repl_rate_bytes_s <= 0)
 		return false;
 	server_config_of(master, CONFIG_BUFFER_HARD, &told);
 	lasts_s = buffer_lasts_s(master);

@@ -14,7 +14,8 @@
 #define TRIED_AGAIN_MS     600000
 
 /* As the first Sentinel that answers has it; NULL: no Sentinels watch it. */
-static const struct sentinel_instance *settings_of(const struct examined *e, const struct group *g)
+static const struct sentinel_instance *settings_of(const struct doctor_ctx *e,
+						   const struct group *g)
 {
 	for (size_t i = 0; i < g->view_count; i++)
 		if (group_view_answers(e->m, &g->views[i]))
@@ -24,7 +25,7 @@ static const struct sentinel_instance *settings_of(const struct examined *e, con
 
 /* True if a fault of their set-up keeps the Sentinels from hearing of each other and of replicas. Then more may run than
  * are known, and health names the cause and its cure. */
-static bool are_kept_apart(const struct examined *e, const struct group *g)
+static bool are_kept_apart(const struct doctor_ctx *e, const struct group *g)
 {
 	struct problems faults = {.deployment_id = e->d->id, .group_id = g->id};
 	bool apart = false;
@@ -46,7 +47,7 @@ static size_t majority(size_t count)
 	return count / 2 + 1;
 }
 
-static bool few(const struct examined *e, const struct group *g, char *text)
+static bool few(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	size_t known = group_sentinels_known(e->m, g);
 
@@ -57,7 +58,7 @@ static bool few(const struct examined *e, const struct group *g, char *text)
 	return settings_of(e, g) && known < 3 && !are_kept_apart(e, g);
 }
 
-static bool even(const struct examined *e, const struct group *g, char *text)
+static bool even(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	size_t known = group_sentinels_known(e->m, g);
 
@@ -66,7 +67,7 @@ static bool even(const struct examined *e, const struct group *g, char *text)
 	return settings_of(e, g) && known > 3 && known % 2 == 0 && !are_kept_apart(e, g);
 }
 
-static bool quorum_out_of_reach(const struct examined *e, const struct group *g, char *text)
+static bool quorum_out_of_reach(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	const struct sentinel_instance *s = settings_of(e, g);
 	size_t known = group_sentinels_known(e->m, g);
@@ -78,7 +79,7 @@ static bool quorum_out_of_reach(const struct examined *e, const struct group *g,
 	return true;
 }
 
-static bool quorum_no_majority(const struct examined *e, const struct group *g, char *text)
+static bool quorum_no_majority(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	const struct sentinel_instance *s = settings_of(e, g);
 	size_t known = group_sentinels_known(e->m, g), needed = majority(known);
@@ -92,7 +93,7 @@ static bool quorum_no_majority(const struct examined *e, const struct group *g, 
 	return true;
 }
 
-static bool noticed_late(const struct examined *e, const struct group *g, char *text)
+static bool noticed_late(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	const struct sentinel_instance *s = settings_of(e, g);
 	char wait[UNITS_BYTES];
@@ -104,7 +105,7 @@ static bool noticed_late(const struct examined *e, const struct group *g, char *
 	return true;
 }
 
-static bool noticed_hastily(const struct examined *e, const struct group *g, char *text)
+static bool noticed_hastily(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	const struct sentinel_instance *s = settings_of(e, g);
 
@@ -115,7 +116,7 @@ static bool noticed_hastily(const struct examined *e, const struct group *g, cha
 	return true;
 }
 
-static bool tried_again_odd(const struct examined *e, const struct group *g, char *text)
+static bool tried_again_odd(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	const struct sentinel_instance *s = settings_of(e, g);
 	char timeout[UNITS_BYTES], down[UNITS_BYTES];
@@ -130,7 +131,7 @@ static bool tried_again_odd(const struct examined *e, const struct group *g, cha
 	return true;
 }
 
-static bool all_load_at_once(const struct examined *e, const struct group *g, char *text)
+static bool all_load_at_once(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	const struct sentinel_instance *s = settings_of(e, g);
 	/* One of them becomes master. */
@@ -144,7 +145,7 @@ static bool all_load_at_once(const struct examined *e, const struct group *g, ch
 	return true;
 }
 
-static bool nobody_follows(const struct examined *e, const struct group *g, char *text)
+static bool nobody_follows(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	const struct sentinel_instance *s = settings_of(e, g);
 
@@ -154,7 +155,7 @@ static bool nobody_follows(const struct examined *e, const struct group *g, char
 	return s && s->parallel_syncs == 0;
 }
 
-static bool settings_differ(const struct examined *e, const struct group *g, char *text)
+static bool settings_differ(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	struct agreement a;
 
@@ -165,7 +166,7 @@ static bool settings_differ(const struct examined *e, const struct group *g, cha
 	return a.known && !a.agree && !a.passing;
 }
 
-static bool nobody_to_promote(const struct examined *e, const struct group *g, char *text)
+static bool nobody_to_promote(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	struct forecast f;
 
@@ -181,7 +182,7 @@ static bool nobody_to_promote(const struct examined *e, const struct group *g, c
 	return f.known && f.eligible == 0 && !are_kept_apart(e, g);
 }
 
-static bool beside_the_master(const struct examined *e, const struct group *g, char *text)
+static bool beside_the_master(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	const struct node *master = model_node(e->m, g->master_id);
 	size_t known = group_sentinels_known(e->m, g), beside = 0;
@@ -189,7 +190,7 @@ static bool beside_the_master(const struct examined *e, const struct group *g, c
 	for (size_t i = 0; master && i < g->view_count; i++) {
 		const struct node *s = model_node(e->m, g->views[i].sentinel_id);
 
-		beside += s && examined_same_host(s, master);
+		beside += s && doctor_same_host(s, master);
 	}
 	text_format(text, FINDING_TEXT_BYTES, "%zu of %zu Sentinels run on the master's host",
 		    beside, known);
@@ -197,13 +198,13 @@ static bool beside_the_master(const struct examined *e, const struct group *g, c
 	       !are_kept_apart(e, g);
 }
 
-static bool lacks_config(const struct examined *e, const struct node *n, char *text)
+static bool lacks_config(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	const struct group *g = model_group(e->m, n->group_id);
 
 	text_format(text, FINDING_TEXT_BYTES,
 		    "it has no command CONFIG, which Sentinels send to promote it");
-	return examined_data_node(n) && g && g->view_count > 0 &&
+	return doctor_is_data_node(n) && g && g->view_count > 0 &&
 	       n->config_refused == ERROR_UNKNOWN_COMMAND;
 }
 

@@ -12,9 +12,9 @@
 #define SMALLER_PERCENT 97 /* "1gb" and "1050m" are meant to be the same */
 
 /* Returns the group of a replica that its settings allow to take over; NULL: it is none. */
-static const struct group *may_take_over(const struct examined *e, const struct node *n)
+static const struct group *may_take_over(const struct doctor_ctx *e, const struct node *n)
 {
-	if (!examined_data_node(n) || n->info.role != ROLE_REPLICA)
+	if (!doctor_is_data_node(n) || n->info.role != ROLE_REPLICA)
 		return NULL;
 	if (n->member ? (n->member->flags & CFLAG_NOFAILOVER) != 0 : n->info.priority == 0)
 		return NULL;
@@ -22,14 +22,15 @@ static const struct group *may_take_over(const struct examined *e, const struct 
 }
 
 /* Waiting does not help there, and the rules on replication say what does. */
-static bool never_gets_data(const struct examined *e, const struct node *n)
+static bool never_gets_data(const struct doctor_ctx *e, const struct node *n)
 {
 	const struct node *up = model_node(e->m, n->upstream_id);
 
-	return sync_failures(n) > 0 || (up && n->info.master_link_up == 0 && !rdb_can_load(n, up));
+	return full_resync_failures(n) > 0 ||
+	       (up && n->info.master_link_up == 0 && !rdb_can_load(n, up));
 }
 
-static bool would_be_worse(const struct examined *e, const struct node *n, char *text)
+static bool would_be_worse(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	const struct group *g = may_take_over(e, n);
 	struct successor s;
@@ -42,10 +43,10 @@ static bool would_be_worse(const struct examined *e, const struct node *n, char 
 	return s.state == SUCCESSOR_WORSE;
 }
 
-static bool has_less_room(const struct examined *e, const struct node *n, char *text)
+static bool has_less_room(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	const struct group *g = may_take_over(e, n);
-	const struct node *master = g ? examined_master(e, g) : NULL;
+	const struct node *master = g ? doctor_master_of(e, g) : NULL;
 	int64_t own = n->info.maxmemory_bytes, other = master ? master->info.maxmemory_bytes : 0;
 	char room[UNITS_BYTES], now[UNITS_BYTES];
 
@@ -58,7 +59,7 @@ static bool has_less_room(const struct examined *e, const struct node *n, char *
 	return true;
 }
 
-static bool evicts_by_itself(const struct examined *e, const struct node *n, char *text)
+static bool evicts_by_itself(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	char room[UNITS_BYTES];
 
@@ -81,12 +82,12 @@ static bool was_promoted(const struct node *n)
 	return n->info.replicated_bytes > 0 || !node_version_from(n, 7, 0);
 }
 
-static bool would_follow_again(const struct examined *e, const struct node *n, char *text)
+static bool would_follow_again(const struct doctor_ctx *e, const struct node *n, char *text)
 {
-	const char *why = server_config_unkept(n);
+	const char *why = server_role_persistence_error(n);
 
 	(void)e;
-	if (!why || !examined_data_node(n) || !was_promoted(n))
+	if (!why || !doctor_is_data_node(n) || !was_promoted(n))
 		return false;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "it was promoted, but %s: a restart can make it follow its old master again",
@@ -94,12 +95,12 @@ static bool would_follow_again(const struct examined *e, const struct node *n, c
 	return true;
 }
 
-static bool forgets_its_role(const struct examined *e, const struct node *n, char *text)
+static bool forgets_its_role(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	const struct group *g = model_group(e->m, n->group_id);
-	const char *why = server_config_unkept(n);
+	const char *why = server_role_persistence_error(n);
 
-	if (!why || !g || g->member_count < 2 || !examined_data_node(n) || was_promoted(n))
+	if (!why || !g || g->member_count < 2 || !doctor_is_data_node(n) || was_promoted(n))
 		return false;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "%s: a restart gives it the role that it started with", why);

@@ -5,7 +5,7 @@
 #include "base/units.h"
 #include "model/certificate.h"
 
-static bool ends_soon(const struct examined *e, const char *whose,
+static bool ends_soon(const struct doctor_ctx *e, const char *whose,
 		      const struct certificate_dates *dates, char *text)
 {
 	int64_t left_s = certificate_left_s(e->m, dates, e->now_ms);
@@ -22,14 +22,14 @@ static bool ends_soon(const struct examined *e, const char *whose,
 	return true;
 }
 
-static bool server_ends(const struct examined *e, const struct node *n, char *text)
+static bool server_ends(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	return ends_soon(
 	    e, n->certificate.of_issuer ? "the certificate of its authority" : "its certificate",
 	    certificate_of(n), text);
 }
 
-static bool own_ends(const struct examined *e, char *text)
+static bool own_ends(const struct doctor_ctx *e, char *text)
 {
 	const struct node *n;
 	size_t cursor = 0;

@@ -6,14 +6,14 @@
 #include "base/text.h"
 #include "maintenance/fault_domains.h"
 
-static const char *zone_place(const struct examined *e, const struct node *n)
+static const char *zone_place(const struct doctor_ctx *e, const struct node *n)
 {
 	const struct zone *z = zone_of(e->m, n);
 
 	return z ? z->name : NULL;
 }
 
-static size_t sentinels_in(const struct examined *e, const struct group *g, const char *zone)
+static size_t sentinels_in(const struct doctor_ctx *e, const struct group *g, const char *zone)
 {
 	size_t count = 0;
 
@@ -27,7 +27,7 @@ static size_t sentinels_in(const struct examined *e, const struct group *g, cons
 }
 
 /* With two zones one has most of them. That counts where it has the master too, or all of them. */
-static bool sentinels_together(const struct examined *e, const struct group *g, char *text)
+static bool sentinels_together(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	const struct node *master = model_node(e->m, g->master_id),
 			  *first = g->view_count ? model_node(e->m, g->views[0].sentinel_id) : NULL;
@@ -47,30 +47,30 @@ static bool sentinels_together(const struct examined *e, const struct group *g, 
 	return here > 0 && known - here < known / 2 + 1;
 }
 
-static bool masters_together(const struct examined *e, char *text)
+static bool masters_together(const struct doctor_ctx *e, char *text)
 {
-	struct crowd c;
+	struct location_count c;
 
 	if (e->one_host || !e->d->cluster)
 		return false;
-	examined_crowd(e, zone_place, &c);
+	doctor_top_location(e, zone_place, &c);
 	text_format(text, FINDING_TEXT_BYTES, "%zu of %zu masters are in zone %s", c.most,
 		    c.masters, c.place);
 	return c.masters > 1 && c.most > 0 && c.masters - c.most < c.masters / 2 + 1;
 }
 
-static bool replicas_together(const struct examined *e, const struct group *g, char *text)
+static bool replicas_together(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	const struct node *master = model_node(e->m, g->master_id);
 
-	if (e->one_host || !examined_replicas_with_master(e, g, zone_place))
+	if (e->one_host || !doctor_replicas_share_location(e, g, zone_place))
 		return false;
 	text_format(text, FINDING_TEXT_BYTES, "master and replicas are in zone %s",
 		    zone_place(e, master));
 	return true;
 }
 
-static bool has_zones(const struct examined *e)
+static bool has_zones(const struct doctor_ctx *e)
 {
 	size_t count;
 	const struct zone *zones = model_zones(e->m, &count);
@@ -81,7 +81,7 @@ static bool has_zones(const struct examined *e)
 	return false;
 }
 
-static bool nowhere(const struct examined *e, const struct node *n, char *text)
+static bool nowhere(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	text_format(text, FINDING_TEXT_BYTES, "none of the zones has this address");
 	return has_zones(e) && !zone_place(e, n);

@@ -187,7 +187,7 @@ static const char *change_of(const struct model *m, const struct event *e, char 
 		const struct failover_record *f = model_failover_at(m, i);
 
 		if (f->group_id == e->group_id && f->first_seq <= e->seq && f->new_master[0]) {
-			text_format(out, EVENT_WORDS_BYTES, "%s -> %s", f->old_master,
+			text_format(out, EVENT_DESCRIPTION_BYTES, "%s -> %s", f->old_master,
 				    f->new_master);
 			return out;
 		}
@@ -197,7 +197,7 @@ static const char *change_of(const struct model *m, const struct event *e, char 
 
 /* Returns the detail without the words that name its subject, and with few ranges of slots. */
 static const char *detail_of(const struct model *m, const struct event *e,
-			     char out[static EVENT_WORDS_BYTES])
+			     char out[static EVENT_DESCRIPTION_BYTES])
 {
 	char others[32];
 
@@ -214,7 +214,7 @@ static const char *detail_of(const struct model *m, const struct event *e,
 	if (!names_slots(e) || e->n[CUT_OTHERS] <= 0)
 		return e->detail;
 	slots_others_text(e->n[CUT_OTHERS], others, sizeof(others));
-	text_format(out, EVENT_WORDS_BYTES, "%.*s%s%s", (int)e->n[CUT_AT], e->detail, others,
+	text_format(out, EVENT_DESCRIPTION_BYTES, "%.*s%s%s", (int)e->n[CUT_AT], e->detail, others,
 		    skip(e->detail, e->n[CUT_END]));
 	return out;
 }
@@ -230,19 +230,21 @@ static struct problem numbers_of(const struct event *e)
 	return (struct problem){.count = is_of_sentinels ? e->source_total : 1};
 }
 
-void event_words(const struct model *m, const struct event *e, char out[static EVENT_WORDS_BYTES])
+void event_describe(const struct model *m, const struct event *e,
+		    char out[static EVENT_DESCRIPTION_BYTES])
 {
-	char name[ENDPOINT_TEXT_BYTES + 16], detail[EVENT_WORDS_BYTES];
+	char name[ENDPOINT_TEXT_BYTES + 16], detail[EVENT_DESCRIPTION_BYTES];
 	const struct problem one = numbers_of(e), all = {.count = e->servers};
-	struct speech s = {.who = name};
+	struct format_ctx s = {.who = name};
 
 	name_of(m, e, name, sizeof(name));
-	if (e->servers > 1 && problem_write(&s, &all, sentence_of(e), out, EVENT_WORDS_BYTES))
+	if (e->servers > 1 &&
+	    problem_expand_template(&s, &all, sentence_of(e), out, EVENT_DESCRIPTION_BYTES))
 		return;
 	/* A sentence that cannot speak of several servers speaks of the first. */
 	s.who = e->servers > 1 ? e->addr : name;
 	s.said = detail_of(m, e, detail);
-	problem_write(&s, &one, sentence_of(e), out, EVENT_WORDS_BYTES);
+	problem_expand_template(&s, &one, sentence_of(e), out, EVENT_DESCRIPTION_BYTES);
 	if (e->servers > 1)
-		text_append(out, EVENT_WORDS_BYTES, ", and %u more", e->servers - 1);
+		text_append(out, EVENT_DESCRIPTION_BYTES, ", and %u more", e->servers - 1);
 }

@@ -7,9 +7,10 @@
 
 #include "model/model.h"
 
-#define EVENT_WORDS_BYTES SENTENCE_BYTES
+#define EVENT_DESCRIPTION_BYTES SENTENCE_BYTES
 
 /* Writes full addresses; model/short_names.h can shorten them. */
-void event_words(const struct model *m, const struct event *e, char out[static EVENT_WORDS_BYTES]);
+void event_describe(const struct model *m, const struct event *e,
+		    char out[static EVENT_DESCRIPTION_BYTES]);
 
 #endif

@@ -46,32 +46,32 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 
 static bool next(struct action *a, const struct model *m, int64_t now_ms, struct action_command *out)
 {
-	return a->wrapped	 ? cluster_move_next(a, m, now_ms, out) :
-	       a->in_plain_set ? takeover_next(a, m, now_ms, out) :
-				 switchover_next(a, m, now_ms, out);
+	return a->wrapped	 ? cluster_switchover_next(a, m, now_ms, out) :
+	       a->in_plain_set ? standalone_switchover_next(a, m, now_ms, out) :
+				 sentinel_switchover_next(a, m, now_ms, out);
 }
 
 static void replied(struct action *a, const struct model *m, size_t index, enum answer answer, const char *text,
 		    int64_t now_ms)
 {
 	if (a->wrapped)
-		cluster_move_replied(a, index, answer, text, now_ms);
+		cluster_switchover_replied(a, index, answer, text, now_ms);
 	else if (a->in_plain_set)
-		takeover_replied(a, m, index, answer, text, now_ms);
+		standalone_switchover_replied(a, m, index, answer, text, now_ms);
 	else
-		switchover_replied(a, m, index, answer, text, now_ms);
+		sentinel_switchover_replied(a, m, index, answer, text, now_ms);
 }
 
 static bool stop(struct action *a, int64_t now_ms)
 {
-	return a->wrapped      ? cluster_move_stop(a, now_ms) :
-	       a->in_plain_set ? takeover_stop(a, now_ms) :
-				 switchover_stop(a, now_ms);
+	return a->wrapped      ? cluster_switchover_stop(a, now_ms) :
+	       a->in_plain_set ? standalone_switchover_stop(a, now_ms) :
+				 sentinel_switchover_stop(a, now_ms);
 }
 
 static bool heard(struct action *a, enum answer answer, const char *text, int64_t now_ms)
 {
-	return switchover_fence_heard(a, answer, text) || cluster_move_heard(a, answer, text) ||
+	return sentinel_fence_probe_replied(a, answer, text) || cluster_switchover_permission_replied(a, answer, text) ||
 	       failover_election_heard(a, answer, text, now_ms);
 }
 
@@ -86,53 +86,53 @@ static bool journal(struct action *a, const struct model *m, int64_t now_ms, str
 {
 	const struct group *g = model_group(m, a->on.group_id);
 	const struct node *old = model_node(m, a->old_master_id);
-	bool is_graceful = a->in_plain_set ? takeover_is_graceful(a) :
+	bool is_graceful = a->in_plain_set ? standalone_switchover_is_graceful(a) :
 			   a->variant > 0  ? failover_cluster_form(a) == CLUSTER_SAFE :
 					     is_switchover(a);
 	if (g == NULL || old == NULL || !is_graceful)
 		return false;
 	journal_begin(out, m, g, old, model_node(m, a->candidate_id));
 	if (is_switchover(a))
-		switchover_journal(a, m, g, now_ms, out);
+		sentinel_switchover_journal(a, m, g, now_ms, out);
 	return true;
 }
 
 static void progress(const struct action *a, struct journal *j)
 {
 	if (a->in_plain_set)
-		takeover_progress(a, j);
+		standalone_switchover_progress(a, j);
 	else if (is_switchover(a))
-		switchover_progress(a, j);
+		sentinel_switchover_progress(a, j);
 	else
-		j->progress.roles |= a->by_commands ? cluster_move_has_asked(a) : !a->suspended;
+		j->progress.roles |= a->by_commands ? cluster_switchover_failover_is_pending(a) : !a->suspended;
 }
 
 static enum order_wish order(const struct action *a, uint32_t *node_id)
 {
-	return is_switchover(a) ? switchover_order(a, node_id) : ORDER_UNWANTED;
+	return is_switchover(a) ? sentinel_switchover_wants_demotion(a, node_id) : ORDER_UNWANTED;
 }
 
 static uint32_t clients_of(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct group *g = model_group(m, a->on.group_id);
-	uint32_t id = is_switchover(a) && g != NULL ? switchover_clients_of(a, m, g) : 0;
-	return id != 0 ? id : felt_wants(a, now_ms);
+	uint32_t id = is_switchover(a) && g != NULL ? sentinel_leader_node_to_list(a, m, g) : 0;
+	return id != 0 ? id : client_impact_node_to_list(a, now_ms);
 }
 
-static void clients_are(struct action *a, uint32_t node_id, const struct client_census *c, int64_t now_ms)
+static void clients_are(struct action *a, uint32_t node_id, const struct client_list_reply *c, int64_t now_ms)
 {
-	if (!is_switchover(a) || !switchover_clients_are(a, node_id, c))
-		felt_see(a, node_id, c, now_ms);
+	if (!is_switchover(a) || !sentinel_leader_handle_list(a, node_id, c))
+		client_impact_handle_list(a, node_id, c, now_ms);
 }
 
 static int64_t waited_ms(const struct action *a)
 {
 	int64_t ms, paused_ms = failover_coordinated_paused_ms(a);
 	if (a->in_plain_set)
-		return takeover_waited_ms(a);
+		return standalone_switchover_waited_ms(a);
 	if (is_switchover(a))
-		return switchover_waited_ms(a);
-	felt_waited(a, &ms);
+		return sentinel_switchover_waited_ms(a);
+	client_impact_wait_ms(a, &ms);
 	return ms == FACT_UNKNOWN && paused_ms > 0 ? paused_ms : ms;
 }
 
@@ -150,7 +150,7 @@ const struct action_kind action_failover = {
 	.follow = failover_follow,
 	.next = next,
 	.command_replied = replied,
-	.listed = cluster_move_listed,
+	.listed = cluster_switchover_listed,
 	.stop = stop,
 	.journal = journal,
 	.progress = progress,

@@ -42,7 +42,7 @@ const char *failover_exact(int64_t value, char *out);
 bool failover_prepare_sentinel(struct action *a, const struct model *m, const struct group *g);
 bool failover_prepare_cluster(struct action *a, const struct model *m, const struct group *g,
 			      int64_t now_ms);
-enum cluster_form failover_cluster_form(const struct action *a);
+enum cluster_failover_mode failover_cluster_form(const struct action *a);
 /* So long a replica may take to catch up with its paused master, by their own settings. */
 int64_t failover_hand_over_ms(const struct model *m, uint32_t candidate_id, uint32_t master_id);
 bool failover_prepare_plain(struct action *a, const struct model *m, const struct group *g, int64_t now_ms);
@@ -62,7 +62,7 @@ uint32_t failover_fit_replica(const struct action *a, const struct model *m, con
 const struct node *failover_nearby_replica(const struct action *a, const struct model *m, const struct group *g);
 /* Like failover_fit_replica in a plain set, where nobody is selected. */
 void failover_fit_takeover(const struct action *a, const struct model *m, const struct group *g, int64_t now_ms,
-			   struct takeover *t);
+			   struct promotion_plan *t);
 /* Sets `worse`; false and the action blocked: the move is planned, and clients would be worse off. */
 bool failover_successor_fits(struct action *a, const struct model *m, const struct group *g);
 void failover_brief_successor(struct action *a, const struct model *m, const struct group *g);

@@ -61,7 +61,7 @@ int failover_ask(const struct action *a, const struct model *m, size_t questions
 	if (d == NULL)
 		return 0;
 	if (a->in_plain_set)
-		return has_acl(n, d->kind) ? takeover_ask(a, questions, ASK_NAME, node_id, argv) : 0;
+		return has_acl(n, d->kind) ? standalone_switchover_permission_check(a, questions, ASK_NAME, node_id, argv) : 0;
 	if (a->by_commands && d->kind == KIND_CLUSTER) /* it was confirmed */
 		return 0;
 	/* What the safe form needs at the master, to choose the replica, and for the fence. */
@@ -69,12 +69,12 @@ int failover_ask(const struct action *a, const struct model *m, size_t questions
 		*node_id = a->old_master_id;
 		int argc = questions == 1 ? words(argv, "CLIENT", "PAUSE", ASK_NAME) :
 			   questions == 2 ? words(argv, "REPLICAOF", ASK_NAME, ASK_NAME) :
-					    switchover_ask(a, questions - 3, node_id, argv);
-		return argc > 0 ? argc : switchover_fence_ask(a, m, node_id, argv);
+					    sentinel_switchover_permission_check(a, questions - 3, node_id, argv);
+		return argc > 0 ? argc : sentinel_fence_probe(a, m, node_id, argv);
 	}
 	bool may_lack = has_acl(n, d->kind);
 	if (a->by_commands && !may_lack)
-		return switchover_fence_ask(a, m, node_id, argv);
+		return sentinel_fence_probe(a, m, node_id, argv);
 	if (questions == 0 && may_lack && d->kind == KIND_SENTINEL)
 		return unheard_of_name(name) ? words(argv, "SENTINEL", "FAILOVER", name) : 0;
 	if (questions == 0 && may_lack)
@@ -84,7 +84,7 @@ int failover_ask(const struct action *a, const struct model *m, size_t questions
 	questions -= may_lack;
 	size_t elections = failover_election_questions(a, m);
 	return questions < elections ? failover_election_ask(questions, argv) :
-				       cluster_move_ask(a, m, questions - elections, ASK_NAME, node_id, argv);
+				       cluster_switchover_permission_check(a, m, questions - elections, ASK_NAME, node_id, argv);
 }
 
 void failover_brief_permission(struct action *a, const struct model *m, int64_t now_ms)

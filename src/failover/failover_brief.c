@@ -95,9 +95,9 @@ static void brief_cluster(struct action *a, const struct model *m)
 static void brief_open_slots(struct action *a, const struct model *m, const struct group *g)
 {
 	char text[SENTENCE_BYTES];
-	if (open_slots_in_failover(model_node(m, g->master_id), text, sizeof(text)))
+	if (open_slots_failover_warning(model_node(m, g->master_id), text, sizeof(text)))
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "open slots", "%s", text);
-	if (migrations_in_failover(m, model_node(m, g->master_id), text, sizeof(text)))
+	if (migrations_failover_warning(m, model_node(m, g->master_id), text, sizeof(text)))
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "migration", "%s", text);
 }
 
@@ -140,7 +140,7 @@ static void brief_no_safe_form(struct action *a, const struct model *m, const st
 	if (a->instead[0] == '\0' || a->in_plain_set || master == NULL || !node_answers(master))
 		return;
 	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "safe mode", "%s", a->instead);
-	if (switchover_possible(m, g, why, sizeof(why)))
+	if (sentinel_switchover_possible(m, g, why, sizeof(why)))
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "", "it needs %s on each data node, and to choose "
 				"the replica %s",
 			       SWITCHOVER_PERMISSIONS, SWITCHOVER_CHOICE_PERMISSIONS);

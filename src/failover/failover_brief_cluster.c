@@ -22,7 +22,7 @@ static void add(char *out, size_t size, const char *fmt, ...)
 static void keys_text(const struct model *m, const struct group *g, const struct node *n, char *out,
 		      size_t size)
 {
-	int64_t had = by_hand_master_keys(m, g);
+	int64_t had = manual_failover_master_keys(m, g);
 	char text[UNITS_BYTES];
 	add(out, size, "it has %s keys", failover_exact(n->info.keys, text));
 	if (had != FACT_UNKNOWN)
@@ -78,7 +78,7 @@ static void say_data(struct action *a, const struct model *m, const struct group
 	struct forecast f;
 	char text[sizeof(a->sheet.lines[0].text)] = "", addr[ENDPOINT_TEXT_BYTES],
 	     keys[UNITS_BYTES];
-	bool empty = by_hand_is_empty(m, g, n), late = n->info.master_link_up == 0;
+	bool empty = manual_failover_replica_is_empty(m, g, n), late = n->info.master_link_up == 0;
 	keys_text(m, g, n, text, sizeof(text));
 	age_text(m, g, n, now_ms, text, sizeof(text));
 	sheet_line_add(&a->sheet,
@@ -89,8 +89,8 @@ static void say_data(struct action *a, const struct model *m, const struct group
 	if (!empty)
 		return;
 	forecast_group(m, g, FORECAST_MANUAL, now_ms, &f, NULL);
-	const struct node *other = by_hand_choice(m, g, &f);
-	if (other && other != n && !by_hand_is_empty(m, g, other))
+	const struct node *other = manual_failover_candidate(m, g, &f);
+	if (other && other != n && !manual_failover_replica_is_empty(m, g, other))
 		sheet_line_add(
 		    &a->sheet, HEALTH_CRITICAL, "EMPTY", "%s has %s keys: select that one instead",
 		    endpoint_format(&other->addr, addr), failover_exact(other->info.keys, keys));
@@ -130,7 +130,7 @@ static void say_next(struct action *a, const struct model *m, const struct group
 	const struct deployment *d = model_deployment(m, a->on.deployment_id);
 	const struct group *first;
 	struct cluster_votes votes;
-	size_t waiting = d ? by_hand_waiting(m, d, g, &first) : 0;
+	size_t waiting = d ? manual_failover_count_shards(m, d, g, &first) : 0;
 	const struct node *master = waiting > 0 ? model_node(m, first->master_id) : NULL;
 	char addr[ENDPOINT_TEXT_BYTES], more[40] = "";
 	if (!master)
@@ -154,6 +154,6 @@ void failover_brief_cluster(struct action *a, const struct model *m, const struc
 		say_form(a, m, g, n);
 	}
 	failover_hold_back(a, m, now_ms);
-	cluster_move_brief(a, m, g);
+	cluster_switchover_describe(a, m, g);
 	say_next(a, m, g);
 }

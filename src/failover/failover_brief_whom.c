@@ -106,7 +106,7 @@ static void say_nearby(struct action *a, const struct model *m, const struct gro
 	sheet_line_add(&a->sheet, HEALTH_OK, "promoted",
 		       "%s: nearest to the master (without +config|set the Sentinel chooses)",
 		       endpoint_format(&nearby->addr, addr));
-	say_farther(a, m, g, nearby_passed_over(m, g, f, nearby, NULL));
+	say_farther(a, m, g, nearby_farther_equal(m, g, f, nearby, NULL));
 }
 
 /* --- cluster and plain sets ----------------------------------------------------------------------- */
@@ -117,7 +117,7 @@ static void say_chosen(struct action *a, const struct model *m, const struct gro
 	const struct deployment *d = model_deployment(m, g->deployment_id);
 	const struct node *chosen = model_node(m, a->candidate_id);
 	bool picked = chosen != NULL && model_node_resolve(m, a->on.node_id) == chosen->id;
-	const struct node *far = picked ? NULL : nearby_passed_over(m, g, f, chosen, NULL);
+	const struct node *far = picked ? NULL : nearby_farther_equal(m, g, f, chosen, NULL);
 	const char *why = picked		  ? "selected by you" :
 			  kind == KIND_SENTINEL ? "others would be worse for clients" :
 			  far != NULL		  ? "nearest to the master" :
@@ -125,7 +125,7 @@ static void say_chosen(struct action *a, const struct model *m, const struct gro
 	char addr[ENDPOINT_TEXT_BYTES];
 	if (chosen == NULL)
 		return; /* blocked for that */
-	if (kind == KIND_SENTINEL && !switchover_is_planned(a))
+	if (kind == KIND_SENTINEL && !sentinel_switchover_is_planned(a))
 		return; /* likewise */
 	if (kind == KIND_CLUSTER)
 		sheet_line_add(&a->sheet, HEALTH_OK, "promoted", "%s, takes over %zu slots: %s",
@@ -309,8 +309,8 @@ static void say_versions(struct action *a, const struct model *m, const struct g
 		snprintf(more, sizeof(more), " and %zu more", s.count - 1);
 	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "versions",
 		       "%s (%s)%s cannot load the data of %s (%s): a full resync EMPTIES %s and never ends",
-		       endpoint_format(&s.first->addr, other), server_text(s.first, version), more,
-		       endpoint_format(&s.promoted->addr, to), server_text(s.promoted, new_version),
+		       endpoint_format(&s.first->addr, other), server_version_text(s.first, version), more,
+		       endpoint_format(&s.promoted->addr, to), server_version_text(s.promoted, new_version),
 		       s.count > 1 ? "them" : "it");
 }
 
@@ -331,7 +331,7 @@ void failover_brief_whom(struct action *a, const struct model *m, const struct g
 		candidate = nearby;
 		say_nearby(a, m, g, &f, nearby);
 	} else if (sentinel_chooses) {
-		switchover_brief_selected(a, m, g);
+		sentinel_switchover_describe_selected(a, m, g);
 		say_promoted(a, m, &f, now_ms);
 		say_others(a, m, g, &f, now_ms);
 	} else {
@@ -344,13 +344,13 @@ void failover_brief_whom(struct action *a, const struct model *m, const struct g
 	bool rescue = failover_is_rescue(m, g, &loss);
 	a->risk_bytes = loss_with(&f, candidate != NULL ? candidate->id : 0);
 	if (a->in_plain_set)
-		takeover_brief(a, m, now_ms);
+		standalone_switchover_describe(a, m, now_ms);
 	else if (kind == KIND_REPLICATION || rescue) {
 		/* blocked: nothing is promised; or it was said first */
 	} else if (is_safe(a, kind) && !answers)
 		say_no_consent(a);
 	else if (a->by_commands)
-		switchover_brief(a, m);
+		sentinel_switchover_describe(a, m);
 	else if (is_safe(a, kind))
 		say_safe(a, kind);
 	else if (kind != KIND_CLUSTER || answers) /* else what it lacks is said with its data */

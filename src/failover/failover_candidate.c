@@ -127,22 +127,22 @@ const struct node *failover_nearby_replica(const struct action *a, const struct 
 		return NULL;
 	const struct node *n = nearby_choice(m, g, &f, equals.nodes[0], NULL);
 
-	return nearby_passed_over(m, g, &f, n, NULL) ? n : NULL;
+	return nearby_farther_equal(m, g, &f, n, NULL) ? n : NULL;
 }
 
 static bool hand_over_to(const struct model *m, const struct group *g, const struct node *n,
-			 int64_t now_ms, struct takeover *t)
+			 int64_t now_ms, struct promotion_plan *t)
 {
-	struct takeover other;
+	struct promotion_plan other;
 
-	takeover_of(m, g, n->id, now_ms, &other);
-	if (other.how == TAKEOVER_HANDOVER)
+	promotion_plan_of(m, g, n->id, now_ms, &other);
+	if (other.how == PROMOTION_HANDOVER)
 		*t = other;
-	return other.how == TAKEOVER_HANDOVER;
+	return other.how == PROMOTION_HANDOVER;
 }
 
 static void avoid_worse(const struct model *m, const struct group *g, int64_t now_ms,
-			struct takeover *t)
+			struct promotion_plan *t)
 {
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
@@ -156,11 +156,11 @@ static void avoid_worse(const struct model *m, const struct group *g, int64_t no
 }
 
 void failover_fit_takeover(const struct action *a, const struct model *m, const struct group *g,
-			   int64_t now_ms, struct takeover *t)
+			   int64_t now_ms, struct promotion_plan *t)
 {
 	struct forecast f;
 
-	if (t->how != TAKEOVER_HANDOVER || has_selected(a, m, g))
+	if (t->how != PROMOTION_HANDOVER || has_selected(a, m, g))
 		return;
 	if (is_worse(m, g, model_node(m, t->candidate_id)))
 		avoid_worse(m, g, now_ms, t);
@@ -194,7 +194,7 @@ bool failover_successor_fits(struct action *a, const struct model *m, const stru
 	for (size_t i = 0; i < equals.count; i++) {
 		judge(m, g, equals.nodes[i], &s);
 		if (s.state == SUCCESSOR_WORSE && (a->worse[0] == '\0' || (s.is_shut && !is_shut)))
-			successor_words(equals.nodes[i], &s, a->worse, sizeof(a->worse));
+			successor_text(equals.nodes[i], &s, a->worse, sizeof(a->worse));
 		is_shut = is_shut || s.is_shut;
 	}
 	if (a->worse[0] == '\0')
@@ -211,14 +211,16 @@ static void say(struct action *a, const struct node *n, const struct successor *
 		const char *label)
 {
 	static const enum health healths[] = {
-	    [SUCCESSOR_FORGETS] = HEALTH_WARNING, [SUCCESSOR_ASKED] = HEALTH_UNKNOWN,
-	    [SUCCESSOR_UNSURE] = HEALTH_WARNING,  [SUCCESSOR_COSTS] = HEALTH_WARNING,
+	    [SUCCESSOR_ROLE_NOT_PERSISTED] = HEALTH_WARNING,
+	    [SUCCESSOR_PENDING] = HEALTH_UNKNOWN,
+	    [SUCCESSOR_UNSURE] = HEALTH_WARNING,
+	    [SUCCESSOR_HAS_DRAWBACK] = HEALTH_WARNING,
 	    [SUCCESSOR_WORSE] = HEALTH_CRITICAL,
 	};
 	char text[SUCCESSOR_TEXT_BYTES];
 
 	sheet_line_add(&a->sheet, healths[s->state], label, "%s",
-		       successor_words(n, s, text, sizeof(text)));
+		       successor_text(n, s, text, sizeof(text)));
 }
 
 /* Without CONFIG GET the replicas are the only evidence: they usually share the master's configuration. */

@@ -20,9 +20,9 @@ static const struct node *replica_above(const struct model *m, const struct node
 	return up != NULL && up->info_at_ms != 0 && up->info.role == ROLE_REPLICA ? up : NULL;
 }
 
-enum cluster_form failover_cluster_form(const struct action *a)
+enum cluster_failover_mode failover_cluster_form(const struct action *a)
 {
-	return a->variant > 0 ? (enum cluster_form)(a->variant - 1) : CLUSTER_SAFE;
+	return a->variant > 0 ? (enum cluster_failover_mode)(a->variant - 1) : CLUSTER_SAFE;
 }
 
 int64_t failover_hand_over_ms(const struct model *m, uint32_t candidate_id, uint32_t master_id)
@@ -35,14 +35,14 @@ int64_t failover_hand_over_ms(const struct model *m, uint32_t candidate_id, uint
 
 /* The one that fits is first. FORCE is there for an operator who cannot wait for a master that hangs. The TAKEOVER
  * of a master that works is never first: the sheet opens blocked, and Tab asks for it. */
-static void offer_forms(struct action *a, enum cluster_form fits, bool master_works)
+static void offer_forms(struct action *a, enum cluster_failover_mode fits, bool master_works)
 {
 	struct sheet *s = &a->sheet;
 	bool is_second = fits == CLUSTER_TAKEOVER && master_works;
-	enum cluster_form forms[] = { is_second ? CLUSTER_SAFE : fits, is_second ? CLUSTER_TAKEOVER : CLUSTER_FORCE };
+	enum cluster_failover_mode forms[] = { is_second ? CLUSTER_SAFE : fits, is_second ? CLUSTER_TAKEOVER : CLUSTER_FORCE };
 	s->form_count = forms[0] == CLUSTER_SAFE ? 2 : 1;
 	for (size_t i = 0; i < s->form_count; i++)
-		s->forms[i] = cluster_form_name(forms[i]);
+		s->forms[i] = cluster_failover_mode_name(forms[i]);
 	/* A sheet that is looked at again keeps its own, though another one would fit by now. */
 	size_t chosen = a->form < s->form_count ? a->form : 0;
 	if (a->variant == 0)
@@ -53,15 +53,15 @@ static void offer_forms(struct action *a, enum cluster_form fits, bool master_wo
 
 static void name_command(struct action *a, const char *addr)
 {
-	enum cluster_form form = failover_cluster_form(a);
-	const char *const argv[] = { "CLUSTER", "FAILOVER", cluster_form_name(form) };
+	enum cluster_failover_mode form = failover_cluster_form(a);
+	const char *const argv[] = { "CLUSTER", "FAILOVER", cluster_failover_mode_name(form) };
 	char word[FORM_WORD_BYTES] = "";
 	action_set_argv(a, form == CLUSTER_SAFE ? 2 : 3, argv);
 	a->loses_writes = form != CLUSTER_SAFE;
 	snprintf(a->subject, sizeof(a->subject), "%s", addr);
 	/* What may lose writes is typed differently. */
 	if (form != CLUSTER_SAFE)
-		snprintf(word, sizeof(word), "%s ", cluster_form_name(form));
+		snprintf(word, sizeof(word), "%s ", cluster_failover_mode_name(form));
 	snprintf(a->sheet.confirm, sizeof(a->sheet.confirm), "%s%s", word, addr);
 	a->sheet.confirm_what = form == CLUSTER_SAFE  ? "the new master" :
 				form == CLUSTER_FORCE ? "FORCE and the new master" :
@@ -69,9 +69,9 @@ static void name_command(struct action *a, const char *addr)
 }
 
 /* The sheet is open, and its form does not fit any more. */
-static bool still_fits(struct action *a, enum cluster_form fits)
+static bool still_fits(struct action *a, enum cluster_failover_mode fits)
 {
-	enum cluster_form form = failover_cluster_form(a);
+	enum cluster_failover_mode form = failover_cluster_form(a);
 	if (fits == CLUSTER_TAKEOVER && form != CLUSTER_TAKEOVER)
 		return action_block(a, "most masters are lost now: only TAKEOVER can do it. Open this again");
 	if (form == CLUSTER_TAKEOVER && fits != CLUSTER_TAKEOVER)
@@ -85,7 +85,7 @@ static bool still_fits(struct action *a, enum cluster_form fits)
 /* Too few masters can vote, and this shard's is not among the lost ones. */
 static bool refuse_takeover(struct action *a, const struct model *m, const struct group *g, int64_t now_ms)
 {
-	const struct group *needy = by_hand_first(m, model_deployment(m, g->deployment_id), now_ms);
+	const struct group *needy = manual_failover_first_shard(m, model_deployment(m, g->deployment_id), now_ms);
 	if (failover_cluster_form(a) == CLUSTER_TAKEOVER)
 		return action_block(a, "its master works again: no need for TAKEOVER");
 	if (needy == NULL)
@@ -103,7 +103,7 @@ bool failover_prepare_cluster(struct action *a, const struct model *m, const str
 	if (chosen == NULL || chosen->id == g->master_id) {
 		struct forecast f;
 		forecast_group(m, g, FORECAST_MANUAL, now_ms, &f, NULL);
-		chosen = nearby_choice(m, g, &f, by_hand_choice(m, g, &f), NULL);
+		chosen = nearby_choice(m, g, &f, manual_failover_candidate(m, g, &f), NULL);
 	}
 	text_format(a->subject, sizeof(a->subject), "%s", g->name);
 	if (chosen == NULL && master != NULL && !failover_node_is_up(master))
@@ -111,8 +111,8 @@ bool failover_prepare_cluster(struct action *a, const struct model *m, const str
 				    endpoint_format(&master->addr, addr));
 	if (chosen == NULL)
 		return action_block(a, "no replica of this shard answers: start one");
-	enum cluster_form fits = cluster_form_for(m, g, chosen);
-	bool master_works = master != NULL && hearsay_is_up(m, master);
+	enum cluster_failover_mode fits = cluster_failover_mode_for(m, g, chosen);
+	bool master_works = master != NULL && peer_report_is_up(m, master);
 	offer_forms(a, fits, master_works);
 	name_command(a, endpoint_format(&chosen->addr, addr));
 	a->candidate_id = chosen->id;

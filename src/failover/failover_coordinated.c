@@ -63,13 +63,13 @@ void failover_say_coordinated(struct action *a, const struct model *m, const str
 	char addr[ENDPOINT_TEXT_BYTES], age[UNITS_BYTES];
 	enum hitch hitch = look(a, f, old, now_ms);
 	const struct coordinated *c = a->plan;
-	struct service s;
+	struct availability s;
 
 	if (hitch == GOES_ON)
 		return;
 	endpoint_format(&old->addr, addr);
 	if (hitch == WRITES_WAIT) {
-		writes_of(m, g, now_ms, &s);
+		availability_of_writes(m, g, now_ms, &s);
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "writes", "paused for %s at %s: %s",
 			       units_duration(c->paused_ms, age), addr, s.cure);
 	} else if (hitch == NEVER_BEGUN) {

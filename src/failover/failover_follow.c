@@ -187,22 +187,22 @@ static void end_without_group(struct action *a, const struct model *m)
 		action_end(a, ACTION_UNKNOWN, "its master is no longer listed");
 		return;
 	}
-	switchover_proof(a, m, proof, sizeof(proof));
+	sentinel_switchover_format_outcome(a, m, proof, sizeof(proof));
 	action_end(a, ACTION_UNKNOWN, "the Sentinels no longer watch %s; %s", a->subject, proof);
 }
 
 void failover_follow(struct action *a, const struct model *m, int64_t now_ms)
 {
 	if (a->in_plain_set) {
-		takeover_follow(a, m, now_ms);
+		standalone_switchover_follow(a, m, now_ms);
 		return;
 	}
 	const struct group *g = followed_group(a, m);
 	const struct deployment *d = followed_deployment(a, m, g);
 	a->sheet.line_count = 0;
 	/* It has to let writes go on, whatever becomes of the group. */
-	if (a->by_commands && !a->wrapped && !switchover_is_through(a)) {
-		switchover_say(a, m, now_ms);
+	if (a->by_commands && !a->wrapped && !sentinel_switchover_is_done(a)) {
+		sentinel_switchover_describe_progress(a, m, now_ms);
 		return;
 	}
 	if (d == NULL || (g == NULL && d->kind != KIND_CLUSTER)) {
@@ -217,7 +217,7 @@ void failover_follow(struct action *a, const struct model *m, int64_t now_ms)
 	else
 		failover_follow_cluster(a, m, d, g, now_ms);
 	if (action_is_over(a) || now_ms - a->sent_ms < a->deadline_ms ||
-	    (a->wrapped && !cluster_move_is_through(a)))
+	    (a->wrapped && !cluster_switchover_is_done(a)))
 		return;
 	if (g != NULL)
 		failover_end_at_deadline(a, m, g, d->kind, now_ms);

@@ -133,19 +133,19 @@ void failover_follow_cluster(struct action *a, const struct model *m, const stru
 	if (g != NULL)
 		failover_say_attached(a, m, g, n);
 	say_old(a, old, n, old_follows(a, m, d->id, old, n));
-	cluster_move_say(a);
+	cluster_switchover_describe_result(a);
 	failover_say_steps(a, f);
 	text_format(a->sheet.outcome, sizeof(a->sheet.outcome),
 		    "%s is master. %zu of %zu nodes know it",
 		    endpoint_format(&n->addr, addr), epoch > a->epoch ? reached : 0, asked);
 	if (n->member == NULL || epoch <= a->epoch || slots == 0 || reached < asked || seconds == NULL ||
-	    !cluster_move_is_through(a))
+	    !cluster_switchover_is_done(a))
 		return;
 	if (a->agreed_ms == 0)
 		a->agreed_ms = now_ms;
-	if (!felt_is_over(a, now_ms))
+	if (!client_impact_is_over(a, now_ms))
 		return;
-	if (felt_say(a, m, felt, sizeof(felt)))
+	if (client_impact_format(a, m, felt, sizeof(felt)))
 		text_format(waited, sizeof(waited), "; %s", felt);
 	action_end(a, a->unconsented ? ACTION_FAILED : ACTION_VERIFIED,
 		   "%s%s is master of %zu slots after %s; %zu of %zu nodes agree after %s%s",

@@ -129,7 +129,7 @@ static void say_all(struct action *a, const struct model *m, const struct group 
 	if (p->promoted)
 		failover_say_attached(a, m, g, p->master);
 	if (a->by_commands) {
-		switchover_say(a, m, now_ms);
+		sentinel_switchover_describe_progress(a, m, now_ms);
 		return;
 	}
 	say_old(a, p);
@@ -173,8 +173,8 @@ static void end_verified(struct action *a, const struct model *m, const struct g
 	char addr[ENDPOINT_TEXT_BYTES], first[UNITS_BYTES], all[UNITS_BYTES], known[40] = "", old[SENTENCE_BYTES] = "",
 		took[UNITS_BYTES], bytes[UNITS_BYTES], proof[SENTENCE_BYTES];
 	if (a->by_commands) {
-		bool missed = switchover_missed(a, m, p->master, old, sizeof(old));
-		bool is_proved = switchover_proof(a, m, proof, sizeof(proof));
+		bool missed = sentinel_switchover_format_mismatch(a, m, p->master, old, sizeof(old));
+		bool is_proved = sentinel_switchover_format_outcome(a, m, proof, sizeof(proof));
 		action_end(a, p->writes || !is_proved ? ACTION_UNKNOWN : missed ? ACTION_FAILED : ACTION_VERIFIED,
 			   "%s is master%s, all Sentinels agree; %s%s",
 			   endpoint_format(&p->master->addr, addr), old, p->writes ? FAILOVER_STILL_WRITES "; " : "", proof);

@@ -7,7 +7,7 @@
 
 bool failover_is_rescue(const struct model *m, const struct group *g, struct data_loss *out)
 {
-	return loss_is_at_stake(m, g, model_now_ms(m), out);
+	return data_loss_is_imminent(m, g, model_now_ms(m), out);
 }
 
 bool failover_rescue_fits(struct action *a, const struct model *m, const struct group *g)
@@ -20,7 +20,7 @@ bool failover_rescue_fits(struct action *a, const struct model *m, const struct 
 	if (v)
 		forecast_by_sentinel(m, g, v, FORECAST_MANUAL, model_now_ms(m), &f);
 	n = model_node(m, f.candidate_id);
-	return !n || loss_is_kept_by(m, g, n) ||
+	return !n || data_loss_node_has_keys(m, g, n) ||
 	       action_block(
 		   a,
 		   "the Sentinels would promote %s, which is empty already: try again in a "
@@ -35,7 +35,7 @@ void failover_brief_rescue(struct action *a, const struct model *m, const struct
 			  *master = model_node(m, g->master_id);
 	char addr[ENDPOINT_TEXT_BYTES], age[UNITS_BYTES];
 
-	if (!loss_is_kept_by(m, g, has))
+	if (!data_loss_node_has_keys(m, g, has))
 		has = model_node(m, loss->still_has_id);
 	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "be quick",
 		       "%s still has %lld keys, its master %lld: it copies that within seconds",

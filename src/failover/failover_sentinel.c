@@ -38,7 +38,7 @@ static void offer_forms(struct action *a, const struct model *m, const struct gr
 	struct data_loss loss;
 	/* While nothing was lost, or nobody has it any more, the sheet is another one. */
 	a->fingerprint = failover_is_rescue(m, g, &loss);
-	if (a->fingerprint != 0 || sentinel == NULL || !switchover_possible(m, g, a->instead, sizeof(a->instead))) {
+	if (a->fingerprint != 0 || sentinel == NULL || !sentinel_switchover_possible(m, g, a->instead, sizeof(a->instead))) {
 		a->form = FORM_AT_ONCE;
 		return;
 	}
@@ -83,7 +83,7 @@ bool failover_prepare_sentinel(struct action *a, const struct model *m, const st
 		return true;
 	uint32_t selected = a->on.node_id;
 	a->on.node_id = failover_fit_replica(a, m, g);
-	bool planned = switchover_plan(a, m, g);
+	bool planned = sentinel_switchover_plan(a, m, g);
 	a->on.node_id = selected;
 	return planned;
 }

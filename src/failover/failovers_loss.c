@@ -115,7 +115,7 @@ void failover_old_master_said(const struct model *m, struct failover_record *f,
 
 bool failover_discarded(const struct model *m, const struct failover_record *f)
 {
-	return f->old_wrote && f->loss_told && !kept_of_failover(m, f);
+	return f->old_wrote && f->loss_told && !lost_writes_of_failover(m, f);
 }
 
 char *failover_discarded_words(const struct failover_record *f,

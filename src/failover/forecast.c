@@ -485,7 +485,7 @@ static void choose(const struct model *m, const struct group *g, enum forecast_c
 	warn_second_master(out, 1);
 }
 
-void forecast_settle(const struct model *m, const struct group *g, enum forecast_case which,
+void forecast_choose(const struct model *m, const struct group *g, enum forecast_case which,
 		   int64_t now_ms, struct forecast *out)
 {
 	level_offsets(m, g, now_ms, out);
@@ -526,7 +526,7 @@ void forecast_by_sentinel(const struct model *m, const struct group *g, const st
 			     &out->replicas[out->count++]);
 	}
 	add_hidden(m, g, v, now_ms, out);
-	forecast_settle(m, g, which, now_ms, out);
+	forecast_choose(m, g, which, now_ms, out);
 }
 
 static bool chooses_otherwise(const struct forecast *a, const struct forecast *b)

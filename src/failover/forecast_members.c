@@ -79,7 +79,7 @@ static void judge_member(const struct model *m, const struct node *n, bool is_cl
 				       .info_age_ms = n->info_at_ms != 0 ? now_ms - n->info_at_ms
 									 : FACT_UNKNOWN};
 	text_format(r->run_id, sizeof(r->run_id), "%s", n->run_id);
-	if (n->link.state == LINK_UP ? n->info_at_ms == 0 : !hearsay_is_up(m, n))
+	if (n->link.state == LINK_UP ? n->info_at_ms == 0 : !peer_report_is_up(m, n))
 		r->passed_over |= PASS_UNREACHABLE;
 	else if (!lag.link_up && (lag.link_known || n->info_at_ms != 0))
 		r->passed_over |= PASS_OFFLINE;
@@ -176,14 +176,16 @@ static void name_first(const struct model *m, const struct group *g, struct fore
 /* None is elected by itself. */
 static void name_by_hand(const struct model *m, const struct group *g, struct forecast *out)
 {
-	const struct node *n = by_hand_choice(m, g, out);
-	enum cluster_form form = n != NULL ? cluster_form_for(m, g, n) : CLUSTER_SAFE;
+	const struct node *n = manual_failover_candidate(m, g, out);
+	enum cluster_failover_mode form =
+	    n != NULL ? cluster_failover_mode_for(m, g, n) : CLUSTER_SAFE;
 	char addr[ENDPOINT_TEXT_BYTES];
 	if (n != NULL)
 		text_format(out->text, sizeof(out->text), "none automatically; %s by hand%s%s%s",
 			    endpoint_format(&n->addr, addr), form != CLUSTER_SAFE ? ", with " : "",
-			    form != CLUSTER_SAFE ? cluster_form_name(form) : "",
-			    by_hand_is_empty(m, g, n) ? ", but it has NO KEYS" : "");
+			    form != CLUSTER_SAFE ? cluster_failover_mode_name(form) : "",
+			    manual_failover_replica_is_empty(m, g, n) ? ", but it has NO KEYS"
+								      : "");
 }
 
 void forecast_members(const struct model *m, const struct group *g, bool is_cluster,
@@ -211,7 +213,7 @@ void forecast_members(const struct model *m, const struct group *g, bool is_clus
 		if (lost) /* all of them have lost it: how long ago decides, which redoubt cannot know */
 			r->passed_over &= ~(unsigned)PASS_OFFLINE;
 	}
-	forecast_settle(m, g, which, now_ms, out);
+	forecast_choose(m, g, which, now_ms, out);
 	if (is_cluster && out->tie && which == FORECAST_CRASH)
 		break_tie(m, g, out);
 	if (is_cluster && out->known && out->eligible == 0)

@@ -8,7 +8,7 @@
  * Chooses among the evaluated replicas: makes their offsets comparable, sorts them by the selection
  * rules, and names the first as candidate.
  */
-void forecast_settle(const struct model *m, const struct group *g, enum forecast_case which,
+void forecast_choose(const struct model *m, const struct group *g, enum forecast_case which,
 		     int64_t now_ms, struct forecast *out);
 void forecast_members(const struct model *m, const struct group *g, bool is_cluster,
 		      enum forecast_case which, int64_t now_ms, struct forecast *out);

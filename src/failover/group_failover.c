@@ -16,7 +16,7 @@ static bool still_says(const struct model *m, const struct sentinel_view *v, uin
 }
 
 /* Its Sentinel may have died: a phase does not outlast any failover-timeout. */
-bool failover_phase_runs(const struct failover *f, int64_t now_ms)
+bool failover_phase_is_running(const struct failover *f, int64_t now_ms)
 {
 	return f->phase > PHASE_NONE && f->phase < PHASE_ENDED &&
 	       now_ms - f->phase_ms < FAILOVER_MAX_MS;
@@ -25,7 +25,7 @@ bool failover_phase_runs(const struct failover *f, int64_t now_ms)
 bool group_failover_running(const struct model *m, const struct group *g, int64_t now_ms)
 {
 	const struct failover *f = &g->failover;
-	if (failover_phase_runs(f, now_ms))
+	if (failover_phase_is_running(f, now_ms))
 		return true;
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct sentinel_view *v = &g->views[i];
@@ -48,7 +48,7 @@ const char *group_failover_phase(const struct group *g, int64_t now_ms)
 	    [PHASE_SELECT] = "choosing a replica",       [PHASE_SELECTED] = "replica chosen",
 	    [PHASE_PROMOTION] = "waiting for promotion", [PHASE_RECONF] = "reconfiguring replicas",
 	};
-	return failover_phase_runs(&g->failover, now_ms) ? phases[g->failover.phase] : "";
+	return failover_phase_is_running(&g->failover, now_ms) ? phases[g->failover.phase] : "";
 }
 
 void group_failover_text(const struct group *g, int64_t now_ms, char *out, size_t size)

@@ -8,7 +8,7 @@ bool group_failover_running(const struct model *m, const struct group *g, int64_
 /*
  * True between the start and the end of a failover, judging only by the Sentinel messages received.
  */
-bool failover_phase_runs(const struct failover *f, int64_t now_ms);
+bool failover_phase_is_running(const struct failover *f, int64_t now_ms);
 /*
  * The following two functions describe the current phase; both give "" if no failover is running.
  */

@@ -8,7 +8,7 @@
 
 #define SILENT_MS 2000
 
-const char *cluster_form_name(enum cluster_form form)
+const char *cluster_failover_mode_name(enum cluster_failover_mode form)
 {
 	static const char *const names[] = {
 	    [CLUSTER_SAFE] = "safe",
@@ -44,7 +44,7 @@ void cluster_votes_of(const struct model *m, const struct deployment *d, const s
 		if (!n)
 			continue;
 		out->voting++;
-		out->up += hearsay_is_up(m, n) && !(replica && calls_down(replica, n));
+		out->up += peer_report_is_up(m, n) && !(replica && calls_down(replica, n));
 	}
 	out->needed = out->voting / 2 + 1;
 }
@@ -70,8 +70,8 @@ static bool needs_force(const struct node *master, const struct node *replica)
 	       (master->member->flags & CFLAG_FAIL || hangs(master, replica));
 }
 
-enum cluster_form cluster_form_for(const struct model *m, const struct group *g,
-				   const struct node *replica)
+enum cluster_failover_mode cluster_failover_mode_for(const struct model *m, const struct group *g,
+						     const struct node *replica)
 {
 	const struct deployment *d = model_deployment(m, g->deployment_id);
 	struct cluster_votes votes;
@@ -85,7 +85,7 @@ enum cluster_form cluster_form_for(const struct model *m, const struct group *g,
 
 /* --- data ---------------------------------------------------------------------------------- */
 
-int64_t by_hand_master_keys(const struct model *m, const struct group *g)
+int64_t manual_failover_master_keys(const struct model *m, const struct group *g)
 {
 	const struct node *master = model_node(m, g->master_id);
 	if (master && master->info_at_ms != 0 && master->info.role == ROLE_MASTER &&
@@ -99,11 +99,12 @@ static bool has_keys(const struct node *n)
 	return n && node_answers(n) && n->info.keys > 0;
 }
 
-bool by_hand_is_empty(const struct model *m, const struct group *g, const struct node *replica)
+bool manual_failover_replica_is_empty(const struct model *m, const struct group *g,
+				      const struct node *replica)
 {
 	if (!node_answers(replica) || replica->info.keys != 0)
 		return false;
-	if (by_hand_master_keys(m, g) > 0)
+	if (manual_failover_master_keys(m, g) > 0)
 		return true;
 	for (size_t i = 0; i < g->member_count; i++)
 		if (has_keys(model_node(m, g->member_ids[i])))
@@ -117,12 +118,12 @@ static int rank_of(const struct model *m, const struct group *g, const struct no
 	const struct node *master = model_node(m, g->master_id);
 	struct successor s;
 	successor_of(m, g, n, master && node_answers(master), &s);
-	return 4 * !by_hand_is_empty(m, g, n) + 2 * (n->info.master_link_up == 1) +
+	return 4 * !manual_failover_replica_is_empty(m, g, n) + 2 * (n->info.master_link_up == 1) +
 	       (s.state != SUCCESSOR_WORSE);
 }
 
-const struct node *by_hand_choice(const struct model *m, const struct group *g,
-				  const struct forecast *f)
+const struct node *manual_failover_candidate(const struct model *m, const struct group *g,
+					     const struct forecast *f)
 {
 	const struct node *best = NULL;
 	int best_rank = -1;
@@ -144,7 +145,7 @@ const struct node *by_hand_choice(const struct model *m, const struct group *g,
 static const struct node *replica_waiting(const struct model *m, const struct group *g)
 {
 	const struct node *master = voter_of(m, g);
-	if (!master || hearsay_is_up(m, master))
+	if (!master || peer_report_is_up(m, master))
 		return NULL;
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
@@ -154,8 +155,8 @@ static const struct node *replica_waiting(const struct model *m, const struct gr
 	return NULL;
 }
 
-size_t by_hand_waiting(const struct model *m, const struct deployment *d, const struct group *but,
-		       const struct group **first)
+size_t manual_failover_count_shards(const struct model *m, const struct deployment *d,
+				    const struct group *but, const struct group **first)
 {
 	size_t count = 0;
 	*first = NULL;
@@ -176,7 +177,7 @@ static bool is_left_alone(const struct model *m, const struct group *g, int64_t 
 	if (!master || !(master->member->flags & CFLAG_FAIL) || !replica_waiting(m, g))
 		return false;
 	forecast_group(m, g, FORECAST_CRASH, now_ms, &f, NULL);
-	return f.known && f.eligible == 0 && by_hand_choice(m, g, &f);
+	return f.known && f.eligible == 0 && manual_failover_candidate(m, g, &f);
 }
 
 /* A replica with data comes before an empty one, whose promotion would lose its shard's keys. */
@@ -187,11 +188,13 @@ static int urgency(const struct model *m, const struct group *g, int64_t now_ms)
 	if (!replica_waiting(m, g))
 		return 0;
 	forecast_group(m, g, FORECAST_MANUAL, now_ms, &f, NULL);
-	n = by_hand_choice(m, g, &f);
-	return 1 + (n && !by_hand_is_empty(m, g, n)) + 2 * is_left_alone(m, g, now_ms);
+	n = manual_failover_candidate(m, g, &f);
+	return 1 + (n && !manual_failover_replica_is_empty(m, g, n)) +
+	       2 * is_left_alone(m, g, now_ms);
 }
 
-const struct group *by_hand_first(const struct model *m, const struct deployment *d, int64_t now_ms)
+const struct group *manual_failover_first_shard(const struct model *m, const struct deployment *d,
+						int64_t now_ms)
 {
 	const struct group *first = NULL;
 	int most = 0;
@@ -205,8 +208,8 @@ const struct group *by_hand_first(const struct model *m, const struct deployment
 	return first;
 }
 
-void by_hand_advice(const struct model *m, const struct deployment *d, int64_t now_ms, char *out,
-		    size_t size)
+void manual_failover_advice(const struct model *m, const struct deployment *d, int64_t now_ms,
+			    char *out, size_t size)
 {
 	struct cluster_votes votes;
 	const struct group *first;
@@ -214,7 +217,9 @@ void by_hand_advice(const struct model *m, const struct deployment *d, int64_t n
 	cluster_votes_of(m, d, NULL, &votes);
 	if (votes.up < votes.needed) {
 		text_format(out, size, "Start them%s",
-			    by_hand_waiting(m, d, NULL, &first) > 0 ? ", or TAKEOVER (f)" : "");
+			    manual_failover_count_shards(m, d, NULL, &first) > 0
+				? ", or TAKEOVER (f)"
+				: "");
 		return;
 	}
 	for (size_t i = 0; i < d->group_count; i++)

@@ -8,12 +8,12 @@
 #include "failover/forecast.h"
 
 /* Each form needs the consent of fewer nodes than the one before, and may lose more writes. */
-enum cluster_form {
+enum cluster_failover_mode {
 	CLUSTER_SAFE,     /* the master pauses writes and hands over; a majority votes */
 	CLUSTER_FORCE,    /* without the master; a majority votes */
 	CLUSTER_TAKEOVER, /* without the master and without a vote */
 };
-const char *cluster_form_name(enum cluster_form form); /* safe FORCE TAKEOVER */
+const char *cluster_failover_mode_name(enum cluster_failover_mode form); /* safe FORCE TAKEOVER */
 
 /* voting: masters with slots; up: those that a vote request can reach; needed: the majority. */
 struct cluster_votes {
@@ -23,38 +23,39 @@ struct cluster_votes {
 void cluster_votes_of(const struct model *m, const struct deployment *d, const struct node *replica,
 		      struct cluster_votes *out);
 /* Returns the safest form that can work with this replica. */
-enum cluster_form cluster_form_for(const struct model *m, const struct group *g,
-				   const struct node *replica);
+enum cluster_failover_mode cluster_failover_mode_for(const struct model *m, const struct group *g,
+						     const struct node *replica);
 
 /*
  * Returns the forecast's best replica for a manual promotion, or NULL if none is eligible. The
  * criteria, in order: it has data, its link is up, clients are no worse off with it, it has the
  * most data.
  */
-const struct node *by_hand_choice(const struct model *m, const struct group *g,
-				  const struct forecast *f);
+const struct node *manual_failover_candidate(const struct model *m, const struct group *g,
+					     const struct forecast *f);
 /* Returns the number of keys that the master last reported, or FACT_UNKNOWN. */
-int64_t by_hand_master_keys(const struct model *m, const struct group *g);
+int64_t manual_failover_master_keys(const struct model *m, const struct group *g);
 /* True if the replica has no keys although its master had some, or another replica has some. */
-bool by_hand_is_empty(const struct model *m, const struct group *g, const struct node *replica);
+bool manual_failover_replica_is_empty(const struct model *m, const struct group *g,
+				      const struct node *replica);
 
 /*
  * Counts the shards other than `but` (may be NULL) that have lost their master and have a
  * responding replica. Sets *first to the first of them.
  */
-size_t by_hand_waiting(const struct model *m, const struct deployment *d, const struct group *but,
-		       const struct group **first);
+size_t manual_failover_count_shards(const struct model *m, const struct deployment *d,
+				    const struct group *but, const struct group **first);
 /*
  * Returns the shard that most needs a manual failover, or NULL. A shard in which the cluster will
  * not elect a master comes first.
  */
-const struct group *by_hand_first(const struct model *m, const struct deployment *d,
-				  int64_t now_ms);
+const struct group *manual_failover_first_shard(const struct model *m, const struct deployment *d,
+						int64_t now_ms);
 /*
  * Writes the advice for a cluster that is down: "Start them, or TAKEOVER (f)". Writes "" if the
  * cluster will recover by itself, or nothing can help.
  */
-void by_hand_advice(const struct model *m, const struct deployment *d, int64_t now_ms, char *out,
-		    size_t size);
+void manual_failover_advice(const struct model *m, const struct deployment *d, int64_t now_ms,
+			    char *out, size_t size);
 
 #endif

@@ -14,16 +14,16 @@
 /* Longer chains of replicas are none. */
 #define CHAIN_MAX 16
 
-static bool refuse(struct takeover *out, const char *fmt, ...)
+static bool refuse(struct promotion_plan *out, const char *fmt, ...)
     __attribute__((format(printf, 2, 3)));
-static bool refuse(struct takeover *out, const char *fmt, ...)
+static bool refuse(struct promotion_plan *out, const char *fmt, ...)
 {
 	va_list ap;
 
 	va_start(ap, fmt);
 	text_vformat(out->why, sizeof(out->why), fmt, ap);
 	va_end(ap);
-	out->how = TAKEOVER_NONE;
+	out->how = PROMOTION_IMPOSSIBLE;
 	return false;
 }
 
@@ -105,7 +105,7 @@ static struct witnesses ask_replicas(const struct model *m, const struct group *
 
 /* The links of replicas are up: it lives, or has been silent for too short a time. */
 static bool refuse_linked(const struct witnesses *w, const struct node *master,
-			  struct takeover *out)
+			  struct promotion_plan *out)
 {
 	const char *are = w->linked == 1 ? " is" : "s are";
 	int64_t silence_s = server_config_silence_s(master);
@@ -133,7 +133,7 @@ static bool is_silent(const struct node *master)
 	return master->link.state == LINK_SILENT;
 }
 
-static bool refuse_hanging(const struct node *master, int64_t now_ms, struct takeover *out)
+static bool refuse_hanging(const struct node *master, int64_t now_ms, struct promotion_plan *out)
 {
 	int64_t since_ms = master->info_at_ms != 0 ? master->info_at_ms : master->link.lost_ms;
 	char age[UNITS_BYTES];
@@ -146,7 +146,7 @@ static bool refuse_hanging(const struct node *master, int64_t now_ms, struct tak
 }
 
 static bool is_dead(const struct model *m, const struct group *g, const struct node *master,
-		    int64_t now_ms, struct takeover *out)
+		    int64_t now_ms, struct promotion_plan *out)
 {
 	struct witnesses w;
 
@@ -172,7 +172,7 @@ static bool is_dead(const struct model *m, const struct group *g, const struct n
 /* --- whom? ------------------------------------------------------------------------------------ */
 
 static const struct node *choose(const struct model *m, const struct group *g, uint32_t chosen_id,
-				 int64_t now_ms, struct takeover *out)
+				 int64_t now_ms, struct promotion_plan *out)
 {
 	const struct node *chosen = model_node(m, chosen_id);
 	struct forecast f;
@@ -215,7 +215,7 @@ static bool is_listed(const struct model *m, const struct node *master, const st
 }
 
 static bool can_hand_over(const struct model *m, const struct node *master, const struct node *n,
-			  struct takeover *out)
+			  struct promotion_plan *out)
 {
 	if (!node_version_from(master, 6, 2))
 		return refuse(
@@ -231,7 +231,7 @@ static bool can_hand_over(const struct model *m, const struct node *master, cons
 }
 
 /* networking.c:unpauseClients left client_pause_end_time as it was. */
-bool takeover_pause_can_stick(const struct node *master)
+bool client_pause_can_stick(const struct node *master)
 {
 	const char *version = master->info.version;
 
@@ -255,7 +255,7 @@ static bool follows_itself(const struct model *m, const struct node *n)
 	return false;
 }
 
-bool takeover_is_orphaned(const struct model *m, const struct group *g)
+bool group_has_only_replicas(const struct model *m, const struct group *g)
 {
 	const struct deployment *d = model_deployment(m, g->deployment_id);
 	const struct node *top = model_node(m, g->master_id);
@@ -273,34 +273,35 @@ bool takeover_is_orphaned(const struct model *m, const struct group *g)
 
 /* Its replicas copy that within seconds, so nothing is asked for that takes time. */
 static bool is_emptied(const struct model *m, const struct group *g, uint32_t chosen_id,
-		       int64_t now_ms, struct takeover *out)
+		       int64_t now_ms, struct promotion_plan *out)
 {
 	const struct node *chosen = model_node(m, chosen_id);
 	struct data_loss loss;
 
 	bool is_chosen = chosen && chosen->id != model_node_resolve(m, g->master_id);
 
-	if (!loss_is_at_stake(m, g, now_ms, &loss) || (is_chosen && !loss_is_kept_by(m, g, chosen)))
+	if (!data_loss_is_imminent(m, g, now_ms, &loss) ||
+	    (is_chosen && !data_loss_node_has_keys(m, g, chosen)))
 		return false;
-	out->how = TAKEOVER_EMPTIED;
+	out->how = PROMOTION_MASTER_EMPTY;
 	out->candidate_id = is_chosen ? chosen->id : loss.still_has_id;
 	return true;
 }
 
-void takeover_of(const struct model *m, const struct group *g, uint32_t chosen_id, int64_t now_ms,
-		 struct takeover *out)
+void promotion_plan_of(const struct model *m, const struct group *g, uint32_t chosen_id,
+		       int64_t now_ms, struct promotion_plan *out)
 {
 	const struct node *master = model_node(m, g->master_id);
 	bool lives = master && node_answers(master);
 	const struct node *n;
 
-	*out = (struct takeover){.loss_bytes = FACT_UNKNOWN};
+	*out = (struct promotion_plan){.loss_bytes = FACT_UNKNOWN};
 	if (has_sentinels(m, g)) {
 		refuse(out, "Sentinels watch this set and would undo it: fail over through them");
 		return;
 	}
-	if (master && takeover_is_orphaned(m, g)) {
-		out->how = TAKEOVER_ORPHANED;
+	if (master && group_has_only_replicas(m, g)) {
+		out->how = PROMOTION_NO_MASTER;
 		out->candidate_id = master->id;
 		return;
 	}
@@ -315,7 +316,7 @@ void takeover_of(const struct model *m, const struct group *g, uint32_t chosen_i
 	n = choose(m, g, chosen_id, now_ms, out);
 	if (!n || (lives && !can_hand_over(m, master, n, out)))
 		return;
-	out->how = lives ? TAKEOVER_HANDOVER : TAKEOVER_DEAD;
+	out->how = lives ? PROMOTION_HANDOVER : PROMOTION_MASTER_DEAD;
 	out->candidate_id = n->id;
 	if (!lives)
 		out->loss_bytes = loss_at_most(master, n);

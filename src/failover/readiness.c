@@ -57,9 +57,9 @@ const char *ready_words(const struct readiness *r)
 	return r->verdict == READY_YES ? "no automatic failover" : "NO automatic failover";
 }
 
-void readiness_against(struct weighing *w, struct problem p, const char *said)
+void readiness_add_reason(struct readiness_ctx *w, struct problem p, const char *said)
 {
-	const struct speech s = { .m = w->m, .now_ms = w->now_ms, .said = said, .with_todo = true };
+	const struct format_ctx s = { .m = w->m, .now_ms = w->now_ms, .said = said, .with_todo = true };
 	enum ready least = problem_row(p.kind)->ready;
 	struct readiness *r = w->r;
 	p.ready = p.ready > least ? p.ready : least;
@@ -71,7 +71,7 @@ void readiness_against(struct weighing *w, struct problem p, const char *said)
 	p.deployment_id = w->d->id;
 	p.group_id = w->g->id;
 	*reason = (struct readiness_reason){ .problem = p, .verdict = p.ready };
-	problem_tell(&s, &p, SCOPE_SET, NULL, reason->text, sizeof(reason->text));
+	problem_format(&s, &p, SCOPE_ROLE, NULL, reason->text, sizeof(reason->text));
 }
 
 static bool is_of_next(const struct problem *p)
@@ -110,24 +110,24 @@ const struct readiness_reason *readiness_blocker(const struct readiness *r)
 /* --- what is against it -------------------------------------------------------------------------- */
 
 /* Takes what a finder of health*.c has found, and frees the list. all: also what does not bar a failover. */
-static void take_found(struct weighing *w, struct problems *list, bool all)
+static void take_found(struct readiness_ctx *w, struct problems *list, bool all)
 {
 	for (size_t i = 0; i < list->count; i++)
 		if (all || list->items[i].ready != READY_YES)
-			readiness_against(w, list->items[i], NULL);
+			readiness_add_reason(w, list->items[i], NULL);
 	problems_free(list);
 }
 
 /* A failover by hand was refused here before, for want of a permission. */
-static void judge_own_refusal(struct weighing *w, uint32_t node_id, const char *permission)
+static void judge_own_refusal(struct readiness_ctx *w, uint32_t node_id, const char *permission)
 {
 	const struct node *n = model_node(w->m, node_id);
 	const struct refusal *refusal = n != NULL ? node_action_refusal(n, permission) : NULL;
 	if (refusal != NULL)
-		AGAINST(w, permission, PROBLEM_REFUSED_BY_HAND, .node_id = n->id, .since_ms = refusal->at_ms);
+		READINESS_REASON(w, permission, PROBLEM_REFUSED_BY_HAND, .node_id = n->id, .since_ms = refusal->at_ms);
 }
 
-static void judge_own_refusals(struct weighing *w)
+static void judge_own_refusals(struct readiness_ctx *w)
 {
 	const struct group *g = w->g;
 	enum deployment_kind kind = w->d->kind;
@@ -170,7 +170,7 @@ static void count_refusing(const struct model *m, uint32_t node_id, bool sentine
 }
 
 /* What the operator's own user may not ask. */
-static void judge_permissions(struct weighing *w)
+static void judge_permissions(struct readiness_ctx *w)
 {
 	const struct group *g = w->g;
 	struct problem sentinels = { .kind = PROBLEM_NO_PERMISSION }, members = sentinels;
@@ -179,13 +179,13 @@ static void judge_permissions(struct weighing *w)
 	for (size_t i = 0; i < g->member_count; i++)
 		count_refusing(w->m, g->member_ids[i], false, &members);
 	if (sentinels.count > 0)
-		readiness_against(w, sentinels, NULL);
+		readiness_add_reason(w, sentinels, NULL);
 	if (members.count > 0)
-		readiness_against(w, members, NULL);
+		readiness_add_reason(w, members, NULL);
 }
 
 /* Versions of one set that do not understand each other's data. */
-static void judge_versions(struct weighing *w)
+static void judge_versions(struct readiness_ctx *w)
 {
 	struct forecast_stranded s;
 	forecast_strands(w->m, w->g, &w->f, w->f.candidate_id, false, &s);
@@ -194,16 +194,16 @@ static void judge_versions(struct weighing *w)
 	if (s.promoted == NULL)
 		forecast_strands(w->m, w->g, &w->f, w->f.candidate_id, true, &s);
 	if (s.promoted != NULL)
-		AGAINST(w, NULL, PROBLEM_CANNOT_FOLLOW, .ready = ready, .node_id = s.first->id,
+		READINESS_REASON(w, NULL, PROBLEM_CANNOT_FOLLOW, .ready = ready, .node_id = s.first->id,
 			.other_id = s.promoted->id, .count = (int64_t)s.count);
 }
 
 /* --- whom ------------------------------------------------------------------------------------------ */
 
-static bool master_is_gone(const struct weighing *w)
+static bool master_is_gone(const struct readiness_ctx *w)
 {
 	const struct node *master = model_node(w->m, w->g->master_id);
-	return master == NULL || !hearsay_is_up(w->m, master);
+	return master == NULL || !peer_report_is_up(w->m, master);
 }
 
 #define MINUTE_MS     60000
@@ -211,7 +211,7 @@ static bool master_is_gone(const struct weighing *w)
 #define LINK_SLACK_MS 15000 /* a Sentinel reads INFO each 10 s */
 
 /* Its link broke while the master was there: it lacks what was written since, and is no choice. */
-static bool was_behind(const struct weighing *w, const struct forecast_replica *r)
+static bool was_behind(const struct readiness_ctx *w, const struct forecast_replica *r)
 {
 	const struct node *master = model_node(w->m, w->g->master_id);
 	return master != NULL && master->info_at_ms != 0 &&
@@ -220,7 +220,7 @@ static bool was_behind(const struct weighing *w, const struct forecast_replica *
 
 /* Sentinels that were started long after the master died: by then all replicas have been without it for longer than
  * ten times down-after, and sentinel.c:sentinelSelectSlave passes them over. That never ends by itself. */
-static bool judge_late(struct weighing *w)
+static bool judge_late(struct readiness_ctx *w)
 {
 	int64_t least_ms = FACT_UNKNOWN;
 	for (size_t i = 0; w->d->kind == KIND_SENTINEL && master_is_gone(w) && i < w->f.count; i++) {
@@ -231,11 +231,11 @@ static bool judge_late(struct weighing *w)
 	}
 	if (least_ms == FACT_UNKNOWN)
 		return false;
-	AGAINST(w, NULL, PROBLEM_REPLICAS_LATE, .count = (least_ms / ALLOWED_TIMES / MINUTE_MS + 1) * MINUTE_MS);
+	READINESS_REASON(w, NULL, PROBLEM_REPLICAS_LATE, .count = (least_ms / ALLOWED_TIMES / MINUTE_MS + 1) * MINUTE_MS);
 	return true;
 }
 
-static int64_t last_replica_lost_ms(const struct weighing *w)
+static int64_t last_replica_lost_ms(const struct readiness_ctx *w)
 {
 	int64_t last_ms = 0;
 	for (size_t i = 0; i < w->f.count; i++) {
@@ -246,18 +246,18 @@ static int64_t last_replica_lost_ms(const struct weighing *w)
 	return last_ms;
 }
 
-static bool all_refuse_password(const struct weighing *w)
+static bool all_refuse_password(const struct readiness_ctx *w)
 {
 	for (size_t i = 0; i < w->f.count; i++) {
 		const struct node *n = model_node(w->m, w->f.replicas[i].node_id);
-		if (n == NULL || !refuses_our_password(n))
+		if (n == NULL || !node_rejects_our_password(n))
 			return false;
 	}
 	return true;
 }
 
 /* None of a cluster's replicas would be elected: finds whom an operator can promote all the same. */
-static void judge_unelected(struct weighing *w)
+static void judge_unelected(struct readiness_ctx *w)
 {
 	for (size_t i = 0; i < w->f.count; i++) {
 		const struct forecast_replica *one = &w->f.replicas[i];
@@ -265,33 +265,33 @@ static void judge_unelected(struct weighing *w)
 		char why[FORECAST_REASONS_BYTES];
 		if (n == NULL || (one->passed_over & ~PASS_BY_HAND) != 0)
 			continue;
-		enum cluster_form form = cluster_form_for(w->m, w->g, n);
+		enum cluster_failover_mode form = cluster_failover_mode_for(w->m, w->g, n);
 		if (form == CLUSTER_SAFE && (master_is_gone(w) || forecast_needs_force(one)))
 			form = CLUSTER_FORCE;
 		w->r->by_hand = true;
-		AGAINST(w, forecast_reasons(one, why), PROBLEM_NEEDS_FORCE, .node_id = n->id, .what = form);
+		READINESS_REASON(w, forecast_reasons(one, why), PROBLEM_NEEDS_FORCE, .node_id = n->id, .what = form);
 	}
 }
 
 /* No replica can be promoted: one reason for all of them, else that of each. */
-static void judge_candidates(struct weighing *w)
+static void judge_candidates(struct readiness_ctx *w)
 {
 	if (readiness_reason(w->r, PROBLEM_NO_CANDIDATE) || judge_late(w))
 		return;
 	if (all_refuse_password(w))
-		AGAINST(w, NULL, PROBLEM_REPLICAS_LOCKED);
+		READINESS_REASON(w, NULL, PROBLEM_REPLICAS_LOCKED);
 	else if (start_replicas_up(w->m, w->g) == 0)
-		AGAINST(w, NULL, PROBLEM_REPLICAS_DOWN, .since_ms = last_replica_lost_ms(w));
+		READINESS_REASON(w, NULL, PROBLEM_REPLICAS_DOWN, .since_ms = last_replica_lost_ms(w));
 	for (size_t i = 0; i < w->f.count && i < 4; i++) {
 		char why[FORECAST_REASONS_BYTES];
 		uint32_t id = w->f.replicas[i].node_id;
-		bool by_disk = node_is_barred_by_disk(model_node(w->m, id));
-		AGAINST(w, forecast_reasons(&w->f.replicas[i], why),
+		bool by_disk = node_is_down_by_disk_error(model_node(w->m, id));
+		READINESS_REASON(w, forecast_reasons(&w->f.replicas[i], why),
 			by_disk ? PROBLEM_DISK_BARS : PROBLEM_NOT_PROMOTABLE, .node_id = id);
 	}
 }
 
-static void judge_forecast(struct weighing *w)
+static void judge_forecast(struct readiness_ctx *w)
 {
 	struct forecast *f = &w->f;
 	bool differ;
@@ -299,13 +299,13 @@ static void judge_forecast(struct weighing *w)
 	forecast_group(w->m, w->g, w->d->kind == KIND_REPLICATION ? FORECAST_MANUAL : FORECAST_CRASH, w->now_ms, f,
 		       &differ);
 	if (!f->known) {
-		AGAINST(w, f->text, PROBLEM_CHOICE_UNKNOWN);
+		READINESS_REASON(w, f->text, PROBLEM_CHOICE_UNKNOWN);
 		return;
 	}
 	if (differ)
-		AGAINST(w, f->text, PROBLEM_CHOICES_DIFFER);
+		READINESS_REASON(w, f->text, PROBLEM_CHOICES_DIFFER);
 	if (f->count == 0)
-		AGAINST(w, NULL, PROBLEM_NO_REPLICA);
+		READINESS_REASON(w, NULL, PROBLEM_NO_REPLICA);
 	if (f->count == 0 || f->eligible > 0)
 		return;
 	if (w->d->kind == KIND_CLUSTER)
@@ -321,22 +321,22 @@ static bool loads(const struct node *n)
 
 /* Sentinels take LOADING for a sign of life (sentinel.c:sentinelPingReplyCallback). So the master is not replaced, and a
  * replica is chosen although it refuses REPLICAOF. In a cluster a node that loads does not answer the others. */
-static void judge_loading(struct weighing *w)
+static void judge_loading(struct readiness_ctx *w)
 {
 	const struct node *next = model_node(w->m, w->f.candidate_id);
 	if (w->d->kind != KIND_SENTINEL)
 		return;
 	if (loads(next))
-		AGAINST(w, NULL, PROBLEM_NEXT_LOADS, .node_id = next->id,
+		READINESS_REASON(w, NULL, PROBLEM_NEXT_LOADS, .node_id = next->id,
 			.needed = next->info.loading_eta_s > 1 ? next->info.loading_eta_s * 1000 : 0);
 	if (!loads(model_node(w->m, w->g->master_id)))
 		return;
 	w->r->by_hand |= w->r->verdict != READY_NO;
-	AGAINST(w, NULL, PROBLEM_MASTER_LOADS);
+	READINESS_REASON(w, NULL, PROBLEM_MASTER_LOADS);
 }
 
 /* What is wrong with the next master, and no reason for the servers to take another one. */
-static void judge_candidate(struct weighing *w)
+static void judge_candidate(struct readiness_ctx *w)
 {
 	const struct node *n = model_node(w->m, w->f.candidate_id);
 	struct problems list = { 0 };
@@ -346,7 +346,7 @@ static void judge_candidate(struct weighing *w)
 	for (size_t i = 0; i < list.count; i++)
 		found |= list.items[i].ready != READY_YES;
 	if (!found)
-		find_worse_master(w->m, w->g, w->now_ms, &list);
+		find_unfit_candidate(w->m, w->g, w->now_ms, &list);
 	take_found(w, &list, false);
 	find_promotion_obstacle(w->m, w->g, n, w->now_ms, &list);
 	take_found(w, &list, true);
@@ -354,35 +354,35 @@ static void judge_candidate(struct weighing *w)
 
 /* --- each kind of set ------------------------------------------------------------------------------ */
 
-static void judge_sentinels(struct weighing *w, char *who, size_t size)
+static void judge_sentinels(struct readiness_ctx *w, char *who, size_t size)
 {
 	struct problems rivals = { 0 };
 	struct agreement a;
 	struct votes votes;
 	readiness_count_votes(w->m, w->g, NULL, 0, w->now_ms, &votes);
-	readiness_judge_votes(w, &votes);
+	readiness_check_votes(w, &votes);
 	text_format(who, size, "%zu of %zu Sentinels up, %zu needed", votes.usable, votes.known, votes.needed);
-	find_rivals(w->m, w->g, w->now_ms, &rivals);
+	find_duplicate_monitoring(w->m, w->g, w->now_ms, &rivals);
 	take_found(w, &rivals, true);
 	agreement_of(w->m, w->g, w->now_ms, &a);
 	if (a.known && !a.agree && !a.passing)
-		AGAINST(w, NULL, PROBLEM_DISAGREEMENT, .node_id = a.sentinel_id);
+		READINESS_REASON(w, NULL, PROBLEM_DISAGREEMENT, .node_id = a.sentinel_id);
 	if (!sentinels_stuck(w->m, w->g, w->now_ms))
 		return;
 	if (w->r->verdict < READY_DOUBTFUL)
-		AGAINST(w, NULL, PROBLEM_SENTINELS_STUCK);
+		READINESS_REASON(w, NULL, PROBLEM_SENTINELS_STUCK);
 	w->r->by_hand |= votes.usable > 0;
 }
 
 /* What an operator's command would do, and nothing else. */
-static void judge_plain(struct weighing *w)
+static void judge_plain(struct readiness_ctx *w)
 {
-	struct takeover t;
-	takeover_of(w->m, w->g, 0, w->now_ms, &t);
+	struct promotion_plan t;
+	promotion_plan_of(w->m, w->g, 0, w->now_ms, &t);
 	w->f.candidate_id = t.candidate_id;
 	w->r->by_hand = w->r->is_plain = true;
-	if (t.how == TAKEOVER_NONE && w->r->verdict != READY_NO)
-		AGAINST(w, t.why, PROBLEM_NO_TAKEOVER);
+	if (t.how == PROMOTION_IMPOSSIBLE && w->r->verdict != READY_NO)
+		READINESS_REASON(w, t.why, PROBLEM_NO_TAKEOVER);
 }
 
 /* --- the verdict ----------------------------------------------------------------------------------- */
@@ -390,7 +390,7 @@ static void judge_plain(struct weighing *w)
 #define ADD(r, ...) text_append((r)->text, sizeof((r)->text), __VA_ARGS__)
 
 /* Sentinels that fail over by hand act on the last INFO as it is; after a crash they ask all replicas again. */
-static void add_by_hand(const struct weighing *w)
+static void add_by_hand(const struct readiness_ctx *w)
 {
 	struct forecast f;
 	char addr[ENDPOINT_TEXT_BYTES];
@@ -407,7 +407,7 @@ static void add_by_hand(const struct weighing *w)
 }
 
 /* who: how many can vote, or "" */
-static void sum_up(const struct weighing *w, const char *who)
+static void sum_up(const struct readiness_ctx *w, const char *who)
 {
 	struct readiness *r = w->r;
 	const struct node *next = model_node(w->m, w->f.candidate_id);
@@ -432,7 +432,7 @@ static void sum_up(const struct weighing *w, const char *who)
 
 void readiness_of(const struct model *m, const struct group *g, int64_t now_ms, struct readiness *out)
 {
-	struct weighing w = { .m = m, .d = model_deployment(m, g->deployment_id), .g = g, .now_ms = now_ms, .r = out };
+	struct readiness_ctx w = { .m = m, .d = model_deployment(m, g->deployment_id), .g = g, .now_ms = now_ms, .r = out };
 	struct problems faults = { 0 };
 	char who[SENTENCE_BYTES] = "";
 	*out = (struct readiness){ .verdict = READY_YES };
@@ -443,16 +443,16 @@ void readiness_of(const struct model *m, const struct group *g, int64_t now_ms, 
 		sum_up(&w, who);
 		return;
 	}
-	readiness_judge_last(&w);
+	readiness_check_last_failover(&w);
 	sentinels_find_faults(m, g, &faults);
 	take_found(&w, &faults, true);
 	/* Where the master itself is to lead again, no replica need be fit for it. */
-	if (!takeover_is_orphaned(m, g))
+	if (!group_has_only_replicas(m, g))
 		judge_forecast(&w);
 	if (w.d->kind == KIND_SENTINEL)
 		judge_sentinels(&w, who, sizeof(who));
 	else if (w.d->kind == KIND_CLUSTER)
-		readiness_judge_cluster(&w, who, sizeof(who));
+		readiness_check_cluster(&w, who, sizeof(who));
 	else
 		judge_plain(&w);
 	judge_loading(&w);

@@ -6,7 +6,7 @@
 #include "failover/readiness_votes.h"
 
 /* The context of one evaluation of a master. The reasons are collected in r. */
-struct weighing {
+struct readiness_ctx {
 	const struct model *m;
 	const struct deployment *d;
 	const struct group *g;
@@ -19,15 +19,16 @@ struct weighing {
  * Adds a reason against a failover. Its severity is that of its row, or p.ready if that is worse.
  * said is the value of {said} in its text, or NULL.
  */
-void readiness_against(struct weighing *w, struct problem p, const char *said);
-/* Calls readiness_against with a problem built from the given initializers, the kind first. */
-#define AGAINST(w, said, ...) readiness_against(w, (struct problem){.kind = __VA_ARGS__}, said)
+void readiness_add_reason(struct readiness_ctx *w, struct problem p, const char *said);
+/* Calls readiness_add_reason with a problem built from the given initializers, the kind first. */
+#define READINESS_REASON(w, said, ...)                                                             \
+	readiness_add_reason(w, (struct problem){.kind = __VA_ARGS__}, said)
 
 /* --- readiness_votes.c --- */
-void readiness_judge_votes(struct weighing *w, const struct votes *v);
+void readiness_check_votes(struct readiness_ctx *w, const struct votes *v);
 /* Adds the reasons that follow from a running or recent failover. */
-void readiness_judge_last(struct weighing *w);
+void readiness_check_last_failover(struct readiness_ctx *w);
 /* Checks whether a majority of the cluster's masters can vote, and writes their number into who. */
-void readiness_judge_cluster(struct weighing *w, char *who, size_t size);
+void readiness_check_cluster(struct readiness_ctx *w, char *who, size_t size);
 
 #endif

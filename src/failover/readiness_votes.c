@@ -36,7 +36,7 @@ static size_t heard_of(const struct model *m, const struct group *g, const uint3
 	size_t count = 0;
 	for (size_t i = 0; i < g->peer_count; i++) {
 		const struct node *n = model_node(m, g->peers[i].node_id);
-		count += n != NULL && is_unpolled(n) && hearsay_is_up(m, n) &&
+		count += n != NULL && is_unpolled(n) && peer_report_is_up(m, n) &&
 			 !is_among(gone, gone_count, n->id);
 	}
 	return count;
@@ -69,7 +69,7 @@ void readiness_count_votes(const struct model *m, const struct group *g, const u
 		if (n == NULL || n->link.state != LINK_UP || v->at_ms == 0)
 			continue;
 		/* Of several with one id the rest hear one. */
-		bool is_double = sentinels_is_double(m, g, i);
+		bool is_double = sentinel_has_duplicate_id(m, g, i);
 		if (voters != FACT_UNKNOWN && (uint64_t)voters > out->known)
 			out->known = (size_t)voters;
 		if (v->facts.quorum > out->quorum)
@@ -93,7 +93,7 @@ void readiness_count_votes(const struct model *m, const struct group *g, const u
 }
 
 /* The words of the kind take of it what they need. */
-static void votes_against(struct weighing *w, const struct votes *v, enum problem_kind kind,
+static void votes_against(struct readiness_ctx *w, const struct votes *v, enum problem_kind kind,
 			  size_t count)
 {
 	struct problem p = {.kind = kind,
@@ -104,10 +104,10 @@ static void votes_against(struct weighing *w, const struct votes *v, enum proble
 			    .count = (int64_t)count,
 			    .of = (int64_t)v->known,
 			    .needed = (int64_t)v->needed};
-	readiness_against(w, p, NULL);
+	readiness_add_reason(w, p, NULL);
 }
 
-void readiness_judge_votes(struct weighing *w, const struct votes *v)
+void readiness_check_votes(struct readiness_ctx *w, const struct votes *v)
 {
 	/* sentinel.c:sentinelFailoverWaitStart: SENTINEL FAILOVER asks for no votes. */
 	bool vetoed = v->ckquorum_bad > 0 && v->ckquorum_ok == 0;
@@ -171,7 +171,7 @@ static int64_t waits_since(const struct model *m, const struct group *g,
 
 /* Each waits for twice its failover-timeout (sentinel.c:sentinelStartFailoverIfNeeded). After one by hand
  * that is only the Sentinel that was asked: the others start at once, and it votes for them. */
-static void judge_waits(struct weighing *w)
+static void judge_waits(struct readiness_ctx *w)
 {
 	struct problem p = {.kind = PROBLEM_LAST_FAILED_HERE,
 			    .since_ms = w->g->failover.started_ms,
@@ -193,24 +193,24 @@ static void judge_waits(struct weighing *w)
 	if (free == 0)
 		p.kind = PROBLEM_LAST_FAILED;
 	if (p.count > 0)
-		readiness_against(w, p, NULL);
+		readiness_add_reason(w, p, NULL);
 }
 
 /* SENTINEL FAILOVER does not wait. */
-void readiness_judge_last(struct weighing *w)
+void readiness_check_last_failover(struct readiness_ctx *w)
 {
 	const struct sentinel_view *best = group_best_view(w->g);
 	const struct failover *f = &w->g->failover;
 	if (group_failover_running(w->m, w->g, w->now_ms)) {
 		w->r->running = true;
-		AGAINST(w, NULL, PROBLEM_FAILOVER_RUNS);
+		READINESS_REASON(w, NULL, PROBLEM_FAILOVER_RUNS);
 		return;
 	}
 	if (best == NULL || best->facts.failover_timeout_ms == FACT_UNKNOWN || f->started_ms == 0 ||
 	    f->started_ms + 2 * best->facts.failover_timeout_ms <= w->now_ms)
 		return;
 	if (last_one_switched(w->m, w->g))
-		AGAINST(w, NULL, PROBLEM_LAST_ENDED, .since_ms = f->ended_ms);
+		READINESS_REASON(w, NULL, PROBLEM_LAST_ENDED, .since_ms = f->ended_ms);
 	else if (best->replica_count == 0 ||
 		 sentinel_has_candidate(best)) /* else the next try fails as well */
 		judge_waits(w);
@@ -218,20 +218,20 @@ void readiness_judge_last(struct weighing *w)
 
 /* A majority of the masters with slots must vote, the lost one counted but unable to
  * (cluster_legacy.c:clusterHandleSlaveFailover). TAKEOVER asks for no votes. */
-void readiness_judge_cluster(struct weighing *w, char *who, size_t size)
+void readiness_check_cluster(struct readiness_ctx *w, char *who, size_t size)
 {
 	const struct node *own = model_node(w->m, w->g->master_id);
-	bool is_up = node_has_slots(own) && hearsay_is_up(w->m, own);
+	bool is_up = node_has_slots(own) && peer_report_is_up(w->m, own);
 	struct cluster_votes v;
 	cluster_votes_of(w->m, w->d, NULL, &v);
 	text_format(who, size, "%zu of %zu others can vote", v.up - is_up,
 		    v.voting > 0 ? v.voting - 1 : 0);
 	if (!node_has_slots(own)) {
-		AGAINST(w, NULL, PROBLEM_NO_SLOTS);
+		READINESS_REASON(w, NULL, PROBLEM_NO_SLOTS);
 	} else if (v.up - is_up < v.needed) {
 		w->r->by_hand = v.up >= v.needed;
-		AGAINST(w, NULL, w->r->by_hand ? PROBLEM_VOTE_NEEDED : PROBLEM_VOTES_FEW,
-			.count = v.up - w->r->by_hand, .of = v.voting, .needed = v.needed,
-			.what = !is_up && w->f.count > 0);
+		READINESS_REASON(w, NULL, w->r->by_hand ? PROBLEM_VOTE_NEEDED : PROBLEM_VOTES_FEW,
+				 .count = v.up - w->r->by_hand, .of = v.voting, .needed = v.needed,
+				 .what = !is_up && w->f.count > 0);
 	}
 }

@@ -43,12 +43,12 @@ static bool found(struct successor *out, enum successor_state state, const char 
 static bool refuses_already(const struct model *m, const struct group *g)
 {
 	const struct node *master = model_node(m, g->master_id);
-	struct service s;
+	struct availability s;
 
 	if (!master || !node_answers(master))
 		return false;
-	writes_of(m, g, model_now_ms(m), &s);
-	return s.state == SERVICE_REFUSED &&
+	availability_of_writes(m, g, model_now_ms(m), &s);
+	return s.state == AVAILABILITY_REFUSED &&
 	       (s.why == DENIED_MEMORY || s.why == DENIED_DISK || s.why == DENIED_REPLICAS);
 }
 
@@ -57,7 +57,7 @@ static void refuses(const struct model *m, const struct group *g, struct success
 {
 	bool already = refuses_already(m, g);
 
-	found(out, already ? SUCCESSOR_COSTS : SUCCESSOR_WORSE, cure,
+	found(out, already ? SUCCESSOR_HAS_DRAWBACK : SUCCESSOR_WORSE, cure,
 	      "would refuse every write%s: %s", already ? ", as the master does now" : "", why);
 }
 
@@ -67,8 +67,9 @@ static void say_unread(const struct node *n, struct successor *out, const char *
 {
 	bool refused = n->config_refused != ERROR_NONE || n->denials.ping == ERROR_NOPERM;
 
-	found(out, refused ? SUCCESSOR_UNSURE : SUCCESSOR_ASKED, refused ? "look there first" : "",
-	      "may refuse every write: %s", refused ? barred : asked);
+	found(out, refused ? SUCCESSOR_UNSURE : SUCCESSOR_PENDING,
+	      refused ? "look there first" : "", "may refuse every write: %s",
+	      refused ? barred : asked);
 }
 
 /* --- memory --------------------------------------------------------------------------------------- */
@@ -78,10 +79,10 @@ static void say_unread(const struct node *n, struct successor *out, const char *
  * same data. */
 static int64_t data_of(const struct info_facts *master, const struct info_facts *f)
 {
-	int64_t used = writes_memory_counted(f), other = FACT_UNKNOWN;
+	int64_t used = maxmemory_counted_bytes(f), other = FACT_UNKNOWN;
 
 	if (master && master->valkey == f->valkey && strcmp(master->version, f->version) == 0)
-		other = writes_memory_counted(master);
+		other = maxmemory_counted_bytes(master);
 	return used != FACT_UNKNOWN && other > 0 && other < used ? other : used;
 }
 
@@ -95,7 +96,7 @@ static bool is_as_full(const struct info_facts *master, const struct info_facts 
 {
 	int64_t most = master->maxmemory_bytes, room = f->maxmemory_bytes;
 
-	return is_cache(master) && writes_memory_counted(master) >= most / 100 * NEAR_PERCENT &&
+	return is_cache(master) && maxmemory_counted_bytes(master) >= most / 100 * NEAR_PERCENT &&
 	       room >= most / 100 * (100 - CACHE_PERCENT) &&
 	       used - room <= used / 100 * 2 * CACHE_PERCENT;
 }
@@ -133,10 +134,10 @@ static void say_nearly_full(const struct info_facts *master, const struct info_f
 	    (before > 0 && most >= before / 100 * (100 - CACHE_PERCENT)) ||
 	    used < most / 100 * NEAR_PERCENT)
 		return;
-	found(out, SUCCESSOR_COSTS, "raise its maxmemory",
+	found(out, SUCCESSOR_HAS_DRAWBACK, "raise its maxmemory",
 	      "has room for %s more until it %s: its maxmemory is %s, the old master%s%s",
 	      units_bytes(most - used, room),
-	      writes_evicts_nothing(f) ? "refuses writes" : "throws away keys",
+	      maxmemory_evicts_nothing(f) ? "refuses writes" : "throws away keys",
 	      units_bytes(most, now), before > 0 ? "'s " : " has no limit",
 	      before > 0 ? units_bytes(before, old) : "");
 }
@@ -160,7 +161,7 @@ static void judge_memory(const struct model *m, const struct group *g, const str
 		    units_bytes(f->maxmemory_bytes, most), f->maxmemory_policy,
 		    strcmp(f->maxmemory_policy, "noeviction") == 0 ? "" : ", no key expires",
 		    units_bytes(used, data));
-	if (writes_evicts_nothing(f))
+	if (maxmemory_evicts_nothing(f))
 		refuses(m, g, out, "raise its maxmemory first", why);
 	else if (!master || !is_as_full(master, f, used))
 		throws_away(f, used, out);
@@ -187,16 +188,16 @@ static void judge_users(const struct node *master, const struct node *n, struct 
 	struct missing_user user;
 	char cure[SENTENCE_BYTES];
 
-	if (!users_find_missing(master, n, &user))
+	if (!acl_users_find_missing(master, n, &user))
 		return;
 	text_format(cure, sizeof(cure), "add the user %s with ACL SETUSER", user.name);
 	if (!user.client)
-		found(out, SUCCESSOR_COSTS, cure,
+		found(out, SUCCESSOR_HAS_DRAWBACK, cure,
 		      "lacks its master's user %s: a client with that user would be refused",
 		      user.name);
 	else if (found(out, SUCCESSOR_WORSE, cure,
 		       "would refuse the logins of %s: it has no user %s",
-		       application_briefly(user.client), user.name))
+		       application_short_name(user.client), user.name))
 		out->harm = "refuse logins";
 }
 
@@ -216,7 +217,7 @@ static void judge_notifications(const struct node *master, const struct node *n,
 				struct successor *out)
 {
 	if (server_lacks_notifications(n, master))
-		found(out, SUCCESSOR_COSTS, "give it the master's notify-keyspace-events",
+		found(out, SUCCESSOR_HAS_DRAWBACK, "give it the master's notify-keyspace-events",
 		      "would send no keyspace events, unlike the master");
 }
 
@@ -319,7 +320,7 @@ static void judge_replicas(const struct model *m, const struct group *g, const s
 	else if (!told)
 		say_unread(n, out, "its min-replicas-to-write is being asked for", why);
 	else if (with_master && wanted > 1) /* the other replicas follow a moment later */
-		found(out, SUCCESSOR_COSTS, "",
+		found(out, SUCCESSOR_HAS_DRAWBACK, "",
 		      "would refuse writes for about a second: its min-replicas-to-write is %lld, "
 		      "and at first only the old master follows it",
 		      (long long)wanted);
@@ -375,10 +376,10 @@ static void judge_disk(const struct node *n, struct successor *out)
 
 static void judge_restart(const struct node *n, struct successor *out)
 {
-	const char *why = server_config_unkept(n);
+	const char *why = server_role_persistence_error(n);
 
 	if (why)
-		found(out, SUCCESSOR_FORGETS,
+		found(out, SUCCESSOR_ROLE_NOT_PERSISTED,
 		      n->info.has_config_file == 0
 			  ? "change --replicaof on all command lines afterwards"
 			  : "make the file and its folder writable",
@@ -391,14 +392,14 @@ static bool is_not_ready(const struct model *m, const struct node *n, struct suc
 {
 	char left[UNITS_BYTES];
 
-	if (sync_in_vain(m, n))
+	if (full_resync_incompatible_master(m, n))
 		found(out, SUCCESSOR_WORSE, "", "cannot load the data of its master's version");
 	else if (n->info.loading == 1 && n->info.loading_eta_s > 0)
 		found(out, SUCCESSOR_WORSE, "wait for it", "still loads its data, %s left",
 		      units_age(n->info.loading_eta_s * 1000, left));
 	else if (n->info.loading == 1)
 		found(out, SUCCESSOR_WORSE, "wait for it", "still loads its data");
-	else if (sync_running(m, n))
+	else if (full_resync_is_running(m, n))
 		found(out, SUCCESSOR_WORSE, "wait for it", "still copies its master's data");
 	else
 		return false;
@@ -475,7 +476,7 @@ const struct node *successor_next_drawback(const struct model *m, const struct g
 		if (!may_be_next(f, r))
 			continue;
 		successor_of(m, g, n, false, out);
-		if (out->state != SUCCESSOR_FINE && out->state != SUCCESSOR_ASKED)
+		if (out->state != SUCCESSOR_FINE && out->state != SUCCESSOR_PENDING)
 			return n;
 	}
 	return NULL;
@@ -501,7 +502,7 @@ const char *successor_harm(const struct model *m, const struct group *g, const s
 	return harm;
 }
 
-char *successor_words(const struct node *replica, const struct successor *s, char *out, size_t size)
+char *successor_text(const struct node *replica, const struct successor *s, char *out, size_t size)
 {
 	char addr[ENDPOINT_TEXT_BYTES];
 	size_t len;
@@ -541,7 +542,7 @@ bool successor_leaves_writable(const struct model *m, const struct group *g, cha
 	return true;
 }
 
-bool successor_is_asked(const struct model *m, const struct group *g)
+bool successor_awaits_replies(const struct model *m, const struct group *g)
 {
 	const struct node *master = master_to_demote(m, g);
 	struct successor s;
@@ -553,7 +554,7 @@ bool successor_is_asked(const struct model *m, const struct group *g)
 		return true;
 	for (size_t i = 0; i < g->member_count; i++) {
 		successor_of(m, g, model_node(m, g->member_ids[i]), true, &s);
-		if (s.state == SUCCESSOR_ASKED)
+		if (s.state == SUCCESSOR_PENDING)
 			return true;
 	}
 	return false;

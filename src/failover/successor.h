@@ -11,11 +11,11 @@
 
 enum successor_state {
 	SUCCESSOR_FINE,
-	SUCCESSOR_FORGETS, /* fine, but a restart would undo its new role */
-	SUCCESSOR_ASKED,   /* depends on a setting that has been requested */
-	SUCCESSOR_UNSURE,  /* depends on a setting that redoubt's user may not read */
-	SUCCESSOR_COSTS,   /* clients keep working, with some drawback */
-	SUCCESSOR_WORSE,   /* it would refuse writes, or lose keys */
+	SUCCESSOR_ROLE_NOT_PERSISTED, /* fine, but a restart would undo its new role */
+	SUCCESSOR_PENDING,            /* depends on a setting that has been requested */
+	SUCCESSOR_UNSURE,             /* depends on a setting that redoubt's user may not read */
+	SUCCESSOR_HAS_DRAWBACK,       /* clients keep working, with some drawback */
+	SUCCESSOR_WORSE,              /* it would refuse writes, or lose keys */
 };
 
 struct successor {
@@ -54,8 +54,7 @@ const struct node *successor_next_drawback(const struct model *m, const struct g
 					   const struct forecast *f, size_t *cursor,
 					   struct successor *out);
 /* Writes "127.0.0.1:6380 would refuse every write: ... Raise its maxmemory". */
-char *successor_words(const struct node *replica, const struct successor *s, char *out,
-		      size_t size);
+char *successor_text(const struct node *replica, const struct successor *s, char *out, size_t size);
 /*
  * True if the master would still accept writes after its demotion, and lose them; then writes the
  * reason and the remedy. False in a cluster, where a replica redirects its clients.
@@ -63,6 +62,6 @@ char *successor_words(const struct node *replica, const struct successor *s, cha
 bool successor_leaves_writable(const struct model *m, const struct group *g, char *out,
 			       size_t size);
 /* True while the choice of a replica waits for a requested setting or for round-trip times. */
-bool successor_is_asked(const struct model *m, const struct group *g);
+bool successor_awaits_replies(const struct model *m, const struct group *g);
 
 #endif

@@ -30,14 +30,14 @@ const char *denial_error(enum denial why)
 	return errors[why];
 }
 
-static void refuse(struct service *s, enum denial why)
+static void refuse(struct availability *s, enum denial why)
 {
-	s->state = SERVICE_REFUSED;
+	s->state = AVAILABILITY_REFUSED;
 	s->why = why;
 }
 
 /* Where it depends on more than why they are refused: problem_kinds.h has the others. */
-static void refuse_until(struct service *s, enum denial why, const char *cure)
+static void refuse_until(struct availability *s, enum denial why, const char *cure)
 {
 	refuse(s, why);
 	text_format(s->cure, sizeof(s->cure), "%s", cure);
@@ -62,19 +62,19 @@ static bool is_blocked(const struct node *n)
 	return false;
 }
 
-static bool blocked(const struct node *n, struct service *s)
+static bool blocked(const struct node *n, struct availability *s)
 {
 	if (!is_blocked(n))
 		return false;
 	refuse(s, DENIED_BUSY);
 	char script[80];
-	script_words(n, script, sizeof(script));
+	script_text(n, script, sizeof(script));
 	REASON(s, "%s blocks it", script);
 	return true;
 }
 
 /* evict.c:getMaxmemoryState */
-int64_t writes_memory_counted(const struct info_facts *f)
+int64_t maxmemory_counted_bytes(const struct info_facts *f)
 {
 	return fact_add(f->used_memory_bytes,
 			f->not_evicted_bytes != FACT_UNKNOWN ? -f->not_evicted_bytes : 0);
@@ -83,7 +83,7 @@ int64_t writes_memory_counted(const struct info_facts *f)
 /* FACT_UNKNOWN: it is not limited, or nothing is known. */
 static int64_t memory_used(const struct info_facts *f)
 {
-	return f->maxmemory_bytes > 0 ? writes_memory_counted(f) : FACT_UNKNOWN;
+	return f->maxmemory_bytes > 0 ? maxmemory_counted_bytes(f) : FACT_UNKNOWN;
 }
 
 static bool evicts_volatile_only(const struct info_facts *f)
@@ -92,13 +92,13 @@ static bool evicts_volatile_only(const struct info_facts *f)
 }
 
 /* evict.c:performEvictions */
-bool writes_evicts_nothing(const struct info_facts *f)
+bool maxmemory_evicts_nothing(const struct info_facts *f)
 {
 	return strcmp(f->maxmemory_policy, "noeviction") == 0 ||
 	       (evicts_volatile_only(f) && f->volatile_keys == 0);
 }
 
-static bool out_of_memory(const struct node *n, struct service *s)
+static bool out_of_memory(const struct node *n, struct availability *s)
 {
 	const struct info_facts *f = &n->info;
 	int64_t used = memory_used(f), most = f->maxmemory_bytes;
@@ -107,7 +107,7 @@ static bool out_of_memory(const struct node *n, struct service *s)
 		return false;
 	/* At the brim each client that comes or goes decides: then its count of errors tells. */
 	bool refuses = is_recent(n, n->denials.oom_ms) && used >= most - most / 20;
-	if (!refuses && !(used > most && writes_evicts_nothing(f)))
+	if (!refuses && !(used > most && maxmemory_evicts_nothing(f)))
 		return false;
 	refuse(s, DENIED_MEMORY);
 	REASON(s, "out of memory (maxmemory %s, %s%s)", units_bytes(most, bytes),
@@ -115,11 +115,12 @@ static bool out_of_memory(const struct node *n, struct service *s)
 	return true;
 }
 
-int writes_memory_short(const struct node *n)
+int maxmemory_warning_percent(const struct node *n)
 {
 	const struct info_facts *f = &n->info;
 	int64_t used = memory_used(f);
-	if (used == FACT_UNKNOWN || !writes_evicts_nothing(f) || used < f->maxmemory_bytes / 10 * 9)
+	if (used == FACT_UNKNOWN || !maxmemory_evicts_nothing(f) ||
+	    used < f->maxmemory_bytes / 10 * 9)
 		return 0;
 	return (int)((double)used * 100. / (double)f->maxmemory_bytes);
 }
@@ -136,7 +137,7 @@ static bool save_fails(const struct info_facts *f)
 
 /* server.c:writeCommandsDeniedByDiskError. Whether a failed save counts depends on two settings, on
  * which the answer to PING does as well. */
-static bool cannot_save(const struct node *n, struct service *s)
+static bool cannot_save(const struct node *n, struct availability *s)
 {
 	const struct info_facts *f = &n->info;
 	const struct node_denials *d = &n->denials;
@@ -145,7 +146,7 @@ static bool cannot_save(const struct node *n, struct service *s)
 		return false;
 	if (pinged ? d->ping != ERROR_MISCONF : appends && !is_recent(n, d->misconf_ms)) {
 		if (!pinged)
-			s->state = SERVICE_UNKNOWN;
+			s->state = AVAILABILITY_UNKNOWN;
 		return false;
 	}
 	/* The append-only file is written again by itself; the next save can be an hour away. */
@@ -157,7 +158,7 @@ static bool cannot_save(const struct node *n, struct service *s)
 }
 
 /* replication.c:checkGoodReplicasStatus. The bound is no part of INFO. */
-static bool too_few_replicas(const struct node *n, struct service *s)
+static bool too_few_replicas(const struct node *n, struct availability *s)
 {
 	bool told;
 	int64_t good = n->info.good_replicas;
@@ -165,7 +166,7 @@ static bool too_few_replicas(const struct node *n, struct service *s)
 	if (good == FACT_UNKNOWN)
 		return false;
 	if (good > 0 && !told && !is_recent(n, n->denials.noreplicas_ms)) {
-		s->state = SERVICE_UNKNOWN;
+		s->state = AVAILABILITY_UNKNOWN;
 		REASON(s,
 		       "%lld replicas in time; not told whether min-replicas-to-write wants more",
 		       (long long)good);
@@ -194,7 +195,7 @@ static bool may_be_handing_over(const struct node *n)
 
 /* Who pauses them, and how it ends: networking.c:getPausedReason of Valkey; replication.c:failoverCommand
  * pauses in all versions. */
-static void tell_pause(const struct node *n, bool watched, struct service *s)
+static void tell_pause(const struct node *n, bool watched, struct availability *s)
 {
 	const struct info_facts *f = &n->info;
 	static const struct {
@@ -228,36 +229,36 @@ static void tell_pause(const struct node *n, bool watched, struct service *s)
 		}
 }
 
-static bool writes_paused(const struct node *n, bool watched, struct service *s)
+static bool writes_paused(const struct node *n, bool watched, struct availability *s)
 {
 	if (n->denials.paused_ms == 0)
 		return false;
 	tell_pause(n, watched, s);
 	if (n->denials.paused_seen_ms - n->denials.paused_ms < PAUSE_BLIP_MS)
-		s->state = SERVICE_SHAKY;
+		s->state = AVAILABILITY_DEGRADED;
 	return true;
 }
 
 /* networking.c:acceptCommonHandler. Who is connected is served. */
-static bool no_room(const struct node *n, struct service *s)
+static bool no_room(const struct node *n, struct availability *s)
 {
 	const struct info_facts *f = &n->info;
 	int64_t most = f->maxclients;
-	if (!clients_nearly_fill(f))
+	if (!clients_near_maxclients(f))
 		return false;
 	/* One that went may have made room for the next one that is turned away. */
 	bool refuses = is_recent(n, n->denials.turned_away_ms);
-	if (!refuses && clients_held(f) < most)
+	if (!refuses && clients_counted_for_maxclients(f) < most)
 		return false;
 	refuse(s, DENIED_FULL);
 	if (!refuses)
-		s->state = SERVICE_SHAKY;
+		s->state = AVAILABILITY_DEGRADED;
 	REASON(s, "full: all %lld connections of maxclients are taken", (long long)most);
 	return true;
 }
 
 /* Connections that exist are served; new ones fail in the handshake. */
-static bool certificate_expired(const struct node *n, struct service *s)
+static bool certificate_expired(const struct node *n, struct availability *s)
 {
 	if (!certificate_has_expired(n))
 		return false;
@@ -267,7 +268,7 @@ static bool certificate_expired(const struct node *n, struct service *s)
 }
 
 /* It told us so when we came. */
-static bool full_for_us(const struct node *n, struct service *s)
+static bool full_for_us(const struct node *n, struct availability *s)
 {
 	if (n->link.lost_ms == 0 || n->link.error != ERROR_MAXCLIENTS)
 		return false;
@@ -276,7 +277,7 @@ static bool full_for_us(const struct node *n, struct service *s)
 	return true;
 }
 
-bool refuses_our_password(const struct node *n)
+bool node_rejects_our_password(const struct node *n)
 {
 	return n->link.state == LINK_AUTH_ERROR &&
 	       (n->link.error == ERROR_NOAUTH || n->link.error == ERROR_WRONGPASS);
@@ -287,7 +288,7 @@ bool refuses_our_password(const struct node *n)
 
 /* Nothing can be asked of it. */
 static void judge_silent(const struct model *m, const struct group *g, const struct node *n,
-			 struct service *s)
+			 struct availability *s)
 {
 	if (n->link.state == LINK_SILENT && n->link.error == ERROR_PAUSED) {
 		/* CLIENT UNPAUSE would wait as well, and after a restart the master may be empty. */
@@ -297,12 +298,12 @@ static void judge_silent(const struct model *m, const struct group *g, const str
 		return;
 	}
 	/* The Sentinels call it down where they have no password either; clients may have one. */
-	if (g->view_count > 0 && refuses_our_password(n)) {
+	if (g->view_count > 0 && node_rejects_our_password(n)) {
 		REASON(s, "the master refuses our password");
 		return;
 	}
 	if (!full_for_us(n, s) && !certificate_expired(n, s) &&
-	    (n->said_down || (n->link.lost_ms != 0 && node_others_lost(m, n)))) {
+	    (n->said_down || (n->link.lost_ms != 0 && node_is_lost_by_peers(m, n)))) {
 		refuse(s, DENIED_DOWN);
 		REASON(s, "the master is down");
 	}
@@ -310,7 +311,7 @@ static void judge_silent(const struct model *m, const struct group *g, const str
 
 /* What keeps reads and writes away alike. */
 static bool judge_both(const struct model *m, const struct group *g, const struct node *n,
-		       struct service *s)
+		       struct availability *s)
 {
 	if (n == NULL) {
 		refuse(s, DENIED_NO_MASTER);
@@ -323,7 +324,7 @@ static bool judge_both(const struct model *m, const struct group *g, const struc
 	}
 	if (blocked(n, s) || !node_answers(n))
 		return true;
-	s->state = SERVICE_OK;
+	s->state = AVAILABILITY_OK;
 	s->refused_per_s = n->denials.per_s;
 	if (n->info.loading == 1) {
 		refuse(s, DENIED_LOADING);
@@ -333,10 +334,10 @@ static bool judge_both(const struct model *m, const struct group *g, const struc
 	return false;
 }
 
-static bool cluster_down(const struct node *n, struct service *s)
+static bool cluster_down(const struct node *n, struct availability *s)
 {
 	if (n->info.mode == MODE_CLUSTER && n->cluster_info_at_ms == 0)
-		s->state = SERVICE_UNKNOWN;
+		s->state = AVAILABILITY_UNKNOWN;
 	if (n->cluster_info_at_ms == 0 || n->cluster_info.state_ok)
 		return false;
 	refuse(s, DENIED_CLUSTER);
@@ -352,11 +353,11 @@ static bool has_no_slots(const struct model *m, const struct node *n)
 	       slot_count_of(d, n->id) == 0;
 }
 
-static void judge_writes(const struct model *m, const struct group *g, struct service *s)
+static void judge_writes(const struct model *m, const struct group *g, struct availability *s)
 {
 	const struct node *n = model_node(m, g->master_id);
 	if (n != NULL && node_answers(n) && n->info.loading == 1 && has_no_slots(m, n)) {
-		s->state = SERVICE_OK;
+		s->state = AVAILABILITY_OK;
 		return;
 	}
 	if (judge_both(m, g, n, s) || cluster_down(n, s))
@@ -369,8 +370,9 @@ static void judge_writes(const struct model *m, const struct group *g, struct se
 	if (!out_of_memory(n, s) && !cannot_save(n, s) && !too_few_replicas(n, s) &&
 	    !writes_paused(n, g->view_count > 0, s) && !certificate_expired(n, s))
 		no_room(n, s);
-	if (s->state == SERVICE_REFUSED && has_no_slots(m, n))
-		*s = (struct service){.state = SERVICE_OK, .refused_per_s = s->refused_per_s};
+	if (s->state == AVAILABILITY_REFUSED && has_no_slots(m, n))
+		*s = (struct availability){.state = AVAILABILITY_OK,
+					   .refused_per_s = s->refused_per_s};
 }
 
 /* What others tell of the same outage as well has their time. */
@@ -388,47 +390,50 @@ static int64_t refused_since(const struct model *m, const struct group *g, enum 
 	return g->writes.refused ? g->writes.since_ms : 0;
 }
 
-void writes_of(const struct model *m, const struct group *g, int64_t now_ms, struct service *out)
+void availability_of_writes(const struct model *m, const struct group *g, int64_t now_ms,
+			    struct availability *out)
 {
 	(void)now_ms;
-	*out = (struct service){.refused_per_s = FACT_UNKNOWN_DOUBLE};
+	*out = (struct availability){.refused_per_s = FACT_UNKNOWN_DOUBLE};
 	judge_writes(m, g, out);
-	if (out->state == SERVICE_REFUSED)
+	if (out->state == AVAILABILITY_REFUSED)
 		out->since_ms = refused_since(m, g, out->why);
 }
 
 /* cluster.c:getNodeByQuery: where cluster-allow-reads-when-down is set, keys can be read on. */
-static void judge_reads_when_down(const struct node *n, struct service *s)
+static void judge_reads_when_down(const struct node *n, struct availability *s)
 {
 	bool told;
 	if (server_config_of(n, CONFIG_READS_WHEN_DOWN, &told) == 1)
-		*s = (struct service){.state = SERVICE_OK, .refused_per_s = s->refused_per_s};
+		*s = (struct availability){.state = AVAILABILITY_OK,
+					   .refused_per_s = s->refused_per_s};
 	else if (!told)
-		s->state = SERVICE_UNKNOWN;
+		s->state = AVAILABILITY_UNKNOWN;
 }
 
-void reads_of(const struct model *m, const struct group *g, int64_t now_ms, struct service *out)
+void availability_of_reads(const struct model *m, const struct group *g, int64_t now_ms,
+			   struct availability *out)
 {
 	const struct node *n = model_node(m, g->master_id);
 	(void)now_ms;
-	*out = (struct service){.refused_per_s = FACT_UNKNOWN_DOUBLE};
+	*out = (struct availability){.refused_per_s = FACT_UNKNOWN_DOUBLE};
 	if (!judge_both(m, g, n, out)) {
 		if (cluster_down(n, out))
 			judge_reads_when_down(n, out);
 		else if (!certificate_expired(n, out))
 			no_room(n, out);
 	}
-	if (out->state == SERVICE_REFUSED)
+	if (out->state == AVAILABILITY_REFUSED)
 		out->since_ms = refused_since(m, g, out->why);
 }
 
-void replica_reads_of(const struct node *n, struct service *out)
+void availability_of_replica_reads(const struct node *n, struct availability *out)
 {
-	*out = (struct service){.refused_per_s = FACT_UNKNOWN_DOUBLE};
+	*out = (struct availability){.refused_per_s = FACT_UNKNOWN_DOUBLE};
 	if (full_for_us(n, out) || n->link.state != LINK_UP || blocked(n, out) || !node_answers(n))
 		return;
 	/* How many is not known: most errors of a replica are writes that went to the wrong server. */
-	out->state = SERVICE_OK;
+	out->state = AVAILABILITY_OK;
 	if (n->info.loading == 1) {
 		refuse(out, DENIED_LOADING);
 		REASON(out, "loading its data");
@@ -440,40 +445,42 @@ void replica_reads_of(const struct node *n, struct service *out)
 	}
 }
 
-bool turns_all_away(const struct node *n)
+bool node_refuses_all_clients(const struct node *n)
 {
-	struct service s;
-	replica_reads_of(n, &s);
+	struct availability s;
+	availability_of_replica_reads(n, &s);
 	return n->info_at_ms == 0 && n->group_id == 0 && !n->is_sentinel &&
-	       s.state == SERVICE_REFUSED;
+	       s.state == AVAILABILITY_REFUSED;
 }
 
 /* No master is known: who turns everybody away may be one. */
-static void judge_strangers(const struct model *m, const struct deployment *d, struct service *out)
+static void judge_strangers(const struct model *m, const struct deployment *d,
+			    struct availability *out)
 {
 	const struct node *n;
 	size_t cursor = 0;
 	while ((n = model_next_member(m, d->id, &cursor)) != NULL)
-		if (turns_all_away(n)) {
-			replica_reads_of(n, out);
+		if (node_refuses_all_clients(n)) {
+			availability_of_replica_reads(n, out);
 			return;
 		}
 }
 
-void writes_of_all(const struct model *m, const struct deployment *d, int64_t now_ms,
-		   struct service *out)
+void availability_of_all_writes(const struct model *m, const struct deployment *d, int64_t now_ms,
+				struct availability *out)
 {
 	size_t refused = 0;
-	*out = (struct service){.state = d->group_count > 0 ? SERVICE_OK : SERVICE_UNKNOWN,
-				.refused_per_s = d->group_count > 0 ? 0 : FACT_UNKNOWN_DOUBLE};
+	*out = (struct availability){.state = d->group_count > 0 ? AVAILABILITY_OK
+								 : AVAILABILITY_UNKNOWN,
+				     .refused_per_s = d->group_count > 0 ? 0 : FACT_UNKNOWN_DOUBLE};
 	for (size_t i = 0; i < d->group_count; i++) {
-		struct service s;
+		struct availability s;
 		double sum = out->refused_per_s;
-		writes_of(m, d->groups[i], now_ms, &s);
+		availability_of_writes(m, d->groups[i], now_ms, &s);
 		sum = sum < 0 || s.refused_per_s < 0 ? FACT_UNKNOWN_DOUBLE : sum + s.refused_per_s;
-		refused += s.state == SERVICE_REFUSED;
-		if ((s.state == SERVICE_REFUSED && refused == 1) ||
-		    (s.state != SERVICE_OK && out->state == SERVICE_OK))
+		refused += s.state == AVAILABILITY_REFUSED;
+		if ((s.state == AVAILABILITY_REFUSED && refused == 1) ||
+		    (s.state != AVAILABILITY_OK && out->state == AVAILABILITY_OK))
 			*out = s;
 		out->refused_per_s = sum;
 	}
@@ -489,7 +496,7 @@ void writes_of_all(const struct model *m, const struct deployment *d, int64_t no
 /* --- what else is to be asked --------------------------------------------------------------------
  */
 
-bool writes_ask_ping(const struct node *n)
+bool availability_needs_ping(const struct node *n)
 {
 	const struct info_facts *f = &n->info;
 	if (!node_answers(n) || n->is_sentinel)
@@ -499,7 +506,7 @@ bool writes_ask_ping(const struct node *n)
 	return f->role == ROLE_REPLICA && f->master_link_up == 0;
 }
 
-bool writes_ask_clients(const struct node *n, int64_t now_ms)
+bool availability_needs_client_list(const struct node *n, int64_t now_ms)
 {
 	const struct info_facts *f = &n->info;
 	const struct node_denials *d = &n->denials;
@@ -509,14 +516,14 @@ bool writes_ask_clients(const struct node *n, int64_t now_ms)
 	return d->paused_ms != 0 || f->blocked_clients > d->waiting || (d->moved && d->still);
 }
 
-bool writes_want_second_look(const struct node *n)
+bool availability_needs_second_poll(const struct node *n)
 {
-	struct service s = {.state = SERVICE_OK};
+	struct availability s = {.state = AVAILABILITY_OK};
 	const struct info_facts *f = &n->info;
 	if (!node_answers(n) || n->is_sentinel || f->role != ROLE_MASTER)
 		return false;
 	if (writes_paused(n, false, &s) || no_room(n, &s))
-		return s.state == SERVICE_SHAKY;
+		return s.state == AVAILABILITY_DEGRADED;
 	/* It refused some since its start: now as well? */
 	bool brimful = f->maxmemory_bytes > 0 &&
 		       f->used_memory_bytes >= f->maxmemory_bytes - f->maxmemory_bytes / 20;

@@ -30,15 +30,15 @@ enum denial {
 #undef X
 };
 
-enum service_state {
-	SERVICE_UNKNOWN,
-	SERVICE_OK,
-	SERVICE_SHAKY, /* still served, but a pause has just begun or maxclients is reached */
-	SERVICE_REFUSED,
+enum availability_state {
+	AVAILABILITY_UNKNOWN,
+	AVAILABILITY_OK,
+	AVAILABILITY_DEGRADED, /* still served, but a pause has just begun or maxclients is reached */
+	AVAILABILITY_REFUSED,
 };
 
-struct service {
-	enum service_state state;
+struct availability {
+	enum availability_state state;
 	enum denial why;
 	int64_t since_ms;     /* 0: the start was not observed */
 	double refused_per_s; /* refused commands between the last two INFOs; negative: unknown */
@@ -50,47 +50,49 @@ struct service {
 /* Returns the error code, such as "OOM"; "" if clients get no specific error. */
 const char *denial_error(enum denial why);
 /* Determine whether the group's master accepts writes, and whether it serves reads. */
-void writes_of(const struct model *m, const struct group *g, int64_t now_ms, struct service *out);
-void reads_of(const struct model *m, const struct group *g, int64_t now_ms, struct service *out);
+void availability_of_writes(const struct model *m, const struct group *g, int64_t now_ms,
+			    struct availability *out);
+void availability_of_reads(const struct model *m, const struct group *g, int64_t now_ms,
+			   struct availability *out);
 /*
  * Determines whether a node other than the master serves reads. A replica that has lost its master
  * may not.
  */
-void replica_reads_of(const struct node *n, struct service *out);
+void availability_of_replica_reads(const struct node *n, struct availability *out);
 /*
  * Returns the used percentage of maxmemory if it is 90 or more and the server will refuse writes at
  * the limit; else 0. A cache that evicts is always full, and gives 0.
  */
-int writes_memory_short(const struct node *n);
+int maxmemory_warning_percent(const struct node *n);
 /* Returns the bytes that count towards maxmemory, even if no limit is set; or FACT_UNKNOWN. */
-int64_t writes_memory_counted(const struct info_facts *f);
+int64_t maxmemory_counted_bytes(const struct info_facts *f);
 /*
  * True if the server has no key that it may evict, so that it refuses every write above maxmemory.
  */
-bool writes_evicts_nothing(const struct info_facts *f);
+bool maxmemory_evicts_nothing(const struct info_facts *f);
 /*
  * True if all that is known about n is that it refuses all clients, or all new ones. It does
  * respond, so its state is not "unknown".
  */
-bool turns_all_away(const struct node *n);
-/* Combines writes_of for all masters: the result is refused if any master refuses. */
-void writes_of_all(const struct model *m, const struct deployment *d, int64_t now_ms,
-		   struct service *out);
+bool node_refuses_all_clients(const struct node *n);
+/* Combines availability_of_writes for all masters: the result is refused if any master refuses. */
+void availability_of_all_writes(const struct model *m, const struct deployment *d, int64_t now_ms,
+				struct availability *out);
 
 /*
  * True if a PING is needed to settle what INFO leaves open. A server that cannot save refuses PING
  * like a write (server.c:processCommand).
  */
-bool writes_ask_ping(const struct node *n);
+bool availability_needs_ping(const struct node *n);
 /*
  * True if n has unexplained blocked clients, so that CLIENT LIST is needed to see whether writes
  * are paused.
  */
-bool writes_ask_clients(const struct node *n, int64_t now_ms);
+bool availability_needs_client_list(const struct node *n, int64_t now_ms);
 /* True if a second INFO is needed to see whether a pause or errors continue. */
-bool writes_want_second_look(const struct node *n);
+bool availability_needs_second_poll(const struct node *n);
 
 /* True if n rejects redoubt's password. It is then running, whatever other servers report. */
-bool refuses_our_password(const struct node *n);
+bool node_rejects_our_password(const struct node *n);
 
 #endif

@@ -20,7 +20,7 @@ static bool is_news(const struct group_writes *w, enum denial why)
 	return !w->said || (w->said_causes != 0 && !(w->said_causes & 1 << why));
 }
 
-static void say_refused(struct model *m, struct group *g, const struct service *s)
+static void say_refused(struct model *m, struct group *g, const struct availability *s)
 {
 	char detail[sizeof(s->reason) + 48], rate[UNITS_BYTES];
 	text_format(detail, sizeof(detail), "%s", s->reason);
@@ -48,16 +48,16 @@ static void say_over(struct model *m, struct group *g)
 	failover_note_served(m, g, g->writes.said_ms);
 }
 
-void group_judge_writes(struct model *m, struct group *g)
+void availability_update_group(struct model *m, struct group *g)
 {
 	struct group_writes *w = &g->writes;
-	struct service s;
+	struct availability s;
 	if (contact_is_lost(model_deployment(m, g->deployment_id)))
 		return;
-	writes_of(m, g, m->now_ms, &s);
-	bool refused = s.state == SERVICE_REFUSED;
-	comeback_note(m, g, refused);
-	if (s.state == SERVICE_UNKNOWN)
+	availability_of_writes(m, g, m->now_ms, &s);
+	bool refused = s.state == AVAILABILITY_REFUSED;
+	client_recovery_update(m, g, refused);
+	if (s.state == AVAILABILITY_UNKNOWN)
 		return;
 	if (refused != w->refused) {
 		const struct node *n = model_node(m, g->master_id);
@@ -73,14 +73,14 @@ void group_judge_writes(struct model *m, struct group *g)
 	w->looked = true;
 	if (refused && is_news(w, s.why) && has_own_event(s.why))
 		say_refused(m, g, &s);
-	else if (s.state == SERVICE_OK && w->said)
+	else if (s.state == AVAILABILITY_OK && w->said)
 		say_over(m, g);
 }
 
-void node_judge_writes(struct model *m, uint32_t node_id)
+void availability_update_node(struct model *m, uint32_t node_id)
 {
 	const struct node *n = model_node(m, node_id);
 	struct group *g = n != NULL ? group_get(m, n->group_id) : NULL;
 	if (g != NULL && model_node_resolve(m, g->master_id) == n->id)
-		group_judge_writes(m, g);
+		availability_update_group(m, g);
 }

@@ -23,10 +23,10 @@ static int64_t dropped_slots(const struct deployment *d, const struct node *n)
 static void find_refusing_nodes(const struct model *m, const struct deployment *d,
 				struct problems *list)
 {
-	struct cluster_words w;
+	struct cluster_state_counts w;
 	struct problem *p;
 
-	cluster_words_of(m, d, &w);
+	cluster_state_count(m, d, &w);
 	if (w.refusing == 0)
 		return;
 	if (w.refusing == 1 && w.owners_refusing == 1 && dropped_slots(d, w.witness) > 0) {
@@ -111,7 +111,7 @@ static bool find_moved(const struct model *m, const struct deployment *d, int64_
 	for (size_t i = 0; i < d->group_count; i++) {
 		const struct node *n = model_node(m, d->groups[i]->master_id);
 
-		if (n && cluster_has_moved(n, now_ms))
+		if (n && cluster_node_has_moved(n, now_ms))
 			first = count++ == 0 ? n : first;
 		else if (n && node_answers(n))
 			stays = n;
@@ -162,10 +162,10 @@ static void find_replaced_owner(const struct model *m, const struct deployment *
 static void find_doubt(const struct model *m, const struct deployment *d, int64_t now_ms,
 		       struct problems *list)
 {
-	struct cluster_doubt found[DOUBTS_LOOKED_AT];
-	size_t count = cluster_doubts(m, d, now_ms, found, DOUBTS_LOOKED_AT);
+	struct cluster_dissent found[DISSENTS_CHECKED_MAX];
+	size_t count = cluster_find_dissents(m, d, now_ms, found, DISSENTS_CHECKED_MAX);
 
-	for (size_t i = 0; i < count && i < DOUBTS_LOOKED_AT; i++)
+	for (size_t i = 0; i < count && i < DISSENTS_CHECKED_MAX; i++)
 		if (!node_refuses_clients(found[i].by)) {
 			problem_add(list, PROBLEM_NODE_DOUBTED, found[i].by,
 				    found[i].claim->since_ms)
@@ -210,7 +210,7 @@ void find_cluster_refusal(const struct model *m, const struct node *n, bool is_m
 	/* While the cluster is down all say so, and it is told once. */
 	if (!d || !d->cluster || d->cluster->down || !node_refuses_clients(n))
 		return;
-	if (cluster_is_alone(d, n))
+	if (cluster_node_is_alone(d, n))
 		problem_add(list, PROBLEM_ALONE, n, 0);
 	else
 		problem_add(list, PROBLEM_REFUSES_ALL, n, 0)->health =

@@ -36,13 +36,13 @@ static void find_lost(const struct model *m, const struct node *n, bool is_maste
 		      struct problems *list)
 {
 	bool may_be_back = n->link.state == LINK_LOST && now_ms - n->link.since_ms < RECONNECT_MS;
-	int64_t lost_ms = node_away_since(n);
-	struct hearsay h;
+	int64_t lost_ms = node_unresponsive_since(n);
+	struct peer_report h;
 
-	hearsay_of(m, n, &h);
+	peer_report_of(m, n, &h);
 	/* A replica behind a gateway: its master sees it at an address that leads nowhere. It follows, and no Sentinel
 	 * can promote it. */
-	if (h.word == HEARSAY_DOWN && h.is_fed && node_is_out_of_reach(n))
+	if (h.word == PEER_REPORT_DOWN && h.is_fed && node_is_out_of_reach(n))
 		problem_add(list, PROBLEM_HIDDEN, n, 0)->count =
 		    (int64_t)announced_there(model_node(m, n->upstream_id), n);
 	else if (n->said_down)
@@ -52,7 +52,7 @@ static void find_lost(const struct model *m, const struct node *n, bool is_maste
 	else if (lost_ms != 0)
 		add_loss(list, PROBLEM_LOST, n, is_master && !may_be_back, lost_ms)->of_master =
 		    is_master;
-	else if (h.word == HEARSAY_DOWN)
+	else if (h.word == PEER_REPORT_DOWN)
 		add_loss(list, PROBLEM_UNREACHABLE, n, is_master, h.since_ms);
 	else if (n->link.error == ERROR_TLS)
 		problem_add(list, PROBLEM_TLS_FAILS, n, 0);
@@ -60,7 +60,7 @@ static void find_lost(const struct model *m, const struct node *n, bool is_maste
 		if (h.link_down)
 			problem_add(list, PROBLEM_LINK_DOWN, n, h.link_since_ms);
 		problem_add(list, PROBLEM_OUT_OF_REACH, n, 0)->health =
-		    node_is_well_out_of_reach(m, n) ? HEALTH_OK : HEALTH_WARNING;
+		    node_is_up_but_out_of_reach(m, n) ? HEALTH_OK : HEALTH_WARNING;
 	}
 }
 
@@ -70,7 +70,7 @@ static enum problem_kind refusal_of(const struct model *m, const struct node *n,
 {
 	const struct group *g = model_group(m, n->group_id);
 
-	if (is_master && g->view_count > 0 && n->said_down && refuses_our_password(n) &&
+	if (is_master && g->view_count > 0 && n->said_down && node_rejects_our_password(n) &&
 	    !group_failover_running(m, g, now_ms))
 		return PROBLEM_PASSWORD_CHANGED;
 	return n->link.error == ERROR_WRONGPASS ? PROBLEM_PASSWORD_WRONG
@@ -84,7 +84,7 @@ static int64_t replaced_ms(const struct model *m, const struct group *g, const s
 {
 	const struct failover_record *f = failover_latest(m, g);
 	const struct member_view *listed = group_replica_view(g, n->id);
-	struct past past;
+	struct prior_events past;
 
 	if (f)
 		return f->demoted_ms == 0 && model_node_resolve(m, f->old_master_id) == n->id
@@ -92,7 +92,7 @@ static int64_t replaced_ms(const struct model *m, const struct group *g, const s
 			   : 0;
 	if (!listed || listed->facts.info_refresh_ms != 0)
 		return 0;
-	past_of(m, g, &past);
+	prior_events_of(m, g, &past);
 	return past.master_since_ms;
 }
 
@@ -100,14 +100,14 @@ static int64_t replaced_ms(const struct model *m, const struct group *g, const s
 static void find_locked_master(const struct model *m, const struct node *n, struct problems *list)
 {
 	const struct group *g = model_group(m, n->group_id);
-	struct hearsay h;
+	struct peer_report h;
 	int64_t since_ms;
 
-	if (!g || node_is_master_of(m, n, g) || !refuses_our_password(n))
+	if (!g || node_is_master_of(m, n, g) || !node_rejects_our_password(n))
 		return;
 	since_ms = replaced_ms(m, g, n);
-	hearsay_of(m, n, &h);
-	if (since_ms != 0 && !h.is_fed && h.word == HEARSAY_DOWN)
+	peer_report_of(m, n, &h);
+	if (since_ms != 0 && !h.is_fed && h.word == PEER_REPORT_DOWN)
 		problem_add(list, PROBLEM_OLD_MASTER_LOCKED, n, since_ms)->other_id = g->master_id;
 }
 

@@ -16,7 +16,7 @@ void find_writes_at_replica(const struct model *m, const struct group *g, const 
 {
 	struct problem *p;
 
-	if (!g || node_is_master_of(m, n, g) || !client_writes_to_writable(n) ||
+	if (!g || node_is_master_of(m, n, g) || !client_writes_to_writable_replica(n) ||
 	    (node_said_since(n, n->role_ms) != 0 && now_ms - n->role_ms < DEMOTED_MS))
 		return;
 	p = problem_add(list, PROBLEM_REPLICA_WRITTEN, n, 0);
@@ -31,7 +31,7 @@ bool may_keep_publishers(const struct model *m, const struct node *n, int64_t no
 
 	return master && master != n && model_node(m, g->comeback.left_id) == n &&
 	       n->info.role == ROLE_REPLICA && n->info.mode != MODE_CLUSTER && node_answers(n) &&
-	       !client_list_is_long(n) && comeback_is_recent(g, now_ms) &&
+	       !client_list_is_long(n) && client_recovery_had_outage(g, now_ms) &&
 	       server_has_subscribers(master, g);
 }
 
@@ -56,11 +56,12 @@ static const struct node *written_master(const struct model *m, const struct gro
 {
 	const struct node *n = model_node(m, g->master_id);
 
-	return n && node_says_master(n) && comeback_is_written(g, since_ms, now_ms) ? n : NULL;
+	return n && node_says_master(n) && client_recovery_has_writes(g, since_ms, now_ms) ? n
+											   : NULL;
 }
 
-void find_split_set(const struct model *m, const struct group *g, int64_t now_ms,
-		    struct problems *list)
+void find_split_group(const struct model *m, const struct group *g, int64_t now_ms,
+		      struct problems *list)
 {
 	const struct deployment *d = model_deployment(m, g->deployment_id);
 	const struct node *n =

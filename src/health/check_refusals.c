@@ -45,13 +45,13 @@ static void find_loading(const struct node *n, int64_t since_ms, enum health hea
 
 static void find_replica_refusals(const struct node *n, struct problems *list)
 {
-	struct service s;
+	struct availability s;
 
-	replica_reads_of(n, &s);
+	availability_of_replica_reads(n, &s);
 	if (s.why == DENIED_BUSY || s.why == DENIED_FULL)
 		/* Who never answered INFO may well be the master. */
 		problem_add(list, kind_of(n, s.why), n, s.since_ms)->health =
-		    turns_all_away(n) ? HEALTH_CRITICAL : HEALTH_WARNING;
+		    node_refuses_all_clients(n) ? HEALTH_CRITICAL : HEALTH_WARNING;
 	else if (s.why == DENIED_STALE)
 		problem_add(list, PROBLEM_READS_REFUSED, n, 0);
 	find_loading(n, 0, HEALTH_WARNING, list);
@@ -59,7 +59,7 @@ static void find_replica_refusals(const struct node *n, struct problems *list)
 
 /* Whoever has just taken over, and refuses writes as yet: clients are without since the old master's end. */
 static int64_t no_writes_since(const struct model *m, const struct group *g,
-			       const struct service *s)
+			       const struct availability *s)
 {
 	const struct failover_record *f = failover_latest(m, g);
 	int64_t from_ms = f ? failover_unwritable_from_ms(f) : 0;
@@ -89,7 +89,7 @@ static void find_lost_settings(const struct group *g, const struct node *n, int6
 {
 	const struct comeback *c = &g->comeback;
 
-	if (!comeback_is_recent(g, now_ms))
+	if (!client_recovery_had_outage(g, now_ms))
 		return;
 	if (c->lacked_database > 0)
 		problem_add(list, PROBLEM_DATABASE_GONE, n, 0)->count = c->lacked_database;
@@ -100,26 +100,26 @@ static void find_lost_settings(const struct group *g, const struct node *n, int6
 static void find_master_refusals(const struct model *m, const struct group *g, const struct node *n,
 				 int64_t now_ms, struct problems *list)
 {
-	int percent = writes_memory_short(n);
-	struct service s;
+	int percent = maxmemory_warning_percent(n);
+	struct availability s;
 
-	writes_of(m, g, now_ms, &s);
-	if (s.state == SERVICE_REFUSED && s.why == DENIED_LOADING)
+	availability_of_writes(m, g, now_ms, &s);
+	if (s.state == AVAILABILITY_REFUSED && s.why == DENIED_LOADING)
 		find_loading(n, no_writes_since(m, g, &s), HEALTH_CRITICAL, list);
-	else if (s.state == SERVICE_REFUSED && kinds[s.why] != PROBLEM_NONE)
+	else if (s.state == AVAILABILITY_REFUSED && kinds[s.why] != PROBLEM_NONE)
 		problem_add(list, kind_of(n, s.why), n, no_writes_since(m, g, &s));
-	else if (s.state == SERVICE_SHAKY)
+	else if (s.state == AVAILABILITY_DEGRADED)
 		problem_add(
 		    list, s.why == DENIED_PAUSE ? PROBLEM_PAUSE_BEGINS : PROBLEM_NEARLY_FULL, n, 0);
-	if (node_takes_no_connections(n))
+	if (node_accepts_no_connections(n))
 		problem_add(list, PROBLEM_NO_NEW_CONNECTIONS, n, n->knocks.failed_ms);
-	if (s.state != SERVICE_REFUSED) {
+	if (s.state != AVAILABILITY_REFUSED) {
 		find_missing_clients(g, n, list);
 		find_lost_settings(g, n, now_ms, list);
 	}
-	if (s.state == SERVICE_OK && strcmp(n->info.rdb_last_bgsave_status, "err") == 0)
+	if (s.state == AVAILABILITY_OK && strcmp(n->info.rdb_last_bgsave_status, "err") == 0)
 		problem_add(list, PROBLEM_DISK_FAILS, n, 0);
-	if (s.state == SERVICE_OK && percent > 0)
+	if (s.state == AVAILABILITY_OK && percent > 0)
 		problem_add(list, PROBLEM_MEMORY_SHORT, n, 0)->count = percent;
 }
 
@@ -172,14 +172,14 @@ void find_refusals(const struct model *m, const struct group *g, const struct no
 static enum problem_kind with_its_cause(const struct model *m, const struct group *g,
 					const struct node *n, enum problem_kind kind)
 {
-	if (kind == PROBLEM_TURNS_AWAY && clients_meet_protected_mode(n))
+	if (kind == PROBLEM_TURNS_AWAY && clients_refused_by_protected_mode(n))
 		return PROBLEM_PROTECTED;
 	if (kind == PROBLEM_WRITES_TO_REPLICA && n->info.mode == MODE_CLUSTER)
 		return PROBLEM_REDIRECTS;
 	if (kind == PROBLEM_COMMANDS_FAIL && server_lacks_password(m, n))
 		return PROBLEM_PASSWORD_GONE;
 	if (kind == PROBLEM_WRONG_LOGINS && g && node_is_master_of(m, n, g) &&
-	    g->comeback.lacks_user && comeback_is_recent(g, model_now_ms(m)))
+	    g->comeback.lacks_user && client_recovery_had_outage(g, model_now_ms(m)))
 		return PROBLEM_USER_GONE;
 	return kind;
 }

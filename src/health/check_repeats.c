@@ -22,7 +22,7 @@ static bool restarts(const struct node *n, int64_t now_ms)
 {
 	const struct streak *s = &n->restarts;
 
-	return s->count >= RESTARTS_LEAST && streak_goes_on(s, RESTARTS_GAP_MS, now_ms) &&
+	return s->count >= RESTARTS_LEAST && streak_is_active(s, RESTARTS_GAP_MS, now_ms) &&
 	       now_ms - s->last_ms <= GAPS_OVER * (s->last_ms - s->first_ms) / (s->count - 1);
 }
 
@@ -30,10 +30,10 @@ void find_node_repeats(const struct node *n, int64_t now_ms, struct problems *li
 {
 	if (restarts(n, now_ms))
 		add(list, PROBLEM_RESTARTS, n, &n->restarts);
-	if (relinks_flap(&n->relinks, now_ms))
+	if (link_is_flapping(&n->relinks, now_ms))
 		add(list, PROBLEM_RELINKS, n, &n->relinks);
 	if (n->save_relapses >= RELAPSES_LEAST &&
-	    streak_goes_on(&n->failed_saves, SAVES_GAP_MS, now_ms))
+	    streak_is_active(&n->failed_saves, SAVES_GAP_MS, now_ms))
 		add(list, PROBLEM_SAVES_FAIL, n, &n->failed_saves);
 }
 
@@ -62,7 +62,7 @@ static void find_failovers_before(const struct model *m, const struct group *g, 
 				  struct problems *list)
 {
 	const struct node *master = model_node(m, g->master_id);
-	const struct load_log *log = load_log_of(master ? master->load : NULL, ASK_SLOW_LOG);
+	const struct load_log *log = slow_calls_of(master ? master->load : NULL, ASK_SLOW_LOG);
 	const struct sentinel_view *v = log->count > 1 ? group_best_answering(m, g) : NULL;
 	struct problem *p;
 	int64_t promoted_ms;

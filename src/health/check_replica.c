@@ -27,18 +27,18 @@
 #define CAPTURE_STANDS_MS 3600000
 
 /* One that runs already is told as that. */
-void find_outlook(const struct model *m, const struct node *n, int64_t now_ms,
-		  struct problems *list)
+void find_resync_risk(const struct model *m, const struct node *n, int64_t now_ms,
+		      struct problems *list)
 {
-	struct outlook o;
+	struct lag_forecast o;
 	struct lag lag;
 
 	if (n->info_at_ms == 0 || n->info.role != ROLE_REPLICA)
 		return;
 	lag_of(m, n, now_ms, &lag);
-	outlook_of(m, n, &lag, &o);
-	if (!lag.syncing && outlook_is_resync(&o))
-		problem_add(list, outlook_problem(&o).kind, n, 0)->needed = o.in_ms;
+	lag_forecast_of(m, n, &lag, &o);
+	if (!lag.syncing && lag_forecast_is_resync(&o))
+		problem_add(list, lag_forecast_problem(&o).kind, n, 0)->needed = o.in_ms;
 }
 
 static void find_capture(const struct model *m, const struct node *n, int64_t now_ms,
@@ -52,7 +52,8 @@ static void find_capture(const struct model *m, const struct node *n, int64_t no
 	if (!c->said || now_ms - c->since_ms > CAPTURE_STANDS_MS || !up)
 		return;
 	is_intact = up->info_at_ms == 0 && n->info.master_link_up == 0 && n->info.keys > 0 &&
-		    !sync_transfers(&n->info) && strcmp(n->info.replid, c->replid) == 0;
+		    !full_resync_is_transferring(&n->info) &&
+		    strcmp(n->info.replid, c->replid) == 0;
 	p = problem_add(list, is_intact ? PROBLEM_CAPTURE_WAITS : PROBLEM_CAPTURED, n, c->since_ms);
 	p->other_id = up->id;
 	p->count = c->keys;
@@ -71,8 +72,8 @@ static void find_skipped_commands(const struct model *m, const struct node *n,
 		return;
 	own = version_of(n);
 	other = version_of(up);
-	is_older = other.major != 0 &&
-		   (own.product != other.product || !version_from(&own, other.major, other.minor));
+	is_older = other.major != 0 && (own.product != other.product ||
+					!version_at_least(&own, other.major, other.minor));
 	if (!is_older && n->sync.skipped_ms == 0)
 		return;
 	p = problem_add(list, is_older ? PROBLEM_SKIPS_COMMANDS : PROBLEM_FAILED_COMMANDS, n, 0);
@@ -122,8 +123,8 @@ static bool find_self_replication(const struct model *m, const struct node *n, i
 void find_replica_problems(const struct model *m, const struct node *n, int64_t now_ms,
 			   struct problems *list)
 {
-	const struct node *newer = sync_in_vain(m, n);
-	struct sync_trouble t;
+	const struct node *newer = full_resync_incompatible_master(m, n);
+	struct replication_fault t;
 
 	if (find_self_replication(m, n, now_ms, list))
 		return;
@@ -136,16 +137,17 @@ void find_replica_problems(const struct model *m, const struct node *n, int64_t 
 	find_skipped_commands(m, n, list);
 	if (n->in_step.late_ms >= STALE_MS)
 		problem_add(list, PROBLEM_STALE, n, 0)->needed = n->in_step.late_ms;
-	if (sync_trouble_of(m, n, now_ms, &t))
-		problem_add(list, sync_failures(n) > 0 ? PROBLEM_RESYNC_FAILS : PROBLEM_CUT_OFF, n,
+	if (replication_fault_of(m, n, now_ms, &t))
+		problem_add(list,
+			    full_resync_failures(n) > 0 ? PROBLEM_RESYNC_FAILS : PROBLEM_CUT_OFF, n,
 			    t.since_ms);
-	else if (sync_running(m, n))
+	else if (full_resync_is_running(m, n))
 		problem_add(list, PROBLEM_RESYNC_RUNS, n, 0);
 }
 
 static void find_capture_before(const struct model *m, const struct group *g, struct problems *list)
 {
-	const struct node *n = loss_former_master(m, g);
+	const struct node *n = data_loss_former_master(m, g);
 	struct problem *p;
 
 	if (!n)
@@ -167,12 +169,12 @@ void find_data_loss(const struct model *m, const struct group *g, const struct n
 	enum problem_kind kind;
 
 	find_capture_before(m, g, list);
-	if (!loss_of(m, g, now_ms, &loss))
+	if (!data_loss_of(m, g, now_ms, &loss))
 		return;
 	kind = loss.in_dump ? PROBLEM_DUMP_UNREAD : kinds[loss.cause];
 	if (loss.at_master)
 		kind = PROBLEM_DATA_AT_OLD_MASTER;
-	if (loss_is_at_stake(m, g, now_ms, &loss))
+	if (data_loss_is_imminent(m, g, now_ms, &loss))
 		kind = PROBLEM_DATA_AT_STAKE;
 	if (kind == PROBLEM_DATA_LOST && loss.cause == LOSS_FAILOVER && old &&
 	    restart_drops_writes(m, old))
@@ -193,7 +195,7 @@ static void find_second_master(const struct model *m, const struct group *g, con
 		problem_add(list, kind, n, 0)->other_id = g->master_id;
 		return;
 	}
-	if (kept_grows_at(m, g, n->id))
+	if (lost_writes_growing_at(m, g, n->id))
 		kind = PROBLEM_SECOND_MASTER_KEPT;
 	else if (stray.refuses)
 		kind = PROBLEM_SECOND_MASTER_REFUSES;
@@ -242,13 +244,13 @@ void find_wrong_role(const struct model *m, const struct group *g, const struct 
 	const struct deployment *d = model_deployment(m, n->deployment_id);
 	bool is_master = node_is_master_of(m, n, g);
 
-	if (!g || n->info.role == ROLE_UNKNOWN || cluster_is_alone(d, n))
+	if (!g || n->info.role == ROLE_UNKNOWN || cluster_node_is_alone(d, n))
 		return;
 	if (is_master && n->info.role == ROLE_REPLICA && d->kind == KIND_SENTINEL &&
 	    !node_replicates_from_itself(m, n))
 		find_demoted_master(m, g, n, now_ms, list);
 	if (is_master && now_ms - deployment_saw_since(d, n->role_ms) >= ORPHANED_IS_NEWS_MS &&
-	    takeover_is_orphaned(m, g))
+	    group_has_only_replicas(m, g))
 		problem_add(list, PROBLEM_ORPHANED, n, 0);
 	if (is_master || n->info.role != ROLE_MASTER || n->info_at_ms < n->link.since_ms ||
 	    group_promotes(m, g, n) || group_is_outsider(m, g, n) || node_script(n) ||
@@ -257,7 +259,7 @@ void find_wrong_role(const struct model *m, const struct group *g, const struct 
 	find_second_master(m, g, n, list);
 }
 
-void find_left_behind(const struct model *m, const struct group *g, struct problems *list)
+void find_unlisted_old_master(const struct model *m, const struct group *g, struct problems *list)
 {
 	struct stray_master stray;
 	const struct node *n = stray_master_of(m, g, &stray) ? model_node(m, stray.node_id) : NULL;

@@ -10,9 +10,10 @@
 /* A replica that takes the Sentinels' commands is master within a second or two. */
 #define PROMOTED_WITHIN_MS 3000
 
-bool health_claim_is_grave(const struct model *m, const struct group *g)
+bool health_down_report_is_critical(const struct model *m, const struct group *g)
 {
-	return !g || g->view_count == 0 || !sentinels_err(m, g) || sentinels_may_depose(m, g);
+	return !g || g->view_count == 0 || !sentinels_master_is_reachable(m, g) ||
+	       sentinels_may_replace_master(m, g);
 }
 
 /* Its master is down for some of them, or for all. */
@@ -26,9 +27,9 @@ static void find_called_down(const struct model *m, const struct group *g, int64
 
 	if (!master || !group_master_is_named(m, g) || sdown + odown == 0)
 		return;
-	if (!health_claim_is_grave(m, g))
+	if (!health_down_report_is_critical(m, g))
 		kind = PROBLEM_MASTER_DISPUTED;
-	else if (sentinels_err(m, g))
+	else if (sentinels_master_is_reachable(m, g))
 		kind = PROBLEM_MASTER_DEPOSED;
 	else if (odown > 0 && master->link.state != LINK_UP)
 		kind = PROBLEM_MASTER_DOWN;
@@ -64,8 +65,8 @@ static void find_split_brain(const struct model *m, const struct group *g, int64
 }
 
 /* Each name is failed over by itself, and the first takes the other's master away. */
-void find_rivals(const struct model *m, const struct group *g, int64_t now_ms,
-		 struct problems *list)
+void find_duplicate_monitoring(const struct model *m, const struct group *g, int64_t now_ms,
+			       struct problems *list)
 {
 	const struct group *other = group_namesake(m, g);
 
@@ -85,7 +86,7 @@ void find_sentinel_problems(const struct model *m, const struct group *g, int64_
 		find_split_brain(m, g, a.split_since_ms, list);
 	sentinels_find_faults(m, g, list);
 	find_called_down(m, g, now_ms, list);
-	find_rivals(m, g, now_ms, list);
+	find_duplicate_monitoring(m, g, now_ms, list);
 	if (g->ckquorum_at_ms != 0 && !g->ckquorum.ok)
 		problem_add(list, PROBLEM_CKQUORUM_FAILS, model_node(m, g->ckquorum_from), 0);
 	if (g->view_count > 0 && group_sentinels_reachable(m, g) == 0)

@@ -19,7 +19,7 @@ static bool is_replica_without_disk(const struct info_facts *f)
 }
 
 /* Its answer to PING is MISCONF, which Sentinels take for none (sentinel.c:sentinelPingReplyCallback). */
-bool node_is_barred_by_disk(const struct node *n)
+bool node_is_down_by_disk_error(const struct node *n)
 {
 	return n && node_answers(n) && n->said_down && n->info.mode != MODE_CLUSTER &&
 	       is_replica_without_disk(&n->info);
@@ -29,7 +29,7 @@ static void find_full_disk(const struct node *n, struct problems *list)
 {
 	const struct info_facts *f = &n->info;
 
-	if (node_is_barred_by_disk(n))
+	if (node_is_down_by_disk_error(n))
 		problem_add(list, PROBLEM_DISK_BARS, n, 0);
 	else if (is_replica_without_disk(f))
 		problem_add(list, PROBLEM_REPLICA_DISK, n, 0);
@@ -43,7 +43,7 @@ static void find_unread_dump(const struct group *g, const struct node *n, struct
 {
 	int64_t bytes = server_config_of(n, CONFIG_UNREAD_DUMP, NULL);
 
-	if (bytes > 0 && server_began_new_file(n) && !(g && g->loss.since_ms != 0))
+	if (bytes > 0 && server_started_with_empty_aof(n) && !(g && g->loss.since_ms != 0))
 		problem_add(list, PROBLEM_DUMP_LEFT, n, n->info_at_ms - n->info.uptime_s * 1000)
 		    ->count = bytes;
 }
@@ -62,7 +62,7 @@ void find_storage_problems(const struct model *m, const struct group *g, const s
 {
 	find_full_disk(n, list);
 	find_unread_dump(g, n, list);
-	clients_problems(n, list);
+	client_checks_find_problems(n, list);
 	find_missing_keys(m, g, n, list);
 }
 
@@ -110,8 +110,8 @@ static void find_leftover_fence(const struct model *m, const struct group *g,
 }
 
 /* In a plain set an operator chooses, and the sheet tells. */
-void find_worse_master(const struct model *m, const struct group *g, int64_t now_ms,
-		       struct problems *list)
+void find_unfit_candidate(const struct model *m, const struct group *g, int64_t now_ms,
+			  struct problems *list)
 {
 	const struct deployment *d = model_deployment(m, g->deployment_id);
 	const struct node *master = model_node(m, g->master_id);

@@ -2,15 +2,15 @@
 
 #include "health/peer_report.h"
 
-bool node_others_lost(const struct model *m, const struct node *n)
+bool node_is_lost_by_peers(const struct model *m, const struct node *n)
 {
-	struct hearsay h;
+	struct peer_report h;
 
-	hearsay_of(m, n, &h);
-	return h.word == HEARSAY_DOWN;
+	peer_report_of(m, n, &h);
+	return h.word == PEER_REPORT_DOWN;
 }
 
-int64_t node_away_since(const struct node *n)
+int64_t node_unresponsive_since(const struct node *n)
 {
 	int64_t lost_ms = node_lost_since(n);
 
@@ -22,12 +22,12 @@ int64_t node_away_since(const struct node *n)
 
 int64_t node_down_since(const struct model *m, const struct node *n)
 {
-	struct hearsay h;
-	int64_t lost_ms = node_away_since(n);
+	struct peer_report h;
+	int64_t lost_ms = node_unresponsive_since(n);
 
 	if (lost_ms != 0 && !n->link.lost_with_all)
 		return lost_ms;
-	hearsay_of(m, n, &h);
+	peer_report_of(m, n, &h);
 	return h.since_ms;
 }
 

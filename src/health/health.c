@@ -61,7 +61,7 @@ enum node_status node_status(const struct node *n)
 
 const char *group_status(const struct model *m, const struct group *g)
 {
-	if (failover_phase_runs(&g->failover, model_now_ms(m)))
+	if (failover_phase_is_running(&g->failover, model_now_ms(m)))
 		return "failover";
 	if (group_master_is_named(m, g) && group_odown_count(m, g) > 0)
 		return "odown";
@@ -74,7 +74,7 @@ const char *group_status(const struct model *m, const struct group *g)
 	if (master == NULL)
 		return group_sentinels_reachable(m, g) == 0 ? "sdown" : "ok";
 	/* The Sentinels take down-after to say so. */
-	return master->link.lost_ms != 0 && !hearsay_is_up(m, master) ? "sdown" : "ok";
+	return master->link.lost_ms != 0 && !peer_report_is_up(m, master) ? "sdown" : "ok";
 }
 
 enum role node_role(const struct model *m, const struct node *n)
@@ -154,12 +154,12 @@ static void find_own_word(const struct model *m, const struct group *g, const st
 	find_cluster_refusal(m, n, is_master, list);
 	struct problem slow;
 	if (is_master && slow_find(m, n, now_ms, &slow) &&
-	    !(slow.kind == PROBLEM_SLOW_LIMIT && node_takes_no_connections(n)))
-		problem_take(list, &slow);
+	    !(slow.kind == PROBLEM_SLOW_LIMIT && node_accepts_no_connections(n)))
+		problem_add_copy(list, &slow);
 	if (is_master && hot_shard_problem(n, &slow))
-		problem_take(list, &slow);
+		problem_add_copy(list, &slow);
 	find_wrong_role(m, g, n, now_ms, list);
-	find_claims(m, n, is_master && !node_is_former_master(n) && health_claim_is_grave(m, g), list);
+	find_claims(m, n, is_master && !node_is_former_master(n) && health_down_report_is_critical(m, g), list);
 	find_replica_problems(m, n, now_ms, list);
 	find_storage_problems(m, g, n, list);
 	find_client_errors(m, g, n, list);
@@ -176,7 +176,7 @@ static void find_old_master(const struct model *m, const struct node *n, struct 
 	for (size_t i = 0; d != NULL && d->kind == KIND_SENTINEL && node_says_master(n) && i < d->group_count; i++)
 		if (stray_master_of(m, d->groups[i], &stray) && stray.node_id == n->id) {
 			list->group_id = d->groups[i]->id;
-			find_left_behind(m, d->groups[i], list);
+			find_unlisted_old_master(m, d->groups[i], list);
 			return;
 		}
 }
@@ -213,7 +213,7 @@ void problems_of_node(const struct model *m, const struct node *n, int64_t now_m
 	}
 	find_node_repeats(n, now_ms, list);
 	if (!is_master && other == NULL)
-		find_outlook(m, n, now_ms, list);
+		find_resync_risk(m, n, now_ms, list);
 	if (g == NULL && !n->is_sentinel)
 		find_old_master(m, n, list);
 }
@@ -221,7 +221,7 @@ void problems_of_node(const struct model *m, const struct node *n, int64_t now_m
 /* Returns the leading problem, and frees the list. */
 static struct problem take_lead(struct problems *list)
 {
-	struct problem lead = list->count > 0 ? *problems_lead(list) : (struct problem){ .health = HEALTH_OK };
+	struct problem lead = list->count > 0 ? *problems_worst(list) : (struct problem){ .health = HEALTH_OK };
 	problems_free(list);
 	return lead;
 }
@@ -229,10 +229,10 @@ static struct problem take_lead(struct problems *list)
 static void conclude(const struct model *m, struct problem lead, enum problem_scope scope, int64_t now_ms,
 		     struct verdict *out)
 {
-	const struct speech s = { .m = m, .now_ms = now_ms, .with_means = true, .with_todo = true };
+	const struct format_ctx s = { .m = m, .now_ms = now_ms, .with_means = true, .with_todo = true };
 	*out = (struct verdict){ .health = lead.health, .lead = lead };
 	if (lead.kind != PROBLEM_NONE)
-		problem_tell(&s, &lead, scope, NULL, out->text, sizeof(out->text));
+		problem_format(&s, &lead, scope, NULL, out->text, sizeof(out->text));
 }
 
 struct problem node_lead(const struct model *m, const struct node *n, int64_t now_ms)
@@ -262,7 +262,7 @@ static void find_members(const struct model *m, const struct group *g, int64_t n
 		for (size_t k = 0; k < of_node.count; k++) {
 			worst = health_worse(worst, of_node.items[k].health);
 			if (of_node.items[k].health != HEALTH_OK)
-				problem_take(list, &of_node.items[k]);
+				problem_add_copy(list, &of_node.items[k]);
 		}
 		problems_free(&of_node);
 		bool is_master = node_is_master_of(m, n, g);
@@ -285,16 +285,16 @@ static void find_unfinished_switchover(const struct model *m, const struct group
 void find_group_problems(const struct model *m, const struct group *g, int64_t now_ms, struct problems *list)
 {
 	const struct probe_outage *o = probe_outage_now(g);
-	const struct kept_writes *kept = kept_open_of(g, NULL);
+	const struct kept_writes *kept = lost_writes_latest_open(g, NULL);
 	find_sentinel_problems(m, g, now_ms, list);
 	if (model_node(m, g->master_id) == NULL)
 		problem_add(list, PROBLEM_MASTER_UNKNOWN, NULL, 0);
 	find_members(m, g, now_ms, list);
 	find_unfinished_switchover(m, g, now_ms, list);
-	find_left_behind(m, g, list);
-	find_split_set(m, g, now_ms, list);
+	find_unlisted_old_master(m, g, list);
+	find_split_group(m, g, now_ms, list);
 	find_failover_repeats(m, g, now_ms, list);
-	find_worse_master(m, g, now_ms, list);
+	find_unfit_candidate(m, g, now_ms, list);
 	find_shard_problems(m, g, list);
 	/* A blip is in the log. What lasts no server need have noticed: too few replicas, a full disk. */
 	if (o != NULL && now_ms - o->first_failed_ms >= CLIENT_OUTAGE_MS)
@@ -315,8 +315,8 @@ static void judge_group(const struct model *m, const struct group *g, int64_t no
 	struct problems list = { .deployment_id = g->deployment_id, .group_id = g->id };
 	if (!find_lost_contact(m, g->deployment_id, &list))
 		find_group_problems(m, g, now_ms, &list);
-	conclude(m, take_lead(&list), SCOPE_SET, now_ms, out);
-	out->kept_group_id = kept_open_of(g, NULL) != NULL ? g->id : 0;
+	conclude(m, take_lead(&list), SCOPE_ROLE, now_ms, out);
+	out->kept_group_id = lost_writes_latest_open(g, NULL) != NULL ? g->id : 0;
 }
 
 /* Frame and title ask one after the other: of 500 masters that takes a while. */
@@ -342,9 +342,9 @@ void health_group(const struct model *m, const struct group *g, int64_t now_ms, 
 
 /* --- a deployment ------------------------------------------------------------------------------ */
 
-void health_loose_node(const struct model *m, const struct node *n, int64_t now_ms, struct verdict *out)
+void health_ungrouped_node(const struct model *m, const struct node *n, int64_t now_ms, struct verdict *out)
 {
-	conclude(m, node_lead(m, n, now_ms), SCOPE_SET, now_ms, out);
+	conclude(m, node_lead(m, n, now_ms), SCOPE_ROLE, now_ms, out);
 	/* That it is out of our reach is no trouble. */
 	if (out->health == HEALTH_OK)
 		*out = (struct verdict){ .health = HEALTH_OK };
@@ -357,7 +357,7 @@ void health_cluster(const struct model *m, const struct deployment *d, int64_t n
 	conclude(m, take_lead(&list), SCOPE_ALL, now_ms, out);
 }
 
-bool health_has_told(const struct model *m, const struct deployment *d)
+bool health_any_member_reported(const struct model *m, const struct deployment *d)
 {
 	const struct node *n;
 	size_t cursor = 0;
@@ -374,7 +374,7 @@ static void find_out_of_reach(const struct model *m, const struct deployment *d,
 	const struct node *n;
 	size_t cursor = 0, out_of_reach = 0;
 	while ((n = model_next_member(m, d->id, &cursor)) != NULL)
-		out_of_reach += n->link.state != LINK_UP && node_is_well_out_of_reach(m, n);
+		out_of_reach += n->link.state != LINK_UP && node_is_up_but_out_of_reach(m, n);
 	if (out_of_reach == 0)
 		return;
 	struct problem *p = problem_add(list, PROBLEM_SEEN_FROM_OUTSIDE, NULL, 0);
@@ -395,15 +395,15 @@ static size_t find_worst(const struct model *m, const struct deployment *d, int6
 		if (out->kept_group_id == 0)
 			out->kept_group_id = one.kept_group_id;
 		if (one.health != HEALTH_OK)
-			problem_take(list, &one.lead);
+			problem_add_copy(list, &one.lead);
 	}
 	while ((n = model_next_member(m, d->id, &cursor)) != NULL) {
 		if (n->group_id != 0)
 			continue;
-		health_loose_node(m, n, now_ms, &one);
+		health_ungrouped_node(m, n, now_ms, &one);
 		loose += one.health >= HEALTH_WARNING && one.lead.group_id == 0; /* else its master counts */
 		if (one.health != HEALTH_OK)
-			problem_take(list, &one.lead);
+			problem_add_copy(list, &one.lead);
 	}
 	return out->bad_groups + loose;
 }
@@ -432,7 +432,7 @@ void health_deployment(const struct model *m, const struct deployment *d, int64_
 	out->bad_groups = parts.bad_groups;
 	out->kept_group_id = parts.kept_group_id;
 	/* Nobody there has told anything: what is wrong with it may be wrong with the way to it. */
-	if (out->health == HEALTH_WARNING && !health_has_told(m, d))
+	if (out->health == HEALTH_WARNING && !health_any_member_reported(m, d))
 		out->health = out->lead.health = HEALTH_UNKNOWN;
 	if (bad > 1 && strlen(out->text) + 16 < sizeof(out->text))
 		text_append(out->text, sizeof(out->text), "  (+%zu more)", bad - 1);

@@ -13,8 +13,8 @@ void find_link_problems(const struct model *m, const struct node *n, bool is_mas
 void find_replica_problems(const struct model *m, const struct node *n, int64_t now_ms,
 			   struct problems *list);
 /* Checks whether a replica is heading for a full resync, even while it does not respond. */
-void find_outlook(const struct model *m, const struct node *n, int64_t now_ms,
-		  struct problems *list);
+void find_resync_risk(const struct model *m, const struct node *n, int64_t now_ms,
+		      struct problems *list);
 void find_wrong_role(const struct model *m, const struct group *g, const struct node *n,
 		     int64_t now_ms, struct problems *list);
 /* Checks the memory, the disk and the clients of a node that is still serving. */
@@ -24,7 +24,7 @@ void find_storage_problems(const struct model *m, const struct group *g, const s
  * True for a replica that responds to redoubt, but that the Sentinels flag as down because it
  * cannot write to its disk. n may be NULL.
  */
-bool node_is_barred_by_disk(const struct node *n);
+bool node_is_down_by_disk_error(const struct node *n);
 /* Checks for repeated restarts, lost replica links and failed saves. */
 void find_node_repeats(const struct node *n, int64_t now_ms, struct problems *list);
 /* Checks for a client that still publishes to the old master. */
@@ -48,8 +48,8 @@ void find_refusals(const struct model *m, const struct group *g, const struct no
 void find_group_problems(const struct model *m, const struct group *g, int64_t now_ms,
 			 struct problems *list);
 /* Checks whether the master was promoted beside the old one, and clients write to both. */
-void find_split_set(const struct model *m, const struct group *g, int64_t now_ms,
-		    struct problems *list);
+void find_split_group(const struct model *m, const struct group *g, int64_t now_ms,
+		      struct problems *list);
 /* Checks whether the group's keys are lost, or about to be. */
 void find_data_loss(const struct model *m, const struct group *g, const struct node *master,
 		    int64_t now_ms, struct problems *list);
@@ -57,20 +57,20 @@ void find_data_loss(const struct model *m, const struct group *g, const struct n
 void find_failover_repeats(const struct model *m, const struct group *g, int64_t now_ms,
 			   struct problems *list);
 /* Checks whether the replica that would be promoted would refuse writes or lose keys. */
-void find_worse_master(const struct model *m, const struct group *g, int64_t now_ms,
-		       struct problems *list);
+void find_unfit_candidate(const struct model *m, const struct group *g, int64_t now_ms,
+			  struct problems *list);
 /* Checks for an old master that no Sentinel lists as a replica yet. */
-void find_left_behind(const struct model *m, const struct group *g, struct problems *list);
+void find_unlisted_old_master(const struct model *m, const struct group *g, struct problems *list);
 /*
  * True if a report that the master is down affects clients: the master does not respond to redoubt
  * either, or is about to be replaced.
  */
-bool health_claim_is_grave(const struct model *m, const struct group *g);
+bool health_down_report_is_critical(const struct model *m, const struct group *g);
 /*
  * Checks whether the master is also monitored under another name, by these Sentinels or by others.
  */
-void find_rivals(const struct model *m, const struct group *g, int64_t now_ms,
-		 struct problems *list);
+void find_duplicate_monitoring(const struct model *m, const struct group *g, int64_t now_ms,
+			       struct problems *list);
 /* Checks the Sentinels' reports on the master, and the faults that keep them from working. */
 void find_sentinel_problems(const struct model *m, const struct group *g, int64_t now_ms,
 			    struct problems *list);
@@ -82,7 +82,7 @@ void find_promotion_obstacle(const struct model *m, const struct group *g, const
 			     int64_t now_ms, struct problems *list);
 
 /* --- a cluster --- */
-#define DOUBTS_LOOKED_AT 16
+#define DISSENTS_CHECKED_MAX 16
 /* Checks for cluster-wide problems that belong to no single node. */
 void find_cluster_problems(const struct model *m, const struct deployment *d, int64_t now_ms,
 			   struct problems *list);
@@ -102,8 +102,8 @@ void find_cluster_refusal(const struct model *m, const struct node *n, bool is_m
  */
 bool find_lost_contact(const struct model *m, uint32_t deployment_id, struct problems *list);
 /* Computes the health of a node that belongs to no group. */
-void health_loose_node(const struct model *m, const struct node *n, int64_t now_ms,
-		       struct verdict *out);
+void health_ungrouped_node(const struct model *m, const struct node *n, int64_t now_ms,
+			   struct verdict *out);
 /* Computes the health of a cluster as a whole, without its nodes' problems. */
 void health_cluster(const struct model *m, const struct deployment *d, int64_t now_ms,
 		    struct verdict *out);
@@ -111,6 +111,6 @@ void health_cluster(const struct model *m, const struct deployment *d, int64_t n
  * True if some member has reported its state. Otherwise the fault may lie in the network path to
  * the deployment.
  */
-bool health_has_told(const struct model *m, const struct deployment *d);
+bool health_any_member_reported(const struct model *m, const struct deployment *d);
 
 #endif

@@ -22,22 +22,22 @@ static bool is_of_now(const struct node *n, int64_t said_ms)
 }
 
 /* One that lost it counts more than all who did not; of several the first. */
-static void hear_down(struct hearsay *h, int64_t since_ms)
+static void hear_down(struct peer_report *h, int64_t since_ms)
 {
 	if (since_ms != 0 && (h->since_ms == 0 || since_ms < h->since_ms))
 		h->since_ms = since_ms;
-	h->word = HEARSAY_DOWN;
+	h->word = PEER_REPORT_DOWN;
 }
 
-static void hear_well(struct hearsay *h)
+static void hear_well(struct peer_report *h)
 {
-	if (h->word == HEARSAY_NONE)
-		h->word = HEARSAY_WELL;
+	if (h->word == PEER_REPORT_NONE)
+		h->word = PEER_REPORT_UP;
 }
 
 /* --- Sentinels ---------------------------------------------------------------------------------- */
 
-static void hear_sentinel(struct hearsay *h, const struct node *n, const struct listed_facts *f,
+static void hear_sentinel(struct peer_report *h, const struct node *n, const struct listed_facts *f,
 			  int64_t said_ms)
 {
 	if (!is_of_now(n, said_ms))
@@ -62,7 +62,7 @@ static void hear_sentinel(struct hearsay *h, const struct node *n, const struct 
 }
 
 static void hear_group(const struct model *m, const struct group *g, const struct node *n,
-		       struct hearsay *h)
+		       struct peer_report *h)
 {
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct sentinel_view *v = &g->views[i];
@@ -82,7 +82,7 @@ static void hear_group(const struct model *m, const struct group *g, const struc
 
 /* --- cluster ------------------------------------------------------------------------------------ */
 
-static void hear_cluster(const struct model *m, const struct node *n, struct hearsay *h)
+static void hear_cluster(const struct model *m, const struct node *n, struct peer_report *h)
 {
 	const struct cluster_member *cm = n->member;
 	const struct node *by = cm ? model_node(m, cm->claimed_by) : NULL;
@@ -97,7 +97,7 @@ static void hear_cluster(const struct model *m, const struct node *n, struct hea
 /* --- whom it replicates with -------------------------------------------------------------------- */
 
 /* The link of a master that hangs stays up for longer than it is silent when it is well. */
-static void hear_link(struct hearsay *h, const struct node *n, const struct node *r)
+static void hear_link(struct peer_report *h, const struct node *n, const struct node *r)
 {
 	int64_t silence_s = server_config_silence_s(n);
 	int64_t silent_s = r->info.master_last_io_s > 0 ? r->info.master_last_io_s : 0;
@@ -110,7 +110,7 @@ static void hear_link(struct hearsay *h, const struct node *n, const struct node
 }
 
 static void hear_replicas(const struct model *m, const struct group *g, const struct node *n,
-			  struct hearsay *h)
+			  struct peer_report *h)
 {
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *r = model_node(m, g->member_ids[i]);
@@ -126,7 +126,7 @@ static void hear_replicas(const struct model *m, const struct group *g, const st
 	}
 }
 
-static void hear_upstream(const struct model *m, const struct node *n, struct hearsay *h)
+static void hear_upstream(const struct model *m, const struct node *n, struct peer_report *h)
 {
 	const struct node *upstream = model_node(m, n->upstream_id);
 	if (upstream && node_answers(upstream) && n->lag_at_ms == upstream->info_at_ms &&
@@ -134,14 +134,15 @@ static void hear_upstream(const struct model *m, const struct node *n, struct he
 		h->is_fed = true;
 }
 
-void hearsay_of(const struct model *m, const struct node *n, struct hearsay *out)
+void peer_report_of(const struct model *m, const struct node *n, struct peer_report *out)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
 	const struct group *g = model_group(m, n->group_id);
-	*out = (struct hearsay){.word = HEARSAY_NONE};
+	*out = (struct peer_report){.word = PEER_REPORT_NONE};
 	if (!d)
 		return;
-	for (size_t i = 0; n->is_sentinel && i < d->group_count && out->word == HEARSAY_NONE; i++)
+	for (size_t i = 0; n->is_sentinel && i < d->group_count && out->word == PEER_REPORT_NONE;
+	     i++)
 		hear_group(m, d->groups[i], n, out);
 	if (g)
 		hear_group(m, g, n, out);
@@ -157,13 +158,13 @@ void hearsay_of(const struct model *m, const struct node *n, struct hearsay *out
 		hear_down(out, out->since_ms == 0 ? deployment_saw_since(d, n->said_down_ms) : 0);
 }
 
-bool hearsay_is_up(const struct model *m, const struct node *n)
+bool peer_report_is_up(const struct model *m, const struct node *n)
 {
-	struct hearsay h;
+	struct peer_report h;
 	if (n->link.state == LINK_UP)
 		return !n->said_down;
-	hearsay_of(m, n, &h);
-	return h.word == HEARSAY_WELL;
+	peer_report_of(m, n, &h);
+	return h.word == PEER_REPORT_UP;
 }
 
 bool node_is_out_of_reach(const struct node *n)
@@ -172,12 +173,12 @@ bool node_is_out_of_reach(const struct node *n)
 	       (n->link.error == ERROR_NONE || n->link.error == ERROR_OTHER);
 }
 
-bool node_is_well_out_of_reach(const struct model *m, const struct node *n)
+bool node_is_up_but_out_of_reach(const struct model *m, const struct node *n)
 {
-	struct hearsay h;
+	struct peer_report h;
 	if (n->is_target || !node_is_out_of_reach(n) ||
 	    !model_is_seen_from_outside(m, n->deployment_id))
 		return false;
-	hearsay_of(m, n, &h);
-	return h.word == HEARSAY_WELL;
+	peer_report_of(m, n, &h);
+	return h.word == PEER_REPORT_UP;
 }

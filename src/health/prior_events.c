@@ -85,7 +85,7 @@ static int64_t master_since(const struct model *m, const struct group *g)
 	return first && took_over_another(m, first) ? first_ms : 0;
 }
 
-static void find_restart(const struct model *m, const struct group *g, struct past *out)
+static void find_restart(const struct model *m, const struct group *g, struct prior_events *out)
 {
 	int64_t oldest_ms = 0;
 
@@ -107,11 +107,11 @@ static void find_restart(const struct model *m, const struct group *g, struct pa
 		out->restarted_id = 0;
 }
 
-void past_of(const struct model *m, const struct group *g, struct past *out)
+void prior_events_of(const struct model *m, const struct group *g, struct prior_events *out)
 {
 	const struct node *master = model_node(m, g->master_id);
 
-	*out = (struct past){.was_replica = master && was_replica(master)};
+	*out = (struct prior_events){.was_replica = master && was_replica(master)};
 	if (out->was_replica)
 		out->master_since_ms = master_since(m, g);
 	find_restart(m, g, out);
@@ -133,9 +133,9 @@ static void tell_group(struct model *m, const struct group *g, int64_t since_ms)
 {
 	const struct node *master = model_node(m, g->master_id);
 	bool was_watched = since_ms != INT64_MIN;
-	struct past p;
+	struct prior_events p;
 
-	past_of(m, g, &p);
+	prior_events_of(m, g, &p);
 	if (p.master_since_ms != 0 && p.master_since_ms > since_ms &&
 	    (was_watched || m->now_ms - p.master_since_ms < PAST_MS))
 		tell(m, master, p.master_since_ms, "was promoted");
@@ -164,7 +164,7 @@ static void tell_starts(struct model *m, const struct deployment *d)
 	for (size_t i = 0; i < d->member_count; i++) {
 		const struct node *n = member_at(m, d, i);
 
-		if (started_ms(n) != 0 && adopted_is_started_since(m, n, started_ms(n)))
+		if (started_ms(n) != 0 && history_import_node_restarted(m, n, started_ms(n)))
 			starts[count++] = (struct start){.node = n, .at_ms = started_ms(n)};
 	}
 	if (count > 0)
@@ -174,15 +174,15 @@ static void tell_starts(struct model *m, const struct deployment *d)
 	free(starts);
 }
 
-void past_note(struct model *m, struct deployment *d)
+void prior_events_log(struct model *m, struct deployment *d)
 {
 	int64_t since_ms;
 
 	if (d->past_told || d->complete_ms == 0 || m->now_ms - d->complete_ms < SETTLED_MS)
 		return;
 	d->past_told = true;
-	adopted_settle(m, d);
-	since_ms = adopted_until(m, d);
+	history_import_resolve(m, d);
+	since_ms = history_import_watched_until(m, d);
 	for (size_t i = 0; i < d->group_count; i++)
 		tell_group(m, d->groups[i], since_ms);
 	if (since_ms != INT64_MIN)

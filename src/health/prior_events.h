@@ -7,7 +7,7 @@
 
 #include "model/model.h"
 
-struct past {
+struct prior_events {
 	bool was_replica;        /* the master was promoted since its start */
 	int64_t master_since_ms; /* 0: unknown, as after SENTINEL RESET */
 	/* The member that was restarted last while others kept running; 0: none. */
@@ -15,6 +15,6 @@ struct past {
 	int64_t restarted_ms;
 };
 
-void past_of(const struct model *m, const struct group *g, struct past *out);
+void prior_events_of(const struct model *m, const struct group *g, struct prior_events *out);
 
 #endif

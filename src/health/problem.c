@@ -45,7 +45,7 @@ struct problem *problem_add(struct problems *list, enum problem_kind kind, const
 	return p;
 }
 
-void problem_take(struct problems *list, const struct problem *p)
+void problem_add_copy(struct problems *list, const struct problem *p)
 {
 	*problem_add(list, p->kind, NULL, 0) = *p;
 }
@@ -58,7 +58,7 @@ static int rank_of(const struct problem *p)
 	return is_outage ? 2 * PROBLEM_SECOND_MASTER - 1 : 2 * (int)p->kind;
 }
 
-bool problem_leads(const struct problem *p, const struct problem *other)
+bool problem_outranks(const struct problem *p, const struct problem *other)
 {
 	bool hurts = rows[p->kind].hurts;
 
@@ -70,12 +70,12 @@ bool problem_leads(const struct problem *p, const struct problem *other)
 	return rank_of(p) < rank_of(other);
 }
 
-const struct problem *problems_lead(const struct problems *list)
+const struct problem *problems_worst(const struct problems *list)
 {
 	const struct problem *lead = list->count > 0 ? &list->items[0] : NULL;
 
 	for (size_t i = 1; i < list->count; i++)
-		if (problem_leads(&list->items[i], lead))
+		if (problem_outranks(&list->items[i], lead))
 			lead = &list->items[i];
 	return lead;
 }

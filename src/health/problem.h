@@ -20,7 +20,7 @@ enum headline_key { HEADLINE_NO_KEY, HEADLINE_FAILOVER, HEADLINE_ACTIONS };
  * Whether the Load screen lists a problem as a cause, and whether that cause follows the master to
  * another host in a failover or stays behind.
  */
-enum load_cause { LOAD_NO_CAUSE, LOAD_FOLLOWS, LOAD_STAYS };
+enum load_cause { LOAD_NO_CAUSE, LOAD_SURVIVES_FAILOVER, LOAD_ENDS_WITH_FAILOVER };
 
 enum problem_kind {
 	PROBLEM_NONE,
@@ -31,14 +31,14 @@ enum problem_kind {
 };
 
 /*
- * The description of one problem kind. problem_write expands the text templates; a missing template
+ * The description of one problem kind. problem_expand_template expands the text templates; a missing template
  * is NULL.
  */
 struct problem_row {
 	const char *name;
 	const char *state; /* heads the status line while the problem is as severe as `health` */
-	enum trouble_kind alert; /* the alert raised in that case */
-	enum health health;      /* the highest severity; a check may set a lower one */
+	enum alert_kind alert; /* the alert raised in that case */
+	enum health health;    /* the highest severity; a check may set a lower one */
 	enum ready ready;
 	enum event_kind event; /* the event that logs its start; EVENT_UNKNOWN: none */
 	bool is_logged;        /* logged as +problem and -problem */
@@ -87,11 +87,11 @@ struct problems {
 struct problem *problem_add(struct problems *list, enum problem_kind kind, const struct node *n,
 			    int64_t since_ms);
 /* Appends a copy of p. */
-void problem_take(struct problems *list, const struct problem *p);
+void problem_add_copy(struct problems *list, const struct problem *p);
 /* Returns the problem with the highest priority; NULL if the list is empty. */
-const struct problem *problems_lead(const struct problems *list);
+const struct problem *problems_worst(const struct problems *list);
 void problems_free(struct problems *list);
 /* True if p has a higher priority than other. */
-bool problem_leads(const struct problem *p, const struct problem *other);
+bool problem_outranks(const struct problem *p, const struct problem *other);
 
 #endif

@@ -32,7 +32,7 @@
 /* The subject of the problem. Each may be NULL, except where the table at the end says that the word needs it. */
 struct detail {
 	const char *word;
-	const struct speech *s;
+	const struct format_ctx *s;
 	const struct problem *p;
 	const struct model *m;
 	const struct node *n, *other;
@@ -45,7 +45,7 @@ struct detail {
 
 /* Adds to the word. One that stays empty is missing. */
 #define WRITE(d, ...) text_append((d)->out, (d)->size, __VA_ARGS__)
-#define NAME(d, n)    problem_name_node((d)->s, n, (char[PROBLEM_NAME_BYTES]){0})
+#define NAME(d, n)    problem_node_name((d)->s, n, (char[PROBLEM_NAME_BYTES]){0})
 
 static bool is(const struct detail *d, const char *word)
 {
@@ -84,7 +84,7 @@ static void version(const struct detail *d)
 {
 	char text[SERVER_TEXT_BYTES];
 
-	WRITE(d, "%s", server_text(is(d, "version") ? d->n : d->other, text));
+	WRITE(d, "%s", server_version_text(is(d, "version") ? d->n : d->other, text));
 }
 
 /* Since when it hangs nobody knows of one that never answered us: for how long we have waited, we do. */
@@ -128,7 +128,7 @@ static void out_of_reach(const struct detail *d)
 		return;
 	}
 	for (size_t cursor = 0; (n = model_next_member(d->m, d->d->id, &cursor));)
-		if (n->link.state != LINK_UP && node_is_well_out_of_reach(d->m, n))
+		if (n->link.state != LINK_UP && node_is_up_but_out_of_reach(d->m, n))
 			WRITE(d, "%s%s", d->out[0] ? " and " : "", endpoint_format(&n->addr, addr));
 }
 
@@ -136,12 +136,12 @@ static void out_of_reach(const struct detail *d)
 
 static void service(const struct detail *d)
 {
-	struct service s;
+	struct availability s;
 
 	if (node_is_master_of(d->m, d->n, d->g))
-		writes_of(d->m, d->g, d->now_ms, &s);
+		availability_of_writes(d->m, d->g, d->now_ms, &s);
 	else
-		replica_reads_of(d->n, &s);
+		availability_of_replica_reads(d->n, &s);
 	if (is(d, "what waits"))
 		WRITE(d, s.reads_too ? "reads and writes" : "writes");
 	else
@@ -157,7 +157,7 @@ static void client(const struct detail *d)
 	if (!c || !c->addr[0])
 		return;
 	if (is(d, "client"))
-		culprit_words(c, d->out, d->size);
+		culprit_text(c, d->out, d->size);
 	else if (!is(d, "monitor"))
 		WRITE(d, "%s",
 		      is(d, "their user")    ? c->user
@@ -180,15 +180,15 @@ static void data_loss(const struct detail *d)
 {
 	struct data_loss loss;
 
-	if (loss_of(d->m, d->g, d->now_ms, &loss))
+	if (data_loss_of(d->m, d->g, d->now_ms, &loss))
 		WRITE(d, "%s", is(d, "loss") ? loss.text : loss.what);
 }
 
 static void sync_words(const struct detail *d)
 {
-	struct sync_trouble t;
+	struct replication_fault t;
 
-	if (sync_trouble_of(d->m, d->n, d->now_ms, &t))
+	if (replication_fault_of(d->m, d->n, d->now_ms, &t))
 		WRITE(d, "%s", is(d, "sync") ? t.text : t.advice);
 }
 
@@ -225,19 +225,19 @@ static void failed_saves(const struct detail *d)
 	const struct streak *s = &d->n->failed_saves;
 	char took[UNITS_BYTES];
 
-	if (s->count > 1 && streak_goes_on(s, SAVES_GAP_MS, d->now_ms))
+	if (s->count > 1 && streak_is_active(s, SAVES_GAP_MS, d->now_ms))
 		WRITE(d, "%lld saves failed in %s", (long long)s->count,
 		      units_age(s->last_ms - s->first_ms, took));
 }
 
 static void kept(const struct detail *d)
 {
-	const struct kept_writes *k = kept_open_of(d->g, NULL);
+	const struct kept_writes *k = lost_writes_latest_open(d->g, NULL);
 
 	if (is(d, "kept advice"))
-		kept_advice(d->s, d->g, d->out, d->size);
+		lost_writes_advice(d->s, d->g, d->out, d->size);
 	else if (k)
-		kept_words(&k->facts, k->old_master, d->out);
+		lost_writes_text(&k->facts, k->old_master, d->out);
 }
 
 /* --- a second master -------------------------------------------------------------------------------- */
@@ -299,14 +299,14 @@ static void back(const struct detail *d)
 static void of_set(const struct detail *d)
 {
 	if (is(d, "master"))
-		problem_name_node(d->s, model_node(d->m, d->g->master_id), d->out);
+		problem_node_name(d->s, model_node(d->m, d->g->master_id), d->out);
 	else if (is(d, "phase"))
 		group_failover_text(d->g, d->now_ms, d->out, d->size);
 	else if (is(d, "rival"))
-		problem_quote(d->s, d->g->rival_addr, d->out, d->size);
+		problem_shorten_addresses(d->s, d->g->rival_addr, d->out, d->size);
 	else if (is(d, "rival name"))
 		WRITE(d, "%s", d->g->rival_name);
-	else if (sentinels_may_depose(d->m, d->g))
+	else if (sentinels_may_replace_master(d->m, d->g))
 		WRITE(d, "they will replace it");
 }
 
@@ -315,7 +315,7 @@ static void agreement(const struct detail *d)
 	struct agreement a;
 
 	agreement_of(d->m, d->g, d->now_ms, &a);
-	problem_quote(d->s, a.text, d->out, d->size);
+	problem_shorten_addresses(d->s, a.text, d->out, d->size);
 }
 
 static void are_down(const struct detail *d)
@@ -326,7 +326,7 @@ static void are_down(const struct detail *d)
 		const struct node *n = model_node(d->m, d->g->peers[i].node_id);
 
 		silent += n && n->link.state == LINK_SILENT;
-		locked += n && refuses_our_password(n);
+		locked += n && node_rejects_our_password(n);
 	}
 	if (locked > 0 && (int64_t)locked == d->p->of - d->p->count)
 		WRITE(d, "refuse our password");
@@ -361,19 +361,19 @@ static void why_no_failover(const struct detail *d)
 
 static void to_start(const struct detail *d)
 {
-	struct start_who who = {is(d, "start Sentinels") ? START_SENTINELS : START_MEMBERS,
-				d->p->group_id};
+	struct start_selection who = {is(d, "start Sentinels") ? START_SENTINELS : START_MEMBERS,
+				      d->p->group_id};
 
-	start_words(d->s, d->d, who, d->out, d->size);
+	start_advice_text(d->s, d->d, who, d->out, d->size);
 }
 
 /* --- whom an operator promotes ---------------------------------------------------------------------- */
 
 static void next_master(const struct detail *d)
 {
-	struct takeover take;
+	struct promotion_plan take;
 
-	takeover_of(d->m, d->g, 0, d->now_ms, &take);
+	promotion_plan_of(d->m, d->g, 0, d->now_ms, &take);
 	if (take.candidate_id != 0)
 		WRITE(d, "%s", NAME(d, model_node(d->m, take.candidate_id)));
 }
@@ -381,7 +381,7 @@ static void next_master(const struct detail *d)
 static void cluster_form(const struct detail *d)
 {
 	if (is(d, "form") && d->p->what != CLUSTER_SAFE)
-		WRITE(d, "%s", cluster_form_name(d->p->what));
+		WRITE(d, "%s", cluster_failover_mode_name(d->p->what));
 	else if (is(d, "takeover command") && d->p->what != 0)
 		WRITE(d, "TAKEOVER (f)");
 }
@@ -408,12 +408,12 @@ static void cluster_cause(const struct detail *d)
 {
 	size_t uncovered = d->d->cluster ? SLOT_COUNT - d->d->cluster->assigned : 0;
 	struct cluster_votes votes;
-	struct cluster_words w;
+	struct cluster_state_counts w;
 	char advice[SENTENCE_BYTES];
 
-	cluster_words_of(d->m, d->d, &w);
+	cluster_state_count(d->m, d->d, &w);
 	cluster_votes_of(d->m, d->d, NULL, &votes);
-	by_hand_advice(d->m, d->d, d->now_ms, advice, sizeof(advice));
+	manual_failover_advice(d->m, d->d, d->now_ms, advice, sizeof(advice));
 	if (votes.up < votes.needed)
 		WRITE(d, ": %zu of %zu masters lost", votes.voting - votes.up, votes.voting);
 	else
@@ -435,7 +435,7 @@ static void meet_them(const struct detail *d)
 	for (size_t i = 0; i < d->d->group_count && named <= most; i++) {
 		const struct node *n = model_node(d->m, d->d->groups[i]->master_id);
 
-		if (n && n != d->other && cluster_has_moved(n, d->now_ms) && named++ < most)
+		if (n && n != d->other && cluster_node_has_moved(n, d->now_ms) && named++ < most)
 			WRITE(d, "%sCLUSTER MEET %s %u %u", d->out[0] ? ", " : "", n->addr.host,
 			      n->addr.port, n->member->bus_port);
 	}
@@ -456,22 +456,24 @@ static void half_open_slot(const struct detail *d)
 	} else if (is(d, "its remedy")) {
 		WRITE(d, "%s", half_open_remedy(&first, text, sizeof(text)));
 	} else {
-		problem_quote(d->s, half_open_text(&first, text, sizeof(text)), d->out, d->size);
-		WRITE(d, ": %s", half_open_cost(&first));
+		problem_shorten_addresses(d->s, half_open_text(&first, text, sizeof(text)), d->out,
+					  d->size);
+		WRITE(d, ": %s", half_open_impact(&first));
 	}
 }
 
 static void doubt(const struct detail *d)
 {
-	struct cluster_doubt found[DOUBTS_LOOKED_AT];
-	size_t count = cluster_doubts(d->m, d->d, d->now_ms, found, DOUBTS_LOOKED_AT);
-	char text[CLUSTER_DOUBT_BYTES];
+	struct cluster_dissent found[DISSENTS_CHECKED_MAX];
+	size_t count = cluster_find_dissents(d->m, d->d, d->now_ms, found, DISSENTS_CHECKED_MAX);
+	char text[CLUSTER_DISSENT_BYTES];
 
-	for (size_t i = 0; !d->out[0] && i < count && i < DOUBTS_LOOKED_AT; i++)
+	for (size_t i = 0; !d->out[0] && i < count && i < DISSENTS_CHECKED_MAX; i++)
 		if (found[i].by == d->n && found[i].about == d->other) {
-			problem_quote(d->s, cluster_doubt_text(&found[i], text, sizeof(text)),
-				      d->out, d->size);
-			WRITE(d, ": %s", cluster_doubt_cost(&found[i]));
+			problem_shorten_addresses(
+			    d->s, cluster_dissent_text(&found[i], text, sizeof(text)), d->out,
+			    d->size);
+			WRITE(d, ": %s", cluster_dissent_impact(&found[i]));
 		}
 }
 
@@ -523,21 +525,22 @@ static const struct {
     {doubt, 0, {"doubt"}},
 };
 
-static enum word write_detail(struct detail *d, size_t row)
+static enum placeholder_result write_detail(struct detail *d, size_t row)
 {
 	d->d = d->m ? model_deployment(d->m, d->p->deployment_id) : NULL;
 	if (!d->d)
-		return WORD_MISSING;
+		return PLACEHOLDER_MISSING;
 	d->n = model_node(d->m, d->p->node_id);
 	d->other = model_node(d->m, d->p->other_id);
 	d->g = model_group(d->m, d->p->group_id);
 	if (!(details[row].needs & ((d->n ? 0 : NODE) | (d->other ? 0 : OTHER) | (d->g ? 0 : SET))))
 		details[row].write(d);
-	return d->out[0] ? WORD_WRITTEN : WORD_MISSING;
+	return d->out[0] ? PLACEHOLDER_WRITTEN : PLACEHOLDER_MISSING;
 }
 
-enum word problem_detail(const struct speech *s, const struct problem *p, const char *word,
-			 char *out, size_t size)
+enum placeholder_result problem_detail_placeholder(const struct format_ctx *s,
+						   const struct problem *p, const char *word,
+						   char *out, size_t size)
 {
 	struct detail d = {
 	    .word = word, .s = s, .p = p, .m = s->m, .now_ms = s->now_ms, .out = out, .size = size};
@@ -546,5 +549,5 @@ enum word problem_detail(const struct speech *s, const struct problem *p, const 
 		for (const char *const *name = details[i].words; *name; name++)
 			if (is(&d, *name))
 				return write_detail(&d, i);
-	return WORD_UNKNOWN;
+	return PLACEHOLDER_UNKNOWN;
 }

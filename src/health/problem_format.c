@@ -10,27 +10,29 @@
 #include "load/stalls.h"
 
 struct writing {
-	const struct speech *s;
+	const struct format_ctx *s;
 	const struct problem *p;
 	const char *at; /* in the template */
 	char text[SENTENCE_BYTES];
 	size_t len;
 };
 
-char *problem_quote(const struct speech *s, const char *text, char *out, size_t size)
+char *problem_shorten_addresses(const struct format_ctx *s, const char *text, char *out,
+				size_t size)
 {
 	text_format(out, size, "%s", text);
 	if (s->names)
-		short_names_use(s->names, out);
+		short_names_apply(s->names, out);
 	return out;
 }
 
-char *problem_name_node(const struct speech *s, const struct node *n,
+char *problem_node_name(const struct format_ctx *s, const struct node *n,
 			char out[static PROBLEM_NAME_BYTES])
 {
 	char addr[ENDPOINT_TEXT_BYTES];
 
-	return problem_quote(s, n ? endpoint_format(&n->addr, addr) : "?", out, PROBLEM_NAME_BYTES);
+	return problem_shorten_addresses(s, n ? endpoint_format(&n->addr, addr) : "?", out,
+					 PROBLEM_NAME_BYTES);
 }
 
 /* --- words that the problem itself knows ----------------------------------------------------------- */
@@ -40,8 +42,8 @@ static bool is(const char *word, const char *name)
 	return word[0] == name[0] && strcmp(word, name) == 0;
 }
 
-static enum word name_word(const struct speech *s, const struct problem *p, const char *word,
-			   char *out, size_t size)
+static enum placeholder_result name_word(const struct format_ctx *s, const struct problem *p,
+					 const char *word, char *out, size_t size)
 {
 	const struct {
 		const char *word;
@@ -58,18 +60,18 @@ static enum word name_word(const struct speech *s, const struct problem *p, cons
 			const struct group *g = s->m ? model_group(s->m, names[i].group_id) : NULL;
 
 			if (n)
-				problem_name_node(s, n, out);
+				problem_node_name(s, n, out);
 			else if (g)
 				text_format(out, size, "%s", g->name);
-			return n || g ? WORD_WRITTEN : WORD_MISSING;
+			return n || g ? PLACEHOLDER_WRITTEN : PLACEHOLDER_MISSING;
 		}
-	return WORD_UNKNOWN;
+	return PLACEHOLDER_UNKNOWN;
 }
 
 /* {age} and {for} are " 8 s" and " for 8 s", and nothing while nobody knows since when; {duration} is missing then, and {time}
  * is "0 s". */
-static enum word number_word(const struct speech *s, const struct problem *p, const char *word,
-			     char *out, size_t size)
+static enum placeholder_result number_word(const struct format_ctx *s, const struct problem *p,
+					   const char *word, char *out, size_t size)
 {
 	int64_t known = p->count != FACT_UNKNOWN ? p->count : 0;
 	int64_t time_ms = p->since_ms != 0 && s->now_ms > p->since_ms ? s->now_ms - p->since_ms : 0;
@@ -97,28 +99,28 @@ static enum word number_word(const struct speech *s, const struct problem *p, co
 		if (!is(word, numbers[i].word))
 			continue;
 		if (numbers[i].value < numbers[i].least)
-			return numbers[i].before ? WORD_WRITTEN : WORD_MISSING;
+			return numbers[i].before ? PLACEHOLDER_WRITTEN : PLACEHOLDER_MISSING;
 		if (numbers[i].unit)
 			text_format(out, size, "%s%s", numbers[i].before ? numbers[i].before : "",
 				    numbers[i].unit(numbers[i].value, text));
 		else
 			snprintf(out, size, "%lld", (long long)numbers[i].value);
-		return WORD_WRITTEN;
+		return PLACEHOLDER_WRITTEN;
 	}
-	return WORD_UNKNOWN;
+	return PLACEHOLDER_UNKNOWN;
 }
 
 /* The speaker wants these words, or leaves them out. "in full" is nothing in itself: where there is little room, the part
  * that has it goes. */
-static enum word wanted_word(const struct speech *s, const struct problem *p, const char *word,
-			     char *out, size_t size)
+static enum placeholder_result wanted_word(const struct format_ctx *s, const struct problem *p,
+					   const char *word, char *out, size_t size)
 {
 	const struct problem_row *row = problem_row(p->kind);
-	struct speech plain = *s;
+	struct format_ctx plain = *s;
 
 	plain.with_todo = false;
 	if (is(word, "in full"))
-		return s->briefly ? WORD_MISSING : WORD_WRITTEN;
+		return s->briefly ? PLACEHOLDER_MISSING : PLACEHOLDER_WRITTEN;
 	if (is(word, "said"))
 		text_format(out, size, "%s", s->said ? s->said : "");
 	else if (is(word, "who"))
@@ -126,11 +128,11 @@ static enum word wanted_word(const struct speech *s, const struct problem *p, co
 	else if (is(word, "means"))
 		text_format(out, size, "%s", s->with_means ? row->means[p->what] : "");
 	else if (is(word, "todo"))
-		problem_write(&plain, p, s->with_todo ? problem_advice(s->m, p)->todo : NULL, out,
-			      size);
+		problem_expand_template(
+		    &plain, p, s->with_todo ? problem_advice(s->m, p)->todo : NULL, out, size);
 	else
-		return WORD_UNKNOWN;
-	return out[0] ? WORD_WRITTEN : WORD_MISSING;
+		return PLACEHOLDER_UNKNOWN;
+	return out[0] ? PLACEHOLDER_WRITTEN : PLACEHOLDER_MISSING;
 }
 
 /* --- templates ------------------------------------------------------------------------------------- */
@@ -159,14 +161,19 @@ static void append_form(struct writing *w, const char *forms, size_t len)
 /* At its brace. False: the word is missing. */
 static bool append_word(struct writing *w)
 {
-	static enum word (*const writers[])(const struct speech *, const struct problem *,
-					    const char *, char *, size_t) = {
-	    name_word, number_word,  wanted_word,   stops_word,
-	    slow_word, clients_word, problem_detail};
+	static enum placeholder_result (*const writers[])(
+	    const struct format_ctx *, const struct problem *, const char *, char *,
+	    size_t) = {name_word,
+		       number_word,
+		       wanted_word,
+		       stalls_placeholder,
+		       slow_placeholder,
+		       client_placeholder,
+		       problem_detail_placeholder};
 	const char *begin = ++w->at;
 	size_t len = strcspn(begin, "}");
 	char word[32] = "", text[SENTENCE_BYTES] = "";
-	enum word found = WORD_UNKNOWN;
+	enum placeholder_result found = PLACEHOLDER_UNKNOWN;
 
 	w->at += len + 1;
 	if (memchr(begin, '|', len)) {
@@ -174,13 +181,14 @@ static bool append_word(struct writing *w)
 		return true;
 	}
 	memcpy(word, begin, len < sizeof(word) ? len : sizeof(word) - 1);
-	for (size_t i = 0; found == WORD_UNKNOWN && i < sizeof(writers) / sizeof(writers[0]); i++)
+	for (size_t i = 0; found == PLACEHOLDER_UNKNOWN && i < sizeof(writers) / sizeof(writers[0]);
+	     i++)
 		found = writers[i](w->s, w->p, word, text, sizeof(text));
-	if (found == WORD_UNKNOWN) /* a slip in the table is seen */
+	if (found == PLACEHOLDER_UNKNOWN) /* a slip in the table is seen */
 		text_format(text, sizeof(text), "{%s}", word);
-	if (found != WORD_MISSING)
+	if (found != PLACEHOLDER_MISSING)
 		append(w, text, strlen(text));
-	return found != WORD_MISSING;
+	return found != PLACEHOLDER_MISSING;
 }
 
 static bool append_part(struct writing *w);
@@ -222,8 +230,8 @@ static bool append_part(struct writing *w)
 	return known;
 }
 
-bool problem_write(const struct speech *s, const struct problem *p, const char *template, char *out,
-		   size_t size)
+bool problem_expand_template(const struct format_ctx *s, const struct problem *p,
+			     const char *template, char *out, size_t size)
 {
 	struct writing w = {.s = s, .p = p, .at = template ? template : ""};
 	bool known = append_part(&w);
@@ -245,8 +253,8 @@ static const char *role_of(const struct model *m, const struct group *g, const s
 }
 
 /* "replica 6381 of 6380 ": a shard and a plain set have the name of their master. */
-static void write_subject(const struct speech *s, const struct problem *p, enum problem_scope scope,
-			  char *out, size_t size)
+static void write_subject(const struct format_ctx *s, const struct problem *p,
+			  enum problem_scope scope, char *out, size_t size)
 {
 	const struct node *n = model_node(s->m, p->node_id);
 	const struct group *g = model_group(s->m, p->group_id);
@@ -257,10 +265,10 @@ static void write_subject(const struct speech *s, const struct problem *p, enum 
 	if (has_name)
 		text_format(out, size, "%s: ", g->name);
 	else if (g && scope == SCOPE_ALL)
-		problem_quote(s, g->name, set, sizeof(set));
+		problem_shorten_addresses(s, g->name, set, sizeof(set));
 	if (n && problem_row(p->kind)->of_node) {
 		text_append(out, size, "%s%s ", scope == SCOPE_NAME ? "" : role_of(s->m, g, n),
-			    problem_name_node(s, n, name));
+			    problem_node_name(s, n, name));
 		if (set[0] && !node_is_master_of(s->m, n, g))
 			text_append(out, size, "of %s ", set);
 	} else if (set[0] &&
@@ -269,22 +277,23 @@ static void write_subject(const struct speech *s, const struct problem *p, enum 
 	}
 }
 
-void problem_tell(const struct speech *s, const struct problem *p, enum problem_scope scope,
-		  const char *template, char *out, size_t size)
+void problem_format(const struct format_ctx *s, const struct problem *p, enum problem_scope scope,
+		    const char *template, char *out, size_t size)
 {
 	char subject[3 * PROBLEM_NAME_BYTES] = "", text[SENTENCE_BYTES];
 
 	if (scope != SCOPE_ROW)
 		write_subject(s, p, scope, subject, sizeof(subject));
-	problem_write(s, p, template ? template : problem_row(p->kind)->words, text, sizeof(text));
+	problem_expand_template(s, p, template ? template : problem_row(p->kind)->words, text,
+				sizeof(text));
 	text_format(out, size, "%s%s", subject, text);
 }
 
-void problem_tell_briefly(const struct speech *s, const struct problem *p, enum problem_scope scope,
-			  char *out, size_t size)
+void problem_format_brief(const struct format_ctx *s, const struct problem *p,
+			  enum problem_scope scope, char *out, size_t size)
 {
 	const struct problem_row *row = problem_row(p->kind);
 
 	/* Beside a line of its own, the brief form has the server's name as well. */
-	problem_tell(s, p, row->line && row->brief ? SCOPE_ROW : scope, row->brief, out, size);
+	problem_format(s, p, row->line && row->brief ? SCOPE_ROW : scope, row->brief, out, size);
 }

@@ -11,7 +11,7 @@
  * The context and options for formatting. With only m and now_ms set, the text is short and has
  * full addresses.
  */
-struct speech {
+struct format_ctx {
 	const struct model *m; /* NULL: only the problem itself is known */
 	int64_t now_ms;
 	const struct short_names *names; /* NULL: full addresses */
@@ -29,46 +29,48 @@ struct speech {
  *
  * Returns false if a placeholder outside brackets has no value. A NULL template writes "".
  */
-bool problem_write(const struct speech *s, const struct problem *p, const char *template, char *out,
-		   size_t size);
+bool problem_expand_template(const struct format_ctx *s, const struct problem *p,
+			     const char *template, char *out, size_t size);
 
 /*
  * How a sentence names its subject: not at all (on the server's own row), by name, by role and
  * name, or by role, name and group.
  */
-enum problem_scope { SCOPE_ROW, SCOPE_NAME, SCOPE_SET, SCOPE_ALL };
+enum problem_scope { SCOPE_ROW, SCOPE_NAME, SCOPE_ROLE, SCOPE_ALL };
 /*
  * Writes "replica 127.0.0.1:6381 down 8 s: Connection refused". A NULL template selects the kind's
  * `words`.
  */
-void problem_tell(const struct speech *s, const struct problem *p, enum problem_scope scope,
-		  const char *template, char *out, size_t size);
+void problem_format(const struct format_ctx *s, const struct problem *p, enum problem_scope scope,
+		    const char *template, char *out, size_t size);
 
-/* Like problem_tell, with the kind's `brief` template. */
-void problem_tell_briefly(const struct speech *s, const struct problem *p, enum problem_scope scope,
-			  char *out, size_t size);
+/* Like problem_format, with the kind's `brief` template. */
+void problem_format_brief(const struct format_ctx *s, const struct problem *p,
+			  enum problem_scope scope, char *out, size_t size);
 
 /*
- * problem_name_node writes a server's name as the status line shows it: "6380" if all servers share
+ * problem_node_name writes a server's name as the status line shows it: "6380" if all servers share
  * a host, "10.0.0.1" if they share a port.
  */
 #define PROBLEM_NAME_BYTES NAME_BYTES
-char *problem_name_node(const struct speech *s, const struct node *n,
+char *problem_node_name(const struct format_ctx *s, const struct node *n,
 			char out[static PROBLEM_NAME_BYTES]);
 
 /* Copies a text, and shortens its addresses as the status line does. Returns out. */
-char *problem_quote(const struct speech *s, const char *text, char *out, size_t size);
+char *problem_shorten_addresses(const struct format_ctx *s, const char *text, char *out,
+				size_t size);
 
 /*
- * The result of expanding a placeholder. problem_detail expands those that are read from the model,
+ * The result of expanding a placeholder. problem_detail_placeholder expands those that are read from the model,
  * for problem_format.c; out is empty on entry, and has room for a sentence.
  */
-enum word {
-	WORD_UNKNOWN, /* there is no such placeholder */
-	WORD_MISSING, /* the placeholder has no value now */
-	WORD_WRITTEN,
+enum placeholder_result {
+	PLACEHOLDER_UNKNOWN, /* there is no such placeholder */
+	PLACEHOLDER_MISSING, /* the placeholder has no value now */
+	PLACEHOLDER_WRITTEN,
 };
-enum word problem_detail(const struct speech *s, const struct problem *p, const char *word,
-			 char *out, size_t size);
+enum placeholder_result problem_detail_placeholder(const struct format_ctx *s,
+						   const struct problem *p, const char *word,
+						   char *out, size_t size);
 
 #endif

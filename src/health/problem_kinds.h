@@ -21,7 +21,7 @@
 
 #define CONTACT_PROBLEM(id, ...)                                                                   \
 	PROBLEM(id, .name = "no-contact", .event = EVENT_NO_CONTACT, .state = "NO CONTACT",        \
-		.alert = TROUBLE_UNKNOWN, .health = HEALTH_UNKNOWN, .ready = READY_UNKNOWN,        \
+		.alert = ALERT_UNKNOWN, .health = HEALTH_UNKNOWN, .ready = READY_UNKNOWN,          \
 		__VA_ARGS__)
 CONTACT_PROBLEM(
     NO_CONTACT,
@@ -45,13 +45,13 @@ NODE_PROBLEM(OUT_OF_CONTACT, .name = "no-contact", .health = HEALTH_UNKNOWN,
 
 NODE_PROBLEM(
     CAPTURED, .name = "follows-stranger", .event = EVENT_CAPTURED, .state = "DATA LOSS",
-    .alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL,
+    .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
     .words = "was master with {count} keys, and follows the stranger {other}{for}[; {todo}]",
     .line = "{node} was master with {count} keys, and follows {other}{for}, which was never "
 	    "part of this set",
     .brief = "{node} follows stranger {other}", .todo = LEAVE_STRANGER)
 NODE_PROBLEM(CAPTURE_WAITS, .name = "follows-stranger", .event = EVENT_CAPTURED,
-	     .state = "NO WRITES", .alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL,
+	     .state = "NO WRITES", .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
 	     .words = "was master, and tries to follow the stranger {other}{for}: its keys go once "
 		      "that works[; {todo}]",
 	     .line = "{node} was master, and tries to follow the stranger {other}{for}: its "
@@ -59,30 +59,29 @@ NODE_PROBLEM(CAPTURE_WAITS, .name = "follows-stranger", .event = EVENT_CAPTURED,
 	     .brief = "{node} follows stranger {other}", .todo = LEAVE_STRANGER)
 NODE_PROBLEM(
     CAPTURED_BEFORE, .name = "follows-stranger", .is_logged = true, .state = "DATA LOSS",
-    .alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL,
+    .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
     .words = "took {count} writes as master, and follows the empty {other} now[; {todo}]",
     .line = "{node} took {count} writes as master, and follows {other} now, which is empty",
     .brief = "{node} follows empty {other}", .todo = LEAVE_STRANGER)
 PROBLEM(DATA_AT_STAKE, .name = "data-at-stake", .event = EVENT_DATA_LOST, .state = "DATA LOSS",
-	.alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}",
+	.alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}",
 	.key = HEADLINE_FAILOVER, .key_does = "fail over NOW: {other} has the data")
 PROBLEM(DATA_AT_OLD_MASTER, .name = "data-at-old-master", .event = EVENT_DATA_LOST,
-	.state = "DATA LOSS", .alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL,
+	.state = "DATA LOSS", .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
 	.words = "{loss}", .line = "{lost}; old master {other} still has them",
 	.brief = "only {other} has the keys",
 	.todo = "copy its data away NOW[{in full} (redis-cli --rdb), before it becomes a replica]")
 PROBLEM(CLUSTER_DOWN, .name = "cluster-down", .event = EVENT_CLUSTER_DOWN, .state = "CLUSTER DOWN",
-	.alert = TROUBLE_CLUSTER_DOWN, .health = HEALTH_CRITICAL,
-	.words = "cluster down{age}{cause}")
+	.alert = ALERT_CLUSTER_DOWN, .health = HEALTH_CRITICAL, .words = "cluster down{age}{cause}")
 PROBLEM(
     NODES_MOVED, .name = "nodes-moved", .event = EVENT_CLUSTER_DOWN, .is_logged = true,
-    .state = "CLUSTER DOWN", .alert = TROUBLE_CLUSTER_DOWN, .health = HEALTH_CRITICAL,
+    .state = "CLUSTER DOWN", .alert = ALERT_CLUSTER_DOWN, .health = HEALTH_CRITICAL,
     .words = "cluster down{age}: masters have new addresses that the others do not know[; {todo}]",
     .line = "all keys refused{for}: masters have new addresses that the others do not know",
     .brief = "new addresses: CLUSTER MEET them", .todo = "at {other}: {meet them}")
 PROBLEM(
     OWNER_REPLACED, .name = "owner-replaced", .is_logged = true, .state = "NO MASTER",
-    .alert = TROUBLE_NO_MASTER, .health = HEALTH_CRITICAL,
+    .alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
     .words = "keys of {count} slots are refused: their master likely lost its nodes.conf, and no "
 	     "automatic failover comes[; {other} has {of} keys][; {todo}]",
     .line = "for {count} slots: their master likely lost its nodes.conf, and no automatic failover "
@@ -90,65 +89,65 @@ PROBLEM(
     .brief = "for {count} slots: nodes.conf lost",
     .todo = "[CLUSTER FAILOVER FORCE at {other}|restore that file, or run redis-cli --cluster fix]")
 PROBLEM(ORPHANED, .name = "orphaned", .is_repaired = true, .state = "NO MASTER",
-	.alert = TROUBLE_NO_MASTER, .health = HEALTH_CRITICAL,
+	.alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
 	.words = "no master: all nodes are replicas, and refuse writes",
 	.line = "all nodes are replicas, and refuse writes", .key = HEADLINE_FAILOVER,
 	.key_does = "promote {next}")
 NODE_PROBLEM(MASTER_OF_ITSELF, .name = "not-master", .is_logged = true, .state = "NO WRITES",
-	     .alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
+	     .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
 	     .words = "replicates from itself and refuses writes[; {todo}]",
 	     .line = "{node} should be master, but replicates from itself",
 	     .brief = "{node} replicates from itself", .todo = REPAIR)
-NODE_PROBLEM(PASSWORD_CHANGED, .name = "password-changed", .alert = TROUBLE_CRITICAL,
+NODE_PROBLEM(PASSWORD_CHANGED, .name = "password-changed", .alert = ALERT_CRITICAL,
 	     .health = HEALTH_CRITICAL,
 	     .words = "refuses our password, and the Sentinels call it down[: {replacement}]",
 	     .line = "{node} refuses our password, and the Sentinels call it down[: {replacement}]",
 	     .brief = "{node} refuses our password",
 	     .todo = "check the password that redoubt and the Sentinels have")
 PROBLEM(MASTER_UNKNOWN, .name = "master-unknown", .is_repaired = true, .state = "NO MASTER",
-	.alert = TROUBLE_NO_MASTER, .health = HEALTH_CRITICAL, .words = "no master")
+	.alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL, .words = "no master")
 #define PROBLEMS_OF_SCRIPTS
 #include "health/problem_kinds_clients.h"
 #undef PROBLEMS_OF_SCRIPTS
 NODE_PROBLEM(BLOCKED, .name = "blocked", .event = EVENT_WRITES_REFUSED, .state = "NO SERVICE",
-	     .alert = TROUBLE_NO_WRITES, .health = HEALTH_CRITICAL,
+	     .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
 	     .words = "serves no client{age}: {refusal}[: {todo}]",
 	     .line = "{node} serves no client{for}: {refusal}", .brief = "{node}{for}: {refusal}",
 	     .todo = "SCRIPT KILL or FUNCTION KILL[{in full}; if UNKILLABLE, SHUTDOWN NOSAVE and "
 		     "promote a replica]")
 NODE_PROBLEM(LOADING, .name = "loading", .event = EVENT_WRITES_REFUSED, .state = "NO SERVICE",
-	     .alert = TROUBLE_NO_WRITES, .health = HEALTH_CRITICAL,
+	     .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
 	     .words = "loading[ {count} %][, {left} left]",
 	     .line = "{node} serves no client{for}: loading its data[, {count} %][, {left} left]",
 	     .brief = "{node} loads{for}")
 NODE_PROBLEM(OUT_OF_MEMORY, .name = "out-of-memory", .event = EVENT_WRITES_REFUSED,
-	     .state = "NO WRITES", .alert = TROUBLE_NO_WRITES, .health = HEALTH_CRITICAL,
+	     .state = "NO WRITES", .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
 	     .words = "refuses writes{age}: {refusal}[: {todo}]",
 	     .line = "{node} refuses writes{for}: {refusal}", .brief = "{node}{for}: out of memory",
 	     .todo = MORE_MEMORY)
 NODE_PROBLEM(CANNOT_SAVE, .name = "cannot-save", .event = EVENT_WRITES_REFUSED,
-	     .state = "NO WRITES", .alert = TROUBLE_NO_WRITES, .health = HEALTH_CRITICAL,
+	     .state = "NO WRITES", .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
 	     .words = "refuses writes{age}: {refusal}[: {todo}]",
 	     .line = "{node} refuses writes{for}: {refusal}", .brief = "{node}{for}: {refusal}",
 	     .todo = "{cure}")
 NODE_PROBLEM(REPLICAS_FEW, .name = "replicas-few", .is_repaired = true,
-	     .event = EVENT_WRITES_REFUSED, .state = "NO WRITES", .alert = TROUBLE_NO_WRITES,
+	     .event = EVENT_WRITES_REFUSED, .state = "NO WRITES", .alert = ALERT_NO_WRITES,
 	     .health = HEALTH_CRITICAL, .words = "refuses writes{age}: {refusal}[: {todo}]",
 	     .line = "{node} refuses writes{for}: {refusal}",
 	     .brief = "{node}{for}: too few replicas",
 	     .todo = "[{start members}|repair its replicas, or lower min-replicas-to-write]")
 NODE_PROBLEM(PAUSED, .name = "paused", .is_repaired = true, .event = EVENT_WRITES_REFUSED,
-	     .state = "PAUSED", .alert = TROUBLE_NO_WRITES, .health = HEALTH_CRITICAL,
+	     .state = "PAUSED", .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
 	     .words = "{what waits} paused{age}: {cure}",
 	     .line = "{node} holds writes back{for}: {refusal}", .brief = "{what waits} wait{for}",
 	     .todo = "{cure}")
 NODE_PROBLEM(FULL, .name = "full", .event = EVENT_WRITES_REFUSED, .state = "FULL",
-	     .alert = TROUBLE_NO_WRITES, .health = HEALTH_CRITICAL,
+	     .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
 	     .words = "refuses new clients{age}: {refusal}[: {todo}]",
 	     .line = "{node} refuses new clients{for}: {refusal}", .brief = "{node}{for}: full",
 	     .todo = "raise maxclients or close connections")
 NODE_PROBLEM(CERTIFICATE_EXPIRED, .name = "certificate-expired", .is_logged = true,
-	     .state = "EXPIRED", .alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
+	     .state = "EXPIRED", .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
 	     .words = "takes no new clients: its certificate expired[ {left} ago][; {todo}]",
 	     .line = "{node} takes no new clients: its certificate expired[ {left} ago]",
 	     .brief = "certificate of {node} expired",
@@ -156,27 +155,27 @@ NODE_PROBLEM(CERTIFICATE_EXPIRED, .name = "certificate-expired", .is_logged = tr
 		     "--insecure; if it is a Sentinel, restart it]")
 NODE_PROBLEM(
     AUTHORITY_EXPIRED, .name = "authority-expired", .is_logged = true, .state = "EXPIRED",
-    .alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
+    .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
     .words =
 	"takes no new clients: the certificate of its authority expired[ {left} ago][; {todo}]",
     .line = "{node} takes no new clients: the certificate of its authority expired[ {left} ago]",
     .brief = "authority of {node} expired",
     .todo = "renew it[{in full} for servers and clients, and restart redoubt with it]")
 NODE_PROBLEM(ANNOUNCES_WRONG, .name = "announces-wrong", .is_logged = true, .hurts = true,
-	     .alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
+	     .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
 	     .words = "is up, but its replica does not reach it at the port that it announces, "
 		      "where clients are sent too[; {todo}]",
 	     .brief = "announces a wrong port",
 	     .todo = "check cluster-announce-port[{in full} there, and the firewall]")
 NODE_PROBLEM(SECOND_MASTER, .name = "second-master", .is_repaired = true, .state = "DATA LOSS",
-	     .alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL,
+	     .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
 	     .words = "second master{age}: loses [{bytes} of|its] writes",
 	     .line = "{node}{back} takes writes that WILL BE LOST[, {bytes} already]: {other} is "
 		     "master[ ({stopper})]",
 	     .brief = "writes to {node} WILL BE LOST", .todo = "{its clients}",
 	     .key = HEADLINE_ACTIONS, .key_does = "make {node} a replica")
 NODE_PROBLEM(SECOND_MASTER_KEPT, .name = "second-master-kept", .is_repaired = true,
-	     .state = "TWO MASTERS", .alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL,
+	     .state = "TWO MASTERS", .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
 	     .words = "second master{age}: its writes are kept here",
 	     .line = "{node}{back} takes writes that are kept here[, {bytes} already]: {other} is "
 		     "master[ ({stopper})]",
@@ -184,71 +183,71 @@ NODE_PROBLEM(SECOND_MASTER_KEPT, .name = "second-master-kept", .is_repaired = tr
 	     .key = HEADLINE_ACTIONS, .key_does = "make {node} a replica")
 PROBLEM(
     SPLIT_BRAIN, .name = "split-brain", .is_repaired = true, .event = EVENT_DISAGREEMENT,
-    .state = "SPLIT BRAIN", .alert = TROUBLE_SPLIT_BRAIN, .health = HEALTH_CRITICAL,
+    .state = "SPLIT BRAIN", .alert = ALERT_SPLIT_BRAIN, .health = HEALTH_CRITICAL,
     .words = "split brain: {agreement}",
     .line = "[two masters{for}: {node}, but {count} of {of} Sentinels follow {other}|{agreement}]",
     .brief = "[two masters: {node} and {other}|two masters]")
 PROBLEM(DATA_LOST, .name = "data-lost", .event = EVENT_DATA_LOST, .state = "DATA LOSS",
-	.alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}",
+	.alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}",
 	.todo = "restore a backup")
 PROBLEM(DATA_IN_FILE, .name = "data-lost", .event = EVENT_DATA_LOST, .state = "DATA LOSS",
-	.alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}",
+	.alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}",
 	.todo = "copy the AOF of {other} away[{in full} before you start it: it may have them]")
 PROBLEM(DUMP_UNREAD, .name = "dump-unread", .event = EVENT_DATA_LOST, .state = "DATA LOSS",
-	.alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}",
+	.alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}",
 	.brief = "{node} did not load dump.rdb",
 	.todo = "copy dump.rdb away NOW[{in full}, before {node} saves or is stopped]")
 NODE_PROBLEM(
     DUMP_LEFT, .name = "dump-unread", .is_logged = true, .state = "DATA LOSS",
-    .alert = TROUBLE_DATA_LOSS, .health = HEALTH_CRITICAL,
+    .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
     .words = "started empty with appendonly yes, and did not load its dump.rdb ({bytes})[; {todo}]",
     .line = "{node} started empty {time} ago with appendonly yes, and did not load its dump.rdb "
 	    "({bytes})",
     .brief = "{node} did not load dump.rdb",
     .todo = "copy dump.rdb away NOW[{in full}, before {node} saves or is stopped]")
 NODE_PROBLEM(
-    OLD_MASTER_LOCKED, .name = "old-master-locked", .is_logged = true, .alert = TROUBLE_DATA_LOSS,
+    OLD_MASTER_LOCKED, .name = "old-master-locked", .is_logged = true, .alert = ALERT_DATA_LOSS,
     .health = HEALTH_CRITICAL,
     .words = "was replaced, but refuses our password: it may still take writes[; {todo}]",
     .line = "old master {node} refuses our password, and may still take writes: {other} is "
 	    "master",
     .brief = "old master {node} may still take writes",
     .todo = "stop {node}[{in full}, or make it a replica of {other} with its new password]")
-PROBLEM(MASTER_DOWN, .name = "master-down", .event = EVENT_ODOWN, .alert = TROUBLE_NO_MASTER,
+PROBLEM(MASTER_DOWN, .name = "master-down", .event = EVENT_ODOWN, .alert = ALERT_NO_MASTER,
 	.health = HEALTH_CRITICAL, .words = "down{age}, {count} of {of} Sentinels agree",
 	.brief = "down")
 PROBLEM(MASTER_CALLED_DOWN, .name = "master-called-down", .is_repaired = true, .event = EVENT_SDOWN,
-	.alert = TROUBLE_NO_MASTER, .health = HEALTH_CRITICAL,
+	.alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
 	.words = "{count} of {of} Sentinels call it down{for}", .brief = "called down")
-PROBLEM(MASTER_STUCK, .name = "master-stuck", .is_repaired = true, .alert = TROUBLE_NO_MASTER,
+PROBLEM(MASTER_STUCK, .name = "master-stuck", .is_repaired = true, .alert = ALERT_NO_MASTER,
 	.health = HEALTH_CRITICAL, .words = "down{age}, and no automatic failover: {why}",
 	.brief = "down")
 PROBLEM(
-    MEMBERS_HIDDEN, .name = "redis-with-valkey", .is_logged = true, .alert = TROUBLE_CRITICAL,
+    MEMBERS_HIDDEN, .name = "redis-with-valkey", .is_logged = true, .alert = ALERT_CRITICAL,
     .health = HEALTH_CRITICAL,
     .words =
 	"clients are redirected to no address: Redis 8 and {version} share this cluster[; {todo}]",
     .brief = "Redis 8 and Valkey share this cluster",
     .todo = "name a Redis node as a target too: Valkey does not tell its address")
-PROBLEM(SLOTS_LOST, .name = "slots-lost", .alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
+PROBLEM(SLOTS_LOST, .name = "slots-lost", .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
 	.words = "keys of {count} slots are refused{owner}; the others are served")
 PROBLEM(SLOTS_DROPPED, .name = "nodes-refuse", .is_logged = true, .hurts = true,
-	.alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
+	.alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
 	.words = "{node} says cluster_state:fail, and refuses its clients: it knows no owner of "
 		 "{count} {slot|slots}[; {todo}]",
 	.brief = "{node} refuses its clients",
 	.todo = "redis-cli --cluster fix[{in full}, if CLUSTER DELSLOTS was a slip]")
 PROBLEM(NODES_REFUSE, .name = "nodes-refuse", .is_logged = true, .hurts = true,
-	.alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
+	.alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
 	.words = "{count} of {of} nodes ({node}[ and {others} more]) {says|say} "
 		 "cluster_state:fail: clients that ask "
 		 "{it|them} are refused")
-PROBLEM(SLOTS_UNCOVERED, .name = "slots-uncovered", .is_logged = true, .alert = TROUBLE_CRITICAL,
+PROBLEM(SLOTS_UNCOVERED, .name = "slots-uncovered", .is_logged = true, .alert = ALERT_CRITICAL,
 	.health = HEALTH_CRITICAL,
 	.words = "{count} of 16384 slots {has|have} no owner: their keys are refused",
 	.todo = "bring {its|their} owner back[{in full}; only if there is none any more: redis-cli "
 		"--cluster fix]")
-PROBLEM(PROBE_FAILS, .name = "probe-fails", .event = EVENT_CLIENT_OUTAGE, .alert = TROUBLE_CRITICAL,
+PROBLEM(PROBE_FAILS, .name = "probe-fails", .event = EVENT_CLIENT_OUTAGE, .alert = ALERT_CRITICAL,
 	.health = HEALTH_CRITICAL, .words = "clients cannot write: {probe}",
 	.brief = "clients cannot write")
 #define COOL_SHARD                                                                                 \
@@ -260,14 +259,14 @@ PROBLEM(PROBE_FAILS, .name = "probe-fails", .event = EVENT_CLIENT_OUTAGE, .alert
  * shards, and {needed} the hot slot.
  */
 NODE_PROBLEM(SLOW_SHARD, .name = "slow-shard", .event = EVENT_SLOW, .state = "SLOW",
-	     .alert = TROUBLE_SLOW, .health = HEALTH_CRITICAL, .hurts = true,
+	     .alert = ALERT_SLOW, .health = HEALTH_CRITICAL, .hurts = true,
 	     .words = "is slow{for}: a hot shard, {count} % busy beside {of} % of the others"
 		      "[, most of it for slot {needed}][, likely by {likely by}][; {todo}]",
 	     .line = "[for {lasted}: ]{node} is a hot shard, {count} % busy beside {of} % of the "
 		     "others[, most of it for slot {needed}][, likely by {likely by}]",
 	     .brief = "[slot {needed} overloads {node}|{node} is a hot shard, {count} % busy]"
 		      "[  for {lasted}]",
-	     .todo = COOL_SHARD, .load = LOAD_FOLLOWS,
+	     .todo = COOL_SHARD, .load = LOAD_SURVIVES_FAILOVER,
 	     .cause = "[the hot slot {needed}|a hot shard]",
 	     .detail = "hot shard: {node} is {count} % busy, the other masters {of} %")
 #include "health/problem_kinds_slow.h"
@@ -288,18 +287,18 @@ NODE_PROBLEM(REPLICA_OF_ITSELF, .name = "replicates-from-itself", .is_logged = t
 
 /* --- Sentinels that cannot do their work; JSON lists these names as faults --- */
 
-PROBLEM(SHARED_REPLICA, .name = "replica-in-two-sets", .is_logged = true, .alert = TROUBLE_CRITICAL,
+PROBLEM(SHARED_REPLICA, .name = "replica-in-two-sets", .is_logged = true, .alert = ALERT_CRITICAL,
 	.health = HEALTH_CRITICAL, .ready = READY_NO, .means = {"data can be lost"},
 	.words =
 	    "[{means}: ]{node} is listed in {other set} as well, and both reconfigure it[. {todo}]",
 	.todo = "SENTINEL RESET the set that it left")
 PROBLEM(
     REPLICA_WATCHED, .name = "replica-watched", .is_repaired = true, .is_logged = true,
-    .alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL, .ready = READY_NO, .means = {"no writes"},
+    .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL, .ready = READY_NO, .means = {"no writes"},
     .words = "[{means}: ]the Sentinels send clients to {node}, a replica[ of {other}][. {todo}]",
     .brief = "the Sentinels send clients to {node}, a replica",
     .todo = "SENTINEL REMOVE, then MONITOR {other}")
-PROBLEM(SENTINEL_PASSWORD, .name = "password-refused", .is_logged = true, .alert = TROUBLE_CRITICAL,
+PROBLEM(SENTINEL_PASSWORD, .name = "password-refused", .is_logged = true, .alert = ALERT_CRITICAL,
 	.health = HEALTH_CRITICAL, .ready = READY_DOUBTFUL,
 	.means = {"a master that works will be replaced", "a vote is missing",
 		  "no automatic failover"},
@@ -353,7 +352,7 @@ PROBLEM(NO_CANDIDATE, .name = "no-candidate", .is_logged = true, .health = HEALT
 	.words = "[{means}: ]{its only replica has|all replicas have} replica-priority 0[. {todo}]",
 	.todo = "CONFIG SET replica-priority 100 at {node}")
 PROBLEM(
-    MASTER_DEPOSED, .name = "master-deposed", .event = EVENT_SDOWN, .alert = TROUBLE_CRITICAL,
+    MASTER_DEPOSED, .name = "master-deposed", .event = EVENT_SDOWN, .alert = ALERT_CRITICAL,
     .health = HEALTH_CRITICAL,
     .words = "{count} of {of} Sentinels call it down{age}, but it answers us: they will replace it")
 
@@ -374,7 +373,7 @@ PROBLEM(FAILOVERS_REPEAT, .name = "failovers-repeat", .is_logged = true,
 	.words = "{count} failovers in {time}[; {todo}]",
 	.todo = "see why[{in full} each master was lost] (screen 9)")
 NODE_PROBLEM(
-    SECOND_MASTER_REFUSES, .name = "second-master-refuses", .alert = TROUBLE_DATA_LOSS,
+    SECOND_MASTER_REFUSES, .name = "second-master-refuses", .alert = ALERT_DATA_LOSS,
     .health = HEALTH_WARNING, .words = "second master{age}: refuses writes",
     .line = "{node} is a second master, and refuses writes: {other} is master[ ({stopper})]",
     .brief = "{node} is a second master, and refuses writes", .todo = "{its clients}")
@@ -388,15 +387,15 @@ PROBLEM(
     DATA_DOUBTED, .name = "data-doubted", .is_logged = true, .health = HEALTH_WARNING,
     .words = "{lost}[: {todo}]",
     .todo = "check whether data is lost[{in full}, and whether the replica was meant to follow it]")
-PROBLEM(VERSIONS_CLASH, .name = "redis-with-valkey", .is_logged = true, .alert = TROUBLE_CRITICAL,
+PROBLEM(VERSIONS_CLASH, .name = "redis-with-valkey", .is_logged = true, .alert = ALERT_CRITICAL,
 	.health = HEALTH_CRITICAL,
 	.words = "clients are redirected to no address: {version} and {other version} share this "
 		 "cluster[; {todo}]",
 	.brief = "Redis 8 and Valkey share this cluster",
 	.todo = "run {other version} at {node}[{in full}; Valkey may need client-ipv4 taken out of "
 		"its nodes.conf to start]")
-PROBLEM(REDIRECTS_NOWHERE, .name = "redirects-nowhere", .is_logged = true,
-	.alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
+PROBLEM(REDIRECTS_NOWHERE, .name = "redirects-nowhere", .is_logged = true, .alert = ALERT_CRITICAL,
+	.health = HEALTH_CRITICAL,
 	.words =
 	    "clients are redirected to \"?\": {node}[ and {others} more] {prefers|prefer} host "
 	    "names, and {has|have} none[; {todo}]",
@@ -418,17 +417,17 @@ NODE_PROBLEM(HIDDEN, .name = "hidden", .is_logged = true, .health = HEALTH_WARNI
 		      "announce|replicates, but is not reachable at "
 		      "this address][: {todo}]",
 	     .todo = "set replica-announce-ip and -port")
-NODE_PROBLEM(DOWN, .name = "down", .event = EVENT_LINK_LOST, .alert = TROUBLE_NO_MASTER,
+NODE_PROBLEM(DOWN, .name = "down", .event = EVENT_LINK_LOST, .alert = ALERT_NO_MASTER,
 	     .health = HEALTH_CRITICAL, .words = "down{age}{former}: {reason}",
 	     .brief = "down{age}")
-NODE_PROBLEM(SILENT, .name = "silent", .event = EVENT_LINK_LOST, .alert = TROUBLE_NO_MASTER,
+NODE_PROBLEM(SILENT, .name = "silent", .event = EVENT_LINK_LOST, .alert = ALERT_NO_MASTER,
 	     .health = HEALTH_CRITICAL, .words = "no reply{waited}", .brief = "no reply{waited}")
-NODE_PROBLEM(LOST, .name = "lost", .event = EVENT_LINK_LOST, .alert = TROUBLE_NO_MASTER,
+NODE_PROBLEM(LOST, .name = "lost", .event = EVENT_LINK_LOST, .alert = ALERT_NO_MASTER,
 	     .health = HEALTH_CRITICAL, .words = "lost {time}: {reason}", .brief = "lost{age}")
-NODE_PROBLEM(UNREACHABLE, .name = "unreachable", .alert = TROUBLE_NO_MASTER,
+NODE_PROBLEM(UNREACHABLE, .name = "unreachable", .alert = ALERT_NO_MASTER,
 	     .health = HEALTH_CRITICAL, .words = "not reachable{age}: {reason}",
 	     .brief = "not reachable{age}")
-NODE_PROBLEM(DOWN_UNCHECKED, .name = "down-unchecked", .alert = TROUBLE_NO_MASTER,
+NODE_PROBLEM(DOWN_UNCHECKED, .name = "down-unchecked", .alert = ALERT_NO_MASTER,
 	     .health = HEALTH_CRITICAL, .words = "down{age}, not checked from here yet",
 	     .brief = "down")
 NODE_PROBLEM(PASSWORD_WRONG, .name = "password-wrong", .health = HEALTH_WARNING,
@@ -463,23 +462,22 @@ NODE_PROBLEM(
     .brief = "has lost its nodes.conf",
     .todo = "CLUSTER MEET another node there[{in full}, then CLUSTER REPLICATE, and :forget its "
 	    "old id]")
-NODE_PROBLEM(REFUSES_ALL, .name = "refuses-all", .alert = TROUBLE_CRITICAL,
-	     .health = HEALTH_CRITICAL,
+NODE_PROBLEM(REFUSES_ALL, .name = "refuses-all", .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
 	     .words = "says cluster_state:fail: clients that ask it are refused",
 	     .brief = "refuses its clients")
 NODE_PROBLEM(FOLLOWS_ITS_REPLICA, .name = "not-master", .is_repaired = true, .state = "NO WRITES",
-	     .alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
+	     .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
 	     .words = "should be master, and follows its own replica {other}[; {todo}]",
 	     .line = "{node} should be master, and follows its own replica {other}",
 	     .brief = "{node} follows its own replica", .todo = "REPLICAOF NO ONE at {node}")
-NODE_PROBLEM(NOT_MASTER, .name = "not-master", .is_repaired = true, .alert = TROUBLE_CRITICAL,
+NODE_PROBLEM(NOT_MASTER, .name = "not-master", .is_repaired = true, .alert = ALERT_CRITICAL,
 	     .health = HEALTH_CRITICAL, .words = "is a replica, should be master")
 NODE_PROBLEM(
     DISK_BARS, .name = "disk-bars", .is_logged = true, .health = HEALTH_WARNING, .ready = READY_NO,
     .words = "cannot write to its disk[ ({failed saves})], and the Sentinels call it down",
     .line = "{node} cannot write to its disk[ ({failed saves})]",
     .todo = "[{start members}|{in full}make room on the disk of {node}|free the disk of {node}]")
-NODE_PROBLEM(CALLED_DOWN, .name = "called-down", .is_repaired = true, .alert = TROUBLE_CRITICAL,
+NODE_PROBLEM(CALLED_DOWN, .name = "called-down", .is_repaired = true, .alert = ALERT_CRITICAL,
 	     .health = HEALTH_CRITICAL, .words = "down for others{age}, but answers us",
 	     .brief = "is down for others")
 NODE_PROBLEM(PERMISSION_LACKS, .name = "permission-lacks", .event = EVENT_REFUSED,
@@ -561,7 +559,7 @@ NODE_PROBLEM(MEMORY_SHORT, .name = "memory-short", .is_logged = true, .health = 
 NODE_PROBLEM(PAUSE_BEGINS, .name = "pause-begins", .health = HEALTH_WARNING,
 	     .words = "writes {refusal}")
 NODE_PROBLEM(NEARLY_FULL, .name = "nearly-full", .health = HEALTH_WARNING, .words = "{refusal}")
-NODE_PROBLEM(BEHIND, .name = "behind", .alert = TROUBLE_CRITICAL, .health = HEALTH_CRITICAL,
+NODE_PROBLEM(BEHIND, .name = "behind", .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
 	     .words = "{bytes} behind")
 NODE_PROBLEM(UNACKNOWLEDGED, .name = "unacknowledged", .health = HEALTH_WARNING,
 	     .words = "no acknowledgement for {count} s")
@@ -582,7 +580,7 @@ NODE_PROBLEM(HOT_SHARD, .name = "hot-shard", .health = HEALTH_WARNING,
 	     .line = "{node} is a hot shard{for}: {count} % busy beside {of} % of the others"
 		     "[, most of it for slot {needed}][, likely by {likely by}]",
 	     .brief = "{node} is[ {count} % busy with slot {needed}| a hot shard, {count} % busy]",
-	     .todo = COOL_SHARD, .load = LOAD_FOLLOWS,
+	     .todo = COOL_SHARD, .load = LOAD_SURVIVES_FAILOVER,
 	     .cause = "[the hot slot {needed}|a hot shard]",
 	     .detail = "hot shard: {node} is {count} % busy, the other masters {of} %")
 #undef COOL_SHARD
@@ -609,12 +607,12 @@ PROBLEM(REPLICA_REPLACED, .name = "replica-replaced", .is_logged = true, .health
 		 "nodes.conf[; {todo}]",
 	.brief = "{node} has lost its replica", .todo = "type :meet, :replicate and :forget")
 PROBLEM(
-    NO_ELECTION, .name = "no-election", .is_logged = true, .alert = TROUBLE_NO_FAILOVER,
+    NO_ELECTION, .name = "no-election", .is_logged = true, .alert = ALERT_NO_FAILOVER,
     .health = HEALTH_WARNING,
     .words =
 	"no automatic failover: only {count} {master has|masters have} slots and a vote[; {todo}]",
     .todo = "spread the slots over 3 masters or more")
-PROBLEM(REPLICAS_BARRED, .name = "no-candidate", .is_logged = true, .alert = TROUBLE_NO_FAILOVER,
+PROBLEM(REPLICAS_BARRED, .name = "no-candidate", .is_logged = true, .alert = ALERT_NO_FAILOVER,
 	.health = HEALTH_WARNING,
 	.words = "no automatic failover: {its only replica has|all its replicas have} "
 		 "cluster-replica-no-failover[; {todo}]",
@@ -637,9 +635,8 @@ PROBLEM(DISAGREEMENT, .name = "disagreement", .event = EVENT_DISAGREEMENT, .heal
 	.ready = READY_DOUBTFUL, .words = "{agreement}")
 PROBLEM(NOT_ALL_WATCHED, .name = "not-all-watched", .health = HEALTH_WARNING,
 	.words = "more than {count} nodes listed: the rest is not watched")
-PROBLEM(WRITES_KEPT, .name = "writes-kept", .event = EVENT_WRITES_KEPT,
-	.alert = TROUBLE_LOST_WRITES, .health = HEALTH_WARNING, .words = "{kept writes}",
-	.todo = "{kept advice}")
+PROBLEM(WRITES_KEPT, .name = "writes-kept", .event = EVENT_WRITES_KEPT, .alert = ALERT_LOST_WRITES,
+	.health = HEALTH_WARNING, .words = "{kept writes}", .todo = "{kept advice}")
 PROBLEM(SEEN_FROM_OUTSIDE, .name = "seen-from-outside",
 	.words = "{count} of {of} members report that all is well; {out of reach} can't be reached "
 		 "from here: use "

@@ -11,12 +11,12 @@
 #define SCRIPT(id, ...)                                                                            \
 	NODE_PROBLEM(                                                                              \
 	    id, .name = "blocked", .event = EVENT_WRITES_REFUSED, .state = "NO SERVICE",           \
-	    .alert = TROUBLE_NO_WRITES, .health = HEALTH_CRITICAL,                                 \
+	    .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,                                   \
 	    .words =                                                                               \
 		"serves no client{age}: {refusal}[, likely sent by {script sender}][: {todo}]",    \
 	    .line = "{node} serves no client{for}: {refusal}[, likely sent by {script sender}]",   \
 	    .brief = "[{script by} blocks {node}|{script} blocks {node}{for}]",                    \
-	    .load = LOAD_FOLLOWS, .cause = "{script}", __VA_ARGS__)
+	    .load = LOAD_SURVIVES_FAILOVER, .cause = "{script}", __VA_ARGS__)
 
 SCRIPT(SCRIPT_RUNS, PRESS_A("stop it"),
        .todo = "{kill}[{in full}; if UNKILLABLE, SHUTDOWN NOSAVE and promote a replica]")
@@ -38,7 +38,7 @@ NODE_PROBLEM(
 	     "does|clients do] not read[: it runs {monitor}][; {todo}]",
     .brief = "keeps {unread} unread[ by {its name}][ ({monitor})]",
     .todo = "[CLIENT KILL ADDR {client address}|close the client with the highest omem]",
-    .load = LOAD_FOLLOWS, .cause = "unread answers",
+    .load = LOAD_SURVIVES_FAILOVER, .cause = "unread answers",
     .detail =
 	"unread answers: {node} keeps {unread} for [{client}|clients], {count} % of its memory",
     PRESS_A("disconnect {its name}"))
@@ -49,16 +49,16 @@ NODE_PROBLEM(LEAK, .name = "connection-leak", .is_logged = true, .health = HEALT
 		     "mostly unused: likely a leak",
 	     .brief = "{its name} likely leaks connections ({count})",
 	     .todo = "restart {its name}[{in full}, and let it close or reuse its connections]",
-	     .load = LOAD_FOLLOWS, .cause = "the connections of {its name}")
-NODE_PROBLEM(MONITORED, .name = "monitored", .is_logged = true, .health = HEALTH_WARNING,
-	     .words =
-		 "copies every command to [{several} clients[ ({application})]|{application}|a "
-		 "client]{for} (MONITOR)[; {todo}]",
-	     .line = "[{several} clients[ ({application})]|{application}|a client] {reads|read} "
-		     "every command of {node}{for} (MONITOR), which costs it time",
-	     .brief = "[{several} clients|{its name}|a client] {runs|run} MONITOR on {node}",
-	     .todo = "end {that MONITOR|those MONITORs}[{in full}: flags=O in CLIENT LIST]",
-	     .load = LOAD_STAYS, .cause = "MONITOR[ by {its name}]", PRESS_A("end {it|them}"))
+	     .load = LOAD_SURVIVES_FAILOVER, .cause = "the connections of {its name}")
+NODE_PROBLEM(
+    MONITORED, .name = "monitored", .is_logged = true, .health = HEALTH_WARNING,
+    .words = "copies every command to [{several} clients[ ({application})]|{application}|a "
+	     "client]{for} (MONITOR)[; {todo}]",
+    .line = "[{several} clients[ ({application})]|{application}|a client] {reads|read} "
+	    "every command of {node}{for} (MONITOR), which costs it time",
+    .brief = "[{several} clients|{its name}|a client] {runs|run} MONITOR on {node}",
+    .todo = "end {that MONITOR|those MONITORs}[{in full}: flags=O in CLIENT LIST]",
+    .load = LOAD_ENDS_WITH_FAILOVER, .cause = "MONITOR[ by {its name}]", PRESS_A("end {it|them}"))
 
 #endif
 #undef PRESS_A

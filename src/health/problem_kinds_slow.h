@@ -25,7 +25,7 @@
  */
 #define SLOW(id, row_name, is, told, briefly, advice, ...)                                         \
 	NODE_PROBLEM(SLOW_##id, .name = "slow-" row_name, .event = EVENT_SLOW, .state = "SLOW",    \
-		     .alert = TROUBLE_SLOW, .health = HEALTH_CRITICAL, .hurts = true,              \
+		     .alert = ALERT_SLOW, .health = HEALTH_CRITICAL, .hurts = true,                \
 		     .words = "is slow{for}: " is WAITS "[; {todo}]",                              \
 		     .line = "[for {lasted}: ]" told WAITS, .brief = briefly "[  for {lasted}]",   \
 		     .todo = (advice), __VA_ARGS__)
@@ -33,7 +33,7 @@
 SLOW(COMMAND, "command", "{command}" BY " takes {count} % of its time",
      "{command}" BY " blocks {node} {count} % of the time",
      "{command}[ by {name}] blocks {node}[ up to {wait}]",
-     STOP_THEM "[{in full}; in its code use {instead}]", .load = LOAD_FOLLOWS,
+     STOP_THEM "[{in full}; in its code use {instead}]", .load = LOAD_SURVIVES_FAILOVER,
      .cause = "{command}" BY,
      .detail = "{command}" BY_WHOLE ": {count} % of the time[, up to {call} a call][, {rhythm}]")
 SLOW(BIG_KEY, "big-key", OF_KEY BY " takes {count} % of its time",
@@ -42,38 +42,38 @@ SLOW(BIG_KEY, "big-key", OF_KEY BY " takes {count} % of its time",
      "full}, or stop the "
      "client at {addr}]]"
      "[{in full}; {instead} instead of {command}]",
-     .load = LOAD_FOLLOWS, .cause = OF_KEY BY,
+     .load = LOAD_SURVIVES_FAILOVER, .cause = OF_KEY BY,
      .detail = OF_KEY BY_WHOLE ": {count} % of the time[, up to {call} a call][, {rhythm}]")
 SLOW(FSYNC, "fsync", "its disk cannot keep up, an fsync takes over 2 s",
      "the disk of {node} cannot keep up, an fsync takes over 2 s",
      "the disk of {node} cannot keep up", "check its disk[{in full}, and what else writes to it]",
-     .load = LOAD_STAYS, .cause = "its disk",
+     .load = LOAD_ENDS_WITH_FAILOVER, .cause = "its disk",
      .detail = "slow disk: an fsync of {node} takes over 2 s[, and stops it for up to {wait}]")
 SLOW(DISK, "disk", "it waits for its disk {count} % of the time",
      "{node} waits for its disk {count} % of the time", "{node} waits for its disk",
-     "check its disk[{in full}, and appendfsync]", .load = LOAD_STAYS, .cause = "its disk",
-     .detail = "slow disk: {node} waits for it {count} % of the time")
+     "check its disk[{in full}, and appendfsync]", .load = LOAD_ENDS_WITH_FAILOVER,
+     .cause = "its disk", .detail = "slow disk: {node} waits for it {count} % of the time")
 SLOW(FORK, "fork", "forks for saves[ {or rewrites}] take {count} % of its time",
      "forks for saves[ {or rewrites}] stop {node}[, {rhythm}]", "forks stop {node}[ up to {wait}]",
-     "save[ {and rewrite}] less often[{in full}, or save on a replica]", .load = LOAD_STAYS,
-     .cause = "its saves[ {or rewrites}]",
+     "save[ {and rewrite}] less often[{in full}, or save on a replica]",
+     .load = LOAD_ENDS_WITH_FAILOVER, .cause = "its saves[ {or rewrites}]",
      .detail =
 	 "saving: forks stop {node} {count} % of the time[, for up to {wait} each][, {rhythm}]")
 SLOW(EVICTION, "eviction", "it evicts {rate} keys/s to get below maxmemory",
      "{node} evicts {rate} keys/s to get below maxmemory", "{node} evicts {rate} keys/s",
-     "raise maxmemory[{in full}; to shrink it, go in small steps]", .load = LOAD_FOLLOWS,
+     "raise maxmemory[{in full}; to shrink it, go in small steps]", .load = LOAD_SURVIVES_FAILOVER,
      .cause = "eviction",
      .detail = "full memory: {node} evicts {rate} keys/s, and is {count} % busy")
 SLOW(EXPIRY, "expiry", "{rate} keys expire each second", "{rate} keys expire each second on {node}",
      "{rate} keys/s expire on {node}",
      "wait; spread expiry times[{in full} in the application, this wave ends by itself]",
-     .load = LOAD_FOLLOWS, .cause = "expiry",
+     .load = LOAD_SURVIVES_FAILOVER, .cause = "expiry",
      .detail = "expiry: {rate} keys expire each second, and {node} is {count} % busy")
 SLOW(CONNECTIONS, "connections", "{rate} new connections/s" LIKELY " keep it {count} % busy",
      "{rate} new connections/s" LIKELY " keep {node} {count} % busy",
      "{node} gets {rate} [{costly} ]connections/s",
      "use a pool[{in full} of connections][ in client {likely by}| in the clients]",
-     .load = LOAD_FOLLOWS, .cause = "new connections",
+     .load = LOAD_SURVIVES_FAILOVER, .cause = "new connections",
      .detail = "new connections: {rate} a second keep {node} {count} % busy[; each is {costly}, "
 	       "likely a TLS handshake]")
 SLOW(
@@ -83,29 +83,30 @@ SLOW(
     "[stop client {name}[{in full} ({addr}), or let it read less]|make [client {likely "
     "by}|clients] read "
     "less[{in full}: smaller values, or from replicas]]",
-    .load = LOAD_FOLLOWS, .cause = "big replies[ to {sender}]",
+    .load = LOAD_SURVIVES_FAILOVER, .cause = "big replies[ to {sender}]",
     .detail =
 	"big replies[ to {sender}]: {speed}[, up to {reply} each][, for {command} of a {key}* key]")
 SLOW(SYNC, "full-sync", "it sends all its data to [{taker}|a replica]",
      "{node} sends all its data to [{taker}|a replica]",
      "{node} sends all its data to [{taker}|a replica]",
-     "wait[{in full} for the end of the resync]", .load = LOAD_FOLLOWS, .cause = "a full resync",
+     "wait[{in full} for the end of the resync]", .load = LOAD_SURVIVES_FAILOVER,
+     .cause = "a full resync",
      .detail =
 	 "full resync: {node} sends all its data to [{taker}|a replica], and is {count} % busy")
 SLOW(SWAP, "swap", "{swapped} of its memory are likely swapped out",
      "{swapped} of the memory of {node} are likely swapped out", "{node} likely swaps {swapped}",
      "free memory on its host[{in full}, or fail over; a restart needs the same memory]",
-     .load = LOAD_STAYS, .cause = "swap",
+     .load = LOAD_ENDS_WITH_FAILOVER, .cause = "swap",
      .detail = "likely swap: {node} has {swapped} outside RAM; busy {count} %, on a CPU {of} %")
 SLOW(HOST, "host", "busy {count} % of the time, but on a CPU for only {of} %",
      "{node} is busy {count} % of the time, but on a CPU for only {of} %",
      "{node} gets too little CPU time", "check its host[{in full}: other processes, a CPU limit]",
-     .load = LOAD_STAYS, .cause = "a host short of CPU",
+     .load = LOAD_ENDS_WITH_FAILOVER, .cause = "a host short of CPU",
      .detail = "host short of CPU: {node} was busy for {count} % of the time, and ran for {of} %")
 SLOW(BUSY, "busy", "busy {count} % of the time, with long stops",
      "{node} is busy {count} % of the time, with long stops",
      "{node} is busy[ and up to {wait} late]", "look at SLOWLOG GET[{in full} there]",
-     .load = LOAD_FOLLOWS, .cause = "its work",
+     .load = LOAD_SURVIVES_FAILOVER, .cause = "its work",
      .detail =
 	 "{node} is busy {count} % of the time, with long stops; no single command explains it")
 SLOW(
@@ -113,19 +114,19 @@ SLOW(
     "{rate} [{mostly}|commands]/s overload {node}",
     "[slow down client {likely by}[{in full}, or add a shard]|add a shard][{in full}, or read from "
     "replicas][{in full}; give it more than {cpu given}]",
-    .load = LOAD_FOLLOWS, .cause = "too many commands",
+    .load = LOAD_SURVIVES_FAILOVER, .cause = "too many commands",
     .detail = "too many commands[, mostly {mostly}]: {rate} a second [queue at {node}, which gets "
 	      "{cpu given}|keep {node} {count} % busy]")
 SLOW(STOPS, "stops", "it answers late again and again", "{node} answers late again and again",
      "{node} answers[ up to {wait}] late",
-     "check its host[{in full}, the network to it, and SLOWLOG GET]", .load = LOAD_STAYS,
-     .cause = "its host or the network",
+     "check its host[{in full}, the network to it, and SLOWLOG GET]",
+     .load = LOAD_ENDS_WITH_FAILOVER, .cause = "its host or the network",
      .detail = "{node} answers[ up to {wait}] late, and has little to do")
 
 /* A reply is overdue, and the master's earlier activity points to a cause. */
 #define STILL(id, row_name, suspect, advice)                                                       \
-	NODE_PROBLEM(SLOW_##id, .name = "slow-" row_name, .state = "SLOW", .alert = TROUBLE_SLOW,  \
-		     .health = HEALTH_WARNING, .hurts = true, .load = LOAD_FOLLOWS,                \
+	NODE_PROBLEM(SLOW_##id, .name = "slow-" row_name, .state = "SLOW", .alert = ALERT_SLOW,    \
+		     .health = HEALTH_WARNING, .hurts = true, .load = LOAD_SURVIVES_FAILOVER,      \
 		     .words = "stands still{for}, likely " suspect "[; {todo}]",                   \
 		     .line = "{node} stands still{for}, likely " suspect, .cause = (suspect),      \
 		     .todo = (advice))
@@ -136,7 +137,7 @@ STILL(SCRIPT, "script", "a script",
 
 NODE_PROBLEM(
     SLOW_NETWORK, .name = "slow-network", .health = HEALTH_WARNING, .hurts = true,
-    .load = LOAD_STAYS, .cause = "the network",
+    .load = LOAD_ENDS_WITH_FAILOVER, .cause = "the network",
     .words =
 	"answers after {way}{for}, though it is {count} % busy: the network[ {or disk}][; {todo}]",
     .line = "[for {lasted}: ]the network to {node}[ {or disk}] takes {way}; the server is only "
@@ -148,7 +149,7 @@ NODE_PROBLEM(
 /* {needed} is the longest wait. */
 NODE_PROBLEM(
     SLOW_DISK_LIKELY, .name = "slow-disk", .health = HEALTH_WARNING, .hurts = true,
-    .load = LOAD_STAYS, .cause = "its disk",
+    .load = LOAD_ENDS_WITH_FAILOVER, .cause = "its disk",
     .words = "likely waits for its disk{for}, up to {way} at a time[; {todo}]",
     .line = "[for {lasted}: ]{node} likely waits for its disk, up to {way} at a time",
     .brief = "{node} likely waits for its disk, up to {way}",

@@ -39,11 +39,11 @@ static void say(struct model *m, const struct problems *of, const struct node *n
 
 static void say_begin(struct model *m, const struct problems *of, const struct problem *p)
 {
-	const struct speech s = {
+	const struct format_ctx s = {
 	    .m = m, .now_ms = m->now_ms, .without_ages = true, .with_means = true};
 	char detail[PROBLEM_TEXT_BYTES];
 
-	problem_tell(&s, p, SCOPE_SET, NULL, detail, sizeof(detail));
+	problem_format(&s, p, SCOPE_ROLE, NULL, detail, sizeof(detail));
 	say(m, of, model_node(m, p->node_id),
 	    (struct event_args){.kind = EVENT_PROBLEM,
 				.severity = SEVERITY_CRITICAL,
@@ -124,7 +124,7 @@ static void note_whole(struct model *m, struct deployment *d)
 	update(m, &d->problem_log, &found);
 }
 
-void problem_log_note(struct model *m, struct deployment *d)
+void problem_log_update(struct model *m, struct deployment *d)
 {
 	size_t turns = d->group_count > 0 ? (d->group_count - 1) / GROUPS_A_TURN + 1 : 1;
 	size_t first = (size_t)(m->now_ms / 1000) % turns * GROUPS_A_TURN;

@@ -17,7 +17,7 @@ void repeats_note_restart(struct model *m, struct node *n)
 {
 	const struct info_facts *last = &n->info;
 
-	streak_note(&n->restarts, RESTARTS_GAP_MS, m->now_ms);
+	streak_add(&n->restarts, RESTARTS_GAP_MS, m->now_ms);
 	if (failed(last->aof_last_write_status) || failed(last->rdb_last_bgsave_status))
 		n->restart_cause = RESTART_DISK;
 	else if (last->loading == 1)
@@ -35,7 +35,7 @@ static bool has_restarted_member(const struct model *m, const struct node *maste
 	for (size_t i = 0; g && i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
 
-		if (n && streak_goes_on(&n->restarts, RELINKS_GAP_MS, m->now_ms))
+		if (n && streak_is_active(&n->restarts, RELINKS_GAP_MS, m->now_ms))
 			return true;
 	}
 	return false;
@@ -45,15 +45,15 @@ static bool has_restarted_member(const struct model *m, const struct node *maste
 static void note_relinks(struct model *m, struct node *n, const struct info_facts *f)
 {
 	bool was_promoted = n->role_ms - n->joined_ms > FIRST_LOOK_MS;
-	bool flapped = relinks_flap(&n->relinks, m->now_ms);
+	bool flapped = link_is_flapping(&n->relinks, m->now_ms);
 	char detail[80], took[UNITS_BYTES];
 
 	if (f->role != ROLE_MASTER || (was_promoted && m->now_ms - n->role_ms < RELINKS_GAP_MS) ||
 	    n->info.sync_partial_ok == FACT_UNKNOWN ||
 	    f->sync_partial_ok <= n->info.sync_partial_ok || has_restarted_member(m, n))
 		return;
-	streak_note(&n->relinks, RELINKS_GAP_MS, m->now_ms);
-	if (flapped || !relinks_flap(&n->relinks, m->now_ms))
+	streak_add(&n->relinks, RELINKS_GAP_MS, m->now_ms);
+	if (flapped || !link_is_flapping(&n->relinks, m->now_ms))
 		return;
 	text_format(detail, sizeof(detail), "lost its replicas %lld times in %s",
 		    (long long)n->relinks.count, units_age(m->now_ms - n->relinks.first_ms, took));
@@ -70,9 +70,9 @@ static void note_saves(struct model *m, struct node *n, const struct info_facts 
 
 	if (!failed(f->rdb_last_bgsave_status) || !(begins || tried))
 		return;
-	if (!streak_goes_on(&n->failed_saves, SAVES_GAP_MS, m->now_ms))
+	if (!streak_is_active(&n->failed_saves, SAVES_GAP_MS, m->now_ms))
 		n->save_relapses = 0;
-	streak_note(&n->failed_saves, SAVES_GAP_MS, m->now_ms);
+	streak_add(&n->failed_saves, SAVES_GAP_MS, m->now_ms);
 	n->save_relapses += begins;
 	if (n->restart_cause == RESTART_UNKNOWN)
 		n->restart_cause =

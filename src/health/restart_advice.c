@@ -17,7 +17,7 @@ static const struct group *set_of(const struct model *m, const struct node *n)
 	return model_group(m, n->group_id);
 }
 
-const struct node *restart_below(const struct model *m, const struct node *n)
+const struct node *restart_needs_replicaof(const struct model *m, const struct node *n)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
 	const struct group *g = set_of(m, n);
@@ -25,7 +25,7 @@ const struct node *restart_below(const struct model *m, const struct node *n)
 
 	/* A replica's configuration file names its master already. */
 	if (!d || d->kind == KIND_CLUSTER || n->is_sentinel || n->info.role == ROLE_REPLICA ||
-	    !master || master == n || !hearsay_is_up(m, master))
+	    !master || master == n || !peer_report_is_up(m, master))
 		return NULL;
 	return master;
 }
@@ -42,11 +42,11 @@ bool restart_drops_writes(const struct model *m, const struct node *n)
 	return false;
 }
 
-char *restart_way(const struct node *below, char out[static RESTART_WAY_BYTES])
+char *restart_replicaof_text(const struct node *below, char out[static RESTART_REPLICAOF_BYTES])
 {
 	const struct endpoint *e = &below->addr;
 
-	text_format(out, RESTART_WAY_BYTES,
+	text_format(out, RESTART_REPLICAOF_BYTES,
 		    "replicaof %s %u in its configuration file, or --replicaof %s %u on its "
 		    "command line",
 		    e->host, e->port, e->host, e->port);

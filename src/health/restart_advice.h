@@ -12,13 +12,13 @@
 /*
  * Returns the master that n must replicate from when it starts; NULL if n can be started unchanged.
  */
-const struct node *restart_below(const struct model *m, const struct node *n);
+const struct node *restart_needs_replicaof(const struct model *m, const struct node *n);
 /*
- * restart_way writes "replicaof 127.0.0.1 6380 in its configuration file, or --replicaof 127.0.0.1
+ * restart_replicaof_text writes "replicaof 127.0.0.1 6380 in its configuration file, or --replicaof 127.0.0.1
  * 6380 on its command line".
  */
-#define RESTART_WAY_BYTES WITH_ADDRESSES(2, 200)
-char *restart_way(const struct node *below, char out[static RESTART_WAY_BYTES]);
+#define RESTART_REPLICAOF_BYTES WITH_ADDRESSES(2, 200)
+char *restart_replicaof_text(const struct node *below, char out[static RESTART_REPLICAOF_BYTES]);
 /*
  * True for a lost master whose append-only file has writes that the new master lacks. Starting it
  * as a replica would discard them.

@@ -20,7 +20,7 @@ static bool is_due(const struct sentinel_view *v, int64_t now_ms)
 	return over_ms > -NEXT_PING_MS && over_ms < BEGUN_MS;
 }
 
-bool script_is_overtaken(const struct model *m, const struct node *n, int64_t now_ms)
+bool script_kill_is_too_late(const struct model *m, const struct node *n, int64_t now_ms)
 {
 	const struct group *g = model_group(m, n->group_id);
 	const struct sentinel_view *best = g ? group_best_answering(m, g) : NULL;
@@ -60,11 +60,11 @@ void script_race_revise(const struct model *m, const struct node *n, int64_t now
 		if (p->node_id != n->id ||
 		    (p->kind != PROBLEM_SCRIPT_RUNS && p->kind != PROBLEM_SCRIPT_UNKILLABLE))
 			continue;
-		successor = was_master(m, n) ? restart_below(m, n) : NULL;
+		successor = was_master(m, n) ? restart_needs_replicaof(m, n) : NULL;
 		if (successor) {
 			p->kind = PROBLEM_SCRIPT_REPLACED;
 			p->other_id = successor->id;
-		} else if (script_is_overtaken(m, n, now_ms)) {
+		} else if (script_kill_is_too_late(m, n, now_ms)) {
 			p->kind = PROBLEM_SCRIPT_OVERTAKEN;
 		}
 	}

@@ -12,7 +12,7 @@
  * True while the Sentinels are replacing the blocked server, or will begin before they can notice
  * that it is back.
  */
-bool script_is_overtaken(const struct model *m, const struct node *n, int64_t now_ms);
+bool script_kill_is_too_late(const struct model *m, const struct node *n, int64_t now_ms);
 /*
  * Changes the kind of n's script problem in the list if n is being replaced or has been replaced.
  */

@@ -9,16 +9,16 @@
 #define DOWN_LEAST_MS 2000
 #define NAMED_MOST    3
 
-bool start_is_due(const struct model *m, const struct node *n, int64_t now_ms)
+bool start_is_needed(const struct model *m, const struct node *n, int64_t now_ms)
 {
-	struct hearsay h;
+	struct peer_report h;
 
 	if (n->link.state == LINK_UP || n->link.state == LINK_SILENT ||
 	    n->link.error > ERROR_OTHER || !endpoint_is_set(&n->addr))
 		return false;
 	/* It runs where nobody can start it from here: behind a gateway, or out of our reach alone. */
-	hearsay_of(m, n, &h);
-	if (h.is_fed || hearsay_is_up(m, n))
+	peer_report_of(m, n, &h);
+	if (h.is_fed || peer_report_is_up(m, n))
 		return false;
 	return n->said_down || (n->member && n->member->fail_since_ms != 0) ||
 	       (n->link.lost_ms != 0 && now_ms - n->link.lost_ms >= DOWN_LEAST_MS);
@@ -39,8 +39,8 @@ size_t start_replicas_up(const struct model *m, const struct group *g)
 		const struct node *n = model_node(m, g->member_ids[i]);
 
 		count += n && !node_is_master_of(m, n, g) &&
-			 (node_answers(n) || hearsay_is_up(m, n)) && !by_hand_is_empty(m, g, n) &&
-			 !has_started_empty(n);
+			 (node_answers(n) || peer_report_is_up(m, n)) &&
+			 !manual_failover_replica_is_empty(m, g, n) && !has_started_empty(n);
 	}
 	return count;
 }
@@ -95,7 +95,7 @@ static bool is_first_to_start(const struct model *m, const struct group *g, cons
 	return replica_has_more ? n->info.aof_enabled == 1 : n == master;
 }
 
-static bool is_wanted(const struct model *m, const struct node *n, struct start_who who)
+static bool is_wanted(const struct model *m, const struct node *n, struct start_selection who)
 {
 	const struct group *g = model_group(m, n->group_id);
 	bool is_master = node_is_master_of(m, n, g);
@@ -136,18 +136,18 @@ struct found {
 	int64_t since_ms;
 };
 
-static void add_found(const struct speech *s, const struct node *n, struct found *out)
+static void add_found(const struct format_ctx *s, const struct node *n, struct found *out)
 {
 	out->first = out->first ? out->first : n;
 	if (node_lost_since(n) > out->since_ms)
 		out->since_ms = node_lost_since(n);
 	if (out->count < NAMED_MOST)
-		problem_name_node(s, n, out->names[out->count]);
+		problem_node_name(s, n, out->names[out->count]);
 	out->count++;
 }
 
 /* hung: those that no start helps */
-static void find(const struct speech *s, const struct deployment *d, struct start_who who,
+static void find(const struct format_ctx *s, const struct deployment *d, struct start_selection who,
 		 struct found *out, struct found *hung)
 {
 	const struct node *n, *below;
@@ -159,9 +159,9 @@ static void find(const struct speech *s, const struct deployment *d, struct star
 			continue;
 		if (n->link.state == LINK_SILENT)
 			add_found(s, n, hung);
-		if (!start_is_due(s->m, n, s->now_ms))
+		if (!start_is_needed(s->m, n, s->now_ms))
 			continue;
-		below = restart_below(s->m, n);
+		below = restart_needs_replicaof(s->m, n);
 		out->differs |= below && out->below && out->below != below;
 		out->below = below ? below : out->below;
 		out->old = below ? n : out->old;
@@ -184,33 +184,33 @@ static void add_two_names(const struct found *f, const char *last_gap, char *out
 }
 
 /* Adds " as a replica of 6380", for those that would come back as masters. */
-static void add_role(const struct speech *s, const struct found *f, bool many, char *out,
+static void add_role(const struct format_ctx *s, const struct found *f, bool many, char *out,
 		     size_t size)
 {
-	char name[PROBLEM_NAME_BYTES], way[RESTART_WAY_BYTES] = "";
+	char name[PROBLEM_NAME_BYTES], way[RESTART_REPLICAOF_BYTES] = "";
 	bool of_some = f->below_count < f->count; /* only the old masters among them are meant */
 
 	if (!f->below)
 		return;
 	/* The screen has no room for it. */
 	if (!s->names)
-		restart_way(f->below, way);
+		restart_replicaof_text(f->below, way);
 	if (of_some) {
 		many = f->below_count > 1;
 		text_append(out, size, " (%s",
-			    many ? "old masters" : problem_name_node(s, f->old, name));
+			    many ? "old masters" : problem_node_name(s, f->old, name));
 	}
 	if (f->differs)
 		text_append(out, size, " as replicas");
 	else
 		text_append(out, size, " as %s of %s%s%s", many ? "replicas" : "a replica",
-			    problem_name_node(s, f->below, name), way[0] ? ": " : "", way);
+			    problem_node_name(s, f->below, name), way[0] ? ": " : "", way);
 	if (of_some)
 		text_append(out, size, ")");
 }
 
 /* Writes "start ", behind what must be done before. */
-static void write_start(const struct speech *s, const struct found *f, char *out, size_t size)
+static void write_start(const struct format_ctx *s, const struct found *f, char *out, size_t size)
 {
 	char name[PROBLEM_NAME_BYTES];
 
@@ -219,7 +219,7 @@ static void write_start(const struct speech *s, const struct found *f, char *out
 		text_format(out, size, "copy their AOFs away, then ");
 	else if (f->only_copy)
 		text_format(out, size, "copy the AOF of %s away, then ",
-			    problem_name_node(s, f->only_copy, name));
+			    problem_node_name(s, f->only_copy, name));
 	text_append(out, size, "start ");
 }
 
@@ -231,8 +231,8 @@ static bool is_replaced_master(const struct model *m, const struct node *n)
 	return g && !n->is_sentinel && n->info.role == ROLE_MASTER && !node_is_master_of(m, n, g);
 }
 
-bool start_words(const struct speech *s, const struct deployment *d, struct start_who who,
-		 char *out, size_t size)
+bool start_advice_text(const struct format_ctx *s, const struct deployment *d,
+		       struct start_selection who, char *out, size_t size)
 {
 	/* One Sentinel more is enough, and one master of several that hold the same slots. */
 	bool all = who.which == START_MEMBERS;
@@ -254,12 +254,12 @@ bool start_words(const struct speech *s, const struct deployment *d, struct star
 	return out[0] != '\0';
 }
 
-size_t start_all_words(const struct speech *s, const struct deployment *d, int64_t *since_ms,
-		       char *out, size_t size)
+size_t start_advice_all_text(const struct format_ctx *s, const struct deployment *d,
+			     int64_t *since_ms, char *out, size_t size)
 {
 	struct found f, hung;
 
-	find(s, d, (struct start_who){START_ALL, 0}, &f, &hung);
+	find(s, d, (struct start_selection){START_ALL, 0}, &f, &hung);
 	*since_ms = f.since_ms;
 	write_start(s, &f, out, size);
 	text_append(out, size, "%s", f.names[0]);

@@ -8,11 +8,11 @@
  * True if n needs to be started: redoubt or its peers have lost it, it does not merely hang, and no
  * peer reports it as up.
  */
-bool start_is_due(const struct model *m, const struct node *n, int64_t now_ms);
+bool start_is_needed(const struct model *m, const struct node *n, int64_t now_ms);
 /* Counts the group's replicas that are up and have data. */
 size_t start_replicas_up(const struct model *m, const struct group *g);
 
-enum start_which {
+enum start_scope {
 	START_ALL, /* all servers of the deployment */
 	START_NODE,
 	START_SENTINELS,
@@ -21,21 +21,21 @@ enum start_which {
 	START_MASTERS, /* the masters of all groups, on the same condition */
 	START_FAILED,  /* the failed masters whose slots nobody serves */
 };
-struct start_who {
-	enum start_which which;
+struct start_selection {
+	enum start_scope which;
 	uint32_t id; /* node id or group id; else 0 */
 };
 /*
  * Writes "start 6382 or 6383 as a replica of 6380". For a hung server it advises checking the host
  * instead. Returns false if none of the servers is down.
  */
-bool start_words(const struct speech *s, const struct deployment *d, struct start_who who,
-		 char *out, size_t size);
+bool start_advice_text(const struct format_ctx *s, const struct deployment *d,
+		       struct start_selection who, char *out, size_t size);
 /*
  * Writes "start 14207, 14210 and 4 more" for all servers that are down, and returns their number.
  * Sets *since_ms to the time at which the last of them was lost.
  */
-size_t start_all_words(const struct speech *s, const struct deployment *d, int64_t *since_ms,
-		       char *out, size_t size);
+size_t start_advice_all_text(const struct format_ctx *s, const struct deployment *d,
+			     int64_t *since_ms, char *out, size_t size);
 
 #endif

@@ -118,12 +118,12 @@ static void look_at_refused(struct node_surges *s, const struct look *l)
 	char detail[120], count[UNITS_BYTES], span[UNITS_BYTES];
 
 	if (surge_grows(&s->refused, l, more > 0)) {
-		snprintf(detail, sizeof(detail),
-			 "refused %s new client%s in %s: %smaxclients is %lld",
-			 units_count(more, count), more == 1 ? "" : "s",
-			 units_duration(l->m->now_ms - l->since_ms, span),
-			 clients_meet_protected_mode(l->n) ? "likely by protected mode; " : "",
-			 (long long)f->maxclients);
+		snprintf(
+		    detail, sizeof(detail), "refused %s new client%s in %s: %smaxclients is %lld",
+		    units_count(more, count), more == 1 ? "" : "s",
+		    units_duration(l->m->now_ms - l->since_ms, span),
+		    clients_refused_by_protected_mode(l->n) ? "likely by protected mode; " : "",
+		    (long long)f->maxclients);
 		model_node_event(l->m, EVENT_CLIENTS_REFUSED, l->n, detail);
 	}
 	s->refused.count = refused;
@@ -177,7 +177,7 @@ static void look_at_clients(struct node_surges *s, const struct look *l)
 	snprintf(detail, sizeof(detail), "clients %lld -> %lld in %zu s", (long long)past.clients,
 		 (long long)clients,
 		 (past.cells < MINUTE ? past.cells : MINUTE) * SERIES_STEP_MS / 1000);
-	clients_doubled(l->m, l->n, detail);
+	clients_defer_doubled_event(l->m, l->n, detail);
 	s->clients = clients;
 	s->clients_ms = now_ms;
 }

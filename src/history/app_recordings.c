@@ -212,28 +212,29 @@ static const char *shared_folder(const struct options *o)
 {
 	if (o->mode != RUN_SCREEN || (o->history_from && strcmp(o->history_from, "no") == 0))
 		return NULL;
-	return o->history_from && o->history_from[0] ? o->history_from : ARCHIVE_SHARED_DEFAULT;
+	return o->history_from && o->history_from[0] ? o->history_from : HISTORY_SHARED_DEFAULT;
 }
 
 static void open_archive(struct app *app, bool keeps, struct buf *err)
 {
 	const struct options *o = app->options;
-	struct archive_config config = {.loop = app->loop,
-					.keeps = keeps,
-					.is_service = o->mode == RUN_SERVE,
-					.limits = o->history_limits,
-					.group = o->history_group,
-					.shared = shared_folder(o),
-					.shared_is_named = o->from_file[UI_INDEX_history_from],
-					.recorder = settings_of(app)};
+	struct history_store_config config = {.loop = app->loop,
+					      .keeps = keeps,
+					      .is_service = o->mode == RUN_SERVE,
+					      .limits = o->history_limits,
+					      .group = o->history_group,
+					      .shared = shared_folder(o),
+					      .shared_is_named =
+						  o->from_file[UI_INDEX_history_from],
+					      .recorder = settings_of(app)};
 	struct buf targets = BUF_INIT;
 
 	name_targets(app, &targets);
 	config.targets = buf_str(&targets);
-	app->archive = archive_open(&config, err);
-	archive_interval(app->archive, app->interval_ms, clock_mono_ms());
+	app->history = history_store_open(&config, err);
+	history_store_interval(app->history, app->interval_ms, clock_mono_ms());
 	if (keeps)
-		app->ack_keeper = ack_keeper_new(app, buf_str(&targets));
+		app->ack_store = ack_store_new(app, buf_str(&targets));
 	buf_free(&targets);
 }
 
@@ -246,15 +247,15 @@ void app_history_open(struct app *app, const struct demo *demo)
 	say_unwanted(app, demo, &unwanted);
 	if (can_look_back) {
 		open_archive(app, unwanted.len == 0, &err);
-		look_back(app);
+		history_load(app);
 	}
 	if (err.len > 0)
 		app_say_trouble(app,
-				archive_keeps(app->archive)
+				history_store_is_recording(app->history)
 				    ? "the history is not shared with the group"
 				    : "no history is kept",
 				buf_str(&err));
-	if (!app->archive || !archive_keeps(app->archive))
+	if (!app->history || !history_store_is_recording(app->history))
 		text_format(app->no_history, sizeof(app->no_history), "%s",
 			    unwanted.len > 0 ? buf_str(&unwanted) : buf_str(&err));
 	buf_free(&unwanted);
@@ -263,7 +264,7 @@ void app_history_open(struct app *app, const struct demo *demo)
 
 static void say_history_trouble(struct app *app)
 {
-	const char *why = app->archive ? archive_trouble(app->archive) : "";
+	const char *why = app->history ? history_store_error(app->history) : "";
 
 	if (why[0] && !app->history_trouble_said)
 		app_say_trouble(app, "the history stopped", why);
@@ -286,7 +287,7 @@ void app_recordings_close(struct app *app)
 	recorder_close(app->recorder, CLOSE_MS);
 	if (app->record_reopening)
 		background_job_cancel(app->record_reopening->job, CLOSE_MS, free_reopening);
-	look_back_free(app);
-	archive_close(app->archive, app->model, CLOSE_MS);
+	history_load_free(app);
+	history_store_close(app->history, app->model, CLOSE_MS);
 	free(app->secrets);
 }

@@ -25,7 +25,7 @@ static bool is_history(const char *name)
 	return digits > 0 && strcmp(name + len + 1 + digits, ".rec") == 0;
 }
 
-static void add_file(struct archive_files *f, const char *folder, const char *name, bool is_foreign)
+static void add_file(struct history_files *f, const char *folder, const char *name, bool is_foreign)
 {
 	struct buf path = BUF_INIT;
 	struct stat s;
@@ -34,7 +34,7 @@ static void add_file(struct archive_files *f, const char *folder, const char *na
 	if (lstat(buf_str(&path), &s) == 0 && S_ISREG(s.st_mode)) {
 		f->items = mem_grow(f->items, &f->cap, f->count + 1, sizeof(*f->items));
 		f->items[f->count++] =
-		    (struct archive_file){.path = mem_strdup(buf_str(&path)),
+		    (struct history_file){.path = mem_strdup(buf_str(&path)),
 					  .is_foreign = is_foreign,
 					  .begun_s = strtoll(strrchr(name, '-') + 1, NULL, 10),
 					  .ended_s = s.st_mtime,
@@ -43,7 +43,7 @@ static void add_file(struct archive_files *f, const char *folder, const char *na
 	buf_free(&path);
 }
 
-void archive_files_add(struct archive_files *f, const char *folder, const char *key)
+void history_files_add(struct history_files *f, const char *folder, const char *key)
 {
 	DIR *dir = opendir(folder);
 	struct dirent *entry;
@@ -56,38 +56,38 @@ void archive_files_add(struct archive_files *f, const char *folder, const char *
 		closedir(dir);
 }
 
-void archive_files_move(struct archive_files *f, struct archive_file *file)
+void history_files_move(struct history_files *f, struct history_file *file)
 {
 	f->items = mem_grow(f->items, &f->cap, f->count + 1, sizeof(*f->items));
 	f->items[f->count++] = *file;
 	file->path = NULL;
 }
 
-void archive_files_free(struct archive_files *f)
+void history_files_free(struct history_files *f)
 {
 	for (size_t i = 0; i < f->count; i++)
 		free(f->items[i].path);
 	free(f->items);
-	*f = (struct archive_files){0};
+	*f = (struct history_files){0};
 }
 
 static int by_begin(const void *a, const void *b)
 {
-	const struct archive_file *x = a, *y = b;
+	const struct history_file *x = a, *y = b;
 
 	if (x->begun_s != y->begun_s)
 		return x->begun_s > y->begun_s ? -1 : 1;
 	return strcmp(y->path, x->path);
 }
 
-void archive_files_sort(struct archive_files *f)
+void history_files_sort(struct history_files *f)
 {
 	if (f->count > 0)
 		qsort(f->items, f->count, sizeof(f->items[0]), by_begin);
 }
 
 /* Both began by then; best may be NULL. */
-static bool is_better(const struct archive_file *file, const struct archive_file *best,
+static bool is_better(const struct history_file *file, const struct history_file *best,
 		      int64_t at_s)
 {
 	bool has_it = file->ended_s >= at_s, best_has_it = best && best->ended_s >= at_s;
@@ -99,12 +99,12 @@ static bool is_better(const struct archive_file *file, const struct archive_file
 	return file->ended_s > best->ended_s;
 }
 
-const struct archive_file *archive_files_at(const struct archive_files *f, int64_t at_s)
+const struct history_file *history_files_at(const struct history_files *f, int64_t at_s)
 {
-	const struct archive_file *best = NULL;
+	const struct history_file *best = NULL;
 
 	for (size_t i = 0; i < f->count; i++) {
-		const struct archive_file *file = &f->items[i];
+		const struct history_file *file = &f->items[i];
 
 		if (file->begun_s <= at_s && is_better(file, best, at_s))
 			best = file;
@@ -112,9 +112,9 @@ const struct archive_file *archive_files_at(const struct archive_files *f, int64
 	return best;
 }
 
-const struct archive_file *archive_files_behind(const struct archive_files *f, int64_t end_s)
+const struct history_file *history_files_after(const struct history_files *f, int64_t end_s)
 {
-	const struct archive_file *best = NULL;
+	const struct history_file *best = NULL;
 
 	for (size_t i = 0; i < f->count; i++)
 		if (f->items[i].ended_s > end_s && (!best || f->items[i].begun_s < best->begun_s))
@@ -122,10 +122,10 @@ const struct archive_file *archive_files_behind(const struct archive_files *f, i
 	return best;
 }
 
-const struct archive_file *archive_files_latest(const struct archive_files *f, const char *but,
+const struct history_file *history_files_latest(const struct history_files *f, const char *but,
 						bool own)
 {
-	const struct archive_file *best = NULL;
+	const struct history_file *best = NULL;
 
 	for (size_t i = 0; i < f->count; i++)
 		if (strcmp(f->items[i].path, but) != 0 && !(own && f->items[i].is_foreign) &&
@@ -135,14 +135,14 @@ const struct archive_file *archive_files_latest(const struct archive_files *f, c
 }
 
 /* Folder and key. */
-static bool are_of_one(const struct archive_file *a, const struct archive_file *b)
+static bool are_of_one(const struct history_file *a, const struct history_file *b)
 {
 	size_t len = (size_t)(strrchr(a->path, '-') - a->path);
 
 	return strncmp(a->path, b->path, len + 1) == 0;
 }
 
-int64_t archive_files_bytes(const struct archive_files *f, const struct archive_file *file)
+int64_t history_files_bytes(const struct history_files *f, const struct history_file *file)
 {
 	int64_t sum = 0;
 
@@ -151,27 +151,27 @@ int64_t archive_files_bytes(const struct archive_files *f, const struct archive_
 	return sum;
 }
 
-bool archive_files_are_kept(const struct archive_files *f, const struct archive_file *file)
+bool history_files_are_in_use(const struct history_files *f, const struct history_file *file)
 {
-	const struct archive_file *newest = f->items;
+	const struct history_file *newest = f->items;
 
 	while (!are_of_one(newest, file))
 		newest++;
 	return file->is_foreign && recording_is_written(newest->path);
 }
 
-static void drop(struct archive_files *f, size_t i)
+static void drop(struct history_files *f, size_t i)
 {
 	free(f->items[i].path);
 	memmove(&f->items[i], &f->items[i + 1], (f->count - i - 1) * sizeof(*f->items));
 	f->count--;
 }
 
-void archive_files_refuse(struct archive_files *f, const struct archive_file *file,
-			  bool is_of_others)
+void history_files_exclude(struct history_files *f, const struct history_file *file,
+			   bool is_of_others)
 {
 	size_t refused = (size_t)(file - f->items);
-	const struct archive_file like = {.path = mem_strdup(file->path)};
+	const struct history_file like = {.path = mem_strdup(file->path)};
 
 	for (size_t i = f->count; i-- > 0;)
 		if (i == refused || (is_of_others && are_of_one(&like, &f->items[i])))

@@ -30,19 +30,19 @@ struct adopted_observer {
 
 struct adopted {
 	int64_t until_ms, until_wall_ms;
-	bool was_just_now;            /* the session before ended */
-	bool goes_on;                 /* it did not end, but is another's */
-	struct adopted_group *groups; /* by id */
+	bool was_just_now;           /* the session before ended */
+	bool goes_on;                /* it did not end, but is another's */
+	struct import_group *groups; /* by id */
 	size_t count, cap;
 	struct adopted_observer *observers;
 	size_t observer_count, observer_cap;
 	uint32_t last_failover_id; /* of those that were taken over */
 	uint64_t last_seq;         /* of the log, when they were */
-	struct adopted_graphs *graphs;
-	struct adopted_members *members;
-	struct adopted_nodes *nodes;
-	struct adopted_slots *slots;
-	struct adopted_kept *kept;
+	struct import_graphs *graphs;
+	struct import_members *members;
+	struct import_nodes *nodes;
+	struct import_slots *slots;
+	struct import_lost_writes *kept;
 	unsigned settled;     /* deployments */
 	uint32_t gap_told_of; /* the last of them whose gap is in the log */
 };
@@ -51,11 +51,11 @@ void adopted_free(struct adopted *a)
 {
 	if (!a)
 		return;
-	adopted_graphs_free(a->graphs);
-	adopted_members_free(a->members);
-	adopted_slots_free(a->slots);
-	adopted_kept_free(a->kept);
-	adopted_nodes_free(a->nodes);
+	import_graphs_free(a->graphs);
+	import_members_free(a->members);
+	import_slots_free(a->slots);
+	import_lost_writes_free(a->kept);
+	import_nodes_free(a->nodes);
 	free(a->groups);
 	free(a->observers);
 	free(a);
@@ -65,7 +65,7 @@ void adopted_free(struct adopted *a)
 
 static int by_id(const void *a, const void *b)
 {
-	const struct adopted_group *x = a, *y = b;
+	const struct import_group *x = a, *y = b;
 
 	return x->id < y->id ? -1 : x->id > y->id;
 }
@@ -80,13 +80,12 @@ static void take_groups(struct adopted *a, const struct model *old, const uint32
 		for (size_t i = 0; here[d->id] != 0 && i < d->group_count; i++) {
 			const struct group *g = d->groups[i];
 			const struct node *master = model_node(old, g->master_id);
-			struct adopted_group *to;
+			struct import_group *to;
 
 			a->groups = mem_grow(a->groups, &a->cap, a->count + 1, sizeof(*a->groups));
 			to = &a->groups[a->count++];
-			*to = (struct adopted_group){.deployment_id = here[d->id],
-						     .id = g->id,
-						     .epoch = adopted_epoch(d, g)};
+			*to = (struct import_group){
+			    .deployment_id = here[d->id], .id = g->id, .epoch = import_epoch(d, g)};
 			text_format(to->name, sizeof(to->name), "%s", g->name);
 			if (master)
 				to->master = master->addr;
@@ -96,9 +95,9 @@ static void take_groups(struct adopted *a, const struct model *old, const uint32
 }
 
 /* Of an id that events and failovers have until their group is known; NULL: it is none of these. */
-static struct adopted_group *group_then(const struct adopted *a, uint32_t id)
+static struct import_group *group_then(const struct adopted *a, uint32_t id)
 {
-	const struct adopted_group key = {.id = id - OLD_IDS};
+	const struct import_group key = {.id = id - OLD_IDS};
 
 	if (id < OLD_IDS || a->count == 0)
 		return NULL;
@@ -110,7 +109,7 @@ static void take_event(struct model *m, const struct event *from, uint32_t deplo
 		       int64_t shift_ms)
 {
 	struct event *e = event_log_room(m->events);
-	struct adopted_group *group;
+	struct import_group *group;
 
 	event_copy(m->events, e, from);
 	e->mono_ms += shift_ms;
@@ -222,12 +221,12 @@ static void forget(struct model *m)
 	failovers_clear(m);
 }
 
-bool model_adopt(struct model *m, struct model *old, int64_t old_now_ms, int64_t old_wall_ms,
-		 int64_t now_ms, int64_t wall_ms)
+bool history_import(struct model *m, struct model *old, int64_t old_now_ms, int64_t old_wall_ms,
+		    int64_t now_ms, int64_t wall_ms)
 {
 	int64_t shift_ms = (old_wall_ms - old_now_ms) - (wall_ms - now_ms);
 	bool same_clock = shift_ms < SAME_CLOCK_MS && shift_ms > -SAME_CLOCK_MS;
-	uint32_t *here = adopted_deployments(m, old);
+	uint32_t *here = import_map_deployments(m, old);
 	uint64_t *last;
 
 	if (!here)
@@ -242,15 +241,15 @@ bool model_adopt(struct model *m, struct model *old, int64_t old_now_ms, int64_t
 	m->adopted->until_ms = now_ms - (wall_ms - old_wall_ms);
 	m->adopted->was_just_now = wall_ms - old_wall_ms < JUST_NOW_MS;
 	take_groups(m->adopted, old, here);
-	m->adopted->members = adopted_members_take(old, here);
-	m->adopted->nodes = adopted_nodes_take(old, here);
-	m->adopted->slots = adopted_slots_take(old, here, m->adopted->nodes);
-	m->adopted->kept = adopted_kept_take(old, here, shift_ms, now_ms);
+	m->adopted->members = import_members_extract(old, here);
+	m->adopted->nodes = import_nodes_extract(old, here);
+	m->adopted->slots = import_slots_extract(old, here, m->adopted->nodes);
+	m->adopted->kept = import_lost_writes_extract(old, here, shift_ms, now_ms);
 	last = take_events(m, old, here, shift_ms);
 	/* Their times are all by the old clock, which a restart of the machine ended. */
 	if (same_clock) {
 		take_failovers(m, old, here, last);
-		m->adopted->graphs = adopted_graphs_take(old, here, now_ms);
+		m->adopted->graphs = import_graphs_extract(old, here, now_ms);
 	}
 	m->adopted->last_seq = m->events->last_seq;
 	m->changed |= TOPIC_EVENTS;
@@ -259,17 +258,17 @@ bool model_adopt(struct model *m, struct model *old, int64_t old_now_ms, int64_t
 	return true;
 }
 
-void model_adopted_goes_on(struct model *m)
+void history_import_set_running(struct model *m)
 {
 	if (m->adopted)
 		m->adopted->goes_on = true;
 }
 
-void model_adopted_without_kept(struct model *m)
+void history_import_drop_lost_writes(struct model *m)
 {
 	if (!m->adopted)
 		return;
-	adopted_kept_free(m->adopted->kept);
+	import_lost_writes_free(m->adopted->kept);
 	m->adopted->kept = NULL;
 }
 
@@ -277,7 +276,7 @@ void model_adopted_without_kept(struct model *m)
 
 /* Where Sentinels name it, by that; else a shard or plain set is where its old master is. */
 static const struct group *group_now(const struct model *m, const struct deployment *d,
-				     const struct adopted_group *then)
+				     const struct import_group *then)
 {
 	const struct node *master;
 
@@ -288,7 +287,7 @@ static const struct group *group_now(const struct model *m, const struct deploym
 	return master ? model_group(m, master->group_id) : NULL;
 }
 
-uint32_t adopted_member(const struct model *m, const struct deployment *d, const char *addr)
+uint32_t import_member_id(const struct model *m, const struct deployment *d, const char *addr)
 {
 	const struct node *n = NULL;
 	struct endpoint e;
@@ -302,7 +301,7 @@ static void give_members(const struct model *m, const struct deployment *d,
 			 struct failover_record *f)
 {
 	for (size_t i = 0; i < f->replica_count; i++)
-		f->replicas[i].node_id = adopted_member(m, d, f->replicas[i].addr);
+		f->replicas[i].node_id = import_member_id(m, d, f->replicas[i].addr);
 	for (size_t i = 0; i < m->adopted->observer_count; i++) {
 		const struct adopted_observer *o = &m->adopted->observers[i];
 		const struct node *n = model_find_node(m, d->id, &o->addr);
@@ -316,17 +315,18 @@ static void give_failovers(struct model *m, const struct deployment *d)
 {
 	for (size_t i = 0; i < m->failover_count; i++) {
 		struct failover_record *f = &m->failovers[(m->failover_first + i) % FAILOVERS_MAX];
-		const struct adopted_group *then = group_then(m->adopted, f->group_id);
+		const struct import_group *then = group_then(m->adopted, f->group_id);
 
 		if (!then || then->deployment_id != d->id)
 			continue;
 		f->group_id = then->now ? then->now->id : f->group_id;
-		f->old_master_id = adopted_member(m, d, f->old_master);
-		f->new_master_id = adopted_member(m, d, f->new_master);
-		f->leader_id = adopted_member(m, d, f->leader);
+		f->old_master_id = import_member_id(m, d, f->old_master);
+		f->new_master_id = import_member_id(m, d, f->new_master);
+		f->leader_id = import_member_id(m, d, f->leader);
 		give_members(m, d, f);
 		if (then->now && m->adopted->was_just_now)
-			adopted_join(m, f, m->adopted->last_failover_id, m->adopted->until_ms);
+			import_merge_failover(m, f, m->adopted->last_failover_id,
+					      m->adopted->until_ms);
 	}
 }
 
@@ -337,12 +337,12 @@ static void give_events(struct model *m, const struct deployment *d)
 	log->generation++;
 	for (size_t i = 0; i < log->count; i++) {
 		struct event *e = &log->ring[(log->first + i) % log->capacity];
-		const struct adopted_group *then = group_then(m->adopted, e->group_id);
+		const struct import_group *then = group_then(m->adopted, e->group_id);
 
 		if (!then || then->deployment_id != d->id)
 			continue;
 		e->group_id = then->now ? then->now->id : 0;
-		e->node_id = adopted_member(m, d, e->addr);
+		e->node_id = import_member_id(m, d, e->addr);
 		e->generation = log->generation;
 	}
 }
@@ -365,8 +365,8 @@ static void tell_gap(struct model *m, const struct deployment *d)
 					    .detail = detail});
 }
 
-void adopted_tell(struct model *m, const struct deployment *d, const struct group *g,
-		  const char *what)
+void import_log_change(struct model *m, const struct deployment *d, const struct group *g,
+		       const char *what)
 {
 	char detail[SENTENCE_BYTES];
 
@@ -389,31 +389,31 @@ static bool has_gap(const struct model *m, const struct deployment *d)
 static void tell_changes(struct model *m, const struct deployment *d)
 {
 	const struct adopted *a = m->adopted;
-	const struct adopted_group *any = NULL;
+	const struct import_group *any = NULL;
 
 	for (size_t i = 0; i < a->count; i++) {
-		const struct adopted_group *then = &a->groups[i];
+		const struct import_group *then = &a->groups[i];
 
 		if (then->deployment_id != d->id)
 			continue;
 		if (!d->cluster)
-			adopted_tell_set(m, d, then);
+			import_log_group_changes(m, d, then);
 		else if (!any || !any->now)
 			any = then;
 	}
 	if (any)
-		adopted_tell_cluster(m, d, any, a->slots);
+		import_log_cluster_changes(m, d, any, a->slots);
 }
 
 /* Two targets of then may have turned out to be one deployment. */
-static bool is_of(const struct model *m, const struct adopted_group *then,
+static bool is_of(const struct model *m, const struct import_group *then,
 		  const struct deployment *d)
 {
 	return then->deployment_id == d->id ||
 	       (!model_deployment(m, then->deployment_id) && group_now(m, d, then));
 }
 
-unsigned model_adopted_settled(const struct model *m)
+unsigned history_import_linked_count(const struct model *m)
 {
 	return m->adopted ? m->adopted->settled : 0;
 }
@@ -421,14 +421,14 @@ unsigned model_adopted_settled(const struct model *m)
 static void drop_past(struct model *m, const struct deployment *d)
 {
 	struct adopted *a = m->adopted;
-	struct adopted_past past = {.deployment_id = d->id,
+	struct import_range past = {.deployment_id = d->id,
 				    .is_all = true,
 				    .last_seq = a->last_seq,
 				    .last_failover_id = a->last_failover_id};
 
 	for (size_t i = 0; i < a->count; i++)
 		past.is_all = past.is_all && a->groups[i].deployment_id == d->id;
-	adopted_drop(m, &past);
+	import_drop(m, &past);
 	/* A target got the graphs of who was at its address. */
 	for (size_t i = 0; i < d->member_count; i++) {
 		struct node *n = member_at(m, d, i);
@@ -441,25 +441,25 @@ static void drop_past(struct model *m, const struct deployment *d)
 	a->settled++;
 }
 
-void adopted_settle(struct model *m, const struct deployment *d)
+void history_import_resolve(struct model *m, const struct deployment *d)
 {
 	struct adopted *a = m->adopted;
 	bool known = false, has_events = false;
 
-	if (a && adopted_members_are_strangers(a->members, m, d)) {
+	if (a && import_members_are_unrelated(a->members, m, d)) {
 		drop_past(m, d);
 		return;
 	}
 	for (size_t i = 0; a && i < a->count; i++) {
-		struct adopted_group *then = &a->groups[i];
+		struct import_group *then = &a->groups[i];
 
 		if (!is_of(m, then, d))
 			continue;
-		adopted_nodes_move(a->nodes, then->deployment_id, d->id);
+		import_nodes_move(a->nodes, then->deployment_id, d->id);
 		then->deployment_id = d->id;
 		then->now = group_now(m, d, then);
 		then->is_settled = true;
-		adopted_kept_give(a->kept, m, d, then);
+		import_lost_writes_apply(a->kept, m, d, then);
 		known = true;
 		has_events = has_events || then->has_events;
 	}
@@ -474,16 +474,16 @@ void adopted_settle(struct model *m, const struct deployment *d)
 	}
 }
 
-void adopted_note(struct model *m, const struct observation *obs)
+void history_import_observe(struct model *m, const struct observation *obs)
 {
 	/* A value holds until the next one is late: the last one of then must not hold now. */
 	int64_t until_ms = m->now_ms - m->late_after_ms - 3 * SERIES_STEP_MS;
 
 	if (m->adopted && m->adopted->graphs && obs->question == ASK_INFO)
-		adopted_graphs_give(m->adopted->graphs, node_get(m, obs->node_id), until_ms);
+		import_graphs_apply(m->adopted->graphs, node_get(m, obs->node_id), until_ms);
 }
 
-int64_t adopted_until(const struct model *m, const struct deployment *d)
+int64_t history_import_watched_until(const struct model *m, const struct deployment *d)
 {
 	const struct adopted *a = m->adopted;
 
@@ -493,10 +493,10 @@ int64_t adopted_until(const struct model *m, const struct deployment *d)
 	return INT64_MIN;
 }
 
-bool adopted_is_started_since(const struct model *m, const struct node *n, int64_t started_ms)
+bool history_import_node_restarted(const struct model *m, const struct node *n, int64_t started_ms)
 {
-	const struct adopted_node *then =
-	    adopted_node_at(m->adopted->nodes, n->deployment_id, &n->addr);
+	const struct import_node *then =
+	    import_node_at(m->adopted->nodes, n->deployment_id, &n->addr);
 
 	if (then && then->run_id[0] && n->run_id[0])
 		return strcmp(then->run_id, n->run_id) != 0;

@@ -28,11 +28,11 @@ struct look_back {
 	bool must_have_all; /* the deployments of now */
 };
 
-void look_back_free(struct app *app)
+void history_load_free(struct app *app)
 {
-	struct look_back *b = app->look_back;
+	struct look_back *b = app->history_load;
 
-	app->look_back = NULL;
+	app->history_load = NULL;
 	if (!b)
 		return;
 	replay_free(b->past.replay);
@@ -42,18 +42,18 @@ void look_back_free(struct app *app)
 
 static bool adopt(struct app *app, struct model *old, int64_t old_now_ms, int64_t old_wall_ms)
 {
-	if (app->look_back->must_have_all && !model_is_covered(old, app->model))
+	if (app->history_load->must_have_all && !model_has_all_deployments(old, app->model))
 		return false;
-	if (!model_adopt(app->model, old, old_now_ms, old_wall_ms, clock_mono_ms(),
-			 clock_wall_ms()))
+	if (!history_import(app->model, old, old_now_ms, old_wall_ms, clock_mono_ms(),
+			    clock_wall_ms()))
 		return false;
-	if (app->look_back->is_written)
-		model_adopted_goes_on(app->model);
+	if (app->history_load->is_written)
+		history_import_set_running(app->model);
 	/* An ended session was somebody's screen. What a service saw in the last day is news. */
-	app->looked_ms = clock_mono_ms() - (app->look_back->is_written ? NEWS_MS : 0);
+	app->looked_ms = clock_mono_ms() - (app->history_load->is_written ? NEWS_MS : 0);
 	/* A redoubt that runs is asked itself (peer_poller.h). */
-	if (app->look_back->is_written || !app->keeper)
-		model_adopted_without_kept(app->model);
+	if (app->history_load->is_written || !app->write_store)
+		history_import_drop_lost_writes(app->model);
 	app->log_stream.next_seq = app->events_stream.next_seq =
 	    event_log_last_seq(model_events(app->model)) + 1;
 	app->pending |= TOPIC_EVENTS;
@@ -63,7 +63,7 @@ static bool adopt(struct app *app, struct model *old, int64_t old_now_ms, int64_
 /* As the last key frame has it, with all events. */
 static bool adopt_log(struct app *app, struct buf *err)
 {
-	struct player *p = app->look_back->past.replay->player;
+	struct player *p = app->history_load->past.replay->player;
 	int64_t end_ms = player_end_ms(p);
 	struct model *old = player_last_look(p, err);
 	bool ok = old && adopt(app, old, end_ms, player_wall_ms(p, end_ms));
@@ -75,7 +75,7 @@ static bool adopt_log(struct app *app, struct buf *err)
 /* False: nothing of it can be played, or it is of others. */
 static bool adopt_all(struct app *app, struct buf *err)
 {
-	struct app *past = &app->look_back->past;
+	struct app *past = &app->history_load->past;
 
 	if (!replay_to_last_state(past, err))
 		return false;
@@ -90,10 +90,10 @@ static bool adopt_all(struct app *app, struct buf *err)
 	return adopt(app, past->model, app_now_ms(past), app_wall_ms(past));
 }
 
-/* What is there at once; the rest waits in memory for look_back_go_on, which runs in the loop. */
+/* What is there at once; the rest waits in memory for history_load_finish, which runs in the loop. */
 static bool begin(struct app *app, struct buf *err)
 {
-	struct player *p = app->look_back->past.replay->player;
+	struct player *p = app->history_load->past.replay->player;
 	bool ok;
 
 	if (player_bytes_after_last_state(p) > AT_ONCE_BYTES && player_load(p, err) &&
@@ -101,11 +101,11 @@ static bool begin(struct app *app, struct buf *err)
 		return true;
 	buf_reset(err);
 	ok = adopt_all(app, err);
-	look_back_free(app);
+	history_load_free(app);
 	return ok;
 }
 
-static bool take_file(struct app *app, const struct archive_file *file, bool must_have_all,
+static bool take_file(struct app *app, const struct history_file *file, bool must_have_all,
 		      bool *is_of_others)
 {
 	struct look_back *b = mem_alloc(sizeof(*b));
@@ -120,18 +120,18 @@ static bool take_file(struct app *app, const struct archive_file *file, bool mus
 			       .interval_ms = app->interval_ms};
 	b->is_written = recording_is_written(file->path);
 	b->must_have_all = must_have_all;
-	app->look_back = b;
+	app->history_load = b;
 	ok = replay_open(&b->past, &err);
 	b->options.replay_file = NULL; /* the list of files has it */
 	ok = ok && begin(app, &err);
 	*is_of_others = !ok && err.len == 0 && file->is_foreign;
 	buf_free(&err);
 	if (!ok)
-		look_back_free(app);
+		history_load_free(app);
 	return ok;
 }
 
-static bool are_in_one_folder(const struct archive_file *a, const struct archive_file *b)
+static bool are_in_one_folder(const struct history_file *a, const struct history_file *b)
 {
 	size_t len = (size_t)(strrchr(a->path, '/') - a->path);
 
@@ -142,25 +142,25 @@ static bool are_in_one_folder(const struct archive_file *a, const struct archive
  * our deployments alone does not hide what the last session saw of all. */
 static void take_latest(struct app *app, struct buf *why)
 {
-	const char *current = archive_path(app->archive);
-	const struct archive_file *file, *own;
-	struct archive_files files;
+	const char *current = history_store_path(app->history);
+	const struct history_file *file, *own;
+	struct history_files files;
 	bool is_of_others;
 
-	archive_files(archive_location(app->archive), &files, why);
+	history_store_files(archive_location(app->history), &files, why);
 	for (int i = 0; i < FOREIGN_TRIES + ADOPT_TRIES; i++) {
-		own = archive_files_latest(&files, current, true);
-		file = i < FOREIGN_TRIES ? archive_files_latest(&files, current, false) : own;
+		own = history_files_latest(&files, current, true);
+		file = i < FOREIGN_TRIES ? history_files_latest(&files, current, false) : own;
 		if (!file ||
 		    take_file(app, file, own && file->is_foreign && are_in_one_folder(own, file),
 			      &is_of_others))
 			break;
-		archive_files_refuse(&files, file, is_of_others);
+		history_files_exclude(&files, file, is_of_others);
 	}
-	archive_files_free(&files);
+	history_files_free(&files);
 }
 
-void look_back(struct app *app)
+void history_load(struct app *app)
 {
 	struct buf why = BUF_INIT;
 
@@ -170,12 +170,12 @@ void look_back(struct app *app)
 	buf_free(&why);
 }
 
-void look_back_go_on(struct app *app)
+void history_load_finish(struct app *app)
 {
 	struct buf err = BUF_INIT;
 
-	if (app->look_back)
+	if (app->history_load)
 		adopt_all(app, &err); /* if not, the log is there */
 	buf_free(&err);
-	look_back_free(app);
+	history_load_free(app);
 }

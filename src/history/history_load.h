@@ -7,9 +7,9 @@
 struct app;
 
 /* Blocks. Call it before the loop starts, once the targets are known. */
-void look_back(struct app *app);
-/* Call it after the first frame. Replays whatever look_back has postponed. */
-void look_back_go_on(struct app *app);
-void look_back_free(struct app *app);
+void history_load(struct app *app);
+/* Call it after the first frame. Replays whatever history_load has postponed. */
+void history_load_finish(struct app *app);
+void history_load_free(struct app *app);
 
 #endif

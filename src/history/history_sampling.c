@@ -12,7 +12,7 @@
 #define CALM_MS  30000
 #define FIRST_MS 10000
 
-int64_t archive_one_in(size_t servers, int64_t interval_ms)
+int64_t history_sampling_ratio(size_t servers, int64_t interval_ms)
 {
 	int64_t one_in = interval_ms > 0 ? (int64_t)servers * 1000 / (A_SECOND * interval_ms) : 0;
 
@@ -58,8 +58,8 @@ static bool is_news(const struct node *n, const struct observation *obs)
 	return true;
 }
 
-bool archive_is_spare(const struct model *m, const struct observation *obs, int64_t interval_ms,
-		      int64_t one_in)
+bool history_sampling_skips(const struct model *m, const struct observation *obs,
+			    int64_t interval_ms, int64_t one_in)
 {
 	const struct node *n = model_node(m, obs->node_id);
 

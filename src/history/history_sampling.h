@@ -11,9 +11,9 @@ struct model;
 struct observation;
 
 /* Returns N: every Nth poll is recorded completely. N grows with the number of servers. interval_ms is the poll interval. */
-int64_t archive_one_in(size_t servers, int64_t interval_ms);
+int64_t history_sampling_ratio(size_t servers, int64_t interval_ms);
 /* True if the history may omit the observation. Call it before the observation is applied to the model. */
-bool archive_is_spare(const struct model *m, const struct observation *obs, int64_t interval_ms,
-		      int64_t one_in);
+bool history_sampling_skips(const struct model *m, const struct observation *obs,
+			    int64_t interval_ms, int64_t one_in);
 
 #endif

@@ -22,9 +22,9 @@ static void say(struct buf *why, const char *path, const char *what)
 		buf_addf(why, "%s: %s", what, path); /* the end of it may be cut */
 }
 
-void archive_shared_add(struct archive_files *f, const char *folder, bool is_named, struct buf *why)
+void history_shared_add(struct history_files *f, const char *folder, bool is_named, struct buf *why)
 {
-	struct archive_files there = {0};
+	struct history_files there = {0};
 	const char *reason;
 	struct stat home, s;
 
@@ -38,9 +38,9 @@ void archive_shared_add(struct archive_files *f, const char *folder, bool is_nam
 		say(why, folder, reason);
 		return;
 	}
-	archive_files_add(&there, folder, NULL);
+	history_files_add(&there, folder, NULL);
 	for (size_t i = 0; i < there.count; i++) {
-		struct archive_file *file = &there.items[i];
+		struct history_file *file = &there.items[i];
 
 		/* One that only the service can read is of the time before it was told to share. */
 		if (lstat(file->path, &s) != 0 || access(file->path, R_OK) != 0)
@@ -49,7 +49,7 @@ void archive_shared_add(struct archive_files *f, const char *folder, bool is_nam
 		if (reason)
 			say(why, file->path, reason);
 		else
-			archive_files_move(f, file);
+			history_files_move(f, file);
 	}
-	archive_files_free(&there);
+	history_files_free(&there);
 }

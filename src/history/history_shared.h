@@ -7,11 +7,11 @@
 #include "base/buf.h"
 #include "history/history_files.h"
 
-#define ARCHIVE_SHARED_DEFAULT "/var/lib/redoubt" /* as in contrib/systemd/redoubt.service */
+#define HISTORY_SHARED_DEFAULT "/var/lib/redoubt" /* as in contrib/systemd/redoubt.service */
 
 /* Adds the trusted recordings in the directory. Blocks. `why` receives the first reason for skipping something. A missing or
  * unreadable directory is reported only if the user configured it (is_named). */
-void archive_shared_add(struct archive_files *f, const char *folder, bool is_named,
+void history_shared_add(struct history_files *f, const char *folder, bool is_named,
 			struct buf *why);
 
 #endif

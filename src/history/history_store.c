@@ -38,15 +38,15 @@ struct store {
 
 /* A file that a background job creates or closes. */
 struct file_job {
-	struct archive *archive; /* not for the job's thread */
+	struct history_store *archive; /* not for the job's thread */
 	struct store store;
 	struct recorder *recorder;
-	char path[ARCHIVE_PATH_BYTES];
+	char path[HISTORY_PATH_BYTES];
 	bool is_empty; /* the file exists but has no key frame, so closing deletes it */
 	struct buf err;
 };
 
-struct archive {
+struct history_store {
 	struct ev_loop *loop;
 	struct store store;
 	bool keeps;
@@ -55,7 +55,7 @@ struct archive {
 	/* One job at a time, so that a slow disk cannot pile up unwritten files. */
 	struct background_job *job;
 	struct file_job *next; /* created, and taken over by the next tick */
-	char path[ARCHIVE_PATH_BYTES];
+	char path[HISTORY_PATH_BYTES];
 	char trouble[160]; /* "": none */
 	int64_t begun_ms, interval_ms, retry_ms;
 	int64_t one_in; /* moment of so many has all answers */
@@ -63,22 +63,23 @@ struct archive {
 
 /* --- files --------------------------------------------------------------------------------------- */
 
-static void own_files(const struct archive_location *where, struct archive_files *out)
+static void own_files(const struct archive_location *where, struct history_files *out)
 {
-	*out = (struct archive_files){0};
+	*out = (struct history_files){0};
 	if (where->folder[0])
-		archive_files_add(out, where->folder, where->key);
-	archive_files_sort(out);
+		history_files_add(out, where->folder, where->key);
+	history_files_sort(out);
 }
 
-void archive_files(const struct archive_location *where, struct archive_files *out, struct buf *why)
+void history_store_files(const struct archive_location *where, struct history_files *out,
+			 struct buf *why)
 {
 	struct buf unused = BUF_INIT;
 
 	own_files(where, out);
 	if (where->shared[0] && strcmp(where->shared, where->folder) != 0)
-		archive_shared_add(out, where->shared, where->shared_is_named, why ? why : &unused);
-	archive_files_sort(out);
+		history_shared_add(out, where->shared, where->shared_is_named, why ? why : &unused);
+	history_files_sort(out);
 	buf_free(&unused);
 }
 
@@ -101,7 +102,7 @@ static void remove_file(const char *path)
 }
 
 /* Of other targets it may be all that there is, so it stays for longer. */
-static bool is_too_old(const struct store *s, const struct archive_file *file)
+static bool is_too_old(const struct store *s, const struct history_file *file)
 {
 	int64_t most_ms =
 	    file->is_foreign && s->limits.ms < FORGOTTEN_MS ? FORGOTTEN_MS : s->limits.ms;
@@ -110,10 +111,10 @@ static bool is_too_old(const struct store *s, const struct archive_file *file)
 }
 
 /* Of a stopped service, say: more than we may keep was within its own limits. */
-static bool has_larger_limits(const struct store *s, const struct archive_files *files,
-			      const struct archive_file *file)
+static bool has_larger_limits(const struct store *s, const struct history_files *files,
+			      const struct history_file *file)
 {
-	return file->is_foreign && archive_files_bytes(files, file) > s->limits.bytes;
+	return file->is_foreign && history_files_bytes(files, file) > s->limits.bytes;
 }
 
 /* Room for one more file: what is too old or, in the whole folder, too much goes. What another redoubt keeps is left to
@@ -121,22 +122,22 @@ static bool has_larger_limits(const struct store *s, const struct archive_files 
 static void make_room(const struct store *s)
 {
 	int64_t sum = part_bytes(s);
-	struct archive_files files;
+	struct history_files files;
 
 	own_files(&s->where, &files);
 	for (size_t i = 0; i < files.count; i++) {
-		const struct archive_file *file = &files.items[i];
+		const struct history_file *file = &files.items[i];
 
 		bool counts = !has_larger_limits(s, &files, file);
 
-		if (archive_files_are_kept(&files, file))
+		if (history_files_are_in_use(&files, file))
 			continue;
 		sum += counts ? file->bytes : 0;
 		if (((counts && sum > s->limits.bytes) || is_too_old(s, file)) &&
 		    !recording_is_written(file->path))
 			remove_file(file->path);
 	}
-	archive_files_free(&files);
+	history_files_free(&files);
 }
 
 /* --- who may read it ----------------------------------------------------------------------------- */
@@ -162,18 +163,18 @@ static void share(struct store *s, const char *group, struct buf *err)
 
 /* --- the recorder -------------------------------------------------------------------------------- */
 
-static void tell_interval(const struct archive *h, int64_t now_ms)
+static void tell_interval(const struct history_store *h, int64_t now_ms)
 {
 	/* What is late is judged by it. */
 	if (h->recorder && h->interval_ms != 0)
 		recorder_interval(h->recorder, h->interval_ms * h->one_in, now_ms);
 }
 
-static void count_servers(struct archive *h, const struct model *m, int64_t now_ms)
+static void count_servers(struct history_store *h, const struct model *m, int64_t now_ms)
 {
 	int64_t before = h->one_in;
 
-	h->one_in = archive_one_in(model_node_count(m), h->interval_ms);
+	h->one_in = history_sampling_ratio(model_node_count(m), h->interval_ms);
 	if (h->one_in != before)
 		tell_interval(h, now_ms);
 }
@@ -200,7 +201,7 @@ static void create_file(void *data)
 	struct file_job *f = data;
 	struct store *s = &f->store;
 
-	if (!f->recorder || !state_folder(s->where.folder, sizeof(s->where.folder), &f->err))
+	if (!f->recorder || !state_dir(s->where.folder, sizeof(s->where.folder), &f->err))
 		return;
 	make_room(s);
 	create_with_free_name(f);
@@ -231,7 +232,7 @@ static void free_file_job(void *data)
 
 /* --- the first file ------------------------------------------------------------------------------ */
 
-static struct file_job *new_file_job(struct archive *h)
+static struct file_job *new_file_job(struct history_store *h)
 {
 	struct file_job *f = mem_alloc(sizeof(*f));
 
@@ -240,7 +241,7 @@ static struct file_job *new_file_job(struct archive *h)
 	return f;
 }
 
-static struct file_job *prepare_file(struct archive *h)
+static struct file_job *prepare_file(struct history_store *h)
 {
 	struct file_job *f = new_file_job(h);
 
@@ -249,7 +250,7 @@ static struct file_job *prepare_file(struct archive *h)
 }
 
 /* Frees the job, and records into its file from now on. False with the reason in err: it has none. */
-static bool take_file(struct archive *h, struct file_job *f, int64_t now_ms, struct buf *err)
+static bool take_file(struct history_store *h, struct file_job *f, int64_t now_ms, struct buf *err)
 {
 	if (f->is_empty) {
 		h->recorder = f->recorder;
@@ -264,7 +265,7 @@ static bool take_file(struct archive *h, struct file_job *f, int64_t now_ms, str
 	return h->recorder != NULL;
 }
 
-static bool open_first_file(struct archive *h, struct buf *err)
+static bool open_first_file(struct history_store *h, struct buf *err)
 {
 	struct file_job *f = prepare_file(h);
 
@@ -272,38 +273,38 @@ static bool open_first_file(struct archive *h, struct buf *err)
 	return take_file(h, f, clock_mono_ms(), err);
 }
 
-char *archive_key(const char *targets, char out[static ARCHIVE_KEY_BYTES])
+char *history_store_key(const char *targets, char out[static HISTORY_KEY_BYTES])
 {
-	snprintf(out, ARCHIVE_KEY_BYTES, "%016llx",
+	snprintf(out, HISTORY_KEY_BYTES, "%016llx",
 		 (unsigned long long)recording_check(targets, strlen(targets)));
 	return out;
 }
 
-static void name_files(struct archive *h, const struct archive_config *c)
+static void name_files(struct history_store *h, const struct history_store_config *c)
 {
 	struct buf whose = BUF_INIT;
 
 	buf_addf(&whose, "%s%s", c->is_service ? "serve " : "", c->targets);
-	archive_key(buf_str(&whose), h->store.where.key);
+	history_store_key(buf_str(&whose), h->store.where.key);
 	buf_free(&whose);
 }
 
-struct archive *archive_open(const struct archive_config *c, struct buf *err)
+struct history_store *history_store_open(const struct history_store_config *c, struct buf *err)
 {
-	struct archive *h = mem_alloc(sizeof(*h));
+	struct history_store *h = mem_alloc(sizeof(*h));
 	struct archive_location *where = &h->store.where;
 	struct buf why = BUF_INIT;
 
 	h->loop = c->loop;
 	h->store.limits = c->limits;
-	h->one_in = archive_one_in(0, 0);
+	h->one_in = history_sampling_ratio(0, 0);
 	h->config = c->recorder;
 	/* Twice the usual size, for a file that grows faster than LEAST_MS lets us see. */
 	h->config.max_bytes = 2 * part_bytes(&h->store);
 	text_format(where->shared, sizeof(where->shared), "%s", c->shared ? c->shared : "");
 	where->shared_is_named = c->shared_is_named;
 	name_files(h, c);
-	h->keeps = c->keeps && state_folder(where->folder, sizeof(where->folder), &why);
+	h->keeps = c->keeps && state_dir(where->folder, sizeof(where->folder), &why);
 	if (h->keeps && c->group && c->group[0])
 		share(&h->store, c->group, err);
 	h->keeps = h->keeps && open_first_file(h, &why);
@@ -315,30 +316,31 @@ struct archive *archive_open(const struct archive_config *c, struct buf *err)
 	return h;
 }
 
-bool archive_keeps(const struct archive *h)
+bool history_store_is_recording(const struct history_store *h)
 {
 	return h->keeps;
 }
 
-const char *archive_path(const struct archive *h)
+const char *history_store_path(const struct history_store *h)
 {
 	return h->path;
 }
 
-const struct archive_location *archive_location(const struct archive *h)
+const struct archive_location *archive_location(const struct history_store *h)
 {
 	return &h->store.where;
 }
 
-void archive_add(struct archive *h, const struct model *m, const struct observation *obs)
+void history_store_add(struct history_store *h, const struct model *m,
+		       const struct observation *obs)
 {
-	if (h && h->recorder && !archive_is_spare(m, obs, h->interval_ms, h->one_in))
+	if (h && h->recorder && !history_sampling_skips(m, obs, h->interval_ms, h->one_in))
 		recorder_add(h->recorder, m, obs);
 }
 
 /* --- rotation ------------------------------------------------------------------------------------ */
 
-static void note_trouble(struct archive *h, const char *why, int64_t now_ms)
+static void note_trouble(struct history_store *h, const char *why, int64_t now_ms)
 {
 	text_format(h->trouble, sizeof(h->trouble), "%s", why);
 	h->retry_ms = now_ms + RETRY_MS;
@@ -360,7 +362,7 @@ static void on_created(void *data)
 	f->archive->next = f;
 }
 
-static void end_current(struct archive *h, const struct model *m, bool has_failed)
+static void end_current(struct history_store *h, const struct model *m, bool has_failed)
 {
 	struct file_job *f = new_file_job(h);
 
@@ -373,7 +375,7 @@ static void end_current(struct archive *h, const struct model *m, bool has_faile
 	h->job = background_job_start(h->loop, close_file, on_closed, f);
 }
 
-static void begin_next(struct archive *h, int64_t now_ms)
+static void begin_next(struct history_store *h, int64_t now_ms)
 {
 	struct buf err = BUF_INIT;
 
@@ -384,7 +386,7 @@ static void begin_next(struct archive *h, int64_t now_ms)
 }
 
 /* Returns true if the recorder has stopped. */
-static bool note_failure(struct archive *h, int64_t now_ms)
+static bool note_failure(struct history_store *h, int64_t now_ms)
 {
 	static const char known[] = "recording stopped: ";
 	char why[sizeof(h->trouble)];
@@ -396,7 +398,7 @@ static bool note_failure(struct archive *h, int64_t now_ms)
 	return true;
 }
 
-static bool is_full(const struct archive *h, int64_t now_ms)
+static bool is_full(const struct history_store *h, int64_t now_ms)
 {
 	int64_t age_ms = now_ms - h->begun_ms;
 
@@ -406,7 +408,7 @@ static bool is_full(const struct archive *h, int64_t now_ms)
 }
 
 /* The old file ends and the new one begins in the same tick, so each observation is in exactly one of them. */
-static void rotate(struct archive *h, const struct model *m, int64_t now_ms, bool has_failed)
+static void rotate(struct history_store *h, const struct model *m, int64_t now_ms, bool has_failed)
 {
 	if (h->recorder && (has_failed || h->next))
 		end_current(h, m, has_failed);
@@ -416,7 +418,8 @@ static void rotate(struct archive *h, const struct model *m, int64_t now_ms, boo
 		h->job = background_job_start(h->loop, create_file, on_created, prepare_file(h));
 }
 
-void archive_tick(struct archive *h, const struct model *m, int64_t now_ms, int64_t wall_ms)
+void history_store_tick(struct history_store *h, const struct model *m, int64_t now_ms,
+			int64_t wall_ms)
 {
 	bool has_failed;
 
@@ -433,7 +436,7 @@ void archive_tick(struct archive *h, const struct model *m, int64_t now_ms, int6
 	recorder_tick(h->recorder, m, now_ms, wall_ms);
 }
 
-void archive_interval(struct archive *h, int64_t interval_ms, int64_t now_ms)
+void history_store_interval(struct history_store *h, int64_t interval_ms, int64_t now_ms)
 {
 	if (!h)
 		return;
@@ -441,18 +444,18 @@ void archive_interval(struct archive *h, int64_t interval_ms, int64_t now_ms)
 	tell_interval(h, now_ms);
 }
 
-const char *archive_trouble(const struct archive *h)
+const char *history_store_error(const struct history_store *h)
 {
 	return h->trouble;
 }
 
-void archive_flush(struct archive *h, const struct model *m)
+void history_store_flush(struct history_store *h, const struct model *m)
 {
 	if (h && h->recorder)
 		recorder_flush(h->recorder, m);
 }
 
-void archive_close(struct archive *h, const struct model *m, int timeout_ms)
+void history_store_close(struct history_store *h, const struct model *m, int timeout_ms)
 {
 	if (!h)
 		return;

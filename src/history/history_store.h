@@ -12,13 +12,13 @@
 #include "model/model.h"
 #include "recording/recorder.h"
 
-struct archive;
+struct history_store;
 struct ev_loop;
 
-#define ARCHIVE_PATH_BYTES 4096
-#define ARCHIVE_KEY_BYTES  20
+#define HISTORY_PATH_BYTES 4096
+#define HISTORY_KEY_BYTES  20
 
-struct archive_config {
+struct history_store_config {
 	struct ev_loop *loop;
 	const char *targets; /* the session's targets, as text */
 	bool is_service; /* --serve has its own files, because it keeps them longer than a screen */
@@ -32,40 +32,42 @@ struct archive_config {
 
 /* Where the files of a history are. It has no pointers, so a background job can work on a copy. */
 struct archive_location {
-	char folder[ARCHIVE_PATH_BYTES / 2]; /* "": this session keeps no history */
-	char key[ARCHIVE_KEY_BYTES];
-	char shared[ARCHIVE_PATH_BYTES]; /* "": none */
+	char folder[HISTORY_PATH_BYTES / 2]; /* "": this session keeps no history */
+	char key[HISTORY_KEY_BYTES];
+	char shared[HISTORY_PATH_BYTES]; /* "": none */
 	bool shared_is_named;
 };
 
 /* Writes the prefix of the file names for these targets, and returns `out`. */
-char *archive_key(const char *targets, char out[static ARCHIVE_KEY_BYTES]);
+char *history_store_key(const char *targets, char out[static HISTORY_KEY_BYTES]);
 
 /* Creates the first file. Blocks, so call it before the loop starts. Never returns NULL: `err` explains why the session cannot
  * be recorded, or why the group cannot read it. */
-struct archive *archive_open(const struct archive_config *c, struct buf *err);
+struct history_store *history_store_open(const struct history_store_config *c, struct buf *err);
 /* True if this session is recorded. */
-bool archive_keeps(const struct archive *h);
+bool history_store_is_recording(const struct history_store *h);
 /* Returns the path of the current file, or "". */
-const char *archive_path(const struct archive *h);
-const struct archive_location *archive_location(const struct archive *h);
+const char *history_store_path(const struct history_store *h);
+const struct archive_location *archive_location(const struct history_store *h);
 
-/* These three work like the recorder's functions of the same names, and accept a NULL archive. archive_tick also rotates the
+/* These three work like the recorder's functions of the same names, and accept a NULL archive. history_store_tick also rotates the
  * file: a background job creates the next one, and recording continues in the current one until that job has ended. */
-void archive_add(struct archive *h, const struct model *m, const struct observation *obs);
-void archive_tick(struct archive *h, const struct model *m, int64_t now_ms, int64_t wall_ms);
-void archive_interval(struct archive *h, int64_t interval_ms, int64_t now_ms);
+void history_store_add(struct history_store *h, const struct model *m,
+		       const struct observation *obs);
+void history_store_tick(struct history_store *h, const struct model *m, int64_t now_ms,
+			int64_t wall_ms);
+void history_store_interval(struct history_store *h, int64_t interval_ms, int64_t now_ms);
 
 /* Returns why recording has stopped, or "". Recording is retried every five minutes. */
-const char *archive_trouble(const struct archive *h);
+const char *history_store_error(const struct history_store *h);
 /* Queues all buffered observations for writing. Does not wait for the disk. */
-void archive_flush(struct archive *h, const struct model *m);
+void history_store_flush(struct history_store *h, const struct model *m);
 /* Writes a last key frame, and waits up to timeout_ms for each file that is still being written. */
-void archive_close(struct archive *h, const struct model *m, int timeout_ms);
+void history_store_close(struct history_store *h, const struct model *m, int timeout_ms);
 
-/* Lists all files, including shared ones, newest first. Blocks. Free the list with archive_files_free. Unless it is NULL, `why`
+/* Lists all files, including shared ones, newest first. Blocks. Free the list with history_files_free. Unless it is NULL, `why`
  * receives the reason if a shared file is not trusted. */
-void archive_files(const struct archive_location *where, struct archive_files *out,
-		   struct buf *why);
+void history_store_files(const struct archive_location *where, struct history_files *out,
+			 struct buf *why);
 
 #endif

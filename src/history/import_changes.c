@@ -6,7 +6,7 @@
 #include "history/history_import_private.h"
 #include "model/store.h"
 
-int64_t adopted_epoch(const struct deployment *d, const struct group *g)
+int64_t import_epoch(const struct deployment *d, const struct group *g)
 {
 	const struct sentinel_view *v = group_best_view(g);
 
@@ -15,14 +15,15 @@ int64_t adopted_epoch(const struct deployment *d, const struct group *g)
 	return v && v->switched_ms == 0 ? v->facts.config_epoch : -1;
 }
 
-static int64_t epochs_since(const struct deployment *d, const struct adopted_group *then)
+static int64_t epochs_since(const struct deployment *d, const struct import_group *then)
 {
-	int64_t epoch = then->now ? adopted_epoch(d, then->now) : -1;
+	int64_t epoch = then->now ? import_epoch(d, then->now) : -1;
 
 	return then->epoch >= 0 && epoch > then->epoch ? epoch - then->epoch : 0;
 }
 
-void adopted_tell_set(struct model *m, const struct deployment *d, const struct adopted_group *then)
+void import_log_group_changes(struct model *m, const struct deployment *d,
+			      const struct import_group *then)
 {
 	const struct group *g = then->now;
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
@@ -41,20 +42,20 @@ void adopted_tell_set(struct model *m, const struct deployment *d, const struct 
 				       : "there were ",
 			 epochs, epochs == 1 ? "" : "s");
 	if (what.len > 0)
-		adopted_tell(m, d, g, buf_str(&what));
+		import_log_change(m, d, g, buf_str(&what));
 	buf_free(&what);
 }
 
-void adopted_tell_cluster(struct model *m, const struct deployment *d,
-			  const struct adopted_group *then, const struct adopted_slots *slots)
+void import_log_cluster_changes(struct model *m, const struct deployment *d,
+				const struct import_group *then, const struct import_slots *slots)
 {
 	int64_t epochs = epochs_since(d, then);
 	char what[SENTENCE_BYTES];
 
 	/* Each election is an epoch. */
-	if (epochs <= (int64_t)adopted_slots_tell(slots, m, d))
+	if (epochs <= (int64_t)import_slots_log_changes(slots, m, d))
 		return;
 	snprintf(what, sizeof(what), "the epoch grew by %lld: elections, or moved slots",
 		 (long long)epochs);
-	adopted_tell(m, d, NULL, what);
+	import_log_change(m, d, NULL, what);
 }

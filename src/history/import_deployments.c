@@ -94,7 +94,7 @@ static bool has_any(const struct model *old, const uint32_t *here)
 	return false;
 }
 
-uint32_t *adopted_deployments(const struct model *m, const struct model *old)
+uint32_t *import_map_deployments(const struct model *m, const struct model *old)
 {
 	uint32_t *here = nothing_here(old);
 	struct places p = places_of(old);
@@ -113,7 +113,7 @@ uint32_t *adopted_deployments(const struct model *m, const struct model *old)
 uint32_t model_deployment_in(const struct model *other, const struct model *m,
 			     uint32_t deployment_id)
 {
-	uint32_t *here = deployment_id != 0 ? adopted_deployments(m, other) : NULL, found = 0;
+	uint32_t *here = deployment_id != 0 ? import_map_deployments(m, other) : NULL, found = 0;
 
 	for (uint32_t id = 1; here && found == 0 && id <= other->deployment_count; id++)
 		found = here[id] == deployment_id ? id : 0;
@@ -130,16 +130,16 @@ uint32_t model_node_in(const struct model *other, uint32_t deployment_id, const 
 	return there ? there->id : 0;
 }
 
-bool model_is_akin(const struct model *other, const struct model *m)
+bool model_shares_deployment(const struct model *other, const struct model *m)
 {
-	uint32_t *here = adopted_deployments(m, other);
+	uint32_t *here = import_map_deployments(m, other);
 
 	free(here);
 	return here != NULL;
 }
 
 /* Two targets of m may be one deployment there. */
-bool model_is_covered(const struct model *other, const struct model *m)
+bool model_has_all_deployments(const struct model *other, const struct model *m)
 {
 	struct places p = places_of(other);
 	const struct deployment *d;

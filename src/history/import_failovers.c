@@ -92,7 +92,7 @@ static bool is_same(const struct failover_record *f, const struct failover_recor
 	       (f->step_ms[STEP_ENDED] == 0 || more->step_ms[STEP_TRY] <= f->step_ms[STEP_ENDED]);
 }
 
-void adopted_drop_failover(struct model *m, size_t age)
+void import_drop_failover(struct model *m, size_t age)
 {
 	for (; age > 0; age--) {
 		struct failover_record *f = failover_recent(m, age),
@@ -105,7 +105,8 @@ void adopted_drop_failover(struct model *m, size_t age)
 	failover_drop_newest(m, failover_recent(m, 0));
 }
 
-void adopted_join(struct model *m, struct failover_record *f, uint32_t last_id, int64_t until_ms)
+void import_merge_failover(struct model *m, struct failover_record *f, uint32_t last_id,
+			   int64_t until_ms)
 {
 	const struct failover_record *more;
 
@@ -119,6 +120,6 @@ void adopted_join(struct model *m, struct failover_record *f, uint32_t last_id, 
 			continue;
 		}
 		take_rest(m, f, more);
-		adopted_drop_failover(m, age);
+		import_drop_failover(m, age);
 	}
 }

@@ -12,7 +12,7 @@ struct graph {
 	struct series *series;
 };
 
-struct adopted_graphs {
+struct import_graphs {
 	struct graph *items; /* by address */
 	size_t count, cap;
 };
@@ -24,7 +24,7 @@ static int by_addr(const void *a, const void *b)
 	return endpoint_compare(&x->addr, &y->addr);
 }
 
-static void take(struct adopted_graphs *a, struct node *n, uint32_t deployment_id)
+static void take(struct import_graphs *a, struct node *n, uint32_t deployment_id)
 {
 	a->items = mem_grow(a->items, &a->cap, a->count + 1, sizeof(*a->items));
 	a->items[a->count++] =
@@ -32,9 +32,9 @@ static void take(struct adopted_graphs *a, struct node *n, uint32_t deployment_i
 	n->series = NULL;
 }
 
-struct adopted_graphs *adopted_graphs_take(struct model *old, const uint32_t *here, int64_t now_ms)
+struct import_graphs *import_graphs_extract(struct model *old, const uint32_t *here, int64_t now_ms)
 {
-	struct adopted_graphs *a = mem_alloc(sizeof(*a));
+	struct import_graphs *a = mem_alloc(sizeof(*a));
 
 	for (size_t i = 0; i < old->node_count; i++) {
 		struct node *n = old->nodes[i];
@@ -50,7 +50,7 @@ struct adopted_graphs *adopted_graphs_take(struct model *old, const uint32_t *he
 	return a;
 }
 
-void adopted_graphs_give(struct adopted_graphs *a, struct node *n, int64_t until_ms)
+void import_graphs_apply(struct import_graphs *a, struct node *n, int64_t until_ms)
 {
 	struct graph key, *found;
 
@@ -66,7 +66,7 @@ void adopted_graphs_give(struct adopted_graphs *a, struct node *n, int64_t until
 	found->series = NULL;
 }
 
-void adopted_graphs_free(struct adopted_graphs *a)
+void import_graphs_free(struct import_graphs *a)
 {
 	for (size_t i = 0; a && i < a->count; i++)
 		free(a->items[i].series);

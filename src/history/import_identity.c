@@ -20,7 +20,7 @@ struct member {
 	struct endpoint addr;   /* that it announced; unset: only that of a target is known */
 };
 
-struct adopted_members {
+struct import_members {
 	struct member *items;
 	size_t count, cap;
 };
@@ -30,7 +30,7 @@ static const char *lasting_id(const struct node *n)
 	return n->is_sentinel ? n->sentinel_id : n->cluster_id;
 }
 
-static void take(struct adopted_members *a, const struct node *n, uint32_t deployment_id)
+static void take(struct import_members *a, const struct node *n, uint32_t deployment_id)
 {
 	struct member *to;
 
@@ -43,9 +43,9 @@ static void take(struct adopted_members *a, const struct node *n, uint32_t deplo
 		to->addr = n->addr;
 }
 
-struct adopted_members *adopted_members_take(const struct model *old, const uint32_t *here)
+struct import_members *import_members_extract(const struct model *old, const uint32_t *here)
 {
-	struct adopted_members *a = mem_alloc(sizeof(*a));
+	struct import_members *a = mem_alloc(sizeof(*a));
 	const struct deployment *d;
 	size_t cursor = 0;
 
@@ -55,7 +55,7 @@ struct adopted_members *adopted_members_take(const struct model *old, const uint
 	return a;
 }
 
-void adopted_members_free(struct adopted_members *a)
+void import_members_free(struct import_members *a)
 {
 	if (a)
 		free(a->items);
@@ -79,8 +79,8 @@ static bool has_lasting_ids(const struct model *m, const struct deployment *d)
 	return false;
 }
 
-bool adopted_members_are_strangers(const struct adopted_members *a, const struct model *m,
-				   const struct deployment *d)
+bool import_members_are_unrelated(const struct import_members *a, const struct model *m,
+				  const struct deployment *d)
 {
 	bool had_ids = false;
 
@@ -104,7 +104,7 @@ static struct event *at(struct event_log *log, size_t index)
 }
 
 /* The log has no gaps: what stays moves up to the newest. seqs: by the numbers of before, from the oldest on. */
-static void drop_events(struct event_log *log, const struct adopted_past *past, uint64_t *seqs)
+static void drop_events(struct event_log *log, const struct import_range *past, uint64_t *seqs)
 {
 	size_t to = log->count;
 
@@ -135,7 +135,7 @@ static uint64_t seq_now(const uint64_t *seqs, size_t count, uint64_t oldest, uin
 	return seq >= oldest && seq - oldest < count ? seqs[seq - oldest] : seq;
 }
 
-void adopted_drop(struct model *m, const struct adopted_past *past)
+void import_drop(struct model *m, const struct import_range *past)
 {
 	size_t count = m->events->count;
 	uint64_t oldest = m->events->last_seq - count + 1;
@@ -145,7 +145,7 @@ void adopted_drop(struct model *m, const struct adopted_past *past)
 	drop_events(m->events, past, seqs);
 	for (size_t age = 0; (f = failover_recent(m, age));) {
 		if (f->id <= past->last_failover_id && f->deployment_id == past->deployment_id) {
-			adopted_drop_failover(m, age);
+			import_drop_failover(m, age);
 			continue;
 		}
 		f->first_seq = seq_now(seqs, count, oldest, f->first_seq);

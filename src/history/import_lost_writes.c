@@ -11,7 +11,7 @@ struct item {
 	struct kept_writes kept;
 };
 
-struct adopted_kept {
+struct import_lost_writes {
 	struct item *items;
 	size_t count, cap;
 };
@@ -23,13 +23,15 @@ static int64_t shifted(int64_t ms, int64_t shift_ms, int64_t now_ms)
 	return ms > 0 && ms + shift_ms > 0 && ms + shift_ms <= now_ms ? ms + shift_ms : 0;
 }
 
-static void take(struct adopted_kept *a, const struct group *g, int64_t shift_ms, int64_t now_ms)
+static void take(struct import_lost_writes *a, const struct group *g, int64_t shift_ms,
+		 int64_t now_ms)
 {
 	for (size_t i = 0; i < g->kept_count; i++) {
 		struct item *to;
 
 		/* Dismissed writes stay known, or they would be found and reported again. */
-		if ((!kept_is_open(&g->kept[i]) && g->kept[i].facts.state != KEPT_DISMISSED) ||
+		if ((!lost_writes_entry_is_open(&g->kept[i]) &&
+		     g->kept[i].facts.state != LOST_WRITES_DISMISSED) ||
 		    g->kept[i].facts.parting == 0)
 			continue;
 		a->items = mem_grow(a->items, &a->cap, a->count + 1, sizeof(*a->items));
@@ -41,10 +43,10 @@ static void take(struct adopted_kept *a, const struct group *g, int64_t shift_ms
 	}
 }
 
-struct adopted_kept *adopted_kept_take(const struct model *old, const uint32_t *here,
-				       int64_t shift_ms, int64_t now_ms)
+struct import_lost_writes *import_lost_writes_extract(const struct model *old, const uint32_t *here,
+						      int64_t shift_ms, int64_t now_ms)
 {
-	struct adopted_kept *a = mem_alloc(sizeof(*a));
+	struct import_lost_writes *a = mem_alloc(sizeof(*a));
 	const struct deployment *d;
 	size_t cursor = 0;
 
@@ -54,21 +56,21 @@ struct adopted_kept *adopted_kept_take(const struct model *old, const uint32_t *
 	return a;
 }
 
-void adopted_kept_give(const struct adopted_kept *a, const struct model *m,
-		       const struct deployment *d, const struct adopted_group *then)
+void import_lost_writes_apply(const struct import_lost_writes *a, const struct model *m,
+			      const struct deployment *d, const struct import_group *then)
 {
 	for (size_t i = 0; a && then->now && i < a->count; i++) {
 		struct kept_writes k = a->items[i].kept;
 
 		if (a->items[i].group_id != then->id)
 			continue;
-		k.facts.old_master_id = adopted_member(m, d, k.old_master);
-		k.facts.new_master_id = adopted_member(m, d, k.new_master);
+		k.facts.old_master_id = import_member_id(m, d, k.old_master);
+		k.facts.new_master_id = import_member_id(m, d, k.new_master);
 		kept_adopt(m, then->now->id, &k);
 	}
 }
 
-void adopted_kept_free(struct adopted_kept *a)
+void import_lost_writes_free(struct import_lost_writes *a)
 {
 	if (!a)
 		return;

@@ -5,14 +5,14 @@
 #include "history/history_import_private.h"
 #include "model/store.h"
 
-struct adopted_nodes {
-	struct adopted_node *items;
+struct import_nodes {
+	struct import_node *items;
 	size_t count, cap;
 };
 
 static int by_place(const void *a, const void *b)
 {
-	const struct adopted_node *x = a, *y = b;
+	const struct import_node *x = a, *y = b;
 	int order = endpoint_compare(&x->addr, &y->addr);
 
 	if (order != 0)
@@ -20,20 +20,20 @@ static int by_place(const void *a, const void *b)
 	return (x->deployment_id > y->deployment_id) - (x->deployment_id < y->deployment_id);
 }
 
-static void take(struct adopted_nodes *a, const struct node *n, uint32_t deployment_id)
+static void take(struct import_nodes *a, const struct node *n, uint32_t deployment_id)
 {
-	struct adopted_node *to;
+	struct import_node *to;
 
 	a->items = mem_grow(a->items, &a->cap, a->count + 1, sizeof(*a->items));
 	to = &a->items[a->count++];
-	*to = (struct adopted_node){
+	*to = (struct import_node){
 	    .deployment_id = deployment_id, .group_id = n->group_id, .addr = n->addr};
 	memcpy(to->run_id, n->run_id, sizeof(to->run_id));
 }
 
-struct adopted_nodes *adopted_nodes_take(const struct model *old, const uint32_t *here)
+struct import_nodes *import_nodes_extract(const struct model *old, const uint32_t *here)
 {
-	struct adopted_nodes *a = mem_alloc(sizeof(*a));
+	struct import_nodes *a = mem_alloc(sizeof(*a));
 	const struct node *n;
 	size_t cursor = 0;
 
@@ -45,7 +45,7 @@ struct adopted_nodes *adopted_nodes_take(const struct model *old, const uint32_t
 	return a;
 }
 
-void adopted_nodes_free(struct adopted_nodes *a)
+void import_nodes_free(struct import_nodes *a)
 {
 	if (a)
 		free(a->items);
@@ -53,17 +53,17 @@ void adopted_nodes_free(struct adopted_nodes *a)
 }
 
 /* In place, since others point to them: they stay in order as long as no address is in both. */
-void adopted_nodes_move(struct adopted_nodes *a, uint32_t from, uint32_t to)
+void import_nodes_move(struct import_nodes *a, uint32_t from, uint32_t to)
 {
 	for (size_t i = 0; a && from != to && i < a->count; i++)
 		if (a->items[i].deployment_id == from)
 			a->items[i].deployment_id = to;
 }
 
-const struct adopted_node *adopted_node_at(const struct adopted_nodes *a, uint32_t deployment_id,
-					   const struct endpoint *addr)
+const struct import_node *import_node_at(const struct import_nodes *a, uint32_t deployment_id,
+					 const struct endpoint *addr)
 {
-	const struct adopted_node key = {.deployment_id = deployment_id, .addr = *addr};
+	const struct import_node key = {.deployment_id = deployment_id, .addr = *addr};
 
 	return a->count > 0 ? bsearch(&key, a->items, a->count, sizeof(key), by_place) : NULL;
 }

@@ -11,18 +11,18 @@
 #define SHOWN 4 /* ranges */
 
 struct range {
-	const struct adopted_node *owner;
+	const struct import_node *owner;
 	unsigned first, last;
 };
 
-struct adopted_slots {
-	const struct adopted_nodes *nodes;
+struct import_slots {
+	const struct import_nodes *nodes;
 	struct range *items;
 	size_t count, cap;
 };
 
 struct handover {
-	const struct adopted_node *from;
+	const struct import_node *from;
 	const struct node *to;
 };
 
@@ -46,13 +46,13 @@ static unsigned next_owner(const struct deployment *d, unsigned slot, unsigned e
 	return slot;
 }
 
-static void take(struct adopted_slots *a, const struct model *old, const struct deployment *d,
+static void take(struct import_slots *a, const struct model *old, const struct deployment *d,
 		 uint32_t deployment_id)
 {
 	for (unsigned slot = 0, next; slot < SLOT_COUNT; slot = next) {
 		const struct node *n = model_node(old, slot_owner(d, slot));
-		const struct adopted_node *owner =
-		    n ? adopted_node_at(a->nodes, deployment_id, &n->addr) : NULL;
+		const struct import_node *owner =
+		    n ? import_node_at(a->nodes, deployment_id, &n->addr) : NULL;
 
 		next = next_owner(d, slot, SLOT_COUNT);
 		if (!owner)
@@ -63,10 +63,10 @@ static void take(struct adopted_slots *a, const struct model *old, const struct 
 	}
 }
 
-struct adopted_slots *adopted_slots_take(const struct model *old, const uint32_t *here,
-					 const struct adopted_nodes *nodes)
+struct import_slots *import_slots_extract(const struct model *old, const uint32_t *here,
+					  const struct import_nodes *nodes)
 {
-	struct adopted_slots *a = mem_alloc(sizeof(*a));
+	struct import_slots *a = mem_alloc(sizeof(*a));
 	const struct deployment *d;
 	size_t cursor = 0;
 
@@ -77,7 +77,7 @@ struct adopted_slots *adopted_slots_take(const struct model *old, const uint32_t
 	return a;
 }
 
-void adopted_slots_free(struct adopted_slots *a)
+void import_slots_free(struct import_slots *a)
 {
 	if (a)
 		free(a->items);
@@ -86,10 +86,10 @@ void adopted_slots_free(struct adopted_slots *a)
 
 /* --- what changed -------------------------------------------------------------------------------- */
 
-static bool took_over(const struct adopted_slots *a, const struct model *m,
-		      const struct adopted_node *from, const struct node *to)
+static bool took_over(const struct import_slots *a, const struct model *m,
+		      const struct import_node *from, const struct node *to)
 {
-	const struct adopted_node *then = adopted_node_at(a->nodes, to->deployment_id, &to->addr);
+	const struct import_node *then = import_node_at(a->nodes, to->deployment_id, &to->addr);
 	const struct node *old_master;
 
 	if (then)
@@ -98,7 +98,7 @@ static bool took_over(const struct adopted_slots *a, const struct model *m,
 	return !old_master || old_master->group_id == to->group_id;
 }
 
-static void note_handover(struct slot_changes *c, const struct adopted_node *from,
+static void note_handover(struct slot_changes *c, const struct import_node *from,
 			  const struct node *to)
 {
 	for (size_t i = 0; i < c->count; i++)
@@ -120,8 +120,8 @@ static void note_moved(struct slot_changes *c, unsigned first, unsigned last)
 	    (struct slot_range){.first = (uint16_t)first, .last = (uint16_t)last};
 }
 
-static void compare(const struct adopted_slots *a, const struct model *m,
-		    const struct deployment *d, const struct range *then, struct slot_changes *c)
+static void compare(const struct import_slots *a, const struct model *m, const struct deployment *d,
+		    const struct range *then, struct slot_changes *c)
 {
 	for (unsigned slot = then->first, next; slot <= then->last; slot = next) {
 		const struct node *to = model_node(m, slot_owner(d, slot));
@@ -144,7 +144,7 @@ static void tell_handover(struct model *m, const struct deployment *d, const str
 
 	text_format(what, sizeof(what), "the master moved from %s to %s",
 		    endpoint_format(&h->from->addr, from), endpoint_format(&h->to->addr, to));
-	adopted_tell(m, d, model_group(m, h->to->group_id), what);
+	import_log_change(m, d, model_group(m, h->to->group_id), what);
 }
 
 static void tell_moved(struct model *m, const struct deployment *d, const struct slot_changes *c)
@@ -159,12 +159,12 @@ static void tell_moved(struct model *m, const struct deployment *d, const struct
 	}
 	if (c->moved_count > SHOWN)
 		buf_addstr(&what, " and others");
-	adopted_tell(m, d, NULL, buf_str(&what));
+	import_log_change(m, d, NULL, buf_str(&what));
 	buf_free(&what);
 }
 
-size_t adopted_slots_tell(const struct adopted_slots *a, struct model *m,
-			  const struct deployment *d)
+size_t import_slots_log_changes(const struct import_slots *a, struct model *m,
+				const struct deployment *d)
 {
 	struct slot_changes c = {0};
 

@@ -98,14 +98,14 @@ static void note(struct command_uses *list, const struct keeping *k,
 	     i++) {
 		struct command_use *u = row_of(list, head, grown[i].name);
 
-		u->calls = load_bounded(u->calls + grown[i].calls);
-		u->us = load_bounded(u->us + grown[i].us);
+		u->calls = load_clamp(u->calls + grown[i].calls);
+		u->us = load_clamp(u->us + grown[i].us);
 	}
 	drop_old(list, k, now_ms);
 }
 
-void load_note_uses(struct load_detail *d, const struct command_stat *grown, size_t count,
-		    int64_t now_ms, int64_t ms)
+void command_history_add(struct load_detail *d, const struct command_stat *grown, size_t count,
+			 int64_t now_ms, int64_t ms)
 {
 	note(&d->recent, &recent, grown, count, now_ms, ms);
 	note(&d->past, &past, grown, count, now_ms, ms);
@@ -136,8 +136,8 @@ static size_t add_use(struct command_stat *sums, size_t count, const struct comm
 	return count;
 }
 
-size_t load_recent_uses(const struct load *l, int64_t now_ms,
-			struct command_stat out[static COMMAND_STATS_MAX], int64_t *ms)
+size_t command_history_recent(const struct load *l, int64_t now_ms,
+			      struct command_stat out[static COMMAND_STATS_MAX], int64_t *ms)
 {
 	const struct command_uses *list = l && l->detail ? &l->detail->recent : NULL;
 	size_t count = 0;
@@ -170,8 +170,8 @@ static float share_at(const struct command_uses *list, const char *name, int64_t
 	return NAN;
 }
 
-void load_command_past(const struct load *l, const char *name, int64_t now_ms, int64_t step_ms,
-		       float *out, size_t count)
+void command_history_series(const struct load *l, const char *name, int64_t now_ms, int64_t step_ms,
+			    float *out, size_t count)
 {
 	for (size_t i = 0; i < count; i++) {
 		int64_t at_ms = now_ms - (int64_t)(count - 1 - i) * step_ms;

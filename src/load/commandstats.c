@@ -70,8 +70,8 @@ static struct command_stat growth_of(const struct load *l, const struct command_
 	} else if (!l->commands_whole && now->us < LOAD_COMMAND_LEAST_US) {
 		grown.calls = 0;
 	}
-	grown.calls = load_bounded(grown.calls);
-	grown.us = grown.calls > 0 ? load_bounded(grown.us) : 0;
+	grown.calls = load_clamp(grown.calls);
+	grown.us = grown.calls > 0 ? load_clamp(grown.us) : 0;
 	return grown;
 }
 
@@ -142,9 +142,9 @@ static void explain_span(struct load_span *s, const struct growth *g, const stru
 
 /* --- stops --------------------------------------------------------------------------------------- */
 
-void load_blame_stop(const struct model *m, struct load *l, const struct command_stat *calls)
+void load_set_stall_cause(const struct model *m, struct load *l, const struct command_stat *calls)
 {
-	struct load_span *s = load_open_span(l);
+	struct load_span *s = load_pending_span(l);
 	int64_t ms = calls->us / 1000;
 
 	if (s) {
@@ -166,7 +166,7 @@ static struct command_stat within(const struct growth *g, struct command_stat c,
 {
 	int64_t before_us = g->ms > ms ? c.share * (g->ms - ms) : 0;
 
-	c.us = load_bounded(c.us - before_us);
+	c.us = load_clamp(c.us - before_us);
 	return c;
 }
 
@@ -174,9 +174,9 @@ static struct command_stat within(const struct growth *g, struct command_stat c,
 static void look_for_stop(const struct model *m, struct load *l, const struct growth *g,
 			  const struct command_stat *most)
 {
-	const struct load_span *s = load_open_span(l);
+	const struct load_span *s = load_pending_span(l);
 	int64_t late_ms = l->stop.is_open ? l->stop.ms : s ? s->late_ms : 0;
-	int64_t least_us = 1000 * (l->stop.is_open ? late_ms * STOP_PERCENT / 100 : LOAD_STOP_MS);
+	int64_t least_us = 1000 * (l->stop.is_open ? late_ms * STOP_PERCENT / 100 : LOAD_STALL_MS);
 	int64_t ms = s ? s->ms : late_ms;
 	struct command_stat c = within(g, *most, ms);
 	int64_t together_us = within(g, g->transactions, ms).us;
@@ -185,7 +185,7 @@ static void look_for_stop(const struct model *m, struct load *l, const struct gr
 		return;
 	if (has_long_calls(most) ? c.us >= least_us
 				 : together_us >= least_us && c.us * 2 >= together_us)
-		load_blame_stop(m, l, &c);
+		load_set_stall_cause(m, l, &c);
 }
 
 /* --- the reply ----------------------------------------------------------------------------------- */
@@ -231,25 +231,25 @@ static void note_uses(const struct model *m, struct load *l, const struct growth
 		if (g->items[i].us >= SURE_US || was_kept(l, g->items[i].name))
 			sure[count++] = g->items[i];
 	if (count > 0 || l->commands_whole)
-		load_note_uses(l->detail, sure, count, model_now_ms(m), g->ms);
+		command_history_add(l->detail, sure, count, model_now_ms(m), g->ms);
 }
 
 static void compare(const struct model *m, struct load *l, const struct growth *g,
 		    const struct command_stat *most)
 {
-	struct load_span *s = load_open_span(l);
+	struct load_span *s = load_pending_span(l);
 
 	if (s)
 		explain_span(s, g, most);
 	look_for_stop(m, l, g, most);
 	if (model_node_count(m) <= LOAD_MANY_NODES &&
 	    thousandths(most->us, g->ms) >= DETAIL_PERCENT * 10)
-		load_need_detail(l, model_now_ms(m));
+		load_obtain_detail(l, model_now_ms(m));
 	if (l->detail && g->ms > 0)
 		note_uses(m, l, g);
 }
 
-void load_commands(const struct model *m, const struct observation *obs, struct node *n)
+void commandstats_observe(const struct model *m, const struct observation *obs, struct node *n)
 {
 	struct load *l = n->load;
 	int64_t now_ms = model_now_ms(m);
@@ -258,16 +258,16 @@ void load_commands(const struct model *m, const struct observation *obs, struct 
 
 	if (!l)
 		return;
-	g.ms = l->commands_ms != 0 ? load_bounded(now_ms - l->commands_ms)
-				   : load_bounded(load_bounded(n->info.uptime_s) * 1000);
+	g.ms = l->commands_ms != 0 ? load_clamp(now_ms - l->commands_ms)
+				   : load_clamp(load_clamp(n->info.uptime_s) * 1000);
 	measure(l, obs->u.commands, &g);
 	most = heaviest(&g);
 	/* The first ones count from the server's start: a reason to look again, and no more. */
 	l->had_long_calls =
-	    has_long_calls(&most) && (l->commands_ms != 0 || most.us >= LOAD_STOP_MS * 1000);
+	    has_long_calls(&most) && (l->commands_ms != 0 || most.us >= LOAD_STALL_MS * 1000);
 	l->had_scripts = command_is_script(most.name);
-	if (l->had_long_calls || (obs->arg && strcmp(obs->arg, LOAD_LOOKED_AT) == 0))
-		load_need_detail(l, now_ms);
+	if (l->had_long_calls || (obs->arg && strcmp(obs->arg, COMMANDSTATS_KEEP_ALL) == 0))
+		load_obtain_detail(l, now_ms);
 	if (l->commands_ms != 0)
 		compare(m, l, &g, &most);
 	l->stop.is_open = false;

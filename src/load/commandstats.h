@@ -7,16 +7,16 @@
 /*
  * The argument of ASK_COMMANDS while the master is displayed: keep all commands and their history.
  */
-#define LOAD_LOOKED_AT "all"
+#define COMMANDSTATS_KEEP_ALL "all"
 /*
  * Without load details, a command is kept only if it has taken this much time since the server's
  * start.
  */
 #define LOAD_COMMAND_LEAST_US 20000
 
-void load_commands(const struct model *m, const struct observation *obs, struct node *n);
+void commandstats_observe(const struct model *m, const struct observation *obs, struct node *n);
 /* Records these calls as the cause of the master's stall. */
-void load_blame_stop(const struct model *m, struct load *l, const struct command_stat *calls);
+void load_set_stall_cause(const struct model *m, struct load *l, const struct command_stat *calls);
 /* True for EVAL, FCALL and their variants. */
 bool command_is_script(const char *name);
 /* True for multi-key commands such as MGET and DEL, where more arguments mean more keys. */
@@ -28,19 +28,19 @@ bool command_forks(const char *name);
  * Stores the growth of commandstats over the last `ms`. `grown` is sorted by time, largest first.
  * In command_history.c.
  */
-void load_note_uses(struct load_detail *d, const struct command_stat *grown, size_t count,
-		    int64_t now_ms, int64_t ms);
+void command_history_add(struct load_detail *d, const struct command_stat *grown, size_t count,
+			 int64_t now_ms, int64_t ms);
 /*
  * Sums each command's statistics over about the last ten seconds, largest first. Returns the number
  * of commands, and sets *ms to the length of the period.
  */
-size_t load_recent_uses(const struct load *l, int64_t now_ms,
-			struct command_stat out[static COMMAND_STATS_MAX], int64_t *ms);
+size_t command_history_recent(const struct load *l, int64_t now_ms,
+			      struct command_stat out[static COMMAND_STATS_MAX], int64_t *ms);
 /*
  * Writes the command's share of the time, in percent, for `count` steps up to now, oldest first.
  * NAN: not measured.
  */
-void load_command_past(const struct load *l, const char *name, int64_t now_ms, int64_t step_ms,
-		       float *out, size_t count);
+void command_history_series(const struct load *l, const char *name, int64_t now_ms, int64_t step_ms,
+			    float *out, size_t count);
 
 #endif

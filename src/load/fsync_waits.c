@@ -7,7 +7,7 @@
 #define PROMPT_IN_A_ROW 4
 #define WITNESSES       2
 
-bool load_hides_fsyncs(const struct node *n)
+bool fsync_waits_are_uncounted(const struct node *n)
 {
 	return n->info.role == ROLE_MASTER && n->info.aof_enabled == 1 && n->info.busy_us <= 0;
 }
@@ -33,12 +33,12 @@ static bool all_others_are_prompt(const struct model *m, const struct node *n, i
 static void add_answer(struct fsync_waits *w, int64_t late_ms, bool is_late)
 {
 	w->least_ms = w->answers == 0 || late_ms < w->least_ms ? late_ms : w->least_ms;
-	w->answers = load_bounded(w->answers + 1);
+	w->answers = load_clamp(w->answers + 1);
 	w->prompt_in_a_row = is_late ? 0 : w->prompt_in_a_row + 1;
 	if (!is_late)
 		return;
-	w->late_answers = load_bounded(w->late_answers + 1);
-	w->sum_ms = load_bounded(w->sum_ms + late_ms);
+	w->late_answers = load_clamp(w->late_answers + 1);
+	w->sum_ms = load_clamp(w->sum_ms + late_ms);
 	w->most_ms = late_ms > w->most_ms ? late_ms : w->most_ms;
 }
 
@@ -52,11 +52,12 @@ static bool points_to_disk(const struct fsync_waits *w, int64_t now_ms)
 	       w->most_ms * 2 <= mean_ms * 5 && (w->most_ms - w->least_ms) * 3 >= mean_ms;
 }
 
-void load_note_fsync_wait(const struct model *m, struct node *n, int64_t ms)
+void fsync_waits_observe(const struct model *m, struct node *n, int64_t ms)
 {
 	struct fsync_waits *w = &n->load->fsyncs;
-	bool applies = load_hides_fsyncs(n) && server_config_of(n, CONFIG_FSYNC_ALWAYS, NULL) == 1;
-	bool is_late = applies && ms >= 2 * load_way_ms(n->load) + LATE_MS;
+	bool applies =
+	    fsync_waits_are_uncounted(n) && server_config_of(n, CONFIG_FSYNC_ALWAYS, NULL) == 1;
+	bool is_late = applies && ms >= 2 * load_base_rtt_ms(n->load) + LATE_MS;
 
 	if (w->from_ms == 0 && !is_late)
 		return;
@@ -66,7 +67,7 @@ void load_note_fsync_wait(const struct model *m, struct node *n, int64_t ms)
 	}
 	if (w->from_ms == 0)
 		w->from_ms = model_now_ms(m);
-	add_answer(w, load_bounded(ms - load_way_ms(n->load)), is_late);
+	add_answer(w, load_clamp(ms - load_base_rtt_ms(n->load)), is_late);
 	w->is_told |= points_to_disk(w, model_now_ms(m));
 	if (!applies || w->prompt_in_a_row >= PROMPT_IN_A_ROW || w->late_answers * 3 < w->answers)
 		*w = (struct fsync_waits){0};

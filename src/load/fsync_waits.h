@@ -9,8 +9,8 @@
 #include "load/load.h"
 
 /* Records the round-trip time of one INFO request to the master. */
-void load_note_fsync_wait(const struct model *m, struct node *n, int64_t ms);
+void fsync_waits_observe(const struct model *m, struct node *n, int64_t ms);
 /* True if no counter of this master would show that it waits for its disk. */
-bool load_hides_fsyncs(const struct node *n);
+bool fsync_waits_are_uncounted(const struct node *n);
 
 #endif

@@ -44,7 +44,7 @@ static int others_busy(const struct model *m, const struct node *n)
 		struct load_point now;
 
 		if (other != n && owns_slots(other) && node_answers(other) &&
-		    load_past_now(other, &now) && load_point_busy(&now) >= 0)
+		    load_history_current(other, &now) && load_point_busy(&now) >= 0)
 			shares[count++] = load_point_busy(&now);
 	}
 	qsort(shares, count, sizeof(*shares), by_value);
@@ -69,7 +69,7 @@ static bool is_hot(const struct model *m, const struct node *n, struct load_poin
 	bool was_hot = p->hot_ms != 0;
 	int others;
 
-	if (!owns_slots(n) || !load_past_now(n, now) ||
+	if (!owns_slots(n) || !load_history_current(n, now) ||
 	    !is_busy_with_traffic(n, now, was_hot ? COOL_PERCENT : HOT_PERCENT))
 		return false;
 	others = others_busy(m, n);
@@ -89,8 +89,8 @@ bool hot_shard_top_slot(const struct model *m, const struct node *n, unsigned *s
 	const struct slot_heat *heat = heat_of(m, n);
 	double sum = 0, most = 0;
 
-	for (unsigned at = slot_heat_next(n, 0); heat && at < SLOT_COUNT;
-	     at = slot_heat_next(n, at + 1)) {
+	for (unsigned at = slot_heat_next_owned(n, 0); heat && at < SLOT_COUNT;
+	     at = slot_heat_next_owned(n, at + 1)) {
 		int64_t load = slot_heat_figure(heat, HEAT_LOAD, at, model_now_ms(m));
 
 		if (load < 0)
@@ -106,7 +106,7 @@ bool hot_shard_top_slot(const struct model *m, const struct node *n, unsigned *s
 	return most > 0;
 }
 
-void hot_shard_note(struct model *m, struct node *n)
+void hot_shard_update(struct model *m, struct node *n)
 {
 	struct load_past *p = n ? n->load_past : NULL;
 	struct load_point now;
@@ -125,7 +125,7 @@ void hot_shard_note(struct model *m, struct node *n)
 	p->hot_slot_percent = percent;
 }
 
-int64_t hot_shard_asks_every_ms(const struct model *m, const struct node *n)
+int64_t hot_shard_poll_interval_ms(const struct model *m, const struct node *n)
 {
 	const struct slot_heat *heat;
 	int64_t now_ms = model_now_ms(m);
@@ -134,7 +134,7 @@ int64_t hot_shard_asks_every_ms(const struct model *m, const struct node *n)
 	if (!n->load_past || n->load_past->hot_ms == 0)
 		return 0;
 	heat = heat_of(m, n);
-	first = slot_heat_next(n, 0);
+	first = slot_heat_next_owned(n, 0);
 	if (!heat || first == SLOT_COUNT)
 		return SLOTS_SOUGHT_MS;
 	if (slot_heat_figure(heat, HEAT_LOAD, first, now_ms) != FACT_UNKNOWN)
@@ -160,7 +160,7 @@ bool hot_shard_problem(const struct node *n, struct problem *out)
 	struct problem slow;
 	bool is_slow;
 
-	if (!p || p->hot_ms == 0 || !load_past_now(n, &now))
+	if (!p || p->hot_ms == 0 || !load_history_current(n, &now))
 		return false;
 	is_slow = slow_problem(n, &slow);
 	if (is_slow && !comes_of_traffic(n, slow.kind))

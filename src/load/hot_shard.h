@@ -8,7 +8,7 @@
 /* Fills in the problem and returns true if n is the master of a hot shard. */
 bool hot_shard_problem(const struct node *n, struct problem *out);
 /* Returns the interval at which to poll n's slot statistics; 0: do not poll. */
-int64_t hot_shard_asks_every_ms(const struct model *m, const struct node *n);
+int64_t hot_shard_poll_interval_ms(const struct model *m, const struct node *n);
 /*
  * Finds the slot that takes the largest share of n's command time. Returns false if the figures are
  * incomplete.

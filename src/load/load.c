@@ -38,7 +38,7 @@ static void free_detail(struct load *l)
 	l->detail = NULL;
 }
 
-struct load_detail *load_need_detail(struct load *l, int64_t now_ms)
+struct load_detail *load_obtain_detail(struct load *l, int64_t now_ms)
 {
 	if (!l->detail)
 		l->detail = mem_alloc(sizeof(*l->detail));
@@ -64,7 +64,7 @@ int64_t load_busy_ms(const struct load_span *s)
 								  : s->grown[LOAD_CPU_MS];
 }
 
-int64_t load_way_ms(const struct load *l)
+int64_t load_base_rtt_ms(const struct load *l)
 {
 	return l->quickest_ms < l->was_quickest_ms ? l->quickest_ms : l->was_quickest_ms;
 }
@@ -74,12 +74,12 @@ bool load_lacks_counters(const struct load *l)
 	return l->slow_ms != 0 && l->counted_ms == l->first_ms;
 }
 
-struct load_span *load_open_span(const struct load *l)
+struct load_span *load_pending_span(const struct load *l)
 {
 	return l->unjudged && l->span_count > 0 ? &l->spans[l->span_count - 1] : NULL;
 }
 
-int64_t load_bounded(int64_t figure)
+int64_t load_clamp(int64_t figure)
 {
 	return figure < 0 ? 0 : figure < LOAD_FIGURE_MAX ? figure : LOAD_FIGURE_MAX;
 }
@@ -88,10 +88,10 @@ int64_t load_bounded(int64_t figure)
 
 static void note_late(struct load *l, int64_t late_ms, int64_t now_ms)
 {
-	late_ms = load_bounded(late_ms);
+	late_ms = load_clamp(late_ms);
 	if (late_ms > l->late_ms)
 		l->late_ms = late_ms;
-	if (late_ms >= LOAD_STOP_MS && !l->stop.is_open)
+	if (late_ms >= LOAD_STALL_MS && !l->stop.is_open)
 		l->stop =
 		    (struct load_stop){.from_ms = now_ms - late_ms, .ms = late_ms, .is_open = true};
 }
@@ -116,7 +116,7 @@ static bool may_be_disk(const struct model *m, const struct node *n, int64_t ms)
 {
 	bool told;
 
-	return ms >= load_way_ms(n->load) + DISK_DELAY_MS && load_hides_fsyncs(n) &&
+	return ms >= load_base_rtt_ms(n->load) + DISK_DELAY_MS && fsync_waits_are_uncounted(n) &&
 	       (server_config_of(n, CONFIG_FSYNC_ALWAYS, &told) == 1 || !told) &&
 	       others_are_prompt(m, n, ms);
 }
@@ -128,7 +128,7 @@ static bool is_about(int64_t ms, int64_t least_ms, bool is_disk)
 
 static void note_delay(struct load *l, int64_t ms, int64_t now_ms, bool is_disk)
 {
-	if ((!is_disk && ms < load_way_ms(l) + DELAY_MS) || ms < 2 * load_way_ms(l)) {
+	if ((!is_disk && ms < load_base_rtt_ms(l) + DELAY_MS) || ms < 2 * load_base_rtt_ms(l)) {
 		l->delayed_ms = l->delay_ms = 0;
 		return;
 	}
@@ -139,8 +139,8 @@ static void note_delay(struct load *l, int64_t ms, int64_t now_ms, bool is_disk)
 	}
 	if (ms < l->delay_ms)
 		l->delay_ms = ms;
-	l->delayed_answers = load_bounded(l->delayed_answers + 1);
-	l->even_answers = load_bounded(l->even_answers + is_about(ms, l->delay_ms, is_disk));
+	l->delayed_answers = load_clamp(l->delayed_answers + 1);
+	l->even_answers = load_clamp(l->even_answers + is_about(ms, l->delay_ms, is_disk));
 }
 
 /* A far server is not slow: only what an answer takes beyond the quickest one counts. */
@@ -154,16 +154,16 @@ static void note_round_trip(struct load *l, int64_t ms, int64_t now_ms, bool is_
 	if (ms < l->quickest_ms)
 		l->quickest_ms = ms;
 	note_delay(l, ms, now_ms, is_disk);
-	ms -= load_way_ms(l);
-	l->late_sum_ms = load_bounded(l->late_sum_ms + ms);
-	l->answers = load_bounded(l->answers + 1);
+	ms -= load_base_rtt_ms(l);
+	l->late_sum_ms = load_clamp(l->late_sum_ms + ms);
+	l->answers = load_clamp(l->answers + 1);
 	note_late(l, ms, now_ms);
 }
 
 static bool has_waited_in_queue(const struct model *m, const struct node *n, int64_t ms)
 {
 	return n->info.busy_us <= 0 && n->info.ops_per_sec >= LOAD_MANY_COMMANDS &&
-	       ms >= 2 * load_way_ms(n->load) + QUEUED_MS && others_are_prompt(m, n, ms);
+	       ms >= 2 * load_base_rtt_ms(n->load) + QUEUED_MS && others_are_prompt(m, n, ms);
 }
 
 static void note_timeout(struct load *l, const struct observation *obs, int64_t now_ms)
@@ -172,12 +172,12 @@ static void note_timeout(struct load *l, const struct observation *obs, int64_t 
 		l->owed_ms = obs->sent_ms;
 	if (obs->question != ASK_INFO)
 		return;
-	l->timeouts = load_bounded(l->timeouts + 1);
+	l->timeouts = load_clamp(l->timeouts + 1);
 	l->timeout_ms = now_ms;
 	l->overdue |= l->timeouts > 1;
 }
 
-void load_answer(const struct model *m, const struct observation *obs, struct node *n)
+void load_observe_reply(const struct model *m, const struct observation *obs, struct node *n)
 {
 	struct load *l = n->load;
 	int64_t now_ms = model_now_ms(m);
@@ -264,7 +264,7 @@ static int64_t swapped_bytes(const struct info_facts *f)
 {
 	int64_t bytes = f->fragmentation_bytes != FACT_UNKNOWN ? -f->fragmentation_bytes : 0;
 
-	return bytes >= SWAP_BYTES && bytes >= f->used_memory_bytes / 10 ? load_bounded(bytes) : 0;
+	return bytes >= SWAP_BYTES && bytes >= f->used_memory_bytes / 10 ? load_clamp(bytes) : 0;
 }
 
 /* Older recordings do not have the count of bytes. */
@@ -272,9 +272,9 @@ static int64_t sent_to_clients(const struct load *l, const struct load_span *s, 
 {
 	if (l->counts[LOAD_SENT_BYTES] == 0)
 		return 0;
-	return load_bounded(s->grown[LOAD_SENT_BYTES] -
-			    s->grown[LOAD_STREAM_BYTES] *
-				(int64_t)(replicas < 1000 ? replicas : 1000));
+	return load_clamp(s->grown[LOAD_SENT_BYTES] -
+			  s->grown[LOAD_STREAM_BYTES] *
+			      (int64_t)(replicas < 1000 ? replicas : 1000));
 }
 
 /* A counter that fell (CONFIG RESETSTAT) has not grown. */
@@ -283,7 +283,7 @@ static const struct load_span *end_span(const struct model *m, struct load *l,
 {
 	int64_t now_ms = model_now_ms(m);
 	struct load_span s = {.from_ms = l->counted_ms,
-			      .ms = load_bounded(now_ms - l->counted_ms),
+			      .ms = load_clamp(now_ms - l->counted_ms),
 			      .late_ms = l->late_ms,
 			      .mean_late_ms = l->answers > 0 ? l->late_sum_ms / l->answers : 0,
 			      .answers = l->answers,
@@ -298,9 +298,9 @@ static const struct load_span *end_span(const struct model *m, struct load *l,
 
 	read_counters(f, s.grown);
 	for (size_t i = 0; i < LOAD_COUNTER_COUNT; i++)
-		s.grown[i] = load_bounded(s.grown[i] - l->counts[i]);
+		s.grown[i] = load_clamp(s.grown[i] - l->counts[i]);
 	if (s.grown[LOAD_FORKS] > 0)
-		s.fork_ms = load_bounded(f->fork_us / 1000);
+		s.fork_ms = load_clamp(f->fork_us / 1000);
 	s.fork_stopped = s.fork_ms >= FORK_MS && f->used_memory_bytes >= FORK_BYTES;
 	s.grown[LOAD_SENT_BYTES] = sent_to_clients(l, &s, f->replica_count);
 	load_drop_spans(l, l->span_count == LOAD_SPANS_MAX);
@@ -349,13 +349,13 @@ static void begin(const struct model *m, const struct observation *obs, struct n
 
 	memcpy(l->run_id, n->run_id, sizeof(l->run_id));
 	l->first_ms = l->quickest_from_ms = now_ms;
-	l->quickest_ms = l->was_quickest_ms = load_bounded(obs->rtt_us / 1000);
+	l->quickest_ms = l->was_quickest_ms = load_clamp(obs->rtt_us / 1000);
 	l->asked_ms = now_ms - (int64_t)n->id * 1000 % CALM_AGAIN_MS;
 	l->commands_due = model_node_count(m) <= LOAD_MANY_NODES;
 	begin_span(l, &n->info, now_ms);
 }
 
-void load_info(const struct model *m, const struct observation *obs, struct node *n)
+void load_observe_info(const struct model *m, const struct observation *obs, struct node *n)
 {
 	int64_t now_ms = model_now_ms(m);
 	struct load *l = n->load;
@@ -367,10 +367,10 @@ void load_info(const struct model *m, const struct observation *obs, struct node
 	if (obs->rtt_us >= 0) {
 		note_round_trip(l, obs->rtt_us / 1000, now_ms,
 				may_be_disk(m, n, obs->rtt_us / 1000));
-		load_note_fsync_wait(m, n, obs->rtt_us / 1000);
+		fsync_waits_observe(m, n, obs->rtt_us / 1000);
 	}
 	if (has_waited_in_queue(m, n, obs->rtt_us / 1000))
-		l->queued = load_bounded(l->queued + 1);
+		l->queued = load_clamp(l->queued + 1);
 	if (l->detail && now_ms - l->detail->needed_ms > DETAIL_MS)
 		free_detail(l);
 	if (now_ms - l->counted_ms >= (load_lacks_counters(l) ? LOAD_HELD_MS : SPAN_MS) ||

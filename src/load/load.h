@@ -114,8 +114,8 @@ struct fsync_waits {
 /* With more nodes than this, redoubt's own work can delay replies. */
 #define LOAD_MANY_NODES 100
 /* A reply that is delayed this long ends its span, so that the span shows the cause. */
-#define LOAD_HELD_MS 850
-#define LOAD_STOP_MS 1000
+#define LOAD_HELD_MS  850
+#define LOAD_STALL_MS 1000
 /* Below this many commands per second, a late reply is not attributed to queueing. */
 #define LOAD_MANY_COMMANDS 10000
 
@@ -166,16 +166,16 @@ struct load {
 
 void load_free(struct load *l);
 /* Records the outcome (reply or timeout) of any request to n. Call before the reply is applied. */
-void load_answer(const struct model *m, const struct observation *obs, struct node *n);
+void load_observe_reply(const struct model *m, const struct observation *obs, struct node *n);
 /* Updates the measurements from the INFO reply that was just applied. */
-void load_info(const struct model *m, const struct observation *obs, struct node *n);
+void load_observe_info(const struct model *m, const struct observation *obs, struct node *n);
 /* Forgets the oldest spans. */
 void load_drop_spans(struct load *l, size_t count);
 /*
  * Returns the span that has just ended and has not been evaluated, so that commandstats can still
  * be added; else NULL.
  */
-struct load_span *load_open_span(const struct load *l);
+struct load_span *load_pending_span(const struct load *l);
 /*
  * True if the slow log has shown the master to be slow before any span has ended. The first span
  * may then be shorter.
@@ -187,10 +187,10 @@ bool load_lacks_counters(const struct load *l);
  */
 int64_t load_busy_ms(const struct load_span *s);
 /* Returns the link's base round-trip time: the lowest of the last five to ten minutes. */
-int64_t load_way_ms(const struct load *l);
+int64_t load_base_rtt_ms(const struct load *l);
 /* Clamps a figure to 0..LOAD_FIGURE_MAX. */
-int64_t load_bounded(int64_t figure);
+int64_t load_clamp(int64_t figure);
 /* Returns l->detail, allocating it if needed, and keeps it for ten more minutes. */
-struct load_detail *load_need_detail(struct load *l, int64_t now_ms);
+struct load_detail *load_obtain_detail(struct load *l, int64_t now_ms);
 
 #endif

@@ -11,7 +11,7 @@
 #define BURST_MS     10000 /* stops closer than this are one entry */
 #define AT_FORK_MS   2000
 
-void load_past_free(struct load_past *p)
+void load_history_free(struct load_past *p)
 {
 	if (!p)
 		return;
@@ -24,18 +24,18 @@ void load_past_free(struct load_past *p)
 
 int load_point_busy(const struct load_point *p)
 {
-	return p->busy != LOAD_PERCENT_UNTOLD ? p->busy : p->on_cpu;
+	return p->busy != LOAD_PERCENT_UNKNOWN ? p->busy : p->on_cpu;
 }
 
 static int32_t narrow(int64_t ms)
 {
-	return ms < 0 ? 0 : ms < STOPS_KEPT_MS ? (int32_t)ms : STOPS_KEPT_MS;
+	return ms < 0 ? 0 : ms < STALLS_RETENTION_MS ? (int32_t)ms : STALLS_RETENTION_MS;
 }
 
 static int8_t percent_of(int64_t part_ms, int64_t ms, bool is_told)
 {
 	if (!is_told || ms <= 0)
-		return LOAD_PERCENT_UNTOLD;
+		return LOAD_PERCENT_UNKNOWN;
 	return (int8_t)(part_ms <= 0 ? 0 : part_ms >= ms ? 100 : (part_ms * 100 + ms / 2) / ms);
 }
 
@@ -77,7 +77,7 @@ static void end_point(const struct model *m, const struct node *n)
 	begin_point(p, n->load);
 }
 
-bool load_past_now(const struct node *n, struct load_point *out)
+bool load_history_current(const struct node *n, struct load_point *out)
 {
 	const struct load_past *p = n->load_past;
 	int64_t ms = 0, busy = 0, in_commands = 0, on_cpu = 0;
@@ -119,9 +119,9 @@ static void make_room(struct load_past *p)
 {
 	size_t shortest = 0;
 
-	if (p->stop_count < STOPS_MAX)
+	if (p->stop_count < STALLS_MAX)
 		return;
-	for (size_t i = 1; i < STOPS_MAX / 2; i++)
+	for (size_t i = 1; i < STALLS_MAX / 2; i++)
 		if (p->stops[i].ms < p->stops[shortest].ms)
 			shortest = i;
 	drop_stop(p, shortest);
@@ -141,7 +141,7 @@ static void join(struct past_stop *burst, const struct past_stop *stop)
 		burst->fork = stop->fork;
 }
 
-void load_past_add_stop(struct load_past *p, const struct past_stop *stop)
+void load_history_add_stall(struct load_past *p, const struct past_stop *stop)
 {
 	if (p->stop_count > 0 && stop->from_ms - p->stops[p->stop_count - 1].until_ms <= BURST_MS) {
 		join(&p->stops[p->stop_count - 1], stop);
@@ -152,7 +152,7 @@ void load_past_add_stop(struct load_past *p, const struct past_stop *stop)
 	p->stops[p->stop_count++] = *stop;
 }
 
-static enum stop_fork fork_of(const struct info_facts *f)
+static enum stall_fork fork_of(const struct info_facts *f)
 {
 	if (f->aof_rewrite_in_progress == 1)
 		return FORK_REWRITE;
@@ -172,11 +172,11 @@ static void note_fork(const struct model *m, const struct node *n)
 	p->forks = n->info.forks > 0 ? n->info.forks : 0;
 	if (p->forks <= before)
 		return;
-	if (ms >= STOP_LEAST_MS)
-		load_past_add_stop(p, &(struct past_stop){.from_ms = m->now_ms - ms,
-							  .until_ms = m->now_ms,
-							  .ms = ms,
-							  .fork = fork_of(&n->info)});
+	if (ms >= STALL_MIN_MS)
+		load_history_add_stall(p, &(struct past_stop){.from_ms = m->now_ms - ms,
+							      .until_ms = m->now_ms,
+							      .ms = ms,
+							      .fork = fork_of(&n->info)});
 	else if (last && m->now_ms - last->from_ms - last->ms <= AT_FORK_MS)
 		last->fork = fork_of(&n->info);
 }
@@ -190,7 +190,7 @@ static bool has_witness(const struct model *m, const struct node *n, const struc
 	while ((other = model_next_member(m, n->deployment_id, &cursor)))
 		if (other != n && other->info_at_ms > stop->from_ms + stop->ms / 3 &&
 		    other->link.since_ms < stop->from_ms &&
-		    other->link.rtt_us / 1000 < STOP_LEAST_MS)
+		    other->link.rtt_us / 1000 < STALL_MIN_MS)
 			return true;
 	return false;
 }
@@ -212,7 +212,7 @@ static void note_long_stop(const struct model *m, const struct node *n)
 		p->late_ms = stop->ms;
 	memcpy(taken.command, stop->command, sizeof(taken.command));
 	if (is_named || (model_node_count(m) <= LOAD_MANY_NODES && has_witness(m, n, stop)))
-		load_past_add_stop(p, &taken);
+		load_history_add_stall(p, &taken);
 }
 
 static void note_answer(const struct node *n, int64_t rtt_ms)
@@ -239,7 +239,7 @@ static void retire(struct node *n)
 	p->counted_ms = p->hot_ms = p->hot_slot_percent = 0;
 	if (p->stop_count > 0)
 		return;
-	load_past_free(p);
+	load_history_free(p);
 	n->load_past = NULL;
 }
 
@@ -263,7 +263,7 @@ static bool take_info(const struct model *m, const struct observation *obs, stru
 	return true;
 }
 
-struct node *load_past_note(struct model *m, const struct observation *obs)
+struct node *load_history_observe(struct model *m, const struct observation *obs)
 {
 	bool is_info = obs->question == ASK_INFO;
 	struct node *n =
@@ -272,7 +272,7 @@ struct node *load_past_note(struct model *m, const struct observation *obs)
 
 	if (!n || obs->answer != ANSWER_OK)
 		return NULL;
-	while (p && p->stop_count > 0 && m->now_ms - p->stops[0].until_ms > STOPS_KEPT_MS)
+	while (p && p->stop_count > 0 && m->now_ms - p->stops[0].until_ms > STALLS_RETENTION_MS)
 		drop_stop(p, 0);
 	if (p && (!n->load || n->load->first_ms > p->counted_ms))
 		retire(n);

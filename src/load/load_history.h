@@ -7,11 +7,11 @@
 
 #include "load/load.h"
 
-#define LOAD_POINTS_MAX     60
-#define LOAD_NOW_MS         10000 /* the current load is averaged over this time */
-#define LOAD_PERCENT_UNTOLD (-1)
+#define LOAD_POINTS_MAX      60
+#define LOAD_NOW_MS          10000 /* the current load is averaged over this time */
+#define LOAD_PERCENT_UNKNOWN (-1)
 
-/* One span of load.h. The shares are percentages of `ms`, or LOAD_PERCENT_UNTOLD. */
+/* One span of load.h. The shares are percentages of `ms`, or LOAD_PERCENT_UNKNOWN. */
 struct load_point {
 	int32_t ms;
 	int32_t late_ms; /* highest reply latency */
@@ -19,28 +19,28 @@ struct load_point {
 };
 
 /* X(id, its name in recordings): why the server forked during a stall. */
-#define STOP_FORKS(X)                                                                              \
+#define STALL_FORKS(X)                                                                             \
 	X(FORK_NONE, "none")                                                                       \
 	X(FORK_SAVE, "save")                                                                       \
 	X(FORK_REWRITE, "rewrite")                                                                 \
 	X(FORK_RESYNC, "resync")                                                                   \
 	X(FORK_OTHER, "other")
 
-enum stop_fork {
+enum stall_fork {
 #define X(id, name) id,
-	STOP_FORKS(X)
+	STALL_FORKS(X)
 #undef X
 };
 
-#define STOP_LEAST_MS 200 /* if a fork or a slow master confirms the stall; else 1 s */
-#define STOPS_MAX     64
-#define STOPS_KEPT_MS 86400000
+#define STALL_MIN_MS        200 /* if a fork or a slow master confirms the stall; else 1 s */
+#define STALLS_MAX          64
+#define STALLS_RETENTION_MS 86400000
 
 /* A stall, or a burst of stalls that are only seconds apart. */
 struct past_stop {
 	int64_t from_ms, until_ms;
 	int64_t ms; /* duration of the longest stall */
-	enum stop_fork fork;
+	enum stall_fork fork;
 	char command[COMMAND_NAME_BYTES]; /* cause of the longest stall; "": unknown */
 };
 
@@ -64,16 +64,16 @@ struct load_past {
 	int64_t others_percent;             /* the median of the other masters' busy time */
 };
 
-void load_past_free(struct load_past *p);
+void load_history_free(struct load_past *p);
 /*
  * Updates the history after load.h has processed the observation. Returns the node if a span has
  * just ended, else NULL.
  */
-struct node *load_past_note(struct model *m, const struct observation *obs);
+struct node *load_history_observe(struct model *m, const struct observation *obs);
 /* Adds a stall, or merges it into the last burst if that ended at most 10 s earlier. */
-void load_past_add_stop(struct load_past *p, const struct past_stop *stop);
+void load_history_add_stall(struct load_past *p, const struct past_stop *stop);
 /* Averages the last LOAD_NOW_MS; late_ms is the maximum. Returns false if no span has ended yet. */
-bool load_past_now(const struct node *n, struct load_point *out);
+bool load_history_current(const struct node *n, struct load_point *out);
 /* Returns the event loop's busy percentage if the server reports it, else the CPU percentage. */
 int load_point_busy(const struct load_point *p);
 

@@ -23,7 +23,7 @@
 
 static void add(int64_t *sum, int64_t more)
 {
-	*sum = load_bounded(*sum + more);
+	*sum = load_clamp(*sum + more);
 }
 
 static void add_span(struct load_span *sum, const struct load_span *s)
@@ -67,7 +67,7 @@ static bool is_one_call(const struct load_span *s)
 	return s->command_stopped && s->calls == 1;
 }
 
-bool slow_lasts(const struct load *l, struct load_span *sum)
+bool slow_is_sustained(const struct load *l, struct load_span *sum)
 {
 	size_t slow = 0, stops = 0;
 	enum problem_kind cause;
@@ -80,7 +80,7 @@ bool slow_lasts(const struct load *l, struct load_span *sum)
 	for (const struct load_span *s = l->spans; s < l->spans + l->span_count; s++) {
 		add_span(sum, s);
 		slow += slow_cause(s) != PROBLEM_NONE;
-		stops += slow_has_stop(s) || s->grown[LOAD_LATE_FSYNCS] > 0;
+		stops += slow_has_stall(s) || s->grown[LOAD_LATE_FSYNCS] > 0;
 	}
 	sum->mean_late_ms /= (int64_t)l->span_count;
 	cause = slow_cause(sum);
@@ -91,7 +91,7 @@ bool slow_lasts(const struct load *l, struct load_span *sum)
 		(sum->overdue && !is_one_call(sum)));
 }
 
-bool slow_wants_answers(const struct node *n)
+bool slow_needs_more_replies(const struct node *n)
 {
 	const struct load *l = n ? n->load : NULL;
 	const struct load_span *s;
@@ -105,40 +105,41 @@ bool slow_wants_answers(const struct node *n)
 
 /* --- whose calls --------------------------------------------------------------------------------- */
 
-void slow_blame(const struct node *n, enum problem_kind kind, struct blame *out)
+void slow_find_source(const struct node *n, enum problem_kind kind, struct slow_call_source *out)
 {
 	const struct load *l = n->load;
-	const struct load_log *slow_log = load_log_of(l, ASK_SLOW_LOG);
+	const struct load_log *slow_log = slow_calls_of(l, ASK_SLOW_LOG);
 
-	*out = (struct blame){0};
+	*out = (struct slow_call_source){0};
 	if (!l)
 		return;
 	if (kind == PROBLEM_SLOW_COMMAND || kind == PROBLEM_SLOW_BIG_KEY)
-		load_blame(slow_log, l->told.command, l->told.from_ms, out);
+		slow_calls_find_source(slow_log, l->told.command, l->told.from_ms, out);
 	else if (kind == PROBLEM_SLOW_AGAIN)
-		load_blame(slow_log, l->stop.command, l->stop.from_ms, out);
+		slow_calls_find_source(slow_log, l->stop.command, l->stop.from_ms, out);
 	else if (kind == PROBLEM_SLOW_REPLIES)
-		load_blame(load_log_of(l, ASK_LARGE_REPLIES), NULL, l->told.from_ms, out);
+		slow_calls_find_source(slow_calls_of(l, ASK_LARGE_REPLIES), NULL, l->told.from_ms,
+				       out);
 }
 
 const char *slow_command_of(const struct node *n, enum problem_kind kind)
 {
-	struct blame b;
+	struct slow_call_source b;
 
 	if (kind == PROBLEM_SLOW_COMMAND || kind == PROBLEM_SLOW_BIG_KEY)
 		return n->load->told.command;
 	if (kind == PROBLEM_SLOW_AGAIN)
 		return n->load->stop.command;
-	slow_blame(n, kind, &b);
+	slow_find_source(n, kind, &b);
 	return b.key ? b.key->command : "";
 }
 
-int64_t slow_longest_ms(const struct node *n)
+int64_t slow_longest_stall_ms(const struct node *n)
 {
 	int64_t ms = slow_wait_ms(&n->load->told);
-	struct blame b;
+	struct slow_call_source b;
 
-	slow_blame(n, PROBLEM_SLOW_COMMAND, &b);
+	slow_find_source(n, PROBLEM_SLOW_COMMAND, &b);
 	return slow_by_command(&n->load->told) && b.longest / 1000 > ms ? b.longest / 1000 : ms;
 }
 
@@ -146,9 +147,9 @@ int64_t slow_longest_ms(const struct node *n)
 static bool is_about_one_key(const struct node *n)
 {
 	const char *command = n->load->told.command;
-	struct blame b;
+	struct slow_call_source b;
 
-	slow_blame(n, PROBLEM_SLOW_COMMAND, &b);
+	slow_find_source(n, PROBLEM_SLOW_COMMAND, &b);
 	return b.key && strcmp(command, "KEYS") != 0 && !command_is_script(command) &&
 	       !(command_takes_keys(command) && b.key->arguments > 1);
 }
@@ -172,7 +173,7 @@ static int64_t slow_since(const struct load *l)
 	return l->begin_is_logged || l->slow_ms - l->first_ms >= FOUND_MS ? l->slow_ms : 0;
 }
 
-void slow_problem_by(const struct node *n, const struct slow_rule *rule, struct problem *out)
+void slow_problem_for_rule(const struct node *n, const struct slow_rule *rule, struct problem *out)
 {
 	const struct load_span *s = &n->load->told;
 	bool is_command = rule->kind == PROBLEM_SLOW_COMMAND;
@@ -186,7 +187,7 @@ void slow_problem_by(const struct node *n, const struct slow_rule *rule, struct 
 			 ? out->share
 			 : slow_percent(load_busy_ms(s), s->ms);
 	out->of = slow_percent(s->grown[LOAD_CPU_MS], s->ms);
-	out->needed = slow_a_second(s, rule->rate);
+	out->needed = slow_per_second(s, rule->rate);
 }
 
 static bool told_problem(const struct node *n, struct problem *out)
@@ -195,7 +196,7 @@ static bool told_problem(const struct node *n, struct problem *out)
 
 	if (slow_rules_of(&n->load->told, found) == 0)
 		return false;
-	slow_problem_by(n, found[0], out);
+	slow_problem_for_rule(n, found[0], out);
 	return true;
 }
 
@@ -228,7 +229,7 @@ static bool find_standstill(const struct model *m, const struct node *n, int64_t
 }
 
 /* A longer way adds the same time to each answer. A busy machine adds any time. */
-bool slow_find_delay(const struct node *n, struct problem *out)
+bool slow_find_network_delay(const struct node *n, struct problem *out)
 {
 	const struct load *l = n->load;
 	int64_t busy;
@@ -262,10 +263,10 @@ bool slow_find(const struct model *m, const struct node *n, int64_t now_ms, stru
 
 	if (!l)
 		return false;
-	if (l->slow_ms != 0 || (l->stopped_ms != 0 && now_ms - l->stopped_ms < SLOW_STOP_SHOWN_MS))
+	if (l->slow_ms != 0 || (l->stopped_ms != 0 && now_ms - l->stopped_ms < SLOW_STALL_SHOWN_MS))
 		return told_problem(n, out);
 	return find_standstill(m, n, now_ms, out) || find_fsync_waits(n, out) ||
-	       slow_find_delay(n, out);
+	       slow_find_network_delay(n, out);
 }
 
 /* --- a snapshot ---------------------------------------------------------------------------------- */
@@ -278,7 +279,7 @@ static bool waits_for_disk(const struct info_facts *f)
 /* Commandstats count from the server's start; the slow log tells whether the long calls are of now. */
 static bool has_long_calls(const struct model *m, const struct load *l)
 {
-	const struct load_log *log = load_log_of(l, ASK_SLOW_LOG);
+	const struct load_log *log = slow_calls_of(l, ASK_SLOW_LOG);
 
 	return l->had_long_calls &&
 	       (log->count == 0 || model_now_ms(m) - log->calls[0].at_ms < LOOK_MOST_MS / 2);
@@ -300,7 +301,7 @@ static bool has_signs(const struct model *m, const struct node *n)
 		f->connections_received >= f->commands_processed / 10);
 }
 
-bool slow_wants_look(const struct model *m, const struct node *n)
+bool slow_needs_another_poll(const struct model *m, const struct node *n)
 {
 	const struct load *l = n->load;
 

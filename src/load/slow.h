@@ -10,10 +10,10 @@
 #include "load/slow_rules.h"
 
 /* A single stall is shown this long, because another one may follow. */
-#define SLOW_STOP_SHOWN_MS 3000
+#define SLOW_STALL_SHOWN_MS 3000
 
 /* Adds up the spans. True if their sum is slow, and enough of them are slow individually. */
-bool slow_lasts(const struct load *l, struct load_span *sum);
+bool slow_is_sustained(const struct load *l, struct load_span *sum);
 /* Fills in the problem and returns true if the master has been slow for some time. */
 bool slow_problem(const struct node *n, struct problem *out);
 /*
@@ -25,27 +25,27 @@ bool slow_find(const struct model *m, const struct node *n, int64_t now_ms, stru
  * Finds only a slow network: every reply is late although the master has little to do. n->load must
  * be set.
  */
-bool slow_find_delay(const struct node *n, struct problem *out);
+bool slow_find_network_delay(const struct node *n, struct problem *out);
 /* Fills in the problem for one rule that holds for n->load->told. */
-void slow_problem_by(const struct node *n, const struct slow_rule *rule, struct problem *out);
+void slow_problem_for_rule(const struct node *n, const struct slow_rule *rule, struct problem *out);
 /*
  * Returns the likely reason why a master does not respond: a command or "a script". NULL if
  * unknown.
  */
 const char *slow_suspect(const struct node *n, int64_t now_ms);
 /* Finds the client and the key behind a problem of this kind. */
-void slow_blame(const struct node *n, enum problem_kind kind, struct blame *out);
+void slow_find_source(const struct node *n, enum problem_kind kind, struct slow_call_source *out);
 /* Returns the command behind a problem of this kind, or "". n->load must be set. */
 const char *slow_command_of(const struct node *n, enum problem_kind kind);
 /* Returns the longest known stall within n->load->told. */
-int64_t slow_longest_ms(const struct node *n);
+int64_t slow_longest_stall_ms(const struct node *n);
 /* True if the master shows symptoms that only more replies can confirm. n may be NULL. */
-bool slow_wants_answers(const struct node *n);
+bool slow_needs_more_replies(const struct node *n);
 /* True if a snapshot has seen symptoms, and needs more INFO replies to decide. */
-bool slow_wants_look(const struct model *m, const struct node *n);
+bool slow_needs_another_poll(const struct model *m, const struct node *n);
 
 /* Expands a placeholder of problem_kinds_slow.h, for problem_format.c. */
-enum word slow_word(const struct speech *s, const struct problem *p, const char *word, char *out,
-		    size_t size);
+enum placeholder_result slow_placeholder(const struct format_ctx *s, const struct problem *p,
+					 const char *word, char *out, size_t size);
 
 #endif

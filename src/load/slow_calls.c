@@ -15,7 +15,7 @@
 #define RUN_LEAST_MS 2500
 #define RUN_CALLS    3
 
-const struct load_log *load_log_of(const struct load *l, enum question q)
+const struct load_log *slow_calls_of(const struct load *l, enum question q)
 {
 	static const struct load_log none;
 
@@ -24,7 +24,7 @@ const struct load_log *load_log_of(const struct load *l, enum question q)
 	return q == ASK_SLOW_LOG ? &l->detail->slow_log : &l->detail->large_replies;
 }
 
-bool load_log_is_older(const struct load_log *log, int64_t now_ms, int64_t ms)
+bool slow_calls_are_older(const struct load_log *log, int64_t now_ms, int64_t ms)
 {
 	bool is_barred = log->refused != ERROR_NONE && log->refused != ERROR_BUSY &&
 			 log->refused != ERROR_LOADING;
@@ -89,11 +89,12 @@ static size_t pick_calls(const struct load_log *log, const char *command, int64_
 	return kept;
 }
 
-void load_blame(const struct load_log *log, const char *command, int64_t from_ms, struct blame *out)
+void slow_calls_find_source(const struct load_log *log, const char *command, int64_t from_ms,
+			    struct slow_call_source *out)
 {
 	const struct slow_call *calls[SLOW_CALLS_MAX];
 
-	*out = (struct blame){0};
+	*out = (struct slow_call_source){0};
 	out->calls = pick_calls(log, command, from_ms, calls, &out->longest);
 	for (size_t i = out->calls; i-- > 0;) {
 		out->clients += count_like(calls, i, calls[i], same_client) == 0;
@@ -128,7 +129,7 @@ static struct command_stat heaviest(const struct load_log *log, int64_t from_ms)
 		for (size_t k = i; k < log->count && log->calls[k].at_ms >= from_ms; k++)
 			if (is_long_call(&log->calls[k], sum.name)) {
 				sum.calls++;
-				sum.us = load_bounded(sum.us + log->calls[k].amount);
+				sum.us = load_clamp(sum.us + log->calls[k].amount);
 			}
 		if (sum.us > most.us && strcmp(sum.name, "?") != 0)
 			most = sum;
@@ -139,18 +140,18 @@ static struct command_stat heaviest(const struct load_log *log, int64_t from_ms)
 /* On a host without free CPU any call can be long. So the command's calls must be long as a rule, or with one key. */
 static bool is_long_by_itself(const struct load *l, const char *command, int64_t from_ms)
 {
-	struct blame b;
+	struct slow_call_source b;
 
 	for (size_t i = 0; i < l->command_count; i++)
 		if (strcmp(l->commands[i].name, command) == 0 &&
 		    l->commands[i].us / LONG_CALL_US >= l->commands[i].calls)
 			return true;
-	load_blame(&l->detail->slow_log, command, from_ms, &b);
+	slow_calls_find_source(&l->detail->slow_log, command, from_ms, &b);
 	return b.key != NULL;
 }
 
 /* Goes back from call to call while they are less than a window apart. Returns when the newest one ended. */
-static int64_t trace_run(const struct load_log *log, struct logged_run *run)
+static int64_t trace_run(const struct load_log *log, struct slow_call_series *run)
 {
 	int64_t newest_ms = 0;
 	bool found = false;
@@ -175,19 +176,19 @@ static int64_t trace_run(const struct load_log *log, struct logged_run *run)
 	return newest_ms;
 }
 
-bool load_logged_run(const struct load *l, int64_t now_ms, struct logged_run *out)
+bool slow_calls_find_series(const struct load *l, int64_t now_ms, struct slow_call_series *out)
 {
-	const struct load_log *log = load_log_of(l, ASK_SLOW_LOG);
+	const struct load_log *log = slow_calls_of(l, ASK_SLOW_LOG);
 	struct command_stat most = heaviest(log, log->at_ms - WINDOW_MS);
 	struct load_span *s = &out->span;
 	int64_t newest_ms;
 
 	if (now_ms - log->at_ms > FRESH_MS || most.calls < RUN_CALLS)
 		return false;
-	*out = (struct logged_run){.span.calls = most.calls};
+	*out = (struct slow_call_series){.span.calls = most.calls};
 	memcpy(s->command, most.name, sizeof(s->command));
 	newest_ms = trace_run(log, out);
-	s->ms = s->measured_ms = load_bounded(log->at_ms - s->from_ms);
+	s->ms = s->measured_ms = load_clamp(log->at_ms - s->from_ms);
 	s->command_ms = most.us / 1000 < s->ms ? most.us / 1000 : s->ms;
 	return s->ms >= RUN_LEAST_MS && out->began_ms > 0 &&
 	       log->at_ms - newest_ms <= s->ms / s->calls + ROUNDING_MS &&
@@ -214,8 +215,8 @@ static void keep_calls(const struct model *m, const struct node *n, const struct
 	log->count = f->count;
 	for (size_t i = 0; i < f->count; i++) {
 		log->calls[i] = f->items[i];
-		log->calls[i].at_ms = model_now_ms(m) - load_bounded(wall_ms - ROUNDING_MS / 2 -
-								     f->items[i].wall_s * 1000);
+		log->calls[i].at_ms = model_now_ms(m) - load_clamp(wall_ms - ROUNDING_MS / 2 -
+								   f->items[i].wall_s * 1000);
 	}
 }
 
@@ -226,17 +227,17 @@ static void explain_stop(const struct model *m, struct load *l, const struct loa
 
 	if (l->stop.ms != 0 && !l->stop.is_told && !l->stop.command[0] &&
 	    most.us >= l->stop.ms * 1000 && most.calls <= RUN_CALLS)
-		load_blame_stop(m, l, &most);
+		load_set_stall_cause(m, l, &most);
 }
 
-void load_log_answer(const struct model *m, const struct observation *obs, struct node *n)
+void slow_calls_observe(const struct model *m, const struct observation *obs, struct node *n)
 {
 	struct load_detail *d;
 	struct load_log *log;
 
 	if (!n->load || obs->answer == ANSWER_TIMEOUT || obs->answer == ANSWER_LOST)
 		return;
-	d = load_need_detail(n->load, model_now_ms(m));
+	d = load_obtain_detail(n->load, model_now_ms(m));
 	log = obs->question == ASK_SLOW_LOG ? &d->slow_log : &d->large_replies;
 	log->at_ms = model_now_ms(m);
 	log->is_due = false;

@@ -9,9 +9,9 @@
 
 #define FAR_MS 20
 
-bool slow_follows(enum problem_kind kind)
+bool slow_survives_failover(enum problem_kind kind)
 {
-	return problem_row(kind)->load == LOAD_FOLLOWS;
+	return problem_row(kind)->load == LOAD_SURVIVES_FAILOVER;
 }
 
 static bool has_cause(const struct slow_causes *c, enum problem_kind kind)
@@ -43,13 +43,13 @@ static void add_told(const struct node *n, struct slow_causes *out)
 	struct problem p;
 
 	for (size_t i = 0; i < count; i++) {
-		slow_problem_by(n, found[i], &p);
+		slow_problem_for_rule(n, found[i], &p);
 		if (i > 0 && p.share > out->items[i - 1].share)
 			p.share = out->items[i - 1].share;
 		add_cause(out, out->count, &p);
 	}
 	out->mean_wait_ms = slow_mean_wait_ms(&n->load->told);
-	out->longest_stop_ms = slow_longest_ms(n);
+	out->longest_stop_ms = slow_longest_stall_ms(n);
 }
 
 /* A hot shard is the reason for its master's limit, and has other advice. */
@@ -76,8 +76,8 @@ static void add_problems(const struct model *m, const struct node *n, int64_t no
 
 		if (problem_row(p->kind)->load == LOAD_NO_CAUSE)
 			continue;
-		if (out->is_slow && problem_row(p->kind)->alert == TROUBLE_SLOW &&
-		    problem_leads(p, &out->items[0]))
+		if (out->is_slow && problem_row(p->kind)->alert == ALERT_SLOW &&
+		    problem_outranks(p, &out->items[0]))
 			put_first(out, p);
 		else
 			add_cause(out, out->is_slow, p);
@@ -94,7 +94,7 @@ static void add_distance(const struct node *n, struct slow_causes *out)
 			    .group_id = n->group_id,
 			    .node_id = n->id,
 			    .count = slow_percent(load_busy_ms(&l->told), l->told.ms),
-			    .needed = load_way_ms(l)};
+			    .needed = load_base_rtt_ms(l)};
 
 	if (!out->is_slow && l->told.ms > 0 && !l->told.crowded && p.needed >= FAR_MS &&
 	    p.count < 30)
@@ -109,7 +109,7 @@ void slow_causes_of(const struct model *m, const struct node *n, int64_t now_ms,
 	*out = (struct slow_causes){.mean_wait_ms = FACT_UNKNOWN, .longest_stop_ms = FACT_UNKNOWN};
 	/* A master that is gone is not slow any more; one that is silent may be. */
 	out->is_slow = (n->link.state == LINK_UP || n->link.state == LINK_SILENT) &&
-		       slow_find(m, n, now_ms, &p) && problem_row(p.kind)->alert == TROUBLE_SLOW;
+		       slow_find(m, n, now_ms, &p) && problem_row(p.kind)->alert == ALERT_SLOW;
 	if (out->is_slow && (p.kind == PROBLEM_SLOW_SCRIPT || p.kind == PROBLEM_SLOW_AGAIN))
 		add_cause(out, 0, &p);
 	else if (out->is_slow)
@@ -131,24 +131,24 @@ const struct node *slow_master_of(const struct model *m, const struct group *g, 
 	return out->is_slow ? n : NULL;
 }
 
-void slow_cause_name(const struct speech *s, const struct problem *p, char *out, size_t size)
+void slow_cause_name(const struct format_ctx *s, const struct problem *p, char *out, size_t size)
 {
 	const struct problem_row *row = problem_row(p->kind);
 
 	if (row->cause)
-		problem_write(s, p, row->cause, out, size);
+		problem_expand_template(s, p, row->cause, out, size);
 	else
-		problem_tell_briefly(s, p, SCOPE_NAME, out, size);
+		problem_format_brief(s, p, SCOPE_NAME, out, size);
 }
 
-void slow_cause_words(const struct speech *s, const struct problem *p, char *out, size_t size)
+void slow_cause_text(const struct format_ctx *s, const struct problem *p, char *out, size_t size)
 {
 	const struct problem_row *row = problem_row(p->kind);
 
 	if (row->detail || row->line)
-		problem_write(s, p, row->detail ? row->detail : row->line, out, size);
+		problem_expand_template(s, p, row->detail ? row->detail : row->line, out, size);
 	else
-		problem_tell(s, p, SCOPE_NAME, NULL, out, size);
+		problem_format(s, p, SCOPE_NAME, NULL, out, size);
 }
 
 /* --- what is not a cause ------------------------------------------------------------------------- */
@@ -165,16 +165,16 @@ static void add_network(const struct load *l, bool briefly, char *out, size_t si
 {
 	char word[40] = "network";
 
-	if (load_way_ms(l) >= FAR_MS)
+	if (load_base_rtt_ms(l) >= FAR_MS)
 		return;
 	if (!briefly)
-		text_format(word, sizeof(word), "network (<%d ms)", (int)load_way_ms(l) + 1);
+		text_format(word, sizeof(word), "network (<%d ms)", (int)load_base_rtt_ms(l) + 1);
 	add_word(out, size, word);
 }
 
 /* Each of them must be far below its rule: what is near it is neither a cause nor cleared. */
-void slow_not_causes(const struct node *n, const struct slow_causes *causes, bool briefly,
-		     char *out, size_t size)
+void slow_ruled_out_text(const struct node *n, const struct slow_causes *causes, bool briefly,
+			 char *out, size_t size)
 {
 	const struct load_span *s = n->load ? &n->load->told : NULL;
 	const struct info_facts *f = &n->info;
@@ -194,15 +194,15 @@ void slow_not_causes(const struct node *n, const struct slow_causes *causes, boo
 		  (s->grown[LOAD_BUSY_MS] > 0 &&
 		   slow_percent(load_busy_ms(s) - s->grown[LOAD_CPU_MS], s->ms) < 10))},
 	    {"eviction", PROBLEM_SLOW_EVICTION,
-	     f->evicted_keys >= 0 && slow_a_second(s, LOAD_EVICTED) < 1000},
+	     f->evicted_keys >= 0 && slow_per_second(s, LOAD_EVICTED) < 1000},
 	    {"expiry", PROBLEM_SLOW_EXPIRY,
 	     f->expiry_ms >= 0 && slow_percent(s->grown[LOAD_EXPIRY_MS], s->ms) < 5},
 	    {"connections", PROBLEM_SLOW_CONNECTIONS,
 	     f->connections_received >= 0 && !has_cause(causes, PROBLEM_LEAK) &&
-		 slow_a_second(s, LOAD_CONNECTIONS) < 20},
+		 slow_per_second(s, LOAD_CONNECTIONS) < 20},
 	    {"big replies", PROBLEM_SLOW_REPLIES,
 	     f->net_output_bytes >= 0 && !has_cause(causes, PROBLEM_BUFFERS) &&
-		 slow_a_second(s, LOAD_SENT_BYTES) < 10000000},
+		 slow_per_second(s, LOAD_SENT_BYTES) < 10000000},
 	    {"MONITOR", PROBLEM_MONITORED,
 	     !briefly && clients_monitors_known(n) &&
 		 (!n->clients || n->clients->monitors.who.count == 0)},
@@ -244,20 +244,20 @@ int64_t slow_network_ms(const struct node *n)
 {
 	struct problem p;
 
-	return slow_find_delay(n, &p) ? p.needed : load_way_ms(n->load);
+	return slow_find_network_delay(n, &p) ? p.needed : load_base_rtt_ms(n->load);
 }
 
 static void fill_row(struct command_row *row, const struct load *l, const struct command_stat *c,
 		     int64_t from_ms, int64_t ms)
 {
-	struct blame b;
+	struct slow_call_source b;
 
 	*row = (struct command_row){.share = part_of(c->us, ms * 1000),
 				    .per_second = (double)c->calls * 1000 / (double)ms,
 				    .each_ms =
 					c->calls > 0 ? (double)c->us / 1000 / (double)c->calls : 0};
 	memcpy(row->name, c->name, sizeof(row->name));
-	load_blame(load_log_of(l, ASK_SLOW_LOG), c->name, from_ms, &b);
+	slow_calls_find_source(slow_calls_of(l, ASK_SLOW_LOG), c->name, from_ms, &b);
 	row->longest_us = b.longest;
 	if (b.client)
 		slow_call_client(b.client, row->client);
@@ -289,11 +289,11 @@ void slow_commands_of(const struct node *n, int64_t now_ms, struct command_table
 	const struct load *l = n->load;
 	struct command_stat uses[COMMAND_STATS_MAX];
 
-	out->count = load_recent_uses(l, now_ms, uses, &out->ms);
+	out->count = command_history_recent(l, now_ms, uses, &out->ms);
 	for (size_t i = 0; i < out->count; i++)
 		fill_row(&out->rows[i], l, &uses[i], l->commands_ms - out->ms, out->ms);
 	if (l && l->told.measured_ms > 0 && slow_by_command(&l->told) &&
 	    (l->slow_ms != 0 ||
-	     (l->stopped_ms != 0 && now_ms - l->stopped_ms < SLOW_STOP_SHOWN_MS)))
+	     (l->stopped_ms != 0 && now_ms - l->stopped_ms < SLOW_STALL_SHOWN_MS)))
 		put_cause_first(l, out);
 }

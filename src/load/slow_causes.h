@@ -25,20 +25,20 @@ void slow_causes_of(const struct model *m, const struct node *n, int64_t now_ms,
 const struct node *slow_master_of(const struct model *m, const struct group *g, int64_t now_ms,
 				  struct slow_causes *out);
 /* True if the cause would persist on a new master. */
-bool slow_follows(enum problem_kind kind);
+bool slow_survives_failover(enum problem_kind kind);
 /* Writes a cause in a few words, to follow "because of": "KEYS by report", "its disk". */
-void slow_cause_name(const struct speech *s, const struct problem *p, char *out, size_t size);
+void slow_cause_name(const struct format_ctx *s, const struct problem *p, char *out, size_t size);
 /*
  * Writes a cause with its figures: "KEYS by report (10.0.0.7:36866): 62 % of the time, up to 1.4 s
  * a call".
  */
-void slow_cause_words(const struct speech *s, const struct problem *p, char *out, size_t size);
+void slow_cause_text(const struct format_ctx *s, const struct problem *p, char *out, size_t size);
 /*
  * Lists the causes that measurements have ruled out: "network (<1 ms), saving, disk". Writes "" if
  * nothing was measured.
  */
-void slow_not_causes(const struct node *n, const struct slow_causes *causes, bool briefly,
-		     char *out, size_t size);
+void slow_ruled_out_text(const struct node *n, const struct slow_causes *causes, bool briefly,
+			 char *out, size_t size);
 
 /*
  * The main thread's times as fractions of 1, in the spans that make the master slow or else in the

@@ -28,7 +28,7 @@ static bool keeps_none_open(const struct node *n, const struct application *a)
 static bool reads_most(const struct node *n, const struct application *a)
 {
 	if (a->sent_bytes != FACT_UNKNOWN &&
-	    has_half(a->sent_bytes, a, slow_a_second(&n->load->told, LOAD_SENT_BYTES)))
+	    has_half(a->sent_bytes, a, slow_per_second(&n->load->told, LOAD_SENT_BYTES)))
 		return true;
 	return a->unread_bytes >= UNREAD_LEAST && a->unused < a->count;
 }
@@ -44,7 +44,7 @@ static bool sent_that_command(const struct node *n, const struct application *a)
 
 static bool sends_most(const struct node *n, const struct application *a)
 {
-	return has_half(a->commands, a, slow_a_second(&n->load->told, LOAD_COMMANDS));
+	return has_half(a->commands, a, slow_per_second(&n->load->told, LOAD_COMMANDS));
 }
 
 static bool is_hot_shard(enum problem_kind kind)
@@ -87,7 +87,7 @@ static bool find_main_command(const struct node *n, char out[static COMMAND_NAME
 {
 	struct command_stat uses[COMMAND_STATS_MAX];
 	int64_t ms, others_us = 0;
-	size_t count = load_recent_uses(n->load, n->info_at_ms, uses, &ms);
+	size_t count = command_history_recent(n->load, n->info_at_ms, uses, &ms);
 
 	for (size_t i = 1; i < count; i++)
 		others_us += uses[i].us;
@@ -156,7 +156,7 @@ bool slow_client_sends_most(const struct node *n, const struct application *a)
 }
 
 /* A shard may be hot for days, so it is listed less often than a slow master. */
-static enum clients_need need_for_hot_shard(const struct node *n)
+static enum client_list_need need_for_hot_shard(const struct node *n)
 {
 	const struct clients *list = node_clients(n);
 	int64_t hot_ms = began_ms(n, PROBLEM_HOT_SHARD);
@@ -170,7 +170,7 @@ static enum clients_need need_for_hot_shard(const struct node *n)
 }
 
 /* The list is asked for one span before the verdict, so that its first words have the name. */
-enum clients_need clients_need_for_load(const struct node *n)
+enum client_list_need client_list_need_for_load(const struct node *n)
 {
 	const struct load *l = n->load;
 	const struct clients *list = node_clients(n);

@@ -17,6 +17,6 @@ const struct application *slow_likely_client(const struct node *n, enum problem_
  * is its last command.
  */
 bool slow_client_sends_most(const struct node *n, const struct application *a);
-enum clients_need clients_need_for_load(const struct node *n);
+enum client_list_need client_list_need_for_load(const struct node *n);
 
 #endif

@@ -20,13 +20,13 @@
 
 static void say_slow(struct model *m, const struct node *n)
 {
-	const struct speech s = {.m = m, .now_ms = m->now_ms, .without_ages = true};
+	const struct format_ctx s = {.m = m, .now_ms = m->now_ms, .without_ages = true};
 	char detail[PROBLEM_TEXT_BYTES];
 	struct problem p;
 
 	if (!slow_problem(n, &p))
 		return;
-	problem_tell(&s, &p, SCOPE_ROW, NULL, detail, sizeof(detail));
+	problem_format(&s, &p, SCOPE_ROW, NULL, detail, sizeof(detail));
 	model_node_event(m, EVENT_SLOW, n, detail);
 }
 
@@ -46,8 +46,8 @@ static void say_over(struct model *m, const struct node *n)
 
 static void keep_cause(const struct model *m, const struct node *n)
 {
-	const struct speech s = {.m = m, .now_ms = m->now_ms};
-	struct load_detail *d = load_need_detail(n->load, m->now_ms);
+	const struct format_ctx s = {.m = m, .now_ms = m->now_ms};
+	struct load_detail *d = load_obtain_detail(n->load, m->now_ms);
 	struct problem p;
 
 	if (slow_problem(n, &p))
@@ -115,7 +115,7 @@ static void drop_old_cause(struct load *l)
 
 /* run: the same calls in the slow log, or NULL. A cause that shows for a moment is not the one that the end is told with. */
 static void confirm(struct model *m, const struct node *n, const struct load_span *sum,
-		    const struct logged_run *run)
+		    const struct slow_call_series *run)
 {
 	struct load *l = n->load;
 	bool begins = l->slow_ms == 0, is_same = slow_cause(sum) == slow_cause(&l->told);
@@ -124,8 +124,8 @@ static void confirm(struct model *m, const struct node *n, const struct load_spa
 	l->confirmed_ms = m->now_ms;
 	l->stopped_ms = 0;
 	m->changed |= TOPIC_HEALTH;
-	if (begins || slow_longest_ms(n) > l->longest_ms)
-		l->longest_ms = slow_longest_ms(n);
+	if (begins || slow_longest_stall_ms(n) > l->longest_ms)
+		l->longest_ms = slow_longest_stall_ms(n);
 	if (begins) {
 		l->slow_ms = run ? run->began_ms : sum->from_ms;
 		l->begin_is_logged = run && run->begin_is_logged;
@@ -135,9 +135,9 @@ static void confirm(struct model *m, const struct node *n, const struct load_spa
 		keep_cause(m, n);
 }
 
-static bool is_logged(const struct model *m, const struct load *l, struct logged_run *run)
+static bool is_logged(const struct model *m, const struct load *l, struct slow_call_series *run)
 {
-	return load_logged_run(l, m->now_ms, run) && slow_by_command(&run->span);
+	return slow_calls_find_series(l, m->now_ms, run) && slow_by_command(&run->span);
 }
 
 /* The log shows long calls that the averages of commandstats hide, and those from before the first look. */
@@ -156,10 +156,10 @@ static void take_command(struct load_span *s, const struct load_span *logged)
 static bool confirm_if_slow(struct model *m, const struct node *n, const struct load_span *last,
 			    bool log_is_new)
 {
-	struct logged_run run;
+	struct slow_call_series run;
 	struct load_span sum;
 	bool logged = is_logged(m, n->load, &run);
-	bool lasts = slow_cause(last) != PROBLEM_NONE && slow_lasts(n->load, &sum);
+	bool lasts = slow_cause(last) != PROBLEM_NONE && slow_is_sustained(n->load, &sum);
 	bool adds_counters = n->load->slow_ms != 0 && last->from_ms == n->load->first_ms;
 
 	if (!lasts && !(logged && (log_is_new || adds_counters)))
@@ -175,12 +175,12 @@ static bool confirm_if_slow(struct model *m, const struct node *n, const struct 
 /* A single stop is shown at once and for a moment, without the events of a slow master. */
 static void keep_last(struct model *m, struct load *l, const struct load_span *last)
 {
-	if (slow_has_stop(last)) {
+	if (slow_has_stall(last)) {
 		l->stopped_ms = m->now_ms;
 	} else if (l->stopped_ms == 0) {
 		l->told = *last;
 		return;
-	} else if (m->now_ms - l->stopped_ms < SLOW_STOP_SHOWN_MS) {
+	} else if (m->now_ms - l->stopped_ms < SLOW_STALL_SHOWN_MS) {
 		return;
 	} else {
 		l->stopped_ms = 0;
@@ -194,13 +194,13 @@ static void judge(struct model *m, const struct node *n, bool log_is_new)
 	struct load *l = n->load;
 	struct load_span last;
 
-	if (!load_open_span(l)) {
+	if (!load_pending_span(l)) {
 		last = l->told;
 		if (log_is_new && l->slow_ms == 0)
 			confirm_if_slow(m, n, &last, true);
 		return;
 	}
-	last = *load_open_span(l);
+	last = *load_pending_span(l);
 	l->unjudged = false;
 	drop_calm_spans(m, l);
 	drop_old_cause(l);
@@ -233,9 +233,9 @@ static void want_log(const struct model *m, struct load *l, enum question q, int
 {
 	struct load_detail *d;
 
-	if (!load_log_is_older(load_log_of(l, q), m->now_ms, again_ms))
+	if (!slow_calls_are_older(slow_calls_of(l, q), m->now_ms, again_ms))
 		return;
-	d = load_need_detail(l, m->now_ms);
+	d = load_obtain_detail(l, m->now_ms);
 	(q == ASK_SLOW_LOG ? &d->slow_log : &d->large_replies)->is_due = true;
 }
 
@@ -248,10 +248,10 @@ static bool may_hide_long_calls(const struct load_span *s)
 static void want_logs(const struct model *m, const struct node *n)
 {
 	struct load *l = n->load;
-	const struct load_span *s = load_open_span(l);
+	const struct load_span *s = load_pending_span(l);
 
 	if (l->stop.is_open || (s && l->slow_ms == 0 && slow_by_command(s)))
-		want_log(m, l, ASK_SLOW_LOG, LOAD_STOP_MS);
+		want_log(m, l, ASK_SLOW_LOG, LOAD_STALL_MS);
 	else if ((l->had_long_calls && (s || l->told.ms == 0)) ||
 		 (s && (l->slow_ms != 0 || may_hide_long_calls(s))))
 		want_log(m, l, ASK_SLOW_LOG, LOG_AGAIN_MS);
@@ -261,8 +261,8 @@ static void want_logs(const struct model *m, const struct node *n)
 
 static bool waits_for_answers(const struct load *l)
 {
-	return l->commands_due || load_log_of(l, ASK_SLOW_LOG)->is_due ||
-	       load_log_of(l, ASK_LARGE_REPLIES)->is_due;
+	return l->commands_due || slow_calls_of(l, ASK_SLOW_LOG)->is_due ||
+	       slow_calls_of(l, ASK_LARGE_REPLIES)->is_due;
 }
 
 /* What was to be asked after the last INFO did not come. */
@@ -301,10 +301,10 @@ static void take_info(struct model *m, const struct observation *obs, struct nod
 	if (n->load)
 		stop_waiting(m, n);
 	if (leads)
-		load_info(m, obs, n);
+		load_observe_info(m, obs, n);
 }
 
-void slow_note(struct model *m, const struct observation *obs)
+void slow_observe(struct model *m, const struct observation *obs)
 {
 	bool is_log = obs->question == ASK_SLOW_LOG || obs->question == ASK_LARGE_REPLIES;
 	bool is_answer = obs->answer == ANSWER_OK;
@@ -316,9 +316,9 @@ void slow_note(struct model *m, const struct observation *obs)
 	if (!n || n->leads_to != 0)
 		return;
 	if (is_log)
-		load_log_answer(m, obs, n);
+		slow_calls_observe(m, obs, n);
 	else if (is_answer && obs->question == ASK_COMMANDS)
-		load_commands(m, obs, n);
+		commandstats_observe(m, obs, n);
 	else if (is_answer && n->info_at_ms == m->now_ms)
 		take_info(m, obs, n);
 	if (!n->load)

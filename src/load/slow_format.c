@@ -12,11 +12,11 @@
 
 /* What the words are written from. Each writer leaves `out` empty where there is nothing to say. */
 struct slow_ctx {
-	const struct speech *s;
+	const struct format_ctx *s;
 	const struct problem *p;
 	const struct node *n;
 	const struct load_span *told;
-	struct blame blame;
+	struct slow_call_source blame;
 	char *out;
 	size_t size;
 };
@@ -38,7 +38,7 @@ static void put_time(const struct slow_ctx *t, int64_t ms)
 
 static void write_wait(const struct slow_ctx *t)
 {
-	put_time(t, slow_longest_ms(t->n));
+	put_time(t, slow_longest_stall_ms(t->n));
 }
 
 static void write_call(const struct slow_ctx *t)
@@ -145,7 +145,7 @@ static void write_replica(const struct slow_ctx *t)
 		char name[PROBLEM_NAME_BYTES];
 
 		if (replica && strcmp(r->state, "online") != 0)
-			put(t, problem_name_node(t->s, replica, name));
+			put(t, problem_node_name(t->s, replica, name));
 	}
 }
 
@@ -176,7 +176,7 @@ static void write_likely(const struct slow_ctx *t)
 	const struct application *a = slow_likely_client(t->n, t->p->kind);
 
 	if (a && !t->blame.client)
-		put_name(t, application_briefly(a));
+		put_name(t, application_short_name(a));
 }
 
 /* So few connections are only a cause where each takes as long as a TLS handshake. */
@@ -188,7 +188,7 @@ static void write_costly(const struct slow_ctx *t)
 static void write_mostly(const struct slow_ctx *t)
 {
 	if (t->told->measured_ms > 0 && t->told->calls * 1000 / t->told->measured_ms * 2 >
-					    slow_a_second(t->told, LOAD_COMMANDS))
+					    slow_per_second(t->told, LOAD_COMMANDS))
 		put(t, t->told->command);
 }
 
@@ -228,29 +228,29 @@ static const struct {
 
 static bool is_ours(enum problem_kind kind)
 {
-	return problem_row(kind)->alert == TROUBLE_SLOW || kind == PROBLEM_SLOW_NETWORK ||
+	return problem_row(kind)->alert == ALERT_SLOW || kind == PROBLEM_SLOW_NETWORK ||
 	       kind == PROBLEM_SLOW_DISK_LIKELY || kind == PROBLEM_HOT_SHARD;
 }
 
-static enum word write_lasted(const struct speech *s, const struct problem *p, char *out,
-			      size_t size)
+static enum placeholder_result write_lasted(const struct format_ctx *s, const struct problem *p,
+					    char *out, size_t size)
 {
 	char text[UNITS_BYTES];
 
 	if (p->since_ms == 0 || s->without_ages)
-		return WORD_MISSING;
+		return PLACEHOLDER_MISSING;
 	text_format(out, size, "%s",
 		    units_age(s->now_ms > p->since_ms ? s->now_ms - p->since_ms : 0, text));
-	return WORD_WRITTEN;
+	return PLACEHOLDER_WRITTEN;
 }
 
-enum word slow_word(const struct speech *s, const struct problem *p, const char *word, char *out,
-		    size_t size)
+enum placeholder_result slow_placeholder(const struct format_ctx *s, const struct problem *p,
+					 const char *word, char *out, size_t size)
 {
 	struct slow_ctx t = {.s = s, .p = p, .out = out, .size = size};
 
 	if (!is_ours(p->kind))
-		return WORD_UNKNOWN;
+		return PLACEHOLDER_UNKNOWN;
 	if (strcmp(word, "lasted") == 0)
 		return write_lasted(s, p, out, size);
 	t.n = s->m ? model_node(s->m, p->node_id) : NULL;
@@ -259,11 +259,11 @@ enum word slow_word(const struct speech *s, const struct problem *p, const char 
 			continue;
 		out[0] = '\0';
 		if (!t.n || !t.n->load)
-			return WORD_MISSING;
+			return PLACEHOLDER_MISSING;
 		t.told = &t.n->load->told;
-		slow_blame(t.n, p->kind, &t.blame);
+		slow_find_source(t.n, p->kind, &t.blame);
 		writers[i].write(&t);
-		return out[0] ? WORD_WRITTEN : WORD_MISSING;
+		return out[0] ? PLACEHOLDER_WRITTEN : PLACEHOLDER_MISSING;
 	}
-	return WORD_UNKNOWN;
+	return PLACEHOLDER_UNKNOWN;
 }

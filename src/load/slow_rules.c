@@ -27,7 +27,7 @@ int64_t slow_percent(int64_t part_ms, int64_t ms)
 	return ms <= 0 || part_ms <= 0 ? 0 : part_ms >= ms ? 100 : part_ms * 100 / ms;
 }
 
-int64_t slow_a_second(const struct load_span *s, enum load_counter counter)
+int64_t slow_per_second(const struct load_span *s, enum load_counter counter)
 {
 	return s->ms > 0 ? s->grown[counter] * 1000 / s->ms : 0;
 }
@@ -59,7 +59,7 @@ int64_t slow_wait_ms(const struct load_span *s)
 {
 	int64_t ms = slow_by_command(s) ? call_ms(s) : 0;
 
-	if (ms >= LOAD_STOP_MS && s->late_ms > 2 * ms)
+	if (ms >= LOAD_STALL_MS && s->late_ms > 2 * ms)
 		return 2 * ms;
 	if (s->grown[LOAD_FORKS] > 0 && s->fork_ms / s->grown[LOAD_FORKS] > ms)
 		ms = s->fork_ms / s->grown[LOAD_FORKS];
@@ -85,13 +85,12 @@ static int64_t in_expiry(const struct load_span *s)
 
 static int64_t around_commands(const struct load_span *s)
 {
-	return load_bounded(load_busy_ms(s) - s->grown[LOAD_COMMANDS_MS] - in_expiry(s));
+	return load_clamp(load_busy_ms(s) - s->grown[LOAD_COMMANDS_MS] - in_expiry(s));
 }
 
 static int64_t off_cpu(const struct load_span *s)
 {
-	return s->grown[LOAD_CPU_MS] > 0 ? load_bounded(load_busy_ms(s) - s->grown[LOAD_CPU_MS])
-					 : 0;
+	return s->grown[LOAD_CPU_MS] > 0 ? load_clamp(load_busy_ms(s) - s->grown[LOAD_CPU_MS]) : 0;
 }
 
 /* Before Redis 7.2 no counter has the time that the main thread waits. */
@@ -117,7 +116,7 @@ static bool is_at_limit(const struct load_span *s)
 bool slow_may_queue(const struct load_span *s)
 {
 	return takes(s->queued, s->answers, 75) && takes(s->grown[LOAD_CPU_MS], s->ms, 25) &&
-	       slow_a_second(s, LOAD_COMMANDS) >= LOAD_MANY_COMMANDS;
+	       slow_per_second(s, LOAD_COMMANDS) >= LOAD_MANY_COMMANDS;
 }
 
 /* Before Redis 7.2 no counter has the time that the main thread waits for a CPU. The share of our questions that find it at
@@ -131,7 +130,7 @@ bool slow_by_queue(const struct load_span *s)
 /* A server that is out of open files tries to accept a connection without a pause. Fewer commands would not help it. */
 static bool idles_at_full_speed(const struct load_span *s)
 {
-	return s->grown[LOAD_COMMANDS] > 0 && slow_a_second(s, LOAD_COMMANDS) < FEW_COMMANDS &&
+	return s->grown[LOAD_COMMANDS] > 0 && slow_per_second(s, LOAD_COMMANDS) < FEW_COMMANDS &&
 	       s->measured_ms > 0 && !takes(s->command_ms, s->measured_ms, 2);
 }
 
@@ -193,7 +192,7 @@ bool slow_hides_disk(const struct load_span *s)
 /* A cache that is merely full evicts about one key for each write. */
 static bool by_eviction(const struct load_span *s)
 {
-	return slow_a_second(s, LOAD_EVICTED) >= KEYS_A_SECOND &&
+	return slow_per_second(s, LOAD_EVICTED) >= KEYS_A_SECOND &&
 	       (s->above_maxmemory || is_busy(s, 30)) &&
 	       s->grown[LOAD_EVICTED] >= 3 * s->grown[LOAD_COMMANDS];
 }
@@ -201,7 +200,7 @@ static bool by_eviction(const struct load_span *s)
 /* expire.c gives its cycle a quarter of the time at most. */
 static bool by_expiry(const struct load_span *s)
 {
-	return slow_a_second(s, LOAD_EXPIRED) >= KEYS_A_SECOND && takes(in_expiry(s), s->ms, 20);
+	return slow_per_second(s, LOAD_EXPIRED) >= KEYS_A_SECOND && takes(in_expiry(s), s->ms, 20);
 }
 
 /* Beside other clients' commands, handshakes show as CPU time around commands that neither these nor their replies explain. A
@@ -210,19 +209,19 @@ static bool by_handshakes(const struct load_span *s)
 {
 	int64_t ms = s->grown[LOAD_CPU_MS] - s->grown[LOAD_COMMANDS_MS] - in_expiry(s);
 
-	return slow_a_second(s, LOAD_CONNECTIONS) >= 25 && takes(ms, s->ms, 30) &&
+	return slow_per_second(s, LOAD_CONNECTIONS) >= 25 && takes(ms, s->ms, 30) &&
 	       ms <= 25 * s->grown[LOAD_CONNECTIONS] && s->grown[LOAD_COMMANDS] / 25 <= ms / 2 &&
-	       slow_a_second(s, LOAD_SENT_BYTES) < BYTES_A_SECOND / 10 &&
-	       slow_a_second(s, LOAD_EVICTED) < KEYS_A_SECOND && !s->io_threads && !s->syncs &&
+	       slow_per_second(s, LOAD_SENT_BYTES) < BYTES_A_SECOND / 10 &&
+	       slow_per_second(s, LOAD_EVICTED) < KEYS_A_SECOND && !s->io_threads && !s->syncs &&
 	       s->fork_ms == 0;
 }
 
 /* With TLS a connection costs a hundred times more, so no number of them is the limit: it is that they do little else. */
 static bool by_connections(const struct load_span *s)
 {
-	int64_t rate = slow_a_second(s, LOAD_CONNECTIONS);
+	int64_t rate = slow_per_second(s, LOAD_CONNECTIONS);
 	bool is_main_work =
-	    rate >= 5000 || (rate >= 100 && slow_a_second(s, LOAD_COMMANDS) <= 10 * rate);
+	    rate >= 5000 || (rate >= 100 && slow_per_second(s, LOAD_COMMANDS) <= 10 * rate);
 
 	if (by_handshakes(s))
 		return true;
@@ -241,7 +240,7 @@ bool slow_replies_are_big(const struct load_span *s)
 
 bool slow_by_replies(const struct load_span *s)
 {
-	if (slow_a_second(s, LOAD_SENT_BYTES) < BYTES_A_SECOND || s->syncs || slow_by_command(s))
+	if (slow_per_second(s, LOAD_SENT_BYTES) < BYTES_A_SECOND || s->syncs || slow_by_command(s))
 		return false;
 	return is_at_limit(s) || (slow_replies_are_big(s) && is_busy(s, 25));
 }
@@ -287,7 +286,7 @@ static bool with_host(const struct load_span *s)
 
 static bool stood_still(const struct load_span *s)
 {
-	return s->late_ms >= LOAD_STOP_MS && !s->crowded;
+	return s->late_ms >= LOAD_STALL_MS && !s->crowded;
 }
 
 static bool by_work(const struct load_span *s)
@@ -351,7 +350,7 @@ enum problem_kind slow_cause(const struct load_span *s)
 	return slow_rules_of(s, found) > 0 ? found[0]->kind : PROBLEM_NONE;
 }
 
-bool slow_has_stop(const struct load_span *s)
+bool slow_has_stall(const struct load_span *s)
 {
 	return s->command_stopped || s->fork_stopped || (by_late_fsync(s) && stood_still(s));
 }

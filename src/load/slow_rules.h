@@ -42,13 +42,13 @@ bool slow_by_queue(const struct load_span *s);
  */
 bool slow_hides_disk(const struct load_span *s);
 /* True if the span has a stall that the server's own figures confirm. */
-bool slow_has_stop(const struct load_span *s);
+bool slow_has_stall(const struct load_span *s);
 
 /* Returns a client's estimated average wait. */
 int64_t slow_mean_wait_ms(const struct load_span *s);
 /* Returns the longest time that a client is known to have waited. */
 int64_t slow_wait_ms(const struct load_span *s);
 int64_t slow_percent(int64_t part_ms, int64_t ms);
-int64_t slow_a_second(const struct load_span *s, enum load_counter counter);
+int64_t slow_per_second(const struct load_span *s, enum load_counter counter);
 
 #endif

@@ -12,19 +12,19 @@
 #define GAP_BLUR_MS 1500 /* a stop is seen up to a poll after it began */
 #define FRESH_MS    60000
 
-void stops_note(const struct node *n)
+void stalls_update(const struct node *n)
 {
 	const struct load *l = n ? n->load : NULL;
 	struct past_stop stop;
 
-	if (!l || l->slow_ms == 0 || slow_longest_ms(n) < STOP_LEAST_MS ||
+	if (!l || l->slow_ms == 0 || slow_longest_stall_ms(n) < STALL_MIN_MS ||
 	    slow_cause(&l->told) == PROBLEM_SLOW_STOPS)
 		return;
 	stop = (struct past_stop){
-	    .from_ms = l->slow_ms, .until_ms = l->confirmed_ms, .ms = slow_longest_ms(n)};
+	    .from_ms = l->slow_ms, .until_ms = l->confirmed_ms, .ms = slow_longest_stall_ms(n)};
 	if (slow_by_command(&l->told))
 		memcpy(stop.command, l->told.command, sizeof(stop.command));
-	load_past_add_stop(n->load_past, &stop);
+	load_history_add_stall(n->load_past, &stop);
 }
 
 static size_t count_of(const struct node *n)
@@ -32,7 +32,7 @@ static size_t count_of(const struct node *n)
 	return n && n->load_past ? n->load_past->stop_count : 0;
 }
 
-const struct past_stop *stops_longest(const struct node *n)
+const struct past_stop *stalls_longest(const struct node *n)
 {
 	const struct past_stop *longest = NULL;
 
@@ -42,14 +42,14 @@ const struct past_stop *stops_longest(const struct node *n)
 	return longest;
 }
 
-const struct past_stop *stops_longest_of(const struct model *m, const struct group *g,
-					 const struct node **who)
+const struct past_stop *stalls_longest_in_group(const struct model *m, const struct group *g,
+						const struct node **who)
 {
 	const struct past_stop *longest = NULL;
 
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
-		const struct past_stop *stop = stops_longest(n);
+		const struct past_stop *stop = stalls_longest(n);
 
 		if (stop && (!longest || stop->ms > longest->ms)) {
 			longest = stop;
@@ -64,13 +64,13 @@ static const char *const occasions[] = {[FORK_SAVE] = "save",
 					[FORK_RESYNC] = "full resync",
 					[FORK_OTHER] = "fork"};
 
-char *stops_cause(const struct past_stop *stop, char out[static STOPS_TEXT_BYTES])
+char *stall_cause_text(const struct past_stop *stop, char out[static STALL_TEXT_BYTES])
 {
 	out[0] = '\0';
 	if (stop->command[0])
-		text_format(out, STOPS_TEXT_BYTES, " with %s", stop->command);
+		text_format(out, STALL_TEXT_BYTES, " with %s", stop->command);
 	else if (stop->fork != FORK_NONE)
-		text_format(out, STOPS_TEXT_BYTES, " at %s %s",
+		text_format(out, STALL_TEXT_BYTES, " at %s %s",
 			    stop->fork == FORK_REWRITE ? "an" : "a", occasions[stop->fork]);
 	return out;
 }
@@ -129,7 +129,7 @@ static void write_period(int64_t ms, char *out, size_t size)
 	text_format(out, size, "every %lld s", (long long)((ms + 500) / 1000));
 }
 
-bool stops_rhythm(const struct model *m, const struct node *n, char *out, size_t size)
+bool stalls_period_text(const struct model *m, const struct node *n, char *out, size_t size)
 {
 	const struct past_stop *stops[GAPS + 1];
 	size_t count = count_of(n) > 0 ? latest_alike(n->load_past, stops) : 0;
@@ -165,38 +165,38 @@ static int64_t node_timeout_ms(const struct model *m, const struct group *g)
 	return 0;
 }
 
-bool stops_patience(const struct model *m, const struct group *g, struct patience *out)
+bool failure_timeout_of(const struct model *m, const struct group *g, struct failure_timeout *out)
 {
 	const struct deployment *d = model_deployment(m, g->deployment_id);
 	const struct sentinel_view *v = group_best_answering(m, g);
 
 	if (d && d->kind == KIND_CLUSTER)
-		*out = (struct patience){node_timeout_ms(m, g), "cluster-node-timeout",
-					 "node timeout"};
+		*out = (struct failure_timeout){node_timeout_ms(m, g), "cluster-node-timeout",
+						"node timeout"};
 	else
-		*out = (struct patience){v ? v->facts.down_after_ms : 0, "down-after-milliseconds",
-					 "down-after"};
+		*out = (struct failure_timeout){v ? v->facts.down_after_ms : 0,
+						"down-after-milliseconds", "down-after"};
 	return out->ms > 0 && g->member_count > 1;
 }
 
-char *stops_limit(const struct patience *p, char out[static UNITS_BYTES])
+char *failure_timeout_text(const struct failure_timeout *p, char out[static UNITS_BYTES])
 {
 	return p->ms % 1000 == 0 ? units_age(p->ms, out) : units_duration(p->ms, out);
 }
 
-enum word stops_word(const struct speech *s, const struct problem *p, const char *word, char *out,
-		     size_t size)
+enum placeholder_result stalls_placeholder(const struct format_ctx *s, const struct problem *p,
+					   const char *word, char *out, size_t size)
 {
 	const struct deployment *d;
 
 	if (strcmp(word, "rhythm") == 0)
-		return s->m && stops_rhythm(s->m, model_node(s->m, p->node_id), out, size)
-			   ? WORD_WRITTEN
-			   : WORD_MISSING;
+		return s->m && stalls_period_text(s->m, model_node(s->m, p->node_id), out, size)
+			   ? PLACEHOLDER_WRITTEN
+			   : PLACEHOLDER_MISSING;
 	if (strcmp(word, "patience") != 0)
-		return WORD_UNKNOWN;
+		return PLACEHOLDER_UNKNOWN;
 	d = s->m ? model_deployment(s->m, p->deployment_id) : NULL;
 	text_format(out, size, "%s",
 		    d && d->kind == KIND_CLUSTER ? "cluster-node-timeout" : "down-after");
-	return WORD_WRITTEN;
+	return PLACEHOLDER_WRITTEN;
 }

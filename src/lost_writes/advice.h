@@ -5,9 +5,9 @@
 #include "health/problem_format.h"
 
 /* The command with which an operator decides about these writes. */
-#define KEPT_HOW ":give-back"
+#define LOST_WRITES_COMMAND ":give-back"
 
 /* Writes "give them back (:give-back)". Returns false if there is nothing to do yet. */
-bool kept_advice(const struct speech *s, const struct group *g, char *out, size_t size);
+bool lost_writes_advice(const struct format_ctx *s, const struct group *g, char *out, size_t size);
 
 #endif

@@ -44,7 +44,7 @@ static bool is_the_same(const struct model *m, const struct kept_writes *k,
 	       (k->facts.since_ms == f->since_ms || k->facts.since_ms == 0 || f->since_ms == 0);
 }
 
-/* Returns the index of the latest entry about the same writes; kept_count: there is none. */
+/* Returns the index of the latest entry about the same writes; write_buffer_count: there is none. */
 static size_t find(const struct model *m, const struct group *g, const struct kept_facts *f)
 {
 	for (size_t i = g->kept_count; i-- > 0;)
@@ -64,9 +64,9 @@ static void make_room(struct group *g)
 {
 	size_t at = 0;
 
-	if (g->kept_count < KEPT_WRITES_MAX)
+	if (g->kept_count < LOST_WRITES_ENTRIES_MAX)
 		return;
-	while (at < g->kept_count && kept_is_open(&g->kept[at]))
+	while (at < g->kept_count && lost_writes_entry_is_open(&g->kept[at]))
 		at++;
 	drop(g, at < g->kept_count ? at : 0);
 }
@@ -120,30 +120,33 @@ void kept_adopt(const struct model *m, uint32_t group_id, const struct kept_writ
 static enum event_kind kind_of(const struct kept_facts *f)
 {
 	static const enum event_kind kinds[] = {
-	    [KEPT_GROWING] = EVENT_WRITES_KEPT,          [KEPT_COMPLETE] = EVENT_WRITES_KEPT,
-	    [KEPT_PARTLY] = EVENT_WRITES_LOST,           [KEPT_LOST] = EVENT_WRITES_LOST,
-	    [KEPT_GIVEN_BACK] = EVENT_WRITES_GIVEN_BACK, [KEPT_SAVED] = EVENT_WRITES_SAVED,
-	    [KEPT_DISMISSED] = EVENT_WRITES_DISMISSED,
+	    [LOST_WRITES_GROWING] = EVENT_WRITES_KEPT,
+	    [LOST_WRITES_ALL_KEPT] = EVENT_WRITES_KEPT,
+	    [LOST_WRITES_PARTLY_GONE] = EVENT_WRITES_LOST,
+	    [LOST_WRITES_GONE] = EVENT_WRITES_LOST,
+	    [LOST_WRITES_RESTORED] = EVENT_WRITES_GIVEN_BACK,
+	    [LOST_WRITES_SAVED] = EVENT_WRITES_SAVED,
+	    [LOST_WRITES_DISMISSED] = EVENT_WRITES_DISMISSED,
 	};
 
-	return kept_has_loss(f) ? EVENT_WRITES_LOST : kinds[f->state];
+	return lost_writes_some_gone(f) ? EVENT_WRITES_LOST : kinds[f->state];
 }
 
-static bool is_decided(enum kept_state s)
+static bool is_decided(enum lost_writes_state s)
 {
-	return s == KEPT_GIVEN_BACK || s == KEPT_SAVED || s == KEPT_DISMISSED;
+	return s == LOST_WRITES_RESTORED || s == LOST_WRITES_SAVED || s == LOST_WRITES_DISMISSED;
 }
 
 static bool is_news(const struct model *m, const struct kept_writes *k)
 {
 	const struct kept_facts *f = &k->facts;
 
-	if (!is_decided(f->state) && !kept_is_open(k))
+	if (!is_decided(f->state) && !lost_writes_entry_is_open(k))
 		return false;
 	/* Writes that grow again after they were complete are told again only when they are many more. */
-	if (k->told == KEPT_NOTHING || (f->state != k->told && f->state != KEPT_GROWING))
+	if (k->told == LOST_WRITES_NONE || (f->state != k->told && f->state != LOST_WRITES_GROWING))
 		return true;
-	if (kept_has_loss(f) && f->lost_bytes > 0 && k->told_lost == 0)
+	if (lost_writes_some_gone(f) && f->lost_bytes > 0 && k->told_lost == 0)
 		return true;
 	return m->now_ms - k->told_ms >= TOLD_AGAIN_MS &&
 	       (f->writes > 2 * k->told_writes ||
@@ -153,12 +156,12 @@ static bool is_news(const struct model *m, const struct kept_writes *k)
 static void tell(struct model *m, const struct group *g, struct kept_writes *k)
 {
 	const struct kept_facts *f = &k->facts;
-	char detail[KEPT_WORDS_BYTES];
+	char detail[LOST_WRITES_TEXT_BYTES];
 
 	if (is_decided(f->state))
-		kept_deed(f, k->old_master, detail);
+		lost_writes_decision_text(f, k->old_master, detail);
 	else
-		kept_words(f, k->old_master, detail);
+		lost_writes_text(f, k->old_master, detail);
 	k->told = f->state;
 	k->told_ms = m->now_ms;
 	k->told_writes = f->writes;
@@ -201,7 +204,7 @@ void apply_kept(struct model *m, const struct observation *obs)
 	m->changed |= k->facts.state == f->state ? TOPIC_VALUES : TOPIC_HEALTH;
 	k->facts = *f;
 	k->facts.group_id = 0;
-	if (f->state == KEPT_COMPLETE)
+	if (f->state == LOST_WRITES_ALL_KEPT)
 		k->facts.lost_bytes = 0;
 	take_node(m, &k->facts.old_master_id, k->old_master);
 	take_node(m, &k->facts.new_master_id, k->new_master);

@@ -10,18 +10,18 @@
 #include "lost_writes/write_buffer.h"
 
 /* Ignores upper and lower case. */
-static inline bool word_is(const struct kept_word *w, const char *name)
+static inline bool word_is(const struct command_arg *w, const char *name)
 {
 	return w->len == strlen(name) && strncasecmp(w->data, name, w->len) == 0;
 }
 
-static inline struct kept_word word_of(const char *text)
+static inline struct command_arg word_of(const char *text)
 {
-	return (struct kept_word){text, strlen(text)};
+	return (struct command_arg){text, strlen(text)};
 }
 
 /* Modules name their commands with a prefix and a dot, as in JSON.SET. */
-static inline bool is_module_command(const struct kept_write *w)
+static inline bool is_module_command(const struct buffered_write *w)
 {
 	return memchr(w->argv[0].data, '.', w->argv[0].len) != NULL;
 }
@@ -37,7 +37,7 @@ static inline void encode_length(struct buf *out, char sign, size_t length)
 }
 
 /* Appends a command in RESP. */
-static inline void command_encode(struct buf *out, size_t argc, const struct kept_word *argv)
+static inline void command_encode(struct buf *out, size_t argc, const struct command_arg *argv)
 {
 	encode_length(out, '*', argc);
 	for (size_t i = 0; i < argc; i++) {

@@ -23,8 +23,8 @@
 #define EARLY_BYTES    ((size_t)64 * 1024 * 1024)
 #define TRACK_PER_TICK 30000
 
-struct follower {
-	const struct kept_set *set;
+struct conflict_tracker {
+	const struct write_set *set;
 	char marker[64];
 	void (*heard)(void *owner);
 	void *owner;
@@ -34,8 +34,8 @@ struct follower {
 	struct key_rules *rules;
 	char rules_trouble[200];
 	/* The stream. */
-	struct changes *changes;
-	struct pages early; /* bytes that came before the rules */
+	struct key_changes *changes;
+	struct secure_pages early; /* bytes that came before the rules */
 	size_t early_len;
 	struct tail *tail;
 	uint32_t master_id;
@@ -45,37 +45,37 @@ struct follower {
 	int64_t retry_ms;
 	bool is_broken; /* for good */
 	char trouble[WITH_ADDRESSES(1, 200)];
-	size_t tracked; /* lost writes whose keys were passed to changes_track */
+	size_t tracked; /* lost writes whose keys were passed to key_changes_track */
 };
 
-static void notify(const struct follower *f)
+static void notify(const struct conflict_tracker *f)
 {
 	if (f->heard)
 		f->heard(f->owner);
 }
 
-static void close_tail(struct follower *f)
+static void close_tail(struct conflict_tracker *f)
 {
 	tail_free(f->tail);
 	f->tail = NULL;
 }
 
-static void give_up(struct follower *f, const char *why)
+static void give_up(struct conflict_tracker *f, const char *why)
 {
 	f->is_broken = true;
 	text_format(f->trouble, sizeof(f->trouble), "%s", why);
 	close_tail(f);
-	pages_free(&f->early);
+	secure_pages_free(&f->early);
 	f->early_len = 0;
 }
 
-static void feed(struct follower *f, const char *data, size_t len)
+static void feed(struct conflict_tracker *f, const char *data, size_t len)
 {
 	if (f->changes) {
-		if (!changes_feed(f->changes, data, len))
+		if (!key_changes_feed(f->changes, data, len))
 			give_up(
 			    f, "it has changed too many keys, or sent a command that is too large");
-	} else if (pages_have(&f->early, f->early_len + len)) {
+	} else if (secure_pages_commit(&f->early, f->early_len + len)) {
 		memcpy(f->early.data + f->early_len, data, len);
 		f->early_len += len;
 	} else {
@@ -85,17 +85,17 @@ static void feed(struct follower *f, const char *data, size_t len)
 
 /* --- which arguments are keys -------------------------------------------------------------------- */
 
-static void use_rules(struct follower *f)
+static void use_rules(struct conflict_tracker *f)
 {
-	f->changes = changes_new(f->rules, f->marker);
+	f->changes = key_changes_new(f->rules, f->marker);
 	if (f->early_len > 0)
 		feed(f, f->early.data, f->early_len);
-	pages_free(&f->early);
+	secure_pages_free(&f->early);
 	f->early_len = 0;
 	f->rules_trouble[0] = '\0';
 }
 
-static void close_link(struct follower *f)
+static void close_link(struct conflict_tracker *f)
 {
 	link_free(f->link);
 	f->link = NULL;
@@ -105,7 +105,7 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 		     const struct reply *reply, enum answer failure, int64_t sent_us,
 		     int64_t recv_us, void *owner)
 {
-	struct follower *f = owner;
+	struct conflict_tracker *f = owner;
 	char error[150] = "its reply lists no commands";
 
 	(void)l, (void)q, (void)arg, (void)tag, (void)failure, (void)sent_us, (void)recv_us;
@@ -126,7 +126,7 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 static void on_state(struct link *l, enum link_state state, enum server_error error,
 		     const char *reason, void *owner)
 {
-	struct follower *f = owner;
+	struct conflict_tracker *f = owner;
 
 	(void)error;
 	if (state == LINK_UP)
@@ -138,12 +138,12 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 
 static const char *master_name(void *owner)
 {
-	const struct follower *f = owner;
+	const struct conflict_tracker *f = owner;
 
 	return f->set->name[0] ? f->set->name : NULL;
 }
 
-static void query_rules(struct follower *f)
+static void query_rules(struct conflict_tracker *f)
 {
 	const struct app *app = f->set->app;
 	const struct node *master = model_node(app->model, f->master_id);
@@ -159,17 +159,18 @@ static void query_rules(struct follower *f)
 		return;
 	close_link(f);
 	f->rules_trouble[0] = '\0';
-	reach_data_node(app->model, master, app->network->profiles, app->network->count, &config);
+	link_route_data_node(app->model, master, app->network->profiles, app->network->count,
+			     &config);
 	f->link = link_new(&config);
 }
 
 /* --- the stream ---------------------------------------------------------------------------------- */
 
-static void open_tail(struct follower *f);
+static void open_tail(struct conflict_tracker *f);
 
 static bool on_data(const char *data, size_t len, void *owner)
 {
-	struct follower *f = owner;
+	struct conflict_tracker *f = owner;
 
 	f->failures = 0;
 	f->trouble[0] = '\0';
@@ -181,7 +182,7 @@ static bool on_data(const char *data, size_t len, void *owner)
 
 static void on_ended(const char *why, void *owner)
 {
-	struct follower *f = owner;
+	struct conflict_tracker *f = owner;
 
 	text_format(f->trouble, sizeof(f->trouble), "%s", why); /* `why` belongs to the tail */
 	close_tail(f);
@@ -192,7 +193,7 @@ static void on_ended(const char *why, void *owner)
 }
 
 /* The last poll may be older than the bytes that were read. The tail checks again. */
-static bool can_serve(struct follower *f, const struct node *n, bool explains)
+static bool can_serve(struct conflict_tracker *f, const struct node *n, bool explains)
 {
 	int64_t reached = n->info.master_repl_offset + 1;
 	char why[sizeof(f->trouble)];
@@ -206,7 +207,7 @@ static bool can_serve(struct follower *f, const struct node *n, bool explains)
 
 /* Returns the master, or else a replica of it: it has the same bytes, may have a longer backlog, and does not count its
  * readers for min-replicas-to-write. NULL: no server can deliver the next byte. */
-static const struct node *choose_source(struct follower *f)
+static const struct node *choose_source(struct conflict_tracker *f)
 {
 	const struct model *m = f->set->app->model;
 	const struct node *master = model_node(m, f->master_id);
@@ -226,7 +227,7 @@ static const struct node *choose_source(struct follower *f)
 	return NULL;
 }
 
-static void open_tail(struct follower *f)
+static void open_tail(struct conflict_tracker *f)
 {
 	const struct app *app = f->set->app;
 	const struct node *source = f->is_broken ? NULL : choose_source(f);
@@ -248,7 +249,7 @@ static void open_tail(struct follower *f)
 }
 
 /* After another failover or a restart, the master continues the history under a new id, perhaps from an earlier offset. */
-static void follow_successor(struct follower *f)
+static void follow_successor(struct conflict_tracker *f)
 {
 	const struct model *m = f->set->app->model;
 	const struct group *g = model_group(m, f->set->parting.group_id);
@@ -260,7 +261,7 @@ static void follow_successor(struct follower *f)
 	if (f->next > master->info.second_repl_offset) {
 		f->next = master->info.second_repl_offset;
 		if (f->changes && f->next >= f->set->parting.offset)
-			changes_rewind(f->changes);
+			key_changes_rewind(f->changes);
 		else
 			give_up(f, "another failover has undone writes from before this one");
 	}
@@ -273,27 +274,27 @@ static void follow_successor(struct follower *f)
 }
 
 /* Keeps the index from growing with a busy master's keys. Lost writes that arrive later count as unproven. */
-static void narrow_index(struct follower *f)
+static void narrow_index(struct conflict_tracker *f)
 {
 	struct footprint footprint = {0};
 	size_t end = f->tracked + TRACK_PER_TICK;
-	struct kept_write w;
+	struct buffered_write w;
 
-	for (; f->tracked < end && kept_at(f->set->kept, f->tracked, &w); f->tracked++) {
+	for (; f->tracked < end && write_buffer_at(f->set->kept, f->tracked, &w); f->tracked++) {
 		footprint_find(&footprint, f->rules, &w);
 		for (size_t i = 0; i < footprint.count; i++)
-			changes_track(f->changes, &footprint.keys[i]);
+			key_changes_track(f->changes, &footprint.keys[i]);
 	}
 	footprint_done(&footprint);
-	if (f->tracked == kept_count(f->set->kept))
-		changes_narrow(f->changes);
+	if (f->tracked == write_buffer_count(f->set->kept))
+		key_changes_narrow(f->changes);
 }
 
-void follower_tick(struct follower *f)
+void conflict_tracker_tick(struct conflict_tracker *f)
 {
 	if (!f || f->is_broken)
 		return;
-	if (f->set->facts.state == KEPT_PARTLY) {
+	if (f->set->facts.state == LOST_WRITES_PARTLY_GONE) {
 		give_up(f, "some of the old master's writes are missing");
 		return;
 	}
@@ -301,13 +302,13 @@ void follower_tick(struct follower *f)
 	if (!f->tail && clock_mono_ms() >= f->retry_ms)
 		open_tail(f);
 	/* While the set is busy, a thread may be reading its writes. */
-	if (f->changes && changes_is_full(f->changes) && !f->set->busy)
+	if (f->changes && key_changes_is_full(f->changes) && !f->set->busy)
 		narrow_index(f);
 }
 
 /* --- the interface ------------------------------------------------------------------------------- */
 
-void follower_listen(struct follower *f, void (*heard)(void *owner), void *owner)
+void conflict_tracker_listen(struct conflict_tracker *f, void (*heard)(void *owner), void *owner)
 {
 	f->heard = heard;
 	f->owner = owner;
@@ -319,41 +320,42 @@ void follower_listen(struct follower *f, void (*heard)(void *owner), void *owner
 		open_tail(f);
 }
 
-const char *follower_marker(const struct follower *f)
+const char *conflict_tracker_marker(const struct conflict_tracker *f)
 {
 	return f->marker;
 }
 
-const struct key_rules *follower_rules(const struct follower *f)
+const struct key_rules *conflict_tracker_rules(const struct conflict_tracker *f)
 {
 	return f->rules;
 }
 
-struct changes *follower_changes(const struct follower *f)
+struct key_changes *conflict_tracker_changes(const struct conflict_tracker *f)
 {
 	return f->changes;
 }
 
-bool follower_has_reached(const struct follower *f, const char *replid, int64_t offset)
+bool conflict_tracker_has_reached(const struct conflict_tracker *f, const char *replid,
+				  int64_t offset)
 {
 	return f->changes && !f->is_broken && strcmp(f->replid, replid) == 0 && f->next > offset;
 }
 
-const char *follower_trouble(const struct follower *f)
+const char *conflict_tracker_error(const struct conflict_tracker *f)
 {
 	if (!f->rules)
 		return f->rules_trouble[0] ? f->rules_trouble : NULL;
 	return f->tail || f->trouble[0] == '\0' ? NULL : f->trouble;
 }
 
-size_t follower_bytes(const struct follower *f)
+size_t conflict_tracker_bytes(const struct conflict_tracker *f)
 {
-	return !f ? 0 : f->changes ? changes_bytes(f->changes) : f->early_len;
+	return !f ? 0 : f->changes ? key_changes_bytes(f->changes) : f->early_len;
 }
 
-struct follower *follower_new(const struct kept_set *s)
+struct conflict_tracker *conflict_tracker_new(const struct write_set *s)
 {
-	struct follower *f = mem_alloc(sizeof(*f));
+	struct conflict_tracker *f = mem_alloc(sizeof(*f));
 
 	f->set = s;
 	f->master_id = s->parting.new_id;
@@ -362,23 +364,23 @@ struct follower *follower_new(const struct kept_set *s)
 	snprintf(f->replid, sizeof(f->replid), "%s", s->parting.new_replid);
 	/* Release 1.0 gave writes back one by one, under another name. Its transactions count as changes. */
 	snprintf(f->marker, sizeof(f->marker),
-		 "redoubt:given:keys:%llx:", (unsigned long long)parting_name(&s->parting));
-	if (!pages_reserve(&f->early, EARLY_BYTES))
+		 "redoubt:given:keys:%llx:", (unsigned long long)divergence_id(&s->parting));
+	if (!secure_pages_reserve(&f->early, EARLY_BYTES))
 		give_up(f, "no memory left");
 	query_rules(f);
 	open_tail(f);
 	return f;
 }
 
-void follower_free(struct follower *f)
+void conflict_tracker_free(struct conflict_tracker *f)
 {
 	if (!f)
 		return;
 	close_tail(f);
 	close_link(f);
 	resolver_free(f->resolver);
-	pages_free(&f->early);
-	changes_free(f->changes);
+	secure_pages_free(&f->early);
+	key_changes_free(f->changes);
 	key_rules_free(f->rules);
 	free(f);
 }

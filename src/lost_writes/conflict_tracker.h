@@ -7,27 +7,28 @@
 #include "lost_writes/key_changes.h"
 #include "lost_writes/write_set.h"
 
-struct follower;
+struct conflict_tracker;
 
-struct follower *follower_new(const struct kept_set *s);
+struct conflict_tracker *conflict_tracker_new(const struct write_set *s);
 /* These three accept NULL. */
-void follower_free(struct follower *f);
-void follower_tick(struct follower *f);
-size_t follower_bytes(const struct follower *f);
+void conflict_tracker_free(struct conflict_tracker *f);
+void conflict_tracker_tick(struct conflict_tracker *f);
+size_t conflict_tracker_bytes(const struct conflict_tracker *f);
 
 /* Registers `heard`, which is called whenever the state advances; NULL unregisters it. Registering
  * a listener also retries a failed connection. */
-void follower_listen(struct follower *f, void (*heard)(void *owner), void *owner);
+void conflict_tracker_listen(struct conflict_tracker *f, void (*heard)(void *owner), void *owner);
 
 /* Returns the name prefix of the marker key that records a give-back of these writes. */
-const char *follower_marker(const struct follower *f);
+const char *conflict_tracker_marker(const struct conflict_tracker *f);
 /* Both return NULL until the new master has answered COMMAND. */
-const struct key_rules *follower_rules(const struct follower *f);
-struct changes *follower_changes(const struct follower *f);
+const struct key_rules *conflict_tracker_rules(const struct conflict_tracker *f);
+struct key_changes *conflict_tracker_changes(const struct conflict_tracker *f);
 
 /* True if the changes are known up to `offset` of the history `replid`. */
-bool follower_has_reached(const struct follower *f, const char *replid, int64_t offset);
+bool conflict_tracker_has_reached(const struct conflict_tracker *f, const char *replid,
+				  int64_t offset);
 /* Returns why the stream is not being read, or NULL if it is. */
-const char *follower_trouble(const struct follower *f);
+const char *conflict_tracker_error(const struct conflict_tracker *f);
 
 #endif

@@ -33,7 +33,7 @@ struct visitor {
 	enum request request;
 	bool is_listing;
 	size_t next_row; /* of the plan */
-	struct kept_door *door;
+	struct control_socket *door;
 	int fd;
 	ev_io readable, writable;
 	struct buf in, out;
@@ -46,7 +46,7 @@ struct visitor {
 	bool ends; /* closes when all is written */
 };
 
-struct kept_door {
+struct control_socket {
 	struct app *app;
 	int fd;
 	char path[4096];
@@ -54,17 +54,17 @@ struct kept_door {
 	struct visitor *visitors[VISITORS_MAX];
 };
 
-bool door_is_named(const char *name)
+bool control_socket_name_matches(const char *name)
 {
-	size_t len = strlen(name), end_len = strlen(DOOR_SUFFIX);
+	size_t len = strlen(name), end_len = strlen(CONTROL_SOCKET_SUFFIX);
 
-	return strncmp(name, DOOR_PREFIX, strlen(DOOR_PREFIX)) == 0 && len > end_len &&
-	       strcmp(name + len - end_len, DOOR_SUFFIX) == 0;
+	return strncmp(name, CONTROL_SOCKET_PREFIX, strlen(CONTROL_SOCKET_PREFIX)) == 0 &&
+	       len > end_len && strcmp(name + len - end_len, CONTROL_SOCKET_SUFFIX) == 0;
 }
 
 /* --- answers ------------------------------------------------------------------------------------- */
 
-static void say(struct visitor *v, enum door_line kind, const char *text)
+static void say(struct visitor *v, enum control_line kind, const char *text)
 {
 	buf_addch(&v->out, (char)kind);
 	buf_addstr(&v->out, text);
@@ -75,7 +75,7 @@ static void say(struct visitor *v, enum door_line kind, const char *text)
 
 static void say_line(struct visitor *v, struct run_line line)
 {
-	const struct kept_set *s = keeper_with(v->door->app->keeper, v->set_id);
+	const struct write_set *s = write_store_by_id(v->door->app->write_store, v->set_id);
 	const struct deployment *d =
 	    s ? model_deployment(v->door->app->model, s->parting.deployment_id) : NULL;
 	struct buf out = BUF_INIT;
@@ -86,7 +86,7 @@ static void say_line(struct visitor *v, struct run_line line)
 	if (!line.addr)
 		line.addr = "";
 	run_line_format(&line, v->format, &out);
-	say(v, DOOR_PRINT, buf_str(&out));
+	say(v, CONTROL_PRINT, buf_str(&out));
 	buf_free(&out);
 }
 
@@ -96,7 +96,7 @@ static void end(struct visitor *v, int status, const char *why)
 
 	say_line(v, (struct run_line){.event = RUN_END, .detail = why, .status = status});
 	snprintf(number, sizeof(number), "%d", status);
-	say(v, DOOR_END, number);
+	say(v, CONTROL_END, number);
 	v->set_id = 0;
 	v->ends = true;
 }
@@ -115,16 +115,16 @@ static void ask(struct visitor *v, const struct give_back *g)
 	struct sheet *s = mem_alloc(sizeof(*s));
 	char line[SENTENCE_BYTES];
 
-	give_back_fill_sheet(v->door->app, s);
+	give_back_fill_dialog(v->door->app, s);
 	give_back_add_keys(g, s);
-	say(v, DOOR_SHEET, s->title);
+	say(v, CONTROL_DIALOG, s->title);
 	for (size_t i = 0; i < s->line_count; i++) {
 		text_format(line, sizeof(line), "%-2s %-13s %s",
 			    s->lines[i].health >= HEALTH_WARNING ? "!" : "", s->lines[i].label,
 			    s->lines[i].text);
-		say(v, DOOR_SHEET, line);
+		say(v, CONTROL_DIALOG, line);
 	}
-	say(v, DOOR_ASK, g->name);
+	say(v, CONTROL_PROMPT, g->name);
 	mem_wipe_free(s, sizeof(*s));
 }
 
@@ -133,7 +133,7 @@ static int status_of(const struct give_back *g)
 	if (g->stage == GIVE_BLOCKED || (g->stage == GIVE_PLANNED && g->planned == 0))
 		return EXIT_REFUSED;
 	if (g->stage == GIVE_DONE || g->stage == GIVE_PLANNED)
-		return give_back_left(g) > 0 ? EXIT_PARTLY : 0;
+		return give_back_remaining(g) > 0 ? EXIT_PARTLY : 0;
 	return g->given > 0 ? EXIT_PARTLY : EXIT_UNCHANGED;
 }
 
@@ -146,7 +146,7 @@ static void conclude(struct visitor *v, const struct give_back *g)
 	else if (v->request == REQUEST_PLAN)
 		buf_addf(&text,
 			 "dry run: %zu writes would be given back, %zu left for the operator",
-			 g->planned, give_back_left(g));
+			 g->planned, give_back_remaining(g));
 	else
 		buf_addstr(&text,
 			   "none of the writes can be given back; --save writes them to a file");
@@ -177,7 +177,7 @@ static void list_keys(struct visitor *v, const struct give_back *g)
 			continue;
 		buf_reset(&line);
 		give_back_format_row(g, v->next_row, v->format, &line);
-		say(v, DOOR_PRINT, line.data);
+		say(v, CONTROL_PRINT, line.data);
 	}
 	mem_wipe_free(line.data, line.cap);
 	if (!g->plan || v->next_row == g->plan->row_count)
@@ -223,7 +223,7 @@ static void follow(struct visitor *v)
 		tell_progress(v, g);
 	else if (g->stage == GIVE_PLANNED && before != GIVE_PLANNED)
 		offer(v, g);
-	else if (v->is_listing || (g->stage != GIVE_LOOKING && g->stage != GIVE_PLANNED))
+	else if (v->is_listing || (g->stage != GIVE_CHECKING && g->stage != GIVE_PLANNED))
 		list_keys(v, g);
 }
 
@@ -233,12 +233,12 @@ static void give(struct visitor *v, enum request request, const char *const *wor
 	const char *name = words[2], *target = words[3];
 	bool dismisses = request == REQUEST_DISMISS;
 	struct app *app = v->door->app;
-	const struct kept_set *s = kept_list_find(app, name, target);
+	const struct write_set *s = write_list_find(app, name, target);
 	char why[SENTENCE_BYTES];
 
 	text_format(v->name, sizeof(v->name), "%s", name);
 	if (!s || (s->kept != NULL) == dismisses || (dismisses && s->facts.writes > 0)) {
-		say(v, DOOR_END, "-1"); /* not here, but another redoubt may have them */
+		say(v, CONTROL_END, "-1"); /* not here, but another redoubt may have them */
 		v->ends = true;
 	} else if ((request == REQUEST_GIVE || dismisses) &&
 		   app_is_read_only(app, s->parting.deployment_id)) {
@@ -252,7 +252,7 @@ static void give(struct visitor *v, enum request request, const char *const *wor
 			app->give_back->directory = mem_strdup(words[4]);
 		v->request = request;
 		v->set_id = s->id;
-		v->stage = GIVE_LOOKING;
+		v->stage = GIVE_CHECKING;
 		follow(v);
 	}
 }
@@ -265,10 +265,10 @@ static void say_lines(struct visitor *v, const struct buf *out)
 		char *line = mem_strdup(at);
 
 		line[strcspn(line, "\n")] = '\0';
-		say(v, DOOR_PRINT, line);
+		say(v, CONTROL_PRINT, line);
 		free(line);
 	}
-	say(v, DOOR_END, "0");
+	say(v, CONTROL_END, "0");
 	v->ends = true;
 }
 
@@ -276,7 +276,7 @@ static void list(struct visitor *v, const char *target)
 {
 	struct buf out = BUF_INIT;
 
-	kept_list_format(v->door->app, target, v->format, &out);
+	write_list_format(v->door->app, target, v->format, &out);
 	say_lines(v, &out);
 	buf_free(&out);
 }
@@ -285,7 +285,7 @@ static void tell_neighbour(struct visitor *v)
 {
 	struct buf out = BUF_INIT;
 
-	kept_list_for_neighbour(v->door->app, &out);
+	write_list_for_peer(v->door->app, &out);
 	say_lines(v, &out);
 	buf_free(&out);
 }
@@ -320,7 +320,7 @@ static void take_request(struct visitor *v, char *line)
 		else if (strcmp(words[0], "dismiss") == 0)
 			give(v, REQUEST_DISMISS, words);
 		else
-			say(v, DOOR_END, "64"); /* EX_USAGE of sysexits.h */
+			say(v, CONTROL_END, "64"); /* EX_USAGE of sysexits.h */
 		v->ends |= v->set_id == 0;
 	}
 }
@@ -368,7 +368,7 @@ static void on_writable(struct ev_loop *loop, ev_io *w, int events)
 static void on_readable(struct ev_loop *loop, ev_io *w, int events)
 {
 	struct visitor *v = w->data;
-	char data[DOOR_LINE_BYTES], *end;
+	char data[CONTROL_SOCKET_LINE_BYTES], *end;
 	ssize_t got = read(v->fd, data, sizeof(data));
 
 	(void)loop;
@@ -377,7 +377,7 @@ static void on_readable(struct ev_loop *loop, ev_io *w, int events)
 		return;
 	if (got > 0)
 		buf_add(&v->in, data, (size_t)got);
-	if (got <= 0 || v->in.len > DOOR_LINE_BYTES) {
+	if (got <= 0 || v->in.len > CONTROL_SOCKET_LINE_BYTES) {
 		send_away(v);
 		return;
 	}
@@ -391,8 +391,8 @@ static void on_readable(struct ev_loop *loop, ev_io *w, int events)
 
 static void on_guest(struct ev_loop *loop, ev_io *w, int events)
 {
-	struct kept_door *d = w->data;
-	int fd = local_accept(d->fd);
+	struct control_socket *d = w->data;
+	int fd = local_socket_accept(d->fd);
 	size_t place = 0;
 
 	(void)events;
@@ -415,7 +415,7 @@ static void on_guest(struct ev_loop *loop, ev_io *w, int events)
 	ev_io_start(loop, &v->readable);
 }
 
-void kept_door_tick(struct kept_door *d)
+void control_socket_tick(struct control_socket *d)
 {
 	int64_t now_ms = clock_mono_ms();
 
@@ -433,17 +433,18 @@ void kept_door_tick(struct kept_door *d)
 
 /* --- life ---------------------------------------------------------------------------------------- */
 
-struct kept_door *kept_door_new(struct app *app, struct buf *err)
+struct control_socket *control_socket_new(struct app *app, struct buf *err)
 {
-	struct kept_door *d = mem_alloc(sizeof(*d));
+	struct control_socket *d = mem_alloc(sizeof(*d));
 	char folder[sizeof(d->path) - 40];
 
 	d->app = app;
 	d->fd = -1;
-	if (local_folder(folder, sizeof(folder), err)) {
-		snprintf(d->path, sizeof(d->path), "%s/" DOOR_PREFIX "%ld" DOOR_SUFFIX, folder,
+	if (local_socket_dir(folder, sizeof(folder), err)) {
+		snprintf(d->path, sizeof(d->path),
+			 "%s/" CONTROL_SOCKET_PREFIX "%ld" CONTROL_SOCKET_SUFFIX, folder,
 			 (long)getpid());
-		d->fd = local_listen(d->path, err);
+		d->fd = local_socket_listen(d->path, err);
 	}
 	if (d->fd < 0) {
 		free(d);
@@ -455,7 +456,7 @@ struct kept_door *kept_door_new(struct app *app, struct buf *err)
 	return d;
 }
 
-void kept_door_free(struct kept_door *d)
+void control_socket_free(struct control_socket *d)
 {
 	if (!d)
 		return;

@@ -7,9 +7,9 @@
 
 #include "base/buf.h"
 
-#define DOOR_LINE_BYTES 8192 /* longest request */
-#define DOOR_PREFIX     "kept-"
-#define DOOR_SUFFIX     ".sock"
+#define CONTROL_SOCKET_LINE_BYTES 8192 /* longest request */
+#define CONTROL_SOCKET_PREFIX     "kept-"
+#define CONTROL_SOCKET_SUFFIX     ".sock"
 
 /* A request is one of these, with tabs between the words:
  *
@@ -25,23 +25,23 @@
  * that includes the identifier of each set.
  *
  * Each line of a reply begins with one of these characters: */
-enum door_line {
-	DOOR_PRINT = '+', /* text for standard output */
-	DOOR_SHEET = '!', /* text of the confirmation dialog */
-	DOOR_ASK = '?',   /* the name to type for confirmation */
-	DOOR_END = '=',   /* exit status */
+enum control_line {
+	CONTROL_PRINT = '+',  /* text for standard output */
+	CONTROL_DIALOG = '!', /* text of the confirmation dialog */
+	CONTROL_PROMPT = '?', /* the name to type for confirmation */
+	CONTROL_END = '=',    /* exit status */
 };
 
 struct app;
-struct kept_door;
+struct control_socket;
 
 /* True if the file name is that of such a socket. */
-bool door_is_named(const char *name);
+bool control_socket_name_matches(const char *name);
 
 /* Opens the socket. Returns NULL with the reason in err. */
-struct kept_door *kept_door_new(struct app *app, struct buf *err);
+struct control_socket *control_socket_new(struct app *app, struct buf *err);
 /* Both accept NULL. */
-void kept_door_tick(struct kept_door *d);
-void kept_door_free(struct kept_door *d);
+void control_socket_tick(struct control_socket *d);
+void control_socket_free(struct control_socket *d);
 
 #endif

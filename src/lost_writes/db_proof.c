@@ -65,7 +65,7 @@ static const char *const name_their_keys[] = {
     "SCRIPT",
 };
 
-static bool is_one_of(const struct kept_word *w, const char *const *names, size_t count)
+static bool is_one_of(const struct command_arg *w, const char *const *names, size_t count)
 {
 	for (size_t i = 0; i < count; i++)
 		if (word_is(w, names[i]))
@@ -76,7 +76,7 @@ static bool is_one_of(const struct kept_word *w, const char *const *names, size_
 #define IS_ONE_OF(word, names) is_one_of(word, names, sizeof(names) / sizeof(*(names)))
 
 /* FNV-1a. A collision only drops a witness too many. */
-static uint64_t hash_of(const struct kept_word *w)
+static uint64_t hash_of(const struct command_arg *w)
 {
 	uint64_t hash = 14695981039346656037u;
 
@@ -94,7 +94,7 @@ static size_t find(const struct db_proof *p, uint64_t key_hash)
 	return i;
 }
 
-static void add(struct db_proof *p, const struct kept_word *key, int64_t offset)
+static void add(struct db_proof *p, const struct command_arg *key, int64_t offset)
 {
 	uint64_t key_hash = hash_of(key);
 
@@ -102,7 +102,7 @@ static void add(struct db_proof *p, const struct kept_word *key, int64_t offset)
 		p->witnesses[p->count++] = (struct db_witness){key_hash, offset};
 }
 
-static void drop(struct db_proof *p, const struct kept_word *key)
+static void drop(struct db_proof *p, const struct command_arg *key)
 {
 	size_t i = find(p, hash_of(key));
 
@@ -110,8 +110,8 @@ static void drop(struct db_proof *p, const struct kept_word *key)
 		p->witnesses[i] = p->witnesses[--p->count];
 }
 
-void db_proof_take(struct db_proof *p, const struct kept_word *argv, size_t argc, int64_t offset,
-		   bool is_in_question)
+void db_proof_add_write(struct db_proof *p, const struct command_arg *argv, size_t argc,
+			int64_t offset, bool is_in_question)
 {
 	if (argc > 1 && IS_ONE_OF(&argv[0], leave_their_key)) {
 		if (is_in_question)
@@ -135,7 +135,7 @@ bool db_proof_holds_at(const struct db_proof *p, int64_t offset)
 int db_proof_only_db(const char *info, size_t len)
 {
 	const char *end = info + len, *line_end;
-	int only = KEPT_DB_UNKNOWN;
+	int only = STREAM_DB_UNKNOWN;
 
 	for (const char *line = info; (line_end = memchr(line, '\n', (size_t)(end - line)));
 	     line = line_end + 1) {
@@ -145,8 +145,8 @@ int db_proof_only_db(const char *info, size_t len)
 		if (!colon || strncmp(line, "db", 2) != 0 ||
 		    !number_parse(line + 2, (size_t)(colon - line) - 2, 0, INT32_MAX, &db))
 			continue;
-		if (only != KEPT_DB_UNKNOWN)
-			return KEPT_DB_UNKNOWN;
+		if (only != STREAM_DB_UNKNOWN)
+			return STREAM_DB_UNKNOWN;
 		only = (int)db;
 	}
 	return only;

@@ -23,11 +23,11 @@ struct db_proof {
 
 /* Call for each write of the stream, in order. is_in_question is true if the write's database is
  * the one to prove. */
-void db_proof_take(struct db_proof *p, const struct kept_word *argv, size_t argc, int64_t offset,
-		   bool is_in_question);
-/* True if a witness existed at that offset. db_proof_take must have seen all writes up to it. */
+void db_proof_add_write(struct db_proof *p, const struct command_arg *argv, size_t argc,
+			int64_t offset, bool is_in_question);
+/* True if a witness existed at that offset. db_proof_add_write must have seen all writes up to it. */
 bool db_proof_holds_at(const struct db_proof *p, int64_t offset);
-/* Returns the only database with keys in a reply to INFO, or KEPT_DB_UNKNOWN. */
+/* Returns the only database with keys in a reply to INFO, or STREAM_DB_UNKNOWN. */
 int db_proof_only_db(const char *info, size_t len);
 
 #endif

@@ -12,12 +12,12 @@
 
 struct finding {
 	const struct model *m;
-	void (*found)(const struct parting *p, void *owner);
+	void (*found)(const struct divergence *p, void *owner);
 	void *owner;
 };
 
 /* FNV-1a, in as many bits as a number in JSON has for everybody. */
-int64_t parting_name(const struct parting *p)
+int64_t divergence_id(const struct divergence *p)
 {
 	uint64_t hash = 14695981039346656037u;
 	char text[ID_BYTES + 24];
@@ -28,7 +28,7 @@ int64_t parting_name(const struct parting *p)
 	return (int64_t)(hash >> 12) | 1;
 }
 
-int64_t parting_reached(const struct node *old)
+int64_t divergence_last_offset(const struct node *old)
 {
 	int64_t offset = old->info.master_repl_offset;
 
@@ -38,7 +38,7 @@ int64_t parting_reached(const struct node *old)
 	return offset;
 }
 
-bool parting_is_away(const struct node *old, const char *replid)
+bool divergence_master_is_away(const struct node *old, const char *replid)
 {
 	bool is_away = old->link.state == LINK_SILENT ||
 		       (old->link.state == LINK_FAILED && old->link.cause != LINK_CAUSE_REFUSED);
@@ -68,7 +68,7 @@ static void look_at(const struct finding *f, const struct group *g, const struct
 		    const struct node *new)
 {
 	int64_t offset = first_own_byte(new, old);
-	struct parting p = {g->deployment_id, g->id, old->id, new->id, .offset = offset};
+	struct divergence p = {g->deployment_id, g->id, old->id, new->id, .offset = offset};
 
 	/* The master that the Sentinels name may be the older one of the two. */
 	if (offset == 0)
@@ -76,8 +76,8 @@ static void look_at(const struct finding *f, const struct group *g, const struct
 	if (p.offset == 0)
 		return;
 	/* In a graceful switchover, the old master's last INFO is only out of date. */
-	if (parting_reached(old) < p.offset && old->info_at_ms <= new->role_ms &&
-	    !parting_is_away(old, old->info.replid))
+	if (divergence_last_offset(old) < p.offset && old->info_at_ms <= new->role_ms &&
+	    !divergence_master_is_away(old, old->info.replid))
 		return;
 	snprintf(p.replid, sizeof(p.replid), "%s", old->info.replid);
 	snprintf(p.new_replid, sizeof(p.new_replid), "%s", new->info.replid);
@@ -127,8 +127,8 @@ static const struct node *heir_of(const struct model *m, const struct node *old,
 	return NULL;
 }
 
-bool parting_of_gone(const struct model *m, uint32_t old_id, const char *replid,
-		     struct parting *out)
+bool divergence_of_gone_master(const struct model *m, uint32_t old_id, const char *replid,
+			       struct divergence *out)
 {
 	const struct node *old = model_node(m, old_id), *new;
 
@@ -138,8 +138,8 @@ bool parting_of_gone(const struct model *m, uint32_t old_id, const char *replid,
 	new = heir_of(m, old, replid);
 	if (!new)
 		return false;
-	*out = (struct parting){old->deployment_id, new->group_id, old->id, new->id,
-				.offset = new->info.second_repl_offset};
+	*out = (struct divergence){old->deployment_id, new->group_id, old->id, new->id,
+				   .offset = new->info.second_repl_offset};
 	snprintf(out->replid, sizeof(out->replid), "%s", replid);
 	snprintf(out->new_replid, sizeof(out->new_replid), "%s", new->info.replid);
 	return true;
@@ -151,7 +151,8 @@ static void look_for_away(const struct finding *f, const struct deployment *d)
 	size_t cursor = 0;
 
 	while ((n = model_next_member(f->m, d->id, &cursor)))
-		if (parting_is_away(n, n->info.replid) && (heir = heir_of(f->m, n, n->info.replid)))
+		if (divergence_master_is_away(n, n->info.replid) &&
+		    (heir = heir_of(f->m, n, n->info.replid)))
 			look_at(f, model_group(f->m, heir->group_id), n, heir);
 }
 
@@ -210,7 +211,7 @@ static void look_at_cluster(const struct finding *f, const struct deployment *d)
 		const struct node *const *heir;
 		const struct group *g;
 
-		if (!node_says_master(n) && !parting_is_away(n, n->info.replid))
+		if (!node_says_master(n) && !divergence_master_is_away(n, n->info.replid))
 			continue;
 		heir = bsearch(n->info.replid, heirs, count, sizeof(const struct node *),
 			       compare_with);
@@ -221,8 +222,8 @@ static void look_at_cluster(const struct finding *f, const struct deployment *d)
 	free(heirs);
 }
 
-void parting_find(const struct model *m, void (*found)(const struct parting *p, void *owner),
-		  void *owner)
+void divergence_find(const struct model *m, void (*found)(const struct divergence *p, void *owner),
+		     void *owner)
 {
 	const struct finding f = {m, found, owner};
 	const struct deployment *d;

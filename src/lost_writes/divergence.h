@@ -5,7 +5,7 @@
 
 #include "model/model.h"
 
-struct parting {
+struct divergence {
 	uint32_t deployment_id, group_id; /* of the new master */
 	uint32_t old_id, new_id;
 	char replid[ID_BYTES];     /* replication id of the old master */
@@ -14,21 +14,21 @@ struct parting {
 };
 
 /* Returns an identifier of the divergence that is the same in every redoubt, and never 0. */
-int64_t parting_name(const struct parting *p);
+int64_t divergence_id(const struct divergence *p);
 
 /* Calls `found` for each replaced master that still reports itself as master, hangs or is
  * unreachable. A standalone replica that was promoted only to get a copy does not count as a
  * replacement. `found` must not change the model. */
-void parting_find(const struct model *m, void (*found)(const struct parting *p, void *owner),
-		  void *owner);
+void divergence_find(const struct model *m, void (*found)(const struct divergence *p, void *owner),
+		     void *owner);
 /* Finds the divergence for a replaced master that has crashed, or is no longer master of the
  * history `replid`. */
-bool parting_of_gone(const struct model *m, uint32_t old_id, const char *replid,
-		     struct parting *out);
+bool divergence_of_gone_master(const struct model *m, uint32_t old_id, const char *replid,
+			       struct divergence *out);
 /* True if the server hangs or is unreachable, and was last seen as a master of that history. Its
  * process may still run. */
-bool parting_is_away(const struct node *old, const char *replid);
+bool divergence_master_is_away(const struct node *old, const char *replid);
 /* Returns the last replication offset that the old master has reported. */
-int64_t parting_reached(const struct node *old);
+int64_t divergence_last_offset(const struct node *old);
 
 #endif

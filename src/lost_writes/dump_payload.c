@@ -75,7 +75,7 @@ static int64_t read_valkey_hash(struct cursor *c)
 	return c->is_broken || c->at != c->end ? 0 : (int64_t)first;
 }
 
-int64_t dump_first_field_expiry(const struct kept_word *payload)
+int64_t dump_first_field_expiry(const struct command_arg *payload)
 {
 	const unsigned char *data = (const unsigned char *)payload->data;
 	struct cursor c;

@@ -5,6 +5,6 @@
 #include "lost_writes/write_buffer.h"
 
 /* Returns when the first field expires: INT64_MAX if none does, 0 if that cannot be determined. */
-int64_t dump_first_field_expiry(const struct kept_word *payload);
+int64_t dump_first_field_expiry(const struct command_arg *payload);
 
 #endif

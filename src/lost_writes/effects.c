@@ -8,7 +8,7 @@
 #include "lost_writes/command_words.h"
 #include "lost_writes/dump_payload.h"
 
-static void read_time(struct effects *e, const struct kept_write *w, size_t at)
+static void read_time(struct effects *e, const struct buffered_write *w, size_t at)
 {
 	if (at < w->argc &&
 	    number_parse(w->argv[at].data, w->argv[at].len, INT64_MIN + 1, INT64_MAX, &e->time_ms))
@@ -18,7 +18,7 @@ static void read_time(struct effects *e, const struct kept_write *w, size_t at)
 }
 
 /* Reads PXAT or EXAT with its time, and moves *at there. False: it is another option. */
-static bool read_time_option(struct effects *e, const struct kept_write *w, size_t *at)
+static bool read_time_option(struct effects *e, const struct buffered_write *w, size_t *at)
 {
 	bool is_seconds = word_is(&w->argv[*at], "EXAT");
 
@@ -31,7 +31,7 @@ static bool read_time_option(struct effects *e, const struct kept_write *w, size
 }
 
 /* Returns the number at that index, if so many groups of `step` arguments follow it; else 0. */
-static size_t read_count(const struct kept_write *w, size_t at, size_t step)
+static size_t read_count(const struct buffered_write *w, size_t at, size_t step)
 {
 	int64_t count;
 
@@ -41,17 +41,17 @@ static size_t read_count(const struct kept_write *w, size_t at, size_t step)
 	return 0;
 }
 
-static bool is_relative_time(const struct kept_word *option)
+static bool is_relative_time(const struct command_arg *option)
 {
 	return word_is(option, "EX") || word_is(option, "PX");
 }
 
 /* --- keys ---------------------------------------------------------------------------------------- */
 
-static void read_set_options(struct effects *e, const struct kept_write *w, size_t first)
+static void read_set_options(struct effects *e, const struct buffered_write *w, size_t first)
 {
 	for (size_t i = first; i < w->argc; i++) {
-		const struct kept_word *option = &w->argv[i];
+		const struct command_arg *option = &w->argv[i];
 
 		if (word_is(option, "KEEPTTL")) {
 			e->key = EFFECT_KEEPS;
@@ -64,24 +64,24 @@ static void read_set_options(struct effects *e, const struct kept_write *w, size
 	}
 }
 
-static void read_set(struct effects *e, const struct kept_write *w)
+static void read_set(struct effects *e, const struct buffered_write *w)
 {
 	read_set_options(e, w, 3);
 }
 
 /* MSETEX 2 key value key value [options] */
-static void read_msetex(struct effects *e, const struct kept_write *w)
+static void read_msetex(struct effects *e, const struct buffered_write *w)
 {
 	read_set_options(e, w, 2 + 2 * read_count(w, 1, 2));
 }
 
-static void read_pexpireat(struct effects *e, const struct kept_write *w)
+static void read_pexpireat(struct effects *e, const struct buffered_write *w)
 {
 	read_time(e, w, 2);
 }
 
 /* RESTORE key time payload [options]. The time 0 means no expiry. */
-static void read_restore(struct effects *e, const struct kept_write *w)
+static void read_restore(struct effects *e, const struct buffered_write *w)
 {
 	read_time(e, w, 2);
 	if (e->time_ms == 0)
@@ -90,7 +90,7 @@ static void read_restore(struct effects *e, const struct kept_write *w)
 	e->restores_fields = e->restored_ms != INT64_MAX;
 }
 
-static int64_t leading_number(const struct kept_word *word)
+static int64_t leading_number(const struct command_arg *word)
 {
 	const char *dash = memchr(word->data, '-', word->len);
 	int64_t number = INT64_MAX;
@@ -101,14 +101,14 @@ static int64_t leading_number(const struct kept_word *word)
 }
 
 /* Reads the options of XADD and XTRIM, and returns the index after them. */
-static size_t read_stream_options(struct effects *e, const struct kept_write *w, int64_t *min_id,
-				  int64_t *max_len)
+static size_t read_stream_options(struct effects *e, const struct buffered_write *w,
+				  int64_t *min_id, int64_t *max_len)
 {
 	size_t i = 2;
 
 	for (; i + 1 < w->argc && w->argv[i].len > 0 && isalpha((unsigned char)w->argv[i].data[0]);
 	     i++) {
-		const struct kept_word *option = &w->argv[i++];
+		const struct command_arg *option = &w->argv[i++];
 
 		if (word_is(option, "MAXLEN") || word_is(option, "MINID")) {
 			i += i + 1 < w->argc && word_is(&w->argv[i], "=");
@@ -129,7 +129,7 @@ static size_t read_stream_options(struct effects *e, const struct kept_write *w,
 }
 
 /* An approximate trim is replicated as an exact one, but keeps its LIMIT, which only a replica accepts then. */
-static void read_xtrim(struct effects *e, const struct kept_write *w)
+static void read_xtrim(struct effects *e, const struct buffered_write *w)
 {
 	int64_t unused;
 
@@ -139,7 +139,7 @@ static void read_xtrim(struct effects *e, const struct kept_write *w)
 
 /* XADD key [options] id field value... Redis 8.8 replicates IDMP together with the id, which only a replica accepts. A client
  * can add the same record with XIDMPRECORD, unless the entry is trimmed at once or IDMPAUTO hides the record's name. */
-static void read_xadd(struct effects *e, const struct kept_write *w)
+static void read_xadd(struct effects *e, const struct buffered_write *w)
 {
 	int64_t min_id = -1, max_len = 1;
 	size_t i = read_stream_options(e, w, &min_id, &max_len);
@@ -153,13 +153,13 @@ static void read_xadd(struct effects *e, const struct kept_write *w)
 }
 
 /* Servers replicate these as PEXPIREAT or SET, and ttl.c converts them for those that do not. */
-static void read_unexpected(struct effects *e, const struct kept_write *w)
+static void read_unexpected(struct effects *e, const struct buffered_write *w)
 {
 	(void)w;
 	e->is_malformed = true;
 }
 
-static void read_growth(struct effects *e, const struct kept_write *w)
+static void read_growth(struct effects *e, const struct buffered_write *w)
 {
 	(void)w;
 	e->grows_string = true;
@@ -174,17 +174,17 @@ static void set_fields(struct effects *e, size_t first, size_t count, size_t ste
 	e->field_step = step;
 }
 
-static void read_pairs(struct effects *e, const struct kept_write *w)
+static void read_pairs(struct effects *e, const struct buffered_write *w)
 {
 	set_fields(e, 2, w->argc > 2 ? (w->argc - 2) / 2 : 0, 2);
 }
 
-static void read_names(struct effects *e, const struct kept_write *w)
+static void read_names(struct effects *e, const struct buffered_write *w)
 {
 	set_fields(e, 2, w->argc > 2 ? w->argc - 2 : 0, 1);
 }
 
-static void read_field_option(struct effects *e, const struct kept_word *option)
+static void read_field_option(struct effects *e, const struct command_arg *option)
 {
 	if (word_is(option, "KEEPTTL"))
 		e->fields = FIELDS_UPDATE;
@@ -199,7 +199,7 @@ static void read_field_option(struct effects *e, const struct kept_word *option)
 }
 
 /* [options] FIELDS count field [value]... [options] */
-static void read_field_list(struct effects *e, const struct kept_write *w, size_t first,
+static void read_field_list(struct effects *e, const struct buffered_write *w, size_t first,
 			    size_t step)
 {
 	for (size_t i = first; i < w->argc; i++) {
@@ -213,17 +213,17 @@ static void read_field_list(struct effects *e, const struct kept_write *w, size_
 	e->is_malformed |= e->field_count == 0;
 }
 
-static void read_hsetex(struct effects *e, const struct kept_write *w)
+static void read_hsetex(struct effects *e, const struct buffered_write *w)
 {
 	read_field_list(e, w, 2, 2);
 }
 
-static void read_listed(struct effects *e, const struct kept_write *w)
+static void read_listed(struct effects *e, const struct buffered_write *w)
 {
 	read_field_list(e, w, 2, 1);
 }
 
-static void read_hpexpireat(struct effects *e, const struct kept_write *w)
+static void read_hpexpireat(struct effects *e, const struct buffered_write *w)
 {
 	read_time(e, w, 2);
 	read_field_list(e, w, 3, 1);
@@ -242,7 +242,7 @@ static const struct {
 	size_t len;
 	enum key_effect key;
 	enum field_effect fields;
-	void (*read)(struct effects *e, const struct kept_write *w);
+	void (*read)(struct effects *e, const struct buffered_write *w);
 } commands[] = {
     COMMAND("SET", EFFECT_REPLACES, FIELDS_NONE, read_set),
     COMMAND("MSET", EFFECT_REPLACES, FIELDS_NONE, NULL),
@@ -296,7 +296,7 @@ static const struct {
     COMMAND("HGETEX", EFFECT_OTHER, FIELDS_NONE, read_unexpected),
 };
 
-struct effects effects_of(const struct kept_write *w)
+struct effects effects_of(const struct buffered_write *w)
 {
 	struct effects e = {.key = EFFECT_OTHER};
 

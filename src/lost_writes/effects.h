@@ -47,6 +47,6 @@ struct effects {
 	bool is_malformed;     /* its expiry could not be read */
 };
 
-struct effects effects_of(const struct kept_write *w);
+struct effects effects_of(const struct buffered_write *w);
 
 #endif

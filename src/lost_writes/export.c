@@ -15,7 +15,7 @@ static void flush(struct exporter *e)
 
 static void put_name(struct exporter *e, const char *name)
 {
-	command_encode(&e->wire, 1, (struct kept_word[]){word_of(name)});
+	command_encode(&e->wire, 1, (struct command_arg[]){word_of(name)});
 }
 
 static void put_select(struct exporter *e, int db)
@@ -26,15 +26,16 @@ static void put_select(struct exporter *e, int db)
 		return;
 	e->has_db = true;
 	e->db = db;
-	if (db == KEPT_DB_UNKNOWN)
+	if (db == STREAM_DB_UNKNOWN)
 		buf_addstr(&e->wire, EXPORT_NO_DATABASE "\r\n");
 	else
-		command_encode(&e->wire, 2,
-			       (struct kept_word[]){word_of("SELECT"),
-						    {number, number_format(number, (uint64_t)db)}});
+		command_encode(
+		    &e->wire, 2,
+		    (struct command_arg[]){word_of("SELECT"),
+					   {number, number_format(number, (uint64_t)db)}});
 }
 
-static void put_command(int db, size_t argc, const struct kept_word *argv, void *owner)
+static void put_command(int db, size_t argc, const struct command_arg *argv, void *owner)
 {
 	struct exporter *e = owner;
 
@@ -47,9 +48,9 @@ void export_group(struct exporter *e, const struct plan *p, const struct plan_gr
 		  struct rewrite *r)
 {
 	int db = plan_member(p, g, 0).db;
-	bool needs_transaction = g->is_compound || db == KEPT_DB_UNKNOWN;
+	bool needs_transaction = g->is_compound || db == STREAM_DB_UNKNOWN;
 
-	if (db != KEPT_DB_UNKNOWN)
+	if (db != STREAM_DB_UNKNOWN)
 		put_select(e, db);
 	if (needs_transaction)
 		put_name(e, "MULTI");
@@ -60,7 +61,7 @@ void export_group(struct exporter *e, const struct plan *p, const struct plan_gr
 	flush(e);
 	/* A transaction that is refused selects nothing. */
 
-	e->has_db = e->db == db && db != KEPT_DB_UNKNOWN;
+	e->has_db = e->db == db && db != STREAM_DB_UNKNOWN;
 }
 
 void export_done(struct exporter *e)

@@ -49,8 +49,8 @@ static uint32_t add_hash(struct field_expiry *f, uint32_t origin, enum hash_cont
 	return (uint32_t)f->hash_count++;
 }
 
-static struct field *add_field(struct field_expiry *f, uint32_t hash, const struct kept_word *name,
-			       struct field state)
+static struct field *add_field(struct field_expiry *f, uint32_t hash,
+			       const struct command_arg *name, struct field state)
 {
 	uint32_t at = key_table_add(&f->names, (int)hash, name);
 
@@ -61,7 +61,7 @@ static struct field *add_field(struct field_expiry *f, uint32_t hash, const stru
 	return &f->fields[at];
 }
 
-static int64_t base_time(struct field_expiry *f, uint32_t key, const struct kept_word *name)
+static int64_t base_time(struct field_expiry *f, uint32_t key, const struct command_arg *name)
 {
 	size_t before = f->base_names.count;
 	uint32_t at = key_table_add(&f->base_names, (int)key, name);
@@ -74,7 +74,7 @@ static int64_t base_time(struct field_expiry *f, uint32_t key, const struct kept
 }
 
 /* needs_state: the write depends on the field's earlier state. */
-static struct field *field_of(struct field_expiry *f, uint32_t hash, const struct kept_word *name,
+static struct field *field_of(struct field_expiry *f, uint32_t hash, const struct command_arg *name,
 			      bool needs_state)
 {
 	uint32_t at = key_table_find(&f->names, (int)hash, name);
@@ -143,7 +143,7 @@ static void persist(struct field *field)
 }
 
 bool field_expiry_apply(struct field_expiry *f, size_t key, const struct effects *e,
-			const struct kept_word *name, int64_t ran_by_ms)
+			const struct command_arg *name, int64_t ran_by_ms)
 {
 	bool needs_state =
 	    e->is_conditional || (e->fields != FIELDS_REPLACE && e->fields != FIELDS_DELETE);
@@ -181,9 +181,9 @@ void field_expiry_copy(struct field_expiry *f, size_t from, size_t to)
 	f->hash_of[to] = copy;
 	f->is_exact &= f->names.count < FIELDS_MAX;
 	for (uint32_t at = source.first; at != 0 && f->is_exact; at = f->fields[at - 1].next) {
-		const struct kept_key *name = &f->names.keys[at - 1];
+		const struct table_key *name = &f->names.keys[at - 1];
 
-		add_field(f, copy, &(struct kept_word){name->data, name->len}, f->fields[at - 1]);
+		add_field(f, copy, &(struct command_arg){name->data, name->len}, f->fields[at - 1]);
 	}
 }
 
@@ -196,7 +196,7 @@ void field_expiry_move(struct field_expiry *f, size_t from, size_t to)
 /* --- results ------------------------------------------------------------------------------------- */
 
 bool field_expiry_next(const struct field_expiry *f, size_t key, uint32_t *cursor,
-		       struct kept_word *name, int64_t *time_ms)
+		       struct command_arg *name, int64_t *time_ms)
 {
 	uint32_t at = *cursor ? f->fields[*cursor - 1].next : f->hashes[f->hash_of[key]].first;
 
@@ -205,18 +205,18 @@ bool field_expiry_next(const struct field_expiry *f, size_t key, uint32_t *curso
 	if (at == 0)
 		return false;
 	*cursor = at;
-	*name = (struct kept_word){f->names.keys[at - 1].data, f->names.keys[at - 1].len};
+	*name = (struct command_arg){f->names.keys[at - 1].data, f->names.keys[at - 1].len};
 	*time_ms = f->fields[at - 1].time_ms;
 	return true;
 }
 
 bool field_expiry_base(const struct field_expiry *f, size_t index, size_t *key,
-		       struct kept_word *name)
+		       struct command_arg *name)
 {
 	if (index >= f->base_names.count)
 		return false;
 	*key = (size_t)f->base_names.keys[index].db;
-	*name = (struct kept_word){f->base_names.keys[index].data, f->base_names.keys[index].len};
+	*name = (struct command_arg){f->base_names.keys[index].data, f->base_names.keys[index].len};
 	return true;
 }
 

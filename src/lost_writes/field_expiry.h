@@ -29,7 +29,7 @@ bool field_expiry_is_exact(const struct field_expiry *f);
 /* Applies a hash command to one of its fields. For FIELDS_EXPIRE, returns whether the field met the
  * conditions. ran_by_ms is the latest time at which the old master can have run the command. */
 bool field_expiry_apply(struct field_expiry *f, size_t key, const struct effects *e,
-			const struct kept_word *name, int64_t ran_by_ms);
+			const struct command_arg *name, int64_t ran_by_ms);
 /* Records that the key was deleted or overwritten. */
 void field_expiry_reset(struct field_expiry *f, size_t key, enum hash_content content);
 void field_expiry_copy(struct field_expiry *f, size_t from, size_t to);
@@ -37,11 +37,11 @@ void field_expiry_move(struct field_expiry *f, size_t from, size_t to);
 
 /* Iterates over the key's fields whose expiry the writes have set. Start with *cursor = 0. */
 bool field_expiry_next(const struct field_expiry *f, size_t key, uint32_t *cursor,
-		       struct kept_word *name, int64_t *time_ms);
+		       struct command_arg *name, int64_t *time_ms);
 
 /* Gets the base field with that index. Returns false after the last one. */
 bool field_expiry_base(const struct field_expiry *f, size_t index, size_t *key,
-		       struct kept_word *name);
+		       struct command_arg *name);
 void field_expiry_set_base(struct field_expiry *f, size_t index, int64_t time_ms);
 
 #endif

@@ -8,23 +8,24 @@
 #include "base/number.h"
 #include "lost_writes/command_words.h"
 
-static void add(struct footprint *f, int db, struct kept_word name)
+static void add(struct footprint *f, int db, struct command_arg name)
 {
 	f->keys = mem_grow(f->keys, &f->room, f->count + 1, sizeof(*f->keys));
 	f->keys[f->count++] = (struct key_ref){db, name};
 }
 
-static int db_at(const struct kept_write *w, size_t at)
+static int db_at(const struct buffered_write *w, size_t at)
 {
 	int64_t db;
 
-	if (at >= w->argc || !number_parse(w->argv[at].data, w->argv[at].len, 0, KEPT_DB_MAX, &db))
-		return KEPT_DB_UNKNOWN;
+	if (at >= w->argc ||
+	    !number_parse(w->argv[at].data, w->argv[at].len, 0, STREAM_DB_MAX, &db))
+		return STREAM_DB_UNKNOWN;
 	return (int)db;
 }
 
 /* COPY source destination [DB 2] [REPLACE]. The last DB counts. */
-static int copy_db(const struct kept_write *w)
+static int copy_db(const struct buffered_write *w)
 {
 	int db = w->db;
 
@@ -36,14 +37,14 @@ static int copy_db(const struct kept_write *w)
 
 static enum footprint_kind add_databases(struct footprint *f, int one, int other)
 {
-	if (one == KEPT_DB_UNKNOWN || other == KEPT_DB_UNKNOWN)
+	if (one == STREAM_DB_UNKNOWN || other == STREAM_DB_UNKNOWN)
 		return FOOTPRINT_EVERYTHING;
 	add(f, one, word_of(""));
 	add(f, other, word_of(""));
 	return FOOTPRINT_DATABASES;
 }
 
-static enum footprint_kind find_without_keys(struct footprint *f, const struct kept_write *w)
+static enum footprint_kind find_without_keys(struct footprint *f, const struct buffered_write *w)
 {
 	if (word_is(&w->argv[0], "FLUSHDB"))
 		return add_databases(f, w->db, w->db);
@@ -56,7 +57,7 @@ static enum footprint_kind find_without_keys(struct footprint *f, const struct k
 }
 
 /* SORT key BY pattern GET pattern STORE destination. The last STORE counts. */
-static bool add_sort_destination(struct footprint *f, const struct kept_write *w)
+static bool add_sort_destination(struct footprint *f, const struct buffered_write *w)
 {
 	size_t destination = 0;
 
@@ -70,7 +71,7 @@ static bool add_sort_destination(struct footprint *f, const struct kept_write *w
 	return destination != 0;
 }
 
-static enum footprint_kind find_unknown(struct footprint *f, const struct kept_write *w)
+static enum footprint_kind find_unknown(struct footprint *f, const struct buffered_write *w)
 {
 	if (word_is(&w->argv[0], "EVAL") || word_is(&w->argv[0], "EVALSHA") ||
 	    word_is(&w->argv[0], "FCALL"))
@@ -79,10 +80,10 @@ static enum footprint_kind find_unknown(struct footprint *f, const struct kept_w
 		return FOOTPRINT_INDIRECT;
 	for (size_t i = 1; i < w->argc; i++)
 		add(f, w->db, w->argv[i]);
-	return FOOTPRINT_WORDS;
+	return FOOTPRINT_ALL_ARGS;
 }
 
-static void add_known(struct footprint *f, const struct kept_write *w, size_t count)
+static void add_known(struct footprint *f, const struct buffered_write *w, size_t count)
 {
 	for (size_t i = 0; i < count; i++)
 		add(f, w->db, w->argv[f->indexes[i]]);
@@ -92,7 +93,8 @@ static void add_known(struct footprint *f, const struct kept_write *w, size_t co
 		f->keys[1].db = copy_db(w);
 }
 
-void footprint_find(struct footprint *f, const struct key_rules *rules, const struct kept_write *w)
+void footprint_find(struct footprint *f, const struct key_rules *rules,
+		    const struct buffered_write *w)
 {
 	size_t count;
 

@@ -7,7 +7,7 @@
 enum footprint_kind {
 	FOOTPRINT_KEYS,       /* exactly these keys */
 	FOOTPRINT_INDIRECT,   /* changes these keys, and reads others that it does not name */
-	FOOTPRINT_WORDS,      /* the keys are not known, so every argument is listed as one */
+	FOOTPRINT_ALL_ARGS,   /* the keys are not known, so every argument is listed as one */
 	FOOTPRINT_NONE,       /* changes no key, like FUNCTION LOAD */
 	FOOTPRINT_DATABASES,  /* changes all keys of these databases; the names are empty */
 	FOOTPRINT_EVERYTHING, /* may change any key: FLUSHALL, or a script replicated verbatim */
@@ -15,7 +15,7 @@ enum footprint_kind {
 
 struct key_ref {
 	int db;
-	struct kept_word name;
+	struct command_arg name;
 };
 
 /* Initialize with zeros. One footprint can be reused for many writes. */
@@ -27,7 +27,8 @@ struct footprint {
 	size_t index_room;
 };
 
-void footprint_find(struct footprint *f, const struct key_rules *rules, const struct kept_write *w);
+void footprint_find(struct footprint *f, const struct key_rules *rules,
+		    const struct buffered_write *w);
 void footprint_done(struct footprint *f);
 
 #endif

@@ -25,14 +25,14 @@
 #define TROUBLE_MS  2500  /* how long the follower may take to overcome an obstacle */
 #define LOSSES_MAX  5     /* connections in a row that were lost without progress */
 
-struct kept_set *give_set(const struct give_back *g)
+struct write_set *give_set(const struct give_back *g)
 {
-	return keeper_with(g->app->keeper, g->set_id);
+	return write_store_by_id(g->app->write_store, g->set_id);
 }
 
-struct follower *give_follower(const struct give_back *g)
+struct conflict_tracker *give_conflict_tracker(const struct give_back *g)
 {
-	const struct kept_set *s = give_set(g);
+	const struct write_set *s = give_set(g);
 
 	return s ? s->follower : NULL;
 }
@@ -42,7 +42,7 @@ int64_t give_server_now_ms(const struct give_back *g)
 	return clock_mono_ms() + g->work->clock_ahead_ms;
 }
 
-size_t give_back_left(const struct give_back *g)
+size_t give_back_remaining(const struct give_back *g)
 {
 	return g->plan ? g->plan->totals.writes[PLAN_LEAVE] : 0;
 }
@@ -54,7 +54,7 @@ static void tell(const struct give_back *g, enum action_stage stage)
 {
 	static const char *const names[] = {[GIVE_TO_MASTER] = "give-back",
 					    [GIVE_TO_FILE] = "save-writes",
-					    [GIVE_TO_NOBODY] = "dismiss-writes"};
+					    [GIVE_DISCARD] = "dismiss-writes"};
 	char from[ENDPOINT_TEXT_BYTES], command[ENDPOINT_TEXT_BYTES + 20];
 	struct action_facts facts = {.action_id = action_new_id(),
 				     .stage = stage,
@@ -93,7 +93,7 @@ void give_end(struct give_back *g, enum give_stage stage, const char *fmt, ...)
 /* Returns why the follower will not reach the offset; NULL: it may yet. */
 static const char *follower_obstacle(const struct give_back *g)
 {
-	const char *trouble = follower_trouble(give_follower(g));
+	const char *trouble = conflict_tracker_error(give_conflict_tracker(g));
 	int64_t waited_ms = clock_mono_ms() - g->work->waits_since_ms;
 
 	if (trouble && (waited_ms >= TROUBLE_MS || g->work->options.has_gap))
@@ -109,13 +109,13 @@ static void go_on(void *data)
 
 	if (w->waits_since_ms == 0 || w->in_flight > 0)
 		return;
-	if (!follower_has_reached(give_follower(g), w->replid, w->offset)) {
+	if (!conflict_tracker_has_reached(give_conflict_tracker(g), w->replid, w->offset)) {
 		obstacle = follower_obstacle(g);
 		if (!obstacle)
 			return;
 	}
 	w->waits_since_ms = 0;
-	if (g->stage == GIVE_LOOKING)
+	if (g->stage == GIVE_CHECKING)
 		give_plan_build(g, obstacle);
 	else if (!obstacle)
 		give_batch_commit(g);
@@ -138,12 +138,12 @@ static void read_info(struct give_back *g, const struct reply *reply)
 		memcpy(w->replid, facts.replid, sizeof(w->replid));
 		w->offset = facts.master_repl_offset;
 		w->waits_since_ms = clock_mono_ms();
-		if (g->stage == GIVE_LOOKING)
-			give_plan_describe(g, reply->str);
+		if (g->stage == GIVE_CHECKING)
+			give_plan_parse_info(g, reply->str);
 	} else {
 		if (reply->type == REPLY_ERROR)
 			text_clean(why, sizeof(why), reply->str, reply->len);
-		if (g->stage == GIVE_LOOKING)
+		if (g->stage == GIVE_CHECKING)
 			give_end(g, GIVE_BLOCKED, "the new master refuses: %s", why);
 		else
 			give_end(g, GIVE_FAILED,
@@ -155,8 +155,8 @@ static void read_info(struct give_back *g, const struct reply *reply)
 
 /* --- the connection ------------------------------------------------------------------------------ */
 
-void give_send(struct give_back *g, enum give_piece piece, size_t entry, size_t argc,
-	       const struct kept_word *argv)
+void give_send(struct give_back *g, enum give_request piece, size_t entry, size_t argc,
+	       const struct command_arg *argv)
 {
 	struct give_back_work *w = g->work;
 
@@ -168,13 +168,13 @@ void give_send(struct give_back *g, enum give_piece piece, size_t entry, size_t 
 	buf_reset(&w->wire);
 }
 
-void give_select(struct give_back *g, enum give_piece piece, size_t entry, int db)
+void give_select(struct give_back *g, enum give_request piece, size_t entry, int db)
 {
 	char number[NUMBER_BYTES];
 
-	give_send(
-	    g, piece, entry, 2,
-	    (struct kept_word[]){word_of("SELECT"), {number, number_format(number, (uint64_t)db)}});
+	give_send(g, piece, entry, 2,
+		  (struct command_arg[]){word_of("SELECT"),
+					 {number, number_format(number, (uint64_t)db)}});
 	g->work->db = db;
 }
 
@@ -199,7 +199,7 @@ static void on_lost(struct give_back *g, const char *reason)
 	if (w->lost_ms == 0)
 		w->lost_ms = clock_mono_ms();
 	w->waits_since_ms = 0;
-	if (g->stage == GIVE_LOOKING)
+	if (g->stage == GIVE_CHECKING)
 		give_end(g, GIVE_BLOCKED, "the new master cannot be reached: %s", reason);
 	else if (uses_connection(g) && w->losses >= LOSSES_MAX)
 		give_end(g, GIVE_FAILED,
@@ -223,7 +223,7 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 	link_reset_on_close(l);
 	w->in_flight = 0;
 	w->lost_ms = 0;
-	if (g->stage == GIVE_LOOKING)
+	if (g->stage == GIVE_CHECKING)
 		give_plan_begin(g);
 	else if (uses_connection(g))
 		give_batch_next(g);
@@ -234,13 +234,13 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 		     int64_t recv_us, void *owner)
 {
 	struct give_back *g = owner;
-	enum give_piece piece = tag % PIECE_COUNT;
+	enum give_request piece = tag % PIECE_COUNT;
 
 	(void)l, (void)q, (void)arg, (void)failure, (void)sent_us, (void)recv_us;
 	if (!reply) /* on_state handles the lost connection */
 		return;
 	g->work->in_flight--;
-	if (g->stage != GIVE_LOOKING && !uses_connection(g))
+	if (g->stage != GIVE_CHECKING && !uses_connection(g))
 		return;
 	if (piece == PIECE_INFO)
 		read_info(g, reply);
@@ -271,29 +271,29 @@ static void dial(struct give_back *g)
 
 	if (!n)
 		return;
-	reach_data_node(g->app->model, n, g->app->network->profiles, g->app->network->count,
-			&config);
+	link_route_data_node(g->app->model, n, g->app->network->profiles, g->app->network->count,
+			     &config);
 	w->link = link_new(&config);
 }
 
 /* --- opening ------------------------------------------------------------------------------------- */
 
-static const char *why_not(const struct app *app, const struct kept_set *s, const struct node *to)
+static const char *why_not(const struct app *app, const struct write_set *s, const struct node *to)
 {
 	if (app->give_back)
 		return "somebody else is deciding about kept writes right now";
-	if (!kept_set_is_open(s) && s->facts.writes > 0)
+	if (!write_set_is_undecided(s) && s->facts.writes > 0)
 		return "another redoubt of this user keeps them: redoubt --give-back";
-	if (!kept_set_is_open(s))
+	if (!write_set_is_undecided(s))
 		return NULL;
-	if (s->facts.state == KEPT_GROWING)
+	if (s->facts.state == LOST_WRITES_GROWING)
 		return "the old master still takes writes: make it a replica first";
 	if (!to || !node_says_master(to))
 		return "there is no master to give them to";
 	return NULL;
 }
 
-struct give_back *give_back_open(struct app *app, const struct kept_set *s, char *why, size_t size)
+struct give_back *give_back_open(struct app *app, const struct write_set *s, char *why, size_t size)
 {
 	const struct group *group = model_group(app->model, s->parting.group_id);
 	const struct node *to = group ? model_node(app->model, group->master_id) : NULL;
@@ -317,15 +317,15 @@ struct give_back *give_back_open(struct app *app, const struct kept_set *s, char
 	g->work = mem_alloc(sizeof(*g->work));
 	g->work->node_id = to ? to->id : s->facts.new_master_id;
 	app->give_back = g;
-	if (kept_set_is_open(s)) {
+	if (write_set_is_undecided(s)) {
 		give_set(g)->busy = true;
-		follower_listen(s->follower, go_on, g);
+		conflict_tracker_listen(s->follower, go_on, g);
 		g->work->resolver = resolver_new(app->loop);
 		dial(g);
 		return g;
 	}
 	g->is_lost = true;
-	g->form = GIVE_TO_NOBODY;
+	g->form = GIVE_DISCARD;
 	g->stage = GIVE_PLANNED;
 	return g;
 }
@@ -343,7 +343,7 @@ static bool is_waiting(const struct give_back *g)
 	       (g->stage == GIVE_PLANNED || g->stage == GIVE_STOPPED || g->stage == GIVE_FAILED);
 }
 
-void give_back_choose(struct app *app, enum give_form form)
+void give_back_choose(struct app *app, enum give_mode form)
 {
 	if (is_waiting(app->give_back) && !app->give_back->is_lost)
 		app->give_back->form = form;
@@ -359,7 +359,7 @@ static bool refuse(struct give_back *g, const char *why)
 bool give_back_start(struct app *app)
 {
 	struct give_back *g = app->give_back;
-	struct kept_set *s = g ? give_set(g) : NULL;
+	struct write_set *s = g ? give_set(g) : NULL;
 	const struct group *group = s ? model_group(app->model, s->parting.group_id) : NULL;
 
 	if (!is_waiting(g) || !s || !(s->kept || g->is_lost))
@@ -376,8 +376,8 @@ bool give_back_start(struct app *app)
 	g->work->next_group = 0;
 	g->work->losses = 0;
 	buf_reset(&g->outcome);
-	if (g->form == GIVE_TO_NOBODY) {
-		kept_set_becomes(s, KEPT_DISMISSED, 0, "");
+	if (g->form == GIVE_DISCARD) {
+		write_set_change_state(s, LOST_WRITES_DISMISSED, 0, "");
 		s->door[0] = '\0'; /* the others hear of it from here */
 		give_end(g, GIVE_DONE,
 			 g->is_lost ? "The loss was dismissed" : "The writes were dismissed");
@@ -424,7 +424,7 @@ void give_back_tick(struct app *app)
 void give_back_free(struct app *app)
 {
 	struct give_back *g = app->give_back;
-	struct kept_set *s = g ? give_set(g) : NULL;
+	struct write_set *s = g ? give_set(g) : NULL;
 
 	if (!g)
 		return;
@@ -433,7 +433,7 @@ void give_back_free(struct app *app)
 	if (!background_job_cancel(g->work->job, JOB_WAIT_MS, NULL))
 		return;
 	if (s && s->follower)
-		follower_listen(s->follower, NULL, NULL);
+		conflict_tracker_listen(s->follower, NULL, NULL);
 	if (s)
 		s->busy = false;
 	link_free(g->work->link);

@@ -20,22 +20,22 @@
 struct give_back_work;
 
 enum give_stage {
-	GIVE_LOOKING, /* finds the keys that the new master has changed */
-	GIVE_BLOCKED, /* not possible now; `outcome` has the reason */
-	GIVE_PLANNED, /* waits for the operator */
+	GIVE_CHECKING, /* finds the keys that the new master has changed */
+	GIVE_BLOCKED,  /* not possible now; `outcome` has the reason */
+	GIVE_PLANNED,  /* waits for the operator */
 	GIVE_RUNS,
 	GIVE_STOPPED, /* stopped between two transactions; can be resumed */
 	GIVE_FAILED,  /* ended with an error; can also be resumed */
 	GIVE_DONE,
 };
 
-enum give_form { GIVE_TO_MASTER, GIVE_TO_FILE, GIVE_TO_NOBODY, GIVE_FORMS };
+enum give_mode { GIVE_TO_MASTER, GIVE_TO_FILE, GIVE_DISCARD, GIVE_MODES };
 
 struct give_back {
 	struct app *app;
 	uint32_t set_id; /* id of the kept_set */
 	enum give_stage stage;
-	enum give_form form;
+	enum give_mode form;
 	char name[NAME_BYTES]; /* the set's name, which the operator types to confirm */
 	struct endpoint from, to;
 	struct plan *plan; /* NULL until GIVE_PLANNED */
@@ -58,9 +58,10 @@ struct give_back {
 
 /* Opens the give-back of a set, or returns it if it is already running. Returns NULL with the
  * reason in `why`. */
-struct give_back *give_back_open(struct app *app, const struct kept_set *s, char *why, size_t size);
+struct give_back *give_back_open(struct app *app, const struct write_set *s, char *why,
+				 size_t size);
 /* Chooses what to do with the writes. Has no effect while the give-back is busy. */
-void give_back_choose(struct app *app, enum give_form form);
+void give_back_choose(struct app *app, enum give_mode form);
 /* Starts or resumes the give-back. Returns false if that is not possible now. */
 bool give_back_start(struct app *app);
 /* Stops before the next transaction. */
@@ -73,10 +74,10 @@ void give_back_close(struct app *app);
 void give_back_free(struct app *app);
 
 /* Returns the number of writes that the operator has to handle manually. */
-size_t give_back_left(const struct give_back *g);
+size_t give_back_remaining(const struct give_back *g);
 
 /* give_back_dialog.c */
-void give_back_fill_sheet(const struct app *app, struct sheet *s);
+void give_back_fill_dialog(const struct app *app, struct sheet *s);
 /* Adds one page of keys to the dialog, with the result for each key. */
 void give_back_add_keys(const struct give_back *g, struct sheet *out);
 /* Shows the next or the previous page of keys. */

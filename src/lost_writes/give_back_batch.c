@@ -27,9 +27,9 @@
 #define SLICE_BYTES    (256 * 1024)
 #define ABORTS_MAX     5 /* of a single group whose keys show no change */
 
-static void send_name(struct give_back *g, enum give_piece piece, const char *name)
+static void send_name(struct give_back *g, enum give_request piece, const char *name)
 {
-	give_send(g, piece, 0, 1, (struct kept_word[]){word_of(name)});
+	give_send(g, piece, 0, 1, (struct command_arg[]){word_of(name)});
 }
 
 void give_batch_clear(struct give_batch *b)
@@ -51,7 +51,8 @@ static bool check(struct give_back *g, struct plan_group *group)
 {
 	if (group->action != PLAN_GIVE)
 		return false;
-	plan_check(g->plan, group, follower_changes(give_follower(g)), true, give_server_now_ms(g));
+	plan_check(g->plan, group, conflict_tracker_changes(give_conflict_tracker(g)), true,
+		   give_server_now_ms(g));
 	if (group->action == PLAN_GIVEN || group->action == PLAN_SAME)
 		g->given += group->write_count;
 	return group->action == PLAN_GIVE;
@@ -104,18 +105,18 @@ static uint32_t number_in(unsigned slot)
 
 static void finish(struct give_back *g)
 {
-	struct kept_set *s = give_set(g);
+	struct write_set *s = give_set(g);
 	char to[ENDPOINT_TEXT_BYTES], rest[80] = "";
 	size_t left;
 
 	plan_summarize(g->plan);
-	left = give_back_left(g);
-	g->given = kept_count(s->kept) - g->before - left;
+	left = give_back_remaining(g);
+	g->given = write_buffer_count(s->kept) - g->before - left;
 	if (left > 0)
 		text_format(rest, sizeof(rest), "; %zu left for the operator%s", left,
 			    g->plan->totals.left_keys[REASON_DAMAGED] ? ", some PARTLY APPLIED"
 								      : "");
-	kept_set_becomes(s, KEPT_GIVEN_BACK, (int64_t)left, "");
+	write_set_change_state(s, LOST_WRITES_RESTORED, (int64_t)left, "");
 	give_end(g, GIVE_DONE, "%zu write%s given back to %s%s", g->given, g->given == 1 ? "" : "s",
 		 endpoint_format(&g->to, to), rest);
 }
@@ -125,16 +126,16 @@ static void send_checks(struct give_back *g)
 	struct give_back_work *w = g->work;
 	struct give_batch *b = &w->batch;
 
-	buf_addstr(&b->marker, follower_marker(give_follower(g)));
+	buf_addstr(&b->marker, conflict_tracker_marker(give_conflict_tracker(g)));
 	if (w->options.slot_of && b->count > 0)
 		buf_addf(&b->marker, "{%u}", number_in(b->entries[0].group->slot));
-	w->db = KEPT_DB_UNKNOWN;
+	w->db = STREAM_DB_UNKNOWN;
 	if (g->form == GIVE_TO_MASTER)
 		send_name(g, PIECE_OTHER, "UNWATCH");
 	for (size_t i = 0; i < b->count; i++)
 		give_probe_send(g, i);
 	give_send(g, PIECE_INFO, 0, 2,
-		  (struct kept_word[]){word_of("INFO"), word_of("replication")});
+		  (struct command_arg[]){word_of("INFO"), word_of("replication")});
 	if (g->form == GIVE_TO_FILE)
 		return;
 	give_select(g, PIECE_OTHER, 0, 0);
@@ -205,7 +206,7 @@ static void select_queued(struct give_back *g, int db)
 	add_owner(&g->work->batch, SIZE_MAX);
 }
 
-static void queue_command(int db, size_t argc, const struct kept_word *argv, void *owner)
+static void queue_command(int db, size_t argc, const struct command_arg *argv, void *owner)
 {
 	struct give_back *g = owner;
 	struct give_batch *b = &g->work->batch;
@@ -220,13 +221,13 @@ static void queue_command(int db, size_t argc, const struct kept_word *argv, voi
 static void queue_marker(struct give_back *g)
 {
 	struct give_batch *b = &g->work->batch;
-	struct kept_word marker = {b->marker.data, b->marker.len};
+	struct command_arg marker = {b->marker.data, b->marker.len};
 	char writes[NUMBER_BYTES];
-	size_t len = number_format(writes, kept_count(g->plan->kept));
+	size_t len = number_format(writes, write_buffer_count(g->plan->kept));
 
 	give_send(g, PIECE_OTHER, 0, 3,
-		  (struct kept_word[]){word_of("SET"), marker, {writes, len}});
-	give_send(g, PIECE_OTHER, 0, 2, (struct kept_word[]){word_of("DEL"), marker});
+		  (struct command_arg[]){word_of("SET"), marker, {writes, len}});
+	give_send(g, PIECE_OTHER, 0, 2, (struct command_arg[]){word_of("DEL"), marker});
 	add_owner(b, SIZE_MAX);
 	add_owner(b, SIZE_MAX);
 	b->is_sending = true;
@@ -327,7 +328,7 @@ static void settle(struct give_back *g, const struct batch_entry *e)
 	for (size_t rank = 0; e->commands > 1 && rank < e->group->key_count; rank++) {
 		struct key_ref key = plan_member(g->plan, e->group, rank);
 
-		changes_note_damage(follower_changes(give_follower(g)), &key);
+		key_changes_mark_damaged(conflict_tracker_changes(give_conflict_tracker(g)), &key);
 	}
 }
 
@@ -363,7 +364,7 @@ static bool has_code(const struct reply *error, const char *code)
 }
 
 /* An error about a command or a key leaves one group. One about the server's state, such as OOM, ends the give-back. */
-static void read_error(struct give_back *g, enum give_piece piece, size_t entry,
+static void read_error(struct give_back *g, enum give_request piece, size_t entry,
 		       const struct reply *error)
 {
 	struct give_batch *b = &g->work->batch;
@@ -385,7 +386,7 @@ static void read_error(struct give_back *g, enum give_piece piece, size_t entry,
 	}
 }
 
-void give_batch_reply(struct give_back *g, enum give_piece piece, size_t entry,
+void give_batch_reply(struct give_back *g, enum give_request piece, size_t entry,
 		      const struct reply *reply)
 {
 	struct give_batch *b = &g->work->batch;

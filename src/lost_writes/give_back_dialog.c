@@ -21,7 +21,7 @@ static const char *plural(size_t count)
 
 /* --- the writes ---------------------------------------------------------------------------------- */
 
-static void add_loss(const struct kept_set *s, struct sheet *out)
+static void add_loss(const struct write_set *s, struct sheet *out)
 {
 	char bytes[UNITS_BYTES];
 
@@ -33,18 +33,19 @@ static void add_loss(const struct kept_set *s, struct sheet *out)
 		sheet_line_add(out, HEALTH_CRITICAL, "lost", "%s", s->facts.why);
 }
 
-static void say_kept(const struct give_back *g, const struct kept_set *s, struct sheet *out)
+static void say_kept(const struct give_back *g, const struct write_set *s, struct sheet *out)
 {
 	char from[CLOCK_ISO_BYTES], to[CLOCK_ISO_BYTES], bytes[UNITS_BYTES];
 	const struct node *old = model_node(g->app->model, s->parting.old_id);
 	char commands[160] = "";
 
-	sheet_line_add(out, HEALTH_OK, "kept", "%zu writes (%s), %s to %s", kept_count(s->kept),
-		       units_bytes(s->facts.bytes, bytes), clock_format_hms(s->first_wall_ms, from),
+	sheet_line_add(out, HEALTH_OK, "kept", "%zu writes (%s), %s to %s",
+		       write_buffer_count(s->kept), units_bytes(s->facts.bytes, bytes),
+		       clock_format_hms(s->first_wall_ms, from),
 		       clock_format_hms(s->last_wall_ms, to));
-	if (s->facts.state == KEPT_PARTLY)
+	if (s->facts.state == LOST_WRITES_PARTLY_GONE)
 		add_loss(s, out);
-	else if (old && parting_is_away(old, s->parting.replid))
+	else if (old && divergence_master_is_away(old, s->parting.replid))
 		sheet_line_add(out, HEALTH_WARNING, "unreachable",
 			       "if the old master still runs, its later writes are not here");
 	for (size_t i = 0; g->plan && i < g->plan->command_count; i++)
@@ -55,7 +56,7 @@ static void say_kept(const struct give_back *g, const struct kept_set *s, struct
 }
 
 /* Writes "SET user:7 anna". Keys and values are shown on this sheet only. */
-static void format_write(const struct kept_write *w, char *out, size_t size)
+static void format_write(const struct buffered_write *w, char *out, size_t size)
 {
 	char word[WORD_BYTES];
 
@@ -75,12 +76,12 @@ static void add_key(const struct give_back *g, size_t index, struct sheet *out)
 	struct plan_row row = plan_row_at(g->plan, index);
 	char key[WORD_BYTES * 3], db[16] = "", last[COMMAND_BYTES] = "";
 	bool is_left = row.action == PLAN_LEAVE;
-	struct kept_write w;
+	struct buffered_write w;
 
 	text_clean(key, sizeof(key), row.key.name.data, row.key.name.len);
 	if (row.key.db > 0)
 		text_format(db, sizeof(db), " (db %d)", row.key.db);
-	if (kept_at(g->plan->kept, row.last_write, &w))
+	if (write_buffer_at(g->plan->kept, row.last_write, &w))
 		format_write(&w, last, sizeof(last));
 	sheet_line_add(out, is_left ? HEALTH_WARNING : HEALTH_OK, labels[row.action],
 		       "%s%s: %s%s%s%s", key, db, plan_reason_name(row.reason), is_left ? "; " : "",
@@ -150,22 +151,22 @@ static void say_plan(const struct give_back *g, struct sheet *out)
 
 static void say_forms(const struct give_back *g, struct sheet *out)
 {
-	static const char *const forms[GIVE_FORMS] = {[GIVE_TO_MASTER] = "give back",
+	static const char *const forms[GIVE_MODES] = {[GIVE_TO_MASTER] = "give back",
 						      [GIVE_TO_FILE] = "save to a file",
-						      [GIVE_TO_NOBODY] = "throw away"};
-	static const char *const commands[GIVE_FORMS] = {
+						      [GIVE_DISCARD] = "throw away"};
+	static const char *const commands[GIVE_MODES] = {
 	    [GIVE_TO_MASTER] = "the writes that can go back, each key in one transaction",
 	    [GIVE_TO_FILE] =
 		"a file for redis-cli --pipe, and a second one with what is left to you",
-	    [GIVE_TO_NOBODY] = "nothing: ALL THESE WRITES ARE LOST then"};
+	    [GIVE_DISCARD] = "nothing: ALL THESE WRITES ARE LOST then"};
 
 	memcpy(out->forms, forms, sizeof(forms));
-	out->form_count = GIVE_FORMS;
+	out->form_count = GIVE_MODES;
 	out->form = g->form;
 	text_format(out->command, sizeof(out->command), "%s", commands[g->form]);
 }
 
-static void say_lost(const struct kept_set *s, struct sheet *out)
+static void say_lost(const struct write_set *s, struct sheet *out)
 {
 	add_loss(s, out);
 	sheet_line_add(out, HEALTH_OK, "dismiss", "once you know what your applications miss");
@@ -176,7 +177,7 @@ static void say_lost(const struct kept_set *s, struct sheet *out)
 static void say_state(const struct give_back *g, struct sheet *out)
 {
 	static const enum sheet_state states[] = {
-	    [GIVE_LOOKING] = SHEET_SENT,    [GIVE_BLOCKED] = SHEET_BLOCKED,
+	    [GIVE_CHECKING] = SHEET_SENT,   [GIVE_BLOCKED] = SHEET_BLOCKED,
 	    [GIVE_PLANNED] = SHEET_CONFIRM, [GIVE_RUNS] = SHEET_SENT,
 	    [GIVE_STOPPED] = SHEET_UNKNOWN, [GIVE_FAILED] = SHEET_FAILED,
 	    [GIVE_DONE] = SHEET_DONE};
@@ -185,7 +186,7 @@ static void say_state(const struct give_back *g, struct sheet *out)
 		out->outcome[0] = '\0';
 	out->state = states[g->stage];
 	out->keys = NULL;
-	if (g->stage == GIVE_LOOKING) {
+	if (g->stage == GIVE_CHECKING) {
 		text_format(out->outcome, sizeof(out->outcome),
 			    "Checking what the new master has changed");
 	} else if (g->stage == GIVE_RUNS && g->form == GIVE_TO_MASTER) {
@@ -199,10 +200,10 @@ static void say_state(const struct give_back *g, struct sheet *out)
 		out->keys = "c: continue";
 }
 
-void give_back_fill_sheet(const struct app *app, struct sheet *s)
+void give_back_fill_dialog(const struct app *app, struct sheet *s)
 {
 	const struct give_back *g = app->give_back;
-	const struct kept_set *set = give_set(g);
+	const struct write_set *set = give_set(g);
 	char from[ENDPOINT_TEXT_BYTES], to[ENDPOINT_TEXT_BYTES];
 
 	text_format(s->title, sizeof(s->title), "Writes that %s took after it was replaced",

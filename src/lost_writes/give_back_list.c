@@ -13,7 +13,7 @@
 
 #define ESCAPE_BYTES 4 /* that text_clean needs for one byte at most */
 
-static json_t *hex_value(const struct kept_word *name)
+static json_t *hex_value(const struct command_arg *name)
 {
 	struct buf hex = BUF_INIT;
 	json_t *value;
@@ -28,7 +28,7 @@ static json_t *hex_value(const struct kept_word *name)
 static void format_json(const struct give_back *g, const struct plan_row *row, const char *name,
 			struct buf *out)
 {
-	const struct kept_word *raw = &row->key.name;
+	const struct command_arg *raw = &row->key.name;
 	json_t *o = json_object();
 	char *text;
 

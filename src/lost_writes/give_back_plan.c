@@ -37,14 +37,14 @@ static bool is_older(const struct node *target, const struct node *source)
 	struct version to = version_of(target), from = version_of(source);
 
 	if (to.product == from.product)
-		return !version_from(&to, from.major, from.minor);
-	return from.product == PRODUCT_VALKEY || version_from(&from, 7, 3);
+		return !version_at_least(&to, from.major, from.minor);
+	return from.product == PRODUCT_VALKEY || version_at_least(&from, 7, 3);
 }
 
-void give_plan_describe(struct give_back *g, const char *info)
+void give_plan_parse_info(struct give_back *g, const char *info)
 {
 	const struct model *m = g->app->model;
-	const struct kept_set *s = give_set(g);
+	const struct write_set *s = give_set(g);
 	const struct deployment *d = model_deployment(m, s->parting.deployment_id);
 	const struct node *target = model_node(m, g->work->node_id);
 	const struct node *source = model_node(m, s->parting.old_id);
@@ -54,7 +54,7 @@ void give_plan_describe(struct give_back *g, const char *info)
 	w->clock_ahead_ms = (server_ms > 0 ? server_ms : clock_wall_ms()) - clock_mono_ms();
 	w->options =
 	    (struct plan_options){.slot_of = d && d->kind == KIND_CLUSTER ? slot_of_key : NULL,
-				  .has_gap = s->facts.state == KEPT_PARTLY,
+				  .has_gap = s->facts.state == LOST_WRITES_PARTLY_GONE,
 				  .target_is_older = target && source && is_older(target, source)};
 	w->target = (struct rewrite_target){
 	    .now_ms = give_server_now_ms(g),
@@ -69,7 +69,7 @@ void give_plan_describe(struct give_back *g, const char *info)
 void give_plan_begin(struct give_back *g)
 {
 	if (!g->work->job && !g->work->draft)
-		give_send(g, PIECE_INFO, 0, 1, (struct kept_word[]){word_of("INFO")});
+		give_send(g, PIECE_INFO, 0, 1, (struct command_arg[]){word_of("INFO")});
 }
 
 /* --- the groups ---------------------------------------------------------------------------------- */
@@ -83,7 +83,7 @@ static void present(struct give_back *g)
 	g->before = t->writes[PLAN_GIVEN];
 	g->planned = t->writes[PLAN_GIVE] + t->writes[PLAN_SAME];
 	if (g->before > 0 && t->writes[PLAN_GIVE] + t->writes[PLAN_LEAVE] == 0) {
-		kept_set_becomes(give_set(g), KEPT_GIVEN_BACK, 0, "");
+		write_set_change_state(give_set(g), LOST_WRITES_RESTORED, 0, "");
 		give_end(g, GIVE_DONE, "All %zu writes were given back before",
 			 g->before + g->planned);
 		return;
@@ -100,11 +100,11 @@ static void check_more(struct ev_loop *loop, ev_timer *timer, int events)
 {
 	struct give_back *g = timer->data;
 	struct give_back_work *w = g->work;
-	const struct changes *changes = follower_changes(give_follower(g));
+	const struct key_changes *changes = conflict_tracker_changes(give_conflict_tracker(g));
 	int64_t now_ms = give_server_now_ms(g);
 
 	(void)events;
-	if (g->stage != GIVE_LOOKING) /* the connection was lost meanwhile */
+	if (g->stage != GIVE_CHECKING) /* the connection was lost meanwhile */
 		return;
 	for (size_t keys = 0; keys < KEYS_PER_TURN && w->checked < w->draft->group_count;) {
 		struct plan_group *group = &w->draft->groups[w->checked++];
@@ -150,7 +150,7 @@ void give_plan_build(struct give_back *g, const char *trouble)
 	struct give_back_work *w = g->work;
 
 	w->kept = give_set(g)->kept;
-	w->rules = follower_rules(give_follower(g));
+	w->rules = conflict_tracker_rules(give_conflict_tracker(g));
 	if (!w->rules) {
 		give_end(g, GIVE_BLOCKED, "the new master does not list its commands: %s", trouble);
 		return;

@@ -14,7 +14,7 @@
 	15000 /* a transaction runs within this time after its checks, or not at all */
 
 /* The purpose of a command. The reply carries it back, together with the index of a batch entry. */
-enum give_piece {
+enum give_request {
 	PIECE_INFO,
 	PIECE_OTHER,  /* belongs to no entry; only an error matters */
 	PIECE_WATCH,  /* SELECT, WATCH and EXISTS */
@@ -70,7 +70,7 @@ struct give_back_work {
 	struct rewrite_target target;
 	int64_t clock_ahead_ms; /* its clock minus our monotonic clock */
 	/* Planning. */
-	const struct kept *kept;
+	const struct write_buffer *kept;
 	const struct key_rules *rules;
 	struct plan *draft;
 	size_t checked; /* number of groups of the draft checked so far */
@@ -84,37 +84,37 @@ struct give_back_work {
 };
 
 /* give_back.c */
-struct kept_set *give_set(const struct give_back *g); /* NULL if the set is gone */
-struct follower *give_follower(const struct give_back *g);
+struct write_set *give_set(const struct give_back *g); /* NULL if the set is gone */
+struct conflict_tracker *give_conflict_tracker(const struct give_back *g);
 int64_t give_server_now_ms(const struct give_back *g);
 void give_end(struct give_back *g, enum give_stage stage, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));
 /* Sends one command with binary-safe arguments. A lost connection is reported later. */
-void give_send(struct give_back *g, enum give_piece piece, size_t entry, size_t argc,
-	       const struct kept_word *argv);
+void give_send(struct give_back *g, enum give_request piece, size_t entry, size_t argc,
+	       const struct command_arg *argv);
 /* Resets the connection, which discards an open transaction. A running give-back continues on a new
  * connection. */
 void give_disconnect(struct give_back *g);
-void give_select(struct give_back *g, enum give_piece piece, size_t entry, int db);
+void give_select(struct give_back *g, enum give_request piece, size_t entry, int db);
 
 /* give_back_plan.c: everything before GIVE_PLANNED. */
 void give_plan_begin(struct give_back *g);
 /* Parses the new master's INFO. */
-void give_plan_describe(struct give_back *g, const char *info);
+void give_plan_parse_info(struct give_back *g, const char *info);
 /* Builds the plan once the follower has caught up, or has failed to for the reason `trouble`. */
 void give_plan_build(struct give_back *g, const char *trouble);
 void give_plan_free(struct give_back *g);
 
 /* give_back_batch.c: iterates over the key groups, to apply them or to check them for a file. */
 void give_batch_next(struct give_back *g);
-void give_batch_reply(struct give_back *g, enum give_piece piece, size_t entry,
+void give_batch_reply(struct give_back *g, enum give_request piece, size_t entry,
 		      const struct reply *reply);
 void give_batch_commit(struct give_back *g); /* call once the follower has caught up */
 void give_batch_clear(struct give_batch *b);
 
 /* give_back_probe.c: queries the properties of a batch's keys that the stream does not show. */
 void give_probe_send(struct give_back *g, size_t entry);
-void give_probe_reply(struct give_back *g, enum give_piece piece, struct batch_entry *e,
+void give_probe_reply(struct give_back *g, enum give_request piece, struct batch_entry *e,
 		      const struct reply *reply);
 
 /* give_back_save.c */

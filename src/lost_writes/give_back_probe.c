@@ -31,7 +31,7 @@ static void select_db(struct give_back *g, size_t entry, int db, int *selected)
 static void watch_keys(struct give_back *g, size_t entry, int *selected)
 {
 	const struct plan_group *group = g->work->batch.entries[entry].group;
-	struct kept_word argv[1 + WATCH_KEYS];
+	struct command_arg argv[1 + WATCH_KEYS];
 
 	for (size_t rank = 0; rank < group->key_count;) {
 		int db = plan_member(g->plan, group, rank).db;
@@ -58,7 +58,7 @@ static void query_expiry(struct give_back *g, size_t entry, int *selected)
 		select_db(g, entry, key.db, selected);
 		if (g->plan->keys[g->plan->members[group->first_key + rank]].needs_base)
 			give_send(g, PIECE_TTL, entry, 2,
-				  (struct kept_word[]){word_of("PTTL"), key.name});
+				  (struct command_arg[]){word_of("PTTL"), key.name});
 	}
 }
 
@@ -67,7 +67,7 @@ static void query_fields(struct give_back *g, size_t entry, int *selected)
 {
 	struct batch_entry *e = &g->work->batch.entries[entry];
 	const struct field_expiry *fields = rewrite_fields(e->rewrite);
-	struct kept_word field;
+	struct command_arg field;
 	size_t rank;
 
 	e->hashes = mem_alloc(e->group->key_count);
@@ -77,8 +77,8 @@ static void query_fields(struct give_back *g, size_t entry, int *selected)
 		e->hashes[rank] = HASH_IS_QUERIED;
 		select_db(g, entry, key.db, selected);
 		give_send(g, PIECE_FIELD, entry, 5,
-			  (struct kept_word[]){word_of("HPEXPIRETIME"), key.name, word_of("FIELDS"),
-					       word_of("1"), field});
+			  (struct command_arg[]){word_of("HPEXPIRETIME"), key.name,
+						 word_of("FIELDS"), word_of("1"), field});
 	}
 	for (rank = 0; rank < e->group->key_count; rank++) {
 		struct key_ref key = plan_member(g->plan, e->group, rank);
@@ -87,11 +87,11 @@ static void query_fields(struct give_back *g, size_t entry, int *selected)
 			continue;
 		select_db(g, entry, key.db, selected);
 		give_send(g, PIECE_LENGTH, entry, 2,
-			  (struct kept_word[]){word_of("HLEN"), key.name});
+			  (struct command_arg[]){word_of("HLEN"), key.name});
 		give_send(g, PIECE_SCAN, entry, 6,
-			  (struct kept_word[]){word_of("HSCAN"), key.name, word_of("0"),
-					       word_of("COUNT"), word_of(SCAN_FIELDS),
-					       word_of("NOVALUES")});
+			  (struct command_arg[]){word_of("HSCAN"), key.name, word_of("0"),
+						 word_of("COUNT"), word_of(SCAN_FIELDS),
+						 word_of("NOVALUES")});
 	}
 }
 
@@ -99,7 +99,7 @@ void give_probe_send(struct give_back *g, size_t entry)
 {
 	const struct give_batch *b = &g->work->batch;
 	const struct batch_entry *e = &b->entries[entry];
-	int selected = KEPT_DB_UNKNOWN;
+	int selected = STREAM_DB_UNKNOWN;
 
 	if (g->form == GIVE_TO_FILE)
 		query_expiry(g, entry, &selected);
@@ -110,11 +110,11 @@ void give_probe_send(struct give_back *g, size_t entry)
 	/* With GET alone it changes nothing, and it needs no permission beyond those for writing. */
 	if (e->group->grows_string && e->group->is_compound)
 		give_send(g, PIECE_LIMIT, entry, 5,
-			  (struct kept_word[]){word_of("BITFIELD"),
-					       {b->marker.data, b->marker.len},
-					       word_of("GET"),
-					       word_of("u1"),
-					       word_of(LAST_BIT)});
+			  (struct command_arg[]){word_of("BITFIELD"),
+						 {b->marker.data, b->marker.len},
+						 word_of("GET"),
+						 word_of("u1"),
+						 word_of(LAST_BIT)});
 }
 
 /* --- replies ------------------------------------------------------------------------------------- */
@@ -122,7 +122,7 @@ void give_probe_send(struct give_back *g, size_t entry)
 static bool read_field(const struct give_back *g, struct batch_entry *e, const struct reply *reply)
 {
 	struct field_expiry *fields = rewrite_fields(e->rewrite);
-	struct kept_word field;
+	struct command_arg field;
 	int64_t time_ms;
 	size_t rank;
 
@@ -150,7 +150,7 @@ static bool read_scan(struct batch_entry *e, const struct reply *reply)
 	       (int64_t)reply->elements[1]->element_count == e->hash_length;
 }
 
-void give_probe_reply(struct give_back *g, enum give_piece piece, struct batch_entry *e,
+void give_probe_reply(struct give_back *g, enum give_request piece, struct batch_entry *e,
 		      const struct reply *reply)
 {
 	bool is_safe = true;

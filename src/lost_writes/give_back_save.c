@@ -87,7 +87,7 @@ static int open_file(struct give_back *g, const char *stem, bool for_review)
 	const char *first = g->directory ? g->directory : getcwd(directory, sizeof(directory));
 	int fd = create(path, first ? first : ".", stem, for_review);
 
-	if (fd < 0 && state_folder(directory, sizeof(directory), &err))
+	if (fd < 0 && state_dir(directory, sizeof(directory), &err))
 		fd = create(path, directory, stem, for_review);
 	buf_free(&err);
 	return fd;
@@ -198,7 +198,7 @@ static void saved(void *data)
 		add_path(&text,
 			 safe->len > 0 ? "; the rest, for review, to " : "Saved for review to ",
 			 review);
-	kept_set_becomes(give_set(g), KEPT_SAVED, 0, "");
+	write_set_change_state(give_set(g), LOST_WRITES_SAVED, 0, "");
 	give_end(g, GIVE_DONE, "%s", text.len > 0 ? text.data : "There was nothing to save");
 	buf_free(&text);
 }

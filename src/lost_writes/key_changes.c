@@ -21,7 +21,7 @@ struct shard {
 	size_t slot_count, used; /* slot_count is a power of two */
 };
 
-struct changes {
+struct key_changes {
 	const struct key_rules *rules;
 	char *marker;
 	uint64_t seed[2];
@@ -34,7 +34,7 @@ struct changes {
 	struct reply_reader *reader;
 	int db;
 	bool in_transaction, is_give_back;
-	struct kept_word *words;
+	struct command_arg *words;
 	size_t word_room;
 	struct footprint footprint;
 };
@@ -51,17 +51,17 @@ static uint64_t *slot_in(const struct shard *s, uint64_t hash)
 	}
 }
 
-static uint64_t *slot_of(const struct changes *c, uint64_t hash)
+static uint64_t *slot_of(const struct key_changes *c, uint64_t hash)
 {
 	return slot_in(&c->shards[hash % SHARDS], hash);
 }
 
-static uint64_t hash_of(const struct changes *c, int db, const struct kept_word *name)
+static uint64_t hash_of(const struct key_changes *c, int db, const struct command_arg *name)
 {
 	return key_hash(c->seed, db, name) >> FLAG_BITS;
 }
 
-static void grow(struct changes *c, struct shard *s)
+static void grow(struct key_changes *c, struct shard *s)
 {
 	struct shard old = *s;
 
@@ -75,7 +75,7 @@ static void grow(struct changes *c, struct shard *s)
 }
 
 /* Returns the key's slot. NULL: the index is narrow, and does not track the key. */
-static uint64_t *entry_of(struct changes *c, const struct key_ref *key)
+static uint64_t *entry_of(struct key_changes *c, const struct key_ref *key)
 {
 	uint64_t hash = hash_of(c, key->db, &key->name), *slot;
 	struct shard *s = &c->shards[hash % SHARDS];
@@ -90,11 +90,11 @@ static uint64_t *entry_of(struct changes *c, const struct key_ref *key)
 	return *slot ? slot : NULL;
 }
 
-static void note(struct changes *c, const struct key_ref *key, unsigned flags)
+static void note(struct key_changes *c, const struct key_ref *key, unsigned flags)
 {
 	uint64_t *slot = entry_of(c, key);
 
-	if (key->db == KEPT_DB_UNKNOWN) {
+	if (key->db == STREAM_DB_UNKNOWN) {
 		c->has_unknown_db = true;
 		c->all_changed |= !slot;
 	}
@@ -104,7 +104,7 @@ static void note(struct changes *c, const struct key_ref *key, unsigned flags)
 	*slot = (*slot & ~(uint64_t)DELETED) | CHANGED | flags;
 }
 
-enum key_change changes_of(const struct changes *c, const struct key_ref *key)
+enum key_change key_changes_of(const struct key_changes *c, const struct key_ref *key)
 {
 	uint64_t slot = *slot_of(c, hash_of(c, key->db, &key->name));
 
@@ -114,48 +114,49 @@ enum key_change changes_of(const struct changes *c, const struct key_ref *key)
 		return KEY_GIVEN;
 	if (c->all_changed ||
 	    (c->flushed && key->db >= 0 && (c->flushed[key->db / 8] >> key->db % 8 & 1)) ||
-	    (c->has_unknown_db && (*slot_of(c, hash_of(c, KEPT_DB_UNKNOWN, &key->name)) & CHANGED)))
+	    (c->has_unknown_db &&
+	     (*slot_of(c, hash_of(c, STREAM_DB_UNKNOWN, &key->name)) & CHANGED)))
 		return KEY_CHANGED;
 	if (slot & CHANGED)
 		return slot & DELETED ? KEY_DELETED : KEY_CHANGED;
 	return slot == 0 && c->is_narrow ? KEY_UNPROVEN : KEY_UNCHANGED;
 }
 
-void changes_note_damage(struct changes *c, const struct key_ref *key)
+void key_changes_mark_damaged(struct key_changes *c, const struct key_ref *key)
 {
 	note(c, key, DAMAGED);
 }
 
-void changes_track(struct changes *c, const struct key_ref *key)
+void key_changes_track(struct key_changes *c, const struct key_ref *key)
 {
 	entry_of(c, key);
 }
 
-void changes_narrow(struct changes *c)
+void key_changes_narrow(struct key_changes *c)
 {
 	c->is_narrow = true;
 }
 
-bool changes_is_full(const struct changes *c)
+bool key_changes_is_full(const struct key_changes *c)
 {
-	return !c->is_narrow && c->changed >= CHANGES_KEYS_MAX;
+	return !c->is_narrow && c->changed >= KEY_CHANGES_MAX;
 }
 
-size_t changes_given_of(const struct changes *c)
+size_t key_changes_known_writes(const struct key_changes *c)
 {
 	return c->given_of;
 }
 
 /* --- the stream ---------------------------------------------------------------------------------- */
 
-static void note_flush(struct changes *c, int db)
+static void note_flush(struct key_changes *c, int db)
 {
 	if (!c->flushed)
-		c->flushed = mem_alloc(KEPT_DB_MAX / 8 + 1);
+		c->flushed = mem_alloc(STREAM_DB_MAX / 8 + 1);
 	c->flushed[db / 8] |= (uint8_t)(1u << db % 8);
 }
 
-static void note_write(struct changes *c, const struct kept_write *w)
+static void note_write(struct key_changes *c, const struct buffered_write *w)
 {
 	struct footprint *f = &c->footprint;
 	unsigned flags = c->is_give_back ? GIVEN : 0;
@@ -172,7 +173,7 @@ static void note_write(struct changes *c, const struct kept_write *w)
 }
 
 /* SET marker number, where the number is how many lost writes that redoubt has. */
-static bool read_marker(struct changes *c, const struct kept_write *w)
+static bool read_marker(struct key_changes *c, const struct buffered_write *w)
 {
 	size_t len = strlen(c->marker);
 	int64_t writes;
@@ -186,15 +187,15 @@ static bool read_marker(struct changes *c, const struct kept_write *w)
 	return true;
 }
 
-static bool is_no_write(const struct kept_word *name)
+static bool is_no_write(const struct command_arg *name)
 {
 	return word_is(name, "PING") || word_is(name, "REPLCONF") || word_is(name, "PUBLISH") ||
 	       word_is(name, "SPUBLISH");
 }
 
-static bool read_command(struct changes *c, const struct reply *r)
+static bool read_command(struct key_changes *c, const struct reply *r)
 {
-	struct kept_write w = {.db = c->db, .argc = r->element_count};
+	struct buffered_write w = {.db = c->db, .argc = r->element_count};
 	int64_t db;
 
 	if (r->type != REPLY_ARRAY || w.argc == 0)
@@ -203,12 +204,12 @@ static bool read_command(struct changes *c, const struct reply *r)
 	for (size_t i = 0; i < w.argc; i++) {
 		if (r->elements[i]->type != REPLY_STRING)
 			return false;
-		c->words[i] = (struct kept_word){r->elements[i]->str, r->elements[i]->len};
+		c->words[i] = (struct command_arg){r->elements[i]->str, r->elements[i]->len};
 	}
 	w.argv = c->words;
 	if (word_is(&w.argv[0], "SELECT")) {
 		if (w.argc != 2 ||
-		    !number_parse(w.argv[1].data, w.argv[1].len, 0, KEPT_DB_MAX, &db))
+		    !number_parse(w.argv[1].data, w.argv[1].len, 0, STREAM_DB_MAX, &db))
 			return false;
 		c->db = (int)db;
 	} else if (word_is(&w.argv[0], "MULTI")) {
@@ -223,7 +224,7 @@ static bool read_command(struct changes *c, const struct reply *r)
 	return true;
 }
 
-bool changes_feed(struct changes *c, const char *data, size_t len)
+bool key_changes_feed(struct key_changes *c, const char *data, size_t len)
 {
 	const struct reply *r;
 	int status;
@@ -232,18 +233,18 @@ bool changes_feed(struct changes *c, const char *data, size_t len)
 	while ((status = reader_next(c->reader, &r)) == 1)
 		if (!read_command(c, r))
 			return false;
-	return status == 0 && (c->is_narrow || c->changed < 2 * CHANGES_KEYS_MAX);
+	return status == 0 && (c->is_narrow || c->changed < 2 * KEY_CHANGES_MAX);
 }
 
-static void restart(struct changes *c)
+static void restart(struct key_changes *c)
 {
 	reader_free(c->reader);
 	c->reader = reader_new();
-	c->db = KEPT_DB_UNKNOWN;
+	c->db = STREAM_DB_UNKNOWN;
 	c->in_transaction = c->is_give_back = false;
 }
 
-void changes_rewind(struct changes *c)
+void key_changes_rewind(struct key_changes *c)
 {
 	restart(c);
 	for (struct shard *s = c->shards; s < c->shards + SHARDS; s++)
@@ -253,9 +254,9 @@ void changes_rewind(struct changes *c)
 
 /* --- life ---------------------------------------------------------------------------------------- */
 
-struct changes *changes_new(const struct key_rules *rules, const char *marker)
+struct key_changes *key_changes_new(const struct key_rules *rules, const char *marker)
 {
-	struct changes *c = mem_alloc(sizeof(*c));
+	struct key_changes *c = mem_alloc(sizeof(*c));
 
 	c->rules = rules;
 	c->marker = mem_strdup(marker);
@@ -267,7 +268,7 @@ struct changes *changes_new(const struct key_rules *rules, const char *marker)
 	return c;
 }
 
-void changes_free(struct changes *c)
+void key_changes_free(struct key_changes *c)
 {
 	if (!c)
 		return;
@@ -281,7 +282,7 @@ void changes_free(struct changes *c)
 	free(c);
 }
 
-size_t changes_bytes(const struct changes *c)
+size_t key_changes_bytes(const struct key_changes *c)
 {
 	return c->bytes;
 }

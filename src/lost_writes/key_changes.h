@@ -10,8 +10,8 @@
 #include "lost_writes/footprint.h"
 
 /* At this many keys, the caller should narrow the index to the keys of the lost writes. At twice as
- * many, changes_feed fails. */
-#define CHANGES_KEYS_MAX ((size_t)2 * 1000 * 1000)
+ * many, key_changes_feed fails. */
+#define KEY_CHANGES_MAX ((size_t)2 * 1000 * 1000)
 
 enum key_change {
 	KEY_UNCHANGED,
@@ -22,30 +22,30 @@ enum key_change {
 	KEY_UNPROVEN, /* the index did not track this key */
 };
 
-struct changes;
+struct key_changes;
 
 /* `marker` is the name prefix of the marker key. `rules` must outlive the result. */
-struct changes *changes_new(const struct key_rules *rules, const char *marker);
-void changes_free(struct changes *c); /* accepts NULL */
-size_t changes_bytes(const struct changes *c);
+struct key_changes *key_changes_new(const struct key_rules *rules, const char *marker);
+void key_changes_free(struct key_changes *c); /* accepts NULL */
+size_t key_changes_bytes(const struct key_changes *c);
 
 /* Parses the next bytes of the stream, which may be split anywhere. Returns false if the index has
  * become unusable. */
-bool changes_feed(struct changes *c, const char *data, size_t len);
+bool key_changes_feed(struct key_changes *c, const char *data, size_t len);
 /* Call when another failover makes the stream resume at an earlier command. Some changes are then
  * undone, and it is unknown which. */
-void changes_rewind(struct changes *c);
-void changes_note_damage(struct changes *c, const struct key_ref *key);
+void key_changes_rewind(struct key_changes *c);
+void key_changes_mark_damaged(struct key_changes *c, const struct key_ref *key);
 
-enum key_change changes_of(const struct changes *c, const struct key_ref *key);
+enum key_change key_changes_of(const struct key_changes *c, const struct key_ref *key);
 /* Returns the lowest number of lost writes known to any redoubt that gave some back, or SIZE_MAX if
  * none did. */
-size_t changes_given_of(const struct changes *c);
+size_t key_changes_known_writes(const struct key_changes *c);
 
-bool changes_is_full(const struct changes *c);
-/* After changes_narrow, the index tracks only the keys that had changed or had been passed to
- * changes_track before. */
-void changes_track(struct changes *c, const struct key_ref *key);
-void changes_narrow(struct changes *c);
+bool key_changes_is_full(const struct key_changes *c);
+/* After key_changes_narrow, the index tracks only the keys that had changed or had been passed to
+ * key_changes_track before. */
+void key_changes_track(struct key_changes *c, const struct key_ref *key);
+void key_changes_narrow(struct key_changes *c);
 
 #endif

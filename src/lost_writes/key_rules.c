@@ -117,7 +117,7 @@ void key_rules_free(struct key_rules *r)
 	free(r);
 }
 
-static const struct rule *find_rule(const struct key_rules *r, const struct kept_write *w)
+static const struct rule *find_rule(const struct key_rules *r, const struct buffered_write *w)
 {
 	struct rule wanted;
 	const struct rule *rule;
@@ -139,7 +139,7 @@ size_t key_rules_count(const struct key_rules *r)
 	return r->count;
 }
 
-size_t key_rules_number(const struct key_rules *r, const struct kept_write *w)
+size_t key_rules_number(const struct key_rules *r, const struct buffered_write *w)
 {
 	const struct rule *rule = find_rule(r, w);
 
@@ -172,7 +172,7 @@ static void add_range(struct found *f, const struct rule *rule, size_t argc)
 }
 
 /* The word at `place` says how many keys follow it, `step` apart. */
-static bool add_counted(struct found *f, const struct kept_write *w, size_t place, size_t step)
+static bool add_counted(struct found *f, const struct buffered_write *w, size_t place, size_t step)
 {
 	int64_t keys;
 
@@ -185,7 +185,8 @@ static bool add_counted(struct found *f, const struct kept_write *w, size_t plac
 }
 
 /* Adds the word behind `name`, from `place` on. If there are several, servers take the last one. */
-static void add_named(struct found *f, const struct kept_write *w, size_t place, const char *name)
+static void add_named(struct found *f, const struct buffered_write *w, size_t place,
+		      const char *name)
 {
 	size_t key = 0;
 
@@ -197,19 +198,19 @@ static void add_named(struct found *f, const struct kept_write *w, size_t place,
 }
 
 /* ZUNIONSTORE destination 2 key key [...] */
-static bool add_numkeys(struct found *f, const struct kept_write *w)
+static bool add_numkeys(struct found *f, const struct buffered_write *w)
 {
 	return add_counted(f, w, 2, 1);
 }
 
 /* MSETEX 2 key value key value [...] */
-static bool add_msetex(struct found *f, const struct kept_write *w)
+static bool add_msetex(struct found *f, const struct buffered_write *w)
 {
 	return add_counted(f, w, 1, 2);
 }
 
 /* SORT key [BY pattern] [GET pattern...] [STORE destination]: a pattern with * reads keys that the command does not name. */
-static bool add_sort(struct found *f, const struct kept_write *w)
+static bool add_sort(struct found *f, const struct buffered_write *w)
 {
 	for (size_t i = 2; i + 1 < w->argc; i++)
 		if ((word_is(&w->argv[i], "BY") || word_is(&w->argv[i], "GET")) &&
@@ -220,7 +221,7 @@ static bool add_sort(struct found *f, const struct kept_write *w)
 }
 
 /* GEORADIUS key longitude latitude radius unit [...] [STORE destination] [STOREDIST destination] */
-static bool add_georadius(struct found *f, const struct kept_write *w)
+static bool add_georadius(struct found *f, const struct buffered_write *w)
 {
 	add_named(f, w, 5, "STORE");
 	add_named(f, w, 5, "STOREDIST");
@@ -231,7 +232,7 @@ static bool add_georadius(struct found *f, const struct kept_write *w)
  * are not here: servers replicate their effect, as XCLAIM, DEL and ZPOPMIN. */
 static const struct {
 	const char *name;
-	bool (*add)(struct found *f, const struct kept_write *w);
+	bool (*add)(struct found *f, const struct buffered_write *w);
 } movers[] = {
     {"georadius", add_georadius}, {"georadiusbymember", add_georadius},
     {"msetex", add_msetex},       {"sort", add_sort},
@@ -239,7 +240,7 @@ static const struct {
     {"zunionstore", add_numkeys},
 };
 
-static bool add_movable(struct found *f, const struct rule *rule, const struct kept_write *w)
+static bool add_movable(struct found *f, const struct rule *rule, const struct buffered_write *w)
 {
 	for (size_t i = 0; i < sizeof(movers) / sizeof(movers[0]); i++)
 		if (strcmp(rule->name, movers[i].name) == 0)
@@ -247,8 +248,8 @@ static bool add_movable(struct found *f, const struct rule *rule, const struct k
 	return false;
 }
 
-enum keys_known key_rules_find(const struct key_rules *r, const struct kept_write *w, size_t *keys,
-			       size_t max, size_t *count)
+enum keys_known key_rules_find(const struct key_rules *r, const struct buffered_write *w,
+			       size_t *keys, size_t max, size_t *count)
 {
 	const struct rule *rule = find_rule(r, w);
 	struct found f = {.keys = keys, .max = max};

@@ -18,13 +18,13 @@ enum keys_known {
 };
 /* Stores up to `max` argv indexes of keys in `keys`. Sets *count to the total number of keys, which
  * is less than argc. */
-enum keys_known key_rules_find(const struct key_rules *r, const struct kept_write *w, size_t *keys,
-			       size_t max, size_t *count);
+enum keys_known key_rules_find(const struct key_rules *r, const struct buffered_write *w,
+			       size_t *keys, size_t max, size_t *count);
 
 /* Each command has a number below key_rules_count, which can index a table. */
 size_t key_rules_count(const struct key_rules *r);
 /* Returns the command's number, or SIZE_MAX if COMMAND did not list it. */
-size_t key_rules_number(const struct key_rules *r, const struct kept_write *w);
+size_t key_rules_number(const struct key_rules *r, const struct buffered_write *w);
 const char *key_rules_name(const struct key_rules *r, size_t number); /* "zadd", "xgroup|create" */
 
 #endif

@@ -60,7 +60,7 @@ static void take_block(uint64_t v[4], uint64_t block)
 	v[0] ^= block;
 }
 
-uint64_t key_hash(const uint64_t seed[2], int db, const struct kept_word *word)
+uint64_t key_hash(const uint64_t seed[2], int db, const struct command_arg *word)
 {
 	uint64_t one = seed[0] ^ (uint32_t)db, other = seed[1], block;
 	uint64_t v[4] = {one ^ 0x736f6d6570736575u, other ^ 0x646f72616e646f6du,
@@ -81,21 +81,22 @@ uint64_t key_hash(const uint64_t seed[2], int db, const struct kept_word *word)
 	return v[0] ^ v[1] ^ v[2] ^ v[3];
 }
 
-static uint32_t hash_of(const struct key_table *t, int db, const struct kept_word *word)
+static uint32_t hash_of(const struct key_table *t, int db, const struct command_arg *word)
 {
 	return (uint32_t)key_hash(t->seed, db, word);
 }
 
 /* --- places: index of a key plus one, 0 is free --------------------------------------------------- */
 
-static bool is_key(const struct kept_key *key, uint32_t hash, int db, const struct kept_word *word)
+static bool is_key(const struct table_key *key, uint32_t hash, int db,
+		   const struct command_arg *word)
 {
 	return key->hash == hash && key->db == db && key->len == word->len &&
 	       memcmp(key->data, word->data, word->len) == 0;
 }
 
 static uint32_t *place_of(const struct key_table *t, uint32_t hash, int db,
-			  const struct kept_word *word)
+			  const struct command_arg *word)
 {
 	for (size_t at = hash;; at++) {
 		uint32_t *place = &t->places[at & (t->place_count - 1)];
@@ -119,14 +120,14 @@ static void widen(struct key_table *t)
 	}
 }
 
-uint32_t key_table_find(const struct key_table *t, int db, const struct kept_word *word)
+uint32_t key_table_find(const struct key_table *t, int db, const struct command_arg *word)
 {
 	uint32_t place = t->count ? *place_of(t, hash_of(t, db, word), db, word) : 0;
 
 	return place ? place - 1 : NO_KEY;
 }
 
-uint32_t key_table_add(struct key_table *t, int db, const struct kept_word *word)
+uint32_t key_table_add(struct key_table *t, int db, const struct command_arg *word)
 {
 	uint32_t hash = hash_of(t, db, word), *place, index;
 
@@ -137,7 +138,7 @@ uint32_t key_table_add(struct key_table *t, int db, const struct kept_word *word
 	if (*place)
 		return *place - 1;
 	index = (uint32_t)t->count++;
-	t->keys[index] = (struct kept_key){
+	t->keys[index] = (struct table_key){
 	    .data = word->data, .len = (uint32_t)word->len, .db = db, .hash = hash, .above = index};
 	*place = index + 1;
 	return index;
@@ -145,7 +146,7 @@ uint32_t key_table_add(struct key_table *t, int db, const struct kept_word *word
 
 /* --- keys that belong together -------------------------------------------------------------------- */
 
-uint32_t key_table_top(struct key_table *t, uint32_t index)
+uint32_t key_table_root(struct key_table *t, uint32_t index)
 {
 	while (t->keys[index].above != index) {
 		t->keys[index].above = t->keys[t->keys[index].above].above;
@@ -154,11 +155,11 @@ uint32_t key_table_top(struct key_table *t, uint32_t index)
 	return index;
 }
 
-/* Puts the newer key below the older one. Since key_table_top halves the paths, this is as good as linear. */
+/* Puts the newer key below the older one. Since key_table_root halves the paths, this is as good as linear. */
 void key_table_join(struct key_table *t, uint32_t one, uint32_t other)
 {
-	one = key_table_top(t, one);
-	other = key_table_top(t, other);
+	one = key_table_root(t, one);
+	other = key_table_root(t, other);
 	if (one < other)
 		t->keys[other].above = one;
 	else

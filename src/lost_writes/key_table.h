@@ -9,7 +9,7 @@
 
 #define NO_KEY UINT32_MAX
 
-struct kept_key {
+struct table_key {
 	const char *data; /* points into the buffer of writes */
 	uint32_t len;
 	int32_t db;
@@ -17,7 +17,7 @@ struct kept_key {
 };
 
 struct key_table {
-	struct kept_key *keys; /* in order of insertion */
+	struct table_key *keys; /* in order of insertion */
 	size_t count, room;
 	uint32_t *places;
 	size_t place_count; /* a power of two */
@@ -26,16 +26,16 @@ struct key_table {
 
 /* A keyed hash, which cannot be predicted without the seed. */
 void key_hash_seed(uint64_t seed[2]);
-uint64_t key_hash(const uint64_t seed[2], int db, const struct kept_word *word);
+uint64_t key_hash(const uint64_t seed[2], int db, const struct command_arg *word);
 
 struct key_table key_table_new(void);
 void key_table_done(struct key_table *t);
 /* Both return an index into `keys`. */
-uint32_t key_table_add(struct key_table *t, int db, const struct kept_word *word);
+uint32_t key_table_add(struct key_table *t, int db, const struct command_arg *word);
 uint32_t key_table_find(const struct key_table *t, int db,
-			const struct kept_word *word); /* or NO_KEY */
+			const struct command_arg *word); /* or NO_KEY */
 void key_table_join(struct key_table *t, uint32_t one, uint32_t other);
 /* Returns the union-find root, which is the same for all joined keys. */
-uint32_t key_table_top(struct key_table *t, uint32_t index);
+uint32_t key_table_root(struct key_table *t, uint32_t index);
 
 #endif

@@ -6,73 +6,74 @@
 #include "base/text.h"
 #include "base/units.h"
 
-const char *kept_state_name(enum kept_state s)
+const char *lost_writes_state_name(enum lost_writes_state s)
 {
 	static const char *const names[] = {
-	    [KEPT_NOTHING] = "nothing",   [KEPT_GROWING] = "growing",
-	    [KEPT_COMPLETE] = "complete", [KEPT_PARTLY] = "partly",
-	    [KEPT_LOST] = "lost",         [KEPT_GIVEN_BACK] = "given-back",
-	    [KEPT_SAVED] = "saved",       [KEPT_DISMISSED] = "dismissed",
+	    [LOST_WRITES_NONE] = "nothing",      [LOST_WRITES_GROWING] = "growing",
+	    [LOST_WRITES_ALL_KEPT] = "complete", [LOST_WRITES_PARTLY_GONE] = "partly",
+	    [LOST_WRITES_GONE] = "lost",         [LOST_WRITES_RESTORED] = "given-back",
+	    [LOST_WRITES_SAVED] = "saved",       [LOST_WRITES_DISMISSED] = "dismissed",
 	};
 
 	return names[s];
 }
 
-bool kept_has_loss(const struct kept_facts *f)
+bool lost_writes_some_gone(const struct kept_facts *f)
 {
-	return f->state == KEPT_PARTLY || f->state == KEPT_LOST ||
-	       (f->state == KEPT_GROWING && f->lost_bytes > 0);
+	return f->state == LOST_WRITES_PARTLY_GONE || f->state == LOST_WRITES_GONE ||
+	       (f->state == LOST_WRITES_GROWING && f->lost_bytes > 0);
 }
 
-bool kept_is_undecided(const struct kept_facts *f)
+bool lost_writes_are_undecided(const struct kept_facts *f)
 {
 	switch (f->state) {
-	case KEPT_GROWING:
-	case KEPT_COMPLETE:
-		return f->writes > 0 || kept_has_loss(f);
-	case KEPT_PARTLY:
-	case KEPT_LOST:
+	case LOST_WRITES_GROWING:
+	case LOST_WRITES_ALL_KEPT:
+		return f->writes > 0 || lost_writes_some_gone(f);
+	case LOST_WRITES_PARTLY_GONE:
+	case LOST_WRITES_GONE:
 		return true;
-	case KEPT_GIVEN_BACK:
-	case KEPT_SAVED:
+	case LOST_WRITES_RESTORED:
+	case LOST_WRITES_SAVED:
 		return f->left > 0;
 	default:
 		return false;
 	}
 }
 
-bool kept_is_open(const struct kept_writes *k)
+bool lost_writes_entry_is_open(const struct kept_writes *k)
 {
-	return kept_is_undecided(&k->facts);
+	return lost_writes_are_undecided(&k->facts);
 }
 
-bool kept_was_dismissed(const struct group *g, int64_t parting)
+bool lost_writes_were_dismissed(const struct group *g, int64_t parting)
 {
 	for (size_t i = 0; i < g->kept_count; i++)
-		if (g->kept[i].facts.parting == parting && g->kept[i].facts.state == KEPT_DISMISSED)
+		if (g->kept[i].facts.parting == parting &&
+		    g->kept[i].facts.state == LOST_WRITES_DISMISSED)
 			return true;
 	return false;
 }
 
 /* After a give-back only the rest is lost, and nobody counted its bytes. */
-void kept_lose(struct kept_facts *f, const char *why)
+void lost_writes_mark_gone(struct kept_facts *f, const char *why)
 {
-	bool is_rest = f->state == KEPT_GIVEN_BACK || f->state == KEPT_SAVED;
+	bool is_rest = f->state == LOST_WRITES_RESTORED || f->state == LOST_WRITES_SAVED;
 
-	f->lost_at_least = !is_rest && (f->lost_at_least || f->state == KEPT_GROWING);
+	f->lost_at_least = !is_rest && (f->lost_at_least || f->state == LOST_WRITES_GROWING);
 	f->lost_bytes = is_rest ? FACT_UNKNOWN : f->bytes + (f->lost_bytes > 0 ? f->lost_bytes : 0);
-	f->state = is_rest ? KEPT_PARTLY : KEPT_LOST;
+	f->state = is_rest ? LOST_WRITES_PARTLY_GONE : LOST_WRITES_GONE;
 	f->writes = f->bytes = f->left = 0;
 	text_format(f->why, sizeof(f->why), "%s", why);
 }
 
-const struct kept_writes *kept_open_of(const struct group *g, size_t *more)
+const struct kept_writes *lost_writes_latest_open(const struct group *g, size_t *more)
 {
 	const struct kept_writes *latest = NULL;
 	size_t count = 0;
 
 	for (size_t i = g->kept_count; i-- > 0;) {
-		if (!kept_is_open(&g->kept[i]))
+		if (!lost_writes_entry_is_open(&g->kept[i]))
 			continue;
 		latest = latest ? latest : &g->kept[i];
 		count++;
@@ -82,10 +83,11 @@ const struct kept_writes *kept_open_of(const struct group *g, size_t *more)
 	return latest;
 }
 
-bool kept_grows_at(const struct model *m, const struct group *g, uint32_t node_id)
+bool lost_writes_growing_at(const struct model *m, const struct group *g, uint32_t node_id)
 {
 	for (size_t i = 0; i < g->kept_count; i++)
-		if (g->kept[i].facts.state == KEPT_GROWING && g->kept[i].facts.lost_bytes <= 0 &&
+		if (g->kept[i].facts.state == LOST_WRITES_GROWING &&
+		    g->kept[i].facts.lost_bytes <= 0 &&
 		    model_node_resolve(m, g->kept[i].facts.old_master_id) == node_id)
 			return true;
 	return false;
@@ -96,7 +98,7 @@ bool kept_grows_at(const struct model *m, const struct group *g, uint32_t node_i
 /* Writes "311 writes of 6382 are". */
 static void add_count(int64_t writes, const char *of_whom, const char *what, char *out)
 {
-	text_format(out, KEPT_WORDS_BYTES, "%lld write%s of %s %s", (long long)writes,
+	text_format(out, LOST_WRITES_TEXT_BYTES, "%lld write%s of %s %s", (long long)writes,
 		    writes == 1 ? "" : "s", of_whom, what);
 }
 
@@ -104,7 +106,7 @@ static void add_more(const char *more, char *out)
 {
 	size_t len = strlen(out);
 
-	text_format(out + len, KEPT_WORDS_BYTES - len, "%s", more);
+	text_format(out + len, LOST_WRITES_TEXT_BYTES - len, "%s", more);
 }
 
 static void say_gone(const struct kept_facts *f, const char *of_whom, char *out)
@@ -112,11 +114,11 @@ static void say_gone(const struct kept_facts *f, const char *of_whom, char *out)
 	char bytes[UNITS_BYTES], rest[60];
 	bool known = f->lost_bytes != FACT_UNKNOWN && f->lost_bytes > 0;
 
-	text_format(out, KEPT_WORDS_BYTES, "%s%s%s writes to %s are gone for good%s%s",
+	text_format(out, LOST_WRITES_TEXT_BYTES, "%s%s%s writes to %s are gone for good%s%s",
 		    known && f->lost_at_least ? "at least " : "",
-		    known                     ? units_bytes(f->lost_bytes, bytes)
-		    : f->state == KEPT_PARTLY ? "some"
-					      : "the",
+		    known                                 ? units_bytes(f->lost_bytes, bytes)
+		    : f->state == LOST_WRITES_PARTLY_GONE ? "some"
+							  : "the",
 		    known ? " of" : "", of_whom, f->why[0] ? ": " : "", f->why);
 	snprintf(rest, sizeof(rest), "; %lld %s kept", (long long)f->writes,
 		 f->writes == 1 ? "is" : "are");
@@ -130,28 +132,31 @@ static void say_left(const struct kept_facts *f, const char *of_whom, char *out)
 	add_more(" still kept: left for the operator", out);
 }
 
-void kept_words(const struct kept_facts *f, const char *of_whom, char out[static KEPT_WORDS_BYTES])
+void lost_writes_text(const struct kept_facts *f, const char *of_whom,
+		      char out[static LOST_WRITES_TEXT_BYTES])
 {
-	if (kept_has_loss(f)) {
+	if (lost_writes_some_gone(f)) {
 		say_gone(f, of_whom, out);
 	} else if (f->left > 0) {
 		say_left(f, of_whom, out);
 	} else {
 		add_count(f->writes, of_whom, f->writes == 1 ? "is" : "are", out);
-		add_more(f->state == KEPT_GROWING ? " kept already" : " kept", out);
+		add_more(f->state == LOST_WRITES_GROWING ? " kept already" : " kept", out);
 	}
 }
 
-void kept_deed(const struct kept_facts *f, const char *of_whom, char out[static KEPT_WORDS_BYTES])
+void lost_writes_decision_text(const struct kept_facts *f, const char *of_whom,
+			       char out[static LOST_WRITES_TEXT_BYTES])
 {
-	static const char *const deeds[] = {[KEPT_GIVEN_BACK] = " given back to the new master",
-					    [KEPT_SAVED] = " saved to a file",
-					    [KEPT_DISMISSED] = " thrown away"};
-	int64_t done = f->state == KEPT_DISMISSED ? f->writes : f->writes - f->left;
+	static const char *const deeds[] = {[LOST_WRITES_RESTORED] =
+						" given back to the new master",
+					    [LOST_WRITES_SAVED] = " saved to a file",
+					    [LOST_WRITES_DISMISSED] = " thrown away"};
+	int64_t done = f->state == LOST_WRITES_DISMISSED ? f->writes : f->writes - f->left;
 	char left[80], bytes[UNITS_BYTES];
 
-	if (f->state == KEPT_DISMISSED && f->writes == 0) {
-		text_format(out, KEPT_WORDS_BYTES, "%s%s of writes to %s stay lost",
+	if (f->state == LOST_WRITES_DISMISSED && f->writes == 0) {
+		text_format(out, LOST_WRITES_TEXT_BYTES, "%s%s of writes to %s stay lost",
 			    f->lost_at_least ? "at least " : "", units_bytes(f->lost_bytes, bytes),
 			    of_whom);
 		return;
@@ -159,11 +164,11 @@ void kept_deed(const struct kept_facts *f, const char *of_whom, char out[static 
 	add_count(done, of_whom, done == 1 ? "was" : "were", out);
 	add_more(deeds[f->state], out);
 	snprintf(left, sizeof(left), "; %lld left for the operator", (long long)f->left);
-	if (f->left > 0 && f->state != KEPT_DISMISSED)
+	if (f->left > 0 && f->state != LOST_WRITES_DISMISSED)
 		add_more(left, out);
 }
 
-enum kept_file kept_file_of(const struct model *m, const struct kept_writes *k)
+enum lost_writes_aof lost_writes_in_aof(const struct model *m, const struct kept_writes *k)
 {
 	const struct node *n = model_node(m, k->facts.old_master_id);
 
@@ -171,8 +176,8 @@ enum kept_file kept_file_of(const struct model *m, const struct kept_writes *k)
 	if (!n || n->info_at_ms == 0 || n->info.role != ROLE_MASTER || node_says_replica(n) ||
 	    n->info.aof_enabled != 1 || strcmp(n->info.aof_last_write_status, "ok") != 0 ||
 	    k->facts.lost_bytes == 0)
-		return KEPT_IN_NO_FILE;
-	return node_answers(n) ? KEPT_IN_FILE : KEPT_MAYBE_IN_FILE;
+		return LOST_WRITES_NOT_IN_AOF;
+	return node_answers(n) ? LOST_WRITES_IN_AOF : LOST_WRITES_MAYBE_IN_AOF;
 }
 
 /* --- writes of a failover ------------------------------------------------------------------------ */
@@ -180,7 +185,8 @@ enum kept_file kept_file_of(const struct model *m, const struct kept_writes *k)
 /* The first write may have come a moment before the failover's first sign reached redoubt. */
 #define BEFORE_MS 2000
 
-const struct kept_writes *kept_of_failover(const struct model *m, const struct failover_record *f)
+const struct kept_writes *lost_writes_of_failover(const struct model *m,
+						  const struct failover_record *f)
 {
 	const struct group *g = model_group(m, f->group_id);
 
@@ -196,33 +202,33 @@ const struct kept_writes *kept_of_failover(const struct model *m, const struct f
 	return NULL;
 }
 
-const char *kept_fate(const struct kept_writes *k)
+const char *lost_writes_outcome_text(const struct kept_writes *k)
 {
 	if (!k)
 		return "were LOST";
 	switch (k->facts.state) {
-	case KEPT_GROWING:
-	case KEPT_COMPLETE:
-		return kept_has_loss(&k->facts) ? "were partly LOST" : "are kept";
-	case KEPT_PARTLY:
+	case LOST_WRITES_GROWING:
+	case LOST_WRITES_ALL_KEPT:
+		return lost_writes_some_gone(&k->facts) ? "were partly LOST" : "are kept";
+	case LOST_WRITES_PARTLY_GONE:
 		return "were partly LOST";
-	case KEPT_GIVEN_BACK:
+	case LOST_WRITES_RESTORED:
 		return k->facts.left > 0 ? "were given back, but for some that are kept"
 					 : "were given back";
-	case KEPT_SAVED:
+	case LOST_WRITES_SAVED:
 		return "were saved";
 	default:
 		return "were LOST";
 	}
 }
 
-int64_t kept_bytes_gone(const struct model *m, const struct failover_record *f)
+int64_t lost_writes_bytes_gone(const struct model *m, const struct failover_record *f)
 {
-	const struct kept_writes *k = kept_of_failover(m, f);
+	const struct kept_writes *k = lost_writes_of_failover(m, f);
 
-	if (!k || k->facts.state == KEPT_DISMISSED)
+	if (!k || k->facts.state == LOST_WRITES_DISMISSED)
 		return failover_lost_bytes(f);
-	if (!kept_has_loss(&k->facts))
+	if (!lost_writes_some_gone(&k->facts))
 		return 0;
 	return k->facts.lost_bytes != FACT_UNKNOWN ? k->facts.lost_bytes : failover_lost_bytes(f);
 }

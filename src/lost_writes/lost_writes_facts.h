@@ -8,22 +8,22 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-enum kept_state {
-	KEPT_NOTHING,    /* the old master accepted no writes */
-	KEPT_GROWING,    /* the old master still accepts writes; all but lost_bytes are kept */
-	KEPT_COMPLETE,   /* the old master no longer accepts writes; all are kept */
-	KEPT_PARTLY,     /* some writes are lost for good; see `why` */
-	KEPT_LOST,       /* all writes are lost for good; see `why` */
-	KEPT_GIVEN_BACK, /* given back to the new master, except `left` writes */
-	KEPT_SAVED,
-	KEPT_DISMISSED,
+enum lost_writes_state {
+	LOST_WRITES_NONE,     /* the old master accepted no writes */
+	LOST_WRITES_GROWING,  /* the old master still accepts writes; all but lost_bytes are kept */
+	LOST_WRITES_ALL_KEPT, /* the old master no longer accepts writes; all are kept */
+	LOST_WRITES_PARTLY_GONE, /* some writes are lost for good; see `why` */
+	LOST_WRITES_GONE,        /* all writes are lost for good; see `why` */
+	LOST_WRITES_RESTORED,    /* given back to the new master, except `left` writes */
+	LOST_WRITES_SAVED,
+	LOST_WRITES_DISMISSED,
 };
 
 /*
  * The keeper reports this status on every change. apply_lost_writes.c decides which changes become events.
  */
 struct kept_facts {
-	enum kept_state state;
+	enum lost_writes_state state;
 	int64_t
 	    /*
 	     * Identifies the byte at which the two replication streams diverged. Every redoubt

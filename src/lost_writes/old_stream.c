@@ -28,7 +28,7 @@ static int64_t larger(int64_t a, int64_t b)
 
 /* --- what servers report ------------------------------------------------------------------------- */
 
-void old_stream_saw_offset(struct old_stream *s, int64_t offset)
+void old_stream_record_offset(struct old_stream *s, int64_t offset)
 {
 	if (offset < 0 || offset == INT64_MAX)
 		return;
@@ -50,9 +50,9 @@ static void take_info(struct old_stream *s, const struct info_facts *f, int only
 		return;
 	if (f->master_repl_offset >= s->reached)
 		s->is_final = f->role == ROLE_REPLICA;
-	old_stream_saw_offset(s, f->master_repl_offset);
-	if (s->kept && only_db != KEPT_DB_UNKNOWN && f->loading != 1)
-		kept_saw_only_db(s->kept, f->master_repl_offset, only_db);
+	old_stream_record_offset(s, f->master_repl_offset);
+	if (s->kept && only_db != STREAM_DB_UNKNOWN && f->loading != 1)
+		write_buffer_record_only_db(s->kept, f->master_repl_offset, only_db);
 }
 
 static void on_info(const struct tail_info *info, void *owner)
@@ -142,9 +142,9 @@ static void jump_to(struct old_stream *s, int64_t offset)
 	else
 		s->first = larger(s->first, offset);
 	s->whole = offset;
-	kept_continues_at(s->kept, offset);
+	write_buffer_resume_at(s->kept, offset);
 	if (has_one_database(s))
-		kept_begins_in(s->kept, 0);
+		write_buffer_set_first_db(s->kept, 0);
 }
 
 static bool on_data(const char *data, size_t len, void *owner)
@@ -158,13 +158,13 @@ static bool on_data(const char *data, size_t len, void *owner)
 	s->reached = larger(s->reached, end - 1);
 	s->read_ms = clock_mono_ms();
 	s->failures = 0;
-	s->is_full =
-	    len > keeper_room(s->app->keeper) || !kept_feed(s->kept, data, len, clock_wall_ms());
-	s->whole = kept_whole_until(s->kept);
+	s->is_full = len > write_store_free_bytes(s->app->write_store) ||
+		     !write_buffer_feed(s->kept, data, len, clock_wall_ms());
+	s->whole = write_buffer_complete_offset(s->kept);
 	if (s->is_full)
 		text_format(s->why, sizeof(s->why), "%s",
-			    kept_trouble(s->kept)[0] ? kept_trouble(s->kept)
-						     : "more than redoubt keeps");
+			    write_buffer_error(s->kept)[0] ? write_buffer_error(s->kept)
+							   : "more than redoubt keeps");
 	else
 		text_format(s->why, sizeof(s->why), "%s", old_stream_skipped(s) ? TOO_SMALL : "");
 	return !s->is_full;
@@ -220,7 +220,7 @@ void old_stream_stand_by(struct old_stream *s, bool is_wanted)
 /* A connection waits at a master that hangs: a cluster demotes it within moments after it wakes up. */
 static void reconnect(struct old_stream *s, const struct node *n, int64_t now_ms)
 {
-	if (n->link.state == LINK_SILENT && parting_is_away(n, s->replid))
+	if (n->link.state == LINK_SILENT && divergence_master_is_away(n, s->replid))
 		s->failures = 0;
 	else if (!node_says_master(n) || strcmp(n->info.replid, s->replid) != 0 ||
 		 now_ms < s->retry_ms)
@@ -237,7 +237,7 @@ void old_stream_tick(struct old_stream *s, int64_t now_ms)
 	if (n && n->info_at_ms != s->info_at_ms) {
 		s->info_at_ms = n->info_at_ms;
 		take_info(s, &n->info,
-			  n->info.keys > 0 && n->info.last_database == 0 ? 0 : KEPT_DB_UNKNOWN);
+			  n->info.keys > 0 && n->info.last_database == 0 ? 0 : STREAM_DB_UNKNOWN);
 	}
 	if (s->has_ended || s->is_full)
 		old_stream_close(s);
@@ -249,7 +249,7 @@ void old_stream_tick(struct old_stream *s, int64_t now_ms)
 
 /* --- the interface ------------------------------------------------------------------------------- */
 
-void old_stream_read(struct old_stream *s, struct kept *kept, int64_t wanted)
+void old_stream_read(struct old_stream *s, struct write_buffer *kept, int64_t wanted)
 {
 	s->kept = kept;
 	s->wanted = boundary_until(s, wanted);
@@ -271,7 +271,7 @@ void old_stream_discard_before(struct old_stream *s, int64_t offset)
 	if (s->next == 0 || offset <= s->first)
 		return;
 	s->first = offset;
-	kept_discard_before(s->kept, offset);
+	write_buffer_discard_before(s->kept, offset);
 }
 
 void old_stream_diverges_at(struct old_stream *s, int64_t offset)
@@ -279,7 +279,7 @@ void old_stream_diverges_at(struct old_stream *s, int64_t offset)
 	s->wanted = s->diverged = offset;
 	s->retry_ms = 0;
 	old_stream_await_write(s, offset - 1);
-	kept_discard_before(s->kept, offset);
+	write_buffer_discard_before(s->kept, offset);
 	if (old_stream_skipped(s) > 0 && !s->is_full)
 		text_format(s->why, sizeof(s->why), TOO_SMALL);
 }

@@ -1,4 +1,4 @@
-/* Reads a master's replication stream into a struct kept, across reconnects and gaps, and counts
+/* Reads a master's replication stream into a struct write_buffer, across reconnects and gaps, and counts
  * the bytes that it missed.
  *
  * The prefetch (prefetch.h) has one reader for each master, which is idle while the master is
@@ -33,7 +33,7 @@ struct old_stream {
 	int64_t reached;    /* the master's last known offset */
 	bool is_final;      /* the master was demoted at `reached` */
 	/* The state while reading. */
-	struct kept *kept; /* borrowed; NULL: idle */
+	struct write_buffer *kept; /* borrowed; NULL: idle */
 	struct tail *tail;
 	int64_t wanted;       /* the first byte of interest */
 	int64_t diverged;     /* the first byte that the new master lacks; 0: no failover yet */
@@ -52,13 +52,13 @@ struct old_stream {
 struct old_stream *old_stream_new(struct app *app, uint32_t node_id, const char *replid);
 void old_stream_free(struct old_stream *s); /* accepts NULL */
 /* Records an offset that the master or one of its replicas reported for this history. */
-void old_stream_saw_offset(struct old_stream *s, int64_t offset);
+void old_stream_record_offset(struct old_stream *s, int64_t offset);
 /* Opens or closes a standby connection, with which reading starts faster. No effect while
  * reading. */
 void old_stream_stand_by(struct old_stream *s, bool is_wanted);
 
 /* Starts to read into `kept` from `wanted` on, or from as soon after it as possible. */
-void old_stream_read(struct old_stream *s, struct kept *kept, int64_t wanted);
+void old_stream_read(struct old_stream *s, struct write_buffer *kept, int64_t wanted);
 /* Delays PSYNC until the master has accepted a write after `offset`. A graceful switchover may have
  * detached all its replicas, and with a tail attached the master would add PINGs to its stream that
  * no other server has. */

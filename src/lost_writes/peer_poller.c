@@ -29,27 +29,27 @@
 #define ANSWER_BYTES   (256 * 1024)
 
 struct neighbour {
-	struct neighbours *all;
-	char door[DOOR_NAME_BYTES];
+	struct peer_poller *all;
+	char door[CONTROL_SOCKET_NAME_BYTES];
 	int fd;
 	ev_io readable;
 	struct buf in;
 };
 
 struct scan_result {
-	char door[DOOR_NAME_BYTES];
+	char door[CONTROL_SOCKET_NAME_BYTES];
 	int fd; /* -1: the redoubt may run, but cannot be reached now */
 };
 
 /* A background job lists the sockets and connects to them, because their directory may be on a slow disk. */
 struct scan {
-	struct neighbours *all; /* not for the job's thread */
+	struct peer_poller *all; /* not for the job's thread */
 	bool is_listed;
 	struct scan_result *items;
 	size_t count, cap, connected;
 };
 
-struct neighbours {
+struct peer_poller {
 	struct app *app;
 	struct background_job *job;             /* NULL: no scan runs */
 	struct neighbour *open[NEIGHBOURS_MAX]; /* those that have not answered yet */
@@ -84,14 +84,14 @@ static bool take_endpoint(const json_t *o, const char *name, struct endpoint *ou
 	return endpoint_parse(out, text, 0);
 }
 
-static bool take_state(const json_t *o, enum kept_state *out)
+static bool take_state(const json_t *o, enum lost_writes_state *out)
 {
 	char name[16];
 
 	take_text(o, "state", name, sizeof(name));
-	for (int state = KEPT_NOTHING; state <= KEPT_DISMISSED; state++)
-		if (strcmp(kept_state_name((enum kept_state)state), name) == 0) {
-			*out = (enum kept_state)state;
+	for (int state = LOST_WRITES_NONE; state <= LOST_WRITES_DISMISSED; state++)
+		if (strcmp(lost_writes_state_name((enum lost_writes_state)state), name) == 0) {
+			*out = (enum lost_writes_state)state;
 			return true;
 		}
 	return false;
@@ -100,15 +100,15 @@ static bool take_state(const json_t *o, enum kept_state *out)
 static void take_line(const struct neighbour *n, const char *line)
 {
 	json_t *o = json_loads(line, 0, NULL);
-	struct kept_report r = {.door = n->door,
-				.round = n->all->round,
-				.facts = {.parting = number_of(o, "parting"),
-					  .writes = number_of(o, "writes"),
-					  .bytes = number_of(o, "bytes"),
-					  .left = number_of(o, "left"),
-					  .lost_bytes = number_of(o, "lost_bytes"),
-					  .since_ms = number_of(o, "since_ms"),
-					  .until_ms = number_of(o, "until_ms")}};
+	struct peer_writes_report r = {.door = n->door,
+				       .round = n->all->round,
+				       .facts = {.parting = number_of(o, "parting"),
+						 .writes = number_of(o, "writes"),
+						 .bytes = number_of(o, "bytes"),
+						 .left = number_of(o, "left"),
+						 .lost_bytes = number_of(o, "lost_bytes"),
+						 .since_ms = number_of(o, "since_ms"),
+						 .until_ms = number_of(o, "until_ms")}};
 
 	r.facts.lost_at_least = json_is_true(json_object_get(o, "lost_at_least"));
 	take_text(o, "name", r.name, sizeof(r.name));
@@ -116,7 +116,7 @@ static void take_line(const struct neighbour *n, const char *line)
 	if (r.facts.parting != 0 && take_state(o, &r.facts.state) &&
 	    take_endpoint(o, "old_master", &r.old_master) &&
 	    take_endpoint(o, "new_master", &r.new_master))
-		kept_elsewhere_hear(n->all->app, &r);
+		peer_writes_handle_report(n->all->app, &r);
 	json_decref(o);
 }
 
@@ -128,8 +128,8 @@ static bool take_lines(struct neighbour *n)
 
 	while (!over && n->in.len > 0 && (end = memchr(n->in.data, '\n', n->in.len))) {
 		*end = '\0';
-		over = n->in.data[0] == DOOR_END;
-		if (n->in.data[0] == DOOR_PRINT)
+		over = n->in.data[0] == CONTROL_END;
+		if (n->in.data[0] == CONTROL_PRINT)
 			take_line(n, n->in.data + 1);
 		buf_consume(&n->in, (size_t)(end - n->in.data) + 1);
 	}
@@ -148,7 +148,7 @@ static void hang_up(struct neighbour *n)
 
 static void leave(struct neighbour *n)
 {
-	struct neighbours *all = n->all;
+	struct peer_poller *all = n->all;
 
 	for (size_t i = 0; i < all->count; i++)
 		if (all->open[i] == n) {
@@ -171,30 +171,30 @@ static void on_readable(struct ev_loop *loop, ev_io *w, int events)
 	if (got > 0)
 		buf_add(&n->in, data, (size_t)got);
 	if (got <= 0) /* it had no room for one more */
-		kept_elsewhere_hangs(n->all->app, n->door, n->all->round);
+		peer_writes_handle_timeout(n->all->app, n->door, n->all->round);
 	if (got <= 0 || take_lines(n) || n->in.len > ANSWER_BYTES)
 		leave(n);
 }
 
-static void ask(struct neighbours *all, const char *door, int fd)
+static void ask(struct peer_poller *all, const char *door, int fd)
 {
 	static const char request[] = "known\n";
 	struct neighbour *n;
 
 	if (fd < 0) {
-		kept_elsewhere_hangs(all->app, door, all->round);
+		peer_writes_handle_timeout(all->app, door, all->round);
 		return;
 	}
 	n = mem_alloc(sizeof(*n));
 	n->all = all;
 	n->fd = fd;
-	snprintf(n->door, sizeof(n->door), "%.*s", DOOR_NAME_BYTES - 1, door);
+	snprintf(n->door, sizeof(n->door), "%.*s", CONTROL_SOCKET_NAME_BYTES - 1, door);
 	ev_io_init(&n->readable, on_readable, fd, EV_READ);
 	n->readable.data = n;
 	all->open[all->count++] = n;
 	if (fcntl(fd, F_SETFL, O_NONBLOCK) != 0 ||
 	    write(fd, request, sizeof(request) - 1) != sizeof(request) - 1) {
-		kept_elsewhere_hangs(all->app, door, all->round);
+		peer_writes_handle_timeout(all->app, door, all->round);
 		leave(n);
 		return;
 	}
@@ -208,7 +208,7 @@ static void connect_to(struct scan *s, const char *folder, const char *door)
 
 	snprintf(path, sizeof(path), "%s/%s", folder, door);
 	errno = 0;
-	c.fd = s->connected < NEIGHBOURS_MAX ? local_connect(path) : -1;
+	c.fd = s->connected < NEIGHBOURS_MAX ? local_socket_connect(path) : -1;
 	/* Any other error may pass, and the redoubt may run. */
 	if (c.fd < 0 && (errno == ECONNREFUSED || errno == ENOENT))
 		return;
@@ -222,13 +222,15 @@ static void connect_all(void *data)
 {
 	struct scan *s = data;
 	struct buf err = BUF_INIT;
-	char folder[4096], own[DOOR_NAME_BYTES];
+	char folder[4096], own[CONTROL_SOCKET_NAME_BYTES];
 	const struct dirent *entry;
-	DIR *dir = local_folder(folder, sizeof(folder), &err) ? opendir(folder) : NULL;
+	DIR *dir = local_socket_dir(folder, sizeof(folder), &err) ? opendir(folder) : NULL;
 
-	snprintf(own, sizeof(own), DOOR_PREFIX "%ld" DOOR_SUFFIX, (long)getpid());
+	snprintf(own, sizeof(own), CONTROL_SOCKET_PREFIX "%ld" CONTROL_SOCKET_SUFFIX,
+		 (long)getpid());
 	while (dir && (entry = readdir(dir)))
-		if (door_is_named(entry->d_name) && strlen(entry->d_name) < DOOR_NAME_BYTES &&
+		if (control_socket_name_matches(entry->d_name) &&
+		    strlen(entry->d_name) < CONTROL_SOCKET_NAME_BYTES &&
 		    strcmp(entry->d_name, own) != 0)
 			connect_to(s, folder, entry->d_name);
 	s->is_listed = dir != NULL;
@@ -251,7 +253,7 @@ static void free_scan(void *data)
 static void ask_all(void *data)
 {
 	struct scan *s = data;
-	struct neighbours *all = s->all;
+	struct peer_poller *all = s->all;
 
 	all->job = NULL;
 	all->round++;
@@ -262,7 +264,7 @@ static void ask_all(void *data)
 	free_scan(s);
 }
 
-void neighbours_tick(struct neighbours *all)
+void peer_poller_tick(struct peer_poller *all)
 {
 	int64_t now_ms = clock_mono_ms();
 
@@ -278,33 +280,33 @@ void neighbours_tick(struct neighbours *all)
 	while (all->count > 0 && now_ms - all->asked_ms > PATIENCE_MS) {
 		struct neighbour *n = all->open[--all->count];
 
-		kept_elsewhere_hangs(all->app, n->door, all->round);
+		peer_writes_handle_timeout(all->app, n->door, all->round);
 		hang_up(n);
 	}
 	if (all->asked_ms != 0 && all->count == 0) {
 		all->asked_ms = 0;
 		all->have_answered = true;
-		kept_elsewhere_all_heard(all->app, all->round);
+		peer_writes_end_round(all->app, all->round);
 	}
 }
 
 /* --- life ---------------------------------------------------------------------------------------- */
 
-bool neighbours_have_answered(const struct neighbours *all)
+bool peer_poller_all_replied(const struct peer_poller *all)
 {
 	return all && all->have_answered;
 }
 
-struct neighbours *neighbours_new(struct app *app)
+struct peer_poller *peer_poller_new(struct app *app)
 {
-	struct neighbours *all = mem_alloc(sizeof(*all));
+	struct peer_poller *all = mem_alloc(sizeof(*all));
 
 	all->app = app;
 	all->next_ms = clock_mono_ms() + FIRST_MS;
 	return all;
 }
 
-void neighbours_free(struct neighbours *all)
+void peer_poller_free(struct peer_poller *all)
 {
 	if (!all)
 		return;

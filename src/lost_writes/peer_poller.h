@@ -7,13 +7,13 @@
 #include <stdbool.h>
 
 struct app;
-struct neighbours;
+struct peer_poller;
 
-struct neighbours *neighbours_new(struct app *app);
+struct peer_poller *peer_poller_new(struct app *app);
 /* These functions accept NULL. */
-void neighbours_tick(struct neighbours *all);
+void peer_poller_tick(struct peer_poller *all);
 /* True once every other redoubt has replied at least once. */
-bool neighbours_have_answered(const struct neighbours *all);
-void neighbours_free(struct neighbours *all);
+bool peer_poller_all_replied(const struct peer_poller *all);
+void peer_poller_free(struct peer_poller *all);
 
 #endif

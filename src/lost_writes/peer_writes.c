@@ -14,15 +14,16 @@
 
 static bool has_writes(const struct kept_facts *f)
 {
-	return kept_is_undecided(f) && f->writes > 0;
+	return lost_writes_are_undecided(f) && f->writes > 0;
 }
 
 static bool is_decided(const struct kept_facts *f)
 {
-	return f->state == KEPT_GIVEN_BACK || f->state == KEPT_SAVED || f->state == KEPT_DISMISSED;
+	return f->state == LOST_WRITES_RESTORED || f->state == LOST_WRITES_SAVED ||
+	       f->state == LOST_WRITES_DISMISSED;
 }
 
-bool kept_elsewhere_is(const struct kept_set *s)
+bool write_set_is_remote(const struct write_set *s)
 {
 	return s->parting.replid[0] == '\0';
 }
@@ -32,33 +33,35 @@ bool kept_elsewhere_is(const struct kept_set *s)
 static void recall(struct app *app, const struct group *g, const struct kept_writes *k)
 {
 	struct kept_facts facts = k->facts;
-	struct kept_set *s;
+	struct write_set *s;
 
 	facts.group_id = g->id;
-	s = kept_set_without(app, app->keeper, keeper_new_id(app->keeper), &facts);
+	s = write_set_new_remote(app, app->write_store, write_store_new_id(app->write_store),
+				 &facts);
 	if (!endpoint_is_set(&s->old_master)) /* the node has left */
 		endpoint_parse(&s->old_master, k->old_master, 0);
 	s->told = s->facts;
 	s->is_told = true;
 	if (has_writes(&facts))
-		kept_lose(&s->facts, ENDED);
-	keeper_add(app->keeper, s);
+		lost_writes_mark_gone(&s->facts, ENDED);
+	write_store_add(app->write_store, s);
 }
 
-void kept_elsewhere_recall(struct app *app)
+void peer_writes_import(struct app *app)
 {
 	const struct deployment *d;
 	size_t cursor = 0;
 
-	if (!neighbours_have_answered(app->neighbours))
+	if (!peer_poller_all_replied(app->peer_poller))
 		return;
 	while ((d = model_next_deployment(app->model, &cursor)))
 		for (size_t i = 0; i < d->group_count; i++) {
 			const struct group *g = d->groups[i];
 
 			for (size_t j = 0; j < g->kept_count; j++)
-				if (kept_is_open(&g->kept[j]) &&
-				    !keeper_with_parting(app->keeper, g->kept[j].facts.parting))
+				if (lost_writes_entry_is_open(&g->kept[j]) &&
+				    !write_store_by_divergence(app->write_store,
+							       g->kept[j].facts.parting))
 					recall(app, g, &g->kept[j]);
 		}
 }
@@ -66,7 +69,8 @@ void kept_elsewhere_recall(struct app *app)
 /* --- from other redoubts ------------------------------------------------------------------------- */
 
 /* Finds the group by both masters and, if Sentinels name it, by its name: two deployments may use the same addresses. */
-static bool find_group(const struct app *app, const struct kept_report *r, struct kept_facts *out)
+static bool find_group(const struct app *app, const struct peer_writes_report *r,
+		       struct kept_facts *out)
 {
 	const struct deployment *d;
 	size_t cursor = 0;
@@ -86,7 +90,7 @@ static bool find_group(const struct app *app, const struct kept_report *r, struc
 	return false;
 }
 
-static void take_facts(struct kept_set *s, const struct kept_report *r)
+static void take_facts(struct write_set *s, const struct peer_writes_report *r)
 {
 	struct kept_facts facts = r->facts;
 
@@ -98,52 +102,54 @@ static void take_facts(struct kept_set *s, const struct kept_report *r)
 	snprintf(s->door, sizeof(s->door), "%s", r->door);
 }
 
-static void add(struct app *app, const struct kept_report *r)
+static void add(struct app *app, const struct peer_writes_report *r)
 {
 	struct kept_facts facts = r->facts;
-	struct kept_set *s;
+	struct write_set *s;
 
 	/* This redoubt keeps the writes itself while the old master takes them. */
-	if (facts.state == KEPT_GROWING || !kept_is_undecided(&facts) ||
+	if (facts.state == LOST_WRITES_GROWING || !lost_writes_are_undecided(&facts) ||
 	    !find_group(app, r, &facts))
 		return;
-	s = kept_set_without(app, app->keeper, keeper_new_id(app->keeper), &facts);
+	s = write_set_new_remote(app, app->write_store, write_store_new_id(app->write_store),
+				 &facts);
 	take_facts(s, r);
-	keeper_add(app->keeper, s);
+	write_store_add(app->write_store, s);
 }
 
 /* Takes over what an operator decided in another redoubt, unless that one had fewer writes or left more of them. */
-static void follow_decision(struct kept_set *s, const struct kept_report *r)
+static void follow_decision(struct write_set *s, const struct peer_writes_report *r)
 {
 	const struct kept_facts *f = &s->facts;
 	bool has_more = r->facts.bytes + r->facts.bytes / 64 < f->bytes;
 
-	if (s->busy || (s->kept && f->state == KEPT_GROWING) || !kept_is_undecided(f) || has_more ||
+	if (s->busy || (s->kept && f->state == LOST_WRITES_GROWING) ||
+	    !lost_writes_are_undecided(f) || has_more ||
 	    (is_decided(f) && r->facts.left >= f->left))
 		return;
 	/* Only the redoubt that gave them knows which ones are left. */
 	if (s->kept && r->facts.left > 0 && is_decided(f))
 		return;
 	if (!s->kept || r->facts.left > 0) {
-		kept_free(s->kept);
+		write_buffer_free(s->kept);
 		s->kept = NULL;
 		take_facts(s, r);
 		return;
 	}
 	s->facts.writes = r->facts.writes;
-	kept_set_becomes(s, r->facts.state, r->facts.left, "");
+	write_set_change_state(s, r->facts.state, r->facts.left, "");
 }
 
 /* Follows the redoubt that has most of the writes. */
-static void take_news(struct kept_set *s, const struct kept_report *r)
+static void take_news(struct write_set *s, const struct peer_writes_report *r)
 {
 	if (strcmp(s->door, r->door) == 0 || r->facts.bytes > s->facts.bytes)
 		take_facts(s, r);
 }
 
-void kept_elsewhere_hear(struct app *app, const struct kept_report *r)
+void peer_writes_handle_report(struct app *app, const struct peer_writes_report *r)
 {
-	struct kept_set *s = keeper_with_parting(app->keeper, r->facts.parting);
+	struct write_set *s = write_store_by_divergence(app->write_store, r->facts.parting);
 
 	if (!s)
 		add(app, r);
@@ -154,24 +160,25 @@ void kept_elsewhere_hear(struct app *app, const struct kept_report *r)
 	if (s && is_decided(&r->facts))
 		follow_decision(s, r);
 	else if (s && !s->kept && !is_decided(&s->facts) &&
-		 (r->facts.state != KEPT_GROWING || s->facts.state == KEPT_LOST || s->door[0]))
+		 (r->facts.state != LOST_WRITES_GROWING || s->facts.state == LOST_WRITES_GONE ||
+		  s->door[0]))
 		take_news(s, r);
 }
 
-void kept_elsewhere_hangs(struct app *app, const char *door, uint32_t round)
+void peer_writes_handle_timeout(struct app *app, const char *door, uint32_t round)
 {
-	for (size_t i = 0; i < keeper_count(app->keeper); i++) {
-		struct kept_set *s = keeper_at(app->keeper, i);
+	for (size_t i = 0; i < write_store_count(app->write_store); i++) {
+		struct write_set *s = write_store_at(app->write_store, i);
 
 		if (strcmp(s->door, door) == 0)
 			s->heard_round = round;
 	}
 }
 
-void kept_elsewhere_all_heard(struct app *app, uint32_t round)
+void peer_writes_end_round(struct app *app, uint32_t round)
 {
-	for (size_t i = 0; i < keeper_count(app->keeper); i++) {
-		struct kept_set *s = keeper_at(app->keeper, i);
+	for (size_t i = 0; i < write_store_count(app->write_store); i++) {
+		struct write_set *s = write_store_at(app->write_store, i);
 
 		if (s->kept || s->door[0] == '\0' || s->heard_round == round ||
 		    !has_writes(&s->facts))
@@ -180,7 +187,7 @@ void kept_elsewhere_all_heard(struct app *app, uint32_t round)
 			s->facts.bytes = 0; /* so that the next report of the other one is taken */
 			continue;
 		}
-		kept_lose(&s->facts, ENDED);
+		lost_writes_mark_gone(&s->facts, ENDED);
 		s->door[0] = '\0';
 	}
 }

@@ -6,7 +6,7 @@
 #include "lost_writes/write_set.h"
 
 /* Another redoubt's report on a set that it has seen itself. */
-struct kept_report {
+struct peer_writes_report {
 	struct kept_facts facts; /* without the ids of that redoubt's model */
 	char name[NAME_BYTES];   /* of the set */
 	struct endpoint old_master, new_master;
@@ -15,13 +15,13 @@ struct kept_report {
 };
 
 /* True if this redoubt never read the old master's stream. */
-bool kept_elsewhere_is(const struct kept_set *s);
+bool write_set_is_remote(const struct write_set *s);
 /* Adds the sets that the model has loaded from the previous session. */
-void kept_elsewhere_recall(struct app *app);
-void kept_elsewhere_hear(struct app *app, const struct kept_report *r);
+void peer_writes_import(struct app *app);
+void peer_writes_handle_report(struct app *app, const struct peer_writes_report *r);
 /* Retains the sets of a redoubt that is running but does not answer. */
-void kept_elsewhere_hangs(struct app *app, const char *door, uint32_t round);
+void peer_writes_handle_timeout(struct app *app, const char *door, uint32_t round);
 /* Ends a polling round. Writes that no redoubt reported in it are marked as gone. */
-void kept_elsewhere_all_heard(struct app *app, uint32_t round);
+void peer_writes_end_round(struct app *app, uint32_t round);
 
 #endif

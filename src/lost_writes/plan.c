@@ -10,7 +10,7 @@
 #include "lost_writes/effects.h"
 
 /* Commands without keys are in the table under their name, in a range of databases of their own. */
-#define COMMAND_DBS (KEPT_DB_MAX + 2)
+#define COMMAND_DBS (STREAM_DB_MAX + 2)
 
 enum { HAS_EXPIRY = 1, HAS_FIELDS = 2, GROWS_STRING = 4, IS_COMPOUND = 8 };
 
@@ -27,7 +27,7 @@ struct builder {
 
 struct key_ref plan_key_ref(const struct plan *p, uint32_t key)
 {
-	const struct kept_key *k = &p->table.keys[key];
+	const struct table_key *k = &p->table.keys[key];
 
 	return (struct key_ref){p->keys[key].is_command ? k->db - COMMAND_DBS : k->db,
 				{k->data, k->len}};
@@ -40,7 +40,7 @@ struct key_ref plan_member(const struct plan *p, const struct plan_group *g, siz
 
 /* --- keys ---------------------------------------------------------------------------------------- */
 
-static uint32_t add_key(struct plan *p, int db, const struct kept_word *name, uint32_t write)
+static uint32_t add_key(struct plan *p, int db, const struct command_arg *name, uint32_t write)
 {
 	size_t before = p->table.count;
 	uint32_t at = key_table_add(&p->table, db, name);
@@ -73,8 +73,8 @@ static void note_key(struct builder *b, struct plan_key *key, size_t position,
 		    e->key != EFFECT_DELETES && (e->key != EFFECT_REPLACES || e->is_conditional);
 	key->gone_ms = gone_after(key->gone_ms, e);
 	key->is_shared |= f->count > 1 && e->key != EFFECT_DELETES;
-	key->is_listed |= f->kind != FOOTPRINT_WORDS || position == 0;
-	if (f->keys[position].db == KEPT_DB_UNKNOWN) {
+	key->is_listed |= f->kind != FOOTPRINT_ALL_ARGS || position == 0;
+	if (f->keys[position].db == STREAM_DB_UNKNOWN) {
 		b->has_unknown_db = true;
 		key->fixed = REASON_DATABASE;
 	} else if (f->kind != FOOTPRINT_KEYS) {
@@ -86,7 +86,7 @@ static void note_key(struct builder *b, struct plan_key *key, size_t position,
 	}
 }
 
-static uint32_t add_keyless(struct builder *b, const struct kept_write *w, uint32_t index)
+static uint32_t add_keyless(struct builder *b, const struct buffered_write *w, uint32_t index)
 {
 	const struct footprint *f = &b->footprint;
 	uint32_t at = add_key(b->plan, COMMAND_DBS + w->db, &w->argv[0], index);
@@ -101,7 +101,7 @@ static uint32_t add_keyless(struct builder *b, const struct kept_write *w, uint3
 }
 
 /* Returns one of the write's keys, which are all joined. */
-static uint32_t add_write(struct builder *b, const struct kept_write *w, uint32_t index)
+static uint32_t add_write(struct builder *b, const struct buffered_write *w, uint32_t index)
 {
 	struct plan *p = b->plan;
 	struct footprint *f = &b->footprint;
@@ -128,7 +128,7 @@ static uint32_t add_write(struct builder *b, const struct kept_write *w, uint32_
 
 static unsigned slot_of(const struct builder *b, uint32_t key)
 {
-	const struct kept_key *k = &b->plan->table.keys[key];
+	const struct table_key *k = &b->plan->table.keys[key];
 
 	return b->options->slot_of ? b->options->slot_of(k->data, k->len) : 0;
 }
@@ -137,11 +137,11 @@ static unsigned slot_of(const struct builder *b, uint32_t key)
  * transaction can be behind it. */
 static bool is_expiry_sweep(const struct builder *b, size_t from, size_t end)
 {
-	struct kept_write w;
+	struct buffered_write w;
 	bool spans_slots = false;
 
 	for (size_t i = from; b->options->slot_of && i < end; i++) {
-		if (!kept_at(b->plan->kept, i, &w) || w.argc != 2 ||
+		if (!write_buffer_at(b->plan->kept, i, &w) || w.argc != 2 ||
 		    effects_of(&w).key != EFFECT_DELETES)
 			return false;
 		spans_slots |= slot_of(b, b->key_of[i]) != slot_of(b, b->key_of[from]);
@@ -161,9 +161,9 @@ static void add_writes(struct builder *b, size_t count)
 {
 	uint32_t transaction = 0;
 	size_t from = 0, command;
-	struct kept_write w;
+	struct buffered_write w;
 
-	for (size_t i = 0; i < count && kept_at(b->plan->kept, i, &w); i++) {
+	for (size_t i = 0; i < count && write_buffer_at(b->plan->kept, i, &w); i++) {
 		bool begins = w.transaction == 0 || w.transaction != transaction;
 
 		transaction = w.transaction;
@@ -188,9 +188,9 @@ static void spread_doubts(struct builder *b)
 		struct key_ref key = plan_key_ref(p, i);
 		uint32_t twin;
 
-		if (p->keys[i].is_command || key.db == KEPT_DB_UNKNOWN)
+		if (p->keys[i].is_command || key.db == STREAM_DB_UNKNOWN)
 			continue;
-		twin = b->has_unknown_db ? key_table_find(&p->table, KEPT_DB_UNKNOWN, &key.name)
+		twin = b->has_unknown_db ? key_table_find(&p->table, STREAM_DB_UNKNOWN, &key.name)
 					 : NO_KEY;
 		if (twin != NO_KEY) {
 			p->keys[i].fixed = REASON_DATABASE;
@@ -226,7 +226,7 @@ static void number_groups(struct builder *b, size_t writes)
 	bool *seen = mem_alloc(p->table.count * sizeof(*seen));
 
 	for (size_t i = writes; i-- > 0;) {
-		uint32_t top = key_table_top(&p->table, b->key_of[i]);
+		uint32_t top = key_table_root(&p->table, b->key_of[i]);
 		unsigned slot;
 
 		if (seen[top])
@@ -252,17 +252,17 @@ static void number_groups(struct builder *b, size_t writes)
 static void count_members(struct builder *b, size_t writes)
 {
 	struct plan *p = b->plan;
-	struct kept_word wire;
+	struct command_arg wire;
 
 	for (uint32_t i = 0; i < p->table.count; i++) {
 		struct plan_key *key = &p->keys[i];
 
-		key->group = p->keys[key_table_top(&p->table, i)].group;
+		key->group = p->keys[key_table_root(&p->table, i)].group;
 		key->rank = p->groups[key->group].key_count++;
 		if (key->fixed == REASON_NONE && slot_of(b, i) != p->groups[key->group].slot)
 			p->groups[key->group].reason = REASON_SLOTS;
 	}
-	for (size_t i = 0; i < writes && kept_wire_at(p->kept, i, &wire); i++) {
+	for (size_t i = 0; i < writes && write_buffer_wire_at(p->kept, i, &wire); i++) {
 		struct plan_group *g = &p->groups[p->keys[b->key_of[i]].group];
 
 		g->is_compound = ++g->write_count > 1 || (b->traits[i] & IS_COMPOUND);
@@ -324,17 +324,17 @@ static void list_commands(struct plan *p, size_t *counts)
 
 /* --- life ---------------------------------------------------------------------------------------- */
 
-struct plan *plan_new(const struct kept *kept, const struct key_rules *rules,
+struct plan *plan_new(const struct write_buffer *kept, const struct key_rules *rules,
 		      const struct plan_options *options)
 {
-	size_t writes = kept_count(kept);
+	size_t writes = write_buffer_count(kept);
 	struct plan *p = mem_alloc(sizeof(*p));
 	struct builder b = {
 	    .plan = p,
 	    .options = options,
 	    .key_of = mem_alloc(writes * sizeof(*b.key_of)),
 	    .traits = mem_alloc(writes),
-	    .flushed = mem_alloc(KEPT_DB_MAX / 8 + 1),
+	    .flushed = mem_alloc(STREAM_DB_MAX / 8 + 1),
 	    .command_counts = mem_alloc(key_rules_count(rules) * sizeof(*b.command_counts)),
 	};
 

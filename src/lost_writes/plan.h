@@ -85,7 +85,7 @@ struct plan_totals {
 #define PLAN_COMMANDS_MAX 8
 
 struct plan {
-	const struct kept *kept;
+	const struct write_buffer *kept;
 	const struct key_rules *rules;
 	struct key_table table;
 	struct plan_key *keys;
@@ -106,7 +106,7 @@ struct plan {
 
 /* Takes time proportional to the number of writes, so call it in a thread. `kept` and `rules` must
  * outlive the result. */
-struct plan *plan_new(const struct kept *kept, const struct key_rules *rules,
+struct plan *plan_new(const struct write_buffer *kept, const struct key_rules *rules,
 		      const struct plan_options *options);
 void plan_free(struct plan *p); /* accepts NULL */
 /* Return a key by its index in the plan, and by its rank in a group. */
@@ -117,7 +117,7 @@ struct key_ref plan_member(const struct plan *p, const struct plan_group *g, siz
 
 /* Sets the group's action according to the new master's changes. is_current is true if `changes`
  * has no gap up to now_ms, which is on the server's clock. */
-void plan_check(struct plan *p, struct plan_group *g, const struct changes *changes,
+void plan_check(struct plan *p, struct plan_group *g, const struct key_changes *changes,
 		bool is_current, int64_t now_ms);
 void plan_leave(struct plan_group *g, enum plan_reason reason);
 void plan_summarize(struct plan *p);

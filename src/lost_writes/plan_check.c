@@ -66,7 +66,7 @@ static void check_key(struct plan_key *key, enum key_change change, int64_t now_
 		    change == KEY_UNCHANGED || key->is_same ? REASON_NONE : REASON_CHANGED;
 }
 
-void plan_check(struct plan *p, struct plan_group *g, const struct changes *changes,
+void plan_check(struct plan *p, struct plan_group *g, const struct key_changes *changes,
 		bool is_current, int64_t now_ms)
 {
 	bool given = false, left = false, all_same = true;
@@ -76,14 +76,14 @@ void plan_check(struct plan *p, struct plan_group *g, const struct changes *chan
 	for (size_t i = 0; i < g->key_count; i++) {
 		struct plan_key *key = &p->keys[p->members[g->first_key + i]];
 		struct key_ref ref = plan_member(p, g, i);
-		enum key_change change = changes_of(changes, &ref);
+		enum key_change change = key_changes_of(changes, &ref);
 
 		if (!is_current && (change == KEY_UNCHANGED || change == KEY_DELETED))
 			change = KEY_UNPROVEN;
 		check_key(key, change, now_ms);
 		if (change == KEY_DAMAGED)
 			g->reason = REASON_DAMAGED;
-		given |= change == KEY_GIVEN && g->last_write < changes_given_of(changes);
+		given |= change == KEY_GIVEN && g->last_write < key_changes_known_writes(changes);
 		left |= key->reason != REASON_NONE;
 		all_same &= key->is_same;
 	}

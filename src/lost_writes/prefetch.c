@@ -23,8 +23,8 @@
 /* A master counts each PSYNC like a replica that reconnects. If stalls recur, staying attached avoids a report of flapping. */
 #define RECURRING_MS (RELINKS_GAP_MS + 5000)
 
-#define CATCH_UP_BYTES ((int64_t)32 << 20) /* at most so much is read from the backlog */
-#define RESERVED_BYTES (KEEPER_BYTES / 4)  /* left for writes that are known to be lost */
+#define CATCH_UP_BYTES ((int64_t)32 << 20)     /* at most so much is read from the backlog */
+#define RESERVED_BYTES (WRITE_STORE_BYTES / 4) /* left for writes that are known to be lost */
 #define READING_MAX(p) (sizeof((p)->reading) / sizeof(struct watched_master *))
 
 /* --- reading ------------------------------------------------------------------------------------- */
@@ -48,20 +48,20 @@ static void leave_place(struct watched_master *w)
 
 static void stop_reading(struct watched_master *w)
 {
-	struct kept *kept = w->stream->kept;
+	struct write_buffer *kept = w->stream->kept;
 
 	if (!kept)
 		return;
 	leave_place(w);
 	old_stream_reset(w->stream);
-	kept_free(kept);
+	write_buffer_free(kept);
 }
 
 static void start_reading(struct watched_master *w, int64_t least_offset, int64_t now_ms)
 {
 	struct watched_master **place = place_of(w->prefetch, NULL);
 	int64_t farthest = w->stream->reached - CATCH_UP_BYTES;
-	struct kept *kept = place ? kept_new(KEEPER_BYTES) : NULL;
+	struct write_buffer *kept = place ? write_buffer_new(WRITE_STORE_BYTES) : NULL;
 
 	if (!kept)
 		return;
@@ -91,7 +91,7 @@ static bool is_being_replaced(struct watched_master *w, const struct group *g,
 			      const struct node *master, int64_t now_ms)
 {
 	bool is_running =
-	    failover_phase_runs(&g->failover, now_ms) && g->failover.phase < PHASE_RECONF;
+	    failover_phase_is_running(&g->failover, now_ms) && g->failover.phase < PHASE_RECONF;
 
 	if (g->master_id != master->id || (!is_running && !master->said_down))
 		w->failover_ms = 0;
@@ -106,11 +106,13 @@ static void read_until(struct watched_master *w, int64_t until_ms)
 		w->read_until_ms = until_ms;
 }
 
-static struct progress_summary sum_up(const struct watched_master *w, int64_t since_ms)
+static struct replica_progress_summary sum_up(const struct watched_master *w, int64_t since_ms)
 {
-	struct progress_summary sum = progress_sum_up(&w->progress, since_ms - HOLD_MS);
+	struct replica_progress_summary sum =
+	    replica_progress_summarize(&w->progress, since_ms - HOLD_MS);
 
-	return sum.has_current ? sum : progress_sum_up(&w->progress, since_ms - HOLD_ALONE_MS);
+	return sum.has_current ? sum
+			       : replica_progress_summarize(&w->progress, since_ms - HOLD_ALONE_MS);
 }
 
 void prefetch_decide(struct watched_master *w, int64_t now_ms)
@@ -120,7 +122,7 @@ void prefetch_decide(struct watched_master *w, int64_t now_ms)
 	const struct group *g = model_group(app->model, w->group_id);
 	bool is_master = master && g && master->info.role == ROLE_MASTER &&
 			 strcmp(master->info.replid, w->stream->replid) == 0;
-	struct progress_summary sum = {0};
+	struct replica_progress_summary sum = {0};
 
 	if (is_master) {
 		sum = sum_up(w, now_ms - detection_ms(g, master));
@@ -129,8 +131,9 @@ void prefetch_decide(struct watched_master *w, int64_t now_ms)
 		if (sum.has_stalled)
 			read_until(w, now_ms + AFTER_STALL_MS);
 	}
-	if (now_ms >= w->read_until_ms || keeper_is_switching_over(app->keeper, w->group_id) ||
-	    keeper_reads(app->keeper, w->stream->replid)) {
+	if (now_ms >= w->read_until_ms ||
+	    write_store_is_switching_over(app->write_store, w->group_id) ||
+	    write_store_is_reading(app->write_store, w->stream->replid)) {
 		w->read_until_ms = 0;
 		stop_reading(w);
 	} else if (w->stream->kept) {
@@ -191,12 +194,13 @@ static void watch_master(struct prefetch *p, const struct group *g, int64_t now_
 
 static void tick_master(struct watched_master *w, int64_t now_ms)
 {
-	if (w->stream->kept && keeper_room(w->prefetch->app->keeper) < RESERVED_BYTES)
+	if (w->stream->kept &&
+	    write_store_free_bytes(w->prefetch->app->write_store) < RESERVED_BYTES)
 		old_stream_close(w->stream);
 	else
 		old_stream_tick(w->stream, now_ms);
 	prefetch_adjust_polls(w, now_ms);
-	prefetch_take_offsets(w, now_ms);
+	prefetch_collect_offsets(w, now_ms);
 	prefetch_decide(w, now_ms);
 	/* A replaced master's command boundaries are needed until its kept set exists. */
 	if (!w->stream->kept && w->seen_ms != now_ms &&
@@ -219,20 +223,22 @@ void prefetch_tick(struct prefetch *p, int64_t now_ms)
 
 /* --- after a failover ---------------------------------------------------------------------------- */
 
-void prefetch_find_partings(const struct prefetch *p,
-			    void (*found)(const struct parting *parting, void *owner), void *owner)
+void prefetch_find_divergences(const struct prefetch *p,
+			       void (*found)(const struct divergence *parting, void *owner),
+			       void *owner)
 {
 	for (size_t i = 0; i < READING_MAX(p); i++) {
 		const struct old_stream *s = p->reading[i] ? p->reading[i]->stream : NULL;
-		struct parting parting;
+		struct divergence parting;
 
-		if (s && parting_of_gone(p->app->model, s->node_id, s->replid, &parting) &&
+		if (s &&
+		    divergence_of_gone_master(p->app->model, s->node_id, s->replid, &parting) &&
 		    s->whole > parting.offset + REPL_PING_BYTES)
 			found(&parting, owner);
 	}
 }
 
-struct old_stream *prefetch_take(struct prefetch *p, const struct parting *parting)
+struct old_stream *prefetch_take(struct prefetch *p, const struct divergence *parting)
 {
 	struct watched_master *w =
 	    parting->old_id < p->node_count ? p->by_node[parting->old_id] : NULL;
@@ -261,7 +267,7 @@ size_t prefetch_bytes(const struct prefetch *p)
 
 	for (size_t i = 0; i < READING_MAX(p); i++)
 		if (p->reading[i] && p->reading[i]->stream->kept)
-			bytes += kept_bytes(p->reading[i]->stream->kept);
+			bytes += write_buffer_bytes(p->reading[i]->stream->kept);
 	return bytes;
 }
 

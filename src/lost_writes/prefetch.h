@@ -19,9 +19,10 @@ bool prefetch_is_reading(const struct prefetch *p);
 size_t prefetch_bytes(const struct prefetch *p);
 /* Calls `found` for each replaced master with prefetched writes, even if it has since crashed or
  * been demoted. */
-void prefetch_find_partings(const struct prefetch *p,
-			    void (*found)(const struct parting *parting, void *owner), void *owner);
+void prefetch_find_divergences(const struct prefetch *p,
+			       void (*found)(const struct divergence *parting, void *owner),
+			       void *owner);
 /* Hands over the old master's stream, and its `kept` if it has one. The caller frees both. */
-struct old_stream *prefetch_take(struct prefetch *p, const struct parting *parting);
+struct old_stream *prefetch_take(struct prefetch *p, const struct divergence *parting);
 
 #endif

@@ -37,20 +37,20 @@ static void take_replica(struct watched_master *w, struct replica_progress *r, i
 		return;
 	r->is_down = n->link.cause == LINK_CAUSE_REFUSED;
 	if (node_says_master(n))
-		progress_promoted(r, now_ms);
+		replica_progress_promoted(r, now_ms);
 	if (r->is_promoted && strcmp(n->info.replid2, w->stream->replid) == 0 &&
 	    n->info.second_repl_offset > 1) {
 		r->offset = r->promoted_at = n->info.second_repl_offset - 1;
-		old_stream_saw_offset(w->stream, r->offset);
+		old_stream_record_offset(w->stream, r->offset);
 	}
 	if (r->info_at_ms == n->info_at_ms || n->info.role != ROLE_REPLICA || !has_history(w, n))
 		return;
 	r->info_at_ms = n->info_at_ms;
-	old_stream_saw_offset(w->stream, n->info.master_repl_offset);
+	old_stream_record_offset(w->stream, n->info.master_repl_offset);
 	/* An INFO that is older than the master's offset would show a stall after each burst. */
 	if (n->info.master_repl_offset > r->offset ||
 	    (!ev_is_active(&w->poll) && n->info_at_ms >= w->info_at_ms))
-		progress_reported(&w->progress, r, n->info.master_repl_offset, now_ms);
+		replica_progress_reported(&w->progress, r, n->info.master_repl_offset, now_ms);
 }
 
 static void take_master(struct watched_master *w, const struct node *master)
@@ -61,12 +61,13 @@ static void take_master(struct watched_master *w, const struct node *master)
 		const struct info_replica *listed = &master->info.replicas[i];
 		const struct node *n =
 		    model_find_node(model_of(w), master->deployment_id, &listed->addr);
-		struct replica_progress *r = n ? progress_of(&w->progress, n->id) : NULL;
+		struct replica_progress *r = n ? replica_progress_of(&w->progress, n->id) : NULL;
 
 		if (r)
-			progress_acknowledged(r, listed->offset);
+			replica_progress_acknowledged(r, listed->offset);
 	}
-	progress_master_at(&w->progress, master->info.master_repl_offset, master->info_at_ms);
+	replica_progress_master_at(&w->progress, master->info.master_repl_offset,
+				   master->info_at_ms);
 }
 
 /* A promoted replica may have left the group. It is forgotten once the prefetch has had its turn. */
@@ -84,7 +85,7 @@ static void forget_former_replicas(struct watched_master *w)
 	}
 }
 
-void prefetch_take_offsets(struct watched_master *w, int64_t now_ms)
+void prefetch_collect_offsets(struct watched_master *w, int64_t now_ms)
 {
 	const struct node *master = model_node(model_of(w), w->stream->node_id);
 	const struct group *g = model_group(model_of(w), w->group_id);
@@ -92,7 +93,7 @@ void prefetch_take_offsets(struct watched_master *w, int64_t now_ms)
 	forget_former_replicas(w);
 	for (size_t i = 0; g && i < g->member_count; i++)
 		if (g->member_ids[i] != w->stream->node_id)
-			progress_of(&w->progress, g->member_ids[i]);
+			replica_progress_of(&w->progress, g->member_ids[i]);
 	for (size_t i = 0; i < w->progress.count; i++)
 		take_replica(w, &w->progress.replicas[i], now_ms);
 	if (master && master->info_at_ms != w->info_at_ms && has_history(w, master))
@@ -122,14 +123,14 @@ static void take_replica_role(struct watched_master *w, const struct node *n,
 			      struct replica_progress *r, const struct reply *role, int64_t now_ms)
 {
 	if (has_offset(role, "master", 1) && r->offset > 0 && !r->is_promoted) {
-		progress_promoted(r, now_ms);
+		replica_progress_promoted(r, now_ms);
 		watch_poll_now(
 		    w->prefetch->app->watch); /* only INFO has the offset of the promotion */
 	} else if (has_offset(role, "slave", 4) && has_history(w, n) && has_same_master(n, role)) {
 		int64_t offset = role->elements[4]->integer; /* -1 while its link is down */
 
-		old_stream_saw_offset(w->stream, offset);
-		progress_reported(&w->progress, r, offset < 0 ? r->offset : offset, now_ms);
+		old_stream_record_offset(w->stream, offset);
+		replica_progress_reported(&w->progress, r, offset < 0 ? r->offset : offset, now_ms);
 	}
 }
 
@@ -138,14 +139,14 @@ static void take_master_role(struct watched_master *w, const struct reply *role,
 	if (!has_offset(role, "master", 1) ||
 	    role->elements[1]->integer < w->progress.master_offset)
 		return;
-	old_stream_saw_offset(w->stream, role->elements[1]->integer);
-	progress_master_at(&w->progress, role->elements[1]->integer, now_ms);
+	old_stream_record_offset(w->stream, role->elements[1]->integer);
+	replica_progress_master_at(&w->progress, role->elements[1]->integer, now_ms);
 }
 
 static void on_role(uint32_t node_id, const struct reply *role, const char *why, void *owner)
 {
 	const struct app *app = owner;
-	const struct prefetch *p = keeper_prefetch(app->keeper);
+	const struct prefetch *p = write_store_prefetch(app->write_store);
 	const struct node *n = model_node(app->model, node_id);
 	const struct group *g = n ? model_group(app->model, n->group_id) : NULL;
 	struct watched_master *w =
@@ -156,7 +157,7 @@ static void on_role(uint32_t node_id, const struct reply *role, const char *why,
 
 	if (!w)
 		return;
-	r = node_id == w->stream->node_id ? NULL : progress_of(&w->progress, node_id);
+	r = node_id == w->stream->node_id ? NULL : replica_progress_of(&w->progress, node_id);
 	pending = r ? &r->pending : &w->pending;
 	*pending -= *pending > 0;
 	if (role && role->type == REPLY_ERROR)

@@ -35,7 +35,7 @@ struct prefetch {
 /* Starts or stops reading, according to the current signs of a failover. */
 void prefetch_decide(struct watched_master *w, int64_t now_ms);
 
-void prefetch_take_offsets(struct watched_master *w, int64_t now_ms);
+void prefetch_collect_offsets(struct watched_master *w, int64_t now_ms);
 /* Starts or stops the fast polls, depending on how much time the backlog covers. */
 void prefetch_adjust_polls(struct watched_master *w, int64_t now_ms);
 void prefetch_stop_polls(struct watched_master *w);

@@ -4,7 +4,7 @@
 
 #define LAG_FRACTION 16
 
-struct replica_progress *progress_of(struct progress *p, uint32_t node_id)
+struct replica_progress *replica_progress_of(struct progress *p, uint32_t node_id)
 {
 	for (size_t i = 0; i < p->count; i++)
 		if (p->replicas[i].node_id == node_id)
@@ -34,7 +34,7 @@ static void advance(struct replica_progress *r, int64_t offset, bool reports)
 	r->is_promoted = false;
 }
 
-void progress_master_at(struct progress *p, int64_t offset, int64_t now_ms)
+void replica_progress_master_at(struct progress *p, int64_t offset, int64_t now_ms)
 {
 	if (offset > p->master_offset)
 		p->master_offset = offset;
@@ -48,8 +48,8 @@ void progress_master_at(struct progress *p, int64_t offset, int64_t now_ms)
 	}
 }
 
-void progress_reported(const struct progress *p, struct replica_progress *r, int64_t offset,
-		       int64_t now_ms)
+void replica_progress_reported(const struct progress *p, struct replica_progress *r, int64_t offset,
+			       int64_t now_ms)
 {
 	if (offset > r->offset)
 		advance(r, offset, true);
@@ -57,13 +57,13 @@ void progress_reported(const struct progress *p, struct replica_progress *r, int
 		stall(r, now_ms);
 }
 
-void progress_acknowledged(struct replica_progress *r, int64_t offset)
+void replica_progress_acknowledged(struct replica_progress *r, int64_t offset)
 {
 	if (offset > r->offset)
 		advance(r, offset, false);
 }
 
-void progress_promoted(struct replica_progress *r, int64_t now_ms)
+void replica_progress_promoted(struct replica_progress *r, int64_t now_ms)
 {
 	if (r->offset == 0 || r->is_promoted)
 		return;
@@ -71,9 +71,10 @@ void progress_promoted(struct replica_progress *r, int64_t now_ms)
 	r->stalled_ms = now_ms;
 }
 
-struct progress_summary progress_sum_up(const struct progress *p, int64_t since_ms)
+struct replica_progress_summary replica_progress_summarize(const struct progress *p,
+							   int64_t since_ms)
 {
-	struct progress_summary sum = {0};
+	struct replica_progress_summary sum = {0};
 
 	for (const struct replica_progress *r = p->replicas; r < p->replicas + p->count; r++) {
 		if (r->offset == 0 || r->is_down ||

@@ -34,21 +34,22 @@ struct progress {
 };
 
 /* Finds or adds a replica. Returns NULL if there are too many. */
-struct replica_progress *progress_of(struct progress *p, uint32_t node_id);
-void progress_master_at(struct progress *p, int64_t offset, int64_t now_ms);
+struct replica_progress *replica_progress_of(struct progress *p, uint32_t node_id);
+void replica_progress_master_at(struct progress *p, int64_t offset, int64_t now_ms);
 /* Records an offset that the replica reported after the master's latest offset was measured. */
-void progress_reported(const struct progress *p, struct replica_progress *r, int64_t offset,
-		       int64_t now_ms);
-void progress_acknowledged(struct replica_progress *r, int64_t offset);
-void progress_promoted(struct replica_progress *r, int64_t now_ms);
+void replica_progress_reported(const struct progress *p, struct replica_progress *r, int64_t offset,
+			       int64_t now_ms);
+void replica_progress_acknowledged(struct replica_progress *r, int64_t offset);
+void replica_progress_promoted(struct replica_progress *r, int64_t now_ms);
 
 /* The replicas' signs of a coming failover. Replicas that are down, or that stalled before
  * `since_ms`, are ignored. */
-struct progress_summary {
+struct replica_progress_summary {
 	int64_t least_offset; /* 0: none is known */
 	int64_t promoted_at;  /* offset of a promoted replica; 0: none is known */
 	bool has_stalled, has_promoted, has_current;
 };
-struct progress_summary progress_sum_up(const struct progress *p, int64_t since_ms);
+struct replica_progress_summary replica_progress_summarize(const struct progress *p,
+							   int64_t since_ms);
 
 #endif

@@ -34,19 +34,19 @@ struct rewrite {
 	rewrite_output *output; /* NULL: only the state is followed */
 	void *owner;
 	struct footprint footprint;
-	struct kept_word *words;
+	struct command_arg *words;
 	size_t word_room;
 };
 
-static void put(const struct rewrite *r, int db, size_t argc, const struct kept_word *argv)
+static void put(const struct rewrite *r, int db, size_t argc, const struct command_arg *argv)
 {
 	if (r->output)
 		r->output(db, argc, argv, r->owner);
 }
 
-static struct kept_word number_word(char text[NUMBER_BYTES], int64_t number)
+static struct command_arg number_word(char text[NUMBER_BYTES], int64_t number)
 {
-	return (struct kept_word){text, number_format(text, number > 1 ? (uint64_t)number : 1)};
+	return (struct command_arg){text, number_format(text, number > 1 ? (uint64_t)number : 1)};
 }
 
 static const struct plan_key *key_at(const struct rewrite *r, size_t position)
@@ -76,7 +76,7 @@ static bool ignores_value(const struct effects *e)
 	       (e->key == EFFECT_REPLACES && !e->is_conditional) || e->fields == FIELDS_DELETE;
 }
 
-static void follow_key(struct rewrite *r, size_t rank, const struct kept_write *w,
+static void follow_key(struct rewrite *r, size_t rank, const struct buffered_write *w,
 		       const struct effects *e)
 {
 	struct key_state *key = &r->keys[rank];
@@ -98,7 +98,7 @@ static void follow_key(struct rewrite *r, size_t rank, const struct kept_write *
 		field_expiry_reset(r->fields, rank, content);
 }
 
-static void follow_keys(struct rewrite *r, const struct kept_write *w, const struct effects *e)
+static void follow_keys(struct rewrite *r, const struct buffered_write *w, const struct effects *e)
 {
 	bool transfers = (e->key == EFFECT_MOVES || e->key == EFFECT_COPIES);
 
@@ -115,8 +115,8 @@ static void follow_keys(struct rewrite *r, const struct kept_write *w, const str
 
 /* --- the writes ---------------------------------------------------------------------------------- */
 
-static void put_with_time(struct rewrite *r, const struct kept_write *w, const struct effects *e,
-			  int64_t time_ms)
+static void put_with_time(struct rewrite *r, const struct buffered_write *w,
+			  const struct effects *e, int64_t time_ms)
 {
 	char number[NUMBER_BYTES];
 
@@ -134,7 +134,7 @@ static void put_with_time(struct rewrite *r, const struct kept_write *w, const s
 }
 
 /* Leaves out what only a replica accepts: "LIMIT count" and "IDMP producer name". */
-static void put_write(struct rewrite *r, const struct kept_write *w, const struct effects *e)
+static void put_write(struct rewrite *r, const struct buffered_write *w, const struct effects *e)
 {
 	size_t at = e->idmp_at, argc = 0;
 
@@ -152,12 +152,13 @@ static void put_write(struct rewrite *r, const struct kept_write *w, const struc
 	if (at == 0)
 		return;
 	put(r, w->db, 5,
-	    (struct kept_word[]){word_of("XIDMPRECORD"), w->argv[1], w->argv[at + 1],
-				 w->argv[at + 2], w->argv[e->id_at]});
+	    (struct command_arg[]){word_of("XIDMPRECORD"), w->argv[1], w->argv[at + 1],
+				   w->argv[at + 2], w->argv[e->id_at]});
 }
 
 /* HPEXPIREAT key time FIELDS count field..., without conditions, for the fields that met them. */
-static void expire_fields(struct rewrite *r, const struct kept_write *w, const struct effects *e)
+static void expire_fields(struct rewrite *r, const struct buffered_write *w,
+			  const struct effects *e)
 {
 	enum { HEAD = 5 };
 	char time[NUMBER_BYTES], count[NUMBER_BYTES];
@@ -177,7 +178,7 @@ static void expire_fields(struct rewrite *r, const struct kept_write *w, const s
 		put(r, w->db, argc, r->words);
 }
 
-static void hold_back(struct rewrite *r, const struct kept_write *w, const struct effects *e)
+static void hold_back(struct rewrite *r, const struct buffered_write *w, const struct effects *e)
 {
 	follow_keys(r, w, e);
 	if (e->time_at && e->time_ms < r->earliest_ms)
@@ -199,11 +200,12 @@ static void hold_back(struct rewrite *r, const struct kept_write *w, const struc
 static void next_write(struct rewrite *r)
 {
 	const struct footprint *f = &r->footprint;
-	struct kept_write w;
+	struct buffered_write w;
 	struct effects e;
 	bool has_keys;
 
-	if (!kept_at(r->plan->kept, r->plan->writes[r->group->first_write + r->next_write++], &w))
+	if (!write_buffer_at(r->plan->kept,
+			     r->plan->writes[r->group->first_write + r->next_write++], &w))
 		return;
 	footprint_find(&r->footprint, r->plan->rules, &w);
 	if (f->kind == FOOTPRINT_DATABASES || word_is(&w.argv[0], "FLUSHALL") ||
@@ -228,21 +230,21 @@ static void next_correction(struct rewrite *r)
 	struct key_ref key = plan_member(r->plan, r->group, r->next_key);
 	const struct key_state *state = &r->keys[r->next_key];
 	char number[NUMBER_BYTES];
-	struct kept_word field;
+	struct command_arg field;
 	int64_t time_ms;
 
 	if (r->fields &&
 	    field_expiry_next(r->fields, r->next_key, &r->field_cursor, &field, &time_ms)) {
 		put(r, key.db, 7,
-		    (struct kept_word[]){word_of("HPEXPIREAT"), key.name,
-					 number_word(number, time_ms), word_of("XX"),
-					 word_of("FIELDS"), word_of("1"), field});
+		    (struct command_arg[]){word_of("HPEXPIREAT"), key.name,
+					   number_word(number, time_ms), word_of("XX"),
+					   word_of("FIELDS"), word_of("1"), field});
 		return;
 	}
 	if (state->is_own)
 		put(r, key.db, state->may_lack_expiry && r->target.has_xx ? 4 : 3,
-		    (struct kept_word[]){word_of("PEXPIREAT"), key.name,
-					 number_word(number, state->time_ms), word_of("XX")});
+		    (struct command_arg[]){word_of("PEXPIREAT"), key.name,
+					   number_word(number, state->time_ms), word_of("XX")});
 	r->field_cursor = 0;
 	r->next_key++;
 }
@@ -291,7 +293,7 @@ static bool needs_xx(const struct rewrite *r)
 
 bool rewrite_start(struct rewrite *r)
 {
-	struct kept_word name;
+	struct command_arg name;
 	bool is_exact = true;
 	size_t key;
 

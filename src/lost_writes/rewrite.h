@@ -19,7 +19,7 @@ struct rewrite_target {
 	int64_t clock_ahead_ms;    /* its clock minus our wall clock */
 };
 
-typedef void rewrite_output(int db, size_t argc, const struct kept_word *argv, void *owner);
+typedef void rewrite_output(int db, size_t argc, const struct command_arg *argv, void *owner);
 
 struct rewrite;
 

@@ -15,9 +15,9 @@ static size_t whole_steps(size_t bytes)
 	return (bytes + STEP - 1) / STEP * STEP;
 }
 
-bool pages_reserve(struct pages *p, size_t bytes)
+bool secure_pages_reserve(struct secure_pages *p, size_t bytes)
 {
-	*p = (struct pages){0};
+	*p = (struct secure_pages){0};
 	if (bytes == 0 || bytes > SIZE_MAX - STEP)
 		return false;
 	bytes = whole_steps(bytes);
@@ -29,11 +29,11 @@ bool pages_reserve(struct pages *p, size_t bytes)
 #elif defined(MADV_NOCORE) /* FreeBSD */
 	madvise(data, bytes, MADV_NOCORE);
 #endif
-	*p = (struct pages){.data = data, .reserved = bytes};
+	*p = (struct secure_pages){.data = data, .reserved = bytes};
 	return true;
 }
 
-bool pages_have(struct pages *p, size_t bytes)
+bool secure_pages_commit(struct secure_pages *p, size_t bytes)
 {
 	if (bytes <= p->usable)
 		return true;
@@ -46,11 +46,11 @@ bool pages_have(struct pages *p, size_t bytes)
 	return true;
 }
 
-void pages_free(struct pages *p)
+void secure_pages_free(struct secure_pages *p)
 {
 	if (!p->data)
 		return;
 	mem_wipe(p->data, p->usable);
 	munmap(p->data, p->reserved);
-	*p = (struct pages){0};
+	*p = (struct secure_pages){0};
 }

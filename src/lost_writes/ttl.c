@@ -5,19 +5,20 @@
 #include "lost_writes/command_words.h"
 
 /* Replaces a lifetime by the time of its end. False: it is no number, or not above 0. */
-static bool put_end(struct kept_word *w, int64_t unit_ms, int64_t now_ms, char number[NUMBER_BYTES])
+static bool put_end(struct command_arg *w, int64_t unit_ms, int64_t now_ms,
+		    char number[NUMBER_BYTES])
 {
 	int64_t lifetime, most = (INT64_MAX - now_ms) / unit_ms;
 
 	if (!number_parse(w->data, w->len, 1, most, &lifetime))
 		return false;
-	*w = (struct kept_word){number,
-				number_format(number, (uint64_t)(now_ms + lifetime * unit_ms))};
+	*w = (struct command_arg){number,
+				  number_format(number, (uint64_t)(now_ms + lifetime * unit_ms))};
 	return true;
 }
 
 /* EXPIRE key seconds */
-static bool change_expire(struct kept_word *words, size_t count, int64_t unit_ms, int64_t now_ms,
+static bool change_expire(struct command_arg *words, size_t count, int64_t unit_ms, int64_t now_ms,
 			  char *number)
 {
 	if (count != 3 || !put_end(&words[2], unit_ms, now_ms, number))
@@ -27,7 +28,7 @@ static bool change_expire(struct kept_word *words, size_t count, int64_t unit_ms
 }
 
 /* SETEX key seconds value */
-static bool change_setex(struct kept_word *words, size_t *count, int64_t unit_ms, int64_t now_ms,
+static bool change_setex(struct command_arg *words, size_t *count, int64_t unit_ms, int64_t now_ms,
 			 char *number)
 {
 	if (*count != 4 || !put_end(&words[2], unit_ms, now_ms, number))
@@ -41,7 +42,7 @@ static bool change_setex(struct kept_word *words, size_t *count, int64_t unit_ms
 }
 
 /* SET key value [...] EX seconds|PX milliseconds [...] */
-static bool change_set(struct kept_word *words, size_t count, int64_t now_ms, char *number)
+static bool change_set(struct command_arg *words, size_t count, int64_t now_ms, char *number)
 {
 	for (size_t i = 3; i + 1 < count; i++) {
 		bool seconds = word_is(&words[i], "EX");
@@ -57,7 +58,7 @@ static bool change_set(struct kept_word *words, size_t count, int64_t now_ms, ch
 }
 
 /* RESTORE key milliseconds value [...]; 0 means for ever. */
-static bool change_restore(struct kept_word *words, size_t *count, int64_t now_ms, char *number)
+static bool change_restore(struct command_arg *words, size_t *count, int64_t now_ms, char *number)
 {
 	for (size_t i = 4; i < *count; i++)
 		if (word_is(&words[i], "ABSTTL"))
@@ -68,7 +69,7 @@ static bool change_restore(struct kept_word *words, size_t *count, int64_t now_m
 	return true;
 }
 
-bool lifetime_absolute(struct kept_word *words, size_t *count, int64_t now_ms,
+bool ttl_make_absolute(struct command_arg *words, size_t *count, int64_t now_ms,
 		       char number[NUMBER_BYTES])
 {
 	if (word_is(&words[0], "SET"))

@@ -8,12 +8,12 @@
 #include "base/number.h"
 #include "lost_writes/write_buffer.h"
 
-#define LIFETIME_WORDS_MORE 1
+#define TTL_EXTRA_ARGS 1
 
 /* Rewrites the command to use an absolute time, counted from now_ms. `words` must have room for
- * LIFETIME_WORDS_MORE more words; one word points into `number` afterwards. Returns false if the
+ * TTL_EXTRA_ARGS more words; one word points into `number` afterwards. Returns false if the
  * command needed no change. */
-bool lifetime_absolute(struct kept_word *words, size_t *count, int64_t now_ms,
+bool ttl_make_absolute(struct command_arg *words, size_t *count, int64_t now_ms,
 		       char number[NUMBER_BYTES]);
 
 #endif

@@ -15,7 +15,7 @@
 /* The longest line: "*" or "$", a number, and "\r\n". */
 #define LINE_MAX_BYTES (NUMBER_BYTES + 2)
 #define AT_MS_MAX      (((int64_t)1 << 44) - 1)
-#define DB_UNKNOWN     (KEPT_DB_MAX + 1)
+#define DB_UNKNOWN     (STREAM_DB_MAX + 1)
 
 /* A write. Its bytes end where those of the next one begin. */
 struct entry {
@@ -27,12 +27,12 @@ struct entry {
 
 /* The words of one command. They point into the kept bytes. */
 struct parsed_args {
-	struct kept_word *items;
+	struct command_arg *items;
 	size_t count, room;
 };
 
-struct kept {
-	struct pages bytes, entries;
+struct write_buffer {
+	struct secure_pages bytes, entries;
 	size_t max_bytes;
 	size_t count;   /* entries that callers can see */
 	size_t pending; /* the same, with those of an open transaction */
@@ -41,58 +41,60 @@ struct kept {
 	size_t line;    /* where the current line begins */
 	size_t words_left, body_left;
 	struct parsed_args parsed; /* the command that has just come */
-	struct parsed_args *shown; /* the write that kept_at returned last */
+	struct parsed_args *shown; /* the write that write_buffer_at returned last */
 	int64_t now_ms;
 	uint32_t db, transaction, transactions;
 	char trouble[32];
-	/* Offsets in the stream: the next byte, the current command, kept_whole_until, kept_discard_before. */
+	/* Offsets in the stream: the next byte, the current command, write_buffer_complete_offset, write_buffer_discard_before. */
 	int64_t offset, command_offset, whole_offset, first_offset;
 	/* The writes since the last gap that no SELECT precedes. */
 	size_t unproved; /* index of the first one */
 	struct db_proof proof;
-	int64_t only_db_offset; /* kept_saw_only_db for an offset that is still to come; 0: none */
+	int64_t
+	    only_db_offset; /* write_buffer_record_only_db for an offset that is still to come; 0: none */
 	int only_db;
 };
 
-static struct entry *entries_of(const struct kept *k)
+static struct entry *entries_of(const struct write_buffer *k)
 {
 	return (struct entry *)(void *)k->entries.data;
 }
 
-struct kept *kept_new(size_t max_bytes)
+struct write_buffer *write_buffer_new(size_t max_bytes)
 {
-	struct kept *k = mem_alloc(sizeof(*k));
+	struct write_buffer *k = mem_alloc(sizeof(*k));
 
 	k->max_bytes = max_bytes < UINT32_MAX ? max_bytes : UINT32_MAX;
 	k->db = DB_UNKNOWN;
 	k->shown = mem_alloc(sizeof(*k->shown));
-	if (pages_reserve(&k->bytes, k->max_bytes) && pages_reserve(&k->entries, k->max_bytes))
+	if (secure_pages_reserve(&k->bytes, k->max_bytes) &&
+	    secure_pages_reserve(&k->entries, k->max_bytes))
 		return k;
-	kept_free(k);
+	write_buffer_free(k);
 	return NULL;
 }
 
-void kept_free(struct kept *k)
+void write_buffer_free(struct write_buffer *k)
 {
 	if (!k)
 		return;
-	pages_free(&k->bytes);
-	pages_free(&k->entries);
+	secure_pages_free(&k->bytes);
+	secure_pages_free(&k->entries);
 	free(k->parsed.items);
 	free(k->shown->items);
 	free(k->shown);
 	free(k);
 }
 
-void kept_begins_in(struct kept *k, int db)
+void write_buffer_set_first_db(struct write_buffer *k, int db)
 {
-	if (db >= 0 && db <= KEPT_DB_MAX)
+	if (db >= 0 && db <= STREAM_DB_MAX)
 		k->db = (uint32_t)db;
 }
 
 /* --- storing ------------------------------------------------------------------------------------ */
 
-static void drop_transaction(struct kept *k)
+static void drop_transaction(struct write_buffer *k)
 {
 	if (k->pending > k->count)
 		k->end = entries_of(k)[k->count].start;
@@ -101,14 +103,14 @@ static void drop_transaction(struct kept *k)
 }
 
 /* Takes no more bytes, and drops a command or transaction that is not complete. */
-static void stop(struct kept *k, const char *why)
+static void stop(struct write_buffer *k, const char *why)
 {
 	snprintf(k->trouble, sizeof(k->trouble), "%s", why);
 	drop_transaction(k);
 	k->length = k->end;
 }
 
-static bool has_room(struct kept *k, size_t bytes, size_t entries)
+static bool has_room(struct write_buffer *k, size_t bytes, size_t entries)
 {
 	size_t index = (k->pending + entries) * sizeof(struct entry);
 	char full[sizeof(k->trouble)];
@@ -118,13 +120,14 @@ static bool has_room(struct kept *k, size_t bytes, size_t entries)
 		stop(k, full);
 		return false;
 	}
-	if (pages_have(&k->bytes, k->length + bytes) && pages_have(&k->entries, index))
+	if (secure_pages_commit(&k->bytes, k->length + bytes) &&
+	    secure_pages_commit(&k->entries, index))
 		return true;
 	stop(k, "no memory left");
 	return false;
 }
 
-static bool add(struct kept *k, const char *data, size_t len)
+static bool add(struct write_buffer *k, const char *data, size_t len)
 {
 	if (!has_room(k, len, 0))
 		return false;
@@ -151,17 +154,17 @@ static void read_words(const char *at, struct parsed_args *out)
 {
 	out->count = read_number(&at);
 	out->items =
-	    mem_grow(out->items, &out->room, out->count + LIFETIME_WORDS_MORE, sizeof(*out->items));
+	    mem_grow(out->items, &out->room, out->count + TTL_EXTRA_ARGS, sizeof(*out->items));
 	for (size_t i = 0; i < out->count; i++) {
 		size_t len = read_number(&at);
 
-		out->items[i] = (struct kept_word){at, len};
+		out->items[i] = (struct command_arg){at, len};
 		at += len + 2;
 	}
 }
 
 /* Replaces the last command by these words. They may point into it, so the new command is put behind it first. */
-static bool replace_command(struct kept *k, const struct parsed_args *words)
+static bool replace_command(struct write_buffer *k, const struct parsed_args *words)
 {
 	size_t old_end = k->length;
 	char line[LINE_MAX_BYTES + 1];
@@ -169,7 +172,7 @@ static bool replace_command(struct kept *k, const struct parsed_args *words)
 	if (!add(k, line, (size_t)snprintf(line, sizeof(line), "*%zu\r\n", words->count)))
 		return false;
 	for (size_t i = 0; i < words->count; i++) {
-		const struct kept_word *w = &words->items[i];
+		const struct command_arg *w = &words->items[i];
 		int len = snprintf(line, sizeof(line), "$%zu\r\n", w->len);
 
 		if (!add(k, line, (size_t)len) || !add(k, w->data, w->len) || !add(k, "\r\n", 2))
@@ -180,18 +183,18 @@ static bool replace_command(struct kept *k, const struct parsed_args *words)
 	return true;
 }
 
-static void keep_command(struct kept *k)
+static void keep_command(struct write_buffer *k)
 {
 	char number[NUMBER_BYTES];
 
 	if (k->db == DB_UNKNOWN || k->proof.count > 0)
-		db_proof_take(&k->proof, k->parsed.items, k->parsed.count, k->command_offset,
-			      k->db == DB_UNKNOWN);
+		db_proof_add_write(&k->proof, k->parsed.items, k->parsed.count, k->command_offset,
+				   k->db == DB_UNKNOWN);
 	if (k->command_offset < k->first_offset) {
 		k->length = k->end;
 		return;
 	}
-	if (lifetime_absolute(k->parsed.items, &k->parsed.count, k->now_ms, number) &&
+	if (ttl_make_absolute(k->parsed.items, &k->parsed.count, k->now_ms, number) &&
 	    !replace_command(k, &k->parsed))
 		return;
 	if (!has_room(k, 0, 1))
@@ -206,31 +209,31 @@ static void keep_command(struct kept *k)
 		k->count = k->pending;
 }
 
-static void select_db(struct kept *k)
+static void select_db(struct write_buffer *k)
 {
 	const struct parsed_args *words = &k->parsed;
 	int64_t db;
 
 	if (words->count == 2 &&
-	    number_parse(words->items[1].data, words->items[1].len, 0, KEPT_DB_MAX, &db))
+	    number_parse(words->items[1].data, words->items[1].len, 0, STREAM_DB_MAX, &db))
 		k->db = (uint32_t)db;
 	else
 		stop(k, "no stream of commands");
 }
 
-static void begin_transaction(struct kept *k)
+static void begin_transaction(struct write_buffer *k)
 {
 	if (!k->transaction)
 		k->transaction = ++k->transactions;
 }
 
-static void end_transaction(struct kept *k)
+static void end_transaction(struct write_buffer *k)
 {
 	k->transaction = 0;
 	k->count = k->pending;
 }
 
-static void prove_db(struct kept *k, int db)
+static void prove_db(struct write_buffer *k, int db)
 {
 	for (size_t i = k->unproved; i < k->pending && entries_of(k)[i].db == DB_UNKNOWN; i++)
 		entries_of(k)[i].db = (uint32_t)db;
@@ -240,7 +243,7 @@ static void prove_db(struct kept *k, int db)
 }
 
 /* Sentinels greet each other through database 0. If no SELECT came before a greeting, all earlier writes were there as well. */
-static void take_message(struct kept *k)
+static void take_message(struct write_buffer *k)
 {
 	if (k->db != DB_UNKNOWN || k->parsed.count < 2 ||
 	    !word_is(&k->parsed.items[1], "__sentinel__:hello"))
@@ -248,7 +251,7 @@ static void take_message(struct kept *k)
 	prove_db(k, 0);
 }
 
-static void pass_over(struct kept *k)
+static void pass_over(struct write_buffer *k)
 {
 	(void)k;
 }
@@ -256,14 +259,14 @@ static void pass_over(struct kept *k)
 /* Commands in a stream that change no data, such as each Sentinel's PUBLISH every two seconds. */
 static const struct {
 	const char *name;
-	void (*take)(struct kept *k);
+	void (*take)(struct write_buffer *k);
 } controls[] = {
     {"SELECT", select_db},         {"MULTI", begin_transaction}, {"EXEC", end_transaction},
     {"DISCARD", drop_transaction}, {"PING", pass_over},          {"REPLCONF", pass_over},
     {"PUBLISH", take_message},     {"SPUBLISH", pass_over},
 };
 
-static void take_command(struct kept *k)
+static void take_command(struct write_buffer *k)
 {
 	read_words(k->bytes.data + k->end, &k->parsed);
 	for (size_t i = 0; i < sizeof(controls) / sizeof(controls[0]); i++) {
@@ -279,7 +282,7 @@ static void take_command(struct kept *k)
 /* --- bytes -------------------------------------------------------------------------------------- */
 
 /* "*2" begins a command, "$3" a word of it; between commands an empty line says that the server is alive. */
-static void take_line(struct kept *k)
+static void take_line(struct write_buffer *k)
 {
 	bool begins = k->words_left == 0;
 	const char *line = k->bytes.data + k->line;
@@ -304,7 +307,7 @@ static void take_line(struct kept *k)
 	k->line = k->length;
 }
 
-static size_t feed_line(struct kept *k, const char *data, size_t len)
+static size_t feed_line(struct write_buffer *k, const char *data, size_t len)
 {
 	const char *end = memchr(data, '\n', len);
 	size_t piece = end ? (size_t)(end - data) + 1 : len;
@@ -318,7 +321,7 @@ static size_t feed_line(struct kept *k, const char *data, size_t len)
 	return piece;
 }
 
-static size_t feed_body(struct kept *k, const char *data, size_t len)
+static size_t feed_body(struct write_buffer *k, const char *data, size_t len)
 {
 	size_t piece = len < k->body_left ? len : k->body_left;
 
@@ -335,7 +338,7 @@ static size_t feed_body(struct kept *k, const char *data, size_t len)
 	return piece;
 }
 
-static void at_boundary(struct kept *k)
+static void at_boundary(struct write_buffer *k)
 {
 	k->command_offset = k->offset;
 	if (k->transaction)
@@ -348,7 +351,7 @@ static void at_boundary(struct kept *k)
 	}
 }
 
-bool kept_feed(struct kept *k, const char *data, size_t len, int64_t wall_ms)
+bool write_buffer_feed(struct write_buffer *k, const char *data, size_t len, int64_t wall_ms)
 {
 	k->now_ms = wall_ms < 0 ? 0 : wall_ms > AT_MS_MAX ? AT_MS_MAX : wall_ms;
 	for (size_t at = 0; at < len && !k->trouble[0];) {
@@ -362,14 +365,14 @@ bool kept_feed(struct kept *k, const char *data, size_t len, int64_t wall_ms)
 	return !k->trouble[0];
 }
 
-const char *kept_trouble(const struct kept *k)
+const char *write_buffer_error(const struct write_buffer *k)
 {
 	return k->trouble;
 }
 
 /* --- offsets ------------------------------------------------------------------------------------ */
 
-void kept_continues_at(struct kept *k, int64_t offset)
+void write_buffer_resume_at(struct write_buffer *k, int64_t offset)
 {
 	drop_transaction(k);
 	k->length = k->line = k->end;
@@ -380,12 +383,12 @@ void kept_continues_at(struct kept *k, int64_t offset)
 	k->proof.count = 0;
 }
 
-int64_t kept_whole_until(const struct kept *k)
+int64_t write_buffer_complete_offset(const struct write_buffer *k)
 {
 	return k->whole_offset;
 }
 
-void kept_discard_before(struct kept *k, int64_t offset)
+void write_buffer_discard_before(struct write_buffer *k, int64_t offset)
 {
 	struct entry *entries = entries_of(k);
 	size_t count = 0, bytes;
@@ -410,9 +413,9 @@ void kept_discard_before(struct kept *k, int64_t offset)
 	mem_wipe(k->bytes.data + k->length, bytes);
 }
 
-void kept_saw_only_db(struct kept *k, int64_t offset, int db)
+void write_buffer_record_only_db(struct write_buffer *k, int64_t offset, int db)
 {
-	if (db < 0 || db > KEPT_DB_MAX)
+	if (db < 0 || db > STREAM_DB_MAX)
 		return;
 	if (offset < k->whole_offset) {
 		if (db_proof_holds_at(&k->proof, offset))
@@ -425,40 +428,40 @@ void kept_saw_only_db(struct kept *k, int64_t offset, int db)
 
 /* --- reading ------------------------------------------------------------------------------------ */
 
-size_t kept_count(const struct kept *k)
+size_t write_buffer_count(const struct write_buffer *k)
 {
 	return k->count;
 }
 
-static size_t end_of(const struct kept *k, size_t index)
+static size_t end_of(const struct write_buffer *k, size_t index)
 {
 	return index + 1 < k->pending ? entries_of(k)[index + 1].start : k->end;
 }
 
-size_t kept_bytes(const struct kept *k)
+size_t write_buffer_bytes(const struct write_buffer *k)
 {
 	return k->count ? end_of(k, k->count - 1) + k->count * sizeof(struct entry) : 0;
 }
 
-bool kept_wire_at(const struct kept *k, size_t index, struct kept_word *out)
+bool write_buffer_wire_at(const struct write_buffer *k, size_t index, struct command_arg *out)
 {
 	if (index >= k->count)
 		return false;
 	size_t start = entries_of(k)[index].start;
-	*out = (struct kept_word){k->bytes.data + start, end_of(k, index) - start};
+	*out = (struct command_arg){k->bytes.data + start, end_of(k, index) - start};
 	return true;
 }
 
-bool kept_at(const struct kept *k, size_t index, struct kept_write *out)
+bool write_buffer_at(const struct write_buffer *k, size_t index, struct buffered_write *out)
 {
 	if (index >= k->count)
 		return false;
 	const struct entry *e = &entries_of(k)[index];
 	read_words(k->bytes.data + e->start, k->shown);
-	*out = (struct kept_write){.db = e->db == DB_UNKNOWN ? KEPT_DB_UNKNOWN : (int)e->db,
-				   .at_ms = (int64_t)e->at_ms,
-				   .transaction = e->transaction,
-				   .argc = k->shown->count,
-				   .argv = k->shown->items};
+	*out = (struct buffered_write){.db = e->db == DB_UNKNOWN ? STREAM_DB_UNKNOWN : (int)e->db,
+				       .at_ms = (int64_t)e->at_ms,
+				       .transaction = e->transaction,
+				       .argc = k->shown->count,
+				       .argv = k->shown->items};
 	return true;
 }

@@ -14,7 +14,7 @@
 #include "lost_writes/write_store.h"
 #include "output/output_values.h"
 
-static bool is_of(const struct app *app, const struct kept_set *s, const char *target)
+static bool is_of(const struct app *app, const struct write_set *s, const char *target)
 {
 	struct endpoint addr;
 
@@ -22,18 +22,18 @@ static bool is_of(const struct app *app, const struct kept_set *s, const char *t
 				     model_find_node(app->model, s->parting.deployment_id, &addr));
 }
 
-static int64_t lost_bytes(const struct kept_set *s)
+static int64_t lost_bytes(const struct write_set *s)
 {
-	return kept_has_loss(&s->facts) ? s->facts.lost_bytes : 0;
+	return lost_writes_some_gone(&s->facts) ? s->facts.lost_bytes : 0;
 }
 
-static void format_text(const struct kept_set *s, struct buf *out)
+static void format_text(const struct write_set *s, struct buf *out)
 {
 	char from[CLOCK_ISO_BYTES], to[CLOCK_ISO_BYTES], bytes[UNITS_BYTES];
 	char old[ENDPOINT_TEXT_BYTES];
 
 	buf_addf(out, "%s  %s  %s: %lld writes, %s", s->name, endpoint_format(&s->old_master, old),
-		 kept_state_name(s->facts.state), (long long)s->facts.writes,
+		 lost_writes_state_name(s->facts.state), (long long)s->facts.writes,
 		 units_bytes(s->facts.bytes, bytes));
 	if (s->first_wall_ms != 0)
 		buf_addf(out, ", %s to %s", clock_format_iso(s->first_wall_ms, from),
@@ -53,7 +53,7 @@ static json_t *time_value(int64_t wall_ms)
 	return wall_ms != 0 ? value_string(clock_format_iso(wall_ms, iso)) : json_null();
 }
 
-static json_t *set_value(const struct app *app, const struct kept_set *s)
+static json_t *set_value(const struct app *app, const struct write_set *s)
 {
 	const struct deployment *d = model_deployment(app->model, s->parting.deployment_id);
 	char old[ENDPOINT_TEXT_BYTES], new[ENDPOINT_TEXT_BYTES];
@@ -61,7 +61,7 @@ static json_t *set_value(const struct app *app, const struct kept_set *s)
 
 	json_object_set_new(o, "deployment", value_text(d ? d->name : ""));
 	json_object_set_new(o, "name", value_text(s->name));
-	json_object_set_new(o, "state", value_string(kept_state_name(s->facts.state)));
+	json_object_set_new(o, "state", value_string(lost_writes_state_name(s->facts.state)));
 	json_object_set_new(o, "old_master", value_text(endpoint_format(&s->old_master, old)));
 	json_object_set_new(o, "new_master", value_text(endpoint_format(&s->new_master, new)));
 	json_object_set_new(o, "writes", json_integer(s->facts.writes));
@@ -85,14 +85,15 @@ static void add_line(json_t *o, struct buf *out)
 	free(text);
 }
 
-void kept_list_format(const struct app *app, const char *target, enum output_format format,
-		      struct buf *out)
+void write_list_format(const struct app *app, const char *target, enum output_format format,
+		       struct buf *out)
 {
-	for (size_t i = 0; i < keeper_count(app->keeper); i++) {
-		const struct kept_set *s = keeper_at(app->keeper, i);
+	for (size_t i = 0; i < write_store_count(app->write_store); i++) {
+		const struct write_set *s = write_store_at(app->write_store, i);
 
-		if (s->facts.state == KEPT_NOTHING || s->door[0] || !is_of(app, s, target) ||
-		    (s->facts.state == KEPT_GROWING && !kept_is_undecided(&s->facts)))
+		if (s->facts.state == LOST_WRITES_NONE || s->door[0] || !is_of(app, s, target) ||
+		    (s->facts.state == LOST_WRITES_GROWING &&
+		     !lost_writes_are_undecided(&s->facts)))
 			continue;
 		if (format == FORMAT_JSON)
 			add_line(set_value(app, s), out);
@@ -101,13 +102,13 @@ void kept_list_format(const struct app *app, const char *target, enum output_for
 	}
 }
 
-void kept_list_for_neighbour(const struct app *app, struct buf *out)
+void write_list_for_peer(const struct app *app, struct buf *out)
 {
-	for (size_t i = 0; i < keeper_count(app->keeper); i++) {
-		const struct kept_set *s = keeper_at(app->keeper, i);
+	for (size_t i = 0; i < write_store_count(app->write_store); i++) {
+		const struct write_set *s = write_store_at(app->write_store, i);
 		json_t *o;
 
-		if (s->facts.state == KEPT_NOTHING || s->door[0])
+		if (s->facts.state == LOST_WRITES_NONE || s->door[0])
 			continue;
 		o = set_value(app, s);
 		json_object_set_new(o, "parting", json_integer(s->facts.parting));
@@ -122,7 +123,7 @@ struct wanted {
 	const char *name, *target;
 };
 
-static bool is_wanted(const struct kept_set *s, const void *what)
+static bool is_wanted(const struct write_set *s, const void *what)
 {
 	const struct wanted *w = what;
 	const struct group *g = model_group(w->app->model, s->parting.group_id);
@@ -137,7 +138,7 @@ static bool is_wanted(const struct kept_set *s, const void *what)
 	       (endpoint_equal(&addr, &s->old_master) || endpoint_equal(&addr, &s->new_master));
 }
 
-const struct kept_set *kept_list_find(const struct app *app, const char *name, const char *target)
+const struct write_set *write_list_find(const struct app *app, const char *name, const char *target)
 {
-	return keeper_find(app->keeper, is_wanted, &(struct wanted){app, name, target});
+	return write_store_find(app->write_store, is_wanted, &(struct wanted){app, name, target});
 }

@@ -6,13 +6,14 @@
 #include "lost_writes/write_set.h"
 
 /* `target` is any member of a deployment, or "" for all deployments. */
-void kept_list_format(const struct app *app, const char *target, enum output_format format,
-		      struct buf *out);
-/* Lists each set that this redoubt has seen itself, with its identifier (parting_name) and with
+void write_list_format(const struct app *app, const char *target, enum output_format format,
+		       struct buf *out);
+/* Lists each set that this redoubt has seen itself, with its identifier (divergence_id) and with
  * times on the host's monotonic clock. */
-void kept_list_for_neighbour(const struct app *app, struct buf *out);
+void write_list_for_peer(const struct app *app, struct buf *out);
 /* Finds the first set that needs a decision, by its name or the address of its old or new
  * master. */
-const struct kept_set *kept_list_find(const struct app *app, const char *name, const char *target);
+const struct write_set *write_list_find(const struct app *app, const char *name,
+					const char *target);
 
 #endif

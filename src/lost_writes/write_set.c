@@ -19,40 +19,40 @@
 #define DOWN_MS  10000   /* an old master that is unreachable for so long counts as down */
 #define AWAY_MS  3600000 /* ... unless it hangs, or nothing of it was read yet */
 
-bool kept_set_is_open(const struct kept_set *s)
+bool write_set_is_undecided(const struct write_set *s)
 {
-	enum kept_state state = s->facts.state;
+	enum lost_writes_state state = s->facts.state;
 
-	return s->kept && (state == KEPT_GROWING || state == KEPT_COMPLETE ||
-			   (state == KEPT_PARTLY && s->facts.writes > 0) ||
-			   (state == KEPT_GIVEN_BACK && s->facts.left > 0));
+	return s->kept && (state == LOST_WRITES_GROWING || state == LOST_WRITES_ALL_KEPT ||
+			   (state == LOST_WRITES_PARTLY_GONE && s->facts.writes > 0) ||
+			   (state == LOST_WRITES_RESTORED && s->facts.left > 0));
 }
 
-bool kept_set_has_news(const struct kept_set *s)
+bool write_set_is_reportable(const struct write_set *s)
 {
-	if (s->facts.state == KEPT_GROWING)
-		return kept_is_undecided(&s->facts);
-	return s->facts.state != KEPT_NOTHING || (s->stream && s->stream->next > 0);
+	if (s->facts.state == LOST_WRITES_GROWING)
+		return lost_writes_are_undecided(&s->facts);
+	return s->facts.state != LOST_WRITES_NONE || (s->stream && s->stream->next > 0);
 }
 
 /* --- the stream ---------------------------------------------------------------------------------- */
 
-static void count_writes(struct kept_set *s)
+static void count_writes(struct write_set *s)
 {
-	size_t count = kept_count(s->kept);
-	struct kept_write w;
+	size_t count = write_buffer_count(s->kept);
+	struct buffered_write w;
 
 	if ((int64_t)count > s->facts.writes) {
-		s->first_wall_ms = kept_at(s->kept, 0, &w) ? w.at_ms : 0;
-		s->last_wall_ms = kept_at(s->kept, count - 1, &w) ? w.at_ms : 0;
+		s->first_wall_ms = write_buffer_at(s->kept, 0, &w) ? w.at_ms : 0;
+		s->last_wall_ms = write_buffer_at(s->kept, count - 1, &w) ? w.at_ms : 0;
 		s->facts.until_ms = clock_mono_ms();
 	}
 	s->facts.writes = (int64_t)count;
-	s->facts.bytes = (int64_t)kept_bytes(s->kept);
+	s->facts.bytes = (int64_t)write_buffer_bytes(s->kept);
 }
 
 /* is_over: unread bytes will not arrive any more. */
-static void count_loss(struct kept_set *s, bool is_over)
+static void count_loss(struct write_set *s, bool is_over)
 {
 	const struct old_stream *stream = s->stream;
 	struct kept_facts *f = &s->facts;
@@ -62,11 +62,11 @@ static void count_loss(struct kept_set *s, bool is_over)
 	text_format(f->why, sizeof(f->why), "%s", f->lost_bytes > 0 ? stream->why : "");
 }
 
-static void read_stream(struct kept_set *s)
+static void read_stream(struct write_set *s)
 {
-	s->kept = s->stream->kept ? s->stream->kept : kept_new(KEEPER_BYTES);
+	s->kept = s->stream->kept ? s->stream->kept : write_buffer_new(WRITE_STORE_BYTES);
 	if (!s->kept) {
-		kept_set_becomes(s, KEPT_LOST, 0, "no memory left");
+		write_set_change_state(s, LOST_WRITES_GONE, 0, "no memory left");
 		return;
 	}
 	if (!s->stream->kept)
@@ -76,21 +76,22 @@ static void read_stream(struct kept_set *s)
 
 /* --- the state of the set ------------------------------------------------------------------------ */
 
-void kept_set_becomes(struct kept_set *s, enum kept_state state, int64_t left, const char *why)
+void write_set_change_state(struct write_set *s, enum lost_writes_state state, int64_t left,
+			    const char *why)
 {
 	if (s->stream)
 		old_stream_close(s->stream);
 	s->facts.state = state;
 	s->facts.left = left;
 	text_format(s->facts.why, sizeof(s->facts.why), "%s", why ? why : "");
-	s->decide_by_ms = clock_mono_ms() + (int64_t)KEEPER_HOURS * 3600 * 1000;
-	if (kept_set_is_open(s) || s->busy)
+	s->decide_by_ms = clock_mono_ms() + (int64_t)WRITE_STORE_HOURS * 3600 * 1000;
+	if (write_set_is_undecided(s) || s->busy)
 		return;
-	kept_free(s->kept);
+	write_buffer_free(s->kept);
 	s->kept = NULL;
 }
 
-static void end(struct kept_set *s, int64_t now_ms)
+static void end(struct write_set *s, int64_t now_ms)
 {
 	const char *why = s->stream->why;
 
@@ -99,26 +100,29 @@ static void end(struct kept_set *s, int64_t now_ms)
 	if (s->facts.writes > 0 && s->facts.lost_bytes == 0 && !s->stream->is_final &&
 	    s->away_ms == now_ms && !model_node(s->app->model, s->parting.old_id)) {
 		s->facts.lost_bytes = FACT_UNKNOWN;
-		kept_set_becomes(s, KEPT_PARTLY, 0, "it left the deployment while it was a master");
+		write_set_change_state(s, LOST_WRITES_PARTLY_GONE, 0,
+				       "it left the deployment while it was a master");
 		return;
 	}
 	if (s->facts.lost_bytes == 0) {
-		kept_set_becomes(s, s->facts.writes == 0 ? KEPT_NOTHING : KEPT_COMPLETE, 0, "");
+		write_set_change_state(
+		    s, s->facts.writes == 0 ? LOST_WRITES_NONE : LOST_WRITES_ALL_KEPT, 0, "");
 		return;
 	}
 	if (why[0] == '\0')
 		why = s->stream->is_final ? "it became a replica before they could be read"
 					  : "it went away before they could be read";
-	kept_set_becomes(s, s->facts.writes > 0 ? KEPT_PARTLY : KEPT_LOST, 0, why);
+	write_set_change_state(s, s->facts.writes > 0 ? LOST_WRITES_PARTLY_GONE : LOST_WRITES_GONE,
+			       0, why);
 }
 
-static bool is_master_still(const struct kept_set *s, const struct node *old)
+static bool is_master_still(const struct write_set *s, const struct node *old)
 {
 	return old && node_says_master(old) && strcmp(old->info.replid, s->parting.replid) == 0;
 }
 
 /* True if the promotion was undone: the promoted server replicates the old master's history again. */
-static bool is_undone(const struct kept_set *s, const struct node *old)
+static bool is_undone(const struct write_set *s, const struct node *old)
 {
 	const struct node *new = model_node(s->app->model, s->parting.new_id);
 
@@ -128,21 +132,21 @@ static bool is_undone(const struct kept_set *s, const struct node *old)
 }
 
 /* Returns how long to wait for more bytes of a server that is not seen as master of that history. */
-static int64_t patience_ms(const struct kept_set *s, const struct node *old)
+static int64_t patience_ms(const struct write_set *s, const struct node *old)
 {
 	const struct old_stream *stream = s->stream;
 
 	if (!old || (stream->is_final && old_stream_unread(stream) == 0))
 		return 0;
-	if (parting_is_away(old, s->parting.replid) &&
-	    (old->link.state == LINK_SILENT || !kept_is_undecided(&s->facts)))
+	if (divergence_master_is_away(old, s->parting.replid) &&
+	    (old->link.state == LINK_SILENT || !lost_writes_are_undecided(&s->facts)))
 		return AWAY_MS;
 	if (!node_answers(old))
 		return DOWN_MS;
 	return stream->tail || old->info.role == ROLE_MASTER ? DRAIN_MS : 0;
 }
 
-static void grow(struct kept_set *s, int64_t now_ms)
+static void grow(struct write_set *s, int64_t now_ms)
 {
 	const struct node *old = model_node(s->app->model, s->parting.old_id);
 
@@ -152,7 +156,7 @@ static void grow(struct kept_set *s, int64_t now_ms)
 	if (is_undone(s, old)) {
 		s->facts.writes = s->facts.bytes = s->facts.lost_bytes = 0;
 		s->facts.lost_at_least = false;
-		kept_set_becomes(s, KEPT_NOTHING, 0, "");
+		write_set_change_state(s, LOST_WRITES_NONE, 0, "");
 	} else if (is_master_still(s, old)) {
 		s->away_ms = 0;
 	} else {
@@ -163,13 +167,13 @@ static void grow(struct kept_set *s, int64_t now_ms)
 	}
 }
 
-void kept_set_revive(struct kept_set *s)
+void write_set_reopen(struct write_set *s)
 {
 	if (!s->stream || s->busy || s->door[0] ||
-	    (s->facts.state != KEPT_NOTHING && s->facts.state != KEPT_COMPLETE) ||
+	    (s->facts.state != LOST_WRITES_NONE && s->facts.state != LOST_WRITES_ALL_KEPT) ||
 	    !is_master_still(s, model_node(s->app->model, s->parting.old_id)))
 		return;
-	s->facts.state = KEPT_GROWING;
+	s->facts.state = LOST_WRITES_GROWING;
 	s->away_ms = 0;
 	if (s->kept)
 		return;
@@ -178,39 +182,39 @@ void kept_set_revive(struct kept_set *s)
 	read_stream(s);
 }
 
-static void expire(struct kept_set *s)
+static void expire(struct write_set *s)
 {
 	char why[40];
 
-	snprintf(why, sizeof(why), "nobody decided for %d h", KEEPER_HOURS);
-	kept_free(s->kept);
+	snprintf(why, sizeof(why), "nobody decided for %d h", WRITE_STORE_HOURS);
+	write_buffer_free(s->kept);
 	s->kept = NULL;
-	kept_lose(&s->facts, why);
+	lost_writes_mark_gone(&s->facts, why);
 }
 
 /* Wipes decided writes once their give-back is closed, and follows the new master for as long as the writes are here. */
-static void tend_follower(struct kept_set *s)
+static void tend_follower(struct write_set *s)
 {
-	if (s->kept && !s->busy && !kept_set_is_open(s)) {
-		kept_free(s->kept);
+	if (s->kept && !s->busy && !write_set_is_undecided(s)) {
+		write_buffer_free(s->kept);
 		s->kept = NULL;
 	}
 	if (s->kept && !s->follower)
-		s->follower = follower_new(s);
+		s->follower = conflict_tracker_new(s);
 	if (!s->kept) {
-		follower_free(s->follower);
+		conflict_tracker_free(s->follower);
 		s->follower = NULL;
 	}
-	follower_tick(s->follower);
+	conflict_tracker_tick(s->follower);
 }
 
-void kept_set_tick(struct kept_set *s, int64_t now_ms)
+void write_set_tick(struct write_set *s, int64_t now_ms)
 {
 	tend_follower(s);
 	if (!s->kept)
 		return;
-	if (s->facts.state != KEPT_GROWING) {
-		if (kept_set_is_open(s) && !s->busy && now_ms >= s->decide_by_ms)
+	if (s->facts.state != LOST_WRITES_GROWING) {
+		if (write_set_is_undecided(s) && !s->busy && now_ms >= s->decide_by_ms)
 			expire(s);
 		return;
 	}
@@ -219,7 +223,7 @@ void kept_set_tick(struct kept_set *s, int64_t now_ms)
 
 /* --- life ---------------------------------------------------------------------------------------- */
 
-static void name_it(struct kept_set *s)
+static void name_it(struct write_set *s)
 {
 	const struct model *m = s->app->model;
 	const struct group *g = model_group(m, s->parting.group_id);
@@ -234,47 +238,47 @@ static void name_it(struct kept_set *s)
 		s->new_master = new->addr;
 }
 
-struct kept_set *kept_set_new(struct app *app, struct keeper *keeper, uint32_t id,
-			      const struct parting *p)
+struct write_set *write_set_new(struct app *app, struct write_store *keeper, uint32_t id,
+				const struct divergence *p)
 {
-	struct kept_set *s = mem_alloc(sizeof(*s));
+	struct write_set *s = mem_alloc(sizeof(*s));
 
 	s->app = app;
 	s->keeper = keeper;
 	s->parting = *p;
 	s->id = id;
-	s->facts = (struct kept_facts){.state = KEPT_GROWING,
-				       .parting = parting_name(p),
+	s->facts = (struct kept_facts){.state = LOST_WRITES_GROWING,
+				       .parting = divergence_id(p),
 				       .since_ms = clock_mono_ms(),
 				       .group_id = p->group_id,
 				       .old_master_id = p->old_id,
 				       .new_master_id = p->new_id};
 	name_it(s);
-	s->stream = prefetch_take(keeper_prefetch(keeper), p);
+	s->stream = prefetch_take(write_store_prefetch(keeper), p);
 	read_stream(s);
 	tend_follower(s);
 	return s;
 }
 
-struct kept_set *kept_set_without(struct app *app, struct keeper *keeper, uint32_t id,
-				  const struct kept_facts *facts)
+struct write_set *write_set_new_remote(struct app *app, struct write_store *keeper, uint32_t id,
+				       const struct kept_facts *facts)
 {
 	const struct group *g = model_group(app->model, facts->group_id);
-	struct kept_set *s = mem_alloc(sizeof(*s));
+	struct write_set *s = mem_alloc(sizeof(*s));
 
 	s->app = app;
 	s->keeper = keeper;
 	s->id = id;
 	s->facts = *facts;
-	s->parting = (struct parting){.deployment_id = g ? g->deployment_id : 0,
-				      .group_id = facts->group_id,
-				      .old_id = facts->old_master_id,
-				      .new_id = facts->new_master_id};
+	s->parting = (struct divergence){.deployment_id = g ? g->deployment_id : 0,
+					 .group_id = facts->group_id,
+					 .old_id = facts->old_master_id,
+					 .new_id = facts->new_master_id};
 	name_it(s);
 	return s;
 }
 
-void kept_set_free(struct kept_set *s)
+void write_set_free(struct write_set *s)
 {
 	if (!s)
 		return;
@@ -283,7 +287,7 @@ void kept_set_free(struct kept_set *s)
 	/* A thread that hangs may still read them; the program ends. */
 	if (s->busy)
 		return;
-	follower_free(s->follower);
-	kept_free(s->kept);
+	conflict_tracker_free(s->follower);
+	write_buffer_free(s->kept);
 	free(s);
 }

@@ -8,24 +8,24 @@
 #include "lost_writes/lost_writes_facts.h"
 #include "lost_writes/write_buffer.h"
 
-#define DOOR_NAME_BYTES 40
+#define CONTROL_SOCKET_NAME_BYTES 40
 
 struct app;
-struct follower;
-struct keeper;
+struct conflict_tracker;
+struct write_store;
 struct old_stream;
 
-struct kept_set {
+struct write_set {
 	struct app *app;
-	struct keeper *keeper;
+	struct write_store *keeper;
 	uint32_t id;
-	struct parting parting;
+	struct divergence parting;
 	char name[NAME_BYTES]; /* the group's name; for a shard, its old master's address */
 	struct endpoint old_master, new_master; /* addresses when the set was created */
-	struct kept *kept;                      /* NULL if wiped, or never in this process */
-	struct follower *follower;              /* reads the new master while `kept` is set */
+	struct write_buffer *kept;              /* NULL if wiped, or never in this process */
+	struct conflict_tracker *follower;      /* reads the new master while `kept` is set */
 	/* The socket of another redoubt that has the writes (peer_writes.h), or "". */
-	char door[DOOR_NAME_BYTES];
+	char door[CONTROL_SOCKET_NAME_BYTES];
 	uint32_t heard_round; /* last polling round in which that redoubt reported them */
 	uint32_t also_round;  /* last round in which a third redoubt reported them */
 	struct kept_facts facts;
@@ -42,24 +42,25 @@ struct kept_set {
 };
 
 /* Creates a set from the prefetched writes (prefetch.h), and continues to read the stream. */
-struct kept_set *kept_set_new(struct app *app, struct keeper *keeper, uint32_t id,
-			      const struct parting *p);
+struct write_set *write_set_new(struct app *app, struct write_store *keeper, uint32_t id,
+				const struct divergence *p);
 /* Creates a set that has only reported facts, and no writes in this process. */
-struct kept_set *kept_set_without(struct app *app, struct keeper *keeper, uint32_t id,
-				  const struct kept_facts *facts);
-void kept_set_free(struct kept_set *s); /* wipes the writes; reports nothing */
+struct write_set *write_set_new_remote(struct app *app, struct write_store *keeper, uint32_t id,
+				       const struct kept_facts *facts);
+void write_set_free(struct write_set *s); /* wipes the writes; reports nothing */
 /* Reopens a set that seemed complete: the old master was only unreachable, and accepts writes
  * again. */
-void kept_set_revive(struct kept_set *s);
+void write_set_reopen(struct write_set *s);
 /* Reconnects a broken stream, closes a finished one, and wipes undecided writes that have
  * expired. */
-void kept_set_tick(struct kept_set *s, int64_t now_ms);
+void write_set_tick(struct write_set *s, int64_t now_ms);
 /* Changes the state and closes the stream. `left` is the number of writes that were neither given
  * back nor saved. Wipes the writes if they need no further decision. */
-void kept_set_becomes(struct kept_set *s, enum kept_state state, int64_t left, const char *why);
+void write_set_change_state(struct write_set *s, enum lost_writes_state state, int64_t left,
+			    const char *why);
 /* False while there is nothing to report: the old master may never accept a write. */
-bool kept_set_has_news(const struct kept_set *s);
+bool write_set_is_reportable(const struct write_set *s);
 /* True if the writes are in this process and await a decision. */
-bool kept_set_is_open(const struct kept_set *s);
+bool write_set_is_undecided(const struct write_set *s);
 
 #endif

@@ -20,9 +20,9 @@
 #define SETS_MAX 64
 #define AGAIN_MS 40 /* changes of the model come in bursts */
 
-struct keeper {
+struct write_store {
 	struct app *app;
-	struct kept_set *sets[SETS_MAX]; /* in the order in which they came */
+	struct write_set *sets[SETS_MAX]; /* in the order in which they came */
 	size_t count;
 	struct prefetch *prefetch;
 	uint32_t last_id;
@@ -32,21 +32,21 @@ struct keeper {
 
 /* --- masters that are being replaced -------------------------------------------------------------- */
 
-struct prefetch *keeper_prefetch(const struct keeper *k)
+struct prefetch *write_store_prefetch(const struct write_store *k)
 {
 	return k ? k->prefetch : NULL;
 }
 
-bool keeper_reads(const struct keeper *k, const char *replid)
+bool write_store_is_reading(const struct write_store *k, const char *replid)
 {
 	for (size_t i = 0; i < k->count; i++)
-		if (k->sets[i]->facts.state == KEPT_GROWING &&
+		if (k->sets[i]->facts.state == LOST_WRITES_GROWING &&
 		    strcmp(k->sets[i]->parting.replid, replid) == 0)
 			return true;
 	return false;
 }
 
-bool keeper_is_switching_over(const struct keeper *k, uint32_t group_id)
+bool write_store_is_switching_over(const struct write_store *k, uint32_t group_id)
 {
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
 		const struct action *a = k->app->actions[i].action;
@@ -59,23 +59,23 @@ bool keeper_is_switching_over(const struct keeper *k, uint32_t group_id)
 
 /* --- kept sets ----------------------------------------------------------------------------------- */
 
-struct kept_set *keeper_with_parting(const struct keeper *k, int64_t parting)
+struct write_set *write_store_by_divergence(const struct write_store *k, int64_t parting)
 {
-	for (size_t i = 0; i < keeper_count(k); i++)
+	for (size_t i = 0; i < write_store_count(k); i++)
 		if (k->sets[i]->facts.parting == parting)
 			return k->sets[i];
 	return NULL;
 }
 
-static void drop(struct keeper *k, size_t index)
+static void drop(struct write_store *k, size_t index)
 {
-	kept_set_free(k->sets[index]);
+	write_set_free(k->sets[index]);
 	memmove(&k->sets[index], &k->sets[index + 1],
-		(--k->count - index) * sizeof(struct kept_set *));
+		(--k->count - index) * sizeof(struct write_set *));
 }
 
 /* Drops a set whose writes are elsewhere: the old master still takes writes, so this redoubt can keep them itself. */
-static struct kept_set *drop_elsewhere(struct keeper *k, const struct kept_set *s)
+static struct write_set *drop_elsewhere(struct write_store *k, const struct write_set *s)
 {
 	for (size_t i = 0; i < k->count; i++)
 		if (k->sets[i] == s) {
@@ -85,49 +85,51 @@ static struct kept_set *drop_elsewhere(struct keeper *k, const struct kept_set *
 	return NULL;
 }
 
-/* Drops the oldest set that nobody needs any more, if there are too many. Decided sets stay until then, since parting_find
+/* Drops the oldest set that nobody needs any more, if there are too many. Decided sets stay until then, since divergence_find
  * would report them as new ones. */
-static bool make_room(struct keeper *k)
+static bool make_room(struct write_store *k)
 {
 	for (size_t i = 0; k->count == SETS_MAX && i < k->count; i++)
-		if (!kept_set_is_open(k->sets[i]) && !k->sets[i]->busy)
+		if (!write_set_is_undecided(k->sets[i]) && !k->sets[i]->busy)
 			drop(k, i);
 	return k->count < SETS_MAX;
 }
 
-static void on_parting(const struct parting *p, void *owner)
+static void on_parting(const struct divergence *p, void *owner)
 {
-	struct keeper *k = owner;
+	struct write_store *k = owner;
 	const struct group *g = model_group(k->app->model, p->group_id);
 	const struct node *old = model_node(k->app->model, p->old_id);
-	struct kept_set *s = keeper_with_parting(k, parting_name(p));
+	struct write_set *s = write_store_by_divergence(k, divergence_id(p));
 
-	if (keeper_is_switching_over(k, p->group_id) && parting_reached(old) < p->offset)
+	if (write_store_is_switching_over(k, p->group_id) &&
+	    divergence_last_offset(old) < p->offset)
 		return;
-	if (s && kept_elsewhere_is(s) && kept_is_undecided(&s->facts) && node_says_master(old))
+	if (s && write_set_is_remote(s) && lost_writes_are_undecided(&s->facts) &&
+	    node_says_master(old))
 		s = drop_elsewhere(k, s);
 	if (s)
-		kept_set_revive(s);
-	if (s || (g && kept_was_dismissed(g, parting_name(p))) || !make_room(k))
+		write_set_reopen(s);
+	if (s || (g && lost_writes_were_dismissed(g, divergence_id(p))) || !make_room(k))
 		return;
-	s = kept_set_new(k->app, k, ++k->last_id, p);
+	s = write_set_new(k->app, k, ++k->last_id, p);
 	k->sets[k->count++] = s;
 }
 
 /* --- news for the model -------------------------------------------------------------------------- */
 
-static bool is_news(const struct kept_set *s, int64_t now_ms)
+static bool is_news(const struct write_set *s, int64_t now_ms)
 {
 	/* A set that has no writes yet may turn out to be nothing: nobody is woken for it. */
 	if (!s->is_told)
-		return kept_set_has_news(s);
+		return write_set_is_reportable(s);
 	if (s->facts.state != s->told.state || s->facts.left != s->told.left)
 		return true;
 	return (s->facts.writes != s->told.writes || s->facts.lost_bytes != s->told.lost_bytes) &&
 	       now_ms - s->told_ms >= TELL_MS;
 }
 
-static void tell(struct keeper *k, struct kept_set *s, int64_t now_ms)
+static void tell(struct write_store *k, struct write_set *s, int64_t now_ms)
 {
 	const struct observation obs = {.question = ASK_KEPT,
 					.node_id = s->facts.old_master_id,
@@ -144,18 +146,18 @@ static void tell(struct keeper *k, struct kept_set *s, int64_t now_ms)
 
 /* --- time ---------------------------------------------------------------------------------------- */
 
-static void look(struct keeper *k, int64_t now_ms)
+static void look(struct write_store *k, int64_t now_ms)
 {
 	k->looked_ms = now_ms;
-	parting_find(k->app->model, on_parting, k);
-	prefetch_find_partings(k->prefetch, on_parting, k);
-	kept_elsewhere_recall(k->app);
+	divergence_find(k->app->model, on_parting, k);
+	prefetch_find_divergences(k->prefetch, on_parting, k);
+	peer_writes_import(k->app);
 }
 
 /* Does not wait for the next tick: a busy master's backlog lasts only two or three of them. */
 static void on_soon(struct ev_loop *loop, ev_timer *timer, int events)
 {
-	struct keeper *k = timer->data;
+	struct write_store *k = timer->data;
 	int64_t now_ms = clock_mono_ms();
 
 	(void)loop, (void)events;
@@ -163,7 +165,7 @@ static void on_soon(struct ev_loop *loop, ev_timer *timer, int events)
 	prefetch_tick(k->prefetch, now_ms);
 }
 
-void keeper_follow(struct keeper *k)
+void write_store_model_changed(struct write_store *k)
 {
 	if (!k || ev_is_active(&k->soon))
 		return;
@@ -172,7 +174,7 @@ void keeper_follow(struct keeper *k)
 	ev_timer_start(k->app->loop, &k->soon);
 }
 
-void keeper_tick(struct keeper *k)
+void write_store_tick(struct write_store *k)
 {
 	int64_t now_ms = clock_mono_ms();
 
@@ -182,7 +184,7 @@ void keeper_tick(struct keeper *k)
 		look(k, now_ms);
 	prefetch_tick(k->prefetch, now_ms);
 	for (size_t i = 0; i < k->count; i++)
-		kept_set_tick(k->sets[i], now_ms);
+		write_set_tick(k->sets[i], now_ms);
 	for (size_t i = 0; i < k->count; i++)
 		if (is_news(k->sets[i], now_ms))
 			tell(k, k->sets[i], now_ms);
@@ -190,92 +192,92 @@ void keeper_tick(struct keeper *k)
 
 /* --- the interface ------------------------------------------------------------------------------- */
 
-size_t keeper_count(const struct keeper *k)
+size_t write_store_count(const struct write_store *k)
 {
 	return k ? k->count : 0;
 }
 
-struct kept_set *keeper_at(const struct keeper *k, size_t index)
+struct write_set *write_store_at(const struct write_store *k, size_t index)
 {
-	return index < keeper_count(k) ? k->sets[index] : NULL;
+	return index < write_store_count(k) ? k->sets[index] : NULL;
 }
 
-struct kept_set *keeper_with(const struct keeper *k, uint32_t id)
+struct write_set *write_store_by_id(const struct write_store *k, uint32_t id)
 {
-	for (size_t i = 0; i < keeper_count(k); i++)
+	for (size_t i = 0; i < write_store_count(k); i++)
 		if (k->sets[i]->id == id)
 			return k->sets[i];
 	return NULL;
 }
 
-static int rank(const struct kept_set *s)
+static int rank(const struct write_set *s)
 {
-	if (s->facts.state == KEPT_GROWING && !kept_is_undecided(&s->facts))
+	if (s->facts.state == LOST_WRITES_GROWING && !lost_writes_are_undecided(&s->facts))
 		return 3;
 	if (!s->kept)
 		return 2;
-	return s->facts.state == KEPT_GIVEN_BACK ? 1 : 0;
+	return s->facts.state == LOST_WRITES_RESTORED ? 1 : 0;
 }
 
-struct kept_set *keeper_find(const struct keeper *k,
-			     bool (*fits)(const struct kept_set *s, const void *what),
-			     const void *what)
+struct write_set *write_store_find(const struct write_store *k,
+				   bool (*fits)(const struct write_set *s, const void *what),
+				   const void *what)
 {
-	struct kept_set *best = NULL;
+	struct write_set *best = NULL;
 
-	for (size_t i = 0; i < keeper_count(k); i++) {
-		struct kept_set *s = k->sets[i];
+	for (size_t i = 0; i < write_store_count(k); i++) {
+		struct write_set *s = k->sets[i];
 
-		if ((kept_set_is_open(s) || kept_is_undecided(&s->facts)) && fits(s, what) &&
-		    (!best || rank(s) < rank(best)))
+		if ((write_set_is_undecided(s) || lost_writes_are_undecided(&s->facts)) &&
+		    fits(s, what) && (!best || rank(s) < rank(best)))
 			best = s;
 	}
 	return best;
 }
 
-uint32_t keeper_new_id(struct keeper *k)
+uint32_t write_store_new_id(struct write_store *k)
 {
 	return ++k->last_id;
 }
 
-bool keeper_add(struct keeper *k, struct kept_set *s)
+bool write_store_add(struct write_store *k, struct write_set *s)
 {
 	if (!make_room(k)) {
-		kept_set_free(s);
+		write_set_free(s);
 		return false;
 	}
 	k->sets[k->count++] = s;
 	return true;
 }
 
-static bool is_of_group(const struct kept_set *s, const void *group_id)
+static bool is_of_group(const struct write_set *s, const void *group_id)
 {
 	return s->parting.group_id == *(const uint32_t *)group_id;
 }
 
-struct kept_set *keeper_of_group(const struct keeper *k, uint32_t group_id)
+struct write_set *write_store_of_group(const struct write_store *k, uint32_t group_id)
 {
-	return keeper_find(k, is_of_group, &group_id);
+	return write_store_find(k, is_of_group, &group_id);
 }
 
-size_t keeper_open(const struct keeper *k)
+size_t write_store_count_undecided(const struct write_store *k)
 {
 	size_t open = 0;
 
-	for (size_t i = 0; i < keeper_count(k); i++)
-		open += kept_set_is_open(k->sets[i]) && k->sets[i]->facts.writes > 0;
+	for (size_t i = 0; i < write_store_count(k); i++)
+		open += write_set_is_undecided(k->sets[i]) && k->sets[i]->facts.writes > 0;
 	return open;
 }
 
-void keeper_say_left(const struct keeper *k)
+void write_store_print_discarded(const struct write_store *k)
 {
-	for (size_t i = 0; i < keeper_count(k); i++) {
-		const struct kept_set *s = k->sets[i];
-		bool given = s->facts.state == KEPT_GIVEN_BACK;
+	for (size_t i = 0; i < write_store_count(k); i++) {
+		const struct write_set *s = k->sets[i];
+		bool given = s->facts.state == LOST_WRITES_RESTORED;
 		int64_t left = given ? s->facts.left : s->facts.writes;
 		char addr[ENDPOINT_TEXT_BYTES];
 
-		if (!kept_set_is_open(s) || left == 0)
+		if (!write_set_is_undecided(s) || left == 0)
 			continue;
 		fprintf(stderr,
 			"redoubt: %" PRId64 " write%s of %s kept here and not given back: gone\n",
@@ -283,19 +285,19 @@ void keeper_say_left(const struct keeper *k)
 	}
 }
 
-size_t keeper_room(const struct keeper *k)
+size_t write_store_free_bytes(const struct write_store *k)
 {
 	size_t used = prefetch_bytes(k->prefetch);
 
 	for (size_t i = 0; i < k->count; i++)
-		used += (k->sets[i]->kept ? kept_bytes(k->sets[i]->kept) : 0) +
-			follower_bytes(k->sets[i]->follower);
-	return used < KEEPER_BYTES ? KEEPER_BYTES - used : 0;
+		used += (k->sets[i]->kept ? write_buffer_bytes(k->sets[i]->kept) : 0) +
+			conflict_tracker_bytes(k->sets[i]->follower);
+	return used < WRITE_STORE_BYTES ? WRITE_STORE_BYTES - used : 0;
 }
 
-struct keeper *keeper_new(struct app *app)
+struct write_store *write_store_new(struct app *app)
 {
-	struct keeper *k = mem_alloc(sizeof(*k));
+	struct write_store *k = mem_alloc(sizeof(*k));
 
 	k->app = app;
 	k->prefetch = prefetch_new(app);
@@ -304,7 +306,7 @@ struct keeper *keeper_new(struct app *app)
 	return k;
 }
 
-void keeper_free(struct keeper *k)
+void write_store_free(struct write_store *k)
 {
 	if (!k)
 		return;

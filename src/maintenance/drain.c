@@ -35,13 +35,13 @@ static void fail(struct app *app, struct drain_move *move, const char *why)
 static void plan_again(const struct app *app, const struct drain *d, struct drain_move *move)
 {
 	struct host h;
-	struct host_move *now = NULL;
+	struct host_switchover *now = NULL;
 	const struct node *to = model_node(app->model, move->to_id);
 	char why[SENTENCE_BYTES];
 	if (d->homeward || (to && host_replica_is_ready(app->model, to, why, sizeof(why))))
 		return;
-	size_t count = host_named(app->model, d->host, &h)
-			   ? host_moves(app->model, &h, app_now_ms(app), &now)
+	size_t count = host_by_name(app->model, d->host, &h)
+			   ? host_plan_switchovers(app->model, &h, app_now_ms(app), &now)
 			   : 0;
 	for (size_t i = 0; i < count; i++)
 		if (now[i].group_id == move->group_id && now[i].to_id != 0) {
@@ -51,7 +51,7 @@ static void plan_again(const struct app *app, const struct drain *d, struct drai
 		}
 	free(now);
 	host_free(&h);
-	drain_name_nodes(app, move);
+	drain_set_addresses(app, move);
 }
 
 static void begin(struct app *app, const struct drain *d, struct drain_move *move)
@@ -77,7 +77,7 @@ static void send_failover(struct app *app, const struct drain *d, struct drain_m
 		fail(app, move, a->sheet.outcome);
 	else if (!drain_is_safe(app, move, a))
 		fail(app, move, a->instead[0] ? a->instead : "it would lose writes");
-	else if (!drain_lands_well(app, d, move, a, why, sizeof(why)))
+	else if (!drain_target_is_valid(app, d, move, a, why, sizeof(why)))
 		fail(app, move, why);
 	else
 		app_action_send(app, a);
@@ -93,7 +93,7 @@ static void take_failover(struct app *app, const struct drain *d, struct drain_m
 	const struct node *now =
 	    model_node(app->model, a->new_master_id != 0 ? a->new_master_id : a->candidate_id);
 	struct host h;
-	bool here = host_named(app->model, d->host, &h) && now && host_has(&h, now->id);
+	bool here = host_by_name(app->model, d->host, &h) && now && host_has(&h, now->id);
 	host_free(&h);
 	if (now)
 		move->to = now->addr;
@@ -146,9 +146,9 @@ static void end_move(struct drain *d, struct drain_move *move)
 	move->ended_ms = clock_mono_ms();
 	d->done++;
 	if (d->homeward)
-		drain_forget(d, &move->to);
+		drain_remove_moved(d, &move->to);
 	else
-		drain_remember(d, move);
+		drain_add_moved(d, move);
 }
 
 static void follow(struct app *app, struct drain *d, struct drain_move *move)
@@ -178,7 +178,7 @@ static void skip_moved(struct app *app, struct drain *d, struct drain_move *move
 {
 	char addr[ENDPOINT_TEXT_BYTES], text[sizeof(addr) + 80];
 	struct host h;
-	bool here = host_named(app->model, d->host, &h) && host_has(&h, master->id);
+	bool here = host_by_name(app->model, d->host, &h) && host_has(&h, master->id);
 	host_free(&h);
 	text_format(text, sizeof(text), "%s has become master since the plan; nothing was sent",
 		    endpoint_format(&master->addr, addr));
@@ -198,7 +198,7 @@ static void wait_for_poll(struct app *app, struct drain_move *move)
 		if (app->watch)
 			watch_poll_now(app->watch);
 	}
-	if (clock_mono_ms() - move->due_ms >= gate_patience_ms(app) + app->options->timeout_ms)
+	if (clock_mono_ms() - move->due_ms >= gate_wait_limit_ms(app) + app->options->timeout_ms)
 		fail(app, move, "no recent poll confirms the roles of its nodes; nothing was sent");
 }
 
@@ -207,7 +207,7 @@ static const struct node *confirmed_master(const struct model *m, uint32_t group
 {
 	const struct group *g = model_group(m, group_id);
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
-	if (!master || !node_says_master(master) || stale_around(m, master, clock_mono_ms()))
+	if (!master || !node_says_master(master) || stale_node_around(m, master, clock_mono_ms()))
 		return NULL;
 	return master;
 }
@@ -239,7 +239,7 @@ static void end(struct app *app, struct drain *d, enum drain_state state)
 		    : state == DRAIN_STOPPED ? ", then stopped"
 					     : "");
 	d->changed_ms = clock_mono_ms();
-	drain_judge(app);
+	drain_check_host_now(app);
 	app_notice(app, d->done == d->count ? HEALTH_OK : HEALTH_WARNING, "%s", d->outcome);
 }
 
@@ -270,7 +270,7 @@ bool drain_start(struct app *app)
 	if (!d || d->state != DRAIN_PLANNED || d->movable == 0)
 		return false;
 	d->state = DRAIN_MOVING;
-	drain_follow(app);
+	drain_advance(app);
 	return true;
 }
 
@@ -280,7 +280,7 @@ void drain_stop(struct app *app)
 		app->drain->stopping = true;
 }
 
-void drain_leave(const struct app *app)
+void drain_print_unfinished(const struct app *app)
 {
 	const struct drain *d = app->drain;
 	if (drain_is_moving(app) && app->options->mode == RUN_SCREEN)
@@ -294,7 +294,7 @@ bool drain_is_moving(const struct app *app)
 }
 
 /* Sending a command comes back here. */
-void drain_follow(struct app *app)
+void drain_advance(struct app *app)
 {
 	struct drain *d = app->drain;
 	if (!d || d->busy || app->replay)
@@ -302,7 +302,7 @@ void drain_follow(struct app *app)
 	d->busy = true;
 	if (d->state == DRAIN_MOVING)
 		go_on(app, d);
-	drain_look(app);
+	drain_check_host(app);
 	d->busy = false;
 }
 
@@ -320,7 +320,7 @@ void drain_free(struct app *app)
 
 static void say_back(struct app *app, const struct drain *d)
 {
-	size_t away = drain_away_from(app, d->host);
+	size_t away = drain_count_moved(app, d->host);
 	if (away > 0)
 		app_notice(app, HEALTH_OK,
 			   "%s is back, all %zu nodes in sync.  :home moves %zu master%s back",
@@ -332,11 +332,11 @@ static void say_back(struct app *app, const struct drain *d)
 static void count_back(const struct app *app, const struct host *h, struct drain *d)
 {
 	char home[ENDPOINT_TEXT_BYTES], now[ENDPOINT_TEXT_BYTES];
-	d->nodes_back = host_nodes_back(app->model, h, d->waits, sizeof(d->waits));
+	d->nodes_back = host_count_ready_nodes(app->model, h, d->waits, sizeof(d->waits));
 	if (d->nodes_back == h->count && h->count < d->nodes)
 		text_format(d->waits, sizeof(d->waits), "the others are not back yet");
 	for (size_t i = 0; i < d->away_count; i++) {
-		const struct drain_away *away = &d->away[i];
+		const struct moved_master *away = &d->away[i];
 		if (strcmp(away->host, d->host) != 0 || !drain_is_second_master(app, away))
 			continue;
 		d->nodes_back -= d->nodes_back > 0;
@@ -368,16 +368,16 @@ static void ask_for_facts(struct app *app, const struct drain *d)
 	    (d->state != DRAIN_MOVING && clock_mono_ms() - d->changed_ms > SETTINGS_FOR_MS))
 		return;
 	watch_want_settings(app->watch, 0);
-	gate_may_pass(app, &d->verdict.stop);
+	gate_transient_reason(app, &d->verdict.stop);
 }
 
-void drain_judge(struct app *app)
+void drain_check_host_now(struct app *app)
 {
 	app->drain->looked_ms = 0;
-	drain_look(app);
+	drain_check_host(app);
 }
 
-void drain_look(struct app *app)
+void drain_check_host(struct app *app)
 {
 	struct drain *d = app->drain;
 	struct host h;
@@ -385,8 +385,8 @@ void drain_look(struct app *app)
 	if (d->looked_ms != 0 && clock_mono_ms() - d->looked_ms < LOOK_EACH_MS)
 		return;
 	d->looked_ms = clock_mono_ms();
-	if (host_named(app->model, d->host, &h))
-		host_judge(app->model, &h, app_now_ms(app), &d->verdict);
+	if (host_by_name(app->model, d->host, &h))
+		host_check_reboot(app->model, &h, app_now_ms(app), &d->verdict);
 	ask_for_facts(app, d);
 	count_back(app, &h, d);
 	/* A reboot takes all of them; single links break and come back. */

@@ -54,7 +54,7 @@ struct drain_move {
 };
 
 /* A master that was moved, with its original address. */
-struct drain_away {
+struct moved_master {
 	uint32_t deployment_id, group_id;
 	struct endpoint home, now;
 	char host[ENDPOINT_HOST_BYTES], name[NAME_BYTES];
@@ -69,7 +69,7 @@ struct drain {
 	size_t count, movable, done;
 	char outcome[SENTENCE_BYTES]; /* "3 of 4 masters moved"; "" until the drain ends */
 	/* The masters moved off any host since redoubt started. Each drain inherits this list. */
-	struct drain_away *away;
+	struct moved_master *away;
 	size_t away_count, away_cap;
 	/* Whether the host can be rebooted, and whether it is back. Updated every second. */
 	struct host_verdict verdict;
@@ -84,9 +84,9 @@ struct drain {
 /* Returns the plan, even if no master can be moved, or NULL with the reason in `why`. */
 struct drain *drain_open(struct app *app, const char *host, char *why, size_t size);
 /* Like drain_open, but plans to move back the masters that were moved off the host. */
-struct drain *drain_open_home(struct app *app, const char *host, char *why, size_t size);
+struct drain *drain_open_return(struct app *app, const char *host, char *why, size_t size);
 /* Returns the number of masters that were moved off the host. */
-size_t drain_away_from(const struct app *app, const char *host);
+size_t drain_count_moved(const struct app *app, const char *host);
 /* Returns false if there is no plan with a movable master. Each switchover is planned again when
  * its turn comes. */
 bool drain_start(struct app *app);
@@ -96,13 +96,13 @@ bool drain_would_be_worse(const struct drain *d);
 /* Stops the drain after the running switchover. */
 void drain_stop(struct app *app);
 bool drain_is_moving(const struct app *app);
-void drain_follow(struct app *app);
+void drain_advance(struct app *app);
 /* Checks the host now instead of at the next second. */
-void drain_judge(struct app *app);
+void drain_check_host_now(struct app *app);
 /* At exit, prints the progress of an unfinished drain to standard error. */
-void drain_leave(const struct app *app);
+void drain_print_unfinished(const struct app *app);
 void drain_free(struct app *app);
 /* Fills the drain's dialog with its current state. */
-void drain_fill_sheet(const struct app *app, struct sheet *s);
+void drain_fill_dialog(const struct app *app, struct sheet *s);
 
 #endif

@@ -55,7 +55,7 @@ static void say_moves(struct sheet *s, const struct drain *d)
 /* Once it has gone down the question is another one: is it back? */
 static void say_host(struct sheet *s, const struct drain *d)
 {
-	const struct host_census *here = &d->verdict.here;
+	const struct host_counts *here = &d->verdict.here;
 	const struct stop_verdict *v = &d->verdict.stop;
 	bool masters_below = here->masters > 0 && d->state <= DRAIN_MOVING;
 	if (d->was_away)
@@ -98,7 +98,7 @@ static enum sheet_state state_of(enum stop_answer answer)
 
 static void say_end(const struct app *app, struct sheet *s, const struct drain *d)
 {
-	bool can_go_home = !d->homeward && drain_away_from(app, d->host) > 0;
+	bool can_go_home = !d->homeward && drain_count_moved(app, d->host) > 0;
 	enum stop_answer answer = d->verdict.stop.answer;
 	if (d->homeward)
 		set_outcome(s, d->state == DRAIN_DONE ? SHEET_DONE : SHEET_FAILED, "%s.",
@@ -140,7 +140,7 @@ static void say_progress(struct sheet *s, const struct drain *d)
 		s->keys = "s: stop after this one";
 }
 
-void drain_fill_sheet(const struct app *app, struct sheet *s)
+void drain_fill_dialog(const struct app *app, struct sheet *s)
 {
 	const struct drain *d = app->drain;
 	text_format(s->title, sizeof(s->title),

@@ -47,8 +47,9 @@ bool drain_is_safe(const struct app *app, const struct drain_move *move, const s
 }
 
 /* Where the server chooses, its choice may be on the machine that is to be emptied. */
-bool drain_lands_well(const struct app *app, const struct drain *d, const struct drain_move *move,
-		      const struct action *a, char *why, size_t size)
+bool drain_target_is_valid(const struct app *app, const struct drain *d,
+			   const struct drain_move *move, const struct action *a, char *why,
+			   size_t size)
 {
 	struct host here;
 	struct forecast f;
@@ -60,7 +61,7 @@ bool drain_lands_well(const struct app *app, const struct drain *d, const struct
 	const struct node *next = model_node(app->model, f.candidate_id);
 	if (!next || next->id == move->to_id)
 		return true;
-	bool found = host_named(app->model, d->host, &here);
+	bool found = host_by_name(app->model, d->host, &here);
 	bool wrong = d->homeward || (found && host_has(&here, next->id));
 	host_free(&here);
 	text_format(why, size, "the Sentinels would promote %s, %s",
@@ -84,12 +85,12 @@ static void try_move(const struct app *app, const struct drain *d, struct drain_
 		block(move, a->sheet.outcome);
 	else if (!drain_is_safe(app, move, a))
 		block(move, "only possible with lost writes: see its failover (f)");
-	else if (!drain_lands_well(app, d, move, a, words, sizeof(words)))
+	else if (!drain_target_is_valid(app, d, move, a, words, sizeof(words)))
 		block(move, words);
 	action_free(a);
 }
 
-void drain_name_nodes(const struct app *app, struct drain_move *move)
+void drain_set_addresses(const struct app *app, struct drain_move *move)
 {
 	const struct node *from = model_node(app->model, move->from_id);
 	const struct node *to = model_node(app->model, move->to_id);
@@ -97,7 +98,7 @@ void drain_name_nodes(const struct app *app, struct drain_move *move)
 	move->to = to ? to->addr : (struct endpoint){.port = 0};
 }
 
-static void add_move(struct app *app, struct drain *d, const struct host_move *found)
+static void add_move(struct app *app, struct drain *d, const struct host_switchover *found)
 {
 	struct drain_move *move = &d->moves[d->count++];
 	*move = (struct drain_move){.deployment_id = found->deployment_id,
@@ -108,7 +109,7 @@ static void add_move(struct app *app, struct drain *d, const struct host_move *f
 	memcpy(move->name, found->name, sizeof(move->name));
 	if (drain_kind(app, move) == KIND_SENTINEL)
 		move->choices = found->choices;
-	drain_name_nodes(app, move);
+	drain_set_addresses(app, move);
 	if (found->to_id == 0) {
 		move->worse = found->worse;
 		block(move, found->why);
@@ -162,13 +163,13 @@ static struct drain *put(struct app *app, struct drain *d)
 	drain_free(app);
 	app->drain = d;
 	d->changed_ms = clock_mono_ms();
-	drain_look(app);
+	drain_check_host(app);
 	/* Who is down already is not waited for after the reboot. */
 	d->nodes -= d->verdict.here.silent < d->nodes ? d->verdict.here.silent : d->nodes;
 	return d;
 }
 
-size_t drain_away_from(const struct app *app, const char *host)
+size_t drain_count_moved(const struct app *app, const char *host)
 {
 	size_t count = 0;
 	for (size_t i = 0; app->drain && i < app->drain->away_count; i++)
@@ -180,7 +181,7 @@ size_t drain_away_from(const struct app *app, const char *host)
 static const char *known_name(const struct app *app, const struct host *h)
 {
 	for (size_t i = 0; app->drain && i < app->drain->away_count; i++)
-		if (host_is_called(h, app->drain->away[i].host))
+		if (host_has_name(h, app->drain->away[i].host))
 			return app->drain->away[i].host;
 	return h->name;
 }
@@ -188,15 +189,15 @@ static const char *known_name(const struct app *app, const struct host *h)
 struct drain *drain_open(struct app *app, const char *host, char *why, size_t size)
 {
 	struct host h;
-	struct host_move *moves;
+	struct host_switchover *moves;
 	if (!may_plan(app, why, size))
 		return NULL;
-	if (!host_named(app->model, host, &h)) {
+	if (!host_by_name(app->model, host, &h)) {
 		host_free(&h);
 		text_format(why, size, "no node runs on %s", host);
 		return NULL;
 	}
-	size_t count = host_moves(app->model, &h, app_now_ms(app), &moves);
+	size_t count = host_plan_switchovers(app->model, &h, app_now_ms(app), &moves);
 	struct drain *d = take(known_name(app, &h), count);
 	for (size_t i = 0; i < count; i++)
 		add_move(app, d, &moves[i]);
@@ -209,7 +210,7 @@ struct drain *drain_open(struct app *app, const char *host, char *why, size_t si
 /* --- home again ------------------------------------------------------------------------------- */
 
 /* Its first home counts: the next host that is emptied may be the one that it was moved to. */
-void drain_remember(struct drain *d, const struct drain_move *move)
+void drain_add_moved(struct drain *d, const struct drain_move *move)
 {
 	for (size_t i = 0; i < d->away_count; i++) {
 		if (d->away[i].group_id != move->group_id)
@@ -218,14 +219,14 @@ void drain_remember(struct drain *d, const struct drain_move *move)
 		return;
 	}
 	d->away = mem_grow(d->away, &d->away_cap, d->away_count + 1, sizeof(*d->away));
-	struct drain_away *away = &d->away[d->away_count++];
-	*away = (struct drain_away){
+	struct moved_master *away = &d->away[d->away_count++];
+	*away = (struct moved_master){
 	    .deployment_id = move->deployment_id, .group_id = move->group_id, .home = move->from};
 	memcpy(away->host, d->host, sizeof(away->host));
 	memcpy(away->name, move->name, sizeof(away->name));
 }
 
-void drain_forget(struct drain *d, const struct endpoint *home)
+void drain_remove_moved(struct drain *d, const struct endpoint *home)
 {
 	size_t kept = 0;
 	for (size_t i = 0; i < d->away_count; i++)
@@ -234,7 +235,7 @@ void drain_forget(struct drain *d, const struct endpoint *home)
 	d->away_count = kept;
 }
 
-bool drain_is_second_master(const struct app *app, const struct drain_away *away)
+bool drain_is_second_master(const struct app *app, const struct moved_master *away)
 {
 	const struct node *home = model_find_node(app->model, away->deployment_id, &away->home);
 	const struct node *now = model_find_node(app->model, away->deployment_id, &away->now);
@@ -242,12 +243,13 @@ bool drain_is_second_master(const struct app *app, const struct drain_away *away
 }
 
 /* Found by address: who was away long enough came back as another node. */
-static void plan_home(const struct app *app, const struct drain_away *away, struct host_move *out)
+static void plan_home(const struct app *app, const struct moved_master *away,
+		      struct host_switchover *out)
 {
 	const struct node *home = model_find_node(app->model, away->deployment_id, &away->home);
 	const struct group *g = home ? model_group(app->model, home->group_id) : NULL;
-	*out = (struct host_move){.deployment_id = away->deployment_id,
-				  .group_id = g ? g->id : away->group_id};
+	*out = (struct host_switchover){.deployment_id = away->deployment_id,
+					.group_id = g ? g->id : away->group_id};
 	text_format(out->name, sizeof(out->name), "%s", g ? g->name : away->name);
 	out->from_id = g ? model_node_resolve(app->model, g->master_id) : 0;
 	if (!home || !g)
@@ -260,19 +262,19 @@ static void plan_home(const struct app *app, const struct drain_away *away, stru
 		out->to_id = home->id;
 }
 
-struct drain *drain_open_home(struct app *app, const char *host, char *why, size_t size)
+struct drain *drain_open_return(struct app *app, const char *host, char *why, size_t size)
 {
 	struct host h;
 	if (!may_plan(app, why, size))
 		return NULL;
-	bool found = host_named(app->model, host, &h);
+	bool found = host_by_name(app->model, host, &h);
 	const char *name = found ? known_name(app, &h) : host;
-	size_t count = drain_away_from(app, name);
+	size_t count = drain_count_moved(app, name);
 	struct drain *d = count > 0 ? take(name, count) : NULL;
 	if (d)
 		d->homeward = true;
 	for (size_t i = 0; d && i < app->drain->away_count; i++) {
-		struct host_move move;
+		struct host_switchover move;
 		if (strcmp(app->drain->away[i].host, d->host) != 0)
 			continue;
 		plan_home(app, &app->drain->away[i], &move);

@@ -36,14 +36,14 @@ const struct zone *zone_of(const struct model *m, const struct node *n)
 
 /* --- what is lost ------------------------------------------------------------------------------ */
 
-const char *domain_loss_at(const struct domain *d, size_t i)
+const char *fault_domain_impact_at(const struct fault_domain *d, size_t i)
 {
 	return i < STOP_REASONS_MAX ? d->effects[i] : NULL;
 }
 
-const char *domain_loss(const struct domain *d)
+const char *fault_domain_impact(const struct fault_domain *d)
 {
-	const char *first = domain_loss_at(d, 0);
+	const char *first = fault_domain_impact_at(d, 0);
 
 	if (first)
 		return first;
@@ -54,23 +54,23 @@ struct domains {
 	const struct model *m;
 	const struct deployment *d;
 	int64_t now_ms;
-	struct domain *items;
+	struct fault_domain *items;
 	size_t count, cap;
 };
 
 static void add_domain(struct domains *all, const char *name, bool is_zone, const struct host *h)
 {
 	struct stop_verdict crash;
-	struct domain *one;
+	struct fault_domain *one;
 
 	if (h->count == 0)
 		return;
 	all->items = mem_grow(all->items, &all->cap, all->count + 1, sizeof(*all->items));
 	one = &all->items[all->count++];
-	*one = (struct domain){.is_zone = is_zone, .node_id = h->ids[0]};
+	*one = (struct fault_domain){.is_zone = is_zone, .node_id = h->ids[0]};
 	text_format(one->name, sizeof(one->name), "%s", name);
 	host_count(all->m, h, all->now_ms, &one->here);
-	stop_judge_crash(all->m, h->ids, h->count, all->now_ms, &crash);
+	stop_check_crash(all->m, h->ids, h->count, all->now_ms, &crash);
 	for (size_t i = 0; i < crash.count; i++)
 		one->effects[i] = mem_strdup(crash.reasons[i].text);
 	one->loss = stop_answer_health(crash.answer);
@@ -146,7 +146,7 @@ static bool was_seen(const struct host *seen, uint32_t id)
 
 static int by_loss(const void *a, const void *b)
 {
-	const struct domain *x = a, *y = b;
+	const struct fault_domain *x = a, *y = b;
 
 	if (x->loss != y->loss)
 		return (int)y->loss - (int)x->loss;
@@ -174,8 +174,8 @@ static void add_hosts(struct domains *all)
 		qsort(all->items + first, all->count - first, sizeof(*all->items), by_loss);
 }
 
-size_t domains_of(const struct model *m, const struct deployment *d, int64_t now_ms,
-		  struct domain **out)
+size_t fault_domains_of(const struct model *m, const struct deployment *d, int64_t now_ms,
+			struct fault_domain **out)
 {
 	struct domains all = {.m = m, .d = d, .now_ms = now_ms};
 
@@ -185,7 +185,7 @@ size_t domains_of(const struct model *m, const struct deployment *d, int64_t now
 	return all.count;
 }
 
-void domains_free(struct domain *domains, size_t count)
+void domains_free(struct fault_domain *domains, size_t count)
 {
 	for (size_t i = 0; i < count; i++)
 		for (size_t k = 0; k < STOP_REASONS_MAX; k++)

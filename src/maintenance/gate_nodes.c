@@ -55,7 +55,7 @@ static bool add_host(const struct model *m, const char *name, uint16_t port,
 	struct host h;
 	bool found = false;
 
-	host_named(m, name, &h);
+	host_by_name(m, name, &h);
 	for (size_t i = 0; i < h.count; i++) {
 		const struct node *n = model_node(m, h.ids[i]);
 

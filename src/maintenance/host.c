@@ -19,7 +19,7 @@ static bool goes_by(const struct host *h, const char *name, size_t len)
 	return false;
 }
 
-bool host_is_called(const struct host *h, const char *name)
+bool host_has_name(const struct host *h, const char *name)
 {
 	return goes_by(h, name, strlen(name));
 }
@@ -129,7 +129,7 @@ static const struct node *node_typed(const struct model *m, const char *typed)
 	return written;
 }
 
-bool host_named(const struct model *m, const char *typed, struct host *out)
+bool host_by_name(const struct model *m, const char *typed, struct host *out)
 {
 	const struct node *n = node_typed(m, typed);
 	memset(out, 0, sizeof(*out));
@@ -145,9 +145,9 @@ void host_free(struct host *h)
 
 /* --- after a reboot --------------------------------------------------------------------------- */
 
-size_t host_nodes_back(const struct model *m, const struct host *h, char *waits, size_t size)
+size_t host_count_ready_nodes(const struct model *m, const struct host *h, char *waits, size_t size)
 {
-	char addr[ENDPOINT_TEXT_BYTES], words[REJOIN_WORDS_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES], words[REJOIN_TEXT_BYTES];
 	size_t back = 0;
 	waits[0] = '\0';
 	for (size_t i = 0; i < h->count; i++) {
@@ -159,7 +159,7 @@ size_t host_nodes_back(const struct model *m, const struct host *h, char *waits,
 		back += r.state == REJOIN_READY;
 		if (r.state != REJOIN_READY && waits[0] == '\0')
 			text_format(waits, size, "%s %s", endpoint_format(&n->addr, addr),
-				    rejoin_words(m, n, NULL, &r, words));
+				    rejoin_text(m, n, NULL, &r, words));
 	}
 	return back;
 }

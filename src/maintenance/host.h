@@ -23,14 +23,14 @@ struct host {
  * Look up a host by a name or address that the operator typed, or by one of its nodes. They return
  * false if no node runs there. Call host_free in either case.
  */
-bool host_named(const struct model *m, const char *typed, struct host *out);
+bool host_by_name(const struct model *m, const char *typed, struct host *out);
 bool host_of(const struct model *m, const struct node *n, struct host *out);
 void host_free(struct host *h);
 bool host_has(const struct host *h, uint32_t node_id);
-bool host_is_called(const struct host *h, const char *name);
+bool host_has_name(const struct host *h, const char *name);
 
 /* Counts of what runs on a host. */
-struct host_census {
+struct host_counts {
 	size_t masters, replicas, sentinels;
 	size_t silent; /* nodes that do not respond */
 	int64_t
@@ -39,20 +39,20 @@ struct host_census {
 	char text[120]; /* "2 masters, 1 replica, 1 Sentinel, 12 clients" */
 };
 void host_count(const struct model *m, const struct host *h, int64_t now_ms,
-		struct host_census *out);
+		struct host_counts *out);
 
-/* Whether the host can be rebooted now, according to stop_judge_host. */
+/* Whether the host can be rebooted now, according to stop_check_host. */
 struct host_verdict {
-	struct host_census here;
+	struct host_counts here;
 	struct stop_verdict stop;
 	/* "yes", "yes, with less safety until it is back", "NO: 2 masters run here" */
 	char answer[80];
 };
-void host_judge(const struct model *m, const struct host *h, int64_t now_ms,
-		struct host_verdict *out);
+void host_check_reboot(const struct model *m, const struct host *h, int64_t now_ms,
+		       struct host_verdict *out);
 
 /* A planned switchover of a master on the host to a replica on another host. */
-struct host_move {
+struct host_switchover {
 	uint32_t deployment_id, group_id, from_id;
 	uint32_t to_id; /* 0: no replica can be promoted; see `why` */
 	size_t choices; /* number of replicas, if all run elsewhere and any would do; else 0 */
@@ -65,8 +65,8 @@ struct host_move {
  * Plans a switchover for each master on the host, and returns their number. The caller frees *out,
  * which is NULL if there are none.
  */
-size_t host_moves(const struct model *m, const struct host *h, int64_t now_ms,
-		  struct host_move **out);
+size_t host_plan_switchovers(const struct model *m, const struct host *h, int64_t now_ms,
+			     struct host_switchover **out);
 /*
  * True if the replica can be promoted now without loss: it responds, its link is up, and it is not
  * in a full resync. Otherwise writes the reason.
@@ -77,6 +77,7 @@ bool host_replica_is_ready(const struct model *m, const struct node *n, char *wh
  * Counts the host's nodes that are ready (rejoin.h). Writes the state of the first node that is not
  * ready into waits.
  */
-size_t host_nodes_back(const struct model *m, const struct host *h, char *waits, size_t size);
+size_t host_count_ready_nodes(const struct model *m, const struct host *h, char *waits,
+			      size_t size);
 
 #endif

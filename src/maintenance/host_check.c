@@ -24,7 +24,7 @@ static int64_t clients_of(const struct model *m, const struct node *n, int64_t n
 }
 
 static void count_nodes(const struct model *m, const struct host *h, int64_t now_ms,
-			struct host_census *v)
+			struct host_counts *v)
 {
 	for (size_t i = 0; i < h->count; i++) {
 		const struct node *n = model_node(m, h->ids[i]);
@@ -35,7 +35,7 @@ static void count_nodes(const struct model *m, const struct host *h, int64_t now
 		v->sentinels += n->is_sentinel;
 		if (n->is_sentinel)
 			continue;
-		bool leads = host_leads(m, model_group(m, n->group_id), n);
+		bool leads = node_is_serving_master(m, model_group(m, n->group_id), n);
 		v->masters += leads;
 		v->replicas += !leads;
 		clients = clients_of(m, n, now_ms);
@@ -52,10 +52,10 @@ static void add_count(char *out, size_t size, size_t count, const char *what)
 }
 
 void host_count(const struct model *m, const struct host *h, int64_t now_ms,
-		struct host_census *out)
+		struct host_counts *out)
 {
 	const size_t size = sizeof(out->text);
-	*out = (struct host_census){.clients = FACT_UNKNOWN};
+	*out = (struct host_counts){.clients = FACT_UNKNOWN};
 	count_nodes(m, h, now_ms, out);
 	add_count(out->text, size, out->masters, "master");
 	add_count(out->text, size, out->replicas, "replica");
@@ -67,13 +67,13 @@ void host_count(const struct model *m, const struct host *h, int64_t now_ms,
 		text_append(out->text, size, "; %zu of %zu down", out->silent, h->count);
 }
 
-void host_judge(const struct model *m, const struct host *h, int64_t now_ms,
-		struct host_verdict *out)
+void host_check_reboot(const struct model *m, const struct host *h, int64_t now_ms,
+		       struct host_verdict *out)
 {
 	host_count(m, h, now_ms, &out->here);
-	stop_judge_host(m, h->ids, h->count, NULL, now_ms, &out->stop);
+	stop_check_host(m, h->ids, h->count, NULL, now_ms, &out->stop);
 	size_t masters = out->here.masters;
-	text_format(out->answer, sizeof(out->answer), "%s", stop_answer_words(out->stop.answer));
+	text_format(out->answer, sizeof(out->answer), "%s", stop_answer_text(out->stop.answer));
 	if (out->stop.answer == STOP_LESS_SAFE)
 		text_append(out->answer, sizeof(out->answer), " until it is back");
 	else if (out->stop.answer == STOP_NO && masters > 0)

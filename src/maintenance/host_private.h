@@ -8,7 +8,7 @@
 /* Adds n's own host names and addresses to out, without looking at other nodes. */
 void host_names_of(const struct node *n, struct host *out);
 /* True if n is the group's master and clients need it. False for a cluster master without slots. */
-bool host_leads(const struct model *m, const struct group *g, const struct node *n);
+bool node_is_serving_master(const struct model *m, const struct group *g, const struct node *n);
 /*
  * Returns the best replica outside host h that can be promoted. If there is none, returns NULL and
  * writes the reason into why. *worse is then set if a replica could be promoted but would be worse

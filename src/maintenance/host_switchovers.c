@@ -18,7 +18,7 @@ bool host_replica_is_ready(const struct model *m, const struct node *n, char *wh
 		reason = "does not answer";
 	else if (n->info.role != ROLE_REPLICA)
 		reason = "is no replica";
-	else if (sync_running(m, n))
+	else if (full_resync_is_running(m, n))
 		reason = "copies its master's data";
 	else if (n->info.master_link_up != 1)
 		reason = "is not in sync: it has no link to its master";
@@ -26,7 +26,7 @@ bool host_replica_is_ready(const struct model *m, const struct node *n, char *wh
 	return reason == NULL;
 }
 
-bool host_leads(const struct model *m, const struct group *g, const struct node *n)
+bool node_is_serving_master(const struct model *m, const struct group *g, const struct node *n)
 {
 	return node_is_master_of(m, n, g) && !node_is_former_master(n);
 }
@@ -54,7 +54,7 @@ static bool is_fed_through(const struct model *m, const struct host *h, const st
 {
 	const struct node *up = model_node(m, n->upstream_id);
 	char addr[ENDPOINT_TEXT_BYTES];
-	if (!up || !host_has(h, up->id) || host_leads(m, g, up))
+	if (!up || !host_has(h, up->id) || node_is_serving_master(m, g, up))
 		return false;
 	text_format(why, size, "%s gets its data from a replica here",
 		    endpoint_format(&n->addr, addr));
@@ -69,7 +69,7 @@ static bool is_no_worse(const struct model *m, const struct group *g, const stru
 	if (which == FORECAST_MANUAL)
 		successor_of(m, g, n, true, s);
 	if (s->state == SUCCESSOR_WORSE)
-		successor_words(n, s, why, size);
+		successor_text(n, s, why, size);
 	return s->state != SUCCESSOR_WORSE;
 }
 
@@ -95,7 +95,7 @@ const struct node *host_replica_elsewhere(const struct model *m, const struct ho
 		    which == FORECAST_CRASH && is_fed_through(m, h, g, n, reason, sizeof(reason));
 		if (!goes_too && can_take_over(m, &f->replicas[i], n, reason, sizeof(reason)) &&
 		    is_no_worse(m, g, n, which, &s, reason, sizeof(reason))) {
-			if (s.state != SUCCESSOR_COSTS)
+			if (s.state != SUCCESSOR_HAS_DRAWBACK)
 				found = n;
 			else if (!costs)
 				costs = n;
@@ -147,32 +147,32 @@ static bool is_nearest(const struct model *m, const struct host *h, const struct
 {
 	struct forecast f;
 	forecast_group(m, g, FORECAST_MANUAL, now_ms, &f, NULL);
-	return nearby_passed_over(m, g, &f, to, h) != NULL;
+	return nearby_farther_equal(m, g, &f, to, h) != NULL;
 }
 
 static void tell_price(const struct model *m, const struct group *g, const struct node *to,
-		       struct host_move *move)
+		       struct host_switchover *move)
 {
 	struct successor s;
 	successor_of(m, g, to, true, &s);
 	move->why[0] = '\0';
 	if (s.state != SUCCESSOR_WORSE && s.cure[0] != '\0')
-		successor_words(to, &s, move->why, sizeof(move->why));
+		successor_text(to, &s, move->why, sizeof(move->why));
 }
 
-size_t host_moves(const struct model *m, const struct host *h, int64_t now_ms,
-		  struct host_move **out)
+size_t host_plan_switchovers(const struct model *m, const struct host *h, int64_t now_ms,
+			     struct host_switchover **out)
 {
 	size_t count = 0, cap = 0;
 	*out = NULL;
 	for (size_t i = 0; i < h->count; i++) {
 		const struct node *n = model_node(m, h->ids[i]);
 		const struct group *g = n ? model_group(m, n->group_id) : NULL;
-		if (!n || !host_leads(m, g, n))
+		if (!n || !node_is_serving_master(m, g, n))
 			continue;
 		*out = mem_grow(*out, &cap, count + 1, sizeof(**out));
-		struct host_move *move = &(*out)[count++];
-		*move = (struct host_move){
+		struct host_switchover *move = &(*out)[count++];
+		*move = (struct host_switchover){
 		    .deployment_id = g->deployment_id, .group_id = g->id, .from_id = n->id};
 		memcpy(move->name, g->name, sizeof(move->name));
 		const struct node *to = host_replica_elsewhere(

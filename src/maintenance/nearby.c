@@ -108,9 +108,9 @@ const struct node *nearby_choice(const struct model *m, const struct group *g,
 	return best;
 }
 
-const struct node *nearby_passed_over(const struct model *m, const struct group *g,
-				      const struct forecast *f, const struct node *chosen,
-				      const struct host *excluded)
+const struct node *nearby_farther_equal(const struct model *m, const struct group *g,
+					const struct forecast *f, const struct node *chosen,
+					const struct host *excluded)
 {
 	for (size_t i = 0; chosen && i < f->count; i++) {
 		const struct node *n = candidate_at(m, g, &f->replicas[i], excluded);

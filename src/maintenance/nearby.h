@@ -15,9 +15,9 @@ const struct node *nearby_choice(const struct model *m, const struct group *g,
 				 const struct forecast *f, const struct node *first,
 				 const struct host *excluded);
 /* Returns an equal replica that is farther from the master than `chosen`; NULL: there is none. */
-const struct node *nearby_passed_over(const struct model *m, const struct group *g,
-				      const struct forecast *f, const struct node *chosen,
-				      const struct host *excluded);
+const struct node *nearby_farther_equal(const struct model *m, const struct group *g,
+					const struct forecast *f, const struct node *chosen,
+					const struct host *excluded);
 /* True if both distances are known, and `a` is nearer to the master than `b`. */
 bool nearby_is_nearer(const struct model *m, const struct group *g, const struct node *a,
 		      const struct node *b);

@@ -38,11 +38,11 @@ bool settings_are_read(const struct node *n);
 /* Returns the value of a setting; NULL if it was not reported. */
 const char *settings_value(const struct node *n, const char *name);
 /*
- * settings_store serializes the settings as one printable line, to be kept until after the restart.
+ * settings_serialize serializes the settings as one printable line, to be kept until after the restart.
  * It returns false if they have not been read yet.
  */
 #define SETTINGS_LINE_BYTES 850
-bool settings_store(const struct node *n, char out[static SETTINGS_LINE_BYTES]);
+bool settings_serialize(const struct node *n, char out[static SETTINGS_LINE_BYTES]);
 
 enum setting_change_kind {
 	SETTING_CHANGED,   /* name: the setting; before, now: its values */
@@ -66,7 +66,7 @@ struct setting_changes {
 };
 
 /*
- * Compares a line from settings_store with the node's current settings. A setting that exists in
+ * Compares a line from settings_serialize with the node's current settings. A setting that exists in
  * only one of the two versions is not a change.
  */
 void settings_compare(const char *stored, const struct node *n, struct setting_changes *out);
@@ -75,7 +75,8 @@ void settings_compare(const char *stored, const struct node *n, struct setting_c
  * manually. If n never wrote its configuration file, also lists the commands that have changed
  * settings since its start.
  */
-void settings_only_here(const struct model *m, const struct node *n, struct setting_changes *out);
+void settings_unique_to_node(const struct model *m, const struct node *n,
+			     struct setting_changes *out);
 
 #define SETTING_TEXT_BYTES 320
 /*

@@ -12,7 +12,7 @@
 /* A stored line is "app default;0;noeviction;?;": the users, then each value. The parser lets no semicolon into them. */
 #define NOT_TOLD "?"
 
-bool settings_store(const struct node *n, char out[static SETTINGS_LINE_BYTES])
+bool settings_serialize(const struct node *n, char out[static SETTINGS_LINE_BYTES])
 {
 	if (!settings_are_read(n))
 		return false;
@@ -59,8 +59,8 @@ static void add_users_missing(struct setting_changes *out, enum setting_change_k
 {
 	char name[SETTING_VALUE_BYTES];
 
-	while (in[0] && users_next(&list, name))
-		if (!users_have(in, name))
+	while (in[0] && acl_users_next(&list, name))
+		if (!acl_users_contain(in, name))
 			add(out, kind, name, "", "");
 }
 
@@ -141,7 +141,7 @@ static bool user_is_only_here(const struct model *m, const struct node *n, const
 	bool told = false;
 
 	for (size_t at = 0; (peer = next_peer(m, n, &at));) {
-		if (users_have(peer->settings->users, user))
+		if (acl_users_contain(peer->settings->users, user))
 			return false;
 		told |= peer->settings->users[0] != '\0';
 	}
@@ -158,7 +158,8 @@ static void add_unwritten(struct setting_changes *out, const char *command, int6
 		add(out, SETTING_UNWRITTEN, command, "", times);
 }
 
-void settings_only_here(const struct model *m, const struct node *n, struct setting_changes *out)
+void settings_unique_to_node(const struct model *m, const struct node *n,
+			     struct setting_changes *out)
 {
 	char user[SETTING_VALUE_BYTES];
 	const char *name;
@@ -167,7 +168,7 @@ void settings_only_here(const struct model *m, const struct node *n, struct sett
 	out->count = out->more = 0;
 	if (!settings_are_read(n))
 		return;
-	for (const char *list = n->settings->users; users_next(&list, user);)
+	for (const char *list = n->settings->users; acl_users_next(&list, user);)
 		if (user_is_only_here(m, n, user))
 			add(out, SETTING_USER_ONLY_HERE, user, "", "");
 	users = out->count;

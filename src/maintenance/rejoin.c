@@ -16,8 +16,8 @@
 /* The count of failed commands has to stand still for so long. */
 #define ERRORS_STILL_MS 3000
 
-void rejoin_note(struct rejoin *r, enum rejoin_state state, enum rejoin_wait wait,
-		 const struct node *other)
+void rejoin_record_wait(struct rejoin *r, enum rejoin_state state, enum rejoin_wait wait,
+			const struct node *other)
 {
 	if (state > r->state)
 		*r = (struct rejoin){
@@ -47,9 +47,9 @@ static void check_goal(const struct model *m, const struct node *n, const struct
 {
 	bool timed = goal->since_wall_ms != 0;
 	if (timed && !rejoin_started_after(m, n, goal->since_wall_ms))
-		rejoin_note(r, REJOIN_WAITS, WAIT_RESTART, NULL);
+		rejoin_record_wait(r, REJOIN_WAITS, WAIT_RESTART, NULL);
 	else if (goal->version.major != 0 && !version_is_run_by(&goal->version, n))
-		rejoin_note(r, timed ? REJOIN_STUCK : REJOIN_WAITS, WAIT_VERSION, NULL);
+		rejoin_record_wait(r, timed ? REJOIN_STUCK : REJOIN_WAITS, WAIT_VERSION, NULL);
 }
 
 /* --- a replica -------------------------------------------------------------------------------- */
@@ -57,27 +57,29 @@ static void check_goal(const struct model *m, const struct node *n, const struct
 static void check_link(const struct model *m, const struct node *n, const struct node *master,
 		       struct rejoin *r)
 {
-	if (sync_in_vain(m, n))
-		rejoin_note(r, REJOIN_STUCK, WAIT_UPGRADE, master);
+	if (full_resync_incompatible_master(m, n))
+		rejoin_record_wait(r, REJOIN_STUCK, WAIT_UPGRADE, master);
 	else
-		rejoin_note(r, REJOIN_WAITS, sync_running(m, n) ? WAIT_SYNC : WAIT_LINK, master);
+		rejoin_record_wait(r, REJOIN_WAITS,
+				   full_resync_is_running(m, n) ? WAIT_SYNC : WAIT_LINK, master);
 }
 
 static void check_data(const struct model *m, const struct node *n, const struct node *master,
 		       struct rejoin *r)
 {
 	const struct in_step *s = &n->in_step;
-	if (!in_step_is_listed(m, n, master))
-		rejoin_note(r, REJOIN_WAITS, WAIT_ONLINE, master);
-	else if (!in_step_is_proved(n, master))
-		rejoin_note(r, s->behind ? REJOIN_WAITS : REJOIN_UNPROVED, WAIT_OFFSET, master);
+	if (!catch_up_is_listed_online(m, n, master))
+		rejoin_record_wait(r, REJOIN_WAITS, WAIT_ONLINE, master);
+	else if (!catch_up_is_proved(n, master))
+		rejoin_record_wait(r, s->behind ? REJOIN_WAITS : REJOIN_UNPROVED, WAIT_OFFSET,
+				   master);
 	/* Keys that expire may be gone between the two answers. */
 	if (n->info.keys == 0 && master->info.keys > 0 &&
 	    master->info.keys > master->info.volatile_keys)
-		rejoin_note(r, REJOIN_WAITS, WAIT_DATA, master);
+		rejoin_record_wait(r, REJOIN_WAITS, WAIT_DATA, master);
 	if (s->errors_ms != 0 && n->info_at_ms - s->errors_ms < ERRORS_STILL_MS)
-		rejoin_note(r, s->errors_grew ? REJOIN_WAITS : REJOIN_UNPROVED, WAIT_COMMANDS,
-			    master);
+		rejoin_record_wait(r, s->errors_grew ? REJOIN_WAITS : REJOIN_UNPROVED,
+				   WAIT_COMMANDS, master);
 }
 
 static void check_replica(const struct model *m, const struct node *n, const struct node *master,
@@ -87,12 +89,13 @@ static void check_replica(const struct model *m, const struct node *n, const str
 	/* Sentinels and clusters turn a server to the master by themselves. */
 	enum rejoin_state astray = d && d->kind == KIND_REPLICATION ? REJOIN_STUCK : REJOIN_WAITS;
 	if (!master || !node_answers(master))
-		rejoin_note(r, master && hearsay_is_up(m, master) ? REJOIN_UNPROVED : REJOIN_WAITS,
-			    WAIT_MASTER, master);
+		rejoin_record_wait(
+		    r, master && peer_report_is_up(m, master) ? REJOIN_UNPROVED : REJOIN_WAITS,
+		    WAIT_MASTER, master);
 	else if (n->info.role != ROLE_REPLICA)
-		rejoin_note(r, astray, WAIT_DEMOTION, master);
+		rejoin_record_wait(r, astray, WAIT_DEMOTION, master);
 	else if (model_node_resolve(m, n->upstream_id) != master->id)
-		rejoin_note(r, astray, WAIT_FOLLOWING, master);
+		rejoin_record_wait(r, astray, WAIT_FOLLOWING, master);
 	else if (n->info.master_link_up != 1 || n->info.sync_in_progress == 1)
 		check_link(m, n, master, r);
 	else
@@ -106,10 +109,10 @@ static void check_master(const struct model *m, const struct group *g, const str
 {
 	struct data_loss loss;
 	if (n->info.role != ROLE_MASTER)
-		rejoin_note(r, REJOIN_WAITS, WAIT_FAILOVER, NULL);
-	else if (loss_of(m, g, model_now_ms(m), &loss) &&
+		rejoin_record_wait(r, REJOIN_WAITS, WAIT_FAILOVER, NULL);
+	else if (data_loss_of(m, g, model_now_ms(m), &loss) &&
 		 (loss.cause == LOSS_RESTART || loss.cause == LOSS_HINT))
-		rejoin_note(r, REJOIN_STUCK, WAIT_DATA, NULL);
+		rejoin_record_wait(r, REJOIN_STUCK, WAIT_DATA, NULL);
 }
 
 /* A master that starts from a replica's file keeps the id of that history as its second one. */
@@ -134,11 +137,11 @@ static void check_loner(const struct model *m, const struct deployment *own, con
 		    rejoin_started_ms(other) > rejoin_started_ms(n))
 			continue;
 		if (has_parted_from(n, other))
-			rejoin_note(r, REJOIN_STUCK, WAIT_DEMOTION, other);
+			rejoin_record_wait(r, REJOIN_STUCK, WAIT_DEMOTION, other);
 		else if (n->info.keys == 0 && other->info.keys > 0)
-			rejoin_note(r, REJOIN_STUCK, WAIT_DATA, other);
+			rejoin_record_wait(r, REJOIN_STUCK, WAIT_DATA, other);
 		else if (other->info.keys > 0) /* an append-only file keeps no replication id */
-			rejoin_note(r, REJOIN_UNPROVED, WAIT_DEMOTION, other);
+			rejoin_record_wait(r, REJOIN_UNPROVED, WAIT_DEMOTION, other);
 	}
 }
 
@@ -153,13 +156,13 @@ static bool list_is_older(const struct node *by, const struct node *n)
 
 static bool lists_it_well(const struct model *m, const struct node *by, const struct node *n)
 {
-	return cluster_lists(m, by, n) == LISTED_REACHED &&
+	return node_listing_of(m, by, n) == LISTED_REACHED &&
 	       !(by->member->unlinked & CLUSTER_UNLINKED_BIT(n->id));
 }
 
-bool rejoin_wants_list(const struct model *m, const struct node *by, const struct node *n)
+bool rejoin_needs_cluster_nodes(const struct model *m, const struct node *by, const struct node *n)
 {
-	return by != n && cluster_node_answers(by) &&
+	return by != n && cluster_node_responds(by) &&
 	       (list_is_older(by, n) || !lists_it_well(m, by, n));
 }
 
@@ -169,20 +172,20 @@ static void check_cluster(const struct model *m, const struct deployment *d, con
 	const struct node *by;
 	size_t cursor = 0;
 	if (n->cluster_info_at_ms == 0 || n->cluster_info_at_ms < n->link.since_ms)
-		rejoin_note(r, REJOIN_UNPROVED, WAIT_CLUSTER_STATE, NULL);
+		rejoin_record_wait(r, REJOIN_UNPROVED, WAIT_CLUSTER_STATE, NULL);
 	else if (!n->cluster_info.state_ok)
-		rejoin_note(r, REJOIN_WAITS, WAIT_CLUSTER_STATE, NULL);
+		rejoin_record_wait(r, REJOIN_WAITS, WAIT_CLUSTER_STATE, NULL);
 	while (r->state < REJOIN_WAITS && (by = model_next_member(m, d->id, &cursor))) {
 		if (by == n || !by->member)
 			continue;
-		if (!cluster_node_answers(by)) {
-			if (of_all && node_is_out_of_reach(by) && hearsay_is_up(m, by))
-				rejoin_note(r, REJOIN_UNPROVED, WAIT_CLUSTER_NODES, by);
+		if (!cluster_node_responds(by)) {
+			if (of_all && node_is_out_of_reach(by) && peer_report_is_up(m, by))
+				rejoin_record_wait(r, REJOIN_UNPROVED, WAIT_CLUSTER_NODES, by);
 		} else if (list_is_older(by, n)) {
 			if (of_all)
-				rejoin_note(r, REJOIN_UNPROVED, WAIT_CLUSTER_NODES, by);
+				rejoin_record_wait(r, REJOIN_UNPROVED, WAIT_CLUSTER_NODES, by);
 		} else if (!lists_it_well(m, by, n)) {
-			rejoin_note(r, REJOIN_WAITS, WAIT_CLUSTER_NODES, by);
+			rejoin_record_wait(r, REJOIN_WAITS, WAIT_CLUSTER_NODES, by);
 		}
 	}
 }
@@ -194,10 +197,11 @@ static void check_server(const struct model *m, const struct deployment *d, cons
 {
 	const struct group *g = model_group(m, n->group_id);
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
-	if (n->info.loading == 1 && !sync_running(m, n) && !sync_in_vain(m, n))
-		rejoin_note(r, REJOIN_WAITS, WAIT_LOADING, NULL);
+	if (n->info.loading == 1 && !full_resync_is_running(m, n) &&
+	    !full_resync_incompatible_master(m, n))
+		rejoin_record_wait(r, REJOIN_WAITS, WAIT_LOADING, NULL);
 	else if (g && group_failover_running(m, g, model_now_ms(m)))
-		rejoin_note(r, REJOIN_WAITS, WAIT_FAILOVER, NULL);
+		rejoin_record_wait(r, REJOIN_WAITS, WAIT_FAILOVER, NULL);
 	else if (master == n)
 		check_master(m, g, n, r);
 	else
@@ -215,11 +219,11 @@ static void check_sentinel(const struct model *m, const struct deployment *d, co
 			   struct rejoin *r)
 {
 	if (n->info.sentinel_tilt == 1)
-		rejoin_note(r, REJOIN_WAITS, WAIT_TILT, NULL);
+		rejoin_record_wait(r, REJOIN_WAITS, WAIT_TILT, NULL);
 	if (n->masters_at_ms == 0 || n->masters_at_ms < n->link.since_ms)
-		rejoin_note(r, REJOIN_UNPROVED, WAIT_SETS, NULL);
+		rejoin_record_wait(r, REJOIN_UNPROVED, WAIT_SETS, NULL);
 	else if (n->masters_listed == 0)
-		rejoin_note(r, REJOIN_STUCK, WAIT_SETS, NULL);
+		rejoin_record_wait(r, REJOIN_STUCK, WAIT_SETS, NULL);
 	for (size_t i = 0; i < d->group_count && r->wait != WAIT_SETS; i++) {
 		enum rejoin_state before = r->state;
 		rejoin_check_sentinel(m, d->groups[i], n, r);
@@ -244,17 +248,17 @@ void rejoin_of(const struct model *m, const struct node *n, const struct rejoin_
 	*out = (struct rejoin){.state = REJOIN_READY};
 	if (!d || !node_answers(n)) {
 		if (refuses_us(n))
-			rejoin_note(out, REJOIN_UNPROVED, WAIT_LOGIN, NULL);
-		else if (node_is_out_of_reach(n) && hearsay_is_up(m, n))
-			rejoin_note(out, REJOIN_UNPROVED, WAIT_ACCESS, NULL);
+			rejoin_record_wait(out, REJOIN_UNPROVED, WAIT_LOGIN, NULL);
+		else if (node_is_out_of_reach(n) && peer_report_is_up(m, n))
+			rejoin_record_wait(out, REJOIN_UNPROVED, WAIT_ACCESS, NULL);
 		else
-			rejoin_note(out, REJOIN_WAITS, WAIT_ANSWER, NULL);
+			rejoin_record_wait(out, REJOIN_WAITS, WAIT_ANSWER, NULL);
 		return;
 	}
 	if (goal)
 		check_goal(m, n, goal, out);
-	if (goal && (stale = stale_around(m, n, model_now_ms(m))))
-		rejoin_note(out, REJOIN_UNPROVED, WAIT_ANSWER, stale);
+	if (goal && (stale = stale_node_around(m, n, model_now_ms(m))))
+		rejoin_record_wait(out, REJOIN_UNPROVED, WAIT_ANSWER, stale);
 	/* Skips the other checks: the old process's faults end with its restart. */
 	if (out->state != REJOIN_READY)
 		return;

@@ -78,15 +78,15 @@ bool rejoin_started_after(const struct model *m, const struct node *n, int64_t w
  */
 int64_t rejoin_started_ms(const struct node *n);
 /* True if the CLUSTER NODES of `by` has yet to show n as connected. */
-bool rejoin_wants_list(const struct model *m, const struct node *by, const struct node *n);
+bool rejoin_needs_cluster_nodes(const struct model *m, const struct node *by, const struct node *n);
 
 const char *rejoin_wait_name(enum rejoin_wait wait);
 /*
- * rejoin_words describes the state, as text that follows the node's address: "loads its data, 40
+ * rejoin_text describes the state, as text that follows the node's address: "loads its data, 40
  * %", "is ready".
  */
-#define REJOIN_WORDS_BYTES WITH_ADDRESSES(2, 220)
-char *rejoin_words(const struct model *m, const struct node *n, const struct rejoin_goal *goal,
-		   const struct rejoin *r, char out[static REJOIN_WORDS_BYTES]);
+#define REJOIN_TEXT_BYTES WITH_ADDRESSES(2, 220)
+char *rejoin_text(const struct model *m, const struct node *n, const struct rejoin_goal *goal,
+		  const struct rejoin *r, char out[static REJOIN_TEXT_BYTES]);
 
 #endif

@@ -6,7 +6,7 @@
 #include "replication/full_resync.h"
 #include "replication/rdb_version.h"
 
-#define SAY(...) text_format(w->out, REJOIN_WORDS_BYTES, __VA_ARGS__)
+#define SAY(...) text_format(w->out, REJOIN_TEXT_BYTES, __VA_ARGS__)
 
 struct wording {
 	const struct model *m;
@@ -35,12 +35,12 @@ static void say_loading(const struct wording *w)
 
 static void say_link(const struct wording *w)
 {
-	char trouble[SYNC_TROUBLE_BYTES];
+	char trouble[REPLICATION_FAULT_BYTES];
 	int64_t since_ms;
-	if (sync_failures(w->n) > 0 &&
-	    sync_trouble(w->m, w->n, model_now_ms(w->m), trouble, &since_ms))
+	if (full_resync_failures(w->n) > 0 &&
+	    replication_fault_text(w->m, w->n, model_now_ms(w->m), trouble, &since_ms))
 		SAY("is not in sync: %s", trouble);
-	else if (sync_running(w->m, w->n))
+	else if (full_resync_is_running(w->m, w->n))
 		SAY("copies its master's data");
 	else
 		SAY("has no link to its master yet");
@@ -62,8 +62,8 @@ static void say_offset(const struct wording *w)
 static void say_upgrade(const struct wording *w)
 {
 	char own[SERVER_TEXT_BYTES], theirs[SERVER_TEXT_BYTES];
-	SAY("runs %s, which cannot load the data of %s: upgrade it", server_text(w->n, own),
-	    w->other ? server_text(w->other, theirs) : "its master");
+	SAY("runs %s, which cannot load the data of %s: upgrade it", server_version_text(w->n, own),
+	    w->other ? server_version_text(w->other, theirs) : "its master");
 }
 
 static void say_of_server(const struct wording *w, enum rejoin_wait wait)
@@ -132,8 +132,8 @@ static void say_of_sentinel(const struct wording *w, enum rejoin_wait wait)
 		SAY("and %s do not hear each other yet", w->addr);
 }
 
-char *rejoin_words(const struct model *m, const struct node *n, const struct rejoin_goal *goal,
-		   const struct rejoin *r, char out[static REJOIN_WORDS_BYTES])
+char *rejoin_text(const struct model *m, const struct node *n, const struct rejoin_goal *goal,
+		  const struct rejoin *r, char out[static REJOIN_TEXT_BYTES])
 {
 	char addr[ENDPOINT_TEXT_BYTES], server[SERVER_TEXT_BYTES], wanted[VERSION_TEXT_BYTES];
 	const struct node *other = model_node(m, r->other_id);
@@ -159,7 +159,8 @@ char *rejoin_words(const struct model *m, const struct node *n, const struct rej
 	else if (r->wait == WAIT_RESTART)
 		SAY("has not been restarted yet");
 	else if (r->wait == WAIT_VERSION)
-		SAY("%s %s, not %s", w->stuck ? "was started with" : "runs", server_text(n, server),
+		SAY("%s %s, not %s", w->stuck ? "was started with" : "runs",
+		    server_version_text(n, server),
 		    goal ? version_text(&goal->version, wanted) : "the new version");
 	else if (r->wait == WAIT_MASTER)
 		SAY(w->unproved ? "has a master that cannot be asked from here"

@@ -8,8 +8,8 @@
  * Records a condition to wait for, unless one at least as severe is already recorded. other may be
  * NULL.
  */
-void rejoin_note(struct rejoin *r, enum rejoin_state state, enum rejoin_wait wait,
-		 const struct node *other);
+void rejoin_record_wait(struct rejoin *r, enum rejoin_state state, enum rejoin_wait wait,
+			const struct node *other);
 /* Checks that every Sentinel of the group lists the server's current process as running. */
 void rejoin_check_listed(const struct model *m, const struct group *g, const struct node *n,
 			 struct rejoin *r);

@@ -22,8 +22,8 @@ static void check_unasked(const struct model *m, const struct group *g, enum rej
 {
 	for (size_t i = 0; i < g->peer_count; i++) {
 		const struct node *peer = model_node(m, g->peers[i].node_id);
-		if (peer && peer->info_at_ms == 0 && hearsay_is_up(m, peer))
-			rejoin_note(r, REJOIN_UNPROVED, wait, peer);
+		if (peer && peer->info_at_ms == 0 && peer_report_is_up(m, peer))
+			rejoin_record_wait(r, REJOIN_UNPROVED, wait, peer);
 	}
 }
 
@@ -61,10 +61,10 @@ void rejoin_check_listed(const struct model *m, const struct group *g, const str
 		if (!by || !group_view_answers(m, v))
 			continue;
 		answering++;
-		rejoin_note(r, listing_of(m, g, v, by, n), WAIT_SENTINELS, by);
+		rejoin_record_wait(r, listing_of(m, g, v, by, n), WAIT_SENTINELS, by);
 	}
 	if (answering == 0)
-		rejoin_note(r, REJOIN_WAITS, WAIT_SENTINELS, NULL);
+		rejoin_record_wait(r, REJOIN_WAITS, WAIT_SENTINELS, NULL);
 	check_unasked(m, g, WAIT_SENTINELS, r);
 }
 
@@ -99,7 +99,7 @@ static void check_knows(const struct model *m, const struct node *n, struct memb
 		if (!member || member == n || member_view_find(own, own_count, member->id))
 			continue;
 		bool dead = theirs[i].facts.flags & SFLAG_S_DOWN && !node_answers(member);
-		rejoin_note(r, dead ? REJOIN_STUCK : REJOIN_WAITS, WAIT_MEMBERS, member);
+		rejoin_record_wait(r, dead ? REJOIN_STUCK : REJOIN_WAITS, WAIT_MEMBERS, member);
 	}
 }
 
@@ -111,12 +111,12 @@ static void check_pair(const struct model *m, const struct group *g, const struc
 	if (own->facts.config_epoch < v->facts.config_epoch ||
 	    (own->facts.config_epoch == v->facts.config_epoch &&
 	     group_named(m, g, own) != group_named(m, g, v))) {
-		rejoin_note(r, REJOIN_WAITS, WAIT_AGREEMENT, peer);
+		rejoin_record_wait(r, REJOIN_WAITS, WAIT_AGREEMENT, peer);
 		return;
 	}
 	if (!is_of_now(own->replicas_at_ms, n, n) || !is_of_now(own->peers_at_ms, n, n) ||
 	    !is_of_now(v->replicas_at_ms, peer, peer)) {
-		rejoin_note(r, REJOIN_UNPROVED, WAIT_PEERS, peer);
+		rejoin_record_wait(r, REJOIN_UNPROVED, WAIT_PEERS, peer);
 		return;
 	}
 	/* A peer that lags lists the replicas of an earlier master. */
@@ -124,8 +124,8 @@ static void check_pair(const struct model *m, const struct group *g, const struc
 		check_knows(m, n, own->replicas, own->replica_count, v->replicas, v->replica_count,
 			    r);
 	check_knows(m, n, own->peers, own->peer_count, v->peers, v->peer_count, r);
-	rejoin_note(r, hearing_of(own, n, peer), WAIT_PEERS, peer);
-	rejoin_note(r, hearing_of(v, peer, n), WAIT_PEERS, peer);
+	rejoin_record_wait(r, hearing_of(own, n, peer), WAIT_PEERS, peer);
+	rejoin_record_wait(r, hearing_of(v, peer, n), WAIT_PEERS, peer);
 }
 
 static bool is_listed_by_peers(const struct model *m, const struct group *g, const struct node *n)
@@ -142,7 +142,7 @@ void rejoin_check_sentinel(const struct model *m, const struct group *g, const s
 	const struct sentinel_view *own = group_view_of(m, g, n->id);
 	if (!own || own->at_ms < n->link.since_ms) {
 		if (is_listed_by_peers(m, g, n))
-			rejoin_note(
+			rejoin_record_wait(
 			    r, is_of_now(n->masters_at_ms, n, n) ? REJOIN_STUCK : REJOIN_UNPROVED,
 			    WAIT_SETS, NULL);
 		return;
@@ -153,6 +153,6 @@ void rejoin_check_sentinel(const struct model *m, const struct group *g, const s
 			check_pair(m, g, n, own, v, r);
 	}
 	if (own->facts.flags & DOWN_FLAGS)
-		rejoin_note(r, REJOIN_WAITS, WAIT_MASTER, group_named(m, g, own));
+		rejoin_record_wait(r, REJOIN_WAITS, WAIT_MASTER, group_named(m, g, own));
 	check_unasked(m, g, WAIT_PEERS, r);
 }

@@ -27,7 +27,7 @@ static bool aof_is_incomplete(const struct info_facts *f)
 }
 
 /* server.c:prepareForShutdown saves where there are save points, unless shutdown-on-sigterm says otherwise. */
-static enum restart_store store_of(const struct node *n)
+static enum restart_persistence store_of(const struct node *n)
 {
 	const char *points = settings_value(n, "save");
 	const char *at_signal = settings_value(n, "shutdown-on-sigterm");

@@ -9,7 +9,7 @@
 #include "failover/forecast.h"
 
 /* The data that a server has on disk after a clean shutdown. */
-enum restart_store {
+enum restart_persistence {
 	STORE_UNKNOWN, /* no append-only file, and the save points are unknown */
 	STORE_AOF,
 	STORE_RDB,       /* it saves when it stops */
@@ -19,7 +19,7 @@ enum restart_store {
 };
 
 struct restart_cost {
-	enum restart_store store;
+	enum restart_persistence store;
 	bool as_master;     /* the node restarts as master; `resync` then applies to its replicas */
 	bool only_copy;     /* no other member is in sync */
 	size_t replicas;    /* if as_master: the number of replicas that will copy its data */

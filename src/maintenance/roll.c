@@ -15,7 +15,7 @@
 
 /* --- the goal ------------------------------------------------------------------------------------- */
 
-struct version roll_wanted(const struct roll_goal *g)
+struct version roll_target_version(const struct roll_goal *g)
 {
 	struct version v;
 
@@ -24,7 +24,7 @@ struct version roll_wanted(const struct roll_goal *g)
 
 static bool runs_wanted(const struct roll_goal *g, const struct node *n)
 {
-	struct version wanted = roll_wanted(g);
+	struct version wanted = roll_target_version(g);
 
 	return g->to[0] == '\0' || (wanted.major != 0 && version_is_run_by(&wanted, n));
 }
@@ -52,14 +52,14 @@ bool roll_goal_make(const struct model *m, const struct deployment *d, const cha
 	}
 	if (!version_parse(to, &wanted))
 		return false;
-	wanted = version_settle(m, d->id, &wanted);
+	wanted = version_resolve_product(m, d->id, &wanted);
 	version_text(&wanted, out->to);
 	note_from(m, d, out);
 	return true;
 }
 
 /* A start time is known to a second only, so a run id from before decides where there is one. */
-bool roll_is_met(const struct model *m, const struct roll_goal *goal, const struct node *n)
+bool roll_goal_is_met(const struct model *m, const struct roll_goal *goal, const struct node *n)
 {
 	const struct roll_mark *mark = roll_mark_of(goal, n);
 
@@ -78,7 +78,7 @@ bool roll_file_is_stale(const struct roll_plan *p, const struct roll_member *mem
 
 	return p->deployment->kind == KIND_REPLICATION && member->node && member->mark &&
 	       member->mark->follows[0] && node_answers(member->node) &&
-	       strcmp(member->mark->follows, roll_follows(p->model, member->node, follows)) != 0;
+	       strcmp(member->mark->follows, roll_role_text(p->model, member->node, follows)) != 0;
 }
 
 /* --- members -------------------------------------------------------------------------------------- */
@@ -123,13 +123,13 @@ static struct roll_member member_of(const struct roll_plan *p, const struct node
 	struct roll_member out = {
 	    .node = n, .mark = roll_mark_of(p->goal, n), .group = model_group(m, n->group_id)};
 
-	out.phase = n->is_sentinel                ? ROLL_SENTINELS
-		    : host_leads(m, out.group, n) ? ROLL_MASTERS
-						  : ROLL_REPLICAS;
-	out.state = out.mark && out.mark->skipped ? ROLL_SKIPPED
-		    : !node_answers(n)            ? ROLL_AWAY
-		    : roll_is_met(m, p->goal, n)  ? ROLL_DONE
-						  : ROLL_WAITS;
+	out.phase = n->is_sentinel                            ? ROLL_SENTINELS
+		    : node_is_serving_master(m, out.group, n) ? ROLL_MASTERS
+							      : ROLL_REPLICAS;
+	out.state = out.mark && out.mark->skipped     ? ROLL_SKIPPED
+		    : !node_answers(n)                ? ROLL_AWAY
+		    : roll_goal_is_met(m, p->goal, n) ? ROLL_DONE
+						      : ROLL_WAITS;
 	out.is_astray = node_answers(n) && lacks_data(m, n);
 	out.depth = n->info.role == ROLE_REPLICA ? depth_of(m, n) : 0;
 	if (out.state == ROLL_AWAY)
@@ -242,8 +242,8 @@ static void judge_versions(struct roll_plan *p)
 
 	if (!version_parse(p->goal->to, &to))
 		return;
-	version_path_of(p->model, p->deployment->id, &to, &p->path);
-	way_back_of(p->model, p->deployment->id, &to, has_from ? &from : NULL, &p->way_back);
+	upgrade_path_of(p->model, p->deployment->id, &to, &p->path);
+	rollback_of(p->model, p->deployment->id, &to, has_from ? &from : NULL, &p->way_back);
 }
 
 /* True if nothing speaks against the nodes that are waited for, but redoubt lacks an answer. */
@@ -259,19 +259,19 @@ static bool only_lacks_answers(const struct roll_plan *p)
 	return true;
 }
 
-static enum roll_stance take_next(struct roll_plan *p, struct roll_step *s, int64_t now_ms)
+static enum roll_status take_next(struct roll_plan *p, struct roll_step *s, int64_t now_ms)
 {
 	enum stop_answer answer;
 
 	if (s->masters > 0 && p->goal->holds_masters)
 		return ROLL_HELD;
-	roll_judge_next(p, s, now_ms);
+	roll_check_next(p, s, now_ms);
 	answer = p->next.verdict.answer;
 	s->state = answer <= STOP_LESS_SAFE ? ROLL_NEXT : ROLL_BLOCKED;
 	return s->state == ROLL_NEXT ? ROLL_GO : answer == STOP_NO ? ROLL_REFUSED : ROLL_UNSURE;
 }
 
-static enum roll_stance find_stance(struct roll_plan *p, int64_t now_ms)
+static enum roll_status find_stance(struct roll_plan *p, int64_t now_ms)
 {
 	size_t counts[ROLL_WAITS + 1] = {0};
 

@@ -47,9 +47,9 @@ struct roll_step {
 };
 
 enum roll_action {
-	ROLL_RESTART, /* the operator restarts the step's nodes */
-	ROLL_MOVE,    /* switch over from `node` to `to` */
-	ROLL_WRITE,   /* CONFIG REWRITE on `node`, or it would restart in its old role */
+	ROLL_RESTART,        /* the operator restarts the step's nodes */
+	ROLL_SWITCHOVER,     /* switch over from `node` to `to` */
+	ROLL_REWRITE_CONFIG, /* CONFIG REWRITE on `node`, or it would restart in its old role */
 };
 
 struct roll_next {
@@ -60,7 +60,7 @@ struct roll_next {
 	struct stop_verdict verdict;
 };
 
-enum roll_stance {
+enum roll_status {
 	ROLL_ALL_DONE,
 	ROLL_GO,           /* the next step is safe */
 	ROLL_REFUSED,      /* the next step is not safe */
@@ -78,10 +78,10 @@ struct roll_plan {
 	struct roll_member *members; /* owned */
 	struct roll_step *steps;     /* in order; owned */
 	size_t member_count, step_count, done, skipped;
-	enum roll_stance stance;
+	enum roll_status stance;
 	struct roll_next next;
-	struct version_path path;
-	struct way_back way_back;
+	struct upgrade_path path;
+	struct rollback way_back;
 };
 
 /* Takes O(n log n) time for n members. Free the result with roll_plan_free. */
@@ -89,7 +89,7 @@ struct roll_plan *roll_plan_new(const struct model *m, const struct deployment *
 				const struct roll_goal *goal, int64_t now_ms);
 void roll_plan_free(struct roll_plan *p);
 /* True if the process that last replied meets the goal's version and restart time. */
-bool roll_is_met(const struct model *m, const struct roll_goal *goal, const struct node *n);
+bool roll_goal_is_met(const struct model *m, const struct roll_goal *goal, const struct node *n);
 /*
  * True in standalone replication if the member's configuration file is assumed to hold an outdated
  * role or master.
@@ -119,20 +119,20 @@ char *roll_step_name(const struct roll_plan *p, const struct roll_step *s,
 		     char out[static ENDPOINT_TEXT_BYTES]);
 /* Writes "replica", or for a host "1 master, 1 Sentinel". */
 char *roll_step_roles(const struct roll_plan *p, const struct roll_step *s,
-		      char out[static ROLL_WORDS_BYTES]);
+		      char out[static ROLL_SHORT_TEXT_BYTES]);
 /* Returns the version, "mixed" or "?". */
 const char *roll_step_version(const struct roll_step *s);
 /*
  * Writes the status in the step's row: "back after 41 s, full resync", "next: restart it", or "".
  */
-char *roll_step_words(const struct roll_plan *p, const struct roll_step *s,
-		      char out[static ROLL_TEXT_BYTES]);
+char *roll_step_text(const struct roll_plan *p, const struct roll_step *s,
+		     char out[static ROLL_TEXT_BYTES]);
 /* Writes the goal's start time, "13:58:07", with the day if that is 12 hours or more ago. */
-char *roll_since_words(const struct roll_goal *g, int64_t wall_ms,
-		       char out[static ROLL_WORDS_BYTES]);
+char *roll_since_text(const struct roll_goal *g, int64_t wall_ms,
+		      char out[static ROLL_SHORT_TEXT_BYTES]);
 
 /* --- advice (roll_advice.c) --- */
-struct roll_reader {
+struct roll_advice_options {
 	const char *restart_command; /* from the deployment's settings; NULL: none */
 	bool has_keys;               /* the advice is shown on the plan's screen, where keys work */
 	const char *cannot_act;      /* why no commands can be sent; NULL: they can */
@@ -142,7 +142,8 @@ struct roll_reader {
  * Adds labelled lines that say what to do now, what it costs and what the plan waits for; then
  * warnings, without a label.
  */
-void roll_advise(const struct roll_plan *p, const struct roll_reader *reader, struct sheet *out);
+void roll_advise(const struct roll_plan *p, const struct roll_advice_options *reader,
+		 struct sheet *out);
 
 enum roll_command_kind { ROLL_OWN_COMMAND, ROLL_ON_HOST, ROLL_DELETES_POD };
 /* Writes the shell command that restarts the step, for the operator to copy (roll_command.c). */

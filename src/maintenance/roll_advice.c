@@ -11,7 +11,7 @@
 
 struct advice {
 	const struct roll_plan *plan;
-	const struct roll_reader *reader;
+	const struct roll_advice_options *reader;
 	struct sheet *out;
 };
 
@@ -24,7 +24,7 @@ say(const struct advice *a, enum health health, const char *label, const char *f
 	va_start(args, format);
 	text_vformat(text, sizeof(text), format, args);
 	va_end(args);
-	short_names_use(&a->reader->names, text);
+	short_names_apply(&a->reader->names, text);
 	sheet_line_add(a->out, health, label, "%s", text);
 }
 
@@ -124,7 +124,7 @@ static enum place place_of(const struct stop_reason *r)
 {
 	if (r->answer > STOP_LESS_SAFE)
 		return BARS;
-	if (r->kind == STOP_FULL_RESYNC || r->kind == STOP_NO_WAY_BACK)
+	if (r->kind == STOP_FULL_RESYNC || r->kind == STOP_ENDS_ROLLBACK)
 		return ELSEWHERE;
 	return r->kind == STOP_OWN_SETTINGS || r->kind == STOP_NOTHING_SAVED ||
 		       r->kind == STOP_VERSION_JUMP || r->kind == STOP_CANNOT_COPY
@@ -157,7 +157,7 @@ static void say_safety(const struct advice *a)
 	const struct roll_step *s = p->next.step;
 	const struct roll_member *first = s->members;
 
-	if (say_reasons(a, MEANWHILE, "risk") > 0 || p->next.action == ROLL_MOVE)
+	if (say_reasons(a, MEANWHILE, "risk") > 0 || p->next.action == ROLL_SWITCHOVER)
 		return;
 	say(a, HEALTH_OK, "meanwhile", "%s%s",
 	    s->phase == ROLL_SENTINELS                       ? "enough Sentinels are left"
@@ -186,7 +186,7 @@ static void say_unread(const struct advice *a)
 	const struct node *n = p->next.step->members->node;
 	char addr[ENDPOINT_TEXT_BYTES], text[SETTING_TEXT_BYTES];
 
-	if (n->is_sentinel || p->next.action == ROLL_MOVE)
+	if (n->is_sentinel || p->next.action == ROLL_SWITCHOVER)
 		return;
 	endpoint_format(&n->addr, addr);
 	if (!settings_are_read(n) && p->goal == p->deployment->roll)
@@ -199,9 +199,9 @@ static void say_next(const struct advice *a)
 {
 	enum roll_action action = a->plan->next.action;
 
-	if (action == ROLL_MOVE)
+	if (action == ROLL_SWITCHOVER)
 		say_move(a);
-	else if (action == ROLL_WRITE)
+	else if (action == ROLL_REWRITE_CONFIG)
 		say_write(a);
 	else
 		say_restart(a);
@@ -217,7 +217,7 @@ static void say_next(const struct advice *a)
 static void say_waits(const struct advice *a)
 {
 	const struct roll_plan *p = a->plan;
-	char addr[ENDPOINT_TEXT_BYTES], words[REJOIN_WORDS_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES], words[REJOIN_TEXT_BYTES];
 	size_t count = 0;
 
 	for (size_t i = 0; i < p->step_count; i++)
@@ -230,7 +230,7 @@ static void say_waits(const struct advice *a)
 				say(a, is_stuck ? HEALTH_CRITICAL : HEALTH_OK,
 				    is_stuck ? "stuck" : "waits for", "%s %s",
 				    roll_member_name(member, addr),
-				    roll_wait_words(p, member, words));
+				    roll_wait_text(p, member, words));
 		}
 	if (count > NAMED_MAX)
 		say(a, HEALTH_OK, "waits for", "%zu more", count - NAMED_MAX);
@@ -279,18 +279,18 @@ static void say_stance(const struct advice *a)
 static void say_versions(const struct advice *a)
 {
 	const struct roll_plan *p = a->plan;
-	const struct way_back *w = &p->way_back;
-	bool is_last = p->next.step && p->next.action != ROLL_MOVE &&
-		       stop_reason_of(&p->next.verdict, STOP_NO_WAY_BACK);
-	char text[PATH_TEXT_BYTES];
+	const struct rollback *w = &p->way_back;
+	bool is_last = p->next.step && p->next.action != ROLL_SWITCHOVER &&
+		       stop_reason_of(&p->next.verdict, STOP_ENDS_ROLLBACK);
+	char text[UPGRADE_TEXT_BYTES];
 
 	if (p->stance != ROLL_GO && p->stance != ROLL_HELD && p->stance != ROLL_ALL_DONE)
 		return;
-	if (way_back_text(p->model, w, text)[0] != '\0')
+	if (rollback_text(p->model, w, text)[0] != '\0')
 		say(a, is_last ? HEALTH_WARNING : HEALTH_OK, "way back", "%s", text);
 	for (size_t i = 0; p->done == 0 && i < p->path.count; i++)
-		say(a, path_health(p->path.items[i].kind), "versions", "%s",
-		    path_text(&p->path.items[i], text));
+		say(a, upgrade_finding_health(p->path.items[i].kind), "versions", "%s",
+		    upgrade_finding_text(&p->path.items[i], text));
 }
 
 /* --- settings ------------------------------------------------------------------------------------- */
@@ -346,16 +346,16 @@ static size_t warn_of_file(const struct advice *a, const struct roll_member *mem
 {
 	const struct roll_next *next = &a->plan->next;
 	const struct node *up = model_node(a->plan->model, member->node->upstream_id);
-	const char *unkept = server_config_unkept(member->node);
-	char addr[ENDPOINT_TEXT_BYTES], way[RESTART_WAY_BYTES];
+	const char *unkept = server_role_persistence_error(member->node);
+	char addr[ENDPOINT_TEXT_BYTES], way[RESTART_REPLICAOF_BYTES];
 
 	if (!roll_file_is_stale(a->plan, member) ||
-	    (next->step && next->action == ROLL_WRITE && next->node == member->node))
+	    (next->step && next->action == ROLL_REWRITE_CONFIG && next->node == member->node))
 		return 0;
 	roll_member_name(member, addr);
 	if (room > 0 && unkept && up)
 		say(a, HEALTH_WARNING, "", "%s must be started with %s", addr,
-		    restart_way(up, way));
+		    restart_replicaof_text(up, way));
 	else if (room > 0)
 		say(a, HEALTH_WARNING, "", "%s would come back in its old role: %s", addr,
 		    unkept                ? unkept
@@ -381,7 +381,8 @@ static void warn(const struct advice *a,
 		say(a, HEALTH_WARNING, "", "and %zu more like these", count - NAMED_MAX);
 }
 
-void roll_advise(const struct roll_plan *p, const struct roll_reader *reader, struct sheet *out)
+void roll_advise(const struct roll_plan *p, const struct roll_advice_options *reader,
+		 struct sheet *out)
 {
 	const struct advice a = {p, reader, out};
 

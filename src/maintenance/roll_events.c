@@ -9,15 +9,15 @@
 
 #define DETAIL_BYTES SENTENCE_BYTES
 
-char *roll_goal_words(const struct roll_goal *g, char out[static ROLL_WORDS_BYTES])
+char *roll_goal_text(const struct roll_goal *g, char out[static ROLL_SHORT_TEXT_BYTES])
 {
-	text_format(out, ROLL_WORDS_BYTES, "%s%s%s%s", g->to[0] ? "to " : "", g->to,
+	text_format(out, ROLL_SHORT_TEXT_BYTES, "%s%s%s%s", g->to[0] ? "to " : "", g->to,
 		    g->to[0] && g->by_hosts ? ", " : "", g->by_hosts ? "host by host" : "");
 	return out;
 }
 
-char *roll_back_words(const struct roll_mark *mark, const struct node *n,
-		      char out[static ROLL_WORDS_BYTES])
+char *roll_restart_result_text(const struct roll_mark *mark, const struct node *n,
+			       char out[static ROLL_SHORT_TEXT_BYTES])
 {
 	char time[UNITS_BYTES];
 	bool synced;
@@ -26,7 +26,7 @@ char *roll_back_words(const struct roll_mark *mark, const struct node *n,
 	if (!mark || strcmp(mark->run_done, n->run_id) != 0 || mark->ready_after_ms < 0)
 		return out;
 	synced = mark->resync != ROLL_RESYNC_UNKNOWN;
-	text_format(out, ROLL_WORDS_BYTES, "back after %s%s%s%s",
+	text_format(out, ROLL_SHORT_TEXT_BYTES, "back after %s%s%s%s",
 		    units_age(mark->ready_after_ms + 999, time), synced ? ", " : "",
 		    roll_resync_name(mark->resync), synced ? " resync" : "");
 	return out;
@@ -53,9 +53,9 @@ static const struct node *node_of(const struct model *m, const struct deployment
 
 static void tell_began(struct model *m, const struct deployment *d)
 {
-	char detail[DETAIL_BYTES], goal[ROLL_WORDS_BYTES];
+	char detail[DETAIL_BYTES], goal[ROLL_SHORT_TEXT_BYTES];
 
-	roll_goal_words(d->roll, goal);
+	roll_goal_text(d->roll, goal);
 	text_format(detail, sizeof(detail), "rolling restart%s%s: begun by %s", goal[0] ? " " : "",
 		    goal, d->roll->by);
 	tell(m, d, EVENT_ROLL, d->name, detail);
@@ -65,10 +65,10 @@ static void tell_step(struct model *m, const struct deployment *d, const struct 
 		      enum roll_change change)
 {
 	const struct node *n = node_of(m, d, mark);
-	char detail[DETAIL_BYTES], back[ROLL_WORDS_BYTES] = "";
+	char detail[DETAIL_BYTES], back[ROLL_SHORT_TEXT_BYTES] = "";
 
 	if (n)
-		roll_back_words(mark, n, back);
+		roll_restart_result_text(mark, n, back);
 	if (change == ROLL_LINE_SKIPPED)
 		text_format(detail, sizeof(detail), "is %sskipped",
 			    mark->skipped ? "" : "no longer ");
@@ -97,7 +97,7 @@ static void take_line(struct model *m, struct deployment *d, const struct action
 {
 	bool went_on = d->roll && d->roll->over_wall_ms == 0;
 	const struct roll_mark *mark;
-	enum roll_change change = roll_line_take(&d->roll, a->command, &mark);
+	enum roll_change change = roll_line_apply(&d->roll, a->command, &mark);
 
 	m->changed |= TOPIC_TOPOLOGY;
 	if (a->stage != ACTION_VERIFIED)
@@ -123,7 +123,7 @@ static void note_rewrite(const struct roll_goal *g, const struct node *n)
 		g->marks[i]->rewritten |= g->marks[i] == found;
 }
 
-void roll_note(struct model *m, const struct observation *obs)
+void roll_observe(struct model *m, const struct observation *obs)
 {
 	const struct action_facts *a = obs->question == ASK_ACTION ? obs->u.action : NULL;
 	const struct node *n = a ? model_node(m, obs->node_id) : NULL;

@@ -33,7 +33,7 @@ struct saved_plan {
 
 /* The files of one section of the configuration. */
 struct listing {
-	char folder[ARCHIVE_PATH_BYTES / 2], key[ARCHIVE_KEY_BYTES];
+	char folder[HISTORY_PATH_BYTES / 2], key[HISTORY_KEY_BYTES];
 	struct saved_plan *plans;
 	size_t count, cap;
 	struct buf err;
@@ -41,7 +41,7 @@ struct listing {
 
 /* One change of the file, and the file's state afterwards. */
 struct update {
-	char path[ARCHIVE_PATH_BYTES];
+	char path[HISTORY_PATH_BYTES];
 	enum change change;
 	struct buf lines;
 	struct buf text;
@@ -60,7 +60,7 @@ struct roll_file {
 	struct buf unsent; /* for the next update */
 	enum change change;
 	int error;
-	char wanted_key[ARCHIVE_KEY_BYTES];
+	char wanted_key[HISTORY_KEY_BYTES];
 	void (*listed)(void *owner); /* NULL: no listing is wanted */
 	void *owner;
 };
@@ -79,7 +79,7 @@ static bool is_of(const struct model *m, const struct deployment *d, const char 
 		  int64_t wall_ms)
 {
 	struct roll_goal *g = roll_goal_parse(text);
-	bool counts = g && !roll_goal_is_past(g, wall_ms);
+	bool counts = g && !roll_goal_is_expired(g, wall_ms);
 	const struct node *n = NULL;
 	size_t cursor = 0;
 
@@ -90,9 +90,9 @@ static bool is_of(const struct model *m, const struct deployment *d, const char 
 }
 
 /* Two sections of a configuration file may have the same addresses, so a file's name begins with the key of its section. */
-static char *section_key(const struct deployment *d, char out[static ARCHIVE_KEY_BYTES])
+static char *section_key(const struct deployment *d, char out[static HISTORY_KEY_BYTES])
 {
-	return archive_key(d->named ? d->name : "", out);
+	return history_store_key(d->named ? d->name : "", out);
 }
 
 static bool is_candidate(const char *name, const char *key)
@@ -153,7 +153,7 @@ static void name_new(const struct model *m, const struct deployment *d, const ch
 		     struct update *out)
 {
 	char least[ROLL_KEY_BYTES] = "", key[ROLL_KEY_BYTES];
-	char section[ARCHIVE_KEY_BYTES], member[ARCHIVE_KEY_BYTES];
+	char section[HISTORY_KEY_BYTES], member[HISTORY_KEY_BYTES];
 	const struct node *n;
 	size_t cursor = 0;
 
@@ -161,7 +161,7 @@ static void name_new(const struct model *m, const struct deployment *d, const ch
 		if (strcmp(roll_key(n, key), least) < 0 || least[0] == '\0')
 			text_format(least, sizeof(least), "%s", key);
 	text_format(out->path, sizeof(out->path), "%s/%s-%s" ENDING, folder,
-		    section_key(d, section), archive_key(least, member));
+		    section_key(d, section), history_store_key(least, member));
 }
 
 bool roll_file_read(const struct model *m, const struct deployment *d, int64_t wall_ms,
@@ -172,7 +172,7 @@ bool roll_file_read(const struct model *m, const struct deployment *d, int64_t w
 	bool found;
 
 	section_key(d, l.key);
-	if (state_folder_path(l.folder, sizeof(l.folder)))
+	if (state_dir_path(l.folder, sizeof(l.folder)))
 		read_plans(&l);
 	plan = find(&l, m, d, wall_ms);
 	found = plan != NULL;
@@ -223,7 +223,7 @@ static void read_listing(void *data)
 {
 	struct listing *l = &((struct roll_file *)data)->listing;
 
-	if (state_folder(l->folder, sizeof(l->folder), &l->err))
+	if (state_dir(l->folder, sizeof(l->folder), &l->err))
 		read_plans(l);
 }
 
@@ -328,7 +328,7 @@ void roll_file_begin(struct roll_file *f)
 {
 	f->change = REPLACE;
 	buf_reset(&f->unsent);
-	buf_addstr(&f->unsent, ROLL_FILE_HEAD);
+	buf_addstr(&f->unsent, ROLL_FILE_HEADER);
 }
 
 void roll_file_add(struct roll_file *f, const char *lines)

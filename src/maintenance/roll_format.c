@@ -19,7 +19,9 @@ const char *roll_state_name(enum roll_state state)
 
 const char *roll_action_name(enum roll_action action)
 {
-	return action == ROLL_MOVE ? "move" : action == ROLL_WRITE ? "write" : "restart";
+	return action == ROLL_SWITCHOVER       ? "move"
+	       : action == ROLL_REWRITE_CONFIG ? "write"
+					       : "restart";
 }
 
 /* A target that never answered may be anything. */
@@ -37,8 +39,8 @@ const char *roll_role_name(const struct roll_member *member)
 	return has_role(member) ? names[member->phase] : "";
 }
 
-char *roll_since_words(const struct roll_goal *g, int64_t wall_ms,
-		       char out[static ROLL_WORDS_BYTES])
+char *roll_since_text(const struct roll_goal *g, int64_t wall_ms,
+		      char out[static ROLL_SHORT_TEXT_BYTES])
 {
 	int64_t at_ms = g->since_wall_ms != 0 ? g->since_wall_ms : g->began_wall_ms;
 
@@ -64,13 +66,13 @@ char *roll_step_name(const struct roll_plan *p, const struct roll_step *s,
 }
 
 char *roll_step_roles(const struct roll_plan *p, const struct roll_step *s,
-		      char out[static ROLL_WORDS_BYTES])
+		      char out[static ROLL_SHORT_TEXT_BYTES])
 {
 	static const char *const names[] = {"replica", "MASTER", "Sentinel"};
 	static const enum roll_phase shown[] = {ROLL_MASTERS, ROLL_REPLICAS, ROLL_SENTINELS};
 	size_t counts[ROLL_PHASES] = {0};
 
-	text_format(out, ROLL_WORDS_BYTES, "%s",
+	text_format(out, ROLL_SHORT_TEXT_BYTES, "%s",
 		    p->goal->by_hosts      ? ""
 		    : has_role(s->members) ? names[s->phase]
 					   : "?");
@@ -81,11 +83,11 @@ char *roll_step_roles(const struct roll_plan *p, const struct roll_step *s,
 		const char *comma = len > 0 ? ", " : "";
 
 		if (count == 1)
-			text_format(out + len, ROLL_WORDS_BYTES - len, "%s%s", comma,
+			text_format(out + len, ROLL_SHORT_TEXT_BYTES - len, "%s%s", comma,
 				    names[shown[i]]);
 		else if (count > 1)
-			text_format(out + len, ROLL_WORDS_BYTES - len, "%s%zu %s%s", comma, count,
-				    names[shown[i]], shown[i] == ROLL_MASTERS ? "S" : "s");
+			text_format(out + len, ROLL_SHORT_TEXT_BYTES - len, "%s%zu %s%s", comma,
+				    count, names[shown[i]], shown[i] == ROLL_MASTERS ? "S" : "s");
 	}
 	return out;
 }
@@ -107,15 +109,15 @@ const char *roll_step_version(const struct roll_step *s)
 	return version;
 }
 
-char *roll_wait_words(const struct roll_plan *p, const struct roll_member *member,
-		      char out[static REJOIN_WORDS_BYTES])
+char *roll_wait_text(const struct roll_plan *p, const struct roll_member *member,
+		     char out[static REJOIN_TEXT_BYTES])
 {
 	int64_t lost_ms = member->node ? node_lost_since(member->node) : 0;
 	char time[UNITS_FOR_BYTES];
 
 	if (member->node && member->rejoin.wait != WAIT_ANSWER)
-		return rejoin_words(p->model, member->node, NULL, &member->rejoin, out);
-	text_format(out, REJOIN_WORDS_BYTES, "%s%s", member->node ? "does not answer" : "is away",
+		return rejoin_text(p->model, member->node, NULL, &member->rejoin, out);
+	text_format(out, REJOIN_TEXT_BYTES, "%s%s", member->node ? "does not answer" : "is away",
 		    units_for(model_now_ms(p->model), lost_ms, time));
 	return out;
 }
@@ -123,14 +125,14 @@ char *roll_wait_words(const struct roll_plan *p, const struct roll_member *membe
 static void say_waited_for(const struct roll_plan *p, const struct roll_step *s, char *out)
 {
 	const struct roll_member *member = s->members;
-	char addr[ENDPOINT_TEXT_BYTES] = "", words[REJOIN_WORDS_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES] = "", words[REJOIN_TEXT_BYTES];
 
 	while (member->state != s->state)
 		member++;
 	if (s->count > 1)
 		roll_member_name(member, addr);
 	text_format(out, ROLL_TEXT_BYTES, "%s%s%s", addr, addr[0] ? " " : "",
-		    roll_wait_words(p, member, words));
+		    roll_wait_text(p, member, words));
 }
 
 static void say_done(const struct roll_step *s, char *out)
@@ -142,7 +144,7 @@ static void say_done(const struct roll_step *s, char *out)
 		    (!slowest->mark ||
 		     member->mark->ready_after_ms > slowest->mark->ready_after_ms))
 			slowest = member;
-	if (roll_back_words(slowest->mark, slowest->node, out)[0] == '\0')
+	if (roll_restart_result_text(slowest->mark, slowest->node, out)[0] == '\0')
 		text_format(out, ROLL_TEXT_BYTES, "done");
 }
 
@@ -151,20 +153,20 @@ static void say_next(const struct roll_plan *p, char *out)
 	const struct roll_next *next = &p->next;
 	char to[ENDPOINT_TEXT_BYTES];
 
-	if (next->action == ROLL_MOVE && p->goal->by_hosts)
+	if (next->action == ROLL_SWITCHOVER && p->goal->by_hosts)
 		text_format(out, ROLL_TEXT_BYTES, "next: move %s away, then reboot it",
 			    next->step->masters > 1 ? "its masters" : "its master");
-	else if (next->action == ROLL_MOVE)
+	else if (next->action == ROLL_SWITCHOVER)
 		text_format(out, ROLL_TEXT_BYTES, "next: move it to %s, then restart it",
 			    endpoint_format(&next->to->addr, to));
 	else
 		text_format(out, ROLL_TEXT_BYTES, "next: %s%s it",
-			    next->action == ROLL_WRITE ? "write its new role, then " : "",
+			    next->action == ROLL_REWRITE_CONFIG ? "write its new role, then " : "",
 			    p->goal->by_hosts ? "reboot" : "restart");
 }
 
-char *roll_step_words(const struct roll_plan *p, const struct roll_step *s,
-		      char out[static ROLL_TEXT_BYTES])
+char *roll_step_text(const struct roll_plan *p, const struct roll_step *s,
+		     char out[static ROLL_TEXT_BYTES])
 {
 	out[0] = '\0';
 	if (s->state == ROLL_DONE)

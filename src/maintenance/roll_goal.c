@@ -28,7 +28,7 @@ bool roll_goal_is_same(const struct roll_goal *a, const struct roll_goal *b)
 	       strcmp(a->to, b->to) == 0;
 }
 
-bool roll_goal_is_past(const struct roll_goal *g, int64_t wall_ms)
+bool roll_goal_is_expired(const struct roll_goal *g, int64_t wall_ms)
 {
 	return g->over_wall_ms != 0 && wall_ms - g->over_wall_ms >= PAST_MS;
 }
@@ -63,7 +63,7 @@ char *roll_key(const struct node *n, char out[static ROLL_KEY_BYTES])
 	return replace(out, ' ', '_');
 }
 
-char *roll_follows(const struct model *m, const struct node *n, char out[static ROLL_KEY_BYTES])
+char *roll_role_text(const struct model *m, const struct node *n, char out[static ROLL_KEY_BYTES])
 {
 	if (n->info.role == ROLE_REPLICA)
 		return address_word(model_known_as(m, n->deployment_id, &n->info.master), out);
@@ -328,8 +328,8 @@ static enum roll_change take_of_node(struct roll_goal *g, const char *verb, cons
 	return ROLL_LINE_REFUSED;
 }
 
-enum roll_change roll_line_take(struct roll_goal **goal, const char *line,
-				const struct roll_mark **mark)
+enum roll_change roll_line_apply(struct roll_goal **goal, const char *line,
+				 const struct roll_mark **mark)
 {
 	struct roll_goal *g = *goal;
 	char verb[12];
@@ -376,10 +376,10 @@ struct roll_goal *roll_goal_parse(const char *text)
 	struct roll_goal *g = NULL;
 	char line[ROLL_LINE_BYTES];
 
-	if (strncmp(text, ROLL_FILE_HEAD, strlen(ROLL_FILE_HEAD)) != 0)
+	if (strncmp(text, ROLL_FILE_HEADER, strlen(ROLL_FILE_HEADER)) != 0)
 		return NULL;
-	text += strlen(ROLL_FILE_HEAD);
+	text += strlen(ROLL_FILE_HEADER);
 	while (roll_next_line(&text, line))
-		roll_line_take(&g, line, &mark);
+		roll_line_apply(&g, line, &mark);
 	return g;
 }

@@ -29,7 +29,7 @@
 #define ROLL_KEY_BYTES      ENDPOINT_TEXT_BYTES
 #define ROLL_SETTINGS_BYTES 850
 #define ROLL_LINE_BYTES     (ROLL_KEY_BYTES + ROLL_SETTINGS_BYTES + 46)
-#define ROLL_OTHERS_BYTES   280
+#define ROLL_PEERS_BYTES    280
 
 enum roll_resync { ROLL_RESYNC_UNKNOWN, ROLL_RESYNC_PARTIAL, ROLL_RESYNC_FULL };
 
@@ -54,7 +54,7 @@ struct roll_goal {
 	bool by_hosts, holds_masters;
 	char by[160];         /* the operator who started it */
 	int64_t over_wall_ms; /* 0: still in progress */
-	char others[ROLL_OTHERS_BYTES];
+	char others[ROLL_PEERS_BYTES];
 	struct roll_mark **marks; /* sorted by key; owned */
 	size_t mark_count, mark_cap;
 };
@@ -63,26 +63,26 @@ void roll_goal_free(struct roll_goal *g); /* g may be NULL */
 /* True if both goals have the same version, restart time and mode. */
 bool roll_goal_is_same(const struct roll_goal *a, const struct roll_goal *b);
 /* True from an hour after completion on. :roll then starts a new plan. */
-bool roll_goal_is_past(const struct roll_goal *g, int64_t wall_ms);
+bool roll_goal_is_expired(const struct roll_goal *g, int64_t wall_ms);
 
 /*
  * Writes the key that identifies the node across a restart: its cluster node id, else its address.
  */
 char *roll_key(const struct node *n, char out[static ROLL_KEY_BYTES]);
 /* Writes the node's current role in the format of roll_mark.follows. */
-char *roll_follows(const struct model *m, const struct node *n, char out[static ROLL_KEY_BYTES]);
+char *roll_role_text(const struct model *m, const struct node *n, char out[static ROLL_KEY_BYTES]);
 /* Returns the node's entry, or NULL if it has none. */
 const struct roll_mark *roll_mark_of(const struct roll_goal *g, const struct node *n);
 const char *roll_resync_name(enum roll_resync r); /* "", "partial", "full" */
-#define ROLL_WORDS_BYTES 120
+#define ROLL_SHORT_TEXT_BYTES 120
 /* Writes "to Redis 8.0.6", "host by host" or both; "": a plain restart. */
-char *roll_goal_words(const struct roll_goal *g, char out[static ROLL_WORDS_BYTES]);
+char *roll_goal_text(const struct roll_goal *g, char out[static ROLL_SHORT_TEXT_BYTES]);
 /*
  * Describes the restart of the node's current process, as far as it was observed: "back after 41 s,
  * full resync", or "".
  */
-char *roll_back_words(const struct roll_mark *mark, const struct node *n,
-		      char out[static ROLL_WORDS_BYTES]);
+char *roll_restart_result_text(const struct roll_mark *mark, const struct node *n,
+			       char out[static ROLL_SHORT_TEXT_BYTES]);
 
 /* --- lines: each function appends one complete line to out --- */
 void roll_line_goal(const struct roll_goal *g, struct buf *out);
@@ -111,11 +111,11 @@ enum roll_change {
  * Applies one line to *goal, which may be NULL before and after. Sets *mark to the node entry that
  * the line refers to, or to NULL.
  */
-enum roll_change roll_line_take(struct roll_goal **goal, const char *line,
-				const struct roll_mark **mark);
+enum roll_change roll_line_apply(struct roll_goal **goal, const char *line,
+				 const struct roll_mark **mark);
 
 /* --- the plan file: this header, then lines --- */
-#define ROLL_FILE_HEAD "redoubt roll 1\n"
+#define ROLL_FILE_HEADER "redoubt roll 1\n"
 /*
  * Copies the next complete line and advances *text past it. Returns false if there is none. An
  * overlong line is copied as "".

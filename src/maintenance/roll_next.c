@@ -52,7 +52,7 @@ static bool can_take_over(struct step *s, const struct group *g, const struct no
 static bool is_upgraded(const struct step *s, const struct node *n)
 {
 	return n->deployment_id != s->plan->deployment->id ||
-	       roll_is_met(s->plan->model, s->plan->goal, n);
+	       roll_goal_is_met(s->plan->model, s->plan->goal, n);
 }
 
 static bool is_candidate(const struct step *s, const struct node *n, bool upgraded)
@@ -116,9 +116,9 @@ static bool find_move(struct step *s, struct roll_next *next)
 		const struct node *n = model_node(m, s->nodes.ids[i]);
 		const struct group *g = n ? model_group(m, n->group_id) : NULL;
 
-		if (!n || !host_leads(m, g, n) || !(next->to = successor(s, g)))
+		if (!n || !node_is_serving_master(m, g, n) || !(next->to = successor(s, g)))
 			continue;
-		next->action = ROLL_MOVE;
+		next->action = ROLL_SWITCHOVER;
 		next->node = n;
 		next->moves_again = !is_upgraded(s, next->to);
 		return true;
@@ -131,7 +131,7 @@ static bool find_move(struct step *s, struct roll_next *next)
 static bool bars_move(enum stop_kind kind)
 {
 	return kind == STOP_MEMBER_NOT_READY || kind == STOP_FAILOVER || kind == STOP_SLOTS_MOVE ||
-	       kind == STOP_SLOT_HALF_OPEN || kind == STOP_UNASKED || kind == STOP_MIXED_CLUSTER;
+	       kind == STOP_SLOT_HALF_OPEN || kind == STOP_NOT_POLLED || kind == STOP_MIXED_CLUSTER;
 }
 
 /* A move stops nothing. The rest is judged when the master has become a replica. */
@@ -140,7 +140,7 @@ static void judge_move(const struct step *s, struct roll_next *next)
 	struct stop_verdict *v = &next->verdict;
 	size_t kept = 0;
 
-	stop_judge(s->plan->model, &next->node->id, 1, &s->wanted, s->now_ms, v);
+	stop_check(s->plan->model, &next->node->id, 1, &s->wanted, s->now_ms, v);
 	for (size_t i = 0; i < v->count; i++)
 		if (bars_move(v->reasons[i].kind))
 			v->reasons[kept++] = v->reasons[i];
@@ -157,14 +157,14 @@ static void judge_stop(const struct step *s, struct roll_next *next)
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	if (s->plan->goal->by_hosts)
-		stop_judge_host(m, s->nodes.ids, s->nodes.count, &s->wanted, s->now_ms, v);
+		stop_check_host(m, s->nodes.ids, s->nodes.count, &s->wanted, s->now_ms, v);
 	else
-		stop_judge(m, s->nodes.ids, s->nodes.count, &s->wanted, s->now_ms, v);
+		stop_check(m, s->nodes.ids, s->nodes.count, &s->wanted, s->now_ms, v);
 	for (size_t i = 0; i < v->count; i++) {
 		struct stop_reason *r = &v->reasons[i];
 		const struct node *n = model_node(m, r->node_id);
 
-		if (r->kind == STOP_MOVE_FIRST && n)
+		if (r->kind == STOP_SWITCH_OVER_FIRST && n)
 			text_format(r->text, sizeof(r->text),
 				    "%s is master, and no replica that is done can take over%s%s",
 				    endpoint_format(&n->addr, addr), s->why[0] ? ": " : "", s->why);
@@ -176,7 +176,7 @@ static bool is_given_up(const struct roll_plan *p, const struct node *n)
 	const struct roll_mark *mark = n ? roll_mark_of(p->goal, n) : NULL;
 
 	return mark && mark->skipped && !node_answers(n) &&
-	       !host_leads(p->model, model_group(p->model, n->group_id), n);
+	       !node_is_serving_master(p->model, model_group(p->model, n->group_id), n);
 }
 
 /* The operator has skipped a replica that is down: its set must not wait for it for ever. */
@@ -201,22 +201,23 @@ static void excuse_skipped(const struct roll_plan *p, struct stop_verdict *v)
 }
 
 /* A way that cannot be gone to its end is refused at its first step. */
-static void judge_path(const struct version_path *path, struct roll_next *next)
+static void judge_path(const struct upgrade_path *path, struct roll_next *next)
 {
 	struct stop_verdict *v = &next->verdict;
-	const struct path_finding *worst = path->items;
+	const struct upgrade_finding *worst = path->items;
 
-	if (path->count == 0 || path_health(worst->kind) != HEALTH_CRITICAL || v->answer == STOP_NO)
+	if (path->count == 0 || upgrade_finding_health(worst->kind) != HEALTH_CRITICAL ||
+	    v->answer == STOP_NO)
 		return;
 	v->count -= v->count == STOP_REASONS_MAX;
 	memmove(v->reasons + 1, v->reasons, v->count++ * sizeof(v->reasons[0]));
 	v->answer = STOP_NO;
-	v->reasons[0] = (struct stop_reason){.kind = worst->kind == PATH_CLASH ? STOP_MIXED_CLUSTER
-									       : STOP_CANNOT_COPY,
-					     .answer = STOP_NO,
-					     .node_id = next->node->id,
-					     .other_id = worst->other_id};
-	path_text(worst, v->reasons[0].text);
+	v->reasons[0] = (struct stop_reason){
+	    .kind = worst->kind == UPGRADE_CLUSTER_CLASH ? STOP_MIXED_CLUSTER : STOP_CANNOT_COPY,
+	    .answer = STOP_NO,
+	    .node_id = next->node->id,
+	    .other_id = worst->other_id};
+	upgrade_finding_text(worst, v->reasons[0].text);
 }
 
 static void find_write(const struct roll_plan *p, struct roll_next *next)
@@ -224,8 +225,8 @@ static void find_write(const struct roll_plan *p, struct roll_next *next)
 	for (size_t i = 0; i < next->step->count; i++) {
 		const struct roll_member *member = &next->step->members[i];
 
-		if (roll_file_is_stale(p, member) && !server_config_unkept(member->node)) {
-			next->action = ROLL_WRITE;
+		if (roll_file_is_stale(p, member) && !server_role_persistence_error(member->node)) {
+			next->action = ROLL_REWRITE_CONFIG;
 			next->node = member->node;
 			return;
 		}
@@ -249,7 +250,7 @@ const struct node *roll_cost(const struct roll_plan *p, struct restart_cost *out
 
 		if (!n || n->is_sentinel)
 			continue;
-		restart_cost_of(p->model, n, p->next.action == ROLL_MOVE, &cost);
+		restart_cost_of(p->model, n, p->next.action == ROLL_SWITCHOVER, &cost);
 		if (!dearest || is_dearer(&cost, out)) {
 			dearest = n;
 			*out = cost;
@@ -268,9 +269,9 @@ static void gather(struct step *s, const struct node *n)
 	s->nodes.ids[s->nodes.count++] = n->id;
 }
 
-void roll_judge_next(struct roll_plan *p, const struct roll_step *step, int64_t now_ms)
+void roll_check_next(struct roll_plan *p, const struct roll_step *step, int64_t now_ms)
 {
-	struct step s = {.plan = p, .wanted = roll_wanted(p->goal), .now_ms = now_ms};
+	struct step s = {.plan = p, .wanted = roll_target_version(p->goal), .now_ms = now_ms};
 	struct roll_next *next = &p->next;
 
 	next->step = step;

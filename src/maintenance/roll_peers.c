@@ -20,7 +20,7 @@ static bool is_better_place(const struct node *n, const struct node *best)
 	return endpoint_compare(&n->addr, &best->addr) < 0;
 }
 
-const struct node *roll_meeting_place(const struct model *m, const struct deployment *d)
+const struct node *roll_peers_server(const struct model *m, const struct deployment *d)
 {
 	const struct node *n, *best = NULL;
 	size_t cursor = 0;
@@ -90,8 +90,8 @@ static void add_who(struct buf *out, const char *name, size_t more)
 }
 
 /* A redoubt with another goal comes first: its ticks differ from ours. */
-char *roll_others_words(const struct client_census *census, const char *own_name,
-			char out[static ROLL_OTHERS_BYTES])
+char *roll_peers_text(const struct client_list_reply *census, const char *own_name,
+		      char out[static ROLL_PEERS_BYTES])
 {
 	const char *named = NULL, *other_goal = NULL, *own_goal = goal_in(own_name);
 	struct buf text = BUF_INIT;
@@ -115,7 +115,7 @@ char *roll_others_words(const struct client_census *census, const char *own_name
 	}
 	if (other_goal)
 		add_command(&text, other_goal);
-	text_clean(out, ROLL_OTHERS_BYTES, buf_str(&text), text.len);
+	text_clean(out, ROLL_PEERS_BYTES, buf_str(&text), text.len);
 	buf_free(&text);
 	return out;
 }

@@ -10,7 +10,7 @@
 #include "maintenance/roll_goal.h"
 
 /* Returns the server that all processes use for this; NULL if none can be queried. */
-const struct node *roll_meeting_place(const struct model *m, const struct deployment *d);
+const struct node *roll_peers_server(const struct model *m, const struct deployment *d);
 /* Writes "redoubt-roll:anna@bastion2:1766670000:0:Redis_8.0.6". */
 char *roll_client_name(const struct roll_goal *g, const char *user, const char *host,
 		       char out[static CLIENT_NAME_BYTES]);
@@ -18,7 +18,7 @@ char *roll_client_name(const struct roll_goal *g, const char *user, const char *
  * Writes "another redoubt, anna on bastion2, follows this plan too", or "" if there is none. The
  * first client called own_name is taken to be this process.
  */
-char *roll_others_words(const struct client_census *census, const char *own_name,
-			char out[static ROLL_OTHERS_BYTES]);
+char *roll_peers_text(const struct client_list_reply *census, const char *own_name,
+		      char out[static ROLL_PEERS_BYTES]);
 
 #endif

@@ -10,15 +10,15 @@ void roll_order(struct roll_plan *p);
 /* roll_order.c: writes the name that identifies the node's host. */
 char *roll_host_of(const struct node *n, char out[static ENDPOINT_HOST_BYTES]);
 /* roll_next.c: determines the action for the step, and whether it is safe. */
-void roll_judge_next(struct roll_plan *p, const struct roll_step *s, int64_t now_ms);
+void roll_check_next(struct roll_plan *p, const struct roll_step *s, int64_t now_ms);
 /* Returns the goal's version; major 0: any. */
-struct version roll_wanted(const struct roll_goal *g);
+struct version roll_target_version(const struct roll_goal *g);
 /*
  * roll_format.c: describes what an away or returning member is waiting for, as text that follows its
  * name.
  */
-char *roll_wait_words(const struct roll_plan *p, const struct roll_member *member,
-		      char out[static REJOIN_WORDS_BYTES]);
+char *roll_wait_text(const struct roll_plan *p, const struct roll_member *member,
+		     char out[static REJOIN_TEXT_BYTES]);
 
 /*
  * roll_settings.c: the settings that differ after the nodes' restarts. Each change is listed once,

@@ -21,7 +21,7 @@ static void note_settings(const struct model *m, const struct roll_member *membe
 	if (!n->settings || strcmp(member->mark->run_before, n->run_id) != 0 ||
 	    (member->mark->settings[0] && model_now_ms(m) - n->settings->at_ms > FRESH_MS))
 		return;
-	if (settings_store(n, settings) && strcmp(settings, member->mark->settings) != 0)
+	if (settings_serialize(n, settings) && strcmp(settings, member->mark->settings) != 0)
 		roll_line_settings(n, settings, lines);
 }
 
@@ -76,8 +76,8 @@ static void note_member(const struct roll_plan *p, const struct roll_member *mem
 	const struct node *n = member->node;
 	char follows[ROLL_KEY_BYTES];
 
-	roll_follows(m, n, follows);
-	if (is_start || !roll_is_met(m, p->goal, n)) {
+	roll_role_text(m, n, follows);
+	if (is_start || !roll_goal_is_met(m, p->goal, n)) {
 		if (!mark || mark->run_before[0] == '\0')
 			roll_line_was(n, follows, lines);
 		else
@@ -92,7 +92,8 @@ static void note_member(const struct roll_plan *p, const struct roll_member *mem
 		roll_line_file(n, follows, lines);
 }
 
-void roll_notes(const struct roll_plan *p, int64_t watched_ms, bool is_start, struct buf *lines)
+void roll_record_facts(const struct roll_plan *p, int64_t watched_ms, bool is_start,
+		       struct buf *lines)
 {
 	for (size_t i = 0; i < p->member_count; i++) {
 		const struct node *n = p->members[i].node;

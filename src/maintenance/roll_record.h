@@ -8,6 +8,7 @@
 /* Appends lines (roll_goal.h) for the facts that the goal does not have yet. watched_ms is when
  * this session began to follow the plan. is_start is true if the plan begins now, so that no node
  * can have been restarted for it. */
-void roll_notes(const struct roll_plan *p, int64_t watched_ms, bool is_start, struct buf *lines);
+void roll_record_facts(const struct roll_plan *p, int64_t watched_ms, bool is_start,
+		       struct buf *lines);
 
 #endif

@@ -36,7 +36,7 @@ struct roll_keeper {
 	int said_error;
 	int64_t watched_ms, looked_ms, meet_ms;
 	uint32_t named_id; /* the node where our connection has the name */
-	char name[CLIENT_NAME_BYTES], others[ROLL_OTHERS_BYTES];
+	char name[CLIENT_NAME_BYTES], others[ROLL_PEERS_BYTES];
 };
 
 static const char not_kept[] = "the plan is not kept";
@@ -128,7 +128,7 @@ static void hurry_lists(struct app *app, const struct roll_plan *p)
 {
 	for (size_t i = 0; i < p->member_count; i++)
 		if (p->members[i].rejoin.wait == WAIT_CLUSTER_NODES) {
-			gate_ask_lists(app, p->members[i].node);
+			gate_request_node_lists(app, p->members[i].node);
 			return;
 		}
 }
@@ -139,7 +139,7 @@ static void look(struct app *app, struct roll_keeper *k, bool is_start)
 	struct roll_plan *plan = roll_plan_new(app->model, d, d->roll, clock_mono_ms());
 	struct buf lines = BUF_INIT;
 
-	roll_notes(plan, k->watched_ms, is_start, &lines);
+	roll_record_facts(plan, k->watched_ms, is_start, &lines);
 	hurry_lists(app, plan);
 	roll_plan_free(plan);
 	change(app, k, buf_str(&lines));
@@ -153,15 +153,15 @@ static void take_clients(uint32_t deployment_id, const struct reply *reply, cons
 {
 	struct app *app = owner;
 	struct roll_keeper *k = keeper_of(app, deployment_id);
-	struct client_census census = {0};
+	struct client_list_reply census = {0};
 
 	(void)why;
 	if (k && reply && reply->type == REPLY_ERROR && strncmp(reply->str, "NOPERM", 6) == 0)
 		k->meet_ms = clock_mono_ms() + BARRED_MS;
 	else if (k && reply && reply->type == REPLY_STRING &&
 		 watch_read_clients(app->watch, k->named_id, reply, &census))
-		roll_others_words(&census, k->name, k->others);
-	census_done(&census);
+		roll_peers_text(&census, k->name, k->others);
+	client_list_done(&census);
 }
 
 static void leave_meeting(struct app *app, struct roll_keeper *k)
@@ -173,7 +173,7 @@ static void leave_meeting(struct app *app, struct roll_keeper *k)
 static void meet(struct app *app, struct roll_keeper *k)
 {
 	const struct deployment *d = model_deployment(app->model, k->deployment_id);
-	const struct node *place = roll_meeting_place(app->model, d);
+	const struct node *place = roll_peers_server(app->model, d);
 	struct buf command = BUF_INIT;
 	char host[256] = "";
 
@@ -210,8 +210,9 @@ static void follow_others(struct app *app, struct roll_keeper *k)
 
 /* --- beginning and end ---------------------------------------------------------------------------- */
 
-bool roll_wish_goal(const struct model *m, const struct deployment *d, const struct roll_wish *wish,
-		    int64_t wall_ms, struct roll_goal *out, struct buf *err)
+bool roll_request_goal(const struct model *m, const struct deployment *d,
+		       const struct roll_request *wish, int64_t wall_ms, struct roll_goal *out,
+		       struct buf *err)
 {
 	if (!d || d->complete_ms == 0 || d->member_count == 0)
 		buf_addstr(err, "the deployment's nodes are not known yet");
@@ -221,8 +222,8 @@ bool roll_wish_goal(const struct model *m, const struct deployment *d, const str
 	return err->len == 0;
 }
 
-bool roll_wish_fits(const struct roll_wish *wish, const struct roll_goal *wished,
-		    const struct roll_goal *g)
+bool roll_request_fits(const struct roll_request *wish, const struct roll_goal *wished,
+		       const struct roll_goal *g)
 {
 	if (!g || wish->is_new)
 		return false;
@@ -245,7 +246,7 @@ bool app_roll_defer(struct app *app, uint32_t deployment_id, roll_command_fn *co
 		    const char *argument)
 {
 	const struct deployment *d = model_deployment(app->model, deployment_id);
-	struct roll_keeper *k = d && app->ack_keeper ? find_or_add_keeper(app, d->id) : NULL;
+	struct roll_keeper *k = d && app->ack_store ? find_or_add_keeper(app, d->id) : NULL;
 
 	if (!k || k->is_open || k->is_listed)
 		return false;
@@ -309,7 +310,7 @@ static bool is_under_way(const struct roll_goal *g)
 	return false;
 }
 
-bool app_roll_begin(struct app *app, uint32_t deployment_id, const struct roll_wish *wish,
+bool app_roll_begin(struct app *app, uint32_t deployment_id, const struct roll_request *wish,
 		    struct buf *err)
 {
 	const struct deployment *d = model_deployment(app->model, deployment_id);
@@ -317,15 +318,15 @@ bool app_roll_begin(struct app *app, uint32_t deployment_id, const struct roll_w
 	struct roll_goal wished = {0};
 	bool fits;
 
-	if (!roll_wish_goal(app->model, d, wish, clock_wall_ms(), &wished, err))
+	if (!roll_request_goal(app->model, d, wish, clock_wall_ms(), &wished, err))
 		return false;
 	k = k ? k : open_keeper(app, d);
-	fits = roll_wish_fits(wish, &wished, d->roll);
+	fits = roll_request_fits(wish, &wished, d->roll);
 	if (!fits && !wish->is_new && is_under_way(d->roll)) {
 		buf_addstr(err, "another plan is under way: :roll shows it; add new to replace it");
 		return false;
 	}
-	if (!fits || roll_goal_is_past(d->roll, clock_wall_ms()))
+	if (!fits || roll_goal_is_expired(d->roll, clock_wall_ms()))
 		begin(app, k, &wished);
 	watch_want_settings(app->watch, deployment_id);
 	follow_file(app, k);
@@ -359,7 +360,7 @@ bool app_roll_end(struct app *app, uint32_t deployment_id)
 	return was_there;
 }
 
-bool app_roll_is_kept(const struct app *app, uint32_t deployment_id)
+bool app_roll_is_stored(const struct app *app, uint32_t deployment_id)
 {
 	const struct roll_keeper *k = keeper_of(app, deployment_id);
 
@@ -380,7 +381,7 @@ static void tick_keeper(struct app *app, struct roll_keeper *k)
 	follow_file(app, k);
 	follow_others(app, k);
 	g = goal_of(app, k);
-	if (!g || roll_goal_is_past(g, clock_wall_ms()))
+	if (!g || roll_goal_is_expired(g, clock_wall_ms()))
 		close_keeper(app, k);
 }
 

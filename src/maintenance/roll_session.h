@@ -9,7 +9,7 @@
 struct app;
 
 /* The arguments of :roll. */
-struct roll_wish {
+struct roll_request {
 	const char *to;        /* the target version; NULL: not given */
 	int64_t since_wall_ms; /* 0: not given */
 	bool by_hosts;
@@ -17,11 +17,12 @@ struct roll_wish {
 };
 
 /* True if the existing goal `g` satisfies the arguments, whose own goal is `wished`. No arguments match every goal. */
-bool roll_wish_fits(const struct roll_wish *wish, const struct roll_goal *wished,
-		    const struct roll_goal *g);
+bool roll_request_fits(const struct roll_request *wish, const struct roll_goal *wished,
+		       const struct roll_goal *g);
 /* Builds the goal that the arguments describe. False with the reason in err. */
-bool roll_wish_goal(const struct model *m, const struct deployment *d, const struct roll_wish *wish,
-		    int64_t wall_ms, struct roll_goal *out, struct buf *err);
+bool roll_request_goal(const struct model *m, const struct deployment *d,
+		       const struct roll_request *wish, int64_t wall_ms, struct roll_goal *out,
+		       struct buf *err);
 
 typedef void roll_command_fn(struct app *app, uint32_t deployment_id, const char *argument);
 
@@ -32,14 +33,14 @@ bool app_roll_defer(struct app *app, uint32_t deployment_id, roll_command_fn *co
 		    const char *argument);
 /* Resumes the deployment's plan, including one of an earlier session, if it matches the arguments; otherwise begins a new plan.
  * False with the reason in err. */
-bool app_roll_begin(struct app *app, uint32_t deployment_id, const struct roll_wish *wish,
+bool app_roll_begin(struct app *app, uint32_t deployment_id, const struct roll_request *wish,
 		    struct buf *err);
 /* Applies an operator's change, given as lines of roll_goal.h. */
 void app_roll_change(struct app *app, uint32_t deployment_id, const char *lines);
 /* Ends the plan and deletes its file. False if there is no plan. */
 bool app_roll_end(struct app *app, uint32_t deployment_id);
 /* True if the plan is saved for later sessions. */
-bool app_roll_is_kept(const struct app *app, uint32_t deployment_id);
+bool app_roll_is_stored(const struct app *app, uint32_t deployment_id);
 void app_rolls_tick(struct app *app);
 void app_rolls_free(struct app *app);
 

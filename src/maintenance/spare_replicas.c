@@ -25,7 +25,7 @@ static size_t slots_of(const struct model *m, const struct group *g)
 	return sum;
 }
 
-bool shard_is_bare(const struct model *m, const struct group *g)
+bool shard_lacks_replica(const struct model *m, const struct group *g)
 {
 	const struct node *master = model_node(m, g->master_id);
 
@@ -33,14 +33,14 @@ bool shard_is_bare(const struct model *m, const struct group *g)
 	       replicas_up(m, g) == 0 && slots_of(m, g) > 0;
 }
 
-const struct group *shard_barest(const struct model *m, const struct deployment *d)
+const struct group *largest_shard_without_replica(const struct model *m, const struct deployment *d)
 {
 	const struct group *barest = NULL;
 	size_t most = 0;
 
 	for (size_t i = 0; i < d->group_count; i++) {
 		const struct group *g = d->groups[i];
-		size_t slots = shard_is_bare(m, g) ? slots_of(m, g) : 0;
+		size_t slots = shard_lacks_replica(m, g) ? slots_of(m, g) : 0;
 
 		if (slots <= most)
 			continue;
@@ -69,13 +69,13 @@ static bool is_idle_master(const struct model *m, const struct group *g, const s
 }
 
 static bool can_leave(const struct model *m, const struct group *bare, const struct node *n,
-		      struct spare *out)
+		      struct spare_replica *out)
 {
 	const struct group *g = model_group(m, n->group_id);
 	const struct node *master = model_node(m, bare->master_id);
 	size_t up = g ? replicas_up(m, g) : 0;
 
-	*out = (struct spare){.node = n};
+	*out = (struct spare_replica){.node = n};
 	if (!g || !master || !node_answers(n) || !rdb_can_load(n, master))
 		return false;
 	if (is_idle_master(m, g, n))
@@ -87,8 +87,8 @@ static bool can_leave(const struct model *m, const struct group *bare, const str
 	       node_says_replica(n) && up > 1;
 }
 
-bool spare_is(const struct model *m, const struct group *bare, const struct node *n,
-	      struct spare *out)
+bool spare_replica_check(const struct model *m, const struct group *bare, const struct node *n,
+			 struct spare_replica *out)
 {
 	struct host host = {0};
 	bool can = can_leave(m, bare, n, out);
@@ -99,7 +99,7 @@ bool spare_is(const struct model *m, const struct group *bare, const struct node
 	return can;
 }
 
-static bool is_better(const struct spare *a, const struct spare *b)
+static bool is_better(const struct spare_replica *a, const struct spare_replica *b)
 {
 	if (a->same_host != b->same_host)
 		return b->same_host;
@@ -108,14 +108,14 @@ static bool is_better(const struct spare *a, const struct spare *b)
 	return a->left > b->left;
 }
 
-bool spare_for(const struct model *m, const struct group *bare, struct spare *out)
+bool spare_replica_find(const struct model *m, const struct group *bare, struct spare_replica *out)
 {
 	struct host host = {0};
-	struct spare s;
+	struct spare_replica s;
 	size_t cursor = 0;
 	const struct node *n;
 
-	*out = (struct spare){0};
+	*out = (struct spare_replica){0};
 	host_of(m, model_node(m, bare->master_id), &host);
 	while ((n = model_next_member(m, bare->deployment_id, &cursor))) {
 		if (!can_leave(m, bare, n, &s))

@@ -7,7 +7,7 @@
 
 #include "model/model.h"
 
-struct spare {
+struct spare_replica {
 	const struct node *node;
 	const struct node *of; /* its master; NULL: it is an empty master without slots */
 	size_t left;           /* number of replicas that `of` would keep */
@@ -15,18 +15,19 @@ struct spare {
 };
 
 /* True if the shard's master owns slots and responds, but none of its replicas responds. */
-bool shard_is_bare(const struct model *m, const struct group *g);
+bool shard_lacks_replica(const struct model *m, const struct group *g);
 /*
  * Returns the shard without a replica that has the most slots; NULL if every shard has a replica.
  */
-const struct group *shard_barest(const struct model *m, const struct deployment *d);
+const struct group *largest_shard_without_replica(const struct model *m,
+						  const struct deployment *d);
 /* True if n can be spared to become a replica of the shard `bare`. */
-bool spare_is(const struct model *m, const struct group *bare, const struct node *n,
-	      struct spare *out);
+bool spare_replica_check(const struct model *m, const struct group *bare, const struct node *n,
+			 struct spare_replica *out);
 /*
  * Finds the best spare for the shard; one on the master's own host is the last choice. Returns
  * false if there is none.
  */
-bool spare_for(const struct model *m, const struct group *bare, struct spare *out);
+bool spare_replica_find(const struct model *m, const struct group *bare, struct spare_replica *out);
 
 #endif

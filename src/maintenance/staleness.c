@@ -43,7 +43,7 @@ static const struct node *stale_of(const struct model *m, const uint32_t *ids, s
 	return NULL;
 }
 
-const struct node *stale_around(const struct model *m, const struct node *n, int64_t now_ms)
+const struct node *stale_node_around(const struct model *m, const struct node *n, int64_t now_ms)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
 	const struct group *g = model_group(m, n->group_id);

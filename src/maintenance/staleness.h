@@ -13,6 +13,6 @@ bool node_needs_poll(const struct model *m, const struct node *n, int64_t now_ms
  * Returns a stale node among n, the members of its group and the Sentinels of its deployment; NULL
  * if there is none.
  */
-const struct node *stale_around(const struct model *m, const struct node *n, int64_t now_ms);
+const struct node *stale_node_around(const struct model *m, const struct node *n, int64_t now_ms);
 
 #endif

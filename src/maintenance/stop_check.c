@@ -25,7 +25,7 @@ const char *stop_answer_name(enum stop_answer answer)
 	return names[answer];
 }
 
-const char *stop_answer_words(enum stop_answer answer)
+const char *stop_answer_text(enum stop_answer answer)
 {
 	static const char *const words[] = {"yes", "yes, with less safety", "unknown", "NO"};
 	return words[answer];
@@ -38,12 +38,12 @@ enum health stop_answer_health(enum stop_answer answer)
 	return healths[answer];
 }
 
-bool stop_reason_may_pass(const struct stop_reason *r)
+bool stop_reason_is_temporary(const struct stop_reason *r)
 {
 	if (r->kind == STOP_MEMBER_NOT_READY || r->kind == STOP_NO_MAJORITY)
 		return r->other_id != 0 && r->member.state != REJOIN_STUCK;
 	return r->kind == STOP_FAILOVER || r->kind == STOP_SLOTS_MOVE ||
-	       r->kind == STOP_CANNOT_MOVE || r->answer == STOP_UNKNOWN;
+	       r->kind == STOP_CANNOT_SWITCH_OVER || r->answer == STOP_UNKNOWN;
 }
 
 const struct stop_reason *stop_reason_of(const struct stop_verdict *v, enum stop_kind kind)
@@ -81,7 +81,7 @@ static struct stop_reason *make_room(struct stop_verdict *v, enum stop_answer an
 	return &v->reasons[at];
 }
 
-void stop_against(struct stopping *s, struct stop_reason reason, const char *format, ...)
+void stop_add_reason(struct stop_ctx *s, struct stop_reason reason, const char *format, ...)
 {
 	struct stop_reason *r = same_reason(s->v, &reason);
 	char text[2 * STOP_TEXT_BYTES];
@@ -115,7 +115,7 @@ static int by_id(const void *a, const void *b)
 	return (x > y) - (x < y);
 }
 
-static void take_nodes(struct stopping *s, const uint32_t *ids, size_t count)
+static void take_nodes(struct stop_ctx *s, const uint32_t *ids, size_t count)
 {
 	struct host *h = &s->nodes;
 	h->ids = mem_alloc((count + 1) * sizeof(*h->ids));
@@ -128,7 +128,7 @@ static void take_nodes(struct stopping *s, const uint32_t *ids, size_t count)
 }
 
 /* Returns the first node to stop that is in the deployment, and in the group unless that is NULL. */
-static const struct node *first_in(const struct stopping *s, const struct deployment *d,
+static const struct node *first_in(const struct stop_ctx *s, const struct deployment *d,
 				   const struct group *g)
 {
 	for (size_t i = 0; i < s->nodes.count; i++) {
@@ -140,41 +140,41 @@ static const struct node *first_in(const struct stopping *s, const struct deploy
 }
 
 /* One reason is enough: after a gap all nodes are stale. */
-static void judge_staleness(struct stopping *s, const struct deployment *d)
+static void judge_staleness(struct stop_ctx *s, const struct deployment *d)
 {
 	const struct node *stale = NULL;
 	char addr[ENDPOINT_TEXT_BYTES];
 	for (size_t i = 0; i < s->nodes.count && !stale; i++) {
 		const struct node *n = model_node(s->m, s->nodes.ids[i]);
 		if (n->deployment_id == d->id)
-			stale = stale_around(s->m, n, s->now_ms);
+			stale = stale_node_around(s->m, n, s->now_ms);
 	}
 	if (stale)
-		stop_against(
+		stop_add_reason(
 		    s,
 		    (struct stop_reason){
-			.kind = STOP_UNASKED, .answer = STOP_UNKNOWN, .node_id = stale->id},
+			.kind = STOP_NOT_POLLED, .answer = STOP_UNKNOWN, .node_id = stale->id},
 		    "%s has not answered a recent poll", endpoint_format(&stale->addr, addr));
 }
 
-static void judge_deployment(struct stopping *s, const struct deployment *d)
+static void judge_deployment(struct stop_ctx *s, const struct deployment *d)
 {
 	const struct node *first = first_in(s, d, NULL);
 	if (!first)
 		return;
 	/* The loss of a whole cluster leads the list of what a crash costs. */
 	if (d->kind == KIND_CLUSTER && s->is_crash)
-		stop_judge_cluster(s, d, first);
+		stop_check_cluster(s, d, first);
 	for (size_t i = 0; i < d->group_count; i++) {
 		if (first_in(s, d, d->groups[i]))
-			stop_judge_copies(s, d, d->groups[i]);
+			stop_check_copies(s, d, d->groups[i]);
 		if (d->kind == KIND_SENTINEL)
-			stop_judge_sentinels(s, d->groups[i]);
+			stop_check_sentinels(s, d->groups[i]);
 	}
 	if (s->is_crash)
 		return;
 	if (d->kind == KIND_CLUSTER)
-		stop_judge_cluster(s, d, first);
+		stop_check_cluster(s, d, first);
 	judge_staleness(s, d);
 }
 
@@ -182,7 +182,7 @@ static void judge_deployment(struct stopping *s, const struct deployment *d)
 static bool must_hand_over(const struct stop_verdict *v, const struct node *n)
 {
 	for (size_t i = 0; i < v->count; i++)
-		if (v->reasons[i].kind == STOP_MOVE_FIRST && v->reasons[i].node_id == n->id)
+		if (v->reasons[i].kind == STOP_SWITCH_OVER_FIRST && v->reasons[i].node_id == n->id)
 			return true;
 	return false;
 }
@@ -197,7 +197,7 @@ static const char *why_unknown(const struct model *m, const struct node *n)
 		return n->is_sentinel && n->masters_at_ms == 0 ? "has not told what it watches"
 							       : NULL;
 	/* Its role may have changed since the timeout, and only redoubt has lost it. */
-	if (n->link.state != LINK_UP && n->link.fell_silent && hearsay_is_up(m, n))
+	if (n->link.state != LINK_UP && n->link.fell_silent && peer_report_is_up(m, n))
 		return "runs, but does not answer redoubt";
 	rejoin_of(m, n, NULL, &r);
 	return r.state == REJOIN_UNPROVED ? "runs, but cannot be asked from here" : NULL;
@@ -215,32 +215,34 @@ static const struct node *first_master(const struct model *m, const struct node 
 	return left_behind_by(m, n, &master) ? master : NULL;
 }
 
-static void judge_node(struct stopping *s, const struct node *n)
+static void judge_node(struct stop_ctx *s, const struct node *n)
 {
 	const struct node *master = first_master(s->m, n);
 	const char *why = s->is_crash ? NULL : why_unknown(s->m, n);
 	char addr[ENDPOINT_TEXT_BYTES], other[ENDPOINT_TEXT_BYTES];
 	endpoint_format(&n->addr, addr);
 	if (why)
-		stop_against(s,
-			     (struct stop_reason){
-				 .kind = STOP_UNASKED, .answer = STOP_UNKNOWN, .node_id = n->id},
-			     "%s %s", addr, why);
+		stop_add_reason(s,
+				(struct stop_reason){.kind = STOP_NOT_POLLED,
+						     .answer = STOP_UNKNOWN,
+						     .node_id = n->id},
+				"%s %s", addr, why);
 	if (master)
-		stop_against(s,
-			     (struct stop_reason){.kind = STOP_SECOND_MASTER,
-						  .answer = s->is_crash ? STOP_LESS_SAFE : STOP_NO,
-						  .node_id = n->id,
-						  .other_id = master->id},
-			     "%s is a second master beside %s, and may have writes of its own: "
-			     "demote it first",
-			     addr, endpoint_format(&master->addr, other));
+		stop_add_reason(
+		    s,
+		    (struct stop_reason){.kind = STOP_SECOND_MASTER,
+					 .answer = s->is_crash ? STOP_LESS_SAFE : STOP_NO,
+					 .node_id = n->id,
+					 .other_id = master->id},
+		    "%s is a second master beside %s, and may have writes of its own: "
+		    "demote it first",
+		    addr, endpoint_format(&master->addr, other));
 	else if (!s->is_crash && !n->is_sentinel && !must_hand_over(s->v, n) &&
 		 (n->info_at_ms != 0 || n->group_id != 0))
-		stop_judge_server(s, n);
+		stop_check_server(s, n);
 }
 
-static void judge(struct stopping *s, const uint32_t *ids, size_t count)
+static void judge(struct stop_ctx *s, const uint32_t *ids, size_t count)
 {
 	const struct deployment *d;
 	size_t cursor = 0;
@@ -256,17 +258,17 @@ static void judge(struct stopping *s, const uint32_t *ids, size_t count)
 	host_free(&s->nodes);
 }
 
-void stop_judge(const struct model *m, const uint32_t *ids, size_t count,
+void stop_check(const struct model *m, const uint32_t *ids, size_t count,
 		const struct version *version, int64_t now_ms, struct stop_verdict *out)
 {
-	judge(&(struct stopping){.m = m, .version = version, .now_ms = now_ms, .v = out}, ids,
+	judge(&(struct stop_ctx){.m = m, .version = version, .now_ms = now_ms, .v = out}, ids,
 	      count);
 }
 
-void stop_judge_crash(const struct model *m, const uint32_t *ids, size_t count, int64_t now_ms,
+void stop_check_crash(const struct model *m, const uint32_t *ids, size_t count, int64_t now_ms,
 		      struct stop_verdict *out)
 {
-	judge(&(struct stopping){.m = m, .is_crash = true, .now_ms = now_ms, .v = out}, ids, count);
+	judge(&(struct stop_ctx){.m = m, .is_crash = true, .now_ms = now_ms, .v = out}, ids, count);
 }
 
 /* Returns a node of a deployment in which no node answers; NULL: there is none. */
@@ -285,15 +287,16 @@ static const struct node *silent_deployment(const struct model *m)
 	return NULL;
 }
 
-void stop_judge_host(const struct model *m, const uint32_t *ids, size_t count,
+void stop_check_host(const struct model *m, const uint32_t *ids, size_t count,
 		     const struct version *version, int64_t now_ms, struct stop_verdict *out)
 {
 	const struct node *silent;
 	char addr[ENDPOINT_TEXT_BYTES];
-	stop_judge(m, ids, count, version, now_ms, out);
+	stop_check(m, ids, count, version, now_ms, out);
 	if (out->answer < STOP_UNKNOWN && (silent = silent_deployment(m)))
-		stop_against(&(struct stopping){.m = m, .v = out},
-			     (struct stop_reason){.kind = STOP_UNASKED, .answer = STOP_UNKNOWN},
-			     "%s cannot be asked: its deployment may have nodes on that host",
-			     endpoint_format(&silent->addr, addr));
+		stop_add_reason(
+		    &(struct stop_ctx){.m = m, .v = out},
+		    (struct stop_reason){.kind = STOP_NOT_POLLED, .answer = STOP_UNKNOWN},
+		    "%s cannot be asked: its deployment may have nodes on that host",
+		    endpoint_format(&silent->addr, addr));
 }

@@ -24,7 +24,7 @@ static struct stop_reason about(const struct copies *c, enum stop_kind kind,
 				    .group_id = c->g->id};
 }
 
-static void count_copies(const struct stopping *s, const struct group *g, struct copies *c)
+static void count_copies(const struct stop_ctx *s, const struct group *g, struct copies *c)
 {
 	*c = (struct copies){.g = g, .master = model_node(s->m, g->master_id), .all_ready = true};
 	for (size_t i = 0; i < g->member_count; i++) {
@@ -45,7 +45,7 @@ static void count_copies(const struct stopping *s, const struct group *g, struct
 }
 
 /* True if only replicas stop that are down or stuck. A restart may cure them, so they need not wait for each other. */
-static bool only_useless_stop(const struct stopping *s, const struct copies *c)
+static bool only_useless_stop(const struct stop_ctx *s, const struct copies *c)
 {
 	if (!c->master || !node_answers(c->master) || c->replica ||
 	    host_has(&s->nodes, c->master->id))
@@ -62,12 +62,12 @@ static bool only_useless_stop(const struct stopping *s, const struct copies *c)
 	return true;
 }
 
-static void judge_staying(struct stopping *s, struct copies *c)
+static void judge_staying(struct stop_ctx *s, struct copies *c)
 {
 	bool harmless = only_useless_stop(s, c);
 	for (size_t i = 0; i < c->g->member_count; i++) {
 		const struct node *n = model_node(s->m, c->g->member_ids[i]);
-		char addr[ENDPOINT_TEXT_BYTES], words[REJOIN_WORDS_BYTES];
+		char addr[ENDPOINT_TEXT_BYTES], words[REJOIN_TEXT_BYTES];
 		if (!n || host_has(&s->nodes, n->id))
 			continue;
 		struct stop_reason r = about(c, STOP_MEMBER_NOT_READY, STOP_NO, n);
@@ -82,12 +82,12 @@ static void judge_staying(struct stopping *s, struct copies *c)
 			r.answer = STOP_LESS_SAFE;
 		else if (r.member.state == REJOIN_UNPROVED)
 			r.answer = STOP_UNKNOWN;
-		stop_against(s, r, "%s %s", endpoint_format(&n->addr, addr),
-			     rejoin_words(s->m, n, NULL, &r.member, words));
+		stop_add_reason(s, r, "%s %s", endpoint_format(&n->addr, addr),
+				rejoin_text(s->m, n, NULL, &r.member, words));
 	}
 }
 
-static void judge_master(struct stopping *s, const struct copies *c)
+static void judge_master(struct stop_ctx *s, const struct copies *c)
 {
 	char addr[ENDPOINT_TEXT_BYTES], other[ENDPOINT_TEXT_BYTES], why[SENTENCE_BYTES],
 	    crash[SENTENCE_BYTES];
@@ -95,39 +95,40 @@ static void judge_master(struct stopping *s, const struct copies *c)
 						       s->now_ms, NULL, why, sizeof(why));
 	endpoint_format(&c->master->addr, addr);
 	if (to)
-		stop_against(s, about(c, STOP_MOVE_FIRST, STOP_NO, to),
-			     "%s is master: move it to %s first", addr,
-			     endpoint_format(&to->addr, other));
+		stop_add_reason(s, about(c, STOP_SWITCH_OVER_FIRST, STOP_NO, to),
+				"%s is master: move it to %s first", addr,
+				endpoint_format(&to->addr, other));
 	else if (c->replica)
-		stop_against(s, about(c, STOP_WITH_REPLICA, STOP_NO, c->replica),
-			     "%s is master and %s its replica: stop one at a time", addr,
-			     endpoint_format(&c->replica->addr, other));
+		stop_add_reason(s, about(c, STOP_WITH_REPLICA, STOP_NO, c->replica),
+				"%s is master and %s its replica: stop one at a time", addr,
+				endpoint_format(&c->replica->addr, other));
 	else if (host_replica_elsewhere(s->m, &s->nodes, c->g, FORECAST_CRASH, s->now_ms, NULL,
 					crash, sizeof(crash)))
-		stop_against(s, about(c, STOP_CANNOT_MOVE, STOP_NO, NULL),
-			     "%s is master and cannot be moved now: %s", addr, why);
+		stop_add_reason(s, about(c, STOP_CANNOT_SWITCH_OVER, STOP_NO, NULL),
+				"%s is master and cannot be moved now: %s", addr, why);
 	else if (c->all_ready)
-		stop_against(s, about(c, STOP_MASTER_STAYS, STOP_LESS_SAFE, NULL),
-			     "%s is master, and clients wait until it is back: %s", addr,
-			     c->staying > 0 ? why : "no replica can take over");
+		stop_add_reason(s, about(c, STOP_MASTER_STAYS, STOP_LESS_SAFE, NULL),
+				"%s is master, and clients wait until it is back: %s", addr,
+				c->staying > 0 ? why : "no replica can take over");
 }
 
 /* Whether a majority is left to elect a replica is judged in stop_votes.c. */
-static void judge_crashed_master(struct stopping *s, const struct copies *c,
+static void judge_crashed_master(struct stop_ctx *s, const struct copies *c,
 				 enum deployment_kind kind)
 {
 	const struct stop_reason r = about(c, STOP_MASTER_STAYS, STOP_NO, NULL);
 	char why[SENTENCE_BYTES];
 	if (kind == KIND_REPLICATION)
-		stop_against(s, r, "no automatic failover of %s: standalone replication has none",
-			     c->g->name);
+		stop_add_reason(s, r,
+				"no automatic failover of %s: standalone replication has none",
+				c->g->name);
 	else if (!host_replica_elsewhere(s->m, &s->nodes, c->g, FORECAST_CRASH, s->now_ms, NULL,
 					 why, sizeof(why)))
-		stop_against(s, r, "nothing takes over from %s: %s", c->g->name, why);
+		stop_add_reason(s, r, "nothing takes over from %s: %s", c->g->name, why);
 }
 
 /* replication.c:checkGoodReplicasStatus; INFO has the count only where min-replicas-to-write is not 0. */
-static void judge_writes(struct stopping *s, const struct copies *c)
+static void judge_writes(struct stop_ctx *s, const struct copies *c)
 {
 	char addr[ENDPOINT_TEXT_BYTES];
 	struct stop_reason r = about(c, STOP_MIN_REPLICAS, STOP_NO, c->master);
@@ -141,26 +142,27 @@ static void judge_writes(struct stopping *s, const struct copies *c)
 		return;
 	if (r.count > 0 && !told)
 		r.answer = s->is_crash ? STOP_LESS_SAFE : STOP_UNKNOWN;
-	stop_against(s, r, "%s %s refuse writes: min-replicas-to-write, and %lld replica%s left",
-		     endpoint_format(&c->master->addr, addr), r.answer == STOP_NO ? "would" : "may",
-		     (long long)r.count, r.count == 1 ? "" : "s");
+	stop_add_reason(s, r, "%s %s refuse writes: min-replicas-to-write, and %lld replica%s left",
+			endpoint_format(&c->master->addr, addr),
+			r.answer == STOP_NO ? "would" : "may", (long long)r.count,
+			r.count == 1 ? "" : "s");
 }
 
-static void judge_replicas(struct stopping *s, const struct copies *c)
+static void judge_replicas(struct stop_ctx *s, const struct copies *c)
 {
 	char addr[ENDPOINT_TEXT_BYTES], why[SENTENCE_BYTES];
 	endpoint_format(&c->master->addr, addr);
 	judge_writes(s, c);
 	if (c->staying == 0)
-		stop_against(s, about(c, STOP_LAST_REPLICA, STOP_LESS_SAFE, c->master),
-			     "%s has the only copy meanwhile; another replica would help", addr);
+		stop_add_reason(s, about(c, STOP_LAST_REPLICA, STOP_LESS_SAFE, c->master),
+				"%s has the only copy meanwhile; another replica would help", addr);
 	else if (c->all_ready && !host_replica_elsewhere(s->m, &s->nodes, c->g, FORECAST_CRASH,
 							 s->now_ms, NULL, why, sizeof(why)))
-		stop_against(s, about(c, STOP_NO_TAKEOVER, STOP_LESS_SAFE, c->master),
-			     "no replica takes over from %s meanwhile: %s", addr, why);
+		stop_add_reason(s, about(c, STOP_NO_TAKEOVER, STOP_LESS_SAFE, c->master),
+				"no replica takes over from %s meanwhile: %s", addr, why);
 }
 
-void stop_judge_copies(struct stopping *s, const struct deployment *d, const struct group *g)
+void stop_check_copies(struct stop_ctx *s, const struct deployment *d, const struct group *g)
 {
 	const enum stop_answer unsettled = s->is_crash ? STOP_LESS_SAFE : STOP_NO;
 	struct copies c;
@@ -168,16 +170,16 @@ void stop_judge_copies(struct stopping *s, const struct deployment *d, const str
 	if (!c.first || (c.master && d->kind == KIND_CLUSTER && node_is_former_master(c.master)))
 		return;
 	if (group_failover_running(s->m, g, s->now_ms)) {
-		stop_against(s, about(&c, STOP_FAILOVER, unsettled, NULL),
-			     "a failover of %s is running", g->name);
+		stop_add_reason(s, about(&c, STOP_FAILOVER, unsettled, NULL),
+				"a failover of %s is running", g->name);
 		return;
 	}
 	/* A crash does not wait for the others: only what is left counts. */
 	if (!s->is_crash)
 		judge_staying(s, &c);
 	if (!c.master)
-		stop_against(s, about(&c, STOP_FAILOVER, unsettled, NULL), "%s has no master",
-			     g->name);
+		stop_add_reason(s, about(&c, STOP_FAILOVER, unsettled, NULL), "%s has no master",
+				g->name);
 	else if (!host_has(&s->nodes, c.master->id))
 		judge_replicas(s, &c);
 	else if (s->is_crash)

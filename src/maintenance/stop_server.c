@@ -6,25 +6,25 @@
 #include "maintenance/restart_cost.h"
 #include "maintenance/upgrade_path.h"
 
-static enum stop_kind kind_of(enum path_kind kind)
+static enum stop_kind kind_of(enum upgrade_finding_kind kind)
 {
 	switch (kind) {
-	case PATH_CLASH:
+	case UPGRADE_CLUSTER_CLASH:
 		return STOP_MIXED_CLUSTER;
-	case PATH_CANNOT_COPY:
+	case UPGRADE_CANNOT_SYNC:
 		return STOP_CANNOT_COPY;
-	case PATH_STRANDS:
+	case UPGRADE_STRANDS_REPLICA:
 		return STOP_STRANDS;
-	case PATH_SKIPS_7_0:
+	case UPGRADE_SKIPS_7_0:
 		return STOP_VERSION_JUMP;
-	case PATH_OWN_FILES:
+	case UPGRADE_CANNOT_READ_FILES:
 		return STOP_OWN_FILES;
 	default:
-		return STOP_NO_WAY_BACK;
+		return STOP_ENDS_ROLLBACK;
 	}
 }
 
-static void against(struct stopping *s, const struct node *n, enum stop_kind kind,
+static void against(struct stop_ctx *s, const struct node *n, enum stop_kind kind,
 		    enum health health, const char *joint, const char *text)
 {
 	char addr[ENDPOINT_TEXT_BYTES];
@@ -33,24 +33,25 @@ static void against(struct stopping *s, const struct node *n, enum stop_kind kin
 				.node_id = n->id,
 				.group_id = n->group_id};
 	if (health != HEALTH_OK)
-		stop_against(s, r, "%s%s%s", endpoint_format(&n->addr, addr), joint, text);
+		stop_add_reason(s, r, "%s%s%s", endpoint_format(&n->addr, addr), joint, text);
 }
 
-static void judge_version(struct stopping *s, const struct node *n)
+static void judge_version(struct stop_ctx *s, const struct node *n)
 {
-	struct version_path path;
-	char text[PATH_TEXT_BYTES];
-	version_step_of(s->m, n, s->version, &path);
+	struct upgrade_path path;
+	char text[UPGRADE_TEXT_BYTES];
+	upgrade_step_of(s->m, n, s->version, &path);
 	for (size_t i = 0; i < path.count; i++)
-		against(s, n, kind_of(path.items[i].kind), path_health(path.items[i].kind), ": ",
-			path_text(&path.items[i], text));
+		against(s, n, kind_of(path.items[i].kind),
+			upgrade_finding_health(path.items[i].kind), ": ",
+			upgrade_finding_text(&path.items[i], text));
 }
 
-static void judge_settings(struct stopping *s, const struct node *n)
+static void judge_settings(struct stop_ctx *s, const struct node *n)
 {
 	struct setting_changes own;
 	char first[SETTING_TEXT_BYTES], text[SETTING_TEXT_BYTES + 32];
-	settings_only_here(s->m, n, &own);
+	settings_unique_to_node(s->m, n, &own);
 	if (own.count == 0)
 		return;
 	setting_change_text(&own.items[0], first);
@@ -58,7 +59,7 @@ static void judge_settings(struct stopping *s, const struct node *n)
 	against(s, n, STOP_OWN_SETTINGS, HEALTH_WARNING, " ", own.count > 1 ? text : first);
 }
 
-void stop_judge_server(struct stopping *s, const struct node *n)
+void stop_check_server(struct stop_ctx *s, const struct node *n)
 {
 	struct restart_cost cost;
 	char text[RESTART_TEXT_BYTES];

@@ -26,7 +26,7 @@ static void judge_voter(const struct model *m, const struct group *g, const stru
 	if (!node_answers(n))
 		rejoin_of(m, n, NULL, r);
 	else if (n->info.sentinel_tilt == 1)
-		rejoin_note(r, REJOIN_WAITS, WAIT_TILT, NULL);
+		rejoin_record_wait(r, REJOIN_WAITS, WAIT_TILT, NULL);
 	else
 		rejoin_check_sentinel(m, g, n, r);
 	if (r->state == REJOIN_STUCK && r->wait == WAIT_MEMBERS)
@@ -34,7 +34,7 @@ static void judge_voter(const struct model *m, const struct group *g, const stru
 	r->group_id = g->id;
 }
 
-static void count_voter(const struct stopping *s, const struct group *g, const struct node *n,
+static void count_voter(const struct stop_ctx *s, const struct group *g, const struct node *n,
 			struct tally *t)
 {
 	struct rejoin r;
@@ -53,7 +53,7 @@ static void count_voter(const struct stopping *s, const struct group *g, const s
 	}
 }
 
-static bool stops_sentinel(const struct stopping *s)
+static bool stops_sentinel(const struct stop_ctx *s)
 {
 	for (size_t i = 0; i < s->nodes.count; i++)
 		if (model_node(s->m, s->nodes.ids[i])->is_sentinel)
@@ -61,34 +61,34 @@ static bool stops_sentinel(const struct stopping *s)
 	return false;
 }
 
-static void count_voters(const struct stopping *s, const struct group *g, struct tally *t)
+static void count_voters(const struct stop_ctx *s, const struct group *g, struct tally *t)
 {
 	for (size_t i = 0; i < g->view_count; i++)
-		if (!sentinels_is_double(s->m, g, i))
+		if (!sentinel_has_duplicate_id(s->m, g, i))
 			count_voter(s, g, model_node(s->m, g->views[i].sentinel_id), t);
 	for (size_t i = 0; i < g->peer_count; i++)
 		if (!group_view_of(s->m, g, g->peers[i].node_id))
 			count_voter(s, g, model_node(s->m, g->peers[i].node_id), t);
 }
 
-static void say_too_few(struct stopping *s, const struct group *g, const struct tally *t,
+static void say_too_few(struct stop_ctx *s, const struct group *g, const struct tally *t,
 			struct stop_reason r)
 {
-	char addr[ENDPOINT_TEXT_BYTES] = "", words[REJOIN_WORDS_BYTES] = "";
+	char addr[ENDPOINT_TEXT_BYTES] = "", words[REJOIN_TEXT_BYTES] = "";
 	if (t->late) {
 		r.other_id = t->late->id;
 		r.member = t->how;
 		endpoint_format(&t->late->addr, addr);
-		rejoin_words(s->m, t->late, NULL, &t->how, words);
+		rejoin_text(s->m, t->late, NULL, &t->how, words);
 	}
-	stop_against(
+	stop_add_reason(
 	    s, r, "%s automatic failover of %s: %lld of %lld Sentinels left, %lld needed%s%s%s%s",
 	    r.answer == STOP_UNKNOWN ? "perhaps no" : "no", g->name, (long long)r.count,
 	    (long long)r.of, (long long)r.needed, t->late ? "; " : "", addr, t->late ? " " : "",
 	    words);
 }
 
-void stop_judge_sentinels(struct stopping *s, const struct group *g)
+void stop_check_sentinels(struct stop_ctx *s, const struct group *g)
 {
 	struct tally t = {.first = NULL};
 	struct votes votes;
@@ -114,17 +114,17 @@ void stop_judge_sentinels(struct stopping *s, const struct group *g)
 	} else if (group_failover_running(s->m, g, s->now_ms)) {
 		r.kind = STOP_FAILOVER;
 		if (!stop_reason_of(s->v, STOP_FAILOVER))
-			stop_against(s, r, "a failover of %s is running", g->name);
+			stop_add_reason(s, r, "a failover of %s is running", g->name);
 	} else if (t.ready < votes.needed) {
 		r.answer = t.ready + t.unproved < votes.needed ? STOP_NO : STOP_UNKNOWN;
 		say_too_few(s, g, &t, r);
 	} else if (t.ready == votes.needed) {
 		r.kind = STOP_BARE_MAJORITY;
 		r.answer = STOP_LESS_SAFE;
-		stop_against(s, r,
-			     "%zu of %zu Sentinels left: one more failure, and %s has no "
-			     "automatic failover",
-			     t.ready, votes.known, g->name);
+		stop_add_reason(s, r,
+				"%zu of %zu Sentinels left: one more failure, and %s has no "
+				"automatic failover",
+				t.ready, votes.known, g->name);
 	}
 }
 
@@ -143,24 +143,25 @@ static bool slots_move(const struct model *m, const struct deployment *d)
 	return false;
 }
 
-static void judge_slots(struct stopping *s, const struct deployment *d, struct stop_reason r)
+static void judge_slots(struct stop_ctx *s, const struct deployment *d, struct stop_reason r)
 {
 	struct half_open_slot half;
 	char text[HALF_OPEN_BYTES];
 	if (half_open_slots(s->m, d, &half, 1) > 0) {
 		r.kind = STOP_SLOT_HALF_OPEN;
-		stop_against(s, r, "%s: close it first", half_open_text(&half, text, sizeof(text)));
+		stop_add_reason(s, r, "%s: close it first",
+				half_open_text(&half, text, sizeof(text)));
 	} else if (slots_move(s->m, d)) {
 		r.kind = STOP_SLOTS_MOVE;
-		stop_against(s, r, "slots are being moved: let that finish first");
+		stop_add_reason(s, r, "slots are being moved: let that finish first");
 	}
 }
 
-static void judge_unfinished(struct stopping *s, const struct deployment *d, struct stop_reason r)
+static void judge_unfinished(struct stop_ctx *s, const struct deployment *d, struct stop_reason r)
 {
 	for (size_t i = 0; i < d->group_count && !stop_reason_of(s->v, STOP_FAILOVER); i++)
 		if (group_failover_running(s->m, d->groups[i], s->now_ms))
-			stop_against(s, r, "a failover of %s is running", d->groups[i]->name);
+			stop_add_reason(s, r, "a failover of %s is running", d->groups[i]->name);
 	judge_slots(s, d, r);
 }
 
@@ -169,7 +170,7 @@ struct voters {
 	size_t all, stopping, left;
 };
 
-static struct voters count_masters(const struct stopping *s, const struct deployment *d)
+static struct voters count_masters(const struct stop_ctx *s, const struct deployment *d)
 {
 	struct voters v = {.all = 0};
 	for (size_t i = 0; i < d->group_count; i++) {
@@ -179,12 +180,12 @@ static struct voters count_masters(const struct stopping *s, const struct deploy
 		bool stops = host_has(&s->nodes, n->id);
 		v.all++;
 		v.stopping += stops;
-		v.left += !stops && hearsay_is_up(s->m, n);
+		v.left += !stops && peer_report_is_up(s->m, n);
 	}
 	return v;
 }
 
-void stop_judge_cluster(struct stopping *s, const struct deployment *d, const struct node *first)
+void stop_check_cluster(struct stop_ctx *s, const struct deployment *d, const struct node *first)
 {
 	struct stop_reason r = {.kind = STOP_FAILOVER, .answer = STOP_NO, .node_id = first->id};
 	const struct voters voters = count_masters(s, d);
@@ -198,6 +199,6 @@ void stop_judge_cluster(struct stopping *s, const struct deployment *d, const st
 	r.count = (int64_t)voters.left;
 	r.of = (int64_t)voters.all;
 	r.needed = r.of / 2 + 1;
-	stop_against(s, r, "all keys would be refused: %zu of %zu masters left, %lld needed",
-		     voters.left, voters.all, (long long)r.needed);
+	stop_add_reason(s, r, "all keys would be refused: %zu of %zu masters left, %lld needed",
+			voters.left, voters.all, (long long)r.needed);
 }

@@ -4,20 +4,20 @@
 
 /* Findings by kind while they are collected. */
 struct found {
-	struct path_finding of[PATH_KINDS];
+	struct upgrade_finding of[UPGRADE_FINDING_KINDS];
 	struct version to;
 };
 
-static void note(struct found *f, enum path_kind kind, const struct node *other)
+static void note(struct found *f, enum upgrade_finding_kind kind, const struct node *other)
 {
 	if (f->of[kind].other_id == 0)
-		f->of[kind] = (struct path_finding){kind, other->id, f->to, version_of(other)};
+		f->of[kind] = (struct upgrade_finding){kind, other->id, f->to, version_of(other)};
 }
 
-static void hand_over(const struct found *f, struct version_path *out)
+static void hand_over(const struct found *f, struct upgrade_path *out)
 {
 	out->count = 0;
-	for (size_t i = 0; i < PATH_KINDS; i++)
+	for (size_t i = 0; i < UPGRADE_FINDING_KINDS; i++)
 		if (f->of[i].other_id != 0)
 			out->items[out->count++] = f->of[i];
 }
@@ -47,9 +47,9 @@ static void judge_bus(struct found *f, const struct node *other)
 	if (other->info.mode != MODE_CLUSTER)
 		return;
 	if (versions_clash(&f->to, &v))
-		note(f, PATH_CLASH, other);
-	if (!version_from(&v, 7, 0) && version_from(&f->to, 7, 2))
-		note(f, PATH_SKIPS_7_0, other);
+		note(f, UPGRADE_CLUSTER_CLASH, other);
+	if (!version_at_least(&v, 7, 0) && version_at_least(&f->to, 7, 2))
+		note(f, UPGRADE_SKIPS_7_0, other);
 }
 
 /* --- the way back --------------------------------------------------------------------------------- */
@@ -86,7 +86,7 @@ static struct version oldest_other(const struct model *m, uint32_t deployment_id
 		const struct version v = version_of(n);
 
 		if (runs_other(n, to) &&
-		    (oldest.major == 0 || !version_from(&v, oldest.major, oldest.minor)))
+		    (oldest.major == 0 || !version_at_least(&v, oldest.major, oldest.minor)))
 			oldest = v;
 	}
 	return oldest;
@@ -98,28 +98,28 @@ static bool holds_data(const struct deployment *d, const struct group *g)
 	return d->kind != KIND_CLUSTER || g->first_slot != SLOT_COUNT;
 }
 
-void way_back_of(const struct model *m, uint32_t deployment_id, const struct version *wanted,
-		 const struct version *from, struct way_back *out)
+void rollback_of(const struct model *m, uint32_t deployment_id, const struct version *wanted,
+		 const struct version *from, struct rollback *out)
 {
 	const struct deployment *d = model_deployment(m, deployment_id);
 	struct version to;
 
-	*out = (struct way_back){0};
+	*out = (struct rollback){0};
 	if (!d || !is_wanted(wanted))
 		return;
-	to = version_settle(m, deployment_id, wanted);
+	to = version_resolve_product(m, deployment_id, wanted);
 	out->to = oldest_other(m, deployment_id, &to);
-	if (out->to.major == 0 && is_wanted(from) && !version_meets(from, &to))
+	if (out->to.major == 0 && is_wanted(from) && !version_matches(from, &to))
 		out->to = *from;
 	if (out->to.major == 0)
 		return;
-	out->state = rdb_can_copy(&out->to, &to) ? WAY_BACK_STAYS : WAY_BACK_OPEN;
-	for (size_t i = 0; out->state == WAY_BACK_OPEN && i < d->group_count; i++) {
+	out->state = rdb_version_can_load(&out->to, &to) ? ROLLBACK_ALWAYS : ROLLBACK_OPEN;
+	for (size_t i = 0; out->state == ROLLBACK_OPEN && i < d->group_count; i++) {
 		const struct node *last = NULL;
 		size_t count = old_copies(m, d->groups[i], &to, &last);
 
 		if (count == 0 && holds_data(d, d->groups[i]))
-			*out = (struct way_back){.state = WAY_BACK_CLOSED, .to = out->to};
+			*out = (struct rollback){.state = ROLLBACK_CLOSED, .to = out->to};
 		else if (count == 1 && out->last_id == 0)
 			out->last_id = last->id;
 	}
@@ -128,12 +128,12 @@ void way_back_of(const struct model *m, uint32_t deployment_id, const struct ver
 static bool ends_way_back(const struct model *m, const struct node *n, const struct version *to)
 {
 	const struct node *last = NULL;
-	struct way_back way;
+	struct rollback way;
 
 	if (old_copies(m, model_group(m, n->group_id), to, &last) != 1 || last != n)
 		return false;
-	way_back_of(m, n->deployment_id, to, NULL, &way);
-	return way.state == WAY_BACK_OPEN;
+	rollback_of(m, n->deployment_id, to, NULL, &way);
+	return way.state == ROLLBACK_OPEN;
 }
 
 /* --- the whole way, and one step ------------------------------------------------------------------ */
@@ -142,16 +142,18 @@ static void judge_copies(struct found *f, const struct node *n)
 {
 	const struct version own = version_of(n);
 
-	if (!rdb_can_copy(&f->to, &own)) {
-		note(f, PATH_CANNOT_COPY, n);
+	if (!rdb_version_can_load(&f->to, &own)) {
+		note(f, UPGRADE_CANNOT_SYNC, n);
 		return;
 	}
-	note(f, rdb_can_copy(&own, &f->to) ? PATH_BOTH_WAYS : PATH_ONE_WAY, n);
+	note(f,
+	     rdb_version_can_load(&own, &f->to) ? UPGRADE_SYNCS_BOTH_WAYS : UPGRADE_SYNCS_ONE_WAY,
+	     n);
 	if (!rdb_can_read_files(&f->to, &own))
-		note(f, PATH_OWN_FILES, n);
+		note(f, UPGRADE_CANNOT_READ_FILES, n);
 	if (n->info.mode == MODE_CLUSTER &&
 	    !(rdb_can_read_files(&f->to, &own) && rdb_can_read_files(&own, &f->to)))
-		note(f, PATH_NO_RESHARDING, n);
+		note(f, UPGRADE_NO_RESHARDING, n);
 }
 
 /* A newer replica under a master of the wanted version gets its data from that master: this is the way back. */
@@ -163,8 +165,8 @@ static bool copies_wanted(const struct model *m, const struct node *n, const str
 	return master && version_is_run_by(to, master);
 }
 
-void version_path_of(const struct model *m, uint32_t deployment_id, const struct version *wanted,
-		     struct version_path *out)
+void upgrade_path_of(const struct model *m, uint32_t deployment_id, const struct version *wanted,
+		     struct upgrade_path *out)
 {
 	struct found f = {0};
 	const struct node *n;
@@ -172,21 +174,21 @@ void version_path_of(const struct model *m, uint32_t deployment_id, const struct
 	out->count = 0;
 	if (!is_wanted(wanted))
 		return;
-	f.to = version_settle(m, deployment_id, wanted);
+	f.to = version_resolve_product(m, deployment_id, wanted);
 	for (size_t at = 0; (n = model_next_member(m, deployment_id, &at));) {
 		const struct version own = version_of(n);
 
 		if (!runs_other(n, &f.to))
 			continue;
 		judge_bus(&f, n);
-		if (!rdb_can_copy(&f.to, &own) && copies_wanted(m, n, &f.to))
-			note(&f, PATH_OWN_FILES, n);
+		if (!rdb_version_can_load(&f.to, &own) && copies_wanted(m, n, &f.to))
+			note(&f, UPGRADE_CANNOT_READ_FILES, n);
 		else
 			judge_copies(&f, n);
 	}
-	if (f.of[PATH_ONE_WAY].other_id != 0 || f.of[PATH_CANNOT_COPY].other_id != 0 ||
-	    f.of[PATH_CLASH].other_id != 0)
-		f.of[PATH_BOTH_WAYS].other_id = 0;
+	if (f.of[UPGRADE_SYNCS_ONE_WAY].other_id != 0 || f.of[UPGRADE_CANNOT_SYNC].other_id != 0 ||
+	    f.of[UPGRADE_CLUSTER_CLASH].other_id != 0)
+		f.of[UPGRADE_SYNCS_BOTH_WAYS].other_id = 0;
 	hand_over(&f, out);
 }
 
@@ -202,23 +204,23 @@ static void judge_set(struct found *f, const struct model *m, const struct node 
 		if (!other || other == n)
 			continue;
 		v = version_of(other);
-		if (other == master && !rdb_can_copy(&f->to, &v))
-			note(f, PATH_CANNOT_COPY, other);
-		if (n == master && !rdb_can_copy(&v, &f->to))
-			note(f, PATH_STRANDS, other);
+		if (other == master && !rdb_version_can_load(&f->to, &v))
+			note(f, UPGRADE_CANNOT_SYNC, other);
+		if (n == master && !rdb_version_can_load(&v, &f->to))
+			note(f, UPGRADE_STRANDS_REPLICA, other);
 	}
 }
 
-void version_step_of(const struct model *m, const struct node *n, const struct version *wanted,
-		     struct version_path *out)
+void upgrade_step_of(const struct model *m, const struct node *n, const struct version *wanted,
+		     struct upgrade_path *out)
 {
 	const struct version own = version_of(n);
 	struct found f = {.to = own};
 	const struct node *other;
 
 	out->count = 0;
-	if (is_wanted(wanted) && !version_meets(&own, wanted))
-		f.to = version_settle(m, n->deployment_id, wanted);
+	if (is_wanted(wanted) && !version_matches(&own, wanted))
+		f.to = version_resolve_product(m, n->deployment_id, wanted);
 	if (n->is_sentinel || f.to.major == 0)
 		return;
 	judge_set(&f, m, n);
@@ -227,8 +229,8 @@ void version_step_of(const struct model *m, const struct node *n, const struct v
 		if (other != n && runs_other(other, &f.to))
 			judge_bus(&f, other);
 	if (!rdb_can_read_files(&f.to, &own))
-		note(&f, PATH_OWN_FILES, n);
+		note(&f, UPGRADE_CANNOT_READ_FILES, n);
 	if (ends_way_back(m, n, &f.to))
-		note(&f, PATH_ENDS_WAY_BACK, n);
+		note(&f, UPGRADE_ENDS_ROLLBACK, n);
 	hand_over(&f, out);
 }

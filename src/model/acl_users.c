@@ -5,7 +5,7 @@
 #include "base/text.h"
 #include "load/load.h"
 
-bool users_next(const char **list, char out[static SETTING_VALUE_BYTES])
+bool acl_users_next(const char **list, char out[static SETTING_VALUE_BYTES])
 {
 	size_t len;
 
@@ -16,7 +16,7 @@ bool users_next(const char **list, char out[static SETTING_VALUE_BYTES])
 	return len > 0;
 }
 
-bool users_have(const char *list, const char *user)
+bool acl_users_contain(const char *list, const char *user)
 {
 	size_t len = strlen(user);
 
@@ -34,7 +34,7 @@ static const char *users_of(const struct node *n)
 		   : "";
 }
 
-bool users_matter(const struct model *m, const struct node *n)
+bool acl_users_need_poll(const struct model *m, const struct node *n)
 {
 	const struct group *g = model_group(m, n->group_id);
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
@@ -59,8 +59,8 @@ static const struct application *client_of(const struct node *master, const char
 	return NULL;
 }
 
-bool users_find_missing(const struct node *master, const struct node *replica,
-			struct missing_user *out)
+bool acl_users_find_missing(const struct node *master, const struct node *replica,
+			    struct missing_user *out)
 {
 	const char *list = users_of(master), *own = users_of(replica);
 	struct missing_user user;
@@ -68,8 +68,8 @@ bool users_find_missing(const struct node *master, const struct node *replica,
 	*out = (struct missing_user){0};
 	if (!own[0] || strcmp(list, own) == 0)
 		return false;
-	while (!out->client && users_next(&list, user.name)) {
-		if (users_have(own, user.name))
+	while (!out->client && acl_users_next(&list, user.name)) {
+		if (acl_users_contain(own, user.name))
 			continue;
 		user.client = client_of(master, user.name);
 		if (user.client || !out->name[0])
@@ -78,14 +78,14 @@ bool users_find_missing(const struct node *master, const struct node *replica,
 	return out->name[0] != '\0';
 }
 
-bool users_differ(const struct model *m, const struct node *n)
+bool acl_users_differ(const struct model *m, const struct node *n)
 {
 	const struct group *g = model_group(m, n->group_id);
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
 	struct missing_user user;
 
 	for (size_t i = 0; users_of(master)[0] && i < g->member_count; i++)
-		if (users_find_missing(master, model_node(m, g->member_ids[i]), &user))
+		if (acl_users_find_missing(master, model_node(m, g->member_ids[i]), &user))
 			return true;
 	return false;
 }

@@ -10,14 +10,14 @@
 #include "maintenance/node_settings.h"
 
 /* Copies the next name of a space-separated list and advances *list. Returns false at the end. */
-bool users_next(const char **list, char out[static SETTING_VALUE_BYTES]);
-bool users_have(const char *list, const char *user);
+bool acl_users_next(const char **list, char out[static SETTING_VALUE_BYTES]);
+bool acl_users_contain(const char *list, const char *user);
 
 /*
  * True if n should be asked for its users: n is a master with clients and a replica, or a replica
  * whose master has users other than "default".
  */
-bool users_matter(const struct model *m, const struct node *n);
+bool acl_users_need_poll(const struct model *m, const struct node *n);
 
 struct missing_user {
 	char name[SETTING_VALUE_BYTES];
@@ -28,9 +28,9 @@ struct missing_user {
  * Finds a user of the master that the replica lacks, preferably one with a connected client.
  * Returns false if none is known to be missing.
  */
-bool users_find_missing(const struct node *master, const struct node *replica,
-			struct missing_user *out);
+bool acl_users_find_missing(const struct node *master, const struct node *replica,
+			    struct missing_user *out);
 /* True if some member of n's group lacks a user of its master. */
-bool users_differ(const struct model *m, const struct node *n);
+bool acl_users_differ(const struct model *m, const struct node *n);
 
 #endif

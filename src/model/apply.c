@@ -57,7 +57,7 @@ void apply_hello(struct model *m, const struct observation *obs, struct node *n)
 	if (note_rival(m, n, obs->u.hello))
 		return;
 	if (d != NULL && (d->kind == KIND_REPLICATION || sentinels_sought(m, n)))
-		way_hello(m, node_obtain(m, d->id, &obs->u.hello->sentinel, true), obs->u.hello->run_id);
+		route_apply_hello(m, node_obtain(m, d->id, &obs->u.hello->sentinel, true), obs->u.hello->run_id);
 }
 
 void apply_ckquorum(struct model *m, const struct observation *obs, struct node *n)
@@ -114,7 +114,7 @@ void apply_action(struct model *m, const struct observation *obs, struct node *n
 {
 	const struct action_facts *a = obs->u.action;
 	if (strcmp(a->name, ACTION_ACK) == 0 || strcmp(a->name, ACTION_ROLL) == 0)
-		return; /* acks_note and roll_note have them */
+		return; /* acks_observe and roll_observe have them */
 	if (strcmp(a->name, ACTION_WAITED) == 0) {
 		failovers_waited(m, a, n);
 		return;

@@ -321,11 +321,11 @@ void apply_info(struct model *m, const struct observation *obs, struct node *n)
 	if (!first)
 		apply_rates(n, f, m->now_ms);
 	sync_note(m, n, f);
-	in_step_note(m, n, f);
+	catch_up_update(m, n, f);
 	denials_info(n, f, m->now_ms);
-	client_errors_note(m, n, f);
-	knocks_note_info(m, n, f);
-	clients_note_memory(n, f);
+	client_errors_update(m, n, f);
+	connect_probe_observe_info(m, n, f);
+	clients_record_memory(n, f);
 	repeats_note(m, n, f);
 	/* A Sentinel that hung publishes +tilt before we listen again. */
 	if (n->info.sentinel_tilt == 0 && f->sentinel_tilt == 1 &&
@@ -341,7 +341,7 @@ void apply_info(struct model *m, const struct observation *obs, struct node *n)
 	n->link.rtt_us = obs->rtt_us;
 	series_note(n, m->now_ms);
 	surges_note(m, n);
-	client_errors_say(m, n);
+	client_errors_log(m, n);
 	/* A single server lists nobody: its own answer completes the set. */
 	struct deployment *d = deployment_get(m, n->deployment_id);
 	if (d != NULL && d->kind == KIND_REPLICATION && d->complete_ms == 0)

@@ -353,7 +353,7 @@ void apply_answer(struct model *m, const struct observation *obs, struct node *n
 {
 	/* A request that times out with all others is no stall of this server. */
 	if (obs->answer != ANSWER_TIMEOUT || !contact_is_lost(deployment_get(m, n->deployment_id)))
-		load_answer(m, obs, n);
+		load_observe_reply(m, obs, n);
 	if (obs->answer == ANSWER_TIMEOUT || obs->answer == ANSWER_LOST)
 		return; /* the link reports its own trouble */
 	if (n->link.woke && n->link.state == LINK_SILENT)

@@ -8,14 +8,14 @@
 #define FAILED_LEAST 2
 
 /* A full server would count the knock as a client that it turned away. */
-bool knock_is_due(const struct model *m, const struct node *n, int64_t now_ms)
+bool connect_probe_is_due(const struct model *m, const struct node *n, int64_t now_ms)
 {
 	return node_answers(n) && node_is_master_of(m, n, model_group(m, n->group_id)) &&
-	       n->info.connections_received != FACT_UNKNOWN && !clients_nearly_fill(&n->info) &&
+	       n->info.connections_received != FACT_UNKNOWN && !clients_near_maxclients(&n->info) &&
 	       (n->knocks.failed > 0 || now_ms - n->knocks.connected_ms >= QUIET_MS);
 }
 
-bool node_takes_no_connections(const struct node *n)
+bool node_accepts_no_connections(const struct node *n)
 {
 	return n->knocks.is_shut && node_answers(n);
 }
@@ -27,9 +27,9 @@ static void note_connection(struct model *m, struct node *n)
 	n->knocks = (struct knocks){.connected_ms = m->now_ms};
 }
 
-void knocks_note_info(struct model *m, struct node *n, const struct info_facts *f)
+void connect_probe_observe_info(struct model *m, struct node *n, const struct info_facts *f)
 {
-	if (n->info_at_ms == 0 || f->role != ROLE_MASTER || clients_nearly_fill(f) ||
+	if (n->info_at_ms == 0 || f->role != ROLE_MASTER || clients_near_maxclients(f) ||
 	    f->connections_received != n->info.connections_received ||
 	    f->rejected_connections != n->info.rejected_connections) {
 		note_connection(m, n);
@@ -39,7 +39,7 @@ void knocks_note_info(struct model *m, struct node *n, const struct info_facts *
 	}
 }
 
-void apply_knock(struct model *m, const struct observation *obs, struct node *n)
+void apply_connect_probe(struct model *m, const struct observation *obs, struct node *n)
 {
 	if (obs->answer == ANSWER_OK) {
 		note_connection(m, n);

@@ -9,12 +9,12 @@
 
 #include "model/model.h"
 
-bool knock_is_due(const struct model *m, const struct node *n, int64_t now_ms);
+bool connect_probe_is_due(const struct model *m, const struct node *n, int64_t now_ms);
 /* True while the probes fail, INFO still works, and no other client has connected. */
-bool node_takes_no_connections(const struct node *n);
+bool node_accepts_no_connections(const struct node *n);
 
 /* Called by model_apply with a new INFO reply f, before f replaces n->info. */
-void knocks_note_info(struct model *m, struct node *n, const struct info_facts *f);
-void apply_knock(struct model *m, const struct observation *obs, struct node *n);
+void connect_probe_observe_info(struct model *m, struct node *n, const struct info_facts *f);
+void apply_connect_probe(struct model *m, const struct observation *obs, struct node *n);
 
 #endif

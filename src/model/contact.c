@@ -181,7 +181,7 @@ static void begin_if_silent(struct model *m, struct deployment *d)
 	m->changed |= TOPIC_HEALTH;
 }
 
-void contact_note(struct model *m, struct deployment *d)
+void contact_update(struct model *m, struct deployment *d)
 {
 	struct contact *c = &d->contact;
 

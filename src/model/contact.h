@@ -11,13 +11,13 @@
 
 /* True from the silence until contact is restored. d may be NULL. */
 bool contact_is_lost(const struct deployment *d);
-/* True if no server has answered for longer than a poll interval. contact_note follows within a tick. */
+/* True if no server has answered for longer than a poll interval. contact_update follows within a tick. */
 bool contact_is_silent(const struct model *m, const struct deployment *d, int64_t now_ms);
 /* Counts the servers that fell silent together. *share_host: they all have the same host. */
 size_t contact_count_servers(const struct model *m, const struct deployment *d, bool *share_host);
 
 /* Begins and ends a loss of contact. Called at each tick. */
-void contact_note(struct model *m, struct deployment *d);
+void contact_update(struct model *m, struct deployment *d);
 /* Call when n's link has just been lost or restored. Returns true if its event is to be left out. */
 bool contact_absorbs_event(struct model *m, struct deployment *d, struct node *n);
 

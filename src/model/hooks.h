@@ -12,59 +12,59 @@
  * Update whether and since when a master accepts writes, and log changes. Called after each
  * observation of the master, and at each tick.
  */
-void node_judge_writes(struct model *m, uint32_t node_id);
-void group_judge_writes(struct model *m, struct group *g);
+void availability_update_node(struct model *m, uint32_t node_id);
+void availability_update_group(struct model *m, struct group *g);
 
 /* --- data loss (data_loss.c) --- */
 /* Called after an INFO reply has been applied and the groups have been updated. */
-void loss_note(struct model *m, const struct observation *obs);
+void data_loss_observe(struct model *m, const struct observation *obs);
 
 /* --- slow masters (slow_events.c) --- */
 /* Called after a reply has been applied. */
-void slow_note(struct model *m, const struct observation *obs);
+void slow_observe(struct model *m, const struct observation *obs);
 
 /* --- client problems, hot shards, stalls (client_checks.c, hot_shard.c, stalls.c) --- */
 /* Called after every observation. */
-void clients_note(struct model *m, const struct observation *obs);
+void client_checks_observe(struct model *m, const struct observation *obs);
 /* Checks whether a master is a hot shard, at the end of a load span. n may be NULL. */
-void hot_shard_note(struct model *m, struct node *n);
+void hot_shard_update(struct model *m, struct node *n);
 /* Records the short stalls of a slow master, at the end of a load span. n may be NULL. */
-void stops_note(const struct node *n);
+void stalls_update(const struct node *n);
 
 /* --- lasting problems without an event of their own (problem_log.c) --- */
 /* Called once a second. */
-void problem_log_note(struct model *m, struct deployment *d);
+void problem_log_update(struct model *m, struct deployment *d);
 
 /* --- events from before redoubt started (prior_events.c) --- */
 /* Called once, as soon as all members have replied. */
-void past_note(struct model *m, struct deployment *d);
+void prior_events_log(struct model *m, struct deployment *d);
 
 /* --- history imported from the previous session (history_import.c) --- */
 /*
  * Maps the imported events and failovers to the current nodes, and logs what has changed since.
  * Called once all members have replied.
  */
-void adopted_settle(struct model *m, const struct deployment *d);
+void history_import_resolve(struct model *m, const struct deployment *d);
 /*
  * Continues the node's graphs from the imported data. Called after an INFO reply has been applied.
  */
-void adopted_note(struct model *m, const struct observation *obs);
+void history_import_observe(struct model *m, const struct observation *obs);
 /*
  * Returns until when the previous session watched d, or INT64_MIN if it did not. Valid after
- * adopted_settle.
+ * history_import_resolve.
  */
-int64_t adopted_until(const struct model *m, const struct deployment *d);
+int64_t history_import_watched_until(const struct model *m, const struct deployment *d);
 /*
  * True if n started after the previous session ended, judging by its run id or else by started_ms.
  */
-bool adopted_is_started_since(const struct model *m, const struct node *n, int64_t started_ms);
+bool history_import_node_restarted(const struct model *m, const struct node *n, int64_t started_ms);
 
 /* --- acknowledgements (ack.c) --- */
-void acks_note(struct model *m, const struct observation *obs);
+void acks_observe(struct model *m, const struct observation *obs);
 /* Removes acknowledgements that have expired or whose alert has ended. */
 void acks_expire(struct model *m);
 
 /* --- the goal of a rolling restart (roll_events.c) --- */
-void roll_note(struct model *m, const struct observation *obs);
+void roll_observe(struct model *m, const struct observation *obs);
 
 #endif

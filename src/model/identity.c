@@ -127,7 +127,7 @@ static void take_place(struct model *m, struct node *n, const struct node *from)
 	node_add_key(m, n, "", endpoint_format(&n->addr, text));
 	if (endpoint_is_set(&n->dial))
 		node_add_key(m, n, "", endpoint_format(&n->dial, text));
-	way_forget_own_word(m, n);
+	route_forget_identity(m, n);
 	n->link.state = LINK_CONNECTING;
 	n->link.since_ms = m->now_ms;
 	n->link.lost_ms = 0;
@@ -334,7 +334,7 @@ struct node *sentinel_obtain(struct model *m, uint32_t deployment_id, const stru
 	if (there != NULL && are_two_processes(m, there, same))
 		return obtain_listed(m, deployment_id, f);
 	if (there != NULL)
-		same = way_found(m, same, there);
+		same = route_merge_nodes(m, same, there);
 	else
 		node_add_key(m, same, "", endpoint_format(&f->addr, addr));
 	same->claimed_ms = m->now_ms;
@@ -354,7 +354,7 @@ void apply_myid(struct model *m, const struct observation *obs, struct node *n)
 	if (same != NULL && same != n && are_two_processes(m, same, n))
 		return;
 	if (same != NULL && same != n)
-		n = way_found(m, same, n);
+		n = route_merge_nodes(m, same, n);
 	node_add_key(m, n, "sentinel:", obs->u.myid);
 }
 

@@ -579,8 +579,8 @@ struct deployment {
 
 /* An operator knows of a trouble: alert/ack.h. */
 struct ack {
-	uint32_t deployment_id, group_id, node_id; /* whose trouble it is: struct trouble_subject */
-	char kind[24];                /* trouble_name */
+	uint32_t deployment_id, group_id, node_id; /* whose trouble it is: struct alert_subject */
+	char kind[24];                /* alert_kind_name */
 	enum health health;
 	int64_t noted_wall_ms, until_ms, until_wall_ms;
 	int64_t seen_ms;              /* it was there then */

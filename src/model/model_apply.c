@@ -46,7 +46,7 @@ void model_free(struct model *m)
 static bool is_losing_writes(const struct model *m, const struct deployment *d, const struct node *n)
 {
 	for (size_t i = 0; node_says_master(n) && i < d->group_count; i++)
-		if (kept_grows_at(m, d->groups[i], n->id))
+		if (lost_writes_growing_at(m, d->groups[i], n->id))
 			return true;
 	return false;
 }
@@ -97,7 +97,7 @@ static void expire_all(struct model *m)
 		sweep(m, d);
 		for (size_t k = 0; k < d->group_count; k++) {
 			group_expire(m, d->groups[k]);
-			group_judge_writes(m, d->groups[k]);
+			availability_update_group(m, d->groups[k]);
 			if (d->judge)
 				group_judge_agreement(m, d->groups[k]);
 		}
@@ -107,9 +107,9 @@ static void expire_all(struct model *m)
 		cluster_moves_expire(m, d);
 		migrations_expire(m, d);
 		slot_heat_expire(m, d);
-		past_note(m, d);
+		prior_events_log(m, d);
 		if (!contact_is_lost(d))
-			problem_log_note(m, d);
+			problem_log_update(m, d);
 		deployment_look_for_loners(m, d);
 	}
 }
@@ -162,7 +162,7 @@ unsigned model_tick(struct model *m, int64_t now_ms, int64_t wall_ms)
 	judge_states_due(m);
 	for (size_t i = 0; i < m->deployment_count; i++)
 		if (!m->deployments[i]->gone)
-			contact_note(m, m->deployments[i]);
+			contact_update(m, m->deployments[i]);
 	for (size_t i = 0; m->late_after_ms != 0 && i < m->deployment_count; i++)
 		if (has_newly_late_master(m, m->deployments[i]))
 			m->changed |= TOPIC_HEALTH;
@@ -267,11 +267,11 @@ unsigned model_apply(struct model *m, const struct observation *obs)
 		if (obs->answer == ANSWER_OK && obs->arg == NULL)
 			apply_resolved(m, obs, n);
 		else if (obs->answer == ANSWER_OK)
-			way_own_address(m, obs, n);
+			route_apply_own_address(m, obs, n);
 	} else if (obs->question == ASK_CERTIFICATE) {
 		apply_certificate(m, obs, n);
 	} else if (obs->question == ASK_KNOCK) {
-		apply_knock(m, obs, n);
+		apply_connect_probe(m, obs, n);
 	} else if (obs->question == ASK_MESSAGE) {
 		if (n->leads_to == 0) /* else that one's own connection has it */
 			apply_message(m, obs, n);
@@ -288,16 +288,16 @@ unsigned model_apply(struct model *m, const struct observation *obs)
 			dispatch(m, obs, n);
 	}
 	regroup_all(m);
-	clients_note(m, obs);
-	node_judge_writes(m, obs->node_id);
-	loss_note(m, obs);
-	slow_note(m, obs);
-	struct node *measured = load_past_note(m, obs);
-	stops_note(measured);
-	hot_shard_note(m, measured);
-	acks_note(m, obs);
-	roll_note(m, obs);
-	adopted_note(m, obs);
+	client_checks_observe(m, obs);
+	availability_update_node(m, obs->node_id);
+	data_loss_observe(m, obs);
+	slow_observe(m, obs);
+	struct node *measured = load_history_observe(m, obs);
+	stalls_update(measured);
+	hot_shard_update(m, measured);
+	acks_observe(m, obs);
+	roll_observe(m, obs);
+	history_import_observe(m, obs);
 	failovers_settle(m, obs);
 	nodes_free_dead(m);
 	m->change++; /* what was looked at meanwhile was half of it */

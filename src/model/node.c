@@ -37,7 +37,7 @@ void node_release(struct node *n)
 	n->error_run_count = n->culprit_count = 0;
 	load_free(n->load);
 	n->load = NULL;
-	load_past_free(n->load_past);
+	load_history_free(n->load_past);
 	n->load_past = NULL;
 	free(n->settings);
 	n->settings = NULL;

@@ -60,7 +60,7 @@ static bool is_unplaced_target(const struct node *n)
 }
 
 /* At the member's own address nothing answers, or a server that only has the same address here. */
-void way_forget_own_word(struct model *m, struct node *member)
+void route_forget_identity(struct model *m, struct node *member)
 {
 	if (member->run_id[0] != '\0')
 		node_drop_key(m, member, "run:", member->run_id);
@@ -69,7 +69,7 @@ void way_forget_own_word(struct model *m, struct node *member)
 	member->leads_to = 0;
 }
 
-struct node *way_found(struct model *m, struct node *a, struct node *b)
+struct node *route_merge_nodes(struct model *m, struct node *a, struct node *b)
 {
 	const bool is_news = (a->link.lost_ms != 0 && b->link.state == LINK_UP) ||
 			     (b->link.lost_ms != 0 && a->link.state == LINK_UP);
@@ -87,7 +87,7 @@ static struct node *join(struct model *m, struct node *member, struct node *targ
 		   was_lost = member->link.lost_ms != 0;
 	struct node_link link = target->link;
 
-	way_forget_own_word(m, member);
+	route_forget_identity(m, member);
 
 	struct node *n = node_merge(m, member, target);
 
@@ -124,7 +124,7 @@ static bool is_far(const struct model *m, const struct node *of, const struct en
 	return has_no_way(n) || (n != NULL && n != of && endpoint_is_set(&n->dial));
 }
 
-bool way_is_sought(const struct model *m, const struct node *n)
+bool route_needs_own_address(const struct model *m, const struct node *n)
 {
 	const struct deployment *d = deployment_get(m, n->deployment_id);
 
@@ -139,7 +139,7 @@ bool way_is_sought(const struct model *m, const struct node *n)
 	return false;
 }
 
-void way_own_address(struct model *m, const struct observation *obs, struct node *n)
+void route_apply_own_address(struct model *m, const struct observation *obs, struct node *n)
 {
 	struct endpoint own;
 
@@ -186,8 +186,8 @@ static bool is_confirmed(const struct model *m, const struct node *n)
 	return false;
 }
 
-void way_note_contest(struct model *m, struct node *sentinel, const struct node *n,
-		      const struct sentinel_instance *f, enum question question)
+void route_report_conflict(struct model *m, struct node *sentinel, const struct node *n,
+			   const struct sentinel_instance *f, enum question question)
 {
 	char text[WITH_ADDRESSES(1, 128)], addr[ENDPOINT_TEXT_BYTES];
 
@@ -254,7 +254,7 @@ void way_lost(struct model *m, struct node *n)
 	endpoint_format(&target, text);
 	node_drop_key(m, n, "", text);
 	forget_listed(m, n);
-	way_forget_own_word(m, n);
+	route_forget_identity(m, n);
 	n->dial = (struct endpoint){0};
 	n->is_target = false;
 	n->link.state = LINK_LOST;
@@ -267,7 +267,7 @@ void way_lost(struct model *m, struct node *n)
 }
 
 /* One that was not tried yet may be a copy with the same id. */
-void way_hello(struct model *m, struct node *n, const char *sentinel_id)
+void route_apply_hello(struct model *m, struct node *n, const char *sentinel_id)
 {
 	struct node *same = node_by_key(m, "sentinel:", sentinel_id);
 

@@ -46,7 +46,7 @@ void node_forget_config(struct node *n)
 		n->config[c] = FACT_UNKNOWN;
 }
 
-bool server_config_takes_many(const struct node *n)
+bool server_config_gets_multiple(const struct node *n)
 {
 	return strtol(n->info.version, NULL, 10) >= 7;
 }
@@ -99,7 +99,7 @@ static bool has_stood_still_in_cluster(const struct node *n)
 
 #define NEW_FILE_MOST_S 900
 
-bool server_began_new_file(const struct node *n)
+bool server_started_with_empty_aof(const struct node *n)
 {
 	const struct info_facts *f = &n->info;
 
@@ -167,9 +167,9 @@ bool server_config_matters(const struct model *m, const struct node *n, enum ser
 	case CONFIG_ENDPOINTS:
 		return is_cluster_master(n) && node_version_from(n, 7, 0);
 	case CONFIG_FSYNC_ALWAYS:
-		return load_hides_fsyncs(n);
+		return fsync_waits_are_uncounted(n);
 	case CONFIG_UNREAD_DUMP:
-		return server_began_new_file(n);
+		return server_started_with_empty_aof(n);
 	case CONFIG_PROTECTED:
 	case CONFIG_LOOPBACK:
 		return n->link.open;
@@ -244,7 +244,8 @@ static bool may_redirect_nowhere(const struct model *m, const struct node *n)
 }
 
 /* Who cannot write at 3 a.m., or may not fail over, changes one of these and looks whether it helped. */
-int64_t server_config_every_ms(const struct model *m, const struct node *n, enum server_config c)
+int64_t server_config_poll_interval_ms(const struct model *m, const struct node *n,
+				       enum server_config c)
 {
 	bool hurries =
 	    c == CONFIG_STOP_WRITES || (c == CONFIG_NOTIFIES && misses_notifications(m, n)) ||
@@ -287,7 +288,7 @@ static bool keeps_role_in_file(const struct node *n)
 	return n->info_at_ms != 0 && n->info.mode == MODE_STANDALONE;
 }
 
-const char *server_config_unkept(const struct node *n)
+const char *server_role_persistence_error(const struct node *n)
 {
 	if (!keeps_role_in_file(n))
 		return NULL;
@@ -297,7 +298,7 @@ const char *server_config_unkept(const struct node *n)
 }
 
 /* A failed CONFIG REWRITE is counted as ERR. Before 7.0 all of CONFIG is counted as one command. */
-bool server_config_doubts_rewrites(const struct node *n, int64_t errors)
+bool server_config_needs_rewrite_check(const struct node *n, int64_t errors)
 {
 	if (n->rewrites_fail)
 		return true;

@@ -41,7 +41,7 @@
 	X(CONFIG_IGNORES_MAXMEMORY, "replica-ignore-maxmemory", "", 1)                             \
 	X(CONFIG_SLOW_LOG_US, "slowlog-log-slower-than", "", 10000) /* negative: off */            \
 	X(CONFIG_LATENCY_MS, "latency-monitor-threshold", "", 0)    /* 0: off */                   \
-	X(CONFIG_UNREAD_DUMP, "dir", "", 0) /* size of dump.rdb in it: poll/watch_rdb_file.c */         \
+	X(CONFIG_UNREAD_DUMP, "dir", "", 0) /* size of dump.rdb in it: poll/watch_rdb_file.c */    \
 	/* for health checks; requested last */                                                    \
 	X(CONFIG_DATABASES, "databases", "", 16)                                                   \
 	X(CONFIG_NOTIFIES, "notify-keyspace-events", "", 0)           /* 1: any events */          \
@@ -59,13 +59,14 @@ struct node;
 
 const char *server_config_name(enum server_config c);
 /* True if CONFIG GET accepts several names (7.0+). */
-bool server_config_takes_many(const struct node *n);
+bool server_config_gets_multiple(const struct node *n);
 /*
  * True if the setting can change a result now. It is then polled at the interval of
- * server_config_every_ms, which is short where an operator may be about to change it.
+ * server_config_poll_interval_ms, which is short where an operator may be about to change it.
  */
 bool server_config_matters(const struct model *m, const struct node *n, enum server_config c);
-int64_t server_config_every_ms(const struct model *m, const struct node *n, enum server_config c);
+int64_t server_config_poll_interval_ms(const struct model *m, const struct node *n,
+				       enum server_config c);
 /*
  * Returns the last reported value, or else the server default. *told is set to whether the value
  * was reported; told may be NULL.
@@ -90,17 +91,17 @@ bool server_lacks_notifications(const struct node *n, const struct node *master)
 /* True if n has subscribers other than the Sentinels of its group. */
 bool server_has_subscribers(const struct node *n, const struct group *g);
 /* True if a lone master started empty in the last 15 minutes with a new append-only file, and has not saved since. */
-bool server_began_new_file(const struct node *n);
+bool server_started_with_empty_aof(const struct node *n);
 /*
  * Returns why a server outside a cluster cannot persist its replication role: "it has no
  * configuration file". NULL if no obstacle is known. Cluster nodes use nodes.conf instead.
  */
-const char *server_config_unkept(const struct node *n);
+const char *server_role_persistence_error(const struct node *n);
 /*
  * True if INFO commandstats is needed to find out whether CONFIG REWRITE fails on n. errors is n's
  * ERR count at the last such check.
  */
-bool server_config_doubts_rewrites(const struct node *n, int64_t errors);
+bool server_config_needs_rewrite_check(const struct node *n, int64_t errors);
 /*
  * Returns for how many seconds a healthy master may send its replicas nothing, based on its ping
  * period. FACT_UNKNOWN if the period is unknown; then only a link that is down shows that the

@@ -59,7 +59,7 @@ static size_t spare(const struct short_names *s, char last, const char *at)
 	return 0;
 }
 
-void short_names_use(const struct short_names *s, char *text)
+void short_names_apply(const struct short_names *s, char *text)
 {
 	char last = '\0', *to = text; /* last: of the text as it was */
 

@@ -14,6 +14,6 @@ struct short_names {
 
 void short_names_of(const struct model *m, const struct deployment *d, struct short_names *out);
 /* Shortens every address in text, in place. Does nothing if both host and port are "". */
-void short_names_use(const struct short_names *s, char *text);
+void short_names_apply(const struct short_names *s, char *text);
 
 #endif

@@ -22,20 +22,20 @@ struct streak {
 	int64_t first_ms, last_ms;
 };
 
-static inline bool streak_goes_on(const struct streak *s, int64_t gap_ms, int64_t now_ms)
+static inline bool streak_is_active(const struct streak *s, int64_t gap_ms, int64_t now_ms)
 {
 	return s->count > 0 && now_ms - s->last_ms <= gap_ms;
 }
 
-static inline bool relinks_flap(const struct streak *s, int64_t now_ms)
+static inline bool link_is_flapping(const struct streak *s, int64_t now_ms)
 {
 	return s->count >= RELINKS_LEAST && s->last_ms - s->first_ms >= RELINKS_LAST_MS &&
-	       streak_goes_on(s, RELINKS_GAP_MS, now_ms);
+	       streak_is_active(s, RELINKS_GAP_MS, now_ms);
 }
 
-static inline void streak_note(struct streak *s, int64_t gap_ms, int64_t now_ms)
+static inline void streak_add(struct streak *s, int64_t gap_ms, int64_t now_ms)
 {
-	if (!streak_goes_on(s, gap_ms, now_ms))
+	if (!streak_is_active(s, gap_ms, now_ms))
 		*s = (struct streak){.first_ms = now_ms};
 	s->count++;
 	s->last_ms = now_ms;

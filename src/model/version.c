@@ -66,7 +66,7 @@ struct version version_of(const struct node *n)
 	return v;
 }
 
-bool version_meets(const struct version *own, const struct version *wanted)
+bool version_matches(const struct version *own, const struct version *wanted)
 {
 	return own->major != 0 && own->major == wanted->major &&
 	       (wanted->product == PRODUCT_EITHER || wanted->product == own->product) &&
@@ -78,10 +78,10 @@ bool version_is_run_by(const struct version *wanted, const struct node *n)
 {
 	const struct version own = version_of(n);
 
-	return version_meets(&own, wanted);
+	return version_matches(&own, wanted);
 }
 
-bool version_from(const struct version *v, int major, int minor)
+bool version_at_least(const struct version *v, int major, int minor)
 {
 	return v->major > major || (v->major == major && (minor == 0 || v->minor >= minor));
 }
@@ -96,8 +96,8 @@ static enum product only_product_with(const struct version *v)
 	return PRODUCT_REDIS;
 }
 
-struct version version_settle(const struct model *m, uint32_t deployment_id,
-			      const struct version *wanted)
+struct version version_resolve_product(const struct model *m, uint32_t deployment_id,
+				       const struct version *wanted)
 {
 	struct version v = *wanted;
 	enum product in_use = PRODUCT_REDIS;

@@ -21,17 +21,17 @@ bool version_parse(const char *text, struct version *out);
 /* Returns the version that the server last reported. */
 struct version version_of(const struct node *n);
 /* True if every part that wanted names is the same in own: 8.0 is met by 8.0.6, not by 8.2.1. */
-bool version_meets(const struct version *own, const struct version *wanted);
+bool version_matches(const struct version *own, const struct version *wanted);
 bool version_is_run_by(const struct version *wanted, const struct node *n);
 /* True if v is major.minor or later. An omitted minor number counts as 0. */
-bool version_from(const struct version *v, int major, int minor);
+bool version_at_least(const struct version *v, int major, int minor);
 /*
  * Resolves the product of a bare version number. Takes the product of a member that runs this
  * version, else the only product with such a release, else the product that the deployment runs. A
  * plan stores the result, so that its goal never changes.
  */
-struct version version_settle(const struct model *m, uint32_t deployment_id,
-			      const struct version *wanted);
+struct version version_resolve_product(const struct model *m, uint32_t deployment_id,
+				       const struct version *wanted);
 
 /* version_text writes "Valkey 9.1", in a form that version_parse accepts. */
 #define VERSION_TEXT_BYTES 36

@@ -26,7 +26,7 @@ struct http_server {
 	struct MHD_Daemon *daemon;
 	ev_io ready; /* epoll's; without it, of the socket that listens */
 	ev_timer tick;
-	http_answer *answer;
+	http_handler *answer;
 	void *owner;
 };
 
@@ -147,7 +147,7 @@ static void watch(struct http_server *s)
 }
 
 struct http_server *http_server_new(struct ev_loop *loop, const struct endpoint *at,
-				    http_answer *answer, void *owner, struct buf *err)
+				    http_handler *answer, void *owner, struct buf *err)
 {
 	const struct addrinfo hints = {.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV,
 				       .ai_socktype = SOCK_STREAM};
@@ -189,7 +189,7 @@ void http_server_free(struct http_server *s)
 #else
 
 struct http_server *http_server_new(struct ev_loop *loop, const struct endpoint *at,
-				    http_answer *answer, void *owner, struct buf *err)
+				    http_handler *answer, void *owner, struct buf *err)
 {
 	(void)loop, (void)at, (void)answer, (void)owner;
 	buf_addstr(err, "this redoubt was built without libmicrohttpd");

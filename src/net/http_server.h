@@ -13,11 +13,11 @@ struct http_server; /* opaque */
 
 /* Writes the body to the empty buffer `out`. Returns the content type, or NULL for an unknown
  * path. */
-typedef const char *http_answer(const char *path, struct buf *out, void *owner);
+typedef const char *http_handler(const char *path, struct buf *out, void *owner);
 
 /* `at` must be a numeric address of this host. Returns NULL with the reason in err. */
 struct http_server *http_server_new(struct ev_loop *loop, const struct endpoint *at,
-				    http_answer *answer, void *owner, struct buf *err);
+				    http_handler *answer, void *owner, struct buf *err);
 void http_server_free(struct http_server *s); /* accepts NULL */
 
 #endif

@@ -20,7 +20,7 @@
 #define LINK_BACKOFF_MAX_MS     2000  /* a node that comes back is seen soon: it is what one waits for */
 #define LINK_BACKOFF_REFUSED_MS 10000 /* who refuses our password, or is no Redis server */
 
-struct client_census;
+struct client_list_reply;
 struct link;
 struct resolved;
 struct resolver;
@@ -126,7 +126,7 @@ enum link_cause link_cause(const struct link *l);
 const char *link_user(const struct link *l); /* as whom it is logged in; "default" */
 int64_t link_up_us(const struct link *l);    /* since when it is up */
 /* Gives the kind CLIENT_REDOUBT to those of that server's clients that are links of this process. */
-void link_mark_own(const struct link *to_server, struct client_census *census);
+void link_mark_own(const struct link *to_server, struct client_list_reply *census);
 uint64_t link_bytes_out(const struct link *l);
 int link_fd(const struct link *l); /* for a process that is to keep the connection open; -1: none */
 

@@ -28,7 +28,7 @@ void link_own_remove(struct link *l)
 		l->own_next->own_prev = l->own_prev;
 }
 
-static void mark(struct client_census *census, const struct link *l)
+static void mark(struct client_list_reply *census, const struct link *l)
 {
 	struct sockaddr_storage mine;
 	socklen_t len = sizeof(mine);
@@ -41,14 +41,14 @@ static void mark(struct client_census *census, const struct link *l)
 		return;
 	port = strtoul(service, NULL, 10);
 	for (size_t i = 0; port != 0 && i < census->count; i++) {
-		struct census_client *c = &census->clients[i];
+		struct client_entry *c = &census->clients[i];
 
 		if (c->port == port && strcmp(c->host, host) == 0)
 			c->kind = CLIENT_REDOUBT;
 	}
 }
 
-void link_mark_own(const struct link *to_server, struct client_census *census)
+void link_mark_own(const struct link *to_server, struct client_list_reply *census)
 {
 	for (const struct link *l = all_links; l; l = l->own_next)
 		if (l->stream.fd >= 0 && endpoint_equal(&l->config.addr, &to_server->config.addr))

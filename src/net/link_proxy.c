@@ -55,8 +55,8 @@ static void refused(struct link *l, const char *why)
 static bool take(struct link *l, const uint8_t *bytes, size_t count)
 {
 	l->out_secret = true;
-	switch (socks_take(l->socks, bytes, count, &l->out)) {
-	case SOCKS_GOES_ON:
+	switch (socks_feed(l->socks, bytes, count, &l->out)) {
+	case SOCKS_CONTINUE:
 		return true;
 	case SOCKS_CONNECTED:
 		link_arm(l, link_timeout_us(l));

@@ -26,9 +26,9 @@ static void dial_to(const struct node *n, const struct net_profile *p, struct li
 	snprintf(out->hostname, sizeof(out->hostname), "%s", n->member ? n->member->hostname : "");
 }
 
-void reach_data_node(const struct model *m, const struct node *n,
-		     const struct net_profile *profiles, size_t profile_count,
-		     struct link_config *out)
+void link_route_data_node(const struct model *m, const struct node *n,
+			  const struct net_profile *profiles, size_t profile_count,
+			  struct link_config *out)
 {
 	const struct net_profile *p = profile_of(m, n, profiles, profile_count);
 
@@ -37,8 +37,9 @@ void reach_data_node(const struct model *m, const struct node *n,
 	out->tls = p->tls_data;
 }
 
-void reach_sentinel(const struct model *m, const struct node *n, const struct net_profile *profiles,
-		    size_t profile_count, struct link_config *out)
+void link_route_sentinel(const struct model *m, const struct node *n,
+			 const struct net_profile *profiles, size_t profile_count,
+			 struct link_config *out)
 {
 	const struct net_profile *p = profile_of(m, n, profiles, profile_count);
 

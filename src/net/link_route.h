@@ -8,10 +8,11 @@
 
 /* Both fill in address, credentials and TLS. The caller sets loop, resolver, callbacks and
  * timeout. */
-void reach_data_node(const struct model *m, const struct node *n,
-		     const struct net_profile *profiles, size_t profile_count,
-		     struct link_config *out);
-void reach_sentinel(const struct model *m, const struct node *n, const struct net_profile *profiles,
-		    size_t profile_count, struct link_config *out);
+void link_route_data_node(const struct model *m, const struct node *n,
+			  const struct net_profile *profiles, size_t profile_count,
+			  struct link_config *out);
+void link_route_sentinel(const struct model *m, const struct node *n,
+			 const struct net_profile *profiles, size_t profile_count,
+			 struct link_config *out);
 
 #endif

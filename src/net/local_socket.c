@@ -34,7 +34,7 @@ static bool make_folder(const char *path, struct buf *err)
 	return err->len == 0;
 }
 
-bool local_folder(char *out, size_t size, struct buf *err)
+bool local_socket_dir(char *out, size_t size, struct buf *err)
 {
 	const char *runtime = getenv("XDG_RUNTIME_DIR");
 	char state[4000];
@@ -45,7 +45,7 @@ bool local_folder(char *out, size_t size, struct buf *err)
 			return true;
 		buf_reset(err);
 	}
-	if (!state_folder(state, sizeof(state), err))
+	if (!state_dir(state, sizeof(state), err))
 		return false;
 	snprintf(out, size, "%s/run", state);
 	return make_folder(out, err);
@@ -62,7 +62,7 @@ static bool address_of(const char *path, struct sockaddr_un *out)
 	return true;
 }
 
-int local_listen(const char *path, struct buf *err)
+int local_socket_listen(const char *path, struct buf *err)
 {
 	struct sockaddr_un addr;
 	int fd = address_of(path, &addr) ? port_socket(AF_UNIX) : -1;
@@ -77,28 +77,28 @@ int local_listen(const char *path, struct buf *err)
 	return -1;
 }
 
-int local_accept(int fd)
+int local_socket_accept(int fd)
 {
 	int peer = accept(fd, NULL, NULL);
 
 	if (peer < 0)
 		return -1;
-	if (port_peer_is_us(peer) && fcntl(peer, F_SETFD, FD_CLOEXEC) == 0 &&
+	if (port_peer_is_same_user(peer) && fcntl(peer, F_SETFD, FD_CLOEXEC) == 0 &&
 	    fcntl(peer, F_SETFL, O_NONBLOCK) == 0)
 		return peer;
 	close(peer);
 	return -1;
 }
 
-int local_connect(const char *path)
+int local_socket_connect(const char *path)
 {
 	struct sockaddr_un addr;
 	int fd = address_of(path, &addr) ? port_socket(AF_UNIX) : -1;
 
 	if (fd < 0)
 		return -1;
-	if (connect(fd, (const struct sockaddr *)&addr, sizeof(addr)) == 0 && port_peer_is_us(fd) &&
-	    fcntl(fd, F_SETFL, 0) == 0)
+	if (connect(fd, (const struct sockaddr *)&addr, sizeof(addr)) == 0 &&
+	    port_peer_is_same_user(fd) && fcntl(fd, F_SETFL, 0) == 0)
 		return fd;
 	close(fd);
 	return -1;

@@ -74,7 +74,7 @@ static enum socks_status take_method(struct socks *s, struct buf *out)
 		return fail(s, "not a SOCKS5 proxy");
 	if (s->in[1] == METHOD_NONE) {
 		ask_to_connect(s, out);
-		return SOCKS_GOES_ON;
+		return SOCKS_CONTINUE;
 	}
 	if (s->in[1] != METHOD_PASSWORD || !s->proxy->password)
 		return fail(s, s->proxy->password
@@ -84,7 +84,7 @@ static enum socks_status take_method(struct socks *s, struct buf *out)
 	add_text(s->proxy->user ? s->proxy->user : "", out);
 	add_text(s->proxy->password, out);
 	expect(s, SOCKS_AUTH, 2);
-	return SOCKS_GOES_ON;
+	return SOCKS_CONTINUE;
 }
 
 static const char *refusal(uint8_t code)
@@ -114,13 +114,13 @@ static enum socks_status take_reply(struct socks *s)
 	switch (s->in[3]) {
 	case ADDRESS_IPV4:
 		expect(s, SOCKS_BOUND, 4 + 2);
-		return SOCKS_GOES_ON;
+		return SOCKS_CONTINUE;
 	case ADDRESS_IPV6:
 		expect(s, SOCKS_BOUND, 16 + 2);
-		return SOCKS_GOES_ON;
+		return SOCKS_CONTINUE;
 	case ADDRESS_NAME:
 		expect(s, SOCKS_BOUND_NAME, 1);
-		return SOCKS_GOES_ON;
+		return SOCKS_CONTINUE;
 	default:
 		return fail(s, "not a SOCKS5 proxy");
 	}
@@ -135,12 +135,12 @@ static enum socks_status take_answer(struct socks *s, struct buf *out)
 		if (s->in[1] != 0)
 			return fail(s, "wrong user or password");
 		ask_to_connect(s, out);
-		return SOCKS_GOES_ON;
+		return SOCKS_CONTINUE;
 	case SOCKS_REPLY:
 		return take_reply(s);
 	case SOCKS_BOUND_NAME:
 		expect(s, SOCKS_BOUND, s->in[0] + 2U);
-		return SOCKS_GOES_ON;
+		return SOCKS_CONTINUE;
 	case SOCKS_BOUND:
 		s->got = s->wanted = 0;
 		return SOCKS_CONNECTED;
@@ -153,9 +153,9 @@ size_t socks_wanted(const struct socks *s)
 	return s->wanted - s->got;
 }
 
-enum socks_status socks_take(struct socks *s, const uint8_t *bytes, size_t len, struct buf *out)
+enum socks_status socks_feed(struct socks *s, const uint8_t *bytes, size_t len, struct buf *out)
 {
 	memcpy(s->in + s->got, bytes, len);
 	s->got += len;
-	return s->got < s->wanted ? SOCKS_GOES_ON : take_answer(s, out);
+	return s->got < s->wanted ? SOCKS_CONTINUE : take_answer(s, out);
 }

@@ -18,7 +18,7 @@ struct socks_proxy {
 };
 
 enum socks_status {
-	SOCKS_GOES_ON,
+	SOCKS_CONTINUE,
 	SOCKS_CONNECTED, /* all further bytes come from the server */
 	SOCKS_FAILED,    /* the reason is in `error` */
 };
@@ -41,6 +41,6 @@ void socks_start(struct socks *s, const struct socks_proxy *proxy, const struct 
 /* Returns how many bytes the caller may read next. Further bytes could already be the server's. */
 size_t socks_wanted(const struct socks *s);
 /* Handles up to socks_wanted bytes from the proxy, and writes any next message to `out`. */
-enum socks_status socks_take(struct socks *s, const uint8_t *bytes, size_t len, struct buf *out);
+enum socks_status socks_feed(struct socks *s, const uint8_t *bytes, size_t len, struct buf *out);
 
 #endif

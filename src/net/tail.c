@@ -468,7 +468,7 @@ static void dial(struct tail *t)
 		return;
 	}
 	text_format(t->master, sizeof(t->master), "%s", g ? g->name : "");
-	reach_data_node(c->model, n, c->profiles, c->profile_count, &config);
+	link_route_data_node(c->model, n, c->profiles, c->profile_count, &config);
 	t->heard = false;
 	t->getack_matched = 0;
 	t->attached_ms = 0;

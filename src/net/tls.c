@@ -560,7 +560,7 @@ static bool load_trust(struct tls_context *c, const struct tls_options *o, struc
 		return false;
 	if (o->cacert && SSL_CTX_load_verify_locations(ctx, o->cacert, NULL) != 1)
 		return fail(err, "--cacert", o->cacert, "no certificate in PEM form in it");
-	if (o->cacertdir && (fault = tls_folder_fault(o->cacertdir)))
+	if (o->cacertdir && (fault = tls_ca_dir_error(o->cacertdir)))
 		return fail(err, "--cacertdir", o->cacertdir, fault);
 	if (o->cacertdir && SSL_CTX_load_verify_locations(ctx, NULL, o->cacertdir) != 1)
 		return fail(err, "--cacertdir", o->cacertdir, "cannot be used");

@@ -26,7 +26,7 @@ static bool is_hashed_name(const char *name)
 	return name[8] == '.' && isdigit((unsigned char)name[9]);
 }
 
-const char *tls_folder_fault(const char *path)
+const char *tls_ca_dir_error(const char *path)
 {
 	DIR *dir = opendir(path);
 	const struct dirent *entry;
@@ -52,7 +52,7 @@ static bool openssl_finds_some(void)
 	return is_set(X509_get_default_cert_file_env()) ||
 	       is_set(X509_get_default_cert_dir_env()) ||
 	       access(X509_get_default_cert_file(), R_OK) == 0 ||
-	       !tls_folder_fault(X509_get_default_cert_dir());
+	       !tls_ca_dir_error(X509_get_default_cert_dir());
 }
 
 bool tls_trust_system(SSL_CTX *ctx)

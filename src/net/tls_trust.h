@@ -11,6 +11,6 @@
 bool tls_trust_system(SSL_CTX *ctx);
 
 /* Returns why OpenSSL would find no certificate in this directory, or NULL if it would find one. */
-const char *tls_folder_fault(const char *path);
+const char *tls_ca_dir_error(const char *path);
 
 #endif

@@ -29,7 +29,7 @@ static int by_name(const void *a, const void *b)
 	return order ? order : by_id(a, b);
 }
 
-void metrics_tell_apart(struct metrics *w)
+void metrics_disambiguate(struct metrics *w)
 {
 	const struct deployment *d;
 	size_t cursor = 0, cap = 0;

@@ -16,7 +16,7 @@ struct metrics {
 };
 
 /* Numbers deployments that have the same name, such as mymaster, so that their series differ. */
-void metrics_tell_apart(struct metrics *w);
+void metrics_disambiguate(struct metrics *w);
 void metrics_end(struct metrics *w);
 
 /* metric_begin starts a metric. For each of its series, call one metric_of_* function, then

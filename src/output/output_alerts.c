@@ -20,20 +20,20 @@ static json_t *ack_json(const struct ack *a)
 	return o;
 }
 
-static void append(void *owner, const struct trouble *t)
+static void append(void *owner, const struct active_alert *t)
 {
 	const struct listing *l = owner;
 	const struct ack *a = ack_of(l->m, t);
-	char subject[NAME_BYTES], text[TROUBLE_TEXT_BYTES], todo[SENTENCE_BYTES];
+	char subject[NAME_BYTES], text[ALERT_TEXT_BYTES], todo[SENTENCE_BYTES];
 	json_t *o;
 
-	if (!trouble_is_real(t))
+	if (!active_alert_is_real(t))
 		return;
-	trouble_subject_text(l->m, &t->of, subject, sizeof(subject));
-	trouble_text(&t->headline, text);
+	alert_subject_text(l->m, &t->of, subject, sizeof(subject));
+	alert_headline_text(&t->headline, text);
 	headline_todo(&t->headline, NULL, todo, sizeof(todo));
 	o = json_object();
-	json_object_set_new(o, "id", value_string(trouble_name(t->kind)));
+	json_object_set_new(o, "id", value_string(alert_kind_name(t->kind)));
 	json_object_set_new(o, "severity", value_string(health_name(t->health)));
 	json_object_set_new(o, "subject", value_string(subject));
 	json_object_set_new(o, "addr", value_node(l->m, t->about_id));
@@ -51,21 +51,22 @@ json_t *alerts_json(const struct model *m, const struct deployment *d, int64_t n
 {
 	struct listing l = {m, now_ms, json_array()};
 
-	troubles_each(m, d, now_ms, append, &l);
+	active_alerts_each(m, d, now_ms, append, &l);
 	return l.list;
 }
 
-void add_acks(const struct model *m, const struct deployment *d, int64_t now_ms, struct buf *out)
+void output_acks_text(const struct model *m, const struct deployment *d, int64_t now_ms,
+		      struct buf *out)
 {
 	const struct ack *a;
 	size_t cursor = 0;
 
 	while ((a = ack_next(m, d->id, &cursor))) {
-		const struct trouble_subject of = {a->deployment_id, a->group_id, a->node_id};
+		const struct alert_subject of = {a->deployment_id, a->group_id, a->node_id};
 		char subject[NAME_BYTES], until[ACK_UNTIL_BYTES];
 
-		trouble_subject_text(m, &of, subject, sizeof(subject));
+		alert_subject_text(m, &of, subject, sizeof(subject));
 		buf_addf(out, " acknowledged by %s until %s: %s %s\n", a->by,
-			 ack_until(a, now_ms, until), subject, a->kind);
+			 ack_expiry_text(a, now_ms, until), subject, a->kind);
 	}
 }

@@ -10,6 +10,7 @@
 json_t *alerts_json(const struct model *m, const struct deployment *d, int64_t now_ms);
 /* Appends a line for each acknowledgement: "acknowledged by ada until 21:30: mymaster
  * no-master". */
-void add_acks(const struct model *m, const struct deployment *d, int64_t now_ms, struct buf *out);
+void output_acks_text(const struct model *m, const struct deployment *d, int64_t now_ms,
+		      struct buf *out);
 
 #endif

@@ -8,17 +8,17 @@ static const char *loss_name(enum health loss)
 	return loss == HEALTH_CRITICAL ? "service" : loss == HEALTH_WARNING ? "safety" : "none";
 }
 
-static json_t *domain_json(const struct domain *d)
+static json_t *domain_json(const struct fault_domain *d)
 {
 	json_t *o = json_object(), *reasons = json_array();
 	const char *text;
 
-	for (size_t i = 0; (text = domain_loss_at(d, i)); i++)
+	for (size_t i = 0; (text = fault_domain_impact_at(d, i)); i++)
 		json_array_append_new(reasons, value_string(text));
 	json_object_set_new(o, "kind", value_string(d->is_zone ? "zone" : "host"));
 	json_object_set_new(o, "name", value_string(d->name));
 	json_object_set_new(o, "loss", value_string(loss_name(d->loss)));
-	json_object_set_new(o, "message", value_string(domain_loss(d)));
+	json_object_set_new(o, "message", value_string(fault_domain_impact(d)));
 	json_object_set_new(o, "reasons", reasons);
 	json_object_set_new(o, "masters", value_number((int64_t)d->here.masters));
 	json_object_set_new(o, "replicas", value_number((int64_t)d->here.replicas));
@@ -28,8 +28,8 @@ static json_t *domain_json(const struct domain *d)
 
 json_t *domains_json(const struct model *m, const struct deployment *d, int64_t now_ms)
 {
-	struct domain *all;
-	size_t count = domains_of(m, d, now_ms, &all);
+	struct fault_domain *all;
+	size_t count = fault_domains_of(m, d, now_ms, &all);
 	json_t *list = json_array();
 
 	for (size_t i = 0; i < count; i++)

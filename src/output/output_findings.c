@@ -41,8 +41,8 @@ json_t *findings_json(const struct model *m, const struct deployment *d, int64_t
 	return list;
 }
 
-void add_findings(const struct model *m, const struct deployment *d, int64_t now_ms,
-		  const char *muted, struct buf *out)
+void output_findings_text(const struct model *m, const struct deployment *d, int64_t now_ms,
+			  const char *muted, struct buf *out)
 {
 	struct findings *found = examine(m, d, now_ms, muted);
 

@@ -10,7 +10,7 @@
 /* muted: as in doctor_examine. */
 json_t *findings_json(const struct model *m, const struct deployment *d, int64_t now_ms,
 		      const char *muted);
-void add_findings(const struct model *m, const struct deployment *d, int64_t now_ms,
-		  const char *muted, struct buf *out);
+void output_findings_text(const struct model *m, const struct deployment *d, int64_t now_ms,
+			  const char *muted, struct buf *out);
 
 #endif

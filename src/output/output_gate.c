@@ -43,7 +43,7 @@ static void add_nodes(const struct model *m, const uint32_t *ids, size_t count, 
 			 n->is_sentinel                ? "Sentinel"
 			 : n->info.role == ROLE_MASTER ? "master"
 						       : "replica",
-			 server_text(n, server));
+			 server_version_text(n, server));
 	}
 }
 
@@ -89,7 +89,7 @@ void output_stop_text(const struct model *m, const uint32_t *ids, size_t count,
 	static const char *const labels[] = {
 	    [STOP_LESS_SAFE] = "warning", [STOP_UNKNOWN] = "unknown", [STOP_NO] = "no"};
 
-	buf_addf(out, "%s%s", stop_answer_words(v->answer), count > 0 ? ": " : "");
+	buf_addf(out, "%s%s", stop_answer_text(v->answer), count > 0 ? ": " : "");
 	add_nodes(m, ids, count, out);
 	buf_addstr(out, "\n");
 	for (size_t i = 0; i < v->count; i++)
@@ -103,7 +103,7 @@ void output_stop_text(const struct model *m, const uint32_t *ids, size_t count,
 static const struct {
 	const char *name, *words;
 } outcomes[] = {
-    [WAITING_GOES_ON] = {"", "waiting"},
+    [WAITING_CONTINUES] = {"", "waiting"},
     [WAITING_READY] = {"ready", "ready"},
     [WAITING_LATE] = {"late", "not ready in time"},
     [WAITING_STUCK] = {"stuck", "waiting cannot help"},
@@ -112,11 +112,11 @@ static const struct {
 
 static void add_detail(const struct model *m, const struct waiting_line *line, struct buf *out)
 {
-	char addr[ENDPOINT_TEXT_BYTES], words[REJOIN_WORDS_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES], words[REJOIN_TEXT_BYTES];
 
 	if (line->node)
 		buf_addf(out, "%s %s", endpoint_format(&line->node->addr, addr),
-			 rejoin_words(m, line->node, line->goal, &line->how, words));
+			 rejoin_text(m, line->node, line->goal, &line->how, words));
 	else if (line->outcome == WAITING_READY)
 		add_nodes(m, line->ids, line->count, out);
 	else if (line->unreached)
@@ -138,7 +138,7 @@ void output_waiting_text(const struct model *m, const struct waiting_line *line,
 
 void output_waiting_json(const struct model *m, const struct waiting_line *line, struct buf *out)
 {
-	bool end = line->outcome != WAITING_GOES_ON;
+	bool end = line->outcome != WAITING_CONTINUES;
 	char iso[CLOCK_ISO_BYTES];
 	struct buf detail = BUF_INIT;
 	json_t *o = json_object();

@@ -15,7 +15,7 @@ void output_stop_text(const struct model *m, const uint32_t *ids, size_t count,
 		      const struct stop_verdict *v, struct buf *out);
 
 enum waiting_outcome {
-	WAITING_GOES_ON,
+	WAITING_CONTINUES,
 	WAITING_READY,
 	WAITING_LATE,
 	WAITING_STUCK,

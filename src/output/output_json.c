@@ -43,8 +43,8 @@ static const char *link_word(const struct lag *lag)
 
 static json_t *replica_reads_json(const struct node *n, int64_t now_ms)
 {
-	struct service s;
-	replica_reads_of(n, &s);
+	struct availability s;
+	availability_of_replica_reads(n, &s);
 	return service_json(&s, now_ms);
 }
 
@@ -67,7 +67,7 @@ static json_t *replica_json(const struct model *m, const struct group *g, const 
 	json_object_set_new(o, "backlog_headroom_bytes", value_number(lag.backlog_headroom_bytes));
 	json_object_set_new(o, "reads", replica_reads_json(n, now_ms));
 	json_object_set_new(o, "upstream", value_node(m, n->upstream_id));
-	json_object_set_new(o, "full_syncs_failed", json_integer(sync_failures(n)));
+	json_object_set_new(o, "full_syncs_failed", json_integer(full_resync_failures(n)));
 	return o;
 }
 
@@ -182,7 +182,7 @@ static json_t *half_open_json(const struct model *m, const struct deployment *d)
 		json_object_set_new(o, "from", found[i].from != NULL ? value_endpoint(&found[i].from->addr) : json_null());
 		json_object_set_new(o, "to", found[i].to != NULL ? value_endpoint(&found[i].to->addr) : json_null());
 		json_object_set_new(o, "open_at", value_endpoint(&found[i].node->addr));
-		json_object_set_new(o, "clients", value_string(half_open_cost(&found[i])));
+		json_object_set_new(o, "clients", value_string(half_open_impact(&found[i])));
 		json_object_set_new(o, "remedy", value_string(half_open_remedy(&found[i], remedy, sizeof(remedy))));
 		json_array_append_new(list, o);
 	}
@@ -192,15 +192,15 @@ static json_t *half_open_json(const struct model *m, const struct deployment *d)
 
 static json_t *doubts_json(const struct model *m, const struct deployment *d, int64_t now_ms)
 {
-	struct cluster_doubt *found = mem_alloc(LISTED_MAX * sizeof(*found));
-	size_t count = cluster_doubts(m, d, now_ms, found, LISTED_MAX);
+	struct cluster_dissent *found = mem_alloc(LISTED_MAX * sizeof(*found));
+	size_t count = cluster_find_dissents(m, d, now_ms, found, LISTED_MAX);
 	json_t *list = json_array();
 	for (size_t i = 0; i < count && i < LISTED_MAX; i++) {
 		json_t *o = json_object();
 		json_object_set_new(o, "node", value_endpoint(&found[i].by->addr));
 		json_object_set_new(o, "about", value_endpoint(&found[i].about->addr));
-		json_object_set_new(o, "says", value_string(claim_word(found[i].claim)));
-		json_object_set_new(o, "clients", value_string(cluster_doubt_cost(&found[i])));
+		json_object_set_new(o, "says", value_string(claim_flag_name(found[i].claim)));
+		json_object_set_new(o, "clients", value_string(cluster_dissent_impact(&found[i])));
 		json_array_append_new(list, o);
 	}
 	free(found);
@@ -210,7 +210,7 @@ static json_t *doubts_json(const struct model *m, const struct deployment *d, in
 static json_t *migration_json(const struct model *m, const struct slot_migration *g, int64_t now_ms)
 {
 	const struct node *from = model_node(m, g->from), *to = model_node(m, g->to);
-	double done = migration_done(m, g);
+	double done = migration_progress(m, g);
 	int64_t left_ms = migration_left_ms(m, g, now_ms);
 	json_t *o = json_object(), *ranges = json_array();
 	for (size_t i = 0; i < g->range_count; i++)
@@ -310,7 +310,7 @@ static json_t *shard_replicas_json(const struct model *m, const struct group *g,
 		json_object_set_new(o, "lag_bytes", value_number(lag.bytes));
 		json_object_set_new(o, "lag_seconds", value_number(lag.seconds));
 		json_object_set_new(o, "link", value_text(link_word(&lag)));
-		json_object_set_new(o, "full_syncs_failed", json_integer(sync_failures(n)));
+		json_object_set_new(o, "full_syncs_failed", json_integer(full_resync_failures(n)));
 		json_object_set_new(o, "reads", replica_reads_json(n, now_ms));
 		json_array_append_new(list, o);
 	}
@@ -399,8 +399,8 @@ static json_t *node_json(const struct model *m, const struct node *n, int64_t no
 
 static json_t *all_writes_json(const struct model *m, const struct deployment *d, int64_t now_ms)
 {
-	struct service s;
-	writes_of_all(m, d, now_ms, &s);
+	struct availability s;
+	availability_of_all_writes(m, d, now_ms, &s);
 	return service_json(&s, now_ms);
 }
 

@@ -16,7 +16,7 @@ static const char *cause_id(const struct problem *p)
 {
 	const struct problem_row *row = problem_row(p->kind);
 
-	return row->alert == TROUBLE_SLOW || p->kind == PROBLEM_SLOW_NETWORK ||
+	return row->alert == ALERT_SLOW || p->kind == PROBLEM_SLOW_NETWORK ||
 		       p->kind == PROBLEM_SLOW_DISK_LIKELY
 		   ? row->name + strlen("slow-")
 		   : row->name;
@@ -26,7 +26,7 @@ static const char *cause_id(const struct problem *p)
 
 void output_text_slow(const struct model *m, const struct group *g, int64_t now_ms, struct buf *out)
 {
-	const struct speech s = {.m = m, .now_ms = now_ms, .without_ages = true};
+	const struct format_ctx s = {.m = m, .now_ms = now_ms, .without_ages = true};
 	char words[PROBLEM_TEXT_BYTES], age[UNITS_FOR_BYTES];
 	struct slow_causes c;
 
@@ -35,7 +35,7 @@ void output_text_slow(const struct model *m, const struct group *g, int64_t now_
 	for (size_t i = 0; i < c.count; i++) {
 		bool has_age = i == 0 && c.items[i].since_ms != 0;
 
-		slow_cause_words(&s, &c.items[i], words, sizeof(words));
+		slow_cause_text(&s, &c.items[i], words, sizeof(words));
 		buf_addf(out, "  %-10s %s%s%s\n", i == 0 ? "slow" : "", words, has_age ? "," : "",
 			 has_age ? units_for(now_ms, c.items[i].since_ms, age) : "");
 	}
@@ -43,29 +43,29 @@ void output_text_slow(const struct model *m, const struct group *g, int64_t now_
 
 /* --- JSON ---------------------------------------------------------------------------------------- */
 
-static json_t *advice_json(const struct speech *s, const struct problem *p)
+static json_t *advice_json(const struct format_ctx *s, const struct problem *p)
 {
 	char text[PROBLEM_TEXT_BYTES] = "";
 
 	if (problem_row(p->kind)->todo)
-		problem_write(s, p, problem_row(p->kind)->todo, text, sizeof(text));
+		problem_expand_template(s, p, problem_row(p->kind)->todo, text, sizeof(text));
 	return value_text(text);
 }
 
-static json_t *message_json(const struct speech *s, const struct problem *p)
+static json_t *message_json(const struct format_ctx *s, const struct problem *p)
 {
 	char text[PROBLEM_TEXT_BYTES];
 
-	slow_cause_words(s, p, text, sizeof(text));
+	slow_cause_text(s, p, text, sizeof(text));
 	return value_text(text);
 }
 
-static json_t *cause_json(const struct speech *s, const struct node *n, const struct problem *p)
+static json_t *cause_json(const struct format_ctx *s, const struct node *n, const struct problem *p)
 {
 	json_t *o = json_object();
-	struct blame b;
+	struct slow_call_source b;
 
-	slow_blame(n, p->kind, &b);
+	slow_find_source(n, p->kind, &b);
 	json_object_set_new(o, "id", value_string(cause_id(p)));
 	json_object_set_new(o, "severity", value_string(health_name(p->health)));
 	json_object_set_new(o, "message", message_json(s, p));
@@ -80,7 +80,7 @@ static json_t *cause_json(const struct speech *s, const struct node *n, const st
 
 json_t *slow_json(const struct model *m, const struct group *g, int64_t now_ms)
 {
-	const struct speech s = {.m = m, .now_ms = now_ms, .without_ages = true};
+	const struct format_ctx s = {.m = m, .now_ms = now_ms, .without_ages = true};
 	struct slow_causes c;
 	const struct node *n = slow_master_of(m, g, now_ms, &c);
 	json_t *o, *causes;
@@ -96,7 +96,7 @@ json_t *slow_json(const struct model *m, const struct group *g, int64_t now_ms)
 	json_object_set_new(o, "age_ms", value_age(now_ms, c.items[0].since_ms));
 	json_object_set_new(o, "mean_wait_ms", value_number(c.mean_wait_ms));
 	json_object_set_new(o, "longest_stop_ms", value_number(c.longest_stop_ms));
-	json_object_set_new(o, "follows", json_boolean(slow_follows(c.items[0].kind)));
+	json_object_set_new(o, "follows", json_boolean(slow_survives_failover(c.items[0].kind)));
 	json_object_set_new(o, "causes", causes);
 	return o;
 }

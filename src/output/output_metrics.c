@@ -23,13 +23,13 @@
 
 static void writes(struct metrics *w, const struct deployment *d, const struct group *g)
 {
-	struct service s;
+	struct availability s;
 
-	writes_of(w->m, g, w->now_ms, &s);
-	if (s.state == SERVICE_UNKNOWN)
+	availability_of_writes(w->m, g, w->now_ms, &s);
+	if (s.state == AVAILABILITY_UNKNOWN)
 		return;
 	metric_of_group(w, d, g);
-	metric_value(w, s.state != SERVICE_REFUSED);
+	metric_value(w, s.state != AVAILABILITY_REFUSED);
 }
 
 static void ready(struct metrics *w, const struct deployment *d, const struct group *g)
@@ -167,7 +167,7 @@ static void count_lost_writes(struct metrics *w, const struct deployment *d, con
 	int64_t sum = 0;
 
 	for (size_t i = 0; i < g->kept_count; i++)
-		if (kept_is_open(&g->kept[i]))
+		if (lost_writes_entry_is_open(&g->kept[i]))
 			sum += g->kept[i].facts.left > 0 ? g->kept[i].facts.left
 							 : g->kept[i].facts.writes;
 	if (g->kept_count == 0)
@@ -184,8 +184,8 @@ static void lost_bytes(struct metrics *w, const struct deployment *d, const stru
 	for (size_t i = 0; i < g->kept_count; i++) {
 		const struct kept_facts *f = &g->kept[i].facts;
 
-		if (!kept_is_open(&g->kept[i]) ||
-		    (f->state != KEPT_PARTLY && f->state != KEPT_LOST))
+		if (!lost_writes_entry_is_open(&g->kept[i]) ||
+		    (f->state != LOST_WRITES_PARTLY_GONE && f->state != LOST_WRITES_GONE))
 			continue;
 		if (f->lost_bytes == FACT_UNKNOWN)
 			return;
@@ -287,25 +287,25 @@ static void slots(struct metrics *w)
 }
 
 /* Sentinels whose names do not resolve have only their ids to tell them apart. */
-static void put_subject(struct metrics *w, const struct trouble_subject *s)
+static void put_subject(struct metrics *w, const struct alert_subject *s)
 {
 	const struct node *n = s->group_id == 0 ? model_node(w->m, s->node_id) : NULL;
 	char text[NAME_BYTES];
 
-	trouble_subject_text(w->m, s, text, sizeof(text));
+	alert_subject_text(w->m, s, text, sizeof(text));
 	metric_label(w, "subject",
 		     n && !endpoint_is_set(&n->addr) && n->sentinel_id[0] ? n->sentinel_id : text);
 }
 
-static void alert(void *owner, const struct trouble *t)
+static void alert(void *owner, const struct active_alert *t)
 {
 	struct metrics *w = owner;
 
-	if (!trouble_is_real(t))
+	if (!active_alert_is_real(t))
 		return;
 	metric_of_deployment(w, model_deployment(w->m, t->of.deployment_id));
 	put_subject(w, &t->of);
-	metric_label(w, "id", trouble_name(t->kind));
+	metric_label(w, "id", alert_kind_name(t->kind));
 	metric_label(w, "severity", health_name(t->health));
 	metric_value(w, !ack_covers(ack_of(w->m, t), t));
 }
@@ -318,7 +318,7 @@ static void alerts(struct metrics *w)
 	metric_begin(w, "redoubt_alert", "gauge",
 		     "1 for each thing that is wrong, 0 once somebody has acknowledged it");
 	while ((d = model_next_deployment(w->m, &cursor)))
-		troubles_each(w->m, d, w->now_ms, alert, w);
+		active_alerts_each(w->m, d, w->now_ms, alert, w);
 }
 
 static void doctor(struct metrics *w, const char *muted)
@@ -347,7 +347,7 @@ void output_metrics(const struct model *m, int64_t now_ms, const char *muted, st
 {
 	struct metrics w = {.m = m, .now_ms = now_ms, .out = out};
 
-	metrics_tell_apart(&w);
+	metrics_disambiguate(&w);
 	health(&w);
 	masters(&w);
 	slots(&w);

@@ -29,7 +29,7 @@ static int wider(int width, const char *text)
 
 static void add_rows(const struct roll_plan *p, struct buf *out)
 {
-	char name[ENDPOINT_TEXT_BYTES], roles[ROLL_WORDS_BYTES], words[ROLL_TEXT_BYTES];
+	char name[ENDPOINT_TEXT_BYTES], roles[ROLL_SHORT_TEXT_BYTES], words[ROLL_TEXT_BYTES];
 	const struct roll_step *end = p->steps + p->step_count;
 	int names = 0, role = 0;
 
@@ -38,7 +38,7 @@ static void add_rows(const struct roll_plan *p, struct buf *out)
 		role = wider(role, roll_step_roles(p, s, roles));
 	}
 	for (const struct roll_step *s = p->steps; s < end; s++) {
-		roll_step_words(p, s, words);
+		roll_step_text(p, s, words);
 		buf_addf(out, "  %-9s  %-*s  %-*s  %-*s%s%s\n", roll_state_name(s->state), names,
 			 roll_step_name(p, s, name), role, roll_step_roles(p, s, roles),
 			 words[0] ? 7 : 0, roll_step_version(s), words[0] ? "  " : "", words);
@@ -49,16 +49,16 @@ void output_roll_text(const struct roll_plan *p, const char *restart_command, in
 		      struct buf *out)
 {
 	struct sheet *advice = mem_alloc(sizeof(*advice));
-	char goal[ROLL_WORDS_BYTES], since[ROLL_WORDS_BYTES];
+	char goal[ROLL_SHORT_TEXT_BYTES], since[ROLL_SHORT_TEXT_BYTES];
 
-	roll_goal_words(p->goal, goal);
+	roll_goal_text(p->goal, goal);
 	buf_addf(out, "Rolling restart: %s%s%s: %zu of %zu done", p->deployment->name,
 		 goal[0] ? ", " : "", goal, p->done, p->step_count);
 	if (p->goal->since_wall_ms != 0)
-		buf_addf(out, ", since %s", roll_since_words(p->goal, wall_ms, since));
+		buf_addf(out, ", since %s", roll_since_text(p->goal, wall_ms, since));
 	buf_addch(out, '\n');
 	add_rows(p, out);
-	roll_advise(p, &(struct roll_reader){.restart_command = restart_command}, advice);
+	roll_advise(p, &(struct roll_advice_options){.restart_command = restart_command}, advice);
 	for (const struct sheet_line *l = advice->lines; l < advice->lines + advice->line_count;
 	     l++)
 		buf_addf(out, "%-11s%s\n", l->label[0] ? l->label : "warning", l->text);
@@ -140,7 +140,7 @@ static json_t *cost_json(const struct roll_plan *p)
 static void add_next(json_t *o, const struct roll_plan *p, const char *restart_command)
 {
 	const struct roll_next *next = &p->next;
-	enum way_back_state way_back = p->way_back.state;
+	enum rollback_state way_back = p->way_back.state;
 	char command[ROLL_TEXT_BYTES];
 
 	roll_command(p, next->step, restart_command, command);
@@ -154,7 +154,8 @@ static void add_next(json_t *o, const struct roll_plan *p, const char *restart_c
 	set(o, "reasons", output_stop_reasons(p->model, &next->verdict));
 	set(o, "cost", cost_json(p));
 	set(o, "way_back",
-	    way_back == WAY_BACK_NONE ? json_null() : json_boolean(way_back != WAY_BACK_CLOSED));
+	    way_back == ROLLBACK_NOT_APPLICABLE ? json_null()
+						: json_boolean(way_back != ROLLBACK_CLOSED));
 }
 
 static json_t *host_json(const struct roll_plan *p, const struct roll_step *s)

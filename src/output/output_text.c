@@ -82,7 +82,7 @@ static void add_drawbacks(const struct model *m, const struct group *g, const st
 	const struct node *n;
 	struct successor s;
 	for (size_t cursor = 0; (n = successor_next_drawback(m, g, f, &cursor, &s)) != NULL; label = "")
-		buf_addf(out, "  %-10s %s\n", label, successor_words(n, &s, text, sizeof(text)));
+		buf_addf(out, "  %-10s %s\n", label, successor_text(n, &s, text, sizeof(text)));
 }
 
 static void add_forecast(const struct model *m, const struct group *g, int64_t now_ms, struct buf *out)
@@ -168,19 +168,19 @@ static void add_cluster_agreement(const struct model *m, const struct deployment
 static void add_cluster_troubles(const struct model *m, const struct deployment *d, int64_t now_ms,
 				 struct buf *out)
 {
-	struct cluster_doubt doubts[LISTED_MAX];
+	struct cluster_dissent doubts[LISTED_MAX];
 	struct half_open_slot open[LISTED_MAX];
-	char text[CLUSTER_DOUBT_BYTES + HALF_OPEN_BYTES], remedy[HALF_OPEN_BYTES];
-	size_t count = cluster_doubts(m, d, now_ms, doubts, LISTED_MAX);
+	char text[CLUSTER_DISSENT_BYTES + HALF_OPEN_BYTES], remedy[HALF_OPEN_BYTES];
+	size_t count = cluster_find_dissents(m, d, now_ms, doubts, LISTED_MAX);
 	for (size_t i = 0; i < count && i < LISTED_MAX; i++)
-		buf_addf(out, "            %s: %s\n", cluster_doubt_text(&doubts[i], text, sizeof(text)),
-			 cluster_doubt_cost(&doubts[i]));
+		buf_addf(out, "            %s: %s\n", cluster_dissent_text(&doubts[i], text, sizeof(text)),
+			 cluster_dissent_impact(&doubts[i]));
 	if (count > LISTED_MAX)
 		buf_addf(out, "            and %zu more\n", count - LISTED_MAX);
 	count = half_open_slots(m, d, open, LISTED_MAX);
 	for (size_t i = 0; i < count && i < LISTED_MAX; i++)
 		buf_addf(out, " %-10s %s: %s; to close it: %s\n", i == 0 ? "open slots" : "",
-			 half_open_text(&open[i], text, sizeof(text)), half_open_cost(&open[i]),
+			 half_open_text(&open[i], text, sizeof(text)), half_open_impact(&open[i]),
 			 half_open_remedy(&open[i], remedy, sizeof(remedy)));
 	if (count > LISTED_MAX)
 		buf_addf(out, "            and %zu more\n", count - LISTED_MAX);
@@ -188,9 +188,9 @@ static void add_cluster_troubles(const struct model *m, const struct deployment 
 
 static void add_kept(const struct group *g, struct buf *out)
 {
-	const struct kept_writes *k = kept_open_of(g, NULL);
-	char words[KEPT_WORDS_BYTES];
-	kept_words(&k->facts, k->old_master, words);
+	const struct kept_writes *k = lost_writes_latest_open(g, NULL);
+	char words[LOST_WRITES_TEXT_BYTES];
+	lost_writes_text(&k->facts, k->old_master, words);
 	buf_addf(out, "  writes     %s\n", words);
 }
 
@@ -241,7 +241,7 @@ static void add_headline(const struct model *m, const struct deployment *d, int6
 	headline_todos_of(m, d, now_ms, &todos);
 	for (size_t i = 0; i < todos.count; i++)
 		buf_addf(out, " %-10s %s\n", i == 0 ? "to do" : "", todos.text[i]);
-	add_acks(m, d, now_ms, out);
+	output_acks_text(m, d, now_ms, out);
 }
 
 static void add_deployment(const struct model *m, const struct deployment *d, int64_t now_ms,
@@ -265,7 +265,7 @@ static void add_deployment(const struct model *m, const struct deployment *d, in
 		heading = true;
 		add_node(m, NULL, n, 0, now_ms, out);
 	}
-	add_findings(m, d, now_ms, muted, out);
+	output_findings_text(m, d, now_ms, muted, out);
 }
 
 void output_snapshot_text(const struct model *m, int64_t now_ms, int64_t wall_ms, const char *muted,

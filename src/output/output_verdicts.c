@@ -192,11 +192,11 @@ static json_t *view_json(const struct model *m, const struct group *g, const str
 
 static json_t *ghosts_json(const struct model *m, const struct group *g, int64_t now_ms)
 {
-	struct ghost ghosts[GHOSTS_SAID];
-	size_t count = agreement_ghosts(m, g, now_ms, ghosts, GHOSTS_SAID);
+	struct stale_entry ghosts[GHOSTS_SAID];
+	size_t count = agreement_stale_entries(m, g, now_ms, ghosts, GHOSTS_SAID);
 	json_t *list = json_array();
 	for (size_t i = 0; i < count; i++) {
-		const struct ghost *ghost = &ghosts[i];
+		const struct stale_entry *ghost = &ghosts[i];
 		size_t named = sizeof(ghost->listed_by) / sizeof(ghost->listed_by[0]);
 		json_t *o = json_object(), *by = json_array();
 		for (size_t k = 0; k < named && k < ghost->listed_count; k++)
@@ -205,7 +205,7 @@ static json_t *ghosts_json(const struct model *m, const struct group *g, int64_t
 		json_object_set_new(o, "role", value_string(ghost->is_sentinel ? "sentinel" : "replica"));
 		json_object_set_new(o, "age_ms", value_age(now_ms, ghost->since_ms));
 		json_object_set_new(o, "listed_by", by);
-		json_object_set_new(o, "advice", value_string("when it is gone for good: " GHOST_CURE));
+		json_object_set_new(o, "advice", value_string("when it is gone for good: " STALE_ENTRY_ADVICE));
 		json_array_append_new(list, o);
 	}
 	return list;
@@ -268,11 +268,11 @@ json_t *readiness_json(const struct model *m, const struct group *g, int64_t now
 	return o;
 }
 
-json_t *service_json(const struct service *s, int64_t now_ms)
+json_t *service_json(const struct availability *s, int64_t now_ms)
 {
 	json_t *o = json_object();
-	bool known = s->state != SERVICE_UNKNOWN;
-	json_object_set_new(o, "ok", known ? json_boolean(s->state != SERVICE_REFUSED) : json_null());
+	bool known = s->state != AVAILABILITY_UNKNOWN;
+	json_object_set_new(o, "ok", known ? json_boolean(s->state != AVAILABILITY_REFUSED) : json_null());
 	json_object_set_new(o, "reason", value_text(s->reason));
 	json_object_set_new(o, "error", value_text(denial_error(s->why)));
 	json_object_set_new(o, "since_ms", value_age(now_ms, s->since_ms));
@@ -282,21 +282,21 @@ json_t *service_json(const struct service *s, int64_t now_ms)
 
 json_t *writes_json(const struct model *m, const struct group *g, int64_t now_ms)
 {
-	struct service s;
-	writes_of(m, g, now_ms, &s);
+	struct availability s;
+	availability_of_writes(m, g, now_ms, &s);
 	return service_json(&s, now_ms);
 }
 
 json_t *reads_json(const struct model *m, const struct group *g, int64_t now_ms)
 {
-	struct service s;
-	reads_of(m, g, now_ms, &s);
+	struct availability s;
+	availability_of_reads(m, g, now_ms, &s);
 	return service_json(&s, now_ms);
 }
 
 json_t *faults_json(const struct model *m, const struct group *g, int64_t now_ms)
 {
-	const struct speech s = { .m = m, .now_ms = now_ms };
+	const struct format_ctx s = { .m = m, .now_ms = now_ms };
 	struct problems faults = { .deployment_id = g->deployment_id, .group_id = g->id };
 	json_t *list = json_array();
 	char text[PROBLEM_TEXT_BYTES];
@@ -308,10 +308,10 @@ json_t *faults_json(const struct model *m, const struct group *g, int64_t now_ms
 		json_object_set_new(o, "fault", value_string(row->name));
 		json_object_set_new(o, "severity", value_string(health_name(p->health)));
 		json_object_set_new(o, "addr", value_node(m, p->node_id));
-		problem_write(&s, p, row->words, text, sizeof(text));
+		problem_expand_template(&s, p, row->words, text, sizeof(text));
 		json_object_set_new(o, "message", value_string(text));
 		json_object_set_new(o, "means", value_string(row->means[p->what]));
-		problem_write(&s, p, problem_advice(m, p)->todo, text, sizeof(text));
+		problem_expand_template(&s, p, problem_advice(m, p)->todo, text, sizeof(text));
 		json_object_set_new(o, "advice", value_string(text));
 		json_array_append_new(list, o);
 	}
@@ -342,7 +342,7 @@ static json_t *outage_json(const struct probe_outage *o, int64_t now_ms)
 json_t *data_lost_json(const struct model *m, const struct group *g, int64_t now_ms)
 {
 	struct data_loss loss;
-	if (!loss_of(m, g, now_ms, &loss))
+	if (!data_loss_of(m, g, now_ms, &loss))
 		return json_null();
 	json_t *o = json_object();
 	json_object_set_new(o, "cause", value_string(loss_cause_name(loss.cause)));
@@ -357,14 +357,14 @@ json_t *data_lost_json(const struct model *m, const struct group *g, int64_t now
 json_t *kept_writes_json(const struct model *m, const struct group *g)
 {
 	size_t more;
-	const struct kept_writes *k = kept_open_of(g, &more);
+	const struct kept_writes *k = lost_writes_latest_open(g, &more);
 	const struct kept_facts *f = k != NULL ? &k->facts : NULL;
-	char words[KEPT_WORDS_BYTES];
+	char words[LOST_WRITES_TEXT_BYTES];
 	if (k == NULL)
 		return json_null();
 	json_t *o = json_object();
-	kept_words(f, k->old_master, words);
-	json_object_set_new(o, "state", value_string(kept_state_name(f->state)));
+	lost_writes_text(f, k->old_master, words);
+	json_object_set_new(o, "state", value_string(lost_writes_state_name(f->state)));
 	json_object_set_new(o, "message", value_string(words));
 	json_object_set_new(o, "count", json_integer(f->left > 0 ? f->left : f->writes));
 	json_object_set_new(o, "bytes", json_integer(f->bytes));

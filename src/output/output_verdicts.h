@@ -12,7 +12,7 @@ json_t *forecast_json(const struct model *m, const struct group *g, int64_t now_
 json_t *agreement_json(const struct model *m, const struct group *g, int64_t now_ms);
 json_t *readiness_json(const struct model *m, const struct group *g, int64_t now_ms);
 /* Whether clients can write, or read. */
-json_t *service_json(const struct service *s, int64_t now_ms);
+json_t *service_json(const struct availability *s, int64_t now_ms);
 json_t *writes_json(const struct model *m, const struct group *g, int64_t now_ms);
 json_t *reads_json(const struct model *m, const struct group *g, int64_t now_ms);
 /* What keeps the Sentinels of a master from their work. */

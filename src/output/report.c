@@ -321,7 +321,7 @@ static void sources(struct report *r, const struct event *e)
 
 static void moment_row(struct report *r, const struct event *e, int64_t first_ms)
 {
-	char at[16], words[EVENT_WORDS_BYTES];
+	char at[16], words[EVENT_DESCRIPTION_BYTES];
 	buf_addf(r->out, "| %s | %+.3f s | %s | ", report_time(e->wall_ms, at),
 		 (double)(e->mono_ms - first_ms) / 1000.0, severity_name(e->severity));
 	report_text(r, e->name);
@@ -332,7 +332,7 @@ static void moment_row(struct report *r, const struct event *e, int64_t first_ms
 		report_text(r, e->addr);
 	}
 	buf_addstr(r->out, " | ");
-	event_words(r->m, e, words);
+	event_describe(r->m, e, words);
 	report_text(r, words);
 	buf_addstr(r->out, " |\n");
 }

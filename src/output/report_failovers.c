@@ -192,19 +192,19 @@ static void two_masters(struct report *r, const struct failover_record *f)
 {
 	int64_t ms = f->demoted_ms - f->step_ms[STEP_ROLE_MASTER];
 	char bytes[UNITS_BYTES];
-	const struct kept_writes *kept = kept_of_failover(r->m, f);
+	const struct kept_writes *kept = lost_writes_of_failover(r->m, f);
 	if (f->demoted_ms == 0) {
-		buf_addf(r->out, "- The old master was not seen to be demoted: writes to it %s\n", kept_fate(kept));
+		buf_addf(r->out, "- The old master was not seen to be demoted: writes to it %s\n", lost_writes_outcome_text(kept));
 		return;
 	}
 	if (ms <= 0)
 		return;
 	buf_addf(r->out, "- Two masters for **%lld ms**, until the old one was demoted: ", (long long)ms);
-	if (kept != NULL && kept->facts.state == KEPT_NOTHING)
+	if (kept != NULL && kept->facts.state == LOST_WRITES_NONE)
 		buf_addstr(r->out, "no write to it was lost\n");
 	else if (f->stray_bytes > 0)
 		buf_addf(r->out, "%s of writes to it in that time %s\n",
-			 units_bytes(f->stray_bytes, bytes), kept_fate(kept));
+			 units_bytes(f->stray_bytes, bytes), lost_writes_outcome_text(kept));
 	else
 		buf_addstr(r->out, f->stray_bytes == 0 ? "no write to it was lost\n" :
 							 "writes to it in that time can be lost\n");

@@ -7,17 +7,17 @@
 
 static void cause_row(struct report *r, const struct problem *p)
 {
-	const struct speech s = {.m = r->m, .now_ms = r->o->now_ms};
+	const struct format_ctx s = {.m = r->m, .now_ms = r->o->now_ms};
 	const char *todo = problem_row(p->kind)->todo;
 	char text[PROBLEM_TEXT_BYTES];
 
 	buf_addstr(r->out, "| ");
-	slow_cause_words(&s, p, text, sizeof(text));
+	slow_cause_text(&s, p, text, sizeof(text));
 	report_text(r, text);
 	buf_addstr(r->out, " | ");
-	problem_write(&s, p, todo ? todo : "", text, sizeof(text));
+	problem_expand_template(&s, p, todo ? todo : "", text, sizeof(text));
 	report_text(r, text);
-	buf_addf(r->out, " | %s |\n", slow_follows(p->kind) ? "yes" : "no");
+	buf_addf(r->out, " | %s |\n", slow_survives_failover(p->kind) ? "yes" : "no");
 }
 
 static void slow_master(struct report *r, const struct node *n, const struct slow_causes *c)
@@ -30,7 +30,7 @@ static void slow_master(struct report *r, const struct node *n, const struct slo
 	if (c->longest_stop_ms >= 100)
 		buf_addf(r->out, " Its longest stop was %s.",
 			 units_duration(c->longest_stop_ms, age));
-	slow_not_causes(n, c, false, text, sizeof(text));
+	slow_ruled_out_text(n, c, false, text, sizeof(text));
 	if (text[0]) {
 		buf_addstr(r->out, " Not the cause: ");
 		report_text(r, text);

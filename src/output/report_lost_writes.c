@@ -11,7 +11,7 @@
 static bool is_lost(const struct report *r, const struct failover_record *f)
 {
 	return report_tells(r, f) && f->stray_bytes != FACT_UNKNOWN && f->stray_bytes > 0 &&
-	       !kept_of_failover(r->m, f);
+	       !lost_writes_of_failover(r->m, f);
 }
 
 void report_judge_lost(const struct report *r, struct verdict *v)
@@ -34,18 +34,18 @@ void report_judge_lost(const struct report *r, struct verdict *v)
 
 static void row(struct report *r, const struct group *g, const struct kept_writes *k)
 {
-	char words[KEPT_WORDS_BYTES], at[16];
+	char words[LOST_WRITES_TEXT_BYTES], at[16];
 	const struct kept_facts *f = &k->facts;
-	bool is_open = kept_is_open(k);
+	bool is_open = lost_writes_entry_is_open(k);
 
 	buf_addstr(r->out, "| ");
 	report_text(r, g->name);
 	buf_addf(r->out, " | %s | ",
 		 f->since_ms != 0 ? report_time(report_wall(r, f->since_ms), at) : "?");
 	if (is_open)
-		kept_words(f, k->old_master, words);
+		lost_writes_text(f, k->old_master, words);
 	else
-		kept_deed(f, k->old_master, words);
+		lost_writes_decision_text(f, k->old_master, words);
 	report_text(r, words);
 	buf_addstr(r->out, is_open ? " | **to be decided** |\n" : " | done |\n");
 }
@@ -58,7 +58,7 @@ void report_kept(struct report *r)
 		const struct group *g = r->d->groups[i];
 
 		for (size_t k = 0; k < g->kept_count; k++) {
-			if (g->kept[k].facts.state == KEPT_NOTHING)
+			if (g->kept[k].facts.state == LOST_WRITES_NONE)
 				continue;
 			if (!any)
 				buf_addstr(r->out,

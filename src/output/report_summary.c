@@ -19,7 +19,7 @@ static void add_up(const struct report *r, struct sums *s)
 	*s = (struct sums){.unwritable_known = true, .lost_known = true};
 	for (size_t i = 0; i < model_failover_count(r->m); i++) {
 		const struct failover_record *f = model_failover_at(r->m, i);
-		int64_t ms = failover_unwritable_ms(f), bytes = kept_bytes_gone(r->m, f);
+		int64_t ms = failover_unwritable_ms(f), bytes = lost_writes_bytes_gone(r->m, f);
 
 		if (!report_tells(r, f) || f->step_ms[STEP_ROLE_MASTER] == 0)
 			continue;

@@ -476,7 +476,7 @@ bool watch_settled(const struct watch *w)
 	for (size_t i = 0; i < w->entry_count; i++) {
 		const struct node *n = model_node(w->config.model, w->entries[i]->id);
 
-		if (!entry_settled(w->entries[i]) || (n && open_slots_first_look(w->config.model, n)))
+		if (!entry_settled(w->entries[i]) || (n && open_slots_need_initial_poll(w->config.model, n)))
 			return false;
 	}
 	while ((d = model_next_deployment(w->config.model, &cursor)))

@@ -61,7 +61,7 @@ void watch_withdraw_commands(struct watch *w, uint32_t node_id);
 /* Asks a data node who its clients are, once: nothing of it goes into the model or a recording. False: no link to it
  * is up, or it has too many questions. Else done is called exactly once, with the census, which is gone afterwards, or
  * with NULL and why in words. Not called by watch_free. */
-typedef void watch_census_done(uint32_t tag, const struct client_census *census, const char *why,
+typedef void watch_census_done(uint32_t tag, const struct client_list_reply *census, const char *why,
 			       void *owner);
 bool watch_ask_census(struct watch *w, uint32_t node_id, uint32_t tag, watch_census_done *done,
 		      void *owner);
@@ -70,8 +70,8 @@ struct reply;
 typedef void watch_reply_done(uint32_t tag, const struct reply *reply, const char *why, void *owner);
 bool watch_ask_reply(struct watch *w, uint32_t node_id, const struct buf *command, uint32_t tag,
 		     watch_reply_done *done, void *owner);
-/* Reads that node's CLIENT LIST, which may be empty, with clients of every kind. Free with census_done either way. */
-bool watch_read_clients(const struct watch *w, uint32_t node_id, const struct reply *reply, struct client_census *out);
+/* Reads that node's CLIENT LIST, which may be empty, with clients of every kind. Free with client_list_done either way. */
+bool watch_read_clients(const struct watch *w, uint32_t node_id, const struct reply *reply, struct client_list_reply *out);
 #define WATCH_ROLES_MAX 8
 struct watch_roles {
 	uint32_t group_id, sentinel_id; /* sentinel_id 0: none */

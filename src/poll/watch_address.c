@@ -17,7 +17,7 @@ static void tell(struct entry *e, const struct endpoint *addr)
 	    .type = REPLY_STRING, .str = endpoint_format(addr, text), .len = strlen(text)};
 	struct observation obs = {.question = ASK_RESOLVED,
 				  .node_id = e->id,
-				  .arg = WAY_ITSELF,
+				  .arg = ROUTE_OWN_ADDRESS,
 				  .recv_ms = clock_mono_ms(),
 				  .wall_ms = clock_wall_ms(),
 				  .rtt_us = -1,
@@ -88,7 +88,7 @@ void watch_ask_address(struct entry *e)
 	const struct node *n = model_node(e->watch->config.model, e->id);
 	const char *const argv[] = {"CLIENT", "INFO"};
 
-	if (e->address != ADDRESS_OPEN || !n || !way_is_sought(e->watch->config.model, n))
+	if (e->address != ADDRESS_OPEN || !n || !route_needs_own_address(e->watch->config.model, n))
 		return;
 	e->address = ADDRESS_WAITS;
 	e->own_port = 0;
@@ -102,6 +102,6 @@ bool watch_address_is_due(const struct entry *e)
 {
 	const struct node *n = model_node(e->watch->config.model, e->id);
 
-	return e->address == ADDRESS_WAITS ||
-	       (e->address == ADDRESS_OPEN && n && way_is_sought(e->watch->config.model, n));
+	return e->address == ADDRESS_WAITS || (e->address == ADDRESS_OPEN && n &&
+					       route_needs_own_address(e->watch->config.model, n));
 }

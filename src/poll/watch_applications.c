@@ -41,7 +41,7 @@ static bool is_looked_at(const struct watch *w, const struct node *n)
 }
 
 /* A list of MONITORs alone is an answer too, but costs next to nothing: the pause counts from the last whole one. */
-static bool is_needed(const struct node *n, enum clients_need need)
+static bool is_needed(const struct node *n, enum client_list_need need)
 {
 	const struct clients *c = node_clients(n);
 	int64_t pause_ms;
@@ -57,7 +57,7 @@ static bool is_needed(const struct node *n, enum clients_need need)
 /* Valkey 9 filters the list, which then costs next to nothing. */
 static void ask_monitors(struct entry *e, const struct node *n)
 {
-	enum clients_need need = clients_need_for_monitors(n);
+	enum client_list_need need = client_list_need_for_monitors(n);
 
 	if (!n->info.valkey || !node_version_from(n, 9, 0)) {
 		if (is_needed(n, need))
@@ -77,10 +77,10 @@ void watch_ask_applications(struct entry *e)
 		watch_ask_once(e, ASK_FUNCTION);
 	if (!n || n->is_sentinel || !node_answers(n) || !e->link)
 		return;
-	if (is_looked_at(e->watch, n) || is_needed(n, clients_need_for_growth(n)) ||
-	    is_needed(n, clients_need_for_load(n)) ||
-	    is_needed(n, clients_need_for_users(e->watch->config.model, n)) ||
-	    (!e->watch->config.low_bandwidth && is_needed(n, clients_need_for_scripts(n))))
+	if (is_looked_at(e->watch, n) || is_needed(n, client_list_need_for_growth(n)) ||
+	    is_needed(n, client_list_need_for_load(n)) ||
+	    is_needed(n, client_list_need_for_users(e->watch->config.model, n)) ||
+	    (!e->watch->config.low_bandwidth && is_needed(n, client_list_need_for_scripts(n))))
 		watch_ask_once(e, ASK_APPLICATIONS);
 	ask_monitors(e, n);
 }
@@ -118,14 +118,14 @@ const struct reply *watch_pick_applications(struct entry *e, const struct reply 
 					    struct reply *out)
 {
 	struct buf *picked = &e->watch->picked;
-	struct client_census census = {0};
+	struct client_list_reply census = {0};
 
 	if (reply->type == REPLY_ERROR)
 		return reply;
 	buf_reset(picked);
 	if (watch_read_clients(e->watch, e->id, reply, &census))
-		applications_pick(picked, &census);
-	census_done(&census);
+		applications_summarize(picked, &census);
+	client_list_done(&census);
 	*out = (struct reply){.type = REPLY_STRING, .str = buf_str(picked), .len = picked->len};
 	return out;
 }

@@ -17,7 +17,7 @@ struct pending_census {
 };
 
 /* Hands over the result. The question leaves the list first, since the callback may ask again. */
-static void hand_over(struct pending_census **place, const struct client_census *census,
+static void hand_over(struct pending_census **place, const struct client_list_reply *census,
 		      const char *why)
 {
 	struct pending_census *p = *place;
@@ -41,17 +41,17 @@ static void hand_reply(struct pending_census **place, const struct reply *reply)
 
 static void take_list(struct pending_census **place, const struct reply *reply)
 {
-	struct client_census census = {0};
+	struct client_list_reply census = {0};
 	char why[160] = "its answer is no list of clients";
 
-	if (reply->type == REPLY_STRING && census_parse(&census, reply->str, reply->len)) {
+	if (reply->type == REPLY_STRING && client_list_parse(&census, reply->str, reply->len)) {
 		hand_over(place, &census, NULL);
 	} else {
 		if (reply->type == REPLY_ERROR)
 			text_clean(why, sizeof(why), reply->str, reply->len);
 		hand_over(place, NULL, why);
 	}
-	census_done(&census);
+	client_list_done(&census);
 }
 
 bool watch_take_clients(struct watch *w, uint32_t token, const struct reply *reply,
@@ -137,12 +137,12 @@ bool watch_ask_reply(struct watch *w, uint32_t node_id, const struct buf *comman
 }
 
 bool watch_read_clients(const struct watch *w, uint32_t node_id, const struct reply *reply,
-			struct client_census *out)
+			struct client_list_reply *out)
 {
 	const struct entry *e = watch_find_entry(w, node_id);
 
-	*out = (struct client_census){0};
-	if (!reply->str || (!census_parse_all(out, reply->str, reply->len) && reply->len > 0))
+	*out = (struct client_list_reply){0};
+	if (!reply->str || (!client_list_parse_all(out, reply->str, reply->len) && reply->len > 0))
 		return false;
 	if (e && e->link)
 		link_mark_own(e->link, out);

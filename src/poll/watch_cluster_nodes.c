@@ -114,12 +114,13 @@ bool watch_knows_nodes(struct entry *e, const struct reply *reply, struct observ
 	digest = watch_digest_nodes(reply->str, reply->len);
 	/* Of an open slot it is news that a node says the same again. */
 	if (digest.all == e->nodes.all && digest.own == e->nodes.own && e->nodes_applied_ms != 0 &&
-	    !(n && open_slots_wait_for(n)) && obs->recv_ms - e->nodes_applied_ms < NODES_FRESH_MS)
+	    !(n && open_slots_need_poll(n)) && obs->recv_ms - e->nodes_applied_ms < NODES_FRESH_MS)
 		return true;
 	e->nodes = digest;
 	e->nodes_applied_ms = obs->recv_ms;
 	obs->digest = digest.all;
-	obs->again = digest.own != 0 && n && cluster_said(m, n, obs->recv_ms) == digest.all;
+	obs->again =
+	    digest.own != 0 && n && nodes_digest_reusable(m, n, obs->recv_ms) == digest.all;
 	return false;
 }
 

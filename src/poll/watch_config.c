@@ -16,7 +16,7 @@ static bool is_due(const struct entry *e, const struct node *n, enum server_conf
 {
 	const struct model *m = e->watch->config.model;
 	return (e->config_ms[c] == 0 ||
-		now_ms - e->config_ms[c] >= server_config_every_ms(m, n, c)) &&
+		now_ms - e->config_ms[c] >= server_config_poll_interval_ms(m, n, c)) &&
 	       server_config_matters(m, n, c);
 }
 
@@ -39,7 +39,7 @@ static void ask_rewrites(struct entry *e, const struct node *n, int64_t now_ms)
 	bool is_due = !(e->asked & QUESTION_BIT(ASK_REWRITES)) || n->role_ms > e->rewrites_ms ||
 		      now_ms - e->rewrites_ms >= REWRITES_EVERY_MS;
 
-	if (!is_due || !server_config_doubts_rewrites(n, e->rewrites_errors) ||
+	if (!is_due || !server_config_needs_rewrite_check(n, e->rewrites_errors) ||
 	    !watch_ask_once(e, ASK_REWRITES))
 		return;
 	e->rewrites_ms = now_ms;
@@ -69,7 +69,7 @@ void watch_ask_config(struct entry *e)
 		if (names.len > 0)
 			buf_addch(&names, ' ');
 		buf_addstr(&names, server_config_name(c));
-		if (!server_config_takes_many(n))
+		if (!server_config_gets_multiple(n))
 			ask_for(e, &names);
 	}
 	ask_for(e, &names);

@@ -57,7 +57,7 @@ void watch_knock(struct entry *e)
 	int64_t now_ms = clock_mono_ms();
 
 	if (!n || e->knock || !e->link || now_ms < e->knock_ms || w->config.low_bandwidth ||
-	    w->entry_count > NODES_MOST || !knock_is_due(w->config.model, n, now_ms))
+	    w->entry_count > NODES_MOST || !connect_probe_is_due(w->config.model, n, now_ms))
 		return;
 	e->knock_ms = now_ms + AGAIN_MS;
 	e->knock = link_new_knock(e->link, &callbacks);

@@ -18,7 +18,7 @@ static bool wants_clients(const struct node *n)
 {
 	return !client_list_is_long(n) &&
 	       (client_errors_of(n, FAULT_WRITES_TO_REPLICA) || node_buffers_percent(n) > 0 ||
-		client_writes_to_writable(n) ||
+		client_writes_to_writable_replica(n) ||
 		(node_is_writable_replica(n) && n->info.connected_clients > 2));
 }
 
@@ -78,9 +78,9 @@ const struct reply *watch_pick_culprits(struct watch *w, enum question q, const 
 		return reply;
 	buf_reset(&w->picked);
 	if (q == ASK_ACL_LOG)
-		culprits_pick_acl_log(&w->picked, reply);
+		culprits_extract_acl_log(&w->picked, reply);
 	else if (reply->str)
-		culprits_pick_clients(&w->picked, reply->str, reply->len);
+		culprits_extract_clients(&w->picked, reply->str, reply->len);
 	*out =
 	    (struct reply){.type = REPLY_STRING, .str = buf_str(&w->picked), .len = w->picked.len};
 	return out;

@@ -27,8 +27,8 @@ bool watch_load_is_looked_at(const struct entry *e)
 static void ask_commands(struct entry *e)
 {
 	if (!link_has_pending(e->link, ASK_COMMANDS))
-		link_ask(e->link, ASK_COMMANDS, watch_load_is_looked_at(e) ? LOAD_LOOKED_AT : NULL,
-			 0);
+		link_ask(e->link, ASK_COMMANDS,
+			 watch_load_is_looked_at(e) ? COMMANDSTATS_KEEP_ALL : NULL, 0);
 }
 
 /* Commandstats come first: they have the names by which the log is stripped. */
@@ -40,7 +40,7 @@ static void ask_for_screen(struct entry *e, const struct load *l)
 	if (is_thin && l->commands_whole && now_ms - l->asked_ms < THIN_LINK_MS)
 		return;
 	ask_commands(e);
-	if (load_log_is_older(load_log_of(l, ASK_SLOW_LOG), now_ms, LOG_AGAIN_MS))
+	if (slow_calls_are_older(slow_calls_of(l, ASK_SLOW_LOG), now_ms, LOG_AGAIN_MS))
 		watch_ask_once(e, ASK_SLOW_LOG);
 }
 
@@ -59,9 +59,9 @@ void watch_ask_logs(struct entry *e)
 {
 	const struct load *l = load_of(e);
 
-	if (load_log_of(l, ASK_SLOW_LOG)->is_due)
+	if (slow_calls_of(l, ASK_SLOW_LOG)->is_due)
 		watch_ask_once(e, ASK_SLOW_LOG);
-	if (load_log_of(l, ASK_LARGE_REPLIES)->is_due)
+	if (slow_calls_of(l, ASK_LARGE_REPLIES)->is_due)
 		watch_ask_once(e, ASK_LARGE_REPLIES);
 }
 
@@ -82,7 +82,7 @@ void watch_ask_load(struct entry *e)
 bool watch_samples(const struct watch *w, const struct group *g)
 {
 	return !w->config.low_bandwidth &&
-	       slow_wants_answers(model_node(w->config.model, g->master_id));
+	       slow_needs_more_replies(model_node(w->config.model, g->master_id));
 }
 
 void watch_take_sample(struct watch *w, const struct group *g)
@@ -104,10 +104,10 @@ void watch_ask_behind(struct entry *e)
 {
 	const struct load *l = load_of(e);
 
-	if (!l || (l->owed_ms == 0 && link_waits_ms(e->link) < load_way_ms(l) + LOAD_HELD_MS))
+	if (!l || (l->owed_ms == 0 && link_waits_ms(e->link) < load_base_rtt_ms(l) + LOAD_HELD_MS))
 		return;
 	ask_commands(e);
-	if (load_log_is_older(load_log_of(l, ASK_SLOW_LOG), clock_mono_ms(), LOAD_STOP_MS))
+	if (slow_calls_are_older(slow_calls_of(l, ASK_SLOW_LOG), clock_mono_ms(), LOAD_STALL_MS))
 		watch_ask_once(e, ASK_SLOW_LOG);
 }
 

@@ -124,7 +124,7 @@ static void ask_awaited(struct watch *w, const struct deployment *d)
 		const struct node *n = model_node(w->config.model, id);
 		struct entry *e = watch_find_up(w, id);
 
-		if (n && e && (failover_waits_for(w->config.model, n) || open_slots_wait_for(n)))
+		if (n && e && (failover_waits_for(w->config.model, n) || open_slots_need_poll(n)))
 			left -= watch_ask_once(e, ASK_CLUSTER_NODES);
 	}
 }
@@ -203,9 +203,9 @@ void watch_look_twice(struct entry *e)
 	if (e->second_look == LOOK_WAITS && now_ms >= e->second_look_ms)
 		e->second_look = LOOK_DONE;
 	if (n && e->second_look != LOOK_WAITS &&
-	    ((e->second_look == LOOK_NONE && (writes_want_second_look(n) || client_errors_want_second_look(n) ||
-					      clients_want_second_look(n))) ||
-	     slow_wants_look(w->config.model, n))) {
+	    ((e->second_look == LOOK_NONE && (availability_needs_second_poll(n) || client_errors_need_second_poll(n) ||
+					      client_checks_need_second_poll(n))) ||
+	     slow_needs_another_poll(w->config.model, n))) {
 		e->second_look = LOOK_WAITS;
 		e->second_look_ms = now_ms + SECOND_LOOK_MS;
 	}
@@ -220,7 +220,7 @@ bool watch_looks_at_load(const struct watch *w)
 	for (size_t i = 0; i < w->entry_count; i++) {
 		const struct node *n = model_node(w->config.model, w->entries[i]->id);
 
-		if (n && slow_wants_look(w->config.model, n))
+		if (n && slow_needs_another_poll(w->config.model, n))
 			return true;
 	}
 	return false;
@@ -253,9 +253,9 @@ void watch_ask_in_doubt(struct entry *e)
 	const struct node *n = model_node(e->watch->config.model, e->id);
 
 	watch_ask_load(e);
-	if (n && writes_ask_ping(n))
+	if (n && availability_needs_ping(n))
 		watch_ask_once(e, ASK_PING);
-	if (n && writes_ask_clients(n, clock_mono_ms()))
+	if (n && availability_needs_client_list(n, clock_mono_ms()))
 		watch_ask_once(e, ASK_CLIENTS);
 	watch_look_at_certificate(e);
 	watch_look_for_password(e);

@@ -40,7 +40,7 @@ struct entry { /* a node that is watched */
 	int64_t nodes_applied_ms;
 	uint64_t masters;        /* what a Sentinel's INFO said of its masters: hash */
 	int64_t masters_news_ms; /* that, SENTINEL MASTERS or a message said something new */
-	int64_t migrations_mark;  /* migrations_mark, when it was asked for atomic migrations */
+	int64_t migrations_mark;  /* migrations_change_counter, when it was asked for atomic migrations */
 	int64_t migrations_ms;    /* not before that again */
 	int64_t rewrites_ms, rewrites_errors; /* when it was asked about CONFIG REWRITE, and its count of ERR then */
 	struct link *handshake;   /* for a new look at its certificate; mostly NULL */

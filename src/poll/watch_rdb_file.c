@@ -126,7 +126,7 @@ const struct reply *watch_pick_dump(struct entry *e, const struct reply *reply,
 
 	if (!folder)
 		return reply;
-	if (n && folder->type == REPLY_STRING && server_began_new_file(n))
+	if (n && folder->type == REPLY_STRING && server_started_with_empty_aof(n))
 		bytes = take_result(e, n, folder->str);
 	snprintf(out->text, sizeof(out->text), "%lld", bytes);
 	out->value =

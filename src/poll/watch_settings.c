@@ -26,7 +26,7 @@ static bool ask(struct entry *e, enum question q, const char *name)
 /* Before 7.0 CONFIG GET takes one name, and all of CONFIG is counted as one command. */
 static bool ask_values(struct entry *e, const struct node *n)
 {
-	if (server_config_takes_many(n))
+	if (server_config_gets_multiple(n))
 		return ask(e, ASK_SETTINGS, NULL) && ask(e, ASK_UNWRITTEN, NULL);
 	for (size_t i = 0; settings_name(i); i++)
 		if (!ask(e, ASK_SETTINGS, settings_name(i)))

@@ -19,7 +19,7 @@
 void watch_count_open_slot(struct entry *e)
 {
 	const struct node *n = model_node(e->watch->config.model, e->id);
-	int slot = n ? open_slots_to_count(n) : -1;
+	int slot = n ? open_slots_next_to_count(n) : -1;
 	int64_t now_ms = clock_mono_ms();
 	char arg[16];
 
@@ -45,11 +45,11 @@ void watch_ask_migrations(struct entry *e)
 	const struct node *n = model_node(m, e->id);
 
 	if (!n || !e->link || clock_mono_ms() < e->migrations_ms ||
-	    !migrations_wait_for(m, n, e->migrations_mark) ||
+	    !migrations_need_poll(m, n, e->migrations_mark) ||
 	    link_has_pending(e->link, ASK_MIGRATIONS))
 		return;
 	if (link_ask(e->link, ASK_MIGRATIONS, migrations_are_imports(n) ? "status" : NULL, 0))
-		e->migrations_mark = migrations_mark(n);
+		e->migrations_mark = migrations_change_counter(n);
 }
 
 void watch_note_migrations(struct entry *e, bool is_barred)
@@ -71,14 +71,14 @@ static bool stats_are_due(struct entry *e, const struct node *n, int64_t now_ms)
 	if (!n || !e->link)
 		return false;
 	return ((n->deployment_id == w->stats_of && now_ms < w->stats_until_ms) ||
-		hot_shard_asks_every_ms(w->config.model, n) != 0) &&
-	       (e->stats_from > 0 || now_ms >= e->stats_ms) && slot_heat_is_counted_by(n) &&
+		hot_shard_poll_interval_ms(w->config.model, n) != 0) &&
+	       (e->stats_from > 0 || now_ms >= e->stats_ms) && slot_heat_is_supported(n) &&
 	       !link_has_pending(e->link, ASK_SLOT_STATS);
 }
 
 static int64_t stats_every_ms(const struct entry *e, const struct node *n)
 {
-	int64_t hot_ms = hot_shard_asks_every_ms(e->watch->config.model, n);
+	int64_t hot_ms = hot_shard_poll_interval_ms(e->watch->config.model, n);
 
 	return hot_ms != 0 &&
 		       (hot_ms < STATS_EVERY_MS || clock_mono_ms() >= e->watch->stats_until_ms)
@@ -96,7 +96,7 @@ void watch_ask_slot_stats(struct entry *e)
 
 	if (!stats_are_due(e, n, now_ms))
 		return;
-	first = slot_heat_next(n, e->stats_from);
+	first = slot_heat_next_owned(n, e->stats_from);
 	if (e->stats_from == 0)
 		e->stats_ms = now_ms + stats_every_ms(e, n);
 	e->stats_from = 0;
@@ -105,7 +105,8 @@ void watch_ask_slot_stats(struct entry *e)
 	last =
 	    first + SLOT_STATS_MAX - 1 < SLOT_COUNT ? first + SLOT_STATS_MAX - 1 : SLOT_COUNT - 1;
 	snprintf(arg, sizeof(arg), "%u %u", first, last);
-	if (link_ask(e->link, ASK_SLOT_STATS, arg, 0) && slot_heat_next(n, last + 1) < SLOT_COUNT)
+	if (link_ask(e->link, ASK_SLOT_STATS, arg, 0) &&
+	    slot_heat_next_owned(n, last + 1) < SLOT_COUNT)
 		e->stats_from = last + 1;
 }
 

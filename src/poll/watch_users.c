@@ -15,9 +15,10 @@ void watch_ask_users(struct entry *e)
 	const struct node *n = model_node(m, e->id);
 	int64_t now_ms = clock_mono_ms(), age_ms = now_ms - e->users_ms;
 
-	if (!n || !users_matter(m, n))
+	if (!n || !acl_users_need_poll(m, n))
 		return;
-	if (e->users_ms != 0 && age_ms < EVERY_MS && (age_ms < MENDING_MS || !users_differ(m, n)))
+	if (e->users_ms != 0 && age_ms < EVERY_MS &&
+	    (age_ms < MENDING_MS || !acl_users_differ(m, n)))
 		return;
 	if (watch_ask_once(e, ASK_USERS))
 		e->users_ms = now_ms;
@@ -33,7 +34,7 @@ void watch_note_users(struct entry *e, bool is_barred)
 
 	if (is_barred)
 		e->users_ms = clock_mono_ms() + BARRED_MS;
-	if (is_barred || !g || !users_matter(w->config.model, n))
+	if (is_barred || !g || !acl_users_need_poll(w->config.model, n))
 		return;
 	for (size_t i = 0; i < g->member_count; i++)
 		if ((other = watch_find_up(w, g->member_ids[i])))

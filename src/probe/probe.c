@@ -78,7 +78,7 @@ void probe_outage_text(const struct probe_outage *o, int64_t now_ms, char out[PR
 			    ", not known how many acknowledged writes were lost");
 }
 
-static enum health outage_words(const struct probe_outage *o, int64_t now_ms, char out[PROBE_WORDS_BYTES])
+static enum health outage_format(const struct probe_outage *o, int64_t now_ms, char out[PROBE_WORDS_BYTES])
 {
 	char age[UNITS_BYTES];
 	text_format(out, PROBE_WORDS_BYTES, "NO WRITE for %s%s%s",
@@ -95,7 +95,7 @@ enum health probe_text(const struct group *g, int64_t now_ms, char out[PROBE_WOR
 	if (p == NULL)
 		return HEALTH_UNKNOWN;
 	if (o != NULL)
-		return outage_words(o, now_ms, out);
+		return outage_format(o, now_ms, out);
 	if (p->barred[0] != '\0') {
 		text_format(out, PROBE_WORDS_BYTES, "cannot write: %s", p->barred);
 		return HEALTH_WARNING;

@@ -42,7 +42,7 @@ static void dial(struct target *t, const struct node *n)
 		.owner = t,
 	};
 
-	reach_data_node(e->config.model, n, e->config.profiles, e->config.profile_count, &config);
+	link_route_data_node(e->config.model, n, e->config.profiles, e->config.profile_count, &config);
 	if (!e->resolver)
 		e->resolver = resolver_new(e->config.loop);
 	config.resolver = e->resolver;

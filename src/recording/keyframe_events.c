@@ -163,7 +163,7 @@ bool event_log_restore(struct event_log *log, const char *data, size_t len)
 	struct event_changes c = { 0 };
 	bool ok = state_read(&state_event_changes, &c, NULL, data, len, NULL) && is_sound(&c);
 	for (size_t i = 0; ok && !c.has_what && i < c.count; i++)
-		older_event(&c.events[i]);
+		legacy_fill_event(&c.events[i]);
 	if (ok)
 		take(log, &c);
 	for (size_t i = 0; i < c.count; i++)

@@ -75,7 +75,7 @@ static const struct state_field fields_leak[] = {
     CLIENTS(leak, from),
     CLIENTS(leak, most),
     FIGURE(leak, per_minute),
-    INT(leak, pace, 0, LEAK_PACES - 1),
+    INT(leak, pace, 0, LEAK_INTERVALS - 1),
     BOOL(leak, is_due),
     TIME(leak, cleared_until_ms),
 };
@@ -96,7 +96,7 @@ RECORD_OF(script, script, NULL);
 		    offsetof(struct clients, growth) + (pace) * sizeof(struct client_growth),      \
 		.size = sizeof(struct client_growth), .record = &state_record_client_growth        \
 	}
-_Static_assert(LEAK_PACES == 3, "each pace has a line below");
+_Static_assert(LEAK_INTERVALS == 3, "each pace has a line below");
 
 static const struct state_field fields_clients[] = {
     TEXT(clients, run_id),

@@ -223,7 +223,7 @@ static const struct state_field fields_group[] = {
 	RECORD(group, loss, loss),
 	NODE(group, led_by),
 	OPTIONAL(group, probe, probe),
-	SHORT_LIST(group, kept, kept_count, kept_writes, KEPT_WRITES_MAX),
+	SHORT_LIST(group, kept, kept_count, kept_writes, LOST_WRITES_ENTRIES_MAX),
 	TIME(group, disagreement_ms),
 	TIME(group, split_ms),
 	TIME(group, epoch_ms),

@@ -199,7 +199,7 @@ static const char *complete_link(void *object)
 	struct node_link *l = object;
 
 	if (l->cause == LINK_CAUSE_NONE)
-		l->cause = older_link_cause(l->state, l->reason);
+		l->cause = legacy_link_cause(l->state, l->reason);
 	return NULL;
 }
 RECORD_OF(link, node_link, complete_link);

@@ -2,17 +2,17 @@
 #include "load/load_history.h"
 #include "recording/keyframe_fields.h"
 
-#define SHARE(s, m) INT(s, m, LOAD_PERCENT_UNTOLD, 100)
+#define SHARE(s, m) INT(s, m, LOAD_PERCENT_UNKNOWN, 100)
 
 #define X(id, name) name,
-static const char *const stop_fork_names[] = {STOP_FORKS(X)};
+static const char *const stop_fork_names[] = {STALL_FORKS(X)};
 #undef X
 static const struct state_enum state_enum_stop_fork = {"stop_fork", stop_fork_names,
 						       COUNT(stop_fork_names)};
 
 static const struct state_field fields_load_point[] = {
-    INT(load_point, ms, 0, STOPS_KEPT_MS),
-    INT(load_point, late_ms, 0, STOPS_KEPT_MS),
+    INT(load_point, ms, 0, STALLS_RETENTION_MS),
+    INT(load_point, late_ms, 0, STALLS_RETENTION_MS),
     SHARE(load_point, busy),
     SHARE(load_point, in_commands),
     SHARE(load_point, on_cpu),
@@ -30,7 +30,7 @@ RECORD_OF(past_stop, past_stop, NULL);
 
 static const struct state_field fields_load_past[] = {
     SHORT_LIST(load_past, points, point_count, load_point, LOAD_POINTS_MAX),
-    SHORT_LIST(load_past, stops, stop_count, past_stop, STOPS_MAX),
+    SHORT_LIST(load_past, stops, stop_count, past_stop, STALLS_MAX),
     TIME(load_past, first_ms),
     TIME(load_past, counted_ms),
     INT(load_past, busy_ms, 0, STATE_LIMIT),

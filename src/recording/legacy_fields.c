@@ -64,7 +64,7 @@ static void read_slots(const char *text, int64_t cut[static EVENT_NUMBERS])
 	cut[CUT_OTHERS] = others;
 }
 
-void older_event(struct event *e)
+void legacy_fill_event(struct event *e)
 {
 	e->what = read_what(e);
 	if (e->kind == EVENT_ODOWN)
@@ -78,7 +78,7 @@ void older_event(struct event *e)
 
 /* --- links ------------------------------------------------------------------------------------- */
 
-enum link_cause older_link_cause(enum link_state state, const char *reason)
+enum link_cause legacy_link_cause(enum link_state state, const char *reason)
 {
 	if (state < LINK_FAILED)
 		return LINK_CAUSE_NONE;

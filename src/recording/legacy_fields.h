@@ -6,8 +6,8 @@
 #include "model/observation.h"
 
 /* Sets e->what and e->n from e->detail. */
-void older_event(struct event *e);
+void legacy_fill_event(struct event *e);
 /* Derives a link's cause from its state and its reason text, which may be NULL. */
-enum link_cause older_link_cause(enum link_state state, const char *reason);
+enum link_cause legacy_link_cause(enum link_state state, const char *reason);
 
 #endif

@@ -40,7 +40,7 @@ struct recorder {
 	int64_t last_wall_ms;
 	int64_t state_ms;           /* of the last key frame; 0: none yet */
 	unsigned since_state;       /* entries */
-	unsigned adopted;           /* model_adopted_settled in the last key frame */
+	unsigned adopted;           /* history_import_linked_count in the last key frame */
 	bool ended;
 	int64_t interval_ms;
 	uint64_t events_generation; /* of the log, as far as it is written */
@@ -153,7 +153,7 @@ static void give_state(struct recorder *r, const struct model *m, int64_t now_ms
 	r->new_stream = true;
 	r->state_ms = now_ms;
 	r->since_state = 0;
-	r->adopted = model_adopted_settled(m);
+	r->adopted = history_import_linked_count(m);
 	/* A stream has the interval that holds when it begins. */
 	if (r->interval_ms > 0)
 		entry_put_interval(r->entries, now_ms, wall_ms, r->interval_ms, &r->chunk);
@@ -167,7 +167,7 @@ static void before_entry(struct recorder *r, const struct model *m, int64_t now_
 	bool much = ++r->since_state > STATE_ENTRIES &&
 		    r->since_state > STATE_ROUNDS * entry_writer_sources(r->entries);
 	bool state_due = r->state_ms == 0 || now_ms - r->state_ms >= RECORDER_KEY_FRAME_MS || much ||
-			 r->adopted != model_adopted_settled(m);
+			 r->adopted != history_import_linked_count(m);
 
 	if (state_due || recording_writer_wants_state(r->writer)) {
 		give_state(r, m, now_ms, wall_ms);

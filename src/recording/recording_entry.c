@@ -92,7 +92,7 @@ struct entry_writer {
 	struct table table;
 	struct source *by_key;
 	struct buf key, delta, scratch;
-	struct kept_patterns patterns[ASK_COUNT];
+	struct reply_patterns patterns[ASK_COUNT];
 };
 
 struct entry_writer *entry_writer_new(void)
@@ -105,7 +105,7 @@ void entry_writer_restart(struct entry_writer *w)
 	HASH_CLEAR(hh, w->by_key);
 	table_clear(&w->table);
 	for (size_t q = 0; q < ASK_COUNT; q++)
-		kept_patterns_clear(&w->patterns[q]);
+		reply_patterns_clear(&w->patterns[q]);
 }
 
 void entry_writer_free(struct entry_writer *w)
@@ -252,7 +252,7 @@ static unsigned choose_reply(struct entry_writer *w, struct source *s, const str
 	if (s->last_len > 0 && fits) {
 		buf_reset(&w->delta);
 		buf_reset(&w->scratch);
-		kept_reply_unpack(s->pattern, &s->last, &w->scratch);
+		reply_cache_unpack(s->pattern, &s->last, &w->scratch);
 		line_delta_make(w->scratch.data, w->scratch.len, raw->data, raw->len, &w->delta);
 		if (w->delta.len < raw->len)
 			flags |= IS_DELTA;
@@ -273,9 +273,9 @@ static void put_reply(struct entry_writer *w, struct source *s, unsigned flags,
 	if (!(flags & IS_KEPT))
 		return;
 	if (!s->pattern)
-		s->pattern = kept_patterns_choose(&w->patterns[s->question], raw);
+		s->pattern = reply_patterns_choose(&w->patterns[s->question], raw);
 	buf_reset(&w->scratch);
-	kept_reply_pack(s->pattern, raw, &w->scratch);
+	reply_cache_pack(s->pattern, raw, &w->scratch);
 	keep_reply(&w->table, s, raw->len, w->scratch.data, w->scratch.len);
 }
 
@@ -444,7 +444,7 @@ static bool get_link(struct entry_reader *r, struct span *in, struct observation
 	r->link.open = flags & 2;
 	r->link.cause = (enum link_cause)(flags >> 2);
 	if (r->link.cause == LINK_CAUSE_NONE)
-		r->link.cause = older_link_cause(r->link.state, obs->text);
+		r->link.cause = legacy_link_cause(r->link.state, obs->text);
 	obs->u.link = &r->link;
 	return true;
 }
@@ -527,8 +527,8 @@ static bool get_kept(struct entry_reader *r, struct span *in, struct observation
 	struct kept_facts *k = &r->kept;
 	uint64_t state;
 
-	if (!get_below(in, KEPT_AT_LEAST + KEPT_DISMISSED + 1, &state) ||
-	    state % KEPT_AT_LEAST > KEPT_DISMISSED || !get_count(in, &k->parting) ||
+	if (!get_below(in, KEPT_AT_LEAST + LOST_WRITES_DISMISSED + 1, &state) ||
+	    state % KEPT_AT_LEAST > LOST_WRITES_DISMISSED || !get_count(in, &k->parting) ||
 	    !get_id(in, &k->group_id) ||
 	    !get_id(in, &k->old_master_id) || !get_id(in, &k->new_master_id) ||
 	    !get_count(in, &k->writes) || !get_count(in, &k->bytes) ||
@@ -536,7 +536,7 @@ static bool get_kept(struct entry_reader *r, struct span *in, struct observation
 	    !get_count(in, &k->since_ms) || !get_count(in, &k->until_ms) ||
 	    !get_text(in, k->why, sizeof(k->why), NULL))
 		return false;
-	k->state = (enum kept_state)(state % KEPT_AT_LEAST);
+	k->state = (enum lost_writes_state)(state % KEPT_AT_LEAST);
 	k->lost_at_least = state >= KEPT_AT_LEAST;
 	obs->u.kept = k;
 	return k->since_ms <= obs->recv_ms && k->until_ms <= obs->recv_ms;

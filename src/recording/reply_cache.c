@@ -38,12 +38,12 @@ static size_t pack_within(const struct buf *pattern, const struct buf *reply, si
 	return reply->len - (size_t)(end - at);
 }
 
-void kept_reply_pack(const struct buf *pattern, const struct buf *reply, struct buf *out)
+void reply_cache_pack(const struct buf *pattern, const struct buf *reply, struct buf *out)
 {
 	pack_within(pattern, reply, SIZE_MAX, out);
 }
 
-void kept_reply_unpack(const struct buf *pattern, const struct buf *packed, struct buf *out)
+void reply_cache_unpack(const struct buf *pattern, const struct buf *packed, struct buf *out)
 {
 	const char *like = buf_str(pattern), *at = buf_str(packed), *end = at + packed->len;
 	const char *instead;
@@ -58,7 +58,7 @@ void kept_reply_unpack(const struct buf *pattern, const struct buf *packed, stru
 	}
 }
 
-const struct buf *kept_patterns_choose(struct kept_patterns *p, const struct buf *reply)
+const struct buf *reply_patterns_choose(struct reply_patterns *p, const struct buf *reply)
 {
 	struct buf packed = BUF_INIT, *best = NULL;
 	size_t farthest = 0, enough = reply->len / 4 + FEW_BYTES;
@@ -74,14 +74,14 @@ const struct buf *kept_patterns_choose(struct kept_patterns *p, const struct buf
 		}
 	}
 	buf_free(&packed);
-	if ((!best || farthest < reply->len) && p->count < KEPT_PATTERNS_MAX) {
+	if ((!best || farthest < reply->len) && p->count < REPLY_PATTERNS_MAX) {
 		best = &p->items[p->count++];
 		buf_add(best, reply->data, reply->len);
 	}
 	return best;
 }
 
-void kept_patterns_clear(struct kept_patterns *p)
+void reply_patterns_clear(struct reply_patterns *p)
 {
 	while (p->count > 0)
 		buf_free(&p->items[--p->count]);

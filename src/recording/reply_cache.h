@@ -11,19 +11,19 @@
 #include "base/buf.h"
 
 /* Patterns per command. Masters, replicas, Sentinels and versions differ in their lines. */
-#define KEPT_PATTERNS_MAX 8
-struct kept_patterns {
-	struct buf items[KEPT_PATTERNS_MAX];
+#define REPLY_PATTERNS_MAX 8
+struct reply_patterns {
+	struct buf items[REPLY_PATTERNS_MAX];
 	size_t count;
 };
 
 /* Returns the pattern that fits the reply best. If none fits well and there is room, the reply
- * becomes a new pattern. The result is valid until kept_patterns_clear. */
-const struct buf *kept_patterns_choose(struct kept_patterns *p, const struct buf *reply);
-void kept_patterns_clear(struct kept_patterns *p);
+ * becomes a new pattern. The result is valid until reply_patterns_clear. */
+const struct buf *reply_patterns_choose(struct reply_patterns *p, const struct buf *reply);
+void reply_patterns_clear(struct reply_patterns *p);
 
 /* Both append to out. */
-void kept_reply_pack(const struct buf *pattern, const struct buf *reply, struct buf *out);
-void kept_reply_unpack(const struct buf *pattern, const struct buf *packed, struct buf *out);
+void reply_cache_pack(const struct buf *pattern, const struct buf *reply, struct buf *out);
+void reply_cache_unpack(const struct buf *pattern, const struct buf *packed, struct buf *out);
 
 #endif

@@ -15,7 +15,7 @@
 
 /* The connections of one application, next to each other in a sorted copy of the census. */
 struct run {
-	const struct census_client *first;
+	const struct client_entry *first;
 	size_t count;
 	struct application sum;
 };
@@ -25,7 +25,7 @@ static int order(int64_t a, int64_t b)
 	return (a > b) - (a < b);
 }
 
-static int compare_owners(const struct census_client *a, const struct census_client *b)
+static int compare_owners(const struct client_entry *a, const struct client_entry *b)
 {
 	int by = order(a->kind, b->kind);
 
@@ -38,7 +38,7 @@ static int compare_owners(const struct census_client *a, const struct census_cli
 
 static int compare_clients(const void *x, const void *y)
 {
-	const struct census_client *a = x, *b = y;
+	const struct client_entry *a = x, *b = y;
 	int by = compare_owners(a, b);
 
 	by = by != 0 ? by : order(b->unread_bytes, a->unread_bytes);
@@ -57,7 +57,7 @@ static void add(int64_t *sum, int64_t more)
 							    : bounded(*sum + bounded(more));
 }
 
-static void add_client(struct application *a, const struct census_client *c)
+static void add_client(struct application *a, const struct client_entry *c)
 {
 	int64_t age_s = bounded(c->age_s), idle_s = bounded(c->idle_s);
 
@@ -77,7 +77,7 @@ static void add_client(struct application *a, const struct census_client *c)
 		a->host[0] = '\0';
 }
 
-static struct run run_from(const struct census_client *first, size_t left)
+static struct run run_from(const struct client_entry *first, size_t left)
 {
 	struct run r = {.first = first, .sum.kind = first->kind};
 
@@ -151,7 +151,7 @@ static void add_run(struct buf *out, const struct run *r, size_t connections)
 	add_text(out, " user=", a->user);
 	add_text(out, " lib-name=", a->library);
 	add_figures(out, a->command, a->idle_s, a->unread_bytes, a->commands, a->sent_bytes);
-	for (const struct census_client *c = r->first; c < r->first + connections; c++) {
+	for (const struct client_entry *c = r->first; c < r->first + connections; c++) {
 		buf_addf(out, "id=%" PRId64 " port=%u age=%" PRId64, c->id, c->port,
 			 bounded(c->age_s));
 		add_figures(out, c->command, c->idle_s, c->unread_bytes, c->commands,
@@ -190,10 +190,10 @@ static void add_runs(struct buf *out, struct run *runs, size_t count)
 		add_run(out, &runs[i], at_most(runs[i].count, share));
 }
 
-void applications_pick(struct buf *out, const struct client_census *census)
+void applications_summarize(struct buf *out, const struct client_list_reply *census)
 {
 	size_t count = 0, cap = 0, bytes = census->count * sizeof(*census->clients);
-	struct census_client *sorted;
+	struct client_entry *sorted;
 	struct run *runs = NULL;
 
 	buf_addf(out, "total=%zu\n", census->count + census->left_out);
@@ -244,7 +244,7 @@ static void take_command(char out[static COMMAND_NAME_BYTES], struct line l)
 	size_t len = 0;
 	const char *text = client_field(l.at, l.len, "cmd=", &len);
 
-	command_as_typed(out, text ? text : "", len);
+	command_display_name(out, text ? text : "", len);
 }
 
 static void take_application(struct application *a, struct line l, enum client_kind kind)

@@ -90,7 +90,7 @@ static void split(struct piece line, struct piece fields[FIELDS])
 
 /* --- commands --------------------------------------------------------------------------------- */
 
-bool command_waits(const char *name, size_t len)
+bool command_may_block(const char *name, size_t len)
 {
 	/* CLUSTER SETSLOT waits until its replicas have it, in Valkey 8.0. */
 	static const char *const waiting[] = {
@@ -156,13 +156,14 @@ static int64_t number_of(struct piece p)
 static enum client_wait wait_of(struct piece flags, struct piece command)
 {
 	if (!memchr(flags.at, 'b', flags.len))
-		return CLIENT_WAITS_NOT;
-	return command_waits(command.at, command.len) ? CLIENT_LISTENS : CLIENT_HELD;
+		return CLIENT_NOT_BLOCKED;
+	return command_may_block(command.at, command.len) ? CLIENT_BLOCKED_BY_COMMAND
+							  : CLIENT_BLOCKED_BY_PAUSE;
 }
 
-static void take_client(struct census_client *c, const struct piece f[FIELDS], int64_t id)
+static void take_client(struct client_entry *c, const struct piece f[FIELDS], int64_t id)
 {
-	*c = (struct census_client){
+	*c = (struct client_entry){
 	    .id = id,
 	    .wait = wait_of(f[FIELD_FLAGS], f[FIELD_CMD]),
 	    .writes = command_is_write(f[FIELD_CMD].at, f[FIELD_CMD].len),
@@ -214,7 +215,7 @@ static enum client_kind kind_of(const struct piece f[FIELDS])
 	return is_own(f) ? CLIENT_REDOUBT : CLIENT_APPLICATION;
 }
 
-static void take_line(struct client_census *out, size_t *cap, const struct piece f[FIELDS],
+static void take_line(struct client_list_reply *out, size_t *cap, const struct piece f[FIELDS],
 		      int64_t id, bool lists_all)
 {
 	enum client_kind kind = kind_of(f);
@@ -226,7 +227,7 @@ static void take_line(struct client_census *out, size_t *cap, const struct piece
 	out->redoubts += kind == CLIENT_REDOUBT;
 	if (!lists_all && !client_kind_may_be_closed(kind))
 		return;
-	if (out->count == CENSUS_CLIENTS_MAX) {
+	if (out->count == CLIENT_LIST_ENTRIES_MAX) {
 		out->left_out++;
 		return;
 	}
@@ -237,18 +238,18 @@ static void take_line(struct client_census *out, size_t *cap, const struct piece
 
 static int compare_ids(const void *a, const void *b)
 {
-	const struct census_client *x = a, *y = b;
+	const struct client_entry *x = a, *y = b;
 
 	return (x->id > y->id) - (x->id < y->id);
 }
 
-static bool parse(struct client_census *out, const char *text, size_t len, bool lists_all)
+static bool parse(struct client_list_reply *out, const char *text, size_t len, bool lists_all)
 {
 	struct piece rest = {text, len}, fields[FIELDS];
 	size_t cap = 0;
 	bool any = false;
 
-	*out = (struct client_census){0};
+	*out = (struct client_list_reply){0};
 	while (rest.len > 0) {
 		int64_t id;
 
@@ -264,18 +265,18 @@ static bool parse(struct client_census *out, const char *text, size_t len, bool 
 	return any;
 }
 
-bool census_parse(struct client_census *out, const char *text, size_t len)
+bool client_list_parse(struct client_list_reply *out, const char *text, size_t len)
 {
 	return parse(out, text, len, false);
 }
 
-bool census_parse_all(struct client_census *out, const char *text, size_t len)
+bool client_list_parse_all(struct client_list_reply *out, const char *text, size_t len)
 {
 	return parse(out, text, len, true);
 }
 
-void census_done(struct client_census *c)
+void client_list_done(struct client_list_reply *c)
 {
 	free(c->clients);
-	*c = (struct client_census){0};
+	*c = (struct client_list_reply){0};
 }

@@ -49,7 +49,7 @@ bool clients_parse(struct clients_facts *out, const char *text, size_t len)
 		any = any || flags;
 		if (flags && command && memchr(flags, 'b', flags_len)) {
 			out->blocked++;
-			out->postponed += !command_waits(command, command_len);
+			out->postponed += !command_may_block(command, command_len);
 		}
 		text = newline ? newline + 1 : end;
 	}

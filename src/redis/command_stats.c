@@ -39,7 +39,7 @@ static bool take_line(struct command_stat *c, const char *at, const char *end)
 	    !take_number(&at, end, &c->calls) || !skip(&at, end, ",usec=") ||
 	    !take_number(&at, end, &c->us))
 		return false;
-	command_as_typed(c->name, name, (size_t)(colon - name));
+	command_display_name(c->name, name, (size_t)(colon - name));
 	return true;
 }
 

@@ -143,7 +143,7 @@ static bool is_replication(struct text flags)
 	       !memchr(flags.at, 'O', flags.len);
 }
 
-void culprits_pick_clients(struct buf *out, const char *text, size_t len)
+void culprits_extract_clients(struct buf *out, const char *text, size_t len)
 {
 	struct pick picks[FAULT_COUNT] = {0};
 	struct text rest = {text, len};
@@ -204,7 +204,7 @@ static void offer_entry(struct pick picks[static FAULT_COUNT], const struct repl
 		offer(&picks[FAULT_FORBIDDEN], one);
 }
 
-void culprits_pick_acl_log(struct buf *out, const struct reply *log)
+void culprits_extract_acl_log(struct buf *out, const struct reply *log)
 {
 	struct pick picks[FAULT_COUNT] = {0};
 

@@ -10,8 +10,8 @@
 
 /* Both append at most one line for each fault: "fault=login addr=10.0.0.7:5000 name=billing
  * user=app cmd=set". */
-void culprits_pick_clients(struct buf *out, const char *text, size_t len);
-void culprits_pick_acl_log(struct buf *out, const struct reply *log);
+void culprits_extract_clients(struct buf *out, const char *text, size_t len);
+void culprits_extract_acl_log(struct buf *out, const struct reply *log);
 /* Parses such lines. */
 void culprits_parse(struct culprits_facts *out, const char *text, size_t len);
 

@@ -308,7 +308,7 @@ static void parse_config(struct parser *p, const struct reply *r, struct observa
 
 		if (!expect_text(p, name, obs, "a setting") || !expect_text(p, value, obs, "its value"))
 			return;
-		settings_take(p->config, name->str, name->len, value->str, value->len);
+		settings_parse_value(p->config, name->str, name->len, value->str, value->len);
 	}
 }
 

@@ -110,8 +110,8 @@ void settings_clear(int64_t values[CONFIG_COUNT])
 		values[c] = FACT_UNKNOWN;
 }
 
-void settings_take(int64_t values[CONFIG_COUNT], const char *name, size_t name_len,
-		   const char *value, size_t value_len)
+void settings_parse_value(int64_t values[CONFIG_COUNT], const char *name, size_t name_len,
+			  const char *value, size_t value_len)
 {
 	const struct token asked = {name, name_len};
 

@@ -14,8 +14,8 @@
 void settings_clear(int64_t values[CONFIG_COUNT]);
 /* Converts one setting to a number, and stores it. Ignores names that are not in enum
  * server_config. */
-void settings_take(int64_t values[CONFIG_COUNT], const char *name, size_t name_len,
-		   const char *value, size_t value_len);
+void settings_parse_value(int64_t values[CONFIG_COUNT], const char *name, size_t name_len,
+			  const char *value, size_t value_len);
 /* Parses the non-secret settings as text, and ignores other names. Returns false if the reply is
  * not a list of strings. */
 bool settings_parse(struct node_settings *out, const struct reply *r);

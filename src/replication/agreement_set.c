@@ -43,7 +43,7 @@ static bool cell_text(const struct node *n, enum set_agreement_field which, char
 		return f->role != ROLE_UNKNOWN;
 	case SET_AGREE_LINK:
 		snprintf(out, size, "%s", !is_replica		   ? "-"
-					  : sync_transfers(f)	     ? "sync"
+					  : full_resync_is_transferring(f)	     ? "sync"
 					  : f->master_link_up == 1   ? "up"
 								     : "down");
 		return !is_replica || f->master_link_up != FACT_UNKNOWN;

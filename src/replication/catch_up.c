@@ -22,7 +22,8 @@ static bool lists_unknown_one(const struct model *m, const struct node *master)
 	return online;
 }
 
-bool in_step_is_listed(const struct model *m, const struct node *n, const struct node *master)
+bool catch_up_is_listed_online(const struct model *m, const struct node *n,
+			       const struct node *master)
 {
 	if (n->lag_at_ms != 0 && n->lag_at_ms == master->info_at_ms)
 		return n->lag_now_bytes != FACT_UNKNOWN;
@@ -35,7 +36,7 @@ static bool has_reached(const struct info_facts *f, const struct node *master, i
 	       strcmp(f->replid, master->info.replid) == 0;
 }
 
-bool in_step_is_proved(const struct node *n, const struct node *master)
+bool catch_up_is_proved(const struct node *n, const struct node *master)
 {
 	if (n->in_step.kept)
 		return strcmp(n->info.replid, master->info.replid) == 0;
@@ -71,13 +72,13 @@ static void note_lateness(struct in_step *s, const struct info_facts *f, const s
 }
 
 /* Remembers the master's offset until the replica has had time to reach it: the two are never asked at one moment. */
-void in_step_note(struct model *m, struct node *n, const struct info_facts *f)
+void catch_up_update(struct model *m, struct node *n, const struct info_facts *f)
 {
 	struct in_step *s = &n->in_step;
 	const struct node *master = f->master_link_up == 1 ? node_get(m, n->upstream_id) : NULL;
 	bool same = n->info_at_ms != 0 && strcmp(n->info.run_id, f->run_id) == 0;
 	note_errors(n, f, same, m->now_ms);
-	if (!master || !same || !in_step_is_listed(m, n, master)) {
+	if (!master || !same || !catch_up_is_listed_online(m, n, master)) {
 		s->kept = s->behind = false;
 		s->mark_ms = s->owed_ms = s->late_ms = 0;
 		return;

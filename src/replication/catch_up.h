@@ -8,13 +8,14 @@
 #include "model/model.h"
 
 /* Processes a data node's new INFO reply f, before f replaces n->info. */
-void in_step_note(struct model *m, struct node *n, const struct info_facts *f);
+void catch_up_update(struct model *m, struct node *n, const struct info_facts *f);
 /* True if the master's last INFO lists the replica as online. */
-bool in_step_is_listed(const struct model *m, const struct node *n, const struct node *master);
+bool catch_up_is_listed_online(const struct model *m, const struct node *n,
+			       const struct node *master);
 /*
  * True if the replica has reached an offset that the master reported while it listed the replica,
  * and has kept up since.
  */
-bool in_step_is_proved(const struct node *n, const struct node *master);
+bool catch_up_is_proved(const struct node *n, const struct node *master);
 
 #endif

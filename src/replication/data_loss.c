@@ -42,7 +42,7 @@ const char *loss_cause_name(enum loss_cause c)
 /* --- what stands -------------------------------------------------------------------------------
  */
 
-bool loss_is_kept_by(const struct model *m, const struct group *g, const struct node *n)
+bool data_loss_node_has_keys(const struct model *m, const struct group *g, const struct node *n)
 {
 	int64_t before = g->loss.before, now = g->loss.keys;
 	return n != NULL && n->id != model_node_resolve(m, g->master_id) && node_answers(n) &&
@@ -64,7 +64,7 @@ static const struct node *still_has(const struct model *m, const struct group *g
 	const struct node *best = NULL;
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
-		if (loss_is_kept_by(m, g, n) && !awaits_resync(m, g, n) &&
+		if (data_loss_node_has_keys(m, g, n) && !awaits_resync(m, g, n) &&
 		    (best == NULL || n->info.keys > best->info.keys))
 			best = n;
 	}
@@ -121,8 +121,8 @@ static bool is_in_kept_writes(const struct model *m, const struct group *g)
 	for (size_t i = 0; i < g->kept_count; i++) {
 		const struct kept_facts *f = &g->kept[i].facts;
 
-		if (f->writes > 0 && !kept_has_loss(f) && f->lost_bytes <= 0 &&
-		    f->state != KEPT_DISMISSED &&
+		if (f->writes > 0 && !lost_writes_some_gone(f) && f->lost_bytes <= 0 &&
+		    f->state != LOST_WRITES_DISMISSED &&
 		    model_node_resolve(m, f->old_master_id) ==
 			model_node_resolve(m, g->comeback.left_id) &&
 		    model_node_resolve(m, f->new_master_id) ==
@@ -133,7 +133,8 @@ static bool is_in_kept_writes(const struct model *m, const struct group *g)
 	return false;
 }
 
-bool loss_of(const struct model *m, const struct group *g, int64_t now_ms, struct data_loss *out)
+bool data_loss_of(const struct model *m, const struct group *g, int64_t now_ms,
+		  struct data_loss *out)
 {
 	const struct loss *l = &g->loss;
 	char age[UNITS_BYTES];
@@ -157,12 +158,12 @@ bool loss_of(const struct model *m, const struct group *g, int64_t now_ms, struc
 /* Who has not copied the emptiness by then cannot follow at all, and the master has new data that counts. */
 #define AT_STAKE_MS 300000
 
-bool loss_is_at_stake(const struct model *m, const struct group *g, int64_t now_ms,
-		      struct data_loss *out)
+bool data_loss_is_imminent(const struct model *m, const struct group *g, int64_t now_ms,
+			   struct data_loss *out)
 {
 	const struct node *master = model_node(m, g->master_id);
 	return g->loss.since_ms != 0 && now_ms - g->loss.since_ms < AT_STAKE_MS && master != NULL &&
-	       node_answers(master) && loss_of(m, g, now_ms, out) && out->still_has_id != 0 &&
+	       node_answers(master) && data_loss_of(m, g, now_ms, out) && out->still_has_id != 0 &&
 	       !out->at_master;
 }
 
@@ -175,7 +176,7 @@ static bool took_own_writes(const struct info_facts *f)
 	       f->rdb_changes_since_last_save > f->replicated_bytes / CHANGE_BYTES_LEAST;
 }
 
-const struct node *loss_former_master(const struct model *m, const struct group *g)
+const struct node *data_loss_former_master(const struct model *m, const struct group *g)
 {
 	const struct node *master = model_node(m, g->master_id);
 	if (g->view_count > 0 || master == NULL || master->member != NULL ||
@@ -205,7 +206,7 @@ static void begin(struct model *m, struct group *g, const struct node *master,
 	g->loss.since_ms = since_ms;
 	m->changed |= TOPIC_HEALTH;
 	/* A hint is none of the things that happened. */
-	if (cause != LOSS_HINT && loss_of(m, g, m->now_ms, &loss))
+	if (cause != LOSS_HINT && data_loss_of(m, g, m->now_ms, &loss))
 		model_node_event(m, kind, master, loss.text);
 }
 
@@ -357,7 +358,7 @@ static void look_at_copy(struct model *m, struct group *g, const struct node *ma
 	if (c->keys > 0 && c->master_link_up == 0 && c->master_link_down_s + 3 >= f->uptime_s)
 		begin(m, g, master, LOSS_RESTART, c->keys, since_ms);
 	else if (c->keys == 0 && f->uptime_s * 1000 < STANDS_MS && held_data(c, f) &&
-		 copy->capture.since_ms == 0 && loss_former_master(m, g) != copy)
+		 copy->capture.since_ms == 0 && data_loss_former_master(m, g) != copy)
 		begin(m, g, master, LOSS_HINT, FACT_UNKNOWN, since_ms);
 }
 
@@ -370,7 +371,7 @@ static void first_look(struct model *m, struct group *g, const struct node *mast
 	}
 }
 
-void loss_note(struct model *m, const struct observation *obs)
+void data_loss_observe(struct model *m, const struct observation *obs)
 {
 	const struct node *n = obs->question == ASK_INFO && obs->answer == ANSWER_OK
 				   ? node_get(m, obs->node_id)

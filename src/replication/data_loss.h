@@ -19,20 +19,21 @@ struct data_loss {
 };
 
 /* Fills in the group's current data loss. Returns false if none is known. */
-bool loss_of(const struct model *m, const struct group *g, int64_t now_ms, struct data_loss *out);
+bool data_loss_of(const struct model *m, const struct group *g, int64_t now_ms,
+		  struct data_loss *out);
 /*
  * True if the master is up without its data, and the replica still_has_id is about to copy the
  * empty data set. Nothing else is as urgent.
  */
-bool loss_is_at_stake(const struct model *m, const struct group *g, int64_t now_ms,
-		      struct data_loss *out);
+bool data_loss_is_imminent(const struct model *m, const struct group *g, int64_t now_ms,
+			   struct data_loss *out);
 /* True if n responds and has most of the missing keys. */
-bool loss_is_kept_by(const struct model *m, const struct group *g, const struct node *n);
+bool data_loss_node_has_keys(const struct model *m, const struct group *g, const struct node *n);
 /*
  * For standalone replication: returns the member that accepted writes as master and, before redoubt
  * started, was made a replica of the current, empty master; or NULL.
  */
-const struct node *loss_former_master(const struct model *m, const struct group *g);
+const struct node *data_loss_former_master(const struct model *m, const struct group *g);
 const char *loss_cause_name(enum loss_cause c); /* restart failover deleted hint */
 
 #endif

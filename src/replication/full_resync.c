@@ -25,7 +25,7 @@
 
 /* replication.c:syncWithMaster enters REPL_STATE_TRANSFER before the master has agreed: only a size
  * or data prove that it did. */
-bool sync_transfers(const struct info_facts *f)
+bool full_resync_is_transferring(const struct info_facts *f)
 {
 	return f->sync_in_progress == 1 &&
 	       (f->sync_total_bytes >= 0 || f->sync_read_bytes > 0 || f->loading == 1);
@@ -50,7 +50,7 @@ static bool is_busy(const struct model *m, const struct node *n)
 	if (up != NULL && node_answers(up) && n->sync.tries > 0 &&
 	    n->info_at_ms - n->sync.told_ms < HOLDS_MS)
 		return true;
-	return sync_transfers(f);
+	return full_resync_is_transferring(f);
 }
 
 /* replication.c:masterTryPartialResynchronization. One that loads its own file has not told its history yet. */
@@ -64,25 +64,25 @@ static bool needs_full_one(const struct info_facts *f, const struct info_facts *
 		f->slave_repl_offset < up->backlog_first_byte_offset - 1);
 }
 
-const struct node *sync_in_vain(const struct model *m, const struct node *n)
+const struct node *full_resync_incompatible_master(const struct model *m, const struct node *n)
 {
 	if (n->info_at_ms == 0 || n->info.role != ROLE_REPLICA || n->info.master_link_up == 1)
 		return NULL;
 	const struct node *up = model_node(m, n->upstream_id);
 	if (up == NULL || !node_answers(up) || rdb_can_load(n, up))
 		return NULL;
-	return n->sync.tries > 0 || n->sync.listed_busy || sync_transfers(&n->info) ||
+	return n->sync.tries > 0 || n->sync.listed_busy || full_resync_is_transferring(&n->info) ||
 		       needs_full_one(&n->info, &up->info)
 		   ? up
 		   : NULL;
 }
 
-bool sync_running(const struct model *m, const struct node *n)
+bool full_resync_is_running(const struct model *m, const struct node *n)
 {
-	return is_busy(m, n) && sync_in_vain(m, n) == NULL;
+	return is_busy(m, n) && full_resync_incompatible_master(m, n) == NULL;
 }
 
-int64_t sync_failures(const struct node *n)
+int64_t full_resync_failures(const struct node *n)
 {
 	return n->sync.tries > FAILS_AGAIN ? n->sync.tries - 1 : 0;
 }
@@ -108,8 +108,8 @@ static int64_t link_down_since(const struct node *n, const struct node *up)
 static void say_cannot_load(const struct node *n, const struct node *up, char *text)
 {
 	char own[SERVER_TEXT_BYTES], other[SERVER_TEXT_BYTES];
-	text_format(text, SYNC_TROUBLE_BYTES, "%s cannot load the data of %s", server_text(n, own),
-		    server_text(up, other));
+	text_format(text, REPLICATION_FAULT_BYTES, "%s cannot load the data of %s",
+		    server_version_text(n, own), server_version_text(up, other));
 }
 
 /* Valkey 9 sends an older format until it has a key that this cannot hold, and says so in its own log. */
@@ -121,31 +121,31 @@ static bool may_lack_a_type(const struct node *n, const struct node *up)
 	return !rdb_can_read_files(&own, &other);
 }
 
-bool sync_trouble_of(const struct model *m, const struct node *n, int64_t now_ms,
-		     struct sync_trouble *out)
+bool replication_fault_of(const struct model *m, const struct node *n, int64_t now_ms,
+			  struct replication_fault *out)
 {
 	const struct info_facts *f = &n->info;
 	const struct node *up = model_node(m, n->upstream_id);
 	bool up_answers = up != NULL && node_answers(up);
 	char age[UNITS_BYTES];
-	*out = (struct sync_trouble){.advice = ""};
+	*out = (struct replication_fault){.advice = ""};
 	if (n->info_at_ms == 0 || f->role != ROLE_REPLICA)
 		return false;
-	if (sync_in_vain(m, n) != NULL) {
+	if (full_resync_incompatible_master(m, n) != NULL) {
 		say_cannot_load(n, up, out->text);
 		out->advice = "run its master's version there";
 		return true;
 	}
-	if (sync_failures(n) > 0) {
+	if (full_resync_failures(n) > 0) {
 		text_format(out->text, sizeof(out->text),
 			    "full resync failed %lld times in a row; %s",
-			    (long long)sync_failures(n),
+			    (long long)full_resync_failures(n),
 			    may_lack_a_type(n, up)
 				? "its master may have keys that need a newer version: upgrade it"
 				: "its log has the reason");
 		return true;
 	}
-	if (f->master_link_up != 0 || sync_running(m, n))
+	if (f->master_link_up != 0 || full_resync_is_running(m, n))
 		return false;
 	if (up_answers && up->info.loading == 1) {
 		text_format(out->text, sizeof(out->text),
@@ -169,14 +169,14 @@ bool sync_trouble_of(const struct model *m, const struct node *n, int64_t now_ms
 	return true;
 }
 
-bool sync_trouble(const struct model *m, const struct node *n, int64_t now_ms,
-		  char out[static SYNC_TROUBLE_BYTES], int64_t *since_ms)
+bool replication_fault_text(const struct model *m, const struct node *n, int64_t now_ms,
+			    char out[static REPLICATION_FAULT_BYTES], int64_t *since_ms)
 {
-	struct sync_trouble t;
-	bool found = sync_trouble_of(m, n, now_ms, &t);
+	struct replication_fault t;
+	bool found = replication_fault_of(m, n, now_ms, &t);
 	*since_ms = t.since_ms;
 	if (found)
-		text_format(out, SYNC_TROUBLE_BYTES, "%s%s%s", t.text,
+		text_format(out, REPLICATION_FAULT_BYTES, "%s%s%s", t.text,
 			    t.advice[0] != '\0' ? ": " : "", t.advice);
 	return found;
 }
@@ -204,14 +204,14 @@ static void say_stuck(struct model *m, struct node *n, const char *why)
 {
 	n->sync.stuck_ms = m->now_ms;
 	model_node_event_what(m, EVENT_REPLICA_STUCK,
-			      sync_failures(n) > 0 ? WHAT_FAILED_SYNCS : WHAT_ELSE, n, why);
+			      full_resync_failures(n) > 0 ? WHAT_FAILED_SYNCS : WHAT_ELSE, n, why);
 	m->changed |= TOPIC_HEALTH;
 }
 
 static void tell(struct model *m, const struct node *master, struct node *n, int64_t count)
 {
 	struct sync_state *s = &n->sync;
-	char addr[ENDPOINT_TEXT_BYTES], text[SYNC_TROUBLE_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES], text[REPLICATION_FAULT_BYTES];
 	int64_t since_ms;
 	s->told = true;
 	s->told_ms = m->now_ms;
@@ -225,7 +225,8 @@ static void tell(struct model *m, const struct node *master, struct node *n, int
 		say_stuck(m, n, text);
 		return;
 	}
-	if (sync_failures(n) > 0 && sync_trouble(m, n, m->now_ms, text, &since_ms)) {
+	if (full_resync_failures(n) > 0 &&
+	    replication_fault_text(m, n, m->now_ms, text, &since_ms)) {
 		say_stuck(m, n, text);
 		return;
 	}
@@ -398,7 +399,7 @@ static void note_link(struct model *m, struct node *n, const struct info_facts *
 {
 	struct sync_state *s = &n->sync;
 	const struct node *up = node_get(m, n->upstream_id);
-	char text[SYNC_TROUBLE_BYTES];
+	char text[REPLICATION_FAULT_BYTES];
 	int64_t since_ms;
 	bool follows = f->role != ROLE_REPLICA || f->master_link_up == 1;
 	if (follows && m->now_ms - s->told_ms >= HOLDS_MS)
@@ -422,7 +423,7 @@ static void note_link(struct model *m, struct node *n, const struct info_facts *
 	    f->master_link_down_s > 0 ? f->master_link_down_s * 1000 : m->now_ms - s->down_ms;
 	/* One look before: the words are made of what is known already. */
 	if (s->stuck_ms == 0 && down_ms >= CUT_OFF_MS && up != NULL && node_answers(up) &&
-	    sync_trouble(m, n, m->now_ms, text, &since_ms))
+	    replication_fault_text(m, n, m->now_ms, text, &since_ms))
 		say_stuck(m, n, text);
 }
 

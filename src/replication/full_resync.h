@@ -8,31 +8,31 @@
 #include "model/model.h"
 
 /* True if the replica's own INFO shows that the master has accepted a full resync. */
-bool sync_transfers(const struct info_facts *f);
+bool full_resync_is_transferring(const struct info_facts *f);
 /* True if the replica is receiving a full resync, or waits for the master's snapshot. */
-bool sync_running(const struct model *m, const struct node *n);
+bool full_resync_is_running(const struct model *m, const struct node *n);
 /*
  * Returns the master if replica n needs a full resync but cannot load that master's RDB version;
  * else NULL.
  */
-const struct node *sync_in_vain(const struct model *m, const struct node *n);
+const struct node *full_resync_incompatible_master(const struct model *m, const struct node *n);
 /* Returns the number of consecutive failed full resyncs; 0 if they do not form a loop. */
-int64_t sync_failures(const struct node *n);
+int64_t full_resync_failures(const struct node *n);
 
-#define SYNC_TROUBLE_BYTES WITH_ADDRESSES(1, 160)
+#define REPLICATION_FAULT_BYTES WITH_ADDRESSES(1, 160)
 /* The reason why a replica is not replicating. */
-struct sync_trouble {
+struct replication_fault {
 	int64_t since_ms; /* 0: unknown */
-	char text[SYNC_TROUBLE_BYTES];
+	char text[REPLICATION_FAULT_BYTES];
 	const char *advice; /* or "" */
 };
 /*
  * Fills in the reason. Returns false if the replica is replicating or is receiving a full resync.
  */
-bool sync_trouble_of(const struct model *m, const struct node *n, int64_t now_ms,
-		     struct sync_trouble *out);
-/* Like sync_trouble_of, but writes one sentence that includes the advice. */
-bool sync_trouble(const struct model *m, const struct node *n, int64_t now_ms,
-		  char out[static SYNC_TROUBLE_BYTES], int64_t *since_ms);
+bool replication_fault_of(const struct model *m, const struct node *n, int64_t now_ms,
+			  struct replication_fault *out);
+/* Like replication_fault_of, but writes one sentence that includes the advice. */
+bool replication_fault_text(const struct model *m, const struct node *n, int64_t now_ms,
+			    char out[static REPLICATION_FAULT_BYTES], int64_t *since_ms);
 
 #endif

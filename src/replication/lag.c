@@ -93,7 +93,7 @@ static void sync_of(const struct model *m, const struct node *n, struct lag *out
 	out->sync_read_bytes = out->sync_total_bytes = FACT_UNKNOWN;
 	if (n->info_at_ms == 0)
 		return;
-	out->syncing = sync_running(m, n);
+	out->syncing = full_resync_is_running(m, n);
 	out->sync_read_bytes = f->sync_read_bytes;
 	/* Diskless transfers have no total: it is 0 or -1. */
 	if (f->sync_total_bytes > 0)

@@ -29,20 +29,20 @@ static bool backlog_moves(const struct model *m, const struct node *replica)
 	return upstream && node_status(upstream) == STATUS_UP;
 }
 
-bool outlook_is_resync(const struct outlook *o)
+bool lag_forecast_is_resync(const struct lag_forecast *o)
 {
-	return o->kind >= OUTLOOK_RESYNC_IF_LINK_DROPS;
+	return o->kind >= LAG_FORECAST_RESYNC_IF_LINK_DROPS;
 }
 
 /* Falling off the backlog comes before catching up, since it costs a full resync. */
-void outlook_of(const struct model *m, const struct node *replica, const struct lag *lag,
-		struct outlook *out)
+void lag_forecast_of(const struct model *m, const struct node *replica, const struct lag *lag,
+		     struct lag_forecast *out)
 {
-	enum outlook_kind resync = lag->link_up && node_answers(replica)
-				       ? OUTLOOK_RESYNC_IF_LINK_DROPS
-				       : OUTLOOK_RESYNC_AT_RECONNECT;
+	enum lag_forecast_kind resync = lag->link_up && node_answers(replica)
+					    ? LAG_FORECAST_RESYNC_IF_LINK_DROPS
+					    : LAG_FORECAST_RESYNC_AT_RECONNECT;
 
-	*out = (struct outlook){OUTLOOK_NONE, 0};
+	*out = (struct lag_forecast){LAG_FORECAST_NONE, 0};
 	/* A replica that loads has not told its offset yet; its master may still list an old one. */
 	if (node_status(replica) == STATUS_LOADING)
 		return;
@@ -51,16 +51,16 @@ void outlook_of(const struct model *m, const struct node *replica, const struct 
 	else if (!is_notable(lag))
 		return;
 	else if (is_soon(lag->backlog_off_ms) && backlog_moves(m, replica))
-		*out = (struct outlook){resync, lag->backlog_off_ms};
+		*out = (struct lag_forecast){resync, lag->backlog_off_ms};
 	else if (lag->link_up && is_soon(lag->catch_up_ms) && lag->catch_up_ms >= CATCH_UP_LEAST_MS)
-		*out = (struct outlook){OUTLOOK_CATCHES_UP, lag->catch_up_ms};
+		*out = (struct lag_forecast){LAG_FORECAST_CATCHES_UP, lag->catch_up_ms};
 }
 
-struct problem outlook_problem(const struct outlook *o)
+struct problem lag_forecast_problem(const struct lag_forecast *o)
 {
 	static const enum problem_kind kinds[] = {
-	    [OUTLOOK_RESYNC_IF_LINK_DROPS] = PROBLEM_RESYNC_RISK,
-	    [OUTLOOK_RESYNC_AT_RECONNECT] = PROBLEM_RESYNC_AHEAD,
+	    [LAG_FORECAST_RESYNC_IF_LINK_DROPS] = PROBLEM_RESYNC_RISK,
+	    [LAG_FORECAST_RESYNC_AT_RECONNECT] = PROBLEM_RESYNC_AHEAD,
 	};
 
 	return (struct problem){

@@ -27,7 +27,7 @@ static int rdb_version_of(const struct version *v)
 {
 	for (size_t i = 0; i < sizeof(releases) / sizeof(releases[0]); i++)
 		if (releases[i].valkey == (v->product == PRODUCT_VALKEY) &&
-		    version_from(v, releases[i].major, releases[i].minor))
+		    version_at_least(v, releases[i].major, releases[i].minor))
 			return releases[i].rdb;
 	return 0;
 }
@@ -49,7 +49,7 @@ static bool can_read(const struct version *reader, const struct version *writer,
 
 	if (own == 0 || written == 0)
 		return true;
-	if (is_sent && written > FOREIGN_LAST && version_from(&writes, 9, 1))
+	if (is_sent && written > FOREIGN_LAST && version_at_least(&writes, 9, 1))
 		written = own > FOREIGN_LAST ? own : COMMON;
 	if (reader->product == PRODUCT_VALKEY && written >= FOREIGN_FIRST &&
 	    written <= FOREIGN_LAST)
@@ -57,7 +57,7 @@ static bool can_read(const struct version *reader, const struct version *writer,
 	return written <= own;
 }
 
-bool rdb_can_copy(const struct version *replica, const struct version *master)
+bool rdb_version_can_load(const struct version *replica, const struct version *master)
 {
 	return can_read(replica, master, true);
 }
@@ -76,10 +76,10 @@ bool rdb_can_load(const struct node *replica, const struct node *master)
 		return true;
 	own = version_of(replica);
 	other = version_of(master);
-	return rdb_can_copy(&own, &other);
+	return rdb_version_can_load(&own, &other);
 }
 
-const char *server_text(const struct node *n, char out[SERVER_TEXT_BYTES])
+const char *server_version_text(const struct node *n, char out[SERVER_TEXT_BYTES])
 {
 	text_format(out, SERVER_TEXT_BYTES, "%s %s", n->info.valkey ? "Valkey" : "Redis",
 		    n->info.version[0] != '\0' ? n->info.version : "?");

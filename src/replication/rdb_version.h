@@ -13,14 +13,14 @@
  */
 bool rdb_can_load(const struct node *replica, const struct node *master);
 /* Like rdb_can_load, for two versions. */
-bool rdb_can_copy(const struct version *replica, const struct version *master);
+bool rdb_version_can_load(const struct version *replica, const struct version *master);
 /*
- * Like rdb_can_copy, for files on disk and keys in MIGRATE. Valkey 9 does not write those in an
+ * Like rdb_version_can_load, for files on disk and keys in MIGRATE. Valkey 9 does not write those in an
  * older format.
  */
 bool rdb_can_read_files(const struct version *reader, const struct version *writer);
-/* server_text writes the product and version: "Valkey 9.1.2". */
+/* server_version_text writes the product and version: "Valkey 9.1.2". */
 #define SERVER_TEXT_BYTES 36
-const char *server_text(const struct node *n, char out[SERVER_TEXT_BYTES]);
+const char *server_version_text(const struct node *n, char out[SERVER_TEXT_BYTES]);
 
 #endif

@@ -251,7 +251,7 @@ bool agreement_is_switching(const struct model *m, const struct group *g, int64_
 
 /* Right after a switch the Sentinels name the new master one after the other, and the leader last, up to
  * failover-timeout later: that is no disagreement yet. Nor is that setting, which a planned move shortens for a moment. */
-bool agreement_is_passing(const struct sentinel_view *v, enum agreement_field f, bool switching, int64_t now_ms)
+bool agreement_is_transient(const struct sentinel_view *v, enum agreement_field f, bool switching, int64_t now_ms)
 {
 	if (!switching || (!fields[f].grave && f != AGREE_FAILOVER_TIMEOUT))
 		return false;
@@ -273,11 +273,11 @@ void agreement_cell(const struct model *m, const struct group *g, const struct s
 		out->text[0] = '\0';
 	out->dissents = v->dissent_ms[f] != 0;
 	out->since_ms = agreement_dissent_since(m, v, f);
-	out->passing = out->dissents && agreement_is_passing(v, f, agreement_is_switching(m, g, m->now_ms), m->now_ms);
+	out->passing = out->dissents && agreement_is_transient(v, f, agreement_is_switching(m, g, m->now_ms), m->now_ms);
 	out->grave = out->dissents && !out->passing && fields[f].grave;
 }
 
-bool agreement_stands_alone(const struct model *m, const struct sentinel_view *v, enum agreement_field f)
+bool agreement_dissents(const struct model *m, const struct sentinel_view *v, enum agreement_field f)
 {
 	return fields[f].binding && v->dissent_ms[f] != 0 && group_view_answers(m, v);
 }
@@ -299,11 +299,11 @@ static const struct sentinel_view *dissenter(const struct model *m, const struct
 	for (enum agreement_field f = 0; f < AGREE_COUNT; f++)
 		for (size_t i = 0; matter_of(f) == matter && i < g->view_count; i++) {
 			const struct sentinel_view *v = &g->views[i];
-			if (!agreement_stands_alone(m, v, f) || v->at_ms <= v->dissent_ms[f] ||
-			    agreement_is_passing(v, f, switching, m->now_ms))
+			if (!agreement_dissents(m, v, f) || v->at_ms <= v->dissent_ms[f] ||
+			    agreement_is_transient(v, f, switching, m->now_ms))
 				continue;
 			/* With another master comes another epoch: that is one matter. */
-			if (f == AGREE_EPOCH && agreement_stands_alone(m, v, AGREE_MASTER))
+			if (f == AGREE_EPOCH && agreement_dissents(m, v, AGREE_MASTER))
 				continue;
 			*which = f;
 			return v;
@@ -315,7 +315,7 @@ static bool somebody_dissents(const struct model *m, const struct group *g, enum
 {
 	for (size_t i = 0; i < g->view_count; i++)
 		for (enum agreement_field f = 0; f < AGREE_COUNT; f++)
-			if (agreement_stands_alone(m, &g->views[i], f) && matter_of(f) == matter)
+			if (agreement_dissents(m, &g->views[i], f) && matter_of(f) == matter)
 				return true;
 	return false;
 }
@@ -363,7 +363,7 @@ static bool say_dissent(struct model *m, struct group *g, enum matter matter)
 static bool is_named_alone(const struct model *m, const struct group *g, const struct node *n)
 {
 	for (size_t i = 0; i < g->view_count; i++)
-		if (agreement_stands_alone(m, &g->views[i], AGREE_MASTER) &&
+		if (agreement_dissents(m, &g->views[i], AGREE_MASTER) &&
 		    node_is_at(m, n, &g->views[i].facts.addr))
 			return true;
 	return false;

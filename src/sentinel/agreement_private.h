@@ -15,12 +15,12 @@ bool agreement_cell_text(const struct model *m, const struct group *g,
  * True if the Sentinel's deviation in f is expected to be temporary, for example during a switch of
  * masters.
  */
-bool agreement_is_passing(const struct sentinel_view *v, enum agreement_field f, bool switching,
-			  int64_t now_ms);
+bool agreement_is_transient(const struct sentinel_view *v, enum agreement_field f, bool switching,
+			    int64_t now_ms);
 int64_t agreement_dissent_since(const struct model *m, const struct sentinel_view *v,
 				enum agreement_field f);
 /* True if f is a binding field, the Sentinel responds, and its value deviates from the others'. */
-bool agreement_stands_alone(const struct model *m, const struct sentinel_view *v,
-			    enum agreement_field f);
+bool agreement_dissents(const struct model *m, const struct sentinel_view *v,
+			enum agreement_field f);
 
 #endif

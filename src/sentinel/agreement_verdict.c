@@ -45,8 +45,8 @@ static void say_split(const struct model *m, const struct group *g, bool switchi
 	struct stray_master stray;
 	char age[UNITS_FOR_BYTES], named[ENDPOINT_TEXT_BYTES], other[ENDPOINT_TEXT_BYTES];
 	for (size_t i = 0; i < g->view_count; i++)
-		if (agreement_stands_alone(m, &g->views[i], AGREE_MASTER) &&
-		    !agreement_is_passing(&g->views[i], AGREE_MASTER, switching, now_ms))
+		if (agreement_dissents(m, &g->views[i], AGREE_MASTER) &&
+		    !agreement_is_transient(&g->views[i], AGREE_MASTER, switching, now_ms))
 			say_two_named(m, g, &g->views[i], now_ms, out);
 	if (out->split_brain || switching || !stray_master_of(m, g, &stray))
 		return;
@@ -85,9 +85,9 @@ static bool note_dissent(const struct model *m, const struct group *g,
 	char addr[ENDPOINT_TEXT_BYTES];
 	bool dissents = false;
 	for (enum agreement_field f = 0; f < AGREE_COUNT; f++) {
-		if (v->dissent_ms[f] == 0 || !agreement_stands_alone(m, v, f))
+		if (v->dissent_ms[f] == 0 || !agreement_dissents(m, v, f))
 			continue;
-		bool passing = agreement_is_passing(v, f, switching, now_ms);
+		bool passing = agreement_is_transient(v, f, switching, now_ms);
 		dissents = true;
 		if (out->text[0] != '\0' && (passing || !out->passing))
 			continue;
@@ -124,7 +124,7 @@ void agreement_of(const struct model *m, const struct group *g, int64_t now_ms,
 /* --- ghosts -------------------------------------------------------------------------------------- */
 
 struct ghosts {
-	struct ghost *out;
+	struct stale_entry *out;
 	size_t found, max;
 };
 
@@ -141,14 +141,14 @@ static int64_t unreachable_since(const struct node *n, const struct member_view 
 	return since_ms != 0 ? since_ms : -1;
 }
 
-static struct ghost *ghost_obtain(struct ghosts *all, uint32_t node_id)
+static struct stale_entry *ghost_obtain(struct ghosts *all, uint32_t node_id)
 {
 	for (size_t i = 0; i < all->found; i++)
 		if (all->out[i].node_id == node_id)
 			return &all->out[i];
 	if (all->found == all->max)
 		return NULL;
-	all->out[all->found] = (struct ghost){.node_id = node_id};
+	all->out[all->found] = (struct stale_entry){.node_id = node_id};
 	return &all->out[all->found++];
 }
 
@@ -158,9 +158,9 @@ static void ghost_listing(const struct model *m, const struct member_view *list,
 	for (size_t i = 0; i < count; i++) {
 		const struct node *n = model_node(m, list[i].node_id);
 		int64_t since_ms = n != NULL ? unreachable_since(n, &list[i]) : 0;
-		if (since_ms == 0 || now_ms - since_ms < GHOST_AFTER_MS)
+		if (since_ms == 0 || now_ms - since_ms < STALE_ENTRY_AFTER_MS)
 			continue;
-		struct ghost *ghost = ghost_obtain(all, n->id);
+		struct stale_entry *ghost = ghost_obtain(all, n->id);
 		if (ghost == NULL)
 			continue;
 		ghost->is_sentinel = is_sentinel;
@@ -172,8 +172,8 @@ static void ghost_listing(const struct model *m, const struct member_view *list,
 	}
 }
 
-size_t agreement_ghosts(const struct model *m, const struct group *g, int64_t now_ms,
-			struct ghost *out, size_t max)
+size_t agreement_stale_entries(const struct model *m, const struct group *g, int64_t now_ms,
+			       struct stale_entry *out, size_t max)
 {
 	struct ghosts all = {.out = out, .max = max};
 	for (size_t i = 0; i < g->view_count; i++) {

@@ -30,7 +30,7 @@ void agreement_of(const struct model *m, const struct group *g, int64_t now_ms,
 		  struct agreement *out);
 
 /* A stale entry: a Sentinel or replica that is still listed, but that nobody can reach. */
-struct ghost {
+struct stale_entry {
 	uint32_t node_id;
 	bool is_sentinel;
 	uint32_t listed_by[8]; /* node ids of the Sentinels that list it */
@@ -38,15 +38,15 @@ struct ghost {
 	int64_t since_ms;      /* unreachable at least since this time; 0: unknown */
 };
 /*
- * agreement_ghosts stores at most max stale entries and returns their number. A node counts if a
+ * agreement_stale_entries stores at most max stale entries and returns their number. A node counts if a
  * Sentinel lists it, and it has been down for that Sentinel and for redoubt for at least
- * GHOST_AFTER_MS, by the clock of either.
+ * STALE_ENTRY_AFTER_MS, by the clock of either.
  */
-#define GHOST_AFTER_MS 60000
-size_t agreement_ghosts(const struct model *m, const struct group *g, int64_t now_ms,
-			struct ghost *out, size_t max);
+#define STALE_ENTRY_AFTER_MS 60000
+size_t agreement_stale_entries(const struct model *m, const struct group *g, int64_t now_ms,
+			       struct stale_entry *out, size_t max);
 /* The advice on how to remove a stale entry safely. */
-#define GHOST_CURE                                                                                 \
+#define STALE_ENTRY_ADVICE                                                                         \
 	"SENTINEL RESET, one Sentinel after the other, so that most of them know the master at "   \
 	"any time"
 

@@ -67,7 +67,7 @@ static void apply_master(struct model *m, struct node *sentinel, const struct se
 	 * of them go. */
 	if (endpoint_is_set(&f->addr)) {
 		struct node *n = node_obtain(m, sentinel->deployment_id, &f->addr, false);
-		way_note_contest(m, sentinel, n, f, ASK_SENTINEL_MASTERS);
+		route_report_conflict(m, sentinel, n, f, ASK_SENTINEL_MASTERS);
 		way_listed(m, n, f);
 	}
 	struct deployment *d = deployment_get(m, sentinel->deployment_id);
@@ -331,7 +331,7 @@ void apply_sentinel_replicas(struct model *m, const struct observation *obs, str
 		const struct group *of = endpoint_is_set(&f->addr) ? NULL : listed_group(m, obs, n);
 		struct node *replica = of != NULL ? node_obtain_unplaced(m, n->deployment_id, of->id, f) :
 						    node_obtain(m, n->deployment_id, &f->addr, false);
-		way_note_contest(m, n, replica, f, ASK_SENTINEL_REPLICAS);
+		route_report_conflict(m, n, replica, f, ASK_SENTINEL_REPLICAS);
 		replica = way_listed(m, replica, f);
 		/* Looked up each time: deployments that turn out to be one lose groups. */
 		struct group *g = listed_group(m, obs, n);

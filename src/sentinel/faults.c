@@ -36,7 +36,7 @@ static bool is_called_down(const struct model *m, const struct sentinel_view *v)
 	return group_view_answers(m, v) && (v->facts.flags & (SFLAG_S_DOWN | SFLAG_O_DOWN));
 }
 
-bool sentinels_err(const struct model *m, const struct group *g)
+bool sentinels_master_is_reachable(const struct model *m, const struct group *g)
 {
 	const struct node *master = model_node(m, g->master_id);
 	if (master == NULL || !node_answers(master) || !node_says_master(master) ||
@@ -59,7 +59,7 @@ bool sentinel_has_candidate(const struct sentinel_view *v)
 	return false;
 }
 
-bool sentinels_may_depose(const struct model *m, const struct group *g)
+bool sentinels_may_replace_master(const struct model *m, const struct group *g)
 {
 	for (size_t i = 0; i < g->view_count; i++)
 		if (group_view_answers(m, &g->views[i]) &&
@@ -156,10 +156,11 @@ static bool find_password_refused(const struct model *m, const struct group *g,
 {
 	const struct node *master = model_node(m, g->master_id), *first = NULL;
 	size_t refused = 0, down = 0, answering = 0;
-	struct service writes;
+	struct availability writes;
 	/* A full disk makes a master refuse PING like a write. */
-	writes_of(m, g, model_now_ms(m), &writes);
-	if (!sentinels_err(m, g) || writes.state == SERVICE_REFUSED || refused_pings_lately(master))
+	availability_of_writes(m, g, model_now_ms(m), &writes);
+	if (!sentinels_master_is_reachable(m, g) || writes.state == AVAILABILITY_REFUSED ||
+	    refused_pings_lately(master))
 		return false;
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct sentinel_view *v = &g->views[i];
@@ -173,7 +174,7 @@ static bool find_password_refused(const struct model *m, const struct group *g,
 	}
 	if (refused == 0 || refused < down)
 		return false;
-	bool depose = sentinels_may_depose(m, g);
+	bool depose = sentinels_may_replace_master(m, g);
 	struct problem *p = problem_add(list, PROBLEM_SENTINEL_PASSWORD, first, 0);
 	p->other_id = master->id;
 	p->count = refused == 1 && answering > 1 ? 1 : FACT_UNKNOWN;
@@ -201,7 +202,7 @@ static bool is_same_id(const struct node *x, const struct node *y)
 	return x != NULL && y != NULL && x != y && strcmp(x->sentinel_id, y->sentinel_id) == 0;
 }
 
-bool sentinels_is_double(const struct model *m, const struct group *g, size_t at)
+bool sentinel_has_duplicate_id(const struct model *m, const struct group *g, size_t at)
 {
 	const struct node *all[IDS_COMPARED_MAX];
 	size_t count = with_ids(m, g, all);
@@ -244,7 +245,7 @@ static bool find_channel_forbidden(const struct model *m, const struct group *g,
 	if (master == NULL || !node_answers(master))
 		return false;
 	/* The counts are of all users since its start, and Redis 7.0 has none of channels. */
-	bool refuses = client_errors_go_on(master, FAULT_FORBIDDEN);
+	bool refuses = client_errors_are_growing(master, FAULT_FORBIDDEN);
 	if (culprit_of(master, FAULT_NO_HELLO) != NULL ||
 	    (refuses && master->info.denied_channels > 0))
 		problem_add(list, PROBLEM_CHANNEL_FORBIDDEN, master, 0);
@@ -276,7 +277,8 @@ static bool find_cut_off(const struct model *m, const struct group *g, struct pr
 			return false;
 		answering++;
 	}
-	if (answering == 0 || !sentinels_err(m, g) || sentinels_may_depose(m, g))
+	if (answering == 0 || !sentinels_master_is_reachable(m, g) ||
+	    sentinels_may_replace_master(m, g))
 		return false;
 	problem_add(list, PROBLEM_SENTINELS_CUT_OFF, master, 0);
 	return true;

@@ -14,7 +14,7 @@ void sentinels_find_faults(const struct model *m, const struct group *g, struct 
  * True if the master responds to redoubt, and has done so since any Sentinel flagged it as down.
  * Clients can then reach it.
  */
-bool sentinels_err(const struct model *m, const struct group *g);
+bool sentinels_master_is_reachable(const struct model *m, const struct group *g);
 /* True if that Sentinel lists a replica that it could promote. */
 bool sentinel_has_candidate(const struct sentinel_view *v);
 /* True if the replica has left priority 0 since the Sentinel's last INFO. A Sentinel asks every 10 s, and anew before it
@@ -24,7 +24,7 @@ bool priority_was_raised(const struct node *n, const struct member_view *v);
  * True if the Sentinels are about to replace the master, even if it is up: one reports it as o_down
  * and lists a replica that it could promote.
  */
-bool sentinels_may_depose(const struct model *m, const struct group *g);
+bool sentinels_may_replace_master(const struct model *m, const struct group *g);
 /* True if the Sentinels send clients to a replica of the real master. */
 bool sentinels_misdirect(const struct model *m, const struct group *g);
 /*
@@ -36,6 +36,6 @@ bool sentinels_stuck(const struct model *m, const struct group *g, int64_t now_m
  * True if the Sentinel of g->views[view] has the same id as a responding Sentinel earlier in that
  * list. The other Sentinels count the two as one.
  */
-bool sentinels_is_double(const struct model *m, const struct group *g, size_t view);
+bool sentinel_has_duplicate_id(const struct model *m, const struct group *g, size_t view);
 
 #endif

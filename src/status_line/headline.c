@@ -21,9 +21,9 @@ static const struct line {
 };
 
 #define WRITE(t, template, text)                                                                   \
-	problem_write(&(t)->speech, &(t)->about, template, text, sizeof(text))
+	problem_expand_template(&(t)->speech, &(t)->about, template, text, sizeof(text))
 
-void headline_state(struct headline *h, const char *state, enum health health)
+void headline_set_state(struct headline *h, const char *state, enum health health)
 {
 	static const char *const words[] = {"OK", "UNKNOWN", "WARNING", "CRITICAL"};
 
@@ -32,13 +32,13 @@ void headline_state(struct headline *h, const char *state, enum health health)
 	h->is_health = !state;
 }
 
-bool headline_say(struct telling *t, enum line_id id)
+bool headline_format(struct headline_ctx *t, enum headline_sentence_id id)
 {
 	const struct line *line = &lines[id];
 	struct headline *h = t->h;
 	char rest[sizeof(h->text)];
 
-	headline_state(h, line->state, health_worse(t->verdict->health, line->least));
+	headline_set_state(h, line->state, health_worse(t->verdict->health, line->least));
 	h->topic = line->topic;
 	WRITE(t, line->brief, h->brief);
 	WRITE(t, line->text ? line->text : line->more, rest);
@@ -49,39 +49,39 @@ bool headline_say(struct telling *t, enum line_id id)
 	return true;
 }
 
-bool headline_start(struct telling *t, enum start_which which, uint32_t id)
+bool headline_advise_start(struct headline_ctx *t, enum start_scope which, uint32_t id)
 {
 	struct headline *h = t->h;
 
-	h->todo_names_it =
-	    start_words(&t->speech, t->d, (struct start_who){which, id}, h->todo, sizeof(h->todo));
+	h->todo_names_it = start_advice_text(&t->speech, t->d, (struct start_selection){which, id},
+					     h->todo, sizeof(h->todo));
 	return h->todo_names_it;
 }
 
-void headline_offer(struct telling *t, const char *does)
+void headline_offer_failover(struct headline_ctx *t, const char *does)
 {
 	if (WRITE(t, does, t->h->key_does))
 		t->h->key = HEADLINE_FAILOVER;
 }
 
 /* Keeps each phrase as short as "clients can write", so that it fits into 80 columns. */
-void headline_served(struct telling *t)
+void headline_add_writable(struct headline_ctx *t)
 {
-	struct comeback_verdict clients;
-	struct service writes;
+	struct client_recovery clients;
+	struct availability writes;
 
-	writes_of_all(t->m, t->d, t->now_ms, &writes);
-	if (writes.state != SERVICE_OK)
+	availability_of_all_writes(t->m, t->d, t->now_ms, &writes);
+	if (writes.state != AVAILABILITY_OK)
 		return;
-	comeback_of(t->m, t->d, NULL, t->now_ms, &clients);
+	client_recovery_of(t->m, t->d, NULL, t->now_ms, &clients);
 	PUT(t->h->outage, "%s",
-	    clients.state == COMEBACK_DONE   ? "clients can write"
-	    : clients.state == COMEBACK_RUNS ? "writable again"
-	    : t->d->group_count > 1          ? "masters writable"
-					     : "master writable");
+	    clients.state == CLIENT_RECOVERY_DONE      ? "clients can write"
+	    : clients.state == CLIENT_RECOVERY_PENDING ? "writable again"
+	    : t->d->group_count > 1                    ? "masters writable"
+						       : "master writable");
 }
 
-const struct readiness *headline_readiness(struct telling *t, const struct group *g)
+const struct readiness *headline_readiness(struct headline_ctx *t, const struct group *g)
 {
 	if (t->weighed != g)
 		readiness_of(t->m, g, t->now_ms, &t->ready);
@@ -91,76 +91,76 @@ const struct readiness *headline_readiness(struct telling *t, const struct group
 
 /* --- all is well ------------------------------------------------------------------------------------ */
 
-static bool all_well(struct telling *t)
+static bool all_well(struct headline_ctx *t)
 {
 	const struct deployment *d = t->d;
 	const struct readiness *r;
-	struct service writes;
+	struct availability writes;
 
 	if (t->verdict->health != HEALTH_OK)
 		return false;
-	writes_of_all(t->m, d, t->now_ms, &writes);
+	availability_of_all_writes(t->m, d, t->now_ms, &writes);
 	PUT(t->said, "%s", t->verdict->text);
-	if (t->said[0] || writes.state != SERVICE_OK || d->group_count == 0)
-		return headline_say(t, LINE_ALL_WELL);
+	if (t->said[0] || writes.state != AVAILABILITY_OK || d->group_count == 0)
+		return headline_format(t, LINE_ALL_WELL);
 	/* A cluster's master without slots serves no key. */
 	t->about.count =
 	    d->cluster && d->cluster->mapped ? d->cluster->owner_count : d->group_count;
 	if (d->group_count > 1)
-		return headline_say(t, d->kind == KIND_CLUSTER ? LINE_CLUSTER_WELL
-							       : LINE_MASTERS_WELL);
+		return headline_format(t, d->kind == KIND_CLUSTER ? LINE_CLUSTER_WELL
+								  : LINE_MASTERS_WELL);
 	if (d->kind == KIND_REPLICATION)
-		return headline_say(t, LINE_MASTER_WELL);
+		return headline_format(t, LINE_MASTER_WELL);
 	r = headline_readiness(t, t->g);
 	t->about.other_id = r->next_id;
-	return headline_say(t, r->verdict == READY_YES && r->has_next &&
-				       !readiness_reason(r, PROBLEM_CONFIG_RENAMED)
-				   ? LINE_MASTER_GUARDED
-				   : LINE_MASTER_WELL);
+	return headline_format(t, r->verdict == READY_YES && r->has_next &&
+					  !readiness_reason(r, PROBLEM_CONFIG_RENAMED)
+				      ? LINE_MASTER_GUARDED
+				      : LINE_MASTER_WELL);
 }
 
 /* --- a problem, in the words of its kind ------------------------------------------------------------ */
 
-void headline_advise(struct telling *t, const struct problem *p)
+void headline_advise(struct headline_ctx *t, const struct problem *p)
 {
 	const struct problem_row *row = problem_advice(t->m, p);
-	struct speech brief = t->speech;
+	struct format_ctx brief = t->speech;
 	struct headline *h = t->h;
 
 	brief.briefly = true;
 	if (row->todo) {
-		problem_write(&t->speech, p, row->todo, h->todo, sizeof(h->todo));
-		problem_write(&brief, p, row->todo, h->todo_brief, sizeof(h->todo_brief));
+		problem_expand_template(&t->speech, p, row->todo, h->todo, sizeof(h->todo));
+		problem_expand_template(&brief, p, row->todo, h->todo_brief, sizeof(h->todo_brief));
 	} else if (p->health >= HEALTH_WARNING && row->of_node) {
-		headline_start(t, START_NODE, p->node_id);
+		headline_advise_start(t, START_NODE, p->node_id);
 	}
 	if (row->key != HEADLINE_NO_KEY &&
-	    problem_write(&t->speech, p, row->key_does, h->key_does, sizeof(h->key_does)))
+	    problem_expand_template(&t->speech, p, row->key_does, h->key_does, sizeof(h->key_does)))
 		h->key = row->key;
 	h->key_is_todo = row->key_is_todo && h->key == row->key;
 }
 
-static void say_problem(struct telling *t)
+static void say_problem(struct headline_ctx *t)
 {
 	const struct problem *p = &t->verdict->lead;
 	const struct problem_row *row = problem_row(p->kind);
 	/* A cluster has many masters, and no other name for them. */
-	enum problem_scope scope = t->d->kind == KIND_CLUSTER ? SCOPE_ALL : SCOPE_SET;
-	bool has_state = t->verdict->health == row->health || row->alert == TROUBLE_SLOW;
+	enum problem_scope scope = t->d->kind == KIND_CLUSTER ? SCOPE_ALL : SCOPE_ROLE;
+	bool has_state = t->verdict->health == row->health || row->alert == ALERT_SLOW;
 	struct headline *h = t->h;
 
-	headline_state(h, has_state ? row->state : NULL, t->verdict->health);
-	problem_tell(&t->speech, p, row->line ? SCOPE_ROW : scope, row->line, h->text,
-		     sizeof(h->text));
+	headline_set_state(h, has_state ? row->state : NULL, t->verdict->health);
+	problem_format(&t->speech, p, row->line ? SCOPE_ROW : scope, row->line, h->text,
+		       sizeof(h->text));
 	/* The role of a server is worth less than what to do. */
 	if (row->brief)
-		problem_tell_briefly(&t->speech, p, row->todo ? SCOPE_NAME : SCOPE_SET, h->brief,
+		problem_format_brief(&t->speech, p, row->todo ? SCOPE_NAME : SCOPE_ROLE, h->brief,
 				     sizeof(h->brief));
 	headline_advise(t, p);
 }
 
 /* Sentinels do not replace a master that loads. Its replicas have the newer data until it is done. */
-static void say_loading(struct telling *t)
+static void say_loading(struct headline_ctx *t)
 {
 	struct headline *h = t->h;
 	struct forecast f;
@@ -178,7 +178,7 @@ static void say_loading(struct telling *t)
 	WRITE(t, "wait[ {left}], or stop {node}", h->todo);
 	h->key_follows = true;
 	t->about.other_id = f.candidate_id;
-	headline_offer(t, "[promote {other}]");
+	headline_offer_failover(t, "[promote {other}]");
 }
 
 /* --- which of them ------------------------------------------------------------------------------------ */
@@ -196,7 +196,7 @@ static const struct group *subject_of(const struct model *m, const struct deploy
 }
 
 /* Says which of several masters is meant: "cache: for 8 s, ...". */
-static void name_master(const struct telling *t, char *text, size_t size)
+static void name_master(const struct headline_ctx *t, char *text, size_t size)
 {
 	char rest[sizeof(t->h->text)];
 
@@ -208,17 +208,17 @@ static void name_master(const struct telling *t, char *text, size_t size)
 }
 
 /* Data at stake and outages come first, then the news, then what else is wrong. */
-static void choose(struct telling *t, bool with_news)
+static void choose(struct headline_ctx *t, bool with_news)
 {
 	const struct verdict *v = t->verdict;
 	const struct problem_row *row = problem_row(v->lead.kind);
-	bool of_data = row->alert == TROUBLE_DATA_LOSS || row->alert == TROUBLE_SPLIT_BRAIN;
+	bool of_data = row->alert == ALERT_DATA_LOSS || row->alert == ALERT_SPLIT_BRAIN;
 
 	if (row->event == EVENT_NO_CONTACT)
 		say_problem(t);
 	else if (v->lead.kind == PROBLEM_CLUSTER_DOWN)
 		headline_cluster_down(t);
-	else if (v->health >= HEALTH_WARNING && !of_data && headline_many_gone(t))
+	else if (v->health >= HEALTH_WARNING && !of_data && headline_many_down(t))
 		return;
 	else if (t->g && v->lead.of_master)
 		headline_master_down(t);
@@ -229,40 +229,40 @@ static void choose(struct telling *t, bool with_news)
 		 v->lead.kind == PROBLEM_REPLICA_OF_ITSELF ||
 		 (v->health == HEALTH_CRITICAL && row->state))
 		say_problem(t);
-	else if (!headline_change(t) &&
+	else if (!headline_failover_running(t) &&
 		 !(with_news && (headline_quiet(t) || headline_recovered(t) ||
-				 headline_recovering(t) || headline_before(t))) &&
-		 !headline_unprotected(t) && !all_well(t) && !headline_several_down(t))
+				 headline_recovering(t) || headline_prior_failover(t))) &&
+		 !headline_no_failover(t) && !all_well(t) && !headline_several_down(t))
 		say_problem(t);
 }
 
 /* Clients that never left the old master write on there while the new one serves nobody. */
-static void add_second_master(struct telling *t)
+static void add_second_master(struct headline_ctx *t)
 {
 	const struct problem *lead = &t->verdict->lead;
 	const struct failover_record *f = t->g ? failover_latest(t->m, t->g) : NULL;
 	const struct node *old = f ? model_node(t->m, f->old_master_id) : NULL;
 	char name[PROBLEM_NAME_BYTES];
 
-	if (!old || t->d->kind != KIND_SENTINEL || t->h->topic != HEADLINE_TROUBLE ||
-	    !(lead->of_master || problem_row(lead->kind)->alert == TROUBLE_NO_WRITES) ||
+	if (!old || t->d->kind != KIND_SENTINEL || t->h->topic != HEADLINE_PROBLEM ||
+	    !(lead->of_master || problem_row(lead->kind)->alert == ALERT_NO_WRITES) ||
 	    !node_says_master(old) || node_is_master_of(t->m, old, t->g) ||
 	    group_promotes(t->m, t->g, old))
 		return;
-	problem_name_node(&t->speech, old, name);
+	problem_node_name(&t->speech, old, name);
 	ADD(t->h->text, "; %s is a second master", name);
 	if (t->h->brief[0])
 		ADD(t->h->brief, "; %s is a second master", name);
 }
 
 /* Takes m, d, verdict, now_ms, the speech's names and h from t, and fills in the rest. */
-static void tell(struct telling *t, bool with_news)
+static void tell(struct headline_ctx *t, bool with_news)
 {
 	const struct problem *lead = &t->verdict->lead;
 	struct headline *h = t->h;
 
 	t->g = subject_of(t->m, t->d, t->verdict);
-	t->speech = (struct speech){
+	t->speech = (struct format_ctx){
 	    .m = t->m, .now_ms = t->now_ms, .names = t->speech.names, .said = t->said};
 	t->about = *lead;
 	t->about.deployment_id = t->d->id;
@@ -271,9 +271,9 @@ static void tell(struct telling *t, bool with_news)
 	choose(t, with_news);
 	add_second_master(t);
 	/* A warning alone leaves the reader to guess. */
-	if (h->health == HEALTH_WARNING && h->topic == HEADLINE_TROUBLE && !h->outage[0] &&
+	if (h->health == HEALTH_WARNING && h->topic == HEADLINE_PROBLEM && !h->outage[0] &&
 	    !problem_row(lead->kind)->hurts && lead->kind != PROBLEM_LOADING)
-		headline_served(t);
+		headline_add_writable(t);
 	name_master(t, h->text, sizeof(h->text));
 	name_master(t, h->brief, sizeof(h->brief));
 }
@@ -282,7 +282,7 @@ void headline_of(const struct model *m, const struct deployment *d, const struct
 		 int64_t now_ms, bool short_names, struct headline *out)
 {
 	const struct verdict well = {.lead.group_id = verdict->lead.group_id};
-	struct telling t = {.m = m, .d = d, .verdict = verdict, .now_ms = now_ms, .h = out};
+	struct headline_ctx t = {.m = m, .d = d, .verdict = verdict, .now_ms = now_ms, .h = out};
 	struct short_names names;
 
 	if (verdict->lead.kind == PROBLEM_WRITES_KEPT)
@@ -292,14 +292,14 @@ void headline_of(const struct model *m, const struct deployment *d, const struct
 		t.speech.names = &names;
 	}
 	tell(&t, true);
-	headline_add_unprotected(&t);
-	headline_add_kept(&t, model_group(m, verdict->kept_group_id));
+	headline_add_no_failover(&t);
+	headline_add_lost_writes(&t, model_group(m, verdict->kept_group_id));
 }
 
 void headline_of_alert(const struct model *m, const struct deployment *d,
 		       const struct verdict *verdict, int64_t now_ms, struct headline *out)
 {
-	tell(&(struct telling){.m = m, .d = d, .verdict = verdict, .now_ms = now_ms, .h = out},
+	tell(&(struct headline_ctx){.m = m, .d = d, .verdict = verdict, .now_ms = now_ms, .h = out},
 	     false);
 }
 

@@ -12,7 +12,7 @@
  * What the headline reports: a problem; that clients are served, possibly after an outage; or a
  * change of master in progress.
  */
-enum headline_topic { HEADLINE_TROUBLE, HEADLINE_WELL, HEADLINE_CHANGE };
+enum headline_topic { HEADLINE_PROBLEM, HEADLINE_HEALTHY, HEADLINE_CHANGE };
 
 struct headline {
 	enum health health;

@@ -47,7 +47,7 @@ static void narrow(char *prefix, const char *host)
 }
 
 /* Writes where all are, if others are elsewhere. */
-static void say_where(struct telling *t, const char *prefix)
+static void say_where(struct headline_ctx *t, const char *prefix)
 {
 	const struct node *n;
 	size_t cursor = 0, len = strlen(prefix);
@@ -59,7 +59,7 @@ static void say_where(struct telling *t, const char *prefix)
 
 /* True if many do not answer. Then t->about counts them, all members and the masters among them, and t->said has the zone
  * or the network that they have in common. */
-static bool count_gone(struct telling *t)
+static bool count_gone(struct headline_ctx *t)
 {
 	int64_t since[MANY_LEAST] = {0}, gone = 0, members = 0, masters = 0;
 	char prefix[ENDPOINT_HOST_BYTES] = "";
@@ -90,50 +90,50 @@ static bool count_gone(struct telling *t)
 	return true;
 }
 
-bool headline_many_gone(struct telling *t)
+bool headline_many_down(struct headline_ctx *t)
 {
 	if (!count_gone(t))
 		return false;
-	headline_say(t, LINE_MANY_GONE);
-	headline_served(t);
+	headline_format(t, LINE_MANY_GONE);
+	headline_add_writable(t);
 	return true;
 }
 
-bool headline_several_down(struct telling *t)
+bool headline_several_down(struct headline_ctx *t)
 {
 	const struct node *n = model_node(t->m, t->verdict->lead.node_id);
 
 	if (t->verdict->health != HEALTH_WARNING || t->verdict->bad_groups == 0 || !n ||
-	    !start_is_due(t->m, n, t->now_ms))
+	    !start_is_needed(t->m, n, t->now_ms))
 		return false;
 	t->about.count =
-	    start_all_words(&t->speech, t->d, &t->about.since_ms, t->said, sizeof(t->said));
+	    start_advice_all_text(&t->speech, t->d, &t->about.since_ms, t->said, sizeof(t->said));
 	if (t->about.count < 2)
 		return false;
 	t->h->since_ms = t->about.since_ms;
-	return headline_say(t, LINE_SEVERAL_DOWN);
+	return headline_format(t, LINE_SEVERAL_DOWN);
 }
 
 /* --- a cluster -------------------------------------------------------------------------------------- */
 
-static bool a_replica_waits(const struct telling *t)
+static bool a_replica_waits(const struct headline_ctx *t)
 {
 	const struct group *first;
 
-	return by_hand_waiting(t->m, t->d, NULL, &first) > 0;
+	return manual_failover_count_shards(t->m, t->d, NULL, &first) > 0;
 }
 
 /* Promoting an empty replica would serve the slots again, without the keys that its master may still have on disk. */
-static bool only_an_empty_replica_waits(const struct telling *t)
+static bool only_an_empty_replica_waits(const struct headline_ctx *t)
 {
 	const struct group *first;
 
-	return by_hand_waiting(t->m, t->d, NULL, &first) == 1 &&
+	return manual_failover_count_shards(t->m, t->d, NULL, &first) == 1 &&
 	       start_replicas_up(t->m, first) == 0;
 }
 
 /* A cluster's masters are replaced one by one, at much the same time. */
-bool headline_masters_down(struct telling *t)
+bool headline_masters_down(struct headline_ctx *t)
 {
 	int64_t down = 0, lost = 0;
 	bool waits;
@@ -142,7 +142,7 @@ bool headline_masters_down(struct telling *t)
 		const struct node *n = model_node(t->m, t->d->groups[i]->master_id);
 		const struct readiness *r;
 
-		if (!n || !start_is_due(t->m, n, t->now_ms))
+		if (!n || !start_is_needed(t->m, n, t->now_ms))
 			continue;
 		r = headline_readiness(t, t->d->groups[i]);
 		down++;
@@ -153,18 +153,18 @@ bool headline_masters_down(struct telling *t)
 	t->about.count = down;
 	t->about.needed = lost;
 	if (lost == 0)
-		return headline_say(t, LINE_REPLICAS_ACT);
-	headline_start(t, START_MASTERS, 0);
+		return headline_format(t, LINE_REPLICAS_ACT);
+	headline_advise_start(t, START_MASTERS, 0);
 	waits = a_replica_waits(t);
 	if (waits)
-		headline_offer(t, "promote a replica");
-	return headline_say(t, lost < down ? LINE_REPLICAS_SOME
-			       : waits     ? LINE_REPLICAS_WAIT
-					   : LINE_REPLICAS_NONE);
+		headline_offer_failover(t, "promote a replica");
+	return headline_format(t, lost < down ? LINE_REPLICAS_SOME
+				  : waits     ? LINE_REPLICAS_WAIT
+					      : LINE_REPLICAS_NONE);
 }
 
 /* Returns FACT_UNKNOWN for none, so that it is left unsaid. */
-static int64_t slots_without_master(const struct telling *t)
+static int64_t slots_without_master(const struct headline_ctx *t)
 {
 	int64_t count = SLOT_COUNT - t->d->cluster->assigned;
 
@@ -179,7 +179,7 @@ static int64_t slots_without_master(const struct telling *t)
 
 /* True if a node that answers has heard of no lost master since its own start: all were restarted, perhaps elsewhere. A node
  * takes its start for the time of their last answer (cluster_legacy.c:clusterLoadConfig). */
-static bool may_have_moved(const struct telling *t)
+static bool may_have_moved(const struct headline_ctx *t)
 {
 	for (size_t i = 0; i < t->d->group_count; i++) {
 		const struct node *n = model_node(t->m, t->d->groups[i]->master_id);
@@ -195,7 +195,7 @@ static bool may_have_moved(const struct telling *t)
 
 /* Advises to start a failed master that redoubt has never seen, and whose replica has an append-only file. Without one of its
  * own it would come back empty, and empty that replica. */
-static void advise_unseen_master(struct telling *t)
+static void advise_unseen_master(struct headline_ctx *t)
 {
 	const struct node *n;
 	size_t cursor = 0;
@@ -206,34 +206,36 @@ static void advise_unseen_master(struct telling *t)
 		const struct node *master = g ? model_node(t->m, g->master_id) : NULL;
 
 		if (n->info.aof_enabled == 1 && master && master->info_at_ms == 0 &&
-		    node_has_slots(master) && start_is_due(t->m, master, t->now_ms)) {
+		    node_has_slots(master) && start_is_needed(t->m, master, t->now_ms)) {
 			PUT(t->h->todo, "start %s if it has AOF",
-			    problem_name_node(&t->speech, master, name));
+			    problem_node_name(&t->speech, master, name));
 			return;
 		}
 	}
 }
 
-void headline_cluster_down(struct telling *t)
+void headline_cluster_down(struct headline_ctx *t)
 {
 	bool waits = a_replica_waits(t), many = count_gone(t), mends;
 	struct headline *h = t->h;
 	char advice[SENTENCE_BYTES];
 
-	by_hand_advice(t->m, t->d, t->now_ms, advice, sizeof(advice));
+	manual_failover_advice(t->m, t->d, t->now_ms, advice, sizeof(advice));
 	mends = waits && !advice[0];
 	t->about.since_ms = h->since_ms;
 	if (!many)
 		t->about.count = slots_without_master(t);
-	headline_say(t, many ? LINE_CLUSTER_GONE : mends ? LINE_CLUSTER_MENDS : LINE_CLUSTER_DOWN);
+	headline_format(t, many    ? LINE_CLUSTER_GONE
+			   : mends ? LINE_CLUSTER_MENDS
+				   : LINE_CLUSTER_DOWN);
 	if (mends || (many && !waits))
 		return;
-	if (headline_start(t, START_FAILED, 0) && may_have_moved(t)) {
+	if (headline_advise_start(t, START_FAILED, 0) && may_have_moved(t)) {
 		PUT(h->todo_brief, "%s, or CLUSTER MEET", h->todo);
 		ADD(h->todo, "; if they run at new addresses, CLUSTER MEET them");
 	}
 	if (!h->todo[0])
 		advise_unseen_master(t);
 	if (waits && !(h->todo_names_it && only_an_empty_replica_waits(t)))
-		headline_offer(t, "promote a replica");
+		headline_offer_failover(t, "promote a replica");
 }

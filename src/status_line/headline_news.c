@@ -22,7 +22,7 @@
 
 /* The only trouble is a member that went down when the master was promoted. The Sentinels count from then on: they begin
  * anew with the new master. */
-static bool says_who_is_down(struct telling *t, const struct past *p)
+static bool says_who_is_down(struct headline_ctx *t, const struct prior_events *p)
 {
 	const struct node *n = model_node(t->m, t->verdict->lead.node_id);
 	int64_t down_ms = n ? node_down_since(t->m, n) : 0;
@@ -32,11 +32,11 @@ static bool says_who_is_down(struct telling *t, const struct past *p)
 	    llabs(p->master_since_ms - down_ms) > ONE_INCIDENT_MS ||
 	    t->verdict->health > HEALTH_WARNING || t->verdict->bad_groups > 1)
 		return false;
-	headline_start(t, START_NODE, n->id);
-	return headline_say(t, LINE_CHANGED_BEFORE);
+	headline_advise_start(t, START_NODE, n->id);
+	return headline_format(t, LINE_CHANGED_BEFORE);
 }
 
-static bool says_who_is_back(struct telling *t, const struct past *p)
+static bool says_who_is_back(struct headline_ctx *t, const struct prior_events *p)
 {
 	const struct node *n = model_node(t->m, p->restarted_id);
 
@@ -45,16 +45,16 @@ static bool says_who_is_back(struct telling *t, const struct past *p)
 		return false;
 	t->about.node_id = n->id;
 	units_age(t->now_ms - p->restarted_ms, t->said);
-	return headline_say(t, LINE_RESTARTED_BEFORE);
+	return headline_format(t, LINE_RESTARTED_BEFORE);
 }
 
-bool headline_before(struct telling *t)
+bool headline_prior_failover(struct headline_ctx *t)
 {
-	struct past p;
+	struct prior_events p;
 
 	if (!t->g || failover_latest(t->m, t->g))
 		return false;
-	past_of(t->m, t->g, &p);
+	prior_events_of(t->m, t->g, &p);
 	t->about.since_ms = p.master_since_ms;
 	return p.master_since_ms != 0 && t->now_ms - p.master_since_ms <= RECOVERED_MS &&
 	       (says_who_is_down(t, &p) || says_who_is_back(t, &p));
@@ -62,7 +62,7 @@ bool headline_before(struct telling *t)
 
 /* --- what redoubt saw ------------------------------------------------------------------------------- */
 
-bool headline_change(struct telling *t)
+bool headline_failover_running(struct headline_ctx *t)
 {
 	const struct failover_record *f = failover_latest(t->m, t->g);
 
@@ -70,11 +70,11 @@ bool headline_change(struct telling *t)
 		return false;
 	t->about.node_id = f->new_master_id;
 	t->about.other_id = f->old_master_id;
-	return headline_say(t, f->new_master_id != 0 ? LINE_CHANGING : LINE_CHOOSING);
+	return headline_format(t, f->new_master_id != 0 ? LINE_CHANGING : LINE_CHOOSING);
 }
 
 /* True if all that is wrong follows from the failover: its end, or its old master. */
-static bool is_its_aftermath(const struct telling *t, const struct failover_record *f)
+static bool is_its_aftermath(const struct headline_ctx *t, const struct failover_record *f)
 {
 	const struct verdict *v = t->verdict;
 
@@ -85,12 +85,12 @@ static bool is_its_aftermath(const struct telling *t, const struct failover_reco
 }
 
 /* True while the clients of that master, or with NULL of any, may not be back. Then t->about counts them. */
-static bool awaits_clients(struct telling *t, const struct group *g)
+static bool awaits_clients(struct headline_ctx *t, const struct group *g)
 {
-	struct comeback_verdict clients;
+	struct client_recovery clients;
 
-	comeback_of(t->m, t->d, g, t->now_ms, &clients);
-	if (clients.state != COMEBACK_RUNS)
+	client_recovery_of(t->m, t->d, g, t->now_ms, &clients);
+	if (clients.state != CLIENT_RECOVERY_PENDING)
 		return false;
 	t->about.count = clients.back;
 	t->about.of = clients.before;
@@ -98,30 +98,30 @@ static bool awaits_clients(struct telling *t, const struct group *g)
 	return true;
 }
 
-bool headline_recovering(struct telling *t)
+bool headline_recovering(struct headline_ctx *t)
 {
-	struct service writes;
+	struct availability writes;
 
 	if (t->verdict->health != HEALTH_OK || !awaits_clients(t, NULL))
 		return false;
-	writes_of_all(t->m, t->d, t->now_ms, &writes);
-	return headline_say(t, writes.state != SERVICE_OK ? LINE_CLIENTS_RETRY
-			       : t->d->group_count > 1    ? LINE_MASTERS_SERVE
-							  : LINE_MASTER_SERVES);
+	availability_of_all_writes(t->m, t->d, t->now_ms, &writes);
+	return headline_format(t, writes.state != AVAILABILITY_OK ? LINE_CLIENTS_RETRY
+				  : t->d->group_count > 1         ? LINE_MASTERS_SERVE
+								  : LINE_MASTER_SERVES);
 }
 
-bool headline_quiet(struct telling *t)
+bool headline_quiet(struct headline_ctx *t)
 {
-	struct comeback_verdict clients;
+	struct client_recovery clients;
 
-	comeback_of(t->m, t->d, NULL, t->now_ms, &clients);
-	if (t->verdict->health != HEALTH_OK || clients.state != COMEBACK_QUIET)
+	client_recovery_of(t->m, t->d, NULL, t->now_ms, &clients);
+	if (t->verdict->health != HEALTH_OK || clients.state != CLIENT_RECOVERY_QUIET)
 		return false;
 	t->about.count = clients.before - clients.back;
 	t->about.of = clients.before;
 	t->about.since_ms = clients.written_ms;
 	t->h->is_unsettled = true;
-	return headline_say(t, t->d->group_count > 1 ? LINE_SOME_QUIET : LINE_QUIET);
+	return headline_format(t, t->d->group_count > 1 ? LINE_SOME_QUIET : LINE_QUIET);
 }
 
 static const char *state_after_change(bool was_outage, bool is_well, bool is_unsettled)
@@ -131,7 +131,7 @@ static const char *state_after_change(bool was_outage, bool is_well, bool is_uns
 	return is_well && !is_unsettled ? "OK" : "FAILOVER";
 }
 
-bool headline_recovered(struct telling *t)
+bool headline_recovered(struct headline_ctx *t)
 {
 	const struct failover_record *f = failover_latest(t->m, t->g);
 	int64_t at_ms = f ? f->step_ms[STEP_ROLE_MASTER] : 0, gap_ms;
@@ -156,23 +156,23 @@ bool headline_recovered(struct telling *t)
 		return true;
 	t->about.other_id = f->old_master_id;
 	clock_format_hms(f->wall_ms + at_ms - failover_begin_ms(f), t->said);
-	headline_say(t, h->is_unsettled ? LINE_CHANGED_NOW : LINE_CHANGED);
-	headline_state(h, state_after_change(gap_ms > 0 || discarded, is_well, h->is_unsettled),
-		       h->health);
+	headline_format(t, h->is_unsettled ? LINE_CHANGED_NOW : LINE_CHANGED);
+	headline_set_state(h, state_after_change(gap_ms > 0 || discarded, is_well, h->is_unsettled),
+			   h->health);
 	if (gap_ms > 0)
 		PUT(h->outage, "no %s for %s%s", f->served_ms != 0 ? "writes" : "master",
 		    units_duration(gap_ms, gap),
 		    discarded || failover_missed_writes(f) ? ", writes lost" : "");
 	else if (discarded)
 		PUT(h->outage, "%s lost", failover_discarded_words(f, lost));
-	headline_start(t, START_NODE, model_node_resolve(t->m, f->old_master_id));
+	headline_advise_start(t, START_NODE, model_node_resolve(t->m, f->old_master_id));
 	return true;
 }
 
 /* --- writes of the old master: outages come before them, and smaller news behind them ---------------- */
 
 /* Adds " since 09:42": when the new master first said that it is one, else when the first write came that it did not get. */
-static void add_since(struct telling *t, const struct group *g, int64_t write_ms)
+static void add_since(struct headline_ctx *t, const struct group *g, int64_t write_ms)
 {
 	const struct failover_record *f = failover_latest(t->m, g);
 	int64_t since_ms =
@@ -189,41 +189,43 @@ static void add_since(struct telling *t, const struct group *g, int64_t write_ms
 	ADD(t->h->text, " since %.*s", (int)strlen(at) - 3, at);
 }
 
-static void say_kept_first(struct telling *t, const struct group *g, const struct kept_writes *k)
+static void say_kept_first(struct headline_ctx *t, const struct group *g,
+			   const struct kept_writes *k)
 {
 	struct headline *h = t->h;
-	char words[KEPT_WORDS_BYTES], name[PROBLEM_NAME_BYTES], set[WITH_ADDRESSES(1, 64)] = "";
+	char words[LOST_WRITES_TEXT_BYTES], name[PROBLEM_NAME_BYTES],
+	    set[WITH_ADDRESSES(1, 64)] = "";
 
 	if (t->d->kind == KIND_SENTINEL && t->d->group_count > 1)
 		PUT(set, "%s: ", g->name);
 	PUT(t->said, "%s", h->brief[0] ? h->brief : h->text);
-	problem_quote(&t->speech, k->old_master[0] ? k->old_master : "the old master", name,
-		      sizeof(name));
-	kept_words(&k->facts, name, words);
+	problem_shorten_addresses(&t->speech, k->old_master[0] ? k->old_master : "the old master",
+				  name, sizeof(name));
+	lost_writes_text(&k->facts, name, words);
 	PUT(h->brief, "%s%s", set, words);
 	PUT(h->text, "%s%s; %s", set, words, t->said);
-	if (h->topic == HEADLINE_WELL) {
+	if (h->topic == HEADLINE_HEALTHY) {
 		PUT(h->text, "%s%s is master", set,
-		    problem_name_node(&t->speech, model_node(t->m, g->master_id), name));
+		    problem_node_name(&t->speech, model_node(t->m, g->master_id), name));
 		add_since(t, g, k->facts.since_ms);
-		kept_words(&k->facts, "the old one", words);
+		lost_writes_text(&k->facts, "the old one", words);
 		ADD(h->text, "  %s", words);
 	}
 	/* The earlier advice comes second. */
 	PUT(t->said, "%s", h->todo);
 	h->todo_brief[0] = '\0';
-	kept_advice(&t->speech, g, h->todo_brief, sizeof(h->todo_brief));
+	lost_writes_advice(&t->speech, g, h->todo_brief, sizeof(h->todo_brief));
 	PUT(h->todo, "%s%s%s", h->todo_brief, h->todo_brief[0] && t->said[0] ? "; " : "", t->said);
-	if (k->facts.state == KEPT_PARTLY || k->facts.state == KEPT_LOST)
-		headline_state(h, "WRITES LOST", HEALTH_WARNING);
+	if (k->facts.state == LOST_WRITES_PARTLY_GONE || k->facts.state == LOST_WRITES_GONE)
+		headline_set_state(h, "WRITES LOST", HEALTH_WARNING);
 	h->health = HEALTH_WARNING;
 	h->since_ms = k->facts.since_ms;
 	h->key = HEADLINE_NO_KEY;
 }
 
-void headline_add_kept(struct telling *t, const struct group *g)
+void headline_add_lost_writes(struct headline_ctx *t, const struct group *g)
 {
-	const struct kept_writes *k = g ? kept_open_of(g, NULL) : NULL;
+	const struct kept_writes *k = g ? lost_writes_latest_open(g, NULL) : NULL;
 	struct headline *h = t->h;
 
 	if (!k || h->health > HEALTH_WARNING || h->topic == HEADLINE_CHANGE)
@@ -234,7 +236,7 @@ void headline_add_kept(struct telling *t, const struct group *g)
 	}
 	/* The next failure would be an outage, which is the greater worry. */
 	PUT(h->outage, "writes of the old master are %s",
-	    k->facts.state == KEPT_LOST ? "lost" : "kept");
+	    k->facts.state == LOST_WRITES_GONE ? "lost" : "kept");
 	PUT(h->todo_brief, "%s", h->todo);
-	ADD(h->todo, "%s" KEPT_HOW, h->todo[0] ? "; " : "");
+	ADD(h->todo, "%s" LOST_WRITES_COMMAND, h->todo[0] ? "; " : "");
 }

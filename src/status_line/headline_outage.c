@@ -15,33 +15,33 @@
 #define NOTICE_MS        2000 /* Sentinels count from their next PING, and are asked once a second */
 
 /* Writes into t->said what keeps a replica from taking over, and into t->h what to do. */
-static void say_blocker(struct telling *t, const struct readiness_reason *why)
+static void say_blocker(struct headline_ctx *t, const struct readiness_reason *why)
 {
 	const struct problem_row *row = problem_row(why->problem.kind);
 	struct headline *h = t->h;
-	struct speech brief = t->speech;
+	struct format_ctx brief = t->speech;
 	char todo[SENTENCE_BYTES];
 
 	t->said[0] = '\0';
 	/* Only the reason itself has what another part of the program said. */
-	if (!problem_write(&t->speech, &why->problem, row->line ? row->line : row->words, t->said,
-			   sizeof(t->said)))
-		problem_quote(&t->speech, why->text, t->said, sizeof(t->said));
+	if (!problem_expand_template(&t->speech, &why->problem, row->line ? row->line : row->words,
+				     t->said, sizeof(t->said)))
+		problem_shorten_addresses(&t->speech, why->text, t->said, sizeof(t->said));
 	/* Started again, a master ends the outage whatever is wrong with the Sentinels. */
 	if (row->means[0])
-		headline_start(t, START_MASTER, why->problem.group_id);
+		headline_advise_start(t, START_MASTER, why->problem.group_id);
 	brief.briefly = true;
 	if (!h->todo[0])
-		problem_write(&brief, &why->problem, row->todo, h->todo_brief,
-			      sizeof(h->todo_brief));
-	problem_write(&t->speech, &why->problem, row->todo, todo, sizeof(todo));
+		problem_expand_template(&brief, &why->problem, row->todo, h->todo_brief,
+					sizeof(h->todo_brief));
+	problem_expand_template(&t->speech, &why->problem, row->todo, todo, sizeof(todo));
 	ADD(h->todo, "%s%s", todo[0] && h->todo[0] ? ", or " : "", todo);
 }
 
 /* --- no master ----------------------------------------------------------------------------------- */
 
 /* An operator's failover asks neither for votes nor for time. */
-static bool say_stuck(struct telling *t, const struct readiness *r,
+static bool say_stuck(struct headline_ctx *t, const struct readiness *r,
 		      const struct readiness_reason *why)
 {
 	struct forecast f;
@@ -54,35 +54,35 @@ static bool say_stuck(struct telling *t, const struct readiness *r,
 	if (why->problem.kind == PROBLEM_LAST_FAILED)
 		forecast_group(t->m, t->g, FORECAST_MANUAL, t->now_ms, &f, NULL);
 	/* An old master that has come back lacks what was written since it was replaced. */
-	if (f.eligible > 0 && f.second_master && headline_start(t, START_MASTER, t->g->id))
-		return headline_say(t, LINE_STUCK);
+	if (f.eligible > 0 && f.second_master && headline_advise_start(t, START_MASTER, t->g->id))
+		return headline_format(t, LINE_STUCK);
 	if (r->by_hand || t->h->key_follows || f.eligible > 0)
 		t->h->key = HEADLINE_FAILOVER;
-	return headline_say(t, LINE_STUCK);
+	return headline_format(t, LINE_STUCK);
 }
 
 /* Says who brings a replica in its place, where that is sure; else what is against it, or what an operator can do. */
-static bool say_successor(struct telling *t, const struct readiness *r)
+static bool say_successor(struct headline_ctx *t, const struct readiness *r)
 {
 	enum deployment_kind kind = t->d->kind;
 
 	t->about.other_id = r->next_id;
 	if (r->verdict == READY_NO || r->by_hand || kind == KIND_REPLICATION) {
 		if (kind == KIND_REPLICATION)
-			headline_offer(t, "promote {next}");
+			headline_offer_failover(t, "promote {next}");
 		else if (start_replicas_up(t->m, t->g) > 0)
 			t->h->key = HEADLINE_FAILOVER;
-		headline_start(t, START_MASTER, t->g->id);
+		headline_advise_start(t, START_MASTER, t->g->id);
 	} else if (r->verdict == READY_YES) {
-		return headline_say(t,
-				    kind == KIND_SENTINEL ? LINE_SENTINELS_ACT : LINE_REPLICA_ACTS);
+		return headline_format(t, kind == KIND_SENTINEL ? LINE_SENTINELS_ACT
+								: LINE_REPLICA_ACTS);
 	} else {
-		problem_quote(&t->speech, r->text, t->said, sizeof(t->said));
+		problem_shorten_addresses(&t->speech, r->text, t->said, sizeof(t->said));
 	}
-	return headline_say(t, LINE_DOWN);
+	return headline_format(t, LINE_DOWN);
 }
 
-static bool say_down(struct telling *t)
+static bool say_down(struct headline_ctx *t)
 {
 	const struct node *n = model_node(t->m, t->g->master_id);
 	const struct failover_record *f = failover_latest(t->m, t->g);
@@ -100,13 +100,13 @@ static bool say_down(struct telling *t)
 		return headline_masters_down(t) || say_successor(t, headline_readiness(t, t->g));
 	/* A node that was promoted, and died before the failover ended, does not take over from itself. */
 	t->about.other_id = model_node(t->m, new_id) != n ? new_id : 0;
-	return headline_say(t, LINE_REPLACING);
+	return headline_format(t, LINE_REPLACING);
 }
 
 /* --- only we have lost it, as far as is known ----------------------------------------------------- */
 
 /* True if a Sentinel also waits for the master's PONG: then our own link is not the cause. */
-static bool sentinels_wait(const struct telling *t)
+static bool sentinels_wait(const struct headline_ctx *t)
 {
 	for (size_t i = 0; i < t->g->view_count; i++)
 		if (group_view_answers(t->m, &t->g->views[i]) &&
@@ -116,7 +116,7 @@ static bool sentinels_wait(const struct telling *t)
 }
 
 /* True if the Sentinels will replace the master after t->about.needed. */
-static bool counts_down(struct telling *t)
+static bool counts_down(struct headline_ctx *t)
 {
 	const struct sentinel_view *v = group_best_answering(t->m, t->g);
 
@@ -127,51 +127,51 @@ static bool counts_down(struct telling *t)
 }
 
 /* Tells of a silent master of which more is known than that: its Sentinels wait for it as well, or it is slow. */
-static bool say_silent(struct telling *t, const struct node *n)
+static bool say_silent(struct headline_ctx *t, const struct node *n)
 {
 	/* A master that wakes between its stops answers the Sentinels then. */
 	bool wakes = n->load && n->load->timeouts > 1;
 	const char *suspect = slow_suspect(n, t->now_ms);
-	struct speech ageless = t->speech;
+	struct format_ctx ageless = t->speech;
 	struct problem slow;
 
 	PUT(t->said, "%s", suspect ? suspect : "");
 	if (!wakes && counts_down(t))
-		return headline_say(t, suspect ? LINE_STANDS_STILL_BY : LINE_STANDS_STILL);
+		return headline_format(t, suspect ? LINE_STANDS_STILL_BY : LINE_STANDS_STILL);
 	if (!slow_problem(n, &slow))
-		return (wakes || suspect) && headline_say(t, wakes ? LINE_LATE : LINE_HELD_UP);
+		return (wakes || suspect) && headline_format(t, wakes ? LINE_LATE : LINE_HELD_UP);
 	ageless.without_ages = true;
-	problem_tell(&ageless, &slow, SCOPE_ROW, NULL, t->said, sizeof(t->said));
+	problem_format(&ageless, &slow, SCOPE_ROW, NULL, t->said, sizeof(t->said));
 	headline_advise(t, &slow);
-	return headline_say(t, LINE_SLOW);
+	return headline_format(t, LINE_SLOW);
 }
 
-static bool say_no_answer(struct telling *t, const struct node *n)
+static bool say_no_answer(struct headline_ctx *t, const struct node *n)
 {
-	struct hearsay others;
+	struct peer_report others;
 
 	if (n->link.state == LINK_SILENT && n->link.error != ERROR_PAUSED && say_silent(t, n))
 		return true;
-	hearsay_of(t->m, n, &others);
-	if (t->now_ms - n->link.lost_ms >= OTHERS_KNOW_MS && others.word == HEARSAY_WELL)
-		return headline_say(t, LINE_LOST_HERE);
+	peer_report_of(t->m, n, &others);
+	if (t->now_ms - n->link.lost_ms >= OTHERS_KNOW_MS && others.word == PEER_REPORT_UP)
+		return headline_format(t, LINE_LOST_HERE);
 	if (t->d->kind == KIND_REPLICATION)
-		headline_offer(t, "promote {next}");
-	return headline_say(t, LINE_LOST);
+		headline_offer_failover(t, "promote {next}");
+	return headline_format(t, LINE_LOST);
 }
 
-void headline_master_down(struct telling *t)
+void headline_master_down(struct headline_ctx *t)
 {
 	const struct node *n = model_node(t->m, t->verdict->lead.node_id);
-	struct takeover take = {0};
-	struct service s;
+	struct promotion_plan take = {0};
+	struct availability s;
 
-	writes_of(t->m, t->g, t->now_ms, &s);
+	availability_of_writes(t->m, t->g, t->now_ms, &s);
 	if (t->d->kind == KIND_REPLICATION)
-		takeover_of(t->m, t->g, 0, t->now_ms, &take);
+		promotion_plan_of(t->m, t->g, 0, t->now_ms, &take);
 	/* A plain set's master whose connections stand is not dead: a replica that is promoted would be a second master. */
 	if (n && take.hangs_ms != 0)
-		headline_say(t, LINE_HANGS);
+		headline_format(t, LINE_HANGS);
 	else if (s.why == DENIED_DOWN || s.why == DENIED_NO_MASTER || !n || n->link.lost_ms == 0)
 		say_down(t);
 	else
@@ -181,7 +181,7 @@ void headline_master_down(struct telling *t)
 /* --- the master is there, and nobody would replace it --------------------------------------------- */
 
 /* Returns why nobody would, or NULL. A cluster's shard that has no replica was set up so. */
-static const struct readiness_reason *lasting_blocker(struct telling *t, const struct group *g)
+static const struct readiness_reason *lasting_blocker(struct headline_ctx *t, const struct group *g)
 {
 	const struct readiness_reason *why;
 
@@ -192,7 +192,7 @@ static const struct readiness_reason *lasting_blocker(struct telling *t, const s
 	return why && why->problem.kind != PROBLEM_LAST_FAILED ? why : NULL;
 }
 
-bool headline_unprotected(struct telling *t)
+bool headline_no_failover(struct headline_ctx *t)
 {
 	const struct problem *lead = &t->verdict->lead;
 	const struct readiness *r = &t->ready;
@@ -215,7 +215,7 @@ bool headline_unprotected(struct telling *t)
 	 * reach. */
 	cause = problem_row(lead->kind)->means[0] ? readiness_reason(r, lead->kind) : NULL;
 	why = cause ? cause : why;
-	headline_state(h, NULL, HEALTH_WARNING);
+	headline_set_state(h, NULL, HEALTH_WARNING);
 	h->since_ms = why->problem.since_ms;
 	say_blocker(t, why);
 	PUT(h->text, "%s: %s", h->unprotected ? "no automatic failover" : ready_words(r), t->said);
@@ -225,7 +225,7 @@ bool headline_unprotected(struct telling *t)
 }
 
 /* Returns why the master that the line is about is unprotected, else another one that is in trouble; or NULL. */
-static const struct readiness_reason *find_unprotected(struct telling *t)
+static const struct readiness_reason *find_unprotected(struct headline_ctx *t)
 {
 	const struct readiness_reason *why = t->g ? lasting_blocker(t, t->g) : NULL;
 	size_t left =
@@ -242,13 +242,13 @@ static const struct readiness_reason *find_unprotected(struct telling *t)
 	return why;
 }
 
-static bool tells_of_failovers(const struct telling *t)
+static bool tells_of_failovers(const struct headline_ctx *t)
 {
 	const struct problem_row *row = problem_row(t->verdict->lead.kind);
 
 	return t->h->unprotected || t->h->topic == HEADLINE_CHANGE || t->verdict->lead.of_master ||
 	       (t->verdict->lead.kind == PROBLEM_LOADING && t->h->health == HEALTH_CRITICAL) ||
-	       row->event == EVENT_CLUSTER_DOWN || row->alert == TROUBLE_NO_FAILOVER ||
+	       row->event == EVENT_CLUSTER_DOWN || row->alert == ALERT_NO_FAILOVER ||
 	       t->verdict->lead.kind == PROBLEM_OWNER_REPLACED;
 }
 
@@ -262,7 +262,7 @@ static bool may_be_sentinels(const struct problem *lead, const struct readiness_
 /* none: "no automatic failover". is_cured: the line's advice is that for it. */
 static void put_beside(struct headline *h, const char *none, const char *why, bool is_cured)
 {
-	bool is_news = h->topic == HEADLINE_WELL;
+	bool is_news = h->topic == HEADLINE_HEALTHY;
 
 	if (!h->brief[0])
 		PUT(h->brief, "%s", h->text);
@@ -278,10 +278,10 @@ static void put_beside(struct headline *h, const char *none, const char *why, bo
 	ADD(h->brief, "; %s", none);
 }
 
-void headline_add_unprotected(struct telling *t)
+void headline_add_no_failover(struct headline_ctx *t)
 {
 	struct headline *h = t->h, cure = {0};
-	bool is_news = h->topic == HEADLINE_WELL;
+	bool is_news = h->topic == HEADLINE_HEALTHY;
 	const struct readiness_reason *why;
 	char none[SENTENCE_BYTES] = "no automatic failover", name[NAME_BYTES];
 
@@ -297,7 +297,7 @@ void headline_add_unprotected(struct telling *t)
 		t->said[0] = '\0';
 	if (t->weighed != t->g || (t->d->kind == KIND_CLUSTER && !is_news))
 		ADD(none, " of %s",
-		    problem_quote(&t->speech, t->weighed->name, name, sizeof(name)));
+		    problem_shorten_addresses(&t->speech, t->weighed->name, name, sizeof(name)));
 	if ((is_news || may_be_sentinels(&t->verdict->lead, why)) && cure.todo[0] &&
 	    strcmp(cure.todo, h->todo) != 0) {
 		PUT(h->todo, "%s", cure.todo);

@@ -1,6 +1,6 @@
 /*
  * Lists the status line sentences that say more than a single problem does. headline*.c choose one,
- * and headline_say formats it.
+ * and headline_format formats it.
  *
  * LINE(id, members of struct line). The templates have the syntax of problem_format.h, and refer to
  * telling.about. This file is included twice: for the ids in headline_private.h, and for the rows
@@ -9,7 +9,7 @@
 
 /* --- all is well --- */
 
-#define WELL(id, ...) LINE(id, .topic = HEADLINE_WELL, __VA_ARGS__)
+#define WELL(id, ...) LINE(id, .topic = HEADLINE_HEALTHY, __VA_ARGS__)
 #define NEXT          "[{other}|a replica]"
 
 WELL(ALL_WELL, .text = "{said}")

@@ -10,7 +10,7 @@
 /* More clients than this are not listed: the list would keep the server busy for too long (1 ms for 1000). */
 #define CLIENTS_MAX 5000
 
-struct felt {
+struct client_impact {
 	uint32_t old_id, new_id;
 	int64_t closed_ms; /* when the old master's clients were disconnected; 0: not yet */
 	int64_t look_ms;   /* the last look at the new master */
@@ -18,26 +18,27 @@ struct felt {
 	bool seen_held, seen_old;
 	bool wants_readers; /* the clients that read from the replica must still be listed */
 	bool unknown;       /* the old master's clients could not be listed */
-	struct returned returned;
+	struct reconnects returned;
 };
 
-void felt_begin(struct action *a, const struct node *old, int64_t paused_ms, bool redirects)
+void client_impact_begin(struct action *a, const struct node *old, int64_t paused_ms,
+			 bool redirects)
 {
 	if (a->felt == NULL)
 		a->felt = mem_alloc(sizeof(*a->felt));
-	*a->felt = (struct felt){
+	*a->felt = (struct client_impact){
 	    .old_id = old->id,
 	    .unknown = old->info.connected_clients > CLIENTS_MAX,
 	};
 	/* The pause reaches the server half a round trip after it was sent, and each list is as old when it arrives. */
 	if (old->link.least_rtt_us > 0)
 		paused_ms += old->link.least_rtt_us / 1000;
-	returned_begin(&a->felt->returned, paused_ms, redirects);
+	reconnects_begin(&a->felt->returned, paused_ms, redirects);
 	number_parse(a->order.client_id, strlen(a->order.client_id), 1, INT64_MAX,
 		     &a->felt->returned.own_id);
 }
 
-void felt_promoted(struct action *a, uint32_t new_id, bool was_replica)
+void client_impact_promoted(struct action *a, uint32_t new_id, bool was_replica)
 {
 	if (a->felt == NULL)
 		return;
@@ -45,7 +46,7 @@ void felt_promoted(struct action *a, uint32_t new_id, bool was_replica)
 	a->felt->wants_readers = was_replica;
 }
 
-void felt_closed(struct action *a, int64_t now_ms)
+void client_impact_disconnected(struct action *a, int64_t now_ms)
 {
 	if (a->felt == NULL)
 		return;
@@ -53,58 +54,60 @@ void felt_closed(struct action *a, int64_t now_ms)
 	a->felt->unknown |= !a->felt->seen_held;
 }
 
-uint32_t felt_wants(const struct action *a, int64_t now_ms)
+uint32_t client_impact_node_to_list(const struct action *a, int64_t now_ms)
 {
-	const struct felt *f = a->felt;
+	const struct client_impact *f = a->felt;
 
 	if (f == NULL || f->unknown || f->new_id == 0)
 		return 0;
 	if (f->closed_ms == 0)
 		return !f->seen_held ? f->old_id : f->wants_readers ? f->new_id : 0;
-	if (!f->seen_old && !f->returned.redirects && now_ms - f->closed_ms >= RETURNED_SETTLED_MS)
+	if (!f->seen_old && !f->returned.redirects &&
+	    now_ms - f->closed_ms >= RECONNECTS_SETTLED_MS)
 		return f->old_id;
-	if (returned_is_over(&f->returned, now_ms))
+	if (reconnects_is_over(&f->returned, now_ms))
 		return 0;
-	return now_ms - f->look_ms >= RETURNED_LOOK_MS(f->clients) ? f->new_id : 0;
+	return now_ms - f->look_ms >= RECONNECTS_POLL_MS(f->clients) ? f->new_id : 0;
 }
 
-void felt_see(struct action *a, uint32_t node_id, const struct client_census *c, int64_t now_ms)
+void client_impact_handle_list(struct action *a, uint32_t node_id,
+			       const struct client_list_reply *c, int64_t now_ms)
 {
-	struct felt *f = a->felt;
+	struct client_impact *f = a->felt;
 
 	if (f == NULL)
 		return;
 	if (f->closed_ms == 0 && node_id == f->new_id) {
 		f->wants_readers = false;
 		if (c != NULL)
-			returned_see_replica(&f->returned, c);
+			reconnects_record_replica(&f->returned, c);
 	} else if (f->closed_ms == 0) {
 		f->unknown |= c == NULL;
 		f->seen_held = true;
 		if (c != NULL)
-			returned_see_held(&f->returned, c, now_ms);
+			reconnects_record_paused(&f->returned, c, now_ms);
 	} else if (node_id == f->old_id) {
 		f->seen_old = true;
 		if (c != NULL)
-			returned_see_old(&f->returned, c, now_ms);
+			reconnects_record_old_master(&f->returned, c, now_ms);
 	} else {
 		f->look_ms = now_ms;
 		f->clients = c != NULL ? c->count : f->clients;
 		if (c != NULL)
-			returned_see_new(&f->returned, c, now_ms);
+			reconnects_record_new_master(&f->returned, c, now_ms);
 	}
 }
 
-bool felt_is_over(const struct action *a, int64_t now_ms)
+bool client_impact_is_over(const struct action *a, int64_t now_ms)
 {
-	const struct felt *f = a->felt;
+	const struct client_impact *f = a->felt;
 
 	return f == NULL || f->unknown || f->closed_ms == 0 ||
-	       now_ms - f->closed_ms > RETURNED_LIMIT_MS ||
-	       ((f->seen_old || f->returned.redirects) && returned_is_over(&f->returned, now_ms));
+	       now_ms - f->closed_ms > RECONNECTS_LIMIT_MS ||
+	       ((f->seen_old || f->returned.redirects) && reconnects_is_over(&f->returned, now_ms));
 }
 
-static const char *name_of(const struct felt *f, const struct model *m,
+static const char *name_of(const struct client_impact *f, const struct model *m,
 			   char addr[ENDPOINT_TEXT_BYTES])
 {
 	const struct node *n = model_node(m, f->old_id);
@@ -112,46 +115,47 @@ static const char *name_of(const struct felt *f, const struct model *m,
 	return n != NULL ? endpoint_format(&n->addr, addr) : "the old master";
 }
 
-bool felt_waited(const struct action *a, int64_t *ms)
+bool client_impact_wait_ms(const struct action *a, int64_t *ms)
 {
-	const struct felt *f = a->felt;
+	const struct client_impact *f = a->felt;
 
 	*ms = FACT_UNKNOWN;
 	if (f == NULL || f->unknown || f->closed_ms == 0)
 		return false;
-	*ms = returned_waited_ms(&f->returned);
-	return *ms != FACT_UNKNOWN || returned_missing(&f->returned) > 0 ||
-	       returned_staying(&f->returned) > 0;
+	*ms = reconnects_waited_ms(&f->returned);
+	return *ms != FACT_UNKNOWN || reconnects_missing(&f->returned) > 0 ||
+	       reconnects_staying(&f->returned) > 0;
 }
 
-bool felt_say(const struct action *a, const struct model *m, char *out, size_t size)
+bool client_impact_format(const struct action *a, const struct model *m, char *out, size_t size)
 {
-	const struct felt *f = a->felt;
+	const struct client_impact *f = a->felt;
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	out[0] = '\0';
 	if (f == NULL || f->unknown || f->closed_ms == 0)
 		return false;
-	returned_say(&f->returned, name_of(f, m, addr), out, size);
+	reconnects_format(&f->returned, name_of(f, m, addr), out, size);
 	return out[0] != '\0';
 }
 
-bool felt_say_staying(const struct action *a, const struct model *m, char *out, size_t size)
+bool client_impact_format_staying(const struct action *a, const struct model *m, char *out,
+				  size_t size)
 {
-	const struct felt *f = a->felt;
+	const struct client_impact *f = a->felt;
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	out[0] = '\0';
 	if (f != NULL && !f->unknown && f->closed_ms != 0)
-		returned_say_staying(&f->returned, name_of(f, m, addr), out, size);
+		reconnects_format_staying(&f->returned, name_of(f, m, addr), out, size);
 	return out[0] != '\0';
 }
 
-void felt_say_lines(struct action *a, const struct model *m)
+void client_impact_describe(struct action *a, const struct model *m)
 {
-	const struct felt *f = a->felt;
+	const struct client_impact *f = a->felt;
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	if (f != NULL && !f->unknown && f->closed_ms != 0)
-		returned_say_lines(&f->returned, name_of(f, m, addr), &a->sheet);
+		reconnects_describe(&f->returned, name_of(f, m, addr), &a->sheet);
 }

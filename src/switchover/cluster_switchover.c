@@ -18,9 +18,9 @@
 
 /* --- steps ------------------------------------------------------------------------------------ */
 
-static void enter(struct action *a, enum move_step step, int64_t now_ms)
+static void enter(struct action *a, enum cluster_switchover_step step, int64_t now_ms)
 {
-	struct cluster_move *v = a->plan;
+	struct cluster_switchover *v = a->plan;
 
 	steps_enter(&v->run, (int)step, now_ms);
 	v->first = a->command_count;
@@ -29,7 +29,7 @@ static void enter(struct action *a, enum move_step step, int64_t now_ms)
 
 static void look(struct action *a, int64_t now_ms)
 {
-	struct cluster_move *v = a->plan;
+	struct cluster_switchover *v = a->plan;
 
 	v->looks++;
 	v->run.paused_ms = 0;
@@ -47,17 +47,17 @@ static void go_back(struct action *a, int64_t now_ms)
 static void begin(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *old = failover_old_master(a, m, a->on.deployment_id);
-	struct cluster_move *v = mem_alloc(sizeof(*v));
+	struct cluster_switchover *v = mem_alloc(sizeof(*v));
 
-	*v = (struct cluster_move){.holds = old && !cluster_move_redirects(old)};
-	steps_plan(&v->run, old, PAUSE_MS, go_back);
+	*v = (struct cluster_switchover){.holds = old && !cluster_switchover_redirects(old)};
+	steps_init(&v->run, old, PAUSE_MS, go_back);
 	a->plan = v;
 	look(a, now_ms);
 }
 
 static void finish(struct action *a, int64_t now_ms)
 {
-	struct cluster_move *v = a->plan;
+	struct cluster_switchover *v = a->plan;
 
 	enter(a, MOVE_END, now_ms);
 	if (v->run.why[0] != '\0')
@@ -74,7 +74,7 @@ static bool stepped_down(const struct node *old, int64_t since_ms)
 /* Waits until the old master has become a replica: before that it would take writes that are lost. */
 static void wait_for_master(struct action *a, const struct model *m, int64_t now_ms)
 {
-	struct cluster_move *v = a->plan;
+	struct cluster_switchover *v = a->plan;
 	const struct node *new = failover_bound_node(m, a->on.deployment_id, &a->candidate);
 	const struct node *old = failover_old_master(a, m, a->on.deployment_id);
 	int64_t limit_ms =
@@ -85,7 +85,7 @@ static void wait_for_master(struct action *a, const struct model *m, int64_t now
 
 	v->moved = old && stepped_down(old, v->run.since_ms);
 	if (v->moved)
-		felt_closed(a, now_ms);
+		client_impact_disconnected(a, now_ms);
 	if (v->moved || gave_up)
 		enter(a, MOVE_RELEASE, now_ms);
 	else if ((promoted && (!old || old->link.state != LINK_UP)) ||
@@ -98,7 +98,7 @@ static void wait_for_master(struct action *a, const struct model *m, int64_t now
 /* Counts the command that was just written. Unlike the steps of other moves, one step here may have thousands. */
 static bool count_sent(struct action *a)
 {
-	struct cluster_move *v = a->plan;
+	struct cluster_switchover *v = a->plan;
 
 	v->sent++;
 	v->unanswered++;
@@ -106,10 +106,10 @@ static bool count_sent(struct action *a)
 	return true;
 }
 
-static bool close_next(struct action *a, uint32_t node_id, struct move_clients *c,
+static bool close_next(struct action *a, uint32_t node_id, struct clients_to_close *c,
 		       struct action_command *out)
 {
-	const struct cluster_move *v = a->plan;
+	const struct cluster_switchover *v = a->plan;
 	char id[24];
 
 	if (c->sent == c->count || v->unanswered >= CLOSED_AT_ONCE)
@@ -129,7 +129,7 @@ static bool list_clients(struct action *a, uint32_t node_id, struct action_comma
 /* Sends CLIENT LIST and CLIENT PAUSE in one write, so that the list shows no client that the pause holds. */
 static bool look_next(struct action *a, int64_t now_ms, struct action_command *out)
 {
-	struct cluster_move *v = a->plan;
+	struct cluster_switchover *v = a->plan;
 
 	if (v->sent == 0)
 		return list_clients(a, v->run.old_id, out);
@@ -145,16 +145,16 @@ static bool look_next(struct action *a, int64_t now_ms, struct action_command *o
 static bool hand_over(struct action *a, const struct model *m, int64_t now_ms,
 		      struct action_command *out)
 {
-	struct cluster_move *v = a->plan;
+	struct cluster_switchover *v = a->plan;
 	const struct node *old = failover_old_master(a, m, a->on.deployment_id);
 	const struct node *new = failover_bound_node(m, a->on.deployment_id, &a->candidate);
 
 	if (v->sent > 0)
 		return false;
 	if (!new || (old && node_says_replica(old))) {
-		steps_give_up(a, now_ms,
-			      new ? "not sent: somebody else has moved it meanwhile"
-				  : "not sent: the replica is gone");
+		steps_abort(a, now_ms,
+			    new ? "not sent: somebody else has moved it meanwhile"
+				: "not sent: the replica is gone");
 		return false;
 	}
 	/* redoubt was too slow: the pause ran out, and clients that were disconnected are blocked again. */
@@ -164,8 +164,9 @@ static bool hand_over(struct action *a, const struct model *m, int64_t now_ms,
 	}
 	/* The master holds writes by itself from this command on. */
 	if (old) {
-		felt_begin(a, old, v->run.paused_ms != 0 ? v->run.paused_ms : now_ms, true);
-		felt_promoted(a, new->id, false);
+		client_impact_begin(a, old, v->run.paused_ms != 0 ? v->run.paused_ms : now_ms,
+				    true);
+		client_impact_promoted(a, new->id, false);
 	}
 	STEPS_COMMAND(out, new->id, "CLUSTER", "FAILOVER");
 	return count_sent(a);
@@ -173,7 +174,7 @@ static bool hand_over(struct action *a, const struct model *m, int64_t now_ms,
 
 static bool release_next(struct action *a, uint32_t node_id, struct action_command *out)
 {
-	struct cluster_move *v = a->plan;
+	struct cluster_switchover *v = a->plan;
 
 	if (v->moved && v->listeners.sent < v->listeners.count)
 		return close_next(a, node_id, &v->listeners, out);
@@ -187,7 +188,7 @@ static bool release_next(struct action *a, uint32_t node_id, struct action_comma
 static bool step_next(struct action *a, const struct model *m, int64_t now_ms,
 		      struct action_command *out)
 {
-	struct cluster_move *v = a->plan;
+	struct cluster_switchover *v = a->plan;
 	const struct node *old = failover_old_master(a, m, a->on.deployment_id);
 	uint32_t old_id = v->run.old_id = old ? old->id : 0;
 
@@ -208,10 +209,10 @@ static bool step_next(struct action *a, const struct model *m, int64_t now_ms,
 	}
 }
 
-bool cluster_move_next(struct action *a, const struct model *m, int64_t now_ms,
-		       struct action_command *out)
+bool cluster_switchover_next(struct action *a, const struct model *m, int64_t now_ms,
+			     struct action_command *out)
 {
-	struct cluster_move *v;
+	struct cluster_switchover *v;
 
 	if (!a->plan)
 		begin(a, m, now_ms);
@@ -235,37 +236,37 @@ bool cluster_move_next(struct action *a, const struct model *m, int64_t now_ms,
 }
 
 /* Stops the move if the replica was not asked yet; after that it goes on to its end. Returns whether it goes on. */
-bool cluster_move_stop(struct action *a, int64_t now_ms)
+bool cluster_switchover_stop(struct action *a, int64_t now_ms)
 {
-	struct cluster_move *v = a->plan;
+	struct cluster_switchover *v = a->plan;
 
 	if (!v || v->run.step < MOVE_HAND_OVER || (v->run.step == MOVE_HAND_OVER && v->sent == 0)) {
 		if (v && v->run.paused_ms != 0)
-			steps_give_up(a, now_ms, "not sent: stopped before the replica was asked");
+			steps_abort(a, now_ms, "not sent: stopped before the replica was asked");
 		else
 			action_end(a, ACTION_FAILED,
 				   "not sent: stopped before the replica was asked");
 	}
-	return !action_is_over(a) && !cluster_move_is_through(a);
+	return !action_is_over(a) && !cluster_switchover_is_done(a);
 }
 
-bool cluster_move_has_asked(const struct action *a)
+bool cluster_switchover_failover_is_pending(const struct action *a)
 {
-	const struct cluster_move *v = a->plan;
+	const struct cluster_switchover *v = a->plan;
 
 	return v && v->run.step == MOVE_HAND_OVER && v->sent > 0;
 }
 
-bool cluster_move_is_through(const struct action *a)
+bool cluster_switchover_is_done(const struct action *a)
 {
-	const struct cluster_move *v = a->plan;
+	const struct cluster_switchover *v = a->plan;
 
 	return !a->by_commands || (v && v->run.step == MOVE_END);
 }
 
 /* --- answers ---------------------------------------------------------------------------------- */
 
-static void take_client(struct move_clients *c, int64_t id)
+static void take_client(struct clients_to_close *c, int64_t id)
 {
 	if (c->count < MOVE_CLOSED_MAX)
 		c->ids[c->count++] = id;
@@ -274,25 +275,25 @@ static void take_client(struct move_clients *c, int64_t id)
 }
 
 /* True for a client in WAIT or WAITAOF. */
-static bool is_in_wait(const struct census_client *c)
+static bool is_in_wait(const struct client_entry *c)
 {
-	return c->wait == CLIENT_LISTENS && strncmp(c->command, "wait", 4) == 0;
+	return c->wait == CLIENT_BLOCKED_BY_COMMAND && strncmp(c->command, "wait", 4) == 0;
 }
 
-static bool is_answer_of(const struct action *a, size_t index, enum move_step step)
+static bool is_answer_of(const struct action *a, size_t index, enum cluster_switchover_step step)
 {
-	const struct cluster_move *v = a->plan;
+	const struct cluster_switchover *v = a->plan;
 
 	return v && v->run.step == (int)step && index >= v->first;
 }
 
 /* CLIENT LIST shows held and blocked clients alike, so the blocked ones are taken from the first look, before any is held. */
-static void take_first_look(struct cluster_move *v, const struct client_census *census)
+static void take_first_look(struct cluster_switchover *v, const struct client_list_reply *census)
 {
 	for (size_t i = 0; i < census->count; i++) {
-		const struct census_client *c = &census->clients[i];
+		const struct client_entry *c = &census->clients[i];
 
-		if (c->wait == CLIENT_LISTENS && v->holds && !is_in_wait(c))
+		if (c->wait == CLIENT_BLOCKED_BY_COMMAND && v->holds && !is_in_wait(c))
 			take_client(&v->blocked, c->id);
 		else if (c->shard_channels > 0)
 			take_client(&v->listeners, c->id);
@@ -300,9 +301,10 @@ static void take_first_look(struct cluster_move *v, const struct client_census *
 	v->looks_again = v->holds && census->count <= MOVE_AGAIN_MAX;
 }
 
-void cluster_move_listed(struct action *a, size_t index, const struct client_census *census)
+void cluster_switchover_listed(struct action *a, size_t index,
+			       const struct client_list_reply *census)
 {
-	struct cluster_move *v = a->plan;
+	struct cluster_switchover *v = a->plan;
 
 	if (is_answer_of(a, index, MOVE_LOOK)) {
 		v->unanswered--;
@@ -317,14 +319,14 @@ void cluster_move_listed(struct action *a, size_t index, const struct client_cen
 
 static void handed_over(struct action *a, enum answer answer, const char *text, int64_t now_ms)
 {
-	struct cluster_move *v = a->plan;
+	struct cluster_switchover *v = a->plan;
 	char lacks[200];
 
 	if (answer == ANSWER_REFUSED) {
 		if (a->refused == ERROR_NOPERM)
 			permission_format(lacks, sizeof(lacks), a->sheet.command, text);
 		v->refused = true;
-		steps_give_up(a, now_ms, "refused: %s", a->refused == ERROR_NOPERM ? lacks : text);
+		steps_abort(a, now_ms, "refused: %s", a->refused == ERROR_NOPERM ? lacks : text);
 		return;
 	}
 	enter(a, MOVE_MASTER, now_ms);
@@ -334,10 +336,10 @@ static void handed_over(struct action *a, enum answer answer, const char *text, 
 	}
 }
 
-void cluster_move_replied(struct action *a, size_t index, enum answer answer, const char *text,
-			  int64_t now_ms)
+void cluster_switchover_replied(struct action *a, size_t index, enum answer answer,
+				const char *text, int64_t now_ms)
 {
-	struct cluster_move *v = a->plan;
+	struct cluster_switchover *v = a->plan;
 
 	if (is_answer_of(a, index, MOVE_HAND_OVER)) {
 		v->unanswered--;
@@ -351,7 +353,7 @@ void cluster_move_replied(struct action *a, size_t index, enum answer answer, co
 	v->unanswered--;
 	if (v->run.step != MOVE_LOOK || index == v->first)
 		return;
-	steps_pause_answered(&v->run, true, answer, now_ms);
+	steps_pause_replied(&v->run, true, answer, now_ms);
 	/* Without a pause a disconnected client would block again at once. */
 	if (answer != ANSWER_OK)
 		v->blocked.count = v->looks_again = 0;

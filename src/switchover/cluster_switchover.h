@@ -30,30 +30,32 @@
 
 #include "action/action.h"
 
-#define CLUSTER_MOVE_PERMISSIONS                                                                   \
+#define CLUSTER_SWITCHOVER_PERMISSIONS                                                             \
 	"+client|id +client|list +client|pause +client|unpause +client|kill"
 
 /* Check whether our user may send these commands to the master; they implement `ask` and `heard` of
  * struct action_kind. `word` is an argument that no server accepts, so the check changes
  * nothing. */
-int cluster_move_ask(const struct action *a, const struct model *m, size_t questions,
-		     const char *word, uint32_t *node_id, char argv[ACTION_ASK_ARGV][NAME_BYTES]);
-bool cluster_move_heard(struct action *a, enum answer answer, const char *text);
+int cluster_switchover_permission_check(const struct action *a, const struct model *m,
+					size_t questions, const char *word, uint32_t *node_id,
+					char argv[ACTION_ASK_ARGV][NAME_BYTES]);
+bool cluster_switchover_permission_replied(struct action *a, enum answer answer, const char *text);
 /* Decides whether the CLIENT commands are sent along with CLUSTER FAILOVER. Lists them in the
  * dialog, or describes what clients will see without them. */
-void cluster_move_brief(struct action *a, const struct model *m, const struct group *g);
+void cluster_switchover_describe(struct action *a, const struct model *m, const struct group *g);
 /* Implement next, listed, command_replied and stop of struct action_kind. */
-bool cluster_move_next(struct action *a, const struct model *m, int64_t now_ms,
-		       struct action_command *out);
-void cluster_move_listed(struct action *a, size_t index, const struct client_census *census);
-void cluster_move_replied(struct action *a, size_t index, enum answer answer, const char *text,
-			  int64_t now_ms);
-bool cluster_move_stop(struct action *a, int64_t now_ms);
+bool cluster_switchover_next(struct action *a, const struct model *m, int64_t now_ms,
+			     struct action_command *out);
+void cluster_switchover_listed(struct action *a, size_t index,
+			       const struct client_list_reply *census);
+void cluster_switchover_replied(struct action *a, size_t index, enum answer answer,
+				const char *text, int64_t now_ms);
+bool cluster_switchover_stop(struct action *a, int64_t now_ms);
 /* True while CLUSTER FAILOVER has been sent and not yet answered. */
-bool cluster_move_has_asked(const struct action *a);
+bool cluster_switchover_failover_is_pending(const struct action *a);
 /* True when no command is left to be sent. */
-bool cluster_move_is_through(const struct action *a);
+bool cluster_switchover_is_done(const struct action *a);
 /* Adds the number of disconnected clients to the dialog. */
-void cluster_move_say(struct action *a);
+void cluster_switchover_describe_result(struct action *a);
 
 #endif

@@ -14,7 +14,7 @@
 #define PAUSE_BASE_MS     80
 #define PAUSE_ROUND_TRIPS 3
 
-bool cluster_move_redirects(const struct node *master)
+bool cluster_switchover_redirects(const struct node *master)
 {
 	return master->info.valkey && node_version_from(master, 9, 0);
 }
@@ -46,15 +46,16 @@ static const struct node *master_of(const struct action *a, const struct model *
 
 /* --- permissions ------------------------------------------------------------------------------ */
 
-int cluster_move_ask(const struct action *a, const struct model *m, size_t questions,
-		     const char *word, uint32_t *node_id, char argv[ACTION_ASK_ARGV][NAME_BYTES])
+int cluster_switchover_permission_check(const struct action *a, const struct model *m,
+					size_t questions, const char *word, uint32_t *node_id,
+					char argv[ACTION_ASK_ARGV][NAME_BYTES])
 {
 	static const char *const asked[] = {"LIST", "KILL", "PAUSE"};
 	const char *why;
 	const struct node *master = master_of(a, m, &why);
 
 	if (!master || a->close_lacks[0] != '\0' ||
-	    questions >= (cluster_move_redirects(master) ? 2 : 3))
+	    questions >= (cluster_switchover_redirects(master) ? 2 : 3))
 		return 0;
 	*node_id = master->id;
 	snprintf(argv[0], NAME_BYTES, "CLIENT");
@@ -63,7 +64,7 @@ int cluster_move_ask(const struct action *a, const struct model *m, size_t quest
 	return 3;
 }
 
-bool cluster_move_heard(struct action *a, enum answer answer, const char *text)
+bool cluster_switchover_permission_replied(struct action *a, enum answer answer, const char *text)
 {
 	bool is_its = a->variant > 0 && a->may.node_id == a->old_master_id &&
 		      strncmp(a->may.command, "CLIENT ", strlen("CLIENT ")) == 0;
@@ -86,7 +87,7 @@ static void say_commands(struct action *a, const struct node *master)
 	char addr[ENDPOINT_TEXT_BYTES], blocked[UNITS_BYTES];
 
 	endpoint_format(&master->addr, addr);
-	if (cluster_move_redirects(master)) {
+	if (cluster_switchover_redirects(master)) {
 		sheet_line_add(&a->sheet, HEALTH_OK, "before it", "%s  CLIENT LIST", addr);
 		sheet_line_add(&a->sheet, HEALTH_OK, "after it",
 			       "%s  CLIENT KILL ID of each client with SSUBSCRIBE, so that it "
@@ -106,7 +107,7 @@ static void say_commands(struct action *a, const struct node *master)
 /* Says what clients notice if CLUSTER FAILOVER is sent alone, and why it is. */
 static void say_cost(struct action *a, const struct node *master, const char *why)
 {
-	bool redirects = cluster_move_redirects(master);
+	bool redirects = cluster_switchover_redirects(master);
 	enum health health =
 	    redirects || master->info.blocked_clients == 0 ? HEALTH_OK : HEALTH_WARNING;
 
@@ -122,28 +123,29 @@ static void say_cost(struct action *a, const struct node *master, const char *wh
 static void say_pause(struct action *a, const struct model *m, const struct group *g,
 		      const struct node *master)
 {
-	bool pauses = a->close_lacks[0] == '\0' && !cluster_move_redirects(master);
+	bool pauses = a->close_lacks[0] == '\0' && !cluster_switchover_redirects(master);
 	int round_trips = !pauses ? 0 : PAUSE_ROUND_TRIPS + (master->info.blocked_clients > 0);
 
 	sheet_line_add(&a->sheet, HEALTH_OK, "writes", "wait %.1f s",
 		       (double)steps_predict_pause_ms(m, g, PAUSE_BASE_MS, round_trips) / 1000.);
 }
 
-void cluster_move_brief(struct action *a, const struct model *m, const struct group *g)
+void cluster_switchover_describe(struct action *a, const struct model *m, const struct group *g)
 {
 	const char *why;
 	const struct node *master = master_of(a, m, &why);
 	char text[SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
 
-	a->wrapped = master && a->close_answers >= (cluster_move_redirects(master) ? 2 : 3);
+	a->wrapped = master && a->close_answers >= (cluster_switchover_redirects(master) ? 2 : 3);
 	if (master)
 		say_pause(a, m, g, master);
 	if (a->wrapped) {
 		say_commands(a, master);
 	} else if (master && a->close_lacks[0] != '\0') {
-		text_format(text, sizeof(text),
-			    "the user lacks %s at %s; to avoid it, allow " CLUSTER_MOVE_PERMISSIONS,
-			    a->close_lacks, endpoint_format(&master->addr, addr));
+		text_format(
+		    text, sizeof(text),
+		    "the user lacks %s at %s; to avoid it, allow " CLUSTER_SWITCHOVER_PERMISSIONS,
+		    a->close_lacks, endpoint_format(&master->addr, addr));
 		say_cost(a, master, text);
 	} else if (why) {
 		snprintf(text, sizeof(text), "it cannot be avoided: %s", why);
@@ -153,7 +155,7 @@ void cluster_move_brief(struct action *a, const struct model *m, const struct gr
 
 /* --- the sheet after the move ----------------------------------------------------------------- */
 
-static void say_closed(struct action *a, const struct move_clients *c, const char *whom,
+static void say_closed(struct action *a, const struct clients_to_close *c, const char *whom,
 		       const char *others)
 {
 	if (c->sent > 0)
@@ -164,9 +166,9 @@ static void say_closed(struct action *a, const struct move_clients *c, const cha
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "", "%zu more %s", c->left_out, others);
 }
 
-void cluster_move_say(struct action *a)
+void cluster_switchover_describe_result(struct action *a)
 {
-	const struct cluster_move *v = a->by_commands ? a->plan : NULL;
+	const struct cluster_switchover *v = a->by_commands ? a->plan : NULL;
 
 	if (!v)
 		return;

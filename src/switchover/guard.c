@@ -162,7 +162,7 @@ enum guard_state guard_state(const struct guard *g)
 	return g->reply_read == sizeof(g->reply) || g->fd < 0 ? g->reply.state : GUARD_STARTING;
 }
 
-const char *guard_why(const struct guard *g)
+const char *guard_error(const struct guard *g)
 {
 	return g->reply.why;
 }

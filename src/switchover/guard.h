@@ -11,8 +11,8 @@
 #include "net/tls.h"
 #include "switchover/journal.h"
 
-#define GUARD_NAME      "redoubt-guard"
-#define GUARD_WHY_BYTES WITH_ADDRESSES(1, 200)
+#define GUARD_NAME        "redoubt-guard"
+#define GUARD_ERROR_BYTES WITH_ADDRESSES(1, 200)
 
 struct guard;
 
@@ -53,7 +53,7 @@ struct guard *guard_start(struct ev_loop *loop, const struct guard_job *job,
 			  void (*ready)(void *owner), void *owner);
 enum guard_state guard_state(const struct guard *g);
 /* Returns the reason for a state other than GUARD_READY. */
-const char *guard_why(const struct guard *g);
+const char *guard_error(const struct guard *g);
 /* Sends the progress to the guard if it has changed, and at least once a second. order_fd is the
  * connection of an active standing order, or -1. */
 void guard_update(struct guard *g, const struct journal_progress *progress, bool order_holds,

@@ -33,7 +33,7 @@ void guard_setup_done(struct guard_setup *setup);
 /* The guard's only message. */
 struct guard_reply {
 	enum guard_state state;
-	char why[GUARD_WHY_BYTES];
+	char why[GUARD_ERROR_BYTES];
 };
 
 /* All later messages to the guard. */

@@ -79,8 +79,8 @@ void journal_add_setting(struct journal *j, uint32_t node_id, enum setting_key k
 		    (struct journal_setting){node, key, before, during};
 }
 
-void journal_note_setting(struct journal *j, uint32_t node_id, enum setting_key key,
-			  bool is_restored)
+void journal_record_setting(struct journal *j, uint32_t node_id, enum setting_key key,
+			    bool is_restored)
 {
 	size_t node = journal_find_node(j, node_id);
 

@@ -72,8 +72,8 @@ size_t journal_find_addr(const struct journal *j, const struct endpoint *addr);
 void journal_add_setting(struct journal *j, uint32_t node_id, enum setting_key key, int64_t before,
 			 int64_t during);
 /* Records that a command for the setting was sent, and whether its original value is restored. */
-void journal_note_setting(struct journal *j, uint32_t node_id, enum setting_key key,
-			  bool is_restored);
+void journal_record_setting(struct journal *j, uint32_t node_id, enum setting_key key,
+			    bool is_restored);
 /* True if the switchover may have set this value. Recovery leaves any other value alone. */
 bool journal_is_temporary(const struct journal_setting *s, int64_t value);
 /* True if a command was sent whose effect does not end by itself. */

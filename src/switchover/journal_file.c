@@ -174,7 +174,7 @@ bool journal_decode(const char *text, size_t len, struct journal *out)
 
 bool journal_file_path(const char *name, char path[JOURNAL_PATH_BYTES], struct buf *err)
 {
-	if (!state_folder(path, JOURNAL_PATH_BYTES - 100, err))
+	if (!state_dir(path, JOURNAL_PATH_BYTES - 100, err))
 		return false;
 	text_append(path, JOURNAL_PATH_BYTES, "/" DIRECTORY);
 	if (mkdir(path, 0700) != 0 && errno != EEXIST) {
@@ -270,7 +270,7 @@ size_t journal_file_list(struct stored_journal **out)
 	int found = -1;
 
 	*out = NULL;
-	if (state_folder_path(directory, sizeof(directory))) {
+	if (state_dir_path(directory, sizeof(directory))) {
 		text_append(directory, sizeof(directory), "/" DIRECTORY);
 		found = scandir(directory, &names, is_journal, alphasort);
 	}

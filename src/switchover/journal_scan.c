@@ -167,10 +167,10 @@ void journal_scan_forget(struct journal_scan *s, const char *path)
 		text_format(s->repaired, sizeof(s->repaired), "%s", path);
 }
 
-void journal_scan_brief(struct journal_scan *s, struct action *repair)
+void journal_scan_describe(struct journal_scan *s, struct action *repair)
 {
 	const struct stored_journal *stored = journal_scan_find(s, repair->on.group_id, false);
 
 	if (stored)
-		recovery_brief(&stored->journal, &repair->sheet);
+		recovery_describe(&stored->journal, &repair->sheet);
 }

@@ -21,6 +21,6 @@ const struct stored_journal *journal_scan_find(struct journal_scan *s, uint32_t 
 /* Withdraws the report of a journal that was repaired. */
 void journal_scan_forget(struct journal_scan *s, const char *path);
 /* Adds the group's journal to the dialog of a repair. */
-void journal_scan_brief(struct journal_scan *s, struct action *repair);
+void journal_scan_describe(struct journal_scan *s, struct action *repair);
 
 #endif

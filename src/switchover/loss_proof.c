@@ -16,35 +16,35 @@ static bool is_id(const char *id, const char *wanted)
 	return wanted[0] != '\0' && strcmp(id, wanted) == 0;
 }
 
-bool proof_continues(const struct info_facts *info, const char *replid)
+bool loss_proof_continues(const struct info_facts *info, const char *replid)
 {
 	return is_id(info->replid, replid) || is_id(info->replid2, replid);
 }
 
-struct proof proof_of_switchover(const struct proof_facts *f)
+struct loss_proof loss_proof_of_switchover(const struct loss_proof_facts *f)
 {
 	const struct info_facts *old = f->old;
 	int64_t taken;
 
 	if (old && old->role == ROLE_REPLICA && old->read_only == 0 && !f->redirects)
-		return (struct proof){.kind = PROOF_WRITABLE};
+		return (struct loss_proof){.kind = PROOF_WRITABLE};
 	if (!f->new || !is_id(f->new->replid2, f->replid) || f->new->second_repl_offset <= 0)
-		return (struct proof){.kind = PROOF_UNKNOWN};
+		return (struct loss_proof){.kind = PROOF_UNKNOWN};
 	taken = f->new->second_repl_offset - 1;
 	if (f->rejoined || (f->held && f->offset != FACT_UNKNOWN && taken >= f->offset))
-		return (struct proof){.kind = PROOF_NO_LOSS};
+		return (struct loss_proof){.kind = PROOF_NO_LOSS};
 	if (!old || old->role != ROLE_REPLICA)
-		return (struct proof){.kind = PROOF_UNKNOWN};
+		return (struct loss_proof){.kind = PROOF_UNKNOWN};
 	if (is_id(old->replid2, f->replid) && is_id(old->replid, f->new->replid))
-		return (struct proof){.kind = PROOF_NO_LOSS};
+		return (struct loss_proof){.kind = PROOF_NO_LOSS};
 	if (!is_id(old->replid, f->replid) || old->master_repl_offset == FACT_UNKNOWN)
-		return (struct proof){.kind = PROOF_UNKNOWN};
+		return (struct loss_proof){.kind = PROOF_UNKNOWN};
 	if (old->master_repl_offset <= taken)
-		return (struct proof){.kind = PROOF_NO_LOSS};
-	return (struct proof){.kind = PROOF_AT_MOST, .bytes = old->master_repl_offset - taken};
+		return (struct loss_proof){.kind = PROOF_NO_LOSS};
+	return (struct loss_proof){.kind = PROOF_AT_MOST, .bytes = old->master_repl_offset - taken};
 }
 
-const char *proof_text(struct proof loss, char out[PROOF_TEXT_BYTES])
+const char *loss_proof_text(struct loss_proof loss, char out[PROOF_TEXT_BYTES])
 {
 	char bytes[UNITS_BYTES];
 
@@ -61,7 +61,7 @@ const char *proof_text(struct proof loss, char out[PROOF_TEXT_BYTES])
 	return out;
 }
 
-void proof_append_resyncs(int64_t count, char *out, size_t size)
+void loss_proof_append_resyncs(int64_t count, char *out, size_t size)
 {
 	if (count == 0)
 		text_append(out, size, ", no full resync");

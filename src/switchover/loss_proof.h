@@ -4,7 +4,7 @@
 
 #include "model/facts.h"
 
-struct proof_facts {
+struct loss_proof_facts {
 	const char *replid; /* of the old master before the switchover */
 	int64_t offset;     /* the old master's offset during the pause, or FACT_UNKNOWN */
 	bool held;          /* the old master acknowledged no write after that offset */
@@ -14,26 +14,26 @@ struct proof_facts {
 	const struct info_facts *new; /* NULL if the new master does not answer */
 };
 
-enum proof_kind {
+enum loss_proof_kind {
 	PROOF_UNKNOWN,
 	PROOF_NO_LOSS,
 	PROOF_AT_MOST,  /* `bytes` of the old master's stream did not reach the new master */
 	PROOF_WRITABLE, /* the old master accepts writes as a replica */
 };
 
-struct proof {
-	enum proof_kind kind;
+struct loss_proof {
+	enum loss_proof_kind kind;
 	int64_t bytes;
 };
 
-struct proof proof_of_switchover(const struct proof_facts *f);
+struct loss_proof loss_proof_of_switchover(const struct loss_proof_facts *f);
 /* True if the server continued the history `replid` without a full resync. */
-bool proof_continues(const struct info_facts *info, const char *replid);
+bool loss_proof_continues(const struct info_facts *info, const char *replid);
 
 #define PROOF_TEXT_BYTES 80
 /* Writes "no write was lost", or a clause that starts with "lost writes:". Returns out. */
-const char *proof_text(struct proof loss, char out[PROOF_TEXT_BYTES]);
+const char *loss_proof_text(struct loss_proof loss, char out[PROOF_TEXT_BYTES]);
 /* Appends ", no full resync" or the number of full resyncs; nothing for FACT_UNKNOWN. */
-void proof_append_resyncs(int64_t count, char *out, size_t size);
+void loss_proof_append_resyncs(int64_t count, char *out, size_t size);
 
 #endif

@@ -17,7 +17,7 @@
 
 enum request { REQUEST_NAME, REQUEST_PSYNC };
 
-struct placeholders {
+struct placeholder_replicas {
 	struct watch *watch;
 	struct action_fence *fence;
 	struct resolver *resolver;
@@ -29,7 +29,7 @@ struct placeholders {
 };
 
 /* The fence holds without placeholders; clients may then get NOREPLICAS for a moment. */
-static void close_all(struct placeholders *p)
+static void close_all(struct placeholder_replicas *p)
 {
 	for (size_t i = 0; i < FENCE_REPLICAS_MAX; i++) {
 		link_free(p->links[i]);
@@ -57,7 +57,7 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 		     const struct reply *reply, enum answer failure, int64_t sent_us,
 		     int64_t recv_us, void *owner)
 {
-	struct placeholders *p = owner;
+	struct placeholder_replicas *p = owner;
 
 	(void)q, (void)arg, (void)failure, (void)sent_us, (void)recv_us;
 	if (!reply || reply->type == REPLY_ERROR || (tag == REQUEST_PSYNC && !is_continue(reply))) {
@@ -79,15 +79,15 @@ static void discard(struct link *l, const char *data, size_t len, void *owner)
 
 static const char *group_name(void *owner)
 {
-	const struct placeholders *p = owner;
+	const struct placeholder_replicas *p = owner;
 
 	return p->group_name;
 }
 
-struct placeholders *placeholders_new(struct app *app, const struct node *master,
-				      struct action_fence *fence)
+struct placeholder_replicas *placeholder_replicas_new(struct app *app, const struct node *master,
+						      struct action_fence *fence)
 {
-	struct placeholders *p = mem_alloc(sizeof(*p));
+	struct placeholder_replicas *p = mem_alloc(sizeof(*p));
 	const struct group *g = model_group(app->model, master->group_id);
 	struct link_config config = {
 	    .loop = app->loop,
@@ -100,17 +100,18 @@ struct placeholders *placeholders_new(struct app *app, const struct node *master
 	    .owner = p,
 	};
 
-	*p =
-	    (struct placeholders){.watch = app->watch, .fence = fence, .resolver = config.resolver};
+	*p = (struct placeholder_replicas){
+	    .watch = app->watch, .fence = fence, .resolver = config.resolver};
 	text_format(p->group_name, sizeof(p->group_name), "%s", g ? g->name : "");
 	memcpy(p->replid, master->info.replid, sizeof(p->replid));
-	reach_data_node(app->model, master, app->network->profiles, app->network->count, &config);
+	link_route_data_node(app->model, master, app->network->profiles, app->network->count,
+			     &config);
 	for (int64_t i = 0; i < fence->replicas; i++)
 		p->links[i] = link_new(&config);
 	return p;
 }
 
-void placeholders_attach(struct placeholders *p)
+void placeholder_replicas_attach(struct placeholder_replicas *p)
 {
 	char offset[24];
 	const char *const psync[] = {"PSYNC", p->replid, offset};
@@ -128,7 +129,7 @@ void placeholders_attach(struct placeholders *p)
 	}
 }
 
-void placeholders_free(struct placeholders *p)
+void placeholder_replicas_free(struct placeholder_replicas *p)
 {
 	if (!p)
 		return;

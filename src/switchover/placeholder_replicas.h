@@ -8,15 +8,15 @@
 #include "action/action.h"
 
 struct app;
-struct placeholders;
+struct placeholder_replicas;
 
 /* Opens fence->replicas connections, and reports their state in fence->placeholders. `fence` must
  * outlive the connections. */
-struct placeholders *placeholders_new(struct app *app, const struct node *master,
-				      struct action_fence *fence);
+struct placeholder_replicas *placeholder_replicas_new(struct app *app, const struct node *master,
+						      struct action_fence *fence);
 /* Sends PSYNC from fence->offset on, once. */
-void placeholders_attach(struct placeholders *p);
+void placeholder_replicas_attach(struct placeholder_replicas *p);
 /* Accepts NULL. */
-void placeholders_free(struct placeholders *p);
+void placeholder_replicas_free(struct placeholder_replicas *p);
 
 #endif

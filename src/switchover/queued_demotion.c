@@ -19,7 +19,7 @@
 /* The purpose of a command. Its answer comes back with it. */
 enum piece { PIECE_ID, PIECE_TRIAL, PIECE_TRIED, PIECE_QUEUED, PIECE_LAST, PIECE_EXEC };
 
-struct standing_order {
+struct queued_demotion {
 	struct app *app;
 	uint32_t action_id;
 	struct endpoint addr; /* parks the node */
@@ -31,7 +31,7 @@ struct standing_order {
 	enum order_state state;
 };
 
-static void tell(struct standing_order *o, enum order_state state, const char *why)
+static void tell(struct queued_demotion *o, enum order_state state, const char *why)
 {
 	if (o->state == ORDER_IMPOSSIBLE || o->state == ORDER_CARRIED_OUT)
 		return;
@@ -39,14 +39,14 @@ static void tell(struct standing_order *o, enum order_state state, const char *w
 	app_action_order(o->app, o->action_id, state, o->client_id, why);
 }
 
-static void send_words(struct standing_order *o, enum piece piece, int argc,
+static void send_words(struct queued_demotion *o, enum piece piece, int argc,
 		       const char *const *argv)
 {
 	if (!link_ask_argv(o->link, argc, argv, piece))
 		tell(o, ORDER_IMPOSSIBLE, "its connection was lost");
 }
 
-static void publish(struct standing_order *o, enum piece piece)
+static void publish(struct queued_demotion *o, enum piece piece)
 {
 	const char *const argv[] = {"PUBLISH", ORDER_CHANNEL, ""};
 
@@ -54,7 +54,7 @@ static void publish(struct standing_order *o, enum piece piece)
 }
 
 /* Finds out whether our user may do it, by a transaction that is discarded. */
-static void try_it(struct standing_order *o)
+static void try_it(struct queued_demotion *o)
 {
 	const char *const id[] = {"CLIENT", "ID"}, *const multi[] = {"MULTI"},
 			  *const discard[] = {"DISCARD"};
@@ -65,7 +65,7 @@ static void try_it(struct standing_order *o)
 	send_words(o, PIECE_TRIED, 1, discard);
 }
 
-void standing_order_place(struct standing_order *o)
+void queued_demotion_place(struct queued_demotion *o)
 {
 	if (o->state != ORDER_READY)
 		return;
@@ -91,7 +91,7 @@ void standing_order_place(struct standing_order *o)
 static void on_state(struct link *l, enum link_state state, enum server_error error,
 		     const char *reason, void *owner)
 {
-	struct standing_order *o = owner;
+	struct queued_demotion *o = owner;
 
 	(void)l;
 	(void)error;
@@ -105,7 +105,7 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 		     const struct reply *reply, enum answer failure, int64_t sent_us,
 		     int64_t recv_us, void *owner)
 {
-	struct standing_order *o = owner;
+	struct queued_demotion *o = owner;
 	char why[160];
 
 	(void)l;
@@ -132,14 +132,15 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 
 static const char *master_of(void *owner)
 {
-	const struct standing_order *o = owner;
+	const struct queued_demotion *o = owner;
 
 	return o->master[0] != '\0' ? o->master : NULL;
 }
 
-struct standing_order *standing_order_new(struct app *app, uint32_t action_id, const struct node *n)
+struct queued_demotion *queued_demotion_new(struct app *app, uint32_t action_id,
+					    const struct node *n)
 {
-	struct standing_order *o = mem_alloc(sizeof(*o));
+	struct queued_demotion *o = mem_alloc(sizeof(*o));
 	const struct group *g = model_group(app->model, n->group_id);
 	struct link_config config = {
 	    .loop = app->loop,
@@ -148,26 +149,26 @@ struct standing_order *standing_order_new(struct app *app, uint32_t action_id, c
 	    .owner = o,
 	};
 
-	*o = (struct standing_order){
+	*o = (struct queued_demotion){
 	    .app = app,
 	    .action_id = action_id,
 	    .node_id = n->id,
-	    .addr = step_down_parking(&n->addr),
+	    .addr = step_down_parking_address(&n->addr),
 	    .resolver = resolver_new(app->loop),
 	};
 	text_format(o->master, sizeof(o->master), "%s", g ? g->name : "");
 	config.resolver = o->resolver;
-	reach_data_node(app->model, n, app->network->profiles, app->network->count, &config);
+	link_route_data_node(app->model, n, app->network->profiles, app->network->count, &config);
 	o->link = link_new(&config);
 	return o;
 }
 
-int standing_order_fd(const struct standing_order *o)
+int queued_demotion_fd(const struct queued_demotion *o)
 {
 	return link_fd(o->link);
 }
 
-void standing_order_free(struct standing_order *o)
+void queued_demotion_free(struct queued_demotion *o)
 {
 	if (!o)
 		return;

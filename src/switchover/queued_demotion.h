@@ -12,18 +12,18 @@
 #include "action/action.h"
 
 struct app;
-struct standing_order;
+struct queued_demotion;
 
 /* Connects to the node and tests whether the order can be placed. Reports the result to
  * app_action_order. */
-struct standing_order *standing_order_new(struct app *app, uint32_t action_id,
-					  const struct node *n);
+struct queued_demotion *queued_demotion_new(struct app *app, uint32_t action_id,
+					    const struct node *n);
 /* Places the order. Calls app_action_order once the server has it. */
-void standing_order_place(struct standing_order *o);
+void queued_demotion_place(struct queued_demotion *o);
 /* Returns the descriptor of the order's connection, or -1. */
-int standing_order_fd(const struct standing_order *o);
+int queued_demotion_fd(const struct queued_demotion *o);
 /* Does not cancel a placed order: the server still runs it, as long as the guard keeps the
  * connection open. Accepts NULL. */
-void standing_order_free(struct standing_order *o);
+void queued_demotion_free(struct queued_demotion *o);
 
 #endif

@@ -10,11 +10,11 @@
 #define CLAUSE_BYTES 120 /* of a list of clients in a closing line */
 #define OTHERS_BYTES 24  /* " and 12345 others" */
 
-typedef size_t count_of(const struct returned_group *g);
+typedef size_t count_of(const struct reconnects_group *g);
 
 /* Puts larger groups first, then sorts them by name. */
-static bool comes_before(count_of *of, const struct returned_group *a,
-			 const struct returned_group *b)
+static bool comes_before(count_of *of, const struct reconnects_group *a,
+			 const struct reconnects_group *b)
 {
 	int names = strcmp(a->who, b->who);
 
@@ -24,13 +24,13 @@ static bool comes_before(count_of *of, const struct returned_group *a,
 }
 
 /* Returns the group that comes after `last`; NULL as `last`: the first one. */
-static const struct returned_group *next_of(const struct returned *r, count_of *of,
-					    const struct returned_group *last)
+static const struct reconnects_group *next_of(const struct reconnects *r, count_of *of,
+					      const struct reconnects_group *last)
 {
-	const struct returned_group *next = NULL;
+	const struct reconnects_group *next = NULL;
 
-	for (size_t i = 0; i < RETURNED_GROUPS; i++) {
-		const struct returned_group *g = &r->groups[i];
+	for (size_t i = 0; i < RECONNECTS_GROUPS; i++) {
+		const struct reconnects_group *g = &r->groups[i];
 
 		if (of(g) > 0 && (!last || comes_before(of, last, g)) &&
 		    (!next || comes_before(of, g, next)))
@@ -40,9 +40,9 @@ static const struct returned_group *next_of(const struct returned *r, count_of *
 }
 
 /* Writes "10.0.0.9 web (jedis) x2, 10.0.0.7 job and 3 others", with as many names as there is room for. */
-static void list(const struct returned *r, count_of *of, size_t all, char *out, size_t size)
+static void list(const struct reconnects *r, count_of *of, size_t all, char *out, size_t size)
 {
-	const struct returned_group *g = NULL;
+	const struct reconnects_group *g = NULL;
 	size_t len = 0, listed = 0;
 
 	out[0] = '\0';
@@ -62,9 +62,9 @@ static void list(const struct returned *r, count_of *of, size_t all, char *out, 
 		snprintf(out + len, size - len, " and %zu others", all - listed);
 }
 
-static void say_waited(const struct returned *r, char *out, size_t size)
+static void say_waited(const struct reconnects *r, char *out, size_t size)
 {
-	int64_t waited_ms = returned_waited_ms(r);
+	int64_t waited_ms = reconnects_waited_ms(r);
 
 	out[0] = '\0';
 	if (waited_ms == 0)
@@ -74,10 +74,10 @@ static void say_waited(const struct returned *r, char *out, size_t size)
 }
 
 /* Writes "2 clients are still connected to 6379: ...", or "" if none is. meaning: adds what that means for them. */
-static void say_staying(const struct returned *r, const char *old, bool meaning, char *out,
+static void say_staying(const struct reconnects *r, const char *old, bool meaning, char *out,
 			size_t size)
 {
-	size_t count = returned_staying(r), len;
+	size_t count = reconnects_staying(r), len;
 
 	out[0] = '\0';
 	if (count == 0)
@@ -89,12 +89,12 @@ static void say_staying(const struct returned *r, const char *old, bool meaning,
 		    : count == 1 ? "its writes"
 				 : "their writes");
 	len = strlen(out);
-	list(r, returned_staying_of, count, out + len, size - len);
+	list(r, reconnects_staying_of, count, out + len, size - len);
 }
 
-static void say_missing(const struct returned *r, char *out, size_t size)
+static void say_missing(const struct reconnects *r, char *out, size_t size)
 {
-	size_t count = returned_missing(r), len;
+	size_t count = reconnects_missing(r), len;
 
 	out[0] = '\0';
 	if (count == 0)
@@ -102,7 +102,7 @@ static void say_missing(const struct returned *r, char *out, size_t size)
 	text_format(out, size, "%zu client%s not reconnected: ", count,
 		    count == 1 ? " has" : "s have");
 	len = strlen(out);
-	list(r, returned_missing_of, count, out + len, size - len);
+	list(r, reconnects_missing_of, count, out + len, size - len);
 }
 
 static void append(char *out, size_t size, const char *text)
@@ -113,7 +113,7 @@ static void append(char *out, size_t size, const char *text)
 		text_format(out + len, size - len, "%s%s", len ? "; " : "", text);
 }
 
-void returned_say(const struct returned *r, const char *old, char *out, size_t size)
+void reconnects_format(const struct reconnects *r, const char *old, char *out, size_t size)
 {
 	char text[WITH_ADDRESSES(1, CLAUSE_BYTES)];
 
@@ -124,14 +124,14 @@ void returned_say(const struct returned *r, const char *old, char *out, size_t s
 	append(out, size, text);
 }
 
-void returned_say_staying(const struct returned *r, const char *old, char *out, size_t size)
+void reconnects_format_staying(const struct reconnects *r, const char *old, char *out, size_t size)
 {
 	say_staying(r, old, false, out, size);
 }
 
-void returned_say_lines(const struct returned *r, const char *old, struct sheet *s)
+void reconnects_describe(const struct reconnects *r, const char *old, struct sheet *s)
 {
-	const struct returned_group *last = returned_last(r);
+	const struct reconnects_group *last = reconnects_last_group(r);
 	char text[sizeof(s->lines[0].text)];
 
 	say_waited(r, text, sizeof(text));

@@ -53,7 +53,7 @@ struct recovery_command *recovery_send(struct recovery *r, size_t node, enum rec
 	return c;
 }
 
-bool recovery_wait(struct recovery *r, const char *fmt, ...)
+bool recovery_mark_incomplete(struct recovery *r, const char *fmt, ...)
 {
 	va_list ap;
 
@@ -65,7 +65,7 @@ bool recovery_wait(struct recovery *r, const char *fmt, ...)
 	return false;
 }
 
-void recovery_note(struct recovery *r, const char *fmt, ...)
+void recovery_add_remark(struct recovery *r, const char *fmt, ...)
 {
 	va_list ap;
 
@@ -101,7 +101,7 @@ static void note_evidence(struct recovery *r)
 
 	for (size_t i = JOURNAL_OLD_MASTER + 1; i < j->node_count; i++)
 		if (recovery_has_role(r, i, ROLE_MASTER) &&
-		    proof_continues(&r->nodes[i].info, j->replid))
+		    loss_proof_continues(&r->nodes[i].info, j->replid))
 			r->other_masters |= NODE_BIT(i);
 	/* A restart ends the pause, and the server's file may say master. */
 	r->old_was_writable |= r->nodes[JOURNAL_OLD_MASTER].reach == REACH_ANSWERED &&
@@ -129,8 +129,9 @@ static bool all_replicas_continue(const struct recovery *r)
 	const struct journal *j = r->journal;
 
 	for (size_t i = JOURNAL_OLD_MASTER + 1; i < j->node_count; i++)
-		if (!j->nodes[i].is_sentinel && (r->nodes[i].reach != REACH_ANSWERED ||
-						 !proof_continues(&r->nodes[i].info, j->replid)))
+		if (!j->nodes[i].is_sentinel &&
+		    (r->nodes[i].reach != REACH_ANSWERED ||
+		     !loss_proof_continues(&r->nodes[i].info, j->replid)))
 			return false;
 	return true;
 }
@@ -156,13 +157,13 @@ static bool may_have_had_third_master(const struct recovery *r, size_t master)
 	       (saw_one || went_back || r->purpose == RECOVERY_REPAIR || !all_replicas_continue(r));
 }
 
-static struct proof prove(const struct recovery *r, size_t master)
+static struct loss_proof prove(const struct recovery *r, size_t master)
 {
 	const struct journal *j = r->journal;
 	const struct info_facts *old = recovery_is_same_process(r, JOURNAL_OLD_MASTER)
 					   ? &r->nodes[JOURNAL_OLD_MASTER].info
 					   : NULL;
-	const struct proof_facts facts = {
+	const struct loss_proof_facts facts = {
 	    .replid = j->replid,
 	    .offset = j->progress.offset,
 	    .held = (j->progress.held || r->saw_order_carried_out) && !r->old_was_writable,
@@ -172,16 +173,16 @@ static struct proof prove(const struct recovery *r, size_t master)
 	};
 
 	if (master != JOURNAL_OLD_MASTER)
-		return proof_of_switchover(&facts);
-	return (struct proof){.kind = old && proof_continues(old, j->replid) ? PROOF_NO_LOSS
-									     : PROOF_UNKNOWN};
+		return loss_proof_of_switchover(&facts);
+	return (struct loss_proof){
+	    .kind = old && loss_proof_continues(old, j->replid) ? PROOF_NO_LOSS : PROOF_UNKNOWN};
 }
 
 /* A full resync erases the old master's offsets, so the evidence of an earlier round is kept. */
 static void note_loss(struct recovery *r, size_t previous_master)
 {
 	size_t master = r->result.master;
-	struct proof loss = {.kind = PROOF_UNKNOWN};
+	struct loss_proof loss = {.kind = PROOF_UNKNOWN};
 
 	if (master != JOURNAL_NONE)
 		loss = prove(r, master);
@@ -232,7 +233,7 @@ static bool wait_for_contact(struct recovery *r)
 		r->silent_ms = r->now_ms;
 	r->contact_ms = r->pending_ms = r->idle_ms = r->settled_ms = 0;
 	r->purpose = r->purpose == RECOVERY_CHECK ? RECOVERY_RESUME : r->purpose;
-	recovery_wait(r, "no server answers");
+	recovery_mark_incomplete(r, "no server answers");
 	return r->now_ms - r->silent_ms > patience[r->purpose].silent_ms;
 }
 
@@ -246,14 +247,15 @@ bool recovery_decide(struct recovery *r, int64_t now_ms)
 	r->result.left[0] = '\0';
 	r->result.is_complete = false;
 	if (now_ms - r->started_ms > LIMIT_MS)
-		return !recovery_wait(r, "contact with the servers is lost again and again");
+		return !recovery_mark_incomplete(
+		    r, "contact with the servers is lost again and again");
 	if (!has_contact(r))
 		return wait_for_contact(r);
 	r->contact_ms = r->contact_ms != 0 ? r->contact_ms : now_ms;
 	r->result.master = JOURNAL_NONE;
 	note_evidence(r);
-	roles_are_right = recovery_roles(r);
-	all_right = recovery_settings(r, roles_are_right) && roles_are_right;
+	roles_are_right = recovery_fix_roles(r);
+	all_right = recovery_restore_settings(r, roles_are_right) && roles_are_right;
 	note_loss(r, previous_master);
 	if (all_right && r->command_count == 0) {
 		r->settled_ms = r->settled_ms != 0 ? r->settled_ms : now_ms;
@@ -285,8 +287,8 @@ static bool take_file_error(struct recovery *r, size_t node, const char *text)
 	if (starts_with(text, "NOPERM") || strstr(text, "unknown "))
 		return false;
 	if (!strstr(text, "without a config file"))
-		recovery_note(r, "%s cannot write its configuration file: %s",
-			      RECOVERY_ADDR(r, node), text);
+		recovery_add_remark(r, "%s cannot write its configuration file: %s",
+				    RECOVERY_ADDR(r, node), text);
 	return true;
 }
 
@@ -305,9 +307,9 @@ void recovery_replied(struct recovery *r, size_t index, enum answer answer, cons
 		r->attempts[c->node]++;
 		text_format(r->refusal, sizeof(r->refusal), "%s", text);
 		if (c->target == RECOVERY_SETTING)
-			recovery_note(r, "%s answered a change of %s with: %s",
-				      RECOVERY_ADDR(r, c->node),
-				      setting_key_name(r->journal->settings[c->setting].key), text);
+			recovery_add_remark(
+			    r, "%s answered a change of %s with: %s", RECOVERY_ADDR(r, c->node),
+			    setting_key_name(r->journal->settings[c->setting].key), text);
 	} else if (c->target == RECOVERY_RELEASE) {
 		r->is_cancelled = true;
 	} else if (c->target == RECOVERY_SETTING && c->restores) {

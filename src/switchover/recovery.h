@@ -58,7 +58,7 @@ struct recovery_result {
 	bool is_complete;          /* the roles are consistent, and every setting is as before */
 	bool has_repaired;         /* a role or a setting had to be corrected */
 	size_t master;             /* index in the journal; JOURNAL_NONE: not known */
-	struct proof loss;         /* unknown without a master */
+	struct loss_proof loss;    /* unknown without a master */
 	int64_t full_resyncs;      /* FACT_UNKNOWN if not known */
 	char left[SENTENCE_BYTES]; /* what is still incomplete, or what recovery waits for */
 	char note[SENTENCE_BYTES]; /* a remark for the operator, or "" */
@@ -96,10 +96,10 @@ struct recovery {
 	bool saw_order_carried_out;
 	/* The old master was restarted, or made master again, after its pause. */
 	bool old_was_writable;
-	bool must_disconnect; /* disconnect the old master's clients once it is a replica */
-	bool is_cancelled;    /* the old master confirmed that the standing order is gone */
-	bool is_released;     /* the standing order and the pause were ended */
-	struct proof loss;    /* the best evidence about lost writes from any round */
+	bool must_disconnect;   /* disconnect the old master's clients once it is a replica */
+	bool is_cancelled;      /* the old master confirmed that the standing order is gone */
+	bool is_released;       /* the standing order and the pause were ended */
+	struct loss_proof loss; /* the best evidence about lost writes from any round */
 };
 
 /* Free with free(). */
@@ -122,6 +122,6 @@ enum action_stage recovery_outcome(const struct recovery *r, char *out, size_t s
 enum action_stage recovery_conclude(const struct recovery *r, const struct action *a,
 				    enum action_stage stage, char *line, size_t size);
 /* Adds the checks that a repair of this journal performs to the dialog. */
-void recovery_brief(const struct journal *j, struct sheet *sheet);
+void recovery_describe(const struct journal *j, struct sheet *sheet);
 
 #endif

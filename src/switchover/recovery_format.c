@@ -21,7 +21,7 @@ static enum action_stage repair_outcome(const struct recovery *r, char *out, siz
 	text_append(out, size, "%s; %s",
 		    r->journal->setting_count > 0 ? "all settings are as before"
 						  : "the roles are consistent",
-		    proof_text(result->loss, loss));
+		    loss_proof_text(result->loss, loss));
 	return ACTION_VERIFIED;
 }
 
@@ -47,9 +47,9 @@ enum action_stage recovery_outcome(const struct recovery *r, char *out, size_t s
 			    !has_moved && result->is_complete ? "rolled back: " : "",
 			    RECOVERY_ADDR(r, result->master), has_moved ? "" : "still ",
 			    is_other ? ", not the replica that was chosen" : "");
-	text_append(out, size, "; %s", proof_text(result->loss, loss));
+	text_append(out, size, "; %s", loss_proof_text(result->loss, loss));
 	if (has_moved || result->full_resyncs > 0)
-		proof_append_resyncs(result->full_resyncs, out, size);
+		loss_proof_append_resyncs(result->full_resyncs, out, size);
 	if (has_moved && r->journal->kind == KIND_REPLICATION)
 		text_append(out, size, ". Point your applications at it");
 	if (result->loss.kind != PROOF_NO_LOSS || (!has_moved && !result->is_complete))
@@ -96,10 +96,10 @@ enum action_stage recovery_conclude(const struct recovery *r, const struct actio
 
 	if (is_confirmed(r, a, stage)) {
 		if (stage == ACTION_VERIFIED && a->claim == CLAIM_NOTHING) {
-			text_append(line, size, "; %s", proof_text(result->loss, loss));
-			proof_append_resyncs(result->full_resyncs > 0 ? result->full_resyncs
-								      : FACT_UNKNOWN,
-					     line, size);
+			text_append(line, size, "; %s", loss_proof_text(result->loss, loss));
+			loss_proof_append_resyncs(result->full_resyncs > 0 ? result->full_resyncs
+									   : FACT_UNKNOWN,
+						  line, size);
 		}
 		return stage;
 	}
@@ -115,7 +115,7 @@ enum action_stage recovery_conclude(const struct recovery *r, const struct actio
 	return concluded;
 }
 
-void recovery_brief(const struct journal *j, struct sheet *sheet)
+void recovery_describe(const struct journal *j, struct sheet *sheet)
 {
 	char time[CLOCK_ISO_BYTES], addr[ENDPOINT_TEXT_BYTES];
 

@@ -14,9 +14,11 @@ struct recovery_command *recovery_send(struct recovery *r, size_t node, enum rec
 #define RECOVERY_SEND(r, node, target, ...)                                                        \
 	recovery_send(r, node, target, (const char *const[]){__VA_ARGS__, NULL})
 /* Records why recovery is not complete, unless this round already has a reason. Returns false. */
-bool recovery_wait(struct recovery *r, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+bool recovery_mark_incomplete(struct recovery *r, const char *fmt, ...)
+    __attribute__((format(printf, 2, 3)));
 /* Records a remark for the operator that does not keep recovery from completing. */
-void recovery_note(struct recovery *r, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+void recovery_add_remark(struct recovery *r, const char *fmt, ...)
+    __attribute__((format(printf, 2, 3)));
 /* The node's address, valid until the end of the enclosing block. */
 #define RECOVERY_ADDR(r, node)                                                                     \
 	endpoint_format(&(r)->journal->nodes[node].addr, (char[ENDPOINT_TEXT_BYTES]){0})
@@ -29,8 +31,8 @@ bool recovery_is_same_process(const struct recovery *r, size_t node);
 /* --- recovery_roles.c, recovery_sentinel.c --- */
 /* Both add the commands that correct the roles, and set result.master. They return true if the
  * roles are already right. */
-bool recovery_roles(struct recovery *r);
-bool recovery_sentinel_roles(struct recovery *r);
+bool recovery_fix_roles(struct recovery *r);
+bool recovery_fix_sentinel_roles(struct recovery *r);
 /* Points the old master and its remaining replicas at the promoted node. Returns true if they all
  * replicate from it already. */
 bool recovery_complete_promotion(struct recovery *r, size_t master);
@@ -47,7 +49,7 @@ bool recovery_sentinel_is_busy(const struct recovery *r);
 /* --- recovery_settings.c --- */
 /* Adds the commands that restore settings and configuration files. Returns true if all of them are
  * restored. */
-bool recovery_settings(struct recovery *r, bool roles_are_right);
+bool recovery_restore_settings(struct recovery *r, bool roles_are_right);
 /* Adds the command that sets one of the journal's settings to `value`. */
 void recovery_set(struct recovery *r, size_t setting, int64_t value);
 

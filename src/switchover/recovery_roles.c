@@ -40,11 +40,11 @@ static bool release(struct recovery *r)
 		return true;
 	if (r->journal->progress.order_id != 0 && !r->is_cancelled) {
 		cancel_order(r);
-		return recovery_wait(r, "%s may still step down", RECOVERY_ADDR(r, OLD));
+		return recovery_mark_incomplete(r, "%s may still step down", RECOVERY_ADDR(r, OLD));
 	}
 	r->is_released = true;
 	RECOVERY_SEND(r, OLD, RECOVERY_OPTIONAL, "CLIENT", "UNPAUSE");
-	return recovery_wait(r, "writes may be paused at %s", RECOVERY_ADDR(r, OLD));
+	return recovery_mark_incomplete(r, "writes may be paused at %s", RECOVERY_ADDR(r, OLD));
 }
 
 static void repoint(struct recovery *r, size_t node, size_t master)
@@ -85,7 +85,7 @@ static bool would_lose_its_data(const struct recovery *r, size_t node, size_t ma
 	const struct info_facts *to = &r->nodes[master].info;
 
 	return to->keys == 0 && r->nodes[node].info.keys > 0 &&
-	       !proof_continues(to, r->nodes[node].info.replid);
+	       !loss_proof_continues(to, r->nodes[node].info.replid);
 }
 
 bool recovery_complete_promotion(struct recovery *r, size_t master)
@@ -100,14 +100,16 @@ bool recovery_complete_promotion(struct recovery *r, size_t master)
 			continue;
 		/* It has become master anew since, by somebody's decision. */
 		if (i == OLD && recovery_has_role(r, OLD, ROLE_MASTER) && !has_first_history(r))
-			return recovery_wait(r, "%s and %s are both masters: demote one",
-					     RECOVERY_ADDR(r, OLD), RECOVERY_ADDR(r, master));
+			return recovery_mark_incomplete(r, "%s and %s are both masters: demote one",
+							RECOVERY_ADDR(r, OLD),
+							RECOVERY_ADDR(r, master));
 		if (would_lose_its_data(r, i, master))
-			return recovery_wait(r, "%s has data, and the master %s has none",
-					     RECOVERY_ADDR(r, i), RECOVERY_ADDR(r, master));
+			return recovery_mark_incomplete(
+			    r, "%s has data, and the master %s has none", RECOVERY_ADDR(r, i),
+			    RECOVERY_ADDR(r, master));
 		repoint(r, i, master);
-		is_done = recovery_wait(r, "%s does not replicate from the new master",
-					RECOVERY_ADDR(r, i));
+		is_done = recovery_mark_incomplete(r, "%s does not replicate from the new master",
+						   RECOVERY_ADDR(r, i));
 	}
 	if (!is_done || !recovery_has_role(r, OLD, ROLE_REPLICA))
 		return is_done;
@@ -118,9 +120,10 @@ bool recovery_complete_promotion(struct recovery *r, size_t master)
 bool recovery_roll_back(struct recovery *r)
 {
 	if (r->nodes[OLD].reach != REACH_ANSWERED)
-		return recovery_wait(r, "the old master %s does not answer", RECOVERY_ADDR(r, OLD));
+		return recovery_mark_incomplete(r, "the old master %s does not answer",
+						RECOVERY_ADDR(r, OLD));
 	if (r->journal->progress.roles && !recovery_is_idle_for(r, LATE_COMMAND_MS))
-		return recovery_wait(r, "no replica was promoted");
+		return recovery_mark_incomplete(r, "no replica was promoted");
 	if (recovery_has_role(r, OLD, ROLE_MASTER)) {
 		r->result.master = OLD;
 		return release(r);
@@ -129,12 +132,13 @@ bool recovery_roll_back(struct recovery *r)
 		return true; /* somebody else's change */
 	if (!has_first_history(r))
 		return r->nodes[OLD].info.master_link_up == 1 ||
-		       recovery_wait(r, "%s has replicated from another master since",
-				     RECOVERY_ADDR(r, OLD));
+		       recovery_mark_incomplete(r, "%s has replicated from another master since",
+						RECOVERY_ADDR(r, OLD));
 	r->old_was_writable = true;
 	cancel_order(r);
 	RECOVERY_SEND(r, OLD, RECOVERY_ROLE, "REPLICAOF", "NO", "ONE");
-	return recovery_wait(r, "%s is a replica, and no server is master", RECOVERY_ADDR(r, OLD));
+	return recovery_mark_incomplete(r, "%s is a replica, and no server is master",
+					RECOVERY_ADDR(r, OLD));
 }
 
 /* --- standalone replication ------------------------------------------------------------------- */
@@ -145,18 +149,19 @@ static bool decide_without_master(struct recovery *r, size_t candidate)
 	const struct info_facts *old = &r->nodes[OLD].info, *new = &r->nodes[candidate].info;
 
 	if (r->nodes[candidate].reach != REACH_ANSWERED && r->purpose == RECOVERY_REPAIR)
-		return recovery_wait(r,
-				     "%s may have been master and is down: start it, or fail over",
-				     RECOVERY_ADDR(r, candidate));
+		return recovery_mark_incomplete(
+		    r, "%s may have been master and is down: start it, or fail over",
+		    RECOVERY_ADDR(r, candidate));
 	if (!recovery_is_idle_for(r, r->nodes[candidate].reach == REACH_ANSWERED ? LATE_COMMAND_MS
 										 : RELINK_MS))
-		return recovery_wait(r, "no server is master");
+		return recovery_mark_incomplete(r, "no server is master");
 	if (r->nodes[candidate].reach != REACH_ANSWERED || r->nodes[OLD].reach != REACH_ANSWERED ||
-	    !proof_continues(new, old->replid) || new->master_repl_offset < old->master_repl_offset)
+	    !loss_proof_continues(new, old->replid) ||
+	    new->master_repl_offset < old->master_repl_offset)
 		return recovery_roll_back(r);
 	RECOVERY_SEND(r, candidate, RECOVERY_ROLE, "REPLICAOF", "NO", "ONE");
-	return recovery_wait(r, "%s is a replica, and no server is master",
-			     RECOVERY_ADDR(r, candidate));
+	return recovery_mark_incomplete(r, "%s is a replica, and no server is master",
+					RECOVERY_ADDR(r, candidate));
 }
 
 /* Returns a master other than the old one; the candidate comes first in the journal. */
@@ -182,21 +187,22 @@ static bool standalone_roles(struct recovery *r)
 	size_t candidate = r->journal->candidate, master = find_new_master(r);
 
 	if (is_handing_over(r))
-		return recovery_wait(r, "%s is still handing over", RECOVERY_ADDR(r, OLD));
+		return recovery_mark_incomplete(r, "%s is still handing over",
+						RECOVERY_ADDR(r, OLD));
 	if (master != JOURNAL_NONE && recovery_has_role(r, OLD, ROLE_MASTER))
-		return recovery_wait(r, "%s and %s are both masters: demote one",
-				     RECOVERY_ADDR(r, OLD), RECOVERY_ADDR(r, master));
+		return recovery_mark_incomplete(r, "%s and %s are both masters: demote one",
+						RECOVERY_ADDR(r, OLD), RECOVERY_ADDR(r, master));
 	if (master != JOURNAL_NONE && master != candidate && !recovery_points_at(r, OLD, master))
-		return recovery_wait(r, "%s is master, and was not chosen",
-				     RECOVERY_ADDR(r, master));
+		return recovery_mark_incomplete(r, "%s is master, and was not chosen",
+						RECOVERY_ADDR(r, master));
 	if (master != JOURNAL_NONE)
 		return recovery_complete_promotion(r, master);
 	if (!r->journal->progress.roles || candidate == JOURNAL_NONE ||
 	    recovery_never_stepped_down(r))
 		return recovery_roll_back(r);
 	if (r->nodes[candidate].reach == REACH_SILENT && r->journal->nodes[candidate].node_id != 0)
-		return recovery_wait(r, "%s does not answer, and may have been promoted",
-				     RECOVERY_ADDR(r, candidate));
+		return recovery_mark_incomplete(r, "%s does not answer, and may have been promoted",
+						RECOVERY_ADDR(r, candidate));
 	if (recovery_has_role(r, OLD, ROLE_REPLICA) && !recovery_points_at(r, OLD, candidate))
 		return true; /* it was given a master outside this journal since */
 	if (recovery_has_role(r, candidate, ROLE_REPLICA) && !recovery_points_at(r, candidate, OLD))
@@ -213,19 +219,20 @@ static bool cluster_roles(struct recovery *r)
 	size_t master = find_new_master(r);
 
 	if (master != JOURNAL_NONE && recovery_has_role(r, OLD, ROLE_MASTER))
-		return recovery_wait(r, "the old master %s is still master", RECOVERY_ADDR(r, OLD));
+		return recovery_mark_incomplete(r, "the old master %s is still master",
+						RECOVERY_ADDR(r, OLD));
 	if (master == JOURNAL_NONE && !recovery_has_role(r, OLD, ROLE_MASTER))
-		return recovery_wait(r, "no master of the shard answers");
+		return recovery_mark_incomplete(r, "no master of the shard answers");
 	if (master == JOURNAL_NONE && r->journal->progress.roles &&
 	    !recovery_is_idle_for(r, CLUSTER_GIVES_UP_MS))
-		return recovery_wait(r, "the cluster may still promote the replica");
+		return recovery_mark_incomplete(r, "the cluster may still promote the replica");
 	r->result.master = master != JOURNAL_NONE ? master : OLD;
 	return true;
 }
 
-bool recovery_roles(struct recovery *r)
+bool recovery_fix_roles(struct recovery *r)
 {
 	if (r->journal->kind == KIND_SENTINEL)
-		return recovery_sentinel_roles(r);
+		return recovery_fix_sentinel_roles(r);
 	return r->journal->kind == KIND_CLUSTER ? cluster_roles(r) : standalone_roles(r);
 }

@@ -112,7 +112,8 @@ static bool most_answer(struct recovery *r)
 		sentinels += j->nodes[i].is_sentinel && j->nodes[i].node_id != 0;
 		answered += j->nodes[i].is_sentinel && r->nodes[i].reach != REACH_SILENT;
 	}
-	return 2 * answered > sentinels || recovery_wait(r, "most Sentinels do not answer");
+	return 2 * answered > sentinels ||
+	       recovery_mark_incomplete(r, "most Sentinels do not answer");
 }
 
 /* True if no Sentinel can still promote a replica. An operator who repairs later does not wait for a host that is gone. */
@@ -125,17 +126,18 @@ static bool no_failover_is_coming(struct recovery *r)
 		enum reach reach = r->nodes[i].reach;
 
 		if (was_asked(r, i) && reach == REACH_SILENT && !is_repair)
-			return recovery_wait(r,
-					     "Sentinel %s does not answer, and may still fail over",
-					     RECOVERY_ADDR(r, i));
+			return recovery_mark_incomplete(
+			    r, "Sentinel %s does not answer, and may still fail over",
+			    RECOVERY_ADDR(r, i));
 		/* It has written the promotion into its file, and announces it when it is started. */
 		if (was_asked(r, i) && reach == REACH_DEAD && r->other_masters != 0 &&
 		    (is_parked || !is_repair))
-			return recovery_wait(r, "Sentinel %s died after it had promoted a replica",
-					     RECOVERY_ADDR(r, i));
+			return recovery_mark_incomplete(
+			    r, "Sentinel %s died after it had promoted a replica",
+			    RECOVERY_ADDR(r, i));
 		if (is_parked && is_about_to_fail_over(r, i))
-			return recovery_wait(r, "the Sentinels are about to replace %s",
-					     RECOVERY_ADDR(r, OLD));
+			return recovery_mark_incomplete(r, "the Sentinels are about to replace %s",
+							RECOVERY_ADDR(r, OLD));
 	}
 	return most_answer(r);
 }
@@ -156,14 +158,14 @@ static bool follow_sentinels(struct recovery *r, const struct sentinel_instance 
 	if (r->purpose == RECOVERY_REPAIR && !most_answer(r))
 		return false;
 	if (r->purpose == RECOVERY_REPAIR && recovery_sentinel_is_busy(r))
-		return recovery_wait(r, "a Sentinel is failing over");
+		return recovery_mark_incomplete(r, "a Sentinel is failing over");
 	if (recovery_has_role(r, master, ROLE_MASTER))
 		return recovery_complete_promotion(r, master);
 	if (!r->journal->progress.roles ||
 	    (recovery_has_role(r, OLD, ROLE_REPLICA) && !recovery_points_at(r, OLD, OLD)))
 		return true; /* nothing of the switchover is left in the roles */
-	return recovery_wait(r, "the Sentinels name %s, which does not answer as master",
-			     endpoint_format(&v->addr, (char[ENDPOINT_TEXT_BYTES]){0}));
+	return recovery_mark_incomplete(r, "the Sentinels name %s, which does not answer as master",
+					endpoint_format(&v->addr, (char[ENDPOINT_TEXT_BYTES]){0}));
 }
 
 /* The group was removed from the Sentinels: a replica that they promoted before is master. */
@@ -175,7 +177,7 @@ static bool decide_without_sentinels(struct recovery *r)
 	return recovery_roll_back(r);
 }
 
-bool recovery_sentinel_roles(struct recovery *r)
+bool recovery_fix_sentinel_roles(struct recovery *r)
 {
 	const struct sentinel_instance *v = newest_view(r);
 
@@ -186,7 +188,7 @@ bool recovery_sentinel_roles(struct recovery *r)
 	if (recovery_sentinel_is_busy(r)) {
 		r->idle_ms = 0;
 		abort_stuck_failover(r);
-		return recovery_wait(r, "a Sentinel is still failing over");
+		return recovery_mark_incomplete(r, "a Sentinel is still failing over");
 	}
 	r->pending_ms = 0;
 	if (!no_failover_is_coming(r)) {

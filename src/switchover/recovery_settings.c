@@ -73,15 +73,15 @@ static bool restore(struct recovery *r, size_t setting, bool may_restore)
 	if (may_restore && r->nodes[s->node].reach == REACH_ANSWERED) {
 		recovery_set(r, setting, s->before);
 		if (value == FACT_UNKNOWN)
-			recovery_note(r, "%s of %s cannot be read, and was set to %lld",
-				      setting_key_name(s->key), RECOVERY_ADDR(r, s->node),
-				      (long long)s->before);
+			recovery_add_remark(r, "%s of %s cannot be read, and was set to %lld",
+					    setting_key_name(s->key), RECOVERY_ADDR(r, s->node),
+					    (long long)s->before);
 	}
 	r->fresh_files &= ~NODE_BIT(s->node);
-	return recovery_wait(r, "%s %s %s %lld instead of %lld", RECOVERY_ADDR(r, s->node),
-			     value != FACT_UNKNOWN ? "has" : "may have", setting_key_name(s->key),
-			     (long long)(value != FACT_UNKNOWN ? value : s->during),
-			     (long long)s->before);
+	return recovery_mark_incomplete(
+	    r, "%s %s %s %lld instead of %lld", RECOVERY_ADDR(r, s->node),
+	    value != FACT_UNKNOWN ? "has" : "may have", setting_key_name(s->key),
+	    (long long)(value != FACT_UNKNOWN ? value : s->during), (long long)s->before);
 }
 
 /* unready: nodes that still have a temporary value. */
@@ -92,12 +92,12 @@ static bool rewrite_files(struct recovery *r, uint64_t unready)
 			continue;
 		if (!(unready & NODE_BIT(i)) && r->nodes[i].reach == REACH_ANSWERED)
 			RECOVERY_SEND(r, i, RECOVERY_FILE, "CONFIG", "REWRITE");
-		recovery_wait(r, "%s needs CONFIG REWRITE", RECOVERY_ADDR(r, i));
+		recovery_mark_incomplete(r, "%s needs CONFIG REWRITE", RECOVERY_ADDR(r, i));
 	}
 	return r->stale_files == 0;
 }
 
-bool recovery_settings(struct recovery *r, bool roles_are_right)
+bool recovery_restore_settings(struct recovery *r, bool roles_are_right)
 {
 	const struct journal *j = r->journal;
 	bool is_busy = recovery_sentinel_is_busy(r);
@@ -111,7 +111,7 @@ bool recovery_settings(struct recovery *r, bool roles_are_right)
 		if (!recovery_wants_value(r, i))
 			continue;
 		if (j->nodes[s->node].node_id == 0)
-			recovery_note(
+			recovery_add_remark(
 			    r, "%s is no longer a member, and was not checked: its %s was %lld",
 			    RECOVERY_ADDR(r, s->node), setting_key_name(s->key),
 			    (long long)s->before);

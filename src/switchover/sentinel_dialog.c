@@ -16,37 +16,37 @@
 
 static void say_priorities(struct action *a, const struct model *m, bool back)
 {
-	const struct switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->plan;
 
 	for (size_t i = 0; i < s->target.count; i++) {
 		const struct priority_change *p = &s->target.changes[i];
 		struct action_command c;
 
-		switch_target_command(p, back ? p->before : p->during, &c);
-		steps_say_command(a, m, &c, back ? "  (back)" : "  (for a moment)");
+		sentinel_priority_command(p, back ? p->before : p->during, &c);
+		steps_describe_command(a, m, &c, back ? "  (back)" : "  (for a moment)");
 	}
 }
 
-static void say_stage(struct action *a, const struct model *m, enum switch_stage stage,
+static void say_stage(struct action *a, const struct model *m, enum sentinel_stage stage,
 		      const char *note)
 {
 	struct action_command c;
 
-	switchover_command(a, m, stage, &c);
-	steps_say_command(a, m, &c, note);
+	sentinel_switchover_command(a, m, stage, &c);
+	steps_describe_command(a, m, &c, note);
 }
 
 static void say_timeout(struct action *a, const struct model *m)
 {
-	const struct switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->plan;
 	struct action_command c;
 
 	if (s->recall.before == 0)
 		return;
-	switch_recall_command(a, JOURNAL_TIMEOUT_END_MS, &c);
-	steps_say_command(a, m, &c, "  (for a moment)");
-	switch_recall_command(a, s->recall.before, &c);
-	steps_say_command(a, m, &c, "  (back)");
+	sentinel_timeout_command(a, JOURNAL_TIMEOUT_END_MS, &c);
+	steps_describe_command(a, m, &c, "  (for a moment)");
+	sentinel_timeout_command(a, s->recall.before, &c);
+	steps_describe_command(a, m, &c, "  (back)");
 }
 
 /* Follows the line about writes, whose promise needs a condition if the next line warns that there is no fence. */
@@ -55,19 +55,19 @@ static void brief_fence(struct action *a, const struct model *m)
 	struct sheet_line *lines = a->sheet.lines;
 	size_t at = a->sheet.line_count;
 
-	switch_fence_brief(a, m);
+	sentinel_fence_describe(a, m);
 	if (a->sheet.line_count > at && lines[at].health == HEALTH_WARNING)
 		text_append(lines[at - 1].text, sizeof(lines[at - 1].text),
 			    " as long as redoubt stays connected");
 }
 
-void switchover_brief(struct action *a, const struct model *m)
+void sentinel_switchover_describe(struct action *a, const struct model *m)
 {
-	const struct switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->plan;
 	const struct node *chosen;
 	size_t first;
 
-	if (!switchover_is_planned(a))
+	if (!sentinel_switchover_is_planned(a))
 		return;
 	/* Before the commands: what it costs must not be below the end of a small screen. */
 	sheet_line_add(&a->sheet, HEALTH_OK, "writes",
@@ -84,15 +84,15 @@ void switchover_brief(struct action *a, const struct model *m)
 	first = a->sheet.line_count;
 	say_priorities(a, m, false);
 	say_stage(a, m, SWITCH_PAUSE, "");
-	switch_fence_brief_command(a, m, false);
+	sentinel_fence_describe_command(a, m, false);
 	say_stage(a, m, SWITCH_ASK, "  (or one with fewer clients)");
 	say_priorities(a, m, true);
 	sheet_line_add(&a->sheet, HEALTH_OK, "", "other replicas  REPLICAOF NEW-MASTER PORT");
 	say_timeout(a, m);
 	chosen = model_node(m, s->target.id);
-	steps_say_step_down(
+	steps_describe_step_down(
 	    a, m, chosen ? &chosen->addr : &(struct endpoint){.host = STEP_DOWN_UNKNOWN_HOST});
-	switch_fence_brief_command(a, m, true);
+	sentinel_fence_describe_command(a, m, true);
 	say_stage(a, m, SWITCH_RELEASE, "");
 	say_stage(a, m, SWITCH_WRITE, "");
 	if (s->target.id == 0)
@@ -129,13 +129,13 @@ static const char *const stage_words[STEPS_MAX] = {
 
 static void say_steps(struct action *a)
 {
-	const struct switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->plan;
 	const char *words[STEPS_MAX];
 
 	memcpy(words, stage_words, sizeof(words));
 	if (s->fence == FENCE_NONE)
 		words[SWITCH_ARM] = "old master prepared; no fence was raised";
-	steps_say_done(a, s->target.count > 0 ? SWITCH_CHOOSE : SWITCH_LEVEL, words);
+	steps_describe_done(a, s->target.count > 0 ? SWITCH_CHOOSE : SWITCH_LEVEL, words);
 }
 
 /* All others follow the new master by their own word. */
@@ -155,7 +155,7 @@ static bool all_linked(const struct model *m, const struct group *g, const struc
 /* The new master counts them: known by its first INFO after everybody was linked. */
 static void count_full_syncs(struct action *a, const struct model *m, int64_t now_ms)
 {
-	struct switchover *s = a->plan;
+	struct sentinel_switchover *s = a->plan;
 	const struct group *g = model_group(m, a->on.group_id);
 	const struct node *n = model_node(m, s->run.new_id);
 
@@ -170,19 +170,20 @@ static void count_full_syncs(struct action *a, const struct model *m, int64_t no
 	s->run.rejoined = s->linked_ms != 0;
 }
 
-void switchover_say_left(const struct action *a, const struct model *m, char *out, size_t size)
+void sentinel_switchover_format_unrestored(const struct action *a, const struct model *m, char *out,
+					   size_t size)
 {
-	const struct switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->plan;
 	size_t length;
 
-	switch_target_say_left(&s->target, m, out, size);
+	sentinel_priority_format_unrestored(&s->target, m, out, size);
 	length = strlen(out);
-	switch_recall_say_left(a, m, out + length, size - length);
+	sentinel_timeout_format_unrestored(a, m, out + length, size - length);
 }
 
-void switchover_say(struct action *a, const struct model *m, int64_t now_ms)
+void sentinel_switchover_describe_progress(struct action *a, const struct model *m, int64_t now_ms)
 {
-	const struct switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->plan;
 	char left[SENTENCE_BYTES];
 
 	count_full_syncs(a, m, now_ms);
@@ -191,7 +192,7 @@ void switchover_say(struct action *a, const struct model *m, int64_t now_ms)
 			       "%lld replicas needed a full resync", (long long)s->run.full_syncs);
 	else if (s->run.full_syncs == 0)
 		sheet_line_add(&a->sheet, HEALTH_OK, "resync", "no replica needed a full resync");
-	switchover_say_left(a, m, left, sizeof(left));
+	sentinel_switchover_format_unrestored(a, m, left, sizeof(left));
 	if (s->run.step >= SWITCH_TIDY && left[0] != '\0')
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "settings", "%s", left + 2);
 	if (s->unwritten[0] != '\0')
@@ -205,9 +206,9 @@ void switchover_say(struct action *a, const struct model *m, int64_t now_ms)
 			       "were told READONLY while they waited: on each data node redoubt "
 			       "needs " SWITCHOVER_QUIET_PERMISSIONS " (%s)",
 			       a->order.why);
-	felt_say_lines(a, m);
+	client_impact_describe(a, m);
 	say_steps(a);
-	if (switchover_holds_writes(s))
+	if (sentinel_switchover_holds_writes(s))
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "writes", "wait for %.1f s",
 			       (double)(now_ms - s->run.paused_ms) / 1000.);
 }
@@ -215,9 +216,9 @@ void switchover_say(struct action *a, const struct model *m, int64_t now_ms)
 /* --- at the end ----------------------------------------------------------------------------------
  */
 
-int64_t switchover_waited_ms(const struct action *a)
+int64_t sentinel_switchover_waited_ms(const struct action *a)
 {
-	const struct switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->plan;
 	int64_t ms;
 
 	if (!s)
@@ -227,23 +228,23 @@ int64_t switchover_waited_ms(const struct action *a)
 			   ? s->run.released_ms - s->run.paused_ms
 			   : FACT_UNKNOWN;
 	/* Where nobody may look at the clients: until they could find the new master. */
-	if (!felt_waited(a, &ms) && s->run.over_ms[SWITCH_RELEASE] != 0)
+	if (!client_impact_wait_ms(a, &ms) && s->run.over_ms[SWITCH_RELEASE] != 0)
 		ms = s->run.over_ms[SWITCH_RELEASE] - s->run.over_ms[SWITCH_PAUSE];
 	return ms;
 }
 
 static void say_waited(const struct action *a, const struct model *m, char *out, size_t size)
 {
-	int64_t ms = switchover_waited_ms(a);
+	int64_t ms = sentinel_switchover_waited_ms(a);
 
-	if (!felt_say(a, m, out, size) && ms != FACT_UNKNOWN)
+	if (!client_impact_format(a, m, out, size) && ms != FACT_UNKNOWN)
 		snprintf(out, size, "writes were paused for %.1f s", (double)ms / 1000.);
 }
 
-bool switchover_missed(const struct action *a, const struct model *m, const struct node *master,
-		       char *out, size_t size)
+bool sentinel_switchover_format_mismatch(const struct action *a, const struct model *m,
+					 const struct node *master, char *out, size_t size)
 {
-	const struct switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->plan;
 	const struct node *n = model_node(m, s->target.id);
 	char addr[ENDPOINT_TEXT_BYTES];
 
@@ -255,16 +256,17 @@ bool switchover_missed(const struct action *a, const struct model *m, const stru
 	return true;
 }
 
-bool switchover_proof(struct action *a, const struct model *m, char *out, size_t size)
+bool sentinel_switchover_format_outcome(struct action *a, const struct model *m, char *out,
+					size_t size)
 {
-	const struct switchover *s = a->plan;
-	bool is_proved = steps_say_loss(a, m, out, size);
+	const struct sentinel_switchover *s = a->plan;
+	bool is_proved = steps_format_loss(a, m, out, size);
 	char waited[SENTENCE_BYTES] = "", left[SENTENCE_BYTES];
 
 	say_waited(a, m, waited, sizeof(waited));
-	switchover_say_left(a, m, left, sizeof(left));
+	sentinel_switchover_format_unrestored(a, m, left, sizeof(left));
 	if (s->run.full_syncs == 0)
-		proof_append_resyncs(0, out, size);
+		loss_proof_append_resyncs(0, out, size);
 	text_append(out, size, "%s%s%s", waited[0] != '\0' ? ", " : "", waited, left);
 	return is_proved;
 }

@@ -39,7 +39,7 @@ static bool fences_scripts(const struct node *n)
 	       (patch && number_parse(patch + 1, strlen(patch + 1), 7, INT64_MAX, &number));
 }
 
-int switchover_fence_ask(const struct action *a, const struct model *m, uint32_t *node_id,
+int sentinel_fence_probe(const struct action *a, const struct model *m, uint32_t *node_id,
 			 char argv[ACTION_ASK_ARGV][NAME_BYTES])
 {
 	const struct node *old = model_node(m, a->old_master_id);
@@ -85,7 +85,7 @@ static void take_settings(struct action_fence *f, const char *text)
 		text_format(f->why, sizeof(f->why), "the master has " MAX_LAG_SETTING " 0");
 }
 
-bool switchover_fence_heard(struct action *a, enum answer answer, const char *text)
+bool sentinel_fence_probe_replied(struct action *a, enum answer answer, const char *text)
 {
 	struct action_fence *f = &a->fence;
 
@@ -132,7 +132,7 @@ static const char *obstacle(const struct action *a, const struct node *old)
 
 /* --- the dialog ------------------------------------------------------------------------------- */
 
-void switch_fence_brief(struct action *a, const struct model *m)
+void sentinel_fence_describe(struct action *a, const struct model *m)
 {
 	const char *why = obstacle(a, model_node(m, a->old_master_id));
 
@@ -158,7 +158,7 @@ static void fence_command(const struct action *a, int64_t value, struct action_c
 	STEPS_COMMAND(out, a->old_master_id, "CONFIG", "SET", FENCE_SETTING, text);
 }
 
-void switch_fence_brief_command(struct action *a, const struct model *m, bool back)
+void sentinel_fence_describe_command(struct action *a, const struct model *m, bool back)
 {
 	const struct node *old = model_node(m, a->old_master_id);
 	struct action_command c;
@@ -166,14 +166,14 @@ void switch_fence_brief_command(struct action *a, const struct model *m, bool ba
 	if (obstacle(a, old) || good_replicas(a, old) <= a->fence.before)
 		return;
 	fence_command(a, back ? a->fence.before : good_replicas(a, old), &c);
-	steps_say_command(a, m, &c, back ? "  (back)" : "  (for a moment), PSYNC");
+	steps_describe_command(a, m, &c, back ? "  (back)" : "  (for a moment), PSYNC");
 }
 
 /* --- up and down ------------------------------------------------------------------------------ */
 
-void switch_fence_plan(struct action *a, const struct model *m)
+void sentinel_fence_plan(struct action *a, const struct model *m)
 {
-	struct switchover *s = a->plan;
+	struct sentinel_switchover *s = a->plan;
 	const struct node *old = model_node(m, a->old_master_id);
 
 	if (obstacle(a, old) || good_replicas(a, old) <= a->fence.before)
@@ -182,7 +182,7 @@ void switch_fence_plan(struct action *a, const struct model *m)
 	s->fence = FENCE_PLANNED;
 }
 
-bool switch_fence_still_fits(const struct action *a, const struct model *m)
+bool sentinel_fence_still_fits(const struct action *a, const struct model *m)
 {
 	return a->fence.replicas == 0 ||
 	       a->fence.replicas == good_replicas(a, model_node(m, a->old_master_id));
@@ -190,16 +190,16 @@ bool switch_fence_still_fits(const struct action *a, const struct model *m)
 
 /* It is lowered right before the pause ends at a master, and before a replica rewrites its file. It stays where a Sentinel
  * may still promote a replica. */
-static bool must_be_lowered(const struct switchover *s)
+static bool must_be_lowered(const struct sentinel_switchover *s)
 {
-	if (s->run.step == SWITCH_GIVE_UP)
+	if (s->run.step == SWITCH_ABORT)
 		return !s->keeps_fence;
 	return s->run.step == SWITCH_RELEASE;
 }
 
-bool switch_fence_next(struct action *a, struct action_command *out)
+bool sentinel_fence_next(struct action *a, struct action_command *out)
 {
-	struct switchover *s = a->plan;
+	struct sentinel_switchover *s = a->plan;
 	bool raises = s->fence == FENCE_PLANNED && s->run.step == SWITCH_ARM;
 
 	if (!raises &&
@@ -207,13 +207,13 @@ bool switch_fence_next(struct action *a, struct action_command *out)
 		return false;
 	s->fence = raises ? FENCE_RAISING : FENCE_LOWERING;
 	fence_command(a, raises ? a->fence.replicas : a->fence.before, out);
-	return steps_note(a, SWITCH_FENCE, s->fence);
+	return steps_record_command(a, SWITCH_FENCE, s->fence);
 }
 
-void switch_fence_replied(struct action *a, enum fence_state sent_in, enum answer answer,
-			  const char *text, int64_t now_ms)
+void sentinel_fence_replied(struct action *a, enum fence_state sent_in, enum answer answer,
+			    const char *text, int64_t now_ms)
 {
-	struct switchover *s = a->plan;
+	struct sentinel_switchover *s = a->plan;
 
 	if (s->fence != sent_in)
 		return;
@@ -223,6 +223,6 @@ void switch_fence_replied(struct action *a, enum fence_state sent_in, enum answe
 	}
 	s->fence = FENCE_RAISED;
 	if (answer != ANSWER_OK && s->run.step == SWITCH_ARM)
-		steps_give_up(a, now_ms, "nothing was changed: the master could not be fenced: %s",
-			      text);
+		steps_abort(a, now_ms, "nothing was changed: the master could not be fenced: %s",
+			    text);
 }

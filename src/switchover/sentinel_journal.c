@@ -19,13 +19,13 @@ static void add_timeouts(struct journal *j, const struct model *m, const struct 
 	}
 }
 
-void switchover_journal(struct action *a, const struct model *m, const struct group *g,
-			int64_t now_ms, struct journal *j)
+void sentinel_switchover_journal(struct action *a, const struct model *m, const struct group *g,
+				 int64_t now_ms, struct journal *j)
 {
-	struct switchover *s = a->plan;
+	struct sentinel_switchover *s = a->plan;
 
-	switchover_begin(a, m, g, now_ms);
-	switch_fence_plan(a, m);
+	sentinel_switchover_begin(a, m, g, now_ms);
+	sentinel_fence_plan(a, m);
 	if (s->fence == FENCE_PLANNED)
 		journal_add_setting(j, a->old_master_id, SETTING_FENCE, a->fence.before,
 				    a->fence.replicas);
@@ -39,27 +39,28 @@ void switchover_journal(struct action *a, const struct model *m, const struct gr
 
 static void note_settings(const struct action *a, struct journal *j)
 {
-	const struct switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->plan;
 	bool has_rewritten = s->run.over_ms[SWITCH_WRITE] != 0;
 
 	for (size_t i = 0; i < s->target.count; i++) {
 		const struct priority_change *c = &s->target.changes[i];
 
 		if (c->state != PRIORITY_PLANNED)
-			journal_note_setting(j, c->node_id, SETTING_PRIORITY,
-					     c->state == PRIORITY_OVER);
+			journal_record_setting(j, c->node_id, SETTING_PRIORITY,
+					       c->state == PRIORITY_OVER);
 	}
 	if (s->recall.during != 0)
-		journal_note_setting(j, s->recall.sentinel_id, SETTING_TIMEOUT, !s->recall.changed);
+		journal_record_setting(j, s->recall.sentinel_id, SETTING_TIMEOUT,
+				       !s->recall.changed);
 	if (s->fence >= FENCE_RAISING)
-		journal_note_setting(j, a->old_master_id, SETTING_FENCE,
-				     s->fence == FENCE_LOWERED &&
-					 (has_rewritten || j->progress.asked == 0));
+		journal_record_setting(j, a->old_master_id, SETTING_FENCE,
+				       s->fence == FENCE_LOWERED &&
+					   (has_rewritten || j->progress.asked == 0));
 }
 
-void switchover_progress(const struct action *a, struct journal *j)
+void sentinel_switchover_progress(const struct action *a, struct journal *j)
 {
-	const struct switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->plan;
 	struct journal_progress *p = &j->progress;
 	size_t leader = journal_find_node(j, s->sentinel_id);
 

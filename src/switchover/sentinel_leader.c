@@ -11,7 +11,7 @@
 
 #define WATCHES_S 2 /* a client that asks at least this often only watches */
 
-static struct switch_leader *place_of(struct switchover *s, uint32_t id)
+static struct leader_candidate *place_of(struct sentinel_switchover *s, uint32_t id)
 {
 	for (size_t i = 0; i < s->leader_count; i++)
 		if (s->leaders[i].id == id)
@@ -23,7 +23,7 @@ static struct switch_leader *place_of(struct switchover *s, uint32_t id)
 static bool may_lead(const struct action *a, const struct model *m, const struct group *g,
 		     const struct sentinel_view *v)
 {
-	const struct switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->plan;
 	const struct node *n = model_node(m, v->sentinel_id);
 
 	return n != NULL && n->link.state == LINK_UP && n->info.sentinel_tilt != 1 &&
@@ -32,9 +32,10 @@ static bool may_lead(const struct action *a, const struct model *m, const struct
 	       node_action_refusal(n, "+sentinel|failover") == NULL;
 }
 
-uint32_t switchover_clients_of(struct action *a, const struct model *m, const struct group *g)
+uint32_t sentinel_leader_node_to_list(struct action *a, const struct model *m,
+				      const struct group *g)
 {
-	struct switchover *s = a->plan;
+	struct sentinel_switchover *s = a->plan;
 
 	for (size_t i = 0; s->run.step < SWITCH_PAUSE && i < g->view_count; i++) {
 		const struct sentinel_view *v = &g->views[i];
@@ -42,7 +43,7 @@ uint32_t switchover_clients_of(struct action *a, const struct model *m, const st
 		if (s->leader_count == SWITCH_LEADERS_MAX || place_of(s, v->sentinel_id) != NULL ||
 		    !may_lead(a, m, g, v))
 			continue;
-		s->leaders[s->leader_count++] = (struct switch_leader){.id = v->sentinel_id};
+		s->leaders[s->leader_count++] = (struct leader_candidate){.id = v->sentinel_id};
 		return v->sentinel_id;
 	}
 	return 0;
@@ -50,16 +51,17 @@ uint32_t switchover_clients_of(struct action *a, const struct model *m, const st
 
 /* True if the client's last command asked for masters. Before 7.0 CLIENT LIST shows no subcommands, so any SENTINEL
  * counts. */
-static bool asks_for_masters(const struct census_client *c)
+static bool asks_for_masters(const struct client_entry *c)
 {
 	return c->idle_s > WATCHES_S &&
 	       (strncmp(c->command, "sentinel|master", strlen("sentinel|master")) == 0 ||
 		strcmp(c->command, "sentinel") == 0);
 }
 
-bool switchover_clients_are(struct action *a, uint32_t node_id, const struct client_census *c)
+bool sentinel_leader_handle_list(struct action *a, uint32_t node_id,
+				 const struct client_list_reply *c)
 {
-	struct switch_leader *l = place_of(a->plan, node_id);
+	struct leader_candidate *l = place_of(a->plan, node_id);
 
 	if (l == NULL)
 		return false;
@@ -73,7 +75,7 @@ bool switchover_clients_are(struct action *a, uint32_t node_id, const struct cli
 
 /* Returns an upper limit for the clients that listen to every Sentinel: they hear the news from the first one that has
  * it. */
-static size_t hearing_all(const struct switchover *s)
+static size_t hearing_all(const struct sentinel_switchover *s)
 {
 	size_t least = SIZE_MAX;
 
@@ -83,31 +85,31 @@ static size_t hearing_all(const struct switchover *s)
 	return least;
 }
 
-static size_t depending(const struct switchover *s, const struct switch_leader *l)
+static size_t depending(const struct sentinel_switchover *s, const struct leader_candidate *l)
 {
 	return l != NULL && l->is_known ? l->asking + l->hearing - hearing_all(s) : SIZE_MAX;
 }
 
-bool switch_leader_is_alone(struct switchover *s)
+bool sentinel_leader_has_no_clients(struct sentinel_switchover *s)
 {
 	return depending(s, place_of(s, s->sentinel_id)) == 0;
 }
 
-void switch_leader_choose(struct action *a, const struct model *m, const struct group *g)
+void sentinel_leader_choose(struct action *a, const struct model *m, const struct group *g)
 {
-	struct switchover *s = a->plan;
-	const struct switch_leader *best = place_of(s, s->sentinel_id);
+	struct sentinel_switchover *s = a->plan;
+	const struct leader_candidate *best = place_of(s, s->sentinel_id);
 
 	for (size_t i = 0; i < s->leader_count; i++) {
-		const struct switch_leader *l = &s->leaders[i];
+		const struct leader_candidate *l = &s->leaders[i];
 		const struct sentinel_view *v = group_view_of(m, g, l->id);
 
 		if (depending(s, l) < depending(s, best) && v != NULL && may_lead(a, m, g, v) &&
-		    (s->target.count == 0 || switch_target_is_seen_by(m, g, v, &s->target)))
+		    (s->target.count == 0 || sentinel_priority_is_seen_by(m, g, v, &s->target)))
 			best = l;
 	}
 	if (best == NULL || best->id == s->sentinel_id)
 		return;
 	s->sentinel_id = a->target_ids[0] = best->id;
-	switch_recall_plan(&s->recall, group_view_of(m, g, best->id));
+	sentinel_timeout_plan(&s->recall, group_view_of(m, g, best->id));
 }

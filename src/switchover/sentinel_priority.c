@@ -122,7 +122,7 @@ static bool is_at_rest(struct action *a, const struct model *m, const struct for
 	return true;
 }
 
-static bool add_change(struct action *a, const struct model *m, struct switch_target *t,
+static bool add_change(struct action *a, const struct model *m, struct priority_plan *t,
 		       const struct forecast_replica *r, int64_t during)
 {
 	const struct node *n = model_node(m, r->node_id);
@@ -159,7 +159,7 @@ static int64_t lowest_other(const struct forecast *f, const struct forecast_repl
 }
 
 /* What has to change so that no other one is taken. */
-static bool plan_changes(struct action *a, const struct model *m, struct switch_target *t,
+static bool plan_changes(struct action *a, const struct model *m, struct priority_plan *t,
 			 const struct forecast *f)
 {
 	const struct forecast_replica *r = replica_of(m, f, t->id);
@@ -176,13 +176,13 @@ static bool plan_changes(struct action *a, const struct model *m, struct switch_
 	return true;
 }
 
-bool switch_target_plan(struct action *a, const struct model *m, const struct group *g,
-			struct switch_target *t)
+bool sentinel_priority_plan(struct action *a, const struct model *m, const struct group *g,
+			    struct priority_plan *t)
 {
 	const struct node *n = chosen_node(a, m, g);
 	struct forecast f;
 
-	*t = (struct switch_target){.id = 0};
+	*t = (struct priority_plan){.id = 0};
 	if (n == NULL)
 		return true;
 	t->id = a->candidate_id = n->id;
@@ -203,9 +203,9 @@ static int64_t looked_ms(const struct model *m, const struct sentinel_view *v, u
 	return FACT_UNKNOWN;
 }
 
-bool switch_target_looks(const struct model *m, const struct group *g,
-			 const struct sentinel_view *v, const struct switch_target *t,
-			 int64_t *first_ms, int64_t *last_ms)
+bool sentinel_priority_poll_times(const struct model *m, const struct group *g,
+				  const struct sentinel_view *v, const struct priority_plan *t,
+				  int64_t *first_ms, int64_t *last_ms)
 {
 	uint32_t id = model_node_resolve(m, t->id);
 	struct forecast f = {.known = false};
@@ -228,19 +228,19 @@ bool switch_target_looks(const struct model *m, const struct group *g,
 }
 
 static bool looks_apart(const struct model *m, const struct group *g, const struct sentinel_view *v,
-			const struct switch_target *t)
+			const struct priority_plan *t)
 {
 	int64_t first_ms, last_ms;
 
-	return switch_target_looks(m, g, v, t, &first_ms, &last_ms) &&
+	return sentinel_priority_poll_times(m, g, v, t, &first_ms, &last_ms) &&
 	       last_ms - first_ms > APART_MS;
 }
 
-void switch_target_choose(struct action *a, const struct model *m, const struct group *g)
+void sentinel_priority_choose(struct action *a, const struct model *m, const struct group *g)
 {
-	struct switchover *s = a->plan;
+	struct sentinel_switchover *s = a->plan;
 	const struct sentinel_view *v = group_view_of(m, g, a->target_ids[0]);
-	struct switch_target t = {.is_ours = true};
+	struct priority_plan t = {.is_ours = true};
 	const struct node *nearby = failover_nearby_replica(a, m, g);
 	struct forecast f;
 
@@ -254,13 +254,14 @@ void switch_target_choose(struct action *a, const struct model *m, const struct 
 		s->target = t;
 }
 
-void switch_target_drop(struct switch_target *t, int64_t now_ms)
+void sentinel_priority_drop(struct priority_plan *t, int64_t now_ms)
 {
 	t->id = 0;
-	switch_target_put_back(t, now_ms);
+	sentinel_priority_restore(t, now_ms);
 }
 
-void switchover_brief_selected(struct action *a, const struct model *m, const struct group *g)
+void sentinel_switchover_describe_selected(struct action *a, const struct model *m,
+					   const struct group *g)
 {
 	const struct node *n = chosen_node(a, m, g);
 	char addr[ENDPOINT_TEXT_BYTES];
@@ -271,8 +272,8 @@ void switchover_brief_selected(struct action *a, const struct model *m, const st
 			       endpoint_format(&n->addr, addr));
 }
 
-bool switch_target_is_seen_by(const struct model *m, const struct group *g,
-			      const struct sentinel_view *v, const struct switch_target *t)
+bool sentinel_priority_is_seen_by(const struct model *m, const struct group *g,
+				  const struct sentinel_view *v, const struct priority_plan *t)
 {
 	struct forecast f = {.known = false};
 	const struct forecast_replica *r;
@@ -282,19 +283,19 @@ bool switch_target_is_seen_by(const struct model *m, const struct group *g,
 	return f.known && r != NULL && r->passed_over == 0 && r->priority < lowest_other(&f, r);
 }
 
-bool switch_target_is_seen(const struct action *a, const struct model *m, const struct group *g,
-			   const struct switch_target *t)
+bool sentinel_priority_is_seen(const struct action *a, const struct model *m, const struct group *g,
+			       const struct priority_plan *t)
 {
 	const struct sentinel_view *v = group_view_of(m, g, a->target_ids[0]);
 
-	return v != NULL && switch_target_is_seen_by(m, g, v, t);
+	return v != NULL && sentinel_priority_is_seen_by(m, g, v, t);
 }
 
 /* --- there and back ------------------------------------------------------------------------------
  */
 
-void switch_target_command(const struct priority_change *c, int64_t priority,
-			   struct action_command *out)
+void sentinel_priority_command(const struct priority_change *c, int64_t priority,
+			       struct action_command *out)
 {
 	char text[24];
 
@@ -302,7 +303,7 @@ void switch_target_command(const struct priority_change *c, int64_t priority,
 	STEPS_COMMAND(out, c->node_id, "CONFIG", "SET", "replica-priority", text);
 }
 
-void switch_target_look(struct switch_target *t, const struct model *m)
+void sentinel_priority_check_files(struct priority_plan *t, const struct model *m)
 {
 	for (size_t i = 0; i < t->count; i++) {
 		struct priority_change *c = &t->changes[i];
@@ -315,20 +316,20 @@ void switch_target_look(struct switch_target *t, const struct model *m)
 	}
 }
 
-static bool next_of(struct switch_target *t, struct priority_change *c, int64_t now_ms,
-		    struct action_command *out, enum switch_stage *stage)
+static bool next_of(struct priority_plan *t, struct priority_change *c, int64_t now_ms,
+		    struct action_command *out, enum sentinel_stage *stage)
 {
 	if (now_ms < c->retry_ms)
 		return false;
 	if (c->state == PRIORITY_PLANNED && t->back_ms == 0) {
 		*stage = SWITCH_CHOOSE;
-		switch_target_command(c, c->during, out);
+		sentinel_priority_command(c, c->during, out);
 		c->state = PRIORITY_ASKED;
 		return true;
 	}
 	if ((c->state == PRIORITY_ASKED || c->state == PRIORITY_CHANGED) && t->back_ms != 0) {
-		*stage = SWITCH_BACK;
-		switch_target_command(c, c->before, out);
+		*stage = SWITCH_RESTORE_PRIORITY;
+		sentinel_priority_command(c, c->before, out);
 		c->state = PRIORITY_ASKED_BACK;
 		return true;
 	}
@@ -341,8 +342,8 @@ static bool next_of(struct switch_target *t, struct priority_change *c, int64_t 
 	return false;
 }
 
-bool switch_target_next(struct switch_target *t, int64_t now_ms, struct action_command *out,
-			enum switch_stage *stage, size_t *change)
+bool sentinel_priority_next(struct priority_plan *t, int64_t now_ms, struct action_command *out,
+			    enum sentinel_stage *stage, size_t *change)
 {
 	for (size_t i = 0; i < t->count; i++) {
 		if (!next_of(t, &t->changes[i], now_ms, out, stage))
@@ -354,20 +355,20 @@ bool switch_target_next(struct switch_target *t, int64_t now_ms, struct action_c
 }
 
 /* What the change is after the answer to its way back. A server without a file has none to write. */
-static void back_answered(struct switch_target *t, struct priority_change *c,
-			  enum switch_stage stage, enum answer answer, const char *text,
+static void back_answered(struct priority_plan *t, struct priority_change *c,
+			  enum sentinel_stage stage, enum answer answer, const char *text,
 			  int64_t now_ms)
 {
 	c->since_ms = now_ms;
 	if (answer == ANSWER_OK) {
-		c->state = stage == SWITCH_BACK ? PRIORITY_BACK : PRIORITY_OVER;
+		c->state = stage == SWITCH_RESTORE_PRIORITY ? PRIORITY_BACK : PRIORITY_OVER;
 		return;
 	}
 	if (stage == SWITCH_FILE && answer == ANSWER_REFUSED && strstr(text, "without a config")) {
 		c->state = PRIORITY_OVER;
 		return;
 	}
-	c->state = stage == SWITCH_BACK ? PRIORITY_CHANGED : PRIORITY_STALE;
+	c->state = stage == SWITCH_RESTORE_PRIORITY ? PRIORITY_CHANGED : PRIORITY_STALE;
 	c->retry_ms = now_ms + RETRY_MS;
 	if (answer == ANSWER_REFUSED)
 		text_format(t->refusal, sizeof(t->refusal), "%s", text);
@@ -379,8 +380,8 @@ static bool was_not_run(const char *text)
 	return strncmp(text, "NOPERM", strlen("NOPERM")) == 0 || strstr(text, "unknown command");
 }
 
-bool switch_target_replied(struct switch_target *t, enum switch_stage stage, size_t change,
-			   enum answer answer, const char *text, int64_t now_ms)
+bool sentinel_priority_replied(struct priority_plan *t, enum sentinel_stage stage, size_t change,
+			       enum answer answer, const char *text, int64_t now_ms)
 {
 	struct priority_change *c = &t->changes[change];
 
@@ -395,7 +396,7 @@ bool switch_target_replied(struct switch_target *t, enum switch_stage stage, siz
 	return answer == ANSWER_OK;
 }
 
-bool switch_target_is_set(const struct switch_target *t)
+bool sentinel_priority_is_set(const struct priority_plan *t)
 {
 	for (size_t i = 0; i < t->count; i++)
 		if (t->changes[i].state < PRIORITY_CHANGED)
@@ -403,13 +404,13 @@ bool switch_target_is_set(const struct switch_target *t)
 	return true;
 }
 
-void switch_target_put_back(struct switch_target *t, int64_t now_ms)
+void sentinel_priority_restore(struct priority_plan *t, int64_t now_ms)
 {
 	if (t->back_ms == 0)
 		t->back_ms = now_ms;
 }
 
-bool switch_target_is_back(const struct switch_target *t)
+bool sentinel_priority_is_restored(const struct priority_plan *t)
 {
 	for (size_t i = 0; i < t->count; i++)
 		if (t->changes[i].state != PRIORITY_OVER && t->changes[i].state != PRIORITY_PLANNED)
@@ -417,11 +418,11 @@ bool switch_target_is_back(const struct switch_target *t)
 	return true;
 }
 
-int switchover_ask(const struct action *a, size_t question, uint32_t *node_id,
-		   char argv[ACTION_ASK_ARGV][NAME_BYTES])
+int sentinel_switchover_permission_check(const struct action *a, size_t question, uint32_t *node_id,
+					 char argv[ACTION_ASK_ARGV][NAME_BYTES])
 {
 	static const char *const words[] = {"CONFIG", "SET", "redoubt-asks-permission", "0"};
-	const struct switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->plan;
 
 	if (s == NULL || question >= s->target.count)
 		return 0;
@@ -431,8 +432,8 @@ int switchover_ask(const struct action *a, size_t question, uint32_t *node_id,
 	return ACTION_ASK_ARGV;
 }
 
-void switch_target_say_left(const struct switch_target *t, const struct model *m, char *out,
-			    size_t size)
+void sentinel_priority_format_unrestored(const struct priority_plan *t, const struct model *m,
+					 char *out, size_t size)
 {
 	out[0] = '\0';
 	for (size_t i = 0; i < t->count; i++) {

@@ -35,7 +35,7 @@ static bool is_dead(const struct node *n, int64_t now_ms)
 static const struct failover_record *record_of(const struct action *a, const struct model *m,
 					       const struct group *g)
 {
-	const struct switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->plan;
 	const struct failover_record *f = failover_record_of(a, m, g);
 
 	return f != NULL &&
@@ -45,8 +45,8 @@ static const struct failover_record *record_of(const struct action *a, const str
 }
 
 /* It runs none, by its list of masters. */
-static bool is_idle(const struct switchover *s, const struct model *m, const struct group *g,
-		    uint32_t sentinel_id)
+static bool is_idle(const struct sentinel_switchover *s, const struct model *m,
+		    const struct group *g, uint32_t sentinel_id)
 {
 	const struct node *n = model_node(m, sentinel_id);
 	const struct sentinel_view *v = group_view_of(m, g, sentinel_id);
@@ -56,8 +56,8 @@ static bool is_idle(const struct switchover *s, const struct model *m, const str
 }
 
 /* By its messages, or that list. */
-static bool has_given_up(const struct switchover *s, const struct model *m, const struct group *g,
-			 const struct failover_record *f)
+static bool has_given_up(const struct sentinel_switchover *s, const struct model *m,
+			 const struct group *g, const struct failover_record *f)
 {
 	return (f != NULL && failover_leader_gave_up(f)) || is_idle(s, m, g, s->sentinel_id);
 }
@@ -67,7 +67,7 @@ static bool has_given_up(const struct switchover *s, const struct model *m, cons
 static const struct node *switched_to(const struct action *a, const struct model *m,
 				      const struct group *g, const struct sentinel_view *v)
 {
-	const struct switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->plan;
 	const struct node *n = group_named(m, g, v);
 	int64_t since_ms = s->run.over_ms[SWITCH_DRAIN];
 	bool is_news =
@@ -81,7 +81,7 @@ static const struct node *switched_to(const struct action *a, const struct model
 static bool is_fresh_and_idle(const struct action *a, const struct node *n,
 			      const struct sentinel_view *v, int64_t now_ms)
 {
-	const struct switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->plan;
 
 	return n->link.since_ms <= s->run.paused_ms && now_ms - v->at_ms < FRESH_MS &&
 	       v->facts.config_epoch == a->epoch && !(v->facts.flags & SFLAG_FAILOVER_IN_PROGRESS);
@@ -91,7 +91,7 @@ static bool is_fresh_and_idle(const struct action *a, const struct node *n,
 static const struct node *another_sentinel(const struct action *a, const struct model *m,
 					   const struct group *g, int64_t now_ms)
 {
-	const struct switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->plan;
 	const struct node *old = model_node(m, s->run.old_id), *found = NULL;
 
 	for (size_t i = 0; i < g->view_count; i++) {
@@ -115,7 +115,7 @@ static const struct node *another_sentinel(const struct action *a, const struct 
 static bool ask_another(struct action *a, const struct model *m, const struct group *g,
 			int64_t now_ms)
 {
-	struct switchover *s = a->plan;
+	struct sentinel_switchover *s = a->plan;
 	const struct node *n = another_sentinel(a, m, g, now_ms);
 	bool is_dead_now = is_dead(model_node(m, s->sentinel_id), now_ms);
 
@@ -152,7 +152,7 @@ static const struct node *promoted_by_sentinels(const struct action *a, const st
 
 /* It was a replica with every write, and still has them: others may say master as well, such as one of before that is
  * back, or one that was restarted without its data. */
-static bool leads_since(const struct switchover *s, const struct node *n)
+static bool leads_since(const struct sentinel_switchover *s, const struct node *n)
 {
 	return n != NULL && n->role_fast_at_ms > s->run.over_ms[SWITCH_DRAIN] &&
 	       n->role_fast.role == ROLE_MASTER && n->role_fast.offset >= s->run.offset;
@@ -163,7 +163,7 @@ static bool leads_since(const struct switchover *s, const struct node *n)
 static const struct node *promoted(const struct action *a, const struct model *m,
 				   const struct group *g, const struct failover_record *f)
 {
-	const struct switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->plan;
 
 	for (size_t i = 0; i < s->whole_count && s->run.step == SWITCH_PROMOTION; i++) {
 		const struct node *n = model_node(m, s->whole_ids[i]);
@@ -176,9 +176,9 @@ static const struct node *promoted(const struct action *a, const struct model *m
 
 static void take_promoted(struct action *a, const struct node *n)
 {
-	struct switchover *s = a->plan;
+	struct sentinel_switchover *s = a->plan;
 
-	felt_promoted(a, n->id, true);
+	client_impact_promoted(a, n->id, true);
 	s->saw_two |= s->run.new_id != 0 && s->run.new_id != n->id;
 	s->run.new_id = n->id;
 	s->run.full_syncs_before = n->info.sync_full;
@@ -194,62 +194,62 @@ static bool selected_is_dead(const struct model *m, const struct failover_record
 static void give_up_in_doubt(struct action *a, const struct model *m, uint32_t sentinel_id,
 			     int64_t now_ms)
 {
-	struct switchover *s = a->plan;
+	struct sentinel_switchover *s = a->plan;
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	s->in_doubt = true;
 	s->keeps_fence = s->fence != FENCE_NONE;
 	if (s->keeps_fence) {
-		steps_give_up(a, now_ms,
-			      "no replica was promoted in time; the fence stays, since Sentinel %s "
-			      "may still promote one",
-			      steps_addr(m, sentinel_id, addr));
+		steps_abort(a, now_ms,
+			    "no replica was promoted in time; the fence stays, since Sentinel %s "
+			    "may still promote one",
+			    steps_addr(m, sentinel_id, addr));
 		return;
 	}
-	steps_give_up(a, now_ms,
-		      "no replica was promoted in time, and the old master takes writes "
-		      "again. THEY WILL BE LOST if "
-		      "Sentinel %s still promotes one",
-		      steps_addr(m, sentinel_id, addr));
+	steps_abort(a, now_ms,
+		    "no replica was promoted in time, and the old master takes writes "
+		    "again. THEY WILL BE LOST if "
+		    "Sentinel %s still promotes one",
+		    steps_addr(m, sentinel_id, addr));
 }
 
 static void give_up(struct action *a, const struct model *m, const struct group *g,
 		    const struct failover_record *f, int64_t now_ms)
 {
-	struct switchover *s = a->plan;
+	struct sentinel_switchover *s = a->plan;
 	bool aborted = f != NULL && f->step_ms[STEP_ABORTED] != 0;
 
 	if (s->hung_id != 0 && !is_idle(s, m, g, s->hung_id) &&
 	    !is_dead(model_node(m, s->hung_id), now_ms))
 		give_up_in_doubt(a, m, s->hung_id, now_ms);
 	else if (is_dead(model_node(m, s->sentinel_id), now_ms))
-		steps_give_up(a, now_ms,
-			      "the Sentinel that was asked died before a replica was promoted");
+		steps_abort(a, now_ms,
+			    "the Sentinel that was asked died before a replica was promoted");
 	else
-		steps_give_up(a, now_ms, "the Sentinel gave up: %s",
-			      abort_cause_text(aborted ? f->abort_cause : ABORT_NO_PROMOTION));
+		steps_abort(a, now_ms, "the Sentinel gave up: %s",
+			    abort_cause_text(aborted ? f->abort_cause : ABORT_NO_PROMOTION));
 }
 
-static void recall(struct switchover *s, const struct model *m, const struct group *g,
+static void recall(struct sentinel_switchover *s, const struct model *m, const struct group *g,
 		   int64_t now_ms)
 {
-	switch_recall_begin(&s->recall, group_view_of(m, g, s->sentinel_id));
+	sentinel_timeout_abort_soon(&s->recall, group_view_of(m, g, s->sentinel_id));
 	steps_enter(&s->run, SWITCH_RECALL, now_ms);
 }
 
-void switchover_wait_for_promotion(struct action *a, const struct model *m, const struct group *g,
-				   int64_t now_ms)
+void sentinel_promotion_wait(struct action *a, const struct model *m, const struct group *g,
+			     int64_t now_ms)
 {
-	struct switchover *s = a->plan;
+	struct sentinel_switchover *s = a->plan;
 	const struct failover_record *f = record_of(a, m, g);
 	const struct node *n = promoted(a, m, g, f);
 
 	/* The choice is made: the priorities have done their work. */
 	if (n != NULL || (f != NULL && f->step_ms[STEP_SELECTED] != 0))
-		switch_target_put_back(&s->target, now_ms);
+		sentinel_priority_restore(&s->target, now_ms);
 	if (n != NULL) {
 		take_promoted(a, n);
-		switch_others_list(s, m, g);
+		sentinel_replicas_list(s, m, g);
 		steps_done(&s->run, SWITCH_NAMED, now_ms);
 	} else if (has_given_up(s, m, g, f)) {
 		give_up(a, m, g, f, now_ms);
@@ -274,9 +274,9 @@ void switchover_wait_for_promotion(struct action *a, const struct model *m, cons
 static const struct node *listed_by_all(const struct action *a, const struct model *m,
 					const struct group *g)
 {
-	struct switchover *s = a->plan;
+	struct sentinel_switchover *s = a->plan;
 	const struct node *old = model_node(m, s->run.old_id), *listed = NULL;
-	bool is_alone = s->taken_ms != 0 && switch_leader_is_alone(s);
+	bool is_alone = s->taken_ms != 0 && sentinel_leader_has_no_clients(s);
 
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct node *n = model_node(m, g->views[i].sentinel_id), *by;
@@ -298,15 +298,15 @@ static const struct node *listed_by_all(const struct action *a, const struct mod
 static bool is_unseen(const struct action *a, const struct model *m, const struct group *g,
 		      int64_t now_ms)
 {
-	const struct switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->plan;
 
 	return promoted_by_sentinels(a, m, g, record_of(a, m, g)) == NULL &&
 	       is_gone(model_node(m, s->run.new_id), now_ms);
 }
 
-void switchover_note_led(struct action *a, const struct model *m, const struct group *g)
+void sentinel_promotion_check_leader(struct action *a, const struct model *m, const struct group *g)
 {
-	struct switchover *s = a->plan;
+	struct sentinel_switchover *s = a->plan;
 	const struct sentinel_view *v = group_view_of(m, g, s->sentinel_id);
 
 	s->led |= s->taken_ms != 0 && v != NULL && switched_to(a, m, g, v) != NULL;
@@ -316,29 +316,29 @@ void switchover_note_led(struct action *a, const struct model *m, const struct g
 static void note_taken(struct action *a, const struct model *m, const struct group *g,
 		       int64_t now_ms)
 {
-	struct switchover *s = a->plan;
+	struct sentinel_switchover *s = a->plan;
 	const struct node *leader = model_node(m, s->sentinel_id);
 
 	if (s->taken_ms != 0 || promoted_by_sentinels(a, m, g, record_of(a, m, g)) == NULL)
 		return;
 	s->taken_ms = now_ms;
 	if (leader != NULL && leader->link.state == LINK_UP)
-		switch_recall_end_soon(&s->recall, group_view_of(m, g, leader->id));
+		sentinel_timeout_end_soon(&s->recall, group_view_of(m, g, leader->id));
 }
 
 /* A Sentinel that hangs tells clients nothing, and one that is cut off from the others would be waited for without end. The
  * leader takes longer where it could not be told to come to its end. */
-static bool is_long_enough(const struct switchover *s, int64_t now_ms)
+static bool is_long_enough(const struct sentinel_switchover *s, int64_t now_ms)
 {
 	int64_t limit_ms = s->recall.refused ? LISTED_MS : NAMED_MS;
 
 	return s->taken_ms != 0 && now_ms - s->taken_ms > limit_ms;
 }
 
-void switchover_wait_for_names(struct action *a, const struct model *m, const struct group *g,
-			       int64_t now_ms)
+void sentinel_promotion_wait_for_sentinels(struct action *a, const struct model *m,
+					   const struct group *g, int64_t now_ms)
 {
-	struct switchover *s = a->plan;
+	struct sentinel_switchover *s = a->plan;
 	const struct node *listed;
 
 	note_taken(a, m, g, now_ms);

@@ -22,46 +22,45 @@
 static bool is_overtaken(struct action *a, const struct model *m, const struct group *g,
 			 int64_t now_ms)
 {
-	struct switchover *s = a->plan;
+	struct sentinel_switchover *s = a->plan;
 	const struct node *master = model_node(m, g->master_id);
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	if (master != NULL && master->id != model_node_resolve(m, s->run.old_id))
-		steps_give_up(
-		    a, now_ms,
-		    "nothing was sent: %s is master now, by another failover" TAKES_WRITES,
-		    endpoint_format(&master->addr, addr));
+		steps_abort(a, now_ms,
+			    "nothing was sent: %s is master now, by another failover" TAKES_WRITES,
+			    endpoint_format(&master->addr, addr));
 	else if (group_failover_running(m, g, now_ms))
-		steps_give_up(a, now_ms,
-			      "nothing was sent: another failover has started" TAKES_WRITES);
-	else if (!switch_fence_still_fits(a, m))
-		steps_give_up(a, now_ms,
-			      "nothing was changed: a replica has joined or left the master");
+		steps_abort(a, now_ms,
+			    "nothing was sent: another failover has started" TAKES_WRITES);
+	else if (!sentinel_fence_still_fits(a, m))
+		steps_abort(a, now_ms,
+			    "nothing was changed: a replica has joined or left the master");
 	else
 		return false;
 	return true;
 }
 
 /* Writes wait a little longer then. */
-static void go_on_without(struct switchover *s, int64_t now_ms)
+static void go_on_without(struct sentinel_switchover *s, int64_t now_ms)
 {
-	switch_target_drop(&s->target, now_ms);
+	sentinel_priority_drop(&s->target, now_ms);
 	steps_enter(&s->run, SWITCH_LEVEL, now_ms);
 }
 
 static void wait_until_seen(struct action *a, const struct model *m, const struct group *g,
 			    int64_t now_ms)
 {
-	struct switchover *s = a->plan;
+	struct sentinel_switchover *s = a->plan;
 
-	if (s->target.count == 0 || switch_target_is_seen(a, m, g, &s->target))
+	if (s->target.count == 0 || sentinel_priority_is_seen(a, m, g, &s->target))
 		steps_done(&s->run, SWITCH_LEVEL, now_ms);
 	else if (now_ms - s->run.since_ms > SEEN_MS && s->target.is_ours)
 		go_on_without(s, now_ms);
 	else if (now_ms - s->run.since_ms > SEEN_MS)
-		steps_give_up(a, now_ms,
-			      "nothing was changed: the Sentinel has not read the new "
-			      "replica-priority within 15 s");
+		steps_abort(a, now_ms,
+			    "nothing was changed: the Sentinel has not read the new "
+			    "replica-priority within 15 s");
 	else
 		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome),
 			 "waiting until the Sentinel has read the new replica-priority (10 s at "
@@ -69,7 +68,7 @@ static void wait_until_seen(struct action *a, const struct model *m, const struc
 }
 
 /* Those that will be promoted: the chosen one, else all of the lowest priority among those that can be. */
-static bool may_be_chosen(const struct switchover *s, const struct model *m,
+static bool may_be_chosen(const struct sentinel_switchover *s, const struct model *m,
 			  const struct forecast *f, size_t i)
 {
 	if (s->target.id != 0)
@@ -83,7 +82,7 @@ static bool may_be_chosen(const struct switchover *s, const struct model *m,
 static const struct node *who_lacks(const struct action *a, const struct model *m,
 				    const struct group *g, int64_t now_ms, size_t *count)
 {
-	const struct switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->plan;
 	struct forecast f;
 
 	*count = 0;
@@ -94,8 +93,8 @@ static const struct node *who_lacks(const struct action *a, const struct model *
 		if (!may_be_chosen(s, m, &f, i) || n == NULL)
 			continue;
 		(*count)++;
-		if (s->run.step == SWITCH_LEVEL ? !steps_is_level(&s->run, m, n)
-						: !steps_has_all(&s->run, n))
+		if (s->run.step == SWITCH_LEVEL ? !steps_has_caught_up(&s->run, m, n)
+						: !steps_has_all_writes(&s->run, n))
 			return n;
 	}
 	return NULL;
@@ -109,27 +108,27 @@ static void wait_for_level(struct action *a, const struct model *m, const struct
 	const struct node *n = who_lacks(a, m, g, now_ms, &count);
 
 	if (n != NULL)
-		steps_wait_for_level(a, m, n, now_ms);
+		steps_wait_for_catch_up(a, m, n, now_ms);
 	else if (count > 0)
 		steps_done(r, SWITCH_MOMENT, now_ms);
-	else if (now_ms - r->since_ms > STEPS_LEVEL_MS)
-		steps_give_up(a, now_ms, "nothing was changed: no replica can be promoted now");
+	else if (now_ms - r->since_ms > STEPS_CATCH_UP_MS)
+		steps_abort(a, now_ms, "nothing was changed: no replica can be promoted now");
 }
 
 /* --- while writes wait ---------------------------------------------------------------------------
  */
 
-static void note_whole(struct switchover *s, const struct model *m, const struct group *g)
+static void note_whole(struct sentinel_switchover *s, const struct model *m, const struct group *g)
 {
 	s->whole_count = 0;
 	for (size_t i = 0; i < g->member_count && s->whole_count < FORECAST_REPLICAS_MAX; i++)
-		if (steps_has_all(&s->run, model_node(m, g->member_ids[i])))
+		if (steps_has_all_writes(&s->run, model_node(m, g->member_ids[i])))
 			s->whole_ids[s->whole_count++] = g->member_ids[i];
 }
 
 static void arm(struct action *a, int64_t now_ms)
 {
-	struct switchover *s = a->plan;
+	struct sentinel_switchover *s = a->plan;
 
 	s->ordered = a->order.state == ORDER_READY;
 	a->fence.offset = s->run.offset;
@@ -139,7 +138,7 @@ static void arm(struct action *a, int64_t now_ms)
 /* True once the old master has answered the standing order, the fence and the placeholders. */
 static bool is_armed(const struct action *a)
 {
-	const struct switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->plan;
 	bool has_placeholders = s->ordered && s->fence != FENCE_NONE && s->run.order_holds;
 
 	return (!s->ordered || a->order.state != ORDER_READY) &&
@@ -150,39 +149,38 @@ static bool is_armed(const struct action *a)
 /* The Sentinel is asked only then: a command can be delayed on its way for longer than the pause lasts. */
 static void wait_until_armed(struct action *a, int64_t now_ms)
 {
-	struct switchover *s = a->plan;
+	struct sentinel_switchover *s = a->plan;
 
 	if (now_ms > s->run.held_until_ms || s->run.lapsed || a->order.state == ORDER_CARRIED_OUT)
-		steps_give_up(a, now_ms,
-			      "nothing was changed: the pause of writes ended too early");
+		steps_abort(a, now_ms, "nothing was changed: the pause of writes ended too early");
 	else if (is_armed(a))
 		steps_done(&s->run, SWITCH_ASK, now_ms);
 	else if (now_ms - s->run.since_ms > ARM_MS)
-		steps_give_up(a, now_ms, "nothing was changed: the master did not answer in time");
+		steps_abort(a, now_ms, "nothing was changed: the master did not answer in time");
 }
 
 static void wait_for_drain(struct action *a, const struct model *m, const struct group *g,
 			   int64_t now_ms)
 {
-	struct switchover *s = a->plan;
+	struct sentinel_switchover *s = a->plan;
 	size_t count;
 
-	steps_note_offset(&s->run, m);
+	steps_record_offset(&s->run, m);
 	if (now_ms > s->run.held_until_ms)
-		steps_give_up(a, now_ms, STEPS_NOT_RENEWED);
+		steps_abort(a, now_ms, STEPS_NOT_RENEWED);
 	else if (who_lacks(a, m, g, now_ms, &count) == NULL && count > 0) {
 		note_whole(s, m, g);
 		arm(a, now_ms);
 	} else if (now_ms - s->run.paused_ms > STEPS_DRAIN_MS)
-		steps_give_up(a, now_ms, "nothing was changed: %s",
-			      s->run.offset != FACT_UNKNOWN ? "no replica had every write in time"
-							    : "the master did not answer in time");
+		steps_abort(a, now_ms, "nothing was changed: %s",
+			    s->run.offset != FACT_UNKNOWN ? "no replica had every write in time"
+							  : "the master did not answer in time");
 }
 
 /* --- after the promotion -------------------------------------------------------------------------
  */
 
-static bool is_demoted(const struct switchover *s, const struct model *m)
+static bool is_demoted(const struct sentinel_switchover *s, const struct model *m)
 {
 	const struct node *n = model_node(m, s->run.old_id);
 
@@ -190,10 +188,10 @@ static bool is_demoted(const struct switchover *s, const struct model *m)
 }
 
 /* It goes on after the limit as well. */
-static void wait_for_demotion(struct switchover *s, const struct model *m, int64_t now_ms)
+static void wait_for_demotion(struct sentinel_switchover *s, const struct model *m, int64_t now_ms)
 {
 	if (is_demoted(s, m)) {
-		steps_note_read_only(&s->run, now_ms);
+		steps_record_read_only(&s->run, now_ms);
 		steps_done(&s->run, SWITCH_TIDY, now_ms);
 	} else if (now_ms - s->run.since_ms > HOLD_MS) {
 		s->run.lapsed = true; /* the pause is not renewed any more */
@@ -204,11 +202,11 @@ static void wait_for_demotion(struct switchover *s, const struct model *m, int64
 /* Who is master as before has every write. */
 static void end_given_up(struct action *a, const struct model *m)
 {
-	const struct switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->plan;
 	char left[SENTENCE_BYTES], waited[64] = "";
-	int64_t waited_ms = switchover_waited_ms(a);
+	int64_t waited_ms = sentinel_switchover_waited_ms(a);
 
-	switchover_say_left(a, m, left, sizeof(left));
+	sentinel_switchover_format_unrestored(a, m, left, sizeof(left));
 	a->claim = waited_ms != FACT_UNKNOWN ? CLAIM_NO_LOSS : CLAIM_NOTHING;
 	if (waited_ms != FACT_UNKNOWN)
 		snprintf(waited, sizeof(waited), "; no write was lost, writes waited %.1f s",
@@ -219,13 +217,13 @@ static void end_given_up(struct action *a, const struct model *m)
 
 static void tidy_up(struct action *a, const struct model *m, int64_t now_ms)
 {
-	struct switchover *s = a->plan;
+	struct sentinel_switchover *s = a->plan;
 
-	if ((!switchover_is_tidy(s) && now_ms - s->run.since_ms <= TIDY_MS) ||
-	    (s->run.why[0] == '\0' && !felt_is_over(a, now_ms)))
+	if ((!sentinel_switchover_is_restored(s) && now_ms - s->run.since_ms <= TIDY_MS) ||
+	    (s->run.why[0] == '\0' && !client_impact_is_over(a, now_ms)))
 		return;
 	if (s->run.why[0] == '\0')
-		steps_done(&s->run, SWITCH_THROUGH, now_ms);
+		steps_done(&s->run, SWITCH_DONE, now_ms);
 	else
 		end_given_up(a, m);
 }
@@ -233,12 +231,11 @@ static void tidy_up(struct action *a, const struct model *m, int64_t now_ms)
 /* The set was removed from the Sentinels: nobody promotes, names or demotes a node any more. */
 static void go_on_alone(struct action *a, const struct model *m, int64_t now_ms)
 {
-	struct switchover *s = a->plan;
+	struct sentinel_switchover *s = a->plan;
 
 	if (s->run.step <= SWITCH_RECALL)
-		steps_give_up(a, now_ms,
-			      "the Sentinels no longer watch %s, its master is as before",
-			      a->subject);
+		steps_abort(a, now_ms, "the Sentinels no longer watch %s, its master is as before",
+			    a->subject);
 	else if (s->run.step == SWITCH_NAMED || s->run.step == SWITCH_ASK_OTHER)
 		steps_enter(&s->run, SWITCH_STEP_DOWN, now_ms);
 	else if (s->run.step == SWITCH_HOLD)
@@ -247,40 +244,41 @@ static void go_on_alone(struct action *a, const struct model *m, int64_t now_ms)
 		tidy_up(a, m, now_ms);
 }
 
-void switchover_begin(struct action *a, const struct model *m, const struct group *g,
-		      int64_t now_ms)
+void sentinel_switchover_begin(struct action *a, const struct model *m, const struct group *g,
+			       int64_t now_ms)
 {
-	struct switchover *s = a->plan;
+	struct sentinel_switchover *s = a->plan;
 
 	if (s->run.since_ms != 0)
 		return;
 	s->run.since_ms = now_ms;
 	if (g != NULL)
-		switch_target_choose(a, m, g);
+		sentinel_priority_choose(a, m, g);
 }
 
-void switchover_look(struct action *a, const struct model *m, const struct group *g, int64_t now_ms)
+void sentinel_switchover_advance(struct action *a, const struct model *m, const struct group *g,
+				 int64_t now_ms)
 {
-	struct switchover *s = a->plan;
+	struct sentinel_switchover *s = a->plan;
 
-	switchover_begin(a, m, g, now_ms);
+	sentinel_switchover_begin(a, m, g, now_ms);
 	if (g == NULL) {
 		go_on_alone(a, m, now_ms);
 		return;
 	}
-	switchover_note_led(a, m, g);
+	sentinel_promotion_check_leader(a, m, g);
 	if (s->run.step <= SWITCH_MOMENT && is_overtaken(a, m, g, now_ms))
 		return;
 	if (s->run.step == SWITCH_CHOOSE && s->target.is_ours && s->target.refusal[0] != '\0')
 		go_on_without(s, now_ms);
-	else if (s->run.step == SWITCH_CHOOSE && switch_target_is_set(&s->target))
+	else if (s->run.step == SWITCH_CHOOSE && sentinel_priority_is_set(&s->target))
 		steps_done(&s->run, SWITCH_SEEN, now_ms);
 	else if (s->run.step == SWITCH_SEEN)
 		wait_until_seen(a, m, g, now_ms);
 	else if (s->run.step == SWITCH_LEVEL)
 		wait_for_level(a, m, g, now_ms);
 	else if (s->run.step == SWITCH_MOMENT)
-		switchover_wait_for_moment(a, m, g, now_ms);
+		sentinel_timing_wait(a, m, g, now_ms);
 	else if (s->run.step == SWITCH_FREEZE && s->run.order_holds)
 		steps_enter(&s->run, SWITCH_PROMOTION, now_ms);
 	else if (s->run.step == SWITCH_DRAIN)
@@ -288,9 +286,9 @@ void switchover_look(struct action *a, const struct model *m, const struct group
 	else if (s->run.step == SWITCH_ARM)
 		wait_until_armed(a, now_ms);
 	else if (s->run.step == SWITCH_PROMOTION || s->run.step == SWITCH_RECALL)
-		switchover_wait_for_promotion(a, m, g, now_ms);
+		sentinel_promotion_wait(a, m, g, now_ms);
 	else if (s->run.step == SWITCH_NAMED)
-		switchover_wait_for_names(a, m, g, now_ms);
+		sentinel_promotion_wait_for_sentinels(a, m, g, now_ms);
 	else if (s->run.step == SWITCH_HOLD)
 		wait_for_demotion(s, m, now_ms);
 	else if (s->run.step == SWITCH_TIDY)

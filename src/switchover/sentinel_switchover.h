@@ -51,56 +51,61 @@
 #define FENCE_PERMISSIONS             "+config|get +config|set +replconf +psync"
 
 /* True if the group allows a graceful switchover now. Otherwise writes the reason, as a clause. */
-bool switchover_possible(const struct model *m, const struct group *g, char *why, size_t size);
+bool sentinel_switchover_possible(const struct model *m, const struct group *g, char *why,
+				  size_t size);
 /* Creates the action's plan. The caller has set the old master and the leading Sentinel. A selected
  * replica becomes the candidate; if it cannot be promoted, blocks the action and returns false. */
-bool switchover_plan(struct action *a, const struct model *m, const struct group *g);
+bool sentinel_switchover_plan(struct action *a, const struct model *m, const struct group *g);
 /* False if planning stopped because the selected replica cannot be promoted. */
-bool switchover_is_planned(const struct action *a);
+bool sentinel_switchover_is_planned(const struct action *a);
 /* Adds the effects on clients, and every command with its node, to the dialog. */
-void switchover_brief(struct action *a, const struct model *m);
+void sentinel_switchover_describe(struct action *a, const struct model *m);
 /* For the other failover modes: warns that the Sentinel may not promote the selected replica. */
-void switchover_brief_selected(struct action *a, const struct model *m, const struct group *g);
+void sentinel_switchover_describe_selected(struct action *a, const struct model *m,
+					   const struct group *g);
 /* Builds check number `question` of our user's permission to set replica-priority. Returns argc, or
  * 0 after the last check. */
-int switchover_ask(const struct action *a, size_t question, uint32_t *node_id,
-		   char argv[ACTION_ASK_ARGV][NAME_BYTES]);
+int sentinel_switchover_permission_check(const struct action *a, size_t question, uint32_t *node_id,
+					 char argv[ACTION_ASK_ARGV][NAME_BYTES]);
 /* Builds the next command that tests whether the old master can be fenced. Returns argc, or 0. */
-int switchover_fence_ask(const struct action *a, const struct model *m, uint32_t *node_id,
+int sentinel_fence_probe(const struct action *a, const struct model *m, uint32_t *node_id,
 			 char argv[ACTION_ASK_ARGV][NAME_BYTES]);
 /* Handles the reply to such a test. Returns false if the reply belongs to another command. */
-bool switchover_fence_heard(struct action *a, enum answer answer, const char *text);
+bool sentinel_fence_probe_replied(struct action *a, enum answer answer, const char *text);
 /* Adds the settings that the switchover may change to a journal, after journal_begin. */
-void switchover_journal(struct action *a, const struct model *m, const struct group *g,
-			int64_t now_ms, struct journal *j);
+void sentinel_switchover_journal(struct action *a, const struct model *m, const struct group *g,
+				 int64_t now_ms, struct journal *j);
 /* Implement `next` and `command_replied` of struct action_kind. */
-bool switchover_next(struct action *a, const struct model *m, int64_t now_ms,
-		     struct action_command *out);
-void switchover_replied(struct action *a, const struct model *m, size_t index, enum answer answer,
-			const char *text, int64_t now_ms);
+bool sentinel_switchover_next(struct action *a, const struct model *m, int64_t now_ms,
+			      struct action_command *out);
+void sentinel_switchover_replied(struct action *a, const struct model *m, size_t index,
+				 enum answer answer, const char *text, int64_t now_ms);
 /* Implements action_stop. Before SENTINEL FAILOVER is sent, the switchover is rolled back;
  * afterwards it is completed. */
-bool switchover_stop(struct action *a, int64_t now_ms);
-void switchover_progress(const struct action *a, struct journal *j);
-enum order_wish switchover_order(const struct action *a, uint32_t *node_id);
-uint32_t switchover_clients_of(struct action *a, const struct model *m, const struct group *g);
+bool sentinel_switchover_stop(struct action *a, int64_t now_ms);
+void sentinel_switchover_progress(const struct action *a, struct journal *j);
+enum order_wish sentinel_switchover_wants_demotion(const struct action *a, uint32_t *node_id);
+uint32_t sentinel_leader_node_to_list(struct action *a, const struct model *m,
+				      const struct group *g);
 /* Records a Sentinel's client list. Returns false if the node is not a possible leader. */
-bool switchover_clients_are(struct action *a, uint32_t node_id, const struct client_census *c);
+bool sentinel_leader_handle_list(struct action *a, uint32_t node_id,
+				 const struct client_list_reply *c);
 /* True when all commands were sent and answered. The Sentinels do the rest. */
-bool switchover_is_through(const struct action *a);
+bool sentinel_switchover_is_done(const struct action *a);
 /* Returns the replica that the steps saw promoted, and sets *named_ms to when the Sentinels had named it. */
 uint32_t switchover_promoted_id(const struct action *a, int64_t *named_ms);
 /* Adds the progress to the dialog: completed steps with their times, full resyncs, settings that
  * are not restored, and the impact on clients. */
-void switchover_say(struct action *a, const struct model *m, int64_t now_ms);
+void sentinel_switchover_describe_progress(struct action *a, const struct model *m, int64_t now_ms);
 /* If `master` is not the replica that the operator chose, formats ", not 127.0.0.1:6381 as chosen"
  * and returns true. Otherwise writes "". */
-bool switchover_missed(const struct action *a, const struct model *m, const struct node *master,
-		       char *out, size_t size);
+bool sentinel_switchover_format_mismatch(const struct action *a, const struct model *m,
+					 const struct node *master, char *out, size_t size);
 /* Returns how long writes waited, as reported in the closing line, or FACT_UNKNOWN. */
-int64_t switchover_waited_ms(const struct action *a);
+int64_t sentinel_switchover_waited_ms(const struct action *a);
 /* Formats the outcome, such as "no write was lost, no full resync, writes waited 0.7 s". Returns
  * false if a loss of writes cannot be ruled out. */
-bool switchover_proof(struct action *a, const struct model *m, char *out, size_t size);
+bool sentinel_switchover_format_outcome(struct action *a, const struct model *m, char *out,
+					size_t size);
 
 #endif

@@ -17,37 +17,38 @@
 #define RETRY_MS    500
 #define END_WAIT_MS 1000
 
-void switch_recall_plan(struct switch_recall *r, const struct sentinel_view *v)
+void sentinel_timeout_plan(struct timeout_change *r, const struct sentinel_view *v)
 {
 	if (v != NULL && v->facts.failover_timeout_ms > 0)
-		*r = (struct switch_recall){.sentinel_id = v->sentinel_id,
-					    .before = v->facts.failover_timeout_ms};
+		*r = (struct timeout_change){.sentinel_id = v->sentinel_id,
+					     .before = v->facts.failover_timeout_ms};
 }
 
 /* Another Sentinel may have been asked by now. */
-static void want(struct switch_recall *r, const struct sentinel_view *v, int64_t during)
+static void want(struct timeout_change *r, const struct sentinel_view *v, int64_t during)
 {
 	if (!r->changed && v != NULL && v->sentinel_id != r->sentinel_id)
-		switch_recall_plan(r, v);
+		sentinel_timeout_plan(r, v);
 	if (r->refused || r->during == during || r->before <= during)
 		return;
 	r->during = during;
 	r->wanted = true;
 }
 
-void switch_recall_begin(struct switch_recall *r, const struct sentinel_view *v)
+void sentinel_timeout_abort_soon(struct timeout_change *r, const struct sentinel_view *v)
 {
 	want(r, v, JOURNAL_TIMEOUT_ABORT_MS);
 }
 
-void switch_recall_end_soon(struct switch_recall *r, const struct sentinel_view *v)
+void sentinel_timeout_end_soon(struct timeout_change *r, const struct sentinel_view *v)
 {
 	want(r, v, JOURNAL_TIMEOUT_END_MS);
 }
 
-void switch_recall_command(const struct action *a, int64_t timeout_ms, struct action_command *out)
+void sentinel_timeout_command(const struct action *a, int64_t timeout_ms,
+			      struct action_command *out)
 {
-	const struct switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->plan;
 	char value[24];
 
 	snprintf(value, sizeof(value), "%lld", (long long)timeout_ms);
@@ -56,15 +57,15 @@ void switch_recall_command(const struct action *a, int64_t timeout_ms, struct ac
 }
 
 /* Until it lists the new master. */
-static bool is_ending(const struct switchover *s, int64_t now_ms)
+static bool is_ending(const struct sentinel_switchover *s, int64_t now_ms)
 {
 	return s->taken_ms != 0 && !s->led && now_ms - s->taken_ms < END_WAIT_MS;
 }
 
-bool switch_recall_next(struct action *a, int64_t now_ms, struct action_command *out)
+bool sentinel_timeout_next(struct action *a, int64_t now_ms, struct action_command *out)
 {
-	struct switchover *s = a->plan;
-	struct switch_recall *r = &s->recall;
+	struct sentinel_switchover *s = a->plan;
+	struct timeout_change *r = &s->recall;
 	bool is_needed = r->during == JOURNAL_TIMEOUT_END_MS ? is_ending(s, now_ms)
 							     : s->run.step == SWITCH_RECALL;
 
@@ -74,28 +75,29 @@ bool switch_recall_next(struct action *a, int64_t now_ms, struct action_command 
 	r->changed = true;
 	r->wanted = false;
 	r->is_back = !is_needed;
-	switch_recall_command(a, is_needed ? r->during : r->before, out);
+	sentinel_timeout_command(a, is_needed ? r->during : r->before, out);
 	return true;
 }
 
 /* Only a missing permission proves that the value is unchanged: a Sentinel that cannot write its file sets it, and answers
  * with an error. The final check reads the value back. */
-void switch_recall_replied(struct switch_recall *r, enum answer answer, const char *text,
-			   int64_t now_ms)
+void sentinel_timeout_replied(struct timeout_change *r, enum answer answer, const char *text,
+			      int64_t now_ms)
 {
 	bool is_denied = answer == ANSWER_REFUSED && strncmp(text, "NOPERM", strlen("NOPERM")) == 0;
 
 	r->asked = false;
 	r->refused |= is_denied;
-	if (is_denied || (r->is_back && !steps_is_unheard(answer)))
+	if (is_denied || (r->is_back && !steps_reply_is_missing(answer)))
 		r->changed = false;
 	if (r->is_back)
 		r->retry_ms = now_ms + RETRY_MS;
 }
 
-void switch_recall_say_left(const struct action *a, const struct model *m, char *out, size_t size)
+void sentinel_timeout_format_unrestored(const struct action *a, const struct model *m, char *out,
+					size_t size)
 {
-	const struct switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->plan;
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	out[0] = '\0';

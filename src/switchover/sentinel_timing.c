@@ -25,11 +25,11 @@
 static int64_t look_age_ms(const struct action *a, const struct model *m, const struct group *g,
 			   int64_t now_ms)
 {
-	const struct switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->plan;
 	const struct sentinel_view *v = group_view_of(m, g, s->sentinel_id);
 	int64_t first_ms, last_ms;
 
-	return v != NULL && switch_target_looks(m, g, v, &s->target, &first_ms, &last_ms)
+	return v != NULL && sentinel_priority_poll_times(m, g, v, &s->target, &first_ms, &last_ms)
 		   ? now_ms - first_ms
 		   : FACT_UNKNOWN;
 }
@@ -38,7 +38,7 @@ static int64_t look_age_ms(const struct action *a, const struct model *m, const 
  * to arm the old master, and half of one to the Sentinel. Its report of the last look was another half on its way. */
 static int64_t lead_ms(const struct action *a, const struct model *m)
 {
-	const struct switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->plan;
 	const struct node *master = model_node(m, s->run.old_id);
 	int64_t rtt_us = master != NULL && master->link.rtt_us > 0 ? master->link.rtt_us : 0;
 	bool arms = a->order.state == ORDER_READY || s->fence != FENCE_NONE;
@@ -59,7 +59,7 @@ static bool has_outdated_role(const struct model *m, const struct member_view *l
 }
 
 /* Returns a Sentinel's outdated entry for a replica that may be promoted, or NULL. */
-static const struct member_view *find_outdated_role(const struct switchover *s,
+static const struct member_view *find_outdated_role(const struct sentinel_switchover *s,
 						    const struct model *m, const struct group *g)
 {
 	uint32_t chosen = model_node_resolve(m, s->target.id);
@@ -78,26 +78,26 @@ static const struct member_view *find_outdated_role(const struct switchover *s,
 static void wait_for_current_role(struct action *a, const struct model *m,
 				  const struct member_view *listed, int64_t now_ms)
 {
-	struct switchover *s = a->plan;
+	struct sentinel_switchover *s = a->plan;
 	char sentinel[ENDPOINT_TEXT_BYTES], replica[ENDPOINT_TEXT_BYTES];
 
 	s->outdated_ms = now_ms;
 	if (now_ms - s->run.since_ms > OUTDATED_MS)
-		steps_give_up(a, now_ms,
-			      "nothing was changed: Sentinel %s still takes %s for a master, and "
-			      "could undo its promotion",
-			      steps_addr(m, listed->sentinel_id, sentinel),
-			      steps_addr(m, listed->node_id, replica));
+		steps_abort(a, now_ms,
+			    "nothing was changed: Sentinel %s still takes %s for a master, and "
+			    "could undo its promotion",
+			    steps_addr(m, listed->sentinel_id, sentinel),
+			    steps_addr(m, listed->node_id, replica));
 	else
 		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome),
 			 "waiting until every Sentinel has seen that the former master is a "
 			 "replica; writes go on");
 }
 
-void switchover_wait_for_moment(struct action *a, const struct model *m, const struct group *g,
-				int64_t now_ms)
+void sentinel_timing_wait(struct action *a, const struct model *m, const struct group *g,
+			  int64_t now_ms)
 {
-	struct switchover *s = a->plan;
+	struct sentinel_switchover *s = a->plan;
 	const struct member_view *outdated = find_outdated_role(s, m, g);
 	int64_t from_ms = s->outdated_ms != 0 ? s->outdated_ms : s->run.since_ms;
 	int64_t waited_ms = now_ms - from_ms, age_ms, asked_ms;
@@ -110,7 +110,7 @@ void switchover_wait_for_moment(struct action *a, const struct model *m, const s
 				     (s->fence != FENCE_NONE && a->order.state == ORDER_READY &&
 				      a->fence.placeholders == ORDER_NONE)))
 		return;
-	switch_leader_choose(a, m, g);
+	sentinel_leader_choose(a, m, g);
 	age_ms = look_age_ms(a, m, g, now_ms);
 	/* Over a long distance the pause has to start before the look that it aims at is reported. */
 	asked_ms = age_ms != FACT_UNKNOWN ? (age_ms + lead_ms(a, m)) % LOOK_PERIOD_MS : 0;

@@ -19,7 +19,7 @@
 
 static void say_others(struct action *a, const struct model *m, const struct endpoint *to)
 {
-	const struct takeover_run *t = a->plan;
+	const struct standalone_switchover *t = a->plan;
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	for (size_t i = 0; i < t->other_count; i++) {
@@ -28,9 +28,9 @@ static void say_others(struct action *a, const struct model *m, const struct end
 
 		if (!n || t->others[i].is_old)
 			continue;
-		steps_follow_command(&c, n->id, to);
+		steps_replicaof_command(&c, n->id, to);
 		if (n->link.state == LINK_UP)
-			steps_say_command(a, m, &c, "");
+			steps_describe_command(a, m, &c, "");
 		else
 			sheet_line_add(&a->sheet, HEALTH_WARNING, "",
 				       "%s does not answer: it must be told later",
@@ -41,7 +41,7 @@ static void say_others(struct action *a, const struct model *m, const struct end
 			       "%zu more replicas must be told by hand", t->more);
 }
 
-static void say_loss(struct action *a, const struct takeover_run *t)
+static void say_loss(struct action *a, const struct standalone_switchover *t)
 {
 	char bytes[UNITS_BYTES];
 
@@ -58,9 +58,9 @@ static void say_loss(struct action *a, const struct takeover_run *t)
 			       units_bytes(t->loss_bytes, bytes));
 }
 
-static void say_instead(struct action *a, const struct takeover_run *t)
+static void say_instead(struct action *a, const struct standalone_switchover *t)
 {
-	if (a->instead[0] && t->way == WAY_HANDOVER)
+	if (a->instead[0] && t->way == METHOD_HANDOVER)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "short pause",
 			       "%s. FAILOVER instead: writes wait longer", a->instead);
 	else if (a->instead[0])
@@ -71,13 +71,14 @@ static void say_instead(struct action *a, const struct takeover_run *t)
 /* While the master answers. */
 static void say_clients(struct action *a, const struct model *m, const struct group *g)
 {
-	const struct takeover_run *t = a->plan;
-	double pause_s = (double)(t->way == WAY_PAUSE ? steps_predict_pause_ms(m, g, PAUSE_BASE_MS,
-									       PAUSE_ROUND_TRIPS)
-						      : HAND_OVER_MS) /
-			 1000.;
+	const struct standalone_switchover *t = a->plan;
+	double pause_s =
+	    (double)(t->way == METHOD_PAUSE
+			 ? steps_predict_pause_ms(m, g, PAUSE_BASE_MS, PAUSE_ROUND_TRIPS)
+			 : HAND_OVER_MS) /
+	    1000.;
 
-	if (t->way == WAY_PAUSE && t->run.down.how != STEP_DOWN_BARE)
+	if (t->way == METHOD_PAUSE && t->run.down.how != STEP_DOWN_BARE)
 		sheet_line_add(&a->sheet, HEALTH_OK, "writes",
 			       "wait %.1f s; none is lost. Clients see one closed connection",
 			       pause_s);
@@ -90,8 +91,8 @@ static void say_clients(struct action *a, const struct model *m, const struct gr
 /* Nobody tells applications in a plain set. */
 static void say_address(struct action *a, const struct model *m)
 {
-	const struct takeover_run *t = a->plan;
-	bool answers = t->way == WAY_PAUSE || t->way == WAY_HANDOVER;
+	const struct standalone_switchover *t = a->plan;
+	bool answers = t->way == METHOD_PAUSE || t->way == METHOD_HANDOVER;
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "to do",
@@ -102,11 +103,11 @@ static void say_address(struct action *a, const struct model *m)
 
 static void say_dead(struct action *a, const struct model *m, const struct group *g, int64_t now_ms)
 {
-	struct takeover_run *t = a->plan;
+	struct standalone_switchover *t = a->plan;
 	const struct node *old = model_node(m, t->run.old_id);
-	struct takeover of;
+	struct promotion_plan of;
 
-	takeover_of(m, g, t->run.new_id, now_ms, &of);
+	promotion_plan_of(m, g, t->run.new_id, now_ms, &of);
 	t->loss_bytes = of.loss_bytes;
 	if (old && old->link.state == LINK_SILENT)
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "not dead",
@@ -134,36 +135,37 @@ static void say_orphaned(struct action *a)
 
 static void say_commands(struct action *a, const struct model *m, const struct endpoint *to)
 {
-	const struct takeover_run *t = a->plan;
+	const struct standalone_switchover *t = a->plan;
 	struct action_command c;
 	size_t first = a->sheet.line_count;
 
-	for (const enum takeover_step *step = takeover_steps(t->way); *step != TAKE_END; step++)
+	for (const enum standalone_switchover_step *step = standalone_method_steps(t->way);
+	     *step != TAKE_END; step++)
 		if (*step == TAKE_OTHERS)
 			say_others(a, m, to);
 		else if (*step == TAKE_FREEZE)
-			steps_say_step_down(a, m, to);
-		else if (takeover_command(t, *step, to, &c))
-			steps_say_command(a, m, &c, "");
+			steps_describe_step_down(a, m, to);
+		else if (standalone_step_command(t, *step, to, &c))
+			steps_describe_command(a, m, &c, "");
 	steps_label(a, first, "commands");
 }
 
-void takeover_brief(struct action *a, const struct model *m, int64_t now_ms)
+void standalone_switchover_describe(struct action *a, const struct model *m, int64_t now_ms)
 {
-	struct takeover_run *t = a->plan;
+	struct standalone_switchover *t = a->plan;
 	const struct group *g = model_group(m, a->on.group_id);
 	const struct node *new = model_node(m, t->run.new_id), *old = model_node(m, t->run.old_id);
 
 	if (!g || !new || !old)
 		return;
-	takeover_list_others(t, m, g);
-	if (t->way == WAY_ORPHANED)
+	standalone_list_replicas(t, m, g);
+	if (t->way == METHOD_ORPHANED)
 		say_orphaned(a);
-	else if (t->way == WAY_DEAD)
+	else if (t->way == METHOD_DEAD)
 		say_dead(a, m, g, now_ms);
-	else if (t->way != WAY_EMPTIED) /* the sheet begins with that */
+	else if (t->way != METHOD_EMPTIED) /* the sheet begins with that */
 		say_clients(a, m, g);
-	if (t->way != WAY_ORPHANED)
+	if (t->way != METHOD_ORPHANED)
 		say_address(a, m);
 	say_instead(a, t);
 	say_commands(a, m, &new->addr);
@@ -184,7 +186,7 @@ static const char *const step_words[STEPS_MAX] = {
 };
 
 /* What is left to be typed there. */
-static const char *follow_text(const struct takeover_run *t, const struct model *m,
+static const char *follow_text(const struct standalone_switchover *t, const struct model *m,
 			       char out[SENTENCE_BYTES])
 {
 	const struct node *new = model_node(m, t->run.new_id);
@@ -192,13 +194,13 @@ static const char *follow_text(const struct takeover_run *t, const struct model 
 
 	if (!new)
 		return "";
-	steps_follow_command(&c, 0, &new->addr);
+	steps_replicaof_command(&c, 0, &new->addr);
 	return action_words(c.argc, c.argv, out, SENTENCE_BYTES);
 }
 
-static void say_other(struct action *a, const struct model *m, const struct takeover_other *o)
+static void say_other(struct action *a, const struct model *m, const struct standalone_replica *o)
 {
-	const struct takeover_run *t = a->plan;
+	const struct standalone_switchover *t = a->plan;
 	const struct node *n = model_node(m, o->id);
 	char addr[ENDPOINT_TEXT_BYTES], text[SENTENCE_BYTES];
 
@@ -225,38 +227,39 @@ static void say_other(struct action *a, const struct model *m, const struct take
 /* --- the end ---------------------------------------------------------------------------------- */
 
 /* By the clients, where they may be looked at; else until there was another master. */
-int64_t takeover_waited_ms(const struct action *a)
+int64_t standalone_switchover_waited_ms(const struct action *a)
 {
-	const struct takeover_run *t = a->plan;
+	const struct standalone_switchover *t = a->plan;
 	int64_t ms;
 
-	if (!t || (t->way != WAY_HANDOVER && t->way != WAY_PAUSE) ||
+	if (!t || (t->way != METHOD_HANDOVER && t->way != METHOD_PAUSE) ||
 	    t->run.over_ms[TAKE_MASTER] == 0)
 		return FACT_UNKNOWN;
-	if (!felt_waited(a, &ms))
+	if (!client_impact_wait_ms(a, &ms))
 		ms = t->run.over_ms[TAKE_MASTER] -
-		     t->run.over_ms[t->way == WAY_HANDOVER ? TAKE_LEVEL : TAKE_PAUSE];
+		     t->run.over_ms[t->way == METHOD_HANDOVER ? TAKE_LEVEL : TAKE_PAUSE];
 	return ms;
 }
 
 static void waited_text(const struct action *a, const struct model *m, char *out, size_t size)
 {
-	if (!felt_say(a, m, out, size))
-		snprintf(out, size, "writes waited %.1f s", (double)takeover_waited_ms(a) / 1000.);
+	if (!client_impact_format(a, m, out, size))
+		snprintf(out, size, "writes waited %.1f s",
+			 (double)standalone_switchover_waited_ms(a) / 1000.);
 }
 
 static void writes_text(struct action *a, const struct model *m, char *out, size_t size)
 {
-	const struct takeover_run *t = a->plan;
+	const struct standalone_switchover *t = a->plan;
 	char bytes[UNITS_BYTES], waited[SENTENCE_BYTES];
 
-	if (t->way == WAY_ORPHANED)
+	if (t->way == METHOD_ORPHANED)
 		snprintf(out, size, "nothing was lost");
-	else if (t->way == WAY_EMPTIED)
+	else if (t->way == METHOD_EMPTIED)
 		snprintf(out, size, "the data is saved, and what the empty master took is LOST");
-	else if (t->way != WAY_DEAD) {
+	else if (t->way != METHOD_DEAD) {
 		waited_text(a, m, waited, sizeof(waited));
-		steps_say_loss(a, m, out, size);
+		steps_format_loss(a, m, out, size);
 		text_append(out, size, ", %s", waited);
 	} else if (t->loss_bytes == FACT_UNKNOWN)
 		snprintf(out, size, "writes that were not replicated are LOST");
@@ -267,9 +270,10 @@ static void writes_text(struct action *a, const struct model *m, char *out, size
 }
 
 /* ", and at 127.0.0.1:6381 type REPLICAOF 127.0.0.1 6380 (1 more likewise)"; "": all follow. */
-static void todo_text(const struct takeover_run *t, const struct model *m, char *out, size_t size)
+static void todo_text(const struct standalone_switchover *t, const struct model *m, char *out,
+		      size_t size)
 {
-	const struct takeover_other *first = NULL;
+	const struct standalone_replica *first = NULL;
 	size_t behind = t->more;
 	char addr[ENDPOINT_TEXT_BYTES], command[SENTENCE_BYTES], more[48] = "";
 
@@ -289,7 +293,7 @@ static void todo_text(const struct takeover_run *t, const struct model *m, char 
 
 static void end(struct action *a, const struct model *m)
 {
-	const struct takeover_run *t = a->plan;
+	const struct standalone_switchover *t = a->plan;
 	const struct node *new = model_node(m, t->run.new_id);
 	size_t linked = 0, of = t->other_count + t->more;
 	char addr[ENDPOINT_TEXT_BYTES], writes[SENTENCE_BYTES], others[80] = "";
@@ -306,20 +310,20 @@ static void end(struct action *a, const struct model *m)
 	if (of > 0)
 		snprintf(others, sizeof(others), ", %zu of %zu others follow it", linked, of);
 	todo_text(t, m, todo, sizeof(todo));
-	action_end(a, a->claim == CLAIM_NOT_PROVED ? ACTION_UNKNOWN : ACTION_VERIFIED,
-		   "%s is master%s; %s%s%s", steps_addr(m, t->run.new_id, addr), others, writes,
-		   t->way != WAY_ORPHANED ? ". Point DNS, proxy, virtual IP or applications at it"
-					  : "",
-		   todo);
+	action_end(
+	    a, a->claim == CLAIM_NOT_PROVED ? ACTION_UNKNOWN : ACTION_VERIFIED,
+	    "%s is master%s; %s%s%s", steps_addr(m, t->run.new_id, addr), others, writes,
+	    t->way != METHOD_ORPHANED ? ". Point DNS, proxy, virtual IP or applications at it" : "",
+	    todo);
 }
 
 /* They keep their connection, wherever their address leads by then. */
 static void say_who_came_back(struct action *a, const struct model *m)
 {
-	const struct takeover_run *t = a->plan;
+	const struct standalone_switchover *t = a->plan;
 	char addr[ENDPOINT_TEXT_BYTES];
 
-	if (t->way == WAY_PAUSE || t->way == WAY_HANDOVER)
+	if (t->way == METHOD_PAUSE || t->way == METHOD_HANDOVER)
 		sheet_line_add(
 		    &a->sheet, HEALTH_WARNING, "reconnect",
 		    "once your applications' address leads to the new master, send CLIENT "
@@ -327,20 +331,20 @@ static void say_who_came_back(struct action *a, const struct model *m)
 		    steps_addr(m, t->run.old_id, addr));
 }
 
-void takeover_follow(struct action *a, const struct model *m, int64_t now_ms)
+void standalone_switchover_follow(struct action *a, const struct model *m, int64_t now_ms)
 {
-	const struct takeover_run *t = a->plan;
+	const struct standalone_switchover *t = a->plan;
 
 	a->sheet.line_count = 0;
-	steps_say_done(a, takeover_steps(t->way)[0], step_words);
+	steps_describe_done(a, standalone_method_steps(t->way)[0], step_words);
 	if (t->run.over_ms[TAKE_MASTER] != 0)
 		for (size_t i = 0; i < t->other_count; i++)
 			say_other(a, m, &t->others[i]);
 	if (t->run.paused_ms != 0 && t->run.released_ms == 0)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "writes", "wait for %.1f s",
 			       (double)(now_ms - t->run.paused_ms) / 1000.);
-	felt_say_lines(a, m);
-	if (t->run.step != TAKE_END || !felt_is_over(a, now_ms))
+	client_impact_describe(a, m);
+	if (t->run.step != TAKE_END || !client_impact_is_over(a, now_ms))
 		return;
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "restart",
 		       "each comes back in its old role until its file is written: CONFIG REWRITE, "

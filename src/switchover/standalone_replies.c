@@ -10,33 +10,33 @@
 /* Begins to watch the clients, as writes are held from now on: by a pause, or by FAILOVER. */
 static void look_at_clients(struct action *a, const struct model *m, int64_t since_ms)
 {
-	const struct takeover_run *t = a->plan;
+	const struct standalone_switchover *t = a->plan;
 	const struct node *old = model_node(m, t->run.old_id);
 
 	if (!old || a->felt)
 		return;
-	felt_begin(a, old, since_ms, false);
-	felt_promoted(a, t->run.new_id, true);
+	client_impact_begin(a, old, since_ms, false);
+	client_impact_promoted(a, t->run.new_id, true);
 }
 
 static void pause_answered(struct action *a, const struct model *m, enum answer answer,
 			   const char *text, int64_t now_ms)
 {
-	struct takeover_run *t = a->plan;
+	struct standalone_switchover *t = a->plan;
 
-	steps_pause_answered(&t->run, t->run.step == TAKE_PAUSE, answer, now_ms);
+	steps_pause_replied(&t->run, t->run.step == TAKE_PAUSE, answer, now_ms);
 	if (t->run.step != TAKE_PAUSE)
 		return;
 	if (t->run.pause_unheard) {
 		snprintf(t->run.why, sizeof(t->run.why), "the master did not answer CLIENT PAUSE");
 		t->run.given_up_ms = now_ms;
-		steps_enter(&t->run, TAKE_GIVE_UP, now_ms);
+		steps_enter(&t->run, TAKE_ABORT, now_ms);
 	} else if (answer != ANSWER_OK) {
 		action_end(a, ACTION_FAILED,
 			   "nothing was changed: the master does not pause writes: %s", text);
 	} else {
 		look_at_clients(a, m, t->run.renewed_ms);
-		takeover_done(t, now_ms);
+		standalone_step_done(t, now_ms);
 	}
 }
 
@@ -44,27 +44,27 @@ static void pause_answered(struct action *a, const struct model *m, enum answer 
  * still be carried out. */
 static void asked_to_lead(struct action *a, enum answer answer, const char *text, int64_t now_ms)
 {
-	struct takeover_run *t = a->plan;
+	struct standalone_switchover *t = a->plan;
 
 	if (answer == ANSWER_REFUSED) {
-		steps_give_up(a, now_ms, "nothing was changed: refused: %s", text);
+		steps_abort(a, now_ms, "nothing was changed: refused: %s", text);
 		return;
 	}
 	if (answer == ANSWER_OK)
 		a->replied_ms = now_ms;
-	t->lead_unheard = steps_is_unheard(answer);
+	t->lead_unheard = steps_reply_is_missing(answer);
 	if (t->run.step == TAKE_MASTER) {
-		steps_again(&t->run, now_ms + STEPS_RETRY_MS);
+		steps_resend_at(&t->run, now_ms + STEPS_RETRY_MS);
 		return;
 	}
 	action_go_on(a, ACTION_ACCEPTED, "%s", text);
-	takeover_done(t, now_ms);
+	standalone_step_done(t, now_ms);
 }
 
 static void unpause_answered(struct action *a, enum answer answer, int64_t now_ms)
 {
 	struct steps *r = a->plan;
-	enum unpause result = steps_unpause_answered(r, answer, now_ms);
+	enum unpause result = steps_unpause_replied(r, answer, now_ms);
 
 	if (result == UNPAUSE_OVER)
 		action_end(a, ACTION_FAILED, "%s%s", r->why,
@@ -73,7 +73,7 @@ static void unpause_answered(struct action *a, enum answer answer, int64_t now_m
 	else if (result == UNPAUSE_UNKNOWN)
 		action_end(a, ACTION_UNKNOWN,
 			   "%s; when it answers again, writes may wait there for %d s", r->why,
-			   TAKEOVER_PAUSE_MS / 1000);
+			   STANDALONE_PAUSE_MS / 1000);
 }
 
 /* True for the errors of a server that reads its data or runs a script. */
@@ -85,27 +85,27 @@ static bool is_busy(const char *text)
 static void step_down_answered(struct action *a, size_t part, enum answer answer, const char *text,
 			       int64_t now_ms)
 {
-	struct takeover_run *t = a->plan;
+	struct standalone_switchover *t = a->plan;
 
 	if (t->run.step != TAKE_FREEZE) /* an earlier answer has decided already */
 		return;
 	switch (step_down_replied(&t->run.down, part, answer, text)) {
 	case STEP_DOWN_YES:
-		steps_note_read_only(&t->run, now_ms);
+		steps_record_read_only(&t->run, now_ms);
 		t->run.frozen = true;
-		felt_closed(a, now_ms);
-		takeover_done(t, now_ms);
+		client_impact_disconnected(a, now_ms);
+		standalone_step_done(t, now_ms);
 		break;
 	case STEP_DOWN_AGAIN:
 		t->run.sent = false;
 		break;
 	case STEP_DOWN_NO:
-		steps_give_up(a, now_ms,
-			      "nothing was changed: the old master does not step down: %s", text);
+		steps_abort(a, now_ms, "nothing was changed: the old master does not step down: %s",
+			    text);
 		break;
 	case STEP_DOWN_PERHAPS:
 		t->run.frozen = true;
-		steps_give_up(
+		steps_abort(
 		    a, now_ms,
 		    "nothing was changed: the old master did not answer when it was to step down");
 		break;
@@ -114,23 +114,24 @@ static void step_down_answered(struct action *a, size_t part, enum answer answer
 	}
 }
 
-static void other_answered(struct takeover_run *t, size_t index, enum answer answer,
+static void other_answered(struct standalone_switchover *t, size_t index, enum answer answer,
 			   const char *text, int64_t now_ms)
 {
-	struct takeover_other *o = &t->others[index];
+	struct standalone_replica *o = &t->others[index];
 
-	o->unheard = steps_is_unheard(answer) || (answer == ANSWER_REFUSED && is_busy(text));
+	o->unheard = steps_reply_is_missing(answer) || (answer == ANSWER_REFUSED && is_busy(text));
 	o->retry_ms = now_ms + STEPS_RETRY_MS;
 	o->refused = answer == ANSWER_REFUSED && !o->unheard;
 	if (o->refused)
 		snprintf(o->why, sizeof(o->why), "%s", text);
 }
 
-void takeover_replied(struct action *a, const struct model *m, size_t index, enum answer answer,
-		      const char *text, int64_t now_ms)
+void standalone_switchover_replied(struct action *a, const struct model *m, size_t index,
+				   enum answer answer, const char *text, int64_t now_ms)
 {
-	struct takeover_run *t = a->plan;
-	enum takeover_step step = index < a->command_count ? t->run.asked[index].step : TAKE_END;
+	struct standalone_switchover *t = a->plan;
+	enum standalone_switchover_step step =
+	    index < a->command_count ? t->run.asked[index].step : TAKE_END;
 
 	switch (step) {
 	case TAKE_PAUSE:
@@ -149,16 +150,16 @@ void takeover_replied(struct action *a, const struct model *m, size_t index, enu
 		break;
 	case TAKE_RELEASE:
 		t->run.released_ms = now_ms;
-		takeover_done(t, now_ms);
+		standalone_step_done(t, now_ms);
 		break;
 	case TAKE_OTHERS:
 		other_answered(t, t->run.asked[index].part, answer, text, now_ms);
 		break;
-	case TAKE_THAW:
-		steps_thaw_answered(&t->run, answer, "the replica was not promoted", TAKE_GIVE_UP,
-				    now_ms);
+	case TAKE_RESTORE_MASTER:
+		steps_restore_master_replied(&t->run, answer, "the replica was not promoted",
+					     TAKE_ABORT, now_ms);
 		break;
-	case TAKE_GIVE_UP:
+	case TAKE_ABORT:
 		unpause_answered(a, answer, now_ms);
 		break;
 	default:

@@ -15,24 +15,24 @@
 
 /* --- going on --------------------------------------------------------------------------------- */
 
-void takeover_done(struct takeover_run *t, int64_t now_ms)
+void standalone_step_done(struct standalone_switchover *t, int64_t now_ms)
 {
-	steps_done(&t->run, takeover_steps(t->way)[++t->at], now_ms);
+	steps_done(&t->run, standalone_method_steps(t->way)[++t->at], now_ms);
 }
 
 static void wait_for_level(struct action *a, const struct model *m, int64_t now_ms)
 {
-	struct takeover_run *t = a->plan;
+	struct standalone_switchover *t = a->plan;
 	const struct node *n = model_node(m, t->run.new_id);
 
-	if (steps_is_level(&t->run, m, n))
-		takeover_done(t, now_ms);
+	if (steps_has_caught_up(&t->run, m, n))
+		standalone_step_done(t, now_ms);
 	else
-		steps_wait_for_level(a, m, n, now_ms);
+		steps_wait_for_catch_up(a, m, n, now_ms);
 }
 
 /* Who answers was asked since: whether it reaches the master, and how far it has come. */
-static bool all_asked(const struct takeover_run *t, const struct model *m)
+static bool all_asked(const struct standalone_switchover *t, const struct model *m)
 {
 	const struct node *n = model_node(m, t->run.new_id);
 	bool all = n && n->info_at_ms > t->run.since_ms;
@@ -47,80 +47,80 @@ static bool all_asked(const struct takeover_run *t, const struct model *m)
 static void wait_for_check(struct action *a, const struct model *m, const struct group *g,
 			   int64_t now_ms)
 {
-	struct takeover_run *t = a->plan;
+	struct standalone_switchover *t = a->plan;
 	const struct node *n = model_node(m, t->run.new_id);
-	struct takeover again;
+	struct promotion_plan again;
 
-	takeover_of(m, g, t->run.new_id, now_ms, &again);
-	if (again.how == TAKEOVER_HANDOVER) {
-		steps_give_up(a, now_ms, "nothing was changed: the master answers again");
-	} else if (again.how == TAKEOVER_NONE) {
-		steps_give_up(a, now_ms, "nothing was changed: %s", again.why);
-	} else if (again.how == TAKEOVER_EMPTIED || all_asked(t, m) ||
+	promotion_plan_of(m, g, t->run.new_id, now_ms, &again);
+	if (again.how == PROMOTION_HANDOVER) {
+		steps_abort(a, now_ms, "nothing was changed: the master answers again");
+	} else if (again.how == PROMOTION_IMPOSSIBLE) {
+		steps_abort(a, now_ms, "nothing was changed: %s", again.why);
+	} else if (again.how == PROMOTION_MASTER_EMPTY || all_asked(t, m) ||
 		   (now_ms - t->run.since_ms > CHECK_MS && n->info_at_ms > t->run.since_ms)) {
 		t->loss_bytes = again.loss_bytes;
-		takeover_done(t, now_ms);
+		standalone_step_done(t, now_ms);
 		/* Back without its data: it takes writes, and must be told to follow. */
-		if (again.how == TAKEOVER_EMPTIED) {
-			t->way = WAY_EMPTIED;
+		if (again.how == PROMOTION_MASTER_EMPTY) {
+			t->way = METHOD_EMPTIED;
 			t->at = 0;
-			takeover_list_others(t, m, g);
+			standalone_list_replicas(t, m, g);
 		}
 	} else if (now_ms - t->run.since_ms > CHECK_MS) {
-		steps_give_up(a, now_ms, "nothing was changed: the replica no longer answers");
+		steps_abort(a, now_ms, "nothing was changed: the replica no longer answers");
 	}
 }
 
 static void wait_for_drain(struct action *a, const struct model *m, int64_t now_ms)
 {
-	struct takeover_run *t = a->plan;
+	struct standalone_switchover *t = a->plan;
 
-	steps_note_offset(&t->run, m);
-	if (steps_has_all(&t->run, model_node(m, t->run.new_id)))
-		takeover_done(t, now_ms);
+	steps_record_offset(&t->run, m);
+	if (steps_has_all_writes(&t->run, model_node(m, t->run.new_id)))
+		standalone_step_done(t, now_ms);
 	else if (now_ms - t->run.since_ms > STEPS_DRAIN_MS)
-		steps_give_up(a, now_ms,
-			      "nothing was changed: the replica did not have every write in time");
+		steps_abort(a, now_ms,
+			    "nothing was changed: the replica did not have every write in time");
 }
 
 static void wait_for_master(struct action *a, const struct model *m, int64_t now_ms)
 {
-	struct takeover_run *t = a->plan;
+	struct standalone_switchover *t = a->plan;
 	const struct node *n = model_node(m, t->run.new_id), *old = model_node(m, t->run.old_id);
-	int64_t asked_ms = t->way == WAY_ORPHANED || t->way == WAY_EMPTIED
+	int64_t asked_ms = t->way == METHOD_ORPHANED || t->way == METHOD_EMPTIED
 			       ? a->sent_ms
-			       : t->run.over_ms[t->way == WAY_HANDOVER ? TAKE_LEVEL
-						: t->way == WAY_DEAD   ? TAKE_CHECK
-								       : TAKE_FREEZE];
-	bool handed = t->way == WAY_HANDOVER;
+			       : t->run.over_ms[t->way == METHOD_HANDOVER ? TAKE_LEVEL
+						: t->way == METHOD_DEAD   ? TAKE_CHECK
+									  : TAKE_FREEZE];
+	bool handed = t->way == METHOD_HANDOVER;
 	int64_t limit_ms = handed ? FAILOVER_PLAIN_TIMEOUT_MS + FAILOVER_GRACE_MS : PROMOTION_MS;
 
 	if (n && n->role_fast_at_ms > asked_ms && n->role_fast.role == ROLE_MASTER) {
 		a->promoted_ms = now_ms;
 		a->new_master_id = n->id;
 		if (handed)
-			felt_closed(a, now_ms);
-		takeover_done(t, now_ms);
+			client_impact_disconnected(a, now_ms);
+		standalone_step_done(t, now_ms);
 	} else if (handed && old && node_says_master(old) &&
 		   old->role_fast_at_ms > t->run.since_ms + FAILOVER_PLAIN_TIMEOUT_MS + 500) {
-		steps_give_up(
+		steps_abort(
 		    a, now_ms,
 		    a->replied_ms != 0
 			? "the master gave up: the replica did not have every write within 10 "
 			  "s; it is "
 			  "master as before"
 			: "the master did not answer FAILOVER; it is master as before");
-	} else if (t->way == WAY_PAUSE && t->run.sent) {
+	} else if (t->way == METHOD_PAUSE && t->run.sent) {
 		/* REPLICAOF NO ONE is on its way again: to thaw the old master now could make two. */
 		return;
-	} else if (now_ms - t->run.since_ms > limit_ms && t->way == WAY_PAUSE &&
+	} else if (now_ms - t->run.since_ms > limit_ms && t->way == METHOD_PAUSE &&
 		   a->replied_ms != 0) {
 		/* It took REPLICAOF NO ONE before it fell silent: the old one would be a second master. */
 		a->promoted_ms = a->replied_ms;
 		a->new_master_id = t->run.new_id;
-		takeover_done(t, now_ms);
-	} else if (now_ms - t->run.since_ms > limit_ms && t->way == WAY_PAUSE) {
-		steps_give_up(
+		standalone_step_done(t, now_ms);
+	} else if (now_ms - t->run.since_ms > limit_ms && t->way == METHOD_PAUSE) {
+		steps_abort(
 		    a, now_ms,
 		    "the replica did not answer, and the old master takes writes again. Check "
 		    "that the replica "
@@ -134,8 +134,8 @@ static void wait_for_master(struct action *a, const struct model *m, int64_t now
 
 /* --- the other replicas ----------------------------------------------------------------------- */
 
-bool takeover_is_linked(const struct model *m, const struct node *n, const struct node *master,
-			int64_t since_ms)
+bool standalone_is_linked(const struct model *m, const struct node *n, const struct node *master,
+			  int64_t since_ms)
 {
 	return n && master && n->role_fast_at_ms > since_ms && n->role_fast.role == ROLE_REPLICA &&
 	       strcmp(n->role_fast.state, "connected") == 0 &&
@@ -143,33 +143,33 @@ bool takeover_is_linked(const struct model *m, const struct node *n, const struc
 }
 
 /* It answered when this began, and has neither followed nor refused. */
-static bool is_awaited(const struct takeover_other *o, const struct node *n)
+static bool is_awaited(const struct standalone_replica *o, const struct node *n)
 {
 	return o->linked_ms == 0 && !o->refused && n && (o->answered || n->link.state == LINK_UP);
 }
 
 /* That takes as long as it takes; but one that died in it, or cannot take the data, would be waited for without end. */
-static bool is_copying(const struct takeover_other *o, const struct node *n,
+static bool is_copying(const struct standalone_replica *o, const struct node *n,
 		       const struct node *master)
 {
 	return o->linked_ms == 0 && o->told_ms != 0 && n && master && n->link.state == LINK_UP &&
 	       n->role_fast_at_ms > o->told_ms && strcmp(n->role_fast.state, "sync") == 0 &&
-	       rdb_can_load(n, master) && sync_failures(n) == 0;
+	       rdb_can_load(n, master) && full_resync_failures(n) == 0;
 }
 
 static void wait_for_others(struct action *a, const struct model *m, int64_t now_ms)
 {
-	struct takeover_run *t = a->plan;
+	struct standalone_switchover *t = a->plan;
 	const struct node *master = model_node(m, t->run.new_id);
 	int64_t last_ms = t->run.since_ms;
 	bool all = true, counted;
 
 	for (size_t i = 0; i < t->other_count; i++) {
-		struct takeover_other *o = &t->others[i];
+		struct standalone_replica *o = &t->others[i];
 		const struct node *n = model_node(m, o->id);
 
 		if (o->told_ms != 0 && o->linked_ms == 0 &&
-		    takeover_is_linked(m, n, master, o->told_ms))
+		    standalone_is_linked(m, n, master, o->told_ms))
 			o->linked_ms = now_ms;
 		t->run.rejoined |= o->is_old && o->linked_ms != 0;
 		if (is_copying(o, n, master)) {
@@ -185,11 +185,11 @@ static void wait_for_others(struct action *a, const struct model *m, int64_t now
 		return;
 	if (counted)
 		steps_count_full_syncs(&t->run, master);
-	takeover_done(t, now_ms);
+	standalone_step_done(t, now_ms);
 }
 
 /* REPLICAOF may be sent twice: a replica that follows already changes nothing. */
-static bool must_be_told(const struct takeover_other *o, const struct node *n, int64_t now_ms)
+static bool must_be_told(const struct standalone_replica *o, const struct node *n, int64_t now_ms)
 {
 	return n && n->link.state == LINK_UP &&
 	       (o->told_ms == 0 || (o->unheard && o->linked_ms == 0 && now_ms >= o->retry_ms));
@@ -198,11 +198,11 @@ static bool must_be_told(const struct takeover_other *o, const struct node *n, i
 static bool tell_others(struct action *a, const struct model *m, int64_t now_ms,
 			struct action_command *out)
 {
-	struct takeover_run *t = a->plan;
+	struct standalone_switchover *t = a->plan;
 	const struct node *master = model_node(m, t->run.new_id);
 
 	for (size_t i = 0; master && i < t->other_count; i++) {
-		struct takeover_other *o = &t->others[i];
+		struct standalone_replica *o = &t->others[i];
 		const struct node *n = model_node(m, o->id);
 
 		if (!must_be_told(o, n, now_ms) || a->command_count == ACTION_COMMANDS_MAX)
@@ -211,8 +211,8 @@ static bool tell_others(struct action *a, const struct model *m, int64_t now_ms,
 		o->unheard = false;
 		if (o->is_old)
 			continue;
-		steps_follow_command(out, n->id, &master->addr);
-		return steps_note(a, TAKE_OTHERS, i);
+		steps_replicaof_command(out, n->id, &master->addr);
+		return steps_record_command(a, TAKE_OTHERS, i);
 	}
 	return false;
 }
@@ -221,7 +221,7 @@ static bool tell_others(struct action *a, const struct model *m, int64_t now_ms,
 
 static void look(struct action *a, const struct model *m, const struct group *g, int64_t now_ms)
 {
-	struct takeover_run *t = a->plan;
+	struct standalone_switchover *t = a->plan;
 
 	if (t->run.step == TAKE_LEVEL)
 		wait_for_level(a, m, now_ms);
@@ -238,11 +238,12 @@ static void look(struct action *a, const struct model *m, const struct group *g,
 static bool holds_writes(const struct steps *r)
 {
 	return r->paused_ms != 0 && r->released_ms == 0 && r->step != TAKE_RELEASE &&
-	       r->step != TAKE_GIVE_UP;
+	       r->step != TAKE_ABORT;
 }
 
 /* It may not have heard that it is to lead: it says since that it is a replica. */
-static bool must_lead_again(const struct takeover_run *t, const struct model *m, int64_t now_ms)
+static bool must_lead_again(const struct standalone_switchover *t, const struct model *m,
+			    int64_t now_ms)
 {
 	const struct node *n = model_node(m, t->run.new_id);
 
@@ -251,14 +252,14 @@ static bool must_lead_again(const struct takeover_run *t, const struct model *m,
 }
 
 /* True if the master may take writes again: the offsets that were read prove nothing then. */
-static bool pause_ran_out(const struct takeover_run *t, int64_t now_ms)
+static bool pause_ran_out(const struct standalone_switchover *t, int64_t now_ms)
 {
 	return (t->run.step == TAKE_DRAIN || t->run.step == TAKE_FREEZE) && !t->run.sent &&
 	       now_ms > t->run.held_until_ms;
 }
 
 /* The one that is to lead is not listed any more. */
-static bool is_pointless(const struct takeover_run *t)
+static bool is_pointless(const struct standalone_switchover *t)
 {
 	return t->run.new_id == 0 && !t->run.sent && t->run.step != TAKE_MASTER &&
 	       t->run.step < TAKE_RELEASE;
@@ -269,36 +270,36 @@ static bool is_full(const struct action *a)
 	return a->command_count + STEP_DOWN_COMMANDS >= ACTION_COMMANDS_MAX;
 }
 
-bool takeover_next(struct action *a, const struct model *m, int64_t now_ms,
-		   struct action_command *out)
+bool standalone_switchover_next(struct action *a, const struct model *m, int64_t now_ms,
+				struct action_command *out)
 {
-	struct takeover_run *t = a->plan;
+	struct standalone_switchover *t = a->plan;
 	const struct group *g = model_group(m, a->on.group_id);
 	const struct endpoint nobody = {.port = 0}; /* named by none of those that are sent then */
 	const struct node *to;
-	enum takeover_step step;
+	enum standalone_switchover_step step;
 
 	if (t->run.down.under_way)
 		return steps_step_down(a, TAKE_FREEZE, NULL, now_ms, out);
-	takeover_find_both(a, m);
+	standalone_find_masters(a, m);
 	if (t->run.since_ms == 0) {
 		t->run.since_ms = a->sent_ms;
 		to = model_node(m, t->run.new_id);
 		t->run.full_syncs_before = to ? to->info.sync_full : FACT_UNKNOWN;
 		if (g)
-			takeover_list_others(t, m, g);
+			standalone_list_replicas(t, m, g);
 	}
 	if (!action_is_over(a) && t->run.step != TAKE_END && is_pointless(t))
-		steps_give_up(a, now_ms,
-			      t->run.frozen
-				  ? "the replica is gone, and the old master takes writes again"
-				  : "nothing was changed: the replica is gone");
+		steps_abort(a, now_ms,
+			    t->run.frozen
+				? "the replica is gone, and the old master takes writes again"
+				: "nothing was changed: the replica is gone");
 	if (pause_ran_out(t, now_ms))
-		steps_give_up(a, now_ms,
-			      now_ms - t->run.renewed_ms >= TAKEOVER_PAUSE_MS
-				  ? "nothing was changed: redoubt was delayed, and the pause of "
-				    "writes ran out"
-				  : STEPS_NOT_RENEWED);
+		steps_abort(a, now_ms,
+			    now_ms - t->run.renewed_ms >= STANDALONE_PAUSE_MS
+				? "nothing was changed: redoubt was delayed, and the pause of "
+				  "writes ran out"
+				: STEPS_NOT_RENEWED);
 	if (!action_is_over(a) && t->run.step != TAKE_END)
 		look(a, m, g, now_ms);
 	if (action_is_over(a) || t->run.step == TAKE_END)
@@ -308,26 +309,27 @@ bool takeover_next(struct action *a, const struct model *m, int64_t now_ms,
 	if (t->run.step == TAKE_OTHERS)
 		return tell_others(a, m, now_ms, out);
 	to = model_node(m, t->run.new_id);
-	step = t->way != WAY_HANDOVER && must_lead_again(t, m, now_ms) ? TAKE_PROMOTE : t->run.step;
+	step =
+	    t->way != METHOD_HANDOVER && must_lead_again(t, m, now_ms) ? TAKE_PROMOTE : t->run.step;
 	if (!steps_is_due(&t->run, now_ms) || is_full(a))
 		return false;
 	if (step == TAKE_FREEZE)
 		return steps_step_down(a, TAKE_FREEZE, to, now_ms, out);
-	return takeover_command(t, step, to ? &to->addr : &nobody, out) &&
+	return standalone_step_command(t, step, to ? &to->addr : &nobody, out) &&
 	       steps_send(a, step, step == TAKE_PAUSE, now_ms);
 }
 
 /* What is told already is finished: a set without a master would be worse. */
-bool takeover_stop(struct action *a, int64_t now_ms)
+bool standalone_switchover_stop(struct action *a, int64_t now_ms)
 {
-	struct takeover_run *t = a->plan;
+	struct standalone_switchover *t = a->plan;
 	bool asked = a->stage == ACTION_ACCEPTED || t->run.sent;
 
 	if (t->run.paused_ms == 0 && !asked)
 		action_end(a, ACTION_FAILED,
 			   "nothing was changed: stopped before anything was sent");
 	else if (t->run.step == TAKE_DRAIN)
-		steps_give_up(a, now_ms,
-			      "nothing was changed: stopped before the replica was promoted");
+		steps_abort(a, now_ms,
+			    "nothing was changed: stopped before the replica was promoted");
 	return !action_is_over(a) && t->run.step != TAKE_END;
 }

@@ -26,24 +26,25 @@
 #include "failover/promotion_plan.h"
 
 /* Chooses the method, and creates the action's plan. */
-void takeover_plan(struct action *a, const struct model *m, const struct group *g,
-		   const struct takeover *of);
+void standalone_switchover_plan(struct action *a, const struct model *m, const struct group *g,
+				const struct promotion_plan *of);
 /* Adds each command with its node, and the effect on writes, to the dialog. */
-void takeover_brief(struct action *a, const struct model *m, int64_t now_ms);
+void standalone_switchover_describe(struct action *a, const struct model *m, int64_t now_ms);
 /* Implement the callbacks of struct action_kind. */
-int takeover_ask(const struct action *a, size_t questions, const char *word, uint32_t *node_id,
-		 char argv[ACTION_ASK_ARGV][NAME_BYTES]);
-bool takeover_next(struct action *a, const struct model *m, int64_t now_ms,
-		   struct action_command *out);
-void takeover_replied(struct action *a, const struct model *m, size_t index, enum answer answer,
-		      const char *text, int64_t now_ms);
-bool takeover_stop(struct action *a, int64_t now_ms);
-void takeover_progress(const struct action *a, struct journal *j);
+int standalone_switchover_permission_check(const struct action *a, size_t questions,
+					   const char *word, uint32_t *node_id,
+					   char argv[ACTION_ASK_ARGV][NAME_BYTES]);
+bool standalone_switchover_next(struct action *a, const struct model *m, int64_t now_ms,
+				struct action_command *out);
+void standalone_switchover_replied(struct action *a, const struct model *m, size_t index,
+				   enum answer answer, const char *text, int64_t now_ms);
+bool standalone_switchover_stop(struct action *a, int64_t now_ms);
+void standalone_switchover_progress(const struct action *a, struct journal *j);
 /* True if the method involves the old master and is meant to lose no write. */
-bool takeover_is_graceful(const struct action *a);
+bool standalone_switchover_is_graceful(const struct action *a);
 /* Shows the completed steps in the dialog, and ends the action after the last one. */
-void takeover_follow(struct action *a, const struct model *m, int64_t now_ms);
+void standalone_switchover_follow(struct action *a, const struct model *m, int64_t now_ms);
 /* Returns how long writes waited, as reported in the closing line, or FACT_UNKNOWN. */
-int64_t takeover_waited_ms(const struct action *a);
+int64_t standalone_switchover_waited_ms(const struct action *a);
 
 #endif

@@ -5,13 +5,20 @@
 #include "switchover/standalone_switchover.h"
 #include "switchover/steps.h"
 
-#define TAKEOVER_OTHERS_MAX 40
-#define TAKEOVER_PAUSE_MS   3000 /* renewed when half of it has elapsed */
+#define STANDALONE_REPLICAS_MAX 40
+#define STANDALONE_PAUSE_MS     3000 /* renewed when half of it has elapsed */
 
-enum takeover_way { WAY_HANDOVER, WAY_PAUSE, WAY_DEAD, WAY_ORPHANED, WAY_EMPTIED, WAYS };
+enum standalone_method {
+	METHOD_HANDOVER,
+	METHOD_PAUSE,
+	METHOD_DEAD,
+	METHOD_ORPHANED,
+	METHOD_EMPTIED,
+	STANDALONE_METHODS
+};
 
 /* Each method uses some of these steps, in this order. */
-enum takeover_step {
+enum standalone_switchover_step {
 	TAKE_END, /* terminates a method's list of steps */
 	TAKE_CHECK,
 	TAKE_LEVEL,
@@ -24,12 +31,12 @@ enum takeover_step {
 	TAKE_RELEASE,
 	TAKE_OTHERS,
 	/* Rollback: make the old master a master again, then end its pause. */
-	TAKE_THAW,
-	TAKE_GIVE_UP,
+	TAKE_RESTORE_MASTER,
+	TAKE_ABORT,
 };
 
 /* A replica that is pointed at the new master. */
-struct takeover_other {
+struct standalone_replica {
 	uint32_t id;
 	bool is_old;   /* the old master: it has a step of its own, or is demoted by FAILOVER */
 	bool answered; /* it answered at the start, so it is awaited even if it stops answering */
@@ -41,34 +48,36 @@ struct takeover_other {
 	char why[120]; /* the error with which it refused */
 };
 
-struct takeover_run {
+struct standalone_switchover {
 	struct steps run; /* must be the first member */
-	enum takeover_way way;
+	enum standalone_method way;
 	size_t at;          /* index in the method's list of steps */
-	int64_t loss_bytes; /* for WAY_DEAD: upper bound of the lost bytes */
+	int64_t loss_bytes; /* for METHOD_DEAD: upper bound of the lost bytes */
 	bool lead_unheard;  /* the command that promotes the replica had no reply */
-	struct takeover_other others[TAKEOVER_OTHERS_MAX];
+	struct standalone_replica others[STANDALONE_REPLICAS_MAX];
 	size_t other_count, more;
 };
 
 /* Returns the method's steps, terminated by TAKE_END. */
-const enum takeover_step *takeover_steps(enum takeover_way way);
+const enum standalone_switchover_step *standalone_method_steps(enum standalone_method way);
 /* Writes the command of a step. `to` is the new master's address, for a command that names it.
  * Returns false if the step has no command, or several (TAKE_FREEZE, TAKE_OTHERS). */
-bool takeover_command(const struct takeover_run *t, enum takeover_step step,
-		      const struct endpoint *to, struct action_command *out);
+bool standalone_step_command(const struct standalone_switchover *t,
+			     enum standalone_switchover_step step, const struct endpoint *to,
+			     struct action_command *out);
 
 /* --- standalone_switchover.c --- */
 /* Completes the current step and enters the method's next one. */
-void takeover_done(struct takeover_run *t, int64_t now_ms);
+void standalone_step_done(struct standalone_switchover *t, int64_t now_ms);
 
 /* --- standalone_plan.c --- */
 /* Looks up the node ids of both masters again. A virtual IP takes its node id along when it moves
  * to another process. */
-void takeover_find_both(struct action *a, const struct model *m);
+void standalone_find_masters(struct action *a, const struct model *m);
 /* Lists the nodes that must replicate from the new master afterwards. */
-void takeover_list_others(struct takeover_run *t, const struct model *m, const struct group *g);
-bool takeover_is_linked(const struct model *m, const struct node *n, const struct node *master,
-			int64_t since_ms);
+void standalone_list_replicas(struct standalone_switchover *t, const struct model *m,
+			      const struct group *g);
+bool standalone_is_linked(const struct model *m, const struct node *n, const struct node *master,
+			  int64_t since_ms);
 
 #endif

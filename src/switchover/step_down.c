@@ -9,7 +9,7 @@
 
 #define REPLICAOF 1 /* index of the command that decides without a transaction */
 
-struct endpoint step_down_parking(const struct endpoint *own)
+struct endpoint step_down_parking_address(const struct endpoint *own)
 {
 	struct endpoint nowhere = *own;
 

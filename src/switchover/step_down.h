@@ -14,14 +14,14 @@
 #define STEP_DOWN_COMMANDS 5
 #define STEP_DOWN_EXEC     4
 
-enum step_down_how {
+enum step_down_method {
 	STEP_DOWN_WHOLE,  /* in one transaction */
 	STEP_DOWN_SINGLY, /* without a transaction: our user may send MULTI, but not EXEC */
 	STEP_DOWN_BARE,   /* REPLICAOF alone */
 };
 
 struct step_down {
-	enum step_down_how how;
+	enum step_down_method how;
 	struct endpoint to;
 	size_t next;
 	bool under_way; /* the sequence is partly sent; no other command may be sent */
@@ -43,7 +43,7 @@ enum step_down_result {
 /* Returns the address that "parks" a master: as a replica of port 0 on its own host, it refuses
  * writes and keeps its data. Its real port would not work: with TLS the server would wait for its
  * own reply, and repeatedly stall for 5 s (replication.c:receiveSynchronousResponse). */
-struct endpoint step_down_parking(const struct endpoint *own);
+struct endpoint step_down_parking_address(const struct endpoint *own);
 /* Writes command number `index` of the transaction to *out. */
 void step_down_command(uint32_t node_id, const struct endpoint *to, size_t index,
 		       struct action_command *out);

@@ -12,7 +12,8 @@
 #define LEVEL_BYTES (1024 * 1024)
 #define WAY_BACK_MS 15000
 
-void steps_plan(struct steps *r, const struct node *old, int64_t limit_ms, steps_back *go_back)
+void steps_init(struct steps *r, const struct node *old, int64_t limit_ms,
+		steps_rollback_fn *go_back)
 {
 	r->old_id = old ? old->id : 0;
 	snprintf(r->replid, sizeof(r->replid), "%s", old ? old->info.replid : "");
@@ -25,7 +26,7 @@ void steps_enter(struct steps *r, int step, int64_t now_ms)
 {
 	r->step = step;
 	r->since_ms = now_ms;
-	steps_again(r, 0);
+	steps_resend_at(r, 0);
 }
 
 void steps_done(struct steps *r, int next, int64_t now_ms)
@@ -34,7 +35,7 @@ void steps_done(struct steps *r, int next, int64_t now_ms)
 	steps_enter(r, next, now_ms);
 }
 
-void steps_give_up(struct action *a, int64_t now_ms, const char *fmt, ...)
+void steps_abort(struct action *a, int64_t now_ms, const char *fmt, ...)
 {
 	struct steps *r = a->plan;
 	va_list ap;
@@ -53,8 +54,8 @@ void steps_command(struct action_command *out, uint32_t node_id, const char *con
 		snprintf(out->argv[out->argc], NAME_BYTES, "%s", words[out->argc]);
 }
 
-void steps_follow_command(struct action_command *out, uint32_t node_id,
-			  const struct endpoint *master)
+void steps_replicaof_command(struct action_command *out, uint32_t node_id,
+			     const struct endpoint *master)
 {
 	char port[8];
 
@@ -62,7 +63,7 @@ void steps_follow_command(struct action_command *out, uint32_t node_id,
 	STEPS_COMMAND(out, node_id, "REPLICAOF", master->host, port);
 }
 
-bool steps_note(struct action *a, int step, size_t part)
+bool steps_record_command(struct action *a, int step, size_t part)
 {
 	struct steps *r = a->plan;
 
@@ -82,19 +83,19 @@ bool steps_send(struct action *a, int step, bool is_pause, int64_t now_ms)
 {
 	struct steps *r = a->plan;
 
-	r->sent = steps_note(a, step, 0);
+	r->sent = steps_record_command(a, step, 0);
 	if (r->sent && is_pause)
 		r->renewed_ms = now_ms;
 	return r->sent;
 }
 
-void steps_again(struct steps *r, int64_t at_ms)
+void steps_resend_at(struct steps *r, int64_t at_ms)
 {
 	r->sent = false;
 	r->retry_ms = at_ms;
 }
 
-bool steps_is_unheard(enum answer answer)
+bool steps_reply_is_missing(enum answer answer)
 {
 	return answer == ANSWER_LOST || answer == ANSWER_TIMEOUT;
 }
@@ -108,7 +109,8 @@ bool steps_step_down(struct action *a, int step, const struct node *to, int64_t 
 	if (!r->down.under_way && (!to || !steps_is_due(r, now_ms) || !has_room))
 		return false;
 	r->sent |= !r->down.under_way;
-	return steps_note(a, step, step_down_next(&r->down, r->old_id, to ? &to->addr : NULL, out));
+	return steps_record_command(
+	    a, step, step_down_next(&r->down, r->old_id, to ? &to->addr : NULL, out));
 }
 
 /* --- the pause -------------------------------------------------------------------------------- */
@@ -125,7 +127,8 @@ bool steps_renew_pause(struct action *a, int step, int64_t now_ms, struct action
 {
 	struct steps *r = a->plan;
 
-	if (r->renews || now_ms - r->renewed_ms <= r->limit_ms / 2 || !steps_note(a, step, 0))
+	if (r->renews || now_ms - r->renewed_ms <= r->limit_ms / 2 ||
+	    !steps_record_command(a, step, 0))
 		return false;
 	r->renewed_ms = now_ms;
 	r->renews = true;
@@ -139,9 +142,9 @@ static void note_lapse(struct steps *r, int64_t now_ms)
 	    !r->read_only && !r->order_holds && r->held_until_ms != 0 && now_ms > r->held_until_ms;
 }
 
-void steps_pause_answered(struct steps *r, bool is_first, enum answer answer, int64_t now_ms)
+void steps_pause_replied(struct steps *r, bool is_first, enum answer answer, int64_t now_ms)
 {
-	r->pause_unheard = steps_is_unheard(answer);
+	r->pause_unheard = steps_reply_is_missing(answer);
 	r->renews = false;
 	if (answer != ANSWER_OK)
 		return;
@@ -151,7 +154,7 @@ void steps_pause_answered(struct steps *r, bool is_first, enum answer answer, in
 	r->held_until_ms = r->renewed_ms + r->limit_ms; /* it began after it was sent */
 }
 
-void steps_note_read_only(struct steps *r, int64_t now_ms)
+void steps_record_read_only(struct steps *r, int64_t now_ms)
 {
 	note_lapse(r, now_ms);
 	r->read_only = true;
@@ -159,15 +162,15 @@ void steps_note_read_only(struct steps *r, int64_t now_ms)
 
 /* --- level and drain -------------------------------------------------------------------------- */
 
-bool steps_is_level(const struct steps *r, const struct model *m, const struct node *n)
+bool steps_has_caught_up(const struct steps *r, const struct model *m, const struct node *n)
 {
 	int64_t bytes = n ? lag_bytes_since(m, n, r->since_ms) : FACT_UNKNOWN;
 
 	return bytes != FACT_UNKNOWN && bytes <= LEVEL_BYTES;
 }
 
-void steps_wait_for_level(struct action *a, const struct model *m, const struct node *n,
-			  int64_t now_ms)
+void steps_wait_for_catch_up(struct action *a, const struct model *m, const struct node *n,
+			     int64_t now_ms)
 {
 	const struct steps *r = a->plan;
 	char addr[ENDPOINT_TEXT_BYTES] = "?", behind[UNITS_BYTES];
@@ -175,8 +178,8 @@ void steps_wait_for_level(struct action *a, const struct model *m, const struct 
 	if (n)
 		endpoint_format(&n->addr, addr);
 	units_bytes(n ? lag_bytes_since(m, n, r->since_ms) : FACT_UNKNOWN, behind);
-	if (now_ms - r->since_ms > STEPS_LEVEL_MS)
-		steps_give_up(a, now_ms, "nothing was changed: %s is %s behind", addr, behind);
+	if (now_ms - r->since_ms > STEPS_CATCH_UP_MS)
+		steps_abort(a, now_ms, "nothing was changed: %s is %s behind", addr, behind);
 	else
 		text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "waiting for %s, %s behind",
 			    addr, behind);
@@ -187,7 +190,7 @@ static bool says_in_pause(const struct steps *r, const struct node *n, enum role
 	return n && n->role_fast_at_ms > r->paused_ms && n->role_fast.role == role;
 }
 
-void steps_note_offset(struct steps *r, const struct model *m)
+void steps_record_offset(struct steps *r, const struct model *m)
 {
 	const struct node *old = model_node(m, r->old_id);
 
@@ -195,7 +198,7 @@ void steps_note_offset(struct steps *r, const struct model *m)
 		r->offset = old->role_fast.offset;
 }
 
-bool steps_has_all(const struct steps *r, const struct node *n)
+bool steps_has_all_writes(const struct steps *r, const struct node *n)
 {
 	return r->offset != FACT_UNKNOWN && says_in_pause(r, n, ROLE_REPLICA) &&
 	       n->role_fast.offset >= r->offset;
@@ -207,11 +210,11 @@ bool steps_retry(struct steps *r, int64_t since_ms, int64_t now_ms)
 {
 	if (now_ms - since_ms >= WAY_BACK_MS)
 		return false;
-	steps_again(r, now_ms + STEPS_RETRY_MS);
+	steps_resend_at(r, now_ms + STEPS_RETRY_MS);
 	return true;
 }
 
-enum unpause steps_unpause_answered(struct steps *r, enum answer answer, int64_t now_ms)
+enum unpause steps_unpause_replied(struct steps *r, enum answer answer, int64_t now_ms)
 {
 	if (!r->pause_unheard && (answer == ANSWER_OK || now_ms - r->renewed_ms >= r->limit_ms))
 		return UNPAUSE_OVER;
@@ -222,8 +225,8 @@ enum unpause steps_unpause_answered(struct steps *r, enum answer answer, int64_t
 	return UNPAUSE_AGAIN;
 }
 
-bool steps_thaw_answered(struct steps *r, enum answer answer, const char *lead, int next,
-			 int64_t now_ms)
+bool steps_restore_master_replied(struct steps *r, enum answer answer, const char *lead, int next,
+				  int64_t now_ms)
 {
 	if (answer != ANSWER_OK && steps_retry(r, r->since_ms, now_ms))
 		return false;

@@ -20,10 +20,10 @@ void steps_progress(const struct steps *r, struct journal_progress *p)
 	p->held = r->read_only && !r->lapsed && r->why[0] == '\0';
 }
 
-struct proof steps_loss(const struct steps *r, const struct model *m)
+struct loss_proof steps_loss(const struct steps *r, const struct model *m)
 {
 	const struct node *old = model_node(m, r->old_id), *new = model_node(m, r->new_id);
-	const struct proof_facts facts = {
+	const struct loss_proof_facts facts = {
 	    .replid = r->replid,
 	    .offset = r->offset,
 	    .held = !r->lapsed,
@@ -32,20 +32,20 @@ struct proof steps_loss(const struct steps *r, const struct model *m)
 	    .new = new &&new->info_at_ms != 0 ? &new->info : NULL,
 	};
 
-	return proof_of_switchover(&facts);
+	return loss_proof_of_switchover(&facts);
 }
 
-bool steps_say_loss(struct action *a, const struct model *m, char *out, size_t size)
+bool steps_format_loss(struct action *a, const struct model *m, char *out, size_t size)
 {
 	const struct steps *r = a->plan;
-	struct proof loss = steps_loss(r, m);
+	struct loss_proof loss = steps_loss(r, m);
 	char text[PROOF_TEXT_BYTES];
 
-	text_format(out, size, "%s", proof_text(loss, text));
+	text_format(out, size, "%s", loss_proof_text(loss, text));
 	a->claim = loss.kind == PROOF_NO_LOSS ? CLAIM_NO_LOSS : CLAIM_NOT_PROVED;
 	a->told_resyncs = r->full_syncs > 0;
 	if (a->told_resyncs)
-		proof_append_resyncs(r->full_syncs, out, size);
+		loss_proof_append_resyncs(r->full_syncs, out, size);
 	return loss.kind == PROOF_NO_LOSS;
 }
 
@@ -73,8 +73,8 @@ const char *steps_addr(const struct model *m, uint32_t id, char out[ENDPOINT_TEX
 	return n ? endpoint_format(&n->addr, out) : "?";
 }
 
-void steps_say_command(struct action *a, const struct model *m, const struct action_command *c,
-		       const char *note)
+void steps_describe_command(struct action *a, const struct model *m, const struct action_command *c,
+			    const char *note)
 {
 	char addr[ENDPOINT_TEXT_BYTES], text[SENTENCE_BYTES];
 
@@ -82,7 +82,7 @@ void steps_say_command(struct action *a, const struct model *m, const struct act
 		       action_words(c->argc, c->argv, text, sizeof(text)), note);
 }
 
-void steps_say_step_down(struct action *a, const struct model *m, const struct endpoint *to)
+void steps_describe_step_down(struct action *a, const struct model *m, const struct endpoint *to)
 {
 	const struct steps *r = a->plan;
 	char addr[ENDPOINT_TEXT_BYTES], text[SENTENCE_BYTES];
@@ -98,7 +98,7 @@ void steps_label(struct action *a, size_t first, const char *label)
 			 label);
 }
 
-void steps_say_done(struct action *a, int first, const char *const words[STEPS_MAX])
+void steps_describe_done(struct action *a, int first, const char *const words[STEPS_MAX])
 {
 	const struct steps *r = a->plan;
 	size_t line = a->sheet.line_count;

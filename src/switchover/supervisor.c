@@ -30,7 +30,7 @@ struct supervisor {
 	char stored_path[JOURNAL_PATH_BYTES]; /* of the journal that is repaired; "" */
 	struct link_config routes[JOURNAL_NODES_MAX];
 	struct guard *guard;
-	char warning[GUARD_WHY_BYTES + 80];
+	char warning[GUARD_ERROR_BYTES + 80];
 	struct recovery *recovery;
 	struct recovery_run *run;
 	enum action_stage ended_as; /* by its own steps; ACTION_NONE: they were abandoned */
@@ -62,7 +62,7 @@ static void warn_of_guard(struct supervisor *s)
 	if (state != GUARD_NO_JOURNAL && state != GUARD_FAILED)
 		return;
 	text_format(s->warning, sizeof(s->warning), "no %s: %s",
-		    state == GUARD_FAILED ? "guard" : "journal", guard_why(s->guard));
+		    state == GUARD_FAILED ? "guard" : "journal", guard_error(s->guard));
 	action_step(s->action, clock_mono_ms(), "%s", s->warning);
 }
 
@@ -187,7 +187,7 @@ void supervisor_check_end(struct supervisor *s, enum action_stage before)
 {
 	if (!s || s->phase != RUNNING || !action_is_over(s->action))
 		return;
-	supervisor_note_progress(s, -1);
+	supervisor_report_progress(s, -1);
 	if (!journal_has_changes(&s->journal)) {
 		end_guard(s, GUARD_FINISHED);
 		enter(s, OVER);
@@ -205,7 +205,7 @@ static void handle_lost_contact(struct supervisor *s)
 {
 	enum action_stage before = s->action->stage;
 
-	supervisor_note_progress(s, -1);
+	supervisor_report_progress(s, -1);
 	for (size_t i = 0; i < s->journal.node_count; i++)
 		watch_withdraw_commands(s->app->watch, s->journal.nodes[i].node_id);
 	if (!journal_has_changes(&s->journal)) {
@@ -241,7 +241,7 @@ void supervisor_watch_contact(struct supervisor *s)
 	handle_lost_contact(s);
 }
 
-void supervisor_note_progress(struct supervisor *s, int order_fd)
+void supervisor_report_progress(struct supervisor *s, int order_fd)
 {
 	if (!s || (s->phase != RUNNING && s->phase != RECOVERING))
 		return;
@@ -289,9 +289,10 @@ static void start_guard(struct supervisor *s)
 		const struct node *n = model_node(app->model, s->journal.nodes[i].node_id);
 
 		if (n)
-			(s->journal.nodes[i].is_sentinel ? reach_sentinel : reach_data_node)(
-			    app->model, n, app->network->profiles, app->network->count,
-			    &s->routes[i]);
+			(s->journal.nodes[i].is_sentinel
+			     ? link_route_sentinel
+			     : link_route_data_node)(app->model, n, app->network->profiles,
+						     app->network->count, &s->routes[i]);
 	}
 	enter(s, GUARDING);
 	s->guard = guard_start(app->loop, &job, on_guard_ready, s);
@@ -391,7 +392,7 @@ void supervisor_free(struct supervisor *s)
 	free(s);
 }
 
-void supervisor_brief(const struct supervisor *s)
+void supervisor_describe(const struct supervisor *s)
 {
 	if (s && s->phase == RUNNING && s->warning[0] != '\0')
 		sheet_line_add(&s->action->sheet, HEALTH_WARNING, "guard", "%s", s->warning);

@@ -26,12 +26,12 @@ void supervisor_prepare(struct supervisor *s);
 /* Starts the recovery if contact with the servers was lost. Call before the action takes a step. */
 void supervisor_watch_contact(struct supervisor *s);
 /* Sends the action's progress to the guard. order_fd is the standing order's connection, or -1. */
-void supervisor_note_progress(struct supervisor *s, int order_fd);
+void supervisor_report_progress(struct supervisor *s, int order_fd);
 /* If the action has just ended, puts it back into the stage `before` until the final check is
  * done. */
 void supervisor_check_end(struct supervisor *s, enum action_stage before);
 /* Adds the supervisor's warning to the dialog. */
-void supervisor_brief(const struct supervisor *s);
+void supervisor_describe(const struct supervisor *s);
 /* Ends an action that has not started. Returns supervisor_is_busy: a running recovery continues. */
 bool supervisor_stop(struct supervisor *s);
 /* True until the final check of the servers is done. */

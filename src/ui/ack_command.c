@@ -35,9 +35,9 @@ static bool parse_time(const char *text, int64_t *seconds)
 	return *seconds > 0 && *seconds <= ACK_SECONDS_MAX;
 }
 
-static void count(void *owner, const struct trouble *t)
+static void count(void *owner, const struct active_alert *t)
 {
-	*(size_t *)owner += trouble_is_real(t);
+	*(size_t *)owner += active_alert_is_real(t);
 }
 
 /* In the fleet one is selected; elsewhere it is the one shown. */
@@ -62,7 +62,7 @@ static void say_until(struct ui *ui, const struct deployment *d, size_t troubles
 	if (a)
 		app_notice(ui->app, HEALTH_OK,
 			   "acknowledged until %s (%zu problem%s): no bell, no on-alert",
-			   ack_until(a, app_now_ms(ui->app), until), troubles,
+			   ack_expiry_text(a, app_now_ms(ui->app), until), troubles,
 			   troubles == 1 ? "" : "s");
 }
 
@@ -74,7 +74,7 @@ static bool acknowledge(struct ui *ui, int64_t seconds, struct buf *err)
 	const struct node *member = d ? model_next_member(m, d->id, &cursor) : NULL;
 
 	if (member)
-		troubles_each(m, d, app_now_ms(ui->app), count, &troubles);
+		active_alerts_each(m, d, app_now_ms(ui->app), count, &troubles);
 	if (troubles == 0 && seconds > 0) {
 		buf_addstr(err, "nothing is wrong that could be acknowledged");
 		return false;

@@ -48,11 +48,11 @@ static struct attention_subject *subject_of(struct attention *a, uint32_t id, bo
 static void name_words(char *out, const char *name, const struct model *m, int64_t now_ms,
 		       const struct verdict *verdict)
 {
-	const struct speech speech = { .m = m, .now_ms = now_ms, .without_ages = true };
+	const struct format_ctx speech = { .m = m, .now_ms = now_ms, .without_ages = true };
 	char words[ATTENTION_BYTES] = "";
 
 	if (verdict->health != HEALTH_OK)
-		problem_tell_briefly(&speech, &verdict->lead, SCOPE_SET, words, sizeof(words));
+		problem_format_brief(&speech, &verdict->lead, SCOPE_ROLE, words, sizeof(words));
 	text_format(out, ATTENTION_BYTES, "%s%s%s", name, name[0] && words[0] ? ": " : "", words);
 }
 
@@ -60,12 +60,12 @@ static void name_words(char *out, const char *name, const struct model *m, int64
 static bool is_acknowledged(const struct model *m, const struct deployment *d, const struct verdict *verdict,
 			    int64_t now_ms)
 {
-	struct trouble t;
+	struct active_alert t;
 	size_t any = 0;
 
 	if (ack_next(m, d->id, &any) == NULL)
 		return false;
-	trouble_of(m, d, verdict, now_ms, &t);
+	active_alert_of(m, d, verdict, now_ms, &t);
 	return ack_covers(ack_of(m, &t), &t);
 }
 

@@ -4,16 +4,16 @@
 
 #include <poll.h>
 
-void key_first_init(ev_io *keys)
+void key_priority_init(ev_io *keys)
 {
 	ev_set_priority(keys, EV_MAXPRI);
 }
 
-void key_first(struct ev_loop *loop, ev_io *keys, int64_t now_ms, int64_t *looked_ms)
+void key_priority_poll(struct ev_loop *loop, ev_io *keys, int64_t now_ms, int64_t *looked_ms)
 {
 	struct pollfd terminal = {.fd = keys->fd, .events = POLLIN};
 
-	if (now_ms - *looked_ms < KEY_FIRST_MS || !ev_is_active(keys))
+	if (now_ms - *looked_ms < KEY_PRIORITY_MS || !ev_is_active(keys))
 		return;
 	*looked_ms = now_ms;
 	/* ev_invoke_pending goes on with the highest priority that was fed meanwhile. */

@@ -7,12 +7,12 @@
 #include <ev.h>
 #include <stdint.h>
 
-#define KEY_FIRST_MS 4 /* minimum time between two checks of the terminal */
+#define KEY_PRIORITY_MS 4 /* minimum time between two checks of the terminal */
 
 /* Gives the terminal's watcher the highest priority. Call before ev_io_start. */
-void key_first_init(ev_io *keys);
+void key_priority_init(ev_io *keys);
 /* Checks the terminal for input; call between pieces of work within one iteration. *looked_ms
  * stores the time of the last check, and starts as 0. */
-void key_first(struct ev_loop *loop, ev_io *keys, int64_t now_ms, int64_t *looked_ms);
+void key_priority_poll(struct ev_loop *loop, ev_io *keys, int64_t now_ms, int64_t *looked_ms);
 
 #endif

@@ -12,7 +12,7 @@ static const struct action_kind *action_for(const struct model *m, uint32_t depl
 	*on = (struct action_context){.deployment_id = deployment_id,
 				      .group_id = p->group_id,
 				      .node_id = p->node_id,
-				      .aim = aim_at_problem(m, p)};
+				      .aim = action_target_of_problem(m, p)};
 	return action_for_aim(m, on);
 }
 
@@ -33,14 +33,14 @@ const struct action_kind *ui_advised_action(const struct ui *ui, uint32_t deploy
 		return kind;
 	/* A reader who comes a moment too late must find that action, and not a failover under the cursor. */
 	kind = action_for(m, d->id, &earlier->lead, on);
-	return problem_row(earlier->lead.kind)->alert == TROUBLE_DATA_LOSS ? &action_demote : kind;
+	return problem_row(earlier->lead.kind)->alert == ALERT_DATA_LOSS ? &action_demote : kind;
 }
 
 struct action_context ui_aim_within(struct ui *ui, const struct action_kind *kind)
 {
 	struct action_context on = ui_action_context(ui), advised;
 
-	if (aim_is_empty(&on.aim) && kind->is_aimed &&
+	if (action_target_is_empty(&on.aim) && kind->is_aimed &&
 	    ui_advised_action(ui, on.deployment_id, &advised) &&
 	    action_applies(kind, &advised, ui->app->model, app_now_ms(ui->app)))
 		return advised;
@@ -48,14 +48,14 @@ struct action_context ui_aim_within(struct ui *ui, const struct action_kind *kin
 }
 
 /* A name, or an address with its port. A name may have colons too, so an address has to begin with a digit or a bracket. */
-static struct aim aim_of_typed(const char *typed)
+static struct action_target aim_of_typed(const char *typed)
 {
-	struct aim aim = {.whom = AIM_CONNECTION};
+	struct action_target aim = {.whom = ACTION_TARGET_CONNECTION};
 
 	aim.port = client_address_split(typed, strlen(typed), aim.host);
 	if (aim.port != 0 && strchr("0123456789[", typed[0]))
 		return aim;
-	aim = (struct aim){.whom = AIM_APPLICATION};
+	aim = (struct action_target){.whom = ACTION_TARGET_APPLICATION};
 	text_format(aim.name, sizeof(aim.name), "%s", typed);
 	return aim;
 }

@@ -242,7 +242,7 @@ static void program_command(struct ui *ui, enum command cmd)
 	size_t screen = ui_screen_of(cmd);
 	if (screen < SCREEN_COUNT)
 		ui_go_to(ui, screen);
-	else if (!ui_past_command(ui, cmd) && !ui_replay_command(ui, cmd) && program_commands[cmd] != NULL)
+	else if (!ui_history_command(ui, cmd) && !ui_replay_command(ui, cmd) && program_commands[cmd] != NULL)
 		program_commands[cmd](ui, cmd);
 }
 
@@ -347,7 +347,7 @@ static void take_key(struct ui *ui, uint32_t key)
 	enum command cmd = keymap_command(&ui->app->options->config.keys, key, ui->replay != NULL);
 	/* While the history is being opened, the live keys still work, and so do those of the history that are free. */
 	if (cmd == CMD_NONE && ui->past_search != NULL)
-		ui_past_command(ui, keymap_command(&ui->app->options->config.keys, key, true));
+		ui_history_command(ui, keymap_command(&ui->app->options->config.keys, key, true));
 	else if (!ui_roll_key(ui, key, cmd))
 		ui_command(ui, cmd);
 }
@@ -359,7 +359,7 @@ void ui_key(struct ui *ui, uint32_t key)
 	bool was_shown = ui->current == events;
 	take_key(ui, key);
 	memset(ui->advice, 0, sizeof(ui->advice));
-	ui_load_settle(ui, NULL);
+	ui_load_select_master(ui, NULL);
 	if (was_shown && ui->current != events)
 		events_view_seen(ui->views[events]);
 }

@@ -20,7 +20,7 @@ static void open_sheet(struct ui *ui)
 	prompt_clear(&ui->typed);
 	ui->drain = mem_alloc(sizeof(*ui->drain));
 	ui->drain->opened_ms = clock_mono_ms();
-	drain_fill_sheet(ui->app, ui->drain);
+	drain_fill_dialog(ui->app, ui->drain);
 }
 
 void ui_drain_close(struct ui *ui)
@@ -37,7 +37,7 @@ static bool is_shown_again(const struct app *app, const char *host)
 	struct host h;
 	if (!d || host[0] == '\0' || d->state == DRAIN_PLANNED)
 		return d && d->state != DRAIN_PLANNED;
-	bool same = host_named(app->model, host, &h) && host_is_called(&h, d->host);
+	bool same = host_by_name(app->model, host, &h) && host_has_name(&h, d->host);
 	host_free(&h);
 	return same && (d->state == DRAIN_MOVING || (!d->homeward && d->verdict.here.masters == 0));
 }
@@ -64,7 +64,7 @@ bool ui_drain_home(struct ui *ui, const char *host, struct buf *err)
 {
 	char why[SENTENCE_BYTES];
 	const struct drain *last = ui->app->drain;
-	if (!drain_open_home(ui->app, host[0] || !last ? host : last->host, why, sizeof(why))) {
+	if (!drain_open_return(ui->app, host[0] || !last ? host : last->host, why, sizeof(why))) {
 		buf_addstr(err, why);
 		return false;
 	}
@@ -82,7 +82,7 @@ void ui_drain_complete(struct ui *ui, const char *typed, struct line_candidates 
 
 void ui_drain_draw(struct ui *ui, const struct view_context *c, const struct pane *whole)
 {
-	drain_fill_sheet(ui->app, ui->drain);
+	drain_fill_dialog(ui->app, ui->drain);
 	ui->drain->scroll_max = sheet_draw(whole, c, ui->drain, &ui->typed);
 	ui->typed.unseen = false;
 }

@@ -25,7 +25,7 @@ void ui_give_back_close(struct ui *ui)
 	ui_all_stale(ui);
 }
 
-static bool is_any(const struct kept_set *s, const void *what)
+static bool is_any(const struct write_set *s, const void *what)
 {
 	(void)s;
 	(void)what;
@@ -33,20 +33,20 @@ static bool is_any(const struct kept_set *s, const void *what)
 }
 
 /* Finds kept writes by the name that was typed; without one those of the selected group, else the first ones. */
-static const struct kept_set *find_set(struct ui *ui, const char *name)
+static const struct write_set *find_set(struct ui *ui, const char *name)
 {
-	const struct keeper *k = ui->app->keeper;
-	const struct kept_set *s;
+	const struct write_store *k = ui->app->write_store;
+	const struct write_set *s;
 
 	if (name[0])
-		return kept_list_find(ui->app, name, "");
-	s = keeper_of_group(k, ui_action_context(ui).group_id);
-	return s ? s : keeper_find(k, is_any, NULL);
+		return write_list_find(ui->app, name, "");
+	s = write_store_of_group(k, ui_action_context(ui).group_id);
+	return s ? s : write_store_find(k, is_any, NULL);
 }
 
 bool ui_give_back_open(struct ui *ui, const char *name, struct buf *err)
 {
-	const struct kept_set *s = find_set(ui, name);
+	const struct write_set *s = find_set(ui, name);
 	char why[SENTENCE_BYTES];
 
 	if (ui_refuses_past(ui))
@@ -63,17 +63,17 @@ bool ui_give_back_open(struct ui *ui, const char *name, struct buf *err)
 	prompt_clear(&ui->typed);
 	ui->give_back = mem_alloc(sizeof(*ui->give_back));
 	ui->give_back->opened_ms = clock_mono_ms();
-	give_back_fill_sheet(ui->app, ui->give_back);
+	give_back_fill_dialog(ui->app, ui->give_back);
 	return true;
 }
 
 void ui_give_back_complete(struct ui *ui, const char *typed, struct line_candidates *out)
 {
-	const struct keeper *k = ui->app->keeper;
+	const struct write_store *k = ui->app->write_store;
 
-	for (size_t i = 0; i < keeper_count(k); i++)
-		if (kept_set_is_open(keeper_at(k, i)))
-			line_candidates_add(out, keeper_at(k, i)->name, typed, strlen(typed));
+	for (size_t i = 0; i < write_store_count(k); i++)
+		if (write_set_is_undecided(write_store_at(k, i)))
+			line_candidates_add(out, write_store_at(k, i)->name, typed, strlen(typed));
 }
 
 /* Closes the sheet if its run is gone: a run that --give-back began goes when that command ends. */
@@ -89,7 +89,7 @@ void ui_give_back_draw(struct ui *ui, const struct view_context *c, const struct
 {
 	if (is_gone(ui))
 		return;
-	give_back_fill_sheet(ui->app, ui->give_back);
+	give_back_fill_dialog(ui->app, ui->give_back);
 	give_back_add_keys(ui->app->give_back, ui->give_back);
 	ui->give_back->scroll_max = sheet_draw(whole, c, ui->give_back, &ui->typed);
 	ui->typed.unseen = false;
@@ -121,7 +121,7 @@ static void choose_next(struct ui *ui)
 {
 	const struct give_back *g = ui->app->give_back;
 
-	give_back_choose(ui->app, (enum give_form)((g->form + 1) % GIVE_FORMS));
+	give_back_choose(ui->app, (enum give_mode)((g->form + 1) % GIVE_MODES));
 	prompt_clear(&ui->typed); /* the name was typed for another form */
 }
 

@@ -23,7 +23,7 @@
 struct history_replay {
 	struct app app;
 	struct options options;
-	char path[ARCHIVE_PATH_BYTES];
+	char path[HISTORY_PATH_BYTES];
 	int64_t begun_s, ended_s; /* of the file */
 };
 
@@ -43,8 +43,8 @@ struct past_search {
 	int64_t second; /* the file begins by then; SEARCH_NEWER: it ends later */
 	struct archive_location where;
 	bool is_listed;
-	struct archive_files files;
-	const struct archive_file *file; /* NULL: none is left to try */
+	struct history_files files;
+	const struct history_file *file; /* NULL: none is left to try */
 	struct player *player;
 	struct buf err;
 };
@@ -124,7 +124,7 @@ static void free_search(void *data)
 {
 	struct past_search *s = data;
 
-	archive_files_free(&s->files);
+	history_files_free(&s->files);
 	player_free(s->player);
 	buf_free(&s->err);
 	free(s);
@@ -167,7 +167,7 @@ static void show_present(struct ui *ui)
 	ui->dirty = true;
 }
 
-void ui_past_leave(struct ui *ui)
+void ui_history_leave(struct ui *ui)
 {
 	cancel_search(ui);
 	show_present(ui);
@@ -176,7 +176,7 @@ void ui_past_leave(struct ui *ui)
 /* --- files --------------------------------------------------------------------------------------- */
 
 /* Takes the player over. False: the file cannot be played (reason in err), or shows only other deployments. */
-static bool show_file(struct ui *ui, const struct archive_file *file, struct player *player,
+static bool show_file(struct ui *ui, const struct history_file *file, struct player *player,
 		      int64_t wall_ms, struct buf *err)
 {
 	struct history_replay *p = mem_alloc(sizeof(*p));
@@ -192,7 +192,7 @@ static bool show_file(struct ui *ui, const struct archive_file *file, struct pla
 	p->app.loop = ui->app->loop;
 	p->app.interval_ms = ui->app->interval_ms;
 	if (!replay_start_at(&p->app, player, wall_ms, err) ||
-	    (file->is_foreign && !model_is_akin(p->app.model, ui->app->model))) {
+	    (file->is_foreign && !model_shares_deployment(p->app.model, ui->app->model))) {
 		replay_free(p->app.replay);
 		model_free(p->app.model);
 		free(p);
@@ -217,7 +217,7 @@ static void say_none(const struct ui *ui, struct buf *err)
 /* A file cannot be played if, for example, another redoubt has just created it. */
 static bool load_file(struct past_search *s)
 {
-	char name[ARCHIVE_PATH_BYTES];
+	char name[HISTORY_PATH_BYTES];
 
 	text_clean(name, sizeof(name), s->file->path, strlen(s->file->path));
 	buf_reset(&s->err);
@@ -232,10 +232,10 @@ static bool load_file(struct past_search *s)
 	return false;
 }
 
-static const struct archive_file *best_file(const struct past_search *s)
+static const struct history_file *best_file(const struct past_search *s)
 {
-	return s->kind == SEARCH_NEWER ? archive_files_behind(&s->files, s->second)
-				       : archive_files_at(&s->files, s->second);
+	return s->kind == SEARCH_NEWER ? history_files_after(&s->files, s->second)
+				       : history_files_at(&s->files, s->second);
 }
 
 static void load_best_file(void *data)
@@ -243,10 +243,10 @@ static void load_best_file(void *data)
 	struct past_search *s = data;
 
 	if (!s->is_listed)
-		archive_files(&s->where, &s->files, NULL);
+		history_store_files(&s->where, &s->files, NULL);
 	s->is_listed = true;
 	while ((s->file = best_file(s)) && !load_file(s))
-		archive_files_refuse(&s->files, s->file, false);
+		history_files_exclude(&s->files, s->file, false);
 }
 
 static void on_slow(struct ev_loop *loop, ev_timer *w, int events)
@@ -269,7 +269,7 @@ static void search(struct ui *ui, enum search_kind kind, int64_t second, int64_t
 	s->second = second;
 	s->wall_ms = wall_ms;
 	s->cmd = cmd;
-	s->where = *archive_location(ui->app->archive);
+	s->where = *archive_location(ui->app->history);
 	ev_timer_init(&s->slow, on_slow, SLOW_SEARCH_S, 1.);
 	s->slow.data = ui->app;
 	ev_timer_start(ui->app->loop, &s->slow);
@@ -278,8 +278,8 @@ static void search(struct ui *ui, enum search_kind kind, int64_t second, int64_t
 
 static bool there_is_history(struct ui *ui, struct buf *err)
 {
-	if (ui->app->archive) {
-		archive_flush(ui->app->archive, ui->app->model);
+	if (ui->app->history) {
+		history_store_flush(ui->app->history, ui->app->model);
 		return true;
 	}
 	say_none(ui, err);
@@ -357,14 +357,14 @@ static bool leads_on(enum command cmd)
 	return cmd == CMD_FORWARD || cmd == CMD_NEXT_EVENT || cmd == CMD_NEXT_CRITICAL;
 }
 
-bool ui_past_command(struct ui *ui, enum command cmd)
+bool ui_history_command(struct ui *ui, enum command cmd)
 {
 	struct past_search *s = ui->past_search;
 
 	if (ui->app->replay || !(ui->past || s || leads_back(cmd)))
 		return false;
 	if (cmd == CMD_END)
-		ui_past_leave(ui);
+		ui_history_leave(ui);
 	else if (!leads_back(cmd) && !leads_on(cmd))
 		return false;
 	else if (!s && !ui->past)
@@ -390,7 +390,7 @@ static void say_gap(struct ui *ui, int64_t wall_ms)
 		   clock_format_hms(wall_ms, asked), clock_format_hms(shown_wall_ms(ui), shown));
 }
 
-bool ui_past_at(struct ui *ui, const char *time, struct buf *err)
+bool ui_history_at(struct ui *ui, const char *time, struct buf *err)
 {
 	int64_t wall_ms;
 
@@ -451,7 +451,7 @@ static void on_loaded(void *data)
 	}
 	s->player = NULL;
 	if (player && !show_file(ui, s->file, player, s->wall_ms, &s->err)) {
-		archive_files_refuse(&s->files, s->file, s->err.len == 0 && s->file->is_foreign);
+		history_files_exclude(&s->files, s->file, s->err.len == 0 && s->file->is_foreign);
 		s->job = background_job_start(ui->app->loop, load_best_file, on_loaded, s);
 		return;
 	}
@@ -461,6 +461,6 @@ static void on_loaded(void *data)
 	else
 		continue_without_file(ui, s);
 	for (size_t i = 0; i < s->queued_count; i++)
-		ui_past_command(ui, s->queued[i]);
+		ui_history_command(ui, s->queued[i]);
 	free_search(s);
 }

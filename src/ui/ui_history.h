@@ -15,11 +15,11 @@ struct ui;
 struct app *ui_shown_app(const struct ui *ui);
 /* Handles the keys that enter the past, move through it across files, and return to the present.
  * Returns false for any other key. A key that needs another file takes effect once a background job has read it. */
-bool ui_past_command(struct ui *ui, enum command cmd);
+bool ui_history_command(struct ui *ui, enum command cmd);
 /* Handles `:at TIME` on the live screen. */
-bool ui_past_at(struct ui *ui, const char *time, struct buf *err);
+bool ui_history_at(struct ui *ui, const char *time, struct buf *err);
 /* Returns to the present, and cancels a key that waits for a file. */
-void ui_past_leave(struct ui *ui);
+void ui_history_leave(struct ui *ui);
 void ui_past_close(struct ui *ui);
 
 #endif

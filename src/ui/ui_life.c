@@ -72,7 +72,7 @@ static void on_readable(struct ev_loop *loop, ev_io *w, int revents)
 
 static void put_keys_first(struct ui *ui)
 {
-	key_first(ui->app->loop, &ui->readable, clock_mono_ms(), &ui->looked_ms);
+	key_priority_poll(ui->app->loop, &ui->readable, clock_mono_ms(), &ui->looked_ms);
 }
 
 /* What might have been the beginning of a sequence is a key. */
@@ -135,7 +135,7 @@ static void start_watchers(struct ui *ui)
 	ev_signal_init(&ui->on_tstp, on_tstp, SIGTSTP);
 	ui->readable.data = ui->writable.data = ui->rest.data = ui;
 	ui->on_winch.data = ui->on_cont.data = ui->on_tstp.data = ui;
-	key_first_init(&ui->readable);
+	key_priority_init(&ui->readable);
 	ev_io_start(loop, &ui->readable);
 	ev_signal_start(loop, &ui->on_winch);
 	ev_signal_start(loop, &ui->on_cont);

@@ -349,7 +349,7 @@ static const struct line_command line_commands[] = {
 	{ "roll", "[to VERSION] [since TIME] [hosts] [new|off]", "restart or upgrade every node",
 	  KEYS_ALWAYS, ui_roll_open, ui_roll_complete },
 	{ "give-back", "[NAME]", "replay or save kept writes", KEYS_LIVE, ui_give_back_open, ui_give_back_complete },
-	{ "at", "TIME", "go to that time", KEYS_ALWAYS, ui_past_at, NULL },
+	{ "at", "TIME", "go to that time", KEYS_ALWAYS, ui_history_at, NULL },
 	{ "speed", "N", "play N times as fast", KEYS_REPLAY, ui_replay_speed, NULL },
 };
 #define LINE_COMMANDS (sizeof(line_commands) / sizeof(line_commands[0]))

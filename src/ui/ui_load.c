@@ -37,7 +37,7 @@ void ui_load_open(struct ui *ui)
 	ui->load = (struct ui_load){.group_id = selected_id, .focus = LOAD_MASTERS};
 }
 
-void ui_load_settle(struct ui *ui, const struct judged *judged)
+void ui_load_select_master(struct ui *ui, const struct judged *judged)
 {
 	struct ui_load *load = &ui->load;
 	struct view *masters = pane_of(ui, LOAD_MASTERS);
@@ -82,7 +82,7 @@ void ui_load_draw(struct ui *ui, const struct view_context *frame, const struct 
 	struct rect rects[LOAD_PANES] = {{0, 0, body->height, body->width, 0}};
 	size_t count = 1;
 
-	ui_load_settle(ui, frame->judged);
+	ui_load_select_master(ui, frame->judged);
 	c.node_id = ui_load_node(ui);
 	for (enum load_pane pane = 0; pane < LOAD_PANES; pane++)
 		ui_refresh_view(ui, pane_of(ui, pane), &c);

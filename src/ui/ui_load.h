@@ -18,7 +18,7 @@ struct ui_load {
 void ui_load_open(struct ui *ui);
 /* Shows the master that the operator selected, or else the one in the status line. `judged` may be
  * NULL. */
-void ui_load_settle(struct ui *ui, const struct judged *judged);
+void ui_load_select_master(struct ui *ui, const struct judged *judged);
 /* Returns the node id of the master that is shown, or 0. */
 uint32_t ui_load_node(const struct ui *ui);
 void ui_load_move_focus(struct ui *ui, int step);

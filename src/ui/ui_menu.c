@@ -64,7 +64,7 @@ static void add_drain(const struct ui *ui, struct action_menu *am, bool selected
 /* What is kept of an old master of that set. */
 static void add_give_back(const struct ui *ui, struct action_menu *am, bool selected)
 {
-	const struct kept_set *s = keeper_of_group(ui->app->keeper, am->on.group_id);
+	const struct write_set *s = write_store_of_group(ui->app->write_store, am->on.group_id);
 	struct menu_entry *e = &am->menu.entries[am->menu.count];
 	char old[ENDPOINT_TEXT_BYTES];
 	if (am->menu.count == MENU_ENTRIES_MAX || s == NULL || (s->kept != NULL && s->facts.writes == 0))
@@ -75,7 +75,7 @@ static void add_give_back(const struct ui *ui, struct action_menu *am, bool sele
 					  .help = "what the old master took after the failover: to the new one, or to a file",
 					  .needs_confirm = true };
 		text_format(e->command, sizeof(e->command), "%lld writes of %s",
-			    (long long)(s->facts.state == KEPT_GIVEN_BACK ? s->facts.left : s->facts.writes), old);
+			    (long long)(s->facts.state == LOST_WRITES_RESTORED ? s->facts.left : s->facts.writes), old);
 	} else {
 		*e = (struct menu_entry){ .name = GIVE_BACK, .label = "Dismiss lost writes",
 					  .help = "what the old master took after the failover is gone: line 2 need not mention it any more",
@@ -106,7 +106,7 @@ static void add_action(const struct ui *ui, struct action_menu *am, const struct
 static bool is_advised(const struct action_menu *am, const struct action_kind *kind)
 {
 	return kind == am->advised && (kind == &action_stop_script || (am->on.node_id == am->advised_on.node_id &&
-									aim_is_same(&am->on.aim, &am->advised_on.aim)));
+									action_target_is_same(&am->on.aim, &am->advised_on.aim)));
 }
 
 /* Made anew for each frame: what is in the way comes and goes while it is looked at. */
@@ -156,7 +156,7 @@ static void aim_menu(struct ui *ui, struct action_menu *am)
 {
 	am->on = ui_aim(ui, HEADLINE_ACTIONS);
 	am->advised = ui_advised_action(ui, am->on.deployment_id, &am->advised_on);
-	if (am->advised == NULL || !aim_is_empty(&am->on.aim) ||
+	if (am->advised == NULL || !action_target_is_empty(&am->on.aim) ||
 	    (am->on.node_id != 0 ? am->on.node_id != am->advised_on.node_id : am->on.group_id != am->advised_on.group_id))
 		return;
 	am->on.aim = am->advised_on.aim;

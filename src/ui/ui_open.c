@@ -137,7 +137,7 @@ void ui_go_back(struct ui *ui)
 		ui->current = to->screen;
 		ui->zoomed = to->zoomed;
 	} else if ((ui->past || ui->past_search) && ui->current == SCREEN_DASHBOARD) {
-		ui_past_leave(ui);
+		ui_history_leave(ui);
 	} else {
 		ui->current = SCREEN_DASHBOARD;
 	}

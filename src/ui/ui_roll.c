@@ -51,38 +51,38 @@ static bool split(const char *at, struct typed *out)
 	return true;
 }
 
-static bool read_wish(const struct typed *t, int64_t wall_ms, struct roll_wish *out,
+static bool read_wish(const struct typed *t, int64_t wall_ms, struct roll_request *out,
 		      struct buf *err)
 {
-	*out = (struct roll_wish){.to = t->has[WORD_TO] ? t->values[WORD_TO] : NULL,
-				  .by_hosts = t->has[WORD_HOSTS],
-				  .is_new = t->has[WORD_NEW]};
+	*out = (struct roll_request){.to = t->has[WORD_TO] ? t->values[WORD_TO] : NULL,
+				     .by_hosts = t->has[WORD_HOSTS],
+				     .is_new = t->has[WORD_NEW]};
 	return !t->has[WORD_SINCE] ||
 	       replay_parse_past(t->values[WORD_SINCE], wall_ms, &out->since_wall_ms, err);
 }
 
 /* A recording shows the plan that it has, else the one that could have been begun at its start. */
-static bool suppose(struct ui *ui, struct roll_wish *wish, struct buf *err)
+static bool suppose(struct ui *ui, struct roll_request *wish, struct buf *err)
 {
 	const struct app *shown = ui_shown_app(ui);
 	const struct player *player = shown->replay->player;
 	const struct deployment *d = model_deployment(shown->model, ui->deployment_id);
 	struct roll_goal goal = {0};
 
-	if (!roll_wish_goal(shown->model, d, wish, player_wall_ms(player, player_begin_ms(player)),
-			    &goal, err))
+	if (!roll_request_goal(shown->model, d, wish,
+			       player_wall_ms(player, player_begin_ms(player)), &goal, err))
 		return false;
-	roll_view_suppose(ui->views[SCREEN_ROLL], d->id,
-			  roll_wish_fits(wish, &goal, d->roll) ? NULL : &goal);
+	roll_view_preview(ui->views[SCREEN_ROLL], d->id,
+			  roll_request_fits(wish, &goal, d->roll) ? NULL : &goal);
 	return true;
 }
 
-static bool begin(struct ui *ui, const struct roll_wish *wish, struct buf *err)
+static bool begin(struct ui *ui, const struct roll_request *wish, struct buf *err)
 {
 	ui->app->notice[0] = '\0'; /* of an earlier try */
 	if (!app_roll_begin(ui->app, ui->deployment_id, wish, err))
 		return false;
-	roll_view_suppose(ui->views[SCREEN_ROLL], 0, NULL);
+	roll_view_preview(ui->views[SCREEN_ROLL], 0, NULL);
 	if (ui->frozen)
 		ui_unfreeze(ui);
 	return true;
@@ -134,7 +134,7 @@ static bool is_deferred(struct ui *ui, const char *argument)
 	if (ui_shown_app(ui)->replay ||
 	    !app_roll_defer(ui->app, ui->deployment_id, on_plans_read, argument))
 		return false;
-	ui_past_leave(ui); /* cancels an earlier step into the history that still waits */
+	ui_history_leave(ui); /* cancels an earlier step into the history that still waits */
 	app_notice(ui->app, HEALTH_UNKNOWN, "%s", reading);
 	return true;
 }
@@ -143,7 +143,7 @@ bool ui_roll_open(struct ui *ui, const char *argument, struct buf *err)
 {
 	const struct app *shown = ui_shown_app(ui);
 	struct typed typed = {0};
-	struct roll_wish wish;
+	struct roll_request wish;
 	size_t index, count;
 
 	ui_shown_deployment(ui, &index, &count);
@@ -202,22 +202,22 @@ static void open_move(struct ui *ui, const struct action_context *on)
 static void take_next_step(struct ui *ui, const struct deployment *d)
 {
 	struct roll_plan *p = roll_plan_new(ui->app->model, d, d->roll, app_now_ms(ui->app));
-	enum roll_stance stance = p->stance;
+	enum roll_status stance = p->stance;
 	enum roll_action action = p->next.action;
 	struct action_context on = {0};
 	struct buf err = BUF_INIT;
 
 	if (stance == ROLL_GO)
-		on = context_of(action == ROLL_MOVE ? p->next.to : p->next.node);
+		on = context_of(action == ROLL_SWITCHOVER ? p->next.to : p->next.node);
 	roll_plan_free(p);
 	ui->passed_over_id = 0;
 	if (stance == ROLL_ALL_DONE)
 		end(ui, &err);
 	else if (stance != ROLL_GO)
 		app_notice(ui->app, HEALTH_UNKNOWN, "there is no next step now");
-	else if (action == ROLL_MOVE)
+	else if (action == ROLL_SWITCHOVER)
 		open_move(ui, &on);
-	else if (action == ROLL_WRITE)
+	else if (action == ROLL_REWRITE_CONFIG)
 		ui_open_sheet(ui, &action_rewrite, &on, false);
 	else
 		app_notice(ui->app, HEALTH_UNKNOWN,
@@ -277,8 +277,8 @@ static void say_how_to_return(struct ui *ui, const struct deployment *d)
 	if (d->roll->over_wall_ms == 0)
 		app_notice(ui->app, HEALTH_OK,
 			   "the plan stays%s: :roll shows it, :roll off ends it",
-			   app_roll_is_kept(ui->app, d->id) ? ", also if redoubt ends"
-							    : " until redoubt ends");
+			   app_roll_is_stored(ui->app, d->id) ? ", also if redoubt ends"
+							      : " until redoubt ends");
 }
 
 bool ui_roll_key(struct ui *ui, uint32_t key, enum command cmd)

@@ -49,7 +49,7 @@ static const struct group *advised(const struct ui *ui, uint32_t deployment_id,
 		v = *earlier;
 	/* Of a cluster's lost masters, the one that leads may have no replica, or need no help. */
 	if (d->kind == KIND_CLUSTER && (v.lead.kind == PROBLEM_CLUSTER_DOWN || v.lead.of_master))
-		needy = by_hand_first(m, d, now_ms);
+		needy = manual_failover_first_shard(m, d, now_ms);
 	return needy ? needy : model_group(m, v.lead.group_id);
 }
 
@@ -61,7 +61,8 @@ static bool has_the_same_need(const struct model *m, const struct group *g, enum
 
 	if (!master)
 		return false;
-	return key == HEADLINE_ACTIONS ? stray_master_of(m, g, &stray) : !hearsay_is_up(m, master);
+	return key == HEADLINE_ACTIONS ? stray_master_of(m, g, &stray)
+				       : !peer_report_is_up(m, master);
 }
 
 /* The cursor of the fleet may stand on another deployment than the one of line 2. */
@@ -89,7 +90,7 @@ struct action_context ui_aim(struct ui *ui, enum headline_key key)
 	ui->passed_over_id = 0;
 	/* The menu has line 2's action beside those of a client or key that was selected by hand. */
 	if (!g || g == selected ||
-	    (is_moved && key == HEADLINE_ACTIONS && !aim_is_empty(&on.aim)) ||
+	    (is_moved && key == HEADLINE_ACTIONS && !action_target_is_empty(&on.aim)) ||
 	    (is_moved && on.deployment_id == g->deployment_id &&
 	     has_the_same_need(ui->app->model, selected, key)))
 		return on;

@@ -51,9 +51,9 @@ static struct key_rules *make_rules(void)
 }
 
 /* seed 0: in one piece. */
-static struct kept *keep(const uint8_t *data, size_t size, unsigned seed)
+static struct write_buffer *keep(const uint8_t *data, size_t size, unsigned seed)
 {
-	struct kept *k = kept_new(ROOM);
+	struct write_buffer *k = write_buffer_new(ROOM);
 	bool more = true;
 
 	FUZZ_ASSERT(k != NULL);
@@ -64,32 +64,32 @@ static struct kept *keep(const uint8_t *data, size_t size, unsigned seed)
 		len = seed ? 1 + (seed >> 16) % 23 : size;
 		len = len < size - at ? len : size - at;
 		piece = fuzz_copy(data + at, len);
-		more = kept_feed(k, piece, len, 1700000000000);
+		more = write_buffer_feed(k, piece, len, 1700000000000);
 		free(piece);
 	}
-	FUZZ_ASSERT(more == (kept_trouble(k)[0] == '\0'));
-	FUZZ_ASSERT(kept_bytes(k) <= ROOM);
+	FUZZ_ASSERT(more == (write_buffer_error(k)[0] == '\0'));
+	FUZZ_ASSERT(write_buffer_bytes(k) <= ROOM);
 	return k;
 }
 
-static void check_same(const struct kept *one, const struct kept *other)
+static void check_same(const struct write_buffer *one, const struct write_buffer *other)
 {
-	struct kept_write w, v;
+	struct buffered_write w, v;
 
-	FUZZ_ASSERT(kept_count(one) == kept_count(other));
-	for (size_t i = 0; kept_at(one, i, &w) && kept_at(other, i, &v); i++) {
+	FUZZ_ASSERT(write_buffer_count(one) == write_buffer_count(other));
+	for (size_t i = 0; write_buffer_at(one, i, &w) && write_buffer_at(other, i, &v); i++) {
 		FUZZ_ASSERT(w.argc > 0 && w.argc == v.argc && w.db == v.db);
 		FUZZ_ASSERT(!w.transaction == !v.transaction);
 	}
 }
 
-static void check_same_bytes(const struct kept *one, const struct kept *other)
+static void check_same_bytes(const struct write_buffer *one, const struct write_buffer *other)
 {
-	struct kept_word a, b, last;
-	struct kept_write w;
+	struct command_arg a, b, last;
+	struct buffered_write w;
 
-	for (size_t i = 0; kept_at(one, i, &w); i++) {
-		FUZZ_ASSERT(kept_wire_at(one, i, &a) && kept_wire_at(other, i, &b));
+	for (size_t i = 0; write_buffer_at(one, i, &w); i++) {
+		FUZZ_ASSERT(write_buffer_wire_at(one, i, &a) && write_buffer_wire_at(other, i, &b));
 		FUZZ_ASSERT(a.len == b.len && memcmp(a.data, b.data, a.len) == 0);
 		last = w.argv[w.argc - 1];
 		FUZZ_ASSERT(last.data + last.len + 2 == a.data + a.len);
@@ -109,8 +109,8 @@ static void check_export(const struct plan *p, enum plan_action action, uint8_t 
 	    .has_pxat = choice & 1, .has_xx = choice & 2, .has_expiring_fields = choice & 4};
 	struct buf bytes = BUF_INIT;
 	struct exporter exporter = {.put = put, .owner = &bytes};
-	struct kept_write w;
-	struct kept *again;
+	struct buffered_write w;
+	struct write_buffer *again;
 
 	for (size_t i = 0; i < p->group_count; i++) {
 		struct rewrite *r = rewrite_new(p, &p->groups[i], &target);
@@ -122,20 +122,21 @@ static void check_export(const struct plan *p, enum plan_action action, uint8_t 
 	}
 	again = keep((const uint8_t *)buf_str(&bytes), bytes.len, 0);
 	if (action == PLAN_GIVE) {
-		FUZZ_ASSERT(strcmp(kept_trouble(again), "no stream of commands") != 0);
-		FUZZ_ASSERT(!kept_at(again, 0, &w) || w.db != KEPT_DB_UNKNOWN);
+		FUZZ_ASSERT(strcmp(write_buffer_error(again), "no stream of commands") != 0);
+		FUZZ_ASSERT(!write_buffer_at(again, 0, &w) || w.db != STREAM_DB_UNKNOWN);
 	}
-	kept_free(again);
+	write_buffer_free(again);
 	export_done(&exporter);
 	buf_free(&bytes);
 }
 
-static void check_plan(const struct kept *old, const uint8_t *newer, size_t len, uint8_t choice)
+static void check_plan(const struct write_buffer *old, const uint8_t *newer, size_t len,
+		       uint8_t choice)
 {
 	struct key_rules *rules = make_rules();
-	struct changes *changes = changes_new(rules, "m");
+	struct key_changes *changes = key_changes_new(rules, "m");
 	struct plan *p = plan_new(old, rules, &(struct plan_options){0});
-	bool is_current = changes_feed(changes, (const char *)newer, len);
+	bool is_current = key_changes_feed(changes, (const char *)newer, len);
 	size_t writes = 0;
 
 	for (size_t i = 0; i < p->group_count; i++)
@@ -143,27 +144,27 @@ static void check_plan(const struct kept *old, const uint8_t *newer, size_t len,
 	plan_summarize(p);
 	for (int action = 0; action < PLAN_ACTIONS; action++)
 		writes += p->totals.writes[action];
-	FUZZ_ASSERT(writes == kept_count(old));
+	FUZZ_ASSERT(writes == write_buffer_count(old));
 	FUZZ_ASSERT(!p->totals.writes[PLAN_LEAVE] == !p->totals.keys[PLAN_LEAVE]);
 	check_export(p, PLAN_GIVE, choice);
 	check_export(p, PLAN_LEAVE, choice);
 	plan_free(p);
-	changes_free(changes);
+	key_changes_free(changes);
 	key_rules_free(rules);
 }
 
 void fuzz_kept(const uint8_t *data, size_t size)
 {
-	struct kept *whole, *pieces;
+	struct write_buffer *whole, *pieces;
 
 	if (size < 1)
 		return;
 	whole = keep(data + 1, size - 1, 0);
 	pieces = keep(data + 1, size - 1, data[0] + 1u);
-	FUZZ_ASSERT(strcmp(kept_trouble(whole), kept_trouble(pieces)) == 0);
+	FUZZ_ASSERT(strcmp(write_buffer_error(whole), write_buffer_error(pieces)) == 0);
 	check_same(whole, pieces);
 	check_same_bytes(whole, pieces);
 	check_plan(whole, data + 1, (size - 1) / 2, data[0]);
-	kept_free(whole);
-	kept_free(pieces);
+	write_buffer_free(whole);
+	write_buffer_free(pieces);
 }

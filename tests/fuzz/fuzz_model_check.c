@@ -160,7 +160,7 @@ static void check_deployment(const struct fuzz_world *w, const struct deployment
 
 static void check_event(const struct fuzz_world *w, const struct event *e)
 {
-	char words[EVENT_WORDS_BYTES];
+	char words[EVENT_DESCRIPTION_BYTES];
 
 	FUZZ_ASSERT(e->kind < EVENT_KIND_COUNT && e->severity <= SEVERITY_CRITICAL);
 	FUZZ_ASSERT(e->deployment_id == 0 || model_deployment(w->m, e->deployment_id) != NULL);
@@ -174,7 +174,7 @@ static void check_event(const struct fuzz_world *w, const struct event *e)
 	FUZZ_CLEAN_TEXT(e->detail);
 	for (unsigned i = 0; i < e->source_count; i++)
 		FUZZ_CLEAN_TEXT(e->sources[i].addr);
-	event_words(w->m, e, words);
+	event_describe(w->m, e, words);
 	FUZZ_CLEAN(words);
 }
 

@@ -341,7 +341,7 @@ void step_probe(struct fuzz_world *w)
 /* Of two nodes that need not have to do with each other. */
 void step_kept(struct fuzz_world *w)
 {
-	struct kept_facts k = { .state = (enum kept_state)(fuzz_byte(&w->in) % (KEPT_DISMISSED + 1)) };
+	struct kept_facts k = { .state = (enum lost_writes_state)(fuzz_byte(&w->in) % (LOST_WRITES_DISMISSED + 1)) };
 	struct observation o = step_observe(w, ASK_KEPT);
 
 	k.old_master_id = o.node_id;

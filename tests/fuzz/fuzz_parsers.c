@@ -126,7 +126,7 @@ static void check_version(const struct reply *r)
 	if (!r->str || !version_parse(r->str, &v))
 		return;
 	FUZZ_ASSERT(version_parse(version_text(&v, text), &again));
-	FUZZ_ASSERT(version_meets(&v, &again) && version_meets(&again, &v));
+	FUZZ_ASSERT(version_matches(&v, &again) && version_matches(&again, &v));
 }
 
 /* Hiding never makes a reply longer, and leaves nothing to hide. */
@@ -160,7 +160,7 @@ void fuzz_answer(const uint8_t *data, size_t size)
 
 		check_stripped(r);
 		check_hot_keys(r);
-		culprits_pick_acl_log(&picked, r);
+		culprits_extract_acl_log(&picked, r);
 		check_picked(&picked);
 		parse_reply(parser, r, &o);
 		fuzz_check_observation(&o);
@@ -205,15 +205,15 @@ void fuzz_hello(const uint8_t *data, size_t size)
 
 static void check_census(const char *text, size_t size, bool is_list)
 {
-	struct client_census c;
+	struct client_list_reply c;
 
-	FUZZ_ASSERT(census_parse(&c, text, size) || c.newest_id == 0);
+	FUZZ_ASSERT(client_list_parse(&c, text, size) || c.newest_id == 0);
 	FUZZ_ASSERT(is_list || c.newest_id == 0);
-	FUZZ_ASSERT(c.count <= CENSUS_CLIENTS_MAX && (c.left_out == 0 || c.count > 0));
+	FUZZ_ASSERT(c.count <= CLIENT_LIST_ENTRIES_MAX && (c.left_out == 0 || c.count > 0));
 	for (size_t i = 0; i < c.count; i++) {
-		const struct census_client *k = &c.clients[i];
+		const struct client_entry *k = &c.clients[i];
 
-		FUZZ_ASSERT(k->id <= c.newest_id && k->wait <= CLIENT_LISTENS);
+		FUZZ_ASSERT(k->id <= c.newest_id && k->wait <= CLIENT_BLOCKED_BY_COMMAND);
 		FUZZ_CLEAN(k->host);
 		FUZZ_CLEAN(k->name);
 		FUZZ_CLEAN(k->library);
@@ -224,7 +224,7 @@ static void check_census(const char *text, size_t size, bool is_list)
 		FUZZ_ASSERT(k->age_s >= 0 || k->age_s == FACT_UNKNOWN);
 		FUZZ_ASSERT(k->idle_s >= 0 || k->idle_s == FACT_UNKNOWN);
 	}
-	census_done(&c);
+	client_list_done(&c);
 }
 
 static void check_applications(const struct applications_facts *f)
@@ -248,17 +248,17 @@ static void check_applications(const struct applications_facts *f)
 static void check_summary(const char *text, size_t size)
 {
 	static struct applications_facts facts;
-	struct client_census c;
+	struct client_list_reply c;
 	struct buf lines = BUF_INIT;
 
 	applications_parse(&facts, text, size);
 	check_applications(&facts);
-	census_parse_all(&c, text, size);
-	applications_pick(&lines, &c);
+	client_list_parse_all(&c, text, size);
+	applications_summarize(&lines, &c);
 	FUZZ_ASSERT(applications_parse(&facts, buf_str(&lines), lines.len));
 	FUZZ_ASSERT(facts.total == (int64_t)(c.count + c.left_out));
 	check_applications(&facts);
-	census_done(&c);
+	client_list_done(&c);
 	buf_free(&lines);
 }
 
@@ -285,7 +285,7 @@ void fuzz_clients(const uint8_t *data, size_t size)
 			    strcmp(all.items[i].name, kept.items[i].name) == 0 &&
 			    all.items[i].idle_s == kept.items[i].idle_s);
 	buf_reset(&lines);
-	culprits_pick_clients(&lines, text, size);
+	culprits_extract_clients(&lines, text, size);
 	check_picked(&lines);
 	free(text);
 }

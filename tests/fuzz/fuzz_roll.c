@@ -37,12 +37,12 @@ static void check_goal(const struct roll_goal *g)
 
 static void check_name(const char *text)
 {
-	struct census_client client = {0};
-	const struct client_census census = {.clients = &client, .count = 1};
-	char words[ROLL_OTHERS_BYTES];
+	struct client_entry client = {0};
+	const struct client_list_reply census = {.clients = &client, .count = 1};
+	char words[ROLL_PEERS_BYTES];
 
 	memcpy(client.name, text, strnlen(text, sizeof(client.name) - 1));
-	roll_others_words(&census, "redoubt-roll:anna@here:5:0:", words);
+	roll_peers_text(&census, "redoubt-roll:anna@here:5:0:", words);
 	FUZZ_CLEAN(words);
 }
 

@@ -14,10 +14,10 @@ void fuzz_socks(const uint8_t *data, size_t size)
 	const struct socks_proxy proxy = {.password = fuzz_byte(&in) % 2 ? "secret" : NULL};
 	struct buf out = BUF_INIT;
 	struct socks s;
-	enum socks_status status = SOCKS_GOES_ON;
+	enum socks_status status = SOCKS_CONTINUE;
 
 	socks_start(&s, &proxy, &to, &out);
-	while (status == SOCKS_GOES_ON && in.left > 0) {
+	while (status == SOCKS_CONTINUE && in.left > 0) {
 		size_t most = socks_wanted(&s), len;
 
 		FUZZ_ASSERT(most > 0 && s.got + most <= sizeof(s.in));
@@ -25,7 +25,7 @@ void fuzz_socks(const uint8_t *data, size_t size)
 		const char *bytes = fuzz_bytes(&in, most, &len);
 		char *piece = fuzz_copy(bytes, len);
 
-		status = socks_take(&s, (const uint8_t *)piece, len, &out);
+		status = socks_feed(&s, (const uint8_t *)piece, len, &out);
 		free(piece);
 	}
 	FUZZ_ASSERT(out.len <= 64);

@@ -18,7 +18,7 @@ static void check_events(const char *data, size_t len)
 {
 	struct event_log *log = event_log_new(16);
 	struct model *m = model_new(1);
-	char words[EVENT_WORDS_BYTES];
+	char words[EVENT_DESCRIPTION_BYTES];
 	struct buf bytes = BUF_INIT;
 
 	if (event_log_restore(log, data, len)) {
@@ -33,7 +33,7 @@ static void check_events(const char *data, size_t len)
 		FUZZ_ASSERT(event_log_from(log, e->seq) == e && e->source_count > 0);
 		FUZZ_CLEAN_TEXT(e->name);
 		FUZZ_CLEAN_TEXT(e->detail);
-		event_words(m, e, words);
+		event_describe(m, e, words);
 		FUZZ_CLEAN(words);
 	}
 	event_log_free(log);

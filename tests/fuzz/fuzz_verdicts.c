@@ -46,16 +46,16 @@ static void check_agreement(const struct model *m, const struct group *g, int64_
 
 static void check_ghosts(const struct model *m, const struct group *g, int64_t now_ms)
 {
-	struct ghost ghosts[GHOSTS_MAX];
-	size_t count = agreement_ghosts(m, g, now_ms, ghosts, GHOSTS_MAX);
+	struct stale_entry ghosts[GHOSTS_MAX];
+	size_t count = agreement_stale_entries(m, g, now_ms, ghosts, GHOSTS_MAX);
 
 	FUZZ_ASSERT(count <= GHOSTS_MAX);
 	for (size_t i = 0; i < count; i++) {
-		const struct ghost *ghost = &ghosts[i];
+		const struct stale_entry *ghost = &ghosts[i];
 
 		FUZZ_ASSERT(model_node(m, ghost->node_id) != NULL);
 		FUZZ_ASSERT(model_node(m, ghost->node_id)->link.state != LINK_UP);
-		FUZZ_ASSERT(now_ms - ghost->since_ms >= GHOST_AFTER_MS);
+		FUZZ_ASSERT(now_ms - ghost->since_ms >= STALE_ENTRY_AFTER_MS);
 		FUZZ_ASSERT(ghost->listed_count > 0);
 		for (size_t k = 0; k < i; k++)
 			FUZZ_ASSERT(ghosts[k].node_id != ghost->node_id);

@@ -318,7 +318,7 @@ static void ghost_cleared(void **state)
 	for (int port = 21009; port != 0; port = port == 21009 ? 26009 : 0)
 		link_state(&w, id_at(&w, port), LINK_FAILED, "connection refused");
 	blocked(&w, &action_clear_ghost, 26009, "has just gone down");
-	w.now += GHOST_AFTER_MS + 1000;
+	w.now += STALE_ENTRY_AFTER_MS + 1000;
 	ghost_lists(&w, NULL, 0);
 	const struct action_context well = { .deployment_id = node_at(&w, 21002)->deployment_id,
 					     .group_id = node_at(&w, 21002)->group_id, .node_id = id_at(&w, 21002) };

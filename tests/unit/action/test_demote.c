@@ -47,7 +47,7 @@ static void follows_the_new_one(struct run *r)
 static void a_sheet_says_what_is_kept(void **state)
 {
 	struct world w = failed_over();
-	const struct kept_facts facts = {.state = KEPT_GROWING,
+	const struct kept_facts facts = {.state = LOST_WRITES_GROWING,
 					 .parting = 1,
 					 .writes = 3,
 					 .old_master_id = id_at(&w, OLD),

@@ -10,7 +10,7 @@
 struct scene {
 	struct world w;
 	struct alerts rules;
-	struct alert_book *book;
+	struct alert_state *book;
 	struct alert_message last;
 	size_t fired, over;
 	/* as a pager has it: by deployment, subject and kind */
@@ -21,12 +21,12 @@ struct scene {
 static void scene_new(struct scene *s)
 {
 	*s = (struct scene){.w = sentinel_world(), .rules = ALERTS_DEFAULT};
-	s->book = alert_book_new(&s->rules);
+	s->book = alert_state_new(&s->rules);
 }
 
 static void scene_end(struct scene *s)
 {
-	alert_book_free(s->book);
+	alert_state_free(s->book);
 	world_end(&s->w);
 }
 
@@ -61,7 +61,7 @@ static void take(struct scene *s, const struct alert_message *message)
 	s->fired += !message->resolved;
 	s->over += message->resolved;
 	snprintf(name, sizeof(name), "%s/%s/%s", message->deployment, message->subject,
-		 trouble_name(message->kind));
+		 alert_kind_name(message->kind));
 	while (i < s->open_count && strcmp(s->open[i], name) != 0)
 		i++;
 	if (message->resolved) {
@@ -82,8 +82,8 @@ static size_t after(struct scene *s, int seconds)
 	for (; seconds > 0; seconds--) {
 		hear(s);
 		tick(&s->w, 1000);
-		alert_book_look(s->book, s->w.m, s->w.now);
-		for (; alert_book_next(s->book, s->w.m, s->w.now, &message); count++)
+		alert_state_update(s->book, s->w.m, s->w.now);
+		for (; alert_state_next_message(s->book, s->w.m, s->w.now, &message); count++)
 			take(s, &message);
 	}
 	return count;
@@ -110,7 +110,7 @@ static void test_once_and_over(void **state)
 	assert_int_equal(after(&s, 10), 0);
 	assert_int_equal(after(&s, 1), 1);
 	assert_false(s.last.resolved);
-	assert_string_equal(trouble_name(s.last.kind), "no-master");
+	assert_string_equal(alert_kind_name(s.last.kind), "no-master");
 	assert_int_equal(s.last.health, HEALTH_CRITICAL);
 	assert_string_equal(s.last.subject, "mymaster");
 	assert_string_equal(s.last.addr, "127.0.0.1:21001");
@@ -122,7 +122,7 @@ static void test_once_and_over(void **state)
 	assert_int_equal(after(&s, 10), 0);
 	assert_int_equal(after(&s, 600), 1);
 	assert_true(s.last.resolved);
-	assert_string_equal(trouble_name(s.last.kind), "no-master");
+	assert_string_equal(alert_kind_name(s.last.kind), "no-master");
 	assert_string_equal(s.last.subject, "mymaster");
 	assert_has(s.last.text, "RECOVERING  127.0.0.1:21001 takes writes");
 	scene_end(&s);
@@ -137,11 +137,11 @@ static void test_a_sentinel_beside_its_master(void **state)
 	after(&s, 30);
 	link_lost(&s.w, 26003);
 	assert_int_equal(after(&s, 600), 1);
-	assert_string_equal(trouble_name(s.last.kind), "sentinel");
+	assert_string_equal(alert_kind_name(s.last.kind), "sentinel");
 	assert_has(s.last.text, "WARNING  Sentinel 127.0.0.1:26003 lost");
 	link_lost(&s.w, 21001);
 	assert_int_equal(after(&s, 600), 1);
-	assert_string_equal(trouble_name(s.last.kind), "no-master");
+	assert_string_equal(alert_kind_name(s.last.kind), "no-master");
 	assert_string_equal(s.last.subject, "mymaster");
 	scene_end(&s);
 }
@@ -210,20 +210,20 @@ static void test_behind_something_worse(void **state)
 	link_lost(&s.w, 21002);
 	assert_int_equal(after(&s, 60), 0);
 	assert_int_equal(after(&s, 1), 1);
-	assert_string_equal(trouble_name(s.last.kind), "replica");
+	assert_string_equal(alert_kind_name(s.last.kind), "replica");
 	assert_int_equal(s.last.health, HEALTH_WARNING);
 	assert_string_equal(s.last.addr, "127.0.0.1:21002");
 	link_lost(&s.w, 21001);
 	assert_int_equal(after(&s, 300), 1);
-	assert_string_equal(trouble_name(s.last.kind), "no-master");
+	assert_string_equal(alert_kind_name(s.last.kind), "no-master");
 	link_up(&s.w, 21001);
 	assert_int_equal(after(&s, 300), 1);
 	assert_true(s.last.resolved);
-	assert_string_equal(trouble_name(s.last.kind), "no-master");
+	assert_string_equal(alert_kind_name(s.last.kind), "no-master");
 	link_up(&s.w, 21002);
 	assert_int_equal(after(&s, 300), 1);
 	assert_true(s.last.resolved);
-	assert_string_equal(trouble_name(s.last.kind), "replica");
+	assert_string_equal(alert_kind_name(s.last.kind), "replica");
 	scene_end(&s);
 }
 
@@ -261,7 +261,7 @@ static void test_acknowledged(void **state)
 	assert_string_equal(ack->by, "ada");
 	assert_string_equal(ack->kind, "replica");
 	assert_int_equal(ack->until_ms, s.w.now + 3600000);
-	assert_int_equal(strlen(ack_until(ack, s.w.now, until)), 5);
+	assert_int_equal(strlen(ack_expiry_text(ack, s.w.now, until)), 5);
 	assert_int_equal(after(&s, 600), 0);
 	/* Something worse is news. */
 	link_lost(&s.w, 21001);
@@ -270,7 +270,7 @@ static void test_acknowledged(void **state)
 	assert_int_equal(after(&s, 60), 1);
 	/* Its time is over, and the replica is down still. */
 	assert_int_equal(after(&s, 3600), 1);
-	assert_string_equal(trouble_name(s.last.kind), "replica");
+	assert_string_equal(alert_kind_name(s.last.kind), "replica");
 	cursor = 0;
 	assert_null(ack_next(s.w.m, node_at(&s.w, 21002)->deployment_id, &cursor));
 	scene_end(&s);
@@ -320,13 +320,13 @@ static void test_not_arrived(void **state)
 	link_lost(&s.w, 21001);
 	after(&s, 11);
 	assert_int_equal(s.fired, 1);
-	alert_book_done(s.book, s.last.number, false, s.w.now);
+	alert_state_message_done(s.book, s.last.number, false, s.w.now);
 	assert_int_equal(after(&s, 59), 0);
 	assert_int_equal(after(&s, 2), 1);
-	alert_book_done(s.book, s.last.number, true, s.w.now);
+	alert_state_message_done(s.book, s.last.number, true, s.w.now);
 	assert_int_equal(after(&s, 600), 0);
 	for (int i = 0; i < 10; i++)
-		alert_book_done(s.book, s.last.number, false, s.w.now);
+		alert_state_message_done(s.book, s.last.number, false, s.w.now);
 	assert_int_equal(after(&s, 600), 1);
 	scene_end(&s);
 }
@@ -384,7 +384,7 @@ static void test_a_storm(void **state)
 	size_t told = 0, held = 0;
 
 	(void)state;
-	s.book = alert_book_new(&s.rules);
+	s.book = alert_state_new(&s.rules);
 	for (int i = 0; i < SETS; i++) {
 		target(&s.w, 22000 + i);
 		link_up(&s.w, 22000 + i);
@@ -394,8 +394,8 @@ static void test_a_storm(void **state)
 		link_lost(&s.w, 22000 + i);
 	for (int second = 0; second < 180; second++) {
 		tick(&s.w, 1000);
-		alert_book_look(s.book, s.w.m, s.w.now);
-		for (; alert_book_next(s.book, s.w.m, s.w.now, &message); told++)
+		alert_state_update(s.book, s.w.m, s.w.now);
+		for (; alert_state_next_message(s.book, s.w.m, s.w.now, &message); told++)
 			held += count_held(message.held);
 	}
 	assert_int_equal(told, s.rules.per_minute + 1);

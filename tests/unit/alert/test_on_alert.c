@@ -15,14 +15,14 @@ static const char *split(const char *text)
 {
 	static struct buf out;
 	struct buf err = BUF_INIT;
-	struct words words;
+	struct argv_list words;
 
 	buf_reset(&out);
-	if (words_split(text, &words, &err)) {
+	if (argv_split(text, &words, &err)) {
 		assert_null(words.argv[words.count]);
 		for (size_t i = 0; i < words.count; i++)
 			buf_addf(&out, "%s[%s]", i ? " " : "", words.argv[i]);
-		words_free(&words);
+		argv_free(&words);
 	} else {
 		assert_null(words.argv);
 		buf_addstr(&out, buf_str(&err));
@@ -114,7 +114,7 @@ static void environment(void **state)
 	static const char *const secrets[] = {
 	    "OF_A",          "OF_SENTINELS",          "OF_M",
 	    "REDISCLI_AUTH", "REDOUBT_SENTINEL_AUTH", "REDOUBT_ALERT_OLD"};
-	const struct alert_message message = {.kind = TROUBLE_SPLIT_BRAIN,
+	const struct alert_message message = {.kind = ALERT_SPLIT_BRAIN,
 					      .health = HEALTH_CRITICAL,
 					      .deployment = "prod",
 					      .subject = "my\x1b[31m master\nBcc: all",

@@ -7,7 +7,7 @@
 #include "base/buf.h"
 #include "tests/unit/helpers/worlds.h"
 
-static struct kept_ack acks[KEPT_ACKS_MAX];
+static struct saved_ack acks[SAVED_ACKS_MAX];
 
 static uint32_t seed = 7;
 
@@ -28,12 +28,12 @@ static void any_name(char *out, size_t size)
 	out[len] = '\0';
 }
 
-static struct kept_ack any_ack(void)
+static struct saved_ack any_ack(void)
 {
-	struct kept_ack a = {.noted_wall_ms =
-				 INT64_C(1795170667120) + below(30000) * INT64_C(86400007),
-			     .health = HEALTH_UNKNOWN + below(3),
-			     .kind = below(TROUBLE_COUNT)};
+	struct saved_ack a = {.noted_wall_ms =
+				  INT64_C(1795170667120) + below(30000) * INT64_C(86400007),
+			      .health = HEALTH_UNKNOWN + below(3),
+			      .kind = below(ALERT_COUNT)};
 
 	a.until_wall_ms = a.noted_wall_ms + 1 + below(ACK_SECONDS_MAX) * INT64_C(1000);
 	any_name(a.deployment, sizeof(a.deployment));
@@ -42,19 +42,19 @@ static struct kept_ack any_ack(void)
 	return a;
 }
 
-static struct buf written(const struct kept_ack *from, size_t count)
+static struct buf written(const struct saved_ack *from, size_t count)
 {
 	struct buf text = BUF_INIT;
 
-	buf_addstr(&text, KEPT_ACKS_HEAD);
+	buf_addstr(&text, SAVED_ACKS_HEADER);
 	for (size_t i = 0; i < count; i++)
-		kept_ack_format(&from[i], &text);
+		saved_ack_format(&from[i], &text);
 	return text;
 }
 
 static void what_was_written_is_read(void **state)
 {
-	struct kept_ack a;
+	struct saved_ack a;
 	struct buf text;
 	size_t count;
 
@@ -62,7 +62,7 @@ static void what_was_written_is_read(void **state)
 	for (int i = 0; i < 2000; i++) {
 		a = any_ack();
 		text = written(&a, 1);
-		assert_true(kept_acks_parse(buf_str(&text), acks, &count));
+		assert_true(saved_acks_parse(buf_str(&text), acks, &count));
 		assert_int_equal(count, 1);
 		assert_int_equal(acks[0].until_wall_ms, a.until_wall_ms);
 		assert_int_equal(acks[0].kind, a.kind);
@@ -80,12 +80,12 @@ static void damage_is_refused(void **state)
 
 	(void)state;
 	for (int i = 0; i < 20000; i++) {
-		struct kept_ack some[2] = {any_ack(), any_ack()};
+		struct saved_ack some[2] = {any_ack(), any_ack()};
 		struct buf text = written(some, 2), again;
 
 		for (unsigned changes = 1 + below(3); changes > 0; changes--)
 			text.data[below((unsigned)text.len)] = bytes[below(sizeof(bytes) - 1)];
-		if (kept_acks_parse(buf_str(&text), acks, &count)) {
+		if (saved_acks_parse(buf_str(&text), acks, &count)) {
 			again = written(acks, count);
 			assert_string_equal(buf_str(&text), buf_str(&again));
 			buf_free(&again);
@@ -110,26 +110,26 @@ static void single_lines(void **state)
 	    NOTED "2026-12-23T21:30:00.000Z\tcritical\tnothing\tshop\tmymaster\tada",
 	    NOTED "2026-12-23T21:30:00.000Z\tcritical\tno-master\tshop\tmy\x1b[2Jmaster\tada",
 	};
-	struct kept_ack a;
+	struct saved_ack a;
 
 	(void)state;
-	assert_true(kept_ack_parse(
+	assert_true(saved_ack_parse(
 	    NOTED "2026-12-23T21:30:00.000Z\tcritical\tno-master\tshop\tmymaster\tada", &a));
 	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++)
-		if (kept_ack_parse(bad[i], &a))
+		if (saved_ack_parse(bad[i], &a))
 			fail_msg("%s is taken", bad[i]);
 }
 
 /* --- after a restart ----------------------------------------------------------------------------- */
 
-static struct kept_ack of_master(const struct world *w, int64_t noted_wall_ms)
+static struct saved_ack of_master(const struct world *w, int64_t noted_wall_ms)
 {
-	struct kept_ack a = {.noted_wall_ms = noted_wall_ms,
-			     .until_wall_ms = noted_wall_ms + 3600000,
-			     .health = HEALTH_CRITICAL,
-			     .kind = TROUBLE_NO_MASTER,
-			     .subject = "mymaster",
-			     .by = "ada"};
+	struct saved_ack a = {.noted_wall_ms = noted_wall_ms,
+			      .until_wall_ms = noted_wall_ms + 3600000,
+			      .health = HEALTH_CRITICAL,
+			      .kind = ALERT_NO_MASTER,
+			      .subject = "mymaster",
+			      .by = "ada"};
 
 	snprintf(a.deployment, sizeof(a.deployment), "%s", only_deployment(w)->name);
 	return a;
@@ -145,30 +145,30 @@ static void only_what_it_was_about(void **state)
 	struct world w = sentinel_world();
 	const struct deployment *d = only_deployment(&w);
 	int64_t started = wall(&w);
-	struct kept_ack a = of_master(&w, started - 60000);
+	struct saved_ack a = of_master(&w, started - 60000);
 
 	(void)state;
-	assert_false(kept_ack_holds(w.m, d, &a, started));
+	assert_false(saved_ack_still_applies(w.m, d, &a, started));
 	link_lost(&w, 21001);
 	tick(&w, 3000);
-	assert_true(kept_ack_holds(w.m, d, &a, started));
+	assert_true(saved_ack_still_applies(w.m, d, &a, started));
 	/* It died while nobody watched, after the other time. */
-	assert_false(kept_ack_holds(w.m, d, &a, started + 30000));
-	a.kind = TROUBLE_DATA_LOSS;
-	assert_false(kept_ack_holds(w.m, d, &a, started));
+	assert_false(saved_ack_still_applies(w.m, d, &a, started + 30000));
+	a.kind = ALERT_DATA_LOSS;
+	assert_false(saved_ack_still_applies(w.m, d, &a, started));
 	a = of_master(&w, started - 60000);
 	a.health = HEALTH_WARNING; /* it is worse now */
-	assert_false(kept_ack_holds(w.m, d, &a, started));
+	assert_false(saved_ack_still_applies(w.m, d, &a, started));
 	a = of_master(&w, started - 60000);
 	snprintf(a.deployment, sizeof(a.deployment), "another");
-	assert_false(kept_ack_holds(w.m, d, &a, started));
+	assert_false(saved_ack_still_applies(w.m, d, &a, started));
 	world_end(&w);
 }
 
 static void it_holds_again(void **state)
 {
 	struct world w = sentinel_world();
-	struct kept_ack a = of_master(&w, wall(&w) - 60000);
+	struct saved_ack a = of_master(&w, wall(&w) - 60000);
 	struct action_facts facts = {.name = ACTION_ACK, .operator_name = "bob", .outcome = ""};
 	struct buf line = BUF_INIT, again = BUF_INIT;
 	struct observation o;
@@ -176,14 +176,14 @@ static void it_holds_again(void **state)
 	(void)state;
 	link_lost(&w, 21001);
 	tick(&w, 3000);
-	kept_ack_format(&a, &line);
+	saved_ack_format(&a, &line);
 	line.data[line.len - 1] = '\0';
 	facts.command = line.data;
 	o = observe(&w, ASK_ACTION, id_at(&w, 26001));
 	o.u.action = &facts;
 	apply(&w, &o);
 	line.data[line.len - 1] = '\n';
-	kept_acks_format(w.m, &again);
+	saved_acks_format(w.m, &again);
 	assert_string_equal(buf_str(&again), buf_str(&line));
 	buf_free(&line);
 	buf_free(&again);

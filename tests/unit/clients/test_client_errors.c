@@ -60,7 +60,7 @@ static void lists_clients(struct world *w, int port, const char *text)
 {
 	struct buf lines = BUF_INIT;
 
-	culprits_pick_clients(&lines, text, strlen(text));
+	culprits_extract_clients(&lines, text, strlen(text));
 	answer(w, port, ASK_CULPRITS, &lines);
 }
 
@@ -82,7 +82,7 @@ static struct buf picked_of(const char *reason, const char *object, const char *
 		buf_addf(&wire, "$%zu\r\n%s\r\n", strlen(texts[i]), texts[i]);
 	reader_feed(reader, wire.data, wire.len);
 	assert_int_equal(reader_next(reader, &log), 1);
-	culprits_pick_acl_log(&lines, log);
+	culprits_extract_acl_log(&lines, log);
 	reader_free(reader);
 	buf_free(&wire);
 	return lines;
@@ -188,9 +188,9 @@ static void two_looks_are_enough_at_the_start(void **state)
 	struct world w = listed_world();
 
 	(void)state;
-	assert_false(client_errors_want_second_look(node_at(&w, 21001)));
+	assert_false(client_errors_need_second_poll(node_at(&w, 21001)));
 	counts(&w, 21001, "WRONGPASS", 500);
-	assert_true(client_errors_want_second_look(node_at(&w, 21001)));
+	assert_true(client_errors_need_second_poll(node_at(&w, 21001)));
 	assert_fine(&w);
 	tick(&w, 900);
 	counts(&w, 21001, "WRONGPASS", 509);
@@ -265,9 +265,9 @@ static void an_address_with_errors_moves(void **state)
 			  0, 21002, 10) "# Errorstats\r\nerrorstat_NOAUTH:count=%d\r\n",
 		      "standalone", 21001, count);
 	}
-	assert_true(client_errors_go_on(model_node(w.m, vip), FAULT_NO_PASSWORD));
+	assert_true(client_errors_are_growing(model_node(w.m, vip), FAULT_NO_PASSWORD));
 	address_moves(&w, vip);
-	assert_false(client_errors_go_on(node_at(&w, 21002), FAULT_NO_PASSWORD));
+	assert_false(client_errors_are_growing(node_at(&w, 21002), FAULT_NO_PASSWORD));
 	world_end(&w);
 }
 

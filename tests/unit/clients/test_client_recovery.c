@@ -467,7 +467,7 @@ static void knock(struct stage *s, enum answer answer)
 {
 	struct observation o = observe(&s->w, ASK_KNOCK, id_at(&s->w, s->master));
 
-	assert_true(knock_is_due(s->w.m, node_at(&s->w, s->master), s->w.now));
+	assert_true(connect_probe_is_due(s->w.m, node_at(&s->w, s->master), s->w.now));
 	o.answer = answer;
 	apply(&s->w, &o);
 	pass(s, 1);
@@ -480,8 +480,8 @@ static void a_master_takes_no_new_connections(void **state)
 	(void)state;
 	s.more = "total_connections_received:50\r\n";
 	pass(&s, 4);
-	assert_false(knock_is_due(s.w.m, node_at(&s.w, 21001), s.w.now));
-	assert_false(knock_is_due(s.w.m, node_at(&s.w, 21002), s.w.now));
+	assert_false(connect_probe_is_due(s.w.m, node_at(&s.w, 21001), s.w.now));
+	assert_false(connect_probe_is_due(s.w.m, node_at(&s.w, 21002), s.w.now));
 	pass(&s, 1);
 	knock(&s, ANSWER_LOST);
 	assert_state(&s, "OK");
@@ -507,7 +507,7 @@ static void old_master_lists(struct stage *s, const char *clients)
 	struct culprits_facts facts;
 	struct buf lines = BUF_INIT;
 
-	culprits_pick_clients(&lines, clients, strlen(clients));
+	culprits_extract_clients(&lines, clients, strlen(clients));
 	culprits_parse(&facts, buf_str(&lines), lines.len);
 	o.u.culprits = &facts;
 	apply(&s->w, &o);

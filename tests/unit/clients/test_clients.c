@@ -96,7 +96,7 @@ static void a_monitor_is_told_while_it_runs(void **state)
 
 	(void)state;
 	counts_monitors(&w, "1");
-	assert_int_equal(clients_need_for_monitors(master(&w)), NEEDS_LIST_NOW);
+	assert_int_equal(client_list_need_for_monitors(master(&w)), NEEDS_LIST_NOW);
 	assert_fine(&w);
 	add_clients(&list, 1, 1, "profiler", "flags=O idle=7 cmd=monitor");
 	lists_all(&w, 21001, "monitors", &list);
@@ -110,7 +110,7 @@ static void a_monitor_is_told_while_it_runs(void **state)
 	lists_all(&w, 21001, "monitors", &list);
 	assert_fine(&w);
 	counts_monitors(&w, "1");
-	assert_int_equal(clients_need_for_monitors(master(&w)), NEEDS_NO_LIST);
+	assert_int_equal(client_list_need_for_monitors(master(&w)), NEEDS_NO_LIST);
 	world_end(&w);
 }
 
@@ -159,7 +159,7 @@ static int grows(struct world *w, int *clients, int seconds, int each, int every
 			 *clients);
 		tick(w, 1000);
 		master_adds(w, line);
-		if (clients_need_for_growth(master(w)) == NEEDS_LIST_NOW) {
+		if (client_list_need_for_growth(master(w)) == NEEDS_LIST_NOW) {
 			add_clients(&list, 1, *clients, "cart-api", more);
 			lists_all(w, 21001, NULL, &list);
 		}
@@ -285,7 +285,8 @@ static void a_busy_server_tells_what_runs(void **state)
 
 /* --- actions ------------------------------------------------------------------------------------- */
 
-static struct action *open_at(const struct world *w, const struct action_kind *kind, struct aim aim)
+static struct action *open_at(const struct world *w, const struct action_kind *kind,
+			      struct action_target aim)
 {
 	const struct action_context on = {
 	    .deployment_id = master(w)->deployment_id, .group_id = master(w)->group_id, .aim = aim};
@@ -311,7 +312,7 @@ static void a_script_is_not_stopped_under_a_failover(void **state)
 	answers(&w, 21001, ASK_INFO, NULL, REPLY_ERROR, BUSY_WITH("SCRIPT"));
 	sentinels_wait(&w, 3000);
 	assert_todo(&w, "press a to stop it", "SCRIPT KILL");
-	a = open_at(&w, &action_stop_script, (struct aim){0});
+	a = open_at(&w, &action_stop_script, (struct action_target){0});
 	assert_string_equal(a->blocked, "");
 	tick(&w, 1000);
 	assert_false(action_recheck(a, w.m, w.now));
@@ -332,9 +333,9 @@ static void a_script_is_not_stopped_under_a_failover(void **state)
 }
 
 /* Its next inquiry begins with that word, and gets this answer. */
-static void tell(struct action *a, const struct world *w, const char *word, struct inquiry_answer r)
+static void tell(struct action *a, const struct world *w, const char *word, struct query_reply r)
 {
-	struct inquiry q;
+	struct action_query q;
 
 	assert_true(a->kind->inquire(a, w->m, w->now, &q));
 	assert_string_equal(q.words[0], word);
@@ -345,13 +346,13 @@ static void tell(struct action *a, const struct world *w, const char *word, stru
 static void tell_clients(struct action *a, const struct world *w, const char *name,
 			 const char *more)
 {
-	struct client_census census;
+	struct client_list_reply census;
 	struct buf list = BUF_INIT;
 
 	add_clients(&list, 7, 1, name, more);
-	census_parse_all(&census, buf_str(&list), list.len);
-	tell(a, w, "CLIENT", (struct inquiry_answer){.clients = &census});
-	census_done(&census);
+	client_list_parse_all(&census, buf_str(&list), list.len);
+	tell(a, w, "CLIENT", (struct query_reply){.clients = &census});
+	client_list_done(&census);
 	buf_free(&list);
 }
 
@@ -370,7 +371,7 @@ static void disconnect_checks_again_before_it_closes(void **state)
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct action *a =
 		    open_at(&w, &action_disconnect,
-			    aim_at_slow_call(1, false, "GET", "report", "10.0.0.7:7"));
+			    action_target_of_slow_call(1, false, "GET", "report", "10.0.0.7:7"));
 		struct action_command command;
 		char info[80];
 
@@ -381,7 +382,7 @@ static void disconnect_checks_again_before_it_closes(void **state)
 		tell_clients(a, &w, "report", cases[i].more);
 		snprintf(info, sizeof(info), "# Server\r\nrun_id:%040d\r\n", cases[i].run);
 		if (!action_is_over(a))
-			tell(a, &w, "INFO", (struct inquiry_answer){.bytes = info});
+			tell(a, &w, "INFO", (struct query_reply){.bytes = info});
 		assert_int_equal(action_next(a, w.m, w.now, &command), cases[i].closes);
 		if (cases[i].closes) {
 			action_replied(a, w.m, 0, ANSWER_OK, "1", w.now);
@@ -401,8 +402,9 @@ static void only_a_name_leads_to_a_new_connection(void **state)
 	(void)state;
 	for (int is_named = 0; is_named <= 1; is_named++) {
 		const char *name = is_named ? "report" : "";
-		struct action *a = open_at(&w, &action_disconnect,
-					   aim_at_slow_call(1, false, "GET", name, "10.0.0.7:5"));
+		struct action *a =
+		    open_at(&w, &action_disconnect,
+			    action_target_of_slow_call(1, false, "GET", name, "10.0.0.7:5"));
 
 		tell_clients(a, &w, name, "");
 		assert_int_equal(a->sheet.state, is_named ? SHEET_CONFIRM : SHEET_BLOCKED);
@@ -421,8 +423,9 @@ static void members_are_never_disconnected(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(members) / sizeof(members[0]); i++) {
-		struct action *a = open_at(&w, &action_disconnect,
-					   aim_at_slow_call(1, false, "GET", "", "10.0.0.7:7"));
+		struct action *a =
+		    open_at(&w, &action_disconnect,
+			    action_target_of_slow_call(1, false, "GET", "", "10.0.0.7:7"));
 
 		tell_clients(a, &w, "", members[i]);
 		assert_int_equal(a->sheet.state, SHEET_BLOCKED);
@@ -436,16 +439,16 @@ static void an_error_that_quotes_a_key_stays_on_the_sheet(void **state)
 {
 	struct world w = listed_world();
 	struct action *a =
-	    open_at(&w, &action_look_at_key, aim_at_slow_call(1, true, "GET", "", ""));
+	    open_at(&w, &action_look_at_key, action_target_of_slow_call(1, true, "GET", "", ""));
 
 	(void)state;
 	assert_int_not_equal(a->target_ids[0], id_at(&w, 21001));
 	sent(a, &w);
-	tell(a, &w, "SLOWLOG", (struct inquiry_answer){.bytes = "secret \"$(x)"});
-	tell(a, &w, "INFO", (struct inquiry_answer){.bytes = ""});
+	tell(a, &w, "SLOWLOG", (struct query_reply){.bytes = "secret \"$(x)"});
+	tell(a, &w, "INFO", (struct query_reply){.bytes = ""});
 	tell(a, &w, "TYPE",
-	     (struct inquiry_answer){.answer = ANSWER_REFUSED,
-				     .why = "ERR unknown command, with args: secret"});
+	     (struct query_reply){.answer = ANSWER_REFUSED,
+				  .why = "ERR unknown command, with args: secret"});
 	assert_string_equal(a->outcome, "TYPE was refused");
 	assert_true(has_line(a, "to copy", "TYPE \"secret\\x20\\x22\\x24\\x28x\\x29\""));
 	action_free(a);
@@ -461,10 +464,10 @@ static void hot_keys_leave_another_session_alone(void **state)
 
 	(void)state;
 	master_adds(&w, "redis_version:8.6.0\r\n");
-	a = open_at(&w, &action_hot_keys, (struct aim){0});
-	tell(a, &w, "HOTKEYS", (struct inquiry_answer){.hot_keys = &none});
+	a = open_at(&w, &action_hot_keys, (struct action_target){0});
+	tell(a, &w, "HOTKEYS", (struct query_reply){.hot_keys = &none});
 	sent(a, &w);
-	tell(a, &w, "HOTKEYS", (struct inquiry_answer){.hot_keys = &other});
+	tell(a, &w, "HOTKEYS", (struct query_reply){.hot_keys = &other});
 	assert_has(a->outcome, "nothing was started");
 	assert_false(action_next(a, w.m, w.now, &command));
 	action_free(a);

@@ -86,7 +86,7 @@ static void one_more_closed_client_is_enough_at_the_start(void **state)
 
 	(void)state;
 	master_adds(&w, "evicted_clients:8\r\n");
-	assert_true(client_errors_want_second_look(node_at(&w, 21001)));
+	assert_true(client_errors_need_second_poll(node_at(&w, 21001)));
 	tick(&w, 900);
 	master_adds(&w, "evicted_clients:9\r\n");
 	assert_has(line_of(&w).text, "closed 1 connection in");

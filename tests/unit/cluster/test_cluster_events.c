@@ -254,8 +254,8 @@ static void the_same_is_read_once(void **state)
 
 	(void)state;
 	cluster_says(&w, 7001, MASTERS("myself,", "") REPLICAS(""), false);
-	assert_int_equal(cluster_said(w.m, second, w.now), SAID);
-	assert_int_equal(cluster_said(w.m, second, w.now + 600), 0);
+	assert_int_equal(nodes_digest_reusable(w.m, second, w.now), SAID);
+	assert_int_equal(nodes_digest_reusable(w.m, second, w.now + 600), 0);
 	tick(&w, 100);
 	cluster_says(&w, 7002, LINE_MASTER(CID2, 7002, "myself,", "", 2, " 5461-10922"), true);
 	/* It lists the others as well: nobody is missing, and the first one is seconded. */
@@ -275,11 +275,11 @@ static void a_doubt_is_read_from_all(void **state)
 
 	(void)state;
 	cluster_says(&w, 7001, MASTERS("myself,", "") REPLICAS(",fail?"), false);
-	assert_int_equal(cluster_said(w.m, n, w.now), 0);
+	assert_int_equal(nodes_digest_reusable(w.m, n, w.now), 0);
 	cluster_says(&w, 7001, MASTERS("myself,", "") REPLICAS(""), false);
-	assert_int_equal(cluster_said(w.m, n, w.now), SAID);
+	assert_int_equal(nodes_digest_reusable(w.m, n, w.now), SAID);
 	cluster_says(&w, 7001, MASTERS("myself,", ""), false);
-	assert_int_equal(cluster_said(w.m, n, w.now), 0);
+	assert_int_equal(nodes_digest_reusable(w.m, n, w.now), 0);
 	world_end(&w);
 }
 

@@ -91,22 +91,22 @@ static void is_followed(void **state)
 	(void)state;
 	tick(&w, 10000);
 	keys_sent(&w, 1);
-	assert_true(migrations_wait_for(w.m, node_at(&w, 7001), 0));
+	assert_true(migrations_need_poll(w.m, node_at(&w, 7001), 0));
 	listed_by(&w, 7001, &f);
 	assert_int_equal(migration_left_ms(w.m, only_one(&w), w.now), FACT_UNKNOWN);
 	assert_int_equal(events_of(&w, EVENT_MIGRATION), 1);
-	assert_true(migrations_wait_for(w.m, node_at(&w, 7001), 101));
-	assert_false(migrations_wait_for(w.m, node_at(&w, 7002), 0));
-	assert_true(migrations_in_failover(w.m, node_at(&w, 7002), text, sizeof(text)));
+	assert_true(migrations_need_poll(w.m, node_at(&w, 7001), 101));
+	assert_false(migrations_need_poll(w.m, node_at(&w, 7002), 0));
+	assert_true(migrations_failover_warning(w.m, node_at(&w, 7002), text, sizeof(text)));
 	assert_has(text, "1000 slots runs: this ENDS it");
-	assert_false(migrations_in_failover(w.m, node_at(&w, 7003), text, sizeof(text)));
+	assert_false(migrations_failover_warning(w.m, node_at(&w, 7003), text, sizeof(text)));
 	/* 1000 keys a second of 10,000: what is left counts down between two answers, too. */
 	for (int second = 1; second <= 5; second++) {
 		tick(&w, 1000);
 		keys_sent(&w, 1 + 1000 * second);
 		listed_by(&w, 7001, &f);
 	}
-	assert_in_range(100 * migration_done(w.m, only_one(&w)), 49, 51);
+	assert_in_range(100 * migration_progress(w.m, only_one(&w)), 49, 51);
 	assert_in_range(migration_left_ms(w.m, only_one(&w), w.now), 4400, 5600);
 	assert_in_range(migration_left_ms(w.m, only_one(&w), w.now + 2000), 2400, 3600);
 	/* The target's word is no news while the source answers. */
@@ -117,8 +117,8 @@ static void is_followed(void **state)
 	listed_by(&w, 7001, &f);
 	listed_by(&w, 7002, &f);
 	assert_int_equal(events_of(&w, EVENT_MIGRATION_OVER), 1);
-	assert_false(
-	    migrations_wait_for(w.m, node_at(&w, 7001), node_at(&w, 7001)->info.slot_export_bytes));
+	assert_false(migrations_need_poll(w.m, node_at(&w, 7001),
+					  node_at(&w, 7001)->info.slot_export_bytes));
 	tick(&w, 700000);
 	assert_int_equal(only_deployment(&w)->cluster->migration_count, 0);
 	world_end(&w);
@@ -168,9 +168,9 @@ static void an_import_outlives_a_failed_try(void **state)
 		    "redis_version:8.4.0\r\nredis_mode:cluster\r\nrun_id:%040d\r\nrole:master\r\n",
 		    port);
 	listed_by(&w, 7002, &f);
-	assert_true(migrations_wait_for(w.m, node_at(&w, 7002), 0));
-	assert_false(migrations_wait_for(w.m, node_at(&w, 7001), 0));
-	assert_true(migrations_in_failover(w.m, node_at(&w, 7001), text, sizeof(text)));
+	assert_true(migrations_need_poll(w.m, node_at(&w, 7002), 0));
+	assert_false(migrations_need_poll(w.m, node_at(&w, 7001), 0));
+	assert_true(migrations_failover_warning(w.m, node_at(&w, 7001), text, sizeof(text)));
 	assert_has(text, "this starts it anew");
 	tick(&w, 11000);
 	listed_by(&w, 7001, &try);
@@ -198,13 +198,13 @@ static void another_save_does_not_count(void **state)
 	snprintf(f.state, sizeof(f.state), "snapshotting");
 	/* That INFO was older than the answer. */
 	listed_by(&w, 7001, &f);
-	assert_true(migration_done(w.m, only_one(&w)) < 0);
+	assert_true(migration_progress(w.m, only_one(&w)) < 0);
 	for (int second = 1; second <= 5; second++) {
 		tick(&w, 1000);
 		keys_sent(&w, 1000 * second);
 		listed_by(&w, 7001, &f);
 	}
-	assert_in_range(100 * migration_done(w.m, only_one(&w)), 49, 51);
+	assert_in_range(100 * migration_progress(w.m, only_one(&w)), 49, 51);
 	assert_in_range(migration_left_ms(w.m, only_one(&w), w.now), 4400, 5600);
 	world_end(&w);
 }

@@ -49,9 +49,9 @@ static int64_t figure(const struct world *w, enum heat_figure f, unsigned slot)
 	return slot_heat_figure(only_deployment(w)->cluster->heat, f, slot, w->now);
 }
 
-static enum slot_heat_why why(const struct world *w, enum heat_figure f)
+static enum slot_heat_status why(const struct world *w, enum heat_figure f)
 {
-	return slot_heat_why(w->m, only_deployment(w), f);
+	return slot_heat_status(w->m, only_deployment(w), f);
 }
 
 static void load_is_growth(void **state)
@@ -61,7 +61,7 @@ static void load_is_growth(void **state)
 	(void)state;
 	told(&w, 7001, 42, 7, 1000000);
 	assert_int_equal(why(&w, HEAT_KEYS), SLOT_HEAT_KNOWN);
-	assert_int_equal(why(&w, HEAT_LOAD), SLOT_HEAT_WAITS);
+	assert_int_equal(why(&w, HEAT_LOAD), SLOT_HEAT_PENDING);
 	assert_int_equal(figure(&w, HEAT_KEYS, 42), 7);
 	assert_int_equal(figure(&w, HEAT_KEYS, 43), FACT_UNKNOWN);
 	w.now += 20000;
@@ -96,13 +96,13 @@ static void why_there_is_none(void **state)
 	struct observation o = observe(&w, ASK_SLOT_STATS, id_at(&w, 7001));
 
 	(void)state;
-	assert_int_equal(why(&w, HEAT_KEYS), SLOT_HEAT_OLD); /* Redis 7.0 */
-	assert_false(slot_heat_is_counted_by(node_at(&w, 7001)));
+	assert_int_equal(why(&w, HEAT_KEYS), SLOT_HEAT_UNSUPPORTED); /* Redis 7.0 */
+	assert_false(slot_heat_is_supported(node_at(&w, 7001)));
 	o.answer = ANSWER_REFUSED;
 	o.error = ERROR_NOPERM;
 	o.text = "NOPERM this user has no permissions to run the 'cluster|slot-stats' command";
 	apply(&w, &o);
-	assert_int_equal(why(&w, HEAT_KEYS), SLOT_HEAT_BARRED);
+	assert_int_equal(why(&w, HEAT_KEYS), SLOT_HEAT_FORBIDDEN);
 	assert_int_equal(node_at(&w, 7001)->refused, ASK_NONE); /* no trouble of the node's */
 	told(&w, 7001, 42, 7, FACT_UNKNOWN);
 	assert_int_equal(why(&w, HEAT_LOAD), SLOT_HEAT_OFF);
@@ -117,10 +117,10 @@ static void next_slot(void **state)
 	struct world w = cluster_world();
 
 	(void)state;
-	assert_int_equal(slot_heat_next(node_at(&w, 7002), 0), 5461);
-	assert_int_equal(slot_heat_next(node_at(&w, 7002), 6000), 6000);
-	assert_int_equal(slot_heat_next(node_at(&w, 7002), 10923), SLOT_COUNT);
-	assert_int_equal(slot_heat_next(node_at(&w, 7004), 0), SLOT_COUNT);
+	assert_int_equal(slot_heat_next_owned(node_at(&w, 7002), 0), 5461);
+	assert_int_equal(slot_heat_next_owned(node_at(&w, 7002), 6000), 6000);
+	assert_int_equal(slot_heat_next_owned(node_at(&w, 7002), 10923), SLOT_COUNT);
+	assert_int_equal(slot_heat_next_owned(node_at(&w, 7004), 0), SLOT_COUNT);
 	world_end(&w);
 }
 

@@ -45,8 +45,8 @@ static void followed(void **state)
 	struct world w = resharded_world();
 
 	(void)state;
-	assert_int_equal(open_slots_to_count(node_at(&w, 7002)), -1);
-	assert_int_equal(open_slots_to_count(node_at(&w, 7001)), 42);
+	assert_int_equal(open_slots_next_to_count(node_at(&w, 7002)), -1);
+	assert_int_equal(open_slots_next_to_count(node_at(&w, 7001)), 42);
 	assert_says(&w, "");
 	keys_left(&w, "42", 100000);
 	assert_says(&w, ", 100k keys left");
@@ -64,7 +64,7 @@ static void followed(void **state)
 	keys_left(&w, "42", 0);
 	assert_says(&w, ", no key left");
 	/* Its own word is due: is it closed? */
-	assert_true(open_slots_wait_for(node_at(&w, 7001)));
+	assert_true(open_slots_need_poll(node_at(&w, 7001)));
 	world_end(&w);
 }
 
@@ -127,7 +127,7 @@ static void a_count_in_the_same_millisecond_ends_no_wait(void **state)
 	tick(&w, 1000);
 	cluster_nodes(&w, 7001, OPEN_AT_1);
 	keys_left(&w, "42", 0);
-	assert_true(open_slots_wait_for(node_at(&w, 7001)));
+	assert_true(open_slots_need_poll(node_at(&w, 7001)));
 	world_end(&w);
 }
 

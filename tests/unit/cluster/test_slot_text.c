@@ -13,7 +13,7 @@ static void adds(struct slot_range *list, size_t *count, uint16_t first, uint16_
 
 static const char *told(const struct slot_range *list, size_t count, unsigned slots, char *out)
 {
-	return slots_text(&(struct slots_told){list, count, slots, false}, out);
+	return slots_text(&(struct slot_summary){list, count, slots, false}, out);
 }
 
 static void ranges_that_touch_are_one(void **state)
@@ -44,7 +44,7 @@ static void ranges_that_touch_are_one(void **state)
 static void says_where_to_cut(void **state)
 {
 	const struct slot_range list[4] = {{0, 0}, {10, 50}, {100, 109}, {16383, 16383}};
-	struct slots_told s = {list, 4, 63, true};
+	struct slot_summary s = {list, 4, 63, true};
 	int64_t cut[3] = {0}, uncut[3] = {0};
 	char text[SLOTS_TEXT_BYTES];
 
@@ -71,7 +71,7 @@ static void long_lists(void **state)
 		slot_ranges_add(
 		    list, &count, 16,
 		    (struct slot_range){(uint16_t)(10000 + i * 100), (uint16_t)(10050 + i * 100)});
-	slots_text(&(struct slots_told){list, count, 16384, true}, text);
+	slots_text(&(struct slot_summary){list, count, 16384, true}, text);
 	assert_has(text, ", 11500-11550 and 15568 others");
 }
 

@@ -128,13 +128,13 @@ static void many_ranges(void **state)
 {
 	struct world w = cluster_world();
 	const struct event *e = NULL;
-	char words[EVENT_WORDS_BYTES];
+	char words[EVENT_DESCRIPTION_BYTES];
 	(void)state;
 	cluster_nodes(&w, 7002, LINE_MASTER(CID1, 7001, "", "", 1, " 0-99 200-5099 5101-5399 5401-5460")
 					LINE_MASTER(CID2, 7002, "myself,", "", 9, " 100-199 5100 5400 5461-10922"));
 	assert_int_equal(count_events(&w, EVENT_SLOTS_MOVED, &e), 1);
 	assert_string_equal(e->detail, "102 slots, 100-199, 5100, 5400: 127.0.0.1:7001 -> 127.0.0.1:7002");
-	event_words(w.m, e, words);
+	event_describe(w.m, e, words);
 	assert_string_equal(words, "102 slots, 100-199, 5100 and 1 other: 127.0.0.1:7001 -> 127.0.0.1:7002");
 	world_end(&w);
 }
@@ -216,7 +216,7 @@ static void half_open(void **state)
 		cluster_nodes(&w, 7003, LINE_MASTER(CID3, 7003, "myself,", "", 3, " 10923-16383 [12182->-" CID1 "]"));
 		w.now += 1000;
 		cluster_nodes(&w, 7002, LINE_MASTER(CID2, 7002, "myself,", "", 2, " 5461-10922 [100-<-" CID1 "]"));
-		assert_int_equal(open_slots_wait_for(node_at(&w, 7002)), round == 0);
+		assert_int_equal(open_slots_need_poll(node_at(&w, 7002)), round == 0);
 		w.now += 1000;
 		cluster_nodes(&w, 7001, LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-5460"));
 	}
@@ -298,18 +298,18 @@ static void letters_stay(void **state)
 
 static void assert_doubt(const struct world *w, const char *says, const char *cost)
 {
-	struct cluster_doubt doubt;
-	char text[CLUSTER_DOUBT_BYTES];
-	assert_int_equal(cluster_doubts(w->m, only_deployment(w), w->now, &doubt, 1), 1);
-	assert_string_equal(cluster_doubt_text(&doubt, text, sizeof(text)), says);
-	assert_string_equal(cluster_doubt_cost(&doubt), cost);
+	struct cluster_dissent doubt;
+	char text[CLUSTER_DISSENT_BYTES];
+	assert_int_equal(cluster_find_dissents(w->m, only_deployment(w), w->now, &doubt, 1), 1);
+	assert_string_equal(cluster_dissent_text(&doubt, text, sizeof(text)), says);
+	assert_string_equal(cluster_dissent_impact(&doubt), cost);
 }
 
 /* 7001 has forgotten 7003, meets it again, has lost its address. */
 static void who_does_not_know_whom(void **state)
 {
 	struct world w = cluster_world();
-	struct cluster_doubt doubt;
+	struct cluster_dissent doubt;
 	struct verdict v;
 	(void)state;
 	w.now += 1000;
@@ -331,7 +331,7 @@ static void who_does_not_know_whom(void **state)
 			"an empty address");
 	w.now += 1000;
 	cluster_nodes(&w, 7001, OTHERS_OF_1 LINE_MASTER(CID3, 7003, "", "", 3, " 10923-16383"));
-	assert_int_equal(cluster_doubts(w.m, only_deployment(&w), w.now, &doubt, 1), 0);
+	assert_int_equal(cluster_find_dissents(w.m, only_deployment(&w), w.now, &doubt, 1), 0);
 	world_end(&w);
 }
 
@@ -588,17 +588,17 @@ static void fail_by_one_of_who_answers(void **state)
 {
 	struct world w = cluster_world();
 	const struct deployment *d = only_deployment(&w);
-	struct cluster_doubt doubt;
+	struct cluster_dissent doubt;
 	struct verdict v;
-	char text[CLUSTER_DOUBT_BYTES];
+	char text[CLUSTER_DISSENT_BYTES];
 	(void)state;
 	cluster_nodes(&w, 7002, SEEN_BY_2(",fail"));
 	assert_int_equal(slot_state(w.m, d, 0), SLOT_OK);
 	assert_false(node_at(&w, 7001)->said_down);
 	assert_int_equal(events_of(&w, EVENT_NODE_FAIL), 0);
 	assert_int_equal(model_failover_count(w.m), 0);
-	assert_int_equal(cluster_doubts(w.m, d, w.now, &doubt, 1), 2); /* 7003 has no line */
-	assert_string_equal(cluster_doubt_text(&doubt, text, sizeof(text)),
+	assert_int_equal(cluster_find_dissents(w.m, d, w.now, &doubt, 1), 2); /* 7003 has no line */
+	assert_string_equal(cluster_dissent_text(&doubt, text, sizeof(text)),
 			    HOST ":7002 calls " HOST ":7001 down (fail), which answers");
 	health_deployment(w.m, d, w.now, &v);
 	assert_int_equal(v.health, HEALTH_WARNING);

@@ -112,10 +112,10 @@ static void without_a_file(void **state)
 	assert_int_equal(verdict(&w), SUCCESSOR_FINE);
 	replica_says(&w, NO_FILE);
 	says(&w, "role-not-kept", "it has no configuration file");
-	assert_int_equal(verdict(&w), SUCCESSOR_FORGETS);
+	assert_int_equal(verdict(&w), SUCCESSOR_ROLE_NOT_PERSISTED);
 	/* A planned move still waits for a setting that may refuse it. */
 	replica_says(&w, NO_FILE "min_slaves_good_slaves:0\r\n");
-	assert_int_equal(verdict(&w), SUCCESSOR_ASKED);
+	assert_int_equal(verdict(&w), SUCCESSOR_PENDING);
 	/* A master that was restarted with its RDB file has a second id, too. */
 	master_says(&w, 5000, NO_FILE "second_repl_offset:15\r\ntotal_net_repl_input_bytes:0\r\n");
 	is_quiet(&w, "promotion-not-kept");
@@ -146,9 +146,9 @@ static void with_a_file_that_cannot_be_written(void **state)
 	assert_false(rewrites_fail(REWRITES(3, 2)));
 	assert_false(rewrites_fail(REWRITES(0, 0)));
 	assert_false(rewrites_fail("cmdstat_config|get:calls=1,failed_calls=1\r\n"));
-	assert_false(server_config_doubts_rewrites(node_at(&w, 21001), 0));
-	assert_false(server_config_doubts_rewrites(node_at(&w, 21002), 1));
-	assert_true(server_config_doubts_rewrites(node_at(&w, 21002), 0));
+	assert_false(server_config_needs_rewrite_check(node_at(&w, 21001), 0));
+	assert_false(server_config_needs_rewrite_check(node_at(&w, 21002), 1));
+	assert_true(server_config_needs_rewrite_check(node_at(&w, 21002), 0));
 	o.u.rewrites_fail = true;
 	apply(&w, &o);
 	says(&w, "role-not-kept", "it cannot write its configuration file");

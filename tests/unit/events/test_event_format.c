@@ -6,11 +6,11 @@
 #include "tests/unit/helpers/observe.h"
 #include "recording/legacy_fields.h"
 
-static const char *words(const struct event *e, char out[static EVENT_WORDS_BYTES])
+static const char *words(const struct event *e, char out[static EVENT_DESCRIPTION_BYTES])
 {
 	struct model *m = model_new(10);
 
-	event_words(m, e, out);
+	event_describe(m, e, out);
 	model_free(m);
 	return out;
 }
@@ -24,7 +24,7 @@ static struct event event_of(enum event_kind kind, const char *detail)
 			  .addr = "10.0.0.1:6379",
 			  .detail = detail};
 
-	older_event(&e);
+	legacy_fill_event(&e);
 	return e;
 }
 
@@ -32,7 +32,7 @@ static struct event event_of(enum event_kind kind, const char *detail)
 static void every_kind_has_words(void **state)
 {
 	static const char *const details[] = {"", "quorum 2/2", "replica", "sentinel x"};
-	char text[EVENT_WORDS_BYTES];
+	char text[EVENT_DESCRIPTION_BYTES];
 
 	(void)state;
 	for (int kind = EVENT_UNKNOWN; kind < EVENT_KIND_COUNT; kind++)
@@ -69,7 +69,7 @@ static void says_what_happened(void **state)
 	    {EVENT_ROLE_CHANGE_BAD, "replica new reported role is master",
 	     "10.0.0.1:6379 has another role than expected: new reported role is master"},
 	};
-	char text[EVENT_WORDS_BYTES];
+	char text[EVENT_DESCRIPTION_BYTES];
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
@@ -82,7 +82,7 @@ static void says_what_happened(void **state)
 static void counts_the_sentinels(void **state)
 {
 	struct event e = event_of(EVENT_SDOWN, "");
-	char text[EVENT_WORDS_BYTES];
+	char text[EVENT_DESCRIPTION_BYTES];
 
 	(void)state;
 	e.source_total = 1;
@@ -96,14 +96,15 @@ static void counts_the_sentinels(void **state)
 /* A detail longer than the room for it ends at a whole character. */
 static void long_details_are_cut(void **state)
 {
-	char detail[3 * EVENT_WORDS_BYTES] = "", text[EVENT_WORDS_BYTES], clean[EVENT_WORDS_BYTES];
+	char detail[3 * EVENT_DESCRIPTION_BYTES] = "", text[EVENT_DESCRIPTION_BYTES],
+			clean[EVENT_DESCRIPTION_BYTES];
 	const struct event e = event_of(EVENT_NOTE, detail);
 
 	(void)state;
 	for (size_t i = 0; i + 2 < sizeof(detail); i += 2)
 		memcpy(detail + i, "\xc3\xa9", 3);
 	words(&e, text);
-	assert_true(strlen(text) >= EVENT_WORDS_BYTES - 3);
+	assert_true(strlen(text) >= EVENT_DESCRIPTION_BYTES - 3);
 	text_clean(clean, sizeof(clean), text, strlen(text));
 	assert_string_equal(text, clean);
 }
@@ -113,7 +114,7 @@ static void shorten_to(const struct short_names *s, const char *text, const char
 	char out[200];
 
 	snprintf(out, sizeof(out), "%s", text);
-	short_names_use(s, out);
+	short_names_apply(s, out);
 	assert_string_equal(out, want);
 }
 

@@ -87,7 +87,7 @@ static void a_password_and_keyspace_events(void **state)
 	(void)state;
 	config_said(&w, 21001, "notify-keyspace-events", "xE");
 	config_said(&w, 21002, "notify-keyspace-events", "");
-	is(&w, SUCCESSOR_COSTS, "would send no keyspace events, unlike the master");
+	is(&w, SUCCESSOR_HAS_DRAWBACK, "would send no keyspace events, unlike the master");
 	link_lost(&w, 21002);
 	o.u.link = &open;
 	apply(&w, &o);
@@ -103,16 +103,16 @@ static void users(void **state)
 	struct buf list = BUF_INIT;
 
 	(void)state;
-	assert_true(users_matter(w.m, node_at(&w, 21001)));
+	assert_true(acl_users_need_poll(w.m, node_at(&w, 21001)));
 	replies(&w, 21001, ASK_USERS, "default");
-	assert_false(users_matter(w.m, node_at(&w, 21002)));
+	assert_false(acl_users_need_poll(w.m, node_at(&w, 21002)));
 	replies(&w, 21001, ASK_USERS, "admin,billing,default");
-	assert_true(users_matter(w.m, node_at(&w, 21002)));
+	assert_true(acl_users_need_poll(w.m, node_at(&w, 21002)));
 	assert_false(settings_are_read(node_at(&w, 21001)));
 	replies(&w, 21002, ASK_USERS, NULL);
 	is(&w, SUCCESSOR_FINE, "");
 	replies(&w, 21002, ASK_USERS, "bill,default");
-	is(&w, SUCCESSOR_COSTS,
+	is(&w, SUCCESSOR_HAS_DRAWBACK,
 	   "lacks its master's user admin: a client with that user would be refused");
 	add_clients(&list, 1, 2, "invoices", "user=billing");
 	lists_all(&w, 21001, NULL, &list);
@@ -165,11 +165,11 @@ static void memory_is_short(void **state)
 {
 	(void)state;
 	becomes(FULL(34000000, 0, 60000000, "noeviction") DATA,
-		FULL(34000000, 0, 36000000, "noeviction") DATA, SUCCESSOR_COSTS,
+		FULL(34000000, 0, 36000000, "noeviction") DATA, SUCCESSOR_HAS_DRAWBACK,
 		"has room for 2.0 MB more until it refuses writes: its maxmemory is 36 MB, the old "
 		"master's 60 MB");
 	becomes(FULL(34000000, 0, 0, "noeviction") DATA,
-		FULL(34000000, 0, 36000000, "allkeys-lru") DATA, SUCCESSOR_COSTS,
+		FULL(34000000, 0, 36000000, "allkeys-lru") DATA, SUCCESSOR_HAS_DRAWBACK,
 		"has room for 2.0 MB more until it throws away keys: its maxmemory is 36 MB, the "
 		"old master has no limit");
 	becomes(FULL(34000000, 0, 60000000, "noeviction") DATA,
@@ -195,7 +195,7 @@ static void as_bad_as_the_master(void **state)
 {
 	(void)state;
 	becomes(FULL(34000000, 0, 20000000, "noeviction") DATA,
-		FULL(34000000, 0, 20000000, "noeviction") DATA, SUCCESSOR_COSTS,
+		FULL(34000000, 0, 20000000, "noeviction") DATA, SUCCESSOR_HAS_DRAWBACK,
 		"would refuse every write, as the master does now: its maxmemory is 20 MB "
 		"(noeviction), the data 34 MB");
 }
@@ -231,14 +231,14 @@ static void min_replicas(void **state)
 	struct world w = set_of_three("", "min_slaves_good_slaves:0\r\n");
 	(void)state;
 	assert_true(server_config_matters(w.m, node_at(&w, 21002), CONFIG_MIN_REPLICAS));
-	is(&w, SUCCESSOR_ASKED,
+	is(&w, SUCCESSOR_PENDING,
 	   "may refuse every write: its min-replicas-to-write is being asked for");
-	assert_true(successor_is_asked(w.m, only_deployment(&w)->groups[0]));
+	assert_true(successor_awaits_replies(w.m, only_deployment(&w)->groups[0]));
 	config_said(&w, 21002, "min-replicas-to-write", "2");
 	config_said(&w, 21003, "min-replicas-to-write", "1");
 	config_said(&w, 21001, "replica-read-only", "yes");
-	assert_false(successor_is_asked(w.m, only_deployment(&w)->groups[0]));
-	is(&w, SUCCESSOR_COSTS,
+	assert_false(successor_awaits_replies(w.m, only_deployment(&w)->groups[0]));
+	is(&w, SUCCESSOR_HAS_DRAWBACK,
 	   "would refuse writes for about a second: its min-replicas-to-write is 2, and at first "
 	   "only the old master follows it");
 	/* One replica is left without the old master. */
@@ -246,15 +246,16 @@ static void min_replicas(void **state)
 	assert_string_equal(
 	    judged(&w, false).text,
 	    "would refuse every write: its min-replicas-to-write is 2, and 1 replica is left");
-	assert_int_equal(server_config_every_ms(w.m, node_at(&w, 21002), CONFIG_MIN_REPLICAS),
-			 60000);
+	assert_int_equal(
+	    server_config_poll_interval_ms(w.m, node_at(&w, 21002), CONFIG_MIN_REPLICAS), 60000);
 	config_said(&w, 21002, "min-replicas-to-write", "1");
 	is(&w, SUCCESSOR_FINE, "");
 	config_said(&w, 21002, "min-replicas-to-write", "3");
 	is(&w, SUCCESSOR_WORSE,
 	   "would refuse every write: its min-replicas-to-write is 3, and 2 replicas are left");
 	/* The setting is read often now, since somebody is about to mend it. */
-	assert_true(server_config_every_ms(w.m, node_at(&w, 21002), CONFIG_MIN_REPLICAS) < 1000);
+	assert_true(server_config_poll_interval_ms(w.m, node_at(&w, 21002), CONFIG_MIN_REPLICAS) <
+		    1000);
 	world_end(&w);
 }
 
@@ -306,8 +307,8 @@ static void failed_save(void **state)
 {
 	struct world w = set_of_three("", "rdb_last_bgsave_status:err\r\naof_enabled:0\r\n");
 	(void)state;
-	is(&w, SUCCESSOR_ASKED, ASKED);
-	assert_true(writes_ask_ping(node_at(&w, 21002)));
+	is(&w, SUCCESSOR_PENDING, ASKED);
+	assert_true(availability_needs_ping(node_at(&w, 21002)));
 	assert_false(server_config_matters(w.m, node_at(&w, 21002), CONFIG_STOP_WRITES));
 	pinged(&w, ERROR_NONE);
 	is(&w, SUCCESSOR_FINE, "");
@@ -334,7 +335,7 @@ static void failed_save_before_7(void **state)
 	      "rdb_last_bgsave_status:err\r\n",
 	      21002);
 	pinged(&w, ERROR_NONE);
-	is(&w, SUCCESSOR_ASKED, ASKED);
+	is(&w, SUCCESSOR_PENDING, ASKED);
 	assert_true(server_config_matters(w.m, node_at(&w, 21002), CONFIG_STOP_WRITES));
 	assert_true(server_config_matters(w.m, node_at(&w, 21002), CONFIG_SAVES));
 	assert_false(server_config_matters(w.m, node_at(&w, 21001), CONFIG_STOP_WRITES));
@@ -372,7 +373,7 @@ static void words(void **state)
 	struct successor s = judged(&w, true);
 	char text[SUCCESSOR_TEXT_BYTES];
 	(void)state;
-	assert_string_equal(successor_words(node_at(&w, 21002), &s, text, sizeof(text)),
+	assert_string_equal(successor_text(node_at(&w, 21002), &s, text, sizeof(text)),
 			    "127.0.0.1:21002 would refuse every write: its maxmemory is 20 MB "
 			    "(noeviction), the data 34 MB. Raise its maxmemory first");
 	/* A replica that does not answer is not judged. */

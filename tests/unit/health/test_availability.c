@@ -28,10 +28,10 @@ static void says(struct world *w, const char *more)
 	infof(w, id_at(w, 21001), MASTER, 21001, more);
 }
 
-static struct service writes(const struct world *w)
+static struct availability writes(const struct world *w)
 {
-	struct service s;
-	writes_of(w->m, only_deployment(w)->groups[0], w->now, &s);
+	struct availability s;
+	availability_of_writes(w->m, only_deployment(w)->groups[0], w->now, &s);
 	return s;
 }
 
@@ -44,9 +44,9 @@ static struct verdict health(const struct world *w)
 
 static void is_refused(const struct world *w, enum denial why, const char *text)
 {
-	struct service s = writes(w);
+	struct availability s = writes(w);
 	struct verdict v = health(w);
-	assert_int_equal(s.state, SERVICE_REFUSED);
+	assert_int_equal(s.state, AVAILABILITY_REFUSED);
 	assert_int_equal(s.why, why);
 	assert_has(v.text, text);
 	assert_int_equal(v.health, HEALTH_CRITICAL);
@@ -54,7 +54,7 @@ static void is_refused(const struct world *w, enum denial why, const char *text)
 
 static void is_served(const struct world *w)
 {
-	assert_int_equal(writes(w).state, SERVICE_OK);
+	assert_int_equal(writes(w).state, AVAILABILITY_OK);
 	assert_string_equal(health(w).text, "");
 	assert_int_equal(health(w).health, HEALTH_OK);
 }
@@ -187,7 +187,7 @@ static void memory_at_the_brim(void **state)
 	is_refused(&w, DENIED_MEMORY,
 		   "out of memory"); /* one try a second is in every other INFO */
 	says(&w, FULL(990000, 0, "noeviction", "# Errorstats\r\nerrorstat_OOM:count=1\r\n"));
-	assert_int_equal(writes(&w).state, SERVICE_OK);
+	assert_int_equal(writes(&w).state, AVAILABILITY_OK);
 	world_end(&w);
 }
 
@@ -201,8 +201,8 @@ static void failed_save(void **state)
 	struct world w = plain_world();
 	(void)state;
 	says(&w, "rdb_last_bgsave_status:err\r\naof_enabled:0\r\naof_last_write_status:ok\r\n");
-	assert_true(writes_ask_ping(node_at(&w, 21001)));
-	assert_int_equal(writes(&w).state, SERVICE_UNKNOWN);
+	assert_true(availability_needs_ping(node_at(&w, 21001)));
+	assert_int_equal(writes(&w).state, AVAILABILITY_UNKNOWN);
 	assert_int_equal(health(&w).health, HEALTH_OK);
 	ping(&w, 21001, ERROR_MISCONF);
 	is_refused(&w, DENIED_DISK,
@@ -210,15 +210,15 @@ static void failed_save(void **state)
 		   ":bgsave");
 	assert_int_equal(node_at(&w, 21001)->refused, ASK_NONE);
 	ping(&w, 21001, ERROR_NONE);
-	assert_int_equal(writes(&w).state, SERVICE_OK);
+	assert_int_equal(writes(&w).state, AVAILABILITY_OK);
 	assert_int_equal(health(&w).health, HEALTH_WARNING);
 	assert_has(health(&w).text, "last save to disk failed; it takes writes");
 	says(&w, "rdb_last_bgsave_status:ok\r\n");
 	is_served(&w);
-	assert_false(writes_ask_ping(node_at(&w, 21001)));
+	assert_false(availability_needs_ping(node_at(&w, 21001)));
 	/* the answer from before says nothing of the next time */
 	says(&w, "rdb_last_bgsave_status:err\r\n");
-	assert_int_equal(writes(&w).state, SERVICE_UNKNOWN);
+	assert_int_equal(writes(&w).state, AVAILABILITY_UNKNOWN);
 	world_end(&w);
 }
 
@@ -280,7 +280,7 @@ static void bound_not_known(void **state)
 	refuses_question(&w, 21001, ASK_CONFIG, ERROR_NOPERM, "NOPERM no");
 	says(&w, "min_slaves_good_slaves:1\r\n# Errorstats\r\nerrorstat_NOREPLICAS:count=5\r\n");
 	says(&w, "min_slaves_good_slaves:1\r\n# Errorstats\r\nerrorstat_NOREPLICAS:count=5\r\n");
-	assert_int_equal(writes(&w).state, SERVICE_UNKNOWN);
+	assert_int_equal(writes(&w).state, AVAILABILITY_UNKNOWN);
 	assert_has(writes(&w).reason, "1 replicas in time; not told");
 	assert_int_equal(health(&w).health, HEALTH_OK);
 	assert_int_equal(events_of(&w, EVENT_REFUSED), 0);
@@ -305,7 +305,7 @@ static void script_blocks(void **state)
 	assert_true(writes(&w).refused_per_s == 0);
 	/* of a replica it takes nothing from who writes */
 	refuses_question(&w, 21002, ASK_INFO, ERROR_BUSY, "BUSY Redis is busy running a script.");
-	assert_int_equal(writes(&w).state, SERVICE_OK);
+	assert_int_equal(writes(&w).state, AVAILABILITY_OK);
 	assert_int_equal(health(&w).health, HEALTH_WARNING);
 	world_end(&w);
 }
@@ -317,7 +317,7 @@ static void a_script_counts_from_the_last_answer(void **state)
 	(void)state;
 	for (int i = 0; i < 3; i++)
 		says(&w, "paused_reason:client_pause\r\npaused_actions:write\r\n");
-	assert_int_equal(writes(&w).state, SERVICE_REFUSED);
+	assert_int_equal(writes(&w).state, AVAILABILITY_REFUSED);
 	w.now += 1000;
 	refuses_question(&w, 21001, ASK_INFO, ERROR_BUSY, "BUSY Redis is busy running a script.");
 	is_refused(&w, DENIED_BUSY, "serves no client 1 s: a script blocks it");
@@ -411,7 +411,7 @@ static void client_list(struct world *w, const char *text)
 
 static bool asks_for_clients(const struct world *w)
 {
-	return writes_ask_clients(node_at(w, 21001), w->now);
+	return availability_needs_client_list(node_at(w, 21001), w->now);
 }
 
 static void paused_and_info_does_not_say(void **state)
@@ -442,7 +442,7 @@ static void clients_that_wait_by_themselves(void **state)
 	says(&w, BLOCKED(3, 10));
 	assert_true(asks_for_clients(&w));
 	client_list(&w, CLIENT("b", "blpop") CLIENT("b", "xreadgroup") CLIENT("b", "ft.search"));
-	assert_int_equal(writes(&w).state, SERVICE_OK);
+	assert_int_equal(writes(&w).state, AVAILABILITY_OK);
 	/* Valkey 8.0: until its replicas have it */
 	client_list(&w,
 		    CLIENT("b", "blpop") CLIENT("b", "ft.search") CLIENT("b", "cluster|setslot"));
@@ -533,15 +533,15 @@ static void first_look(void **state)
 static void first_look_at_a_blocked_one(void **state)
 {
 	struct world w = world_new();
-	struct service s;
+	struct availability s;
 	(void)state;
 	target(&w, 21001);
 	link_up(&w, 21001);
 	refuses_question(&w, 21001, ASK_INFO, ERROR_BUSY, "BUSY Redis is busy running a script.");
 	assert_int_equal(health(&w).health, HEALTH_CRITICAL);
 	assert_has(health(&w).text, "serves no client: a script blocks it");
-	assert_true(turns_all_away(node_at(&w, 21001)));
-	writes_of_all(w.m, only_deployment(&w), w.now, &s);
+	assert_true(node_refuses_all_clients(node_at(&w, 21001)));
+	availability_of_all_writes(w.m, only_deployment(&w), w.now, &s);
 	assert_int_equal(s.why, DENIED_BUSY);
 	world_end(&w);
 }
@@ -552,16 +552,16 @@ static void first_look_at_a_blocked_one(void **state)
 static void stale_replica(void **state)
 {
 	struct world w = plain_world();
-	struct service s;
+	struct availability s;
 	(void)state;
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 10,
 			"master_link_status:down\r\nmaster_link_down_since_seconds:3\r\n");
-	assert_true(writes_ask_ping(node_at(&w, 21002)));
+	assert_true(availability_needs_ping(node_at(&w, 21002)));
 	ping(&w, 21002, ERROR_NONE);
-	replica_reads_of(node_at(&w, 21002), &s);
-	assert_int_equal(s.state, SERVICE_OK);
+	availability_of_replica_reads(node_at(&w, 21002), &s);
+	assert_int_equal(s.state, AVAILABILITY_OK);
 	ping(&w, 21002, ERROR_MASTERDOWN);
-	replica_reads_of(node_at(&w, 21002), &s);
+	availability_of_replica_reads(node_at(&w, 21002), &s);
 	assert_int_equal(s.why, DENIED_STALE);
 	assert_has(health(&w).text, "refuses reads");
 	assert_int_equal(health(&w).health, HEALTH_WARNING);
@@ -571,25 +571,25 @@ static void stale_replica(void **state)
 static void cluster_reads(void **state)
 {
 	struct world w = cluster_world();
-	struct service s;
+	struct availability s;
 	(void)state;
-	writes_of_all(w.m, only_deployment(&w), w.now, &s);
-	assert_int_equal(s.state, SERVICE_OK);
+	availability_of_all_writes(w.m, only_deployment(&w), w.now, &s);
+	assert_int_equal(s.state, AVAILABILITY_OK);
 	cluster_info(&w, 7002, false, 3);
-	writes_of(w.m, group_of(&w, 7002), w.now, &s);
+	availability_of_writes(w.m, group_of(&w, 7002), w.now, &s);
 	assert_int_equal(s.why, DENIED_CLUSTER);
-	reads_of(w.m, group_of(&w, 7002), w.now, &s);
-	assert_int_equal(s.state, SERVICE_UNKNOWN);
+	availability_of_reads(w.m, group_of(&w, 7002), w.now, &s);
+	assert_int_equal(s.state, AVAILABILITY_UNKNOWN);
 	config_says(&w, 7002, "cluster-allow-reads-when-down", 0);
-	reads_of(w.m, group_of(&w, 7002), w.now, &s);
-	assert_int_equal(s.state, SERVICE_REFUSED);
+	availability_of_reads(w.m, group_of(&w, 7002), w.now, &s);
+	assert_int_equal(s.state, AVAILABILITY_REFUSED);
 	config_says(&w, 7002, "cluster-allow-reads-when-down", 1);
-	reads_of(w.m, group_of(&w, 7002), w.now, &s);
-	assert_int_equal(s.state, SERVICE_OK);
-	writes_of(w.m, group_of(&w, 7001), w.now, &s);
-	assert_int_equal(s.state, SERVICE_OK);
-	writes_of_all(w.m, only_deployment(&w), w.now, &s);
-	assert_int_equal(s.state, SERVICE_REFUSED);
+	availability_of_reads(w.m, group_of(&w, 7002), w.now, &s);
+	assert_int_equal(s.state, AVAILABILITY_OK);
+	availability_of_writes(w.m, group_of(&w, 7001), w.now, &s);
+	assert_int_equal(s.state, AVAILABILITY_OK);
+	availability_of_all_writes(w.m, only_deployment(&w), w.now, &s);
+	assert_int_equal(s.state, AVAILABILITY_REFUSED);
 	assert_string_equal(s.reason, "1 of 3 masters: the cluster is down");
 	world_end(&w);
 }

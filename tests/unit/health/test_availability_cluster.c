@@ -21,11 +21,11 @@ static void clients_wait(struct world *w)
 	apply(w, &o);
 }
 
-static struct service writes(const struct world *w)
+static struct availability writes(const struct world *w)
 {
-	struct service s;
+	struct availability s;
 
-	writes_of(w->m, group_of(w, 7001), w->now, &s);
+	availability_of_writes(w->m, group_of(w, 7001), w->now, &s);
 	return s;
 }
 

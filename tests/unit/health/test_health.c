@@ -133,14 +133,14 @@ static void late(void **state)
 static void awake_is_not_well(void **state)
 {
 	struct world w = sentinel_world();
-	struct service s;
+	struct availability s;
 	(void)state;
 	link_state(&w, id_at(&w, 21001), LINK_SILENT, "late");
 	w.now += 1000;
 	link_up(&w, 21001);
 	verdict_is(of_node(&w, 21001), HEALTH_CRITICAL, "no reply for 1 s");
-	writes_of(w.m, only_deployment(&w)->groups[0], w.now, &s);
-	assert_int_equal(s.state, SERVICE_UNKNOWN);
+	availability_of_writes(w.m, only_deployment(&w)->groups[0], w.now, &s);
+	assert_int_equal(s.state, AVAILABILITY_UNKNOWN);
 	world_end(&w);
 }
 

@@ -163,10 +163,10 @@ static void lost_from_here(void **state)
 	struct world w = sentinel_world();
 	(void)state;
 	link_lost(&w, 26003);
-	assert_false(hearsay_is_up(w.m, node_at(&w, 26003)));
+	assert_false(peer_report_is_up(w.m, node_at(&w, 26003)));
 	w.now += 2000;
 	peers(&w, 26001, 26002, 26003);
-	assert_true(hearsay_is_up(w.m, node_at(&w, 26003)));
+	assert_true(peer_report_is_up(w.m, node_at(&w, 26003)));
 	world_end(&w);
 }
 
@@ -180,10 +180,10 @@ static void never_asked(void **state)
 	w.now += 2000;
 	s.info_refresh_ms = 0;
 	listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, 26001), "mymaster", &s, 1);
-	assert_false(hearsay_is_up(w.m, node_at(&w, 21002)));
+	assert_false(peer_report_is_up(w.m, node_at(&w, 21002)));
 	s.info_refresh_ms = 100;
 	listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, 26001), "mymaster", &s, 1);
-	assert_true(hearsay_is_up(w.m, node_at(&w, 21002)));
+	assert_true(peer_report_is_up(w.m, node_at(&w, 21002)));
 	world_end(&w);
 }
 

@@ -10,13 +10,13 @@
 
 static void check_template(const struct world *w, const struct problem *p, const char *template)
 {
-	const struct speech speech = {
+	const struct format_ctx speech = {
 	    .m = w->m, .now_ms = w->now, .said = "a reason", .with_means = true, .with_todo = true};
 	char text[PROBLEM_TEXT_BYTES];
 
 	if (!template)
 		return;
-	problem_write(&speech, p, template, text, sizeof(text));
+	problem_expand_template(&speech, p, template, text, sizeof(text));
 	assert_null(strpbrk(text, "{}[]|"));
 }
 
@@ -54,24 +54,24 @@ static void every_row_can_be_said(void **state)
 }
 
 /* Returns the text of that row of line 2, of which each form is whole. */
-static const char *line_said(struct world *w, enum line_id id)
+static const char *line_said(struct world *w, enum headline_sentence_id id)
 {
 	static struct headline h;
 	const struct node *master = node_at(w, 21001);
 	const struct verdict verdict = {0};
-	struct telling t = {.verdict = &verdict,
-			    .speech = {.m = w->m, .now_ms = w->now, .said = "X"},
-			    .about = {.deployment_id = master->deployment_id,
-				      .group_id = master->group_id,
-				      .node_id = master->id,
-				      .since_ms = w->now - 8000,
-				      .count = 12,
-				      .of = 30,
-				      .needed = 5000},
-			    .h = &h};
+	struct headline_ctx t = {.verdict = &verdict,
+				 .speech = {.m = w->m, .now_ms = w->now, .said = "X"},
+				 .about = {.deployment_id = master->deployment_id,
+					   .group_id = master->group_id,
+					   .node_id = master->id,
+					   .since_ms = w->now - 8000,
+					   .count = 12,
+					   .of = 30,
+					   .needed = 5000},
+				 .h = &h};
 	const char *const forms[] = {h.text, h.brief, h.outage, h.todo};
 
-	headline_say(&t, id);
+	headline_format(&t, id);
 	for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++)
 		assert_null(strpbrk(forms[i], "{}[]|"));
 	return h.text;
@@ -83,7 +83,8 @@ static void a_fault_of_the_sentinels_fits_80_columns(void **state)
 	const size_t room = 80 - strlen(" WARNING  no automatic failover");
 	struct world w = listed_world();
 	struct short_names names;
-	const struct speech speech = {.m = w.m, .now_ms = w.now, .names = &names, .briefly = true};
+	const struct format_ctx speech = {
+	    .m = w.m, .now_ms = w.now, .names = &names, .briefly = true};
 	char cause[PROBLEM_TEXT_BYTES], cure[PROBLEM_TEXT_BYTES];
 
 	(void)state;
@@ -98,8 +99,8 @@ static void a_fault_of_the_sentinels_fits_80_columns(void **state)
 					  .of = FACT_UNKNOWN,
 					  .needed = 4};
 
-		problem_write(&speech, &p, row->words, cause, sizeof(cause));
-		problem_write(&speech, &p, row->todo, cure, sizeof(cure));
+		problem_expand_template(&speech, &p, row->words, cause, sizeof(cause));
+		problem_expand_template(&speech, &p, row->todo, cure, sizeof(cure));
 		if (row->means[0] && strlen(": ") + strlen(cause) > room &&
 		    strlen("  to do: ") + strlen(cure) > room)
 			fail_msg("neither \"%s\" nor \"%s\" fits", cause, cure);
@@ -112,7 +113,7 @@ static void every_line_can_be_said(void **state)
 	struct world w = listed_world();
 
 	(void)state;
-	for (enum line_id id = 0; id < LINE_COUNT; id++)
+	for (enum headline_sentence_id id = 0; id < LINE_COUNT; id++)
 		assert_true(line_said(&w, id)[0] != '\0');
 	assert_string_equal(line_said(&w, LINE_MASTERS_WELL),
 			    "clients can write to all 12 masters");
@@ -131,9 +132,9 @@ static void every_line_can_be_said(void **state)
 static const char *written(const struct problem *p, const char *template)
 {
 	static char text[PROBLEM_TEXT_BYTES];
-	const struct speech speech = {.now_ms = 20000};
+	const struct format_ctx speech = {.now_ms = 20000};
 
-	problem_write(&speech, p, template, text, sizeof(text));
+	problem_expand_template(&speech, p, template, text, sizeof(text));
 	return text;
 }
 
@@ -165,23 +166,23 @@ static void the_worst_leads(void **state)
 	struct problems list = {0};
 
 	(void)state;
-	assert_null(problems_lead(&list));
+	assert_null(problems_worst(&list));
 	problem_add(&list, PROBLEM_CUT_OFF, NULL, 0);
 	problem_add(&list, PROBLEM_SAME_ID, NULL, 0);
-	assert_int_equal(problems_lead(&list)->kind, PROBLEM_SAME_ID);
+	assert_int_equal(problems_worst(&list)->kind, PROBLEM_SAME_ID);
 	problem_add(&list, PROBLEM_DATA_LOST, NULL, 0);
-	assert_int_equal(problems_lead(&list)->kind, PROBLEM_DATA_LOST);
+	assert_int_equal(problems_worst(&list)->kind, PROBLEM_DATA_LOST);
 	/* That there is no master comes first. */
 	problem_add(&list, PROBLEM_LOST, NULL, 0)->of_master = true;
-	assert_int_equal(problems_lead(&list)->kind, PROBLEM_LOST);
+	assert_int_equal(problems_worst(&list)->kind, PROBLEM_LOST);
 	problems_free(&list);
 }
 
 /* --- one problem, in all outputs -------------------------------------------------------------------- */
 
-static void note_kind(void *owner, const struct trouble *t)
+static void note_kind(void *owner, const struct active_alert *t)
 {
-	*(enum trouble_kind *)owner = t->kind;
+	*(enum alert_kind *)owner = t->kind;
 }
 
 /* It follows its master all the same, and may refuse writes once it is promoted. */
@@ -189,7 +190,7 @@ static void the_disk_of_a_replica_is_full(void **state)
 {
 	struct world w = listed_world();
 	const struct deployment *d = only_deployment(&w);
-	enum trouble_kind alert = TROUBLE_COUNT;
+	enum alert_kind alert = ALERT_COUNT;
 	struct readiness ready;
 	struct headline line;
 	struct verdict v;
@@ -209,8 +210,8 @@ static void the_disk_of_a_replica_is_full(void **state)
 	readiness_of(w.m, d->groups[0], w.now, &ready);
 	assert_int_equal(ready.verdict, READY_DOUBTFUL);
 	assert_has(ready.text, "replica 127.0.0.1:21002 cannot write to its disk");
-	troubles_each(w.m, d, w.now, note_kind, &alert);
-	assert_int_equal(alert, TROUBLE_REPLICA);
+	active_alerts_each(w.m, d, w.now, note_kind, &alert);
+	assert_int_equal(alert, ALERT_REPLICA);
 	world_end(&w);
 }
 

@@ -45,7 +45,7 @@ static void a_replaced_master_comes_back_below_the_new_one(void **state)
 	for (int listed_yet = 0; listed_yet < 2; listed_yet++) {
 		struct world w = replaced(listed_yet == 1);
 		struct headline_todos todos;
-		char way[RESTART_WAY_BYTES];
+		char way[RESTART_REPLICAOF_BYTES];
 
 		assert_string_equal(todo(&w), "start 21001 as a replica of 21002");
 		headline_todos_of(w.m, only_deployment(&w), w.now, &todos);
@@ -55,8 +55,9 @@ static void a_replaced_master_comes_back_below_the_new_one(void **state)
 		    "start 127.0.0.1:21001 as a replica of 127.0.0.1:21002: replicaof 127.0.0.1 "
 		    "21002 in its configuration file, or --replicaof 127.0.0.1 21002 on its "
 		    "command line");
-		assert_has(restart_way(restart_below(w.m, node_at(&w, 21001)), way),
-			   "--replicaof 127.0.0.1 21002 ");
+		assert_has(
+		    restart_replicaof_text(restart_needs_replicaof(w.m, node_at(&w, 21001)), way),
+		    "--replicaof 127.0.0.1 21002 ");
 		world_end(&w);
 	}
 }
@@ -68,15 +69,15 @@ static void a_replica_is_started_as_it_is(void **state)
 
 	(void)state;
 	link_lost(&w, 21003);
-	assert_null(restart_below(w.m, node_at(&w, 21003)));
-	assert_null(restart_below(w.m, node_at(&w, 21002)));
-	assert_null(restart_below(w.m, node_at(&w, 26001)));
+	assert_null(restart_needs_replicaof(w.m, node_at(&w, 21003)));
+	assert_null(restart_needs_replicaof(w.m, node_at(&w, 21002)));
+	assert_null(restart_needs_replicaof(w.m, node_at(&w, 26001)));
 	tick(&w, 4000);
 	info_master(&w, 21002, 5100, "");
 	assert_string_equal(todo(&w), "start 21001 and 21003 (21001 as a replica of 21002)");
 	/* No master is left that could be followed. */
 	link_lost(&w, 21002);
-	assert_null(restart_below(w.m, node_at(&w, 21001)));
+	assert_null(restart_needs_replicaof(w.m, node_at(&w, 21001)));
 	world_end(&w);
 }
 
@@ -87,7 +88,7 @@ static void a_cluster_needs_no_help(void **state)
 	(void)state;
 	link_lost(&w, 7001);
 	tick(&w, 4000);
-	assert_null(restart_below(w.m, node_at(&w, 7001)));
+	assert_null(restart_needs_replicaof(w.m, node_at(&w, 7001)));
 	assert_null(strstr(todo(&w), "replica of"));
 	world_end(&w);
 }

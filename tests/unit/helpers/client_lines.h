@@ -38,13 +38,13 @@ static inline void answers(struct world *w, int port, enum question q, const cha
 /* Empties the list. */
 static inline void lists_all(struct world *w, int port, const char *arg, struct buf *list)
 {
-	struct client_census census;
+	struct client_list_reply census;
 	struct buf picked = BUF_INIT;
 
-	census_parse_all(&census, buf_str(list), list->len);
-	applications_pick(&picked, &census);
+	client_list_parse_all(&census, buf_str(list), list->len);
+	applications_summarize(&picked, &census);
 	answers(w, port, ASK_APPLICATIONS, arg, REPLY_STRING, buf_str(&picked));
-	census_done(&census);
+	client_list_done(&census);
 	buf_free(&picked);
 	buf_free(list);
 }

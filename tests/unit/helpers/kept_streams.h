@@ -58,22 +58,22 @@ static inline void stream_add(struct buf *out, const char *lines)
 }
 
 /* Keeps the writes of these lines, which begin in database 0. */
-static inline struct kept *stream_kept(const char *lines)
+static inline struct write_buffer *stream_kept(const char *lines)
 {
-	struct kept *k = kept_new(STREAM_ROOM);
+	struct write_buffer *k = write_buffer_new(STREAM_ROOM);
 	struct buf bytes = BUF_INIT;
 
 	assert_non_null(k);
-	kept_begins_in(k, 0);
+	write_buffer_set_first_db(k, 0);
 	stream_add(&bytes, lines);
-	assert_true(kept_feed(k, buf_str(&bytes), bytes.len, STREAM_WALL_MS));
+	assert_true(write_buffer_feed(k, buf_str(&bytes), bytes.len, STREAM_WALL_MS));
 	buf_free(&bytes);
 	return k;
 }
 
 /* Writes "0: SET a 1", or "0/2: SET a 1" for a write of the second transaction. The first number is the database; "<00>"
  * stands for a byte that cannot be printed. */
-static inline void stream_write_text(const struct kept_write *w, struct buf *out)
+static inline void stream_write_text(const struct buffered_write *w, struct buf *out)
 {
 	buf_addf(out, "%d", w->db);
 	if (w->transaction)
@@ -88,12 +88,12 @@ static inline void stream_write_text(const struct kept_write *w, struct buf *out
 }
 
 /* Returns all kept writes, a line each. The caller frees it with buf_free. */
-static inline struct buf stream_text(const struct kept *k)
+static inline struct buf stream_text(const struct write_buffer *k)
 {
 	struct buf out = BUF_INIT;
-	struct kept_write w;
+	struct buffered_write w;
 
-	for (size_t i = 0; kept_at(k, i, &w); i++) {
+	for (size_t i = 0; write_buffer_at(k, i, &w); i++) {
 		stream_write_text(&w, &out);
 		buf_addstr(&out, "\n");
 	}

@@ -31,7 +31,7 @@ static inline struct world replaced_world(void)
 	return w;
 }
 
-static inline struct kept_facts facts_of(const struct world *w, enum kept_state state,
+static inline struct kept_facts facts_of(const struct world *w, enum lost_writes_state state,
 					 int64_t writes)
 {
 	return (struct kept_facts){.state = state,
@@ -52,7 +52,7 @@ static inline void keep(struct world *w, const struct kept_facts *f)
 	apply(w, &o);
 }
 
-static inline void kept(struct world *w, enum kept_state state, int64_t writes)
+static inline void kept(struct world *w, enum lost_writes_state state, int64_t writes)
 {
 	const struct kept_facts f = facts_of(w, state, writes);
 

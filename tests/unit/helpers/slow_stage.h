@@ -66,7 +66,7 @@ static inline void answer_log(struct stage *s, enum question q)
 	struct slow_log_facts facts;
 	struct observation o = observe(&s->w, q, id_at(&s->w, MASTER));
 
-	if (!load_log_of(node_at(&s->w, MASTER)->load, q)->is_due)
+	if (!slow_calls_of(node_at(&s->w, MASTER)->load, q)->is_due)
 		return;
 	slow_log_parse(&facts, s->log, strlen(s->log));
 	o.u.slow_log = &facts;

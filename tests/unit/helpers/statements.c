@@ -19,7 +19,7 @@ struct playing {
 	int64_t now_ms, wall_ms;
 	struct screen *screen;
 	struct alerts alert_rules;
-	struct alert_book *alert_book;
+	struct alert_state *alert_book;
 	struct buf json, text, metrics, report;
 	struct moment moment;
 };
@@ -233,10 +233,10 @@ static void say_on_alert(struct playing *p, const struct deployment *d)
 {
 	struct alert_message message;
 
-	while (alert_book_next(p->alert_book, p->replay.m, p->now_ms, &message)) {
+	while (alert_state_next_message(p->alert_book, p->replay.m, p->now_ms, &message)) {
 		if (!message.resolved && strcmp(message.deployment, d->name) == 0)
 			say(&p->moment, "on-alert", message.addr, message.text);
-		alert_book_done(p->alert_book, message.number, true, p->now_ms);
+		alert_state_message_done(p->alert_book, message.number, true, p->now_ms);
 	}
 }
 
@@ -295,7 +295,7 @@ static void look_at_all(struct playing *p, void (*look)(const struct moment *))
 	const struct deployment *d;
 	size_t cursor = 0, i = 0;
 
-	alert_book_look(p->alert_book, p->replay.m, p->now_ms);
+	alert_state_update(p->alert_book, p->replay.m, p->now_ms);
 	while ((d = model_next_deployment(p->replay.m, &cursor))) {
 		look_at(p, d, json_array_get(list, i++));
 		look(&p->moment);
@@ -321,13 +321,13 @@ static struct playing *playing_new(const char *path)
 	p->screen = open_for_rows();
 	p->alert_rules = ALERTS_DEFAULT;
 	p->alert_rules.critical_for_s = p->alert_rules.warning_for_s = 1;
-	p->alert_book = alert_book_new(&p->alert_rules);
+	p->alert_book = alert_state_new(&p->alert_rules);
 	return p;
 }
 
 static void playing_free(struct playing *p)
 {
-	alert_book_free(p->alert_book);
+	alert_state_free(p->alert_book);
 	screen_close(p->screen);
 	replay_close(&p->replay);
 	buf_free(&p->json);

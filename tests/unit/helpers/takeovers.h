@@ -190,12 +190,12 @@ static inline struct run begin_with_pause(void)
 /* The action wants the clients of the server at this port, and gets the list. */
 static inline void census_is(struct run *r, int port, const char *list)
 {
-	struct client_census c;
+	struct client_list_reply c;
 
 	assert_int_equal(action_wants_clients(r->a, r->w.m, r->w.now), id_at(&r->w, port));
-	assert_true(census_parse(&c, list, strlen(list)));
+	assert_true(client_list_parse(&c, list, strlen(list)));
 	action_sees_clients(r->a, id_at(&r->w, port), &c, r->w.now);
-	census_done(&c);
+	client_list_done(&c);
 }
 
 #endif

@@ -38,7 +38,7 @@ static struct world after(struct world *old, int64_t other_clock_ms)
 	int64_t then = WALL + old->now - T0 - other_clock_ms;
 
 	target(&w, 26001);
-	assert_true(model_adopt(w.m, old->m, old->now, then, w.now, WALL + w.now - T0));
+	assert_true(history_import(w.m, old->m, old->now, then, w.now, WALL + w.now - T0));
 	assert_int_equal(event_log_count(model_events(w.m)), event_log_count(model_events(old->m)));
 	assert_int_equal(node_count(&w), 1);
 	w = sentinel_world_in(w);
@@ -77,11 +77,11 @@ static void a_quick_look_first(void **state)
 
 	(void)state;
 	target(&w, 26001);
-	assert_true(model_adopt(w.m, early.m, old.now, then, w.now, WALL + w.now - T0));
+	assert_true(history_import(w.m, early.m, old.now, then, w.now, WALL + w.now - T0));
 	assert_int_equal(event_log_count(model_events(w.m)), early_events);
 	assert_int_equal(model_failover_count(w.m), 0);
 	for (int i = 0; i < 2; i++) {
-		assert_true(model_adopt(w.m, old.m, old.now, then, w.now, WALL + w.now - T0));
+		assert_true(history_import(w.m, old.m, old.now, then, w.now, WALL + w.now - T0));
 		assert_true(event_log_count(model_events(old.m)) > early_events);
 		assert_int_equal(event_log_count(model_events(w.m)),
 				 event_log_count(model_events(old.m)));
@@ -103,9 +103,9 @@ static void who_watches_for_us(void **state)
 			     w = {.m = model_new(1000), .now = old.now + 10000};
 
 		target(&w, 26001);
-		assert_true(model_adopt(w.m, old.m, old.now, WALL, w.now, WALL + 10000));
+		assert_true(history_import(w.m, old.m, old.now, WALL, w.now, WALL + 10000));
 		if (goes_on)
-			model_adopted_goes_on(w.m);
+			history_import_set_running(w.m);
 		w = sentinel_world_in(w);
 		for (int i = 0; i < 5; i++)
 			tick(&w, 1000);
@@ -145,7 +145,7 @@ static void another_deployment_has_its_own_past(void **state)
 	(void)state;
 	target(&w, 26001);
 	assert_true(
-	    model_adopt(w.m, old.m, old.now, WALL + old.now - T0, w.now, WALL + w.now - T0));
+	    history_import(w.m, old.m, old.now, WALL + old.now - T0, w.now, WALL + w.now - T0));
 	assert_int_equal(events_of(&w, EVENT_SWITCH_MASTER), 1);
 	assert_false(event_log_save_cut(model_events(w.m), &cuts, &bytes));
 	event_log_save(model_events(w.m), 0, &bytes);
@@ -181,7 +181,7 @@ static void members_of_a_failover(void **state)
 	(void)state;
 	target_host(&w, "elsewhere", 1);
 	target(&w, 26001);
-	model_adopt(w.m, old.m, old.now, WALL + old.now - T0, w.now, WALL + w.now - T0);
+	history_import(w.m, old.m, old.now, WALL + old.now - T0, w.now, WALL + w.now - T0);
 	f = model_failover_at(w.m, 0);
 	assert_int_equal(f->observer_count, then->observer_count);
 	assert_true(f->observer_count > 0);
@@ -213,7 +213,7 @@ static void a_failover_in_two_halves(void **state)
 	w = (struct world){.m = model_new(1000), .now = old.now + 1000};
 	target(&w, 26001);
 	assert_true(
-	    model_adopt(w.m, old.m, old.now, WALL + old.now - T0, w.now, WALL + w.now - T0));
+	    history_import(w.m, old.m, old.now, WALL + old.now - T0, w.now, WALL + w.now - T0));
 	w = sentinel_world_in(w);
 	tick(&w, 500);
 	for (int port = 26001; port <= 26003; port++)
@@ -295,7 +295,7 @@ static void graphs_go_on_after_a_gap(void **state)
 	w = (struct world){.m = model_new(1000), .now = old.now + 60000};
 	target(&w, 26001);
 	assert_true(
-	    model_adopt(w.m, old.m, old.now, WALL + old.now - T0, w.now, WALL + w.now - T0));
+	    history_import(w.m, old.m, old.now, WALL + old.now - T0, w.now, WALL + w.now - T0));
 	w = sentinel_world_in(w);
 	n = model_node(w.m, id_at(&w, 21001));
 	assert_true(value_at(&w, n, ended - 30000) == 700);
@@ -326,7 +326,7 @@ static void old_values_are_not_of_now(void **state)
 	w = (struct world){.m = model_new(1000), .now = old.now + 500};
 	target(&w, 26001);
 	assert_true(
-	    model_adopt(w.m, old.m, old.now, WALL + old.now - T0, w.now, WALL + w.now - T0));
+	    history_import(w.m, old.m, old.now, WALL + old.now - T0, w.now, WALL + w.now - T0));
 	masters(&w, 26001, 21001, 0, 0);
 	replicas(&w, 26001, 21002, 0, 21003, 0);
 	link_up(&w, 21002);
@@ -350,7 +350,7 @@ static void only_what_is_watched(void **state)
 	(void)state;
 	target(&w, 7001);
 	assert_false(
-	    model_adopt(w.m, old.m, old.now, WALL + old.now - T0, w.now, WALL + w.now - T0));
+	    history_import(w.m, old.m, old.now, WALL + old.now - T0, w.now, WALL + w.now - T0));
 	assert_int_equal(event_log_count(model_events(w.m)), 0);
 	world_end(&old);
 	world_end(&w);
@@ -364,15 +364,15 @@ static void a_past_of_all(void **state)
 	(void)state;
 	target(&w, 26001);
 	target(&w, 26002);
-	assert_true(model_is_covered(old.m, w.m));
+	assert_true(model_has_all_deployments(old.m, w.m));
 	target(&w, 7001);
-	assert_true(model_is_akin(old.m, w.m));
-	assert_false(model_is_covered(old.m, w.m));
+	assert_true(model_shares_deployment(old.m, w.m));
+	assert_false(model_has_all_deployments(old.m, w.m));
 	world_end(&old);
 	world_end(&w);
 }
 
-static void keep(struct world *w, enum kept_state state, int64_t since_ms)
+static void keep(struct world *w, enum lost_writes_state state, int64_t since_ms)
 {
 	const struct kept_facts facts = {.state = state,
 					 .parting = since_ms,
@@ -395,19 +395,19 @@ static void undecided_writes_stay(void **state)
 	const struct event *e = NULL;
 
 	(void)state;
-	keep(&old, KEPT_SAVED, old.now - 300000);
-	keep(&old, KEPT_COMPLETE, old.now - 5000);
+	keep(&old, LOST_WRITES_SAVED, old.now - 300000);
+	keep(&old, LOST_WRITES_ALL_KEPT, old.now - 5000);
 	w = after(&old, 0);
 	g = only_deployment(&w)->groups[0];
 	assert_int_equal(g->kept_count, 1);
-	assert_int_equal(g->kept[0].facts.state, KEPT_COMPLETE);
+	assert_int_equal(g->kept[0].facts.state, LOST_WRITES_ALL_KEPT);
 	assert_int_equal(g->kept[0].facts.writes, 311);
 	assert_int_equal(g->kept[0].facts.since_ms, old.now - 5000);
 	assert_int_equal(g->kept[0].facts.old_master_id, id_at(&w, 21001));
 	assert_int_equal(count_events(&w, EVENT_WRITES_KEPT, &e), 1);
-	keep(&w, KEPT_DISMISSED, old.now - 5000);
+	keep(&w, LOST_WRITES_DISMISSED, old.now - 5000);
 	assert_int_equal(g->kept_count, 1);
-	assert_int_equal(g->kept[0].facts.state, KEPT_DISMISSED);
+	assert_int_equal(g->kept[0].facts.state, LOST_WRITES_DISMISSED);
 	world_end(&old);
 	world_end(&w);
 }

@@ -30,7 +30,7 @@ static struct world later(struct world *old, int target_port)
 
 	target(&w, target_port);
 	assert_true(
-	    model_adopt(w.m, old->m, old->now, WALL + old->now - T0, w.now, WALL + w.now - T0));
+	    history_import(w.m, old->m, old->now, WALL + old->now - T0, w.now, WALL + w.now - T0));
 	return w;
 }
 
@@ -45,7 +45,7 @@ static void changed(const struct world *w, const char *expected)
 {
 	const struct event_log *log = model_events(w->m);
 	struct buf all = BUF_INIT;
-	char words[EVENT_WORDS_BYTES];
+	char words[EVENT_DESCRIPTION_BYTES];
 	size_t gaps = 0;
 
 	for (size_t i = 0; i < event_log_count(log); i++) {
@@ -53,7 +53,7 @@ static void changed(const struct world *w, const char *expected)
 
 		if (e->kind != EVENT_UNWATCHED)
 			continue;
-		event_words(w->m, e, words);
+		event_describe(w->m, e, words);
 		if (strncmp(words, "not watched from ", 17) == 0)
 			gaps++;
 		else

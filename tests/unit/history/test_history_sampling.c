@@ -16,7 +16,8 @@ static bool spare(struct world *w, const char *role, int64_t offset)
 	facts.slave_repl_offset = offset;
 	facts.role = strcmp(role, "master") == 0 ? ROLE_MASTER : ROLE_REPLICA;
 	o.u.info = &facts;
-	return archive_is_spare(w->m, &o, INTERVAL_MS, archive_one_in(node_count(w), INTERVAL_MS));
+	return history_sampling_skips(w->m, &o, INTERVAL_MS,
+				      history_sampling_ratio(node_count(w), INTERVAL_MS));
 }
 
 static void calm_times_tell_the_same(void **state)
@@ -35,7 +36,7 @@ static void calm_times_tell_the_same(void **state)
 		assert_false(spare(&w, "master", 6000));
 		o = observe(&w, ASK_INFO, id_at(&w, 21002));
 		o.answer = ANSWER_TIMEOUT;
-		assert_false(archive_is_spare(w.m, &o, INTERVAL_MS, 5));
+		assert_false(history_sampling_skips(w.m, &o, INTERVAL_MS, 5));
 	}
 	assert_int_equal(kept, 4);
 	message(&w, 26001, "+sdown", ABOUT_REPLICA);
@@ -47,12 +48,12 @@ static void calm_times_tell_the_same(void **state)
 static void large_fleets_as_much_as_others(void **state)
 {
 	(void)state;
-	assert_int_equal(archive_one_in(0, 0), 5);
-	assert_int_equal(archive_one_in(500, 1000), 5);
-	assert_int_equal(archive_one_in(1505, 1000), 15);
-	assert_int_equal(archive_one_in(2000, 1000), 20);
-	assert_int_equal(archive_one_in(2000, 10000), 5);
-	assert_int_equal(archive_one_in(200, 100), 20);
+	assert_int_equal(history_sampling_ratio(0, 0), 5);
+	assert_int_equal(history_sampling_ratio(500, 1000), 5);
+	assert_int_equal(history_sampling_ratio(1505, 1000), 15);
+	assert_int_equal(history_sampling_ratio(2000, 1000), 20);
+	assert_int_equal(history_sampling_ratio(2000, 10000), 5);
+	assert_int_equal(history_sampling_ratio(200, 100), 20);
 }
 
 int main(void)

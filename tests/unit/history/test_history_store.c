@@ -24,24 +24,24 @@
 static void by_time(void **state)
 {
 	/* Two sessions at once, a gap, and one more. */
-	struct archive_file items[] = {
+	struct history_file items[] = {
 	    {.path = (char *)"d", .begun_s = 500, .ended_s = 600},
 	    {.path = (char *)"c", .begun_s = 300, .ended_s = 350},
 	    {.path = (char *)"b", .begun_s = 200, .ended_s = 400},
 	    {.path = (char *)"a", .begun_s = 100, .ended_s = 200},
 	};
-	const struct archive_files f = {.items = items, .count = 4};
+	const struct history_files f = {.items = items, .count = 4};
 
 	(void)state;
-	assert_null(archive_files_at(&f, 99));
-	assert_string_equal(archive_files_at(&f, 150)->path, "a");
-	assert_string_equal(archive_files_at(&f, 310)->path, "c");
-	assert_string_equal(archive_files_at(&f, 360)->path, "b");
-	assert_string_equal(archive_files_at(&f, 450)->path, "b");
-	assert_string_equal(archive_files_at(&f, 9999)->path, "d");
-	assert_string_equal(archive_files_behind(&f, 200)->path, "b");
-	assert_string_equal(archive_files_behind(&f, 400)->path, "d");
-	assert_null(archive_files_behind(&f, 600));
+	assert_null(history_files_at(&f, 99));
+	assert_string_equal(history_files_at(&f, 150)->path, "a");
+	assert_string_equal(history_files_at(&f, 310)->path, "c");
+	assert_string_equal(history_files_at(&f, 360)->path, "b");
+	assert_string_equal(history_files_at(&f, 450)->path, "b");
+	assert_string_equal(history_files_at(&f, 9999)->path, "d");
+	assert_string_equal(history_files_after(&f, 200)->path, "b");
+	assert_string_equal(history_files_after(&f, 400)->path, "d");
+	assert_null(history_files_after(&f, 600));
 }
 
 /* A service that watches others has a file every hour: all of them are known by one. */
@@ -49,25 +49,25 @@ static void of_others(void **state)
 {
 	static const char *const paths[] = {"/s/aaaa-900.rec", "/s/aaaa-800.rec", "/s/bbbb-700.rec",
 					    "/s/aaaa-600.rec", "/s/bbbb-500.rec"};
-	struct archive_files f = {.items = calloc(5, sizeof(*f.items)), .count = 5, .cap = 5};
+	struct history_files f = {.items = calloc(5, sizeof(*f.items)), .count = 5, .cap = 5};
 
 	(void)state;
 	for (size_t i = 0; i < 5; i++)
 		f.items[i].path = strdup(paths[i]);
-	archive_files_refuse(&f, &f.items[1], true);
+	history_files_exclude(&f, &f.items[1], true);
 	assert_int_equal(f.count, 2);
 	assert_string_equal(f.items[0].path, paths[2]);
-	archive_files_refuse(&f, &f.items[0], false);
+	history_files_exclude(&f, &f.items[0], false);
 	assert_int_equal(f.count, 1);
 	assert_string_equal(f.items[0].path, paths[4]);
-	archive_files_free(&f);
+	history_files_free(&f);
 }
 
 /* --- which ones stay ----------------------------------------------------------------------------- */
 
-static struct archive *open_for(struct run *run, const char *targets, int64_t bytes)
+static struct history_store *open_for(struct run *run, const char *targets, int64_t bytes)
 {
-	const struct archive_config config = {
+	const struct history_store_config config = {
 	    .loop = ev_default_loop(0),
 	    .targets = targets,
 	    .keeps = true,
@@ -77,36 +77,37 @@ static struct archive *open_for(struct run *run, const char *targets, int64_t by
 			 .version = "1",
 			 .operator_name = "test"}};
 	struct buf err = BUF_INIT;
-	struct archive *h = archive_open(&config, &err);
+	struct history_store *h = history_store_open(&config, &err);
 
-	if (!archive_keeps(h))
+	if (!history_store_is_recording(h))
 		fail_msg("%s", buf_str(&err));
 	buf_free(&err);
 	return h;
 }
 
-static struct archive *open_archive(struct run *run, int64_t bytes)
+static struct history_store *open_archive(struct run *run, int64_t bytes)
 {
 	return open_for(run, TARGETS, bytes);
 }
 
 /* A tick with all that it causes: one job creates the next file, the next tick switches to it, and a job closes the old one. */
-static void settled_tick(struct archive *h, const struct model *m, int64_t now_ms, int64_t wall_ms)
+static void settled_tick(struct history_store *h, const struct model *m, int64_t now_ms,
+			 int64_t wall_ms)
 {
 	for (int i = 0; i < 2; i++) {
-		archive_tick(h, m, now_ms, wall_ms);
+		history_store_tick(h, m, now_ms, wall_ms);
 		ev_run(ev_default_loop(0), 0);
 	}
 }
 
-static size_t count_files(const struct archive *h)
+static size_t count_files(const struct history_store *h)
 {
-	struct archive_files files;
+	struct history_files files;
 	size_t count;
 
-	archive_files(archive_location(h), &files, NULL);
+	history_store_files(archive_location(h), &files, NULL);
 	count = files.count;
-	archive_files_free(&files);
+	history_files_free(&files);
 	return count;
 }
 
@@ -114,13 +115,13 @@ static size_t count_files(const struct archive *h)
 static void what_nobody_watches_goes(void **state)
 {
 	const struct timespec times[2] = {{.tv_sec = 2000}, {.tv_sec = 2000}};
-	struct archive *h;
+	struct history_store *h;
 	struct run run;
 
 	(void)state;
 	setenv("XDG_STATE_HOME", path_of("others"), 1);
 	run_begin(&run, path_of("run"), 0);
-	archive_close(open_archive(&run, 100 << 20), run.m, 5000);
+	history_store_close(open_archive(&run, 100 << 20), run.m, 5000);
 	put_file(path_of("others/redoubt/00000000000000aa-000000001000.rec"), "old", 3);
 	put_file(path_of("others/redoubt/00000000000000aa-000000002000.rec"), "new", 3);
 	assert_int_equal(utimensat(AT_FDCWD,
@@ -132,7 +133,7 @@ static void what_nobody_watches_goes(void **state)
 	    access(path_of("others/redoubt/00000000000000aa-000000001000.rec"), F_OK), 0);
 	assert_int_equal(access(path_of("others/redoubt/00000000000000aa-000000002000.rec"), F_OK),
 			 0);
-	archive_close(h, run.m, 5000);
+	history_store_close(h, run.m, 5000);
 	run_close(&run);
 	run_end(&run);
 }
@@ -140,10 +141,10 @@ static void what_nobody_watches_goes(void **state)
 /* A recording of 60 MB for other targets, which began in that second. */
 static const char *put_large(const char *targets, int began_s)
 {
-	char key[ARCHIVE_KEY_BYTES], name[80];
+	char key[HISTORY_KEY_BYTES], name[80];
 	const char *path;
 
-	snprintf(name, sizeof(name), "many/redoubt/%s-%012d.rec", archive_key(targets, key),
+	snprintf(name, sizeof(name), "many/redoubt/%s-%012d.rec", history_store_key(targets, key),
 		 began_s);
 	path = path_of(name);
 	put_file(path, "large", 5);
@@ -160,7 +161,7 @@ static bool is_there(const char *path)
 static void the_folder_has_one_limit(void **state)
 {
 	const char *first, *second, *running;
-	struct archive *h, *other;
+	struct history_store *h, *other;
 	struct run run;
 
 	(void)state;
@@ -174,9 +175,9 @@ static void the_folder_has_one_limit(void **state)
 	assert_false(is_there(first));
 	assert_true(is_there(second));
 	assert_true(is_there(running)); /* its own limit is 200 */
-	archive_close(other, run.m, 5000);
-	archive_close(h, run.m, 5000);
-	archive_close(open_archive(&run, 100 << 20), run.m, 5000);
+	history_store_close(other, run.m, 5000);
+	history_store_close(h, run.m, 5000);
+	history_store_close(open_archive(&run, 100 << 20), run.m, 5000);
 	assert_true(is_there(second));
 	assert_false(is_there(running));
 	run_close(&run);
@@ -186,33 +187,33 @@ static void the_folder_has_one_limit(void **state)
 /* The same set may have been watched by another Sentinel. */
 static void those_of_other_targets_are_listed(void **state)
 {
-	struct archive_files files;
-	struct archive *h;
+	struct history_files files;
+	struct history_store *h;
 	struct run run;
 
 	(void)state;
 	setenv("XDG_STATE_HOME", path_of("another"), 1);
 	run_begin(&run, path_of("run"), 0);
-	archive_close(open_for(&run, "[] 127.0.0.1:26380", 100 << 20), run.m, 5000);
+	history_store_close(open_for(&run, "[] 127.0.0.1:26380", 100 << 20), run.m, 5000);
 	h = open_archive(&run, 100 << 20);
-	archive_files(archive_location(h), &files, NULL);
+	history_store_files(archive_location(h), &files, NULL);
 	assert_int_equal(files.count, 2);
-	assert_true(archive_files_latest(&files, archive_path(h), false)->is_foreign);
-	assert_null(archive_files_latest(&files, archive_path(h), true));
-	archive_files_free(&files);
-	archive_close(h, run.m, 5000);
+	assert_true(history_files_latest(&files, history_store_path(h), false)->is_foreign);
+	assert_null(history_files_latest(&files, history_store_path(h), true));
+	history_files_free(&files);
+	history_store_close(h, run.m, 5000);
 	run_close(&run);
 	run_end(&run);
 }
 
 /* A hundred looks of a second each, an hour ago. */
-static void put_old_ones(const struct archive *h)
+static void put_old_ones(const struct history_store *h)
 {
-	struct archive_files files;
-	char path[ARCHIVE_PATH_BYTES];
+	struct history_files files;
+	char path[HISTORY_PATH_BYTES];
 	const struct timespec times[2] = {{.tv_sec = 2000}, {.tv_sec = 2000}};
 
-	archive_files(archive_location(h), &files, NULL);
+	history_store_files(archive_location(h), &files, NULL);
 	for (int i = 0; i < 100; i++) {
 		const char *newest = files.items[0].path;
 
@@ -221,14 +222,14 @@ static void put_old_ones(const struct archive *h)
 		put_file(path, "old", 3);
 		assert_int_equal(utimensat(AT_FDCWD, path, times, 0), 0);
 	}
-	archive_files_free(&files);
+	history_files_free(&files);
 }
 
 static void what_others_write_stays(void **state)
 {
 	int64_t now_ms = clock_mono_ms();
 	struct run run;
-	struct archive *one, *other;
+	struct history_store *one, *other;
 
 	(void)state;
 	setenv("XDG_STATE_HOME", path_of("two"), 1);
@@ -241,10 +242,10 @@ static void what_others_write_stays(void **state)
 	settled_tick(one, run.m, now_ms, WALL);
 	settled_tick(one, run.m, now_ms + 2 * MINUTE_MS, WALL);
 	assert_int_equal(count_files(one), 3);
-	archive_close(other, run.m, 5000);
+	history_store_close(other, run.m, 5000);
 	settled_tick(one, run.m, now_ms + 4 * MINUTE_MS, WALL);
 	assert_int_equal(count_files(one), 2);
-	archive_close(one, run.m, 5000);
+	history_store_close(one, run.m, 5000);
 	run_close(&run);
 	run_end(&run);
 }
@@ -261,7 +262,7 @@ static void expect_next_tick(int64_t now_ms, int64_t wall_ms, void *owner)
 }
 
 /* Plays the files, oldest first. Returns the time after the last tick. */
-static int64_t play_ticks(const struct archive_files *files, int64_t first_ms)
+static int64_t play_ticks(const struct history_files *files, int64_t first_ms)
 {
 	const struct player_sink sink = {.tick = expect_next_tick, .owner = &first_ms};
 	struct buf err = BUF_INIT;
@@ -283,9 +284,9 @@ static int64_t play_ticks(const struct archive_files *files, int64_t first_ms)
 static void rotation_loses_and_reorders_nothing(void **state)
 {
 	struct archive_location where;
-	struct archive_files files;
+	struct history_files files;
 	int64_t first_ms, now_ms;
-	struct archive *h;
+	struct history_store *h;
 	struct run run;
 
 	(void)state;
@@ -295,15 +296,15 @@ static void rotation_loses_and_reorders_nothing(void **state)
 	where = *archive_location(h);
 	first_ms = now_ms = clock_mono_ms();
 	for (int i = 1; i <= 220; i++, now_ms += 1000) {
-		archive_tick(h, run.m, now_ms, WALL);
+		history_store_tick(h, run.m, now_ms, WALL);
 		if (i % 25 == 0)
 			ev_run(ev_default_loop(0), 0);
 	}
-	archive_close(h, run.m, 120000);
-	archive_files(&where, &files, NULL);
+	history_store_close(h, run.m, 120000);
+	history_store_files(&where, &files, NULL);
 	assert_int_equal(files.count, 3);
 	assert_int_equal(play_ticks(&files, first_ms), now_ms);
-	archive_files_free(&files);
+	history_files_free(&files);
 	run_close(&run);
 	run_end(&run);
 }
@@ -311,34 +312,35 @@ static void rotation_loses_and_reorders_nothing(void **state)
 /* --- trouble ------------------------------------------------------------------------------------- */
 
 /* Ticks of a second; now_ms goes along. */
-static void tick_until(struct archive *h, const struct run *run, int64_t *now_ms, const char *words)
+static void tick_until(struct history_store *h, const struct run *run, int64_t *now_ms,
+		       const char *words)
 {
 	int64_t deadline_ms = clock_mono_ms() + 120000;
 
-	while (strcmp(archive_trouble(h), words) != 0) {
+	while (strcmp(history_store_error(h), words) != 0) {
 		if (clock_mono_ms() > deadline_ms)
-			fail_msg("no \"%s\" but \"%s\"", words, archive_trouble(h));
+			fail_msg("no \"%s\" but \"%s\"", words, history_store_error(h));
 		*now_ms += 1000;
 		settled_tick(h, run->m, *now_ms, WALL);
 		nanosleep(&(struct timespec){.tv_nsec = 1000000}, NULL);
 	}
 }
 
-static void remove_files(const struct archive *h)
+static void remove_files(const struct history_store *h)
 {
-	struct archive_files files;
+	struct history_files files;
 
-	archive_files(archive_location(h), &files, NULL);
+	history_store_files(archive_location(h), &files, NULL);
 	for (size_t i = 0; i < files.count; i++)
 		assert_int_equal(unlink(files.items[i].path), 0);
-	archive_files_free(&files);
+	history_files_free(&files);
 }
 
 static void it_goes_on_after_trouble(void **state)
 {
 	int64_t now_ms = clock_mono_ms();
 	struct rlimit before, small;
-	struct archive *h;
+	struct history_store *h;
 	struct run run;
 
 	(void)state;
@@ -360,11 +362,11 @@ static void it_goes_on_after_trouble(void **state)
 	/* Tried again, it fails again: no file without a key frame is left. */
 	now_ms += 10 * MINUTE_MS;
 	settled_tick(h, run.m, now_ms, WALL);
-	assert_string_equal(archive_trouble(h), "File too large");
+	assert_string_equal(history_store_error(h), "File too large");
 	assert_int_equal(setrlimit(RLIMIT_FSIZE, &before), 0);
 	tick_until(h, &run, &now_ms, "");
 	assert_int_equal(count_files(h), 1);
-	archive_close(h, run.m, 5000);
+	history_store_close(h, run.m, 5000);
 	run_close(&run);
 	run_end(&run);
 }

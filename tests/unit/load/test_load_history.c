@@ -89,9 +89,9 @@ static void saves(struct world *w, struct counts *c, int fork_ms)
 
 static const char *rhythm(const struct world *w)
 {
-	static char text[STOPS_TEXT_BYTES];
+	static char text[STALL_TEXT_BYTES];
 
-	stops_rhythm(w->m, node_at(w, MASTER), text, sizeof(text));
+	stalls_period_text(w->m, node_at(w, MASTER), text, sizeof(text));
 	return text;
 }
 
@@ -146,15 +146,15 @@ static void the_longest_stop_is_kept_for_a_day(void **state)
 	is_quiet(&w, "stops-long");
 	rests(&w, &c, 20);
 	runs_keys(&w, &c, 3100);
-	for (int i = 0; i < 2 * STOPS_MAX; i++) {
+	for (int i = 0; i < 2 * STALLS_MAX; i++) {
 		rests(&w, &c, 20);
 		saves(&w, &c, 300);
 	}
-	assert_int_equal(node_at(&w, MASTER)->load_past->stop_count, STOPS_MAX);
+	assert_int_equal(node_at(&w, MASTER)->load_past->stop_count, STALLS_MAX);
 	says(&w, "stops-long", "stood still for 3.1 s with KEYS (down-after 5 s)");
 	info_replica(&w, MASTER, REPLICA, 5000);
 	says(&w, "stops-long", "3.1 s with KEYS");
-	tick(&w, STOPS_KEPT_MS + 2000);
+	tick(&w, STALLS_RETENTION_MS + 2000);
 	info_replica(&w, MASTER, REPLICA, 5000);
 	assert_null(node_at(&w, MASTER)->load_past);
 	world_end(&w);
@@ -262,9 +262,9 @@ static void a_hot_shard_and_its_slot(void **state)
 
 	(void)state;
 	assert_string_equal(work(&s, 20, 30, 60).state, "OK");
-	assert_int_equal(hot_shard_asks_every_ms(s.w.m, node_at(&s.w, 7003)), 0);
+	assert_int_equal(hot_shard_poll_interval_ms(s.w.m, node_at(&s.w, 7003)), 0);
 	assert_has(work(&s, 12, 5, 60).text, "60 % busy beside 5 % of the others");
-	assert_int_equal(hot_shard_asks_every_ms(s.w.m, node_at(&s.w, 7003)), 5000);
+	assert_int_equal(hot_shard_poll_interval_ms(s.w.m, node_at(&s.w, 7003)), 5000);
 	slots_tell(&s.w, 0);
 	work(&s, 5, 5, 60);
 	slots_tell(&s.w, 2000000);
@@ -286,14 +286,14 @@ static void a_hot_shard_and_its_client(void **state)
 	(void)state;
 	s.of[2].reads_ranges = true;
 	work(&s, 20, 30, 60);
-	assert_int_equal(clients_need_for_load(node_at(&s.w, 7003)), NEEDS_NO_LIST);
+	assert_int_equal(client_list_need_for_load(node_at(&s.w, 7003)), NEEDS_NO_LIST);
 	work(&s, 12, 5, 60);
-	assert_int_equal(clients_need_for_load(node_at(&s.w, 7003)), NEEDS_LIST_NOW);
+	assert_int_equal(client_list_need_for_load(node_at(&s.w, 7003)), NEEDS_LIST_NOW);
 	add_clients(&list, 1, 20, "web", "");
 	add_clients(&list, 100, 4, "ranking", "cmd=zrange");
 	lists_all(&s.w, 7003, NULL, &list);
 	assert_string_equal(work(&s, 1, 5, 60).todo_brief, "slow down client ranking");
-	assert_int_equal(clients_need_for_load(node_at(&s.w, 7003)), NEEDS_NO_LIST);
+	assert_int_equal(client_list_need_for_load(node_at(&s.w, 7003)), NEEDS_NO_LIST);
 	world_end(&s.w);
 }
 

@@ -9,7 +9,7 @@
 static void a_command_from_its_start_to_its_end(void **state)
 {
 	struct stage s = stage_new();
-	struct trouble t;
+	struct active_alert t;
 	struct verdict v;
 
 	(void)state;
@@ -21,8 +21,8 @@ static void a_command_from_its_start_to_its_end(void **state)
 	assert_string_equal(line_of(&s).outage, "");
 	assert_string_equal(line_of(&s).todo_brief, "stop the KEYS client");
 	health_deployment(s.w.m, only_deployment(&s.w), s.w.now, &v);
-	trouble_of(s.w.m, only_deployment(&s.w), &v, s.w.now, &t);
-	assert_string_equal(trouble_name(t.kind), "slow");
+	active_alert_of(s.w.m, only_deployment(&s.w), &v, s.w.now, &t);
+	assert_string_equal(alert_kind_name(t.kind), "slow");
 	assert_int_equal(t.health, HEALTH_WARNING);
 	assert_has(last_detail(&s, EVENT_SLOW), "is slow: KEYS takes 62 % of its time");
 	run(&s, &calm, 10);
@@ -140,7 +140,7 @@ static void our_own_waits_tell_without_commandstats(void **state)
 static int queues(struct stage *s, int queued, int seconds)
 {
 	for (int ms = 0, answers = 0; ms < seconds * 1000; answers++) {
-		int step = slow_wants_answers(node_at(&s->w, MASTER)) ? 200 : 1000;
+		int step = slow_needs_more_replies(node_at(&s->w, MASTER)) ? 200 : 1000;
 
 		tick(&s->w, step);
 		ms += step;
@@ -160,14 +160,14 @@ static void an_old_server_with_half_a_cpu_is_at_its_limit(void **state)
 	(void)state;
 	info_replica(&s.w, 21002, MASTER, 5000);
 	assert_int_equal(queues(&s, 0, 20), 0);
-	assert_false(slow_wants_answers(node_at(&s.w, MASTER)));
+	assert_false(slow_needs_more_replies(node_at(&s.w, MASTER)));
 	assert_int_equal(queues(&s, 7, 60), 0);
 	assert_int_equal(queues(&s, 0, 20), 0);
 	assert_in_range(queues(&s, 10, 20), 8, 13);
 	assert_has(line_of(&s).text,
 		   "at its limit: 280k commands/s queue, and it gets 50 % of a CPU");
 	run(&s, &calm, 14);
-	assert_false(slow_wants_answers(node_at(&s.w, MASTER)));
+	assert_false(slow_needs_more_replies(node_at(&s.w, MASTER)));
 	world_end(&s.w);
 }
 
@@ -218,7 +218,7 @@ static void the_list_of_clients_gives_a_hint(void **state)
 		struct stage s = stage_new();
 		struct buf list = BUF_INIT;
 
-		assert_int_equal(clients_need_for_load(node_at(&s.w, MASTER)), NEEDS_NO_LIST);
+		assert_int_equal(client_list_need_for_load(node_at(&s.w, MASTER)), NEEDS_NO_LIST);
 		run(&s, &cases[i].second, 8);
 		add_clients(&list, 1, 20, "web", "");
 		add_clients(&list, 100, 4, "feed", cases[i].fields);

@@ -145,9 +145,9 @@ static void the_log_tells_of_the_time_before_the_first_look(void **state)
 	(void)state;
 	assert_has(line_of(&s).text, "for 11 s: KEYS by report blocks 21001 6");
 	/* One more look, a second later, adds the main thread's times. */
-	assert_true(slow_wants_look(s.w.m, node_at(&s.w, MASTER)));
+	assert_true(slow_needs_another_poll(s.w.m, node_at(&s.w, MASTER)));
 	run(&s, &report, 1);
-	assert_false(slow_wants_look(s.w.m, node_at(&s.w, MASTER)));
+	assert_false(slow_needs_another_poll(s.w.m, node_at(&s.w, MASTER)));
 	assert_true(slow_times_of(node_at(&s.w, MASTER)).on_cpu > .5);
 	assert_has(line_of(&s).text, "for 12 s: KEYS by report blocks 21001 6");
 	world_end(&s.w);
@@ -155,7 +155,7 @@ static void the_log_tells_of_the_time_before_the_first_look(void **state)
 	assert_string_equal(line_of(&s).state, "OK");
 	world_end(&s.w);
 	s = first_look(30);
-	assert_false(slow_wants_look(s.w.m, node_at(&s.w, MASTER)));
+	assert_false(slow_needs_another_poll(s.w.m, node_at(&s.w, MASTER)));
 	world_end(&s.w);
 }
 
@@ -237,7 +237,8 @@ static const char *cause_words(const struct stage *s, const struct problem *p)
 {
 	static char text[PROBLEM_TEXT_BYTES];
 
-	slow_cause_words(&(struct speech){.m = s->w.m, .now_ms = s->w.now}, p, text, sizeof(text));
+	slow_cause_text(&(struct format_ctx){.m = s->w.m, .now_ms = s->w.now}, p, text,
+			sizeof(text));
 	return text;
 }
 
@@ -262,10 +263,11 @@ static void causes_go_by_the_time_that_they_explain(void **state)
 	    "KEYS by report (10.0.0.7:36866): 62 % of the time, up to 0.6 s a call");
 	assert_has(cause_words(&s, &c.items[1]), "expiry: 300k keys");
 	assert_has(cause_words(&s, &c.items[2]), "busy for 95 % of the time, and ran for 21 %");
-	assert_true(slow_follows(c.items[0].kind) && !slow_follows(c.items[2].kind));
+	assert_true(slow_survives_failover(c.items[0].kind) &&
+		    !slow_survives_failover(c.items[2].kind));
 	assert_int_equal(c.mean_wait_ms, 192);
 	assert_int_equal(c.longest_stop_ms, 620);
-	slow_not_causes(n, &c, false, text, sizeof(text));
+	slow_ruled_out_text(n, &c, false, text, sizeof(text));
 	assert_has(text, "network (<1 ms), saving, disk, eviction, connections, big replies");
 	world_end(&s.w);
 }
@@ -297,7 +299,7 @@ static void commands_have_a_table_and_a_past(void **state)
 	assert_string_equal(t.rows[0].client, "report");
 	assert_string_equal(t.rows[1].name, "GET");
 	assert_int_equal((int)t.rows[1].per_second, 400);
-	load_command_past(n->load, "KEYS", s.w.now, 5000, past, 20);
+	command_history_series(n->load, "KEYS", s.w.now, 5000, past, 20);
 	assert_true(isnan(past[0]) && (int)past[19] == 62);
 	run(&s, &calm, 700);
 	assert_null(n->load->detail);

@@ -20,7 +20,7 @@ static void the_only_sender_of_the_top_command_is_named(void **state)
 		struct buf list = BUF_INIT;
 
 		run(&s, &flood, 8);
-		assert_int_equal(clients_need_for_load(node_at(&s.w, MASTER)), NEEDS_LIST_NOW);
+		assert_int_equal(client_list_need_for_load(node_at(&s.w, MASTER)), NEEDS_LIST_NOW);
 		add_clients(&list, 1, 20, "web", cases[i][0]);
 		add_clients(&list, 100, 4, "feed", "cmd=hget");
 		lists_all(&s.w, MASTER, NULL, &list);
@@ -38,7 +38,7 @@ static int run_with_lists(struct stage *s, const struct second *d, int seconds)
 		struct buf list = BUF_INIT;
 
 		run(s, d, 1);
-		if (clients_need_for_scripts(node_at(&s->w, MASTER)) == NEEDS_NO_LIST)
+		if (client_list_need_for_scripts(node_at(&s->w, MASTER)) == NEEDS_NO_LIST)
 			continue;
 		add_clients(&list, 1, 1, "billing", "cmd=eval");
 		add_clients(&list, 2, 1, "reports", "cmd=fcall");

@@ -9,10 +9,10 @@
 
 struct found {
 	size_t count;
-	struct parting last;
+	struct divergence last;
 };
 
-static void take(const struct parting *p, void *owner)
+static void take(const struct divergence *p, void *owner)
 {
 	struct found *f = owner;
 
@@ -24,7 +24,7 @@ static struct found find(const struct world *w)
 {
 	struct found f = {0};
 
-	parting_find(w->m, take, &f);
+	divergence_find(w->m, take, &f);
 	return f;
 }
 

@@ -5,24 +5,24 @@
 #include "lost_writes/key_changes.h"
 #include "tests/unit/helpers/stream_rules.h"
 
-static void feed(struct changes *c, const char *lines)
+static void feed(struct key_changes *c, const char *lines)
 {
 	struct buf bytes = BUF_INIT;
 
 	stream_add(&bytes, lines);
 	for (size_t i = 0; i < bytes.len; i++)
-		assert_true(changes_feed(c, bytes.data + i, 1));
+		assert_true(key_changes_feed(c, bytes.data + i, 1));
 	buf_free(&bytes);
 }
 
-static enum key_change change_of(const struct changes *c, int db, const char *name)
+static enum key_change change_of(const struct key_changes *c, int db, const char *name)
 {
-	return changes_of(c, &(struct key_ref){db, word_of(name)});
+	return key_changes_of(c, &(struct key_ref){db, word_of(name)});
 }
 
 static void the_last_change_decides_on_deletion(void **state)
 {
-	struct changes *c = changes_new(rules, "marker:");
+	struct key_changes *c = key_changes_new(rules, "marker:");
 
 	(void)state;
 	feed(c, "SELECT 0|SET a 1|DEL a b|SET b 1|PUBLISH c x|PING");
@@ -30,23 +30,23 @@ static void the_last_change_decides_on_deletion(void **state)
 	assert_int_equal(change_of(c, 0, "b"), KEY_CHANGED);
 	assert_int_equal(change_of(c, 0, "c"), KEY_UNCHANGED);
 	assert_int_equal(change_of(c, 1, "a"), KEY_UNCHANGED);
-	changes_free(c);
+	key_changes_free(c);
 }
 
 static void a_change_before_any_select_counts_everywhere(void **state)
 {
-	struct changes *c = changes_new(rules, "marker:");
+	struct key_changes *c = key_changes_new(rules, "marker:");
 
 	(void)state;
 	feed(c, "DEL a|SELECT 2|SET b 1");
 	assert_int_equal(change_of(c, 7, "a"), KEY_CHANGED);
 	assert_int_equal(change_of(c, 7, "b"), KEY_UNCHANGED);
-	changes_free(c);
+	key_changes_free(c);
 }
 
 static void only_a_marked_transaction_gives_back(void **state)
 {
-	struct changes *c = changes_new(rules, "marker:");
+	struct key_changes *c = key_changes_new(rules, "marker:");
 
 	(void)state;
 	feed(
@@ -55,48 +55,48 @@ static void only_a_marked_transaction_gives_back(void **state)
 	assert_int_equal(change_of(c, 0, "a"), KEY_GIVEN);
 	assert_int_equal(change_of(c, 0, "b"), KEY_CHANGED);
 	assert_int_equal(change_of(c, 0, "c"), KEY_CHANGED);
-	assert_int_equal(changes_given_of(c), 9);
-	changes_note_damage(c, &(struct key_ref){0, word_of("a")});
+	assert_int_equal(key_changes_known_writes(c), 9);
+	key_changes_mark_damaged(c, &(struct key_ref){0, word_of("a")});
 	assert_int_equal(change_of(c, 0, "a"), KEY_DAMAGED);
-	changes_free(c);
+	key_changes_free(c);
 }
 
 static void a_rewind_leaves_only_plain_changes(void **state)
 {
-	struct changes *c = changes_new(rules, "marker:");
+	struct key_changes *c = key_changes_new(rules, "marker:");
 
 	(void)state;
 	feed(c, "SELECT 0|DEL b|MULTI|SET marker: 1|SET a 1");
-	assert_true(changes_feed(c, "*3\r\n$3\r\nSE", 10));
-	changes_rewind(c);
+	assert_true(key_changes_feed(c, "*3\r\n$3\r\nSE", 10));
+	key_changes_rewind(c);
 	feed(c, "SELECT 0|SET c 1");
 	assert_int_equal(change_of(c, 0, "a"), KEY_CHANGED);
 	assert_int_equal(change_of(c, 0, "b"), KEY_CHANGED);
 	assert_int_equal(change_of(c, 0, "c"), KEY_CHANGED);
-	changes_free(c);
+	key_changes_free(c);
 }
 
 static void a_narrow_index_proves_only_tracked_keys(void **state)
 {
-	struct changes *c = changes_new(rules, "marker:");
+	struct key_changes *c = key_changes_new(rules, "marker:");
 	char line[40];
 	size_t bytes;
 
 	(void)state;
-	changes_track(c, &(struct key_ref){0, word_of("a")});
-	changes_track(c, &(struct key_ref){0, word_of("b")});
-	changes_narrow(c);
-	bytes = changes_bytes(c);
+	key_changes_track(c, &(struct key_ref){0, word_of("a")});
+	key_changes_track(c, &(struct key_ref){0, word_of("b")});
+	key_changes_narrow(c);
+	bytes = key_changes_bytes(c);
 	feed(c, "SELECT 0|SET b 1");
 	for (int i = 0; i < 2000; i++) {
 		snprintf(line, sizeof(line), "SET k%d 1", i);
 		feed(c, line);
 	}
-	assert_int_equal(changes_bytes(c), bytes);
+	assert_int_equal(key_changes_bytes(c), bytes);
 	assert_int_equal(change_of(c, 0, "a"), KEY_UNCHANGED);
 	assert_int_equal(change_of(c, 0, "b"), KEY_CHANGED);
 	assert_int_equal(change_of(c, 0, "k1"), KEY_UNPROVEN);
-	changes_free(c);
+	key_changes_free(c);
 }
 
 static void anything_but_commands_is_refused(void **state)
@@ -106,10 +106,10 @@ static void anything_but_commands_is_refused(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(inputs) / sizeof(inputs[0]); i++) {
-		struct changes *c = changes_new(rules, "marker:");
+		struct key_changes *c = key_changes_new(rules, "marker:");
 
-		assert_false(changes_feed(c, inputs[i], strlen(inputs[i])));
-		changes_free(c);
+		assert_false(key_changes_feed(c, inputs[i], strlen(inputs[i])));
+		key_changes_free(c);
 	}
 }
 

@@ -7,7 +7,7 @@
 #define KEYS_MAX 16
 
 /* Returns "known a b", "none" or "unknown". */
-static struct buf keys_text(const struct key_rules *rules, const struct kept_write *w)
+static struct buf keys_text(const struct key_rules *rules, const struct buffered_write *w)
 {
 	static const char *const names[] = {"known", "none", "unknown"};
 	struct buf out = BUF_INIT;
@@ -24,8 +24,8 @@ static struct buf keys_text(const struct key_rules *rules, const struct kept_wri
 
 static void check_line(const struct key_rules *rules, const char *line, const char *expected)
 {
-	struct kept_word words[KEYS_MAX];
-	struct kept_write w = {.argv = words};
+	struct command_arg words[KEYS_MAX];
+	struct buffered_write w = {.argv = words};
 	char *copy = strdup(line), *rest = NULL;
 	struct buf text;
 
@@ -40,7 +40,7 @@ static void check_line(const struct key_rules *rules, const char *line, const ch
 
 /* --- as COMMAND GETKEYS has them ------------------------------------------------------------------ */
 
-static bool is_among(const struct reply *keys, const struct kept_word *key)
+static bool is_among(const struct reply *keys, const struct command_arg *key)
 {
 	for (size_t i = 0; i < keys->element_count; i++)
 		if (keys->elements[i]->len == key->len &&
@@ -51,7 +51,7 @@ static bool is_among(const struct reply *keys, const struct kept_word *key)
 
 /* Compares the keys of one write with the answer to COMMAND GETKEYS. Two commands differ: GETKEYS ignores the pattern of
  * SORT, which reads keys that are not named, and COMMAND places the channel of SPUBLISH, which is no write, like a key. */
-static void check_keys(const struct key_rules *rules, const struct kept_write *w,
+static void check_keys(const struct key_rules *rules, const struct buffered_write *w,
 		       const struct reply *expected)
 {
 	size_t keys[KEYS_MAX], count;
@@ -75,12 +75,12 @@ static void check_keys(const struct key_rules *rules, const struct kept_write *w
 }
 
 /* Turns a command of a stream, which was read as a reply, into a write. That may be MULTI, too. */
-static struct kept_write as_write(const struct reply *r, struct kept_word words[KEYS_MAX])
+static struct buffered_write as_write(const struct reply *r, struct command_arg words[KEYS_MAX])
 {
 	assert_true(r->type == REPLY_ARRAY && r->element_count <= KEYS_MAX);
 	for (size_t i = 0; i < r->element_count; i++)
-		words[i] = (struct kept_word){r->elements[i]->str, r->elements[i]->len};
-	return (struct kept_write){.argc = r->element_count, .argv = words};
+		words[i] = (struct command_arg){r->elements[i]->str, r->elements[i]->len};
+	return (struct buffered_write){.argc = r->element_count, .argv = words};
 }
 
 static void as_each_server_finds_them(void **state)
@@ -92,12 +92,12 @@ static void as_each_server_finds_them(void **state)
 		struct buf keys = stream_load(stream_servers[i], "keys");
 		struct reply_reader *commands = reader_new(), *answers = reader_new();
 		const struct reply *command, *answer;
-		struct kept_word words[KEYS_MAX];
+		struct command_arg words[KEYS_MAX];
 
 		reader_feed(commands, stream.data, stream.len);
 		reader_feed(answers, keys.data, keys.len);
 		while (reader_next(commands, &command) == 1) {
-			struct kept_write w = as_write(command, words);
+			struct buffered_write w = as_write(command, words);
 
 			assert_int_equal(reader_next(answers, &answer), 1);
 			check_keys(rules, &w, answer);

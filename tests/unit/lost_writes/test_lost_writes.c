@@ -54,9 +54,9 @@ static void stands_until_decided(void **state)
 
 	(void)state;
 	assert_said(&w, WELL);
-	kept(&w, KEPT_NOTHING, 0);
+	kept(&w, LOST_WRITES_NONE, 0);
 	assert_said(&w, WELL);
-	kept(&w, KEPT_COMPLETE, 311);
+	kept(&w, LOST_WRITES_ALL_KEPT, 311);
 	hours_pass(&w);
 	assert_has(said(&w, &h), "OK | 21002 is master since ");
 	assert_has(said(&w, &h),
@@ -65,7 +65,7 @@ static void stands_until_decided(void **state)
 	health_deployment(w.m, only_deployment(&w), w.now, &v);
 	assert_int_equal(v.health, HEALTH_WARNING);
 	assert_string_equal(v.text, "mymaster: 311 writes of 127.0.0.1:21001 are kept");
-	kept(&w, KEPT_GIVEN_BACK, 311);
+	kept(&w, LOST_WRITES_RESTORED, 311);
 	assert_said(&w, WELL);
 	world_end(&w);
 }
@@ -88,7 +88,7 @@ static void right_after_the_outage(void **state)
 		masters(&w, port, 21002, 1, 0);
 	w.now += 1000;
 	assert_has(said(&w, &h), "RECOVERED | ");
-	kept(&w, KEPT_COMPLETE, 1);
+	kept(&w, LOST_WRITES_ALL_KEPT, 1);
 	assert_has(said(&w, &h), "RECOVERED | 21002 is master since ");
 	assert_has(said(&w, &h), "  1 write of the old one is kept | no master for ");
 	assert_has(said(&w, &h), "give them back (:give-back); start 21001");
@@ -98,7 +98,7 @@ static void right_after_the_outage(void **state)
 static void decisions_may_leave_some(void **state)
 {
 	struct world w = replaced_world();
-	struct kept_facts f = facts_of(&w, KEPT_GIVEN_BACK, 311);
+	struct kept_facts f = facts_of(&w, LOST_WRITES_RESTORED, 311);
 	struct headline h;
 
 	(void)state;
@@ -109,7 +109,7 @@ static void decisions_may_leave_some(void **state)
 	assert_string_equal(latest(&w, EVENT_WRITES_GIVEN_BACK)->detail,
 			    "307 writes of 127.0.0.1:21001 were given back to the new master; "
 			    "4 left for the operator");
-	f.state = KEPT_DISMISSED;
+	f.state = LOST_WRITES_DISMISSED;
 	keep(&w, &f);
 	assert_said(&w, WELL);
 	assert_has(latest(&w, EVENT_WRITES_DISMISSED)->detail, "thrown away");
@@ -122,7 +122,7 @@ static void an_outage_comes_first(void **state)
 	struct headline h;
 
 	(void)state;
-	kept(&w, KEPT_COMPLETE, 311);
+	kept(&w, LOST_WRITES_ALL_KEPT, 311);
 	w.now += 1000;
 	link_lost(&w, 21002);
 	for (int port = 26001; port <= 26003; port++)
@@ -141,7 +141,7 @@ static void smaller_news_come_behind(void **state)
 	struct headline h;
 
 	(void)state;
-	kept(&w, KEPT_COMPLETE, 311);
+	kept(&w, LOST_WRITES_ALL_KEPT, 311);
 	w.now += 1000;
 	link_lost(&w, 21003);
 	w.now += 9000;
@@ -158,7 +158,7 @@ static void no_failover_comes_first(void **state)
 	struct headline h;
 
 	(void)state;
-	kept(&w, KEPT_COMPLETE, 311);
+	kept(&w, LOST_WRITES_ALL_KEPT, 311);
 	link_lost(&w, 26002);
 	link_lost(&w, 26003);
 	w.now += 9000;
@@ -181,7 +181,7 @@ static void old_master_says(struct world *w, const char *role, const char *more)
 static void says_what_is_gone(void **state)
 {
 	struct world w = replaced_world();
-	struct kept_facts f = facts_of(&w, KEPT_LOST, 0);
+	struct kept_facts f = facts_of(&w, LOST_WRITES_GONE, 0);
 	struct headline h;
 
 	(void)state;
@@ -193,7 +193,7 @@ static void says_what_is_gone(void **state)
 		   "192 kB of writes to the old one are gone for good: its backlog was too small");
 	assert_has(h.todo, "dismiss");
 	assert_int_equal(latest(&w, EVENT_WRITES_LOST)->severity, SEVERITY_CRITICAL);
-	f.state = KEPT_PARTLY;
+	f.state = LOST_WRITES_PARTLY_GONE;
 	f.writes = 20;
 	keep(&w, &f);
 	assert_has(said(&w, &h), "its backlog was too small; 20 are kept");
@@ -205,20 +205,20 @@ static void says_what_is_gone(void **state)
 static void its_own_files_may_have_them(void **state)
 {
 	struct world w = replaced_world();
-	struct kept_facts f = facts_of(&w, KEPT_LOST, 0);
+	struct kept_facts f = facts_of(&w, LOST_WRITES_GONE, 0);
 	const struct group *g = group_of(&w, 21002);
 
 	(void)state;
 	f.lost_bytes = 192000;
 	keep(&w, &f);
-	assert_int_equal(kept_file_of(w.m, &g->kept[0]), KEPT_IN_NO_FILE);
+	assert_int_equal(lost_writes_in_aof(w.m, &g->kept[0]), LOST_WRITES_NOT_IN_AOF);
 	old_master_says(&w, "master", "connected_slaves:0\r\n");
-	assert_int_equal(kept_file_of(w.m, &g->kept[0]), KEPT_IN_FILE);
+	assert_int_equal(lost_writes_in_aof(w.m, &g->kept[0]), LOST_WRITES_IN_AOF);
 	link_lost(&w, 21001);
-	assert_int_equal(kept_file_of(w.m, &g->kept[0]), KEPT_MAYBE_IN_FILE);
+	assert_int_equal(lost_writes_in_aof(w.m, &g->kept[0]), LOST_WRITES_MAYBE_IN_AOF);
 	link_up(&w, 21001);
 	old_master_says(&w, "slave", "master_host:127.0.0.1\r\nmaster_port:21002\r\n" INFO_LINKED);
-	assert_int_equal(kept_file_of(w.m, &g->kept[0]), KEPT_IN_NO_FILE);
+	assert_int_equal(lost_writes_in_aof(w.m, &g->kept[0]), LOST_WRITES_NOT_IN_AOF);
 	world_end(&w);
 }
 
@@ -232,7 +232,7 @@ static void while_it_still_takes_writes(void **state)
 	old_master_says(&w, "master", "connected_slaves:0\r\n");
 	assert_has(said(&w, &h), "DATA LOSS | 21001");
 	assert_has(said(&w, &h), "WILL BE LOST");
-	kept(&w, KEPT_GROWING, 12);
+	kept(&w, LOST_WRITES_GROWING, 12);
 	assert_has(said(&w, &h), "TWO MASTERS | 21001");
 	assert_has(said(&w, &h), "takes writes that are kept here");
 	assert_int_equal(h.health, HEALTH_CRITICAL);
@@ -248,18 +248,18 @@ static void tells_what_is_news(void **state)
 	(void)state;
 	for (int i = 0; i < 60; i++) {
 		w.now += 1000;
-		kept(&w, KEPT_GROWING, 10 * i);
+		kept(&w, LOST_WRITES_GROWING, 10 * i);
 	}
 	assert_in_range(events_of(&w, EVENT_WRITES_KEPT), 2, 5);
 	assert_has(latest(&w, EVENT_WRITES_KEPT)->detail, "kept already");
 	for (int i = 0; i < 20; i++)
-		kept(&w, i % 2 ? KEPT_GROWING : KEPT_COMPLETE, 600);
+		kept(&w, i % 2 ? LOST_WRITES_GROWING : LOST_WRITES_ALL_KEPT, 600);
 	assert_string_equal(latest(&w, EVENT_WRITES_KEPT)->detail,
 			    "600 writes of 127.0.0.1:21001 are kept");
 	assert_string_equal(latest(&w, EVENT_WRITES_KEPT)->addr, "127.0.0.1:21001");
 	assert_in_range(events_of(&w, EVENT_WRITES_KEPT), 3, 6);
-	kept(&w, KEPT_SAVED, 600);
-	kept(&w, KEPT_SAVED, 600);
+	kept(&w, LOST_WRITES_SAVED, 600);
+	kept(&w, LOST_WRITES_SAVED, 600);
 	assert_int_equal(events_of(&w, EVENT_WRITES_SAVED), 1);
 	world_end(&w);
 }
@@ -269,7 +269,7 @@ static void tells_what_is_news(void **state)
 static void each_failover_has_its_own(void **state)
 {
 	struct world w = replaced_world();
-	struct kept_facts f = facts_of(&w, KEPT_COMPLETE, 311);
+	struct kept_facts f = facts_of(&w, LOST_WRITES_ALL_KEPT, 311);
 	const struct group *g = group_of(&w, 21002);
 	size_t more;
 
@@ -279,18 +279,18 @@ static void each_failover_has_its_own(void **state)
 	f.writes = 5;
 	keep(&w, &f);
 	assert_int_equal(g->kept_count, 2);
-	assert_int_equal(kept_open_of(g, &more)->facts.writes, 5);
+	assert_int_equal(lost_writes_latest_open(g, &more)->facts.writes, 5);
 	assert_int_equal(more, 1);
-	f.state = KEPT_DISMISSED;
+	f.state = LOST_WRITES_DISMISSED;
 	keep(&w, &f);
-	assert_int_equal(kept_open_of(g, &more)->facts.writes, 311);
+	assert_int_equal(lost_writes_latest_open(g, &more)->facts.writes, 311);
 	assert_int_equal(more, 0);
-	for (int i = 0; i < 2 * KEPT_WRITES_MAX; i++) {
+	for (int i = 0; i < 2 * LOST_WRITES_ENTRIES_MAX; i++) {
 		f.since_ms = w.now + i;
 		keep(&w, &f);
 	}
-	assert_int_equal(g->kept_count, KEPT_WRITES_MAX);
-	assert_int_equal(kept_open_of(g, &more)->facts.writes, 311);
+	assert_int_equal(g->kept_count, LOST_WRITES_ENTRIES_MAX);
+	assert_int_equal(lost_writes_latest_open(g, &more)->facts.writes, 311);
 	world_end(&w);
 }
 
@@ -301,7 +301,7 @@ static void outlives_the_old_master(void **state)
 	struct endpoint old = at_host(HOST, 21001);
 
 	(void)state;
-	kept(&w, KEPT_COMPLETE, 311);
+	kept(&w, LOST_WRITES_ALL_KEPT, 311);
 	for (int hour = 0; hour < 3; hour++) {
 		tick(&w, 3600000);
 		for (int port = 26001; port <= 26003; port++) {
@@ -323,14 +323,14 @@ static void outlives_the_old_master(void **state)
 
 struct told {
 	size_t count;
-	struct trouble of[TROUBLE_COUNT];
+	struct active_alert of[ALERT_COUNT];
 };
 
-static void take(void *owner, const struct trouble *t)
+static void take(void *owner, const struct active_alert *t)
 {
 	struct told *told = owner;
 
-	if (trouble_is_real(t))
+	if (active_alert_is_real(t))
 		told->of[told->count++] = *t;
 }
 
@@ -338,7 +338,7 @@ static struct told troubles(const struct world *w)
 {
 	struct told told = {0};
 
-	troubles_each(w->m, only_deployment(w), w->now, take, &told);
+	active_alerts_each(w->m, only_deployment(w), w->now, take, &told);
 	return told;
 }
 
@@ -354,10 +354,10 @@ static void has_an_alert_of_its_own(void **state)
 	struct told told;
 
 	(void)state;
-	kept(&w, KEPT_COMPLETE, 311);
+	kept(&w, LOST_WRITES_ALL_KEPT, 311);
 	told = troubles(&w);
 	assert_int_equal(told.count, 1);
-	assert_string_equal(trouble_name(told.of[0].kind), "lost-writes");
+	assert_string_equal(alert_kind_name(told.of[0].kind), "lost-writes");
 	assert_int_equal(told.of[0].health, HEALTH_WARNING);
 	assert_has(told.of[0].headline.text, "311 writes");
 	o.u.action = &a;
@@ -368,10 +368,11 @@ static void has_an_alert_of_its_own(void **state)
 	w.now += 9000;
 	told = troubles(&w);
 	assert_int_equal(told.count, 2);
-	assert_string_equal(trouble_name(told.of[0].kind), "replica");
+	assert_string_equal(alert_kind_name(told.of[0].kind), "replica");
 	assert_false(ack_covers(ack_of(w.m, &told.of[0]), &told.of[0]));
 	assert_true(ack_covers(ack_of(w.m, &told.of[1]), &told.of[1]));
-	assert_false(trouble_hides(&told.of[1], &told.of[0].of, TROUBLE_REPLICA, HEALTH_WARNING));
+	assert_false(
+	    active_alert_hides(&told.of[1], &told.of[0].of, ALERT_REPLICA, HEALTH_WARNING));
 	world_end(&w);
 }
 
@@ -382,7 +383,7 @@ static void is_recorded(void **state)
 	struct world w = replaced_world();
 	struct entry_writer *out = entry_writer_new();
 	struct entry_reader *in = entry_reader_new();
-	struct kept_facts f = facts_of(&w, KEPT_PARTLY, 311);
+	struct kept_facts f = facts_of(&w, LOST_WRITES_PARTLY_GONE, 311);
 	struct observation o = observe(&w, ASK_KEPT, 0);
 	struct buf bytes = BUF_INIT;
 	struct entry e;
@@ -417,14 +418,14 @@ static void is_in_key_frames(void **state)
 	struct headline h;
 
 	(void)state;
-	kept(&w, KEPT_COMPLETE, 311);
+	kept(&w, LOST_WRITES_ALL_KEPT, 311);
 	model_save(w.m, &bytes);
 	copy.m = model_load(bytes.data, bytes.len, &err);
 	copy.now = w.now;
 	assert_non_null(copy.m);
 	assert_has(said(&copy, &h), "311 writes of the old one are kept");
 	/* The loaded model knows what the log has said already. */
-	kept(&copy, KEPT_COMPLETE, 311);
+	kept(&copy, LOST_WRITES_ALL_KEPT, 311);
 	assert_int_equal(events_of(&copy, EVENT_WRITES_KEPT), 0);
 	buf_free(&bytes);
 	buf_free(&err);

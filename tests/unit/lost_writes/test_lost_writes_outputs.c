@@ -12,7 +12,7 @@
 static struct world lost_world(void)
 {
 	struct world w = replaced_world();
-	struct kept_facts f = facts_of(&w, KEPT_PARTLY, 20);
+	struct kept_facts f = facts_of(&w, LOST_WRITES_PARTLY_GONE, 20);
 
 	f.lost_bytes = 192000;
 	snprintf(f.why, sizeof(f.why), "its backlog was too small");
@@ -66,7 +66,7 @@ static void json(void **state)
 	assert_has(json_string_value(json_object_get(o, "since")), "T");
 	json_decref(o);
 	/* Nobody has to decide on them any more. */
-	kept(&w, KEPT_DISMISSED, 20);
+	kept(&w, LOST_WRITES_DISMISSED, 20);
 	o = kept_json(&w);
 	assert_true(json_is_null(o));
 	json_decref(o);
@@ -91,7 +91,7 @@ static void metrics(void **state)
 	    out.data,
 	    "\nredoubt_lost_write_bytes{deployment=\"mymaster\",master=\"mymaster\"} 192000\n");
 	assert_has(out.data, "id=\"lost-writes\",severity=\"warning\"} 1\n");
-	kept(&w, KEPT_GIVEN_BACK, 20);
+	kept(&w, LOST_WRITES_RESTORED, 20);
 	buf_reset(&out);
 	output_metrics(w.m, w.now, NULL, &out);
 	assert_has(out.data,
@@ -144,12 +144,12 @@ static void no_report_says_ok(void **state)
 	write_report(&w, &out);
 	assert_has(out.data, "## Verdict\n\n- mymaster: **ok**");
 	assert_null(strstr(out.data, "## Writes to old masters"));
-	kept(&w, KEPT_COMPLETE, 311);
+	kept(&w, LOST_WRITES_ALL_KEPT, 311);
 	write_report(&w, &out);
 	assert_has(out.data, "## Verdict\n\n- mymaster: **warning**, mymaster: 311 writes of "
 			     "127.0.0.1:21001 are kept");
 	assert_has(out.data, "| 311 writes of 127.0.0.1:21001 are kept | **to be decided** |");
-	kept(&w, KEPT_GIVEN_BACK, 311);
+	kept(&w, LOST_WRITES_RESTORED, 311);
 	write_report(&w, &out);
 	assert_has(out.data, "## Verdict\n\n- mymaster: **ok**");
 	assert_has(out.data, "were given back to the new master | done |");
@@ -185,11 +185,11 @@ static void nor_when_nobody_kept_them(void **state)
 	assert_has(out.data, "## Verdict\n\n- mymaster: **warning**, up to 4.0 kB of writes to "
 			     "127.0.0.1:21001 were lost in the failover of ");
 	assert_has(out.data, "in that time were LOST");
-	kept(&w, KEPT_COMPLETE, 50);
+	kept(&w, LOST_WRITES_ALL_KEPT, 50);
 	write_report(&w, &out);
 	assert_has(out.data, "in that time are kept");
 	assert_has(out.data, "| never | none |");
-	kept(&w, KEPT_NOTHING, 0);
+	kept(&w, LOST_WRITES_NONE, 0);
 	write_report(&w, &out);
 	assert_has(out.data, "no write to it was lost");
 	assert_has(out.data, "## Verdict\n\n- mymaster: **ok**");
@@ -205,7 +205,7 @@ static void on_the_dashboard(void **state)
 	char *drawn;
 
 	(void)state;
-	kept(&w, KEPT_COMPLETE, 311);
+	kept(&w, LOST_WRITES_ALL_KEPT, 311);
 	drawn = draw_fresh(&topology_view, &w, "", 22, 80);
 	assert_has(drawn, "311 writes of 127.0.0.1:21001 are kept");
 	free(drawn);

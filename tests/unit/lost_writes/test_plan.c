@@ -9,8 +9,8 @@
 #define NOW_MS 5000
 
 struct scene {
-	struct kept *kept;
-	struct changes *changes;
+	struct write_buffer *kept;
+	struct key_changes *changes;
 	struct plan *plan;
 };
 
@@ -21,17 +21,17 @@ static void check_all(struct scene *s, bool is_current)
 	plan_summarize(s->plan);
 }
 
-static struct scene scene_of(struct kept *kept, const struct buf *newer,
+static struct scene scene_of(struct write_buffer *kept, const struct buf *newer,
 			     const struct plan_options *options)
 {
-	struct scene s = {kept, changes_new(rules, MARKER), plan_new(kept, rules, options)};
+	struct scene s = {kept, key_changes_new(rules, MARKER), plan_new(kept, rules, options)};
 
-	assert_true(changes_feed(s.changes, buf_str(newer), newer->len));
+	assert_true(key_changes_feed(s.changes, buf_str(newer), newer->len));
 	check_all(&s, true);
 	return s;
 }
 
-static struct scene scene_with(struct kept *kept, const char *newer_lines,
+static struct scene scene_with(struct write_buffer *kept, const char *newer_lines,
 			       struct plan_options options)
 {
 	struct buf newer = BUF_INIT;
@@ -47,8 +47,8 @@ static struct scene scene_with(struct kept *kept, const char *newer_lines,
 static void scene_done(struct scene *s)
 {
 	plan_free(s->plan);
-	changes_free(s->changes);
-	kept_free(s->kept);
+	key_changes_free(s->changes);
+	write_buffer_free(s->kept);
 }
 
 /* Compares the rows with text such as "b changed, 2:a give-back", and frees the scene. */
@@ -138,12 +138,12 @@ static void nothing_is_given_back_without_proof(void **state)
 
 static void an_unknown_database_leaves_keys_of_that_name(void **state)
 {
-	struct kept *kept = kept_new(STREAM_ROOM);
+	struct write_buffer *kept = write_buffer_new(STREAM_ROOM);
 	struct buf bytes = BUF_INIT;
 
 	(void)state;
 	stream_add(&bytes, "SET a 1|SELECT 3|SET a 1|SET b 1");
-	assert_true(kept_feed(kept, bytes.data, bytes.len, STREAM_WALL_MS));
+	assert_true(write_buffer_feed(kept, bytes.data, bytes.len, STREAM_WALL_MS));
 	expect_rows(scene_with(kept, "", (struct plan_options){0}),
 		    "-1:a database, 3:a database, 3:b give-back");
 	buf_free(&bytes);
@@ -269,12 +269,12 @@ static void judge_naively(const struct random_write *old, unsigned count,
 	}
 }
 
-static struct kept *keep(const struct buf *bytes)
+static struct write_buffer *keep(const struct buf *bytes)
 {
-	struct kept *k = kept_new(STREAM_ROOM);
+	struct write_buffer *k = write_buffer_new(STREAM_ROOM);
 
-	kept_begins_in(k, 0);
-	assert_true(kept_feed(k, buf_str(bytes), bytes->len, STREAM_WALL_MS));
+	write_buffer_set_first_db(k, 0);
+	assert_true(write_buffer_feed(k, buf_str(bytes), bytes->len, STREAM_WALL_MS));
 	return k;
 }
 

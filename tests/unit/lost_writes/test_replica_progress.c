@@ -9,14 +9,14 @@ static struct progress begin(void)
 {
 	struct progress p = {.backlog_bytes = 1600, .report_ms = 100, .ack_ms = 2500};
 
-	progress_master_at(&p, 1000, 1);
-	progress_reported(&p, progress_of(&p, 1), 1000, 1);
+	replica_progress_master_at(&p, 1000, 1);
+	replica_progress_reported(&p, replica_progress_of(&p, 1), 1000, 1);
 	return p;
 }
 
 static bool has_stalled(const struct progress *p)
 {
-	return progress_sum_up(p, 0).has_stalled;
+	return replica_progress_summarize(p, 0).has_stalled;
 }
 
 static void the_same_offset_twice_is_a_stall(void **state)
@@ -24,14 +24,14 @@ static void the_same_offset_twice_is_a_stall(void **state)
 	struct progress p = begin();
 
 	(void)state;
-	progress_master_at(&p, 1100, 50);
-	progress_reported(&p, progress_of(&p, 1), 1000, 50);
+	replica_progress_master_at(&p, 1100, 50);
+	replica_progress_reported(&p, replica_progress_of(&p, 1), 1000, 50);
 	assert_false(has_stalled(&p));
-	progress_master_at(&p, 1200, 100);
-	progress_reported(&p, progress_of(&p, 1), 1000, 100);
+	replica_progress_master_at(&p, 1200, 100);
+	replica_progress_reported(&p, replica_progress_of(&p, 1), 1000, 100);
 	assert_true(has_stalled(&p));
-	assert_int_equal(progress_sum_up(&p, 0).least_offset, 1000);
-	progress_reported(&p, progress_of(&p, 1), 1001, 150);
+	assert_int_equal(replica_progress_summarize(&p, 0).least_offset, 1000);
+	replica_progress_reported(&p, replica_progress_of(&p, 1), 1001, 150);
 	assert_false(has_stalled(&p));
 }
 
@@ -40,14 +40,14 @@ static void silence_is_a_stall_but_acknowledgements_are_slow(void **state)
 	struct progress p = begin();
 
 	(void)state;
-	progress_master_at(&p, 2000, 50);
-	progress_master_at(&p, 3000, 150);
+	replica_progress_master_at(&p, 2000, 50);
+	replica_progress_master_at(&p, 3000, 150);
 	assert_true(has_stalled(&p));
-	progress_acknowledged(progress_of(&p, 1), 2000);
-	progress_master_at(&p, 4000, 200);
-	progress_master_at(&p, 5000, 2000);
+	replica_progress_acknowledged(replica_progress_of(&p, 1), 2000);
+	replica_progress_master_at(&p, 4000, 200);
+	replica_progress_master_at(&p, 5000, 2000);
 	assert_false(has_stalled(&p));
-	progress_master_at(&p, 6000, 2700);
+	replica_progress_master_at(&p, 6000, 2700);
 	assert_true(has_stalled(&p));
 }
 
@@ -56,13 +56,13 @@ static void an_old_stall_is_no_sign_any_more(void **state)
 	struct progress p = begin();
 
 	(void)state;
-	progress_master_at(&p, 2000, 50);
-	progress_master_at(&p, 3000, 150);
-	progress_master_at(&p, 4000, 99000);
-	assert_false(progress_sum_up(&p, 151).has_stalled);
-	assert_int_equal(progress_sum_up(&p, 151).least_offset, 0);
-	progress_promoted(progress_of(&p, 1), 99000);
-	assert_true(progress_sum_up(&p, 151).has_promoted);
+	replica_progress_master_at(&p, 2000, 50);
+	replica_progress_master_at(&p, 3000, 150);
+	replica_progress_master_at(&p, 4000, 99000);
+	assert_false(replica_progress_summarize(&p, 151).has_stalled);
+	assert_int_equal(replica_progress_summarize(&p, 151).least_offset, 0);
+	replica_progress_promoted(replica_progress_of(&p, 1), 99000);
+	assert_true(replica_progress_summarize(&p, 151).has_promoted);
 }
 
 int main(void)

@@ -11,7 +11,7 @@
 static const struct rewrite_target current = {
     .has_pxat = true, .has_xx = true, .latest_ms = 1000, .clock_ahead_ms = 2 - STREAM_WALL_MS};
 
-static void add_command(int db, size_t argc, const struct kept_word *argv, void *owner)
+static void add_command(int db, size_t argc, const struct command_arg *argv, void *owner)
 {
 	struct buf *out = owner;
 
@@ -26,12 +26,12 @@ static void add_command(int db, size_t argc, const struct kept_word *argv, void 
 static void expect(const char *lines, const struct rewrite_target *target, int64_t base_ms,
 		   const char *expected)
 {
-	struct kept *kept = stream_kept(lines);
+	struct write_buffer *kept = stream_kept(lines);
 	struct plan *p = plan_new(kept, rules, &(struct plan_options){0});
 	struct rewrite *r = rewrite_new(p, &p->groups[0], target);
 	struct field_expiry *fields = rewrite_fields(r);
 	struct buf text = BUF_INIT;
-	struct kept_word name;
+	struct command_arg name;
 	size_t key;
 
 	assert_int_equal(p->group_count, 1);
@@ -45,7 +45,7 @@ static void expect(const char *lines, const struct rewrite_target *target, int64
 	buf_free(&text);
 	rewrite_free(r);
 	plan_free(p);
-	kept_free(kept);
+	write_buffer_free(kept);
 }
 
 static void the_expiry_of_keys_comes_last(void **state)
@@ -132,7 +132,7 @@ static void payloads_tell_their_first_field_expiry(void **state)
 		bytes version "\0checksum", sizeof(bytes version "\0checksum") - 1                 \
 	}
 	static const struct {
-		struct kept_word payload;
+		struct command_arg payload;
 		int64_t first_ms;
 	} examples[] = {
 	    {PAYLOAD("\x00\x01v", "\x0c"), INT64_MAX},
@@ -157,7 +157,7 @@ static bool put(const char *data, size_t len, void *owner)
 	return true;
 }
 
-static struct buf export_all(struct kept *kept)
+static struct buf export_all(struct write_buffer *kept)
 {
 	struct plan *p = plan_new(kept, rules, &(struct plan_options){0});
 	struct buf bytes = BUF_INIT;
@@ -172,7 +172,7 @@ static struct buf export_all(struct kept *kept)
 	}
 	export_done(&exporter);
 	plan_free(p);
-	kept_free(kept);
+	write_buffer_free(kept);
 	return bytes;
 }
 
@@ -193,12 +193,12 @@ static void a_file_has_a_transaction_for_each_group(void **state)
 
 static void a_file_does_not_guess_the_database(void **state)
 {
-	struct kept *kept = kept_new(STREAM_ROOM);
+	struct write_buffer *kept = write_buffer_new(STREAM_ROOM);
 	struct buf bytes = BUF_INIT, file;
 
 	(void)state;
 	stream_add(&bytes, "INCR a");
-	assert_true(kept_feed(kept, bytes.data, bytes.len, STREAM_WALL_MS));
+	assert_true(write_buffer_feed(kept, bytes.data, bytes.len, STREAM_WALL_MS));
 	file = export_all(kept);
 	assert_non_null(strstr(file.data, "MULTI\r\n" EXPORT_NO_DATABASE "\r\n*2\r\n$4\r\nINCR"));
 	buf_free(&file);

@@ -85,14 +85,14 @@ static void zone(struct world *w, const char *value)
 
 static void lost_with(const struct world *w, const char *name, enum health loss, const char *text)
 {
-	struct domain *all;
-	size_t count = domains_of(w->m, only_deployment(w), w->now, &all), i = 0;
+	struct fault_domain *all;
+	size_t count = fault_domains_of(w->m, only_deployment(w), w->now, &all), i = 0;
 
 	while (i < count && strcmp(all[i].name, name) != 0)
 		i++;
 	if (i == count)
 		fail_msg("%s is not there", name);
-	assert_has(domain_loss(&all[i]), text);
+	assert_has(fault_domain_impact(&all[i]), text);
 	assert_int_equal(all[i].loss, loss);
 	domains_free(all, count);
 }

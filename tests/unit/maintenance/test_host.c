@@ -9,9 +9,9 @@ static struct host_verdict judged(const struct world *w, const char *host)
 {
 	struct host h;
 	struct host_verdict v;
-	if (!host_named(w->m, host, &h))
+	if (!host_by_name(w->m, host, &h))
 		fail_msg("nothing runs on %s", host);
-	host_judge(w->m, &h, w->now, &v);
+	host_check_reboot(w->m, &h, w->now, &v);
 	host_free(&h);
 	return v;
 }
@@ -33,9 +33,9 @@ static void assert_reason(const struct world *w, const char *host, enum stop_ans
 static void assert_move(const struct world *w, const char *host, const char *to, const char *why)
 {
 	struct host h;
-	struct host_move *moves;
-	assert_true(host_named(w->m, host, &h));
-	assert_int_equal(host_moves(w->m, &h, w->now, &moves), 1);
+	struct host_switchover *moves;
+	assert_true(host_by_name(w->m, host, &h));
+	assert_int_equal(host_plan_switchovers(w->m, &h, w->now, &moves), 1);
 	const struct node *n = model_node(w->m, moves[0].to_id);
 	char addr[ENDPOINT_TEXT_BYTES];
 	assert_string_equal(n ? endpoint_format(&n->addr, addr) : "", to);
@@ -48,9 +48,9 @@ static void assert_move(const struct world *w, const char *host, const char *to,
 static size_t choices(const struct world *w, const char *host)
 {
 	struct host h;
-	struct host_move *moves;
-	assert_true(host_named(w->m, host, &h));
-	assert_int_equal(host_moves(w->m, &h, w->now, &moves), 1);
+	struct host_switchover *moves;
+	assert_true(host_by_name(w->m, host, &h));
+	assert_int_equal(host_plan_switchovers(w->m, &h, w->now, &moves), 1);
 	size_t count = moves[0].choices;
 	free(moves);
 	host_free(&h);
@@ -223,19 +223,19 @@ static void name_and_address(void **state)
 	struct host h;
 	(void)state;
 	target_host(&w, A, 21009);
-	assert_true(host_named(w.m, A, &h));
+	assert_true(host_by_name(w.m, A, &h));
 	assert_int_equal(h.count, 1);
 	host_free(&h);
 	resolved(&w, id_in(&w, "db1", 21001), A);
 	for (int i = 0; i < 2; i++) {
-		assert_true(host_named(w.m, i == 0 ? A : "DB1", &h));
+		assert_true(host_by_name(w.m, i == 0 ? A : "DB1", &h));
 		assert_int_equal(h.count, 2);
 		assert_true(host_has(&h, id_in(&w, "db1", 21001)));
 		assert_true(host_has(&h, id_in(&w, A, 21009)));
 		assert_false(host_has(&h, id_in(&w, B, 21002)));
 		host_free(&h);
 	}
-	assert_false(host_named(w.m, "db2", &h));
+	assert_false(host_by_name(w.m, "db2", &h));
 	host_free(&h);
 	world_end(&w);
 }
@@ -246,16 +246,16 @@ static void back_in_sync(void **state)
 	struct host h;
 	char waits[120];
 	(void)state;
-	assert_true(host_named(w.m, B, &h));
-	assert_int_equal(host_nodes_back(w.m, &h, waits, sizeof(waits)), 1);
+	assert_true(host_by_name(w.m, B, &h));
+	assert_int_equal(host_count_ready_nodes(w.m, &h, waits, sizeof(waits)), 1);
 	assert_string_equal(waits, "");
 	link_state(&w, id_in(&w, B, 21002), LINK_LOST, "closed");
-	assert_int_equal(host_nodes_back(w.m, &h, waits, sizeof(waits)), 0);
+	assert_int_equal(host_count_ready_nodes(w.m, &h, waits, sizeof(waits)), 0);
 	assert_string_equal(waits, B ":21002 does not answer");
 	link_state(&w, id_in(&w, B, 21002), LINK_UP, NULL);
 	info_replica_as(&w, id_in(&w, B, 21002), "standalone", 21002, A, 21001, 10,
 			"master_link_status:down\r\nmaster_link_down_since_seconds:3\r\n");
-	assert_int_equal(host_nodes_back(w.m, &h, waits, sizeof(waits)), 0);
+	assert_int_equal(host_count_ready_nodes(w.m, &h, waits, sizeof(waits)), 0);
 	assert_string_equal(waits, B ":21002 has no link to its master yet");
 	host_free(&h);
 	world_end(&w);

@@ -87,11 +87,11 @@ static void noise_is_no_evidence(void **state)
 	(void)state;
 	poll_all(&w, 3, 1, 90, 1);
 	assert_lacks(dialog(&w, 0), "nearest");
-	assert_true(successor_is_asked(w.m, g));
+	assert_true(successor_awaits_replies(w.m, g));
 	poll_all(&w, 1, 1, 8, 1);
 	poll_all(&w, 10, 1, 90, 1);
 	assert_lacks(dialog(&w, 0), "nearest");
-	assert_false(successor_is_asked(w.m, g));
+	assert_false(successor_awaits_replies(w.m, g));
 	world_end(&w);
 }
 

@@ -75,7 +75,7 @@ static bool drain_allows(const struct host_verdict *v)
 
 	d = (struct drain){.state = DRAIN_DONE, .verdict = *v};
 	app.drain = &d;
-	drain_fill_sheet(&app, &sheet);
+	drain_fill_dialog(&app, &sheet);
 	return strstr(sheet.outcome, "You can reboot") != NULL;
 }
 
@@ -88,8 +88,8 @@ static bool has_replica(const struct state *s, const char *host, enum replica_st
 static void hold_domain(const struct world *w, const struct state *s, const char *host,
 			enum stop_answer answer)
 {
-	struct domain *all;
-	size_t count = domains_of(w->m, only_deployment(w), w->now, &all);
+	struct fault_domain *all;
+	size_t count = fault_domains_of(w->m, only_deployment(w), w->now, &all);
 
 	for (size_t i = 0; i < count; i++) {
 		if (strcmp(all[i].name, host) != 0)
@@ -110,11 +110,11 @@ static enum stop_answer hold_host(const struct world *w, const struct state *s, 
 	static struct host_verdict verdict;
 	struct host h;
 
-	assert_true(host_named(w->m, name, &h));
-	stop_judge_host(w->m, h.ids, h.count, NULL, w->now, &gate);
-	host_judge(w->m, &h, w->now, &verdict);
+	assert_true(host_by_name(w->m, name, &h));
+	stop_check_host(w->m, h.ids, h.count, NULL, w->now, &gate);
+	host_check_reboot(w->m, &h, w->now, &verdict);
 	host_free(&h);
-	assert_has(verdict.answer, stop_answer_words(gate.answer));
+	assert_has(verdict.answer, stop_answer_text(gate.answer));
 	assert_int_equal(drain_allows(&verdict), allows(gate.answer));
 	if (s->suspended || has_replica(s, name, PROMOTED) || has_replica(s, name, CLOSED) ||
 	    has_replica(s, name, RECONNECTED))

@@ -117,7 +117,7 @@ static const char *look(struct set *s)
 	if (!only_deployment(&s->w)->roll)
 		return "";
 	make_plan(s);
-	roll_notes(s->plan, T0, false, &lines);
+	roll_record_facts(s->plan, T0, false, &lines);
 	tell(s, buf_str(&lines));
 	buf_free(&lines);
 	make_plan(s);
@@ -217,11 +217,11 @@ static void goes_from_replicas_to_the_master(void **state)
 	assert_next(s, ROLL_RESTART, 1);
 	restart(s, 1, "8.0.6");
 	look(s);
-	assert_next(s, ROLL_MOVE, 0);
+	assert_next(s, ROLL_SWITCHOVER, 0);
 	assert_ptr_equal(s->plan->next.to, node_of(s, 1));
 	move_master(s, 1);
 	assert_has(look(s), "db2:21002 would come back in its old role");
-	assert_next(s, ROLL_WRITE, 0);
+	assert_next(s, ROLL_REWRITE_CONFIG, 0);
 	tell(s, "file db1:21001 db2:21002\n");
 	look(s);
 	assert_next(s, ROLL_RESTART, 0);
@@ -296,7 +296,7 @@ static void a_master_moves_only_to_a_replica_that_is_done(void **state)
 	assert_has(look(s), "the masters are held");
 	tell(s, "hold 0\n");
 	look(s);
-	assert_next(s, ROLL_MOVE, 0);
+	assert_next(s, ROLL_SWITCHOVER, 0);
 	assert_ptr_equal(s->plan->next.to, node_of(s, 2));
 }
 
@@ -337,7 +337,7 @@ static void a_machine_is_one_step(void **state)
 	assert_has(look(s), "on db2: systemctl reboot");
 	restart(s, 1, "7.0.15");
 	assert_has(look(s), "MASTER, replica");
-	assert_next(s, ROLL_MOVE, 0);
+	assert_next(s, ROLL_SWITCHOVER, 0);
 	assert_ptr_equal(s->plan->next.to, node_of(s, 1));
 }
 
@@ -499,7 +499,7 @@ static void two_sessions_share_the_file(void **state)
 	roll_file_begin(one);
 	roll_file_add(one, "goal 5 5 0 - - anna\nskip db2:21002 1\n");
 	roll_file_follow(one, &text);
-	assert_brings(other, ROLL_FILE_HEAD "goal 5 5 0 - - anna\nskip db2:21002 1\n");
+	assert_brings(other, ROLL_FILE_HEADER "goal 5 5 0 - - anna\nskip db2:21002 1\n");
 	assert_true(roll_file_read(s->w.m, only_deployment(&s->w), WALL, &text));
 	roll_file_add(other, "hold 1\n");
 	while (!strstr(buf_str(&text), "hold") && roll_file_error(other) == 0) {
@@ -522,20 +522,20 @@ static void two_sessions_share_the_file(void **state)
 static void others_are_named(void **state)
 {
 	struct roll_goal goal = {.since_wall_ms = 5000};
-	struct census_client clients[2] = {0};
-	struct client_census census = {.clients = clients, .count = 1};
-	char words[ROLL_OTHERS_BYTES];
+	struct client_entry clients[2] = {0};
+	struct client_list_reply census = {.clients = clients, .count = 1};
+	char words[ROLL_PEERS_BYTES];
 	const char *own =
 	    roll_client_name(&goal, "anna from 10.0.0.9", "here.example", clients[0].name);
 
 	(void)state;
-	assert_string_equal(roll_others_words(&census, own, words), "");
+	assert_string_equal(roll_peers_text(&census, own, words), "");
 	roll_client_name(&goal, "root", "bastion2", clients[census.count++].name);
-	assert_string_equal(roll_others_words(&census, own, words),
+	assert_string_equal(roll_peers_text(&census, own, words),
 			    "another redoubt, root on bastion2, follows this plan too");
 	goal = (struct roll_goal){.to = "Valkey 9.1", .by_hosts = true};
 	roll_client_name(&goal, "root", "bastion2", clients[1].name);
-	assert_has(roll_others_words(&census, own, words), "type :roll hosts to Valkey 9.1");
+	assert_has(roll_peers_text(&census, own, words), "type :roll hosts to Valkey 9.1");
 }
 
 #define ON_A_SET(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)

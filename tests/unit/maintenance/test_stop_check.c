@@ -24,7 +24,7 @@ static void assert_stop(const struct world *w, uint32_t id, enum stop_answer ans
 			const char *text)
 {
 	static struct stop_verdict v;
-	stop_judge(w->m, &id, 1, NULL, w->now, &v);
+	stop_check(w->m, &id, 1, NULL, w->now, &v);
 	assert_string_equal(v.count > 0 ? v.reasons[0].text : "", text);
 	assert_int_equal(v.answer, answer);
 }

@@ -202,12 +202,12 @@ static void in_a_plain_set(void **state)
 
 /* --- a host that is emptied ----------------------------------------------------------------------- */
 
-static struct host_move move_off(const struct world *w, const char *host)
+static struct host_switchover move_off(const struct world *w, const char *host)
 {
 	struct host h;
-	struct host_move *moves, only;
-	assert_true(host_named(w->m, host, &h));
-	assert_int_equal(host_moves(w->m, &h, w->now, &moves), 1);
+	struct host_switchover *moves, only;
+	assert_true(host_by_name(w->m, host, &h));
+	assert_int_equal(host_plan_switchovers(w->m, &h, w->now, &moves), 1);
 	only = moves[0];
 	free(moves);
 	host_free(&h);
@@ -227,7 +227,7 @@ static void off_a_host(void **state)
 {
 	static const struct places spread = {{A, B, C}, B, {A, C}};
 	struct world w = set_at(&spread);
-	struct host_move move = move_off(&w, B);
+	struct host_switchover move = move_off(&w, B);
 	(void)state;
 	assert_int_equal(move.to_id, id_in(&w, A, 21002));
 	assert_int_equal(move.choices, 2);

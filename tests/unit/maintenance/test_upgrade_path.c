@@ -46,16 +46,16 @@ static const char *judged(const struct world *w, int port, const char *wanted)
 {
 	static char names[200];
 	const struct version v = wanted ? typed(wanted) : (struct version){0};
-	struct version_path path;
+	struct upgrade_path path;
 
 	if (port)
-		version_step_of(w->m, node_at(w, port), &v, &path);
+		upgrade_step_of(w->m, node_at(w, port), &v, &path);
 	else
-		version_path_of(w->m, only_deployment(w)->id, &v, &path);
+		upgrade_path_of(w->m, only_deployment(w)->id, &v, &path);
 	names[0] = '\0';
 	for (size_t i = 0; i < path.count; i++)
 		text_format(names + strlen(names), sizeof(names) - strlen(names), "%s%s",
-			    i ? " " : "", path_name(path.items[i].kind));
+			    i ? " " : "", upgrade_finding_name(path.items[i].kind));
 	return names;
 }
 
@@ -73,7 +73,7 @@ static void versions_as_typed(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof(settled) / sizeof(settled[0]); i++) {
 		v = typed(settled[i][0]);
-		v = version_settle(w.m, only_deployment(&w)->id, &v);
+		v = version_resolve_product(w.m, only_deployment(&w)->id, &v);
 		assert_string_equal(version_text(&v, text), settled[i][1]);
 	}
 	for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++)
@@ -88,12 +88,12 @@ static void versions_as_typed(void **state)
 
 static const char *way_back(const struct world *w, const char *wanted)
 {
-	static char text[PATH_TEXT_BYTES];
+	static char text[UPGRADE_TEXT_BYTES];
 	const struct version v = typed(wanted), from = typed("redis 7.0.15");
-	struct way_back way;
+	struct rollback way;
 
-	way_back_of(w->m, only_deployment(w)->id, &v, &from, &way);
-	return way_back_text(w->m, &way, text);
+	rollback_of(w->m, only_deployment(w)->id, &v, &from, &way);
+	return rollback_text(w->m, &way, text);
 }
 
 static void a_set_is_upgraded(void **state)
@@ -154,7 +154,8 @@ static void a_replica_tries_in_vain(void **state)
 	(void)state;
 	answers(&w, 21001, 0, "valkey 9.1.2", 0, "sync_full:0\r\n");
 	answers(&w, 21002, 0, "7.0.15", 21001, NO_LINK);
-	assert_null(sync_in_vain(w.m, node_at(&w, 21002))); /* a partial resync will do */
+	assert_null(full_resync_incompatible_master(
+	    w.m, node_at(&w, 21002))); /* a partial resync will do */
 	for (int i = 1; i < 6; i++) {
 		w.now += 5000;
 		text_format(more, sizeof(more),
@@ -163,7 +164,7 @@ static void a_replica_tries_in_vain(void **state)
 			    i);
 		answers(&w, 21001, 0, "valkey 9.1.2", 0, more);
 		answers(&w, 21002, 0, "7.0.15", 21001, NO_LINK);
-		assert_false(sync_running(w.m, node_at(&w, 21002)));
+		assert_false(full_resync_is_running(w.m, node_at(&w, 21002)));
 		assert_has(line_of(&w).text, "Redis 7.0.15 cannot load the data of Valkey 9.1.2");
 	}
 	assert_int_equal(events_of(&w, EVENT_RESYNC), 0);
@@ -308,12 +309,12 @@ static void settings_before_and_after(void **state)
 	struct setting_changes c;
 
 	(void)state;
-	assert_false(settings_store(n, line));
+	assert_false(settings_serialize(n, line));
 	has(&w, 21001, "maxmemory,0,hz,10", "default");
 	has(&w, 21002, "maxmemory,12000000000,hz,10,requirepass,hush,timeout,5", "a;pp,default");
-	assert_true(settings_store(n, line));
+	assert_true(settings_serialize(n, line));
 	assert_null(strstr(line, "hush"));
-	settings_only_here(w.m, n, &c);
+	settings_unique_to_node(w.m, n, &c);
 	assert_int_equal(c.count, 2);
 	assert_has(setting_change_text(&c.items[1], text),
 		   "own maxmemory (12 GB, elsewhere no limit)");
@@ -348,9 +349,9 @@ static void databases_mean_nothing_in_a_cluster(void **state)
 	(void)state;
 	has(&w, 7001, "databases,1,hz,10", "default");
 	has(&w, 7004, "databases,16,hz,20", "default");
-	settings_only_here(w.m, n, &c);
+	settings_unique_to_node(w.m, n, &c);
 	assert_int_equal(c.count, 1);
-	assert_true(settings_store(n, line));
+	assert_true(settings_serialize(n, line));
 	has(&w, 7004, "databases,1,hz,20", "default");
 	settings_compare(line, n, &c);
 	assert_int_equal(c.count, 0);
@@ -369,7 +370,7 @@ static size_t unwritten(struct world *w, const char *stats, struct setting_chang
 	parse_reply(parser, &reply, &o);
 	apply(w, &o);
 	parser_free(parser);
-	settings_only_here(w->m, node_at(w, 21001), c);
+	settings_unique_to_node(w->m, node_at(w, 21001), c);
 	return c->count;
 }
 

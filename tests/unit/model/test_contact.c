@@ -41,9 +41,9 @@ static struct world silent_world(size_t count)
 	return w;
 }
 
-static void count_alert(void *owner, const struct trouble *t)
+static void count_alert(void *owner, const struct active_alert *t)
 {
-	assert_int_equal(t->kind, TROUBLE_UNKNOWN);
+	assert_int_equal(t->kind, ALERT_UNKNOWN);
 	++*(int *)owner;
 }
 
@@ -62,7 +62,7 @@ static void silence_of_all_is_no_outage(void **state)
 	assert_int_equal(row.health, HEALTH_UNKNOWN);
 	readiness_of(w.m, group_of(&w, 21001), w.now, &ready);
 	assert_int_equal(ready.verdict, READY_UNKNOWN);
-	troubles_each(w.m, only_deployment(&w), w.now, count_alert, &alerts);
+	active_alerts_each(w.m, only_deployment(&w), w.now, count_alert, &alerts);
 	assert_int_equal(alerts, 1);
 	assert_int_equal(events_of(&w, EVENT_NO_CONTACT), 1);
 	world_end(&w);

@@ -257,7 +257,7 @@ static void a_namesake_here(void **state)
 static void tells_address(struct world *w, int port, const char *addr)
 {
 	struct observation o = observe(w, ASK_RESOLVED, here(w, port)->id);
-	o.arg = WAY_ITSELF;
+	o.arg = ROUTE_OWN_ADDRESS;
 	o.u.addrs = addr;
 	apply(w, &o);
 }
@@ -275,19 +275,19 @@ static void a_plain_set(void **state)
 		else
 			info_replica_as(&w, id, "standalone", port, HOST, 21001, 10, INFO_LINKED);
 		/* They may be reached yet. */
-		assert_false(way_is_sought(w.m, here(&w, port)));
+		assert_false(route_needs_own_address(w.m, here(&w, port)));
 	}
 	for (int port = 21001; port <= 21003; port++)
 		link_state(&w, id_at(&w, port), LINK_FAILED, "no route to host");
-	assert_true(way_is_sought(w.m, here(&w, 3)));
+	assert_true(route_needs_own_address(w.m, here(&w, 3)));
 	tells_address(&w, 3, "127.0.0.1:21003");
-	assert_true(way_is_sought(w.m, here(&w, 1)));
+	assert_true(route_needs_own_address(w.m, here(&w, 1)));
 	tells_address(&w, 1, "127.0.0.1:21001");
-	assert_true(way_is_sought(w.m, here(&w, 2)));
+	assert_true(route_needs_own_address(w.m, here(&w, 2)));
 	tells_address(&w, 2, "127.0.0.1:21002");
 	for (int port = 1; port <= 3; port++) {
 		assert_met(&w, port, 21000 + port);
-		assert_false(way_is_sought(w.m, here(&w, port)));
+		assert_false(route_needs_own_address(w.m, here(&w, port)));
 	}
 	assert_int_equal(node_count(&w), 3);
 	assert_int_equal(only_deployment(&w)->group_count, 1);

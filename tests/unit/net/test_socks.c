@@ -35,11 +35,11 @@ static void says(struct talk *t, const char *bytes, size_t len)
 /* As a socket may give it: byte by byte, and never more than is wanted. */
 static enum socks_status hears(struct talk *t, const char *bytes, size_t len)
 {
-	enum socks_status status = SOCKS_GOES_ON;
+	enum socks_status status = SOCKS_CONTINUE;
 	for (size_t i = 0; i < len; i++) {
-		assert_int_equal(status, SOCKS_GOES_ON);
+		assert_int_equal(status, SOCKS_CONTINUE);
 		assert_in_range(socks_wanted(&t->s), 1, sizeof(t->s.in));
-		status = socks_take(&t->s, (const uint8_t *)bytes + i, 1, &t->out);
+		status = socks_feed(&t->s, (const uint8_t *)bytes + i, 1, &t->out);
 	}
 	return status;
 }
@@ -50,7 +50,7 @@ static void connects(void **state)
 	(void)state;
 	start(&t, "redis-1.pod", NULL, NULL);
 	SAYS(&t, "\x05\x01\x00");
-	assert_int_equal(HEARS(&t, "\x05\x00"), SOCKS_GOES_ON);
+	assert_int_equal(HEARS(&t, "\x05\x00"), SOCKS_CONTINUE);
 	SAYS(&t, "\x05\x01\x00\x03\x0bredis-1.pod\x18\xeb");
 	assert_int_equal(HEARS(&t, "\x05\x00\x00\x01\x7f\x00\x00\x01\x12\x34"), SOCKS_CONNECTED);
 	assert_int_equal(socks_wanted(&t.s), 0);
@@ -89,7 +89,7 @@ static void password(void **state)
 	SAYS(&t, "\x05\x02\x00\x02");
 	HEARS(&t, "\x05\x02");
 	SAYS(&t, "\x01\x02me\x06secret");
-	assert_int_equal(HEARS(&t, "\x01\x00"), SOCKS_GOES_ON);
+	assert_int_equal(HEARS(&t, "\x01\x00"), SOCKS_CONTINUE);
 	SAYS(&t, "\x05\x01\x00\x01\x0a\x00\x00\x05\x18\xeb");
 	buf_free(&t.out);
 	start(&t, "10.0.0.5", "me", "secret");

@@ -28,7 +28,7 @@ struct playing {
 	struct model *m;
 	struct parser *parser;
 	struct screen *screen;
-	struct alert_book *alert_book;
+	struct alert_state *alert_book;
 	struct event_stream text_log, json_log;
 	int64_t now_ms, wall_ms;
 	size_t turn;
@@ -157,14 +157,14 @@ static void check_alerts(struct playing *p)
 {
 	struct alert_message message;
 
-	alert_book_look(p->alert_book, p->m, p->now_ms);
-	while (alert_book_next(p->alert_book, p->m, p->now_ms, &message)) {
+	alert_state_update(p->alert_book, p->m, p->now_ms);
+	while (alert_state_next_message(p->alert_book, p->m, p->now_ms, &message)) {
 		const char *const texts[] = {message.deployment, message.subject, message.addr,
 					     message.text,       message.todo,    message.held};
 
 		for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
 			check_text(p->m, "on-alert", texts[i]);
-		alert_book_done(p->alert_book, message.number, true, p->now_ms);
+		alert_state_message_done(p->alert_book, message.number, true, p->now_ms);
 	}
 }
 
@@ -233,10 +233,10 @@ static void check_actions(struct playing *p)
 static void check_events(const struct playing *p)
 {
 	const struct event_log *log = model_events(p->m);
-	char words[EVENT_WORDS_BYTES];
+	char words[EVENT_DESCRIPTION_BYTES];
 
 	for (size_t i = 0; i < event_log_count(log); i++) {
-		event_words(p->m, event_log_at(log, i), words);
+		event_describe(p->m, event_log_at(log, i), words);
 		check_text(p->m, "an event", words);
 	}
 }
@@ -254,7 +254,7 @@ static void play(const char *path, struct screen *screen)
 	const int64_t begin_ms = player_begin_ms(player), end_ms = player_end_ms(player);
 
 	rules.critical_for_s = rules.warning_for_s = 1;
-	p.alert_book = alert_book_new(&rules);
+	p.alert_book = alert_state_new(&rules);
 	p.m = player_seek(player, begin_ms, &err);
 	assert_non_null(p.m);
 	for (int i = 1; i <= MOMENTS; i++) {
@@ -266,7 +266,7 @@ static void play(const char *path, struct screen *screen)
 		check_actions(&p);
 	}
 	check_events(&p);
-	alert_book_free(p.alert_book);
+	alert_state_free(p.alert_book);
 	model_free(p.m);
 	parser_free(p.parser);
 	player_free(player);

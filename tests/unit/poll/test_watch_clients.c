@@ -49,7 +49,7 @@ static unsigned on_observation(const struct observation *o, void *owner)
 	return model_apply(a->model, o);
 }
 
-static void on_census(uint32_t tag, const struct client_census *c, const char *why, void *owner)
+static void on_census(uint32_t tag, const struct client_list_reply *c, const char *why, void *owner)
 {
 	struct asker *a = owner;
 

@@ -15,11 +15,11 @@
 static void why_a_connection_failed(void **state)
 {
 	(void)state;
-	assert_int_equal(older_link_cause(LINK_UP, NULL), LINK_CAUSE_NONE);
-	assert_int_equal(older_link_cause(LINK_FAILED, "Connection refused"), LINK_CAUSE_REFUSED);
-	assert_int_equal(older_link_cause(LINK_FAILED, "No route to host"), LINK_CAUSE_OTHER);
-	assert_int_equal(older_link_cause(LINK_FAILED, NULL), LINK_CAUSE_OTHER);
-	assert_int_equal(older_link_cause(LINK_AUTH_ERROR, "events refused: NOPERM"),
+	assert_int_equal(legacy_link_cause(LINK_UP, NULL), LINK_CAUSE_NONE);
+	assert_int_equal(legacy_link_cause(LINK_FAILED, "Connection refused"), LINK_CAUSE_REFUSED);
+	assert_int_equal(legacy_link_cause(LINK_FAILED, "No route to host"), LINK_CAUSE_OTHER);
+	assert_int_equal(legacy_link_cause(LINK_FAILED, NULL), LINK_CAUSE_OTHER);
+	assert_int_equal(legacy_link_cause(LINK_AUTH_ERROR, "events refused: NOPERM"),
 			 LINK_CAUSE_OTHER);
 }
 
@@ -31,13 +31,13 @@ static size_t compare_events(const struct model *loaded, const struct model *mad
 	for (size_t i = 0; i < event_log_count(loaded->events); i++) {
 		const struct event *a = event_log_at(loaded->events, i);
 		const struct event *b = event_log_from(made->events, a->seq);
-		char then[EVENT_WORDS_BYTES], now[EVENT_WORDS_BYTES];
+		char then[EVENT_DESCRIPTION_BYTES], now[EVENT_DESCRIPTION_BYTES];
 
 		if (!b || b->seq != a->seq || a->kind != b->kind ||
 		    strcmp(a->detail, b->detail) != 0)
 			continue;
-		event_words(made, a, then);
-		event_words(made, b, now);
+		event_describe(made, a, then);
+		event_describe(made, b, now);
 		assert_string_equal(then, now);
 		assert_int_equal(a->what, b->what);
 		if (a->kind != EVENT_REFUSED) /* the question is in no sentence */
@@ -115,15 +115,15 @@ static void slots_are_cut_alike(void **state)
 	    {"5461 slots, first 0: a -> b", "5461 slots, first 0: a -> b"}, /* 0.1.0 */
 	};
 	struct model *m = model_new(10);
-	char text[EVENT_WORDS_BYTES];
+	char text[EVENT_DESCRIPTION_BYTES];
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct event e = {
 		    .kind = EVENT_SLOTS_MOVED, .subject = "", .addr = "", .detail = cases[i][0]};
 
-		older_event(&e);
-		event_words(m, &e, text);
+		legacy_fill_event(&e);
+		event_describe(m, &e, text);
 		assert_string_equal(text, cases[i][1]);
 	}
 	model_free(m);

@@ -18,8 +18,8 @@ static size_t assert_kept(const char *like, size_t like_len, const char *text, s
 
 	buf_add(&pattern, like, like_len);
 	buf_add(&reply, text, len);
-	kept_reply_pack(&pattern, &reply, &packed);
-	kept_reply_unpack(&pattern, &packed, &back);
+	reply_cache_pack(&pattern, &reply, &packed);
+	reply_cache_unpack(&pattern, &packed, &back);
 	assert_int_equal(back.len, len);
 	assert_memory_equal(buf_str(&back), text, len);
 	bytes = packed.len;
@@ -41,7 +41,7 @@ static void kept_replies_are_without_their_names(void **state)
 
 static void a_reply_of_another_kind_gets_its_own_pattern(void **state)
 {
-	struct kept_patterns patterns = { .count = 0 };
+	struct reply_patterns patterns = { .count = 0 };
 	struct buf sentinel = BUF_INIT, master = BUF_INIT;
 	const struct buf *first;
 
@@ -50,10 +50,10 @@ static void a_reply_of_another_kind_gets_its_own_pattern(void **state)
 		buf_addf(&sentinel, "master%d:status=ok\r\n", i);
 		buf_addf(&master, "counter_%d:0\r\n", i);
 	}
-	first = kept_patterns_choose(&patterns, &sentinel);
-	assert_ptr_not_equal(kept_patterns_choose(&patterns, &master), first);
-	assert_ptr_equal(kept_patterns_choose(&patterns, &sentinel), first);
-	kept_patterns_clear(&patterns);
+	first = reply_patterns_choose(&patterns, &sentinel);
+	assert_ptr_not_equal(reply_patterns_choose(&patterns, &master), first);
+	assert_ptr_equal(reply_patterns_choose(&patterns, &sentinel), first);
+	reply_patterns_clear(&patterns);
 	buf_free(&sentinel);
 	buf_free(&master);
 }

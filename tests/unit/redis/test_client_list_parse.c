@@ -12,8 +12,8 @@
 
 #define SHOP 3 /* connections of a pool, of which two write */
 
-static const struct census_client *find(const struct client_census *c, const char *name,
-					const char *command)
+static const struct client_entry *find(const struct client_list_reply *c, const char *name,
+				       const char *command)
 {
 	for (size_t i = 0; i < c->count; i++)
 		if (strcmp(c->clients[i].name, name) == 0 &&
@@ -22,20 +22,21 @@ static const struct census_client *find(const struct client_census *c, const cha
 	return NULL;
 }
 
-static size_t count_held(const struct client_census *c, const char *name)
+static size_t count_held(const struct client_list_reply *c, const char *name)
 {
 	size_t held = 0;
 
 	for (size_t i = 0; i < c->count; i++)
-		held += strcmp(c->clients[i].name, name) == 0 && c->clients[i].wait == CLIENT_HELD;
+		held += strcmp(c->clients[i].name, name) == 0 &&
+			c->clients[i].wait == CLIENT_BLOCKED_BY_PAUSE;
 	return held;
 }
 
 /* --- lists of real servers, while writes are held --------------------------------------------- */
 
-static void check_held(const struct client_census *c, const char *library)
+static void check_held(const struct client_list_reply *c, const char *library)
 {
-	const struct census_client *web = find(c, "web", "set");
+	const struct client_entry *web = find(c, "web", "set");
 
 	/* A pool, a writer, and a program that waits in three ways and sends to itself. */
 	assert_int_equal(c->count, SHOP + 1 + 4);
@@ -45,16 +46,16 @@ static void check_held(const struct client_census *c, const char *library)
 	assert_int_equal(c->redoubts, 1);
 	assert_int_equal(count_held(c, "shop"), SHOP - 1);
 	assert_non_null(web);
-	assert_true(web->wait == CLIENT_HELD && web->writes && !web->greets);
+	assert_true(web->wait == CLIENT_BLOCKED_BY_PAUSE && web->writes && !web->greets);
 	assert_string_equal(web->host, "127.0.0.1");
 	assert_true(web->port > 0 && web->id > 0 && web->id <= c->newest_id);
 	assert_true(web->age_s >= 3 && web->idle_s >= 0 && web->idle_s <= 1);
 	assert_string_equal(web->user, "default");
 	assert_string_equal(web->library, library);
 	assert_string_equal(web->version, library[0] ? "6.2.0" : "");
-	assert_int_equal(find(c, "", "blpop")->wait, CLIENT_LISTENS);
-	assert_int_equal(find(c, "", "xreadgroup")->wait, CLIENT_LISTENS);
-	assert_int_equal(find(c, "", "subscribe")->wait, CLIENT_WAITS_NOT);
+	assert_int_equal(find(c, "", "blpop")->wait, CLIENT_BLOCKED_BY_COMMAND);
+	assert_int_equal(find(c, "", "xreadgroup")->wait, CLIENT_BLOCKED_BY_COMMAND);
+	assert_int_equal(find(c, "", "subscribe")->wait, CLIENT_NOT_BLOCKED);
 	assert_int_equal(find(c, "", "subscribe")->channels, 1);
 	for (size_t i = 1; i < c->count; i++)
 		assert_true(c->clients[i - 1].id < c->clients[i].id);
@@ -65,13 +66,13 @@ static void check_file(const char *file, const char *library)
 	struct buf bytes = captured_load(file);
 	struct reply_reader *reader = reader_new();
 	const struct reply *reply = NULL;
-	struct client_census c = {0};
+	struct client_list_reply c = {0};
 
 	if (captured_read(reader, bytes.data, bytes.len, 0, &reply) != 1)
 		fail_msg("%s is no reply", file);
-	assert_true(reply && census_parse(&c, reply->str, reply->len));
+	assert_true(reply && client_list_parse(&c, reply->str, reply->len));
 	check_held(&c, library);
-	census_done(&c);
+	client_list_done(&c);
 	reader_free(reader);
 	buf_free(&bytes);
 }
@@ -92,21 +93,21 @@ static void lists_of_servers(void **state)
 
 /* --- lines ------------------------------------------------------------------------------------ */
 
-static struct census_client parse_line(const char *line)
+static struct client_entry parse_line(const char *line)
 {
-	struct client_census c;
-	struct census_client first;
+	struct client_list_reply c;
+	struct client_entry first;
 
-	assert_true(census_parse(&c, line, strlen(line)));
+	assert_true(client_list_parse(&c, line, strlen(line)));
 	assert_int_equal(c.count, 1);
 	first = c.clients[0];
-	census_done(&c);
+	client_list_done(&c);
 	return first;
 }
 
 static void addresses(void **state)
 {
-	struct census_client c = parse_line("id=1 addr=[fe80::1]:5000 laddr=b:2 flags=N");
+	struct client_entry c = parse_line("id=1 addr=[fe80::1]:5000 laddr=b:2 flags=N");
 
 	(void)state;
 	assert_string_equal(c.host, "fe80::1");
@@ -121,7 +122,7 @@ static void addresses(void **state)
 
 static void foreign_text(void **state)
 {
-	struct census_client c = parse_line(
+	struct client_entry c = parse_line(
 	    "id=1 addr=a:1 name=\x1b[2J\xe2\x80\xae age=-1 idle=x flags=N lib-name=\x07");
 
 	(void)state;
@@ -140,7 +141,8 @@ static void commands(void **state)
 	assert_false(parse_line("id=1 flags=N cmd=zunionstorezunionstorezunionstore").writes);
 	assert_true(parse_line("id=1 flags=N cmd=client|setinfo").greets);
 	assert_true(parse_line("id=1 flags=N cmd=NULL").greets);
-	assert_int_equal(parse_line("id=1 flags=b cmd=graph.query").wait, CLIENT_LISTENS);
+	assert_int_equal(parse_line("id=1 flags=b cmd=graph.query").wait,
+			 CLIENT_BLOCKED_BY_COMMAND);
 }
 
 static void whose_they_are(void **state)
@@ -150,30 +152,30 @@ static void whose_they_are(void **state)
 			   "id=4 flags=M cmd=set\nid=5 flags=SU cmd=psync\n"
 			   "id=6 flags=N cmd=client|list argv-mem=10\n"
 			   "id=7 flags=N cmd=client|list argv-mem=0\n";
-	struct client_census c;
+	struct client_list_reply c;
 
 	(void)state;
-	assert_true(census_parse(&c, text, strlen(text)));
+	assert_true(client_list_parse(&c, text, strlen(text)));
 	assert_true(c.count == 1 && c.clients[0].id == 7);
 	assert_true(c.redoubts == 2 && c.sentinels == 1 && c.replicas == 2 && c.newest_id == 9);
-	census_done(&c);
-	assert_false(census_parse(&c, "what is this", 12));
-	assert_false(census_parse(&c, "", 0));
+	client_list_done(&c);
+	assert_false(client_list_parse(&c, "what is this", 12));
+	assert_false(client_list_parse(&c, "", 0));
 }
 
 static void more_than_are_kept(void **state)
 {
 	struct buf all = BUF_INIT;
-	struct client_census c;
+	struct client_list_reply c;
 
 	(void)state;
-	for (int i = 1; i <= CENSUS_CLIENTS_MAX + 7; i++)
+	for (int i = 1; i <= CLIENT_LIST_ENTRIES_MAX + 7; i++)
 		buf_addf(&all, "id=%d addr=10.0.0.1:%d flags=N cmd=get\n", i, i);
-	assert_true(census_parse(&c, all.data, all.len));
-	assert_int_equal(c.count, CENSUS_CLIENTS_MAX);
+	assert_true(client_list_parse(&c, all.data, all.len));
+	assert_int_equal(c.count, CLIENT_LIST_ENTRIES_MAX);
 	assert_int_equal(c.left_out, 7);
-	assert_int_equal(c.newest_id, CENSUS_CLIENTS_MAX + 7);
-	census_done(&c);
+	assert_int_equal(c.newest_id, CLIENT_LIST_ENTRIES_MAX + 7);
+	client_list_done(&c);
 	buf_free(&all);
 }
 

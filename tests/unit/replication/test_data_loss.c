@@ -35,7 +35,7 @@ static void replica_says(struct world *w, int port, int uptime_s, const char *li
 static struct data_loss lost(const struct world *w)
 {
 	struct data_loss loss;
-	bool any = loss_of(w->m, group_of(w, 21003), w->now, &loss);
+	bool any = data_loss_of(w->m, group_of(w, 21003), w->now, &loss);
 	assert_int_equal(any, loss.cause != LOSS_NONE);
 	return loss;
 }
@@ -229,7 +229,7 @@ static void by_a_long_name(void **state)
 	      "standalone", 2, keys);
 	w.now += 1000;
 	infof(&w, master, INFO_HEAD "loading:0\r\nrole:master\r\n# Keyspace\r\n", "standalone", 3);
-	assert_true(loss_of(w.m, group_of(&w, 21001), w.now, &loss));
+	assert_true(data_loss_of(w.m, group_of(&w, 21001), w.now, &loss));
 	assert_has(loss.text, "; " LONG_HOST ":26379 still has 1234567: fail over to it NOW");
 	assert_int_equal(count_events(&w, EVENT_DATA_LOST, &e), 1);
 	assert_has(e ? e->detail : "", ":26379 still has 1234567: fail over to it NOW");

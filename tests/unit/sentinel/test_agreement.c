@@ -372,9 +372,9 @@ static void a_second_master_is_said(void **state)
 
 /* --- ghosts ------------------------------------------------------------------------------------ */
 
-static size_t ghosts(const struct world *w, struct ghost *out, size_t max)
+static size_t ghosts(const struct world *w, struct stale_entry *out, size_t max)
 {
-	return agreement_ghosts(w->m, watched(w), w->now, out, max);
+	return agreement_stale_entries(w->m, watched(w), w->now, out, max);
 }
 
 static void peers_of(struct world *w, int port, int64_t down_ms)
@@ -390,7 +390,7 @@ static void peers_of(struct world *w, int port, int64_t down_ms)
 static void dead_sentinel(void **state)
 {
 	struct world w = sentinel_world();
-	struct ghost g[4];
+	struct stale_entry g[4];
 	(void)state;
 	tick(&w, 1000);
 	link_lost(&w, 26003);
@@ -425,7 +425,7 @@ static void older_than_redoubt(void **state)
 	struct world w = sentinel_world();
 	struct sentinel_instance dead[2] = { instance("a", 21002, SFLAG_SLAVE),
 					     instance("b", 21009, SFLAG_SLAVE | SFLAG_S_DOWN | SFLAG_DISCONNECTED) };
-	struct ghost g[1];
+	struct stale_entry g[1];
 	(void)state;
 	dead[1].s_down_time_ms = 86400000;
 	tick(&w, 100);
@@ -443,7 +443,7 @@ static void older_than_redoubt(void **state)
 static void out_of_our_reach(void **state)
 {
 	struct world w = sentinel_world();
-	struct ghost g[2];
+	struct stale_entry g[2];
 	(void)state;
 	tick(&w, 1000);
 	link_lost(&w, 26003);

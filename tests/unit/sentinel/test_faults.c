@@ -70,7 +70,7 @@ static struct problems faults_of(const struct world *w, const struct group *g)
 static void assert_fault(const struct world *w, enum problem_kind kind, enum health health,
 			 const char *means, const char *text)
 {
-	const struct speech speech = {.m = w->m, .now_ms = w->now};
+	const struct format_ctx speech = {.m = w->m, .now_ms = w->now};
 	struct problems faults = faults_of(w, mymaster(w));
 	const struct problem *p = NULL;
 	char words[PROBLEM_TEXT_BYTES];
@@ -81,7 +81,7 @@ static void assert_fault(const struct world *w, enum problem_kind kind, enum hea
 		fail_msg("no %s among %zu", problem_row(kind)->name, faults.count);
 		return;
 	}
-	problem_write(&speech, p, problem_row(kind)->words, words, sizeof(words));
+	problem_expand_template(&speech, p, problem_row(kind)->words, words, sizeof(words));
 	assert_string_equal(problem_row(kind)->means[p->what], means);
 	assert_string_equal(words, text);
 	assert_int_equal(p->health, health);

@@ -263,11 +263,11 @@ static void no_failover_back_to_a_master_that_is_resynchronized(void **state)
 	const struct group *g = model_group(w.m, model_node(w.m, id_at(&w, 21002))->group_id);
 	struct data_loss loss;
 
-	assert_true(loss_of(w.m, g, w.now, &loss));
-	kept(&w, KEPT_COMPLETE, 400);
-	assert_false(loss_of(w.m, g, w.now, &loss));
-	kept(&w, KEPT_DISMISSED, 400);
-	assert_true(loss_of(w.m, g, w.now, &loss));
+	assert_true(data_loss_of(w.m, g, w.now, &loss));
+	kept(&w, LOST_WRITES_ALL_KEPT, 400);
+	assert_false(data_loss_of(w.m, g, w.now, &loss));
+	kept(&w, LOST_WRITES_DISMISSED, 400);
+	assert_true(data_loss_of(w.m, g, w.now, &loss));
 	world_end(&w);
 }
 
@@ -681,15 +681,17 @@ static void clients_are_redirected_to_nowhere(void **state)
 	struct world w = cluster_world();
 
 	(void)state;
-	assert_in_range(server_config_every_ms(w.m, node_at(&w, 7001), CONFIG_ENDPOINTS), 1, 1000);
+	assert_in_range(server_config_poll_interval_ms(w.m, node_at(&w, 7001), CONFIG_ENDPOINTS), 1,
+			1000);
 	config_said(&w, 7002, "cluster-preferred-endpoint-type", "hostname");
 	assert_critical(&w, "CRITICAL", "clients are redirected to \"?\": 7002",
 			"cluster-announce-hostname");
 	/* The cure is seen within a second, whoever's turn it is. */
 	for (int i = 0; i < 3; i++) {
 		tick(&w, 1000);
-		assert_in_range(server_config_every_ms(w.m, node_at(&w, 7002), CONFIG_ENDPOINTS), 1,
-				1000);
+		assert_in_range(
+		    server_config_poll_interval_ms(w.m, node_at(&w, 7002), CONFIG_ENDPOINTS), 1,
+		    1000);
 	}
 	world_end(&w);
 }

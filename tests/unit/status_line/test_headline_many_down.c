@@ -59,7 +59,7 @@ static void are_few_events(void **state)
 {
 	struct world w = two_racks();
 	const struct event *last = NULL;
-	char words[EVENT_WORDS_BYTES];
+	char words[EVENT_DESCRIPTION_BYTES];
 
 	(void)state;
 	change_rack(&w, 1, RACK, LINK_UP);
@@ -69,7 +69,7 @@ static void are_few_events(void **state)
 	assert_string_equal(last->addr, "10.0.1.4:6379");
 	assert_has(last->others, "10.0.1.5:6379 10.0.1.6:6379");
 	assert_has(last->others, "10.0.1.40:6379");
-	event_words(w.m, last, words);
+	event_describe(w.m, last, words);
 	assert_string_equal(words, "37 servers (10.0.1.4:6379, ...) lost");
 	/* A second later it is news again. */
 	w.now += 1000;
@@ -95,7 +95,7 @@ static void have_words(void **state)
 	    {EVENT_REPLICA_MOVED, WHAT_ELSE, "b", "10.0.0.1:1 now follows b, and 8 more"},
 	};
 	struct model *m = model_new(1);
-	char words[EVENT_WORDS_BYTES];
+	char words[EVENT_DESCRIPTION_BYTES];
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
@@ -106,7 +106,7 @@ static void have_words(void **state)
 					.what = cases[i].what,
 					.detail = cases[i].detail};
 
-		event_words(m, &e, words);
+		event_describe(m, &e, words);
 		assert_string_equal(words, cases[i].want);
 	}
 	model_free(m);

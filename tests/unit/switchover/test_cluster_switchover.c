@@ -14,9 +14,9 @@ static const char no_pause[] =
 
 /* The clients of the master: one in BLPOP, one in WAIT, one that listens to a shard's channel, and one that does
  * nothing. */
-static const struct census_client clients[] = {
-    {.id = 11, .wait = CLIENT_LISTENS, .command = "blpop", .writes = true},
-    {.id = 12, .wait = CLIENT_LISTENS, .command = "wait"},
+static const struct client_entry clients[] = {
+    {.id = 11, .wait = CLIENT_BLOCKED_BY_COMMAND, .command = "blpop", .writes = true},
+    {.id = 12, .wait = CLIENT_BLOCKED_BY_COMMAND, .command = "wait"},
     {.id = 13, .shard_channels = 2, .command = "ssubscribe"},
     {.id = 14, .command = "get"},
 };
@@ -46,8 +46,8 @@ static void answered(struct run *r, size_t index, enum answer answer, const char
 
 static void censused(struct run *r, size_t index)
 {
-	struct census_client copy[4];
-	const struct client_census census = {.clients = copy, .count = 4};
+	struct client_entry copy[4];
+	const struct client_list_reply census = {.clients = copy, .count = 4};
 
 	memcpy(copy, clients, sizeof(copy));
 	action_listed(r->a, index, &census);
@@ -139,7 +139,7 @@ static void a_dead_master_has_no_pause_to_end(void **state)
 	link_lost(&r.w, MASTER);
 	role_at(&r, REPLICA, ROLE_MASTER, 0, 200);
 	no_command(&r);
-	assert_true(cluster_move_is_through(r.a));
+	assert_true(cluster_switchover_is_done(r.a));
 	finish(&r);
 }
 
@@ -295,7 +295,7 @@ static void a_missing_permission_is_no_obstacle(void **state)
 	assert_true(has_line(r.a, "clients", "is told UNBLOCKED"));
 	assert_true(has_line(r.a, "",
 			     "the user lacks +client|pause at 127.0.0.1:7001; to avoid it, allow"));
-	assert_true(has_line(r.a, "", CLUSTER_MOVE_PERMISSIONS));
+	assert_true(has_line(r.a, "", CLUSTER_SWITCHOVER_PERMISSIONS));
 	goes_alone(&r);
 }
 

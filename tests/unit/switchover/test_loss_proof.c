@@ -20,17 +20,18 @@ static struct info_facts demoted_at(int64_t offset)
 	    .role = ROLE_REPLICA, .read_only = 1, .replid = "first", .master_repl_offset = offset};
 }
 
-static struct proof_facts facts_with(const struct info_facts *old)
+static struct loss_proof_facts facts_with(const struct info_facts *old)
 {
-	return (struct proof_facts){
+	return (struct loss_proof_facts){
 	    .replid = "first", .offset = FACT_UNKNOWN, .old = old, .new = &promoted};
 }
 
-#define assert_proof(facts, expected) assert_int_equal(proof_of_switchover(&(facts)).kind, expected)
+#define assert_proof(facts, expected)                                                              \
+	assert_int_equal(loss_proof_of_switchover(&(facts)).kind, expected)
 
 static void a_held_offset_must_have_been_taken(void **state)
 {
-	struct proof_facts f = facts_with(NULL);
+	struct loss_proof_facts f = facts_with(NULL);
 
 	(void)state;
 	f.held = true;
@@ -47,7 +48,7 @@ static void a_held_offset_must_have_been_taken(void **state)
 static void the_new_master_must_continue_the_history(void **state)
 {
 	struct info_facts old = demoted_at(1000), new = promoted;
-	struct proof_facts f = facts_with(&old);
+	struct loss_proof_facts f = facts_with(&old);
 
 	(void)state;
 	f.rejoined = true;
@@ -68,13 +69,13 @@ static void the_new_master_must_continue_the_history(void **state)
 static void a_demoted_master_tells_its_last_offset(void **state)
 {
 	struct info_facts old = demoted_at(1000);
-	struct proof_facts f = facts_with(&old);
+	struct loss_proof_facts f = facts_with(&old);
 
 	(void)state;
 	assert_proof(f, PROOF_NO_LOSS);
 	old.master_repl_offset = 1001;
 	assert_proof(f, PROOF_AT_MOST);
-	assert_int_equal(proof_of_switchover(&f).bytes, 1);
+	assert_int_equal(loss_proof_of_switchover(&f).bytes, 1);
 	old.master_repl_offset = FACT_UNKNOWN;
 	assert_proof(f, PROOF_UNKNOWN);
 	old = demoted_at(1000);
@@ -86,7 +87,7 @@ static void only_a_partial_resync_is_a_proof(void **state)
 {
 	struct info_facts old = {
 	    .role = ROLE_REPLICA, .read_only = 1, .replid = "second", .replid2 = "first"};
-	struct proof_facts f = facts_with(&old);
+	struct loss_proof_facts f = facts_with(&old);
 
 	(void)state;
 	assert_proof(f, PROOF_NO_LOSS);
@@ -97,7 +98,7 @@ static void only_a_partial_resync_is_a_proof(void **state)
 static void a_writable_replica_voids_the_proof_outside_a_cluster(void **state)
 {
 	struct info_facts old = demoted_at(1000);
-	struct proof_facts f = facts_with(&old);
+	struct loss_proof_facts f = facts_with(&old);
 
 	(void)state;
 	old.read_only = 0;
@@ -112,10 +113,10 @@ static void a_history_is_continued_under_either_id(void **state)
 	const struct info_facts unknown = {.role = ROLE_MASTER};
 
 	(void)state;
-	assert_true(proof_continues(&promoted, "first"));
-	assert_true(proof_continues(&promoted, "second"));
-	assert_false(proof_continues(&promoted, "third"));
-	assert_false(proof_continues(&unknown, ""));
+	assert_true(loss_proof_continues(&promoted, "first"));
+	assert_true(loss_proof_continues(&promoted, "second"));
+	assert_false(loss_proof_continues(&promoted, "third"));
+	assert_false(loss_proof_continues(&unknown, ""));
 }
 
 static void only_a_proof_says_that_no_write_was_lost(void **state)
@@ -123,13 +124,13 @@ static void only_a_proof_says_that_no_write_was_lost(void **state)
 	char text[PROOF_TEXT_BYTES];
 
 	(void)state;
-	assert_string_equal(proof_text((struct proof){PROOF_NO_LOSS, 0}, text),
+	assert_string_equal(loss_proof_text((struct loss_proof){PROOF_NO_LOSS, 0}, text),
 			    "no write was lost");
-	assert_string_equal(proof_text((struct proof){PROOF_UNKNOWN, 0}, text),
+	assert_string_equal(loss_proof_text((struct loss_proof){PROOF_UNKNOWN, 0}, text),
 			    "lost writes: unknown");
-	assert_string_equal(proof_text((struct proof){PROOF_AT_MOST, 14}, text),
+	assert_string_equal(loss_proof_text((struct loss_proof){PROOF_AT_MOST, 14}, text),
 			    "lost writes: unknown, at most 14 B");
-	assert_string_equal(proof_text((struct proof){PROOF_WRITABLE, 0}, text),
+	assert_string_equal(loss_proof_text((struct loss_proof){PROOF_WRITABLE, 0}, text),
 			    "lost writes: unknown (the old master has replica-read-only no)");
 }
 
@@ -138,9 +139,9 @@ static void full_resyncs_are_counted(void **state)
 	char text[80] = "";
 
 	(void)state;
-	proof_append_resyncs(FACT_UNKNOWN, text, sizeof(text));
+	loss_proof_append_resyncs(FACT_UNKNOWN, text, sizeof(text));
 	for (int64_t count = 0; count <= 2; count++)
-		proof_append_resyncs(count, text, sizeof(text));
+		loss_proof_append_resyncs(count, text, sizeof(text));
 	assert_string_equal(text, ", no full resync, 1 full resync, 2 full resyncs");
 }
 

@@ -38,21 +38,21 @@ static struct look look_from(int64_t first_id)
 	return (struct look){.text = BUF_INIT, .next_id = first_id};
 }
 
-typedef void see(struct returned *r, const struct client_census *c, int64_t now_ms);
+typedef void see(struct reconnects *r, const struct client_list_reply *c, int64_t now_ms);
 
-static void show(struct returned *r, see *how, int64_t at_ms, struct look *l)
+static void show(struct reconnects *r, see *how, int64_t at_ms, struct look *l)
 {
-	struct client_census c;
+	struct client_list_reply c;
 
-	census_parse(&c, buf_str(&l->text), l->text.len);
+	client_list_parse(&c, buf_str(&l->text), l->text.len);
 	how(r, &c, at_ms);
-	census_done(&c);
+	client_list_done(&c);
 }
 
-static void see_replica(struct returned *r, const struct client_census *c, int64_t now_ms)
+static void see_replica(struct reconnects *r, const struct client_list_reply *c, int64_t now_ms)
 {
 	(void)now_ms;
-	returned_see_replica(r, c);
+	reconnects_record_replica(r, c);
 }
 
 #define HELD  "age=60 idle=0 flags=b cmd=set"
@@ -60,49 +60,49 @@ static void see_replica(struct returned *r, const struct client_census *c, int64
 #define FRESH "age=0 idle=0 flags=N cmd=set"
 
 /* Shows `count` connections at the new master, the first one with id 100. */
-static void at_new(struct returned *r, int64_t at_ms, size_t count, const char *who)
+static void at_new(struct reconnects *r, int64_t at_ms, size_t count, const char *who)
 {
 	struct look l = look_from(100);
 
 	add(&l, count, who, FRESH);
-	show(r, returned_see_new, at_ms, &l);
+	show(r, reconnects_record_new_master, at_ms, &l);
 	buf_free(&l.text);
 }
 
-static void at_old(struct returned *r, int64_t at_ms, size_t count, const char *who,
+static void at_old(struct reconnects *r, int64_t at_ms, size_t count, const char *who,
 		   const char *rest)
 {
 	struct look l = look_from(500);
 
 	add(&l, count, who, rest);
-	show(r, returned_see_old, at_ms, &l);
+	show(r, reconnects_record_old_master, at_ms, &l);
 	buf_free(&l.text);
 }
 
 /* Begins a move: `waiting` connections are held in a write, and `idle` ones are not. The new master had a client before. */
-static struct returned *move(size_t waiting, size_t idle, const char *who)
+static struct reconnects *move(size_t waiting, size_t idle, const char *who)
 {
-	struct returned *r = calloc(1, sizeof(*r));
+	struct reconnects *r = calloc(1, sizeof(*r));
 	struct look old = look_from(10), replica = look_from(50);
 
 	assert_non_null(r);
-	returned_begin(r, PAUSED, false);
+	reconnects_begin(r, PAUSED, false);
 	add(&replica, 1, "addr=10.0.0.5:1 name=reports ", IDLE);
 	show(r, see_replica, PAUSED, &replica);
 	add(&old, waiting, who, HELD);
 	add(&old, idle, who, IDLE);
 	add(&old, 1, "addr=10.0.0.5:1 name=reports ", IDLE);
-	show(r, returned_see_held, CLOSED, &old);
+	show(r, reconnects_record_paused, CLOSED, &old);
 	buf_free(&old.text);
 	buf_free(&replica.text);
 	return r;
 }
 
-static void says(const struct returned *r, const char *text)
+static void says(const struct reconnects *r, const char *text)
 {
 	char said[300];
 
-	returned_say(r, "6379", said, sizeof(said));
+	reconnects_format(r, "6379", said, sizeof(said));
 	assert_string_equal(said, text);
 }
 
@@ -110,18 +110,18 @@ static void says(const struct returned *r, const char *text)
 
 static void until_the_last_one_is_back(void **state)
 {
-	struct returned *r = move(3, 0, WEB);
+	struct reconnects *r = move(3, 0, WEB);
 
 	(void)state;
-	assert_int_equal(returned_waited_ms(r), FACT_UNKNOWN);
+	assert_int_equal(reconnects_waited_ms(r), FACT_UNKNOWN);
 	at_new(r, CLOSED + 50, 0, WEB);
-	assert_false(returned_is_over(r, CLOSED + 50));
+	assert_false(reconnects_is_over(r, CLOSED + 50));
 	at_new(r, CLOSED + 100, 2, WEB);
-	assert_false(returned_is_over(r, CLOSED + 100));
+	assert_false(reconnects_is_over(r, CLOSED + 100));
 	at_new(r, CLOSED + 700, 3, WEB);
-	assert_true(returned_is_over(r, CLOSED + 700));
+	assert_true(reconnects_is_over(r, CLOSED + 700));
 	at_new(r, CLOSED + 900, 9, WEB);
-	assert_int_equal(returned_waited_ms(r), 1200);
+	assert_int_equal(reconnects_waited_ms(r), 1200);
 	says(r, "writes waited 1.2 s");
 	free(r);
 }
@@ -129,31 +129,31 @@ static void until_the_last_one_is_back(void **state)
 /* Twenty connections, of which one writes: that one waits, and the others are opened when they are needed. */
 static void pool_with_idle_connections(void **state)
 {
-	struct returned *r = move(1, 19, WEB);
+	struct reconnects *r = move(1, 19, WEB);
 
 	(void)state;
 	at_new(r, CLOSED + 100, 1, WEB);
-	assert_true(returned_is_over(r, CLOSED + 100));
+	assert_true(reconnects_is_over(r, CLOSED + 100));
 	at_new(r, CLOSED + 300, 2, WEB);
 	at_new(r, CLOSED + 5000, 20, WEB);
-	assert_int_equal(returned_waited_ms(r), 600);
+	assert_int_equal(reconnects_waited_ms(r), 600);
 	free(r);
 }
 
 /* Twenty connections wait, eight are enough afterwards, and a ninth is opened when there is more to do. */
 static void pool_that_opens_fewer(void **state)
 {
-	struct returned *r = move(20, 0, WEB);
+	struct reconnects *r = move(20, 0, WEB);
 
 	(void)state;
 	at_new(r, CLOSED + 100, 6, WEB);
 	at_new(r, CLOSED + 200, 8, WEB);
-	assert_false(returned_is_over(r, CLOSED + 900));
-	assert_true(returned_is_over(r, CLOSED + 1300));
+	assert_false(reconnects_is_over(r, CLOSED + 900));
+	assert_true(reconnects_is_over(r, CLOSED + 1300));
 	at_new(r, CLOSED + 4000, 9, WEB);
 	at_new(r, CLOSED + 4100, 10, WEB);
-	assert_int_equal(returned_waited_ms(r), 700);
-	assert_int_equal(returned_missing(r), 0);
+	assert_int_equal(reconnects_waited_ms(r), 700);
+	assert_int_equal(reconnects_missing(r), 0);
 	free(r);
 }
 
@@ -161,7 +161,7 @@ static void pool_that_opens_fewer(void **state)
  * two threads write at once is no end of a wait, however soon it comes. */
 static void pool_that_grows_at_once(void **state)
 {
-	struct returned *r = move(20, 0, WEB);
+	struct reconnects *r = move(20, 0, WEB);
 
 	(void)state;
 	at_new(r, CLOSED + 100, 2, WEB);
@@ -169,7 +169,7 @@ static void pool_that_grows_at_once(void **state)
 	at_new(r, CLOSED + 900, 4, WEB);
 	at_new(r, CLOSED + 1400, 5, WEB);
 	at_new(r, CLOSED + 1900, 20, WEB);
-	assert_int_equal(returned_waited_ms(r), 600);
+	assert_int_equal(reconnects_waited_ms(r), 600);
 	free(r);
 }
 
@@ -177,17 +177,17 @@ static void pool_that_grows_at_once(void **state)
  * late it is. */
 static void late_by_way_of_the_old_master(void **state)
 {
-	struct returned *r = move(3, 0, WEB);
+	struct reconnects *r = move(3, 0, WEB);
 
 	(void)state;
 	at_new(r, CLOSED + 100, 2, WEB);
 	at_old(r, CLOSED + 900, 1, WEB, "age=0 idle=0 flags=b cmd=set");
 	at_old(r, CLOSED + 1700, 1, WEB, "age=1 idle=0 flags=N cmd=set");
-	assert_false(returned_is_over(r, CLOSED + 2000));
+	assert_false(reconnects_is_over(r, CLOSED + 2000));
 	at_new(r, CLOSED + 2400, 3, WEB);
 	at_old(r, CLOSED + 2500, 0, WEB, "");
-	assert_int_equal(returned_waited_ms(r), 2900);
-	assert_int_equal(returned_staying(r), 0);
+	assert_int_equal(reconnects_waited_ms(r), 2900);
+	assert_int_equal(reconnects_staying(r), 0);
 	free(r);
 }
 
@@ -195,14 +195,14 @@ static void late_by_way_of_the_old_master(void **state)
  * left. */
 static void late_without_a_connection_of_its_own(void **state)
 {
-	struct returned *r = move(3, 0, WEB);
+	struct reconnects *r = move(3, 0, WEB);
 
 	(void)state;
 	at_new(r, CLOSED + 100, 2, WEB);
 	at_old(r, CLOSED + 800, 1, WEB, "age=0 idle=0 flags=N cmd=set");
 	at_old(r, CLOSED + 1600, 0, WEB, "");
-	assert_true(returned_is_over(r, CLOSED + 1900));
-	assert_int_equal(returned_waited_ms(r), 1300);
+	assert_true(reconnects_is_over(r, CLOSED + 1900));
+	assert_int_equal(reconnects_waited_ms(r), 1300);
 	free(r);
 }
 
@@ -212,71 +212,71 @@ static void late_without_a_connection_of_its_own(void **state)
  * name. */
 static void not_named_yet(void **state)
 {
-	struct returned *r = move(1, 0, NAMELESS);
+	struct reconnects *r = move(1, 0, NAMELESS);
 	struct look l = look_from(100);
 
 	(void)state;
 	add(&l, 1, NAMELESS, "age=0 idle=0 flags=N cmd=auth");
-	show(r, returned_see_new, CLOSED + 100, &l);
+	show(r, reconnects_record_new_master, CLOSED + 100, &l);
 	buf_free(&l.text);
-	assert_false(returned_is_over(r, CLOSED + 100));
+	assert_false(reconnects_is_over(r, CLOSED + 100));
 	at_new(r, CLOSED + 400, 1, WEB);
-	assert_false(returned_is_over(r, CLOSED + 400));
+	assert_false(reconnects_is_over(r, CLOSED + 400));
 	free(r);
 
 	/* The connection counts from the time when it was first seen, though it had no name yet. */
 	r = move(1, 0, WEB);
 	l = look_from(100);
 	add(&l, 1, NAMELESS, "age=0 idle=0 flags=N cmd=auth");
-	show(r, returned_see_new, CLOSED + 100, &l);
+	show(r, reconnects_record_new_master, CLOSED + 100, &l);
 	buf_free(&l.text);
 	at_new(r, CLOSED + 400, 1, WEB);
-	assert_int_equal(returned_waited_ms(r), 600);
+	assert_int_equal(reconnects_waited_ms(r), 600);
 	free(r);
 }
 
 /* One look in four seconds shows a connection that is three seconds old: it was there within the first second. */
 static void age_where_looks_are_rare(void **state)
 {
-	struct returned *r = move(1, 0, WEB);
+	struct reconnects *r = move(1, 0, WEB);
 	struct look l = look_from(100);
 
 	(void)state;
 	at_new(r, CLOSED + 100, 0, WEB);
 	add(&l, 1, WEB, "age=3 idle=0 flags=N cmd=set");
-	show(r, returned_see_new, CLOSED + 4000, &l);
+	show(r, reconnects_record_new_master, CLOSED + 4000, &l);
 	buf_free(&l.text);
-	assert_in_range(returned_waited_ms(r), 2000, 2700);
+	assert_in_range(reconnects_waited_ms(r), 2000, 2700);
 	free(r);
 }
 
 /* The only write came at most a second before the look, in a pause of 5 s. */
 static void first_write_came_late(void **state)
 {
-	struct returned *r = calloc(1, sizeof(*r));
+	struct reconnects *r = calloc(1, sizeof(*r));
 	struct look old = look_from(10);
 
 	(void)state;
 	assert_non_null(r);
-	returned_begin(r, PAUSED - 5000, false);
+	reconnects_begin(r, PAUSED - 5000, false);
 	add(&old, 1, WEB, HELD);
-	show(r, returned_see_held, CLOSED, &old);
+	show(r, reconnects_record_paused, CLOSED, &old);
 	buf_free(&old.text);
 	at_new(r, CLOSED + 200, 1, WEB);
-	assert_in_range(returned_waited_ms(r), 1200, 1400);
+	assert_in_range(reconnects_waited_ms(r), 1200, 1400);
 	free(r);
 }
 
 static void nobody_waited(void **state)
 {
-	struct returned *r = move(0, 5, WEB);
+	struct reconnects *r = move(0, 5, WEB);
 
 	(void)state;
-	assert_true(returned_is_over(r, CLOSED));
-	assert_int_equal(returned_waited_ms(r), 0);
+	assert_true(reconnects_is_over(r, CLOSED));
+	assert_int_equal(reconnects_waited_ms(r), 0);
 	says(r, "no write had to wait");
-	returned_begin(r, PAUSED, false);
-	assert_int_equal(returned_waited_ms(r), FACT_UNKNOWN);
+	reconnects_begin(r, PAUSED, false);
+	assert_int_equal(reconnects_waited_ms(r), FACT_UNKNOWN);
 	says(r, "");
 	free(r);
 }
@@ -285,26 +285,26 @@ static void nobody_waited(void **state)
 
 static void not_back(void **state)
 {
-	struct returned *r = move(2, 0, WEB);
+	struct reconnects *r = move(2, 0, WEB);
 
 	(void)state;
 	at_new(r, CLOSED + 9000, 0, WEB);
-	assert_false(returned_is_over(r, CLOSED + 9000));
-	assert_true(returned_is_over(r, CLOSED + RETURNED_LIMIT_MS));
-	assert_int_equal(returned_missing(r), 2);
+	assert_false(reconnects_is_over(r, CLOSED + 9000));
+	assert_true(reconnects_is_over(r, CLOSED + RECONNECTS_LIMIT_MS));
+	assert_int_equal(reconnects_missing(r), 2);
 	says(r, "2 clients have not reconnected: 10.0.0.9 web (jedis) x2");
 	free(r);
 }
 
 static void stays_and_writes(void **state)
 {
-	struct returned *r = move(3, 0, WEB);
+	struct reconnects *r = move(3, 0, WEB);
 
 	(void)state;
 	at_new(r, CLOSED + 100, 2, WEB);
 	at_old(r, CLOSED + 3000, 1, WEB, "age=2 idle=0 flags=N cmd=set");
-	assert_int_equal(returned_staying(r), 1);
-	assert_int_equal(returned_missing(r), 0);
+	assert_int_equal(reconnects_staying(r), 1);
+	assert_int_equal(reconnects_missing(r), 0);
 	says(r, "writes waited 0.6 s; 1 client is still connected to 6379: 10.0.0.9 web (jedis)");
 	free(r);
 }
@@ -312,14 +312,14 @@ static void stays_and_writes(void **state)
 /* A client that knows only the old master's address stays there, and is not waited for any longer. */
 static void fixed_address(void **state)
 {
-	struct returned *r = move(1, 0, WEB);
+	struct reconnects *r = move(1, 0, WEB);
 
 	(void)state;
 	at_new(r, CLOSED + 100, 0, WEB);
 	at_old(r, CLOSED + 500, 1, WEB, "age=0 idle=0 flags=N cmd=set");
-	assert_false(returned_is_over(r, CLOSED + 500));
+	assert_false(reconnects_is_over(r, CLOSED + 500));
 	at_old(r, CLOSED + 3000, 1, WEB, "age=3 idle=0 flags=N cmd=set");
-	assert_true(returned_is_over(r, CLOSED + 3000));
+	assert_true(reconnects_is_over(r, CLOSED + 3000));
 	says(r, "1 client is still connected to 6379: 10.0.0.9 web (jedis)");
 	free(r);
 }
@@ -327,16 +327,16 @@ static void fixed_address(void **state)
 /* A cluster's client has connections to every node, and the old master redirects it. */
 static void cluster(void **state)
 {
-	struct returned *r = move(1, 1, WEB);
+	struct reconnects *r = move(1, 1, WEB);
 	struct look l = look_from(40);
 
 	(void)state;
 	r->redirects = true;
 	add(&l, 1, WEB, "age=60 idle=0 flags=N cmd=set");
-	show(r, returned_see_new, CLOSED + 100, &l);
+	show(r, reconnects_record_new_master, CLOSED + 100, &l);
 	buf_free(&l.text);
 	at_old(r, CLOSED + 3000, 2, WEB, "age=60 idle=1 flags=N cmd=set");
-	assert_int_equal(returned_staying(r), 0);
+	assert_int_equal(reconnects_staying(r), 0);
 	says(r, "writes waited 0.6 s");
 	free(r);
 }
@@ -344,7 +344,7 @@ static void cluster(void **state)
 /* Two clients are connected to the old master again. The others read from replicas, are new, or have just looked in. */
 static void stays_and_reads(void **state)
 {
-	struct returned *r = move(0, 2, JOB);
+	struct reconnects *r = move(0, 2, JOB);
 	struct look l = look_from(500);
 
 	(void)state;
@@ -352,7 +352,7 @@ static void stays_and_reads(void **state)
 	add(&l, 1, JOB, "age=0 idle=0 flags=N cmd=role");
 	add(&l, 4, "addr=10.0.0.5:1 name=reports ", "age=3 idle=1 flags=N cmd=get");
 	add(&l, 1, "addr=10.0.0.4:1 name=new ", "age=3 idle=1 flags=N cmd=get");
-	show(r, returned_see_old, CLOSED + 3500, &l);
+	show(r, reconnects_record_old_master, CLOSED + 3500, &l);
 	buf_free(&l.text);
 	says(r, "no write had to wait; 2 clients are still connected to 6379: 10.0.0.7 job x2");
 	free(r);
@@ -360,14 +360,14 @@ static void stays_and_reads(void **state)
 
 static void lines_of_the_sheet(void **state)
 {
-	struct returned *r = move(2, 0, WEB);
+	struct reconnects *r = move(2, 0, WEB);
 	struct sheet *s = calloc(1, sizeof(*s));
 
 	(void)state;
 	assert_non_null(s);
 	at_new(r, CLOSED + 100, 1, WEB);
 	at_old(r, CLOSED + 3000, 1, WEB, "age=2 idle=0 flags=N cmd=set");
-	returned_say_lines(r, "6379", s);
+	reconnects_describe(r, "6379", s);
 	assert_int_equal(s->line_count, 2);
 	assert_string_equal(s->lines[0].text,
 			    "writes waited 0.6 s, the last to reconnect was 10.0.0.9 web (jedis)");
@@ -382,22 +382,22 @@ static void lines_of_the_sheet(void **state)
 /* More groups of clients than there are places, and more than a line has room for. */
 static void thousands(void **state)
 {
-	struct returned *r = calloc(1, sizeof(*r));
+	struct reconnects *r = calloc(1, sizeof(*r));
 	struct look old = look_from(10);
 	char said[120], who[64];
 
 	(void)state;
 	assert_non_null(r);
-	returned_begin(r, PAUSED, false);
+	reconnects_begin(r, PAUSED, false);
 	for (int i = 0; i < 2000; i++) {
 		snprintf(who, sizeof(who), "addr=10.0.%d.%d:1 name=web ", i / 200, i % 200);
 		add(&old, 1, who, HELD);
 	}
-	show(r, returned_see_held, CLOSED, &old);
+	show(r, reconnects_record_paused, CLOSED, &old);
 	assert_int_equal(r->group_count + r->left_out, 2000);
 	assert_true(r->left_out > 0 && r->group_count > 300);
-	show(r, returned_see_old, CLOSED + 5000, &old);
-	returned_say(r, "6379", said, sizeof(said));
+	show(r, reconnects_record_old_master, CLOSED + 5000, &old);
+	reconnects_format(r, "6379", said, sizeof(said));
 	assert_non_null(strstr(said, " clients are still connected to 6379: 10.0."));
 	assert_non_null(strstr(said, " others"));
 	buf_free(&old.text);

@@ -133,7 +133,7 @@ static void change(struct trial *t, int i, enum setting_key key, int64_t value, 
 {
 	if (key == SETTING_FENCE && !t->has_fence)
 		return;
-	journal_note_setting(&t->j, (uint32_t)i + 1, key, false);
+	journal_record_setting(&t->j, (uint32_t)i + 1, key, false);
 	if (arrives)
 		set_value(&t->w, i, key, value);
 }
@@ -145,7 +145,7 @@ static void confirm(struct trial *t, int i, enum setting_key key, bool arrives)
 	if (!arrives)
 		return;
 	save(&t->w.at[i]);
-	journal_note_setting(&t->j, (uint32_t)i + 1, key, true);
+	journal_record_setting(&t->j, (uint32_t)i + 1, key, true);
 }
 
 static void pause_writes(struct trial *t, bool arrives)

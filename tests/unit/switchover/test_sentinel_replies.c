@@ -131,10 +131,10 @@ static void who_is_not_demoted_gets_no_writes(void **state)
 	command_is(&r, MASTER, "CLIENT KILL TYPE normal SKIPME yes", ANSWER_OK, "4");
 	r.w.now += 2000;
 	command_is(&r, MASTER, "CLIENT PAUSE 2500 WRITE", ANSWER_OK, "OK");
-	assert_false(switchover_is_through(r.a));
+	assert_false(sentinel_switchover_is_done(r.a));
 	role_at(&r.w, MASTER, ROLE_REPLICA, 7000);
 	no_command(&r);
-	assert_true(switchover_is_through(r.a));
+	assert_true(sentinel_switchover_is_done(r.a));
 	assert_true(has_step(&r, "old master demoted by the Sentinels"));
 	assert_false(has_step(&r, "writes go on"));
 	finish(&r);
@@ -156,7 +156,7 @@ static void never_demoted(int64_t deadline_ms)
 	command_is(&r, MASTER, "REPLICAOF 127.0.0.1 21002", ANSWER_REFUSED, "ERR unknown command");
 	command_is(&r, MASTER, "CLIENT KILL TYPE normal SKIPME yes", ANSWER_OK, "4");
 	waits(&r, 31000);
-	assert_true(switchover_is_through(r.a));
+	assert_true(sentinel_switchover_is_done(r.a));
 	for (int i = 0; i < 62 && !action_is_over(r.a); i++)
 		action_follow(r.a, r.w.m, r.w.now += 1000);
 	assert_int_equal(r.a->stage, ACTION_UNKNOWN);

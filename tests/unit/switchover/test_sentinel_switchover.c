@@ -24,7 +24,7 @@ static void goes_step_by_step(void **state)
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	command_is(&r, MASTER, "CONFIG REWRITE", ANSWER_OK, "OK");
 	assert_false(r.a->unwritten); /* or it would be sent once more */
-	assert_true(switchover_is_through(r.a));
+	assert_true(sentinel_switchover_is_done(r.a));
 	no_command(&r);
 	finish(&r);
 }

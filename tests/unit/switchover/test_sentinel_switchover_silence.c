@@ -233,7 +233,7 @@ static bool is_proved(struct run *r)
 	      INFO_HEAD "# Replication\r\nrole:master\r\nmaster_replid2:%s\r\n"
 			"second_repl_offset:7001\r\nmaster_repl_offset:7100\r\n",
 	      "standalone", 21003, old->info.replid);
-	return switchover_proof(r->a, r->w.m, proof, sizeof(proof));
+	return sentinel_switchover_format_outcome(r->a, r->w.m, proof, sizeof(proof));
 }
 
 /* The pause ended before the old master was read-only: it may have taken writes that no replica has. */

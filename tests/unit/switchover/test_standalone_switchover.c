@@ -189,7 +189,7 @@ static void who_reads_from_replicas_does_not_stay_behind(void **state)
 	census_is(&r, OLD,
 		  CLIENT "id=17 addr=10.0.0.9:6001 name=web age=3 idle=2 flags=N cmd=get\n" CLIENT
 			 "id=18 addr=10.0.0.8:6001 name=reports age=3 idle=2 flags=N cmd=get\n");
-	assert_true(felt_say_staying(r.a, r.w.m, staying, sizeof(staying)));
+	assert_true(client_impact_format_staying(r.a, r.w.m, staying, sizeof(staying)));
 	assert_string_equal(staying,
 			    "1 client is still connected to 127.0.0.1:21001: 10.0.0.9 web");
 	finish(&r);

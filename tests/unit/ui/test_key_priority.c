@@ -44,7 +44,7 @@ static void on_reply(struct ev_loop *loop, ev_io *w, int revents)
 		assert_int_equal(write(b->terminal[1], "j", 1), 1);
 	b->now_ms++; /* what a reply takes */
 	if (b->looks)
-		key_first(loop, &b->keys, b->now_ms, &b->looked_ms);
+		key_priority_poll(loop, &b->keys, b->now_ms, &b->looked_ms);
 }
 
 static int replies_before_key(bool looks, int key_after)
@@ -54,7 +54,7 @@ static int replies_before_key(bool looks, int key_after)
 
 	assert_int_equal(pipe(b.terminal), 0);
 	ev_io_init(&b.keys, on_key, b.terminal[0], EV_READ);
-	key_first_init(&b.keys);
+	key_priority_init(&b.keys);
 	b.keys.data = &b;
 	ev_io_start(loop, &b.keys);
 	for (int i = 0; i < REPLIES; i++) {
@@ -76,7 +76,7 @@ static void test_key_waits_for_no_batch(void **state)
 	int at = replies_before_key(true, 10);
 
 	(void)state;
-	assert_in_range(at, 10, 10 + KEY_FIRST_MS);
+	assert_in_range(at, 10, 10 + KEY_PRIORITY_MS);
 	assert_int_equal(replies_before_key(false, 10), -1); /* the next turn's */
 }
 
@@ -87,7 +87,7 @@ static void test_key_watcher_may_be_off(void **state)
 
 	(void)state;
 	ev_io_init(&keys, on_key, -1, EV_READ);
-	key_first(NULL, &keys, 1000, &looked_ms); /* --dump has no terminal */
+	key_priority_poll(NULL, &keys, 1000, &looked_ms); /* --dump has no terminal */
 	assert_int_equal(looked_ms, 0);
 }
 

@@ -320,7 +320,7 @@ static void check_help_words(int width)
 /* Each glyph of the screens has a sign in the help, with the same stand-in for ASCII. */
 static void check_sign(const char *utf8, const char *ascii)
 {
-	for (size_t i = 0; i < sign_count; i++)
+	for (size_t i = 0; i < legend_entry_count; i++)
 		if (strstr(legend_entries[i].utf8, utf8) && legend_entries[i].ascii && strstr(legend_entries[i].ascii, ascii))
 			return;
 	if (strcmp(utf8, "│") != 0) /* a plain line */
