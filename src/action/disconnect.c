@@ -4,17 +4,313 @@
  * asked again, and then for its run id: ids of clients begin anew with each process. */
 #include "config.h"
 
-#include "action/disconnect.h"
-
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "action/targeted.h"
 #include "base/text.h"
+#include "base/units.h"
+#include "load/slow_calls.h"
+
+#define DISCONNECT_WATCH_MS 10000 /* how long to watch whether the client reconnects */
+
+enum disconnect_step {
+	DISCONNECT_FINDS, /* lists the clients when the dialog opens */
+	DISCONNECT_WAITS, /* waits for the operator's confirmation */
+	DISCONNECT_CHECKS_CLIENTS,
+	DISCONNECT_CHECKS_SERVER,
+	DISCONNECT_CLOSES,
+	DISCONNECT_WATCHES,
+};
+
+struct disconnect {
+	enum disconnect_step step;
+	int64_t step_ms;
+	char id_text[24];
+	size_t sent, answered, closed;
+	/* Connections that match, but stay open because they may be another redoubt. */
+	size_t spared;
+	/* The selected connection is gone; `clients` have the same name and last command. */
+	bool are_successors;
+	size_t count;
+	/* The connections to close, sorted by id; the final check drops those that have left. */
+	struct client_entry clients[];
+};
+
+/* Formats "report at 10.0.0.7", or "3 clients" if they belong to different applications. */
+#define DISCONNECT_CLIENTS_BYTES 140
+
+#define AGE_SLACK_S 2 /* both ages are whole seconds */
+
+#define SHOWN_MAX 5
 
 #define PENDING_MAX 64 /* a link takes 128, and polling goes on */
 
-/* --- the sheet ----------------------------------------------------------------------------------- */
+/* --- which clients ---------------------------------------------------------------------------- */
+
+static bool is_of_application(const struct action_target *aim, const struct client_entry *c)
+{
+	return strcmp(c->name, aim->name) == 0 &&
+	       (!aim->host[0] || strcmp(c->host, aim->host) == 0) &&
+	       (!aim->user[0] || strcmp(c->user, aim->user) == 0);
+}
+
+static bool is_that_connection(const struct action_target *aim, const struct client_entry *c)
+{
+	if (c->port != aim->port || strcmp(c->host, aim->host) != 0)
+		return false;
+	if (aim->client_id != 0)
+		return c->id == aim->client_id;
+	/* The slow log's copy of a name may be cut. Connections over a Unix socket have no port that tells them apart. */
+	return strncmp(c->name, aim->name, strlen(aim->name)) == 0 &&
+	       (aim->port != 0 || strcmp(c->name, aim->name) == 0);
+}
+
+static bool sent_the_command(const struct action_target *aim, const struct client_entry *c)
+{
+	char typed[COMMAND_NAME_BYTES];
+
+	command_display_name(typed, c->command, strlen(c->command));
+	return aim->command[0] && strcmp(typed, aim->command) == 0;
+}
+
+/* A client of the slow log may have connected anew since. Without a name it cannot be told from others. */
+static bool is_its_successor(const struct action_target *aim, const struct client_entry *c)
+{
+	return aim->whom == ACTION_TARGET_CONNECTION && aim->name[0] && is_of_application(aim, c) &&
+	       sent_the_command(aim, c);
+}
+
+static bool is_aimed_at(const struct action_target *aim, const struct client_entry *c)
+{
+	switch (aim->whom) {
+	case ACTION_TARGET_APPLICATION:
+		return c->kind == CLIENT_APPLICATION && is_of_application(aim, c);
+	case ACTION_TARGET_CONNECTION:
+		return is_that_connection(aim, c) &&
+		       (aim->port != 0 || aim->client_id != 0 || sent_the_command(aim, c));
+	case ACTION_TARGET_MONITORS:
+		return c->kind == CLIENT_MONITOR && (!aim->host[0] || is_of_application(aim, c));
+	case ACTION_TARGET_SLOW_READERS:
+		return c->unread_bytes >= CLIENT_UNREAD_BYTES;
+	case ACTION_TARGET_NONE:
+		break;
+	}
+	return false;
+}
+
+/* Another redoubt has no name either. Selected by itself, such a connection is closed all the same. */
+static bool may_be_redoubt(const struct action_target *aim, const struct client_entry *c)
+{
+	return aim->whom == ACTION_TARGET_APPLICATION && !c->name[0] &&
+	       (strcmp(c->command, "info") == 0 || strcmp(c->command, "cluster|info") == 0);
+}
+
+typedef bool client_test(const struct action_target *aim, const struct client_entry *c);
+
+static struct disconnect *gather(struct action *a, const struct client_list_reply *census,
+				 client_test *fits)
+{
+	struct disconnect *d = a->plan;
+
+	d = a->plan = mem_realloc(d, sizeof(*d) + census->count * sizeof(d->clients[0]));
+	for (const struct client_entry *c = census->clients; c < census->clients + census->count;
+	     c++) {
+		if (!client_kind_may_be_closed(c->kind) || !fits(&a->on.aim, c))
+			continue;
+		if (may_be_redoubt(&a->on.aim, c))
+			d->spared++;
+		else
+			d->clients[d->count++] = *c;
+	}
+	return d;
+}
+
+static bool is_protected(const struct action_target *aim, const struct client_list_reply *census)
+{
+	for (size_t i = 0; aim->whom <= ACTION_TARGET_CONNECTION && i < census->count; i++)
+		if (!client_kind_may_be_closed(census->clients[i].kind) &&
+		    (aim->whom == ACTION_TARGET_CONNECTION
+			 ? is_that_connection
+			 : is_of_application)(aim, &census->clients[i]))
+			return true;
+	return false;
+}
+
+static const char *disconnect_no_match_reason(const struct action *a,
+					      const struct client_list_reply *census)
+{
+	const struct disconnect *d = a->plan;
+
+	if (is_protected(&a->on.aim, census))
+		return "that is a replica, a Sentinel or redoubt: these are never disconnected";
+	if (d->spared > 0)
+		return "they may be other redoubts: select a single connection";
+	if (census->left_out > 0)
+		return "it is not among the first 10,000 clients, and redoubt reads no more";
+	if (a->on.aim.whom == ACTION_TARGET_MONITORS)
+		return "no MONITOR runs there";
+	return a->on.aim.whom == ACTION_TARGET_SLOW_READERS
+		   ? "no client has 2 MB of unread answers now"
+		   : "that client is not connected now";
+}
+
+/* Returns how many seconds ago the slow log has the last call from the aim's address; 0: it has none. */
+static int64_t logged_ago_s(const struct node *n, const struct action_target *aim, int64_t now_ms)
+{
+	const struct load_log *log = slow_calls_of(n ? n->load : NULL, ASK_SLOW_LOG);
+	char host[CLIENT_HOST_BYTES];
+
+	for (size_t i = 0; aim->command[0] && aim->port != 0 && i < log->count; i++) {
+		const struct slow_call *call = &log->calls[i];
+
+		if (client_address_split(call->addr, strlen(call->addr), host) == aim->port &&
+		    strcmp(host, aim->host) == 0)
+			return (now_ms - call->at_ms) / 1000;
+	}
+	return 0;
+}
+
+/* Stores the clients that match the action's aim in a->plan, which is reallocated. */
+static void disconnect_find(struct action *a, const struct model *m,
+			    const struct client_list_reply *census, int64_t now_ms)
+{
+	const struct action_target *aim = &a->on.aim;
+	int64_t ago_s = logged_ago_s(model_node(m, a->target_ids[0]), aim, now_ms);
+	struct disconnect *d = gather(a, census, is_aimed_at);
+
+	/* An entry may be days old, and its port another client's by now. */
+	if (d->count == 1 && d->clients[0].age_s < ago_s - AGE_SLACK_S)
+		d->count = 0;
+	if (d->count > 0 || is_protected(aim, census))
+		return;
+	d = gather(a, census, is_its_successor);
+	d->are_successors = d->count > 0;
+}
+
+/* --- the dialog ------------------------------------------------------------------------------- */
+
+static bool disconnect_is_one_application(const struct disconnect *d)
+{
+	for (size_t i = 1; i < d->count; i++)
+		if (strcmp(d->clients[i].name, d->clients[0].name) != 0 ||
+		    strcmp(d->clients[i].host, d->clients[0].host) != 0 ||
+		    strcmp(d->clients[i].user, d->clients[0].user) != 0)
+			return false;
+	return d->count > 0;
+}
+
+static char *disconnect_format_clients(const struct disconnect *d,
+				       char out[static DISCONNECT_CLIENTS_BYTES])
+{
+	const struct client_entry *c = d->clients;
+
+	if (disconnect_is_one_application(d))
+		client_text(c->name, c->user, c->host, out, DISCONNECT_CLIENTS_BYTES);
+	else
+		text_format(out, DISCONNECT_CLIENTS_BYTES, "%zu clients", d->count);
+	return out;
+}
+
+static char *seconds_text(int64_t seconds, char out[static UNITS_BYTES])
+{
+	return units_age(seconds >= 0 && seconds < INT32_MAX ? seconds * 1000 : UNITS_UNKNOWN, out);
+}
+
+static void say_connection(struct sheet *s, const struct client_entry *c, bool with_owner)
+{
+	char label[sizeof(s->lines[0].label)], owner[DISCONNECT_CLIENTS_BYTES] = "",
+					       unread[48] = "";
+	char command[COMMAND_NAME_BYTES], age[UNITS_BYTES], idle[UNITS_BYTES], bytes[UNITS_BYTES];
+	char last[80];
+
+	text_format(label, sizeof(label), "id %" PRId64, c->id);
+	command_display_name(command, c->command, strlen(c->command));
+	if (c->kind == CLIENT_MONITOR)
+		text_format(last, sizeof(last), "runs MONITOR");
+	else if (strcmp(command, "NULL") == 0)
+		text_format(last, sizeof(last), "no command yet");
+	else
+		text_format(last, sizeof(last), "%s %s ago", command,
+			    seconds_text(c->idle_s, idle));
+	if (with_owner)
+		client_text(c->name, c->user, c->host, owner, sizeof(owner));
+	if (c->unread_bytes >= CLIENT_UNREAD_BYTES)
+		text_format(unread, sizeof(unread), ", %s unread",
+			    units_bytes(c->unread_bytes, bytes));
+	sheet_line_add(s, HEALTH_OK, label, "%s%sport %u, %s old, %s%s", owner,
+		       with_owner ? ", " : "", c->port, seconds_text(c->age_s, age), last, unread);
+}
+
+static void say_clients(struct sheet *s, const struct disconnect *d)
+{
+	const struct client_entry *c = d->clients;
+	bool is_one = disconnect_is_one_application(d);
+	char whom[DISCONNECT_CLIENTS_BYTES];
+
+	if (d->are_successors)
+		sheet_line_add(s, HEALTH_WARNING, "gone",
+			       "the connection that sent it is closed; these have the same name, "
+			       "host and last command");
+	if (is_one)
+		sheet_line_add(s, HEALTH_OK, "client", "%s: %zu connection%s%s%s%s%s",
+			       disconnect_format_clients(d, whom), d->count,
+			       d->count == 1 ? "" : "s", c->user[0] ? ", user " : "", c->user,
+			       c->library[0] ? ", " : "", c->library);
+	for (size_t i = 0; i < d->count && i < SHOWN_MAX; i++)
+		say_connection(s, &c[i], !is_one);
+	if (d->count > SHOWN_MAX)
+		sheet_line_add(s, HEALTH_WARNING, "", "and %zu more, which are closed too",
+			       d->count - SHOWN_MAX);
+	if (d->spared > 0)
+		sheet_line_add(s, HEALTH_OK, "left open",
+			       "%zu that only ask for INFO: maybe another redoubt", d->spared);
+}
+
+static void disconnect_describe(struct action *a, const struct model *m, int64_t now_ms)
+{
+	const struct disconnect *d = a->plan;
+	const struct action_target *aim = &a->on.aim;
+	bool monitors = aim->whom == ACTION_TARGET_MONITORS;
+
+	(void)m;
+	(void)now_ms;
+	if (!d || d->count == 0)
+		return;
+	say_clients(&a->sheet, d);
+	sheet_line_add(&a->sheet, monitors ? HEALTH_OK : HEALTH_WARNING, "then", "%s",
+		       monitors ? "that program gets no more commands; no other client notices"
+				: "its running commands fail, and most programs connect again: "
+				  "stop the program too");
+	if (disconnect_is_one_application(d) && (monitors || aim->command[0]))
+		suggest_acl_deny(&a->sheet, d->clients[0].user,
+				 monitors ? "MONITOR" : aim->command);
+	suggest_remedies(&a->sheet,
+			 aim->whom == ACTION_TARGET_SLOW_READERS ? PROBLEM_BUFFERS : aim->cause);
+}
+
+/* Ends the action. `back` is the client's oldest new connection, or NULL if it has not
+ * reconnected. */
+static void disconnect_finish(struct action *a, const struct client_entry *back, int64_t now_ms)
+{
+	const struct disconnect *d = a->plan;
+	char whom[DISCONNECT_CLIENTS_BYTES], closed[200], watched[UNITS_BYTES];
+
+	text_format(closed, sizeof(closed), "closed %zu connection%s of %s", d->closed,
+		    d->closed == 1 ? "" : "s", disconnect_format_clients(d, whom));
+	if (!back) {
+		action_end(a, ACTION_VERIFIED, "%s; not back after %s", closed,
+			   units_age(now_ms - d->step_ms, watched));
+		return;
+	}
+	action_end(a, ACTION_FAILED, "%s, but it is %sback: stop its program", closed,
+		   back->name[0] ? "" : "likely ");
+	a->sheet.own_words = true;
+	say_connection(&a->sheet, back, true);
+}
+
+/* --- while the dialog is open ----------------------------------------------------------------- */
 
 static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)
 {

@@ -15,11 +15,7 @@ libprocedures_a_SOURCES += \
 	src/action/close_slot.c \
 	src/action/cluster_common.c src/action/cluster_common.h \
 	src/action/demote.c \
-	src/action/demote_dialog.c \
-	src/action/demote_private.h \
-	src/action/disconnect.c src/action/disconnect.h \
-	src/action/disconnect_dialog.c \
-	src/action/disconnect_match.c \
+	src/action/disconnect.c \
 	src/action/flushconfig.c \
 	src/action/forget.c \
 	src/action/hot_keys.c \

@@ -25,12 +25,6 @@ bool command_takes_keys(const char *name);
 bool command_forks(const char *name);
 
 /*
- * Stores the growth of commandstats over the last `ms`. `grown` is sorted by time, largest first.
- * In command_history.c.
- */
-void command_history_add(struct load_detail *d, const struct command_stat *grown, size_t count,
-			 int64_t now_ms, int64_t ms);
-/*
  * Sums each command's statistics over about the last ten seconds, largest first. Returns the number
  * of commands, and sets *ms to the length of the period.
  */

@@ -4,7 +4,6 @@ libfacts_a_SOURCES += \
 	src/load/slow_log_facts.h
 
 libstore_a_SOURCES += \
-	src/load/command_history.c \
 	src/load/commandstats.c src/load/commandstats.h \
 	src/load/fsync_waits.c src/load/fsync_waits.h \
 	src/load/load.c src/load/load.h \

@@ -22,7 +22,6 @@ libwrites_a_SOURCES += \
 	src/lost_writes/key_rules.c src/lost_writes/key_rules.h \
 	src/lost_writes/key_table.c src/lost_writes/key_table.h \
 	src/lost_writes/plan.c src/lost_writes/plan.h \
-	src/lost_writes/plan_check.c \
 	src/lost_writes/rewrite.c src/lost_writes/rewrite.h \
 	src/lost_writes/secure_pages.c src/lost_writes/secure_pages.h \
 	src/lost_writes/ttl.c src/lost_writes/ttl.h \
@@ -44,8 +43,6 @@ libruntime_a_SOURCES += \
 	src/lost_writes/peer_poller.c src/lost_writes/peer_poller.h \
 	src/lost_writes/peer_writes.c src/lost_writes/peer_writes.h \
 	src/lost_writes/prefetch.c src/lost_writes/prefetch.h \
-	src/lost_writes/prefetch_offsets.c \
-	src/lost_writes/prefetch_private.h \
 	src/lost_writes/replica_progress.c src/lost_writes/replica_progress.h \
 	src/lost_writes/write_list.c src/lost_writes/write_list.h \
 	src/lost_writes/write_set.c src/lost_writes/write_set.h \

@@ -109,11 +109,8 @@ struct plan {
 struct plan *plan_new(const struct write_buffer *kept, const struct key_rules *rules,
 		      const struct plan_options *options);
 void plan_free(struct plan *p); /* accepts NULL */
-/* Return a key by its index in the plan, and by its rank in a group. */
-struct key_ref plan_key_ref(const struct plan *p, uint32_t key);
+/* Returns the key of a group's member. */
 struct key_ref plan_member(const struct plan *p, const struct plan_group *g, size_t rank);
-
-/* plan_check.c */
 
 /* Sets the group's action according to the new master's changes. is_current is true if `changes`
  * has no gap up to now_ms, which is on the server's clock. */

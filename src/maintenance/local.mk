@@ -7,13 +7,11 @@ libstore_a_SOURCES += \
 libforecast_a_SOURCES += \
 	src/maintenance/node_settings_compare.c \
 	src/maintenance/restart_cost.c src/maintenance/restart_cost.h \
-	src/maintenance/upgrade_path.c src/maintenance/upgrade_path.h \
-	src/maintenance/upgrade_path_format.c
+	src/maintenance/upgrade_path.c src/maintenance/upgrade_path.h
 
 libsafety_a_SOURCES += \
 	src/maintenance/fault_domains.c src/maintenance/fault_domains.h \
 	src/maintenance/host.c src/maintenance/host.h \
-	src/maintenance/host_check.c \
 	src/maintenance/host_private.h \
 	src/maintenance/host_switchovers.c \
 	src/maintenance/nearby.c src/maintenance/nearby.h \

@@ -143,7 +143,7 @@ const struct node *group_real_master(const struct model *m, const struct sentine
 void groups_place_listed(struct model *m, struct deployment *d);
 /* Works the groups out anew where the named one has said since that it follows another master. */
 void groups_look_for_masters(const struct model *m, struct deployment *d);
-/* What the Sentinels of a deployment that goes said of their masters (group_merge.c). */
+/* What the Sentinels of a deployment that goes said of their masters (group_views.c). */
 void deployment_take_groups(struct model *m, struct deployment *keep, struct deployment *drop);
 struct group *group_obtain(struct model *m, struct deployment *d, const char *name);
 void group_free(struct model *m, struct group *g);

@@ -4,7 +4,6 @@ libfacts_a_SOURCES += \
 	src/sentinel/agreement_fields.h
 
 libstore_a_SOURCES += \
-	src/sentinel/group_merge.c \
 	src/sentinel/group_views.c \
 	src/sentinel/listed_facts.c \
 	src/sentinel/membership.c

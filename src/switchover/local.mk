@@ -6,12 +6,9 @@ libstore_a_SOURCES += \
 libprocedures_a_SOURCES += \
 	src/switchover/client_impact.c src/switchover/client_impact.h \
 	src/switchover/cluster_switchover.c src/switchover/cluster_switchover.h \
-	src/switchover/cluster_switchover_dialog.c \
-	src/switchover/cluster_switchover_private.h \
 	src/switchover/journal.c src/switchover/journal.h \
 	src/switchover/loss_proof.c src/switchover/loss_proof.h \
 	src/switchover/reconnects.c src/switchover/reconnects.h \
-	src/switchover/reconnects_format.c \
 	src/switchover/recovery.c src/switchover/recovery.h \
 	src/switchover/recovery_format.c \
 	src/switchover/recovery_private.h \
@@ -34,7 +31,6 @@ libprocedures_a_SOURCES += \
 	src/switchover/sentinel_timing.c \
 	src/switchover/standalone_dialog.c \
 	src/switchover/standalone_plan.c \
-	src/switchover/standalone_replies.c \
 	src/switchover/standalone_switchover.c src/switchover/standalone_switchover.h \
 	src/switchover/standalone_switchover_private.h \
 	src/switchover/step_down.c src/switchover/step_down.h \

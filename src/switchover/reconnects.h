@@ -116,10 +116,4 @@ void reconnects_format_staying(const struct reconnects *r, const char *old, char
 /* Adds the same results to a dialog, with an explanation. */
 void reconnects_describe(const struct reconnects *r, const char *old, struct sheet *s);
 
-/* --- for reconnects_format.c --- */
-/* Returns the group that reconnected last, or NULL if none has. */
-const struct reconnects_group *reconnects_last_group(const struct reconnects *r);
-size_t reconnects_missing_of(const struct reconnects_group *g);
-size_t reconnects_staying_of(const struct reconnects_group *g);
-
 #endif

@@ -66,10 +66,6 @@ bool standalone_step_command(const struct standalone_switchover *t,
 			     enum standalone_switchover_step step, const struct endpoint *to,
 			     struct action_command *out);
 
-/* --- standalone_switchover.c --- */
-/* Completes the current step and enters the method's next one. */
-void standalone_step_done(struct standalone_switchover *t, int64_t now_ms);
-
 /* --- standalone_plan.c --- */
 /* Looks up the node ids of both masters again. A virtual IP takes its node id along when it moves
  * to another process. */
