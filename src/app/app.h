@@ -129,6 +129,8 @@ int64_t app_wall_ms(const struct app *app);
 /* One way in, for the watch and for a replay. */
 unsigned app_observe(struct app *app, const struct observation *obs);
 void app_tick(struct app *app, int64_t now_ms, int64_t wall_ms);
+/* Reports to the model how far polls are behind their schedule, if that has changed. */
+void app_report_poll_lag(struct app *app);
 /* Events that have settled go to the log and to --events; all: the others as well, at the end. */
 void app_pump_events(struct app *app, bool all);
 

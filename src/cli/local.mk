@@ -2,6 +2,7 @@
 
 libruntime_a_SOURCES += \
 	src/cli/run.c src/cli/run.h \
+	src/cli/run_basic.c \
 	src/cli/run_commands.h \
 	src/cli/run_confirm.c src/cli/run_confirm.h \
 	src/cli/run_drain.c \

@@ -1,9 +1,13 @@
-/* The entry points of --switchover, --repair and --drain. Each returns the exit status. */
+/* The modes that have no header of their own. Each function returns the exit status. */
 #ifndef CLI_RUN_COMMANDS_H
 #define CLI_RUN_COMMANDS_H
 
 struct app;
 
+int run_once(struct app *app);
+int run_events(struct app *app);
+int run_dump(struct app *app);
+int run_screen(struct app *app);
 int run_switchover(struct app *app);
 int run_repair(struct app *app);
 int run_drain(struct app *app);

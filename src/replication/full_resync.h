@@ -26,6 +26,8 @@ struct replication_fault {
 	char text[REPLICATION_FAULT_BYTES];
 	const char *advice; /* or "" */
 };
+/* Writes that the version of replica n cannot load the data of its master. */
+void full_resync_format_incompatible(const struct node *n, const struct node *up, char *text);
 /*
  * Fills in the reason. Returns false if the replica is replicating or is receiving a full resync.
  */

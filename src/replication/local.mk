@@ -7,6 +7,7 @@ libstore_a_SOURCES += \
 libtracking_a_SOURCES += \
 	src/replication/foreign_master.c \
 	src/replication/full_resync.c src/replication/full_resync.h \
+	src/replication/full_resync_events.c \
 	src/replication/lineage.c \
 	src/replication/second_master.c src/replication/second_master.h
 

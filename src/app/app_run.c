@@ -1,0 +1,363 @@
+/* Wires the features together: starts them, gives them observations and ticks, runs the mode, and stops them. */
+#include "config.h"
+
+#include <pwd.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "action/app_actions.h"
+#include "alert/ack_store.h"
+#include "app/app.h"
+#include "base/clock.h"
+#include "base/text.h"
+#include "cli/run_commands.h"
+#include "cli/run_gate.h"
+#include "cli/run_roll.h"
+#include "cli/serve.h"
+#include "history/app_recordings.h"
+#include "history/history_load.h"
+#include "lost_writes/control_socket.h"
+#include "lost_writes/give_back.h"
+#include "lost_writes/peer_poller.h"
+#include "lost_writes/write_store.h"
+#include "maintenance/drain.h"
+#include "maintenance/roll_session.h"
+#include "net/listens.h"
+#include "output/report_save.h"
+#include "probe/prober.h"
+#include "recording/replay.h"
+#include "switchover/journal_scan.h"
+
+/* Ages, deadlines and settled events are looked at so often; numbers come with the polls. */
+#define TICK_S 0.2
+
+/* --- one way in -------------------------------------------------------------------------------- */
+
+static unsigned app_sink(const struct observation *obs, void *owner)
+{
+	struct app *app = owner;
+	unsigned topics = app_observe(app, obs);
+	if (app->prober != NULL && (topics & (TOPIC_NODES | TOPIC_TOPOLOGY)))
+		prober_follow(app->prober);
+	if (topics & (TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH))
+		write_store_model_changed(app->write_store);
+	/* Numbers alone decide no action, but for those that are asked for one. */
+	if ((topics & ~(unsigned)TOPIC_VALUES) || obs->question == ASK_ROLE ||
+	    obs->question == ASK_SENTINEL_REPLICAS)
+		app_actions_follow(app);
+	if (app->ui != NULL)
+		app->screen->look_for_keys(app->ui);
+	return topics;
+}
+
+/* --- the probe ------------------------------------------------------------------------- */
+
+static void prober_sink(const struct observation *obs, void *owner)
+{
+	app_observe(owner, obs);
+}
+
+static bool prober_may_write(uint32_t deployment_id, void *owner)
+{
+	return !app_is_read_only(owner, deployment_id);
+}
+
+static void start_prober(struct app *app)
+{
+	const struct prober_config config = { .loop = app->loop,
+					   .model = app->model,
+					   .profiles = app->network->profiles,
+					   .profile_count = app->network->count,
+					   .sink = prober_sink,
+					   .may_write = prober_may_write,
+					   .owner = app };
+	app->prober = prober_new(&config);
+	if (app->options->probe)
+		prober_set_all(app->prober);
+}
+
+static void stop_prober(struct app *app)
+{
+	prober_free(app->prober);
+	app->prober = NULL;
+}
+
+/* --- kept writes ----------------------------------------------------------------------- */
+
+/* Where somebody can be asked what becomes of them. */
+static void start_keeper(struct app *app)
+{
+	const struct options *o = app->options;
+	struct buf err = BUF_INIT;
+	if (!o->keep_writes || o->no_keep_writes || (o->mode != RUN_SCREEN && o->mode != RUN_SERVE))
+		return;
+	app->write_store = write_store_new(app);
+	app->peer_poller = peer_poller_new(app);
+	app->control_socket = control_socket_new(app, &err);
+	if (app->control_socket == NULL)
+		app_say_trouble(app, "--give-back and --lost-writes cannot ask this redoubt", buf_str(&err));
+	buf_free(&err);
+}
+
+static void stop_keeper(struct app *app)
+{
+	control_socket_free(app->control_socket);
+	app->control_socket = NULL;
+	peer_poller_free(app->peer_poller);
+	app->peer_poller = NULL;
+	give_back_free(app);
+	write_store_print_discarded(app->write_store);
+	write_store_free(app->write_store);
+	app->write_store = NULL;
+}
+
+/* --- outputs ----------------------------------------------------------------------------------- */
+
+/* The real clock's tick: the watched world's as well, unless that is a recording, which the screen
+ * plays. */
+static void tick_world(struct app *app)
+{
+	if (app->replay != NULL)
+		return;
+	app_report_poll_lag(app);
+	app_tick(app, clock_mono_ms(), clock_wall_ms());
+	app_actions_follow(app);
+	journal_scan_tick(app->journals);
+	ack_store_tick(app->ack_store);
+	app_rolls_tick(app);
+	write_store_tick(app->write_store);
+	give_back_tick(app);
+	control_socket_tick(app->control_socket);
+	peer_poller_tick(app->peer_poller);
+	app_alerts_tick(app->alerts);
+	app_recordings_tick(app);
+}
+
+static void on_tick(struct ev_loop *loop, ev_timer *w, int revents)
+{
+	struct app *app = w->data;
+	struct logfile_losses losses;
+	(void)loop, (void)revents;
+	tick_world(app);
+	/* The reader of --events went away, or the disk is full. */
+	if (app->events_out != NULL && logfile_losses(app->events_out, &losses)) {
+		if (losses.error != 0)
+			app_quit(app);
+		else if (!app->losses_said)
+			fprintf(stderr, "redoubt: --events: the reader is too slow, lines are lost\n");
+		app->losses_said = true;
+	}
+	if (app->notice[0] != '\0' && clock_mono_ms() > app->notice_until_ms) {
+		app->notice[0] = '\0';
+		app_redraw(app);
+	}
+	if (app->ui != NULL)
+		app->screen->tick(app->ui);
+}
+
+/* Once a turn of the loop, before it sleeps: the one way out. */
+static void on_flush(struct ev_loop *loop, ev_prepare *w, int revents)
+{
+	struct app *app = w->data;
+	(void)loop, (void)revents;
+	app_flush(app);
+	if (app->history_load != NULL) {
+		history_load_finish(app);
+		app_flush(app);
+	}
+}
+
+static void on_signal(struct ev_loop *loop, ev_signal *w, int revents)
+{
+	struct app *app = w->data;
+	(void)loop, (void)revents;
+	if (w->signum == SIGINT && app->ui != NULL && app_actions_hold(app))
+		return;
+	app->has_left |= w->signum == SIGINT;
+	app_note_signal(app, w->signum);
+	app_quit(app);
+}
+
+/* --- life -------------------------------------------------------------------------------------- */
+
+static void name_operator(struct app *app)
+{
+	const char *user = getenv("SUDO_USER"), *ssh = getenv("SSH_CONNECTION");
+	char name[64], from[64] = "";
+	if (user == NULL)
+		user = getenv("USER");
+	if (user == NULL) {
+		/* The last resort: on a bastion host it may ask a directory over the network. */
+		const struct passwd *entry = getpwuid(getuid());
+		user = entry != NULL ? entry->pw_name : "unknown";
+	}
+	text_clean(name, sizeof(name), user, strlen(user));
+	if (ssh != NULL)
+		text_clean(from, sizeof(from), ssh, strcspn(ssh, " "));
+	snprintf(app->operator_name, sizeof(app->operator_name), "%s%s%s", name,
+		 from[0] != '\0' ? " from " : "", from);
+}
+
+static void start_watchers(struct app *app)
+{
+	ev_timer_init(&app->tick, on_tick, TICK_S, TICK_S);
+	ev_prepare_init(&app->flush, on_flush);
+	ev_signal_init(&app->on_int, on_signal, SIGINT);
+	ev_signal_init(&app->on_term, on_signal, SIGTERM);
+	ev_signal_init(&app->on_hup, on_signal, SIGHUP);
+	app->tick.data = app->flush.data = app;
+	app->on_int.data = app->on_term.data = app->on_hup.data = app;
+	ev_timer_start(app->loop, &app->tick);
+	ev_prepare_start(app->loop, &app->flush);
+	ev_signal_start(app->loop, &app->on_int);
+	ev_signal_start(app->loop, &app->on_term);
+	ev_signal_start(app->loop, &app->on_hup);
+}
+
+static void add_targets(struct app *app, const struct demo *demo)
+{
+	const struct network *net = app->network;
+	size_t added = 0;
+	for (size_t i = 0; i < net->count; i++) {
+		const struct settings *s = net->settings[i];
+		for (size_t k = 0; k < s->target_count; k++, added++)
+			watch_add_target(app->watch, &s->targets[k].addr, (uint32_t)i, s->name);
+	}
+	for (size_t i = 0; demo != NULL && i < demo->target_count; i++, added++)
+		watch_add_target(app->watch, &demo->targets[i], 0, NULL);
+	if (added > 0)
+		return;
+	/* Without targets: a Sentinel on this host, else a server. */
+	struct endpoint sentinel, server;
+	endpoint_parse(&sentinel, "127.0.0.1:26379", 0);
+	endpoint_parse(&server, "127.0.0.1:6379", 0);
+	watch_add_target(app->watch, listens_on(&sentinel) ? &sentinel : &server, 0, NULL);
+}
+
+static bool open_log(struct app *app, const char *path)
+{
+	struct buf err = BUF_INIT, place = BUF_INIT;
+	app->log = logfile_open(path, &err);
+	options_place(app->options, UI_INDEX_log_file, &place);
+	bool ok = app->log != NULL || app_file_error(buf_str(&place), path, &err);
+	buf_free(&place);
+	if (!ok)
+		app->exit_status = EXIT_OUTPUT;
+	return ok;
+}
+
+static bool start_replay(struct app *app)
+{
+	struct buf err = BUF_INIT;
+	bool ok = replay_start(app, &err);
+	if (!ok)
+		fprintf(stderr, "redoubt: %s\n", buf_str(&err));
+	buf_free(&err);
+	if (ok)
+		start_watchers(app);
+	return ok;
+}
+
+static bool app_start(struct app *app, const struct options *o, const struct network *network,
+		      const struct demo *demo, bool subscribe)
+{
+	app->options = o;
+	app->network = network;
+	app->loop = ev_default_loop(EVFLAG_AUTO);
+	app->interval_ms = o->interval_ms;
+	app->log_stream.next_seq = app->events_stream.next_seq = 1;
+	name_operator(app);
+	if (o->replay_file != NULL)
+		return start_replay(app);
+	app->model = model_new(subscribe ? EVENT_RING_DEFAULT : EVENT_RING_ONE_LOOK);
+	model_set_interval(app->model, o->interval_ms);
+	model_set_alerts(app->model, &o->config.alerts);
+	network_add_zones(network, app->model);
+	const struct watch_config config = { .loop = app->loop,
+					     .operator_name = app->operator_name,
+					     .model = app->model,
+					     .profiles = network->profiles,
+					     .profile_count = network->count,
+					     .interval_ms = o->interval_ms,
+					     .timeout_ms = o->timeout_ms,
+					     .subscribe = subscribe,
+					     .low_bandwidth = o->low_bandwidth,
+					     .sink = app_sink,
+					     .owner = app };
+	app->watch = watch_new(&config);
+	start_prober(app);
+	start_keeper(app);
+	app->journals = journal_scan_new(app);
+	if (o->log_file != NULL && !open_log(app, o->log_file))
+		return false;
+	if (o->record_file != NULL && !app_record_open(app))
+		return false;
+	start_watchers(app);
+	add_targets(app, demo);
+	app_history_open(app, demo);
+	app->alerts = app_alerts_new(app);
+	return true;
+}
+
+/* --- the end ----------------------------------------------------------------------------------- */
+
+static void app_stop(struct app *app)
+{
+	struct logfile_losses losses = { 0 };
+	drain_print_unfinished(app);
+	app_actions_leave(app);
+	/* Before the loop turns again: nothing more is sent. */
+	drain_free(app);
+	app_actions_free(app);
+	/* The loop turns until its key is gone, and each tick needs what is freed below. */
+	stop_prober(app);
+	journal_scan_free(app->journals);
+	stop_keeper(app);
+	app_alerts_free(app->alerts);
+	ack_store_free(app->ack_store);
+	app_rolls_free(app);
+	app_pump_events(app, true);
+	app_recordings_close(app);
+	report_save_stop(app->report_save);
+	watch_free(app->watch);
+	model_free(app->model);
+	replay_free(app->replay);
+	logfile_close(app->log, 1000, &losses);
+	output_losses("--log", &losses);
+	ev_loop_destroy(app->loop);
+}
+
+/* --- the modes --------------------------------------------------------------------------------- */
+
+/* main.c handles the other modes itself. */
+static int (*const modes[])(struct app *app) = {
+	[RUN_SCREEN] = run_screen,
+	[RUN_ONCE] = run_once,
+	[RUN_EVENTS] = run_events,
+	[RUN_DUMP] = run_dump,
+	[RUN_SWITCHOVER] = run_switchover,
+	[RUN_REPAIR] = run_repair,
+	[RUN_DRAIN] = run_drain,
+	[RUN_ROLL] = run_roll,
+	[RUN_OK_TO_STOP] = run_ok_to_stop,
+	[RUN_WAIT_READY] = run_wait_ready,
+	[RUN_SERVE] = run_serve,
+};
+
+int app_run(const struct options *o, const struct network *network, const struct demo *demo,
+	    const struct screen_ops *screen)
+{
+	struct app app = { .exit_status = 0, .screen = screen };
+	bool subscribe = o->mode != RUN_ONCE && o->mode != RUN_DUMP;
+	int status;
+	signal(SIGPIPE, SIG_IGN);
+	signal(SIGXFSZ, SIG_IGN); /* a limit on the size of files is an error of write() then */
+	if (app_start(&app, o, network, demo, subscribe))
+		status = modes[o->mode](&app);
+	else
+		status = app.exit_status != 0 ? app.exit_status : EXIT_USAGE;
+	app_stop(&app);
+	return status;
+}
