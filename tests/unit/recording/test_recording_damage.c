@@ -27,7 +27,11 @@ static size_t play_prefix(const char *path, const uint64_t *sums, size_t count, 
 	if (r.m) {
 		r.sums = mem_alloc((count + 1) * sizeof(*r.sums));
 		r.sum_cap = count + 1;
+		/* A replay stops at the stated end, so no entry may lie after it. */
+		assert_true(advance(&r, player_end_ms(r.p), 0));
+		given = r.given;
 		assert_true(advance(&r, INT64_MAX, 0));
+		assert_int_equal(r.given, given);
 	}
 	given = r.given;
 	assert_true(given <= count);
