@@ -11,9 +11,11 @@
 
 enum action_target_kind {
 	ACTION_TARGET_NONE,
-	ACTION_TARGET_APPLICATION, /* all connections with this name and host, and this user if set */
-	ACTION_TARGET_CONNECTION, /* the connection from this host and port */
-	ACTION_TARGET_MONITORS,   /* all MONITOR clients; if host is set, only that application's */
+	/* All connections that match `name`, `host` and, if set, `user`. */
+	ACTION_TARGET_APPLICATION,
+	ACTION_TARGET_CONNECTION, /* the one connection that matches `host` and `port` */
+	/* All MONITOR clients, or only those of one application if `host` is set. */
+	ACTION_TARGET_MONITORS,
 	ACTION_TARGET_SLOW_READERS, /* all clients that do not read their replies */
 };
 
@@ -21,24 +23,25 @@ struct action_target {
 	enum action_target_kind whom;
 	char name[CLIENT_NAME_BYTES], host[CLIENT_HOST_BYTES], user[48];
 	uint16_t port;
-	int64_t client_id;                /* 0: unknown */
-	char command[COMMAND_NAME_BYTES]; /* the client's harmful command: "KEYS"; "": none */
-	bool has_key;                     /* the slow log entry slow_id names a key */
+	int64_t client_id; /* the connection's CLIENT ID; 0: unknown */
+	/* The command that causes the problem, like "KEYS", or "". */
+	char command[COMMAND_NAME_BYTES];
+	bool has_key; /* the slow log entry with the id `slow_id` names a key */
 	int64_t slow_id;
-	bool is_large_reply;     /* that entry is in Valkey's log of large replies */
-	enum problem_kind cause; /* PROBLEM_NONE: none is selected */
+	/* `slow_id` refers to Valkey's log of large replies, not to the slow log */
+	bool is_large_reply;
+	enum problem_kind cause; /* the problem that the operator selected, or PROBLEM_NONE */
 };
 
 bool action_target_is_empty(const struct action_target *aim);
 bool action_target_is_same(const struct action_target *a, const struct action_target *b);
-/* Sentinels, replicas and redoubt give ACTION_TARGET_NONE. */
+/* Returns the target for all connections of an application. The target is ACTION_TARGET_NONE for
+ * Sentinels, replicas and redoubt itself, which must not be disconnected. */
 struct action_target action_target_of_application(const struct application *a);
 struct action_target action_target_of_connection(const struct application *a,
 						 const struct connection *c);
-/*
- * Returns the target for a slow log entry. addr is like "10.0.0.7:5000"; name and command may be
- * "".
- */
+/* Returns the action target for a slow log entry. addr is the client's address, like
+ * "10.0.0.7:5000". The client's name and the command may be "". */
 struct action_target action_target_of_slow_call(int64_t slow_id, bool has_key, const char *command,
 						const char *name, const char *addr);
 /*

@@ -7,11 +7,12 @@
 /* Returns the selected node, or else the master of the selected shard. Returns NULL if that node is
  * not a cluster member. */
 const struct node *cluster_selected_member(const struct model *m, const struct action_context *on);
-/* Makes the node's address the action's subject, and the text that the operator types to
- * confirm. */
+/* Sets the action's subject to the node's address. The operator must type that address to confirm
+ * the action. */
 void cluster_set_subject(struct action *a, const struct node *n);
-/* Builds a permission check for kind->ask: a CLUSTER subcommand with `words` invalid arguments.
- * Returns argc, or 0 if the server has no ACLs (before Redis 6). */
+/* Builds a command that tests whether redoubt's user may run a CLUSTER subcommand. The command has
+ * `words` invalid arguments, so it changes nothing. Returns argc, or 0 if the server has no ACLs
+ * (before Redis 6). */
 int cluster_permission_check(const struct node *n, const char *subcommand, size_t words,
 			     char argv[ACTION_ASK_ARGV][NAME_BYTES]);
 

@@ -1,6 +1,7 @@
-/* An inquiry is a query by an action whose reply is longer than a line of text, or must not be
- * logged. An action has at most one pending inquiry, and may send it as soon as its dialog opens.
- * src/action/app_query.c sends the inquiry and parses the reply. */
+/* A query is a command with which an action reads data from a server, such as CLIENT LIST. Actions
+ * use a query if the reply is longer than a line of text, or must not be logged. An action has at
+ * most one pending query, and may send it as soon as its dialog opens. app_query.c sends the query
+ * and parses the reply. */
 #ifndef ACTION_QUERY_H
 #define ACTION_QUERY_H
 
@@ -22,14 +23,15 @@ struct action_query {
 	int64_t slow_id; /* for READS_SLOW_KEY: the id of the slow log entry */
 };
 
-/* The parsed reply. Its pointers are valid only during the callback. */
+/* The parsed reply to an action's query. Its pointers are valid only during the callback that
+ * receives it. */
 struct query_reply {
 	enum answer answer;
 	enum server_error error;
-	const char *why;   /* the sanitized error unless ANSWER_OK; it may quote the key */
-	const char *bytes; /* the raw string reply, or the slow log entry's key, or NULL */
+	const char *why;   /* sanitized error text if the query failed; it may contain a key name */
+	const char *bytes; /* the unsanitized string reply; for READS_SLOW_KEY, the key; or NULL */
 	size_t len;
-	int64_t number; /* FACT_UNKNOWN if the reply is not an integer */
+	int64_t number; /* the value of an integer reply; otherwise FACT_UNKNOWN */
 	const struct client_list_reply *clients;
 	const struct hot_keys_facts *hot_keys;
 };
