@@ -5,10 +5,11 @@
 
 #include <stdbool.h>
 
-/* False for a pattern that can never match: a network with an invalid address or prefix length, or
- * a character that no host name has. */
+/* True if the pattern is well formed. A network with an invalid address or prefix length is not,
+ * and neither is a pattern with a character that no host name can contain. */
 bool address_pattern_is_valid(const char *pattern);
-/* Ignores case. A network matches only addresses, not host names. */
+/* True if `host` matches the pattern, ignoring case. A network such as 10.1.0.0/16 matches only IP
+ * addresses, not host names. */
 bool address_pattern_matches(const char *pattern, const char *host);
 
 #endif

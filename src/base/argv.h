@@ -9,11 +9,11 @@
 #include "base/buf.h"
 
 struct argv_list {
-	char **argv; /* NULL-terminated and owned; NULL if there are no words */
+	char **argv; /* the arguments, NULL-terminated and owned; NULL if there are none */
 	size_t count;
 };
 
-/* Returns false with the reason in err. */
+/* Splits `text` into arguments. Returns false with the reason in err. */
 bool argv_split(const char *text, struct argv_list *out, struct buf *err);
 void argv_free(struct argv_list *w);
 

@@ -1,5 +1,6 @@
-/* Runs blocking work, such as file system calls, in a thread and reports its end in the event loop. Each job has its own
- * thread, so a job that hangs delays no other job. Call all functions from the loop's thread. */
+/* Runs blocking work, such as file system calls, in a thread and reports its end in the event loop.
+ * Each job has its own thread, so a job that hangs delays no other job. Call all functions from the
+ * loop's thread. */
 #ifndef BASE_BACKGROUND_JOB_H
 #define BASE_BACKGROUND_JOB_H
 
@@ -10,19 +11,21 @@ struct ev_loop;
 
 typedef void background_fn(void *data);
 
-/* Calls work(data) in a new thread, and later done(data) in the loop. The job is freed just before `done` is called. Until
- * then the loop must not use the parts of `data` that `work` uses. Never returns NULL: if no thread can be started, `work`
- * runs in the calling thread. */
+/* Calls work(data) in a new thread, and later done(data) in the loop. The job is freed just before
+ * `done` is called. Until then the loop must not use the parts of `data` that `work` uses. Never
+ * returns NULL: if no thread can be started, `work` runs in the calling thread. */
 struct background_job *background_job_start(struct ev_loop *loop, background_fn *work,
 					    background_fn *done, void *data);
 
-/* Waits up to timeout_ms for the work. If it ends in that time, calls `done` and returns true; otherwise the job continues.
- * This blocks, so use it only after the loop has stopped. A NULL job returns true. */
+/* Waits up to timeout_ms for the job to finish. If it does, calls the job's `done` callback and
+ * returns true; otherwise the job continues. This blocks, so use it only after the event loop has
+ * stopped. Returns true for a NULL job. */
 bool background_job_wait(struct background_job *job, int timeout_ms);
 
-/* Gives the job up: `done` is never called, and the loop may be destroyed. The work itself cannot be interrupted. Waits up to
- * timeout_ms for it, and returns true if it has ended. release(data) is called once the work has ended, either here or later
- * in the job's thread. `job` and `release` may be NULL. */
+/* Abandons the job: its `done` callback is never called, and the event loop may be destroyed. The
+ * job's thread cannot be interrupted, so this waits up to timeout_ms for it, and returns true if it
+ * has finished. release(data) is called once the work has finished, either here or later in the
+ * job's thread. `job` and `release` may be NULL. */
 bool background_job_cancel(struct background_job *job, int timeout_ms, background_fn *release);
 
 #endif

@@ -6,7 +6,8 @@
 #include <stddef.h>
 #include <sys/types.h>
 
-/* The parent's end does not block, the child's does. Both are closed on exec. */
+/* Creates a socket pair. The parent's end is non-blocking, and the child's end is blocking. Both
+ * are closed on exec. */
 bool channel_open(int *parent_fd, int *child_fd);
 /* Like write(); the caller must ignore SIGPIPE. passed_fd is a descriptor to send along, or -1. */
 ssize_t channel_send(int fd, const void *data, size_t len, int passed_fd);

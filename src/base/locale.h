@@ -2,8 +2,9 @@
 #ifndef BASE_LOCALE_H
 #define BASE_LOCALE_H
 
-/* Numbers keep the C format. ssh passes on the locale names of the client machine; if this host
- * does not know a UTF-8 locale by that name, another UTF-8 locale is used. */
+/* Sets the locale from the environment, except that numbers keep the C format. If the environment
+ * names a UTF-8 locale that is not installed, another UTF-8 locale is used. That is common over
+ * ssh, which passes on the client's locale names. */
 void locale_init(void);
 
 #endif

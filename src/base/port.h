@@ -24,7 +24,7 @@ void port_sort(void *base, size_t count, size_t size,
 
 /* Makes free() return blocks of 256 kB or more to the system. */
 void port_return_large_blocks(void);
-/* Returns the heap's free pages to the system. */
+/* Gives unused heap memory back to the operating system, like malloc_trim. */
 void port_return_free_pages(void);
 /* Keeps other processes of the same user from reading this process's memory. */
 void port_hide_memory(void);
@@ -35,7 +35,7 @@ void port_name_process(const char *name);
 bool port_is_static(void);
 
 #ifdef __APPLE__
-/* The only clock of pthread_cond_timedwait. */
+/* The clock for pthread_cond_timedwait; macOS supports no other. */
 #define PORT_WAIT_CLOCK                        CLOCK_REALTIME
 #define fdatasync                              fsync
 #define pthread_condattr_setclock(attr, clock) ((void)(clock))

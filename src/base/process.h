@@ -6,9 +6,9 @@
 #include <stddef.h>
 #include <sys/types.h>
 
-/* Writes the path of the first executable with one of these names, searching PATH one directory at
- * a time. If the first name contains a slash, it is used as the path. Returns false with errno
- * set. */
+/* Searches PATH for an executable with one of these names, and writes its path to `out`. All names
+ * are tried in one directory before the next. If the first name contains a slash, it is used as the
+ * path. Returns false with errno set. */
 bool process_find(const char *const *names, size_t count, char *out, size_t size);
 
 /* Starts a program in a session of its own. It gets `input` as standard input and `output` as

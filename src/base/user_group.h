@@ -5,7 +5,8 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
-/* Accepts a group name or a numeric id. Returns false if no group has that name. */
+/* Looks up a Unix group by name or numeric id, and sets *out to its gid. Returns false if no group
+ * has that name. */
 bool user_group_find(const char *name, gid_t *out);
 
 #endif
