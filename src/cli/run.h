@@ -1,6 +1,5 @@
-/* Runs a switchover without a screen, for --switchover, --drain and --repair. Each prints its
- * progress line by line, and reports the outcome in its exit status (EXIT_* in
- * config/options.h). */
+/* Runs --switchover, --drain and --repair without the dashboard. Each prints its progress line by
+ * line, and reports the outcome in its exit status (EXIT_* in config/options.h). */
 #ifndef CLI_RUN_H
 #define CLI_RUN_H
 
@@ -12,25 +11,29 @@ struct run {
 	struct app *app;
 	struct run_output out;
 	char name[ENDPOINT_TEXT_BYTES]; /* the master or host named on the command line */
-	/* The context of the lines that are printed now. */
-	uint32_t deployment_id;            /* 0: none */
-	char subject[ENDPOINT_TEXT_BYTES]; /* `name`, or the current group if there are several */
+	/* The next three members label the output lines that are currently printed. */
+	uint32_t deployment_id; /* the deployment named in the output; 0: none */
+	/* The subject named in the output: `name`, or the current replication group if the run
+	 * covers several. */
+	char subject[ENDPOINT_TEXT_BYTES];
 	bool several;
-	/* The last action that was sent, and the result of the last failover. */
+	/* Id of the last action that was sent. `stage` and `new_master_id` are the result of the
+	 * last failover or repair. */
 	uint32_t action_id;
 	enum action_stage stage;
 	uint32_t new_master_id;
-	uint32_t demote_id; /* id of the last demotion that was printed */
+	uint32_t demote_id; /* action id of the last demotion that was printed */
 	size_t steps;       /* number of the action's steps printed so far */
-	int signals;        /* stop signals received since run_catch_signals */
+	int signals; /* Number of requests to stop (SIGINT, SIGTERM, SIGHUP) received so far. */
 };
 
-/* Opens the output, polls until the deployments are known, and calls `move`. Returns the exit
+/* Runs a command-line action: opens the output, polls until the deployments are known, and calls
+ * `move`, which does the work. `name` is the master or host from the command line. Returns the exit
  * status. */
 int run_main(struct app *app, const char *name, int (*move)(struct run *r));
 
 void run_print(struct run *r, enum run_event event, uint32_t node_id, const char *detail);
-/* Prints the last line. Returns `status`. */
+/* Prints the run's final line, with its outcome and `detail`. Returns `status`, the exit status. */
 int run_end(struct run *r, int status, uint32_t node_id, const char *detail);
 /* Ends a run that a signal stopped before anything was sent. Returns the exit status. */
 int run_stopped(struct run *r);
@@ -40,11 +43,12 @@ void run_print_warnings(struct run *r, const struct sheet *sheet);
  * the run has ended, and the result is its exit status. */
 int run_confirmed(struct run *r, const struct sheet *sheet);
 
-/* From now on, counts stop signals instead of exiting, because paused clients may depend on our
- * next command. */
+/* Makes SIGINT, SIGTERM and SIGHUP increment r->signals instead of ending the program. Exiting in
+ * the middle of a switchover could leave clients paused. */
 void run_catch_signals(struct run *r);
-/* Handles stop signals; call after each iteration of the loop. `a` is the running action, or NULL.
- * Returns false if the program must exit now. */
+/* Acts on SIGINT, SIGTERM and SIGHUP: the first signal stops the running action `a` (may be NULL)
+ * safely, and a further SIGINT or SIGTERM ends the program. Call after each iteration of the event
+ * loop. Returns false if the program must exit now. */
 bool run_should_continue(struct run *r, struct action *a);
 /* Prints an action's new steps. The app calls this whenever an action may have advanced. */
 void run_print_progress(struct run *r, const struct action *a);

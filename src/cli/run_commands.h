@@ -1,4 +1,5 @@
-/* The modes that have no header of their own. Each function returns the exit status. */
+/* Entry points of the program's modes (--once, --events and so on) that have no header of their
+ * own. Each function returns the exit status. */
 #ifndef CLI_RUN_COMMANDS_H
 #define CLI_RUN_COMMANDS_H
 

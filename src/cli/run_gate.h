@@ -8,24 +8,27 @@
 
 enum gate_status { GATE_YES, GATE_LESS_SAFE, GATE_NO, GATE_UNKNOWN };
 
-/* Each returns the exit status. */
+/* Runs --ok-to-stop, and returns the exit status. */
 int run_ok_to_stop(struct app *app);
+/* Runs --wait-ready, and returns the exit status. */
 int run_wait_ready(struct app *app);
 
-/* Replaces app_settle: also reads the settings, and polls again for some seconds while missing
- * replies keep a node from being proved ready. */
+/* Does the initial polling, in place of app_settle: discovers all nodes and reads their settings.
+ * Then polls for some more seconds while replies are missing that could prove a node ready. */
 void gate_poll(struct app *app);
 /* Waits for one interval, polls every node, and returns when the nodes that are up have replied. */
 void gate_poll_again(struct app *app);
-/* Requests CLUSTER NODES early from the nodes that do not yet list n as connected. */
+/* Requests CLUSTER NODES now, ahead of the schedule, from the nodes that do not yet list n as
+ * connected. */
 void gate_request_node_lists(struct app *app, const struct node *n);
-/* Returns the worst reason against a stop that may clear by itself, or NULL. Also requests the
- * replies that are missing for the verdict. */
+/* Returns the most serious temporary reason why the server must not be stopped yet, or NULL if
+ * there is none. Also requests the replies that the verdict v still lacks. */
 const struct stop_reason *gate_transient_reason(struct app *app, const struct stop_verdict *v);
-/* Returns how long to wait for missing replies. */
+/* Returns how long --ok-to-stop and similar checks keep polling for replies that are still
+ * missing. */
 int64_t gate_wait_limit_ms(const struct app *app);
-/* If no node answers, returns the error of one link; otherwise NULL. Sets *refused if all nodes
- * refuse redoubt's login. */
+/* Returns NULL if any node answers; otherwise the connection error of one node. Sets *refused to
+ * whether all nodes reject redoubt's login. */
 const char *gate_unreachable_reason(const struct model *m, bool *refused);
 /* Parses --to and --since. If one is invalid, prints the error and returns false. */
 bool gate_parse_goal(const struct options *o, struct rejoin_goal *out);

@@ -13,19 +13,21 @@ enum run_event { RUN_WARNING, RUN_START, RUN_STEP, RUN_MOVED, RUN_END };
 struct run_line {
 	enum run_event event;
 	int64_t mono_ms;        /* time of the event */
-	const char *deployment; /* "" if unknown */
-	const char *subject;    /* the group or master */
-	const char *addr;       /* the node concerned, or "" */
+	const char *deployment; /* the deployment's name; "" if unknown */
+	const char *subject;    /* name of the replication group or master that the line is about */
+	const char *addr;       /* address of the node that the line is about, or "" */
 	const char *detail;
 	int status; /* for RUN_END: the exit status */
 };
 
 struct run_output {
-	struct logfile *to; /* never blocks, because paused clients may depend on us */
+	/* Standard output, written by a thread. Printing must never block the switchover, because
+	 * clients may be paused. */
+	struct logfile *to;
 	enum output_format format;
 };
 
-/* If the writer thread cannot be started, prints the error and returns false. */
+/* Starts the thread that writes the output. If that fails, prints the error and returns false. */
 bool run_output_open(struct run_output *r, enum output_format format);
 void run_output_add(struct run_output *r, const struct run_line *line);
 /* Waits up to a second for pending output, and reports dropped lines on standard error. */

@@ -5,7 +5,7 @@
 
 struct app;
 
-/* Returns the exit status. */
+/* Runs --roll, and returns the exit status. */
 int run_roll(struct app *app);
 
 #endif

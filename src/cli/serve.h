@@ -4,6 +4,6 @@
 
 struct app;
 
-int run_serve(struct app *app); /* returns the exit status */
+int run_serve(struct app *app); /* runs --serve, and returns the exit status */
 
 #endif
