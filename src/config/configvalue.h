@@ -11,17 +11,18 @@
 enum value_kind {
 	VALUE_PLAIN,  /* words, numbers, addresses: " #" starts a comment */
 	VALUE_TEXT,   /* labels and paths: " #" is part of the value */
-	VALUE_SECRET, /* taken literally */
-	VALUE_KEYS,   /* key bindings: # and quotes name keys */
-	VALUE_RAW,    /* left to the option's own parser */
+	VALUE_SECRET, /* passwords: the value is taken literally */
+	VALUE_KEYS,   /* keyboard bindings: # and quotes stand for those keyboard keys */
+	VALUE_RAW,    /* quotes and comments are left to the option's own parser */
 };
 
-/* Parses the bytes after the = and appends the value to out. Returns false with the reason in err.
- * If it returns true and err has text, the value was ambiguous and err says how it was read. err
- * never contains a secret. */
+/* Parses the text after the = of a configuration line, and appends the value to out. Returns false
+ * with the reason in err. On success, err may hold a warning that tells how an ambiguous value was
+ * read. err never contains a secret. */
 bool config_value(enum value_kind kind, const char *raw, size_t len, struct buf *out,
 		  struct buf *err);
-/* Appends a value, in quotes if config_value would otherwise read it differently. */
+/* Appends a value in the syntax of the configuration file. Adds quotes if the value would otherwise
+ * be read back differently. */
 void config_value_print(const char *value, struct buf *out);
 
 #endif

@@ -4,7 +4,7 @@
 
 #include "config/options.h"
 
-/* Frees the strings from the section [ui]. */
+/* Frees the options' strings that came from the section [ui] of the configuration file. */
 void options_free_ui(struct options *o);
 
 #endif
