@@ -4,18 +4,14 @@
 
 #include "failover/forecast.h"
 
-/*
- * Chooses among the evaluated replicas: makes their offsets comparable, sorts them by the selection
- * rules, and names the first as candidate.
- */
+/* Predicts which replica in `out` will be promoted. Makes the replicas' offsets comparable, sorts
+ * the replicas by the selection rules, and sets the candidate. */
 void forecast_choose(const struct model *m, const struct group *g, enum forecast_case which,
 		     int64_t now_ms, struct forecast *out);
 void forecast_members(const struct model *m, const struct group *g, bool is_cluster,
 		      enum forecast_case which, int64_t now_ms, struct forecast *out);
-/*
- * Computes the kind of resync that each other replica would need from the candidate, and how many
- * milliseconds of writes would be lost.
- */
+/* Computes the cost of promoting the forecast's candidate: how many milliseconds of writes would be
+ * lost, and whether each other replica would need a partial or a full resync. */
 void forecast_cost(const struct model *m, const struct group *g, struct forecast *out);
 
 #endif

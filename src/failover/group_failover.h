@@ -5,24 +5,21 @@
 #include "model/model.h"
 
 bool group_failover_running(const struct model *m, const struct group *g, int64_t now_ms);
-/*
- * True between the start and the end of a failover, judging only by the Sentinel messages received.
- */
+/* True if the events that the Sentinels published show a failover that has started and not
+ * ended. */
 bool failover_phase_is_running(const struct failover *f, int64_t now_ms);
-/*
- * The following two functions describe the current phase; both give "" if no failover is running.
- */
-/* Returns the phase: "waiting for promotion". */
+/* Returns the current phase of the group's failover, such as "waiting for promotion", or "" if no
+ * failover is running. */
 const char *group_failover_phase(const struct group *g, int64_t now_ms);
-/* Writes the phase and its duration: "waiting for promotion 1.2 s". */
+/* Writes the current phase of the group's failover and its duration, such as
+ * "waiting for promotion 1.2 s". Writes "" if no failover is running. */
 void group_failover_text(const struct group *g, int64_t now_ms, char *out, size_t size);
-/* Count the responding Sentinels that flag the current master as s_down or o_down. */
+/* Returns the number of responding Sentinels that flag the current master as s_down. */
 size_t group_sdown_count(const struct model *m, const struct group *g);
+/* Returns the number of responding Sentinels that flag the current master as o_down. */
 size_t group_odown_count(const struct model *m, const struct group *g);
-/*
- * True if the Sentinels name the group's current master, so that their flags refer to it. This says
- * nothing about its health.
- */
+/* True if the Sentinels report the same master as the model has. Only then do their s_down and
+ * o_down flags refer to the current master. The result says nothing about the master's health. */
 bool group_master_is_named(const struct model *m, const struct group *g);
 
 #endif

@@ -4,10 +4,8 @@
 
 #include "failover/failovers.h"
 
-/*
- * Returns the newest failover that is running or has promoted a replica; NULL if none was seen.
- * Skips the record of a Sentinel that lost the election to another one.
- */
+/* Returns the group's newest failover that is running or has promoted a replica, or NULL if none
+ * was seen. Ignores an attempt by a Sentinel that lost the leader election. */
 const struct failover_record *failover_latest(const struct model *m, const struct group *g);
 
 #endif

@@ -1,36 +1,36 @@
-/*
- * Advises on a manual failover of a cluster shard: which form of CLUSTER FAILOVER can work now, and
- * which replica should be promoted.
- */
+/* Advises on a manual failover of a cluster shard: which mode of CLUSTER FAILOVER can work now, and
+ * which replica should be promoted. */
 #ifndef FAILOVER_MANUAL_FAILOVER_H
 #define FAILOVER_MANUAL_FAILOVER_H
 
 #include "failover/forecast.h"
 
-/* Each form needs the consent of fewer nodes than the one before, and may lose more writes. */
+/* The modes of CLUSTER FAILOVER. Each needs the consent of fewer nodes than the one before, and may
+ * lose more writes. */
 enum cluster_failover_mode {
-	CLUSTER_SAFE,     /* the master pauses writes and hands over; a majority votes */
-	CLUSTER_FORCE,    /* without the master; a majority votes */
-	CLUSTER_TAKEOVER, /* without the master and without a vote */
+	CLUSTER_SAFE,     /* the master pauses writes and hands over; needs a majority of votes */
+	CLUSTER_FORCE,    /* FORCE: the old master is not asked; needs a majority of votes */
+	CLUSTER_TAKEOVER, /* TAKEOVER: the old master is not asked, and there is no vote */
 };
-const char *cluster_failover_mode_name(enum cluster_failover_mode form); /* safe FORCE TAKEOVER */
+/* Returns "safe", "FORCE" or "TAKEOVER". */
+const char *cluster_failover_mode_name(enum cluster_failover_mode form);
 
-/* voting: masters with slots; up: those that a vote request can reach; needed: the majority. */
+/* The votes for a cluster failover. `voting` is the number of masters with slots, `up` is how many
+ * of them a vote request can reach, and `needed` is the size of a majority. */
 struct cluster_votes {
 	size_t voting, up, needed;
 };
-/* Counts the votes for this replica. If it is NULL, counts all masters that are known to be up. */
+/* Counts the masters that can vote for the promotion of `replica`. If `replica` is NULL, every
+ * master with slots that is known to be up counts as reachable. */
 void cluster_votes_of(const struct model *m, const struct deployment *d, const struct node *replica,
 		      struct cluster_votes *out);
-/* Returns the safest form that can work with this replica. */
+/* Returns the safest mode of CLUSTER FAILOVER that can promote this replica now. */
 enum cluster_failover_mode cluster_failover_mode_for(const struct model *m, const struct group *g,
 						     const struct node *replica);
 
-/*
- * Returns the forecast's best replica for a manual promotion, or NULL if none is eligible. The
- * criteria, in order: it has data, its link is up, clients are no worse off with it, it has the
- * most data.
- */
+/* Returns the best replica for a manual promotion, or NULL if none is eligible. Prefers, in this
+ * order, a replica that is not empty, whose replication link is up, that would not harm clients as
+ * master, and that has the most data. */
 const struct node *manual_failover_candidate(const struct model *m, const struct group *g,
 					     const struct forecast *f);
 /* Returns the number of keys that the master last reported, or FACT_UNKNOWN. */
@@ -39,10 +39,8 @@ int64_t manual_failover_master_keys(const struct model *m, const struct group *g
 bool manual_failover_replica_is_empty(const struct model *m, const struct group *g,
 				      const struct node *replica);
 
-/*
- * Counts the shards other than `but` (may be NULL) that have lost their master and have a
- * responding replica. Sets *first to the first of them.
- */
+/* Counts the shards whose master is down and that have a responding replica. Skips the shard `but`,
+ * which may be NULL. Sets *first to the first shard counted, or to NULL. */
 size_t manual_failover_count_shards(const struct model *m, const struct deployment *d,
 				    const struct group *but, const struct group **first);
 /*

@@ -5,16 +5,21 @@
 #include "model/model.h"
 
 struct votes {
-	size_t known;  /* voters: every Sentinel ever known, including stale entries */
-	size_t usable; /* responding and not in TILT, or reported as up by their peers */
+	size_t known; /* number of Sentinels that count for the majority, including stale entries */
+	/* Number of Sentinels that can vote: they respond and are not in TILT mode, or their peers
+	 * report them as up. */
+	size_t usable;
 	size_t tilted;
 	int64_t quorum; /* the highest quorum of any Sentinel; or FACT_UNKNOWN */
-	size_t needed;  /* votes needed: sentinel.c:sentinelGetLeader */
+	/* Number of votes that a failover needs: the majority or the quorum, whichever is larger
+	 * (sentinel.c:sentinelGetLeader). */
+	size_t needed;
 	size_t ckquorum_ok, ckquorum_bad;
-	const struct sentinel_view *bad; /* a Sentinel whose CKQUORUM fails */
+	const struct sentinel_view *bad; /* a Sentinel whose CKQUORUM fails, or NULL */
 };
 
-/* Counts the Sentinels' votes. The nodes in `gone` do not count as usable. */
+/* Counts the Sentinels that can vote for a failover of the group. The Sentinels whose node ids are
+ * in `gone` are treated as stopped. */
 void readiness_count_votes(const struct model *m, const struct group *g, const uint32_t *gone,
 			   size_t gone_count, int64_t now_ms, struct votes *out);
 
