@@ -1,4 +1,5 @@
-/* Builds the configuration for an additional connection to a node, besides those of the watch. */
+/* Builds the configuration for an additional connection to a node, besides the connections used for
+ * polling. */
 #ifndef NET_LINK_ROUTE_H
 #define NET_LINK_ROUTE_H
 
@@ -6,11 +7,13 @@
 #include "net/link.h"
 #include "poll/watch.h"
 
-/* Both fill in address, credentials and TLS. The caller sets loop, resolver, callbacks and
- * timeout. */
+/* Fills in the address, credentials and TLS settings for a connection to the data node n. The
+ * caller sets the event loop, resolver, callbacks and timeout. */
 void link_route_data_node(const struct model *m, const struct node *n,
 			  const struct net_profile *profiles, size_t profile_count,
 			  struct link_config *out);
+/* Fills in the address, credentials and TLS settings for a connection to the Sentinel n. The caller
+ * sets the event loop, resolver, callbacks and timeout. */
 void link_route_sentinel(const struct model *m, const struct node *n,
 			 const struct net_profile *profiles, size_t profile_count,
 			 struct link_config *out);

@@ -7,15 +7,18 @@
 
 #include "base/buf.h"
 
-/* Creates the directory for these sockets, accessible only to its owner, in the runtime directory
- * or else in the state directory. Returns false with the reason in err. */
+/* Creates the directory for redoubt's Unix sockets, and writes its path to `out`. It is accessible
+ * only to its owner, and lies in the runtime directory or else in the state directory. Returns
+ * false with the reason in err. */
 bool local_socket_dir(char *out, size_t size, struct buf *err);
 /* Returns a non-blocking listening socket, or -1 with the reason in err. Replaces a socket file
  * that a dead process left behind. */
 int local_socket_listen(const char *path, struct buf *err);
-/* Returns a non-blocking connection, or -1 if none is pending or the peer is another user. */
+/* Accepts a connection on the listening socket fd, and returns its non-blocking descriptor. Returns
+ * -1 if none is pending or the peer is another user. */
 int local_socket_accept(int fd);
-/* Returns a blocking connection, or -1 if no process of this user listens there. */
+/* Connects to the Unix socket at `path`, and returns a blocking descriptor. Returns -1 if no
+ * process of this user listens there. */
 int local_socket_connect(const char *path);
 
 #endif

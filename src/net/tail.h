@@ -9,9 +9,9 @@
  * - It acknowledges no offset, so it never satisfies a WAIT that follows a write.
  * - min-replicas-to-write would count it. So a tail never starts on a master with that setting, and
  *   ends as soon as the model shows the setting. A replica of that master has the same bytes.
- * - It prevents repl-timeout with a newline, but only after an INFO that allows it to stay. If
- *   redoubt loses contact, the master counts the tail no longer than it counts a placeholder of a
- *   switchover's fence (src/switchover/sentinel_fence.c).
+ * - It sends a newline to prevent repl-timeout, but only after a new INFO shows that
+ *   min-replicas-to-write is still off. So if redoubt loses contact, the master stops counting the
+ *   tail no later than the placeholder replicas of a switchover (switchover/sentinel_fence.c).
  * - A server that waits for its replicas during SHUTDOWN requests an acknowledgement and then sends
  *   nothing more. The tail disconnects in that case.
  *
@@ -42,39 +42,42 @@ struct tail_config {
 	const struct model *model;
 	const struct net_profile *profiles;
 	size_t profile_count;
-	uint32_t node_id;      /* a master, or a replica that is linked to it */
-	char replid[ID_BYTES]; /* replication id of the history */
-	int64_t offset;        /* the first byte to read */
-	/* Receives the bytes as they arrive, at most 64 KB at a time. They are wiped after the
-	 * call. Returning false ends the tail without a call of `ended`. */
+	uint32_t node_id;      /* the server to read from: a master, or a connected replica of it */
+	char replid[ID_BYTES]; /* replication id of the stream to read */
+	int64_t offset;        /* replication offset of the first byte to read */
+	/* Receives the replication stream as it arrives, at most 64 KB at a time. The bytes are
+	 * wiped after the call. Returning false stops the tail, and `ended` is not called then. */
 	bool (*data)(const char *data, size_t len, void *owner);
-	/* Called once if the server refuses, disconnects or switches to another history. `why` is
-	 * sanitized. */
+	/* Called once if the server refuses, disconnects or changes its replication id. `why` is
+	 * the sanitized reason. */
 	void (*ended)(const char *why, void *owner);
-	/* Optional. Receives each such INFO, even one that ends the tail. Must not free the
-	 * tail. */
+	/* Optional. Receives the INFO reply that is read before each PSYNC, even if that reply ends
+	 * the tail. Must not free the tail. */
 	void (*info)(const struct tail_info *info, void *owner);
-	/* Optional; replaces `offset`. Returns the offset for the next PSYNC, or 0 to repeat INFO a
-	 * little later. `earliest` is the first byte that is safe to request. Must not free the
-	 * tail. */
+	/* Optional. Chooses the offset for each PSYNC, in place of `offset`. Returning 0 makes the
+	 * tail read INFO again a little later. `earliest` is the lowest offset that is safe to
+	 * request. Must not free the tail. */
 	int64_t (*choose)(const struct info_facts *facts, int64_t earliest, void *owner);
-	bool is_standby; /* only connect and log in, until tail_start is called */
+	bool is_standby; /* connect and log in, but send no PSYNC until tail_start is called */
 	void *owner;
 };
 
-/* True if the server's last INFO shows that its backlog has that byte with a margin, and that a
- * tail would do no harm. Otherwise writes the reason to `why`, as a clause. */
+/* True if the server's replication stream can be read from `offset` on, judging by its last INFO.
+ * The backlog must hold that offset with a safety margin, and an extra replica connection must do
+ * no harm. Otherwise writes the reason to `why`. */
 bool tail_is_possible(const struct node *n, const char *replid, int64_t offset, char *why,
 		      size_t size);
-/* Sends the REPLCONF that identifies a connection as redoubt's, before its PSYNC. `tag` and the
- * result are as for link_ask_argv. */
+/* Sends the REPLCONF that identifies a connection as redoubt's; call before PSYNC. `tag` is passed
+ * to the link's reply callback. Returns false if the command could not be sent. */
 bool tail_send_name(struct link *l, uint32_t tag);
 struct tail *tail_new(const struct tail_config *config);
-/* Makes a standby tail request the stream. */
+/* Starts reading the replication stream, for a tail that was created with is_standby. */
 void tail_start(struct tail *t);
-/* Returns the offset after the last byte passed to `data`, including a call that is in progress. */
+/* Returns the replication offset after the last byte passed to the `data` callback. Inside that
+ * callback, the bytes of the current call are included. */
 int64_t tail_offset(const struct tail *t);
-/* Invokes no callback, and may be called from any callback. Accepts NULL. */
+/* Closes and frees the tail without invoking a callback. May be called from the tail's `data` and
+ * `ended` callbacks. Accepts NULL. */
 void tail_free(struct tail *t);
 
 #endif

@@ -6,11 +6,12 @@
 #include <openssl/ssl.h>
 #include <stdbool.h>
 
-/* Tries SSL_CERT_FILE and SSL_CERT_DIR, then OpenSSL's default location, then the usual bundle
- * files. Returns false if there are no certificates. */
+/* Loads the system's CA certificates into ctx. Tries SSL_CERT_FILE and SSL_CERT_DIR, then OpenSSL's
+ * default location, then the usual bundle files. Returns false if there are no certificates. */
 bool tls_trust_system(SSL_CTX *ctx);
 
-/* Returns why OpenSSL would find no certificate in this directory, or NULL if it would find one. */
+/* Checks a directory of CA certificates. Returns NULL if OpenSSL can find a certificate there, and
+ * otherwise the reason why it cannot. */
 const char *tls_ca_dir_error(const char *path);
 
 #endif
