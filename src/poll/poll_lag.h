@@ -1,15 +1,18 @@
-/* Poll lag: how far redoubt is behind its own poll schedule, because it was suspended or lacks CPU time.
+/* Poll lag: how far redoubt is behind its own poll schedule, because it was suspended or lacks CPU
+ * time.
  *
- * A server that was not polled cannot reply, so this time does not count as the server's silence. A server that really hangs
- * meanwhile is still found by the timeout of its request. */
+ * A server that was not polled cannot reply, so this time does not count as the server's silence. A
+ * server that really hangs meanwhile is still found by the timeout of its request. */
 #ifndef POLL_POLL_LAG_H
 #define POLL_POLL_LAG_H
 
 #include "model/model.h"
 
-/* Returns for how long n has been silent beyond model_late_after and the poll lag; 0: it is not late. */
+/* Returns by how many milliseconds a reply from n is overdue, or 0 if it is not. The allowed
+ * silence is model_late_after plus the time that redoubt itself is behind its poll schedule. */
 int64_t node_late_ms(const struct model *m, const struct node *n, int64_t now_ms);
-/* Applies ACTION_POLL_LAG. */
+/* Stores in the model how far redoubt is behind its poll schedule, from an ACTION_POLL_LAG
+ * observation. */
 void apply_poll_lag(struct model *m, const struct action_facts *a);
 
 #endif
