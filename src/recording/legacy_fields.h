@@ -5,9 +5,10 @@
 #include "events/event.h"
 #include "model/observation.h"
 
-/* Sets e->what and e->n from e->detail. */
+/* Fills in e->what and e->n, which older recordings lack, by parsing the text in e->detail. */
 void legacy_fill_event(struct event *e);
-/* Derives a link's cause from its state and its reason text, which may be NULL. */
+/* Derives why a connection failed, which older recordings do not store, from the connection's state
+ * and its error text. `reason` may be NULL. */
 enum link_cause legacy_link_cause(enum link_state state, const char *reason);
 
 #endif
