@@ -6,10 +6,12 @@
 #include "base/buf.h"
 #include "clients/clients.h"
 
-/* Appends "total=24", then for each application a line "kind=1 name=report ..." and some lines
- * "id=7 port=..." for its connections. `census` must come from client_list_parse_all. */
+/* Appends a text summary of a client list to `out`. The first line is like "total=24". Each
+ * application then has a line like "kind=1 name=report ...", followed by lines like "id=7 port=..."
+ * for some of its connections. `census` must come from client_list_parse_all. */
 void applications_summarize(struct buf *out, const struct client_list_reply *census);
-/* Parses such a summary. Returns false if its first line is missing. */
+/* Parses the summary of CLIENT LIST that applications_summarize wrote. Returns false if its first
+ * line ("total=...") is missing. */
 bool applications_parse(struct applications_facts *out, const char *text, size_t len);
 
 #endif

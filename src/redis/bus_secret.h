@@ -8,11 +8,13 @@
 #include "model/observation.h"
 #include "redis/reply.h"
 
-/* Replaces such a host. */
+/* The text that replaces a host name in a reply if that name is really the leaked cluster
+ * secret. */
 #define BUS_SECRET_HOST "(hidden)"
 
-/* Shortens the reply in place, so its strings must be in the reader's writable buffer. If the end
- * of a host in CLUSTER NODES is ambiguous, the whole list is dropped. */
+/* Removes the Redis 8 cluster secret from a reply in which Valkey reports it as a host name. Edits
+ * the reply in place, so its strings must be in the reader's writable buffer. If it is unclear
+ * where such a host ends in CLUSTER NODES, the whole list is dropped. */
 void bus_secret_hide(enum question asked, struct reply *r);
 
 #endif

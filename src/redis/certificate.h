@@ -12,10 +12,12 @@ struct certificate_reply {
 	struct reply array, numbers[CERTIFICATE_NUMBERS], *list[CERTIFICATE_NUMBERS];
 };
 
-/* Returns an array of integers, which is stored in *out. */
+/* Encodes the certificate facts as a reply that is an array of integers. The result points into
+ * *out. */
 const struct reply *certificate_reply(const struct certificate_facts *f,
 				      struct certificate_reply *out);
-/* Returns false if the reply is not such an array. */
+/* Decodes certificate facts from the array of integers that certificate_reply built. Returns false
+ * for any other reply. */
 bool certificate_parse(struct certificate_facts *out, const struct reply *r);
 
 #endif

@@ -4,7 +4,8 @@
 
 #include "model/facts.h"
 
-/* Keeps the commands that have used the most time. Skips invalid lines. */
+/* Parses INFO commandstats, and stores the commands that have used the most time. Skips invalid
+ * lines. */
 void command_stats_parse(struct commands_facts *out, const char *text, size_t len);
 
 #endif

@@ -8,11 +8,13 @@
 #include "model/facts.h"
 #include "redis/reply.h"
 
-/* Both append at most one line for each fault: "fault=login addr=10.0.0.7:5000 name=billing
- * user=app cmd=set". */
+/* Finds misbehaving clients in the text of CLIENT LIST. Appends at most one line for each kind of
+ * fault, with the fields fault=, addr=, name=, user= and cmd=. */
 void culprits_extract_clients(struct buf *out, const char *text, size_t len);
+/* Finds rejected clients in ACL LOG. Appends at most one line for each kind of fault, such as
+ * "fault=login addr=10.0.0.7:5000 name=billing user=app cmd=set". */
 void culprits_extract_acl_log(struct buf *out, const struct reply *log);
-/* Parses such lines. */
+/* Parses the "fault=..." lines that were extracted from CLIENT LIST or ACL LOG. */
 void culprits_parse(struct culprits_facts *out, const char *text, size_t len);
 
 #endif

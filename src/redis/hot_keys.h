@@ -1,5 +1,5 @@
-/* Parses HOTKEYS GET. Redis 8.6 returns one map for the session, Valkey 9.2 one map for each
- * key. */
+/* Parses HOTKEYS GET. Redis 8.6 returns one map for the whole tracking session; Valkey 9.2 returns
+ * one map for each key. */
 #ifndef REDIS_HOT_KEYS_H
 #define REDIS_HOT_KEYS_H
 

@@ -5,7 +5,8 @@
 #include "model/facts.h"
 #include "redis/reply.h"
 
-/* Returns false if the reply is not a list with one map for each migration. */
+/* Parses a node's list of slot migrations. Returns false if the reply is not a list with one map
+ * for each migration. */
 bool migrations_parse(struct migrations_facts *out, const struct reply *r);
 
 #endif

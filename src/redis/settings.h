@@ -12,17 +12,17 @@
 
 /* Sets all values to FACT_UNKNOWN. */
 void settings_clear(int64_t values[CONFIG_COUNT]);
-/* Converts one setting to a number, and stores it. Ignores names that are not in enum
- * server_config. */
+/* Converts one setting from CONFIG GET to a number, and stores it in `values`. Ignores names that
+ * are not in enum server_config. */
 void settings_parse_value(int64_t values[CONFIG_COUNT], const char *name, size_t name_len,
 			  const char *value, size_t value_len);
-/* Parses the non-secret settings as text, and ignores other names. Returns false if the reply is
- * not a list of strings. */
+/* Stores the known, non-secret settings of a CONFIG GET reply as text, and ignores all others.
+ * Returns false if the reply is not a list of strings. */
 bool settings_parse(struct node_settings *out, const struct reply *r);
 /* Parses ACL USERS. */
 bool settings_parse_users(struct node_settings *out, const struct reply *r);
-/* Counts from INFO commandstats the changes of settings (`sets`) and users (`user_sets`) that were
- * never saved to a file. */
+/* Counts the changes that were never saved to a file, from INFO commandstats. Sets out->sets to the
+ * CONFIG SET calls, and out->user_sets to the ACL SETUSER and DELUSER calls. */
 void settings_parse_unwritten(struct node_settings *out, const char *text, size_t len);
 /* True if INFO commandstats shows that CONFIG REWRITE was called, and has failed every time. */
 bool settings_rewrites_fail(const char *text, size_t len);

@@ -5,7 +5,7 @@
 #include "model/facts.h"
 #include "redis/reply.h"
 
-/* Returns false if the reply is not such a list. */
+/* Parses the reply to CLUSTER SLOT-STATS. Returns false if it is not a list of slot statistics. */
 bool slot_stats_parse(struct slot_stats_facts *out, const struct reply *r);
 
 #endif
