@@ -33,17 +33,19 @@
 #define CLUSTER_SWITCHOVER_PERMISSIONS                                                             \
 	"+client|id +client|list +client|pause +client|unpause +client|kill"
 
-/* Check whether our user may send these commands to the master; they implement `ask` and `heard` of
- * struct action_kind. `word` is an argument that no server accepts, so the check changes
- * nothing. */
+/* Builds the next command that tests whether redoubt's user may send the switchover's CLIENT
+ * commands to the master. `word` is an argument that no server accepts, so the test changes
+ * nothing. Implements the callback `ask` of struct action_kind. */
 int cluster_switchover_permission_check(const struct action *a, const struct model *m,
 					size_t questions, const char *word, uint32_t *node_id,
 					char argv[ACTION_ASK_ARGV][NAME_BYTES]);
+/* Handles the reply to a permission test. Implements the callback `heard` of struct action_kind. */
 bool cluster_switchover_permission_replied(struct action *a, enum answer answer, const char *text);
-/* Decides whether the CLIENT commands are sent along with CLUSTER FAILOVER. Lists them in the
- * dialog, or describes what clients will see without them. */
+/* Decides whether redoubt pauses and disconnects clients around CLUSTER FAILOVER. If so, lists the
+ * CLIENT commands in the dialog. Otherwise the dialog describes what clients will see. */
 void cluster_switchover_describe(struct action *a, const struct model *m, const struct group *g);
-/* Implement next, listed, command_replied and stop of struct action_kind. */
+/* The next four functions are the callbacks of struct action_kind that run the switchover: return
+ * the next command, handle a CLIENT LIST reply, handle any other reply, and stop early. */
 bool cluster_switchover_next(struct action *a, const struct model *m, int64_t now_ms,
 			     struct action_command *out);
 void cluster_switchover_listed(struct action *a, size_t index,

@@ -1,9 +1,9 @@
-/* The guard of a switchover: a second process of this program, started with exec in a session of
- * its own.
+/* The guard is a helper process that finishes or rolls back a switchover if redoubt dies, hangs or
+ * gives up, and logs the outcome. It is this same program, started with exec in its own session.
  *
- * It writes and locks the journal, so that redoubt's loop never waits for the disk, and it keeps
- * the standing order's connection open. If redoubt dies, hangs or gives up, the guard runs the
- * recovery and logs the outcome. */
+ * The guard writes and locks the switchover's journal, so that redoubt's event loop never waits for
+ * the disk. It also keeps the connection of the queued demotion open. That is a transaction that
+ * makes the old master a replica when its write pause ends (queued_demotion.h). */
 #ifndef SWITCHOVER_GUARD_H
 #define SWITCHOVER_GUARD_H
 
@@ -16,15 +16,16 @@
 
 struct guard;
 
-/* The pointers need to be valid only during guard_start. */
+/* The input of a guard process. Its pointers need to be valid only during guard_start. */
 struct guard_job {
 	const struct journal *journal;
-	const struct link_config *routes; /* one for each node of the journal */
+	const struct link_config *routes; /* connection settings for each node of the journal */
 	struct tls_options tls;
 	int64_t timeout_ms;
-	/* For a repair, the journal file to lock, or "" for none; NULL: write a new file. */
+	/* Path of the existing journal file that a repair locks; "": a repair without a file. NULL
+	 * for a switchover: the guard writes a new file. */
 	const char *stored_path;
-	const char *log_path; /* NULL: guard.log beside the journals */
+	const char *log_path; /* the guard's log file; NULL: guard.log in the journals' directory */
 	const char *operator_name;
 };
 
@@ -40,25 +41,29 @@ enum guard_verdict {
 	GUARD_WAIT,
 	GUARD_FINISHED,  /* nothing is left to do: the guard deletes the journal */
 	GUARD_TAKE_OVER, /* the guard continues the recovery */
-	GUARD_LEAVE,     /* the journal stays for another repair */
+	GUARD_LEAVE,     /* the guard exits, and leaves the journal file for a later repair */
 };
 
-/* Records how the program was started. Without this call, no guard can be started. */
+/* Finds and stores the path of this program's executable, which the guard process runs too. Must be
+ * called before a guard can be started. */
 void guard_set_program(const char *argv0);
 /* The main function of the guard. Returns its exit status. */
 int guard_main(void);
 
-/* Starts the guard. The loop calls `ready` once, when the state is no longer GUARD_STARTING. */
+/* Starts the guard process. The event loop calls `ready` once, when the guard has started or failed
+ * to start; guard_state tells which. */
 struct guard *guard_start(struct ev_loop *loop, const struct guard_job *job,
 			  void (*ready)(void *owner), void *owner);
 enum guard_state guard_state(const struct guard *g);
 /* Returns the reason for a state other than GUARD_READY. */
 const char *guard_error(const struct guard *g);
-/* Sends the progress to the guard if it has changed, and at least once a second. order_fd is the
- * connection of an active standing order, or -1. */
+/* Sends the switchover's progress to the guard if it has changed, and at least once a second.
+ * order_holds is true while a demotion is queued at the old master, to run when the write pause
+ * ends. order_fd is the connection on which it is queued, or -1. */
 void guard_update(struct guard *g, const struct journal_progress *progress, bool order_holds,
 		  int order_fd);
-/* Sends the verdict to the guard, and frees g. Accepts NULL. */
+/* Tells the guard process what to do from now on (`verdict`), disconnects from it, and frees g.
+ * Accepts NULL. */
 void guard_end(struct guard *g, enum guard_verdict verdict);
 
 #endif

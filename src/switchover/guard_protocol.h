@@ -11,10 +11,11 @@
 #include "switchover/journal.h"
 
 #define GUARD_HEARTBEAT_MS 1000
-#define GUARD_SILENCE_MS   10000 /* after this long without a message, the guard takes over */
+/* The guard takes over the switchover after this long without a message from redoubt. */
+#define GUARD_SILENCE_MS 10000
 
-/* Encodes the job. The first message is the length of this encoding, as a size_t, and the
- * encoding. */
+/* Serializes the job for the guard process. redoubt's first message to the guard is the length of
+ * these bytes, as a size_t, followed by the bytes. */
 void guard_job_encode(const struct guard_job *job, struct buf *out);
 
 /* A job as decoded by the guard. Its strings point into the message. */
@@ -26,21 +27,24 @@ struct guard_setup {
 	struct tls_context *tls;
 };
 
-/* Returns false with the reason in err. Free with guard_setup_done in either case. */
+/* Decodes the job that redoubt sent to the guard. Returns false with the reason in err. Free
+ * `setup` with guard_setup_done in either case. */
 bool guard_setup_decode(struct guard_setup *setup, const char *data, size_t len, struct buf *err);
 void guard_setup_done(struct guard_setup *setup);
 
-/* The guard's only message. */
+/* The only message from the guard to redoubt: whether the guard has started, or why not. */
 struct guard_reply {
 	enum guard_state state;
 	char why[GUARD_ERROR_BYTES];
 };
 
-/* All later messages to the guard. */
+/* A progress message from redoubt to the guard. Every message after the initial job has this
+ * type. */
 struct guard_update {
 	enum guard_verdict verdict;
 	struct journal_progress progress;
-	/* Keep the standing order's connection open; one update passes its descriptor. */
+	/* True while the guard must keep open the connection on which the old master's demotion is
+	 * queued. The connection's descriptor is passed along with one update. */
 	bool order_holds;
 };
 

@@ -1,5 +1,6 @@
-/* Stores journals (src/switchover/journal.h) as JSON files in the directory `switchovers` of the state directory. The guard of a
- * switchover holds a lock on its file, so a file without a lock is an unfinished switchover. All functions block. */
+/* Stores switchover journals (journal.h) as JSON files in the directory `switchovers` of the state
+ * directory. The guard of a switchover holds a lock on its file, so a file without a lock is an
+ * unfinished switchover. All functions block. */
 #ifndef SWITCHOVER_JOURNAL_FILE_H
 #define SWITCHOVER_JOURNAL_FILE_H
 
@@ -17,16 +18,21 @@ struct stored_journal {
 };
 
 void journal_encode(const struct journal *j, struct buf *out);
-/* False: the text is no journal of a format that this program knows. */
+/* Parses a journal from JSON. Returns false if the text is invalid or has an unknown format
+ * version. */
 bool journal_decode(const char *text, size_t len, struct journal *out);
 
-/* Writes the path of a file in the journals' directory, which is made if it is missing. False with the reason in err. */
+/* Sets `path` to the full path of the file `name` in the journals' directory. Creates the directory
+ * if it is missing. Returns false with the reason in err. */
 bool journal_file_path(const char *name, char path[JOURNAL_PATH_BYTES], struct buf *err);
-/* Writes the journal to disk, and returns the descriptor that holds its lock; -1 with the reason in err. */
+/* Writes the journal to a new, locked file, and sets `path` to the file's path. Returns the
+ * descriptor that holds the lock, or -1 with the reason in err. */
 int journal_file_create(const struct journal *j, char path[JOURNAL_PATH_BYTES], struct buf *err);
-/* Locks an existing file, and returns the descriptor; -1: it is gone, or locked (errno EWOULDBLOCK). */
+/* Locks an existing journal file, and returns the descriptor that holds the lock. Returns -1 if the
+ * file is gone, or is already locked (errno is EWOULDBLOCK then). */
 int journal_file_lock(const char *path);
-/* Reads up to JOURNAL_FILES_MAX journals, newest first, and returns their number. Free *out with free(). */
+/* Reads up to JOURNAL_FILES_MAX journals, newest first, and returns their number. Free *out with
+ * free(). */
 size_t journal_file_list(struct stored_journal **out);
 /* Deletes unfinished journals that are older than 30 days. */
 void journal_file_prune(int64_t now_wall_ms);

@@ -5,20 +5,22 @@
 #include "model/facts.h"
 
 struct loss_proof_facts {
-	const char *replid; /* of the old master before the switchover */
-	int64_t offset;     /* the old master's offset during the pause, or FACT_UNKNOWN */
-	bool held;          /* the old master acknowledged no write after that offset */
-	bool rejoined;  /* the old master is linked to the new one, which served no full resync */
-	bool redirects; /* a cluster: replicas redirect writes, whatever their settings are */
-	const struct info_facts *old; /* NULL if the old master does not answer, or was restarted */
-	const struct info_facts *new; /* NULL if the new master does not answer */
+	const char *replid; /* the old master's replication id before the switchover */
+	int64_t offset;     /* the old master's replication offset while paused, or FACT_UNKNOWN */
+	bool held;          /* the old master acknowledged no write after `offset` */
+	/* The old master replicates from the new one, and no full resync was needed. */
+	bool rejoined;
+	bool redirects; /* true in a cluster, where replicas always redirect writes */
+	/* The old master's INFO; NULL if it does not answer, or was restarted. */
+	const struct info_facts *old;
+	const struct info_facts *new; /* the new master's INFO; NULL if it does not answer */
 };
 
 enum loss_proof_kind {
 	PROOF_UNKNOWN,
 	PROOF_NO_LOSS,
-	PROOF_AT_MOST,  /* `bytes` of the old master's stream did not reach the new master */
-	PROOF_WRITABLE, /* the old master accepts writes as a replica */
+	PROOF_AT_MOST,  /* up to loss_proof.bytes of the old master's writes were lost */
+	PROOF_WRITABLE, /* no proof: the old master still accepts writes as a replica */
 };
 
 struct loss_proof {
@@ -27,13 +29,16 @@ struct loss_proof {
 };
 
 struct loss_proof loss_proof_of_switchover(const struct loss_proof_facts *f);
-/* True if the server continued the history `replid` without a full resync. */
+/* True if `replid` is the server's current or previous replication id. Its data then continues that
+ * replication history, without a full resync in between. */
 bool loss_proof_continues(const struct info_facts *info, const char *replid);
 
 #define PROOF_TEXT_BYTES 80
-/* Writes "no write was lost", or a clause that starts with "lost writes:". Returns out. */
+/* Formats the result as "no write was lost", or as a clause like "lost writes: unknown". Returns
+ * out. */
 const char *loss_proof_text(struct loss_proof loss, char out[PROOF_TEXT_BYTES]);
-/* Appends ", no full resync" or the number of full resyncs; nothing for FACT_UNKNOWN. */
+/* Appends the count as text, such as ", no full resync" or ", 2 full resyncs". Appends nothing if
+ * count is FACT_UNKNOWN. */
 void loss_proof_append_resyncs(int64_t count, char *out, size_t size);
 
 #endif

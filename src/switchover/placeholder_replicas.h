@@ -1,7 +1,9 @@
-/* Placeholder replicas: connections that the old master counts towards min-replicas-to-write while
- * it is fenced (src/switchover/sentinel_fence.c). They attach within the pause, at the master's
- * current offset, so no data is transferred. Like a tail (src/net/tail.h), they are not listed by
- * Sentinels and acknowledge nothing. */
+/* Placeholder replicas are connections from redoubt that the old master counts as replicas during a
+ * switchover. The switchover raises min-replicas-to-write there (the "fence", sentinel_fence.c).
+ * The placeholders satisfy that setting, so that waiting clients do not get NOREPLICAS.
+ *
+ * They send PSYNC during the write pause, at the master's current offset, so no data is
+ * transferred. Sentinels do not list them, and they acknowledge no offset. */
 #ifndef SWITCHOVER_PLACEHOLDER_REPLICAS_H
 #define SWITCHOVER_PLACEHOLDER_REPLICAS_H
 
@@ -10,11 +12,12 @@
 struct app;
 struct placeholder_replicas;
 
-/* Opens fence->replicas connections, and reports their state in fence->placeholders. `fence` must
- * outlive the connections. */
+/* Opens fence->replicas connections to the master, which will pose as replicas. Reports their state
+ * in fence->placeholders. `fence` must outlive the connections. */
 struct placeholder_replicas *placeholder_replicas_new(struct app *app, const struct node *master,
 						      struct action_fence *fence);
-/* Sends PSYNC from fence->offset on, once. */
+/* Sends PSYNC on each connection, to replicate from just after fence->offset. Later calls do
+ * nothing. */
 void placeholder_replicas_attach(struct placeholder_replicas *p);
 /* Accepts NULL. */
 void placeholder_replicas_free(struct placeholder_replicas *p);

@@ -1,5 +1,6 @@
-/* Runs a recovery (src/switchover/recovery.h) over new connections, on which no earlier command or
- * reply can be pending. It needs neither the model nor the watch, so the guard uses it too. */
+/* Does the network I/O of a switchover's recovery (recovery.h). It opens new connections, so that
+ * no earlier command or reply can be pending on them. It needs neither the model nor the poller, so
+ * the guard process can use it too. */
 #ifndef SWITCHOVER_RECOVERY_RUN_H
 #define SWITCHOVER_RECOVERY_RUN_H
 
@@ -15,7 +16,8 @@ struct recovery_run_config {
 	 * address is not polled. */
 	const struct link_config *routes;
 	int64_t timeout_ms;
-	/* Called after each round. It may free the run. */
+	/* Called after each round of polling the servers; is_over is true after the last round. The
+	 * callback may call recovery_run_free. */
 	void (*decided)(bool is_over, void *owner);
 	void *owner;
 };

@@ -1,4 +1,4 @@
-/* Promotes a replica in standalone replication, where no Sentinel does. Each command is verified
+/* Promotes a replica in standalone replication, which has no Sentinels. Each command is verified
  * before the next one is sent. There are five methods:
  *
  *   PAUSE     The master answers. Pause its writes, and wait until the replica has every byte. Make
@@ -25,12 +25,14 @@
 #include "action/action.h"
 #include "failover/promotion_plan.h"
 
-/* Chooses the method, and creates the action's plan. */
+/* Chooses how to promote the replica, depending on the master's state, and stores the plan in
+ * a->plan. */
 void standalone_switchover_plan(struct action *a, const struct model *m, const struct group *g,
 				const struct promotion_plan *of);
 /* Adds each command with its node, and the effect on writes, to the dialog. */
 void standalone_switchover_describe(struct action *a, const struct model *m, int64_t now_ms);
-/* Implement the callbacks of struct action_kind. */
+/* The next five functions are the callbacks of struct action_kind for a standalone promotion: test
+ * permissions, return the next command, handle a reply, stop early, and update the journal. */
 int standalone_switchover_permission_check(const struct action *a, size_t questions,
 					   const char *word, uint32_t *node_id,
 					   char argv[ACTION_ASK_ARGV][NAME_BYTES]);
@@ -40,11 +42,12 @@ void standalone_switchover_replied(struct action *a, const struct model *m, size
 				   enum answer answer, const char *text, int64_t now_ms);
 bool standalone_switchover_stop(struct action *a, int64_t now_ms);
 void standalone_switchover_progress(const struct action *a, struct journal *j);
-/* True if the method involves the old master and is meant to lose no write. */
+/* True if the promotion is a graceful switchover: the old master takes part, and no write should be
+ * lost. */
 bool standalone_switchover_is_graceful(const struct action *a);
 /* Shows the completed steps in the dialog, and ends the action after the last one. */
 void standalone_switchover_follow(struct action *a, const struct model *m, int64_t now_ms);
-/* Returns how long writes waited, as reported in the closing line, or FACT_UNKNOWN. */
+/* Returns how long client writes waited during the switchover, or FACT_UNKNOWN. */
 int64_t standalone_switchover_waited_ms(const struct action *a);
 
 #endif

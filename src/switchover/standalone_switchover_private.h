@@ -1,4 +1,5 @@
-/* The state of a promotion in standalone replication (standalone_switchover.h), shared by its source files. */
+/* The state of a promotion in standalone replication (standalone_switchover.h), shared by its
+ * source files. */
 #ifndef SWITCHOVER_STANDALONE_SWITCHOVER_PRIVATE_H
 #define SWITCHOVER_STANDALONE_SWITCHOVER_PRIVATE_H
 
@@ -6,7 +7,7 @@
 #include "switchover/steps.h"
 
 #define STANDALONE_REPLICAS_MAX 40
-#define STANDALONE_PAUSE_MS     3000 /* renewed when half of it has elapsed */
+#define STANDALONE_PAUSE_MS     3000 /* duration of CLIENT PAUSE; renewed after half of this time */
 
 enum standalone_method {
 	METHOD_HANDOVER,
@@ -17,7 +18,7 @@ enum standalone_method {
 	STANDALONE_METHODS
 };
 
-/* Each method uses some of these steps, in this order. */
+/* The steps of a standalone promotion. Each standalone_method uses some of them, in this order. */
 enum standalone_switchover_step {
 	TAKE_END, /* terminates a method's list of steps */
 	TAKE_CHECK,
@@ -35,24 +36,28 @@ enum standalone_switchover_step {
 	TAKE_ABORT,
 };
 
-/* A replica that is pointed at the new master. */
+/* A node that must replicate from the new master after the promotion. */
 struct standalone_replica {
 	uint32_t id;
-	bool is_old;   /* the old master: it has a step of its own, or is demoted by FAILOVER */
-	bool answered; /* it answered at the start, so it is awaited even if it stops answering */
+	/* This node is the old master. It needs no REPLICAOF here, because an earlier step or the
+	 * FAILOVER command demotes it. */
+	bool is_old;
+	/* The node was reachable at the start, so the switchover waits for it even if it stops
+	 * answering. */
+	bool answered;
 	int64_t told_ms, linked_ms;
-	bool unheard; /* REPLICAOF may not have run, and is sent again */
+	bool unheard; /* the node may not have run REPLICAOF, so the command is sent again */
 	int64_t retry_ms;
-	bool copied; /* it needed a full resync */
+	bool copied; /* the node needed a full resync */
 	bool refused;
-	char why[120]; /* the error with which it refused */
+	char why[120]; /* the node's error reply to REPLICAOF */
 };
 
 struct standalone_switchover {
-	struct steps run; /* must be the first member */
+	struct steps run; /* state common to all switchovers; must be the first member */
 	enum standalone_method way;
-	size_t at;          /* index in the method's list of steps */
-	int64_t loss_bytes; /* for METHOD_DEAD: upper bound of the lost bytes */
+	size_t at;          /* index of the current step in standalone_method_steps(way) */
+	int64_t loss_bytes; /* if the master is dead: the most bytes of writes that can be lost */
 	bool lead_unheard;  /* the command that promotes the replica had no reply */
 	struct standalone_replica others[STANDALONE_REPLICAS_MAX];
 	size_t other_count, more;
@@ -67,10 +72,10 @@ bool standalone_step_command(const struct standalone_switchover *t,
 			     struct action_command *out);
 
 /* --- standalone_plan.c --- */
-/* Looks up the node ids of both masters again. A virtual IP takes its node id along when it moves
- * to another process. */
+/* Updates the node ids of the old and the new master in the plan. They can change, because a node
+ * id follows its address, and a virtual IP can move to another process. */
 void standalone_find_masters(struct action *a, const struct model *m);
-/* Lists the nodes that must replicate from the new master afterwards. */
+/* Fills t->others with the nodes that must replicate from the new master after the promotion. */
 void standalone_list_replicas(struct standalone_switchover *t, const struct model *m,
 			      const struct group *g);
 bool standalone_is_linked(const struct model *m, const struct node *n, const struct node *master,

@@ -9,46 +9,50 @@
 
 #include "action/action.h"
 
-/* MULTI, REPLICAOF, CLIENT KILL for normal clients and for subscribers, and EXEC, sent in one
- * write. */
+/* Number of commands in the transaction that demotes a master: MULTI, REPLICAOF, CLIENT KILL for
+ * normal clients, CLIENT KILL for subscribers, and EXEC. They are sent in one write. */
 #define STEP_DOWN_COMMANDS 5
 #define STEP_DOWN_EXEC     4
 
 enum step_down_method {
-	STEP_DOWN_WHOLE,  /* in one transaction */
-	STEP_DOWN_SINGLY, /* without a transaction: our user may send MULTI, but not EXEC */
-	STEP_DOWN_BARE,   /* REPLICAOF alone */
+	STEP_DOWN_WHOLE, /* REPLICAOF and CLIENT KILL in one transaction */
+	/* REPLICAOF and CLIENT KILL without a transaction, because redoubt's user may not send
+	 * EXEC. */
+	STEP_DOWN_SINGLY,
+	STEP_DOWN_BARE, /* REPLICAOF alone */
 };
 
 struct step_down {
 	enum step_down_method how;
 	struct endpoint to;
 	size_t next;
-	bool under_way; /* the sequence is partly sent; no other command may be sent */
-	bool discards;  /* DISCARD must be sent first */
-	bool queued;    /* the server has queued REPLICAOF in a transaction */
+	/* The demotion's commands are partly sent; no other command may come between. */
+	bool under_way;
+	bool discards; /* DISCARD must be sent first, to close a transaction that was left open */
+	bool queued;   /* the server has queued REPLICAOF in a transaction */
 };
 
 enum step_down_result {
-	STEP_DOWN_OPEN, /* a later reply decides */
+	STEP_DOWN_OPEN, /* no result yet: a later reply tells whether the master was demoted */
 	STEP_DOWN_YES,
 	STEP_DOWN_NO,
-	STEP_DOWN_PERHAPS, /* there was no reply */
-	STEP_DOWN_AGAIN,   /* send the commands again: `how` has changed */
+	STEP_DOWN_PERHAPS, /* there was no reply, so the master may or may not be demoted */
+	STEP_DOWN_AGAIN,   /* EXEC was denied: send the commands again, without a transaction */
 };
 
-/* Placeholder in a dialog for a master that is not known yet. */
+/* The host name that a dialog shows while the new master is not known yet. */
 #define STEP_DOWN_UNKNOWN_HOST "NEW-MASTER"
 
-/* Returns the address that "parks" a master: as a replica of port 0 on its own host, it refuses
- * writes and keeps its data. Its real port would not work: with TLS the server would wait for its
- * own reply, and repeatedly stall for 5 s (replication.c:receiveSynchronousResponse). */
+/* Returns the master's own host with port 0. REPLICAOF to this address "parks" the master: it
+ * refuses writes and keeps its data. Its real port would not work: with TLS the server would wait
+ * for its own reply, and repeatedly stall for 5 s (replication.c:receiveSynchronousResponse). */
 struct endpoint step_down_parking_address(const struct endpoint *own);
-/* Writes command number `index` of the transaction to *out. */
+/* Writes to *out command number `index` of the transaction that makes the node a replica of
+ * `to`. */
 void step_down_command(uint32_t node_id, const struct endpoint *to, size_t index,
 		       struct action_command *out);
-/* Writes the next command to *out, and returns its index for step_down_replied. Call until
- * under_way is false. */
+/* Writes the next command of the demotion to *out. Returns the command's index, which the caller
+ * passes to step_down_replied. Call until d->under_way is false. */
 size_t step_down_next(struct step_down *d, uint32_t node_id, const struct endpoint *to,
 		      struct action_command *out);
 enum step_down_result step_down_replied(struct step_down *d, size_t index, enum answer answer,

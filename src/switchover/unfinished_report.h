@@ -1,5 +1,5 @@
-/* Reports an unfinished switchover to the model, as an observation, so that recordings replay
- * it. */
+/* Reports an unfinished switchover to the model. The report is an observation, like a server's
+ * reply, so that recordings store and replay it. */
 #ifndef SWITCHOVER_UNFINISHED_REPORT_H
 #define SWITCHOVER_UNFINISHED_REPORT_H
 
@@ -7,8 +7,9 @@
 
 struct app;
 
-/* node_id is any data node of the replication group. A started_wall_ms of 0 withdraws the report.
- * switchover/unfinished_switchover.h reads the reports back. */
+/* Reports that a replication group has an unfinished switchover, which started at started_wall_ms;
+ * 0 withdraws the report. node_id is any data node of the group. switchover/unfinished_switchover.h
+ * reads the reports back. */
 void app_report_unfinished(struct app *app, uint32_t node_id, int64_t started_wall_ms);
 
 #endif
