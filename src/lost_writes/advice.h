@@ -4,10 +4,11 @@
 
 #include "health/problem_format.h"
 
-/* The command with which an operator decides about these writes. */
+/* The `:` command with which an operator gives back, saves or dismisses lost writes. */
 #define LOST_WRITES_COMMAND ":give-back"
 
-/* Writes "give them back (:give-back)". Returns false if there is nothing to do yet. */
+/* Formats the advice on the group's lost writes, such as "give them back (:give-back)". Returns
+ * false if the operator has nothing to do yet. */
 bool lost_writes_advice(const struct format_ctx *s, const struct group *g, char *out, size_t size);
 
 #endif

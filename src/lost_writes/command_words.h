@@ -9,7 +9,7 @@
 #include "base/number.h"
 #include "lost_writes/write_buffer.h"
 
-/* Ignores upper and lower case. */
+/* True if the argument equals `name`, ignoring case. */
 static inline bool word_is(const struct command_arg *w, const char *name)
 {
 	return w->len == strlen(name) && strncasecmp(w->data, name, w->len) == 0;
@@ -20,7 +20,7 @@ static inline struct command_arg word_of(const char *text)
 	return (struct command_arg){text, strlen(text)};
 }
 
-/* Modules name their commands with a prefix and a dot, as in JSON.SET. */
+/* True if the write is a module's command. Such a name contains a dot, as in JSON.SET. */
 static inline bool is_module_command(const struct buffered_write *w)
 {
 	return memchr(w->argv[0].data, '.', w->argv[0].len) != NULL;

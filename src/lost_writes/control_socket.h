@@ -11,7 +11,7 @@
 #define CONTROL_SOCKET_PREFIX     "kept-"
 #define CONTROL_SOCKET_SUFFIX     ".sock"
 
-/* A request is one of these, with tabs between the words:
+/* A request has one of the following forms, with tabs between the words:
  *
  *   list FORMAT TARGET
  *   give FORMAT NAME TARGET
@@ -22,25 +22,25 @@
  *
  * While a give-back is open, the client may send "yes" or "stop". FORMAT is text or json. TARGET is
  * any member of the deployment, or empty for all deployments. The reply to "known" is a JSON list
- * that includes the identifier of each set.
- *
- * Each line of a reply begins with one of these characters: */
+ * with the divergence_id of each write set. */
+
+/* The first character of each line that the socket sends in a reply. It says what the line is. */
 enum control_line {
 	CONTROL_PRINT = '+',  /* text for standard output */
 	CONTROL_DIALOG = '!', /* text of the confirmation dialog */
-	CONTROL_PROMPT = '?', /* the name to type for confirmation */
+	CONTROL_PROMPT = '?', /* the name that the operator must type to confirm */
 	CONTROL_END = '=',    /* exit status */
 };
 
 struct app;
 struct control_socket;
 
-/* True if the file name is that of such a socket. */
+/* True if `name` is the file name of a redoubt control socket. */
 bool control_socket_name_matches(const char *name);
 
 /* Opens the socket. Returns NULL with the reason in err. */
 struct control_socket *control_socket_new(struct app *app, struct buf *err);
-/* Both accept NULL. */
+/* control_socket_tick and control_socket_free accept NULL. */
 void control_socket_tick(struct control_socket *d);
 void control_socket_free(struct control_socket *d);
 

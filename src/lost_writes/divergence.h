@@ -1,19 +1,21 @@
 /* Finds the offset at which the replication histories of an old and a new master diverged. The
- * writes that the old master accepted after it will be discarded by its next resync. */
+ * writes that the old master accepted after that offset will be discarded by its next resync. */
 #ifndef LOST_WRITES_DIVERGENCE_H
 #define LOST_WRITES_DIVERGENCE_H
 
 #include "model/model.h"
 
 struct divergence {
-	uint32_t deployment_id, group_id; /* of the new master */
-	uint32_t old_id, new_id;
-	char replid[ID_BYTES];     /* replication id of the old master */
-	char new_replid[ID_BYTES]; /* replication id of the new master */
-	int64_t offset;            /* the first byte that only the old master has */
+	uint32_t deployment_id, group_id; /* the new master's deployment and group */
+	uint32_t old_id, new_id;          /* node ids of the old and the new master */
+	char replid[ID_BYTES];            /* replication id of the old master */
+	char new_replid[ID_BYTES];        /* replication id of the new master */
+	/* Replication offset of the first byte that only the old master has. */
+	int64_t offset;
 };
 
-/* Returns an identifier of the divergence that is the same in every redoubt, and never 0. */
+/* Returns an identifier of the divergence that is the same in every redoubt process, and never
+ * 0. */
 int64_t divergence_id(const struct divergence *p);
 
 /* Calls `found` for each replaced master that still reports itself as master, hangs or is
@@ -21,12 +23,13 @@ int64_t divergence_id(const struct divergence *p);
  * replacement. `found` must not change the model. */
 void divergence_find(const struct model *m, void (*found)(const struct divergence *p, void *owner),
 		     void *owner);
-/* Finds the divergence for a replaced master that has crashed, or is no longer master of the
- * history `replid`. */
+/* Finds where a replaced master's replication stream diverged from the new master's. This is for an
+ * old master that has crashed, or is no longer a master with the replication id `replid`. Returns
+ * false if there is no such divergence. */
 bool divergence_of_gone_master(const struct model *m, uint32_t old_id, const char *replid,
 			       struct divergence *out);
-/* True if the server hangs or is unreachable, and was last seen as a master of that history. Its
- * process may still run. */
+/* True if the server hangs or is unreachable, and was last seen as a master with the replication id
+ * `replid`. Its process may still run. */
 bool divergence_master_is_away(const struct node *old, const char *replid);
 /* Returns the last replication offset that the old master has reported. */
 int64_t divergence_last_offset(const struct node *old);

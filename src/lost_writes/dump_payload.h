@@ -4,7 +4,8 @@
 
 #include "lost_writes/write_buffer.h"
 
-/* Returns when the first field expires: INT64_MAX if none does, 0 if that cannot be determined. */
+/* Returns the earliest expiry time of a hash field in a RESTORE payload. Returns INT64_MAX if no
+ * field expires, and 0 if the time cannot be determined. */
 int64_t dump_first_field_expiry(const struct command_arg *payload);
 
 #endif

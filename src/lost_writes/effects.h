@@ -10,9 +10,9 @@
 enum key_effect {
 	EFFECT_OTHER,    /* keeps or removes the key's expiry, for example by emptying a list */
 	EFFECT_KEEPS,    /* keeps the key and its expiry */
-	EFFECT_REPLACES, /* sets a value and its expiry, if any */
+	EFFECT_REPLACES, /* overwrites the key's value and its expiry */
 	EFFECT_DELETES,
-	EFFECT_EXPIRES, /* PEXPIREAT */
+	EFFECT_EXPIRES, /* sets the key's expiry: PEXPIREAT */
 	EFFECT_PERSISTS,
 	EFFECT_MOVES, /* the second key gets the value and the expiry of the first */
 	EFFECT_COPIES,
@@ -20,8 +20,8 @@ enum key_effect {
 
 enum field_effect {
 	FIELDS_NONE,    /* not a hash command */
-	FIELDS_REPLACE, /* sets values and their expiry, if any */
-	FIELDS_UPDATE,  /* sets values, and keeps their expiry */
+	FIELDS_REPLACE, /* overwrites hash fields and their expiry */
+	FIELDS_UPDATE,  /* changes hash fields, and keeps their expiry */
 	FIELDS_DELETE,
 	FIELDS_EXPIRE,
 	FIELDS_PERSIST,
@@ -35,16 +35,21 @@ struct effects {
 	size_t time_at; /* index of the argument with the expiry time; 0: there is none */
 	int64_t time_ms;
 	size_t first_field, field_count, field_step;
-	unsigned conditions;   /* for FIELDS_EXPIRE: bits of enum expiry_condition */
-	bool is_conditional;   /* a replacement that depends on the previous value */
-	bool grows_string;     /* fails if the result exceeds proto-max-bulk-len */
-	bool restores_fields;  /* RESTORE of a hash whose fields expire */
-	int64_t restored_ms;   /* when the first of those fields expires; 0: unknown */
-	size_t idmp_at, id_at; /* for XADD: indexes of IDMP and the entry id; 0: no IDMP */
-	size_t limit_at;       /* for XADD and XTRIM: index of LIMIT; 0: there is none */
-	bool is_for_replicas;  /* no client command has the same effect */
-	bool is_void;          /* it changed nothing, and must not be repeated */
-	bool is_malformed;     /* its expiry could not be read */
+	unsigned conditions; /* for FIELDS_EXPIRE: bits of enum expiry_condition */
+	/* Whether the write overwrites depends on the previous value. */
+	bool is_conditional;
+	/* The write can grow a string, and fails if the result exceeds proto-max-bulk-len. */
+	bool grows_string;
+	bool restores_fields; /* the write is a RESTORE of a hash with expiring fields */
+	int64_t restored_ms;  /* earliest expiry time of a restored hash field; 0: unknown */
+	/* For XADD, the argv indexes of the IDMP option and of the entry id. 0: no IDMP option. */
+	size_t idmp_at, id_at;
+	/* For XADD and XTRIM, the argv index of the LIMIT option; 0: no LIMIT. */
+	size_t limit_at;
+	/* Only a replica accepts the write; no client command has the same effect. */
+	bool is_for_replicas;
+	bool is_void;      /* the write changed nothing, and must not be repeated */
+	bool is_malformed; /* the write's expiry time could not be parsed */
 };
 
 struct effects effects_of(const struct buffered_write *w);

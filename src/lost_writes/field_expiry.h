@@ -1,33 +1,38 @@
-/* Simulates the expiry of hash fields through the writes of one key group. A key is identified by
- * its rank in the group.
+/* Simulates how lost writes change the expiry of hash fields. One simulation covers one key group:
+ * the keys that commands or transactions tie together (plan.h). A key is identified by its index in
+ * the group.
  *
- * A "base field" is one that the writes use without setting it first, so it has its state from
- * before the failover. Base fields are collected, so that the caller can query them at the new
- * master and run the simulation again. */
+ * A "base field" is a field that the writes use without setting it first, so its state dates from
+ * before the failover. The simulation collects the base fields. The caller can then query them on
+ * the new master and run the simulation again. */
 #ifndef LOST_WRITES_FIELD_EXPIRY_H
 #define LOST_WRITES_FIELD_EXPIRY_H
 
 #include "lost_writes/effects.h"
 
-/* The values that HPEXPIRETIME returns. */
+/* HPEXPIRETIME's replies for a missing field, and for a field without an expiry. */
 #define FIELD_ABSENT    (-2)
 #define FIELD_NO_EXPIRY (-1)
 
 struct field_expiry;
 
-/* The content of an overwritten key: not a hash, or a hash with unknown fields. */
+/* What a key holds after it was overwritten: no hash, a hash whose fields never expire, or a hash
+ * whose fields may expire. The names of the fields are unknown. */
 enum hash_content { HASH_NONE, HASH_PERSISTENT, HASH_EXPIRING };
 
-/* base_may_expire: the new master has hashes whose fields expire. */
+/* Creates a simulation of field expiry for key_count keys. base_may_expire is true if the new
+ * master has hashes with expiring fields. */
 struct field_expiry *field_expiry_new(size_t key_count, bool base_may_expire);
 void field_expiry_free(struct field_expiry *f); /* accepts NULL */
-/* Resets the simulation to before the first write, but keeps the base fields. */
+/* Resets the simulation to before the first write. Keeps the base fields: the fields whose expiry
+ * is queried on the new master. */
 void field_expiry_rewind(struct field_expiry *f);
-/* False if the writes applied so far leave the expiry of some field unknown. */
+/* True if the expiry of every hash field is known after the writes applied so far. */
 bool field_expiry_is_exact(const struct field_expiry *f);
 
-/* Applies a hash command to one of its fields. For FIELDS_EXPIRE, returns whether the field met the
- * conditions. ran_by_ms is the latest time at which the old master can have run the command. */
+/* Simulates a hash command for one field, `name`. For FIELDS_EXPIRE, returns whether the field met
+ * the command's NX, XX, GT or LT condition. ran_by_ms is the latest time at which the old master
+ * can have run the command. */
 bool field_expiry_apply(struct field_expiry *f, size_t key, const struct effects *e,
 			const struct command_arg *name, int64_t ran_by_ms);
 /* Records that the key was deleted or overwritten. */
@@ -39,7 +44,8 @@ void field_expiry_move(struct field_expiry *f, size_t from, size_t to);
 bool field_expiry_next(const struct field_expiry *f, size_t key, uint32_t *cursor,
 		       struct command_arg *name, int64_t *time_ms);
 
-/* Gets the base field with that index. Returns false after the last one. */
+/* Gets the index-th base field: a hash field that the writes use without setting it first. Returns
+ * false after the last one. */
 bool field_expiry_base(const struct field_expiry *f, size_t index, size_t *key,
 		       struct command_arg *name);
 void field_expiry_set_base(struct field_expiry *f, size_t index, int64_t time_ms);

@@ -5,11 +5,13 @@
 #include "lost_writes/key_rules.h"
 
 enum footprint_kind {
-	FOOTPRINT_KEYS,       /* exactly these keys */
-	FOOTPRINT_INDIRECT,   /* changes these keys, and reads others that it does not name */
-	FOOTPRINT_ALL_ARGS,   /* the keys are not known, so every argument is listed as one */
-	FOOTPRINT_NONE,       /* changes no key, like FUNCTION LOAD */
-	FOOTPRINT_DATABASES,  /* changes all keys of these databases; the names are empty */
+	FOOTPRINT_KEYS, /* the write uses exactly the keys in footprint.keys */
+	/* The write changes the keys in footprint.keys, and reads keys that it does not name. */
+	FOOTPRINT_INDIRECT,
+	FOOTPRINT_ALL_ARGS, /* the keys are not known, so every argument is listed as one */
+	FOOTPRINT_NONE,     /* changes no key, like FUNCTION LOAD */
+	/* The write changes whole databases; footprint.keys lists them, with empty key names. */
+	FOOTPRINT_DATABASES,
 	FOOTPRINT_EVERYTHING, /* may change any key: FLUSHALL, or a script replicated verbatim */
 };
 
@@ -18,10 +20,12 @@ struct key_ref {
 	struct command_arg name;
 };
 
-/* Initialize with zeros. One footprint can be reused for many writes. */
+/* The keys that one write reads or changes. Initialize with zeros; can be reused for many
+ * writes. */
 struct footprint {
 	enum footprint_kind kind;
-	struct key_ref *keys; /* in the order of the arguments; the source of a MOVE comes first */
+	/* The write's keys, in argument order; for MOVE, the source comes first. */
+	struct key_ref *keys;
 	size_t count, room;
 	size_t *indexes;
 	size_t index_room;

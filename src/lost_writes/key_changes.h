@@ -9,14 +9,16 @@
 
 #include "lost_writes/footprint.h"
 
-/* At this many keys, the caller should narrow the index to the keys of the lost writes. At twice as
- * many, key_changes_feed fails. */
+/* Number of changed keys at which the index counts as full. The caller should then restrict the
+ * index with key_changes_narrow. key_changes_feed fails if an unrestricted index reaches twice this
+ * number. */
 #define KEY_CHANGES_MAX ((size_t)2 * 1000 * 1000)
 
 enum key_change {
 	KEY_UNCHANGED,
 	KEY_CHANGED,
-	KEY_DELETED, /* last deleted by a client, by expiry or by eviction */
+	/* The last change was a deletion, by a client, by expiry or by eviction. */
+	KEY_DELETED,
 	KEY_GIVEN,
 	KEY_DAMAGED,  /* a give-back failed half-way */
 	KEY_UNPROVEN, /* the index did not track this key */
@@ -24,7 +26,8 @@ enum key_change {
 
 struct key_changes;
 
-/* `marker` is the name prefix of the marker key. `rules` must outlive the result. */
+/* Creates an empty index of changed keys. `marker` is the name prefix of the key that identifies
+ * redoubt's own transactions. `rules` must outlive the index. */
 struct key_changes *key_changes_new(const struct key_rules *rules, const char *marker);
 void key_changes_free(struct key_changes *c); /* accepts NULL */
 size_t key_changes_bytes(const struct key_changes *c);
@@ -32,20 +35,20 @@ size_t key_changes_bytes(const struct key_changes *c);
 /* Parses the next bytes of the stream, which may be split anywhere. Returns false if the index has
  * become unusable. */
 bool key_changes_feed(struct key_changes *c, const char *data, size_t len);
-/* Call when another failover makes the stream resume at an earlier command. Some changes are then
- * undone, and it is unknown which. */
+/* Call when another failover makes the replication stream resume at an earlier command. That
+ * failover has undone some of the indexed changes, and it is unknown which. */
 void key_changes_rewind(struct key_changes *c);
 void key_changes_mark_damaged(struct key_changes *c, const struct key_ref *key);
 
 enum key_change key_changes_of(const struct key_changes *c, const struct key_ref *key);
-/* Returns the lowest number of lost writes known to any redoubt that gave some back, or SIZE_MAX if
- * none did. */
+/* Returns how many lost writes the redoubt process had that gave writes back. If several processes
+ * did, returns the lowest number. Returns SIZE_MAX if none did. */
 size_t key_changes_known_writes(const struct key_changes *c);
 
 bool key_changes_is_full(const struct key_changes *c);
-/* After key_changes_narrow, the index tracks only the keys that had changed or had been passed to
- * key_changes_track before. */
+/* Adds a key to the index, so that its changes are still tracked after key_changes_narrow. */
 void key_changes_track(struct key_changes *c, const struct key_ref *key);
+/* Stops the index from growing: from now on, only the keys already in it are tracked. */
 void key_changes_narrow(struct key_changes *c);
 
 #endif

@@ -16,12 +16,12 @@ enum keys_known {
 	KEYS_NONE,    /* affects all keys or none: FLUSHALL, SWAPDB, FUNCTION */
 	KEYS_UNKNOWN, /* only the server knows the keys, or some are not named */
 };
-/* Stores up to `max` argv indexes of keys in `keys`. Sets *count to the total number of keys, which
- * is less than argc. */
+/* Finds the key arguments of a write, and stores up to `max` of their argv indexes in `keys`. Sets
+ * *count to the total number of keys, which is less than argc. */
 enum keys_known key_rules_find(const struct key_rules *r, const struct buffered_write *w,
 			       size_t *keys, size_t max, size_t *count);
 
-/* Each command has a number below key_rules_count, which can index a table. */
+/* Returns the number of known commands. Each command has an index below it (key_rules_number). */
 size_t key_rules_count(const struct key_rules *r);
 /* Returns the command's number, or SIZE_MAX if COMMAND did not list it. */
 size_t key_rules_number(const struct key_rules *r, const struct buffered_write *w);

@@ -1,6 +1,6 @@
-/* Polls the other redoubts of this user on this host for the lost writes that they know of, so that
- * all report the same. They reply through their sockets (control_socket.h), and peer_writes.h handles
- * the replies. */
+/* Polls this user's other redoubt processes on this host for the lost writes that they know of, so
+ * that all processes report the same. The processes reply through their sockets (control_socket.h),
+ * and peer_writes.h handles the replies. */
 #ifndef LOST_WRITES_PEER_POLLER_H
 #define LOST_WRITES_PEER_POLLER_H
 
@@ -10,9 +10,9 @@ struct app;
 struct peer_poller;
 
 struct peer_poller *peer_poller_new(struct app *app);
-/* These functions accept NULL. */
+/* The _tick, _all_replied and _free functions accept a NULL poller. */
 void peer_poller_tick(struct peer_poller *all);
-/* True once every other redoubt has replied at least once. */
+/* True once every other redoubt process has replied at least once. */
 bool peer_poller_all_replied(const struct peer_poller *all);
 void peer_poller_free(struct peer_poller *all);
 

@@ -9,8 +9,8 @@
 #include "lost_writes/key_changes.h"
 #include "lost_writes/key_table.h"
 
-/* Limits of one group: a transaction blocks the server, and each WATCH takes time proportional to
- * the keys already watched. */
+/* Size limits of one key group, which is applied in one transaction. A transaction blocks the
+ * server, and each WATCH takes time proportional to the number of keys already watched. */
 #define GROUP_WRITES_MAX 200000
 #define GROUP_KEYS_MAX   20000
 #define GROUP_BYTES_MAX  ((size_t)64 * 1024 * 1024)
@@ -19,11 +19,12 @@ enum plan_action {
 	PLAN_GIVE,
 	PLAN_LEAVE,
 	PLAN_GIVEN,
-	PLAN_SAME, /* absent on both masters */
+	PLAN_SAME, /* nothing to do: the key is absent on both masters */
 	PLAN_ACTIONS,
 };
 
-/* Why a key is left to the operator. plan_reason_text describes each reason. */
+/* Why a key's lost writes are not given back automatically. plan_reason_text describes each
+ * reason. */
 enum plan_reason {
 	REASON_NONE,
 	REASON_GAP,
@@ -46,34 +47,47 @@ enum plan_reason {
 	PLAN_REASONS,
 };
 
-/* A key, or a command without keys. Its name is in plan.table, at the same index. */
+/* A key that the lost writes touch, or a command without keys. Its name is in plan.table, at the
+ * same index. */
 struct plan_key {
-	uint32_t group, rank; /* rank: its position among the keys of the group */
+	/* `group` is an index into plan.groups. `rank` is the key's position in that group. */
+	uint32_t group, rank;
 	uint32_t writes, last_write;
-	int64_t gone_ms; /* when it is gone at the old master; INT64_MAX: unknown */
-	/* enum plan_reason: `fixed` follows from the writes alone, `reason` from the last check. */
+	/* Time from which the key no longer exists on the old master: its expiry time, or 0 if it
+	 * was deleted. INT64_MAX: unknown. */
+	int64_t gone_ms;
+	/* Why the key cannot be given back, as enum plan_reason. `fixed` follows from the lost
+	 * writes alone. `reason` is the result of the last plan_check. */
 	uint8_t fixed, reason;
-	bool is_command, is_listed; /* an argument that may not be a key is not listed */
-	bool is_shared;             /* a command uses it together with another key */
-	bool needs_base;            /* its result depends on its value before the failover */
+	/* is_command: the entry is a command without keys. is_listed: the entry is shown to the
+	 * operator; false for an argument that may not be a key. */
+	bool is_command, is_listed;
+	bool is_shared; /* a command uses this key together with another key */
+	/* The key's final value depends on its value before the failover. */
+	bool needs_base;
 	bool is_same;
 };
 
 struct plan_group {
-	uint32_t first_write, write_count; /* range in plan.writes */
-	uint32_t first_key, key_count;     /* range in plan.members */
+	/* The group's writes, as a range in plan.writes. */
+	uint32_t first_write, write_count;
+	uint32_t first_key, key_count; /* the group's keys, as a range in plan.members */
 	uint32_t last_write;
 	uint32_t bytes;
 	uint16_t slot;
-	uint8_t action, reason; /* reason: applies to all keys of the group, and is final */
+	/* `action` is an enum plan_action. `reason` is an enum plan_reason that rules out the whole
+	 * group for good, or REASON_NONE. */
+	uint8_t action, reason;
 	bool has_expiry, has_fields, grows_string;
-	bool is_compound; /* needs several commands, so it could fail half-way */
+	bool is_compound; /* the group needs several commands, so it could fail half-way */
 };
 
 struct plan_options {
-	unsigned (*slot_of)(const char *key, size_t len); /* NULL unless it is a cluster */
+	/* Returns a key's hash slot; NULL if the deployment is not a cluster. */
+	unsigned (*slot_of)(const char *key, size_t len);
 	bool has_gap;
-	/* The new master may not know every option that the old one accepted. */
+	/* The new master runs an older version, so it may refuse options that the old master
+	 * accepted. */
 	bool target_is_older;
 };
 
@@ -90,30 +104,33 @@ struct plan {
 	struct key_table table;
 	struct plan_key *keys;
 	size_t key_room;
-	struct plan_group *groups; /* in the order in which they are to be applied */
+	struct plan_group *groups; /* key groups, in the order in which they are applied */
 	size_t group_count;
-	uint32_t *writes, *members; /* indexes of writes and keys, by group */
+	/* Indexes of the writes in `kept`, and of the keys in `keys`. Both are sorted by group. */
+	uint32_t *writes, *members;
 	struct {
 		const char *name;
 		size_t count;
 	} commands[PLAN_COMMANDS_MAX]; /* the most frequent commands */
 	size_t command_count;
-	/* Set by plan_summarize. */
+	/* Numbers of writes and keys for each action. plan_summarize sets them, and `rows`. */
 	struct plan_totals totals;
-	uint32_t *rows; /* indexes of the listed keys; those with PLAN_LEAVE come first */
+	/* Indexes in `keys` of the keys to show; those with PLAN_LEAVE come first. */
+	uint32_t *rows;
 	size_t row_count;
 };
 
-/* Takes time proportional to the number of writes, so call it in a thread. `kept` and `rules` must
- * outlive the result. */
+/* Sorts the lost writes in `kept` into groups that share keys. Takes time proportional to the
+ * number of writes, so call it in a thread. `kept` and `rules` must outlive the plan. */
 struct plan *plan_new(const struct write_buffer *kept, const struct key_rules *rules,
 		      const struct plan_options *options);
 void plan_free(struct plan *p); /* accepts NULL */
-/* Returns the key of a group's member. */
+/* Returns the key at position `rank` in the key group g. */
 struct key_ref plan_member(const struct plan *p, const struct plan_group *g, size_t rank);
 
-/* Sets the group's action according to the new master's changes. is_current is true if `changes`
- * has no gap up to now_ms, which is on the server's clock. */
+/* Decides whether the key group can be given back, given the keys that the new master has changed,
+ * and sets g->action. is_current is true if `changes` is complete up to now_ms. now_ms is on the
+ * new master's clock. */
 void plan_check(struct plan *p, struct plan_group *g, const struct key_changes *changes,
 		bool is_current, int64_t now_ms);
 void plan_leave(struct plan_group *g, enum plan_reason reason);
@@ -128,9 +145,11 @@ struct plan_row {
 };
 struct plan_row plan_row_at(const struct plan *p, size_t row);
 
-/* Return the names used in output for scripts, and a description to print after a key's name. */
+/* Returns the action's name in output for scripts, such as "give-back". */
 const char *plan_action_name(enum plan_action action);
+/* Returns the reason's name in output for scripts, such as "changed". */
 const char *plan_reason_name(enum plan_reason reason);
+/* Returns a description of the reason, to print after a key's name. */
 const char *plan_reason_text(enum plan_reason reason);
 
 #endif

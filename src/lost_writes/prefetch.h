@@ -1,7 +1,10 @@
-/* Reads a master's stream from the first sign of a failover on: a replica stalls or is promoted,
- * the master is flagged as down, or a Sentinel starts a failover. The offset at which the histories
- * diverge is known only later, when a busy master's backlog has lost it. The prefetch holds only
- * writes that some replica lacks, and discards them if no failover follows. */
+/* Starts to read a master's replication stream at the first sign of a failover: a replica stalls or
+ * is promoted, the master is flagged as down, or a Sentinel starts a failover. Reading must start
+ * early, because the offset at which the old and the new master diverge is known only later. By
+ * then a busy master's backlog no longer contains that offset.
+ *
+ * The prefetch holds only writes that some replica lacks, and discards them if no failover
+ * follows. */
 #ifndef LOST_WRITES_PREFETCH_H
 #define LOST_WRITES_PREFETCH_H
 
@@ -11,8 +14,8 @@
 struct prefetch;
 
 struct prefetch *prefetch_new(struct app *app);
-void prefetch_free(struct prefetch *p); /* wipes the writes */
-/* Processes changes of the model, and starts or stops reading. */
+void prefetch_free(struct prefetch *p); /* also wipes the prefetched writes from memory */
+/* Checks the model for signs of a failover, and starts or stops reading the masters' streams. */
 void prefetch_tick(struct prefetch *p, int64_t now_ms);
 bool prefetch_is_reading(const struct prefetch *p);
 /* Returns the memory used by all prefetched writes. */
@@ -22,7 +25,8 @@ size_t prefetch_bytes(const struct prefetch *p);
 void prefetch_find_divergences(const struct prefetch *p,
 			       void (*found)(const struct divergence *parting, void *owner),
 			       void *owner);
-/* Hands over the old master's stream, and its `kept` if it has one. The caller frees both. */
+/* Removes the reader of the old master's stream from the prefetch, and returns it. The caller frees
+ * the reader, and the reader's write buffer (`kept`) if it has one. */
 struct old_stream *prefetch_take(struct prefetch *p, const struct divergence *parting);
 
 #endif

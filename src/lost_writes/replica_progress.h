@@ -14,20 +14,24 @@
 
 struct replica_progress {
 	uint32_t node_id;
-	int64_t offset;      /* 0: not known */
-	int64_t behind_ms;   /* since when it has lagged at this offset; 0: no lag */
-	int64_t stalled_ms;  /* since when it has been stalled; 0: it is not */
-	int64_t promoted_at; /* its offset when it was promoted; 0: not known */
-	bool reports;        /* it reported this offset itself */
+	int64_t offset; /* the replica's replication offset; 0: not known */
+	/* Time since which the replica has lagged without progress; 0: no lag. */
+	int64_t behind_ms;
+	/* Time since which the replica counts as stalled; 0: not stalled. */
+	int64_t stalled_ms;
+	int64_t promoted_at; /* the replica's offset when it was promoted; 0: not known */
+	/* `offset` came from the replica itself, not from its acknowledgement at the master. */
+	bool reports;
 	bool is_promoted, is_down;
 	int64_t info_at_ms; /* time of the last INFO that was processed */
-	int pending;        /* ROLE commands without a reply */
+	int pending;        /* number of ROLE commands that await a reply */
 };
 
 struct progress {
 	int64_t master_offset, backlog_bytes;
-	/* How long a lagging replica may make no progress: if it reports its offset itself, and if
-	 * it only acknowledges. */
+	/* How long a lagging replica may make no progress before it counts as stalled. report_ms
+	 * applies if the replica reports its offset itself. ack_ms applies if only its
+	 * acknowledgements are known. */
 	int64_t report_ms, ack_ms;
 	struct replica_progress replicas[PROGRESS_REPLICAS_MAX];
 	size_t count;
@@ -42,10 +46,10 @@ void replica_progress_reported(const struct progress *p, struct replica_progress
 void replica_progress_acknowledged(struct replica_progress *r, int64_t offset);
 void replica_progress_promoted(struct replica_progress *r, int64_t now_ms);
 
-/* The replicas' signs of a coming failover. Replicas that are down, or that stalled before
- * `since_ms`, are ignored. */
+/* Summarizes the signs of a coming failover among a master's replicas: stalls and promotions.
+ * replica_progress_summarize ignores replicas that are down, or that stalled before `since_ms`. */
 struct replica_progress_summary {
-	int64_t least_offset; /* 0: none is known */
+	int64_t least_offset; /* lowest replication offset of any replica; 0: unknown */
 	int64_t promoted_at;  /* offset of a promoted replica; 0: none is known */
 	bool has_stalled, has_promoted, has_current;
 };

@@ -10,9 +10,9 @@
 
 #define TTL_EXTRA_ARGS 1
 
-/* Rewrites the command to use an absolute time, counted from now_ms. `words` must have room for
- * TTL_EXTRA_ARGS more words; one word points into `number` afterwards. Returns false if the
- * command needed no change. */
+/* Replaces a relative TTL in the command `words` with an absolute time, counted from now_ms.
+ * `words` must have room for TTL_EXTRA_ARGS more arguments. The new time is stored in `number`, and
+ * one argument points to it. Returns false if the command needed no change. */
 bool ttl_make_absolute(struct command_arg *words, size_t *count, int64_t now_ms,
 		       char number[NUMBER_BYTES]);
 

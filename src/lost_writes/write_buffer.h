@@ -17,7 +17,7 @@
 struct write_buffer;
 
 struct command_arg {
-	const char *data; /* binary-safe and borrowed */
+	const char *data; /* the argument's bytes; binary-safe, not owned */
 	size_t len;
 };
 
@@ -25,16 +25,18 @@ struct command_arg {
 #define STREAM_DB_MAX     ((1 << 20) - 2)
 
 struct buffered_write {
-	int db;               /* or STREAM_DB_UNKNOWN */
+	int db;               /* database number, or STREAM_DB_UNKNOWN */
 	int64_t at_ms;        /* time of arrival, by the wall clock */
-	uint32_t transaction; /* number of its transaction; 0: none */
+	uint32_t transaction; /* identifies the write's MULTI/EXEC block; 0: not in one */
 	size_t argc;
-	const struct command_arg *argv; /* valid until the next call */
+	/* The arguments; valid until the next write_buffer_at. */
+	const struct command_arg *argv;
 };
 
-/* Returns NULL if the memory cannot be reserved. max_bytes is capped at 4 GB. */
+/* Creates a buffer for up to max_bytes of writes, capped at 4 GB. Returns NULL if the memory cannot
+ * be reserved. */
 struct write_buffer *write_buffer_new(size_t max_bytes);
-/* Wipes the writes. Accepts NULL. */
+/* Wipes the writes from memory, and frees the buffer. Accepts NULL. */
 void write_buffer_free(struct write_buffer *k);
 /* Sets the database of the first writes. A server sends SELECT only when the database changes, not
  * when a reader joins the stream. Without this call, the writes before the first SELECT are in
@@ -45,25 +47,26 @@ void write_buffer_set_first_db(struct write_buffer *k, int db);
 void write_buffer_resume_at(struct write_buffer *k, int64_t offset);
 /* Returns the offset after the last complete command or transaction. */
 int64_t write_buffer_complete_offset(const struct write_buffer *k);
-/* Discards all writes that begin before this offset, including those that arrive later. They still
- * help to prove the database. */
+/* Discards all writes that begin before this offset, including those that arrive later. Discarded
+ * writes are still used to determine the database of the first writes (db_proof.h). */
 void write_buffer_discard_before(struct write_buffer *k, int64_t offset);
-/* Records that only this database had keys when the server was at `offset` (db_proof.h). */
+/* Records that `db` was the only database with keys when the server was at the replication offset
+ * `offset`. That can reveal the database of writes that no SELECT precedes (db_proof.h). */
 void write_buffer_record_only_db(struct write_buffer *k, int64_t offset, int db);
 /* Parses bytes of the stream, which may be split anywhere. TTLs become absolute times, counted from
  * wall_ms. Returns false if the buffer accepts no more; write_buffer_error has the reason. */
 bool write_buffer_feed(struct write_buffer *k, const char *data, size_t len, int64_t wall_ms);
-/* Returns why write_buffer_feed accepts no more, such as "more than 64 MB", or "" if it still does. Earlier
- * writes remain available. */
+/* Returns why the buffer accepts no more data, such as "more than 64 MB", or "" if it still accepts
+ * data. Earlier writes remain available. */
 const char *write_buffer_error(const struct write_buffer *k);
 
 /* Returns the number of complete commands that change data. PING, SELECT, MULTI, PUBLISH and the
  * like do not count. The writes of a transaction count once its EXEC has arrived. */
 size_t write_buffer_count(const struct write_buffer *k);
-/* Returns how much of max_bytes the writes use. */
+/* Returns the number of bytes that the buffered writes use. */
 size_t write_buffer_bytes(const struct write_buffer *k);
 bool write_buffer_at(const struct write_buffer *k, size_t index, struct buffered_write *out);
-/* Like write_buffer_at, but gets the write encoded in RESP. */
+/* Gets the index-th write, encoded in RESP. */
 bool write_buffer_wire_at(const struct write_buffer *k, size_t index, struct command_arg *out);
 
 #endif

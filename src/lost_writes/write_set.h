@@ -19,48 +19,64 @@ struct write_set {
 	struct app *app;
 	struct write_store *keeper;
 	uint32_t id;
-	struct divergence parting;
-	char name[NAME_BYTES]; /* the group's name; for a shard, its old master's address */
-	struct endpoint old_master, new_master; /* addresses when the set was created */
-	struct write_buffer *kept;              /* NULL if wiped, or never in this process */
-	struct conflict_tracker *follower;      /* reads the new master while `kept` is set */
-	/* The socket of another redoubt that has the writes (peer_writes.h), or "". */
+	struct divergence parting; /* where the old and the new master diverged */
+	char name[NAME_BYTES];     /* the group's name; for a shard, its old master's address */
+	/* The masters' addresses when this write set was created. */
+	struct endpoint old_master, new_master;
+	/* The lost writes; NULL if they were wiped, or were never stored in this process. */
+	struct write_buffer *kept;
+	/* Tracks the keys that the new master changes, as long as the writes are stored. */
+	struct conflict_tracker *follower;
+	/* The control socket of another redoubt process that stores the writes (peer_writes.h), or
+	 * "". */
 	char door[CONTROL_SOCKET_NAME_BYTES];
-	uint32_t heard_round; /* last polling round in which that redoubt reported them */
-	uint32_t also_round;  /* last round in which a third redoubt reported them */
+	/* Last polling round in which the process at `door` reported the writes. */
+	uint32_t heard_round;
+	/* Last polling round in which a process other than the one at `door` reported the
+	 * writes. */
+	uint32_t also_round;
 	struct kept_facts facts;
-	int64_t first_wall_ms, last_wall_ms; /* arrival of the first and last write; 0: none */
-	struct old_stream *stream;           /* NULL if this redoubt never read it */
-	/* Since when the old master has not been seen as master; 0: it is master. */
+	/* Arrival times of the first and the last write; 0: no writes. */
+	int64_t first_wall_ms, last_wall_ms;
+	/* Reader of the old master's replication stream; NULL if this process never read it. */
+	struct old_stream *stream;
+	/* Time since which the old master has not been seen as a master; 0: it is still a
+	 * master. */
 	int64_t away_ms;
 	/* The facts that were last reported to the model. */
 	struct kept_facts told;
 	bool is_told;
 	int64_t told_ms;
-	int64_t decide_by_ms; /* when undecided writes are wiped; 0: not set yet */
-	bool busy;            /* being given back or saved; must not be changed */
+	/* Deadline for the operator's decision, at which the writes are wiped; 0: not set yet. */
+	int64_t decide_by_ms;
+	bool busy; /* the writes are being given back or saved, and must not be changed */
 };
 
-/* Creates a set from the prefetched writes (prefetch.h), and continues to read the stream. */
+/* Creates a write set from the writes that were read in advance (prefetch.h), and continues to read
+ * the old master's replication stream. */
 struct write_set *write_set_new(struct app *app, struct write_store *keeper, uint32_t id,
 				const struct divergence *p);
-/* Creates a set that has only reported facts, and no writes in this process. */
+/* Creates a write set for lost writes that this process does not store. The set holds only the
+ * status that another process or an earlier session reported. */
 struct write_set *write_set_new_remote(struct app *app, struct write_store *keeper, uint32_t id,
 				       const struct kept_facts *facts);
-void write_set_free(struct write_set *s); /* wipes the writes; reports nothing */
-/* Reopens a set that seemed complete: the old master was only unreachable, and accepts writes
- * again. */
+/* Wipes the writes from memory and frees the write set, without notifying the model. */
+void write_set_free(struct write_set *s);
+/* Resumes reading the old master's writes after they seemed complete. This is needed if the old
+ * master was only unreachable, and accepts writes again. */
 void write_set_reopen(struct write_set *s);
-/* Reconnects a broken stream, closes a finished one, and wipes undecided writes that have
- * expired. */
+/* Reconnects the old master's replication stream if it broke, and closes it once it is complete.
+ * Wipes the writes if no operator has decided on them in time. */
 void write_set_tick(struct write_set *s, int64_t now_ms);
-/* Changes the state and closes the stream. `left` is the number of writes that were neither given
- * back nor saved. Wipes the writes if they need no further decision. */
+/* Sets the state of the lost writes, and closes the old master's stream. `left` is the number of
+ * writes that were neither given back nor saved. Wipes the writes if they need no further
+ * decision. */
 void write_set_change_state(struct write_set *s, enum lost_writes_state state, int64_t left,
 			    const char *why);
-/* False while there is nothing to report: the old master may never accept a write. */
+/* True if the write set should be reported to the model. False while no write of the old master has
+ * been seen, because that master may never accept one. */
 bool write_set_is_reportable(const struct write_set *s);
-/* True if the writes are in this process and await a decision. */
+/* True if the lost writes are stored in this process and await an operator's decision. */
 bool write_set_is_undecided(const struct write_set *s);
 
 #endif
