@@ -20,12 +20,14 @@ enum drain_state {
 	DRAIN_MOVING,
 	DRAIN_DONE,    /* every movable master was moved */
 	DRAIN_STOPPED, /* the operator stopped it after the running switchover */
-	DRAIN_FAILED,  /* a switchover failed, and no further one was tried */
+	DRAIN_FAILED,  /* a switchover failed, and the drain ended there */
 };
 
 enum drain_stage {
 	MOVE_WAITS,
-	MOVE_BLOCKED, /* cannot be moved, for the reason in `text`; the others proceed */
+	/* This master cannot be switched over (drain_move.text has the reason); the drain continues
+	 * with the other masters. */
+	MOVE_BLOCKED,
 	MOVE_RUNS,
 	MOVE_DONE,
 	MOVE_FAILED,
@@ -34,26 +36,34 @@ enum drain_stage {
 
 struct drain_move {
 	uint32_t deployment_id, group_id;
-	uint32_t from_id, to_id; /* node ids; to_id is 0 if there is no candidate */
+	/* Node ids of the master and of the replica to promote; to_id 0: no candidate. */
+	uint32_t from_id, to_id;
 	struct endpoint from, to;
-	/* Number of replicas, all on other hosts, that the Sentinels may choose from; 0: only
-	 * to_id. */
+	/* Number of replicas among which the Sentinels may choose the new master; all of them run
+	 * on other hosts. 0: to_id must be promoted. */
 	size_t choices;
-	char name[NAME_BYTES]; /* of the replication group */
+	char name[NAME_BYTES]; /* name of the replication group */
 	enum drain_stage stage;
-	bool nearest; /* to_id is preferred to an equal replica that is farther away */
-	/* Not moved, because clients would lose keys or could not write at the new master. */
+	/* to_id was chosen because it is nearer to the master than an equally good replica. */
+	bool nearest;
+	/* The switchover is refused, because clients would lose keys or could not write to the new
+	 * master. */
 	bool worse;
-	int64_t due_ms; /* when its turn came; it starts only after a current poll of its nodes */
+	/* When this switchover became the next one, if it then had to wait for a fresh poll of its
+	 * nodes; else 0. */
+	int64_t due_ms;
 	int64_t began_ms, ended_ms;
-	struct action *action;     /* the running action, owned by the app */
-	size_t written;            /* members checked so far for a due CONFIG REWRITE */
-	bool unwritten;            /* the old master's configuration file still has its old role */
-	char text[SENTENCE_BYTES]; /* the obstacle, the progress or the outcome */
+	/* The running failover or CONFIG REWRITE action; owned by the app. */
+	struct action *action;
+	/* Number of group members already checked for whether they need a CONFIG REWRITE. */
+	size_t written;
+	bool unwritten; /* the old master's configuration file still has its old role */
+	/* Status for the operator: why the switchover is blocked, its progress, or its outcome. */
+	char text[SENTENCE_BYTES];
 	char warning[SENTENCE_BYTES]; /* manual work left after the switchover, or "" */
 };
 
-/* A master that was moved, with its original address. */
+/* A master that a drain has switched over to another host, with its original address. */
 struct moved_master {
 	uint32_t deployment_id, group_id;
 	struct endpoint home, now;
@@ -61,43 +71,52 @@ struct moved_master {
 };
 
 struct drain {
-	char host[ENDPOINT_HOST_BYTES]; /* the operator types this name to confirm */
-	bool homeward;                  /* moves the original masters back to the host */
+	/* The host's name, which the operator types to confirm. */
+	char host[ENDPOINT_HOST_BYTES];
+	/* This drain is the reverse: it switches the original masters back to the host. */
+	bool homeward;
 	enum drain_state state;
 	bool stopping;
 	struct drain_move *moves;
 	size_t count, movable, done;
-	char outcome[SENTENCE_BYTES]; /* "3 of 4 masters moved"; "" until the drain ends */
+	/* Result, such as "3 of 4 masters moved"; "" until the drain ends. */
+	char outcome[SENTENCE_BYTES];
 	/* The masters moved off any host since redoubt started. Each drain inherits this list. */
 	struct moved_master *away;
 	size_t away_count, away_cap;
-	/* Whether the host can be rebooted, and whether it is back. Updated every second. */
+	/* Whether the host can be rebooted now. Updated every second. */
 	struct host_verdict verdict;
+	/* Number of nodes expected on the host after its reboot, and how many of them are ready. */
 	size_t nodes, nodes_back;
-	char waits[STOP_TEXT_BYTES]; /* the first node that is not back, and the reason */
-	bool was_away, back;         /* the host went down after the drain; it has returned */
-	int64_t changed_ms;          /* when the drain was planned, or ended */
+	/* Names the host's first node that is not ready yet, and the reason. */
+	char waits[STOP_TEXT_BYTES];
+	/* was_away: the host went down after the drain. back: all of its nodes are ready again. */
+	bool was_away, back;
+	int64_t changed_ms; /* when the drain was planned, or ended */
 	int64_t looked_ms;
 	bool busy;
 };
 
-/* Returns the plan, even if no master can be moved, or NULL with the reason in `why`. */
+/* Plans the switchovers that take all masters off the host, and sends nothing. Returns the plan,
+ * even if no master can be moved. On failure, returns NULL with the reason in `why`. */
 struct drain *drain_open(struct app *app, const char *host, char *why, size_t size);
-/* Like drain_open, but plans to move back the masters that were moved off the host. */
+/* Plans the switchovers that return masters to a host that was drained earlier. On failure, returns
+ * NULL with the reason in `why`. */
 struct drain *drain_open_return(struct app *app, const char *host, char *why, size_t size);
 /* Returns the number of masters that were moved off the host. */
 size_t drain_count_moved(const struct app *app, const char *host);
-/* Returns false if there is no plan with a movable master. Each switchover is planned again when
- * its turn comes. */
+/* Starts the planned drain. Returns false if there is no plan, or if no master can be moved. Each
+ * switchover is planned again just before it starts. */
 bool drain_start(struct app *app);
-/* True if masters remain on the host, all of them because clients would lose keys or could not
- * write at the replica. */
+/* True if masters remain on the host, and each of them only because a switchover would harm
+ * clients: they would lose keys, or could not write to the new master. */
 bool drain_would_be_worse(const struct drain *d);
 /* Stops the drain after the running switchover. */
 void drain_stop(struct app *app);
 bool drain_is_moving(const struct app *app);
 void drain_advance(struct app *app);
-/* Checks the host now instead of at the next second. */
+/* Rechecks immediately whether the drained host can be rebooted or is back, instead of waiting for
+ * the check that runs every second. */
 void drain_check_host_now(struct app *app);
 /* At exit, prints the progress of an unfinished drain to standard error. */
 void drain_print_unfinished(const struct app *app);

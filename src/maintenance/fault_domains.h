@@ -10,12 +10,13 @@
 struct fault_domain {
 	bool is_zone;
 	char name[ENDPOINT_HOST_BYTES];
-	uint32_t node_id; /* the first of its nodes */
+	uint32_t node_id; /* id of the first node in this host or zone */
 	struct host_counts here;
-	/* The effects of losing it, the worst first; owned. A whole verdict is too large to keep for each host. */
+	/* Sentences that describe the effects of losing this host or zone, the worst first; owned.
+	 * Only the texts are stored, because a stop_verdict for each host would be too large. */
 	char *effects[STOP_REASONS_MAX];
-	/* Losing masters does not count as a loss if replicas elsewhere are promoted. */
-	/* OK: no harm. WARNING: less redundancy. CRITICAL: clients are not served. */
+	/* Severity of losing this host or zone. OK: no harm, even if masters fail over to replicas
+	 * elsewhere. WARNING: less redundancy. CRITICAL: clients are not served. */
 	enum health loss;
 };
 
@@ -26,9 +27,10 @@ struct fault_domain {
 size_t fault_domains_of(const struct model *m, const struct deployment *d, int64_t now_ms,
 			struct fault_domain **out);
 void domains_free(struct fault_domain *domains, size_t count);
-/* Returns the worst effect of losing the domain as a sentence, or that there is none. */
+/* Returns a sentence with the worst effect of losing the host or zone. If the loss does no harm,
+ * the sentence says so. */
 const char *fault_domain_impact(const struct fault_domain *d);
-/* Returns the text of the i-th effect; NULL past the last one. */
+/* Returns the i-th effect of losing the host or zone, as a sentence; NULL past the last one. */
 const char *fault_domain_impact_at(const struct fault_domain *d, size_t i);
 /* Returns the node's zone; NULL if it is in none. */
 const struct zone *zone_of(const struct model *m, const struct node *n);

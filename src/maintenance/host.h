@@ -12,18 +12,19 @@
 #define HOST_NAMES_MAX 8
 
 struct host {
-	char name[ENDPOINT_HOST_BYTES]; /* as announced by the node that was looked up */
-	char names[HOST_NAMES_MAX][ENDPOINT_HOST_BYTES]; /* all its names and addresses */
+	/* The host's name, as one of its nodes announces it. */
+	char name[ENDPOINT_HOST_BYTES];
+	/* All names and addresses of the host. */
+	char names[HOST_NAMES_MAX][ENDPOINT_HOST_BYTES];
 	size_t name_count;
-	uint32_t *ids; /* its nodes, sorted; owned */
+	uint32_t *ids; /* ids of the nodes on the host, sorted; owned */
 	size_t count, cap;
 };
 
-/*
- * Look up a host by a name or address that the operator typed, or by one of its nodes. They return
- * false if no node runs there. Call host_free in either case.
- */
+/* Looks up a host by a name or address that the operator typed. Returns false if no node runs
+ * there. Call host_free on *out in either case. */
 bool host_by_name(const struct model *m, const char *typed, struct host *out);
+/* Looks up the host on which n runs. Call host_free on *out, even if the result is false. */
 bool host_of(const struct model *m, const struct node *n, struct host *out);
 void host_free(struct host *h);
 bool host_has(const struct host *h, uint32_t node_id);
@@ -32,10 +33,10 @@ bool host_has_name(const struct host *h, const char *name);
 /* Counts of what runs on a host. */
 struct host_counts {
 	size_t masters, replicas, sentinels;
-	size_t silent; /* nodes that do not respond */
-	int64_t
-	    /* On its data nodes, without replicas, Sentinels and redoubt; or FACT_UNKNOWN. */
-	    clients;
+	size_t silent; /* number of nodes that do not respond */
+	/* Number of clients of the host's data nodes, or FACT_UNKNOWN. The connections of replicas,
+	 * Sentinels and redoubt are not counted. */
+	int64_t clients;
 	char text[120]; /* "2 masters, 1 replica, 1 Sentinel, 12 clients" */
 };
 void host_count(const struct model *m, const struct host *h, int64_t now_ms,
@@ -54,12 +55,20 @@ void host_check_reboot(const struct model *m, const struct host *h, int64_t now_
 /* A planned switchover of a master on the host to a replica on another host. */
 struct host_switchover {
 	uint32_t deployment_id, group_id, from_id;
-	uint32_t to_id; /* 0: no replica can be promoted; see `why` */
-	size_t choices; /* number of replicas, if all run elsewhere and any would do; else 0 */
-	bool nearest;   /* to_id was preferred to an equal replica farther from the master */
-	bool worse;     /* a replica could be promoted, but clients would lose keys or writes */
-	char name[NAME_BYTES];    /* the group's name */
-	char why[SENTENCE_BYTES]; /* if to_id is set: what remains to be done, or "" */
+	/* Node id of the replica to promote; 0: there is none, and `why` has the reason. */
+	uint32_t to_id;
+	/* Number of replicas, if all of them run on other hosts and any of them may be promoted;
+	 * else 0. */
+	size_t choices;
+	/* to_id was chosen because it is nearer to the master than an equally good replica. */
+	bool nearest;
+	/* The switchover is refused, because clients would lose keys or could not write to the new
+	 * master. */
+	bool worse;
+	char name[NAME_BYTES]; /* the group's name */
+	/* If to_id is 0, why no replica can be promoted. Otherwise the manual work that remains
+	 * after the switchover, or "". */
+	char why[SENTENCE_BYTES];
 };
 /*
  * Plans a switchover for each master on the host, and returns their number. The caller frees *out,
@@ -73,10 +82,8 @@ size_t host_plan_switchovers(const struct model *m, const struct host *h, int64_
  */
 bool host_replica_is_ready(const struct model *m, const struct node *n, char *why, size_t size);
 
-/*
- * Counts the host's nodes that are ready (rejoin.h). Writes the state of the first node that is not
- * ready into waits.
- */
+/* Returns the number of the host's nodes that are ready after a restart (rejoin.h). Describes the
+ * first node that is not ready in the buffer `waits`. */
 size_t host_count_ready_nodes(const struct model *m, const struct host *h, char *waits,
 			      size_t size);
 

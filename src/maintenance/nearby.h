@@ -9,12 +9,14 @@
 #include "failover/forecast.h"
 #include "maintenance/host.h"
 
-/* Returns the nearest replica that is as good a master as `first`, or `first` itself, which may be NULL. f: the forecast of a
- * manual failover. excluded: nodes that must not be chosen, or NULL. */
+/* Returns the replica nearest to the master among those that are as suitable for promotion as
+ * `first`. Returns `first`, which may be NULL, if none is nearer. f is the forecast of a manual
+ * failover. Nodes on the host `excluded` are never chosen; it may be NULL. */
 const struct node *nearby_choice(const struct model *m, const struct group *g,
 				 const struct forecast *f, const struct node *first,
 				 const struct host *excluded);
-/* Returns an equal replica that is farther from the master than `chosen`; NULL: there is none. */
+/* Returns a replica that is no more suitable for promotion than `chosen`, and farther from the
+ * master; NULL if there is none. */
 const struct node *nearby_farther_equal(const struct model *m, const struct group *g,
 					const struct forecast *f, const struct node *chosen,
 					const struct host *excluded);
@@ -23,7 +25,8 @@ bool nearby_is_nearer(const struct model *m, const struct group *g, const struct
 		      const struct node *b);
 
 #define NEARBY_TEXT_BYTES (ENDPOINT_TEXT_BYTES + 2 * NAME_BYTES + 64)
-/* Writes the evidence: "10.0.0.3:6379 is in zone west, the master in east". */
+/* Explains why the replica `far` counts as far from the master: "10.0.0.3:6379 is in zone west, the
+ * master in east". */
 const char *nearby_evidence(const struct model *m, const struct group *g, const struct node *far,
 			    char out[static NEARBY_TEXT_BYTES]);
 

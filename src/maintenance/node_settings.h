@@ -1,9 +1,9 @@
-/*
- * Keeps a server's non-secret settings and ACL user names, to compare them before and after a
- * restart: no server reports which settings its configuration file lacks. They are requested by
- * name, and only while a plan or a command needs them (watch_want_settings). User names are also
- * read for model/acl_users.h. Passwords and their hashes are never read.
- */
+/* Stores a server's non-secret settings and ACL user names, to compare them before and after a
+ * restart. This is needed because no server reports which settings its configuration file lacks.
+ *
+ * Settings are requested by name, and only while a rolling restart or a command needs them
+ * (watch_want_settings). User names are also read for model/acl_users.h. Passwords and their hashes
+ * are never read. */
 #ifndef MAINTENANCE_NODE_SETTINGS_H
 #define MAINTENANCE_NODE_SETTINGS_H
 
@@ -22,13 +22,15 @@ struct setting {
 struct node_settings {
 	struct setting items[SETTINGS_MAX];
 	size_t count;
-	char users[USERS_BYTES]; /* space-separated; "": not reported, or too many */
-	int64_t sets,
-	    /* CONFIG SET calls and user changes, if the server never wrote its file; 7.0+. */
-	    user_sets;
-	char run_id[ID_BYTES]; /* of the process that was asked */
-	int64_t at_ms;         /* when the last round of requests was completed; 0: not yet */
-	bool round_runs;       /* the settings have arrived, the users not yet */
+	/* ACL user names, separated by spaces; "": not reported, or too many. */
+	char users[USERS_BYTES];
+	/* `sets` counts CONFIG SET calls, and `user_sets` counts ACL user changes. Each is 0 if the
+	 * server has ever saved such changes to its file, or is older than 7.0. */
+	int64_t sets, user_sets;
+	char run_id[ID_BYTES]; /* run id of the server process that reported the settings */
+	int64_t at_ms;         /* when settings and users were last read completely; 0: not yet */
+	/* A read is half done: the settings have arrived, the user names not yet. */
+	bool round_runs;
 };
 
 /* Returns the name of the index-th setting to request; NULL past the end. */
@@ -37,20 +39,22 @@ const char *settings_name(size_t index);
 bool settings_are_read(const struct node *n);
 /* Returns the value of a setting; NULL if it was not reported. */
 const char *settings_value(const struct node *n, const char *name);
-/*
- * settings_serialize serializes the settings as one printable line, to be kept until after the restart.
- * It returns false if they have not been read yet.
- */
+/* Buffer size for settings_serialize. */
 #define SETTINGS_LINE_BYTES 850
+/* Writes the node's settings as one printable line, for comparison after its restart. Returns false
+ * if the settings have not been read yet. */
 bool settings_serialize(const struct node *n, char out[static SETTINGS_LINE_BYTES]);
 
 enum setting_change_kind {
-	SETTING_CHANGED,   /* name: the setting; before, now: its values */
-	SETTING_USER_LOST, /* name: the user */
+	SETTING_CHANGED,   /* the setting `name` changed from the value `before` to `now` */
+	SETTING_USER_LOST, /* the ACL user `name` is missing after the restart */
 	SETTING_USER_NEW,
-	SETTING_ONLY_HERE, /* now: the value on this node; before: on the others */
+	/* The setting `name` is `now` on this node, but `before` on the other members. */
+	SETTING_ONLY_HERE,
 	SETTING_USER_ONLY_HERE,
-	SETTING_UNWRITTEN, /* name: the command; now: how often it ran */
+	/* The command `name` made changes that were never saved to a file; `now` says how often it
+	 * ran. */
+	SETTING_UNWRITTEN,
 };
 
 struct setting_change {
@@ -60,15 +64,13 @@ struct setting_change {
 
 #define SETTING_CHANGES_MAX 16
 struct setting_changes {
-	/* The first changes; `more` counts the rest. */
+	/* The first SETTING_CHANGES_MAX changes; `more` counts those that did not fit. */
 	struct setting_change items[SETTING_CHANGES_MAX];
 	size_t count, more;
 };
 
-/*
- * Compares a line from settings_serialize with the node's current settings. A setting that exists in
- * only one of the two versions is not a change.
- */
+/* Lists the differences between the node's current settings and `stored`, a line from
+ * settings_serialize. A setting that is missing on either side does not count as a change. */
 void settings_compare(const char *stored, const struct node *n, struct setting_changes *out);
 /*
  * Finds the settings and users that no other member of n's group has; they were probably set

@@ -4,10 +4,8 @@
 
 #include "maintenance/rejoin.h"
 
-/*
- * Records a condition to wait for, unless one at least as severe is already recorded. other may be
- * NULL.
- */
+/* Records in r why a node is not ready, unless r already has a reason that is at least as severe.
+ * `other` is the node that the reason refers to, or NULL. */
 void rejoin_record_wait(struct rejoin *r, enum rejoin_state state, enum rejoin_wait wait,
 			const struct node *other);
 /* Checks that every Sentinel of the group lists the server's current process as running. */

@@ -12,28 +12,37 @@
 enum restart_persistence {
 	STORE_UNKNOWN, /* no append-only file, and the save points are unknown */
 	STORE_AOF,
-	STORE_RDB,       /* it saves when it stops */
-	STORE_NOTHING,   /* no file, or an old one */
-	STORE_RDB_FAILS, /* its last save failed: it refuses to shut down, and is killed */
-	STORE_AOF_FAILS, /* its append-only file lacks writes, or does not exist yet */
+	STORE_RDB, /* the server saves an RDB file when it stops */
+	/* The server saves nothing, so it has no data file or an outdated one. */
+	STORE_NOTHING,
+	/* The last save failed, so the server will refuse to shut down and be killed. */
+	STORE_RDB_FAILS,
+	STORE_AOF_FAILS, /* the append-only file lacks writes, or does not exist yet */
 };
 
 struct restart_cost {
 	enum restart_persistence store;
-	bool as_master;     /* the node restarts as master; `resync` then applies to its replicas */
-	bool only_copy;     /* no other member is in sync */
-	size_t replicas;    /* if as_master: the number of replicas that will copy its data */
-	enum resync resync; /* RESYNC_UNKNOWN also if no replica has to sync */
-	int64_t bytes, ms;  /* size and rough duration of a full resync; or FACT_UNKNOWN */
-	/* The master's stall in a full resync, from its last fork; or FACT_UNKNOWN. */
+	bool as_master; /* the node restarts as master; `resync` then applies to its replicas */
+	/* The node has the only copy of the data: no other member is in sync. */
+	bool only_copy;
+	/* Number of replicas that will resync, if the node restarts as master. */
+	size_t replicas;
+	/* The expected kind of resync; RESYNC_UNKNOWN also if no replica has to sync. */
+	enum resync resync;
+	int64_t bytes, ms; /* size and rough duration of a full resync; or FACT_UNKNOWN */
+	/* Expected stall of the master in a full resync: the duration of its last fork, or
+	 * FACT_UNKNOWN. */
 	int64_t fork_ms;
-	/* Longest downtime that allows a partial resync; FACT_UNKNOWN: few writes. */
+	/* Longest downtime after which a partial resync is still possible. FACT_UNKNOWN if the
+	 * write rate is too low to set a limit. */
 	int64_t within_ms;
-	int64_t load_ms;         /* rough time to load its own data; or FACT_UNKNOWN */
-	int64_t keys, functions; /* current numbers; or FACT_UNKNOWN */
+	int64_t load_ms; /* estimated time for the node to load its data, or FACT_UNKNOWN */
+	/* The node's current numbers of keys and functions, or FACT_UNKNOWN. */
+	int64_t keys, functions;
 };
 
-/* moved_first: a switchover precedes the restart, so a master comes back as a replica. */
+/* Estimates the cost of restarting n. moved_first is true if a switchover precedes the restart, so
+ * that a master comes back as a replica. */
 void restart_cost_of(const struct model *m, const struct node *n, bool moved_first,
 		     struct restart_cost *out);
 /*
@@ -43,10 +52,12 @@ void restart_cost_of(const struct model *m, const struct node *n, bool moved_fir
 enum health restart_loss(const struct restart_cost *c);
 
 #define RESTART_TEXT_BYTES WITH_ADDRESSES(1, 240)
-/* Writes "a full resync of 6.2 GB, about 46 s: it has an append-only file", or "a partial resync if it is back within
- * 40 s, ...". "": there is nothing to say. */
+/* Describes the resync that a restart causes: "a full resync of 6.2 GB, about 46 s: it has an
+ * append-only file", or "a partial resync if it is back within 40 s, ...". Writes "" if no resync
+ * is needed, or if the data size is unknown. */
 const char *restart_cost_text(const struct restart_cost *c, char out[static RESTART_TEXT_BYTES]);
-/* Writes what would be lost and how to prevent it; "" if restart_loss is HEALTH_OK. */
+/* Describes the data that a restart would lose, and how to prevent the loss. Writes "" if no data
+ * is at risk. */
 const char *restart_loss_text(const struct restart_cost *c, char out[static RESTART_TEXT_BYTES]);
 
 #endif

@@ -36,13 +36,20 @@ enum roll_resync { ROLL_RESYNC_UNKNOWN, ROLL_RESYNC_PARTIAL, ROLL_RESYNC_FULL };
 struct roll_mark {
 	char key[ROLL_KEY_BYTES];
 	bool skipped;
-	bool was_master;              /* before its restart */
-	char run_before[ID_BYTES];    /* "": not seen before its restart */
-	char follows[ROLL_KEY_BYTES]; /* the role assumed in its file: an address, "master" or "" */
-	bool rewritten; /* CONFIG REWRITE succeeded, but no "file" line records that yet */
-	char settings[ROLL_SETTINGS_BYTES]; /* before its restart; "": not known */
-	char run_done[ID_BYTES]; /* run id of the process that the next two fields describe */
-	int64_t ready_after_ms;  /* or FACT_UNKNOWN */
+	bool was_master;           /* the node was a master before its restart */
+	char run_before[ID_BYTES]; /* the node's run id before its restart; "": unknown */
+	/* The role that the node's configuration file is assumed to have: its master's address,
+	 * "master", or "" if unknown. */
+	char follows[ROLL_KEY_BYTES];
+	/* A CONFIG REWRITE has succeeded, and `follows` has not been updated yet. */
+	bool rewritten;
+	/* The node's serialized settings before its restart; "": unknown. */
+	char settings[ROLL_SETTINGS_BYTES];
+	/* Run id of the restarted process that became ready; ready_after_ms and resync describe
+	 * that restart. */
+	char run_done[ID_BYTES];
+	/* Time from the node's stop until it was ready, or FACT_UNKNOWN. */
+	int64_t ready_after_ms;
 	enum roll_resync resync;
 };
 
@@ -52,30 +59,33 @@ struct roll_goal {
 	char to[ROLL_TO_BYTES];   /* the target version: "Valkey 9.1"; "": any */
 	char from[ROLL_TO_BYTES]; /* the version that the masters ran at the start */
 	bool by_hosts, holds_masters;
-	char by[160];         /* the operator who started it */
-	int64_t over_wall_ms; /* 0: still in progress */
+	char by[160]; /* the operator who started the rolling restart */
+	/* When the rolling restart was completed; 0: still in progress. */
+	int64_t over_wall_ms;
 	char others[ROLL_PEERS_BYTES];
-	struct roll_mark **marks; /* sorted by key; owned */
+	/* The saved facts of each node, sorted by roll_mark.key; owned. */
+	struct roll_mark **marks;
 	size_t mark_count, mark_cap;
 };
 
 void roll_goal_free(struct roll_goal *g); /* g may be NULL */
 /* True if both goals have the same version, restart time and mode. */
 bool roll_goal_is_same(const struct roll_goal *a, const struct roll_goal *b);
-/* True from an hour after completion on. :roll then starts a new plan. */
+/* True if the rolling restart was completed at least an hour ago. :roll then starts a new plan. */
 bool roll_goal_is_expired(const struct roll_goal *g, int64_t wall_ms);
 
 /*
  * Writes the key that identifies the node across a restart: its cluster node id, else its address.
  */
 char *roll_key(const struct node *n, char out[static ROLL_KEY_BYTES]);
-/* Writes the node's current role in the format of roll_mark.follows. */
+/* Writes the node's current role: "master", the address of its master if it is a replica, or "". */
 char *roll_role_text(const struct model *m, const struct node *n, char out[static ROLL_KEY_BYTES]);
-/* Returns the node's entry, or NULL if it has none. */
+/* Returns the facts that the rolling restart has saved about the node, or NULL. */
 const struct roll_mark *roll_mark_of(const struct roll_goal *g, const struct node *n);
 const char *roll_resync_name(enum roll_resync r); /* "", "partial", "full" */
 #define ROLL_SHORT_TEXT_BYTES 120
-/* Writes "to Redis 8.0.6", "host by host" or both; "": a plain restart. */
+/* Describes the goal: "to Redis 8.0.6", "host by host" or both. Writes "" for a restart node by
+ * node without a version change. */
 char *roll_goal_text(const struct roll_goal *g, char out[static ROLL_SHORT_TEXT_BYTES]);
 /*
  * Describes the restart of the node's current process, as far as it was observed: "back after 41 s,
@@ -98,8 +108,9 @@ void roll_line_others(const char *words, struct buf *out);
 #define ROLL_LINE_END "end\n"
 
 enum roll_change {
-	ROLL_LINE_REFUSED, /* malformed, from a later release, or there is no goal */
-	ROLL_LINE_QUIET,   /* applied, but needs no event */
+	/* The line is malformed, is from a later release, or came before any goal. */
+	ROLL_LINE_REFUSED,
+	ROLL_LINE_QUIET, /* the line was applied, and no event needs to be logged */
 	ROLL_LINE_BEGAN,
 	ROLL_LINE_HELD,
 	ROLL_LINE_SKIPPED,
@@ -107,10 +118,8 @@ enum roll_change {
 	ROLL_LINE_OVER,
 	ROLL_LINE_ENDED,
 };
-/*
- * Applies one line to *goal, which may be NULL before and after. Sets *mark to the node entry that
- * the line refers to, or to NULL.
- */
+/* Applies one line of a plan file to *goal. *goal is NULL while there is no plan; a line may create
+ * or free it. Sets *mark to the entry of the node that the line refers to, or to NULL. */
 enum roll_change roll_line_apply(struct roll_goal **goal, const char *line,
 				 const struct roll_mark **mark);
 

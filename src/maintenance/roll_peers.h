@@ -9,15 +9,16 @@
 #include "clients/client_list.h"
 #include "maintenance/roll_goal.h"
 
-/* Returns the server that all processes use for this; NULL if none can be queried. */
+/* Returns the server at which redoubt processes find each other during a rolling restart, through
+ * CLIENT LIST. Every process chooses the same server. Returns NULL if none can be queried. */
 const struct node *roll_peers_server(const struct model *m, const struct deployment *d);
-/* Writes "redoubt-roll:anna@bastion2:1766670000:0:Redis_8.0.6". */
+/* Writes the client name that announces this rolling restart to other redoubt processes:
+ * "redoubt-roll:anna@bastion2:1766670000:0:Redis_8.0.6". */
 char *roll_client_name(const struct roll_goal *g, const char *user, const char *host,
 		       char out[static CLIENT_NAME_BYTES]);
-/*
- * Writes "another redoubt, anna on bastion2, follows this plan too", or "" if there is none. The
- * first client called own_name is taken to be this process.
- */
+/* Searches a CLIENT LIST reply for other redoubt processes that run a rolling restart. Writes
+ * "another redoubt, anna on bastion2, follows this plan too", or "" if there is none. The first
+ * client named own_name is taken to be this process. */
 char *roll_peers_text(const struct client_list_reply *census, const char *own_name,
 		      char out[static ROLL_PEERS_BYTES]);
 

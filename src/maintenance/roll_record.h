@@ -5,9 +5,9 @@
 
 #include "maintenance/roll.h"
 
-/* Appends lines (roll_goal.h) for the facts that the goal does not have yet. watched_ms is when
- * this session began to follow the plan. is_start is true if the plan begins now, so that no node
- * can have been restarted for it. */
+/* Appends plan-file lines (roll_goal.h) for the facts about each node that are not saved yet.
+ * watched_ms is when this session began to monitor the rolling restart. is_start is true if the
+ * rolling restart begins now, so that no node counts as restarted yet. */
 void roll_record_facts(const struct roll_plan *p, int64_t watched_ms, bool is_start,
 		       struct buf *lines);
 

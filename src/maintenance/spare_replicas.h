@@ -9,25 +9,25 @@
 
 struct spare_replica {
 	const struct node *node;
-	const struct node *of; /* its master; NULL: it is an empty master without slots */
-	size_t left;           /* number of replicas that `of` would keep */
-	bool same_host;        /* on the same host as the master that lacks a replica */
+	/* The spare node's current master; NULL if the node is an empty master without slots. */
+	const struct node *of;
+	size_t left; /* number of replicas that the current master would have left */
+	/* The spare node runs on the same host as the master that lacks a replica. */
+	bool same_host;
 };
 
 /* True if the shard's master owns slots and responds, but none of its replicas responds. */
 bool shard_lacks_replica(const struct model *m, const struct group *g);
-/*
- * Returns the shard without a replica that has the most slots; NULL if every shard has a replica.
- */
+/* Among the shards without a replica, returns the one with the most slots; NULL if there is
+ * none. */
 const struct group *largest_shard_without_replica(const struct model *m,
 						  const struct deployment *d);
-/* True if n can be spared to become a replica of the shard `bare`. */
+/* True if n can become a replica of the shard `bare` without leaving its own master with no
+ * replica. */
 bool spare_replica_check(const struct model *m, const struct group *bare, const struct node *n,
 			 struct spare_replica *out);
-/*
- * Finds the best spare for the shard; one on the master's own host is the last choice. Returns
- * false if there is none.
- */
+/* Finds the best spare node to become a replica of the shard `bare`. A node on the same host as
+ * that shard's master is the last choice. Returns false if there is no spare node. */
 bool spare_replica_find(const struct model *m, const struct group *bare, struct spare_replica *out);
 
 #endif

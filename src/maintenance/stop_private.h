@@ -7,9 +7,10 @@
 
 struct stop_ctx {
 	const struct model *m;
-	struct host nodes; /* the stopping nodes; has no name */
+	/* The nodes to be stopped; only the ids are set, not the host names. */
+	struct host nodes;
 	const struct version *version;
-	bool is_crash; /* set by stop_check_crash */
+	bool is_crash; /* the nodes crash instead of being stopped (stop_check_crash) */
 	int64_t now_ms;
 	struct stop_verdict *v;
 };
@@ -21,8 +22,10 @@ stop_add_reason(struct stop_ctx *s, struct stop_reason reason, const char *forma
 void stop_check_copies(struct stop_ctx *s, const struct deployment *d, const struct group *g);
 /* Checks the restart of one server: its version, data and settings. */
 void stop_check_server(struct stop_ctx *s, const struct node *n);
-/* Check whether enough voters remain to elect a master. */
+/* Checks whether enough Sentinels would remain for a failover of the group. */
 void stop_check_sentinels(struct stop_ctx *s, const struct group *g);
+/* Checks whether enough masters would remain for a failover in the cluster. For a planned stop,
+ * also checks for running failovers and slot migrations. */
 void stop_check_cluster(struct stop_ctx *s, const struct deployment *d, const struct node *first);
 
 #endif
