@@ -11,7 +11,7 @@ struct demo;
 /* Opens the file of --record. On failure, prints the reason, sets the exit status and returns
  * false. */
 bool app_record_open(struct app *app);
-/* If the file was renamed, as by log rotation, starts a new recording at the original path. */
+/* Starts a new recording at the path of --record if the file was renamed, as by log rotation. */
 void app_record_reopen(struct app *app);
 /* Opens the history and loads the previous session. The targets must be known by now. If there is
  * no history, redoubt continues without it. */

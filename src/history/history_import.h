@@ -6,11 +6,13 @@
 
 #include "model/model.h"
 
-/* Imports `old` into m. m must have its targets, and no events except those of an earlier import,
- * which this one replaces. Deployments that do not match m's targets are skipped. `old` is the
- * state at old_now_ms on its own clock, which was old_wall_ms; its graphs are moved, not copied.
- * Returns false and imports nothing if no deployment matches, or if m has new events since the
- * earlier import. */
+/* Imports the previous session's model `old` into the current model m. Only deployments that match
+ * m's targets are imported, so m must have its targets. Graphs are moved out of `old`, not copied.
+ * old_now_ms and old_wall_ms are the monotonic and the wall-clock time of the state in `old`.
+ *
+ * A second import replaces the first. m must have no events other than imported ones. Returns false
+ * and imports nothing if no deployment matches, or if m has logged events since the first
+ * import. */
 bool history_import(struct model *m, struct model *old, int64_t old_now_ms, int64_t old_wall_ms,
 		    int64_t now_ms, int64_t wall_ms);
 
@@ -19,18 +21,20 @@ void history_import_set_running(struct model *m);
 /* Drops the imported reports of lost writes, for which another process is responsible. */
 void history_import_drop_lost_writes(struct model *m);
 
-/* Map a deployment id of m to the same deployment in `other`, and a node id of m to the node at the
- * same address in `other`. Return 0 if there is none. */
+/* Returns the id in the model `other` of m's deployment deployment_id; 0 if `other` lacks it. */
 uint32_t model_deployment_in(const struct model *other, const struct model *m,
 			     uint32_t deployment_id);
+/* Returns the id in the model `other` of the node that has the same address as m's node node_id; 0
+ * if there is none. */
 uint32_t model_node_in(const struct model *other, uint32_t deployment_id, const struct model *m,
 		       uint32_t node_id);
-/* True if `other` has at least one deployment of m; true if it has all of them. */
+/* True if the model `other` has at least one of m's deployments. */
 bool model_shares_deployment(const struct model *other, const struct model *m);
+/* True if the model `other` has all of m's deployments. */
 bool model_has_all_deployments(const struct model *other, const struct model *m);
-/* Returns the number of deployments whose imported events and failovers are linked to current
- * nodes. Replaying observations does not reproduce that, so a recording needs a key frame when it
- * changes. */
+/* Returns the number of deployments whose imported events and failovers have been linked to current
+ * nodes. A replay cannot reproduce that linking, so a recording must write a key frame (a full
+ * snapshot) whenever this number changes. */
 unsigned history_import_linked_count(const struct model *m);
 
 #endif

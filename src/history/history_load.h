@@ -1,14 +1,18 @@
-/* Restores the events, failovers and graphs of the previous session from the history. If much of the file must be replayed,
- * as after a crash or while a service writes it, the first frame shows only the events. The rest is replayed from memory after
- * that frame, before the first reply is processed. */
+/* Restores the events, failovers and graphs of the previous session from the history.
+ *
+ * Sometimes much of the file must be replayed, as after a crash or while a service is writing it.
+ * The first screen frame then shows only the events. The rest is replayed from memory after that
+ * frame, before the first reply is processed. */
 #ifndef HISTORY_HISTORY_LOAD_H
 #define HISTORY_HISTORY_LOAD_H
 
 struct app;
 
-/* Blocks. Call it before the loop starts, once the targets are known. */
+/* Loads the previous session from the history. Blocks, so call it before the event loop starts. The
+ * targets must be known by then. */
 void history_load(struct app *app);
-/* Call it after the first frame. Replays whatever history_load has postponed. */
+/* Replays the part of the history that history_load postponed. Call it after the first screen
+ * frame. */
 void history_load_finish(struct app *app);
 void history_load_free(struct app *app);
 

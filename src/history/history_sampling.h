@@ -1,5 +1,5 @@
-/* Thins out the history. While nothing happens, most INFO and CLUSTER INFO replies differ only in their counters, so only a
- * sample of them is recorded. */
+/* Thins out the history. While nothing happens, most INFO and CLUSTER INFO replies differ only in
+ * their counters, so only a sample of them is recorded. */
 #ifndef HISTORY_HISTORY_SAMPLING_H
 #define HISTORY_HISTORY_SAMPLING_H
 
@@ -10,9 +10,11 @@
 struct model;
 struct observation;
 
-/* Returns N: every Nth poll is recorded completely. N grows with the number of servers. interval_ms is the poll interval. */
+/* Returns the history's sampling ratio N: every Nth poll is recorded completely. N grows with the
+ * number of servers. interval_ms is the poll interval. */
 int64_t history_sampling_ratio(size_t servers, int64_t interval_ms);
-/* True if the history may omit the observation. Call it before the observation is applied to the model. */
+/* True if the history may omit the observation. Call it before the observation is applied to the
+ * model. */
 bool history_sampling_skips(const struct model *m, const struct observation *obs,
 			    int64_t interval_ms, int64_t one_in);
 

@@ -1,6 +1,8 @@
-/* Finds the history that a `redoubt --serve` on this host shares with other users through file permissions.
+/* Finds the history that a `redoubt --serve` on this host shares with other users through file
+ * permissions.
  *
- * A directory or file is trusted only if nobody but root, this user and the directory's owner can write it. */
+ * A directory or file is trusted only if nobody but root, this user and the directory's owner can
+ * write it. */
 #ifndef HISTORY_HISTORY_SHARED_H
 #define HISTORY_HISTORY_SHARED_H
 
@@ -9,8 +11,9 @@
 
 #define HISTORY_SHARED_DEFAULT "/var/lib/redoubt" /* as in contrib/systemd/redoubt.service */
 
-/* Adds the trusted recordings in the directory. Blocks. `why` receives the first reason for skipping something. A missing or
- * unreadable directory is reported only if the user configured it (is_named). */
+/* Adds the recordings of a shared history directory to the list, if their permissions make them
+ * trustworthy. Blocks. If a file or the directory is skipped, `why` receives the first reason. A
+ * missing or unreadable directory is reported only if the user configured it (is_named). */
 void history_shared_add(struct history_files *f, const char *folder, bool is_named,
 			struct buf *why);
 
