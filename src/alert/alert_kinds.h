@@ -2,10 +2,9 @@
 #ifndef ALERT_ALERT_KINDS_H
 #define ALERT_ALERT_KINDS_H
 
-/*
- * X(id, name, help). The kinds up to ALERT_OUTAGE mean that clients cannot use the master or
- * cluster. Such an alert suppresses all other alerts for that master or cluster.
- */
+/* The kinds of alerts, each as X(id, name, help). The kinds up to ALERT_OUTAGE mean that clients
+ * cannot use the master or cluster. Such an alert suppresses all other alerts for that master or
+ * cluster. */
 #define ALERT_KINDS(X)                                                                             \
 	X(ALERT_CLUSTER_DOWN, "cluster-down", "the cluster refuses all keys")                      \
 	X(ALERT_NO_MASTER, "no-master", "the master is down or does not answer")                   \

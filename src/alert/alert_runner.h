@@ -7,7 +7,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* `failure` is the reason with the command's last line of output, or NULL on success. */
+/* Called when an alert command has ended. `failure` is NULL on success. Otherwise it has the
+ * reason, and the command's last line of output. */
 typedef void alert_ended(void *owner, uint32_t number, const char *failure);
 
 struct alert_runner;
@@ -18,8 +19,8 @@ struct alert_runner *alert_runner_new(struct ev_loop *loop, int64_t timeout_s, a
 void alert_runner_free(struct alert_runner *r);
 
 bool alert_runner_has_room(const struct alert_runner *r);
-/* argv and env are as for execve. If no process can be started, sets errno and returns false; the
- * callback is not called then. */
+/* Starts an alert command; path, argv and env are as for execve. If the process cannot be started,
+ * sets errno and returns false, and the alert_ended callback is not called. */
 bool alert_runner_start(struct alert_runner *r, uint32_t number, const char *path,
 			char *const *argv, char *const *env);
 

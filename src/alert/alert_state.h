@@ -1,27 +1,27 @@
-/*
- * Decides when an alert found by active_alert.h fires and when it is resolved. There is no queue: a
+/* Decides when an alert found by active_alert.h fires and when it is resolved. There is no queue: a
  * notification that could not be sent in time is replaced by the current state once the rate limit
  * allows.
  *
- * An alert fires when it has lasted for its `for` time, and again if it gets worse. An alert that
- * is hidden by an equally severe one is not resolved. The resolution is reported after a delay that
- * quadruples each time the alert returns, so a flapping problem is one alert.
- */
+ * * An alert fires when it has lasted for its `for` time, and again if it gets worse. An alert that
+ * is only masked by an equally severe one does not count as resolved. The resolution is reported
+ * after a delay that quadruples each time the alert returns, so a flapping problem is one alert. */
 #ifndef ALERT_ALERT_STATE_H
 #define ALERT_ALERT_STATE_H
 
 #include "alert/active_alert.h"
 
 struct alert_message {
-	uint32_t number; /* for alert_state_message_done */
+	uint32_t number; /* identifies the message in alert_state_message_done */
 	bool resolved;
 	enum alert_kind kind;
-	enum health health; /* the severity when it fired */
-	int64_t since_ms;   /* monotonic; 0 unknown */
-	/* These three and `kind` are the same in the message that resolves the alert. */
+	enum health health; /* the alert's severity when it fired */
+	int64_t since_ms;   /* when the problem began, on the monotonic clock; 0: unknown */
+	/* The names and the address that identify the alert, together with `kind`. The message that
+	 * resolves the alert has the same values. */
 	char deployment[NAME_BYTES], subject[NAME_BYTES], addr[ENDPOINT_TEXT_BYTES];
 	char text[ALERT_TEXT_BYTES], todo[SENTENCE_BYTES];
-	/* Changes that were held back since the last message; "": none. */
+	/* Describes alert changes since the last message that got no message of their own; "":
+	 * none. */
 	char held[744 + 2 * NAME_BYTES];
 };
 

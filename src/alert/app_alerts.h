@@ -6,7 +6,8 @@
 struct app;
 struct app_alerts;
 
-/* Returns NULL if on-alert is not configured, or the mode is neither the screen nor --serve. */
+/* Sets up the running of the on-alert command. Returns NULL if on-alert is not configured. Also
+ * returns NULL in all modes except the interactive screen and --serve. */
 struct app_alerts *app_alerts_new(struct app *app);
 void app_alerts_free(struct app_alerts *a); /* accepts NULL */
 void app_alerts_tick(struct app_alerts *a); /* accepts NULL */

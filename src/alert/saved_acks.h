@@ -23,10 +23,9 @@ void saved_acks_format(const struct model *m, struct buf *out);
 void saved_ack_format(const struct saved_ack *a, struct buf *out);
 /* Parses one line, given without its newline. */
 bool saved_ack_parse(const char *line, struct saved_ack *out);
-/*
- * Parses a whole file; out must have room for SAVED_ACKS_MAX. On false, *count lines were valid, and
- * the next one is invalid or exceeds the limit.
- */
+/* Parses a file of acknowledgements; `out` must have room for SAVED_ACKS_MAX. Returns false at the
+ * first line that is invalid or exceeds that limit. *count is then the number of valid
+ * acknowledgements before that line. */
 bool saved_acks_parse(const char *text, struct saved_ack *out, size_t *count);
 
 /*
@@ -36,10 +35,9 @@ bool saved_acks_parse(const char *text, struct saved_ack *out, size_t *count);
 bool saved_ack_may_concern(const struct saved_ack *a, const struct deployment *d);
 bool saved_ack_matches(const struct model *m, const struct saved_ack *a,
 		       const struct active_alert *t);
-/*
- * True if the acknowledged alert is still active and no worse. An alert that began after the
- * acknowledgement, before or after redoubt's start at started_wall_ms, is a different incident.
- */
+/* True if the acknowledged alert is still active and no worse. An alert that began after the
+ * acknowledgement is a new incident, and is not covered. The exception is an alert first seen at
+ * redoubt's start (started_wall_ms), because its real start time is unknown. */
 bool saved_ack_still_applies(const struct model *m, const struct deployment *d,
 			     const struct saved_ack *a, int64_t started_wall_ms);
 
