@@ -15,7 +15,8 @@ struct metrics {
 	size_t count;
 };
 
-/* Numbers deployments that have the same name, such as mymaster, so that their series differ. */
+/* Adds a number to deployment names that occur more than once, such as mymaster, so that their
+ * Prometheus series have different labels. */
 void metrics_disambiguate(struct metrics *w);
 void metrics_end(struct metrics *w);
 
@@ -28,7 +29,8 @@ void metric_of_group(struct metrics *w, const struct deployment *d, const struct
 void metric_label(struct metrics *w, const char *name, const char *value);
 void metric_value(struct metrics *w, int64_t number);
 void metric_real(struct metrics *w, double number);
-/* For a counter, which needs all its digits. */
+/* Writes a series' value in seconds, with three decimals. Use it for counters: metric_real would
+ * round them to six significant digits. */
 void metric_seconds(struct metrics *w, double seconds);
 
 #endif

@@ -7,7 +7,7 @@
 #include "base/buf.h"
 #include "model/model.h"
 
-/* muted: as in doctor_examine. */
+/* Returns the doctor's findings as JSON. `muted` lists the ids of rules to skip, or is NULL. */
 json_t *findings_json(const struct model *m, const struct deployment *d, int64_t now_ms,
 		      const char *muted);
 void output_findings_text(const struct model *m, const struct deployment *d, int64_t now_ms,

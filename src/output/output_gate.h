@@ -7,7 +7,7 @@
 #include "base/buf.h"
 #include "maintenance/stop_check.h"
 
-/* Returns the reasons as a new JSON array. */
+/* Returns the verdict's reasons against stopping the nodes, as a new JSON array. */
 json_t *output_stop_reasons(const struct model *m, const struct stop_verdict *v);
 void output_stop_json(const struct model *m, const uint32_t *ids, size_t count,
 		      const struct stop_verdict *v, int status, struct buf *out);
@@ -26,11 +26,12 @@ struct waiting_line {
 	int64_t wall_ms;
 	enum waiting_outcome outcome;
 	int status;
-	const uint32_t *ids; /* all nodes that are awaited */
+	const uint32_t *ids; /* ids of all nodes that --wait-ready is waiting for */
 	size_t count;
 	const char *missing;   /* a name that matches no node, or "" */
 	const char *unreached; /* why no node answers, or NULL if one does */
-	/* The node that `how` describes; NULL if there is none, or it is missing. */
+	/* The node whose readiness this line reports in `how`; NULL if there is none, or it was not
+	 * found. */
 	const struct node *node;
 	const struct rejoin_goal *goal;
 	struct rejoin how;

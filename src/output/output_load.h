@@ -6,9 +6,10 @@
 
 #include "output/metric_writer.h"
 
-/* Each returns a new reference, which is JSON null if the master is not slow or the node's load was
- * not measured. */
+/* Returns a new JSON value with the causes of a slow master; JSON null if the master is not
+ * slow. */
 json_t *slow_json(const struct model *m, const struct group *g, int64_t now_ms);
+/* Returns a new JSON value with the node's load; JSON null if the load was not measured. */
 json_t *load_json(const struct node *n, int64_t now_ms);
 /* Appends a line for each cause of a slow master. */
 void output_text_slow(const struct model *m, const struct group *g, int64_t now_ms,

@@ -5,7 +5,8 @@
 #include "base/buf.h"
 #include "model/model.h"
 
-/* muted: as in doctor_examine. */
+/* Appends all metrics in the Prometheus text format. `muted` lists the ids of doctor rules to skip,
+ * or is NULL. */
 void output_metrics(const struct model *m, int64_t now_ms, const char *muted, struct buf *out);
 
 #endif
