@@ -1,13 +1,13 @@
-/* Gives key presses priority over replies. libev handles all ready watchers in one iteration, which
- * after a poll can be a thousand replies. With this module, a key pressed meanwhile is handled
- * next, and its frame is drawn. */
+/* Gives key presses priority over server replies. libev handles all ready watchers in one
+ * iteration, which after a poll can be a thousand replies. With this module, a key pressed during
+ * that iteration is handled next, and the screen is redrawn. */
 #ifndef UI_KEY_PRIORITY_H
 #define UI_KEY_PRIORITY_H
 
 #include <ev.h>
 #include <stdint.h>
 
-#define KEY_PRIORITY_MS 4 /* minimum time between two checks of the terminal */
+#define KEY_PRIORITY_MS 4 /* minimum time between two checks for keyboard input */
 
 /* Gives the terminal's watcher the highest priority. Call before ev_io_start. */
 void key_priority_init(ev_io *keys);

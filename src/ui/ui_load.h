@@ -8,16 +8,19 @@
 struct ui;
 
 struct ui_load {
-	uint32_t group_id;  /* the group whose master is shown; 0: none yet */
-	uint64_t marked_id; /* the row last selected in the list of masters */
-	bool is_chosen;     /* the operator chose it; it no longer follows the status line */
+	uint32_t group_id; /* the group whose master is shown; 0: none yet */
+	/* Id of the row that was last selected in the list of masters. */
+	uint64_t marked_id;
+	/* The operator selected the master, so the screen no longer switches to the one in the
+	 * status line. */
+	bool is_chosen;
 	enum load_pane focus;
 };
 
-/* Call before the screen is shown. */
+/* Resets the Load screen and chooses its initial master. Call it before the screen is shown. */
 void ui_load_open(struct ui *ui);
-/* Shows the master that the operator selected, or else the one in the status line. `judged` may be
- * NULL. */
+/* Chooses the master for the Load screen: the one that the operator selected, or else the one whose
+ * load problem is in the status line. `judged` is the current health verdict, or NULL. */
 void ui_load_select_master(struct ui *ui, const struct judged *judged);
 /* Returns the node id of the master that is shown, or 0. */
 uint32_t ui_load_node(const struct ui *ui);

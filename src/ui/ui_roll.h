@@ -1,5 +1,5 @@
-/* Handles `:roll` and the keys of its screen. views/roll.c draws the screen, and
- * src/maintenance/roll_session.c stores the plan. */
+/* Handles `:roll` and the keyboard commands of the rolling-restart screen. views/roll.c draws the
+ * screen, and src/maintenance/roll_session.c stores the plan. */
 #ifndef UI_UI_ROLL_H
 #define UI_UI_ROLL_H
 
@@ -9,12 +9,14 @@
 
 struct ui;
 
-/* `argument` is "", "off", or any of "new", "hosts", "to VERSION" and "since TIME". Returns false
- * with the reason in err. */
+/* Runs the :roll command. `argument` is "", "off", or any of "new", "hosts", "to VERSION" and
+ * "since TIME". On failure, returns false with the reason in err. */
 bool ui_roll_open(struct ui *ui, const char *argument, struct buf *err);
 void ui_roll_complete(struct ui *ui, const char *typed, struct line_candidates *out);
-void ui_roll_command(struct ui *ui, enum command cmd); /* the key that stands for a plain :roll */
-/* Handles a key. Returns true if the screen is shown and the key belongs to it. */
+/* Handles the keyboard shortcut for :roll without arguments. */
+void ui_roll_command(struct ui *ui, enum command cmd);
+/* Handles a key press on the rolling-restart screen. Returns false if that screen is not shown, or
+ * has no use for the key. */
 bool ui_roll_key(struct ui *ui, uint32_t key, enum command cmd);
 
 #endif
