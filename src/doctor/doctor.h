@@ -20,22 +20,23 @@ enum finding_severity { FINDING_INFO, FINDING_WARNING, FINDING_CRITICAL };
 struct doctor_ctx;
 
 struct doctor_rule {
-	const char *id; /* used in JSON and the configuration; never changes */
+	/* The rule's name in JSON and in the configuration; never changes. */
+	const char *id;
 	enum finding_severity severity;
 	const char *what;   /* a general description, for the documentation */
-	const char *why;    /* why it matters */
+	const char *why;    /* why the finding matters to the operator */
 	const char *advice; /* a command to copy; <node> becomes the address of a responding node */
-	const char *source; /* the authority: a documentation page, or a server function */
-	/*
-	 * Exactly one check is set: per group, per node, or for the whole deployment. It returns
-	 * true if the rule applies, and writes the figures into text.
-	 */
+	/* The basis of the rule: a documentation page, or a function in the server's source. */
+	const char *source;
+	/* The rule's check. Exactly one of of_group, of_node and of_all is set. The check returns
+	 * true if it finds the risk, and then writes the details into `text`. */
 	bool (*of_group)(const struct doctor_ctx *e, const struct group *g, char *text);
 	bool (*of_node)(const struct doctor_ctx *e, const struct node *n, char *text);
 	bool (*of_all)(const struct doctor_ctx *e, char *text);
 };
 
-/* One finding for each rule that applies, however many nodes or groups it affects. */
+/* A risk that a doctor rule has found. A rule yields one finding, however many nodes or groups are
+ * affected. */
 struct finding {
 	const struct doctor_rule *rule;
 	size_t order;               /* the rule's position in the documentation */
@@ -50,18 +51,17 @@ struct finding {
 
 struct findings {
 	size_t count;
-	struct finding items[FINDINGS_MAX]; /* the worst first */
+	struct finding items[FINDINGS_MAX]; /* the findings, the worst first */
 };
 
-/* muted lists the ids of rules to skip, separated by commas or blanks; it may be NULL. */
+/* Runs the doctor's rules on the deployment. `muted` lists the ids of rules to skip, separated by
+ * commas or spaces; it may be NULL. */
 void doctor_examine(const struct model *m, const struct deployment *d, int64_t now_ms,
 		    const char *muted, struct findings *out);
 bool doctor_has_rule(const char *id, size_t len);
 const char *finding_severity_name(enum finding_severity s); /* info warning critical */
-/*
- * Returns the index-th rule in the order of the documentation; NULL past the end. Sets *subject to
- * the subject of the rule's file.
- */
+/* Returns the index-th rule in the order of the documentation; NULL past the end. Sets *subject to
+ * the topic under which the rule is listed. */
 const struct doctor_rule *doctor_rule_at(size_t index, const char **subject);
 
 #endif

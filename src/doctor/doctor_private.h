@@ -8,7 +8,8 @@ struct doctor_ctx {
 	const struct model *m;
 	const struct deployment *d;
 	int64_t now_ms;
-	bool one_host; /* all nodes share one host; that is reported only once */
+	/* All nodes run on one host, which is reported once instead of by each rule. */
+	bool one_host;
 };
 
 struct rule_file {
@@ -38,15 +39,16 @@ static inline bool doctor_master_has_replicas(const struct group *g, const struc
 /* Returns a node's location, which is its host or its zone; NULL if unknown. */
 typedef const char *node_location_fn(const struct doctor_ctx *e, const struct node *n);
 
-/* The location that holds the largest number of a cluster's masters with slots. */
+/* The host or zone that has the most masters of a cluster. Only masters with slots count. */
 struct location_count {
-	size_t masters, most; /* all masters, and those at `place` */
-	const char *place;    /* "": no location is known */
+	/* Number of all masters, and of the masters in the host or zone `place`. */
+	size_t masters, most;
+	const char *place; /* name of the host or zone; "": unknown */
 };
 
 void doctor_top_location(const struct doctor_ctx *e, node_location_fn *place,
 			 struct location_count *out);
-/* True if the group has replicas, and all are at the same location as their master. */
+/* True if the group has replicas, and all are in the same host or zone as their master. */
 bool doctor_replicas_share_location(const struct doctor_ctx *e, const struct group *g,
 				    node_location_fn *place);
 
