@@ -6,13 +6,13 @@
 #include "events/event_format.h"
 #include "views/parts.h"
 
-/* The list's ids are the events' sequence numbers. */
+/* Draws the events in the list l, whose ids are the events' sequence numbers. */
 void event_rows_draw(const struct view_context *c, struct list *l, const struct pane *p,
 		     bool focused);
-/* Returns NULL if the event is no longer in the log. */
+/* Returns the event with that sequence number, or NULL if it is no longer in the log. */
 const struct event *event_by_seq(const struct event_log *log, uint64_t seq);
-/* Formats the event's sources: "3/3 Sentinels over 41 ms", or "3/3 Sentinels" if brief. For
- * redoubt's own events: "redoubt" or "2 nodes". */
+/* Formats which nodes reported the event: "3/3 Sentinels over 41 ms", or "3/3 Sentinels" if brief.
+ * For redoubt's own events: "redoubt" or "2 nodes". */
 void event_seen_by(const struct event *e, const struct view_context *c, bool brief, char *out,
 		   size_t size);
 

@@ -8,8 +8,9 @@
 #include "tui/theme.h"
 
 struct legend_entry {
-	const char *heading;      /* starts a new section, or NULL */
-	const char *utf8, *ascii; /* the symbol; ascii is NULL if it is the same */
+	const char *heading; /* title of a section that starts with this entry, or NULL */
+	/* The symbol in UTF-8 and in ASCII; `ascii` is NULL if both are the same. */
+	const char *utf8, *ascii;
 	enum style_role role;
 	const char *meaning;
 };

@@ -1,10 +1,11 @@
-/* The Load screen: several panes about the master in the context's node_id. */
+/* The Load screen: several panes about one master, the node view_context.node_id. */
 #ifndef VIEWS_LOAD_H
 #define VIEWS_LOAD_H
 
 #include "views/view.h"
 
-/* In Tab order, which is also their order in the table of screens. */
+/* The panes of the Load screen, in the order in which Tab visits them. The table of screens must
+ * list them in the same order. */
 enum load_pane {
 	LOAD_MASTERS,
 	LOAD_CAUSES,
@@ -18,12 +19,14 @@ enum load_pane {
 extern const struct view_ops load_masters_view, load_causes_view, load_commands_view,
     load_clients_view, load_slow_log_view, load_thread_view;
 
-/* False for the list of masters if there is only one master. */
+/* True if the pane is shown. All panes are, except the list of masters if there is only one
+ * master. */
 bool load_pane_applies(enum load_pane pane, const struct view_context *c);
-/* Fills `out` with the panes that fit, always including the focused one. Returns their number. */
+/* Fills `out` with the rectangles of the panes that fit on the screen, always including the focused
+ * pane. Returns their number. */
 size_t load_layout(struct view *const views[static LOAD_PANES], const struct view_context *c,
 		   enum load_pane focus, int height, int width, struct rect out[static LOAD_PANES]);
-/* True for a problem that this screen explains. */
+/* True if the Load screen helps to diagnose this kind of problem. */
 bool load_explains(enum problem_kind kind);
 
 #endif

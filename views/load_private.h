@@ -14,7 +14,7 @@
 #define LOAD_FRAME  2 /* rows taken by a pane's frame */
 
 /* --- load_format.c --- */
-/* Each returns out. */
+/* The formatting functions write into `out`, and return it. */
 char *load_format_percent(double percent,
 			  char out[static UNITS_BYTES]);         /* "62 %" "0.2 %"; negative: "?" */
 char *load_format_time(double us, char out[static UNITS_BYTES]); /* "5 us" "868 ms" "1.4 s" */
@@ -26,7 +26,7 @@ const char *load_no_data_reason(const struct view_context *c, const struct node 
 /* Returns a formatting context with the short names of the shown deployment, which it stores in
  * `names`. */
 struct format_ctx load_format_ctx(const struct view_context *c, struct short_names *names);
-/* Returns a selection of the master that is shown. */
+/* Returns a `struct selection` that refers to the master on the Load screen. */
 struct selection load_selection(const struct view_context *c);
 
 /* --- load_lines.c --- */
@@ -34,14 +34,18 @@ struct selection load_selection(const struct view_context *c);
 #define LOAD_LINE_VALUES 60
 
 struct load_line {
-	const char *label;  /* static; NULL: the text has the whole width */
-	enum health health; /* selects the glyph before the line */
+	/* Static text before the line; NULL: no label, and the text gets the whole width. */
+	const char *label;
+	enum health health; /* selects the health symbol before the line */
 	bool has_glyph;
-	bool is_list; /* truncation drops whole items from the end */
+	/* The text is a comma-separated list; if it is too long, whole items are dropped from its
+	 * end. */
+	bool is_list;
 	enum style_role role;
 	int rank; /* if not all lines fit, the highest rank is dropped first */
 	char text[LOAD_LINE_BYTES];
-	double values[LOAD_LINE_VALUES]; /* a graph in place of the text */
+	/* Data for a sparkline that is drawn instead of the text. */
+	double values[LOAD_LINE_VALUES];
 	int value_count;
 };
 
@@ -50,16 +54,16 @@ struct load_lines {
 	size_t count, cap;
 };
 
-/* Returns the new line, valid until the next call. */
+/* Appends a formatted line. The returned pointer is valid until the next line is added. */
 struct load_line *load_line_add(struct load_lines *lines, const char *label, enum style_role role,
 				const char *fmt, ...) __attribute__((format(printf, 4, 5)));
 void load_lines_done(struct load_lines *lines);
-/* Returns the rows that all lines need when they are wrapped. */
+/* Returns the number of screen rows that the lines need when they are wrapped to `width`. */
 int load_lines_height(const struct load_lines *lines, int width);
-/* Draws the lines to fit the pane: wrapped if there is room, else cut at a clause, else partly
- * omitted. */
+/* Draws the lines so that they fit the pane. Long lines are wrapped if there is room. Otherwise
+ * they are shortened at a clause, and the least important lines are left out. */
 void load_lines_fit(const struct load_lines *lines, const struct pane *p);
-/* Draws all lines wrapped, starting at row `top`. */
+/* Draws the lines wrapped, scrolled down by `top` screen rows. */
 void load_lines_draw(const struct load_lines *lines, const struct pane *p, int top);
 
 /* --- load_table.c --- */
@@ -73,7 +77,7 @@ struct load_cell {
 };
 
 struct load_row {
-	uint64_t id; /* never 0 */
+	uint64_t id; /* identifies the row across rebuilds; never 0 */
 	size_t item; /* index into the pane's own data */
 	size_t order;
 	enum health health;
@@ -83,13 +87,13 @@ struct load_row {
 
 struct load_table;
 
-/* Describes one table. The first column is the health glyph; in every other column, `sort` is its
- * index. */
+/* Describes one table of the Load screen. The first column must be the health symbol. The `sort`
+ * member of each column is set to the column's index. */
 struct load_kind {
 	const struct table_column *columns;
 	size_t count;
-	/* Adds the rows in their default order, and writes `extra` and `empty`. n is the master
-	 * that is shown. */
+	/* Adds the table's rows in their default order. Also writes t->extra, a note in the pane's
+	 * frame, and t->empty, the text for an empty table. n is the master that is shown. */
 	void (*fill)(struct load_table *t, const struct view_context *c, const struct node *n);
 	/* Adds the details of the selected row, for the zoomed pane. */
 	void (*details)(const struct load_row *row, const struct view_context *c,
@@ -110,12 +114,13 @@ struct load_table {
 	char extra[120], empty[200];
 };
 
-/* Returns the new row, valid until the next call. */
+/* Appends a row to the table. The returned pointer is valid until the next row is added. */
 struct load_row *load_row_add(struct load_table *t, uint64_t id, size_t item);
 void load_cell_text(struct load_row *row, size_t column, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));
 void load_cell_number(struct load_row *row, size_t column, double value, const char *text);
-/* Hashes `text` into the id `before`, and returns the new id. Start with 0. */
+/* Returns a row id that is a hash of `text` and `before`. Pass 0 as `before`, or an earlier result
+ * to hash several texts. */
 uint64_t load_row_id(uint64_t before, const char *text);
 const struct load_row *load_table_selected(const struct load_table *t);
 void load_table_paint_glyph(void *owner, size_t row, const struct pane *cell);
@@ -142,14 +147,14 @@ void load_table_selection(const struct view *v, struct selection *out);
 	.selection = load_table_selection
 
 /* --- load_causes.c --- */
-/* Returns the pane with the best evidence for the leading cause, or LOAD_CAUSES if there is
- * none. */
+/* Returns the pane that best shows the main cause of a slow master, or LOAD_CAUSES if there is no
+ * such pane. */
 enum load_pane load_causes_evidence(const struct view *v);
 /* True if the problem is a script that still runs. */
 bool load_is_script(enum problem_kind kind);
 
 /* --- load_slow_log.c --- */
-/* Writes "HGETALL cart:...". Returns out. */
+/* Formats a command from the slow log, such as "HGETALL cart:...". Returns out. */
 char *load_call_text(const struct slow_call *call, char out[static LOAD_CELL_BYTES]);
 struct action_target load_target_of_call(const struct slow_call *call);
 

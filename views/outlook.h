@@ -1,4 +1,4 @@
-/* Formats the outlook of a replica as text. */
+/* Formats a replica's lag forecast, such as the risk of a full resync, as text. */
 #ifndef VIEWS_OUTLOOK_H
 #define VIEWS_OUTLOOK_H
 
@@ -6,7 +6,7 @@
 
 #define OUTLOOK_BYTES 80
 
-/* Formats a phrase such as "full resync if the link drops", or "". Returns out. */
+/* Formats a replica's lag forecast, such as "full resync if the link drops", or "". Returns out. */
 const char *outlook_format(const struct lag_forecast *o, char out[OUTLOOK_BYTES]);
 
 #endif

@@ -7,13 +7,13 @@
 
 extern const struct view_ops roll_view;
 
-/* Shows the plan for this goal instead of the deployment's own, for a replay, in which no plan can
- * be started. NULL undoes that. */
+/* Makes the view show the plan for `goal` instead of the deployment's own rolling restart. This is
+ * for replays, in which no rolling restart can be started. A NULL goal ends the preview. */
 void roll_view_preview(struct view *v, uint32_t deployment_id, const struct roll_goal *goal);
-/* Returns the member keys of the selected step, each followed by a space. Returns "" if the
- * selected row is not a step, or the step is done. */
+/* Returns the identifiers (roll_key) of the nodes in the selected step, each followed by a space.
+ * Returns "" if the selected row is not a step, or the step is done. */
 const char *roll_view_selected(const struct view *v, bool *is_skipped);
-/* Draws the footer's key hints for this screen. */
+/* Draws the keyboard hints of the rolling-restart screen in the footer. */
 void roll_footer_draw(const struct view *v, const struct view_context *c, const struct pane *p);
 
 #endif

@@ -7,7 +7,7 @@
 #include "tui/table.h"
 #include "views/parts.h"
 
-#define SLOTS_CELLS_A_RUN 8 /* map cells for each range of slots with one owner */
+#define SLOTS_CELLS_A_RUN 8 /* cells of the slot map per contiguous range of one owner */
 
 struct owner {
 	uint32_t node_id, group_id;
@@ -17,18 +17,22 @@ struct owner {
 	char addr[ENDPOINT_TEXT_BYTES];
 	uint16_t port;
 	enum health health;
-	bool troubled; /* it has a problem to show */
-	bool silent;   /* does not answer redoubt, whatever the cluster reports */
-	bool found;    /* matches the search */
-	bool filled;   /* the texts below are set; done only for visible rows */
+	bool troubled; /* the master has a problem to show */
+	bool silent;   /* the master does not answer redoubt, whatever the cluster reports */
+	bool found;    /* the shard matches the search text */
+	/* `ranges` and `trouble` are filled in, which is done only for visible rows. */
+	bool filled;
 	char ranges[120];
 	char trouble[WITH_ADDRESSES(2, 80)];
-	/* Current figures of the shard's master, or FACT_UNKNOWN. */
+	/* The master's number of keys, commands per second, used memory, and network bytes per
+	 * second. Each may be FACT_UNKNOWN. */
 	int64_t keys, ops, memory_bytes, net_bytes;
-	bool hottest, largest; /* stands out by commands; by memory */
+	/* hottest: this shard runs clearly more commands than the average. largest: it uses clearly
+	 * more memory. */
+	bool hottest, largest;
 };
 
-/* The modes of the map, in the order of slots_modes. */
+/* What the slot map shows for each slot. The names in slots_modes have the same order. */
 enum slots_by { SLOTS_BY_OWNER, SLOTS_BY_KEYS, SLOTS_BY_LOAD, SLOTS_MODES };
 
 enum legend_kind { LEGEND_UNCOVERED, LEGEND_OPEN, LEGEND_OWNER };
@@ -36,10 +40,11 @@ enum legend_kind { LEGEND_UNCOVERED, LEGEND_OPEN, LEGEND_OWNER };
 struct legend_row {
 	uint64_t id;
 	enum legend_kind kind;
-	uint16_t rank; /* for LEGEND_OWNER */
+	uint16_t rank; /* for LEGEND_OWNER, the index in slots.owners */
 	uint32_t node_id;
 	bool is_half_open;
-	char text[SENTENCE_BYTES]; /* for the other kinds */
+	/* The row's text, for LEGEND_UNCOVERED and LEGEND_OPEN. */
+	char text[SENTENCE_BYTES];
 };
 
 /* How the search text after `/` was interpreted. */
@@ -47,29 +52,40 @@ enum slots_found { FOUND_NOTHING, FOUND_SLOT, FOUND_KEY, FOUND_SHARD, FOUND_SHAR
 
 struct slots {
 	struct view view;
-	uint16_t rank_of[SLOT_COUNT]; /* RANK_NONE: uncovered */
-	uint8_t open[SLOT_COUNT / 8]; /* bit set: migrating or importing */
-	uint8_t half[SLOT_COUNT / 8]; /* bit set: only one side reports the migration */
-	struct owner *owners;         /* by rank */
+	/* For each slot, the index of its master in `owners`; RANK_NONE: no master. */
+	uint16_t rank_of[SLOT_COUNT];
+	/* One bit per slot: the slot is migrating or importing. */
+	uint8_t open[SLOT_COUNT / 8];
+	/* One bit per slot: only one side reports the slot's migration. */
+	uint8_t half[SLOT_COUNT / 8];
+	/* The masters that own slots; rank_of holds indexes into this array. */
+	struct owner *owners;
 	size_t owner_count, owner_cap;
-	size_t runs; /* number of slot ranges with one owner */
+	size_t runs; /* number of contiguous slot ranges with the same owner */
 	struct name_widths widths;
 	struct legend_row *rows;
-	size_t row_count, row_cap, troubles; /* troubles: number of rows before the owners */
+	/* `troubles` is the number of leading rows that describe uncovered or migrating slots. The
+	 * rows of the masters follow them. */
+	size_t row_count, row_cap, troubles;
 	size_t uncovered, failing, refused, suspected, silent;
 	bool down, known;
 	enum slots_found found;
-	unsigned found_slot; /* for FOUND_SLOT and FOUND_KEY */
-	size_t found_count;  /* number of matching shards */
-	uint16_t found_rank; /* the first shard; RANK_NONE: the slot has no owner */
-	char found_replica[ENDPOINT_TEXT_BYTES]; /* the replica address that matched, or "" */
-	/* How to search for another meaning of the text, or "". */
+	/* The slot that the search found, for FOUND_SLOT and FOUND_KEY. */
+	unsigned found_slot;
+	size_t found_count; /* number of matching shards */
+	/* Index in `owners` of the first shard that the search found; RANK_NONE: none. */
+	uint16_t found_rank;
+	/* Address of the replica that matched the search, or "". */
+	char found_replica[ENDPOINT_TEXT_BYTES];
+	/* A hint for an ambiguous search text, such as "for port 7002 type :7002", or "". */
 	char found_hint[WITH_ADDRESSES(1, 80)];
 	enum slots_by by;
 	enum slot_heat_status heat_why;
-	int64_t heat[SLOT_COUNT], heat_max; /* FACT_UNKNOWN if not reported */
+	/* Each slot's number of keys or its load, depending on `by`; FACT_UNKNOWN if not reported.
+	 * heat_max is the highest value. */
+	int64_t heat[SLOT_COUNT], heat_max;
 	size_t heat_known;
-	unsigned heat_top; /* the slot with the highest value */
+	unsigned heat_top; /* the slot with the highest value in `heat` */
 	char last_filter[PROMPT_BYTES];
 };
 
@@ -88,8 +104,9 @@ void slots_table_draw(struct slots *s, const struct view_context *c, const struc
 
 /* slots_draw.c */
 enum health slots_owner_health(const struct owner *o);
-const char *slots_owner_state_text(const struct owner *o); /* ok, FAILED, ... */
-int slots_map_cells(const struct slots *s);                /* the useful number of map cells */
+const char *slots_owner_state_text(const struct owner *o); /* "ok", "FAILED", ... */
+/* Returns how many cells the slot map needs to show its ranges in enough detail. */
+int slots_map_cells(const struct slots *s);
 void slots_draw(struct view *v, const struct view_context *c, const struct pane *p, bool focused);
 
 /* slots_heat.c */
@@ -97,15 +114,15 @@ extern const char *const slots_modes[];
 bool slots_by(struct view *v, const char *way);
 void slots_heat_build(struct slots *s, const struct view_context *c, const struct deployment *d);
 bool slots_heat_is_shown(const struct slots *s);
-const char *slots_title(const struct slots *s); /* "by keys" */
-/* Draws the bar for the slots from `first` to before `end`. Draws nothing if all of them are
- * unknown. */
+const char *slots_title(const struct slots *s); /* the map's mode, such as "by keys" */
+/* Draws one cell of the slot map: a bar for the keys or the load of the slots from `first` to `end`
+ * - 1. Draws nothing if none of those slots has a known value. */
 void slots_heat_cell(const struct slots *s, const struct pane *p, int y, int x, unsigned first,
 		     unsigned end, enum style_role role);
 #define SLOTS_LEGEND_MAX   3
 #define SLOTS_LEGEND_BYTES WITH_ADDRESSES(1, 80)
-/* Formats the legend of the bars, or the reason why there are none, as pieces in order of
- * importance. Returns the number of pieces. */
+/* Formats the legend of the slot map's bars, or the reason why there are no bars. Writes separate
+ * pieces of text, the most important first, and returns their number. */
 size_t slots_heat_legend(const struct slots *s, const struct pane *p,
 			 char out[][SLOTS_LEGEND_BYTES]);
 

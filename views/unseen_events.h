@@ -14,7 +14,8 @@ struct unseen_mark {
 struct unseen {
 	struct unseen_mark *marks; /* owned */
 	size_t mark_count, mark_cap;
-	/* State of the last frame; deployment_id is 0 if it showed the past, or nothing. */
+	/* The deployment and the time of the last drawn frame. deployment_id is 0 if that frame
+	 * showed the history, or if nothing was drawn yet. */
 	struct unseen_mark drawn;
 	struct outages outages;
 	uint64_t *seqs; /* sequence numbers of critical events, oldest first; owned */
@@ -23,15 +24,15 @@ struct unseen {
 
 void unseen_done(struct unseen *u);
 void unseen_collect(struct unseen *u, const struct view_context *c);
-/* Marks everything in the last frame as seen. */
+/* Marks all outages and critical events up to the last drawn frame as seen by the operator. */
 void unseen_mark_seen(struct unseen *u);
-/* Formats the pane's title, such as "since you last looked: 3 outages, 17 s in all". The text is
- * shorter in a narrow pane, and "" if there is nothing to report. */
-#define UNSEEN_TITLE_COLUMNS 14 /* columns taken by the frame and its name */
+#define UNSEEN_TITLE_COLUMNS 14 /* width of the pane's frame and name in its title line */
+/* Formats the title of the event pane, such as "since you last looked: 3 outages, 17 s in all". The
+ * text is shorter in a narrow pane, and "" if there is nothing to report. */
 void unseen_title(const struct unseen *u, const struct view_context *c, const struct list *log,
 		  const struct pane *p, char *out, size_t size);
-/* Draws the unseen items that the log's visible rows do not show at the top of p. Returns the rest
- * of p. */
+/* Pins unseen outages and critical events at the top of p, except events that are visible in the
+ * log anyway. Returns the remaining part of p. */
 struct pane unseen_draw(struct unseen *u, const struct view_context *c, const struct list *log,
 			const struct pane *p);
 
