@@ -1,11 +1,12 @@
 /* Lays out and draws a list as a table with column titles, for any width.
  *
- * The owner defines the columns and supplies the text of each cell; the rows are those of a list
- * (tui/list.h). Each visible column gets at least its minimum width. If not all columns fit, they
- * are hidden from the highest rank down, and only columns of rank 0 are truncated. Spare width goes
- * to the columns that can use it, highest rank first. Only the cells of visible rows are requested.
+ * * The caller defines the columns and supplies the text of each cell; the rows are those of a list
+ * (tui/list.h). Each visible column gets at least its minimum width. If not all columns fit, those
+ * with the highest `rank` are hidden first. Columns of rank 0 are truncated instead. Spare width
+ * goes to the columns that can use it, highest rank first. Only the cells of visible rows are
+ * requested.
  *
- * For special layouts, a screen can change its own copy of the columns before the layout, paint
+ * * For special layouts, a screen can change its own copy of the columns before the layout, paint
  * cells that are not text, and draw lines that are not rows of cells. */
 #ifndef TUI_TABLE_H
 #define TUI_TABLE_H
@@ -18,19 +19,26 @@
 
 #define TABLE_COLUMNS_MAX 32
 #define TABLE_CELL_BYTES  512
-#define TABLE_REST        10000 /* as `most`: all the width that other columns leave */
+/* A value for table_column.most: the column takes all the width that the other columns leave. */
+#define TABLE_REST 10000
 
 struct table_column {
 	const char *title;
-	/* Minimum and maximum width, without the gap. least 0 hides the column; most 0 fixes it at
-	 * `least`. */
+	/* The column's minimum and maximum width, without the gap between columns. If `least` is 0,
+	 * the column is hidden. If `most` is 0, the width is fixed at `least`. */
 	int least, most;
-	int rank;     /* the highest is hidden first; 0 is never hidden */
+	/* If space is short, the column with the highest rank is hidden first; rank 0 is never
+	 * hidden. */
+	int rank;
 	bool right;   /* right-aligned */
-	bool by_rows; /* only as wide as the visible rows need, rounded up */
-	bool claims;  /* with by_rows: widened before columns of higher rank are placed */
-	int sort;     /* the HOT_TITLE part for a click on the title; 0: not sortable */
-	/* Draws and truncates a cell's text to `columns`. NULL means pane_text. */
+	bool by_rows; /* the column is only as wide as its visible cells need, rounded up */
+	/* With by_rows, the column gets the width it needs before columns of higher rank get
+	 * any. */
+	bool claims;
+	/* sort key that a mouse click on the title reports (as HOT_TITLE); 0: not sortable. */
+	int sort;
+	/* Optional. Draws a cell's text, truncated to a width of `columns`. The default is
+	 * pane_text. */
 	int (*text)(const struct pane *p, int y, int x, int columns, enum style_role role,
 		    const char *text);
 	/* Optional. Draws the cell itself, for example as a bar; the cell's text is not requested
@@ -39,31 +47,34 @@ struct table_column {
 };
 
 struct table_cell {
-	enum style_role role; /* defaults to STYLE_TEXT */
+	enum style_role role; /* style of the cell's text; defaults to STYLE_TEXT */
 	char text[TABLE_CELL_BYTES];
 };
 
 struct table {
 	const struct table_column *columns;
-	size_t count; /* at most TABLE_COLUMNS_MAX */
+	size_t count; /* number of columns; at most TABLE_COLUMNS_MAX */
 	void *owner;
 	void (*cell)(void *owner, size_t row, size_t column, struct table_cell *out);
-	/* Optional; called before a row's cells are drawn. It draws the row's additional lines, or
-	 * draws the whole row and returns true to skip the cells. */
+	/* Optional; called before a row's cells are drawn. The callback can draw the row's
+	 * additional lines and return false. Or it can draw the whole row and return true, which
+	 * skips the cells. */
 	bool (*line)(void *owner, size_t row, const struct pane *p);
 	/* Optional. Returns the style for the plain text of a whole row; STYLE_TEXT leaves it
 	 * unchanged. */
 	enum style_role (*tint)(void *owner, size_t row);
-	int lines;     /* lines per row; 0 means 1 */
+	int lines;     /* screen lines per table row; 0 means 1 */
 	bool untitled; /* no title line */
-	/* For many columns of similar importance: if a wide column does not fit, later ones may use
-	 * its space, and every gap is one space. */
+	/* Selects a compact layout, for many columns of similar importance. Columns are one space
+	 * apart, and a column that does not fit leaves its space to narrower ones of higher
+	 * rank. */
 	bool dense;
 	const struct table_column *sorted; /* the sort column, marked in the titles, or NULL */
-	bool falls;
-	/* table_layout fills these in. */
+	bool falls;                        /* the sort order is descending */
+	/* Whether the title line is shown. table_layout sets this, and `x` and `width`. */
 	bool titled;
-	int x[TABLE_COLUMNS_MAX], width[TABLE_COLUMNS_MAX]; /* width 0: hidden */
+	/* Position and width of each column; width 0: hidden. */
+	int x[TABLE_COLUMNS_MAX], width[TABLE_COLUMNS_MAX];
 };
 
 /* Computes the layout for a pane of that size. The pane's last column is reserved for scroll marks;
