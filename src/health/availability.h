@@ -7,7 +7,10 @@
 
 #include "model/model.h"
 
-/* X(id, the error code that clients get, or "") */
+/*
+ * Lists the reasons why a server does not serve its clients. Each row is X(enum value, error code
+ * that clients get). The code is "" if clients get no specific error.
+ */
 #define DENIALS(X)                                                                                 \
 	X(DENIED_NOT, "")                                                                          \
 	X(DENIED_NO_MASTER, "")                                                                    \
@@ -33,35 +36,44 @@ enum denial {
 enum availability_state {
 	AVAILABILITY_UNKNOWN,
 	AVAILABILITY_OK,
-	AVAILABILITY_DEGRADED, /* still served, but a pause has just begun or maxclients is reached */
+	/* Clients are still served, but a client pause has just begun or maxclients is reached. */
+	AVAILABILITY_DEGRADED,
 	AVAILABILITY_REFUSED,
 };
 
 struct availability {
 	enum availability_state state;
 	enum denial why;
-	int64_t since_ms;     /* 0: the start was not observed */
-	double refused_per_s; /* refused commands between the last two INFOs; negative: unknown */
-	char reason[112];     /* "out of memory (maxmemory 2.0 GB, noeviction)"; "" if healthy */
-	char cure[96];  /* advice for a pause or a full disk: "end it by CLIENT UNPAUSE"; else "" */
-	bool reads_too; /* the pause also blocks reads */
+	int64_t since_ms; /* when this state began; 0: redoubt did not observe the start */
+	/* Commands refused per second between the last two INFO replies; negative: unknown. */
+	double refused_per_s;
+	/*
+	 * Why clients are refused, such as "out of memory (maxmemory 2.0 GB, noeviction)"; "" if
+	 * the server is healthy.
+	 */
+	char reason[112];
+	/* Advice for a client pause or a full disk, such as "end it by CLIENT UNPAUSE"; else "". */
+	char cure[96];
+	bool reads_too; /* the client pause blocks reads as well as writes */
 };
 
-/* Returns the error code, such as "OOM"; "" if clients get no specific error. */
+/* Returns the error code that clients get for `why`, such as "OOM"; "" if there is none. */
 const char *denial_error(enum denial why);
-/* Determine whether the group's master accepts writes, and whether it serves reads. */
+/* Determines whether the group's master accepts writes. */
 void availability_of_writes(const struct model *m, const struct group *g, int64_t now_ms,
 			    struct availability *out);
+/* Determines whether the group's master serves reads. */
 void availability_of_reads(const struct model *m, const struct group *g, int64_t now_ms,
 			   struct availability *out);
 /*
- * Determines whether a node other than the master serves reads. A replica that has lost its master
- * may not.
+ * Determines whether a node other than the master serves reads. A replica that has lost the link to
+ * its master may refuse them.
  */
 void availability_of_replica_reads(const struct node *n, struct availability *out);
 /*
- * Returns the used percentage of maxmemory if it is 90 or more and the server will refuse writes at
- * the limit; else 0. A cache that evicts is always full, and gives 0.
+ * Returns the percentage of maxmemory in use if it deserves a warning; else 0. That is the case
+ * from 90 % on, if the server will refuse writes at the limit. A cache that evicts keys is always
+ * full, so it gets no warning.
  */
 int maxmemory_warning_percent(const struct node *n);
 /* Returns the bytes that count towards maxmemory, even if no limit is set; or FACT_UNKNOWN. */
@@ -71,17 +83,21 @@ int64_t maxmemory_counted_bytes(const struct info_facts *f);
  */
 bool maxmemory_evicts_nothing(const struct info_facts *f);
 /*
- * True if all that is known about n is that it refuses all clients, or all new ones. It does
- * respond, so its state is not "unknown".
+ * True if n refuses all clients, or all new ones, and has never returned INFO. The error replies
+ * prove that n is running, so its state is not "unknown".
  */
 bool node_refuses_all_clients(const struct node *n);
-/* Combines availability_of_writes for all masters: the result is refused if any master refuses. */
+/*
+ * Determines whether all masters of the deployment accept writes. The result is
+ * AVAILABILITY_REFUSED if any master refuses them.
+ */
 void availability_of_all_writes(const struct model *m, const struct deployment *d, int64_t now_ms,
 				struct availability *out);
 
 /*
- * True if a PING is needed to settle what INFO leaves open. A server that cannot save refuses PING
- * like a write (server.c:processCommand).
+ * True if redoubt must send PING to find out whether n refuses clients: n has failed to write to
+ * its disk, or has lost the link to its master. A server that refuses writes because it cannot save
+ * also refuses PING (server.c:processCommand).
  */
 bool availability_needs_ping(const struct node *n);
 /*
@@ -92,7 +108,10 @@ bool availability_needs_client_list(const struct node *n, int64_t now_ms);
 /* True if a second INFO is needed to see whether a pause or errors continue. */
 bool availability_needs_second_poll(const struct node *n);
 
-/* True if n rejects redoubt's password. It is then running, whatever other servers report. */
+/*
+ * True if n rejects redoubt's password. The rejection proves that n is running, even if other
+ * servers report it as down.
+ */
 bool node_rejects_our_password(const struct node *n);
 
 #endif

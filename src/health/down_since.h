@@ -7,19 +7,19 @@
 
 #include "model/model.h"
 
-/* True if other servers have lost contact with n as well. */
+/* True if at least one other server reports that it has lost contact with n. */
 bool node_is_lost_by_peers(const struct model *m, const struct node *n);
 /*
- * Returns since when n is down, as redoubt observed it or else as other servers report it; 0 if
- * unknown.
+ * Returns the time at which n went down; 0 if unknown. Uses redoubt's own observation if there is
+ * one, else the reports of other servers.
  */
 int64_t node_down_since(const struct model *m, const struct node *n);
 /*
- * Returns since when redoubt has lost contact with n; 0 if it has not. A hang counts from the last
- * reply, although it is only noticed after a timeout.
+ * Returns the time at which redoubt lost contact with n; 0 if contact is not lost. For a hung
+ * server this is the time of its last reply, not of the later timeout.
  */
 int64_t node_unresponsive_since(const struct node *n);
-/* Returns since when the cluster refuses clients; 0 if unknown. */
+/* Returns the time at which the cluster's outage began; 0 if unknown. */
 int64_t cluster_down_since(const struct model *m, const struct deployment *d);
 
 #endif

@@ -1,4 +1,4 @@
-/* The single health checks. Each looks at one thing, and adds the problems that it finds to a list. */
+/* Declares the individual health checks. Each adds the problems that it finds to a list. */
 #ifndef HEALTH_HEALTH_CHECKS_H
 #define HEALTH_HEALTH_CHECKS_H
 
@@ -6,7 +6,7 @@
 #include "health/health.h"
 
 /* --- one node --- */
-/* Checks a node that does not respond to redoubt. */
+/* Adds the problem that describes why n does not respond to redoubt. */
 void find_link_problems(const struct model *m, const struct node *n, bool is_master, int64_t now_ms,
 			struct problems *list);
 /* Checks the node's replication and the role that it reports. */
@@ -27,7 +27,10 @@ void find_storage_problems(const struct model *m, const struct group *g, const s
 bool node_is_down_by_disk_error(const struct node *n);
 /* Checks for repeated restarts, lost replica links and failed saves. */
 void find_node_repeats(const struct node *n, int64_t now_ms, struct problems *list);
-/* Checks for a client that still publishes to the old master. */
+/*
+ * Checks for a client that still sends PUBLISH to n after n was demoted to a replica. The new
+ * master's subscribers do not get those messages.
+ */
 void find_messages_at_replica(const struct model *m, const struct group *g, const struct node *n,
 			      int64_t now_ms, struct problems *list);
 /* Checks for a client that writes to a writable replica. */
@@ -47,7 +50,10 @@ void find_refusals(const struct model *m, const struct group *g, const struct no
 /* Runs all checks of the group and of its members. */
 void find_group_problems(const struct model *m, const struct group *g, int64_t now_ms,
 			 struct problems *list);
-/* Checks whether the master was promoted beside the old one, and clients write to both. */
+/*
+ * Checks for a split brain in standalone replication: a replica was promoted while the old master
+ * stayed a master, and clients write to both.
+ */
 void find_split_group(const struct model *m, const struct group *g, int64_t now_ms,
 		      struct problems *list);
 /* Checks whether the group's keys are lost, or about to be. */
@@ -62,12 +68,13 @@ void find_unfit_candidate(const struct model *m, const struct group *g, int64_t 
 /* Checks for an old master that no Sentinel lists as a replica yet. */
 void find_unlisted_old_master(const struct model *m, const struct group *g, struct problems *list);
 /*
- * True if a report that the master is down affects clients: the master does not respond to redoubt
- * either, or is about to be replaced.
+ * True if clients are affected when Sentinels flag the master as down. They are affected if redoubt
+ * cannot reach the master either, or if the Sentinels are about to replace it.
  */
 bool health_down_report_is_critical(const struct model *m, const struct group *g);
 /*
- * Checks whether the master is also monitored under another name, by these Sentinels or by others.
+ * Checks whether the master is also monitored under a second master name, by the group's own
+ * Sentinels or by other Sentinels.
  */
 void find_duplicate_monitoring(const struct model *m, const struct group *g, int64_t now_ms,
 			       struct problems *list);
@@ -75,8 +82,8 @@ void find_duplicate_monitoring(const struct model *m, const struct group *g, int
 void find_sentinel_problems(const struct model *m, const struct group *g, int64_t now_ms,
 			    struct problems *list);
 /*
- * Checks whether the Sentinels' promotion commands fail, or may fail, on the candidate `next`,
- * which may be NULL.
+ * Checks whether the replica `next` refuses, or may refuse, the commands with which the Sentinels
+ * would promote it. next may be NULL.
  */
 void find_promotion_obstacle(const struct model *m, const struct group *g, const struct node *next,
 			     int64_t now_ms, struct problems *list);
@@ -97,8 +104,8 @@ void find_cluster_refusal(const struct model *m, const struct node *n, bool is_m
 
 /* --- a deployment --- */
 /*
- * Returns true if redoubt has lost contact with the deployment. That is then its only problem,
- * because nothing else is known.
+ * Adds a problem and returns true if redoubt has lost contact with the whole deployment. No other
+ * check applies then, because the state of the servers is unknown.
  */
 bool find_lost_contact(const struct model *m, uint32_t deployment_id, struct problems *list);
 /* Computes the health of a node that belongs to no group. */
@@ -108,8 +115,8 @@ void health_ungrouped_node(const struct model *m, const struct node *n, int64_t 
 void health_cluster(const struct model *m, const struct deployment *d, int64_t now_ms,
 		    struct verdict *out);
 /*
- * True if some member has reported its state. Otherwise the fault may lie in the network path to
- * the deployment.
+ * True if at least one server of the deployment has ever returned INFO. If none has, the fault may
+ * lie in the network between redoubt and the deployment.
  */
 bool health_any_member_reported(const struct model *m, const struct deployment *d);
 

@@ -7,20 +7,25 @@
 
 #include "model/model.h"
 
-/* When outages overlap, the merged outage gets the kind that is listed last here. */
+/*
+ * The causes of an outage. Overlapping outages are merged into one, which gets the highest enum
+ * value among them.
+ */
 enum outage_kind {
-	OUTAGE_PROBE,     /* writes of --probe failed */
-	OUTAGE_NO_ANSWER, /* a standalone master did not respond; there is no other witness */
-	OUTAGE_REFUSED,   /* a master refused writes */
+	OUTAGE_PROBE, /* the test writes that --probe sends failed */
+	/* A standalone master did not respond to redoubt; no other server can confirm that. */
+	OUTAGE_NO_ANSWER,
+	OUTAGE_REFUSED, /* a master refused writes */
 	OUTAGE_NO_MASTER,
 	OUTAGE_CLUSTER_DOWN,
 };
 
 struct outage {
 	enum outage_kind kind;
-	int64_t from_ms, to_ms; /* monotonic */
-	bool goes_on;           /* still going on; to_ms is now */
-	uint32_t group_id;      /* 0: several, or the whole deployment */
+	int64_t from_ms, to_ms; /* start and end, on the monotonic clock */
+	bool goes_on;           /* the outage has not ended; to_ms is the current time */
+	/* The affected replication group; 0: several groups, or the whole deployment. */
+	uint32_t group_id;
 };
 
 struct outages {
@@ -38,7 +43,10 @@ void outages_of(const struct model *m, const struct deployment *d, int64_t since
 void outages_free(struct outages *list);
 
 #define OUTAGE_TEXT_BYTES (NAME_BYTES + 80)
-/* Writes "no master for 5.7 s"; where there are several masters, "cache: no master for 5.7 s". */
+/*
+ * Describes the outage: "no master for 5.7 s". If there are several masters, the master's name
+ * comes first: "cache: no master for 5.7 s".
+ */
 void outage_describe(const struct model *m, const struct outage *o,
 		     char out[static OUTAGE_TEXT_BYTES]);
 

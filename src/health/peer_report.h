@@ -8,33 +8,36 @@
 #include "model/model.h"
 
 enum peer_report_state {
-	PEER_REPORT_NONE, /* no responding member has a current report */
+	PEER_REPORT_NONE, /* no responding server has a current report on the node */
 	PEER_REPORT_UP,
 	PEER_REPORT_DOWN, /* at least one member has lost contact with the node */
 };
 
 struct peer_report {
 	enum peer_report_state word;
-	int64_t since_ms;      /* down since this time, by the servers' clocks; 0: unknown */
-	bool is_fed;           /* its master lists it as a replica with a recent acknowledgement */
-	bool link_down;        /* a running replica whose link to its master is down */
-	int64_t link_since_ms; /* 0: not known */
+	int64_t since_ms; /* when the node went down, according to the other servers; 0: unknown */
+	/*
+	 * The node's master lists it as a replica and has recently had an acknowledgement from it.
+	 */
+	bool is_fed;
+	bool link_down; /* the node is a running replica, but its link to its master is down */
+	int64_t link_since_ms; /* when the replication link went down; 0: unknown */
 };
 
 void peer_report_of(const struct model *m, const struct node *n, struct peer_report *out);
 /*
- * True if n responds to redoubt and nobody flags it as down, or if it does not respond but its
- * peers report it as up.
+ * True if n is considered up. If redoubt is connected to n, no other server may flag n as down. If
+ * redoubt is not connected, the other servers must report n as up.
  */
 bool peer_report_is_up(const struct model *m, const struct node *n);
 /*
- * True if redoubt has never had a reply from n's address, not even an error. That says nothing
- * about n's health.
+ * True if redoubt cannot connect to n and has never had a reply from it, not even an error. n may
+ * still be healthy.
  */
 bool node_is_out_of_reach(const struct node *n);
 /*
- * True if n is out of reach only because redoubt runs outside the servers' network: only the
- * targets respond, and n's peers report it as up.
+ * True if the other servers report n as up, but redoubt cannot reach n because it runs outside the
+ * servers' network. In that case only the addresses that the operator gave (the targets) respond.
  */
 bool node_is_up_but_out_of_reach(const struct model *m, const struct node *n);
 

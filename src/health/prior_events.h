@@ -8,9 +8,12 @@
 #include "model/model.h"
 
 struct prior_events {
-	bool was_replica;        /* the master was promoted since its start */
-	int64_t master_since_ms; /* 0: unknown, as after SENTINEL RESET */
-	/* The member that was restarted last while others kept running; 0: none. */
+	bool was_replica; /* the master was promoted from a replica after its process started */
+	/* When the master was promoted; 0: unknown, as after SENTINEL RESET. */
+	int64_t master_since_ms;
+	/*
+	 * The node id of the server that was restarted last while the others kept running; 0: none.
+	 */
 	uint32_t restarted_id;
 	int64_t restarted_ms;
 };

@@ -12,11 +12,16 @@
  * full addresses.
  */
 struct format_ctx {
-	const struct model *m; /* NULL: only the problem itself is known */
+	const struct model *m; /* NULL: placeholders that need the model have no value */
 	int64_t now_ms;
-	const struct short_names *names; /* NULL: full addresses */
-	const char *said, *who;          /* the values of {said} and {who}; NULL: none */
-	bool with_means, with_todo;      /* expand {means} and {todo} where the template has them */
+	const struct short_names *names; /* how to shorten addresses; NULL: write them in full */
+	/* Texts that replace the placeholders {said} and {who}; NULL: no value. */
+	const char *said, *who;
+	/*
+	 * Include the effect on clients ({means}) and the advice ({todo}) where the template has
+	 * them.
+	 */
+	bool with_means, with_todo;
 	bool without_ages, briefly;
 };
 
@@ -38,21 +43,22 @@ bool problem_expand_template(const struct format_ctx *s, const struct problem *p
  */
 enum problem_scope { SCOPE_ROW, SCOPE_NAME, SCOPE_ROLE, SCOPE_ALL };
 /*
- * Writes "replica 127.0.0.1:6381 down 8 s: Connection refused". A NULL template selects the kind's
- * `words`.
+ * Writes the problem as a sentence: "replica 127.0.0.1:6381 down 8 s: Connection refused". If
+ * template is NULL, the kind's default template (`words`) is used.
  */
 void problem_format(const struct format_ctx *s, const struct problem *p, enum problem_scope scope,
 		    const char *template, char *out, size_t size);
 
-/* Like problem_format, with the kind's `brief` template. */
+/* Writes the short form of the problem's sentence, from the kind's `brief` template. */
 void problem_format_brief(const struct format_ctx *s, const struct problem *p,
 			  enum problem_scope scope, char *out, size_t size);
 
-/*
- * problem_node_name writes a server's name as the status line shows it: "6380" if all servers share
- * a host, "10.0.0.1" if they share a port.
- */
+/* The buffer size for problem_node_name. */
 #define PROBLEM_NAME_BYTES NAME_BYTES
+/*
+ * Writes a server's name as the status line shows it: "6380" if all servers share a host,
+ * "10.0.0.1" if they share a port.
+ */
 char *problem_node_name(const struct format_ctx *s, const struct node *n,
 			char out[static PROBLEM_NAME_BYTES]);
 
@@ -60,15 +66,16 @@ char *problem_node_name(const struct format_ctx *s, const struct node *n,
 char *problem_shorten_addresses(const struct format_ctx *s, const char *text, char *out,
 				size_t size);
 
-/*
- * The result of expanding a placeholder. problem_detail_placeholder expands those that are read from the model,
- * for problem_format.c; out is empty on entry, and has room for a sentence.
- */
+/* The result of expanding one {placeholder} of a template. */
 enum placeholder_result {
-	PLACEHOLDER_UNKNOWN, /* there is no such placeholder */
+	PLACEHOLDER_UNKNOWN, /* the placeholder's name is not recognized */
 	PLACEHOLDER_MISSING, /* the placeholder has no value now */
 	PLACEHOLDER_WRITTEN,
 };
+/*
+ * Expands the placeholder `word` if its value comes from the model. Called by problem_format.c. out
+ * must be empty on entry and have room for a sentence.
+ */
 enum placeholder_result problem_detail_placeholder(const struct format_ctx *s,
 						   const struct problem *p, const char *word,
 						   char *out, size_t size);

@@ -7,7 +7,8 @@
  */
 
 /*
- * A problem whose text follows the name of a server. The name is omitted on that server's own row.
+ * Defines a problem of one server. The server's name is written before the text, except in that
+ * server's own table row.
  */
 #define NODE_PROBLEM(id, ...) PROBLEM(id, .of_node = true, __VA_ARGS__)
 
@@ -255,8 +256,8 @@ PROBLEM(PROBE_FAILS, .name = "probe-fails", .event = EVENT_CLIENT_OUTAGE, .alert
 	"keys[{in "                                                                                \
 	"full} (press L)]]"
 /*
- * In SLOW_SHARD and HOT_SHARD, {count} is the shard's busy percentage, {of} that of the other
- * shards, and {needed} the hot slot.
+ * In the rows SLOW_SHARD and HOT_SHARD, {count} is the percentage of time that the shard's master
+ * is busy. {of} is the median of the other masters, and {needed} is the number of the hot slot.
  */
 NODE_PROBLEM(SLOW_SHARD, .name = "slow-shard", .event = EVENT_SLOW, .state = "SLOW",
 	     .alert = ALERT_SLOW, .health = HEALTH_CRITICAL, .hurts = true,
@@ -272,7 +273,9 @@ NODE_PROBLEM(SLOW_SHARD, .name = "slow-shard", .event = EVENT_SLOW, .state = "SL
 #include "health/problem_kinds_slow.h"
 #include "health/problem_kinds_errors.h"
 
-/* --- what an interrupted switchover leaves behind; it explains the warnings below --- */
+/*
+ * --- leftovers of an interrupted switchover; they explain other warnings, so they rank first ---
+ */
 
 PROBLEM(SWITCHOVER_UNFINISHED, .name = "switchover-unfinished", .is_logged = true,
 	.health = HEALTH_WARNING, .words = "a switchover was not finished[; {todo}]",

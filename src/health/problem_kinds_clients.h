@@ -1,7 +1,8 @@
 /*
  * The rows of problem_kinds.h for problems that clients cause. client_checks.h finds them, and
- * client_format.c fills their placeholders. Scripts rank among the outages and the rest among the
- * warnings, so this file is included twice.
+ * client_format.c fills their placeholders. The position of a row sets its priority, so this file
+ * is included twice: among the outages for blocking scripts, and among the warnings for the other
+ * rows.
  */
 
 #define PRESS_A(does) .key = HEADLINE_ACTIONS, .key_is_todo = true, .key_does = (does)

@@ -122,7 +122,10 @@ CLOSES(OUTPUT_LIMIT, "answers", "client-output-buffer-limit")
 CLOSES(QUERY_LIMIT, "commands", "client-query-buffer-limit")
 CLOSES(CLIENTS_EVICTED, "buffers", "maxmemory-clients")
 #undef CLOSES
-/* {count} of {of} clients are back; {other} is the old master, if there is one. */
+/*
+ * The master has had no write since an outage. {count} of {of} clients have reconnected. {other} is
+ * the old master, if there was a failover.
+ */
 NODE_PROBLEM(CLIENTS_MISSING, .name = "clients-missing", .is_logged = true, .hurts = true,
 	     .health = HEALTH_WARNING,
 	     .words = "has had no write in the {time} since [it took over from {other}|its "

@@ -1,8 +1,9 @@
 /*
  * The rows of problem_kinds.h for a master that responds, but slowly: one row for each cause.
  *
- * {count} is the percentage of the time spent in the command or in forks, else in all work; {of} is
- * the percentage on a CPU. slow_format.c fills the other placeholders.
+ * {count} is the percentage of time that the master is busy. If the cause is a command or forks, it
+ * counts only the time spent in them. {of} is the percentage of time on a CPU. slow_format.c fills
+ * the other placeholders.
  */
 
 #define WAITS    "[; clients wait up to {wait}]"
@@ -20,8 +21,10 @@
 	"SLOWLOG GET there names]]]"
 
 /*
- * is: the text after "is slow", in which "it" is the server. told: the same for the status line.
- * briefly: one clause that fits into 80 columns.
+ * Defines the problem for one cause of a slow master. Three arguments describe the cause:
+ * - is: the text that follows "is slow", in which "it" means the server.
+ * - told: the text for the status line, which names the server.
+ * - briefly: a single clause that fits into 80 columns.
  */
 #define SLOW(id, row_name, is, told, briefly, advice, ...)                                         \
 	NODE_PROBLEM(SLOW_##id, .name = "slow-" row_name, .event = EVENT_SLOW, .state = "SLOW",    \
@@ -123,7 +126,10 @@ SLOW(STOPS, "stops", "it answers late again and again", "{node} answers late aga
      .load = LOAD_ENDS_WITH_FAILOVER, .cause = "its host or the network",
      .detail = "{node} answers[ up to {wait}] late, and has little to do")
 
-/* A reply is overdue, and the master's earlier activity points to a cause. */
+/*
+ * Defines the problem for a master that is stalled now. `suspect` is the likely cause, guessed from
+ * the master's earlier activity.
+ */
 #define STILL(id, row_name, suspect, advice)                                                       \
 	NODE_PROBLEM(SLOW_##id, .name = "slow-" row_name, .state = "SLOW", .alert = ALERT_SLOW,    \
 		     .health = HEALTH_WARNING, .hurts = true, .load = LOAD_SURVIVES_FAILOVER,      \
@@ -146,7 +152,7 @@ NODE_PROBLEM(
     .detail = "network[ {or disk}]: each answer takes {way}, and {node} is only {count} % busy",
     .todo = "check [{both}|the network][{in full}, any proxy, and that its host has a free CPU]")
 
-/* {needed} is the longest wait. */
+/* Replies probably wait for fsync. problem.needed is the longest delay, in ms. */
 NODE_PROBLEM(
     SLOW_DISK_LIKELY, .name = "slow-disk", .health = HEALTH_WARNING, .hurts = true,
     .load = LOAD_ENDS_WITH_FAILOVER, .cause = "its disk",

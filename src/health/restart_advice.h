@@ -13,15 +13,16 @@
  * Returns the master that n must replicate from when it starts; NULL if n can be started unchanged.
  */
 const struct node *restart_needs_replicaof(const struct model *m, const struct node *n);
-/*
- * restart_replicaof_text writes "replicaof 127.0.0.1 6380 in its configuration file, or --replicaof 127.0.0.1
- * 6380 on its command line".
- */
+/* The buffer size for restart_replicaof_text. */
 #define RESTART_REPLICAOF_BYTES WITH_ADDRESSES(2, 200)
+/*
+ * Writes how to start a server as a replica of the master `below`: "replicaof 127.0.0.1 6380 in its
+ * configuration file, or --replicaof 127.0.0.1 6380 on its command line".
+ */
 char *restart_replicaof_text(const struct node *below, char out[static RESTART_REPLICAOF_BYTES]);
 /*
- * True for a lost master whose append-only file has writes that the new master lacks. Starting it
- * as a replica would discard them.
+ * True if n is a failed master whose AOF has writes that the new master lacks. Starting n as a
+ * replica would discard those writes.
  */
 bool restart_drops_writes(const struct model *m, const struct node *n);
 

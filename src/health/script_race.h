@@ -1,7 +1,7 @@
 /*
  * Decides whether it is too late to kill the script that blocks a master. Sentinels complete a
- * failover once they have begun it, so a master that serves clients again by then is a second
- * master, and loses their writes.
+ * failover once they have begun it. If the script is killed after that point, the old master
+ * accepts writes beside the new one, and those writes are lost.
  */
 #ifndef HEALTH_SCRIPT_RACE_H
 #define HEALTH_SCRIPT_RACE_H
@@ -9,12 +9,14 @@
 #include "health/problem.h"
 
 /*
- * True while the Sentinels are replacing the blocked server, or will begin before they can notice
- * that it is back.
+ * True if killing the script on master n can no longer prevent a failover. The Sentinels have begun
+ * the failover, or will begin it before their next PING reaches n.
  */
 bool script_kill_is_too_late(const struct model *m, const struct node *n, int64_t now_ms);
 /*
- * Changes the kind of n's script problem in the list if n is being replaced or has been replaced.
+ * Updates the problem of a script that blocks n, so that its advice fits a failover. The kind
+ * becomes PROBLEM_SCRIPT_OVERTAKEN while n is being replaced, and PROBLEM_SCRIPT_REPLACED
+ * afterwards.
  */
 void script_race_revise(const struct model *m, const struct node *n, int64_t now_ms,
 			struct problems *list);

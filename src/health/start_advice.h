@@ -5,8 +5,8 @@
 #include "health/problem_format.h"
 
 /*
- * True if n needs to be started: redoubt or its peers have lost it, it does not merely hang, and no
- * peer reports it as up.
+ * True if n is down and should be started. False if n only hangs, or if another server reports it
+ * as up.
  */
 bool start_is_needed(const struct model *m, const struct node *n, int64_t now_ms);
 /* Counts the group's replicas that are up and have data. */
@@ -16,18 +16,20 @@ enum start_scope {
 	START_ALL, /* all servers of the deployment */
 	START_NODE,
 	START_SENTINELS,
-	START_MEMBERS, /* the members of a group */
+	START_MEMBERS, /* the master and replicas of one replication group */
 	START_MASTER,  /* a group's master, if starting it loses no data */
-	START_MASTERS, /* the masters of all groups, on the same condition */
+	START_MASTERS, /* every master that can be started without data loss */
 	START_FAILED,  /* the failed masters whose slots nobody serves */
 };
 struct start_selection {
 	enum start_scope which;
-	uint32_t id; /* node id or group id; else 0 */
+	/* The node id for START_NODE; the group id for START_MEMBERS and START_MASTER; else 0. */
+	uint32_t id;
 };
 /*
- * Writes "start 6382 or 6383 as a replica of 6380". For a hung server it advises checking the host
- * instead. Returns false if none of the servers is down.
+ * Writes advice to start the selected servers that are down: "start 6382 or 6383 as a replica of
+ * 6380". For a hung server, the advice is to check its host. Returns false if no selected server is
+ * down or hung.
  */
 bool start_advice_text(const struct format_ctx *s, const struct deployment *d,
 		       struct start_selection who, char *out, size_t size);
