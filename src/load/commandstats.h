@@ -5,17 +5,18 @@
 #include "load/load.h"
 
 /*
- * The argument of ASK_COMMANDS while the master is displayed: keep all commands and their history.
+ * The argument of the commandstats request (ASK_COMMANDS) while the master is on screen. It makes
+ * the model store all commands and their history, not only the costly ones.
  */
 #define COMMANDSTATS_KEEP_ALL "all"
 /*
- * Without load details, a command is kept only if it has taken this much time since the server's
- * start.
+ * A command's statistics are stored only if its total time since the server's start reaches this
+ * many microseconds. A master that has a struct load_detail stores all commands.
  */
 #define LOAD_COMMAND_LEAST_US 20000
 
 void commandstats_observe(const struct model *m, const struct observation *obs, struct node *n);
-/* Records these calls as the cause of the master's stall. */
+/* Records the command in `calls` as the cause of the master's last stall. */
 void load_set_stall_cause(const struct model *m, struct load *l, const struct command_stat *calls);
 /* True for EVAL, FCALL and their variants. */
 bool command_is_script(const char *name);
@@ -25,14 +26,15 @@ bool command_takes_keys(const char *name);
 bool command_forks(const char *name);
 
 /*
- * Sums each command's statistics over about the last ten seconds, largest first. Returns the number
- * of commands, and sets *ms to the length of the period.
+ * Sums each command's calls and time over about the last ten seconds. The command with the most
+ * time comes first. Returns the number of commands, and sets *ms to the length of the period.
  */
 size_t command_history_recent(const struct load *l, int64_t now_ms,
 			      struct command_stat out[static COMMAND_STATS_MAX], int64_t *ms);
 /*
- * Writes the command's share of the time, in percent, for `count` steps up to now, oldest first.
- * NAN: not measured.
+ * Writes the percentage of the master's time that the command `name` took, as `count` samples that
+ * are step_ms apart and end at now_ms. The oldest sample is first. A sample that was not measured
+ * is NAN.
  */
 void command_history_series(const struct load *l, const char *name, int64_t now_ms, int64_t step_ms,
 			    float *out, size_t count);

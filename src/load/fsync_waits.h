@@ -1,7 +1,7 @@
 /*
- * Detects waits for the disk under appendfsync always, which no counter shows before Redis 7.2. A
- * request waits for the rest of the running fsync, so the delays are uneven and some replies are
- * prompt.
+ * Detects from reply latency that a master with appendfsync always waits for its disk. Before Redis
+ * 7.2 no INFO counter shows these waits. A request waits only for the rest of the running fsync, so
+ * the delays vary and some replies are not delayed at all.
  */
 #ifndef LOAD_FSYNC_WAITS_H
 #define LOAD_FSYNC_WAITS_H
@@ -10,7 +10,10 @@
 
 /* Records the round-trip time of one INFO request to the master. */
 void fsync_waits_observe(const struct model *m, struct node *n, int64_t ms);
-/* True if no counter of this master would show that it waits for its disk. */
+/*
+ * True if n is a master with AOF whose INFO cannot show fsync waits, because it lacks the event
+ * loop time (before Redis 7.2).
+ */
 bool fsync_waits_are_uncounted(const struct node *n);
 
 #endif

@@ -5,7 +5,7 @@
 #include "load/load_history.h"
 #include "load/slow_causes.h"
 
-/* Fills in the problem and returns true if n is the master of a hot shard. */
+/* True if n is a cluster master that is far busier than the others. Then fills in *out. */
 bool hot_shard_problem(const struct node *n, struct problem *out);
 /* Returns the interval at which to poll n's slot statistics; 0: do not poll. */
 int64_t hot_shard_poll_interval_ms(const struct model *m, const struct node *n);

@@ -8,11 +8,14 @@
 #include "load/slow_log_facts.h"
 #include "model/model.h"
 
-/* X(id, its name in recordings). Times are milliseconds of the main thread. */
+/*
+ * Lists the INFO counters that measure load. Each row is X(enum value, name in recordings).
+ * Counters that end in _MS are milliseconds of the server's main thread.
+ */
 #define LOAD_COUNTERS(X)                                                                           \
-	X(LOAD_BUSY_MS, "busy")            /* not waiting for events; 7.2+ */                      \
+	X(LOAD_BUSY_MS, "busy")            /* event loop time; Redis 7.2+ */                       \
 	X(LOAD_COMMANDS_MS, "in commands") /* 7.2+; else from commandstats */                      \
-	X(LOAD_CPU_MS, "on a cpu")         /* 6.2+ */                                              \
+	X(LOAD_CPU_MS, "on a cpu")         /* CPU time; Redis 6.2+ */                              \
 	X(LOAD_COMMANDS, "commands")                                                               \
 	X(LOAD_CONNECTIONS, "connections")                                                         \
 	X(LOAD_FORKS, "forks")                                                                     \
@@ -20,7 +23,7 @@
 	X(LOAD_EVICTED, "evicted")                                                                 \
 	X(LOAD_EXPIRED, "expired")                                                                 \
 	X(LOAD_EXPIRY_MS, "in expiry")                                                             \
-	X(LOAD_SENT_BYTES, "sent") /* spans exclude replication traffic */                         \
+	X(LOAD_SENT_BYTES, "sent") /* deltas exclude bytes sent to replicas */                     \
 	X(LOAD_STREAM_BYTES, "replicated")
 
 enum load_counter {
@@ -30,31 +33,41 @@ enum load_counter {
 	    LOAD_COUNTER_COUNT
 };
 
-/* Upper bound of every figure in a span, which keeps sums and products from overflowing. */
+/* The upper bound of every load measurement. It prevents overflow in sums and products. */
 #define LOAD_FIGURE_MAX (INT64_C(1) << 40)
 
 /*
- * The measurements between two INFO replies, usually about two seconds apart. A stall ends a span
- * early. The struct can also hold the sum of several spans.
+ * The load measurements of one interval (a "span") between two INFO replies, usually about two
+ * seconds long. A stall ends the interval early. The struct can also hold the sum of several
+ * intervals.
  */
 struct load_span {
 	int64_t from_ms, ms;
-	int64_t grown[LOAD_COUNTER_COUNT]; /* counter deltas; 0 if the server lacks the counter */
+	/* Increase of each INFO counter in the interval; 0 if the server lacks the counter. */
+	int64_t grown[LOAD_COUNTER_COUNT];
 	int64_t late_ms; /* highest reply latency, minus the link's base round-trip time */
 	int64_t mean_late_ms;
-	int64_t answers, queued; /* INFO replies; those that had to queue (before Redis 7.2) */
+	/*
+	 * answers counts the INFO replies in the interval. queued counts those that waited behind
+	 * other clients' commands (only before Redis 7.2).
+	 */
+	int64_t answers, queued;
 	int64_t fork_ms;
 	int64_t swapped_bytes; /* used memory that is not resident; 0: negligible */
 	bool overdue; /* two INFO requests in a row timed out, though the server ran in between */
-	bool appends; /* AOF is enabled */
+	bool appends; /* the master has AOF enabled */
 	bool io_threads; /* I/O threads are active; the main thread spins while waiting for them */
-	bool crowded;    /* redoubt watches more than LOAD_MANY_NODES nodes */
-	bool syncs;      /* a full resync is running */
-	bool above_maxmemory; /* eviction has not kept up for a while */
-	bool fork_stopped;    /* the fork of a large process took long */
-	bool command_stopped; /* `command` blocked clients for a second or more */
+	/* redoubt monitors more than LOAD_MANY_NODES nodes, so its own work may delay replies. */
+	bool crowded;
+	bool syncs;           /* the master is serving a full resync */
+	bool above_maxmemory; /* memory use has exceeded maxmemory for 250 ms or more */
+	/* A fork stalled the master for 200 ms or more; set only from 100 MB of used memory. */
+	bool fork_stopped;
+	/* A single command, named in `command`, blocked clients for a second or more. */
+	bool command_stopped;
 	/*
-	 * The command that took most of measured_ms according to commandstats. All 0 if
+	 * The figures of the costliest command, from INFO commandstats. Within a period of
+	 * measured_ms, it was called `calls` times and ran for command_ms. All are 0 if
 	 * commandstats were not requested.
 	 */
 	int64_t measured_ms, command_ms, calls;
@@ -63,15 +76,16 @@ struct load_span {
 
 /* The last stall: a reply that was delayed by a second or more. */
 struct load_stop {
-	int64_t from_ms, ms;              /* 0: there was none */
-	bool is_open;                     /* waiting for commandstats to show the cause */
-	bool is_told;                     /* the event was logged, or the stall needs none */
-	char command[COMMAND_NAME_BYTES]; /* ran for most of the stall; "": unknown */
+	int64_t from_ms, ms; /* start and duration of the stall; 0: no stall yet */
+	bool is_open;        /* redoubt is waiting for commandstats to show the cause */
+	bool is_told;        /* the stall's event has been logged, or no event is needed */
+	/* The command that ran for most of the stall; "": unknown. */
+	char command[COMMAND_NAME_BYTES];
 };
 
 /*
- * The growth of one command's statistics in an interval. A row with an empty name is the header of
- * an interval, and holds its time.
+ * The calls and the time of one command in one interval. In a list, each interval starts with a
+ * header row, which has an empty name and holds the interval's end (until_ms) and length (ms).
  */
 struct command_use {
 	char name[COMMAND_NAME_BYTES];
@@ -90,30 +104,42 @@ struct load_log {
 	struct slow_call *calls; /* newest first; owned */
 	size_t count;
 	int64_t at_ms;             /* time of the reply or error; 0: none yet */
-	enum server_error refused; /* ERROR_NONE: the request was not refused */
+	enum server_error refused; /* the server's error reply; ERROR_NONE if there was none */
 	bool is_due;
 };
 
-/* Details that are kept only for a master that shows signs of slowness or is displayed. */
+/* Additional load data, allocated only for a master that may be slow or is on screen. */
 struct load_detail {
-	int64_t needed_ms;                /* when the details were last needed */
-	struct command_uses recent, past; /* last 10 s; last 10 min of the costliest commands */
+	int64_t needed_ms; /* when this struct was last used; it is freed 10 min later */
+	/*
+	 * Command history: `recent` covers the last 10 s; `past` covers the last 10 min, for the
+	 * costliest commands only.
+	 */
+	struct command_uses recent, past;
 	struct load_log slow_log, large_replies;
-	char cause[WITH_ADDRESSES(1, 96)]; /* of a slow master, for the event that ends it */
+	/* Why the master is slow; quoted in the event that is logged when the slowness ends. */
+	char cause[WITH_ADDRESSES(1, 96)];
 };
 
-/* A run of replies that probably waited for an fsync; see fsync_waits.h. */
+/* Statistics on a series of INFO replies that were probably delayed by fsync. */
 struct fsync_waits {
-	int64_t from_ms; /* 0: there is none */
+	int64_t from_ms; /* when the series of late replies began; 0: no series */
 	int64_t answers, late_answers, prompt_in_a_row;
-	int64_t sum_ms, least_ms, most_ms; /* delays of these replies */
+	/*
+	 * Reply delays in the series: the sum over the late replies, the shortest delay, and the
+	 * longest.
+	 */
+	int64_t sum_ms, least_ms, most_ms;
 	bool is_told;
 };
 
 #define LOAD_SPANS_MAX 8
-/* With more nodes than this, redoubt's own work can delay replies. */
+/* If redoubt monitors more nodes than this, its own work can make replies look late. */
 #define LOAD_MANY_NODES 100
-/* A reply that is delayed this long ends its span, so that the span shows the cause. */
+/*
+ * A reply that is delayed this long ends the current measurement interval early, so that the
+ * interval's counters show the cause of the delay.
+ */
 #define LOAD_HELD_MS  850
 #define LOAD_STALL_MS 1000
 /* Below this many commands per second, a late reply is not attributed to queueing. */
@@ -122,46 +148,67 @@ struct fsync_waits {
 struct load {
 	char run_id[ID_BYTES];
 	int64_t first_ms;
-	/* The current span. */
+	/*
+	 * counts holds the INFO counters at the start of the current measurement interval.
+	 * counted_ms is the time of that start.
+	 */
 	int64_t counts[LOAD_COUNTER_COUNT], counted_ms;
 	int64_t late_ms, late_sum_ms, answers, queued;
 	bool overdue;
 	int64_t owed_ms; /* send time of a request that timed out, if no reply has come since */
-	int64_t timeouts, timeout_ms; /* consecutive INFO timeouts; time of the last one */
-	/* The lowest round-trip times of the current five-minute window and the previous one. */
+	/* Number of consecutive INFO timeouts, and the time of the last one. */
+	int64_t timeouts, timeout_ms;
+	/*
+	 * quickest_ms is the lowest round-trip time in the five-minute window that began at
+	 * quickest_from_ms. was_quickest_ms is the lowest in the window before.
+	 */
 	int64_t quickest_ms, was_quickest_ms, quickest_from_ms;
 	/*
-	 * Every reply since delayed_ms was late, and took at least delay_ms. 0: the last reply was
-	 * not late.
+	 * The current series of late replies: delayed_ms is when it began, and delay_ms is its
+	 * lowest round-trip time. Both are 0 if the last reply was not late.
 	 */
 	int64_t delayed_ms, delay_ms;
-	int64_t delayed_answers, even_answers; /* since delayed_ms; those near delay_ms */
+	/*
+	 * delayed_answers counts the consecutive late replies. even_answers counts those whose
+	 * round-trip time is close to the lowest one (delay_ms).
+	 */
+	int64_t delayed_answers, even_answers;
 	struct fsync_waits fsyncs;
-	/* The spans since the first one that looked slow; owned. */
+	/* The latest measurement intervals, starting with the first one that looked slow; owned. */
 	struct load_span *spans;
 	size_t span_count;
-	bool unjudged; /* the last span has not been evaluated yet */
+	bool unjudged; /* the last measurement interval has not been evaluated yet */
 	/*
-	 * The last commandstats; owned. Commands with negligible time are omitted unless
-	 * commands_whole is set.
+	 * The last reply to INFO commandstats; owned. Commands with negligible time are omitted
+	 * unless commands_whole is true.
 	 */
 	struct command_stat *commands;
 	size_t command_count;
 	bool commands_whole;
-	int64_t commands_ms; /* time of these commandstats; 0: none */
-	int64_t asked_ms;    /* time of the last reply or error to the request */
+	int64_t commands_ms; /* when the last commandstats reply arrived; 0: none yet */
+	int64_t asked_ms;    /* time of the last reply or error to INFO commandstats */
 	bool commands_due;
-	bool had_long_calls; /* between the last two commandstats */
-	bool had_scripts;    /* in that time scripts took longer than any other command */
+	/* Between the last two commandstats replies, a command averaged 10 ms or more per call. */
+	bool had_long_calls;
+	/* Scripts were the costliest command between the last two commandstats replies. */
+	bool had_scripts;
 	struct load_stop stop;
-	struct load_detail *detail; /* owned, or NULL */
-	/* The result of the evaluation; set by slow_events.c. */
-	int64_t slow_ms;       /* slow since this time; 0: not slow */
-	bool begin_is_logged;  /* slow_ms is the real start, and may be before first_ms */
-	int64_t stopped_ms;    /* if `told` is a single stall, its end; else 0 */
-	int64_t confirmed_ms;  /* when `told` last confirmed the slowness */
-	int64_t longest_ms;    /* the longest stall since slow_ms */
-	struct load_span told; /* the evidence of slowness; else the last span */
+	struct load_detail *detail; /* command history and slow log; owned; NULL until needed */
+	/* --- whether the master is slow; slow_events.c sets the remaining members --- */
+	int64_t slow_ms; /* when the master became slow; 0: it is not slow */
+	/*
+	 * The slow log shows when the slowness began, so slow_ms is exact even if it is earlier
+	 * than the first poll.
+	 */
+	bool begin_is_logged;
+	int64_t stopped_ms;   /* end time of a single stall that is being reported; else 0 */
+	int64_t confirmed_ms; /* when the measurements last showed the master to be slow */
+	int64_t longest_ms;   /* duration of the longest stall since the master became slow */
+	/*
+	 * The measurements that redoubt reports: those that show the slowness, or else the last
+	 * interval.
+	 */
+	struct load_span told;
 };
 
 void load_free(struct load *l);
@@ -169,28 +216,28 @@ void load_free(struct load *l);
 void load_observe_reply(const struct model *m, const struct observation *obs, struct node *n);
 /* Updates the measurements from the INFO reply that was just applied. */
 void load_observe_info(const struct model *m, const struct observation *obs, struct node *n);
-/* Forgets the oldest spans. */
+/* Removes the `count` oldest measurement intervals from l->spans. */
 void load_drop_spans(struct load *l, size_t count);
 /*
- * Returns the span that has just ended and has not been evaluated, so that commandstats can still
- * be added; else NULL.
+ * Returns the measurement interval that has just ended, if it has not been evaluated yet; else
+ * NULL. The caller can still add commandstats to it.
  */
 struct load_span *load_pending_span(const struct load *l);
 /*
- * True if the slow log has shown the master to be slow before any span has ended. The first span
- * may then be shorter.
+ * True if the slow log shows the master to be slow, but no INFO counter deltas exist yet. The first
+ * measurement interval is then shortened.
  */
 bool load_lacks_counters(const struct load *l);
 /*
- * Returns the span's busy time: the event loop time if the server reports it, else the larger of
- * command time and CPU time.
+ * Returns how long the main thread was busy in the interval s. This is the event loop time if the
+ * server reports it, else the larger of command time and CPU time.
  */
 int64_t load_busy_ms(const struct load_span *s);
 /* Returns the link's base round-trip time: the lowest of the last five to ten minutes. */
 int64_t load_base_rtt_ms(const struct load *l);
 /* Clamps a figure to 0..LOAD_FIGURE_MAX. */
 int64_t load_clamp(int64_t figure);
-/* Returns l->detail, allocating it if needed, and keeps it for ten more minutes. */
+/* Returns l->detail, allocating it if needed, and postpones freeing it for ten minutes. */
 struct load_detail *load_obtain_detail(struct load *l, int64_t now_ms);
 
 #endif

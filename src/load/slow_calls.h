@@ -4,24 +4,45 @@
 
 #include "load/load.h"
 
-/* Applies the reply or error to ASK_SLOW_LOG or ASK_LARGE_REPLIES. */
+/* Stores the reply or error to a request for the slow log or for the log of large replies. */
 void slow_calls_observe(const struct model *m, const struct observation *obs, struct node *n);
-/* Returns the log that request q fetches; it is empty before the first reply. l may be NULL. */
+/*
+ * Returns the stored slow log if q is ASK_SLOW_LOG, else the log of large replies. The log is empty
+ * before the first reply. l may be NULL.
+ */
 const struct load_log *slow_calls_of(const struct load *l, enum question q);
 /*
- * True if the log was never fetched or is at least `ms` old. After a permanent error, ten minutes
- * replace `ms`.
+ * True if the log should be fetched again: it was never fetched, or is at least `ms` old. After a
+ * permanent error such as NOPERM, the age limit is ten minutes instead.
  */
 bool slow_calls_are_older(const struct load_log *log, int64_t now_ms, int64_t ms);
 
-/* The client and the key behind a set of slow calls. The pointers point into the log. */
+/*
+ * The client and the key that are responsible for a group of slow log entries. The pointers point
+ * into the log.
+ */
 struct slow_call_source {
 	size_t calls, clients;
-	int64_t longest;                /* the largest amount */
-	const struct slow_call *client; /* newest call of a client with 75 % or more; or NULL */
-	const struct slow_call *key;    /* newest call with a key in 75 % or more; or NULL */
+	/*
+	 * Duration of the longest call in microseconds; in the log of large replies, the largest
+	 * size in bytes.
+	 */
+	int64_t longest;
+	/*
+	 * The newest call of the client that made at least 75 % of the calls; NULL if no client
+	 * did.
+	 */
+	const struct slow_call *client;
+	/*
+	 * The newest call on the key that at least 75 % of the calls used; NULL if no key
+	 * dominates.
+	 */
+	const struct slow_call *key;
 };
-/* Analyses the calls of `command` (NULL: all commands) since from_ms. */
+/*
+ * Finds the client and the key that dominate the logged calls of `command` since from_ms. A NULL
+ * command selects all commands.
+ */
 void slow_calls_find_source(const struct load_log *log, const char *command, int64_t from_ms,
 			    struct slow_call_source *out);
 /* Writes the client's name, else its host. */
@@ -29,11 +50,22 @@ char *slow_call_client(const struct slow_call *c, char out[static SLOW_ADDR_BYTE
 
 /* A series of slow calls of one command that was still going on when the log was read. */
 struct slow_call_series {
-	struct load_span span; /* the last ten seconds: duration and command only, no counters */
+	/*
+	 * The last ten seconds of the series; only the times and the command figures are filled in,
+	 * not the INFO counters.
+	 */
+	struct load_span span;
 	int64_t began_ms;
-	bool begin_is_logged; /* false: older calls have dropped out of the log */
+	/*
+	 * began_ms is the real start of the series; false if older calls may have dropped out of
+	 * the slow log.
+	 */
+	bool begin_is_logged;
 };
-/* Finds such a series. Returns false if the log shows none or is out of date. */
+/*
+ * Finds an ongoing series of slow calls of one command in the slow log. Returns false if there is
+ * none, or if the stored log is out of date.
+ */
 bool slow_calls_find_series(const struct load *l, int64_t now_ms, struct slow_call_series *out);
 
 #endif

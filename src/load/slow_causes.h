@@ -11,17 +11,23 @@
 
 struct slow_causes {
 	/*
-	 * The main cause first, then by `share` (0 if unknown). A cause's row says whether it
+	 * The causes of slowness: the main one first, then the others by decreasing share of the
+	 * master's time. An unknown share counts as 0. slow_survives_failover tells whether a cause
 	 * persists after a failover.
 	 */
 	struct problem items[SLOW_CAUSES_MAX];
 	size_t count;
-	bool is_slow; /* false: the causes are only warnings or informational */
-	int64_t mean_wait_ms, longest_stop_ms; /* FACT_UNKNOWN unless is_slow */
+	/* The master is slow; if false, the causes are only warnings or informational. */
+	bool is_slow;
+	/*
+	 * A client's average wait, and the longest stall; both are FACT_UNKNOWN if the master is
+	 * not slow.
+	 */
+	int64_t mean_wait_ms, longest_stop_ms;
 };
 void slow_causes_of(const struct model *m, const struct node *n, int64_t now_ms,
 		    struct slow_causes *out);
-/* Returns the group's master and fills in at least one cause if it is slow; else returns NULL. */
+/* Returns the group's master if it is slow, and stores at least one cause in *out; else NULL. */
 const struct node *slow_master_of(const struct model *m, const struct group *g, int64_t now_ms,
 				  struct slow_causes *out);
 /* True if the cause would persist on a new master. */
@@ -41,26 +47,31 @@ void slow_ruled_out_text(const struct node *n, const struct slow_causes *causes,
 			 char *out, size_t size);
 
 /*
- * The main thread's times as fractions of 1, in the spans that make the master slow or else in the
- * last span. Negative: unknown.
+ * The fractions of time (0 to 1) that the main thread was busy, in commands, and on a CPU; negative
+ * if unknown. They cover the period of slowness, or else the last measurement interval.
  */
 struct slow_times {
 	double busy, in_commands, on_cpu;
 };
 struct slow_times slow_times_of(const struct node *n);
-/* Returns the current minimum round-trip time to n. n->load must be set. */
+/* Returns the current minimum round-trip time to n. n->load must not be NULL. */
 int64_t slow_network_ms(const struct node *n);
 
 struct command_row {
 	char name[COMMAND_NAME_BYTES];
-	double share; /* fraction of the time, 0 to 1 */
+	double share; /* the command's fraction of the master's time, 0 to 1 */
 	double per_second, each_ms;
-	int64_t longest_us;           /* from the slow log; 0: no entry in this period */
-	char client[SLOW_ADDR_BYTES]; /* "report", "2 clients", or "" */
+	/* Duration of the longest call in the slow log; 0: no entry in the measured period. */
+	int64_t longest_us;
+	/*
+	 * Who sent the slow calls: a client's name or host, a count ("2 clients"), or "" if
+	 * unknown.
+	 */
+	char client[SLOW_ADDR_BYTES];
 	bool is_cause;
 };
 struct command_table {
-	struct command_row rows[COMMAND_STATS_MAX]; /* sorted by share */
+	struct command_row rows[COMMAND_STATS_MAX]; /* the command with the most time first */
 	size_t count;
 	int64_t ms; /* length of the measured period; 0: none yet */
 };

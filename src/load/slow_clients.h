@@ -8,13 +8,13 @@
 #include "clients/client_checks.h"
 
 /*
- * Returns the application, or NULL unless a client list taken during the problem points to exactly
- * one.
+ * Returns the application that likely causes n's load problem of the given kind. Returns NULL
+ * unless a CLIENT LIST taken during the problem points to exactly one application.
  */
 const struct application *slow_likely_client(const struct node *n, enum problem_kind kind);
 /*
- * True if the server's command count for the application points to it. Otherwise the only evidence
- * is its last command.
+ * True if application a sends at least half of n's commands, by the command counts in CLIENT LIST.
+ * If false, only a's last command suggests that it causes the load.
  */
 bool slow_client_sends_most(const struct node *n, const struct application *a);
 enum client_list_need client_list_need_for_load(const struct node *n);

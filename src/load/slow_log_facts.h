@@ -16,18 +16,32 @@
 struct slow_call {
 	int64_t id;     /* the server's entry id, used to fetch the full entry again */
 	int64_t wall_s; /* end of the call, by the server's clock */
-	int64_t at_ms;  /* wall_s on the model's clock, within a second; may be negative */
-	int64_t amount; /* microseconds; in the log of large replies, bytes */
+	/* End of the call on redoubt's monotonic clock, accurate to a second; may be negative. */
+	int64_t at_ms;
+	/*
+	 * Duration of the call in microseconds; in the log of large replies, the reply's size in
+	 * bytes.
+	 */
+	int64_t amount;
 	int64_t arguments;
-	int64_t key_bytes;  /* 0: the command has no key */
-	int64_t key_number; /* equal for calls with the same key in one reply; 0: no key */
-	char command[COMMAND_NAME_BYTES]; /* as in commandstats; "?": not listed there */
-	char key[SLOW_KEY_BYTES];         /* prefix up to the first colon: "cart:"; "": none fits */
-	char client[SLOW_CLIENT_BYTES];   /* the client's name, or "" */
+	int64_t key_bytes; /* length of the key's name; 0: the command has no key */
+	/*
+	 * Identifies the key without its name: within one reply, calls on the same key have the
+	 * same number; 0: no key.
+	 */
+	int64_t key_number;
+	/* The command's name as in commandstats; "?" if it is not listed there. */
+	char command[COMMAND_NAME_BYTES];
+	/*
+	 * The key's prefix up to the first colon, such as "cart:"; "" if there is no prefix that
+	 * fits.
+	 */
+	char key[SLOW_KEY_BYTES];
+	char client[SLOW_CLIENT_BYTES]; /* the client's name, or "" */
 	char addr[SLOW_ADDR_BYTES];
 };
 
-/* The newest call is first. */
+/* The entries of one slow log reply, newest first. */
 struct slow_log_facts {
 	struct slow_call items[SLOW_CALLS_MAX];
 	size_t count;

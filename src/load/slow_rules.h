@@ -1,6 +1,6 @@
 /*
- * Defines the causes of a slow master as rules on one span of load.h. They match the table in
- * docs/slow.md.
+ * Defines one rule for each cause of a slow master. A rule tests the measurements of one interval
+ * (struct load_span). The rules match the table in docs/slow.md.
  */
 #ifndef LOAD_SLOW_RULES_H
 #define LOAD_SLOW_RULES_H
@@ -10,29 +10,36 @@
 
 struct slow_rule {
 	enum problem_kind kind;
-	bool (*holds)(const struct load_span *s);      /* this cause alone makes the master slow */
-	bool (*adds)(const struct load_span *s);       /* it adds to another cause; may be NULL */
-	int64_t (*took_ms)(const struct load_span *s); /* the time that it explains */
-	enum load_counter rate;                        /* the counter whose rate its text shows */
-	bool is_vague;                                 /* reported only if no other rule holds */
+	/* True if this cause alone makes the master slow in the interval s. */
+	bool (*holds)(const struct load_span *s);
+	/* True if this cause contributes once another rule has matched; may be NULL. */
+	bool (*adds)(const struct load_span *s);
+	/* Returns how much of the interval's time this cause took. */
+	int64_t (*took_ms)(const struct load_span *s);
+	enum load_counter rate; /* the counter that the problem's text shows per second */
+	bool is_vague; /* the cause is unspecific, and is reported only if no other rule matches */
 };
 
 #define SLOW_RULES_MAX 8
 /*
- * Finds the rules that explain a slow span, sorted by the time that they explain. Returns their
- * number; 0 if the span is not slow.
+ * Finds the rules that explain why the master was slow in the interval s. The cause that took the
+ * most time comes first. Returns the number of rules; 0 if the master was not slow.
  */
 size_t slow_rules_of(const struct load_span *s, const struct slow_rule *out[static SLOW_RULES_MAX]);
-/* Returns the kind of the first such rule; PROBLEM_NONE if the span is not slow. */
+/* Returns the main cause of slowness in the interval s; PROBLEM_NONE if there is none. */
 enum problem_kind slow_cause(const struct load_span *s);
 bool slow_by_command(const struct load_span *s);
 bool slow_by_replies(const struct load_span *s);
 bool slow_replies_are_big(const struct load_span *s);
 /*
- * slow_may_queue is true if the span's few replies suggest a saturated main thread, slow_by_queue
- * if there are enough replies to show it.
+ * True if the main thread seems saturated: under a high command rate, most INFO requests had to
+ * wait behind other commands. A few replies are enough for this suspicion.
  */
 bool slow_may_queue(const struct load_span *s);
+/*
+ * True if enough INFO requests had to wait to prove that the main thread is saturated, although its
+ * CPU time does not show that.
+ */
 bool slow_by_queue(const struct load_span *s);
 /* Without TLS, it takes this many new connections per second to slow a master down. */
 #define SLOW_PLAIN_CONNECTIONS 2500
@@ -41,7 +48,7 @@ bool slow_by_queue(const struct load_span *s);
  * True if waits for appendfsync always would look like network delay, as they do before Redis 7.2.
  */
 bool slow_hides_disk(const struct load_span *s);
-/* True if the span has a stall that the server's own figures confirm. */
+/* True if the interval s has a stall that is explained by a command, a fork or a late fsync. */
 bool slow_has_stall(const struct load_span *s);
 
 /* Returns a client's estimated average wait. */
