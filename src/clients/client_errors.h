@@ -13,19 +13,21 @@
  * whether they still grow.
  */
 bool client_errors_need_second_poll(const struct node *n);
-/* True while the counter for this fault grows, whether or not that counts as a problem. */
+/* True while n's error counter for `fault` grows, even if that is not reported as a problem. */
 bool client_errors_are_growing(const struct node *n, enum client_fault fault);
-/* Returns the current run of errors for this fault if it is reported as a problem; else NULL. */
+/*
+ * Returns n's current series of errors of type `fault` if it is reported as a problem; else NULL.
+ */
 const struct error_run *client_errors_of(const struct node *n, enum client_fault fault);
 /*
- * True if these errors are a problem, but are not reported until the server has been asked for the
- * affected client.
+ * True if n's errors of type `fault` are a problem whose report is delayed until CLIENT LIST or ACL
+ * LOG has been queried for the affected client.
  */
 bool client_errors_await_culprit(const struct model *m, const struct node *n,
 				 enum client_fault fault);
 /*
- * True while NOPERM errors are attributed to an optional command (CLIENT SETNAME or SETINFO). The
- * next denied command may be an essential one.
+ * True while n's NOPERM errors seem to come from an optional command (CLIENT SETNAME or SETINFO).
+ * This is provisional: the next denied command may be an essential one.
  */
 bool client_errors_seem_harmless(const struct node *n);
 /* True for a replica that accepts writes from clients. */
@@ -38,14 +40,17 @@ bool client_writes_to_writable_replica(const struct node *n);
 /* True if the server has so many clients that CLIENT LIST would stall it. */
 bool client_list_is_long(const struct node *n);
 /*
- * Returns the client that has this fault, or NULL if the server has not been asked. The address is
- * empty if the server's reply named no client.
+ * Returns the client that gets the errors of type `fault`; NULL if n has not been queried for it.
+ * The client's address is empty if n's reply named no client.
  */
 const struct culprit *culprit_of(const struct node *n, enum client_fault fault);
-/* Writes "billing at 10.0.0.7", or "a client at 10.0.0.7". */
+/* Names the client: "billing at 10.0.0.7", or "a client at 10.0.0.7". */
 void culprit_text(const struct culprit *c, char *out, size_t size);
 
-/* Counts the connections that maxclients limits (networking.c:acceptCommonHandler); connected_clients must be known. */
+/*
+ * Returns the number of connections that count towards maxclients
+ * (networking.c:acceptCommonHandler). f->connected_clients must be known.
+ */
 int64_t clients_counted_for_maxclients(const struct info_facts *f);
 /* True if the server is so close to maxclients that the limit explains rejected connections. */
 bool clients_near_maxclients(const struct info_facts *f);
@@ -55,9 +60,9 @@ bool clients_near_maxclients(const struct info_facts *f);
  */
 bool clients_refused_by_protected_mode(const struct node *n);
 
-/* Called by model_apply with a new INFO reply f, before f replaces n->info. */
+/* Updates n's series of client errors from the new INFO reply f. Call before f replaces n->info. */
 void client_errors_update(struct model *m, struct node *n, const struct info_facts *f);
-/* Logs events; call after n->info is updated. */
+/* Logs the events for n's client errors. Call after n->info has been updated. */
 void client_errors_log(struct model *m, struct node *n);
 /* Applies a CLIENT LIST or ACL LOG reply, or an error reply to either. */
 void apply_culprits(struct model *m, const struct observation *obs, struct node *n);

@@ -7,20 +7,24 @@
 
 #include "model/facts.h"
 
-#define CLIENT_LIST_ENTRIES_MAX 10000 /* further clients are only counted */
+/* The most clients stored from one reply; further ones are only counted. */
+#define CLIENT_LIST_ENTRIES_MAX 10000
 
 #define CLIENT_NAME_BYTES 64
 #define CLIENT_HOST_BYTES 64
 #define CLIENT_UNUSED_S   3
-/* A smaller output buffer may be a single large reply in transit. */
+/*
+ * From this size on, a client's output buffer suggests that the client does not read its replies. A
+ * smaller buffer may be a single large reply in transit.
+ */
 #define CLIENT_UNREAD_BYTES (2 << 20)
 
-/* Recordings store these values as numbers: do not reorder them. */
+/* The kinds of connections in CLIENT LIST. Recordings store the numbers: do not reorder them. */
 enum client_kind {
 	CLIENT_MONITOR,
-	CLIENT_APPLICATION, /* or an interactive user */
+	CLIENT_APPLICATION, /* an application or an interactive user */
 	CLIENT_SENTINEL,
-	CLIENT_REPLICA, /* also the server's own master, and a node that moves slots */
+	CLIENT_REPLICA, /* a replica, the server's own master, or a node that migrates slots */
 	CLIENT_REDOUBT,
 	CLIENT_KINDS
 };
@@ -32,36 +36,53 @@ enum client_wait {
 };
 
 struct client_entry {
-	int64_t id; /* increases with each new connection */
+	int64_t id; /* the server's client id; newer connections have higher ids */
 	enum client_wait wait;
 	enum client_kind kind;
 	bool runs_script;             /* its last command is EVAL, FCALL or the like */
 	bool writes;                  /* its last command is a write */
 	bool greets;                  /* it has sent only a client library's handshake commands */
-	uint16_t port;                /* 0: a Unix socket */
-	char host[CLIENT_HOST_BYTES]; /* "::1" without brackets */
-	char name[CLIENT_NAME_BYTES]; /* this and the following strings are "" if absent */
-	char library[48];             /* Redis 7.2+ and Valkey 8+, if the library reports it */
-	char version[24];             /* of the library */
+	uint16_t port;                /* the client's TCP port; 0 for a Unix socket */
+	char host[CLIENT_HOST_BYTES]; /* the client's address; IPv6 has no brackets */
+	char name[CLIENT_NAME_BYTES]; /* the name from CLIENT SETNAME, or "" */
+	/* The client library's name, if the library reports it (Redis 7.2+, Valkey 8+); else "". */
+	char library[48];
+	char version[24]; /* the client library's version, or "" */
+	/* The ACL user, or "". */
 	char user[48];
+	/* The flags field of CLIENT LIST, or "". */
 	char flags[16];
-	char command[COMMAND_NAME_BYTES]; /* last command: "client|list", before 7.0 "client" */
-	int64_t age_s;                    /* whole seconds since it connected, or FACT_UNKNOWN */
+	/* The last command, such as "client|list" (only "client" before Redis 7.0); or "". */
+	char command[COMMAND_NAME_BYTES];
+	int64_t age_s;  /* whole seconds since it connected, or FACT_UNKNOWN */
 	int64_t idle_s; /* whole seconds since its last command came, or FACT_UNKNOWN */
 	int64_t channels, patterns, shard_channels; /* numbers of its subscriptions */
 	int64_t unread_bytes;                       /* size of the output buffer */
-	int64_t commands, sent_bytes; /* since it connected; FACT_UNKNOWN in older servers */
+	/*
+	 * Commands processed for the client and bytes sent to it since it connected; FACT_UNKNOWN
+	 * in older servers.
+	 */
+	int64_t commands, sent_bytes;
 };
 
 struct client_list_reply {
 	struct client_entry *clients; /* application clients, the oldest connection first */
-	size_t count, left_out;       /* left_out: clients beyond CLIENT_LIST_ENTRIES_MAX */
-	size_t replicas, sentinels;   /* connection counts; replicas includes the master link */
-	size_t redoubts;              /* our connections, and others named redoubt-... */
-	int64_t newest_id;            /* the highest id of all connections */
+	/*
+	 * count is the number of stored clients; left_out is the number omitted beyond
+	 * CLIENT_LIST_ENTRIES_MAX.
+	 */
+	size_t count, left_out;
+	/*
+	 * Numbers of connections from replicas and from Sentinels; the link to the server's own
+	 * master counts as a replica.
+	 */
+	size_t replicas, sentinels;
+	/* Number of connections named redoubt-..., including those of this process. */
+	size_t redoubts;
+	int64_t newest_id; /* the highest id of all connections */
 };
 
-/* False for Sentinels, replicas and redoubt. */
+/* True if redoubt may close such a connection. False for Sentinels, replicas and redoubt itself. */
 bool client_kind_may_be_closed(enum client_kind kind);
 /*
  * True if the connection has been idle for CLIENT_UNUSED_S, and is neither blocked nor subscribed.
