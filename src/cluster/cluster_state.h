@@ -8,13 +8,17 @@
  * Counts of nodes by reported cluster_state. An owner is a master that has slots in the slot map.
  */
 struct cluster_state_counts {
-	size_t nodes;               /* nodes that respond */
-	size_t owners;              /* all owners */
-	size_t owners_answering;    /* owners that respond */
-	size_t owners_refusing;     /* owners that report cluster_state:fail */
-	size_t refusing;            /* nodes of any role that report cluster_state:fail */
-	size_t waiting;             /* nodes that are not lost, but have not reported yet */
-	const struct node *witness; /* the first refusing node, preferably an owner; or NULL */
+	size_t nodes;            /* number of nodes that respond */
+	size_t owners;           /* number of masters that own slots */
+	size_t owners_answering; /* number of slot-owning masters that respond */
+	size_t owners_refusing;  /* number of slot-owning masters that report cluster_state:fail */
+	size_t refusing;         /* number of nodes of any role that report cluster_state:fail */
+	/*
+	 * Number of nodes whose first cluster_state is still awaited; excludes nodes that are down.
+	 */
+	size_t waiting;
+	/* A node that reports cluster_state:fail, preferably one that owns slots; or NULL. */
+	const struct node *witness;
 };
 
 /*
@@ -23,13 +27,13 @@ struct cluster_state_counts {
  */
 bool node_refuses_clients(const struct node *n);
 /*
- * True if n knows no other node although the deployment has some, so its nodes.conf is lost. False
- * after CLUSTER RESET.
+ * True if n seems to have lost its nodes.conf: it knows only itself, although the cluster has other
+ * nodes. False if CLUSTER RESET explains that.
  */
 bool cluster_node_is_alone(const struct deployment *d, const struct node *n);
 /* True if n responds, but other nodes list it under another address. */
 bool cluster_node_has_moved(const struct node *n, int64_t now_ms);
-/* Fills in the counts. Takes time linear in the number of nodes. */
+/* Counts the cluster's nodes by their cluster_state. Takes time linear in the number of nodes. */
 void cluster_state_count(const struct model *m, const struct deployment *d,
 			 struct cluster_state_counts *out);
 

@@ -15,19 +15,22 @@ struct cluster_dissent {
 #define CLUSTER_DISSENT_BYTES WITH_ADDRESSES(2, 240)
 
 /*
- * Returns the total number of such differences, and stores at most max. Takes time linear in the
- * nodes and their claims.
+ * Finds the reports in which one cluster node disagrees with the majority about another node.
+ * Stores at most max, and returns the total number. Takes time linear in the number of nodes and
+ * failure reports.
  */
 size_t cluster_find_dissents(const struct model *m, const struct deployment *d, int64_t now_ms,
 			     struct cluster_dissent *out, size_t max);
 /*
- * Returns the claim as a CLUSTER NODES flag (fail, fail?, noaddr, handshake), or "missing" if there
- * is no line.
+ * Returns the CLUSTER NODES flag of a failure report: "fail", "fail?", "noaddr" or "handshake".
+ * Returns "missing" if the reporting node does not list the other node at all.
  */
 const char *claim_flag_name(const struct fail_claim *c);
-/* Writes "127.0.0.1:7001 does not know 127.0.0.1:7003". */
+/* Describes the disagreement: "127.0.0.1:7001 does not know 127.0.0.1:7003". */
 char *cluster_dissent_text(const struct cluster_dissent *doubt, char *out, size_t size);
-/* Returns the effect on clients: "clients that ask it are not redirected". */
+/*
+ * Returns the disagreement's effect on clients, such as "clients that ask it are not redirected".
+ */
 const char *cluster_dissent_impact(const struct cluster_dissent *doubt);
 
 #endif

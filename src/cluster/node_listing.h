@@ -5,8 +5,8 @@
 #include "model/model.h"
 
 enum node_listing {
-	LISTED_UNKNOWN, /* `by` does not respond, or has not been polled yet */
-	LISTED_MISSING, /* no line, or only a handshake line */
+	LISTED_UNKNOWN, /* the reporting node does not respond, or has not been polled yet */
+	LISTED_MISSING, /* CLUSTER NODES has no line for the node, or only a handshake line */
 	LISTED_FAILED,  /* flagged fail or noaddr */
 	LISTED_PFAIL,   /* flagged fail?: unreachable, but not yet declared failed */
 	LISTED_REACHED,
@@ -15,8 +15,8 @@ enum node_listing {
 enum node_listing node_listing_of(const struct model *m, const struct node *by,
 				  const struct node *about);
 /*
- * Returns how each member lists `about`, in the order of d->member_ids, in linear time. The caller
- * frees the array.
+ * Returns an array with the state of node `about` in each cluster node's CLUSTER NODES reply, in
+ * the order of d->member_ids. Takes linear time. The caller frees the array.
  */
 enum node_listing *node_listing_by_all(const struct model *m, const struct deployment *d,
 				       const struct node *about);
@@ -31,8 +31,8 @@ bool cluster_node_responds(const struct node *n);
 const struct node *cluster_member_of_id(const struct model *m, const struct deployment *d,
 					const char *id);
 /*
- * Returns the id of a dead member that nodes still list although it has no address any more, or
- * another server has that address. "": none.
+ * Returns the cluster node id of a stale entry in CLUSTER NODES; "" if there is none. An entry is
+ * stale if its node has no address any more, or if another server now has that address.
  */
 const char *cluster_dead_id(const struct model *m, const struct deployment *d);
 

@@ -8,9 +8,9 @@
 #include "model/model.h"
 
 /*
- * Returns the digest of the latest CLUSTER NODES reply in n's cluster, if an identical reply needs
- * no full parse: no node is flagged as failing or missing, no slot has two claimants, and no slot
- * has just changed owner. Returns 0 if the next reply must be parsed in full.
+ * Returns the digest of the latest CLUSTER NODES reply in n's cluster. A reply with the same digest
+ * needs no full parse. Returns 0 if the next reply must be parsed in full, for example because a
+ * node is failing or missing, two nodes claim one slot, or a slot has just changed owner.
  */
 uint64_t nodes_digest_reusable(const struct model *m, const struct node *n, int64_t now_ms);
 

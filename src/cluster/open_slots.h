@@ -8,27 +8,34 @@
 #include "model/model.h"
 
 struct half_open_slot {
-	const struct node *from, *to; /* either is NULL if it is no longer a member */
-	const struct node *node;      /* the master that reports the slot as open */
+	/* The source and the target of the migration; NULL for a node that has left the cluster. */
+	const struct node *from, *to;
+	const struct node *node; /* the master that reports the slot as open */
 	const struct open_slot *slot;
 };
 
 #define HALF_OPEN_BYTES WITH_ADDRESSES(4, 240)
 
 /*
- * Returns the total number of half-open slots, and stores at most max. Takes time linear in the
- * nodes and their open slots.
+ * Finds the half-open slots: only one of the two masters reports their migration. Stores at most
+ * max, and returns the total number. Takes time linear in the number of nodes and open slots.
  */
 size_t half_open_slots(const struct model *m, const struct deployment *d,
 		       struct half_open_slot *out, size_t max);
 /* Writes "slot 42 is half-open from 127.0.0.1:7001 to 127.0.0.1:7002". */
 char *half_open_text(const struct half_open_slot *h, char *out, size_t size);
-/* Returns the effect on clients. */
+/* Returns a phrase for the half-open slot's effect on clients: "new keys in it are refused". */
 const char *half_open_impact(const struct half_open_slot *h);
-/* Returns the migrating slot of n whose key count is oldest; -1 if no slot is migrating. */
+/*
+ * Returns the migrating slot of n whose keys should be counted next: the one that was counted
+ * longest ago. Returns -1 if no slot is migrating.
+ */
 int open_slots_next_to_count(const struct node *n);
 #define OPEN_KEYS_BYTES 120
-/* Writes ", 217k keys left: about 16 s at 14k/s", or "" while the count is unknown. */
+/*
+ * Writes the progress of a migrating slot as a suffix: ", 217k keys left: about 16 s at 14k/s".
+ * Writes "" while the number of keys is unknown.
+ */
 char *open_keys_text(const struct open_slot *o, int64_t now_ms, char out[static OPEN_KEYS_BYTES]);
 /* Returns the last count of the slot's keys; FACT_UNKNOWN if it is missing or stale. */
 int64_t open_keys_left(const struct open_slot *o, int64_t now_ms);
@@ -39,8 +46,10 @@ int64_t open_keys_left_ms(const struct open_slot *o, int64_t now_ms);
  * if the migration continues on the promoted replica.
  */
 bool open_slots_failover_warning(const struct node *master, char *out, size_t size);
-/* From Redis 8.4 on, a node reports no keys for a slot that it neither owns nor imports, even if it has some
- * (cluster.c:clusterCanAccessKeysInSlot). */
+/*
+ * True if n reports 0 keys for a slot that it neither owns nor imports, even if it has keys there.
+ * Redis does so from 8.4 on (cluster.c:clusterCanAccessKeysInSlot).
+ */
 bool hides_keys_of_other_slots(const struct node *n);
 /* Writes the commands that close the slot, for the operator to copy. */
 char *half_open_remedy(const struct half_open_slot *h, char *out, size_t size);
@@ -50,8 +59,8 @@ char *half_open_remedy(const struct half_open_slot *h, char *out, size_t size);
  */
 bool open_slots_need_poll(const struct node *n);
 /*
- * Like open_slots_need_poll, but only in the first seconds, so that a snapshot taken during a
- * resharding terminates.
+ * True if n's next CLUSTER NODES reply is needed to decide whether a slot is half-open, and redoubt
+ * started only seconds ago. The time limit lets a one-time run finish during a resharding.
  */
 bool open_slots_need_initial_poll(const struct model *m, const struct node *n);
 

@@ -12,21 +12,23 @@ bool slot_heat_is_supported(const struct node *n);
 /* Returns the first slot at or after `from` that n owns; SLOT_COUNT if there is none. */
 unsigned slot_heat_next_owned(const struct node *n, unsigned from);
 
-/* Whether figures are available, and if not, why. */
+/* Whether the per-slot statistics are available, and if not, why. */
 enum slot_heat_status {
 	SLOT_HEAT_KNOWN,
-	SLOT_HEAT_UNSUPPORTED, /* the servers lack the command */
+	SLOT_HEAT_UNSUPPORTED, /* the servers lack CLUSTER SLOT-STATS */
 	SLOT_HEAT_FORBIDDEN,   /* redoubt's user lacks the permission */
 	SLOT_HEAT_OFF,         /* HEAT_LOAD only: the servers do not measure CPU time */
 	SLOT_HEAT_PENDING,     /* the replies are pending */
 };
 /*
- * Returns the figure that the slot's owner reported; FACT_UNKNOWN if it is missing or stale.
- * HEAT_LOAD is in millionths of a core.
+ * Returns one statistic of a slot, as its owner reported it; FACT_UNKNOWN if it is missing or
+ * stale. The statistic HEAT_LOAD is CPU use in millionths of a core.
  */
 int64_t slot_heat_figure(const struct slot_heat *h, enum heat_figure figure, unsigned slot,
 			 int64_t now_ms);
-/* Returns SLOT_HEAT_KNOWN, or the reason why the figure is unavailable. */
+/*
+ * Returns SLOT_HEAT_KNOWN if the per-slot statistic `figure` is available, else the reason why not.
+ */
 enum slot_heat_status slot_heat_status(const struct model *m, const struct deployment *d,
 				       enum heat_figure figure);
 
