@@ -5,12 +5,13 @@
 #include <stdbool.h>
 
 /*
- * X(id, name, title, binding, grave, help)
+ * Lists the values that are compared between Sentinels. Each row is X(id, name, title, binding,
+ * grave, help):
  * - name: the field's name in JSON.
- * - binding: a difference between two Sentinels counts as a disagreement. The other values may
- *   differ for a while in a healthy deployment, and are only marked.
- * - grave: a difference does harm now (another master), not only at the next failover (another
- *   quorum or timeout).
+ * - binding: true if a difference between two Sentinels counts as a disagreement. Other fields may
+ *   differ for a while in a healthy deployment, so their differences are only highlighted.
+ * - grave: true if a difference does harm now, as a different master does. A different quorum or
+ *   timeout matters only at the next failover.
  */
 #define AGREEMENT_FIELDS(X)                                                                        \
 	X(AGREE_MASTER, "master", "master", true, true, "address of the master")                   \

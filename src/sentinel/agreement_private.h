@@ -12,14 +12,14 @@ bool agreement_cell_text(const struct model *m, const struct group *g,
 			 const struct sentinel_view *v, enum agreement_field which, char *out,
 			 size_t size);
 /*
- * True if the Sentinel's deviation in f is expected to be temporary, for example during a switch of
- * masters.
+ * True if Sentinel v is expected to differ from the others in field f only briefly. That requires
+ * `switching`: a failover is running or has just ended.
  */
 bool agreement_is_transient(const struct sentinel_view *v, enum agreement_field f, bool switching,
 			    int64_t now_ms);
 int64_t agreement_dissent_since(const struct model *m, const struct sentinel_view *v,
 				enum agreement_field f);
-/* True if f is a binding field, the Sentinel responds, and its value deviates from the others'. */
+/* True if Sentinel v responds and differs from the others in f, a field in which all must agree. */
 bool agreement_dissents(const struct model *m, const struct sentinel_view *v,
 			enum agreement_field f);
 

@@ -7,18 +7,21 @@
 
 #include "health/problem.h"
 
-/* Adds every fault that applies to the list, at most one of each kind. */
+/* Adds the faults of the group's Sentinels to the list, at most one of each kind. */
 void sentinels_find_faults(const struct model *m, const struct group *g, struct problems *list);
 
 /*
- * True if the master responds to redoubt, and has done so since any Sentinel flagged it as down.
- * Clients can then reach it.
+ * True if the master responds to redoubt, so that clients can reach it too. If Sentinels flag the
+ * master as down, its last reply must be newer than the outage that they report.
  */
 bool sentinels_master_is_reachable(const struct model *m, const struct group *g);
-/* True if that Sentinel lists a replica that it could promote. */
+/* True if the Sentinel of view v lists a replica that it could promote. */
 bool sentinel_has_candidate(const struct sentinel_view *v);
-/* True if the replica has left priority 0 since the Sentinel's last INFO. A Sentinel asks every 10 s, and anew before it
- * chooses after a crash (sentinel.c:sentinelSendPeriodicCommands). */
+/*
+ * True if replica n has a priority above 0, but the Sentinel's view v still shows the old value 0.
+ * A Sentinel sends INFO every 10 s, and again before it chooses a replica after a crash
+ * (sentinel.c:sentinelSendPeriodicCommands).
+ */
 bool priority_was_raised(const struct node *n, const struct member_view *v);
 /*
  * True if the Sentinels are about to replace the master, even if it is up: one reports it as o_down
@@ -33,8 +36,8 @@ bool sentinels_misdirect(const struct model *m, const struct group *g);
  */
 bool sentinels_stuck(const struct model *m, const struct group *g, int64_t now_ms);
 /*
- * True if the Sentinel of g->views[view] has the same id as a responding Sentinel earlier in that
- * list. The other Sentinels count the two as one.
+ * True if the Sentinel of g->views[view] has the same id as a responding Sentinel at a lower index.
+ * The other Sentinels count the two as one.
  */
 bool sentinel_has_duplicate_id(const struct model *m, const struct group *g, size_t view);
 
