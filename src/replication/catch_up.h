@@ -7,14 +7,14 @@
 
 #include "model/model.h"
 
-/* Processes a data node's new INFO reply f, before f replaces n->info. */
+/* Updates n's catch-up state from its new INFO reply f. Call before f replaces n->info. */
 void catch_up_update(struct model *m, struct node *n, const struct info_facts *f);
 /* True if the master's last INFO lists the replica as online. */
 bool catch_up_is_listed_online(const struct model *m, const struct node *n,
 			       const struct node *master);
 /*
- * True if the replica has reached an offset that the master reported while it listed the replica,
- * and has kept up since.
+ * True if replica n has caught up and has kept up since. The proof is that n reached an offset from
+ * an INFO reply in which the master already listed n as its replica.
  */
 bool catch_up_is_proved(const struct node *n, const struct node *master);
 

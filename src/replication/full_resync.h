@@ -16,24 +16,31 @@ bool full_resync_is_running(const struct model *m, const struct node *n);
  * else NULL.
  */
 const struct node *full_resync_incompatible_master(const struct model *m, const struct node *n);
-/* Returns the number of consecutive failed full resyncs; 0 if they do not form a loop. */
+/*
+ * Returns the number of consecutive failed full resyncs of replica n. Returns 0 until the failures
+ * repeat.
+ */
 int64_t full_resync_failures(const struct node *n);
 
 #define REPLICATION_FAULT_BYTES WITH_ADDRESSES(1, 160)
 /* The reason why a replica is not replicating. */
 struct replication_fault {
-	int64_t since_ms; /* 0: unknown */
+	int64_t since_ms; /* when replication stopped; 0: unknown */
 	char text[REPLICATION_FAULT_BYTES];
-	const char *advice; /* or "" */
+	const char *advice; /* what the operator should do, or "" */
 };
-/* Writes that the version of replica n cannot load the data of its master. */
+/* Writes a message that replica n cannot load the RDB format of its master `up`. */
 void full_resync_format_incompatible(const struct node *n, const struct node *up, char *text);
 /*
- * Fills in the reason. Returns false if the replica is replicating or is receiving a full resync.
+ * Finds out why replica n is not replicating. Returns false if n is replicating or is receiving a
+ * full resync.
  */
 bool replication_fault_of(const struct model *m, const struct node *n, int64_t now_ms,
 			  struct replication_fault *out);
-/* Like replication_fault_of, but writes one sentence that includes the advice. */
+/*
+ * Writes one sentence on why replica n is not replicating, including the advice. Returns false if n
+ * is replicating or is receiving a full resync.
+ */
 bool replication_fault_text(const struct model *m, const struct node *n, int64_t now_ms,
 			    char out[static REPLICATION_FAULT_BYTES], int64_t *since_ms);
 

@@ -6,10 +6,11 @@
 #include "replication/lag.h"
 
 enum lag_forecast_kind {
-	LAG_FORECAST_NONE, /* nothing unusual */
+	LAG_FORECAST_NONE, /* no forecast: the lag is small or has no clear trend */
 	LAG_FORECAST_CATCHES_UP,
 	/*
-	 * A full resync lies ahead, because the replica's offset falls out of the master's backlog.
+	 * The replica's offset is leaving the master's backlog: if the link drops, the replica will
+	 * need a full resync.
 	 */
 	LAG_FORECAST_RESYNC_IF_LINK_DROPS,
 	LAG_FORECAST_RESYNC_AT_RECONNECT,
@@ -17,15 +18,19 @@ enum lag_forecast_kind {
 
 struct lag_forecast {
 	enum lag_forecast_kind kind;
-	int64_t in_ms; /* time until then at the current trend; 0: now */
+	/* Time until the replica catches up or leaves the backlog, at the current trend; 0: now. */
+	int64_t in_ms;
 };
 
-/* lag is the replica's lag, from lag_of or lag_of_now. */
+/*
+ * Predicts whether the replica will catch up or need a full resync. `lag` is its current lag, from
+ * lag_of or lag_of_now.
+ */
 void lag_forecast_of(const struct model *m, const struct node *replica, const struct lag *lag,
 		     struct lag_forecast *out);
-/* True if a full resync lies ahead. Only that outlook is a warning. */
+/* True if the forecast predicts a full resync. No other forecast is shown as a warning. */
 bool lag_forecast_is_resync(const struct lag_forecast *o);
-/* Returns that warning as a problem of the replica; its kind is PROBLEM_NONE if there is none. */
+/* Converts a forecast of a full resync to a problem. Any other forecast gives PROBLEM_NONE. */
 struct problem lag_forecast_problem(const struct lag_forecast *o);
 
 #endif

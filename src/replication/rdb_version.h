@@ -8,18 +8,22 @@
 #include "model/version.h"
 
 /*
- * False only if the reported versions prove that the replica cannot load the master's RDB. A full
- * resync then empties the replica, fails, and is retried forever.
+ * True if the replica can load the master's RDB format, or if a version is unknown. If it cannot, a
+ * full resync empties the replica, fails, and is retried forever.
  */
 bool rdb_can_load(const struct node *replica, const struct node *master);
-/* Like rdb_can_load, for two versions. */
+/*
+ * True if a replica of version `replica` can load a full resync from version `master`. Also true if
+ * a version is unknown.
+ */
 bool rdb_version_can_load(const struct version *replica, const struct version *master);
 /*
- * Like rdb_version_can_load, for files on disk and keys in MIGRATE. Valkey 9 does not write those in an
- * older format.
+ * True if version `reader` can load RDB files and MIGRATE payloads from version `writer`, or if a
+ * version is unknown. This is stricter than a full resync, the only case in which Valkey 9 can fall
+ * back to an older format.
  */
 bool rdb_can_read_files(const struct version *reader, const struct version *writer);
-/* server_version_text writes the product and version: "Valkey 9.1.2". */
+/* The buffer size for a product name and version, such as "Valkey 9.1.2". */
 #define SERVER_TEXT_BYTES 36
 const char *server_version_text(const struct node *n, char out[SERVER_TEXT_BYTES]);
 

@@ -7,9 +7,9 @@
 
 #include "model/model.h"
 
-/* True if n answers, and its INFO names n itself as its master, or port 0. n may be NULL. */
+/* True if n responds, and its INFO shows its own address or port 0 as its master. n may be NULL. */
 bool node_replicates_from_itself(const struct model *m, const struct node *n);
-/* Returns such a member of the group, the master first; NULL: there is none. */
+/* Returns a node of the group that replicates from itself, preferably the master; or NULL. */
 const struct node *group_self_replicating_node(const struct model *m, const struct group *g);
 
 #endif
