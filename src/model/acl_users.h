@@ -14,15 +14,18 @@ bool acl_users_next(const char **list, char out[static SETTING_VALUE_BYTES]);
 bool acl_users_contain(const char *list, const char *user);
 
 /*
- * True if n should be asked for its users: n is a master with clients and a replica, or a replica
- * whose master has users other than "default".
+ * True if redoubt should query n's ACL users: n is a master with clients and a replica, or n is a
+ * replica whose master has users other than "default".
  */
 bool acl_users_need_poll(const struct model *m, const struct node *n);
 
 struct missing_user {
 	char name[SETTING_VALUE_BYTES];
-	const struct application
-	    *client; /* a client of the master with that user; NULL: none was listed */
+	/*
+	 * An application that is logged in to the master as the missing user; NULL if CLIENT LIST
+	 * showed none.
+	 */
+	const struct application *client;
 };
 /*
  * Finds a user of the master that the replica lacks, preferably one with a connected client.

@@ -17,8 +17,8 @@ int64_t certificate_left_s(const struct model *m, const struct certificate_dates
  */
 const struct certificate_dates *certificate_of(const struct node *n);
 /*
- * True in the certificate's last 14 days and after expiry. For a certificate that is valid for less
- * than 8 weeks, the last quarter of its lifetime replaces the 14 days.
+ * True if the certificate has expired or expires within 14 days. For a certificate that is valid
+ * for less than 8 weeks, the warning period is the last quarter of its lifetime.
  */
 bool certificate_ends_soon(const struct model *m, const struct certificate_dates *dates,
 			   int64_t now_ms);
@@ -27,7 +27,10 @@ bool certificate_ends_soon(const struct model *m, const struct certificate_dates
  * server's clients presumably do.
  */
 bool certificate_has_expired(const struct node *n);
-/* True if it is time for a new handshake. last_ms is the time of the last attempt. */
+/*
+ * True if it is time to check n's certificate with a new TLS handshake. last_ms is the time of the
+ * last attempt.
+ */
 bool certificate_is_due(const struct model *m, const struct node *n, int64_t last_ms,
 			int64_t now_ms);
 

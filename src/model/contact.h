@@ -1,24 +1,42 @@
-/* Loss of contact: all servers of a deployment fall silent at once. Most likely redoubt has lost its own network, so nothing
- * is known about the servers, and their silence is no outage.
+/*
+ * Detects a loss of contact: all servers of a deployment stop responding at the same time. Most
+ * likely redoubt has lost its own network, so the servers' state is unknown and no outage is
+ * reported.
  *
- * It takes two or more servers that answered until the same moment. A server that refuses or closes its connection proves
- * that the network works. Contact counts as restored once all servers have been polled again, so that the first one to
- * reconnect does not make the others look down. Meanwhile +no-contact stands in for their +link-lost events. */
+ * At least two servers must have responded until the same moment. A server that refuses or closes
+ * its connection proves that the network works.
+ *
+ * Contact counts as restored once all servers have been polled again. Otherwise the first server to
+ * reconnect would make the others look down. One +no-contact event replaces the servers' +link-lost
+ * events.
+ */
 #ifndef MODEL_CONTACT_H
 #define MODEL_CONTACT_H
 
 #include "model/model.h"
 
-/* True from the silence until contact is restored. d may be NULL. */
+/*
+ * True from the time that all servers of d stop responding until contact is restored. d may be
+ * NULL.
+ */
 bool contact_is_lost(const struct deployment *d);
-/* True if no server has answered for longer than a poll interval. contact_update follows within a tick. */
+/*
+ * True if all servers of d have been silent for longer than a poll interval. contact_update records
+ * the loss of contact at the next tick.
+ */
 bool contact_is_silent(const struct model *m, const struct deployment *d, int64_t now_ms);
-/* Counts the servers that fell silent together. *share_host: they all have the same host. */
+/*
+ * Counts the servers that stopped responding together. Sets *share_host to whether all of them are
+ * on one host.
+ */
 size_t contact_count_servers(const struct model *m, const struct deployment *d, bool *share_host);
 
-/* Begins and ends a loss of contact. Called at each tick. */
+/* Detects when contact with d is lost and when it is restored. Called at each tick. */
 void contact_update(struct model *m, struct deployment *d);
-/* Call when n's link has just been lost or restored. Returns true if its event is to be left out. */
+/*
+ * True if the event for n's lost or restored connection must not be logged, because +no-contact
+ * covers it. Call right after the connection was lost or restored.
+ */
 bool contact_absorbs_event(struct model *m, struct deployment *d, struct node *n);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * Holds the hot keys that a server reports to an action. Complete key names are user data: they may
- * appear in an open dialog and nowhere else.
+ * Holds the hot keys that a server reports in reply to HOTKEYS GET. Complete key names are user
+ * data: they may appear in an open dialog and nowhere else.
  */
 #ifndef MODEL_HOT_KEY_FACTS_H
 #define MODEL_HOT_KEY_FACTS_H
@@ -10,19 +10,23 @@
 #define HOT_KEYS_MAX  10
 #define HOT_KEY_BYTES 160
 
-/* A figure that the server does not report is FACT_UNKNOWN. */
+/* One hot key and its load. A value that the server does not report is FACT_UNKNOWN. */
 struct hot_key {
-	char name[HOT_KEY_BYTES]; /* sanitized */
-	int64_t cpu_us, bytes;    /* Redis */
-	int64_t per_second;       /* Valkey */
+	char name[HOT_KEY_BYTES]; /* the key's name, sanitized for display */
+	int64_t cpu_us, bytes;    /* CPU time and network bytes spent on the key; Redis only */
+	int64_t per_second;       /* accesses to the key per second; Valkey only */
 };
 
 /* The reply to HOTKEYS GET. */
 struct hot_keys_facts {
-	/* Redis only. has_session: tracking was started and not reset. is_active: it still runs. */
+	/*
+	 * has_session is true if key tracking was started and has not been reset. is_active is true
+	 * while the tracking runs. Redis only.
+	 */
 	bool has_session, is_active;
 	int64_t started_wall_ms, duration_ms;
-	int64_t all_us, all_bytes; /* totals of all commands during duration_ms */
+	/* CPU time and network bytes of all commands while keys were tracked */
+	int64_t all_us, all_bytes;
 	struct hot_key items[HOT_KEYS_MAX];
 	size_t count;
 };

@@ -1,14 +1,14 @@
 /*
  * Lists the scalar fields that redoubt reads from INFO and from SENTINEL MASTERS, REPLICAS and
- * SENTINELS. Each row generates a struct member, its parser, its bounds, its key frame entry and
- * the fuzzer's check. Key frames store the member's name, so a member cannot be renamed.
+ * SENTINELS. Each row generates a struct member, its parser, its bounds, its entry in a recording's
+ * key frames, and the fuzzer's check. Do not rename a member: recordings store its name.
  */
 #ifndef MODEL_INFO_FIELDS_H
 #define MODEL_INFO_FIELDS_H
 
 /*
- * X(kind, member, name in INFO): an int64_t. A COUNT is never negative; in a SIGNED field a
- * negative value has a meaning.
+ * Lists the INFO fields that are stored as int64_t. Each row is X(kind, struct member, name in
+ * INFO). A field of kind COUNT is never negative; in a SIGNED field a negative value has a meaning.
  */
 #define INFO_NUMBERS(X)                                                                            \
 	X(COUNT, server_time_us, "server_time_usec") /* since 1970; 7.0+ */                        \
@@ -90,8 +90,8 @@
 	X(COUNT, sentinel_tilt, "sentinel_tilt")
 
 /*
- * X(kind, member, error code): counters of error replies since the server's start or CONFIG
- * RESETSTAT; 6.2+.
+ * Lists the counters of INFO errorstats (Redis 6.2+). Each row is X(kind, struct member, error
+ * code). They count error replies since the server's start or CONFIG RESETSTAT.
  */
 #define INFO_ERRORS(X)                                                                             \
 	X(COUNT, errors_err, "ERR")                                                                \
@@ -111,7 +111,10 @@
 	X(COUNT, errors_wrongpass, "WRONGPASS")                                                    \
 	X(COUNT, errors_noperm, "NOPERM")
 
-/* X(kind, member, source): numbers that the parser derives from other INFO lines. */
+/*
+ * Lists the numbers that the parser computes from INFO lines. Each row is X(kind, struct member,
+ * description of the source).
+ */
 #define INFO_DERIVED(X)                                                                            \
 	X(COUNT, has_config_file, "config_file: 0, 1")                                             \
 	X(COUNT, master_link_up, "master_link_status: 0, 1")                                       \
@@ -122,7 +125,10 @@
 
 #define INFO_ALL_NUMBERS(X) INFO_NUMBERS(X) INFO_ERRORS(X) INFO_DERIVED(X)
 
-/* X(member, name in INFO): a double that is never negative. */
+/*
+ * Lists the INFO fields that are stored as a double and are never negative. Each row is X(struct
+ * member, name in INFO).
+ */
 #define INFO_RATIOS(X)                                                                             \
 	X(input_kbps, "instantaneous_input_kbps")   /* KiB */                                      \
 	X(output_kbps, "instantaneous_output_kbps") /* KiB */                                      \
@@ -130,15 +136,15 @@
 	X(loading_percent, "loading_loaded_perc")                                                  \
 	X(cpu_user_s, "used_cpu_user_main_thread")  /* 6.2+ */                                     \
 	X(cpu_system_s, "used_cpu_sys_main_thread") /* 6.2+ */                                     \
-	X(stale_percent, "expired_stale_perc")      /* of the keys with a TTL */
+	X(stale_percent, "expired_stale_perc")      /* % of keys with a TTL that expired */
 
 /*
- * X(kind, member, bytes, name in INFO): a string. A long TEXT is truncated; an ID is either
- * complete or empty.
+ * Lists the INFO fields that are stored as strings. Each row is X(kind, struct member, buffer size,
+ * name in INFO). A value of kind TEXT is truncated to fit; an ID is either complete or empty.
  */
 #define INFO_TEXTS(X)                                                                              \
 	X(ID, run_id, ID_BYTES, "run_id")                                                          \
-	X(TEXT, os, 24, "os") /* cut: "Linux 6.1.0" */                                             \
+	X(TEXT, os, 24, "os") /* truncated, such as "Linux 6.1.0" */                               \
 	X(TEXT, maxmemory_policy, 20, "maxmemory_policy")                                          \
 	X(TEXT, paused_reason, 32, "paused_reason") /* "none"; Valkey 8.1+ */                      \
 	X(TEXT, paused_actions, 8, "paused_actions")                                               \
@@ -150,8 +156,8 @@
 	X(TEXT, failover_state, 24, "master_failover_state") /* 6.2+ */
 
 /*
- * X(kind, member, name in the reply): numbers that a Sentinel reports about a master, a replica or
- * another Sentinel.
+ * Lists the numbers that a Sentinel reports about a master, a replica or another Sentinel. Each row
+ * is X(kind, struct member, name in the reply).
  */
 #define INSTANCE_NUMBERS(X)                                                                        \
 	X(COUNT, last_ping_sent_ms, "last-ping-sent")                                              \

@@ -10,9 +10,9 @@
 #include <stdint.h>
 
 /*
- * X(id, name, part, server default). redis/settings.c parses the values; yes is 1 and no is 0. List
- * only non-secret settings, never a password. A setting with several values has consecutive rows
- * that differ in `part`.
+ * Lists the settings that redoubt reads with CONFIG GET. Each row is X(enum value, name, part,
+ * server default). redis/settings.c parses the values; yes is 1 and no is 0. A setting with several
+ * values has consecutive rows that differ in `part`. Never list a password or another secret.
  */
 #define SERVER_CONFIG(X)                                                                           \
 	X(CONFIG_NODE_TIMEOUT, "cluster-node-timeout", "", 15000)            /* ms */              \
@@ -23,7 +23,7 @@
 	X(CONFIG_STOP_WRITES, "stop-writes-on-bgsave-error", "", 1)                                \
 	X(CONFIG_HAND_OVER, "cluster-manual-failover-timeout", "", 5000) /* ms; Valkey 8.1 */      \
 	X(CONFIG_CLUSTER_PRIORITY, "cluster-replica-priority", "", 0)    /* Valkey 9.2 */          \
-	/* for the doctor */                                                                       \
+	/* settings that the doctor's configuration checks need */                                 \
 	X(CONFIG_BUFFER_HARD, "client-output-buffer-limit", " hard", 268435456) /* replicas */     \
 	X(CONFIG_BUFFER_SOFT, "client-output-buffer-limit", " soft", 67108864)                     \
 	X(CONFIG_BUFFER_SOFT_S, "client-output-buffer-limit", " seconds", 60)                      \
@@ -41,8 +41,8 @@
 	X(CONFIG_IGNORES_MAXMEMORY, "replica-ignore-maxmemory", "", 1)                             \
 	X(CONFIG_SLOW_LOG_US, "slowlog-log-slower-than", "", 10000) /* negative: off */            \
 	X(CONFIG_LATENCY_MS, "latency-monitor-threshold", "", 0)    /* 0: off */                   \
-	X(CONFIG_UNREAD_DUMP, "dir", "", 0) /* size of dump.rdb in it: poll/watch_rdb_file.c */    \
-	/* for health checks; requested last */                                                    \
+	X(CONFIG_UNREAD_DUMP, "dir", "", 0) /* size of dump.rdb; see poll/watch_rdb_file.c */      \
+	/* settings that health checks need; they are requested last */                            \
 	X(CONFIG_DATABASES, "databases", "", 16)                                                   \
 	X(CONFIG_NOTIFIES, "notify-keyspace-events", "", 0)           /* 1: any events */          \
 	X(CONFIG_FSYNC_ALWAYS, "appendfsync", "", 0)                  /* 1: always */              \
@@ -61,15 +61,19 @@ const char *server_config_name(enum server_config c);
 /* True if CONFIG GET accepts several names (7.0+). */
 bool server_config_gets_multiple(const struct node *n);
 /*
- * True if the setting can change a result now. It is then polled at the interval of
- * server_config_poll_interval_ms, which is short where an operator may be about to change it.
+ * True if a health check or doctor rule currently depends on n's setting c. The setting is then
+ * polled every server_config_poll_interval_ms.
  */
 bool server_config_matters(const struct model *m, const struct node *n, enum server_config c);
+/*
+ * Returns how often to poll setting c. The interval is short if an operator may be about to change
+ * the setting.
+ */
 int64_t server_config_poll_interval_ms(const struct model *m, const struct node *n,
 				       enum server_config c);
 /*
- * Returns the last reported value, or else the server default. *told is set to whether the value
- * was reported; told may be NULL.
+ * Returns the value of setting c that n last reported, or else the server default. Sets *told to
+ * true if n reported the value. told may be NULL.
  */
 int64_t server_config_of(const struct node *n, enum server_config c, bool *told);
 /*
@@ -78,19 +82,20 @@ int64_t server_config_of(const struct node *n, enum server_config c, bool *told)
  */
 bool server_has_password(const struct node *n);
 /*
- * True if n has no password although its master has one. For a master: although the master had one
- * before the last outage.
+ * True if n requires no password although its clients probably send one. For a replica, its master
+ * requires a password. For a master, a password was required before the last outage.
  */
 bool server_lacks_password(const struct model *m, const struct node *n);
-/*
- * The first is true if the master has keys in a database that n lacks, the second if the master
- * sends keyspace events and n does not. master may be NULL.
- */
+/* True if the master has keys in a database number that n does not have. master may be NULL. */
 bool server_lacks_database(const struct node *n, const struct node *master);
+/* True if the master sends keyspace notifications and n does not. master may be NULL. */
 bool server_lacks_notifications(const struct node *n, const struct node *master);
 /* True if n has subscribers other than the Sentinels of its group. */
 bool server_has_subscribers(const struct node *n, const struct group *g);
-/* True if a lone master started empty in the last 15 minutes with a new append-only file, and has not saved since. */
+/*
+ * True if n is a master without replicas that started in the last 15 minutes with a new, empty AOF,
+ * and has not saved since.
+ */
 bool server_started_with_empty_aof(const struct node *n);
 /*
  * Returns why a server outside a cluster cannot persist its replication role: "it has no
@@ -103,9 +108,9 @@ const char *server_role_persistence_error(const struct node *n);
  */
 bool server_config_needs_rewrite_check(const struct node *n, int64_t errors);
 /*
- * Returns for how many seconds a healthy master may send its replicas nothing, based on its ping
- * period. FACT_UNKNOWN if the period is unknown; then only a link that is down shows that the
- * master is gone.
+ * Returns the longest time, in seconds, for which a healthy master may send its replicas nothing.
+ * Returns FACT_UNKNOWN if repl-ping-replica-period is unknown. In that case a replica's idle time
+ * cannot show that the master is down; only a broken link can.
  */
 int64_t server_config_silence_s(const struct node *master);
 

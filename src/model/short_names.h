@@ -8,12 +8,17 @@
 #include "model/model.h"
 
 struct short_names {
-	char host[ENDPOINT_TEXT_BYTES]; /* the common prefix, "127.0.0.1:"; "": hosts differ */
-	char port[8]; /* the data nodes' common suffix, ":6379"; "": ports differ */
+	/* The prefix that all addresses share, such as "127.0.0.1:"; "" if the hosts differ. */
+	char host[ENDPOINT_TEXT_BYTES];
+	/* The suffix that all data nodes share, such as ":6379"; "" if the ports differ. */
+	char port[8];
 };
 
 void short_names_of(const struct model *m, const struct deployment *d, struct short_names *out);
-/* Shortens every address in text, in place. Does nothing if both host and port are "". */
+/*
+ * Shortens every address in text, in place, by removing the shared host or port. Does nothing if
+ * the servers share neither.
+ */
 void short_names_apply(const struct short_names *s, char *text);
 
 #endif

@@ -5,20 +5,24 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* A streak ends after this long without an occurrence. */
+/*
+ * A series of restarts, replica reconnections, failovers or failed saves ends after this long
+ * without another one.
+ */
 #define RESTARTS_GAP_MS  600000
 #define RELINKS_GAP_MS   60000
 #define FAILOVERS_GAP_MS 600000
 #define SAVES_GAP_MS     600000
 /*
- * Thresholds for a flapping link. They exclude a change of master, after which all replicas
+ * A replication link is flapping after at least RELINKS_LEAST reconnections that are spread over at
+ * least RELINKS_LAST_MS. The time limit excludes a change of master, after which all replicas
  * reconnect within a few polls.
  */
 #define RELINKS_LEAST   4
 #define RELINKS_LAST_MS 8000
 
 struct streak {
-	int64_t count; /* 0: never */
+	int64_t count; /* number of occurrences in the streak; 0: none yet */
 	int64_t first_ms, last_ms;
 };
 

@@ -14,7 +14,8 @@
 struct zone {
 	uint32_t profile; /* the zone applies to deployments with this profile */
 	char name[ZONE_NAME_BYTES];
-	char pattern[ENDPOINT_HOST_BYTES]; /* see base/address_pattern.h */
+	/* Matches the addresses of the zone's nodes; base/address_pattern.h has the syntax. */
+	char pattern[ENDPOINT_HOST_BYTES];
 };
 
 #endif
