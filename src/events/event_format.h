@@ -9,7 +9,7 @@
 
 #define EVENT_DESCRIPTION_BYTES SENTENCE_BYTES
 
-/* Writes full addresses; model/short_names.h can shorten them. */
+/* Describes the event in one sentence, with full addresses. short_names_apply can shorten them. */
 void event_describe(const struct model *m, const struct event *e,
 		    char out[static EVENT_DESCRIPTION_BYTES]);
 
