@@ -25,33 +25,46 @@ struct headline_ctx {
 	const struct verdict *verdict;
 	int64_t now_ms;
 	struct format_ctx speech;
-	struct problem about;      /* values for the templates; initially the verdict's lead */
-	char said[SENTENCE_BYTES]; /* the value of {said} */
+	/* Supplies the values for the placeholders; initially the most severe problem. */
+	struct problem about;
+	char said[SENTENCE_BYTES]; /* the text that replaces the placeholder {said} */
 	struct headline *h;
-	const struct group *weighed; /* the group whose readiness is cached in `ready` */
+	const struct group *weighed; /* the group whose failover readiness is cached in `ready` */
 	struct readiness ready;
 };
 
-/* `text` must be an array, not a pointer. */
+/* PUT formats into `text`, and ADD appends to it. `text` must be an array, not a pointer. */
 #define PUT(text, ...) text_format(text, sizeof(text), __VA_ARGS__)
 #define ADD(text, ...) text_append(text, sizeof(text), __VA_ARGS__)
 
-/* Formats that row into t->h. Always returns true. */
+/* Formats the sentence `id` of headline_sentences.h into the headline t->h. Always returns true. */
 bool headline_format(struct headline_ctx *t, enum headline_sentence_id id);
-/* Sets the state and the health. A NULL state selects the name of the health. */
+/*
+ * Sets the headline's state text and severity. If state is NULL, the severity's name is used, such
+ * as "WARNING".
+ */
 void headline_set_state(struct headline *h, const char *state, enum health health);
-/* Writes the advice for a problem: that of its kind, or else to start the server. */
+/*
+ * Sets the headline's advice for problem p. If p's kind has no advice, the advice is to start the
+ * affected server, provided that it is down.
+ */
 void headline_advise(struct headline_ctx *t, const struct problem *p);
 /* Writes the advice on which servers to start. Returns false if there are none. */
 bool headline_advise_start(struct headline_ctx *t, enum start_scope which, uint32_t id);
-/* Offers the failover key, if all placeholders of the template `does` have values. */
+/*
+ * Offers the keyboard shortcut for a failover in the headline. `does` is the template that
+ * describes the action. Nothing is offered if a placeholder in it has no value.
+ */
 void headline_offer_failover(struct headline_ctx *t, const char *does);
 /*
- * Adds "clients can write" if they can. After an outage it uses a weaker phrase until the clients
- * are known to be back.
+ * Adds "clients can write" to the headline if all masters accept writes. After an outage it adds a
+ * weaker phrase, such as "writable again", until the clients have reconnected.
  */
 void headline_add_writable(struct headline_ctx *t);
-/* Returns the group's cached readiness, valid until the next call for another group. */
+/*
+ * Returns the group's failover readiness. The result is cached, and valid until the next call for
+ * another group.
+ */
 const struct readiness *headline_readiness(struct headline_ctx *t, const struct group *g);
 
 /* --- headline_news.c: shown while there is nothing worse --- */
@@ -59,15 +72,18 @@ const struct readiness *headline_readiness(struct headline_ctx *t, const struct 
 bool headline_failover_running(struct headline_ctx *t);
 /* Reports a failover that redoubt saw complete in the last minutes. */
 bool headline_recovered(struct headline_ctx *t);
-/* Reports that any other outage is over, but clients may not be back yet. */
+/*
+ * Reports that an outage has ended but clients may not have reconnected yet. headline_recovered
+ * covers outages that ended in a failover.
+ */
 bool headline_recovering(struct headline_ctx *t);
 /* Reports that the servers are healthy, but the clients that were writing have disconnected. */
 bool headline_quiet(struct headline_ctx *t);
 /* Reports a failover from shortly before redoubt started, while it explains the current state. */
 bool headline_prior_failover(struct headline_ctx *t);
 /*
- * Adds the undecided writes of g's old master to the headline, unless that reports an outage. g may
- * be NULL.
+ * Adds a warning about writes that only g's old master accepted, until the operator has decided
+ * what to do with them. Does nothing while the headline reports an outage. g may be NULL.
  */
 void headline_add_lost_writes(struct headline_ctx *t, const struct group *g);
 
@@ -85,7 +101,9 @@ bool headline_masters_down(struct headline_ctx *t);
 void headline_master_down(struct headline_ctx *t);
 /* Reports that the master is up, but would have no automatic failover. */
 bool headline_no_failover(struct headline_ctx *t);
-/* Adds that warning, for this master or another one, to the existing headline. */
+/*
+ * Adds "no automatic failover" to the existing headline if any master of the deployment has none.
+ */
 void headline_add_no_failover(struct headline_ctx *t);
 
 #endif

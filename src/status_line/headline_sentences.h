@@ -2,9 +2,9 @@
  * Lists the status line sentences that say more than a single problem does. headline*.c choose one,
  * and headline_format formats it.
  *
- * LINE(id, members of struct line). The templates have the syntax of problem_format.h, and refer to
- * telling.about. This file is included twice: for the ids in headline_private.h, and for the rows
- * in headline.c.
+ * Each row is LINE(id, members of struct line). The templates have the syntax of problem_format.h,
+ * and take their values from headline_ctx.about. This file is included twice: for the ids in
+ * headline_private.h, and for the rows in headline.c.
  */
 
 /* --- all is well --- */
