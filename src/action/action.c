@@ -80,7 +80,7 @@ static void describe_targets(struct action *a, const struct model *m)
 	}
 	endpoint_format(&n->addr, addr);
 	if (a->whom[0] != '\0') {
-		memcpy(a->sheet.target, a->whom, sizeof(a->sheet.target));
+		snprintf(a->sheet.target, sizeof(a->sheet.target), "%s", a->whom);
 		return;
 	}
 	/* A test of the connection goes to one node many times. */

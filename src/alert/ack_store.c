@@ -20,10 +20,11 @@
 #include "base/writer.h"
 #include "history/history_store.h"
 
-#define LOOK_MS    1000
-#define AT_ONCE    20
-#define CLOSE_MS   2000
-#define FILE_BYTES 1000000
+#define LOOK_MS  1000
+#define AT_ONCE  20
+#define CLOSE_MS 2000
+/* Room for the longest lines, so that every file that is written can be read. */
+#define FILE_BYTES (SAVED_ACKS_MAX * 2 * sizeof(struct saved_ack))
 /* After so long with nothing of it, it is over. */
 #define OVER_MS 60000
 

@@ -6,6 +6,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "base/endpoint.h"
+
 enum lost_writes_state {
 	LOST_WRITES_NONE, /* the old master accepted no writes */
 	/* The old master still accepts writes; redoubt has stored all except lost_bytes. */
@@ -43,7 +45,7 @@ struct kept_facts {
 	 * distinguishes the writes that the same master lost in two failovers.
 	 */
 	int64_t since_ms, until_ms;
-	char why[120];
+	char why[WITH_ADDRESSES(1, 160)];
 };
 
 #endif

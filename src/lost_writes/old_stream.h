@@ -53,7 +53,7 @@ struct old_stream {
 	int failures; /* number of connections in a row that delivered no data */
 	int64_t retry_ms;
 	/* why part of the stream could not be read, or "". */
-	char why[WITH_ADDRESSES(1, 120)];
+	char why[WITH_ADDRESSES(1, 160)];
 };
 
 struct old_stream *old_stream_new(struct app *app, uint32_t node_id, const char *replid);

@@ -45,7 +45,7 @@ struct recorder {
 	int64_t interval_ms;
 	uint64_t events_generation; /* of the log, as far as it is written */
 	unsigned events_cuts;       /* of the log, the same */
-	char blotted[5][1024];      /* texts of the observation at hand */
+	char blotted[5][SENTENCE_BYTES]; /* texts of the observation at hand */
 };
 
 static void blot(void *owner, char *data, size_t len)

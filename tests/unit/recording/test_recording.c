@@ -180,10 +180,12 @@ static void everything_that_has_no_reply(void **state)
 	struct replay r;
 	struct action_facts action = { .action_id = 3, .stage = ACTION_SENT, .name = "failover",
 				       .subject = "mymaster", .command = "SENTINEL FAILOVER mymaster",
-				       .operator_name = "ann from 10.0.0.1", .outcome = "sent" };
+				       .operator_name = "ann from 10.0.0.1" };
 	struct observation obs;
+	char longest[SENTENCE_BYTES] = "";
 
 	(void)state;
+	action.outcome = memset(longest, 'x', sizeof(longest) - 1);
 	run_begin(&run, path_of("facts"), 0);
 	begin_world(&run);
 	for (int i = 0; i < 3; i++)
