@@ -228,7 +228,7 @@ is_plain() {
 	[ -x "$1" ] && ! grep -q __asan_init "$1"
 }
 PLAIN=
-for file in "$REDOUBT" "$(dirname "$REDOUBT")/clang/redoubt"; do
+for file in "$REDOUBT" "${REDOUBT_PLAIN:-}"; do
 	if [ -z "$PLAIN" ] && is_plain "$file"; then PLAIN=$file; fi
 done
 if [ -z "$PLAIN" ] || [ ! -r /proc/self/status ]; then

@@ -70,11 +70,11 @@ look_at() {
 }
 
 look_at "$REDOUBT" "the program"
-PLAIN=$(dirname "$REDOUBT")/clang/redoubt
+PLAIN=${REDOUBT_PLAIN:-}
 if [ -x "$PLAIN" ] && is_sanitized "$REDOUBT"; then
-	look_at "$PLAIN" "the build with clang"
+	look_at "$PLAIN" "the build without sanitizers"
 elif is_sanitized "$REDOUBT"; then
-	skip "no build without sanitizers beside it"
+	skip "REDOUBT_PLAIN names no build without sanitizers"
 fi
 
 finish
