@@ -260,14 +260,15 @@ static void add_refusals(struct node_facts *f, const struct view_context *c, con
 /* The same words as in the topology. */
 static void fill_state(struct node_facts *f, const struct view_context *c, const struct node *n)
 {
-	struct topo_row row = {.kind = ROW_NODE, .node_id = n->id, .group_id = n->group_id};
+	struct arena texts = {0};
+	struct topo_row row = topology_node_row(c, &texts, n->id, n->group_id);
 	char addr[ENDPOINT_TEXT_BYTES];
 
-	topology_fill_row(NULL, &row, c);
 	f->health = row.health;
 	f->role = row.role;
 	f->own_stale = row.stale || (n->info_at_ms != 0 && n->link.state != LINK_UP);
 	text_format(f->state, sizeof(f->state), "%s", row.state);
+	arena_clear(&texts);
 	text_format(f->headline, sizeof(f->headline), "%s", endpoint_format(&n->addr, addr));
 }
 

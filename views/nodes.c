@@ -252,6 +252,7 @@ static void nodes_rebuild(struct view *v, const struct view_context *c)
 	size_t cursor = 0;
 
 	t->total = t->count = t->matching = 0;
+	arena_clear(&v->texts);
 	t->address_width = 0;
 	t->filled_all = t->limited = false;
 	while ((n = model_next_member(c->model, c->deployment_id, &cursor))) {
@@ -259,7 +260,7 @@ static void nodes_rebuild(struct view *v, const struct view_context *c)
 
 		t->rows = mem_grow(t->rows, &t->row_cap, t->total + 1, sizeof(*t->rows));
 		row = &t->rows[t->total++];
-		node_row_begin(row, c, n);
+		node_row_begin(row, &v->texts, c, n);
 		t->limited |= n->info_at_ms != 0 && n->info.maxmemory_bytes > 0;
 		if (text_width(row->address) > t->address_width)
 			t->address_width = text_width(row->address);

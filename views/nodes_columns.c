@@ -317,34 +317,34 @@ enum node_column node_column_find(const char *name, size_t len)
 
 /* --- rows ---------------------------------------------------------------------------------- */
 
-void node_row_begin(struct node_row *row, const struct view_context *c, const struct node *n)
+void node_row_begin(struct node_row *row, struct arena *texts, const struct view_context *c, const struct node *n)
 {
 	const struct group *g = n->group_id ? model_group(c->model, n->group_id) : NULL;
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	row->id = n->id;
+	row->texts = texts;
+	row->state = row->follows = "";
 	row->group_id = g ? g->id : 0;
 	row->judged = row->filled = row->is_fold = false;
-	text_format(row->address, sizeof(row->address), "%s", endpoint_format(&n->addr, addr));
-	text_format(row->group, sizeof(row->group), "%s", g ? g->name : "");
+	row->address = arena_copy(row->texts, endpoint_format(&n->addr, addr));
+	row->group = arena_copy(row->texts, g ? g->name : "");
 }
 
 /* How it is, in the words of the topology: two screens must not say different things. */
 void node_row_judge(struct node_row *row, const struct view_context *c)
 {
-	struct topo_row words_of = {.kind = ROW_NODE,
-				    .node_id = (uint32_t)row->id,
-				    .group_id = row->group_id};
+	struct topo_row words_of;
 
 	if (row->judged)
 		return;
 	row->judged = true;
-	topology_fill_row(NULL, &words_of, c);
+	words_of = topology_node_row(c, row->texts, (uint32_t)row->id, row->group_id);
 	row->health = words_of.health;
 	row->role = words_of.role;
 	row->stale = words_of.stale;
 	row->odd_role = words_of.odd_role;
-	text_format(row->state, sizeof(row->state), "%s", words_of.state);
+	row->state = words_of.state;
 	memcpy(row->version, words_of.version, sizeof(row->version));
 	row->values[COLUMN_STATE] = row->health;
 }
@@ -358,10 +358,8 @@ void node_row_fill(struct node_row *row, const struct view_context *c)
 		return;
 	row->filled = true;
 	node_row_judge(row, c);
-	row->follows[0] = '\0';
 	if (n->info_at_ms != 0 && n->info.role == ROLE_REPLICA)
-		text_format(row->follows, sizeof(row->follows), "%s",
-			    endpoint_format(&n->info.master, addr));
+		row->follows = arena_copy(row->texts, endpoint_format(&n->info.master, addr));
 	memcpy(row->run_id, n->run_id, sizeof(row->run_id));
 	for (int i = 0; i < COLUMN_COUNT; i++)
 		if (node_columns[i].has_value && i != COLUMN_STATE)

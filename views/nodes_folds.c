@@ -106,15 +106,15 @@ static void say_state(struct node_row *row, const struct sum *s, int64_t now_ms)
 	char age[UNITS_FOR_BYTES];
 
 	if (s->down == s->nodes)
-		snprintf(row->state, sizeof(row->state), "ALL %zu DOWN%s", s->nodes,
-			 units_for(now_ms, s->last_down_ms, age));
+		row->state = arena_format(row->texts, "ALL %zu DOWN%s", s->nodes,
+					  units_for(now_ms, s->last_down_ms, age));
 	else if (s->down > 0)
-		snprintf(row->state, sizeof(row->state), "%zu of %zu down", s->down, s->nodes);
+		row->state = arena_format(row->texts, "%zu of %zu down", s->down, s->nodes);
 	else if (s->bad > 0)
-		snprintf(row->state, sizeof(row->state), "%zu of %zu need%s attention", s->bad,
-			 s->nodes, s->bad == 1 ? "s" : "");
+		row->state = arena_format(row->texts, "%zu of %zu need%s attention", s->bad,
+					  s->nodes, s->bad == 1 ? "s" : "");
 	else
-		snprintf(row->state, sizeof(row->state), "%zu up", s->nodes);
+		row->state = arena_format(row->texts, "%zu up", s->nodes);
 }
 
 static bool is_summed(enum node_column column)
@@ -148,11 +148,12 @@ static uint64_t id_of(enum nodes_by by, const char *name)
 	return h | (uint64_t)1 << 63; /* no node's */
 }
 
-static void begin_row(struct node_row *row, enum nodes_by by, const char *name)
+static void begin_row(struct node_row *row, struct arena *texts, enum nodes_by by, const char *name)
 {
 	*row = (struct node_row){
-	    .id = id_of(by, name), .judged = true, .filled = true, .is_fold = true};
-	text_format(row->address, sizeof(row->address), "%s", name);
+	    .id = id_of(by, name), .judged = true, .filled = true, .is_fold = true, .texts = texts};
+	row->group = row->follows = row->state = "";
+	row->address = arena_copy(row->texts, name);
 	for (int i = 0; i < COLUMN_COUNT; i++)
 		row->values[i] = VALUE_NONE;
 }
@@ -176,7 +177,7 @@ static size_t add_group(struct node_folds *f, const struct view_context *c, stru
 	const struct placed *p = from;
 	struct sum sum = {0};
 
-	begin_row(row, f->by, from->name);
+	begin_row(row, rows[from->at].texts, f->by, from->name);
 	for (; p < end && strcmp(p->name, from->name) == 0; p++) {
 		f->of[p->at] = (uint32_t)(row - rows);
 		add_values(row, c, (uint32_t)rows[p->at].id);

@@ -19,8 +19,8 @@ struct node_row {
 	bool stale, odd_role;
 	enum health health;
 	enum role role;
-	char address[ENDPOINT_TEXT_BYTES], group[NAME_BYTES], follows[ENDPOINT_TEXT_BYTES];
-	char state[WITH_ADDRESSES(2, 160)];
+	struct arena *texts; /* stores the strings of this row */
+	const char *address, *group, *follows, *state;
 	char version[24], run_id[ID_BYTES];
 	int64_t values[COLUMN_COUNT];
 };
@@ -50,7 +50,7 @@ int64_t node_column_value(enum node_column column, const struct view_context *c,
 /* COLUMN_COUNT: there is no such column. */
 enum node_column node_column_find(const char *name, size_t len);
 /* What is known at once: id, address, group. */
-void node_row_begin(struct node_row *row, const struct view_context *c, const struct node *n);
+void node_row_begin(struct node_row *row, struct arena *texts, const struct view_context *c, const struct node *n);
 /* Health and state, by which rows are sorted; then all the rest, for rows in sight. */
 void node_row_judge(struct node_row *row, const struct view_context *c);
 void node_row_fill(struct node_row *row, const struct view_context *c);

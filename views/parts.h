@@ -24,6 +24,9 @@ bool view_drop_filter(struct view *v);
 /* A line in the middle of an empty pane. */
 void view_say(const struct pane *p, enum style_role role, const char *text);
 
+/* Returns a copy of the text, stored in the arena, with its addresses shortened for drawing. */
+const char *short_names_copy(const struct short_names *names, struct arena *a, const char *text);
+
 /* The names in a list: a narrow pane has better use for the room than a host that all have in common. */
 struct name_widths {
 	struct short_names names;

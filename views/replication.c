@@ -40,6 +40,10 @@ static struct repl_row *row_add(struct replication *r, uint64_t id)
 	row = &r->rows[r->count++];
 	memset(row, 0, offsetof(struct repl_row, spark));
 	row->id = id;
+	row->texts = &r->view.texts;
+	row->name = row->message = "";
+	for (size_t i = 0; i < REPL_FACTS; i++)
+		row->facts[i] = "";
 	row->spark_count = 0;
 	row->spark_max = 0;
 	return row;
@@ -92,7 +96,7 @@ static void note_add(struct replication *r, const struct view_context *c)
 	row->group_id = r->rows[of].group_id;
 	row->node_id = r->rows[of].node_id;
 	row->health = r->rows[of].health;
-	text_format(row->message, sizeof(row->message), "%s", words);
+	row->message = arena_copy(row->texts, words);
 }
 
 /* Nothing below a heading would leave open whether there is nothing, or nothing known. */
@@ -104,8 +108,7 @@ static void none_add(struct replication *r, const struct view_context *c, const 
 	row->note = row->filled = true;
 	row->group_id = g->id;
 	row->health = HEALTH_UNKNOWN;
-	snprintf(row->message, sizeof(row->message), "%s",
-		 master && master->info_at_ms ? "no replicas" : "no replicas known");
+	row->message = arena_copy(row->texts, master && master->info_at_ms ? "no replicas" : "no replicas known");
 }
 
 static void replica_add(struct replication *r, const struct view_context *c, const struct group *g,
@@ -116,7 +119,7 @@ static void replica_add(struct replication *r, const struct view_context *c, con
 
 	row->group_id = g->id;
 	row->node_id = n->id;
-	text_format(row->name, sizeof(row->name), "%s", endpoint_format(&n->addr, addr));
+	row->name = arena_copy(row->texts, endpoint_format(&n->addr, addr));
 	name_widths_add(&r->widths, row->name, 0);
 	if (lag_bytes_of(c->model, n) > *most) /* unknown is less than nothing */
 		*most = lag_bytes_of(c->model, n);
@@ -137,7 +140,7 @@ static void group_add(struct replication *r, const struct view_context *c,
 		row = row_add(r, ID_GROUP | g->id);
 		row->heading = true;
 		row->group_id = g->id;
-		text_format(row->name, sizeof(row->name), "%s", g->name);
+		row->name = arena_copy(row->texts, g->name);
 	}
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(c->model, g->member_ids[i]);
@@ -157,7 +160,7 @@ static void group_add(struct replication *r, const struct view_context *c,
 static void filter_rows(struct replication *r, const struct view_context *c)
 {
 	size_t kept = 0, heading = SIZE_MAX;
-	char group[NAME_BYTES] = "";
+	const char *group = "";
 
 	fill_all(r, c);
 	for (size_t i = 0; i < r->count; i++) {
@@ -165,7 +168,7 @@ static void filter_rows(struct replication *r, const struct view_context *c)
 
 		if (r->rows[i].heading) {
 			heading = i;
-			text_format(group, sizeof(group), "%s", r->rows[i].name);
+			group = r->rows[i].name;
 			continue;
 		}
 		text_format(text, sizeof(text), "%s %s %s %s", group, r->rows[i].name,
@@ -195,6 +198,7 @@ static void replication_rebuild(struct view *v, const struct view_context *c)
 	bool headings;
 
 	r->count = r->replicas = 0;
+	arena_clear(&v->texts);
 	name_widths_begin(&r->widths, c);
 	r->filled_all = false;
 	/* A shard's name is its master's address, which a narrow pane has better use for. */

@@ -143,7 +143,7 @@ static void draw_heading(const struct repl_drawing *d, const struct repl_row *ro
 	const struct table *t = &d->table;
 	enum style_role style = row->stale ? STYLE_STALE : STYLE_TEXT;
 	int offset = t->width[REPL_OFFSET], end = offset ? t->x[REPL_OFFSET] - 1 : p->width, x;
-	char text[sizeof(*row->facts)] = "";
+	char text[NAME_BYTES] = "";
 
 	put_offset(row, text);
 	pane_text_right(p, 0, t->x[REPL_OFFSET], offset, style, text);
@@ -172,11 +172,12 @@ static bool draw_line(void *owner, size_t number, const struct pane *p)
 {
 	const struct repl_drawing *d = owner;
 	struct repl_row brief, *row = row_of(d, number);
+	struct arena shortened = {0};
 
 	replication_fill_row(row, d->context);
 	brief = *row;
-	short_names_apply(&d->names, brief.name);
-	short_names_apply(&d->names, brief.message);
+	brief.name = short_names_copy(&d->names, &shortened, brief.name);
+	brief.message = short_names_copy(&d->names, &shortened, brief.message);
 	row = &brief;
 	if (row->heading)
 		draw_heading(d, row, p);
@@ -185,6 +186,7 @@ static bool draw_line(void *owner, size_t number, const struct pane *p)
 	else if (words_replace_numbers(d, row))
 		sentence_draw(p, 0, d->table.x[REPL_NAME] + d->table.width[REPL_NAME] + 1, -1,
 			      health_style(row->health), row->message);
+	arena_clear(&shortened);
 	return row->heading || row->note;
 }
 

@@ -17,11 +17,12 @@ struct repl_row {
 	uint32_t group_id, node_id;
 	bool heading, note, filled, stale;
 	enum health health;
-	char name[NAME_BYTES];
-	char message[WITH_ADDRESSES(2, 160)]; /* what is the matter now */
+	struct arena *texts; /* stores the strings of this row */
+	const char *name;
+	const char *message; /* what is the matter now */
 	struct lag_forecast outlook;
 	/* heading: of its master, "" where there is none; the first is a warning */
-	char facts[REPL_FACTS][WITH_ADDRESSES(1, 80)];
+	const char *facts[REPL_FACTS];
 	char trend[UNITS_BYTES];
 	bool bar_means_nothing; /* link down, synchronising: words take the bar's place */
 	struct lag lag;

@@ -21,7 +21,7 @@ say(struct repl_row *row, enum health h, const char *fmt, ...)
 
 	row->health = health_worse(row->health, h);
 	va_start(ap, fmt);
-	text_vformat(row->message, sizeof(row->message), fmt, ap);
+	row->message = arena_vformat(row->texts, fmt, ap);
 	va_end(ap);
 }
 
@@ -122,22 +122,21 @@ static void fill_heading(struct repl_row *row, const struct view_context *c)
 	char text[ENDPOINT_TEXT_BYTES];
 
 	if (!m || m->info_at_ms == 0) {
-		text_format(row->facts[1], sizeof(*row->facts), "%s",
-			    m ? "no answer from its master yet" : "master unknown");
+		row->facts[1] = arena_copy(row->texts, m ? "no answer from its master yet" : "master unknown");
 		return;
 	}
 	row->lag.offset = m->info.master_repl_offset;
 	row->stale = !node_answers(m) || node_is_stale(m, c->now_ms, c->interval_ms);
 	if (row->stale)
-		text_format(row->facts[0], sizeof(*row->facts), "master silent for %s",
+		row->facts[0] = arena_format(row->texts, "master silent for %s",
 			    units_age(c->now_ms - m->info_at_ms, text));
-	text_format(row->facts[1], sizeof(*row->facts), "backlog %s",
+	row->facts[1] = arena_format(row->texts, "backlog %s",
 		    m->info.backlog_active == 0 ? "off" : units_bytes(m->info.backlog_size_bytes, text));
 	if (m->repl_rate_bytes_s >= 0)
-		text_format(row->facts[2], sizeof(*row->facts), "writes %s",
+		row->facts[2] = arena_format(row->texts, "writes %s",
 			    units_speed(m->repl_rate_bytes_s, text));
 	if (strcmp(endpoint_format(&m->addr, text), row->name) != 0)
-		text_format(row->facts[3], sizeof(*row->facts), "%s", text);
+		row->facts[3] = arena_copy(row->texts, text);
 }
 
 void replication_fill_row(struct repl_row *row, const struct view_context *c)

@@ -110,7 +110,7 @@ void slots_owner_fill(struct owner *o, const struct view_context *c)
 	owned.range_total = slot_ranges(d, o->node_id, owned.ranges, OWNED_RANGES);
 	owned_text(&owned, OWNED_RANGES, o->ranges, sizeof(o->ranges));
 	health_node(c->model, n, c->now_ms, &verdict);
-	text_format(o->trouble, sizeof(o->trouble), "%s", verdict.text);
+	o->trouble = arena_copy(o->texts, verdict.text);
 }
 
 const char *slots_owner_name(const struct owner *o, char out[static ENDPOINT_TEXT_BYTES])
@@ -131,12 +131,11 @@ static void owner_begin(struct owner *o, const struct view_context *c, const str
 	char addr[ENDPOINT_TEXT_BYTES];
 	struct problem lead;
 
-	memset(o, 0, sizeof(*o));
 	o->node_id = node_id;
 	o->letter = shard_letter(c->model, node_id, owned->rank);
 	o->state = slot_state(c->model, d, owned->ranges[0].first);
 	o->slots = owned->slots;
-	text_format(o->addr, sizeof(o->addr), "%s", n ? endpoint_format(&n->addr, addr) : "?");
+	o->addr = arena_copy(o->texts, n ? endpoint_format(&n->addr, addr) : "?");
 	owner_measure(o, n);
 	if (!n)
 		return;
@@ -165,6 +164,7 @@ static void owners_build(struct slots *s, const struct view_context *c, const st
 		if (owned[i].rank == RANK_NONE)
 			continue;
 		o = &s->owners[owned[i].rank];
+		*o = (struct owner){.texts = &s->view.texts, .trouble = ""};
 		owner_begin(o, c, d, cl->owners[i], &owned[i]);
 		s->failing += o->state == SLOT_FAIL ? o->slots : 0;
 		s->refused += o->state == SLOT_REFUSED ? o->slots : 0;
@@ -202,17 +202,15 @@ static void uncovered_build(struct slots *s, const struct deployment *d)
 		unsigned slots = ranges[i].last - ranges[i].first + 1u;
 
 		if (slots == 1)
-			snprintf(row->text, sizeof(row->text),
-				 "slot %u has no master: its keys are refused", ranges[i].first);
+			row->text = arena_format(&s->view.texts, "slot %u has no master: its keys are refused", ranges[i].first);
 		else
-			snprintf(row->text, sizeof(row->text),
-				 "slots %u-%u have no master: keys of these %u are refused",
+			row->text = arena_format(&s->view.texts, "slots %u-%u have no master: keys of these %u are refused",
 				 ranges[i].first, ranges[i].last, slots);
 	}
 	if (total > count) {
 		struct legend_row *row = row_add(s, ID_UNCOVERED | SLOT_COUNT, LEGEND_UNCOVERED);
 
-		snprintf(row->text, sizeof(row->text), "and %zu more ranges without a master",
+		row->text = arena_format(&s->view.texts, "and %zu more ranges without a master",
 			 total - count);
 	}
 	free(ranges);
@@ -252,8 +250,7 @@ static bool is_open(const struct node *n, unsigned slot, bool importing)
 	return false;
 }
 
-static void open_text(const struct slots *s, const struct half_open_slot *h, int64_t now_ms,
-		      char *out, size_t size)
+static const char *open_text(struct slots *s, const struct half_open_slot *h, int64_t now_ms)
 {
 	struct party from = party_of(s, h->from, h->slot->peer), to = party_of(s, h->to, h->slot->peer);
 	char remedy[HALF_OPEN_BYTES], keys[OPEN_KEYS_BYTES], addrs[SENTENCE_BYTES] = "";
@@ -261,12 +258,11 @@ static void open_text(const struct slots *s, const struct half_open_slot *h, int
 	if (from.letter[0] || to.letter[0])
 		text_format(addrs, sizeof(addrs), "  (%s to %s)", from.addr, to.addr);
 	if (h->slot->half)
-		text_format(out, size,
+		return arena_format(&s->view.texts,
 			    "slot %u half-open %s to %s: %s; type :close-slot, or run %s",
 			    h->slot->slot, party_name(&from), party_name(&to), half_open_impact(h),
 			    half_open_remedy(h, remedy, sizeof(remedy)));
-	else
-		text_format(out, size, "slot %u %s %s to %s%s%s", h->slot->slot,
+	return arena_format(&s->view.texts, "slot %u %s %s to %s%s%s", h->slot->slot,
 			    h->slot->importing ? "importing" : "migrating", party_name(&from),
 			    party_name(&to),
 			    open_keys_text(h->slot, now_ms, keys), addrs);
@@ -292,7 +288,7 @@ static void open_add(struct slots *s, const struct view_context *c, const struct
 		      LEGEND_OPEN);
 	row->node_id = n->id;
 	row->is_half_open = o->half;
-	open_text(s, &h, c->now_ms, row->text, sizeof(row->text));
+	row->text = open_text(s, &h, c->now_ms);
 }
 
 static void migration_add(struct slots *s, const struct view_context *c, const struct deployment *d,
@@ -311,7 +307,7 @@ static void migration_add(struct slots *s, const struct view_context *c, const s
 			s->open[slot / 8] |= (uint8_t)(1u << (slot % 8));
 	row = row_add(s, ID_MIGRATION | at, LEGEND_OPEN);
 	row->node_id = g->from;
-	text_format(row->text, sizeof(row->text), "%s: %s to %s, %s",
+	row->text = arena_format(&s->view.texts, "%s: %s to %s, %s",
 		    migration_slots_text(g, slots), party_name(&a), party_name(&b),
 		    migration_progress_text(c->model, g, c->now_ms, text));
 }
@@ -357,6 +353,7 @@ static void slots_rebuild(struct view *v, const struct view_context *c)
 	v->stale = false;
 	s->known = d && d->cluster && d->cluster->nodes_at_ms != 0;
 	s->row_count = s->troubles = s->owner_count = 0;
+	arena_clear(&v->texts);
 	if (s->known) {
 		s->down = d->cluster->down;
 		owners_build(s, c, d);

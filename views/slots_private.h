@@ -14,7 +14,8 @@ struct owner {
 	size_t letter;
 	enum slot_state state;
 	size_t slots, replicas;
-	char addr[ENDPOINT_TEXT_BYTES];
+	struct arena *texts; /* stores `addr` and `trouble` */
+	const char *addr;
 	uint16_t port;
 	enum health health;
 	bool troubled; /* the master has a problem to show */
@@ -23,7 +24,7 @@ struct owner {
 	/* `ranges` and `trouble` are filled in, which is done only for visible rows. */
 	bool filled;
 	char ranges[120];
-	char trouble[WITH_ADDRESSES(2, 80)];
+	const char *trouble;
 	/* The master's number of keys, commands per second, used memory, and network bytes per
 	 * second. Each may be FACT_UNKNOWN. */
 	int64_t keys, ops, memory_bytes, net_bytes;
@@ -44,7 +45,7 @@ struct legend_row {
 	uint32_t node_id;
 	bool is_half_open;
 	/* The row's text, for LEGEND_UNCOVERED and LEGEND_OPEN. */
-	char text[SENTENCE_BYTES];
+	const char *text;
 };
 
 /* How the search text after `/` was interpreted. */

@@ -50,7 +50,7 @@ static void draw_trouble(const struct drawing *d, const struct legend_row *row,
 {
 	/* A reshard is work; one that broke off is trouble. */
 	enum style_role move = row->is_half_open ? STYLE_WARNING : STYLE_NOTICE;
-	char text[sizeof(row->text)];
+	char text[SENTENCE_BYTES];
 	int x;
 
 	text_format(text, sizeof(text), "%s", row->text);

@@ -72,8 +72,7 @@ static void loose_add(struct topology *t, const struct view_context *c, bool sen
 		if (total++ == 0) {
 			heading = t->count;
 			row = topology_row_add(t, ID_HEADING | (sentinels ? 1 : 2), ROW_HEADING);
-			snprintf(row->name, sizeof(row->name), "%s",
-				 sentinels ? "Sentinels" : "Unassigned");
+			row->name = sentinels ? "Sentinels" : "Unassigned";
 		}
 		up += n->link.state == LINK_UP;
 		well += n->link.state == LINK_UP || node_is_up_but_out_of_reach(c->model, n);
@@ -86,11 +85,9 @@ static void loose_add(struct topology *t, const struct view_context *c, bool sen
 	t->rows[heading].filled = true;
 	t->rows[heading].health = well == total ? HEALTH_OK : HEALTH_WARNING;
 	if (sentinels)
-		snprintf(t->rows[heading].state, sizeof(t->rows[heading].state),
-			 "%zu of %zu up", up, total);
+		t->rows[heading].state = arena_format(&t->view.texts, "%zu of %zu up", up, total);
 	else /* it has not said, and nobody else has: mostly since it cannot be asked */
-		snprintf(t->rows[heading].state, sizeof(t->rows[heading].state),
-			 "role and master not known");
+		t->rows[heading].state = "role and master not known";
 }
 
 #define WEIGHED_MAX 16 /* masters: of more the heads alone say whether they can fail over */
@@ -147,7 +144,7 @@ static void group_add(struct topology *t, const struct view_context *c,
 	const struct node *old;
 
 	row->group_id = g->id;
-	text_format(row->name, sizeof(row->name), "%s", g->name);
+	row->name = arena_copy(&t->view.texts, g->name);
 	row->owner = topology_index_find(owners, owner_count, model_node_resolve(c->model, g->master_id));
 	if (row->owner != NONE)
 		row->rank =
@@ -261,6 +258,7 @@ static void topology_rebuild(struct view *v, const struct view_context *c)
 	size_t owner_count;
 
 	t->count = 0;
+	arena_clear(&v->texts);
 	name_widths_begin(&t->widths, c);
 	t->filled_all = false;
 	t->reasons = 0;

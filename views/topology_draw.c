@@ -98,7 +98,7 @@ static void draw_state(const struct pane *p, int y, int x, int room, enum style_
 		       const struct topo_row *row)
 {
 	const char *state = row->state;
-	char text[sizeof(row->state)];
+	char text[SENTENCE_BYTES];
 	size_t clause;
 
 	/* Cut at its colon "info: BUSY Redis is ..." would say nothing. */
@@ -218,11 +218,12 @@ static void draw_row(const struct pane *p, int y, const struct model *m, const s
 		     const struct layout *l)
 {
 	struct topo_row row = *full;
+	struct arena shortened = {0};
 	enum style_role style = health_style(row.health);
 	struct pane node = pane_sub(p, y, 2 * row.depth, 1, p->width - 2 * row.depth); /* all but the tree's lines */
 
-	short_names_apply(&l->names, row.name);
-	short_names_apply(&l->names, row.state);
+	row.name = short_names_copy(&l->names, &shortened, row.name);
+	row.state = short_names_copy(&l->names, &shortened, row.state);
 	if (row.kind == ROW_NODE)
 		draw_node(p, y, &row, l);
 	else if (row.kind == ROW_NOTE)
@@ -231,6 +232,7 @@ static void draw_row(const struct pane *p, int y, const struct model *m, const s
 		draw_heading(p, y, m, &row, l);
 	if (row.kind == ROW_NODE && row.health >= HEALTH_WARNING)
 		pane_tint(&node, 0, health_tint(row.health));
+	arena_clear(&shortened);
 }
 
 static void draw_titles(const struct pane *p, const struct layout *l)

@@ -44,10 +44,11 @@ struct topo_row {
 	enum role role;
 	uint32_t owner; /* shards: index into topology.owned, NONE: no slots */
 	uint16_t rank;  /* its letter in the slot map */
-	char name[NAME_BYTES];
+	struct arena *texts; /* stores the strings of this row */
+	const char *name;
 	enum question refused; /* its state begins with that one's name: "info: BUSY Redis is ..." */
-	char state[WITH_ADDRESSES(3, 320)];
-	char more[100];     /* headings: a second fact, where there is room */
+	const char *state;
+	const char *more;   /* headings: a second fact, where there is room */
 	bool more_is_bad;
 	char version[24];
 	struct topo_chance chance;
@@ -89,9 +90,10 @@ void topology_index_sort(struct index_entry *index, size_t count);
 /* NONE when it is not there. */
 uint32_t topology_index_find(const struct index_entry *index, size_t count, uint32_t id);
 
-/* topology_rows.c: what a row says; each is filled once between two rebuilds. t NULL: a node's row of
- * another screen, which does not say whether it is the candidate. */
+/* topology_rows.c: what a row says; each is filled once between two rebuilds. */
 void topology_fill_row(struct topology *t, struct topo_row *row, const struct view_context *c);
+/* Returns a node's filled row for another screen. Its state does not say whether the node is the candidate. */
+struct topo_row topology_node_row(const struct view_context *c, struct arena *texts, uint32_t node_id, uint32_t group_id);
 /* Can it fail over, and to whom: kept in t->ready and t->chance until the next rebuild. */
 void topology_weigh(struct topology *t, const struct view_context *c, const struct group *g);
 void topology_fill_all(struct topology *t, const struct view_context *c);

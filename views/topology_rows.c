@@ -22,17 +22,15 @@
 static void __attribute__((format(printf, 3, 4)))
 say(struct topo_row *row, enum health h, const char *fmt, ...)
 {
-	size_t len = strlen(row->state), at = len ? len + 2 : 0;
+	const char *text;
 	va_list ap;
 
 	row->health = health_worse(row->health, h);
-	if (at >= sizeof(row->state))
-		return;
 	va_start(ap, fmt);
-	text_vformat(row->state + at, sizeof(row->state) - at, fmt, ap);
+	text = arena_vformat(row->texts, fmt, ap);
 	va_end(ap);
-	if (len && row->state[at])
-		memcpy(row->state + len, ", ", 2);
+	if (text[0])
+		row->state = row->state[0] ? arena_format(row->texts, "%s, %s", row->state, text) : text;
 }
 
 /* --- headings ------------------------------------------------------------------------------ */
@@ -50,7 +48,7 @@ static void fill_sentinel_heading(struct topo_row *row, const struct model *m,
 	else
 		say(row, HEALTH_OK, "quorum ?");
 	row->more_is_bad = asked && !asked->ok;
-	snprintf(row->more, sizeof(row->more), "ckquorum %s",
+	row->more = arena_format(row->texts, "ckquorum %s",
 		 !asked ? "?" : asked->ok ? "ok" : "NOT OK");
 }
 
@@ -90,8 +88,12 @@ static void fill_group(struct topology *t, struct topo_row *row, const struct vi
 		say(row, HEALTH_OK, "%zu slots", row->owner != NONE ? t->owned[row->owner].slots : 0);
 	else
 		say(row, HEALTH_OK, "no automatic failover");
-	if (row->owner != NONE)
-		owned_text(&t->owned[row->owner], 6, row->more, sizeof(row->more));
+	if (row->owner != NONE) {
+		char ranges[100];
+
+		owned_text(&t->owned[row->owner], 6, ranges, sizeof(ranges));
+		row->more = arena_copy(row->texts, ranges);
+	}
 	if (d->kind == KIND_REPLICATION)
 		return;
 	topology_weigh(t, c, g);
@@ -249,7 +251,7 @@ static void fill_trouble(struct topo_row *row, const struct view_context *c, con
 	if (!resync || !row->silent || !brief)
 		say_problem(row, c, lead, NULL);
 	else if (lead->kind != PROBLEM_SILENT)
-		text_append(row->state, sizeof(row->state), ": %s", n->link.reason);
+		row->state = arena_format(row->texts, "%s: %s", row->state, n->link.reason);
 }
 
 static void fill_state(struct topo_row *row, const struct view_context *c, const struct node *n,
@@ -317,6 +319,15 @@ void topology_fill_row(struct topology *t, struct topo_row *row, const struct vi
 		fill_note(t, row, c);
 	else if (row->kind == ROW_NODE)
 		fill_node(t, row, c);
+}
+
+struct topo_row topology_node_row(const struct view_context *c, struct arena *texts, uint32_t node_id, uint32_t group_id)
+{
+	struct topo_row row = {.kind = ROW_NODE, .node_id = node_id, .group_id = group_id, .texts = texts,
+			       .name = "", .state = "", .more = "", .filled = true};
+
+	fill_node(NULL, &row, c);
+	return row;
 }
 
 void topology_fill_all(struct topology *t, const struct view_context *c)

@@ -21,6 +21,8 @@ struct topo_row *topology_row_add(struct topology *t, uint64_t id, enum row_kind
 	row->id = id;
 	row->kind = kind;
 	row->owner = NONE;
+	row->texts = &t->view.texts;
+	row->name = row->state = row->more = "";
 	return row;
 }
 
@@ -35,7 +37,7 @@ void topology_row_add_node(struct topology *t, const struct node *n, uint32_t gr
 	row->depth = (uint8_t)depth;
 	row->last = last;
 	row->lines = lines;
-	text_format(row->name, sizeof(row->name), "%s", endpoint_format(&n->addr, addr));
+	row->name = arena_copy(row->texts, endpoint_format(&n->addr, addr));
 	name_widths_add(&t->widths, row->name, (int)depth * 2 + 2);
 }
 

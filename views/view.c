@@ -29,6 +29,7 @@ void view_free(struct view *v)
 	if (v->ops->done)
 		v->ops->done(v);
 	list_done(&v->list);
+	arena_clear(&v->texts);
 	free(v);
 }
 
@@ -285,6 +286,14 @@ int addr_draw(const struct pane *p, int y, int x, int columns, enum style_role r
 }
 
 #define WHOLE_NAMES_FROM 50 /* columns */
+
+const char *short_names_copy(const struct short_names *names, struct arena *a, const char *text)
+{
+	char *copy = arena_copy(a, text);
+
+	short_names_apply(names, copy);
+	return copy;
+}
 
 void name_widths_begin(struct name_widths *w, const struct view_context *c)
 {

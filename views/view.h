@@ -3,6 +3,7 @@
 #define VIEWS_VIEW_H
 
 #include "action/action_target.h"
+#include "base/arena.h"
 #include "health/health.h"
 #include "model/model.h"
 #include "tui/graph.h"
@@ -128,6 +129,7 @@ struct view_ops {
 struct view {
 	const struct view_ops *ops;
 	struct list list;
+	struct arena texts;        /* the strings of its rows; a rebuild that uses it clears it first */
 	char filter[PROMPT_BYTES]; /* "" none; a leading '!' inverts */
 	bool stale;                /* rebuild before the next draw */
 	uint32_t opens;            /* with EFFECT_OPEN_NODE: this node; 0: the selection's */

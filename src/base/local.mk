@@ -2,6 +2,7 @@
 
 libbase_a_SOURCES += \
 	src/base/address_pattern.c src/base/address_pattern.h \
+	src/base/arena.c src/base/arena.h \
 	src/base/argv.c src/base/argv.h \
 	src/base/background_job.c src/base/background_job.h \
 	src/base/buf.c src/base/buf.h \

@@ -1,0 +1,75 @@
+#include "config.h"
+
+#include "base/arena.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/text.h"
+
+#define BLOCK_BYTES 1000
+
+struct arena_block {
+	struct arena_block *older;
+	size_t used, size;
+	char bytes[];
+};
+
+static char *reserve(struct arena *a, size_t bytes)
+{
+	struct arena_block *block = a->newest;
+
+	if (!block || bytes > block->size - block->used) {
+		size_t size = bytes > BLOCK_BYTES ? bytes : BLOCK_BYTES;
+
+		block = mem_realloc(NULL, sizeof(*block) + size);
+		*block = (struct arena_block){.older = a->newest, .size = size};
+		a->newest = block;
+	}
+	block->used += bytes;
+	return block->bytes + block->used - bytes;
+}
+
+char *arena_copy(struct arena *a, const char *text)
+{
+	size_t bytes = strlen(text) + 1;
+
+	return memcpy(reserve(a, bytes), text, bytes);
+}
+
+char *arena_vformat(struct arena *a, const char *fmt, va_list ap)
+{
+	va_list measured;
+
+	va_copy(measured, ap);
+	int len = vsnprintf(NULL, 0, fmt, measured);
+	va_end(measured);
+
+	size_t bytes = len > 0 ? (size_t)len + 1 : 1;
+	char *text = reserve(a, bytes);
+
+	text_vformat(text, bytes, fmt, ap);
+	return text;
+}
+
+char *arena_format(struct arena *a, const char *fmt, ...)
+{
+	va_list ap;
+
+	va_start(ap, fmt);
+	char *text = arena_vformat(a, fmt, ap);
+	va_end(ap);
+	return text;
+}
+
+void arena_clear(struct arena *a)
+{
+	while (a->newest) {
+		struct arena_block *older = a->newest->older;
+
+		free(a->newest);
+		a->newest = older;
+	}
+}
