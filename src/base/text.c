@@ -6,6 +6,8 @@
 #include <string.h>
 #include <wchar.h>
 
+#include "base/endpoint.h"
+
 #define REPLACEMENT 0xfffdu
 
 /* Bytes of the well-formed UTF-8 sequence at s, 0 when there is none. Overlong forms, surrogates
@@ -141,16 +143,38 @@ static void drop_torn(char *s)
 	s[kept] = '\0';
 }
 
-void text_vformat(char *dst, size_t size, const char *fmt, va_list ap)
+/* Ends a full array before its last word, if that is short enough to be part of an address. */
+static void drop_cut_word(char *dst, size_t size)
 {
-	if (vsnprintf(dst, size, fmt, ap) < 0)
-		dst[0] = '\0';
-	for (const char *p = dst; *p; p++) {
+	static const char mark[] = " ...";
+
+	for (size_t back = sizeof(mark); back <= size && back <= ENDPOINT_TEXT_BYTES + 2 * sizeof(mark); back++)
+		if (dst[size - back] == ' ') {
+			memcpy(dst + size - back, mark, sizeof(mark));
+			return;
+		}
+}
+
+static void __attribute__((format(printf, 4, 0)))
+format_at(char *dst, size_t size, size_t at, const char *fmt, va_list ap)
+{
+	int len = vsnprintf(dst + at, size - at, fmt, ap);
+
+	if (len < 0)
+		dst[at] = '\0';
+	else if ((size_t)len >= size - at && size > ENDPOINT_TEXT_BYTES)
+		drop_cut_word(dst, size);
+	for (const char *p = dst + at; *p; p++) {
 		if ((unsigned char)*p < 0x80)
 			continue;
-		drop_torn(dst);
+		drop_torn(dst + at);
 		return;
 	}
+}
+
+void text_vformat(char *dst, size_t size, const char *fmt, va_list ap)
+{
+	format_at(dst, size, 0, fmt, ap);
 }
 
 void text_format(char *dst, size_t size, const char *fmt, ...)
@@ -168,7 +192,7 @@ void text_append(char *dst, size_t size, const char *fmt, ...)
 	va_list ap;
 
 	va_start(ap, fmt);
-	text_vformat(dst + len, size - len, fmt, ap);
+	format_at(dst, size, len, fmt, ap);
 	va_end(ap);
 }
 

@@ -16,7 +16,8 @@
 size_t text_clean(char *dst, size_t size, const char *src, size_t len);
 
 /* snprintf and vsnprintf of clean strings: a character that the end of dst or a precision ("%.8s")
- * cuts is left out whole. */
+ * cuts is left out whole. If dst is larger than an address, so is a word, and " ..." stands in its place:
+ * part of an address would name another server. */
 void text_format(char *dst, size_t size, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 void text_vformat(char *dst, size_t size, const char *fmt, va_list ap)
     __attribute__((format(printf, 3, 0)));
