@@ -230,7 +230,10 @@ static void conclude(const struct model *m, struct problem lead, enum problem_sc
 		     struct verdict *out)
 {
 	const struct format_ctx s = { .m = m, .now_ms = now_ms, .with_means = true, .with_todo = true };
-	*out = (struct verdict){ .health = lead.health, .lead = lead };
+	/* Clearing the whole text would cost more than judging a healthy node. */
+	memset(out, 0, offsetof(struct verdict, text) + 1);
+	out->health = lead.health;
+	out->lead = lead;
 	if (lead.kind != PROBLEM_NONE)
 		problem_format(&s, &lead, scope, NULL, out->text, sizeof(out->text));
 }
@@ -331,13 +334,13 @@ void health_group(const struct model *m, const struct group *g, int64_t now_ms, 
 	}
 	if (kept->judged == NULL || kept->judged_change != m->change || now_ms < kept->judged_ms ||
 	    now_ms - kept->judged_ms > SAME_MOMENT_MS) {
-		if (kept->judged == NULL)
-			kept->judged = mem_alloc(sizeof(*kept->judged));
-		judge_group(m, g, now_ms, kept->judged);
+		judge_group(m, g, now_ms, out);
+		kept->judged_bytes = offsetof(struct verdict, text) + strlen(out->text) + 1;
+		kept->judged = memcpy(mem_realloc(kept->judged, kept->judged_bytes), out, kept->judged_bytes);
 		kept->judged_change = m->change;
 		kept->judged_ms = now_ms;
 	}
-	*out = *kept->judged;
+	memcpy(out, kept->judged, kept->judged_bytes);
 }
 
 /* --- a deployment ------------------------------------------------------------------------------ */

@@ -25,9 +25,10 @@ bool node_is_stale(const struct node *n, int64_t now_ms, int64_t interval_ms);
 struct verdict {
 	enum health health;
 	struct problem lead;    /* PROBLEM_NONE: all is well */
-	char text[SENTENCE_BYTES]; /* the same in words: "down 12 s: Connection refused"; "" while all is well */
 	size_t bad_groups;      /* of a deployment: so many of its masters need attention */
 	uint32_t kept_group_id; /* what its old master took is kept or lost, and nobody has decided yet; 0: of none */
+	/* `lead` in words: "down 12 s: Connection refused"; "" while all is well. Last, so that a copy can end with it. */
+	char text[SENTENCE_BYTES];
 };
 /* All that is wrong with a node. */
 void problems_of_node(const struct model *m, const struct node *n, int64_t now_ms, struct problems *list);

@@ -469,7 +469,8 @@ struct group {
 	int64_t usual_errors_ms;      /* its master last gave ERRs that its clients live with; 0: never */
 	struct problem_log problem_log;
 	/* The last verdict on it (health.c), for who asks again at the same moment: as long as nothing was applied. */
-	struct verdict *judged;       /* owned; NULL: none yet */
+	void *judged;                 /* a struct verdict up to the end of its text; owned; NULL: none yet */
+	size_t judged_bytes;
 	uint64_t judged_change;
 	int64_t judged_ms;
 };
