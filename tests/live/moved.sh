@@ -39,7 +39,8 @@ is_whole() {
 check "they have lost each other" eval '! is_whole "${NEW[0]}"'
 
 screen_redoubt 120x44 --log "$LOG" "${NEW[@]/#/127.0.0.1:}"
-wait_screen "${NEW[0]}" 60
+# Until the node timeout has passed, no node suspects the others, and the dialog refuses.
+wait_screen "CLUSTER MEET" 60
 has_met() {
 	[ "$(verified_count meet)" -gt "$1" ]
 }
