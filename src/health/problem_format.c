@@ -13,7 +13,8 @@ struct writing {
 	const struct format_ctx *s;
 	const struct problem *p;
 	const char *at; /* in the template */
-	char text[SENTENCE_BYTES];
+	/* Longer than any destination, so that text_format decides where an overlong text ends. */
+	char text[SENTENCE_BYTES + 1];
 	size_t len;
 };
 
