@@ -84,6 +84,12 @@ void pane_fill(const struct pane *p, enum style_role role)
 		repeat(p, y, 0, p->width, role, ' ');
 }
 
+void pane_solid(const struct pane *p, enum style_role role)
+{
+	for (int y = 0; y < p->height; y++)
+		repeat(p, y, 0, p->width, role, screen_fill_code(p->screen, role));
+}
+
 /* First column after the room for a text at x; x itself when there is none. */
 static int text_end(const struct pane *p, int x, int columns)
 {
@@ -164,6 +170,30 @@ int pane_glyph(const struct pane *p, int y, int x, enum style_role role, enum gl
 	return x + 1;
 }
 
+static void select_cells(struct screen *s, int y, int from, int end)
+{
+	enum { PLAIN, WARNING, CRITICAL } level = PLAIN;
+	static const struct { enum style_role bar, stale; } roles[] = {
+		[PLAIN] = { STYLE_SELECTED, STYLE_SELECTED_STALE },
+		[WARNING] = { STYLE_ALERT_WARNING, STYLE_WARNING_STALE },
+		[CRITICAL] = { STYLE_ALERT_CRITICAL, STYLE_CRITICAL_STALE },
+	};
+
+	for (int x = from; x < end && level != CRITICAL; x++) {
+		enum style_role role = screen_role_at(s, y, x);
+
+		if (role == STYLE_ROW_CRITICAL || role == STYLE_CRITICAL)
+			level = CRITICAL;
+		else if (role == STYLE_ROW_WARNING)
+			level = WARNING;
+	}
+	if (!screen_is_bar(s, roles[level].bar)) /* the selection must be visible in any theme */
+		level = PLAIN;
+	for (int x = from; x < end; x++)
+		screen_set_role(s, y, x, 1,
+				screen_role_at(s, y, x) == STYLE_STALE ? roles[level].stale : roles[level].bar);
+}
+
 void pane_restyle(const struct pane *p, int y, int x, int columns, enum style_role role)
 {
 	if (!has_row(p, y))
@@ -171,7 +201,10 @@ void pane_restyle(const struct pane *p, int y, int x, int columns, enum style_ro
 	if (columns < 0)
 		columns = p->width;
 	clip_range(&x, &columns, p->width);
-	screen_set_role(p->screen, p->y + y, p->x + x, columns, role);
+	if (role == STYLE_SELECTED)
+		select_cells(p->screen, p->y + y, p->x + x, p->x + x + columns);
+	else
+		screen_set_role(p->screen, p->y + y, p->x + x, columns, role);
 }
 
 static bool is_plain(enum style_role role)

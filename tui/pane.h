@@ -18,7 +18,7 @@ struct pane {
 	X(GLYPH_UNKNOWN, "○", "?") X(GLYPH_TREE_TEE, "├", "|") X(GLYPH_TREE_END, "└", "`")         \
 	X(GLYPH_TREE_LINE, "│", "|") X(GLYPH_TREE_DASH, "─", "-") X(GLYPH_ARROW, "→", ">")         \
 	X(GLYPH_MORE_UP, "▲", "^") X(GLYPH_MORE_DOWN, "▼", "v")                                    \
-	X(GLYPH_MARK, "·", ".") X(GLYPH_MARK_NOTICE, "•", "o")                                      \
+	X(GLYPH_MARK, "·", ".") X(GLYPH_MARK_NOTICE, "•", "o") X(GLYPH_CURSOR, "◆", "#")            \
 	X(GLYPH_PLAYED, "━", "=") X(GLYPH_PLAYHEAD, "┃", "|") X(GLYPH_DIFFERS, "≠", "!")
 
 enum glyph {
@@ -31,6 +31,8 @@ enum glyph {
 struct pane pane_whole(struct screen *s);
 struct pane pane_sub(const struct pane *p, int y, int x, int height, int width); /* clipped */
 void pane_fill(const struct pane *p, enum style_role role); /* blanks */
+/* A solid area in a fill role (style_fill); a pattern on a terminal without colours. */
+void pane_solid(const struct pane *p, enum style_role role);
 /* Draws text from column x, at most `columns` wide (-1: to the edge); "…" (ASCII "~") marks a cut.
  * Returns the column after the last one drawn. */
 int pane_text(const struct pane *p, int y, int x, int columns, enum style_role role, const char *text);
@@ -42,7 +44,8 @@ void pane_text_right(const struct pane *p, int y, int x, int columns, enum style
 int pane_glyph(const struct pane *p, int y, int x, enum style_role role, enum glyph g); /* x + 1 */
 /* The glyph as text, for composing strings. */
 const char *glyph_text(const struct screen *s, enum glyph g);
-/* Changes the role of cells that are drawn already: selection bars and match marks. */
+/* Changes the role of cells that are drawn already: selection bars and match marks. STYLE_SELECTED
+ * keeps the meaning of the cells: a red or amber row gets a bar in that colour, and old values stay faint. */
 void pane_restyle(const struct pane *p, int y, int x, int columns, enum style_role role);
 /* The row of something that is wrong: what is plain in it takes the role, so that all of it shows. Old
  * values, bars and what has a meaning of its own keep theirs. */

@@ -141,6 +141,24 @@ uint32_t screen_code_at(const struct screen *s, int y, int x)
 	return c && c->width > 0 ? c->code : 0;
 }
 
+bool screen_is_bar(const struct screen *s, enum style_role role)
+{
+	return s->styles[role].bg != s->styles[STYLE_TEXT].bg || (s->styles[role].attrs & ATTR_REVERSE);
+}
+
+/* Neighbouring fill roles alternate between two patterns. */
+static uint32_t pattern_of(const struct screen *s, enum style_role role)
+{
+	static const uint32_t patterns[2][2] = { { 0x2591, 0x2592 }, { '.', ':' } };
+
+	return patterns[s->ascii][(role - STYLE_FILL_1) % 2];
+}
+
+uint32_t screen_fill_code(const struct screen *s, enum style_role role)
+{
+	return screen_is_bar(s, role) ? ' ' : pattern_of(s, role);
+}
+
 /* --- places to click ------------------------------------------------------------------ */
 
 void screen_add_hot(struct screen *s, const struct hot_place *place)
@@ -221,9 +239,20 @@ static bool is_cut(const struct screen *s, const struct cell *c, bool color)
 {
 	const struct style *style = &s->styles[c->role];
 
-	if (c->code != ' ' || c->width != 1 || c->mark)
+	if (c->code != ' ' || c->width != 1 || c->mark || style_is_fill(c->role))
 		return false;
 	return !color || (style->bg < 0 && !(style->attrs & (ATTR_REVERSE | ATTR_UNDERLINE)));
+}
+
+/* Plain text has no backgrounds, so a solid area becomes a pattern. Blanks next to its label stay. */
+static uint32_t plain_code(const struct screen *s, const struct cell *row, int x)
+{
+	if (!style_is_fill(row[x].role))
+		return row[x].code;
+	for (int i = x > 0 ? x - 1 : 0; i <= x + 1 && i < s->width; i++)
+		if (row[i].role == row[x].role && row[i].code != ' ')
+			return row[x].code;
+	return pattern_of(s, row[x].role);
 }
 
 static void dump_row(const struct screen *s, const struct cell *row, struct buf *out, bool color)
@@ -242,7 +271,7 @@ static void dump_row(const struct screen *s, const struct cell *row, struct buf 
 			add_sgr(out, style);
 			now = style;
 		}
-		add_utf8(out, row[x].code);
+		add_utf8(out, color ? row[x].code : plain_code(s, row, x));
 		if (row[x].mark)
 			add_utf8(out, row[x].mark);
 	}

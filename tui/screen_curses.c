@@ -42,7 +42,8 @@ static struct style style_mono(struct style in, enum style_role role, int own)
 {
 	struct style out = { -1, -1, in.attrs, -1, -1 };
 
-	if (in.bg < 0 || in.bg == own || role == STYLE_TEXT || role == STYLE_BAR_BACK)
+	if (in.bg < 0 || in.bg == own || role == STYLE_TEXT || role == STYLE_BAR_BACK ||
+	    style_is_fill(role))
 		return out;
 	out.attrs |= role == STYLE_WARNING ? ATTR_BOLD : ATTR_REVERSE;
 	return out;

@@ -14,6 +14,10 @@ void screen_put_run(struct screen *s, int y, int x, enum style_role role, uint32
 void screen_put_mark(struct screen *s, int y, int x, uint32_t code);
 uint32_t screen_code_at(const struct screen *s, int y, int x); /* 0: the right half of a wide one */
 void screen_set_role(struct screen *s, int y, int x, int columns, enum style_role role);
+/* The character of a solid area: a blank, or a pattern if the role has no background colour. */
+uint32_t screen_fill_code(const struct screen *s, enum style_role role);
+/* True if the role has a background of its own, or is reversed. */
+bool screen_is_bar(const struct screen *s, enum style_role role);
 
 /* See pane_hot. */
 struct hot_place { int y, x, height, width, kind, part; uintptr_t id; };

@@ -53,9 +53,11 @@ static void add_text(const struct cell *row, int from, int to, int y, const stru
 		to--;
 	if (from == to)
 		return;
-	buf_addf(out, "<text x=\"%.1f\" y=\"%d\" textLength=\"%.1f\" fill=\"#%06x\"%s%s>",
+	buf_addf(out, "<text x=\"%.1f\" y=\"%d\" textLength=\"%.1f\" fill=\"#%06x\"%s%s%s%s>",
 		 from * CELL_WIDTH, y * CELL_HEIGHT + BASELINE, (to - from) * CELL_WIDTH,
 		 (unsigned)c->fg, attrs & ATTR_BOLD ? " font-weight=\"bold\"" : "",
+		 attrs & ATTR_ITALIC ? " font-style=\"italic\"" : "",
+		 attrs & ATTR_DIM ? " opacity=\"0.6\"" : "",
 		 attrs & ATTR_UNDERLINE ? " text-decoration=\"underline\"" : "");
 	for (int x = from; x < to; x++) {
 		if (row[x].width == 0)
@@ -97,7 +99,7 @@ void screen_svg(const struct screen *s, struct buf *out)
 	    "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%.0f\" height=\"%d\" viewBox=\"0 0 "
 	    "%.1f %d\" "
 	    "font-family=\"ui-monospace, 'DejaVu Sans Mono', Menlo, Consolas, monospace\" "
-	    "font-size=\"14\" "
+	    "font-size=\"14\" shape-rendering=\"crispEdges\" "
 	    "xml:space=\"preserve\">\n<rect width=\"100%%\" height=\"100%%\" fill=\"#%06x\"/>\n",
 	    width, height, width, height, BACKGROUND);
 	for (int y = 0; y < s->height; y++)

@@ -62,6 +62,16 @@ const char *style_role_name(enum style_role r)
 	return (unsigned)r < STYLE_ROLE_COUNT ? role_names[r] : "?";
 }
 
+enum style_role style_fill(enum style_role owner)
+{
+	return (enum style_role)(STYLE_FILL_1 + (owner - STYLE_OWNER_1));
+}
+
+bool style_is_fill(enum style_role r)
+{
+	return r >= STYLE_FILL_1 && r <= STYLE_FILL_8;
+}
+
 int32_t theme_rgb_of_256(int color)
 {
 	static const int32_t level[6] = { 0, 95, 135, 175, 215, 255 };
@@ -209,7 +219,7 @@ static int parse_style(struct theme_reader *r, struct style *out, const char *va
 
 static int find_role(const char *name)
 {
-	for (int i = 0; i < STYLE_ROLE_COUNT; i++)
+	for (int i = 0; i < STYLE_THEME_ROLES; i++)
 		if (strcasecmp(name, role_names[i]) == 0)
 			return i;
 	return -1;
@@ -361,6 +371,40 @@ static void inherit_background(struct style styles[STYLE_ROLE_COUNT])
 	}
 }
 
+/* The owner's colour as a background, with black or white text. Plain text if it has no colour. */
+static struct style fill_of(const struct style *owner, const struct style *text)
+{
+	bool is_block = owner->bg != text->bg;
+	struct style out = { 0, owner->fg, 0, -1, owner->fg_rgb };
+
+	if (is_block)
+		return *owner;
+	if (out.bg < 0)
+		return *text;
+	if (out.bg >= 16) {
+		out.fg = is_light(theme_rgb_of_256(out.bg)) || (out.bg_rgb >= 0 && is_light(out.bg_rgb)) ? 16 : 231;
+		return out;
+	}
+	out.bg &= 7;
+	out.fg = ink_on(out.bg);
+	return out;
+}
+
+static struct style stale_on(struct style bar)
+{
+	bar.attrs = (uint16_t)((bar.attrs & ~ATTR_BOLD) | ATTR_DIM | ATTR_ITALIC);
+	return bar;
+}
+
+static void derive_roles(struct style styles[STYLE_ROLE_COUNT])
+{
+	for (enum style_role r = STYLE_OWNER_1; r <= STYLE_OWNER_8; r++)
+		styles[style_fill(r)] = fill_of(&styles[r], &styles[STYLE_TEXT]);
+	styles[STYLE_SELECTED_STALE] = stale_on(styles[STYLE_SELECTED]);
+	styles[STYLE_CRITICAL_STALE] = stale_on(styles[STYLE_ALERT_CRITICAL]);
+	styles[STYLE_WARNING_STALE] = stale_on(styles[STYLE_ALERT_WARNING]);
+}
+
 /* Each depth from its own section, else from the next one that speaks. */
 static void lines_to_theme(const struct theme_lines *l, struct theme *t)
 {
@@ -383,6 +427,9 @@ static void lines_to_theme(const struct theme_lines *l, struct theme *t)
 		t->sixteen[i] = style_to_16(t->sixteen[i]);
 		t->eight[i] = style_to_8(style_to_16(t->eight[i]));
 	}
+	derive_roles(t->full);
+	derive_roles(t->sixteen);
+	derive_roles(t->eight);
 }
 
 /* --- reading ------------------------------------------------------------------------------ */

@@ -31,7 +31,18 @@
 	X(STYLE_OWNER_1, "owner-1") X(STYLE_OWNER_2, "owner-2") X(STYLE_OWNER_3, "owner-3")           \
 	X(STYLE_OWNER_4, "owner-4") X(STYLE_OWNER_5, "owner-5") X(STYLE_OWNER_6, "owner-6")           \
 	X(STYLE_OWNER_7, "owner-7") X(STYLE_OWNER_8, "owner-8")                                      \
-	X(STYLE_DIALOG, "dialog") X(STYLE_DIALOG_BORDER, "dialog-border") X(STYLE_INPUT, "input")
+	X(STYLE_DIALOG, "dialog") X(STYLE_DIALOG_BORDER, "dialog-border") X(STYLE_INPUT, "input")  \
+	DERIVED_ROLES(X)
+
+/* Computed from the roles above; a theme file cannot set them. fill-N is a solid area in the colour of
+ * owner-N. The other three are an old value in a selected row. */
+#define DERIVED_ROLES(X)                                                                           \
+	X(STYLE_FILL_1, "fill-1") X(STYLE_FILL_2, "fill-2") X(STYLE_FILL_3, "fill-3")                 \
+	X(STYLE_FILL_4, "fill-4") X(STYLE_FILL_5, "fill-5") X(STYLE_FILL_6, "fill-6")                 \
+	X(STYLE_FILL_7, "fill-7") X(STYLE_FILL_8, "fill-8")                                          \
+	X(STYLE_SELECTED_STALE, "selected-stale") X(STYLE_CRITICAL_STALE, "critical-stale")          \
+	X(STYLE_WARNING_STALE, "warning-stale")
+#define STYLE_THEME_ROLES STYLE_FILL_1 /* the number of roles in a theme file */
 
 enum style_role {
 #define X(id, name) id,
@@ -74,6 +85,9 @@ const char *theme_library_name(const struct theme_library *l, size_t index);
 bool theme_library_get(const struct theme_library *l, const char *name, struct theme *out,
 		       struct buf *err);
 
+/* The fill role of one of STYLE_OWNER_1 to STYLE_OWNER_8. */
+enum style_role style_fill(enum style_role owner);
+bool style_is_fill(enum style_role r);
 const char *style_role_name(enum style_role r);
 /* #rrggbb of one of the 256 colours, as xterm has them. */
 int32_t theme_rgb_of_256(int color);

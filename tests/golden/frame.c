@@ -32,6 +32,9 @@ static const char *const block_names[FRAME_BLOCKS] = { "text", "roles", "looks" 
 	X(STYLE_BAR, '#') X(STYLE_BAR_BACK, '_') X(STYLE_SPARK, '^')                                 \
 	X(STYLE_OWNER_1, '1') X(STYLE_OWNER_2, '2') X(STYLE_OWNER_3, '3') X(STYLE_OWNER_4, '4')      \
 	X(STYLE_OWNER_5, '5') X(STYLE_OWNER_6, '6') X(STYLE_OWNER_7, '7') X(STYLE_OWNER_8, '8')      \
+	X(STYLE_FILL_1, '(') X(STYLE_FILL_2, ')') X(STYLE_FILL_3, '[') X(STYLE_FILL_4, ']')          \
+	X(STYLE_FILL_5, '{') X(STYLE_FILL_6, '}') X(STYLE_FILL_7, '<') X(STYLE_FILL_8, '>')          \
+	X(STYLE_SELECTED_STALE, 'A') X(STYLE_CRITICAL_STALE, 'x') X(STYLE_WARNING_STALE, 'y')        \
 	X(STYLE_DIALOG, 'D') X(STYLE_DIALOG_BORDER, 'B') X(STYLE_INPUT, 'I')
 
 static const char role_codes[STYLE_ROLE_COUNT] = {

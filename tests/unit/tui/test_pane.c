@@ -125,7 +125,7 @@ static void test_ascii(void **state)
 	pane_spark(&w, 6, 0, 7, values, 5, 8);
 	screen_frame_end(s);
 	check_dump(s, false,
-		   "+ Lag -------+\n|??? e 01234~|\n+------------+\n*!X?|`|->^v.o=|!\n#####\n#\n  .: =#\n\n");
+		   "+ Lag -------+\n|??? e 01234~|\n+------------+\n*!X?|`|->^v.o#=|\n#####\n#\n  .: =#\n\n");
 	screen_dump(s, &out, true);
 	for (size_t i = 0; i < out.len; i++)
 		assert_in_range((unsigned char)out.data[i], 1, 126);
@@ -373,9 +373,33 @@ static void test_frames_begin_blank(void **state)
 	screen_close(s);
 }
 
+static void test_selection_keeps_health(void **state)
+{
+	static const enum style_role rows[][3] = {
+		{ STYLE_TEXT, STYLE_SELECTED, STYLE_SELECTED_STALE },
+		{ STYLE_ROW_WARNING, STYLE_ALERT_WARNING, STYLE_WARNING_STALE },
+		{ STYLE_ROW_CRITICAL, STYLE_ALERT_CRITICAL, STYLE_CRITICAL_STALE },
+	};
+	struct screen *s = open_headless(10, 3, false);
+	struct pane w = pane_whole(s);
+
+	(void)state;
+	assert_true(screen_frame_begin(s));
+	for (int y = 0; y < 3; y++) {
+		pane_text(&w, y, 2, -1, rows[y][0], "db1");
+		pane_text(&w, y, 6, -1, STYLE_STALE, "53");
+		pane_restyle(&w, y, 0, -1, STYLE_SELECTED);
+		assert_int_equal(screen_role_at(s, y, 0), rows[y][1]);
+		assert_int_equal(screen_role_at(s, y, 6), rows[y][2]);
+	}
+	screen_frame_end(s);
+	screen_close(s);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_selection_keeps_health),
 		cmocka_unit_test(test_text_and_clipping),
 		cmocka_unit_test(test_right_aligned),
 		cmocka_unit_test(test_wide_characters),

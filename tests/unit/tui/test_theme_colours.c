@@ -358,7 +358,8 @@ static bool is_health(int role)
 {
 	return role == STYLE_OK || role == STYLE_WARNING || role == STYLE_CRITICAL ||
 	       role == STYLE_ALERT_WARNING || role == STYLE_ALERT_CRITICAL ||
-	       role == STYLE_ROW_WARNING || role == STYLE_ROW_CRITICAL;
+	       role == STYLE_ROW_WARNING || role == STYLE_ROW_CRITICAL ||
+	       role == STYLE_WARNING_STALE || role == STYLE_CRITICAL_STALE;
 }
 
 /* The warm half of the hues, from crimson over yellow to green, where it is more than a tinge. */
