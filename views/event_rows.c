@@ -11,13 +11,16 @@
 #include "model/short_names.h"
 #include "tui/table.h"
 
-#define WIDE_WIDTH   118 /* wire name and who saw it have columns of their own */
-#define NARROW_WIDTH 60
-#define NAME_MOST    34 /* +failover-state-send-slaveof-noone */
+#define WIDE_WIDTH   118 /* from here on the sources have a column */
+#define MILLIS_WIDTH 90  /* from here on the time has milliseconds */
+#define TIME_WIDTH   30  /* below, the name needs the room of the time */
+#define NAME_LEAST   15  /* +promoted-slave */
+#define WORDS_CUT    8   /* fewer columns of a sentence say nothing */
+#define NAME_MOST    34  /* +failover-state-send-slaveof-noone */
 #define SEEN_MOST    32
 #define WORDS_LEAST  50
 
-enum { COL_TIME, COL_SEVERITY, COL_WORDS, COL_NAME, COL_SEEN, COLUMNS };
+enum { COL_TIME, COL_SEVERITY, COL_WORDS, COL_SEEN, COLUMNS };
 
 struct drawing {
 	const struct view_context *context;
@@ -25,6 +28,7 @@ struct drawing {
 	struct short_names names;
 	bool names_master; /* of several */
 	bool wide, brief;
+	int name_width;
 	const struct event *event; /* of the row that is drawn */
 	struct table table;
 	struct table_column columns[COLUMNS];
@@ -78,11 +82,12 @@ void event_seen_by(const struct event *e, const struct view_context *c, bool bri
 	seen_by_several(e, c, over, out, size);
 }
 
-static void words_of(const struct drawing *d, const struct event *e, char *out)
+static void words_of(const struct drawing *d, const struct event *e, bool subject_only, char *out)
 {
 	char words[EVENT_DESCRIPTION_BYTES];
 
-	event_describe(d->context->model, e, words);
+	if (!subject_only || !event_describe_subject(d->context->model, e, words))
+		event_describe(d->context->model, e, words);
 	short_names_apply(&d->names, words);
 	if (d->names_master && e->group_id != 0 && e->subject[0] &&
 	    strcmp(e->subject, e->addr) != 0)
@@ -123,34 +128,36 @@ static void paint_severity(void *owner, size_t row, const struct pane *cell)
 		pane_glyph(cell, 0, 0, STYLE_WARNING, GLYPH_WARNING);
 }
 
-/* Wire name and who saw it, at the right edge: as much as the sentence leaves room for. */
-static void paint_rest(const struct drawing *d, const struct pane *cell, int room)
+/* The sources at the right edge, if the sentence leaves room for them. */
+static void paint_sources(const struct drawing *d, const struct pane *cell, int room)
 {
-	const char *name = d->event->name;
-	char text[SENTENCE_BYTES], seen[SENTENCE_BYTES];
+	char seen[SENTENCE_BYTES];
 
-	for (int form = 0; form < 3; form++) {
-		seen_text(d, d->event, form > 0, seen, sizeof(seen));
-		text_format(text, sizeof(text), "%s%s%s", name, form < 2 ? "  " : "",
-			    form < 2 ? seen : "");
-		if (text_width(text) > room)
-			continue;
-		pane_text(cell, 0, cell->width - text_width(text), -1, STYLE_DIM, text);
-		return;
-	}
+	seen_text(d, d->event, true, seen, sizeof(seen));
+	if (text_width(seen) <= room)
+		pane_text_right(cell, 0, 0, cell->width, STYLE_DIM, seen);
 }
 
+/* The name and the sentence. A name that is wider than its column moves the sentence. */
 static void paint_words(void *owner, size_t row, const struct pane *cell)
 {
 	const struct drawing *d = owner;
+	const struct event *e = d->event;
+	enum style_role role = severity_style(e->severity);
 	char words[EVENT_DESCRIPTION_BYTES];
-	int end;
+	int x = pane_text(cell, 0, 0, NAME_MOST, role, e->name);
 
 	(void)row;
-	words_of(d, d->event, words);
-	end = sentence_draw(cell, 0, 0, -1, severity_style(d->event->severity), words);
+	x = (x > d->name_width ? x : d->name_width) + 1 + d->wide;
+	if (cell->width - x < WORDS_CUT)
+		return;
+	words_of(d, e, false, words);
+	if (text_width(words) > cell->width - x)
+		words_of(d, e, true, words);
+	x = sentence_draw(cell, 0, x, -1, e->severity == SEVERITY_CRITICAL ? role : STYLE_TEXT,
+			  words);
 	if (!d->wide)
-		paint_rest(d, cell, cell->width - end - 2);
+		paint_sources(d, cell, cell->width - x - 2);
 }
 
 static void put_cell(void *owner, size_t row, size_t column, struct table_cell *out)
@@ -164,8 +171,6 @@ static void put_cell(void *owner, size_t row, size_t column, struct table_cell *
 		clock_format_hms_ms(e->wall_ms, out->text);
 		if (d->table.width[COL_TIME] == 8) /* whole seconds */
 			out->text[8] = '\0';
-	} else if (column == COL_NAME) {
-		text_format(out->text, sizeof(out->text), "%s", e->name);
 	} else {
 		seen_text(d, e, d->brief, out->text, sizeof(out->text));
 	}
@@ -175,7 +180,6 @@ static const struct table_column all_columns[COLUMNS] = {
     [COL_TIME] = {.title = "time", .least = 12},
     [COL_SEVERITY] = {.title = "", .least = 1, .paint = paint_severity},
     [COL_WORDS] = {.title = "", .least = 1, .most = TABLE_REST, .paint = paint_words},
-    [COL_NAME] = {.title = "event", .text = addr_draw},
     [COL_SEEN] = {.title = "seen by", .text = addr_draw},
 };
 
@@ -194,7 +198,7 @@ static int at_most(int value, int most)
 /* The columns are as wide as the events in sight need. */
 static void measure(struct drawing *d, size_t first, size_t last, int width)
 {
-	int name = 0, seen[2] = {0};
+	int name = NAME_LEAST, seen[2] = {0};
 	char text[SENTENCE_BYTES];
 
 	for (size_t i = first; i < last; i++) {
@@ -210,7 +214,7 @@ static void measure(struct drawing *d, size_t first, size_t last, int width)
 	}
 	name = at_most(name, NAME_MOST);
 	d->brief = width - 15 - name - seen[0] < WORDS_LEAST;
-	d->columns[COL_NAME].least = name;
+	d->name_width = name;
 	d->columns[COL_SEEN].least = at_most(seen[d->brief], SEEN_MOST);
 }
 
@@ -220,10 +224,11 @@ static void lay_out(struct drawing *d, struct list *l, int height, int width)
 
 	memcpy(d->columns, all_columns, sizeof(d->columns));
 	d->wide = width >= WIDE_WIDTH;
+	d->name_width = NAME_LEAST;
 	if (d->wide)
 		measure(d, first, last < l->count ? last : l->count, width);
-	if (width < NARROW_WIDTH)
-		d->columns[COL_TIME].least = 8;
+	if (width < MILLIS_WIDTH)
+		d->columns[COL_TIME].least = width < TIME_WIDTH ? 0 : 8;
 	d->table = (struct table){.columns = d->columns,
 				  .count = COLUMNS,
 				  .owner = d,

@@ -1,4 +1,4 @@
-/* Draws the rows of the event log: one sentence each and, if there is room, the event's name and
+/* Draws the rows of the event log: time, severity, event name, one sentence and, if there is room,
  * the nodes that reported it. */
 #ifndef VIEWS_EVENT_ROWS_H
 #define VIEWS_EVENT_ROWS_H

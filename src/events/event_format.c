@@ -10,10 +10,6 @@
 /* Templates of problem_format.h. {who} is the server that it is about, {said} the event's detail. */
 static const char *const sentences[EVENT_KIND_COUNT] = {
     [EVENT_UNKNOWN] = "a message unknown to redoubt[: {said}]",
-    [EVENT_MONITOR] = "a Sentinel now watches master {who}",
-    [EVENT_UNMONITOR] = "a Sentinel no longer watches master {who}",
-    [EVENT_SET] = "SENTINEL SET on {who}[: {said}]",
-    [EVENT_RESET_MASTER] = "SENTINEL RESET: a Sentinel learns the servers around {who} anew",
     [EVENT_SLAVE] = "replica {who} found",
     [EVENT_SENTINEL] = "{who} found",
     [EVENT_SENTINEL_ADDRESS_SWITCH] = "a Sentinel has a new address[: {said}]",
@@ -21,20 +17,16 @@ static const char *const sentences[EVENT_KIND_COUNT] = {
     [EVENT_SENTINEL_ADDRESS_UPDATE] = "a Sentinel's address was corrected[: {said}]",
     [EVENT_DUP_SENTINEL] = "a duplicate Sentinel was removed[: {said}]",
     [EVENT_REBOOT] = "{who} restarted",
-    [EVENT_SDOWN] = "[{several} Sentinels|a Sentinel] cannot reach {who}",
-    [EVENT_SDOWN_OVER] = "[{several} Sentinels reach|a Sentinel reaches] {who} again",
     [EVENT_ODOWN] = ("{who} is down: [{count} {Sentinel agrees|Sentinels agree}, {needed} "
 		     "needed|enough Sentinels agree]"),
     [EVENT_ODOWN_OVER] = "{who} is no longer down for the quorum",
     [EVENT_NEW_EPOCH] = "a new {said}",
     [EVENT_TRY_FAILOVER] = "failover starts: {who} is to be replaced",
-    [EVENT_VOTE_FOR_LEADER] = "a Sentinel votes {said}",
-    [EVENT_ELECTED_LEADER] = "a Sentinel was elected to replace {who}",
     [EVENT_FAILOVER_SELECT_SLAVE] = "choosing the replica that takes over",
     [EVENT_SELECTED_SLAVE] = "{who} was chosen to take over",
     [EVENT_FAILOVER_SEND_SLAVEOF_NOONE] = "{who} is told to become master",
     [EVENT_FAILOVER_WAIT_PROMOTION] = "waiting for {who} to become master",
-    [EVENT_PROMOTED_SLAVE] = "{who} is master",
+    [EVENT_PROMOTED_SLAVE] = "{who} was promoted to master",
     [EVENT_FAILOVER_RECONF_SLAVES] = "the other replicas are pointed at the new master",
     [EVENT_SLAVE_RECONF_SENT] = "{who} is told to follow the new master",
     [EVENT_SLAVE_RECONF_INPROG] = "{who} connects to the new master",
@@ -43,8 +35,6 @@ static const char *const sentences[EVENT_KIND_COUNT] = {
     [EVENT_SLAVE_RECONF_SENT_BE] = "{who} is told again to follow the new master",
     [EVENT_FAILOVER_END] = "failover done: [{said}|{who} was replaced]",
     [EVENT_FAILOVER_END_FOR_TIMEOUT] = "failover over, but not all replicas followed in time",
-    [EVENT_CONFIG_UPDATE_FROM] = "a Sentinel took the new master from {who}",
-    [EVENT_ABORT_NOT_ELECTED] = "failover given up: a Sentinel got no majority of votes",
     [EVENT_ABORT_NO_GOOD_SLAVE] = "failover given up: no replica can be promoted",
     [EVENT_ABORT_SLAVE_TIMEOUT] =
 	"failover given up: the chosen replica did not become master in time",
@@ -126,6 +116,20 @@ static const char *const sentences[EVENT_KIND_COUNT] = {
     [EVENT_WRITES_DISMISSED] = "{said}",
 };
 
+/* The sentences of these kinds start with the Sentinels that reported the event. */
+static const char *const predicates[EVENT_KIND_COUNT] = {
+    [EVENT_MONITOR] = "started to monitor master {who}",
+    [EVENT_UNMONITOR] = "stopped monitoring master {who}",
+    [EVENT_SET] = "ran SENTINEL SET {who}[ {said}]",
+    [EVENT_RESET_MASTER] = "ran SENTINEL RESET {who}",
+    [EVENT_SDOWN] = "cannot reach {who}",
+    [EVENT_SDOWN_OVER] = "{reaches|reach} {who} again",
+    [EVENT_VOTE_FOR_LEADER] = "voted {said}",
+    [EVENT_ELECTED_LEADER] = "was elected to replace {who}",
+    [EVENT_CONFIG_UPDATE_FROM] = "learned the new master from {who}",
+    [EVENT_ABORT_NOT_ELECTED] = "aborted the failover: no majority of votes",
+};
+
 /* These go before the sentence of their kind. */
 static const struct {
 	enum event_kind kind;
@@ -160,6 +164,9 @@ static void name_of(const struct model *m, const struct event *e, char *out, siz
 	const char *name = e->addr[0] ? e->addr : e->subject;
 	bool is_sentinel = (n && n->is_sentinel) || e->what == WHAT_SENTINEL;
 
+	/* These commands take the name of a master; the data node never receives them. */
+	if ((e->kind == EVENT_SET || e->kind == EVENT_RESET_MASTER) && e->subject[0])
+		name = e->subject;
 	if (e->servers > 1)
 		text_format(out, size, "%u servers (%s, ...)", e->servers, name);
 	else
@@ -223,11 +230,27 @@ static const char *detail_of(const struct model *m, const struct event *e,
 static struct problem numbers_of(const struct event *e)
 {
 	int64_t needed = e->n[ODOWN_NEEDED] > 0 ? e->n[ODOWN_NEEDED] : FACT_UNKNOWN;
-	bool is_of_sentinels = e->kind == EVENT_SDOWN || e->kind == EVENT_SDOWN_OVER;
 
 	if (e->kind == EVENT_ODOWN)
 		return (struct problem){.count = e->n[ODOWN_AGREE], .needed = needed};
-	return (struct problem){.count = is_of_sentinels ? e->source_total : 1};
+	return (struct problem){.count = 1};
+}
+
+static void describe_by_sentinels(const struct format_ctx *s, const struct event *e,
+				  char out[static EVENT_DESCRIPTION_BYTES])
+{
+	const struct problem sentinels = {.count = e->source_total > 1 ? e->source_total : 1};
+	size_t len;
+
+	if (e->source_total > 1)
+		text_format(out, EVENT_DESCRIPTION_BYTES, "%u Sentinels ", e->source_total);
+	else if (e->source_count > 0)
+		text_format(out, EVENT_DESCRIPTION_BYTES, "Sentinel %s ", e->sources[0].addr);
+	else
+		text_format(out, EVENT_DESCRIPTION_BYTES, "a Sentinel ");
+	len = strlen(out);
+	problem_expand_template(s, &sentinels, predicates[e->kind], out + len,
+				EVENT_DESCRIPTION_BYTES - len);
 }
 
 void event_describe(const struct model *m, const struct event *e,
@@ -238,6 +261,11 @@ void event_describe(const struct model *m, const struct event *e,
 	struct format_ctx s = {.who = name};
 
 	name_of(m, e, name, sizeof(name));
+	if (predicates[e->kind]) {
+		s.said = detail_of(m, e, detail);
+		describe_by_sentinels(&s, e, out);
+		return;
+	}
 	if (e->servers > 1 &&
 	    problem_expand_template(&s, &all, sentence_of(e), out, EVENT_DESCRIPTION_BYTES))
 		return;
@@ -247,4 +275,21 @@ void event_describe(const struct model *m, const struct event *e,
 	problem_expand_template(&s, &one, sentence_of(e), out, EVENT_DESCRIPTION_BYTES);
 	if (e->servers > 1)
 		text_append(out, EVENT_DESCRIPTION_BYTES, ", and %u more", e->servers - 1);
+}
+
+bool event_describe_subject(const struct model *m, const struct event *e,
+			    char out[static EVENT_DESCRIPTION_BYTES])
+{
+	char name[ENDPOINT_TEXT_BYTES + 16], detail[EVENT_DESCRIPTION_BYTES];
+
+	name_of(m, e, name, sizeof(name));
+	if (e->kind == EVENT_SDOWN || e->kind == EVENT_SDOWN_OVER)
+		text_format(out, EVENT_DESCRIPTION_BYTES, "%s", name);
+	else if (e->kind == EVENT_SET)
+		text_format(out, EVENT_DESCRIPTION_BYTES, "%s", e->detail);
+	else if (e->kind == EVENT_SWITCH_MASTER && e->servers <= 1)
+		text_format(out, EVENT_DESCRIPTION_BYTES, "to %s", detail_of(m, e, detail));
+	else
+		return false;
+	return true;
 }

@@ -12,5 +12,9 @@
 /* Describes the event in one sentence, with full addresses. short_names_apply can shorten them. */
 void event_describe(const struct model *m, const struct event *e,
 		    char out[static EVENT_DESCRIPTION_BYTES]);
+/* For a narrow row: only the subject, where the sentence names it last and the event's name says the
+ * rest. False, with `out` unchanged, for other events. */
+bool event_describe_subject(const struct model *m, const struct event *e,
+			    char out[static EVENT_DESCRIPTION_BYTES]);
 
 #endif

@@ -7,7 +7,7 @@
 
 /* false: notable. Grouped by the event that tells the same. */
 static const bool is_step[EVENT_KIND_COUNT] = {
-    /* +try-failover, +switch-master and +failover-end tell the failover */
+    /* +try-failover, +promoted-slave, +switch-master and +failover-end tell the failover */
     [EVENT_NEW_EPOCH] = true,
     [EVENT_VOTE_FOR_LEADER] = true,
     [EVENT_ELECTED_LEADER] = true,
@@ -15,7 +15,6 @@ static const bool is_step[EVENT_KIND_COUNT] = {
     [EVENT_SELECTED_SLAVE] = true,
     [EVENT_FAILOVER_SEND_SLAVEOF_NOONE] = true,
     [EVENT_FAILOVER_WAIT_PROMOTION] = true,
-    [EVENT_PROMOTED_SLAVE] = true,
     [EVENT_FAILOVER_RECONF_SLAVES] = true,
     [EVENT_SLAVE_RECONF_SENT] = true,
     [EVENT_SLAVE_RECONF_SENT_BE] = true,

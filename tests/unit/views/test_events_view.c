@@ -171,7 +171,7 @@ static void test_events_columns(void **state)
 	model_free(w.m);
 }
 
-/* With less room the sentence comes first, then its wire name, then who saw it. */
+/* With less room a row keeps its name and its subject. */
 static void test_events_narrow(void **state)
 {
 	struct world w = shown_set();
@@ -184,7 +184,7 @@ static void test_events_narrow(void **state)
 	assert_has(line_with(text, "10.0.0.1 is to be replaced"), "+try-failover");
 	free(text);
 	text = draw_all(&w, 30, 50);
-	assert_has(text, "3 Sentinels cannot reach 10.0.0.1 ");
+	assert_has(line_with(text, "+sdown"), " 10.0.0.1 ");
 	assert_has(line_with(text, "10.0.0.1 is down"), "+odown");
 	free(text);
 	model_free(w.m);
@@ -245,9 +245,44 @@ static void test_events_ring(void **state)
 	model_free(w.m);
 }
 
+static void test_names_at_every_width(void **state)
+{
+	static const char *const names[] = {"+sdown", "+odown", "+promoted-slave"};
+	struct world w = shown_set();
+
+	(void)state;
+	kill_master(&w);
+	message_of(&w, 0, "+promoted-slave", "10.0.0.2", "");
+	for (int width = 20; width <= 200; width++) {
+		char *text = draw_fresh(&events_view, &w, "", 22, width);
+
+		for (size_t i = 0; i < 3; i++)
+			assert_int_equal(column_in(text, names[i], "+"), column_in(text, "+link-lost", "+"));
+		free(text);
+	}
+	model_free(w.m);
+}
+
+static void test_sentinel_is_named(void **state)
+{
+	struct world w = shown_set();
+	char *text;
+
+	(void)state;
+	shown_message(&w, 1, "+sdown");
+	shown_message(&w, 1, "+set");
+	text = draw_fresh(&events_view, &w, "", 22, 120);
+	assert_has(text, "Sentinel 10.0.0.9:26380 cannot reach 10.0.0.1");
+	assert_has(text, "Sentinel 10.0.0.9:26380 ran SENTINEL SET mymaster");
+	free(text);
+	model_free(w.m);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(test_names_at_every_width),
+	    cmocka_unit_test(test_sentinel_is_named),
 	    cmocka_unit_test(test_events_row),
 	    cmocka_unit_test(test_events_important),
 	    cmocka_unit_test(test_events_columns),
