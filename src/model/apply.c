@@ -78,11 +78,14 @@ void apply_ckquorum(struct model *m, const struct observation *obs, struct node 
 	own->ckquorum_at_ms = m->now_ms;
 }
 
-static enum severity action_severity(enum action_stage stage)
+static enum severity action_severity(const struct action_facts *a)
 {
+	enum action_stage stage = a->stage;
+	bool changes_server = strcmp(a->name, "ckquorum") != 0;
+
 	if (stage == ACTION_REFUSED || stage == ACTION_FAILED || stage == ACTION_UNKNOWN)
 		return SEVERITY_CRITICAL;
-	return stage == ACTION_SENT ? SEVERITY_WARNING : SEVERITY_NOTICE;
+	return stage == ACTION_SENT && changes_server ? SEVERITY_WARNING : SEVERITY_NOTICE;
 }
 
 static const char *action_stage_name(enum action_stage stage)
@@ -149,7 +152,7 @@ void apply_action(struct model *m, const struct observation *obs, struct node *n
 		 a->outcome, a->operator_name);
 	model_event(m, &(struct event_args){ .kind = EVENT_ACTION,
 					     .use_severity = true,
-					     .severity = action_severity(a->stage),
+					     .severity = action_severity(a),
 					     .deployment_id = n != NULL ? n->deployment_id : 0,
 					     .node_id = obs->node_id,
 					     .subject = a->subject,
