@@ -62,9 +62,11 @@ libviews_a_SOURCES += \
 	views/roll.c views/roll.h \
 	views/sheet.c \
 	views/slots.c \
+	views/slots_cursor.c \
 	views/slots_draw.c \
 	views/slots_find.c \
 	views/slots_heat.c \
+	views/slots_map.c \
 	views/slots_private.h \
 	views/slots_table.c \
 	views/timeline.c views/timeline.h \

@@ -1,5 +1,4 @@
-/* The 16384 slots of a cluster as a map: a cell is a stretch of slots, lettered and coloured by its
- * owner; what is not served shows through the letter, however small a part of the cell it is. */
+/* The Slots view: collects the owner and the state of each slot, and the rows below the map. */
 #include "config.h"
 
 #include <stddef.h>
@@ -17,6 +16,8 @@
 #define ID_OPEN       ((uint64_t)2 << 40)
 #define ID_MIGRATION  ((uint64_t)4 << 40)
 #define STANDS_OUT    1.25 /* times the average */
+#define MAP_ROWS_MIN  6 /* that the map requests on the dashboard */
+#define MAP_ROWS_MAX  12
 #define OPS_LEAST     100
 #define UNCOVERED_MAX 256 /* ranges listed; the rest is counted */
 
@@ -67,11 +68,13 @@ static struct owner *outstanding(const struct slots *s, size_t member)
 {
 	struct owner *most = NULL;
 	int64_t sum = 0, highest = 0;
+	size_t count = s->owner_count;
 
 	for (size_t i = 0; i < s->owner_count; i++) {
 		int64_t value;
 
 		memcpy(&value, (char *)&s->owners[i] + member, sizeof(value));
+		count -= s->owners[i].silent && value == FACT_UNKNOWN;
 		if (value == FACT_UNKNOWN)
 			continue;
 		sum += value;
@@ -80,8 +83,7 @@ static struct owner *outstanding(const struct slots *s, size_t member)
 		highest = value;
 		most = &s->owners[i];
 	}
-	return most && (double)highest * (double)s->owner_count >= STANDS_OUT * (double)sum ? most
-											    : NULL;
+	return most && (double)highest * (double)count >= STANDS_OUT * (double)sum ? most : NULL;
 }
 
 static void owners_compare(struct slots *s)
@@ -135,6 +137,7 @@ static void owner_begin(struct owner *o, const struct view_context *c, const str
 	o->letter = shard_letter(c->model, node_id, owned->rank);
 	o->state = slot_state(c->model, d, owned->ranges[0].first);
 	o->slots = owned->slots;
+	o->first_slot = owned->ranges[0].first;
 	o->addr = arena_copy(o->texts, n ? endpoint_format(&n->addr, addr) : "?");
 	owner_measure(o, n);
 	if (!n)
@@ -145,7 +148,6 @@ static void owner_begin(struct owner *o, const struct view_context *c, const str
 		o->replicas = g->member_count > 0 ? g->member_count - 1 : 0;
 	}
 	lead = node_lead(c->model, n, c->now_ms);
-	o->troubled = lead.kind != PROBLEM_NONE;
 	o->health = lead.health;
 	o->silent = n->link.lost_ms != 0 && lead.health >= HEALTH_WARNING;
 }
@@ -166,6 +168,11 @@ static void owners_build(struct slots *s, const struct view_context *c, const st
 		o = &s->owners[owned[i].rank];
 		*o = (struct owner){.texts = &s->view.texts, .trouble = ""};
 		owner_begin(o, c, d, cl->owners[i], &owned[i]);
+		/* Among hundreds of small blocks in eight colours a red one would not stand out. */
+		if (owner_has_letter(s->owner_count - 1))
+			o->colour = owner_style(o->letter);
+		else
+			o->colour = owned[i].rank % 2 ? STYLE_OWNER_4 : STYLE_OWNER_1;
 		s->failing += o->state == SLOT_FAIL ? o->slots : 0;
 		s->refused += o->state == SLOT_REFUSED ? o->slots : 0;
 		s->suspected += o->state == SLOT_PFAIL ? o->slots : 0;
@@ -201,6 +208,7 @@ static void uncovered_build(struct slots *s, const struct deployment *d)
 		    row_add(s, ID_UNCOVERED | ranges[i].first, LEGEND_UNCOVERED);
 		unsigned slots = ranges[i].last - ranges[i].first + 1u;
 
+		row->slot = ranges[i].first;
 		if (slots == 1)
 			row->text = arena_format(&s->view.texts, "slot %u has no master: its keys are refused", ranges[i].first);
 		else
@@ -210,6 +218,7 @@ static void uncovered_build(struct slots *s, const struct deployment *d)
 	if (total > count) {
 		struct legend_row *row = row_add(s, ID_UNCOVERED | SLOT_COUNT, LEGEND_UNCOVERED);
 
+		row->slot = ranges[count - 1].first;
 		row->text = arena_format(&s->view.texts, "and %zu more ranges without a master",
 			 total - count);
 	}
@@ -287,6 +296,7 @@ static void open_add(struct slots *s, const struct view_context *c, const struct
 	row = row_add(s, ID_OPEN | (uint64_t)n->id << 15 | (uint64_t)o->slot << 1 | o->importing,
 		      LEGEND_OPEN);
 	row->node_id = n->id;
+	row->slot = o->slot;
 	row->is_half_open = o->half;
 	row->text = open_text(s, &h, c->now_ms);
 }
@@ -307,6 +317,7 @@ static void migration_add(struct slots *s, const struct view_context *c, const s
 			s->open[slot / 8] |= (uint8_t)(1u << (slot % 8));
 	row = row_add(s, ID_MIGRATION | at, LEGEND_OPEN);
 	row->node_id = g->from;
+	row->slot = g->range_count > 0 ? g->ranges[0].first : 0;
 	row->text = arena_format(&s->view.texts, "%s: %s to %s, %s",
 		    migration_slots_text(g, slots), party_name(&a), party_name(&b),
 		    migration_progress_text(c->model, g, c->now_ms, text));
@@ -320,6 +331,7 @@ static void owners_add(struct slots *s, enum health of)
 		if (slots_owner_health(&s->owners[r]) != of)
 			continue;
 		row = row_add(s, s->owners[r].node_id, LEGEND_OWNER);
+		row->slot = s->owners[r].first_slot;
 		row->rank = (uint16_t)r;
 		row->node_id = s->owners[r].node_id;
 	}
@@ -373,6 +385,10 @@ static unsigned slots_act(struct view *v, const struct view_context *c, enum com
 	(void)c;
 	if (cmd == CMD_BACK)
 		return view_drop_filter(v) ? EFFECT_REDRAW : EFFECT_NONE;
+	if ((cmd == CMD_LEFT || cmd == CMD_RIGHT) && slots_of(v)->known) {
+		slots_cursor_move(slots_of(v), cmd == CMD_RIGHT);
+		return EFFECT_REDRAW;
+	}
 	if (cmd == CMD_BY)
 		return slots_by(v, slots_modes[(slots_of(v)->by + 1) % SLOTS_MODES]) ? EFFECT_REDRAW
 										   : EFFECT_NONE;
@@ -382,10 +398,11 @@ static unsigned slots_act(struct view *v, const struct view_context *c, enum com
 static int slots_wanted_height(const struct view *v, const struct view_context *c, int width)
 {
 	const struct slots *s = slots_of_const(v);
-	int legend = s->row_count < 12 ? (int)s->row_count : 12;
+	int rows = slots_map_lanes(s, width - 2);
 
 	(void)c;
-	return 3 + legend + slots_map_cells(s) / (width > 20 ? width : 20) + 1;
+	rows = rows < MAP_ROWS_MIN ? MAP_ROWS_MIN : rows > MAP_ROWS_MAX ? MAP_ROWS_MAX : rows;
+	return rows + 4; /* the frame, the summary and the legend */
 }
 
 static void slots_selection(const struct view *v, struct selection *out)
@@ -407,7 +424,7 @@ static bool slots_applies(enum deployment_kind kind)
 }
 
 /* Of the owner's node: the program opens it. */
-static const enum command takes[] = {CMD_ENTER, CMD_BY, CMD_NONE};
+static const enum command takes[] = {CMD_ENTER, CMD_BY, CMD_LEFT, CMD_RIGHT, CMD_NONE};
 
 const struct view_ops slots_view = {
     .name = "slots",

@@ -1,4 +1,4 @@
-/* The slot map, its summary and its legend, drawn. */
+/* Lays out the Slots view, and draws its summary and its legend. */
 #include "config.h"
 
 #include <stdio.h>
@@ -8,145 +8,11 @@
 #include "base/units.h"
 #include "views/slots_private.h"
 
-#define HEAT_CELLS  512 /* 32 slots in each */
-#define LABEL_WIDTH 6   /* "16384 " at the left of each map row */
+#define NOTE_FROM   5 /* rows from which there is a line below the map */
+#define TABLE_FROM  7
+#define LEGEND_FROM 12 /* rows from which the legend and the cursor each have a line */
 
-struct cell {
-	unsigned first, end;
-	enum slot_state state;
-	bool open, half, found;
-	uint16_t rank;
-};
-
-static struct cell cell_of(const struct slots *s, unsigned first, unsigned end)
-{
-	struct cell cell = {.first = first, .end = end, .state = SLOT_OK, .rank = RANK_NONE};
-	bool fail = false, refused = false, pfail = false;
-
-	if (s->found == FOUND_SLOT || s->found == FOUND_KEY)
-		cell.found = s->found_slot >= first && s->found_slot < end;
-	for (unsigned slot = first; slot < end; slot++) {
-		uint16_t r = s->rank_of[slot];
-
-		if (r == RANK_NONE) {
-			cell.state = SLOT_UNCOVERED;
-			return cell;
-		}
-		if (cell.rank == RANK_NONE)
-			cell.rank = r;
-		cell.open |= (s->open[slot / 8] >> (slot % 8)) & 1;
-		cell.half |= (s->half[slot / 8] >> (slot % 8)) & 1;
-		if (slot > first && r == s->rank_of[slot - 1])
-			continue;
-		cell.found |= s->owners[r].found;
-		fail |= s->owners[r].state == SLOT_FAIL;
-		refused |= s->owners[r].state == SLOT_REFUSED;
-		pfail |= s->owners[r].state == SLOT_PFAIL;
-	}
-	cell.state = fail ? SLOT_FAIL : refused ? SLOT_REFUSED : pfail ? SLOT_PFAIL : SLOT_OK;
-	return cell;
-}
-
-static void draw_cell(const struct slots *s, const struct pane *p, int y, int x,
-		      const struct cell *cell)
-{
-	char letter[2] = {0, 0};
-
-	if (cell->state == SLOT_UNCOVERED) {
-		pane_text(p, y, x, 1, STYLE_ALERT_CRITICAL, "!");
-	} else if (cell->state == SLOT_FAIL) {
-		pane_glyph(p, y, x, STYLE_CRITICAL, GLYPH_DOWN);
-	} else if (cell->state == SLOT_PFAIL) {
-		pane_text(p, y, x, 1, STYLE_ALERT_WARNING, "?");
-	} else if (cell->open) {
-		pane_glyph(p, y, x, cell->half ? STYLE_WARNING : STYLE_NOTICE, GLYPH_ARROW);
-	} else if (cell->rank != RANK_NONE) {
-		const struct owner *o = &s->owners[cell->rank];
-		enum style_role role = cell->state == SLOT_REFUSED || o->silent
-					   ? STYLE_CRITICAL
-					   : owner_style(o->letter);
-
-		letter[0] = owner_letter(o->letter);
-		if (slots_heat_is_shown(s))
-			slots_heat_cell(s, p, y, x, cell->first, cell->end, role);
-		else
-			pane_text(p, y, x, 1, role, letter);
-	}
-}
-
-/* Slots a cell stands for when the map has this room. */
-static unsigned slots_per_cell(int rows, int columns)
-{
-	unsigned cells;
-
-	if (rows < 1 || columns < 1)
-		return SLOT_COUNT;
-	cells = (unsigned)rows * (unsigned)columns;
-	return cells >= SLOT_COUNT ? 1 : (SLOT_COUNT + cells - 1) / cells;
-}
-
-static int map_columns(int width)
-{
-	int columns = width - LABEL_WIDTH - 1;
-
-	return columns > 256 ? 256 : columns;
-}
-
-/* Rows that the map really takes of those it may have. */
-static int map_rows(int rows, int columns)
-{
-	unsigned per_row;
-
-	if (rows < 1 || columns < 1)
-		return 0;
-	per_row = slots_per_cell(rows, columns) * (unsigned)columns;
-	return (int)((SLOT_COUNT + per_row - 1) / per_row);
-}
-
-int slots_map_cells(const struct slots *s)
-{
-	int cells = (int)(s->runs * SLOTS_CELLS_A_RUN);
-
-	return slots_heat_is_shown(s) && cells < HEAT_CELLS ? HEAT_CELLS : cells;
-}
-
-/* As high as it helps: a few cells for each stretch of slots, and the shards have the rest. */
-static int map_height(const struct slots *s, int room, int columns)
-{
-	int cells = slots_map_cells(s), wanted = columns > 0 ? cells / columns + 1 : 0;
-	int most = room - ((int)s->row_count < (room + 1) / 2 ? (int)s->row_count : (room + 1) / 2);
-
-	return wanted < most ? wanted : most;
-}
-
-static void draw_map(const struct slots *s, const struct pane *p, int columns)
-{
-	unsigned per = slots_per_cell(p->height, columns);
-
-	for (int y = 0; y < p->height; y++) {
-		unsigned row_first = (unsigned)y * (unsigned)columns * per;
-
-		if (row_first >= SLOT_COUNT)
-			return;
-		pane_textf(p, y, 0, LABEL_WIDTH - 1, STYLE_DIM, "%5u", row_first);
-		for (int x = 0; x < columns; x++) {
-			unsigned first = row_first + (unsigned)x * per, end = first + per;
-			struct cell cell;
-
-			if (first >= SLOT_COUNT)
-				break;
-			if (end > SLOT_COUNT)
-				end = SLOT_COUNT;
-			cell = cell_of(s, first, end);
-			draw_cell(s, p, y, LABEL_WIDTH + x, &cell);
-			if (cell.found)
-				pane_restyle(p, y, LABEL_WIDTH + x, 1, STYLE_MATCH);
-		}
-	}
-}
-
-/* What is bad first: a narrow pane leaves out what comes last, and nothing by half. */
-static int summary_say(const struct pane *p, int x, enum style_role role, const char *text)
+int slots_say(const struct pane *p, int x, enum style_role role, const char *text)
 {
 	int at = x > 0 ? x + 2 : 0;
 
@@ -167,7 +33,7 @@ static int draw_none_served(const struct slots *s, const struct pane *p, int x)
 	/* Where that does not fit. */
 	if (x + 2 + text_width(text) > p->width)
 		text[strlen("no key is served")] = '\0';
-	return summary_say(p, x, STYLE_CRITICAL, text);
+	return slots_say(p, x, STYLE_CRITICAL, text);
 }
 
 static int draw_unserved(const struct slots *s, const struct pane *p, int x, size_t served)
@@ -178,20 +44,20 @@ static int draw_unserved(const struct slots *s, const struct pane *p, int x, siz
 		return draw_none_served(s, p, x);
 	if (s->uncovered) {
 		snprintf(text, sizeof(text), "! %zu without a master", s->uncovered);
-		x = summary_say(p, x, STYLE_CRITICAL, text);
+		x = slots_say(p, x, STYLE_CRITICAL, text);
 	}
 	if (s->failing) {
 		snprintf(text, sizeof(text), "%s %zu failed", glyph_text(p->screen, GLYPH_DOWN),
 			 s->failing);
-		x = summary_say(p, x, STYLE_CRITICAL, text);
+		x = slots_say(p, x, STYLE_CRITICAL, text);
 	}
 	if (s->refused) {
 		snprintf(text, sizeof(text), "%s %zu refused", glyph_text(p->screen, GLYPH_DOWN),
 			 s->refused);
-		x = summary_say(p, x, STYLE_CRITICAL, text);
+		x = slots_say(p, x, STYLE_CRITICAL, text);
 	}
 	snprintf(text, sizeof(text), "%zu of %d slots served", served, SLOT_COUNT);
-	return summary_say(p, x, STYLE_CRITICAL, text);
+	return slots_say(p, x, STYLE_CRITICAL, text);
 }
 
 static void draw_heat_legend(const struct slots *s, const struct pane *p, int x)
@@ -200,12 +66,12 @@ static void draw_heat_legend(const struct slots *s, const struct pane *p, int x)
 	size_t count = slots_heat_legend(s, p, pieces);
 
 	for (size_t i = 0; i < count; i++)
-		x = summary_say(p, x, i == 0 && count > 1 ? STYLE_TEXT : STYLE_DIM, pieces[i]);
+		x = slots_say(p, x, i == 0 && count > 1 ? STYLE_TEXT : STYLE_DIM, pieces[i]);
 }
 
-static void draw_summary(struct slots *s, const struct view_context *c, const struct pane *p,
-			 unsigned per)
+static void draw_summary(struct slots *s, const struct view_context *c, const struct pane *p)
 {
+	unsigned per = s->cell_slots;
 	size_t served = SLOT_COUNT - s->uncovered - s->failing - s->refused;
 	char text[64];
 	int x = 0;
@@ -225,19 +91,20 @@ static void draw_summary(struct slots *s, const struct view_context *c, const st
 	if (served < SLOT_COUNT)
 		x = draw_unserved(s, p, x, served);
 	else if (s->silent)
-		x = summary_say(p, x, STYLE_CRITICAL, text);
+		x = slots_say(p, x, STYLE_CRITICAL, text);
 	else
-		x = summary_say(p, x, STYLE_OK,
-				s->suspected ? "all slots still served" : "all slots served");
+		x = slots_say(p, x, STYLE_OK,
+			      s->suspected ? "all slots still served" : "all slots served");
 	snprintf(text, sizeof(text), "? %zu suspected", s->suspected);
 	if (s->suspected)
-		x = summary_say(p, x, STYLE_WARNING, text);
+		x = slots_say(p, x, STYLE_WARNING, text);
 	if (s->by != SLOTS_BY_OWNER) {
 		draw_heat_legend(s, p, x);
 		return;
 	}
 	snprintf(text, sizeof(text), "1 cell = %u slot%s", per, per > 1 ? "s" : "");
-	summary_say(p, x, STYLE_DIM, text);
+	if (per > 0)
+		slots_say(p, x, STYLE_DIM, text);
 }
 
 static bool is_unserved(enum slot_state state)
@@ -265,63 +132,100 @@ enum health slots_owner_health(const struct owner *o)
 	return o->health == HEALTH_UNKNOWN ? HEALTH_OK : o->health;
 }
 
-static enum style_role packed_style(const struct owner *o)
+/* Only symbols that are on the map have their colour: a healthy cluster shows no red. */
+static int draw_symbols(const struct pane *p, int x, unsigned marks, bool on_map)
 {
-	enum health h = slots_owner_health(o);
+	for (enum slot_mark mark = MARK_UNCOVERED; mark > MARK_SERVED; mark--) {
+		const char *name = slot_symbols[mark].name;
 
-	return h == HEALTH_OK ? STYLE_TEXT : health_style(h);
+		if (!(marks >> mark & 1) || x + 2 + text_width(name) > p->width)
+			continue;
+		slots_mark_draw(p, 0, x, mark);
+		if (!on_map)
+			pane_restyle(p, 0, x, 1, STYLE_DIM);
+		x = pane_text(p, 0, x + 2, -1, on_map ? STYLE_TEXT : STYLE_DIM, name) + 2;
+	}
+	return x;
 }
 
-/* Too few rows for one each: letters and addresses side by side. */
-static void draw_packed(const struct slots *s, const struct pane *p)
+static void draw_legend(const struct pane *p, unsigned marks)
 {
-	int x = 0, y = 0;
+	const unsigned always = 1u << MARK_UNCOVERED | 1u << MARK_FAILED | 1u << MARK_MIGRATING;
+	int x = pane_text(p, 0, 0, -1, STYLE_DIM, "legend: ");
 
-	for (size_t r = 0; r < s->owner_count && y < p->height; r++) {
-		const struct owner *o = &s->owners[r];
-		char letter[2] = {owner_letter(o->letter), '\0'};
-		int width = text_width(o->addr) + 4;
-
-		if (x > 0 && x + width > p->width + 2) {
-			x = 0;
-			y++;
-		}
-		if (y >= p->height)
-			return;
-		x = pane_text(p, y, x, 1, owner_style(o->letter), letter) + 1;
-		if (o->state != SLOT_OK || o->troubled) /* never by colour alone */
-			pane_glyph(p, y, x - 1, packed_style(o),
-				   is_unserved(o->state) ? GLYPH_DOWN : GLYPH_WARNING);
-		x = pane_text(p, y, x, -1, packed_style(o), o->addr) + 2;
-	}
+	x = draw_symbols(p, x, marks, true);
+	draw_symbols(p, x, always & ~marks, false);
 }
 
-static void draw_legend(struct slots *s, const struct view_context *c, const struct pane *p,
-			bool focused)
+/* Removes rows from the bottom of p, and returns them. */
+static struct pane take_rows(struct pane *p, int rows)
 {
-	if (p->height <= 0)
-		return;
-	if (!focused && s->troubles == 0 && (size_t)p->height < s->row_count) {
-		draw_packed(s, p);
-		return;
+	struct pane taken = pane_sub(p, p->height - rows, 0, rows, p->width);
+
+	p->height -= taken.height;
+	return taken;
+}
+
+static int at_most(size_t count, int most)
+{
+	return count < (size_t)most ? (int)count : most;
+}
+
+/* Beside the topology, which lists the shards, only uncovered and migrating slots get rows. */
+static void draw_compact(struct slots *s, const struct view_context *c, const struct pane *in,
+			 bool focused)
+{
+	struct pane map = pane_sub(in, 1, 0, in->height - 1, in->width);
+	struct pane troubles = take_rows(&map, at_most(s->troubles, in->height / 3));
+	struct pane note = take_rows(&map, in->height - troubles.height >= NOTE_FROM);
+	bool cursor = focused && (note.height > 0 || s->view.list.chosen);
+	unsigned marks = slots_map_draw(s, &map, cursor);
+
+	for (int y = 0; y < troubles.height; y++) {
+		struct pane line = pane_sub(&troubles, y, 0, 1, in->width);
+
+		slots_trouble_draw(&s->widths.names, &s->rows[y], &line);
 	}
-	slots_table_draw(s, c, p, focused);
+	if (cursor && note.height == 0 && s->found == FOUND_NOTHING)
+		slots_cursor_draw(s, in);
+	else
+		draw_summary(s, c, in);
+	if (cursor)
+		slots_cursor_draw(s, &note);
+	else
+		draw_legend(&note, marks);
+}
+
+static void draw_with_table(struct slots *s, const struct view_context *c, const struct pane *in,
+			    bool focused)
+{
+	struct pane map = pane_sub(in, 1, 0, in->height - 1, in->width);
+	/* A spare row keeps the map in place while a reshard opens and closes one slot at a time. */
+	size_t rows = 1 + s->owner_count + (s->troubles > 0 ? s->troubles : 1);
+	struct pane table = take_rows(&map, at_most(rows, in->height * 2 / 5));
+	struct pane legend = take_rows(&map, in->height >= LEGEND_FROM);
+	struct pane cursor = take_rows(&map, 1);
+
+	draw_legend(&legend, slots_map_draw(s, &map, true));
+	draw_summary(s, c, in);
+	slots_cursor_draw(s, &cursor);
+	slots_table_draw(s, c, &table, focused);
 }
 
 void slots_draw(struct view *v, const struct view_context *c, const struct pane *p, bool focused)
 {
 	struct slots *s = (struct slots *)(void *)v;
-	struct pane in = view_frame(v, p, slots_title(s), focused), map, legend;
-	int columns = map_columns(in.width), rows;
+	struct pane in = view_frame(v, p, slots_title(s), focused);
 
 	if (!s->known) {
 		view_say(&in, STYLE_DIM, "no cluster node has reported its slots yet");
 		return;
 	}
-	rows = map_rows(map_height(s, in.height - 1, columns), columns);
-	map = pane_sub(&in, 1, 0, rows, in.width);
-	legend = pane_sub(&in, 1 + rows, 0, in.height - 1 - rows, in.width);
-	draw_summary(s, c, &in, slots_per_cell(rows, columns));
-	draw_map(s, &map, columns);
-	draw_legend(s, c, &legend, focused);
+	slots_cursor_follow(s);
+	if ((c->dashboard && !c->zoomed) || in.height < TABLE_FROM) {
+		pane_hot_part(&in, HOT_LIST, (uintptr_t)&v->list, 1); /* a click only focuses */
+		draw_compact(s, c, &in, focused);
+	} else {
+		draw_with_table(s, c, &in, focused);
+	}
 }

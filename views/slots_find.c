@@ -159,7 +159,9 @@ void slots_find(struct slots *s, const struct view_context *c)
 	if (strcmp(s->last_filter, v->filter) == 0) /* the cursor has been moved since */
 		return;
 	memcpy(s->last_filter, v->filter, sizeof(s->last_filter));
-	if (s->found_rank != RANK_NONE)
+	if (s->found == FOUND_SLOT || s->found == FOUND_KEY)
+		slots_cursor_set(s, s->found_slot);
+	else if (s->found_rank != RANK_NONE)
 		list_select_id(&v->list, s->owners[s->found_rank].node_id);
 }
 

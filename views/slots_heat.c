@@ -66,31 +66,32 @@ const char *slots_title(const struct slots *s)
 	return slots_heat_is_shown(s) || s->heat_why == SLOT_HEAT_PENDING ? titles[s->by] : "";
 }
 
-static int level_of(const struct slots *s, int64_t value)
+static int level_of(const struct slots *s, int64_t value, int rows)
 {
-	return 1 + (int)((double)value / (double)s->heat_max * LEVELS - .0001);
+	return 1 + (int)((double)value / (double)s->heat_max * LEVELS * rows - .0001);
 }
 
-static void put_level(const struct pane *p, int y, int x, enum style_role role, int level)
+static void put_level(const struct pane *p, int y, enum style_role role, int level)
 {
 	static const char *const bars[] = {"▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"};
 	char digit[2] = {(char)('0' + level), '\0'};
 
-	pane_text(p, y, x, 1, role, !screen_is_ascii(p->screen) ? bars[level - 1] : digit);
+	pane_text(p, y, 0, 1, role, !screen_is_ascii(p->screen) ? bars[level - 1] : digit);
 }
 
-void slots_heat_cell(const struct slots *s, const struct pane *p, int y, int x, unsigned first,
-		     unsigned end, enum style_role role)
+void slots_heat_cell(const struct slots *s, const struct pane *p, unsigned first, unsigned end,
+		     enum style_role role)
 {
 	int64_t most = FACT_UNKNOWN;
+	int y = p->height - 1;
 
 	for (unsigned i = first; i < end; i++)
 		if (s->heat[i] > most)
 			most = s->heat[i];
-	if (most > 0)
-		put_level(p, y, x, role, level_of(s, most));
-	else if (most == 0)
-		pane_glyph(p, y, x, STYLE_DIM, GLYPH_MARK);
+	if (most == 0)
+		pane_glyph(p, y, 0, STYLE_DIM, GLYPH_MARK);
+	for (int left = most > 0 ? level_of(s, most, p->height) : 0; left > 0; left -= LEVELS)
+		put_level(p, y--, role, left < LEVELS ? left : LEVELS);
 }
 
 /* --- the legend ---------------------------------------------------------------------------------- */
@@ -104,6 +105,27 @@ static const char *value_text(const struct slots *s, int64_t value, char out[UNI
 	else
 		units_count(value, out);
 	return out;
+}
+
+static const char *unit_of(const struct slots *s, int64_t value)
+{
+	return s->by == SLOTS_BY_LOAD ? " of a core" : value == 1 ? " key" : " keys";
+}
+
+bool slots_heat_sum(const struct slots *s, struct slot_range range, char *out, size_t size)
+{
+	char value[UNITS_BYTES];
+	int64_t sum = 0;
+
+	if (!slots_heat_is_shown(s))
+		return false;
+	for (unsigned i = range.first; i <= range.last; i++) {
+		if (s->heat[i] < 0 || s->heat[i] > INT64_MAX - sum)
+			return false;
+		sum += s->heat[i];
+	}
+	text_format(out, size, "%s%s", value_text(s, sum, value), unit_of(s, sum));
+	return true;
 }
 
 static const char *owner_text(const struct slots *s, unsigned slot, char out[static NAME_BYTES])
@@ -137,10 +159,7 @@ static const char *absence(const struct slots *s)
 size_t slots_heat_legend(const struct slots *s, const struct pane *p,
 			 char out[][SLOTS_LEGEND_BYTES])
 {
-	char value[UNITS_BYTES], low[UNITS_BYTES];
-	const char *unit = s->by == SLOTS_BY_LOAD ? " of a core"
-			   : s->heat_max == 1     ? " key"
-						  : " keys";
+	char value[UNITS_BYTES];
 	char owner[NAME_BYTES];
 	size_t count = 1;
 	bool bars = !screen_is_ascii(p->screen);
@@ -151,10 +170,7 @@ size_t slots_heat_legend(const struct slots *s, const struct pane *p,
 	}
 	text_format(out[0], SLOTS_LEGEND_BYTES, "%s slot %u%s: %s%s",
 		    bars ? "█" : "8 =", s->heat_top, owner_text(s, s->heat_top, owner),
-		    value_text(s, s->heat_max, value), unit);
-	if (s->heat_max >= LEVELS) /* else no slot has the lowest bar */
-		snprintf(out[count++], SLOTS_LEGEND_BYTES, "%s up to %s",
-			 bars ? "▁" : "1 =", value_text(s, s->heat_max / LEVELS, low));
+		    value_text(s, s->heat_max, value), unit_of(s, s->heat_max));
 	snprintf(out[count++], SLOTS_LEGEND_BYTES, "%s none", glyph_text(p->screen, GLYPH_MARK));
 	return count;
 }

@@ -7,20 +7,37 @@
 #include "tui/table.h"
 #include "views/parts.h"
 
-#define SLOTS_CELLS_A_RUN 8 /* cells of the slot map per contiguous range of one owner */
+/* The state of a slot on the map, from the best to the worst. */
+enum slot_mark {
+	MARK_SERVED,
+	MARK_REFUSED,
+	MARK_MIGRATING,
+	MARK_HALF_OPEN,
+	MARK_SILENT,
+	MARK_SUSPECTED,
+	MARK_FAILED,
+	MARK_UNCOVERED,
+	MARK_COUNT
+};
+
+struct slot_symbol {
+	const char *utf8, *ascii;
+	enum style_role role;
+	const char *name;
+};
 
 struct owner {
 	uint32_t node_id, group_id;
 	size_t letter;
+	enum style_role colour;
 	enum slot_state state;
 	size_t slots, replicas;
 	struct arena *texts; /* stores `addr` and `trouble` */
 	const char *addr;
-	uint16_t port;
+	uint16_t port, first_slot;
 	enum health health;
-	bool troubled; /* the master has a problem to show */
-	bool silent;   /* the master does not answer redoubt, whatever the cluster reports */
-	bool found;    /* the shard matches the search text */
+	bool silent; /* the master does not answer redoubt, whatever the cluster reports */
+	bool found;  /* the shard matches the search text */
 	/* `ranges` and `trouble` are filled in, which is done only for visible rows. */
 	bool filled;
 	char ranges[120];
@@ -43,6 +60,7 @@ struct legend_row {
 	enum legend_kind kind;
 	uint16_t rank; /* for LEGEND_OWNER, the index in slots.owners */
 	uint32_t node_id;
+	unsigned slot; /* the first slot that the row describes */
 	bool is_half_open;
 	/* The row's text, for LEGEND_UNCOVERED and LEGEND_OPEN. */
 	const char *text;
@@ -86,7 +104,10 @@ struct slots {
 	 * heat_max is the highest value. */
 	int64_t heat[SLOT_COUNT], heat_max;
 	size_t heat_known;
-	unsigned heat_top; /* the slot with the highest value in `heat` */
+	unsigned heat_top;   /* the slot with the highest value in `heat` */
+	unsigned cursor;     /* a slot */
+	uint64_t cursor_row; /* the id of the row that was selected when the cursor last moved */
+	unsigned cell_slots; /* slots per cell in the last frame */
 	char last_filter[PROMPT_BYTES];
 };
 
@@ -99,15 +120,39 @@ const char *slots_owner_name(const struct owner *o, char out[static ENDPOINT_TEX
 void slots_find(struct slots *s, const struct view_context *c);
 void slots_found_draw(struct slots *s, const struct view_context *c, const struct pane *p);
 
+/* slots_map.c */
+extern const struct slot_symbol slot_symbols[MARK_COUNT];
+enum slot_mark slots_mark(const struct slots *s, unsigned slot);
+int slots_mark_draw(const struct pane *p, int y, int x, enum slot_mark mark);
+/* Returns how many lanes of that width show the ranges in enough detail. */
+int slots_map_lanes(const struct slots *s, int width);
+/* Fills the pane. Returns a bit for each enum slot_mark on the map. */
+unsigned slots_map_draw(struct slots *s, const struct pane *p, bool with_cursor);
+
+/* slots_cursor.c */
+/* Returns the slots around `slot` that have the same owner and state. */
+struct slot_range slots_range_at(const struct slots *s, unsigned slot);
+/* Returns that range of the cursor; by keys or by load, at most one cell's worth of it. */
+struct slot_range slots_cursor_range(const struct slots *s);
+void slots_cursor_set(struct slots *s, unsigned slot);
+/* Moves the cursor to the selected row's slots, unless it is there already. */
+void slots_cursor_follow(struct slots *s);
+void slots_cursor_move(struct slots *s, bool forward);
+/* Draws one line with the cursor's range, state, owner and load. */
+void slots_cursor_draw(const struct slots *s, const struct pane *p);
+
 /* slots_table.c */
+/* Draws a row of uncovered or migrating slots. */
+void slots_trouble_draw(const struct short_names *names, const struct legend_row *row,
+			const struct pane *p);
 void slots_table_draw(struct slots *s, const struct view_context *c, const struct pane *p,
 		      bool focused);
 
 /* slots_draw.c */
 enum health slots_owner_health(const struct owner *o);
 const char *slots_owner_state_text(const struct owner *o); /* "ok", "FAILED", ... */
-/* Returns how many cells the slot map needs to show its ranges in enough detail. */
-int slots_map_cells(const struct slots *s);
+/* Appends text to the line that ends at column x, if all of it fits. Returns the new end. */
+int slots_say(const struct pane *p, int x, enum style_role role, const char *text);
 void slots_draw(struct view *v, const struct view_context *c, const struct pane *p, bool focused);
 
 /* slots_heat.c */
@@ -118,8 +163,10 @@ bool slots_heat_is_shown(const struct slots *s);
 const char *slots_title(const struct slots *s); /* the map's mode, such as "by keys" */
 /* Draws one cell of the slot map: a bar for the keys or the load of the slots from `first` to `end`
  * - 1. Draws nothing if none of those slots has a known value. */
-void slots_heat_cell(const struct slots *s, const struct pane *p, int y, int x, unsigned first,
-		     unsigned end, enum style_role role);
+void slots_heat_cell(const struct slots *s, const struct pane *p, unsigned first, unsigned end,
+		     enum style_role role);
+/* Formats the keys or the load of a range. False if they are not shown, or not all known. */
+bool slots_heat_sum(const struct slots *s, struct slot_range range, char *out, size_t size);
 #define SLOTS_LEGEND_MAX   3
 #define SLOTS_LEGEND_BYTES WITH_ADDRESSES(1, 80)
 /* Formats the legend of the slot map's bars, or the reason why there are no bars. Writes separate

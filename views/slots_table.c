@@ -8,7 +8,7 @@
 #include "base/units.h"
 #include "views/slots_private.h"
 
-#define TITLED_FROM 9  /* rows; below, a line for titles is a shard too few */
+#define TITLED_FROM 4  /* rows; below, a line for titles is a shard too few */
 #define NAMED_FROM  60 /* columns; below, a number needs its noun beside it */
 #define WORDS_LEAST 10
 
@@ -45,8 +45,8 @@ static const struct owner *owner_of(const struct drawing *d, size_t row)
 
 /* --- rows that are no shard ---------------------------------------------------------------------- */
 
-static void draw_trouble(const struct drawing *d, const struct legend_row *row,
-			 const struct pane *p)
+void slots_trouble_draw(const struct short_names *names, const struct legend_row *row,
+			const struct pane *p)
 {
 	/* A reshard is work; one that broke off is trouble. */
 	enum style_role move = row->is_half_open ? STYLE_WARNING : STYLE_NOTICE;
@@ -54,12 +54,13 @@ static void draw_trouble(const struct drawing *d, const struct legend_row *row,
 	int x;
 
 	text_format(text, sizeof(text), "%s", row->text);
-	short_names_apply(&d->names, text);
+	short_names_apply(names, text);
 	if (row->kind == LEGEND_UNCOVERED) {
-		x = pane_text(p, 0, 0, 1, STYLE_ALERT_CRITICAL, "!") + 1;
+		x = slots_mark_draw(p, 0, 0, MARK_UNCOVERED) + 1;
 		sentence_draw(p, 0, x, -1, STYLE_CRITICAL, text);
 	} else {
-		x = pane_glyph(p, 0, 0, move, GLYPH_ARROW) + 1;
+		x = slots_mark_draw(p, 0, 0, row->is_half_open ? MARK_HALF_OPEN : MARK_MIGRATING) +
+		    1;
 		sentence_draw(p, 0, x, -1, move, text);
 	}
 }
@@ -71,7 +72,7 @@ static bool draw_line(void *owner, size_t row, const struct pane *p)
 
 	if (r->kind == LEGEND_OWNER)
 		return false;
-	draw_trouble(d, r, p);
+	slots_trouble_draw(&d->names, r, p);
 	return true;
 }
 
@@ -82,7 +83,7 @@ static void paint_letter(void *owner, size_t row, const struct pane *cell)
 	const struct owner *o = owner_of(owner, row);
 	char letter[2] = {owner_letter(o->letter), '\0'};
 
-	pane_text(cell, 0, 0, 1, owner_style(o->letter), letter);
+	pane_text(cell, 0, 0, 1, style_fill(o->colour), letter);
 }
 
 /* "FAILED  down 7 s", "ok, hottest": what stands out is said where nothing is wrong. */
@@ -188,7 +189,8 @@ void slots_table_draw(struct slots *s, const struct view_context *c, const struc
 {
 	struct drawing d = {.slots = s, .context = c};
 	struct list *l = &s->view.list;
-	bool titled = p->height >= TITLED_FROM && p->width >= NAMED_FROM;
+	bool titled =
+	    (p->height >= TITLED_FROM || (size_t)p->height > l->count) && p->width >= NAMED_FROM;
 	int name;
 
 	d.names = name_widths_for(&s->widths, p->width, &name);

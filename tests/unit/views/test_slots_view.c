@@ -119,12 +119,75 @@ static void small_shares_are_whole(void **state)
 	world_end(&w);
 }
 
+static void after_key(struct view *v, const struct view_context *c, enum command key,
+		      const char *words)
+{
+	char *frame;
+
+	v->ops->act(v, c, key);
+	frame = draw_view(v, c, 24, 100, false);
+	assert_has(frame, words);
+	free(frame);
+}
+
+static void cursor_and_selection_agree(void **state)
+{
+	struct world w = cluster_world();
+	struct view_context c = context(&w);
+	struct view *v = view_new(&slots_view);
+	struct selection row = {0};
+
+	(void)state;
+	after_key(v, &c, CMD_NONE, "◆ slots 0-5460  A 7001");
+	after_key(v, &c, CMD_DOWN, "◆ slots 5461-10922  B 7002");
+	after_key(v, &c, CMD_RIGHT, "◆ slots 10923-16383  C 7003");
+	after_key(v, &c, CMD_RIGHT, "◆ slots 0-5460");
+	after_key(v, &c, CMD_LEFT, "◆ slots 10923-16383");
+	v->ops->selection(v, &row);
+	assert_int_equal(row.node_id, id_at(&w, 7003));
+	view_free(v);
+	world_end(&w);
+}
+
+/* On the dashboard: no row is empty, no shard is listed, and one migrating slot shows. */
+static void map_fills_any_pane(void **state)
+{
+	static const int shards[] = {3, 12, 101};
+	char open[80];
+
+	(void)state;
+	snprintf(open, sizeof(open), " [16383->-%040d]", 1);
+	for (size_t i = 0; i < sizeof(shards) / sizeof(shards[0]); i++) {
+		struct world w = many_shards(shards[i], open);
+		struct view_context c = context(&w);
+		struct view *v = view_new(&slots_view);
+		char empty[100];
+
+		snprintf(empty, sizeof(empty), "│%78s│", "");
+		for (int height = 6; height <= 60; height++) {
+			char *frame = draw_view(v, &c, height, 80, false);
+
+			assert_has(frame, "→│");
+			assert_lacks(frame, empty);
+			assert_lacks(frame, " %");
+			free(frame);
+		}
+		view_free(v);
+		world_end(&w);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(finds_a_slot),           cmocka_unit_test(finds_a_shard),
-	    cmocka_unit_test(finds_a_high_port),      cmocka_unit_test(finds_a_key),
-	    cmocka_unit_test(selects_the_owner),      cmocka_unit_test(more_shards_than_letters),
+	    cmocka_unit_test(cursor_and_selection_agree),
+	    cmocka_unit_test(map_fills_any_pane),
+	    cmocka_unit_test(finds_a_slot),
+	    cmocka_unit_test(finds_a_shard),
+	    cmocka_unit_test(finds_a_high_port),
+	    cmocka_unit_test(finds_a_key),
+	    cmocka_unit_test(selects_the_owner),
+	    cmocka_unit_test(more_shards_than_letters),
 	    cmocka_unit_test(small_shares_are_whole),
 	};
 
