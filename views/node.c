@@ -1,4 +1,4 @@
-/* One node: how it is, the last ten minutes as graphs, and every fact with who said it.
+/* One node: how it is, up to ten minutes as graphs, and every fact with who said it.
  *
  * Facts and numbers are taken at the rebuild, so that a frozen screen shows that moment. What does
  * not fit is scrolled: facts and graphs stand side by side where there is room, else below each
@@ -9,9 +9,11 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "model/series.h"
+#include "replication/lag.h"
 #include "tui/graph.h"
 #include "views/node_private.h"
 
@@ -21,7 +23,9 @@
 #define FACTS_LEAST   36
 #define FACTS_MOST    72
 #define GRAPH_LEAST   44 /* columns of one graph beside another */
-#define GRAPH_ROWS    12 /* more say nothing more */
+#define GRAPH_NARROW  33 /* the same, where one column would make all graphs low */
+#define GRAPH_LINES   6  /* of a graph with its title, beside other panes */
+#define PLOT_MAX      2000 /* values across the widest screen */
 #define SCALE_WIDTH   9
 #define LABEL_WIDTH   12
 #define ID_LEAST      40 /* columns that an id takes; with less, its beginning */
@@ -35,6 +39,9 @@ struct node_view {
 	bool brief; /* beside other panes */
 	struct series series;
 	int64_t now_ms, hold_ms; /* of the rebuild */
+	double current[SERIES_COUNT]; /* the values that the facts show; negative: unknown */
+	int age, span;           /* cells since the first value, and on the time axis */
+	int64_t start_wall_ms;   /* of the first value */
 	char summary[120];
 	int top, page, height;
 };
@@ -71,6 +78,46 @@ static bool is_brief(const struct view_context *c)
 	return c->dashboard && !c->zoomed;
 }
 
+static void fill_current(struct node_view *s, const struct view_context *c, const struct node *n)
+{
+	const struct node_facts *f = &s->facts;
+
+	s->current[SERIES_OPS] = (double)facts_rounded(f, n->info.ops_per_sec);
+	s->current[SERIES_CLIENTS] = (double)facts_rounded(f, n->info.connected_clients);
+	s->current[SERIES_MEMORY] = (double)facts_rounded(f, n->info.used_memory_bytes);
+	s->current[SERIES_INPUT] = n->info.input_kbps * 1024;
+	s->current[SERIES_OUTPUT] = n->info.output_kbps * 1024;
+	s->current[SERIES_HIT_RATE] = n->hit_rate * 100;
+	s->current[SERIES_LAG] = f->role == ROLE_REPLICA ? (double)lag_bytes_of(c->model, n) : -1;
+	s->current[SERIES_LATENCY] = n->link.rtt_us / 1000.0;
+	for (int id = 0; id < SERIES_COUNT && (f->own_stale || n->info_at_ms == 0); id++)
+		s->current[id] = -1;
+}
+
+/* The time axis grows in steps. Until it is full, graphs fill it from the left and do not scroll,
+ * so a frame changes only their newest columns. */
+static void fill_span(struct node_view *s, const struct view_context *c, const struct node *n)
+{
+	static const int spans[] = {15, 30, 60, 150, SERIES_CELLS};
+	float values[SERIES_CELLS];
+	size_t step = 0;
+
+	s->age = 1;
+	for (int id = 0; id < SERIES_COUNT; id++) {
+		series_read(n->series, (enum series_id)id, s->now_ms, 0, 1, values, SERIES_CELLS);
+		for (int i = 0; i < SERIES_CELLS - s->age; i++)
+			if (!isnan(values[i]))
+				s->age = SERIES_CELLS - i;
+	}
+	/* With a long interval the oldest cells of a full series may lie between two polls. */
+	if ((int64_t)(SERIES_CELLS - s->age) * SERIES_STEP_MS <= s->hold_ms)
+		s->age = SERIES_CELLS;
+	while (spans[step] < s->age)
+		step++;
+	s->span = spans[step];
+	s->start_wall_ms = model_wall_ms(c->model, (s->now_ms / SERIES_STEP_MS + 1 - s->age) * SERIES_STEP_MS);
+}
+
 static void node_rebuild(struct view *v, const struct view_context *c)
 {
 	struct node_view *s = node_of(v);
@@ -93,6 +140,8 @@ static void node_rebuild(struct view *v, const struct view_context *c)
 	if (v->filter[0])
 		node_facts_filter(&s->facts, v);
 	fill_summary(s, n);
+	fill_current(s, c, n);
+	fill_span(s, c, n);
 	s->has_series = n->series != NULL;
 	if (s->has_series)
 		s->series = *n->series;
@@ -162,69 +211,87 @@ static size_t pick_graphs(const struct node_view *s, enum series_id out[SERIES_C
 }
 
 struct plot {
-	float values[SERIES_CELLS + 2];
+	float values[PLOT_MAX];
 	size_t count;
-	int columns; /* of the screen */
-	float most;  /* of what came in, before averages; negative: nothing did */
+	float most; /* of what came in, before averages; negative: nothing did */
 };
 
-/* Whole columns at a time: a graph moves on by one, and what is painted stays as it is. */
+/* A full graph moves by whole columns, so that old values stay as they are. Returns their number. */
+static size_t read_scrolling(const struct node_view *s, enum series_id id, size_t fit, size_t a_column,
+			     float out[SERIES_CELLS])
+{
+	size_t step = (SERIES_CELLS + fit - 1) / fit, cells = step * a_column;
+	size_t count = SERIES_CELLS / cells * a_column;
+	int64_t column = (s->now_ms / SERIES_STEP_MS + 1) / (int64_t)cells;
+	int64_t end_ms = ((column + 1) * (int64_t)cells - 1) * SERIES_STEP_MS - 1;
+
+	series_read(&s->series, id, end_ms, s->hold_ms, step, out, count);
+	return count;
+}
+
 static void read_plot(const struct node_view *s, enum series_id id, int room, size_t a_column,
 		      struct plot *out)
 {
-	size_t fit = (size_t)room * a_column, step = (SERIES_CELLS + fit - 1) / fit;
-	int64_t width_ms = (int64_t)(step * a_column) * SERIES_STEP_MS;
-	/* The last moment of the column that holds now. */
-	int64_t cell = s->now_ms / SERIES_STEP_MS + 1, group = cell / (int64_t)(step * a_column);
-	int64_t end_ms = (group + 1) * width_ms - SERIES_STEP_MS - 1;
+	size_t fit = (size_t)room * a_column, count = (size_t)s->span, known = (size_t)s->age;
+	int64_t silent = s->now_ms / SERIES_STEP_MS + 1 - s->series.newest; /* cells */
+	float cells[SERIES_CELLS];
 
-	out->columns = (int)((SERIES_CELLS + step * a_column - 1) / (step * a_column));
-	if (out->columns > room)
-		out->columns = room;
-	out->count = (size_t)out->columns * a_column;
-	series_read(s->has_series ? &s->series : NULL, id, s->now_ms, 0, 1, out->values,
-		    SERIES_CELLS);
 	out->most = -1;
-	for (size_t i = 0; i < SERIES_CELLS; i++)
-		if (out->values[i] > out->most)
-			out->most = out->values[i];
-	series_read(s->has_series ? &s->series : NULL, id, end_ms, s->hold_ms, step, out->values,
-		    out->count);
-}
-
-static float latest(const struct node_view *s, enum series_id id)
-{
-	float value;
-
-	series_read(s->has_series ? &s->series : NULL, id, s->now_ms, s->hold_ms, 1, &value, 1);
-	return value;
+	out->count = 0;
+	if (!s->has_series)
+		return;
+	series_read(&s->series, id, s->now_ms, s->hold_ms, 1, cells, known);
+	for (size_t i = 0; i < known; i++)
+		if (cells[i] > out->most)
+			out->most = cells[i];
+	if (s->age == SERIES_CELLS)
+		count = known = read_scrolling(s, id, fit, a_column, cells);
+	else if (known > 1) /* the newest cell is still changing */
+		known--;
+	if (s->age < SERIES_CELLS && s->facts.own_stale && silent > 1 && silent < s->age)
+		known = (size_t)(s->age - silent); /* the graph ends with the last reply */
+	out->count = fit < count ? count : fit < PLOT_MAX ? fit : PLOT_MAX;
+	for (size_t i = 0; i < out->count; i++)
+		out->values[i] = i * count / out->count < known ? cells[i * count / out->count] : NAN;
 }
 
 static void draw_graph_title(const struct pane *p, int y, const struct node_view *s,
 			     enum series_id id, float most)
 {
 	char now[UNITS_BYTES], max[UNITS_BYTES];
-	float value = latest(s, id);
+	double value = s->current[id], peak = (double)most;
 	enum series_unit unit = series_unit_of(id);
 	int x = pane_text(p, y, 0, -1, STYLE_TITLE, series_name(id));
 
 	x = pane_text(p, y, x + 2, -1, STYLE_DIM, "now ");
-	x = pane_text(p, y, x, -1, isnan(value) ? STYLE_STALE : STYLE_STRONG,
-		      isnan(value) ? "?" : unit_text(unit, (double)value, now));
+	x = pane_text(p, y, x, -1, value < 0 ? STYLE_STALE : STYLE_STRONG,
+		      value < 0 ? "?" : unit_text(unit, value, now));
 	if (most < 0)
 		return;
+	if (peak >= 100 && peak < 1e18)
+		peak = (double)facts_rounded(&s->facts, (int64_t)(peak + 0.5));
+	unit_text(unit, peak > value ? peak : value, max);
+	if (x + text_width("  max ") + text_width(max) > p->width)
+		return;
 	x = pane_text(p, y, x, -1, STYLE_DIM, "  max ");
-	pane_text(p, y, x, -1, STYLE_TEXT, unit_text(unit, (double)most, max));
+	pane_text(p, y, x, -1, facts_own_role(&s->facts), max);
 }
 
-/* "-10m" at the left, "now" at the right, a mark in between where there is room. */
-static void draw_axis(const struct pane *p, int y, int x, int columns)
+/* "14:02:10" to "+2m" while the axis grows, then "-10m" to "now". */
+static void draw_axis(const struct pane *p, int y, int x, int columns, const struct node_view *s)
 {
-	if (columns >= 30)
+	char start[CLOCK_ISO_BYTES] = "-10m", end[UNITS_BYTES] = "now";
+	int seconds = s->span * SERIES_STEP_MS / 1000;
+
+	if (s->age < SERIES_CELLS) {
+		clock_format_hms(s->start_wall_ms, start);
+		snprintf(end, sizeof(end), seconds < 60 ? "+%ds" : "+%dm", seconds < 60 ? seconds : seconds / 60);
+	} else if (columns >= 30) {
 		pane_text(p, y, x + columns / 2 - 1, -1, STYLE_DIM, "-5m");
-	pane_text(p, y, x, columns, STYLE_DIM, "-10m");
-	if (columns >= 12)
-		pane_text_right(p, y, x, columns, STYLE_DIM, "now");
+	}
+	pane_text(p, y, x, columns, STYLE_DIM, start);
+	if (columns >= 14)
+		pane_text_right(p, y, x, columns, STYLE_DIM, end);
 }
 
 /* A block of `height` lines from line y on, which may lie above the pane's first: title, graph and
@@ -243,7 +310,7 @@ static void draw_graph(const struct pane *p, int y, int height, bool axis, const
 	read_plot(s, id, p->width - scale, graph_values_per_column(p->screen, style), &plot);
 	draw_graph_title(p, y, s, id, plot.most);
 	if (axis) /* that of its neighbours as well */
-		draw_axis(p, y + height - 1, scale, plot.columns);
+		draw_axis(p, y + height - 1, scale, p->width - scale, s);
 	if (plot.most < 0) {
 		pane_text(p, y + 1, scale, -1, STYLE_DIM,
 			  id == SERIES_HIT_RATE ? "no reads seen" : "no data yet");
@@ -258,35 +325,43 @@ static void draw_graph(const struct pane *p, int y, int height, bool axis, const
 	}
 	from = y + 1 < 0 ? -(y + 1) : 0;
 	if (from < rows) {
-		in = pane_sub(p, y + 1 + from, scale, rows - from, plot.columns);
-		pane_graph_part(&in, style, STYLE_SPARK, plot.values, plot.count, (float)end, rows,
-				from);
+		in = pane_sub(p, y + 1 + from, scale, rows - from, p->width - scale);
+		pane_graph_part(&in, style, s->facts.own_stale ? STYLE_DIM : STYLE_SPARK, plot.values,
+				plot.count, (float)end, rows, from);
 	}
 }
 
-/* All of them in a grid from line y on, in about `room` lines; returns the lines used. Where they are
- * many for it, one axis at the end is for all. p NULL: only counted. */
+/* Draws a grid of graphs that fills `room` lines from line y on; returns the lines used. Beside other
+ * panes it has only the graphs that fit. Low graphs share one axis. p NULL: only counts. */
 static int draw_graphs(const struct pane *p, int y, int width, int room, const struct node_view *s,
 		       enum graph_style style)
 {
 	enum series_id ids[SERIES_COUNT];
-	int count = (int)pick_graphs(s, ids), across = width / GRAPH_LEAST, down, height;
+	int count = (int)pick_graphs(s, ids), across = width / GRAPH_LEAST, down, lines;
 	bool dense;
 
+	if (across == 1 && !s->brief && width >= 2 * GRAPH_NARROW)
+		across = 2;
 	across = across < 1 ? 1 : across > 3 ? 3 : across;
-	down = (count + across - 1) / across;
-	height = (room + 1) / (down > 0 ? down : 1) - 1; /* a blank line between them */
-	dense = height < 4;
-	height = dense ? 3 : height > GRAPH_ROWS + 2 ? GRAPH_ROWS + 2 : height;
-	for (int i = 0; p && i < count; i++) {
+	down = count > across ? (count + across - 1) / across : 1;
+	if (s->brief && room < 3)
+		return 0;
+	while (s->brief && down > 1 && (down * GRAPH_LINES > room || down * across > count))
+		down--;
+	if (!s->brief && room < down * 3 + 1)
+		room = down * 3 + 1;
+	dense = room / down < GRAPH_LINES + 2;
+	lines = dense ? room - 1 : room + 1; /* without the shared axis, or with a last blank line */
+	for (int i = 0; p && i < count && i < down * across; i++) {
 		int one = (width + 2) / across, at = i / across;
-		bool last = at == down - 1;
+		int top = at * lines / down, height = (at + 1) * lines / down - top;
+		bool last = at == down - 1 || i + across >= count;
 		struct pane part = pane_sub(p, 0, i % across * one, p->height, one - 2);
 
-		draw_graph(&part, y + at * (height + !dense), height + (dense && last),
-			   !dense || last, s, ids[i], style);
+		draw_graph(&part, y + top, dense ? height + last : height - 1, !dense || last, s, ids[i],
+			   style);
 	}
-	return down * (height + !dense) + (dense ? 1 : -1);
+	return room;
 }
 
 /* --- facts --------------------------------------------------------------------------------- */
@@ -360,8 +435,8 @@ static int draw_all(const struct pane *p, const struct node_view *s, int top, in
 
 	if (width < (s->brief ? TWO_COLUMNS_BRIEF : TWO_COLUMNS)) {
 		facts = draw_facts(p, head - top, width, &s->facts);
-		graphs = draw_graphs(p, head + facts + 1 - top, width, 0, s, style);
-		return head + facts + 1 + graphs;
+		graphs = draw_graphs(p, head + facts + 1 - top, width, height - head - facts - 1, s, style);
+		return head + facts + (graphs > 0) + graphs;
 	}
 	left = width * 2 / 5;
 	left = left < FACTS_LEAST ? FACTS_LEAST : left > FACTS_MOST ? FACTS_MOST : left;

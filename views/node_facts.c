@@ -108,6 +108,11 @@ enum style_role facts_own_role(const struct node_facts *f)
 	return f->own_stale ? STYLE_STALE : STYLE_TEXT;
 }
 
+int64_t facts_rounded(const struct node_facts *f, int64_t value)
+{
+	return f->brief ? units_calm(value) : value;
+}
+
 const char *facts_number(int64_t value, char out[UNITS_BYTES])
 {
 	if (value == FACT_UNKNOWN)
@@ -236,7 +241,8 @@ static void add_link(struct node_facts *f, const struct view_context *c, const s
 	if (n->link.rtt_us < 0)
 		facts_add(f, "latency", STYLE_TEXT, "?");
 	else
-		facts_add(f, "latency", facts_own_role(f), "%.1f ms", n->link.rtt_us / 1000.0);
+		facts_add(f, "latency", facts_own_role(f), "%s%.1f ms", f->own_stale ? "was " : "",
+			  n->link.rtt_us / 1000.0);
 	add_restart(f, c, n);
 }
 
@@ -276,6 +282,7 @@ void node_facts_build(struct node_facts *f, const struct view_context *c, const 
 		      bool brief)
 {
 	f->count = 0;
+	f->brief = brief;
 	fill_state(f, c, n);
 	add_refusals(f, c, n);
 	if (brief) {

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "base/units.h"
 #include "replication/lag.h"
 #include "views/node_private.h"
@@ -118,7 +119,7 @@ static void add_memory(struct node_facts *f, const struct view_context *c, const
 	char a[UNITS_BYTES], b[UNITS_BYTES];
 
 	own_section(f, c, n, "Memory");
-	facts_add(f, "used", facts_own_role(f), "%s", facts_bytes(i->used_memory_bytes, a));
+	facts_add(f, "used", facts_own_role(f), "%s", facts_bytes(facts_rounded(f, i->used_memory_bytes), a));
 	if (i->maxmemory_bytes > 0 && i->used_memory_bytes >= 0)
 		facts_add(f, "maxmemory", facts_own_role(f), "%s, %.0f %% used",
 			  facts_bytes(i->maxmemory_bytes, b),
@@ -129,6 +130,11 @@ static void add_memory(struct node_facts *f, const struct view_context *c, const
 	facts_add(f, "evicted", facts_own_role(f), "%s keys", facts_number(i->evicted_keys, a));
 }
 
+static const char *count_text(const struct node_facts *f, int64_t value, char out[UNITS_BYTES])
+{
+	return f->brief && value >= 0 ? units_count(units_calm(value), out) : facts_number(value, out);
+}
+
 static void add_load(struct node_facts *f, const struct view_context *c, const struct node *n)
 {
 	const struct info_facts *i = &n->info;
@@ -136,13 +142,13 @@ static void add_load(struct node_facts *f, const struct view_context *c, const s
 
 	own_section(f, c, n, "Clients");
 	facts_add(f, "connected", facts_own_role(f), "%s of %s",
-		  facts_number(i->connected_clients, a), facts_number(i->maxclients, b));
+		  count_text(f, i->connected_clients, a), facts_number(i->maxclients, b));
 	if (!n->is_sentinel)
 		facts_add(f, "blocked", facts_own_role(f), "%s",
 			  facts_number(i->blocked_clients, a));
 	facts_add(f, "rejected", i->rejected_connections > 0 ? STYLE_WARNING : facts_own_role(f),
 		  "%s", facts_number(i->rejected_connections, a));
-	facts_add(f, "commands", facts_own_role(f), "%s a second", facts_number(i->ops_per_sec, a));
+	facts_add(f, "commands", facts_own_role(f), "%s a second", count_text(f, i->ops_per_sec, a));
 }
 
 static void add_keys(struct node_facts *f, const struct view_context *c, const struct node *n)
@@ -217,7 +223,7 @@ static void add_watched(struct node_facts *f, const struct view_context *c, cons
 		facts_add(f, "", STYLE_TEXT, "+%zu more", watched - FACTS_LISTED_MAX);
 }
 
-void facts_add_own(struct node_facts *f, const struct view_context *c, const struct node *n)
+static void add_sections(struct node_facts *f, const struct view_context *c, const struct node *n)
 {
 	if (n->is_sentinel)
 		add_watched(f, c, n);
@@ -235,4 +241,25 @@ void facts_add_own(struct node_facts *f, const struct view_context *c, const str
 		return;
 	add_keys(f, c, n);
 	add_persistence(f, c, n);
+}
+
+/* Without the section titles, which give the age, each line has to say that it is old. */
+static void mark_stale(const struct node_facts *f, struct node_fact *item)
+{
+	char text[sizeof(item->text)];
+
+	item->role = STYLE_STALE;
+	if (!f->brief || !item->label || !item->label[0] || item->text[0] == '?')
+		return;
+	text_format(text, sizeof(text), "was %s", item->text);
+	text_format(item->text, sizeof(item->text), "%s", text);
+}
+
+void facts_add_own(struct node_facts *f, const struct view_context *c, const struct node *n)
+{
+	size_t first = f->count;
+
+	add_sections(f, c, n);
+	for (size_t i = first; f->own_stale && i < f->count; i++)
+		mark_stale(f, &f->items[i]);
 }

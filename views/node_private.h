@@ -24,6 +24,7 @@ struct node_facts {
 	enum health health;
 	enum role role;
 	bool own_stale; /* what it says of itself is old */
+	bool brief;     /* beside other panes */
 };
 
 /* Everything that is known of the node at c->now_ms; brief: beside other panes. */
@@ -50,6 +51,8 @@ void facts_add(struct node_facts *f, const char *label, enum style_role role, co
     __attribute__((format(printf, 4, 5)));
 void facts_add_id(struct node_facts *f, const char *label, const char *id);
 enum style_role facts_own_role(const struct node_facts *f); /* of its own word, which may be old */
+/* Beside other panes a figure is rounded as it is there. */
+int64_t facts_rounded(const struct node_facts *f, int64_t value);
 /* "?" for what is not known. All return out, or a literal. */
 const char *facts_number(int64_t value, char out[UNITS_BYTES]);
 const char *facts_bytes(int64_t value, char out[UNITS_BYTES]);

@@ -391,6 +391,13 @@ const char *node_row_text(const struct node_row *row, enum node_column column)
 	}
 }
 
+/* The last figures of a node that is down: a faint style alone is not visible on every terminal. */
+static bool is_outdated(const struct node_row *row, enum node_column column)
+{
+	return row->stale && row->health >= HEALTH_WARNING && !node_columns[column].left &&
+	       column != COLUMN_SLOTS && column != COLUMN_LINK && column != COLUMN_HEARD;
+}
+
 void node_cell_text(const struct node_row *row, enum node_column column, char *out)
 {
 	const struct node_column_info *info = &node_columns[column];
@@ -399,6 +406,8 @@ void node_cell_text(const struct node_row *row, enum node_column column, char *o
 	out[0] = '\0';
 	if (value == FACT_UNKNOWN)
 		put_text(out, "?");
+	else if (value != VALUE_NONE && is_outdated(row, column))
+		put_text(out, "-");
 	else if (value != VALUE_NONE)
 		info->format(row, value, out);
 }

@@ -425,7 +425,7 @@ static void test_node_says_everything(void **state)
 		"67 MB, 4 % used", "Clients", "12 of 10000", "Keys", "1056", "75 %", "Persistence",
 		"last RDB", "write ok", "Identity", "1 d 2 h", "mymaster", "reported by other members",
 		"ops/s", "now 4.5k", "clients", "memory", "network in", "network out", "hit rate", "lag",
-		"latency", "-10m", "-5m", "now", "0.3 ms", "5.0k", "100 %",
+		"latency", "+1m", "now", "0.3 ms", "5.0k", "100 %",
 	};
 	struct world w = numbers_world();
 	(void)state;
@@ -472,6 +472,53 @@ static void test_node_second_master(void **state)
 	assert_has(frame, "3 of 3 Sentinels would promote it");
 	assert_has(frame, "it runs as a second master");
 	free(frame);
+	world_end(&w);
+}
+
+static void test_node_axis_grows(void **state)
+{
+	static const struct { int seconds; const char *end; } steps[] = {
+		{ 60, "+2m" }, { 120, "+5m" }, { 300, "+10m" }, { 120, "-10m" },
+	};
+	struct world w = numbers_world();
+	(void)state;
+	for (size_t i = 0; i < sizeof(steps) / sizeof(steps[0]); i++) {
+		for (int k = 0; k < steps[i].seconds; k++) {
+			w.now += 1000;
+			info_master(&w, 21001, 9000, "instantaneous_ops_per_sec:50\r\n");
+		}
+		char *frame = draw_node(&w, 21001, 36, 120, false);
+		assert_has(frame, steps[i].end);
+		free(frame);
+	}
+	world_end(&w);
+}
+
+static void test_node_pane_values(void **state)
+{
+	struct world w = numbers_world();
+	struct view *v = view_new(&node_view);
+	(void)state;
+	info_master(&w, 21001, 9000, "instantaneous_ops_per_sec:537\r\n");
+	struct view_context c = context(&w);
+	c.node_id = id_at(&w, 21001);
+	c.dashboard = true;
+	char *frame = draw(v, &c, 20, 120, false);
+	assert_has(frame, "now 540");
+	assert_has(frame, "commands   540 ");
+	free(frame);
+	link_lost(&w, 21001);
+	v->stale = true;
+	frame = draw(v, &c, 20, 120, false);
+	assert_has(frame, "was 540");
+	assert_lacks(frame, "now 540");
+	free(frame);
+	view_free(v);
+	v = view_new(&nodes_view);
+	frame = draw(v, &c, 20, 200, false);
+	assert_lacks(frame, "540");
+	free(frame);
+	view_free(v);
 	world_end(&w);
 }
 
@@ -656,6 +703,8 @@ int main(void)
 		cmocka_unit_test(test_node_is_filtered),
 		cmocka_unit_test(test_node_second_master),
 		cmocka_unit_test(test_node_down_is_stale),
+		cmocka_unit_test(test_node_axis_grows),
+		cmocka_unit_test(test_node_pane_values),
 		cmocka_unit_test(test_node_unknown_is_unknown),
 		cmocka_unit_test(test_node_in_a_cluster),
 		cmocka_unit_test(test_node_scrolls),
