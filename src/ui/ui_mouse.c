@@ -61,6 +61,8 @@ static void click_row(struct ui *ui, const struct hot *at)
 	if (l == NULL)
 		return;
 	focus_pane(ui, screen);
+	if (at->part != 0) /* a part of the pane without rows */
+		return;
 	/* The rows may have been made anew since they were drawn: then it is another frame's click. */
 	if (row >= l->count)
 		return;
