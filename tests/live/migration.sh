@@ -76,7 +76,7 @@ migrate 0 1499 >/dev/null
 expect_fact "what moves, and where" ".cluster.migrations[-1] | .slots == 1500 and .from == ($a | address) and
 	.to == ($b | address) and (.state | test(\"^($COPYING)$\"))"
 check "the screen lists it" wait_screen '→.* 0-1499'
-check "marked on the map" wait_screen ' 0 →+A'
+check "marked on the map" wait_screen '^│→→→'
 check "it is told" wait_for 60 "+slot-migration" event_has +slot-migration "1500 slots, 0-1499: 127.0.0.1:$a -> 127.0.0.1:$b"
 
 runs() {

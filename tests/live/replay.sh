@@ -136,7 +136,7 @@ wait_screen "$STATE_FAILOVER|$STATE_RECOVERED" 120 || bail "the failover is on t
 for moment in "${MOMENTS[@]}"; do freeze "$moment"; done
 wait_screen '\+failover-end' 120 || bail "the failover ends"
 type_line 'note looked at the log, disk was full'
-check "a remark is an event" wait_screen 'looked at the log.*\+note' 60
+check "a remark is an event" wait_screen '\+note .*looked at the log' 60
 screen_keys q
 wait_for 60 "redoubt has quit" screen_ended
 screen_stop

@@ -135,7 +135,7 @@ check "200x60: lag in seconds" wait_screen "127\.0\.0\.1:$R2 .* [0-9.]+ k?B .* <
 # --- the crash of the master, at 200x60 ----------------------------------------------------------------
 
 kill_node "$M"
-check "killed master: lost link" wait_screen "$M lost.*\+link-lost" 30
+check "killed master: lost link" wait_screen "\+link-lost .*$M lost" 30
 check "killed master: marked in the tree" wait_screen "\b$M +(master|replica) +(down|not reach|refus|object|subj)" 30
 check "killed master: +switch-master" wait_screen '\+switch-master' 120
 new_master() {
@@ -146,10 +146,10 @@ new_master() {
 wait_for 60 "all Sentinels name the new one" new_master || bail "the Sentinels agree on a new master"
 check "the new master is in the tree without a key" wait_screen "$(row "$new" master)" 30
 screen_keys 5
-wait_check 30 "the events are in order" in_order '\+link-lost' '\+sdown' '\+odown' '\+switch-master'
-check "steps of the failover are only counted" eval 'screen_lacks "\+promoted-slave" && wait_screen "[0-9]+ more, press e" 30'
-check "e shows them" pressed e '\+promoted-slave'
-check "and hides them again" eval 'screen_keys e; wait_lacks "\+promoted-slave" 30'
+wait_check 30 "the events are in order" in_order '\+link-lost' '\+sdown' '\+odown' '\+promoted-slave' '\+switch-master'
+check "steps of the failover are only counted" eval 'screen_lacks "\+selected-slave" && wait_screen "[0-9]+ more, press e" 30'
+check "e shows them" pressed e '\+selected-slave'
+check "and hides them again" eval 'screen_keys e; wait_lacks "\+selected-slave" 30'
 screen_keys 1
 check "the old master is a replica now, and down" \
 	wait_screen "\b$M +replica +(down|not reach|refus|subj|gone)" 60
@@ -162,7 +162,7 @@ check "and linked" wait_for 60 "linked" linked "$M"
 heard_of_each() {
 	local i
 	for i in 0 1 2; do
-		screen_has "down-after-milliseconds 3000$i.*\+set" || return 1
+		screen_has "\+set .*down-after-milliseconds 3000$i" || return 1
 	done
 }
 for i in 0 1 2; do
@@ -677,7 +677,7 @@ screen_keys 4
 check "cluster: slots alone, with their owners" wait_screen "127.0.0.1:$victim" 30
 screen_keys 1
 kill_node "$victim"
-check "cluster: lost link of the master" wait_screen "$victim lost.*\+link-lost" 30
+check "cluster: lost link of the master" wait_screen "\+link-lost .*$victim lost" 30
 check "cluster: +node-pfail, +node-fail" wait_screen '\+node-fail' 60
 check "cluster: the heir is master without a key" wait_screen "$(row "$heir" master)" 120 # by a second vote maybe
 # The last two are read from different nodes: which one is asked first is chance.

@@ -35,5 +35,5 @@ node_row() {
 
 # switch_row PORT PORT: prints a regex for the event of a change of master between the two.
 switch_row() {
-	printf '%s\n' "(\\b$1\\b.*\\b$2\\b|\\b$2\\b.*\\b$1\\b).*\\+switch-master"
+	printf '%s\n' "\\+switch-master .*(\\b$1\\b.*\\b$2\\b|\\b$2\\b.*\\b$1\\b)"
 }

@@ -402,6 +402,7 @@ static inline char *draw_fresh(const struct view_ops *ops, const struct world *w
 	struct view *v = view_new(ops);
 	char *text;
 
+	c.zoomed = ops == &slots_view; /* with its table */
 	view_set_filter(v, filter);
 	text = draw_view(v, &c, height, width, false);
 	view_free(v);

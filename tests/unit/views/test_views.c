@@ -158,9 +158,10 @@ static void test_slots(void **state)
 	assert_has(text, "all slots served");
 	assert_has(text, "slot 42 migrating A to B");
 	assert_has(line_with(text, "127.0.0.1:7001 "), " 5462 33.3 %  ok");
-	assert_has(text, "AAAA");
-	assert_has(text, "CCCC");
-	assert_lacks(text, "!");
+	assert_has(text, "░ A 7000 ░");
+	assert_has(text, "░ C 7002 ░");
+	assert_lacks(text, "!░");
+	assert_lacks(text, "!▒");
 	free(text);
 	/* the key's slot; hash tags respected */
 	snprintf(expected, sizeof(expected), "slot %u", slot_of_key("{user1000}.following", 20));
@@ -175,7 +176,7 @@ static void test_slots(void **state)
 	assert_has(text, "CLUSTER DOWN");
 	assert_has(text, "keys of these 2 are refused");
 	assert_has(text, "slots 5461-5462 have no master");
-	assert_has(text, "A!B"); /* two slots of a cell of many are enough */
+	assert_has(text, "/!"); /* two slots of a cell of many are enough */
 	assert_has(text, "✖✖✖✖");
 	assert_has(line_with(text, "127.0.0.1:7002"), "FAILED");
 	free(text);
