@@ -163,7 +163,7 @@ static const enum command takes[] = {CMD_ENTER, CMD_LEFT, CMD_RIGHT, CMD_NONE};
 
 const struct view_ops agreement_view = {
     .name = "agreement",
-    .title = "Agreement",
+    .title = "Quorum",
     .topics = TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH | TOPIC_VALUES,
     .state_size = sizeof(struct agree_view),
     .uses_filter = true,

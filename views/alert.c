@@ -7,6 +7,7 @@
 
 #include "base/text.h"
 #include "alert/ack.h"
+#include "status_line/discovery.h"
 #include "views/header_private.h"
 
 #define NOTICE_ROOM 12 /* rows; with fewer, a notice has one line, else up to half of them */
@@ -122,7 +123,7 @@ static enum health hint_text(const struct view_context *c, enum health own, int 
 	elsewhere_count(c, counts);
 	while (worst > HEALTH_OK && counts[worst] == 0)
 		worst--;
-	if (worst == HEALTH_OK || (worst <= own && worst != HEALTH_CRITICAL))
+	if (worst == HEALTH_OK || ((worst <= own || c->discovering) && worst != HEALTH_CRITICAL))
 		return HEALTH_OK;
 	if (keys->keys[CMD_SCREEN_0][0] != KEYC_NONE) {
 		char name[16];
@@ -294,6 +295,8 @@ void alert_draw(const struct pane *p, const struct view_context *shown, const st
 	if (d) {
 		judge(c, d, &verdict);
 		headline_of(c->model, d, &verdict, c->now_ms, true, &h);
+		if (c->discovering)
+			discovery_replace_headline(c->model, d, &h);
 		if (c->judged)
 			c->judged->key = h.key;
 		say_members(c, &h);

@@ -65,6 +65,7 @@ static void row_fill(struct failover_row *row, const struct failover_record *r,
 				     .fate = failover_old_fate(r),
 				     .lost_writes = failover_discarded(c->model, r),
 				     .cause_words = failover_cause_words(r),
+				     .is_switchover = failover_is_switchover(r),
 				     .wall_ms = r->wall_ms,
 				     .begin_ms = failover_begin_ms(r)};
 	row->total_ms = failover_end_ms(r) - row->begin_ms;
@@ -190,11 +191,12 @@ static void append(char *out, size_t size, size_t *said, size_t count, const cha
 static void totals_fill(struct failovers *f)
 {
 	size_t by[CAUSE_REDOUBT + 1] = {0}, fates[FATE_COUNT] = {0};
-	size_t lossy = 0, aborted = 0, unknown = 0, running = 0, said = 0, len;
+	size_t switchovers = 0, lossy = 0, aborted = 0, unknown = 0, running = 0, said = 0, len;
 	char *out = f->totals;
 
 	for (size_t i = 0; i < f->count; i++) {
-		by[f->rows[i].cause]++;
+		by[f->rows[i].cause] += !f->rows[i].is_switchover;
+		switchovers += f->rows[i].is_switchover;
 		fates[f->rows[i].fate]++;
 		lossy += f->rows[i].lost_writes;
 		aborted += f->rows[i].aborted;
@@ -207,8 +209,8 @@ static void totals_fill(struct failovers *f)
 	append(out, sizeof(f->totals), &said, fates[FATE_CUT_OFF] + fates[FATE_UNREACHABLE], "partition");
 	append(out, sizeof(f->totals), &said, fates[FATE_LOCKED], "password");
 	append(out, sizeof(f->totals), &said, fates[FATE_OPEN], "down");
-	append(out, sizeof(f->totals), &said, by[CAUSE_MANUAL], "manual");
-	append(out, sizeof(f->totals), &said, by[CAUSE_REDOUBT], "by redoubt");
+	append(out, sizeof(f->totals), &said, by[CAUSE_MANUAL] + by[CAUSE_REDOUBT], "manual");
+	append(out, sizeof(f->totals), &said, switchovers, switchovers == 1 ? "switchover" : "switchovers");
 	append(out, sizeof(f->totals), &said, by[CAUSE_UNKNOWN], "of unknown cause");
 	len = strlen(out);
 	if (lossy > 0)

@@ -25,6 +25,7 @@ enum { COL_GLYPH, COL_WHEN, COL_DEPLOYMENT, COL_NAME, COL_CAUSE, COL_CHANGE, COL
 #define DATE_FROM    120
 #define BY_WHOM_FROM 150
 #define OUTCOME_FROM 140
+#define CAUSE_WITH_USER 24 /* columns */
 
 struct drawing {
 	struct failovers *f;
@@ -66,6 +67,23 @@ static enum style_role tint(void *owner, size_t row)
 	return health_tint(failover_row_health(row_of(owner, row)));
 }
 
+/* Omits the host or the port that both masters share. False: they share neither. */
+static bool short_change(const struct failover_row *row, const char *arrow, char *out, size_t size)
+{
+	const char *from = row->old_master, *to = row->new_master;
+	const char *from_port = strrchr(from, ':'), *to_port = strrchr(to, ':');
+
+	if (!from_port || !to_port)
+		return false;
+	if (strcmp(from_port, to_port) == 0)
+		text_format(out, size, "%.*s %s %.*s", (int)(from_port - from), from, arrow, (int)(to_port - to), to);
+	else if (strncmp(from, to, (size_t)(from_port - from) + 1) == 0)
+		text_format(out, size, "%s %s %s", from, arrow, to_port + 1);
+	else
+		return false;
+	return true;
+}
+
 /* "old > new", or what came of it where nobody became master. */
 static void paint_change(void *owner, size_t number, const struct pane *cell)
 {
@@ -77,6 +95,12 @@ static void paint_change(void *owner, size_t number, const struct pane *cell)
 	bool promoted = row->over && !row->aborted && !row->unknown && row->new_master[0],
 	     whole;
 
+	if (promoted && old + 3 + text_width(row->new_master) > cell->width &&
+	    short_change(row, glyph_text(cell->screen, GLYPH_ARROW), text, sizeof(text)) &&
+	    text_width(text) <= cell->width) {
+		pane_text(cell, 0, 0, -1, STYLE_TEXT, text);
+		return;
+	}
 	if (!row->over)
 		running_text(row, d->now_ms, text, sizeof(text));
 	else
@@ -169,7 +193,8 @@ static void put_cell(void *owner, size_t number, size_t column, struct table_cel
 		put_name(d, row, out);
 		break;
 	case COL_CAUSE:
-		text_format(out->text, sizeof(out->text), row->operator_name[0] && wide ? "%s %s" : "%s",
+		wide = d->table.width[column] >= CAUSE_WITH_USER;
+		text_format(out->text, sizeof(out->text), row->operator_name[0] && wide ? "%s by %s" : "%s",
 			    row->cause_words, row->operator_name);
 		break;
 	case COL_LEADER:
@@ -236,7 +261,7 @@ static void choose_widths(struct table_column *columns, const struct failovers *
 		if (text_width(f->rows[i].cause_words) > columns[COL_CAUSE].least)
 			columns[COL_CAUSE].least = text_width(f->rows[i].cause_words);
 	if (width >= BY_WHOM_FROM)
-		columns[COL_CAUSE].least = 20;
+		columns[COL_CAUSE].least = CAUSE_WITH_USER;
 }
 
 static void draw_list(struct failovers *f, const struct pane *p, const struct view_context *c,

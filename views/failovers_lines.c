@@ -55,17 +55,15 @@ static struct failover_line *add_bar(struct filling *w, enum style_role style, c
 
 static void cause_text(const struct failover_record *r, char *out, size_t size)
 {
-	static const char *const words[] = {
-	    [CAUSE_UNKNOWN] = "cause not known",
-	    [CAUSE_MANUAL] = "started by hand by someone else",
-	    [CAUSE_REDOUBT] = "started by hand",
-	};
-	bool by = r->cause == CAUSE_REDOUBT && r->operator_name[0];
+	const char *by = r->cause == CAUSE_MANUAL ? "someone else" : r->operator_name;
 
 	if (r->cause == CAUSE_CRASH)
 		text_format(out, size, "%s", old_fate_text(failover_old_fate(r)));
+	else if (r->cause == CAUSE_UNKNOWN)
+		text_format(out, size, "cause not known");
 	else
-		text_format(out, size, "%s%s%s", words[r->cause], by ? " by " : "", by ? r->operator_name : "");
+		text_format(out, size, "%s%s%s", failover_is_switchover(r) ? "switchover" : "manual failover",
+			    by[0] ? " by " : "", by);
 }
 
 static void leader_text(const struct failover_record *r, char *out, size_t size)

@@ -20,6 +20,7 @@ struct failover_row {
 	enum old_fate fate;
 	bool lost_writes;
 	const char *cause_words;
+	bool is_switchover;
 	int64_t wall_ms, begin_ms;
 	int64_t total_ms;             /* of one that is over */
 	int64_t unwritable_ms;        /* FACT_UNKNOWN; 0: the old master answered all the time */

@@ -12,6 +12,7 @@
 #include "health/peer_report.h"
 #include "replication/lag.h"
 #include "health/availability.h"
+#include "status_line/discovery.h"
 #include "views/fleet_private.h"
 
 #define SINCE_JITTER_MS 3000 /* servers count whole seconds: a "since" of theirs wobbles */
@@ -125,6 +126,8 @@ static void row_fill(struct fleet_row *row, const struct view_context *c,
 	health_deployment(c->model, d, c->now_ms, &verdict);
 	headline_of(c->model, d, &verdict, c->now_ms, true, &h);
 	row->health = verdict.health;
+	if (c->discovering && discovery_replace_headline(c->model, d, &h))
+		row->health = h.health;
 	row->since_ms = h.since_ms;
 	row->kind = d->kind;
 	text_format(row->name, sizeof(row->name), "%s", d->name);

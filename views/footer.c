@@ -14,9 +14,9 @@ static const struct {
 } hints[] = {
     {CMD_PLAY, 2}, {CMD_NEXT_EVENT, 3}, {CMD_NEXT_CRITICAL, 4}, {CMD_FORWARD, 6},
     {CMD_PLAY_FASTER, 5},
-    {CMD_FAILOVER, 2}, {CMD_ACTIONS, 2}, {CMD_CKQUORUM, 6},  {CMD_ENTER, 3}, {CMD_BACK, 4},  {CMD_FILTER, 4},
-    {CMD_SORT_NEXT, 5}, {CMD_BY, 7}, {CMD_LINE, 6},      {CMD_NEXT_PANE, 4}, {CMD_ZOOM, 7}, {CMD_FREEZE, 8},
-    {CMD_NEXT_DEPLOYMENT, 3}, {CMD_HELP, 0}, {CMD_QUIT, 1},
+    {CMD_FAILOVER, 1}, {CMD_CKQUORUM, 2}, {CMD_ACTIONS, 1}, {CMD_LINE, 2}, {CMD_ENTER, 4}, {CMD_BACK, 3},
+    {CMD_FILTER, 4}, {CMD_SORT_NEXT, 5}, {CMD_BY, 7}, {CMD_NEXT_PANE, 4}, {CMD_ZOOM, 7}, {CMD_REWIND, 6},
+    {CMD_FREEZE, 8}, {CMD_NEXT_DEPLOYMENT, 3}, {CMD_HELP, 0}, {CMD_QUIT, 1},
 };
 #define HINTS     (sizeof(hints) / sizeof(hints[0]))
 #define RANK_LAST 8
@@ -41,6 +41,8 @@ static bool hint_applies(enum command command, const struct view_context *c, con
 		return d && !c->read_only && !c->replay && !(v && view_takes(v, CMD_ACTIONS));
 	case CMD_CKQUORUM:
 		return d && !(v && view_takes(v, CMD_ACTIONS)) && d->kind == KIND_SENTINEL && !c->replay;
+	case CMD_REWIND:
+		return !c->replay;
 	case CMD_FILTER:
 		return v && v->ops->uses_filter;
 	case CMD_ENTER:
@@ -53,7 +55,7 @@ static bool hint_applies(enum command command, const struct view_context *c, con
 	case CMD_ZOOM:
 		return c->dashboard;
 	case CMD_NEXT_DEPLOYMENT:
-		return c->deployment_count > 1;
+		return c->deployment_count > 1 && !(v && v->ops->of_all);
 	default:
 		return true;
 	}
@@ -108,15 +110,16 @@ static int hint_put(const struct pane *p, int x, const struct keymap *keys, enum
 	return pane_text(p, 0, x + 1, -1, STYLE_KEY_LABEL, label) + 2;
 }
 
-void footer_help_draw(const struct pane *p, const struct view_context *c)
+void footer_help_draw(const struct pane *p, const struct view_context *c, enum help_topic topic)
 {
+	static const char *const next[HELP_TOPICS] = {"legend", "commands", "keys"};
 	const struct keymap *keys = c->keys ? c->keys : keymap_builtin();
 	int x = 1;
 
 	pane_fill(p, STYLE_KEY_LABEL);
 	x = hint_put(p, x, keys, CMD_BACK, "back");
-	x = hint_put(p, x, keys, CMD_NEXT_PANE, "keys, commands");
-	x = hint_put(p, x, keys, CMD_DOWN, "row");
+	x = hint_put(p, x, keys, CMD_NEXT_PANE, next[topic]);
+	x = hint_put(p, x, keys, CMD_DOWN, "scroll");
 	x = hint_put(p, x, keys, CMD_PAGE_DOWN, "page");
 	x = hint_put(p, x, keys, CMD_TOP, "first");
 	hint_put(p, x, keys, CMD_BOTTOM, "last");

@@ -380,33 +380,35 @@ static int tab_text(const struct tab *tab, enum tab_form form, char *out, size_t
 	return text_width(out);
 }
 
-/* The fullest form in which all fit: half a name would be none. */
-static enum tab_form tabs_form(const struct tab *tabs, size_t count, size_t left_out, int columns)
+struct tab_layout {
+	enum tab_form form;
+	int spare; /* tabs with a higher value are left out */
+	int width; /* without the blank after the last tab */
+};
+
+static bool tabs_fit(const struct tab *tabs, size_t count, int columns, struct tab_layout *l)
 {
 	char text[48];
 
-	for (enum tab_form form = TAB_NAMES; form < TAB_KEYS; form++) {
-		int width = 0;
-
-		for (size_t i = 0; i < count; i++)
-			width += i != left_out ? tab_text(&tabs[i], form, text, sizeof(text)) : 0;
-		if (width - (form != TAB_DENSE) <= columns) /* the last blank needs no room */
-			return form;
-	}
-	return TAB_KEYS;
+	l->width = l->form == TAB_DENSE ? 0 : -1;
+	for (size_t i = 0; i < count; i++)
+		l->width += tabs[i].spare <= l->spare ? tab_text(&tabs[i], l->form, text, sizeof(text)) : 0;
+	return l->width - (l->form == TAB_DENSE) <= columns; /* the first blank may go, too */
 }
 
-/* Returns the tab that is left out so that the others have their names; count: none. */
-static size_t tab_left_out(const struct tab *tabs, size_t count, int columns)
+/* Leaves out as few tabs as possible, so that the others keep their names. */
+static struct tab_layout tabs_layout(const struct tab *tabs, size_t count, int columns)
 {
-	size_t spare = 0;
+	struct tab_layout l;
+	int most = 0;
 
 	for (size_t i = 0; i < count; i++)
-		spare = tabs[i].spare > tabs[spare].spare ? i : spare;
-	if (count == 0 || tabs[spare].spare == 0 || tabs_form(tabs, count, count, columns) != TAB_KEYS ||
-	    tabs_form(tabs, count, spare, columns) == TAB_KEYS)
-		return count;
-	return spare;
+		most = tabs[i].spare > most ? tabs[i].spare : most;
+	for (l.spare = most; l.spare >= 0; l.spare--)
+		for (l.form = TAB_NAMES; l.form < TAB_KEYS; l.form++)
+			if (tabs_fit(tabs, count, columns, &l))
+				return l;
+	return (struct tab_layout){.form = TAB_KEYS, .spare = most};
 }
 
 /* What is said behind the tabs; NULL: nothing. */
@@ -428,30 +430,30 @@ static void line_tabs(const struct pane *p, const struct view_context *c, const 
 	enum style_role note_role;
 	const char *note = tabs_note(c, &note_role);
 	int room = note ? text_width(note) + 2 : 0, x = 0;
-	enum tab_form form;
-	size_t left_out;
+	struct tab_layout layout;
 
 	if (room > p->width / 2)
 		room = p->width / 2;
-	left_out = tab_left_out(tabs, tab_count, p->width - room);
-	form = tabs_form(tabs, tab_count, left_out, p->width - room);
+	layout = tabs_layout(tabs, tab_count, p->width - room);
 
 	pane_fill(&line, STYLE_TAB);
 	for (size_t i = 0; i < tab_count; i++) {
-		enum style_role role = i == active ? STYLE_TAB_ACTIVE : STYLE_TAB;
+		enum style_role role = i == active ? STYLE_TAB_ACTIVE : tabs[i].dimmed ? STYLE_DIM : STYLE_TAB;
+		/* The active tab always has its name. */
+		enum tab_form form = layout.form == TAB_KEYS && i == active ? TAB_SHORT : layout.form;
 		char text[48];
-		int width = tab_text(&tabs[i], form, text, sizeof(text));
+		int skip = x == 0 && layout.width > p->width - room;
+		int width = tab_text(&tabs[i], form, text, sizeof(text)) - skip;
 
-		if (i == left_out)
+		if (tabs[i].spare > layout.spare)
 			continue;
-		/* Where one is, is always said in full, if there is room at all. */
-		if (form == TAB_KEYS && i == active)
-			width = tab_text(&tabs[i], TAB_SHORT, text, sizeof(text));
 		if (x + width > p->width && text[width - 1] == ' ')
 			text[--width] = '\0';
 		if (x + width > p->width)
 			break;
-		pane_text(&line, 0, x, width, role, text);
+		pane_text(&line, 0, x, width, role, text + skip);
+		if (role == STYLE_TAB) /* distinguishes it from a dimmed tab without colour, too */
+			pane_restyle(&line, 0, x + 1 - skip, 1, STYLE_KEY);
 		tab = pane_sub(&line, 0, x, 1, width);
 		pane_hot(&tab, HOT_TAB, (uintptr_t)tabs[i].key);
 		x += width;

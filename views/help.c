@@ -1,5 +1,5 @@
-/* The help: signs, keys and `:` commands, made from their tables. It has as many columns as there is
- * room for, and texts over several lines where there is little. */
+/* The help: a page each for the keys, the legend and the `:` commands, made from their tables. A
+ * page has as many columns as fit, and wraps its texts. */
 #include "config.h"
 
 #include <stdio.h>
@@ -9,17 +9,14 @@
 #include "views/legend.h"
 #include "views/parts.h"
 
-#define COLUMN_LEAST  58
-#define COLUMNS_MAX   3
-#define NARROW        46 /* columns; below, texts begin further left */
-#define KEY_COLUMNS   14
-#define TYPED_COLUMNS 21
-#define TEXT_LEAST    8
-#define ENTRIES_MAX   224
-#define LINES_MAX     1200
+#define COLUMNS_MAX 4
+#define NARROW      46 /* columns; below, the title names only the current page */
+#define KEY_COLUMNS 20 /* a wider key has a line to itself */
+#define TEXT_LEAST  8
+#define ENTRIES_MAX 224
+#define LINES_MAX   1200
 
 enum entry_kind { ENTRY_BLANK, ENTRY_HEADING, ENTRY_ITEM };
-enum { PART_SIGNS, PART_KEYS, PART_TYPED, PARTS };
 
 struct help_entry {
 	enum entry_kind kind;
@@ -39,9 +36,9 @@ struct help_line {
 struct help_page {
 	struct help_entry entries[ENTRIES_MAX];
 	struct help_line lines[LINES_MAX];
-	int entry_count, count, columns, width, rows, key_at;
+	int entry_count, count, columns, width, rows;
 	int begins[COLUMNS_MAX + 1]; /* first line of each column */
-	int parts[PARTS];            /* first line of each */
+	bool is_ascii, has_sections;
 };
 
 /* --- the lines --------------------------------------------------------------------------------- */
@@ -57,17 +54,12 @@ static void line_add(struct help_page *h, const struct help_entry *e, const char
 }
 
 /* Cuts the text at blanks. A key that is wider than its column has a line to itself. */
-static void entry_add(struct help_page *h, const struct help_entry *entry)
+static void entry_wrap(struct help_page *h, const struct help_entry *e)
 {
-	struct help_entry *e = &h->entries[h->entry_count];
-	int room = h->width - entry->text_at - 1;
-	const char *text = entry->text;
+	int room = h->width - e->text_at - 1;
+	const char *text = e->text;
 
-	if (h->entry_count == ENTRIES_MAX)
-		return;
-	h->entry_count++;
-	*e = *entry;
-	if (e->kind == ENTRY_ITEM && h->key_at + text_width(e->key) >= e->text_at)
+	if (e->kind == ENTRY_ITEM && 1 + text_width(e->key) >= e->text_at)
 		line_add(h, e, text, 0);
 	do {
 		size_t fit = text_fit(text, room > TEXT_LEAST ? room : TEXT_LEAST), cut = fit;
@@ -81,42 +73,93 @@ static void entry_add(struct help_page *h, const struct help_entry *entry)
 	} while (*text);
 }
 
+/* Returns the column at which the texts begin in the section that starts with entry `first`. */
+static int text_column(const struct help_page *h, int first)
+{
+	int widest = 0;
+
+	for (int i = first; i < h->entry_count && h->entries[i].kind == ENTRY_ITEM; i++) {
+		int width = text_width(h->entries[i].key);
+
+		if (width > widest && width <= KEY_COLUMNS && width < h->width / 2)
+			widest = width;
+	}
+	return widest + 3;
+}
+
+static void lines_make(struct help_page *h)
+{
+	int text_at = text_column(h, 0);
+
+	for (int i = 0; i < h->entry_count; i++) {
+		struct help_entry *e = &h->entries[i];
+
+		if (e->kind == ENTRY_HEADING)
+			text_at = text_column(h, i + 1);
+		e->text_at = e->kind == ENTRY_ITEM ? text_at : 1;
+		entry_wrap(h, e);
+	}
+}
+
+/* --- the entries ------------------------------------------------------------------------------- */
+
+static void entry_add(struct help_page *h, struct help_entry e)
+{
+	if (h->entry_count < ENTRIES_MAX)
+		h->entries[h->entry_count++] = e;
+}
+
 static void heading_add(struct help_page *h, const char *text)
 {
-	if (h->count > 0)
-		entry_add(h, &(struct help_entry){.kind = ENTRY_BLANK, .text = ""});
-	entry_add(h, &(struct help_entry){.kind = ENTRY_HEADING, .text = text, .text_at = 1});
+	if (h->entry_count > 0)
+		entry_add(h, (struct help_entry){.kind = ENTRY_BLANK, .text = ""});
+	entry_add(h, (struct help_entry){.kind = ENTRY_HEADING, .text = text});
+	h->has_sections = true;
 }
 
-static struct help_entry help_entry_of(const struct help_page *h, const char *text, int key_columns)
+static void item_add(struct help_page *h, const char *key, enum style_role role, const char *text)
 {
-	return (struct help_entry){.kind = ENTRY_ITEM,
-				   .role = STYLE_KEY,
-				   .text = text,
-				   .text_at = h->key_at + key_columns};
+	struct help_entry e = {.kind = ENTRY_ITEM, .role = role, .text = text};
+
+	text_format(e.key, sizeof(e.key), "%s", key);
+	entry_add(h, e);
 }
 
-static void signs_add(struct help_page *h, bool is_ascii)
+static void legend_add(struct help_page *h, const struct view_context *c)
 {
+	(void)c;
 	for (size_t i = 0; i < legend_entry_count; i++) {
 		const struct legend_entry *s = &legend_entries[i];
-		struct help_entry e = help_entry_of(h, s->meaning, KEY_COLUMNS);
 
 		if (s->heading)
 			heading_add(h, s->heading);
-		snprintf(e.key, sizeof(e.key), "%s", is_ascii && s->ascii ? s->ascii : s->utf8);
-		e.role = s->role;
-		entry_add(h, &e);
+		item_add(h, h->is_ascii && s->ascii ? s->ascii : s->utf8, s->role, s->meaning);
 	}
+}
+
+/* Keys that have a special meaning in one place. */
+static void local_keys_add(struct help_page *h, const struct view_context *c)
+{
+	char key[KEYMAP_HINT_BYTES];
+
+	heading_add(h, "Slot map");
+	item_add(h, "Left, Right", STYLE_KEY, "move the cursor");
+	item_add(h, keymap_hint(c->keys, CMD_FILTER, key), STYLE_KEY, "find a key or a slot");
+	if (c->replay)
+		return;
+	heading_add(h, "Dialogs");
+	item_add(h, "Up, Down", STYLE_KEY, "choose the candidate");
+	item_add(h, "Tab", STYLE_KEY, "change the mode");
+	item_add(h, "Ctrl-O", STYLE_KEY, "show commands and details");
 }
 
 static void keys_add(struct help_page *h, const struct view_context *c)
 {
 	const char *group = "";
+	char keys[sizeof(h->entries[0].key)];
 
 	for (size_t i = 0; i < key_binding_count; i++) {
 		const struct key_binding *b = &key_bindings[i];
-		struct help_entry e = help_entry_of(h, b->help, KEY_COLUMNS);
 
 		if (!key_binding_applies(b, c->replay) ||
 		    key_binding_is_missing(b, c->missing_screens))
@@ -124,38 +167,46 @@ static void keys_add(struct help_page *h, const struct view_context *c)
 		if (strcmp(group, b->group) != 0)
 			heading_add(h, b->group);
 		group = b->group;
-		keymap_keys_text(c->keys ? c->keys : keymap_builtin(), b->command, e.key,
-				 sizeof(e.key));
-		if (!e.key[0])
-			text_format(e.key, sizeof(e.key), ":%s", b->name);
-		entry_add(h, &e);
+		keymap_keys_text(c->keys ? c->keys : keymap_builtin(), b->command, keys,
+				 sizeof(keys));
+		if (!keys[0])
+			text_format(keys, sizeof(keys), ":%s", b->name);
+		item_add(h, keys, STYLE_KEY, b->help);
 	}
+	local_keys_add(h, c);
 }
 
-static void typed_add(struct help_page *h, const struct view_context *c)
+static void commands_add(struct help_page *h, const struct view_context *c)
 {
+	char usage[sizeof(h->entries[0].key)];
 	struct typed_command t;
 
 	for (size_t i = 0; c->typed_command_at && c->typed_command_at(i, &t); i++) {
-		struct help_entry e =
-		    help_entry_of(h, t.help, h->width < COLUMN_LEAST ? KEY_COLUMNS : TYPED_COLUMNS);
-
-		if (i == 0)
-			heading_add(h, "Commands");
 		if (t.use == (c->replay ? KEYS_LIVE : KEYS_REPLAY))
 			continue;
-		text_format(e.key, sizeof(e.key), ":%s%s%s", t.name, t.argument[0] ? " " : "",
+		text_format(usage, sizeof(usage), ":%s%s%s", t.name, t.argument[0] ? " " : "",
 			    t.argument);
-		entry_add(h, &e);
+		item_add(h, usage, STYLE_KEY, t.help);
 	}
 }
 
+static const struct {
+	const char *name;
+	int column_width; /* at least */
+	void (*add)(struct help_page *h, const struct view_context *c);
+} topics[HELP_TOPICS] = {
+    [HELP_KEYS] = {"Keys", 39, keys_add},
+    [HELP_LEGEND] = {"Legend", 58, legend_add},
+    [HELP_COMMANDS] = {"Commands", 76, commands_add},
+};
+
 /* --- the columns ------------------------------------------------------------------------------- */
 
-/* An entry stays in one piece, and a heading with what follows. */
+/* Neither an entry nor a section is split. */
 static bool may_begin_column(const struct help_page *h, int line)
 {
-	return h->lines[line].first && h->lines[line - 1].entry->kind == ENTRY_ITEM;
+	return h->lines[line].first &&
+	       (!h->has_sections || h->lines[line].entry->kind == ENTRY_BLANK);
 }
 
 static bool columns_fit(struct help_page *h, int rows)
@@ -168,7 +219,7 @@ static bool columns_fit(struct help_page *h, int rows)
 		while (at < h->count && h->lines[at].entry->kind == ENTRY_BLANK)
 			at++;
 		end = at + rows < h->count ? at + rows : h->count;
-		while (end < h->count && end > at + 1 && !may_begin_column(h, end))
+		while (end < h->count && end > at && !may_begin_column(h, end))
 			end--;
 		h->begins[i] = at;
 		at = end;
@@ -177,63 +228,66 @@ static bool columns_fit(struct help_page *h, int rows)
 	return at >= h->count;
 }
 
-static void page_make(struct help_page *h, const struct view_context *c, int width, bool is_ascii)
+static void page_make(struct help_page *h, const struct view_context *c, enum help_topic topic,
+		      int width, bool is_ascii)
 {
 	h->count = h->entry_count = 0;
-	h->columns = width / COLUMN_LEAST;
+	h->has_sections = false;
+	h->is_ascii = is_ascii;
+	h->columns = width / topics[topic].column_width;
 	h->columns = h->columns < 1 ? 1 : h->columns > COLUMNS_MAX ? COLUMNS_MAX : h->columns;
 	h->width = width / h->columns;
-	h->key_at = h->width < NARROW ? 1 : 2;
-	h->parts[PART_SIGNS] = 0;
-	signs_add(h, is_ascii);
-	h->parts[PART_KEYS] = h->count + 1; /* behind the blank line */
-	keys_add(h, c);
-	h->parts[PART_TYPED] = h->count + 1;
-	typed_add(h, c);
+	topics[topic].add(h, c);
+	lines_make(h);
 	h->rows = (h->count + h->columns - 1) / h->columns;
 	while (!columns_fit(h, h->rows))
 		h->rows++;
 }
 
-int help_height(const struct view_context *c, int width)
+int help_height(const struct view_context *c, enum help_topic topic, int width)
 {
 	struct help_page h;
 
-	page_make(&h, c, view_is_framed(4, width) ? width - 2 : width, false);
+	page_make(&h, c, topic, view_is_framed(4, width) ? width - 2 : width, false);
 	return h.rows + 2; /* the frame */
-}
-
-/* Finds the first row below `scroll` in which a part begins; 0 if there is none. */
-static int next_part(const struct help_page *h, int scroll)
-{
-	int next = 0;
-
-	for (int part = 0; part < PARTS; part++)
-		for (int i = 0; i < h->columns; i++) {
-			int row = h->parts[part] - h->begins[i];
-
-			if (h->parts[part] < h->begins[i + 1] && row > scroll &&
-			    (next == 0 || row < next))
-				next = row;
-		}
-	return next;
 }
 
 /* --- drawing ----------------------------------------------------------------------------------- */
 
-static void draw_line(const struct pane *p, int y, const struct help_page *h,
-		      const struct help_line *line)
+static void draw_line(const struct pane *p, int y, const struct help_line *line)
 {
 	const struct help_entry *e = line->entry;
 	char text[256];
 
 	snprintf(text, sizeof(text), "%.*s", (int)line->length, e->text + line->from);
 	pane_text(p, y, e->text_at, -1, e->kind == ENTRY_HEADING ? STYLE_TITLE : STYLE_TEXT, text);
+	for (int x = text_width(text) + 2; e->kind == ENTRY_HEADING && x < p->width; x++)
+		pane_glyph(p, y, x, STYLE_BORDER, GLYPH_TREE_DASH);
 	if (line->first)
-		pane_text(p, y, h->key_at, -1, e->role, e->key);
+		pane_text(p, y, 1, -1, e->role, e->key);
 }
 
-struct help_places help_draw(const struct pane *p, const struct view_context *c, int scroll)
+/* The title has a tab for each page. */
+static struct pane draw_frame(const struct pane *p, enum help_topic topic)
+{
+	char title[64] = "Help ";
+	struct pane in;
+	int active_at = 0;
+
+	for (enum help_topic t = HELP_KEYS; t < HELP_TOPICS; t++) {
+		if (t == topic)
+			active_at = text_width(title);
+		if (t == topic || p->width >= NARROW)
+			text_append(title, sizeof(title), t == topic ? "[%s]" : " %s ",
+				    topics[t].name);
+	}
+	text_append(title, sizeof(title), " (Esc closes)");
+	in = pane_box(p, title, true);
+	pane_restyle(p, 0, 2 + active_at, text_width(topics[topic].name) + 2, STYLE_TAB_ACTIVE);
+	return in;
+}
+
+int help_draw(const struct pane *p, const struct view_context *c, enum help_topic topic, int scroll)
 {
 	struct pane in = *p;
 	struct help_page h;
@@ -241,11 +295,8 @@ struct help_places help_draw(const struct pane *p, const struct view_context *c,
 
 	pane_fill(p, STYLE_TEXT);
 	if (view_is_framed(p->height, p->width))
-		in = pane_box(p,
-			      p->width < NARROW ? "Help  (Esc closes)"
-						: "Help: signs, keys, commands  (Esc closes)",
-			      true);
-	page_make(&h, c, in.width, screen_is_ascii(p->screen));
+		in = draw_frame(p, topic);
+	page_make(&h, c, topic, in.width, screen_is_ascii(p->screen));
 	most = h.rows > in.height ? h.rows - in.height : 0;
 	scroll = scroll > most ? most : scroll < 0 ? 0 : scroll;
 	for (int i = 0; i < h.columns; i++) {
@@ -253,12 +304,11 @@ struct help_places help_draw(const struct pane *p, const struct view_context *c,
 		struct pane part = pane_sub(&in, 0, i * h.width, in.height, h.width - 1);
 
 		for (int y = 0; y < in.height && h.begins[i] + y + scroll < h.begins[i + 1]; y++)
-			draw_line(&part, y, &h, &h.lines[h.begins[i] + y + scroll]);
+			draw_line(&part, y, &h.lines[h.begins[i] + y + scroll]);
 	}
 	if (scroll > 0)
 		pane_glyph(&in, 0, in.width - 1, STYLE_DIM, GLYPH_MORE_UP);
 	if (scroll < most)
 		pane_glyph(&in, in.height - 1, in.width - 1, STYLE_DIM, GLYPH_MORE_DOWN);
-	return (struct help_places){.most = most,
-				    .next = scroll < most ? next_part(&h, scroll) : 0};
+	return most;
 }

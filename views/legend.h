@@ -1,4 +1,4 @@
-/* The legend: the symbols and colours of the screens with their meanings. It is the first part of
+/* The legend: the symbols and colours of the screens with their meanings. It is a page of
  * the help. */
 #ifndef VIEWS_LEGEND_H
 #define VIEWS_LEGEND_H

@@ -62,7 +62,7 @@ static const char *note_text(const struct menu_entry *e, char *out, size_t size)
 	if (e->blocked[0] != '\0')
 		text_format(out, size, "Not now: %s", e->blocked);
 	else
-		text_format(out, size, "%s%s", e->target[0] != '\0' ? "Goes to " : "", e->target);
+		text_format(out, size, "%s%s", e->target[0] != '\0' ? "Target: " : "", e->target);
 	return out;
 }
 
@@ -147,6 +147,7 @@ void menu_draw(const struct pane *p, struct menu *menu)
 	detail_draw(&low, &menu->entries[menu->selected], commands > 0);
 	if (keys)
 		pane_text(&in, in.height - 1, 0, -1, STYLE_KEY_LABEL,
-			  in.width < 54 ? "Enter opens its sheet   Esc leaves"
-					: "Enter opens its sheet, nothing is sent yet   Esc leaves");
+			  menu->entries[menu->selected].is_immediate ? "Enter runs it now   Esc leaves"
+			  : in.width < 55 ? "Enter opens a dialog   Esc leaves"
+					  : "Enter opens a dialog; nothing is sent yet   Esc leaves");
 }

@@ -47,6 +47,7 @@ struct view_context {
 	uint32_t deployment_id;    /* the one shown */
 	int64_t shown_wall_ms;     /* of now_ms */
 	int64_t looked_ms;         /* what happened until then is no news to the operator; 0: all is */
+	bool discovering;          /* redoubt has just started, and some servers have not replied yet */
 	bool past;                 /* frozen at a moment of the history */
 	uint32_t node_id;          /* of a node's own screen, or whose details the dashboard shows; 0 elsewhere */
 	size_t deployment_index, deployment_count; /* "1/3" */
@@ -164,6 +165,7 @@ struct tab {
 	char key;
 	const char *name, *short_name;
 	int spare; /* the highest is left out, if that leaves room for the names of the others; 0: never */
+	bool dimmed; /* the screen does not apply to this deployment */
 };
 /* What is watched, the headline and the tabs: returns the lines used (fewer when the
  * screen is low). */
@@ -172,15 +174,13 @@ int header_draw(const struct pane *p, const struct view_context *c, const struct
 void footer_draw(const struct pane *p, const struct view_context *c, const struct view *focused);
 /* Draws the notice for the operator, if there is one, over the last lines of p. */
 void notice_draw(const struct pane *p, const struct view_context *c);
+enum help_topic { HELP_KEYS, HELP_LEGEND, HELP_COMMANDS, HELP_TOPICS };
 /* Draws the last line of the help, which has no other focus. */
-void footer_help_draw(const struct pane *p, const struct view_context *c);
-/* How far the help can be scrolled, and where its next part begins: signs, keys, commands. */
-struct help_places {
-	int most, next;
-};
-struct help_places help_draw(const struct pane *p, const struct view_context *c, int scroll);
-/* All of it, with its frame, on a screen of that width. */
-int help_height(const struct view_context *c, int width);
+void footer_help_draw(const struct pane *p, const struct view_context *c, enum help_topic topic);
+/* Draws one page of the help. Returns how far it can be scrolled. */
+int help_draw(const struct pane *p, const struct view_context *c, enum help_topic topic, int scroll);
+/* The whole page, with its frame, on a screen of that width. */
+int help_height(const struct view_context *c, enum help_topic topic, int width);
 struct sheet;
 /* The action sheet over the screen; typed is the prompt for the confirmation. Returns how far its lines
  * can be scrolled. */

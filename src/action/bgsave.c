@@ -134,7 +134,7 @@ static void follow(struct action *a, const struct model *m, int64_t now_ms)
 const struct action_kind action_bgsave = {
 	.name = "bgsave",
 	.label = "Save to disk",
-	.help = "the node writes its data set to its RDB file in the background",
+	.help = "save an RDB snapshot in the background",
 	.needs_confirm = true,
 	.changes = true,
 	.applies = applies,

@@ -349,7 +349,7 @@ static void follow(struct action *a, const struct model *m, int64_t now_ms)
 const struct action_kind action_close_slot = {
     .name = "close-slot",
     .label = "Close a half-open slot",
-    .help = "what a reshard that broke off left behind, if no key is lost by it",
+    .help = "close a slot left open by an aborted reshard",
     .needs_confirm = true,
     .changes = true,
     .applies = applies,

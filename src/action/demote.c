@@ -480,7 +480,7 @@ static uint32_t clients_of(struct action *a, const struct model *m, int64_t now_
 const struct action_kind action_demote = {
     .name = "demote",
     .label = "Make it a replica",
-    .help = "a second master follows the one that took over; what was written there since is lost",
+    .help = "demote a second master; its new writes are lost",
     .needs_confirm = true,
     .changes = true,
     .live = true,

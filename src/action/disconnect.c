@@ -603,7 +603,7 @@ const struct action_kind action_disconnect = {
 const struct action_kind action_end_monitor = {
     .name = "end-monitor",
     .label = "End MONITOR",
-    .help = "closes the connections that are sent a copy of every command",
+    .help = "disconnect the clients that run MONITOR",
     .is_aimed = true,
     .applies = applies_to_monitors,
     DISCONNECTS,

@@ -68,7 +68,7 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 const struct action_kind action_flushconfig = {
 	.name = "flushconfig",
 	.label = "Write their configuration",
-	.help = "every Sentinel rewrites its configuration file",
+	.help = "make every Sentinel rewrite its configuration",
 	.needs_confirm = true,
 	.changes = true,
 	.applies = sentinels_watch,

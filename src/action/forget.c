@@ -392,7 +392,7 @@ static void follow(struct action *a, const struct model *m, int64_t now_ms)
 const struct action_kind action_forget = {
     .name = "forget",
     .label = "Forget a dead node",
-    .help = "every node of the cluster takes a dead member off its list",
+    .help = "remove a dead node from the cluster",
     .needs_confirm = true,
     .changes = true,
     .applies = applies,

@@ -264,7 +264,7 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 const struct action_kind action_hot_keys = {
     .name = "hot-keys",
     .label = "Find hot keys",
-    .help = "the keys that take most of the server's time",
+    .help = "find the keys that use the most server time",
     .needs_confirm = true,
     .changes = true,
     .yields = true,

@@ -292,7 +292,7 @@ static bool next(struct action *a, const struct model *m, int64_t now_ms,
 const struct action_kind action_look_at_key = {
     .name = "look-at-key",
     .label = "Look at the key",
-    .help = "its whole name, type, elements and memory, read at a replica; changes nothing",
+    .help = "inspect a key's type, length and memory",
     .is_aimed = true,
     .applies = applies,
     .prepare = prepare,

@@ -267,7 +267,7 @@ static void follow(struct action *a, const struct model *m, int64_t now_ms)
 const struct action_kind action_meet = {
     .name = "meet",
     .label = "Take it back into the cluster",
-    .help = "a node that answers, but has lost the others or was lost by them",
+    .help = "rejoin an isolated node to the cluster",
     .needs_confirm = true,
     .changes = true,
     .applies = applies,

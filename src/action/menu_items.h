@@ -11,6 +11,7 @@ struct menu_entry {
 	char target[WITH_ADDRESSES(1, 96)]; /* whom it goes to; "" nobody */
 	char blocked[SENTENCE_BYTES]; /* why it cannot be done now; "" it can */
 	bool needs_confirm;
+	bool is_immediate; /* Enter runs it without a dialog */
 };
 
 #define MENU_ENTRIES_MAX 24

@@ -90,7 +90,7 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 const struct action_kind action_ping = {
 	.name = "ping",
 	.label = "Test the connection",
-	.help = "ten round trips to the node; changes nothing",
+	.help = "measure the round-trip latency to the node",
 	.in_turn = true,
 	.about_link = true,
 	.applies = applies,

@@ -132,7 +132,7 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 const struct action_kind action_replicate = {
     .name = "replicate",
     .label = "Replace a missing replica",
-    .help = "a master without a replica gets one that another shard can spare, or an empty node",
+    .help = "assign a spare replica to a master without one",
     .needs_confirm = true,
     .changes = true,
     .applies = applies,

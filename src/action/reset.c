@@ -425,7 +425,7 @@ static void follow(struct action *a, const struct model *m, int64_t now_ms)
 const struct action_kind action_reset = {
 	.name = "reset",
 	.label = "Reset the Sentinels",
-	.help = "each forgets the replicas and Sentinels of this master and finds them again",
+	.help = "make the Sentinels rediscover replicas and peers",
 	.needs_confirm = true,
 	.changes = true,
 	.in_turn = true,
@@ -488,7 +488,7 @@ static void ghost_brief(struct action *a, const struct model *m, int64_t now_ms)
 const struct action_kind action_clear_ghost = {
 	.name = "clear-ghost",
 	.label = "Clear the ghost",
-	.help = "make the Sentinels forget a member that is gone: resets them, one after the other",
+	.help = "remove a stale entry by resetting each Sentinel",
 	.needs_confirm = true,
 	.changes = true,
 	.in_turn = true,

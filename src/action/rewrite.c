@@ -91,7 +91,7 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 const struct action_kind action_rewrite = {
     .name = "rewrite",
     .label = "Write its configuration",
-    .help = "the node keeps its role and settings after a restart",
+    .help = "persist role and settings (CONFIG REWRITE)",
     .needs_confirm = true,
     .changes = true,
     .applies = applies,

@@ -218,7 +218,7 @@ static void follow(struct action *a, const struct model *m, int64_t now_ms)
 const struct action_kind action_stop_script = {
     .name = "stop-script",
     .label = "Stop the script",
-    .help = "ends the script or function that blocks the server, unless it has written",
+    .help = "kill a blocking script that has not written",
     .needs_confirm = true,
     .changes = true,
     .yields = true,

@@ -162,7 +162,7 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 const struct action_kind action_to_copy = {
     .name = "to-copy",
     .label = "Commands to copy",
-    .help = "settings and permissions that help against it; redoubt does not send them",
+    .help = "suggest CONFIG and ACL commands; sends nothing",
     .only_tells = true,
     .is_aimed = true,
     .applies = applies,

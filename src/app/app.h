@@ -12,6 +12,7 @@
 #include "output/logfile.h"
 #include "net/network.h"
 #include "config/options.h"
+#include "demo/demo.h"
 #include "model/model.h"
 #include "poll/watch.h"
 #include "output/output.h"
@@ -66,6 +67,8 @@ struct app {
 	const struct credentials **secrets; /* that it keeps out */
 	struct replay *replay;         /* --replay; NULL live */
 	const struct network *network; /* how each deployment is reached */
+	const struct demo *demo;       /* --demo; NULL without */
+	struct demo_status demo_status; /* its servers; none without --demo */
 	const struct screen_ops *screen;
 	struct ui *ui;                 /* NULL without a screen */
 	struct run *run;               /* --switchover, --drain; else NULL */

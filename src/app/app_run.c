@@ -265,6 +265,9 @@ static bool app_start(struct app *app, const struct options *o, const struct net
 {
 	app->options = o;
 	app->network = network;
+	app->demo = demo;
+	if (demo != NULL)
+		app->demo_status = demo->status;
 	app->loop = ev_default_loop(EVFLAG_AUTO);
 	app->interval_ms = o->interval_ms;
 	app->log_stream.next_seq = app->events_stream.next_seq = 1;
@@ -296,7 +299,7 @@ static bool app_start(struct app *app, const struct options *o, const struct net
 		return false;
 	start_watchers(app);
 	add_targets(app, demo);
-	app_history_open(app, demo);
+	app_history_open(app);
 	app->alerts = app_alerts_new(app);
 	return true;
 }

@@ -62,6 +62,9 @@ static bool await_ready(struct demo *d, struct buf *err)
 			take_over(d, &message);
 			fprintf(stderr, "demo: ready, in %s\n", d->folder);
 			return true;
+		case DEMO_MESSAGE_STATUS:
+			d->status = message.status;
+			break;
 		case DEMO_MESSAGE_NONE:
 			break;
 		}
@@ -100,6 +103,26 @@ bool demo_start(struct demo *d, enum demo_kind kind, struct buf *err)
 		return true;
 	demo_stop(d);
 	return false;
+}
+
+bool demo_request(const struct demo *d, const char *command, uint16_t port)
+{
+	struct demo_command packet = { "", "" };
+
+	snprintf(packet.name, sizeof packet.name, "%s", command);
+	snprintf(packet.port, sizeof packet.port, "%u", (unsigned)port);
+	return send(d->pipe_fd, &packet, sizeof packet, MSG_DONTWAIT | MSG_NOSIGNAL) > 0;
+}
+
+bool demo_read_status(const struct demo *d, struct demo_status *out)
+{
+	struct demo_message message;
+
+	if (recv(d->pipe_fd, &message, sizeof message, MSG_DONTWAIT) != (ssize_t)sizeof message ||
+	    message.type != DEMO_MESSAGE_STATUS)
+		return false;
+	*out = message.status;
+	return true;
 }
 
 /* Its end of the socket closes when the guard is gone; it never closes it before. */

@@ -11,6 +11,18 @@ bool demo_start(struct demo *d, enum demo_kind kind, struct buf *err)
 	return false;
 }
 
+bool demo_request(const struct demo *d, const char *command, uint16_t port)
+{
+	(void)d, (void)command, (void)port;
+	return false;
+}
+
+bool demo_read_status(const struct demo *d, struct demo_status *out)
+{
+	(void)d, (void)out;
+	return false;
+}
+
 void demo_stop(struct demo *d)
 {
 	(void)d;

@@ -70,9 +70,21 @@ static void send_progress(void *ctx, const char *line)
 	send_text(*socket_fd, DEMO_MESSAGE_PROGRESS, line);
 }
 
+/* Never blocks: a parent without a screen does not read these reports. */
+static void send_status(const struct guard *guard, const char *outcome)
+{
+	const struct demo_plan *plan = &guard->plan;
+	struct demo_message message = { .type = DEMO_MESSAGE_STATUS, .status.count = plan->node_count };
+
+	for (size_t i = 0; i < plan->node_count; i++)
+		message.status.servers[i] = (struct demo_server){ plan->nodes[i].port, plan->nodes[i].state };
+	text_format(message.status.outcome, sizeof message.status.outcome, "%s", outcome);
+	(void)!send(guard->socket_fd, &message, sizeof message, MSG_NOSIGNAL | MSG_DONTWAIT);
+}
+
 static void add_target(struct demo_message *message, const struct demo_node *node)
 {
-	endpoint_set(&message->targets[message->target_count++], "127.0.0.1", 9, node->port);
+	endpoint_set(&message->targets[message->target_count++], DEMO_HOST, strlen(DEMO_HOST), node->port);
 }
 
 static void send_ready(const struct guard *guard)
@@ -154,6 +166,12 @@ static void write_nodes(const struct guard *guard)
 	buf_free(&text);
 }
 
+static void publish_nodes(const struct guard *guard, const char *outcome)
+{
+	write_nodes(guard);
+	send_status(guard, outcome);
+}
+
 static bool write_passwords(const struct guard *guard)
 {
 	struct buf text = BUF_INIT;
@@ -219,7 +237,7 @@ static void node_ended(struct guard *guard, struct demo_node *node, int status)
 	node->state = DEMO_STATE_DOWN;
 	if (guard->ending)
 		return;
-	write_nodes(guard);
+	publish_nodes(guard, "");
 	if (guard->ready)
 		return;
 	read_last_words(guard, node, words, sizeof words);
@@ -413,6 +431,15 @@ static void command_start(struct guard *guard, struct demo_node *node, struct bu
 		buf_addf(answer, "started, pid %d", (int)node->pid);
 }
 
+static void command_restart(struct guard *guard, struct demo_node *node, struct buf *answer)
+{
+	struct buf unused = BUF_INIT;
+
+	command_kill(guard, node, &unused);
+	buf_free(&unused);
+	command_start(guard, node, answer);
+}
+
 struct command {
 	const char *name;
 	void (*run)(struct guard *guard, struct demo_node *node, struct buf *answer);
@@ -423,6 +450,7 @@ static const struct command COMMANDS[] = {
 	{ "pause", command_pause },
 	{ "resume", command_resume },
 	{ "start", command_start },
+	{ "restart", command_restart },
 };
 
 static void answer_status(const struct guard *guard, struct buf *answer)
@@ -478,7 +506,7 @@ static void run_line(struct guard *guard, const char *line)
 	has_port = strcmp(words[0], "status") != 0;
 	tag = has_port ? (count > 2 ? words[2] : "-") : (count > 1 ? words[1] : "-");
 	run_command(guard, words[0], count > 1 ? words[1] : "", &answer);
-	write_nodes(guard);
+	publish_nodes(guard, "");
 	log_line(guard, "[%s] %s %s: %s", tag, words[0], has_port && count > 1 ? words[1] : "all",
 		 buf_str(&answer));
 	buf_free(&answer);
@@ -498,6 +526,22 @@ static void read_commands(struct guard *guard)
 			guard->line[guard->line_len++] = bytes[i];
 		}
 	}
+}
+
+/* Runs a command of demo_request. False: the parent has closed its end of the socket. */
+static bool read_request(struct guard *guard)
+{
+	struct demo_command packet;
+	struct buf answer = BUF_INIT;
+
+	if (recv(guard->socket_fd, &packet, sizeof packet, MSG_DONTWAIT) != (ssize_t)sizeof packet)
+		return false;
+	buf_addf(&answer, DEMO_HOST ":%s ", packet.port);
+	run_command(guard, packet.name, packet.port, &answer);
+	publish_nodes(guard, buf_str(&answer));
+	log_line(guard, "[menu] %s: %s", packet.name, buf_str(&answer));
+	buf_free(&answer);
+	return true;
 }
 
 /* --- start ---------------------------------------------------------------------------------- */
@@ -537,7 +581,7 @@ static bool start_servers(struct guard *guard, struct buf *err)
 		log_line(guard, "node %u: %s, pid %d", (unsigned)plan->nodes[i].port,
 			 demo_role_name(plan->nodes[i].role), (int)plan->nodes[i].pid);
 	}
-	write_nodes(guard);
+	publish_nodes(guard, "");
 	snprintf(line, sizeof line, "%zu servers started on 127.0.0.1", plan->node_count);
 	send_text(guard->socket_fd, DEMO_MESSAGE_PROGRESS, line);
 	return true;
@@ -583,8 +627,7 @@ static void loop(struct guard *guard)
 	while (!guard->ending) {
 		if (poll(fds, 3, -1) < 0)
 			continue;
-		/* The parent never writes: readable means that it closed. */
-		if (fds[0].revents)
+		if (fds[0].revents && !read_request(guard))
 			return;
 		if (fds[1].revents)
 			read_signals(guard);

@@ -11,6 +11,7 @@ enum demo_message_type {
 	DEMO_MESSAGE_PROGRESS, /* text: a step that is done */
 	DEMO_MESSAGE_ERROR,    /* text: why the demo can't be; the guard ends */
 	DEMO_MESSAGE_READY,    /* folder, targets and passwords are set */
+	DEMO_MESSAGE_STATUS,   /* status is set */
 };
 
 /* What the guard and its former tell the process that started them; one packet each. */
@@ -21,6 +22,12 @@ struct demo_message {
 	struct endpoint targets[DEMO_MAX_TARGETS];
 	size_t target_count;
 	char data_password[40], sentinel_password[40];
+	struct demo_status status;
+};
+
+/* A command to the guard; one packet each. */
+struct demo_command {
+	char name[16], port[8];
 };
 
 /* The body of the forked guard. socket_fd is its end of a SOCK_SEQPACKET pair. */

@@ -13,7 +13,6 @@
 
 #include "demo/demo.h"
 
-#define DEMO_MAX_NODES  16
 #define DEMO_SHARDS     3 /* of the cluster: nodes i and i + DEMO_SHARDS hold shard i */
 #define DEMO_SLOTS      16384
 #define DEMO_MASTER_NAME "mymaster"
@@ -27,8 +26,6 @@ enum demo_role {
 	DEMO_ROLE_CLUSTER_MASTER,
 	DEMO_ROLE_CLUSTER_REPLICA,
 };
-
-enum demo_state { DEMO_STATE_DOWN = 0, DEMO_STATE_RUNNING, DEMO_STATE_PAUSED };
 
 struct demo_node {
 	enum demo_role role;

@@ -214,7 +214,7 @@ static const struct doctor_rule rules[] = {
      .what = "the quorum is larger than the number of Sentinels",
      .why = "They never agree that the master is down, so it is never replaced.",
      .advice = "start the missing Sentinels, or find out why they do not see each other "
-	       "(Agreement, 6). Only "
+	       "(Quorum, 6). Only "
 	       "if there are no more: SENTINEL SET <name> quorum <majority> on each, or \"Set "
 	       "quorum\" in "
 	       "the menu a",
@@ -224,7 +224,7 @@ static const struct doctor_rule rules[] = {
      .severity = FINDING_CRITICAL,
      .what = "the master has no replica, or none that can be promoted",
      .why = "When it dies, no server takes over.",
-     .advice = "add a replica, or see Agreement (6) for what is wrong with those that are there",
+     .advice = "add a replica, or see Quorum (6) for what is wrong with those that are there",
      .source = "sentinel.c:sentinelSelectSlave",
      .of_group = nobody_to_promote},
     {.id = "config-renamed",
@@ -255,7 +255,7 @@ static const struct doctor_rule rules[] = {
      .severity = FINDING_WARNING,
      .what = "Sentinels disagree on the master or have different settings",
      .why = "What happens after a crash depends on which of them leads the failover.",
-     .advice = "compare them in Agreement (6), then SENTINEL SET the same values on each",
+     .advice = "compare them in Quorum (6), then SENTINEL SET the same values on each",
      .source = "sentinel.c:sentinelSetCommand",
      .of_group = settings_differ},
     {.id = "down-after-long",

@@ -219,6 +219,8 @@ const char *old_fate_name(enum old_fate fate); /* "" down crash hang partition p
 const char *old_fate_text(enum old_fate fate); /* "the old master crashed or was stopped" */
 /* The cause for people: its name, or that of the old master's fate. */
 const char *failover_cause_words(const struct failover_record *f);
+/* True if an operator started it while the old master was up. */
+bool failover_is_switchover(const struct failover_record *f);
 /* True if this is the attempt of a Sentinel that tried while another one was elected: no failover of its own. */
 bool failover_lost_race(const struct model *m, const struct failover_record *f);
 /* True if `f` is such an attempt, and `winner` the failover that took place. */

@@ -97,8 +97,23 @@ const char *old_fate_text(enum old_fate fate)
 	return fates[fate].text;
 }
 
+bool failover_is_switchover(const struct failover_record *f)
+{
+	int64_t lost_ms = f->step_ms[STEP_LOST], promoted_ms = f->step_ms[STEP_ROLE_MASTER];
+	bool was_lost = lost_ms != 0 && (promoted_ms == 0 || lost_ms <= promoted_ms);
+
+	if (f->cause != CAUSE_MANUAL && f->cause != CAUSE_REDOUBT)
+		return false;
+	return f->waited_ms != FACT_UNKNOWN ||
+	       (f->old_heard && !was_lost && f->step_ms[STEP_ODOWN] == 0);
+}
+
 const char *failover_cause_words(const struct failover_record *f)
 {
+	if (failover_is_switchover(f))
+		return "switchover";
+	if (f->cause == CAUSE_REDOUBT)
+		return failover_cause_name(CAUSE_MANUAL);
 	return f->cause == CAUSE_CRASH ? old_fate_name(failover_old_fate(f))
 				       : failover_cause_name(f->cause);
 }

@@ -13,13 +13,15 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "demo/demo.h"
 #include "history/history_load.h"
 #include "history/history_shared.h"
 #include "history/history_store.h"
 #include "recording/recorder.h"
 #include "recording/recording_writer.h"
 
-#define CLOSE_MS 2000
+#define CLOSE_MS           2000
+#define DEMO_HISTORY_BYTES (INT64_C(32) << 20) /* the demo's directory may be in memory */
 
 /* Without path and limit. */
 static struct recorder_config settings_of(struct app *app)
@@ -191,13 +193,11 @@ static void name_targets(const struct app *app, struct buf *out)
 }
 
 /* Why nothing is kept, though nothing went wrong; nothing in out: it is. */
-static void say_unwanted(const struct app *app, const struct demo *demo, struct buf *out)
+static void say_unwanted(const struct app *app, struct buf *out)
 {
 	const struct options *o = app->options;
 
-	if (demo)
-		buf_addstr(out, "a demo keeps none");
-	else if (o->mode != RUN_SCREEN && o->mode != RUN_SERVE)
+	if (o->mode != RUN_SCREEN && o->mode != RUN_SERVE)
 		buf_addstr(out, "a single look keeps none");
 	else if (o->no_history)
 		buf_addstr(out, "redoubt was started with --no-history");
@@ -215,6 +215,15 @@ static const char *shared_folder(const struct options *o)
 	return o->history_from && o->history_from[0] ? o->history_from : HISTORY_SHARED_DEFAULT;
 }
 
+/* A demo's history is private, and is deleted with the demo's directory. */
+static void confine_to_demo(struct history_store_config *config, const struct demo *demo)
+{
+	config->directory = demo->folder;
+	config->group = config->shared = NULL;
+	if (config->limits.bytes > DEMO_HISTORY_BYTES)
+		config->limits.bytes = DEMO_HISTORY_BYTES;
+}
+
 static void open_archive(struct app *app, bool keeps, struct buf *err)
 {
 	const struct options *o = app->options;
@@ -229,22 +238,23 @@ static void open_archive(struct app *app, bool keeps, struct buf *err)
 					      .recorder = settings_of(app)};
 	struct buf targets = BUF_INIT;
 
+	if (app->demo)
+		confine_to_demo(&config, app->demo);
 	name_targets(app, &targets);
 	config.targets = buf_str(&targets);
 	app->history = history_store_open(&config, err);
 	history_store_interval(app->history, app->interval_ms, clock_mono_ms());
-	if (keeps)
+	if (keeps && !app->demo)
 		app->ack_store = ack_store_new(app, buf_str(&targets));
 	buf_free(&targets);
 }
 
-void app_history_open(struct app *app, const struct demo *demo)
+void app_history_open(struct app *app)
 {
-	bool can_look_back =
-	    !demo && (app->options->mode == RUN_SCREEN || app->options->mode == RUN_SERVE);
+	bool can_look_back = app->options->mode == RUN_SCREEN || app->options->mode == RUN_SERVE;
 	struct buf unwanted = BUF_INIT, err = BUF_INIT;
 
-	say_unwanted(app, demo, &unwanted);
+	say_unwanted(app, &unwanted);
 	if (can_look_back) {
 		open_archive(app, unwanted.len == 0, &err);
 		history_load(app);

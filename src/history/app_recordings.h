@@ -6,7 +6,6 @@
 #include <stdbool.h>
 
 struct app;
-struct demo;
 
 /* Opens the file of --record. On failure, prints the reason, sets the exit status and returns
  * false. */
@@ -15,7 +14,7 @@ bool app_record_open(struct app *app);
 void app_record_reopen(struct app *app);
 /* Opens the history and loads the previous session. The targets must be known by now. If there is
  * no history, redoubt continues without it. */
-void app_history_open(struct app *app, const struct demo *demo);
+void app_history_open(struct app *app);
 /* Reports once when a recording has stopped because of an error. */
 void app_recordings_tick(struct app *app);
 void app_recordings_close(struct app *app);

@@ -32,6 +32,7 @@
 struct store {
 	struct archive_location where;
 	struct history_limits limits;
+	bool in_state_dir;
 	bool has_group;
 	gid_t group; /* may read the files */
 };
@@ -196,12 +197,18 @@ static void create_with_free_name(struct file_job *f)
 	}
 }
 
+/* Only the state directory is created on demand. */
+static bool prepare_directory(struct store *s, struct buf *err)
+{
+	return !s->in_state_dir || state_dir(s->where.folder, sizeof(s->where.folder), err);
+}
+
 static void create_file(void *data)
 {
 	struct file_job *f = data;
 	struct store *s = &f->store;
 
-	if (!f->recorder || !state_dir(s->where.folder, sizeof(s->where.folder), &f->err))
+	if (!f->recorder || !prepare_directory(s, &f->err))
 		return;
 	make_room(s);
 	create_with_free_name(f);
@@ -304,7 +311,10 @@ struct history_store *history_store_open(const struct history_store_config *c, s
 	text_format(where->shared, sizeof(where->shared), "%s", c->shared ? c->shared : "");
 	where->shared_is_named = c->shared_is_named;
 	name_files(h, c);
-	h->keeps = c->keeps && state_dir(where->folder, sizeof(where->folder), &why);
+	h->store.in_state_dir = !c->directory;
+	if (c->keeps && c->directory)
+		text_format(where->folder, sizeof(where->folder), "%s", c->directory);
+	h->keeps = c->keeps && prepare_directory(&h->store, &why);
 	if (h->keeps && c->group && c->group[0])
 		share(&h->store, c->group, err);
 	h->keeps = h->keeps && open_first_file(h, &why);

@@ -28,6 +28,8 @@ struct history_store_config {
 	 * history longer than an interactive session. */
 	bool is_service;
 	bool keeps; /* record this session; if false, only a shared history is read */
+	/* An existing directory for the files; NULL: the state directory. */
+	const char *directory;
 	struct history_limits limits;
 	/* Name or id of a Unix group that may read the files; NULL: none. */
 	const char *group;

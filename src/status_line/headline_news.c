@@ -62,6 +62,11 @@ bool headline_prior_failover(struct headline_ctx *t)
 
 /* --- what redoubt saw ------------------------------------------------------------------------------- */
 
+static const char *state_of_change(const struct failover_record *f)
+{
+	return failover_is_switchover(f) ? "SWITCHOVER" : "FAILOVER";
+}
+
 bool headline_failover_running(struct headline_ctx *t)
 {
 	const struct failover_record *f = failover_latest(t->m, t->g);
@@ -70,7 +75,9 @@ bool headline_failover_running(struct headline_ctx *t)
 		return false;
 	t->about.node_id = f->new_master_id;
 	t->about.other_id = f->old_master_id;
-	return headline_format(t, f->new_master_id != 0 ? LINE_CHANGING : LINE_CHOOSING);
+	headline_format(t, f->new_master_id != 0 ? LINE_CHANGING : LINE_CHOOSING);
+	headline_set_state(t->h, state_of_change(f), t->h->health);
+	return true;
 }
 
 /* True if all that is wrong follows from the failover: its end, or its old master. */
@@ -124,11 +131,12 @@ bool headline_quiet(struct headline_ctx *t)
 	return headline_format(t, t->d->group_count > 1 ? LINE_SOME_QUIET : LINE_QUIET);
 }
 
-static const char *state_after_change(bool was_outage, bool is_well, bool is_unsettled)
+static const char *state_after_change(const struct failover_record *f, bool was_outage,
+				      bool is_well, bool is_unsettled)
 {
 	if (was_outage)
 		return is_unsettled ? "RECOVERING" : "RECOVERED";
-	return is_well && !is_unsettled ? "OK" : "FAILOVER";
+	return is_well && !is_unsettled ? "OK" : state_of_change(f);
 }
 
 bool headline_recovered(struct headline_ctx *t)
@@ -156,9 +164,12 @@ bool headline_recovered(struct headline_ctx *t)
 		return true;
 	t->about.other_id = f->old_master_id;
 	clock_format_hms(f->wall_ms + at_ms - failover_begin_ms(f), t->said);
-	headline_format(t, h->is_unsettled ? LINE_CHANGED_NOW : LINE_CHANGED);
-	headline_set_state(h, state_after_change(gap_ms > 0 || discarded, is_well, h->is_unsettled),
-			   h->health);
+	if (h->is_unsettled && gap_ms <= 0 && failover_is_switchover(f))
+		headline_format(t, LINE_SWITCHED_NOW);
+	else
+		headline_format(t, h->is_unsettled ? LINE_CHANGED_NOW : LINE_CHANGED);
+	headline_set_state(
+	    h, state_after_change(f, gap_ms > 0 || discarded, is_well, h->is_unsettled), h->health);
 	if (gap_ms > 0)
 		PUT(h->outage, "no %s for %s%s", f->served_ms != 0 ? "writes" : "master",
 		    units_duration(gap_ms, gap),

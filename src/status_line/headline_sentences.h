@@ -39,6 +39,8 @@ CHANGE(CHANGING, .least = HEALTH_WARNING, .text = "[{node}|?] takes over from " 
 WELL(CHANGED, .brief = "{master} is master (was " OLD ")",
      .text = "{master} is master since {said} (was " OLD ")")
 WELL(CHANGED_NOW, .brief = "{master} is master (was " OLD ")", .more = "; " ARE_BACK)
+WELL(SWITCHED_NOW, .brief = "{master} is master (was " OLD ")",
+     .more = "[; {count} of {of} clients {has|have} reconnected]")
 WELL(CHANGED_BEFORE, .state = "RECOVERED", .least = HEALTH_WARNING,
      .brief = "{master} took over; {node} is down",
      .text = "{master} took over {time} ago; {node} is down")

@@ -83,7 +83,7 @@ static bool journal(struct action *a, const struct model *m, int64_t now_ms, str
 const struct action_kind action_repair = {
     .name = "repair",
     .label = "Repair a switchover",
-    .help = "finish or roll back a switchover that was interrupted",
+    .help = "finish or roll back an interrupted switchover",
     .needs_confirm = true,
     .changes = true,
     .applies = applies,

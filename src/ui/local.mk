@@ -16,6 +16,7 @@ libui_a_SOURCES += \
 	src/ui/ui_life.c \
 	src/ui/ui_line.c src/ui/ui_line.h \
 	src/ui/ui_line_commands.c \
+	src/ui/ui_line_draw.c \
 	src/ui/ui_load.c src/ui/ui_load.h \
 	src/ui/ui_menu.c src/ui/ui_menu.h \
 	src/ui/ui_mouse.c src/ui/ui_mouse.h \

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "demo/app_demo.h"
 #include "ui/ui_menu.h"
 #include "ui/ui_private.h"
 #include "ui/ui_theme.h"
@@ -12,6 +13,7 @@
 #include "base/text.h"
 #include "recording/recorder.h"
 #include "recording/keyframe.h"
+#include "status_line/discovery.h"
 #include "views/roll.h"
 
 #define FRAME_MS         33   /* at most 30 frames a second */
@@ -78,6 +80,7 @@ struct view_context ui_context(struct ui *ui)
 		.graph = (enum graph_style)app->options->graph,
 		.wall_ms = app_wall_ms(app),
 		.shown_wall_ms = ui->past ? app_wall_ms(shown) : app_wall_ms(app) - (now_ms - shown_ms),
+		.discovering = ui->discovery_ends_ms != 0,
 		.past = ui->past != NULL,
 		.looked_ms = app->looked_ms,
 		.interval_ms = app->interval_ms,
@@ -104,7 +107,7 @@ struct view_context ui_context(struct ui *ui)
 		.settings_owner = app,
 		.keys = &app->options->config.keys,
 		.typed_command_at = ui_line_command_at,
-		.dashboard = ui_has_panes(ui) && !ui->help,
+		.dashboard = ui_has_panes(ui),
 		.zoomed = ui_has_panes(ui) && ui->zoomed,
 		.missing_screens = ui_screens_missing(),
 		.muted_findings = app->options->muted_findings,
@@ -248,14 +251,29 @@ static void draw_dashboard(struct ui *ui, const struct view_context *frame, cons
 
 static void draw_body(struct ui *ui, const struct view_context *c, const struct pane *body)
 {
-	if (ui->help)
-		ui->help_places = help_draw(body, c, ui->help_scroll);
-	else if (ui->current == SCREEN_LOAD)
+	if (ui->current == SCREEN_LOAD)
 		ui_load_draw(ui, c, body);
 	else if (ui->current == SCREEN_DASHBOARD && !ui->zoomed)
 		draw_dashboard(ui, c, body);
 	else
 		draw_view(ui, ui_focused_view(ui), c, body, true);
+}
+
+#define HELP_WIDTH  160
+#define HELP_MARGIN 3
+
+/* On a large terminal the help is a window over the screen; otherwise it takes the whole body. */
+static void draw_help(struct ui *ui, const struct view_context *c, const struct pane *body)
+{
+	int height = help_height(c, ui->help_topic, HELP_WIDTH);
+	struct pane p = *body;
+	if (body->width >= HELP_WIDTH && body->height >= height + 2 * HELP_MARGIN) {
+		draw_body(ui, c, body);
+		for (int y = 0; y < body->height; y++)
+			pane_restyle(body, y, 0, body->width, STYLE_BORDER);
+		p = pane_sub(body, HELP_MARGIN, (body->width - HELP_WIDTH) / 2, height, HELP_WIDTH);
+	}
+	ui->help_scroll_max = help_draw(&p, c, ui->help_topic, ui->help_scroll);
 }
 
 static void draw_filter_prompt(const struct ui *ui, const struct view *v, const struct pane *p)
@@ -269,14 +287,12 @@ static void draw_filter_prompt(const struct ui *ui, const struct view *v, const 
 static void draw_footer(struct ui *ui, const struct view_context *c, const struct pane *p)
 {
 	const struct view *v = ui_focused_view(ui);
-	if (ui->lining)
-		line_draw(&ui->line, p);
-	else if (ui->prompting)
+	if (ui->prompting)
 		draw_filter_prompt(ui, v, p);
 	else if (ui->sheet != NULL || ui->drain != NULL || ui->give_back != NULL || ui_menu_is_open(ui) || ui_theme_picking(ui))
 		return; /* which says itself what its keys are */
 	else if (ui->help)
-		footer_help_draw(p, c);
+		footer_help_draw(p, c, ui->help_topic);
 	else if (ui->current == SCREEN_ROLL)
 		roll_footer_draw(v, c, p);
 	else
@@ -292,6 +308,7 @@ static void draw_sheet(struct ui *ui, const struct view_context *c, const struct
 }
 
 #define NOTICE_ABOVE_KEYS 6 /* rows of the body */
+#define MENU_BELOW_HEADER 20 /* rows of the screen; on a lower one the menu may cover the header */
 
 static void draw_screen(struct ui *ui)
 {
@@ -306,17 +323,16 @@ static void draw_screen(struct ui *ui)
 	ui_aim_note(ui);
 	bool typing = ui->prompting || ui->lining;
 	int bottom = whole.height >= 4 || (typing && whole.height >= 2) ? 1 : 0;
-	if (ui->lining && whole.height >= 4)
-		bottom = line_height(&ui->line);
 	int line = ui->replay != NULL ? timeline_height(whole.height) : 0;
 	struct pane body = pane_sub(&whole, top, 0, whole.height - top - bottom - line, whole.width);
 	struct pane foot = pane_sub(&whole, whole.height - bottom, 0, bottom, whole.width);
-	draw_body(ui, &c, &body);
+	struct pane below_header = pane_sub(&whole, top, 0, whole.height - top, whole.width);
+	(ui->help ? draw_help : draw_body)(ui, &c, &body);
 	if (line > 0) {
 		struct pane p = pane_sub(&whole, whole.height - bottom - line, 0, line, whole.width);
 		timeline_draw(&p, &c);
 	}
-	if (bottom > 0)
+	if (bottom > 0 && !ui->lining)
 		draw_footer(ui, &c, &foot);
 	/* A notice never takes line 2, and the keys only where the screen is very low. */
 	if (body.height >= NOTICE_ABOVE_KEYS || !typing)
@@ -328,7 +344,9 @@ static void draw_screen(struct ui *ui)
 	if (ui->give_back != NULL)
 		ui_give_back_draw(ui, &c, &whole);
 	if (ui_menu_is_open(ui))
-		ui_menu_draw(ui, &whole);
+		ui_menu_draw(ui, whole.height >= MENU_BELOW_HEADER ? &below_header : &whole);
+	if (ui->lining)
+		line_draw(&ui->line, &below_header);
 	if (ui_theme_picking(ui))
 		ui_theme_draw(ui, &whole);
 	ui_take_picture(ui);
@@ -435,7 +453,7 @@ static void pay_attention(struct ui *ui, int64_t now_ms)
 	ui->attention_ms = now_ms;
 	attention_look(&ui->attention, ui->app->model, app_now_ms(ui->app), &news);
 	if (o->title)
-		set_title(ui, news.title);
+		set_title(ui, ui->discovery_ends_ms != 0 ? ATTENTION_NAME : news.title);
 	if (news.text[0] == '\0' || replay)
 		return;
 	if (o->bell)
@@ -486,12 +504,24 @@ static bool is_due_by_time(const struct ui *ui, int64_t now_ms)
 	return now_ms - ui->frame_ms >= every_ms - 100;
 }
 
+/* Discovery ends once: a server that joins later does not bring it back. */
+static void end_discovery(struct ui *ui, int64_t now_ms)
+{
+	if (ui->discovery_ends_ms == 0 || (now_ms < ui->discovery_ends_ms && discovery_is_running(ui->app->model)))
+		return;
+	ui->discovery_ends_ms = ui->attention_ms = 0;
+	ui_all_stale(ui);
+	ui->dirty = true;
+}
+
 void ui_tick(struct ui *ui)
 {
 	int64_t now_ms = clock_mono_ms();
 	want_slot_stats(ui);
 	ui_load_tick(ui);
 	ui_replay_tick(ui);
+	app_demo_tick(ui->app);
+	end_discovery(ui, now_ms);
 	if (now_ms - ui->attention_ms >= ATTENTION_LATE_MS)
 		pay_attention(ui, now_ms);
 	if (is_due_by_time(ui, now_ms)) {

@@ -45,7 +45,7 @@ static void start_filter(struct ui *ui, enum command cmd)
 
 static void line_command_key(struct ui *ui, uint32_t key)
 {
-	enum line_result result = line_key(&ui->line, key, ui_line_complete, ui);
+	enum line_result result = line_key(&ui->line, key);
 	if (result == LINE_LEFT || result == LINE_RUN)
 		ui->lining = false;
 	if (result != LINE_RUN)
@@ -97,6 +97,7 @@ static void open_help(struct ui *ui, enum command cmd)
 {
 	(void)cmd;
 	ui->help = true;
+	ui->help_topic = HELP_KEYS;
 	ui->help_scroll = 0;
 }
 
@@ -116,7 +117,7 @@ static void open_line(struct ui *ui, enum command cmd)
 {
 	(void)cmd;
 	ui->lining = true;
-	line_open(&ui->line);
+	line_open(&ui->line, ui_line_complete, ui);
 }
 
 static void refresh(struct ui *ui, enum command cmd)
@@ -298,10 +299,15 @@ static void help_key(struct ui *ui, uint32_t key)
 {
 	enum command cmd = keymap_command(&ui->app->options->config.keys, key, ui->replay != NULL);
 	int page = screen_height(ui->screen) > 6 ? screen_height(ui->screen) - 6 : 1;
-	if (cmd == CMD_NEXT_PANE)
-		ui->help_scroll = ui->help_places.next < ui->help_places.most ? ui->help_places.next : ui->help_places.most;
-	else if (!ui_overlay_command(ui, cmd, page, ui->help_places.most, &ui->help_scroll))
+	bool next = cmd == CMD_NEXT_PANE || cmd == CMD_RIGHT;
+	if (next || cmd == CMD_PREV_PANE || cmd == CMD_LEFT) {
+		ui->help_topic = (ui->help_topic + (next ? 1 : HELP_TOPICS - 1)) % HELP_TOPICS;
+		ui->help_scroll = 0;
+	} else if (!ui_overlay_command(ui, cmd, page, ui->help_scroll_max, &ui->help_scroll)) {
 		ui->help = false;
+		if (cmd == CMD_LINE) /* the letters that follow must not act as keys */
+			ui_command(ui, cmd);
+	}
 }
 
 static void take_key(struct ui *ui, uint32_t key)

@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "base/mem.h"
+#include "status_line/discovery.h"
 #include "ui/crash.h"
 #include "ui/key_priority.h"
 #include "ui/ui_menu.h"
@@ -154,6 +155,13 @@ static void stop_watchers(struct ui *ui)
 	ev_signal_stop(loop, &ui->on_tstp);
 }
 
+static void show_demo_hint(struct app *app)
+{
+	char key[KEYMAP_HINT_BYTES];
+	app_notice(app, HEALTH_OK, "Demo: select a server and press %s to kill, hang or restart it",
+		   keymap_hint(&app->options->config.keys, CMD_ACTIONS, key));
+}
+
 struct ui *ui_open(struct app *app, struct buf *err)
 {
 	const struct options *o = app->options;
@@ -181,10 +189,13 @@ struct ui *ui_open(struct app *app, struct buf *err)
 		start_watchers(ui);
 		crash_restores_terminal(true);
 	}
-	if (screen_notice(ui->screen)[0] != '\0') {
-		app->ui = ui;
+	if (!ui->headless && app->replay == NULL)
+		ui->discovery_ends_ms = clock_mono_ms() + DISCOVERY_LIMIT_MS;
+	app->ui = ui;
+	if (app->demo != NULL && !ui->headless)
+		show_demo_hint(app);
+	if (screen_notice(ui->screen)[0] != '\0')
 		app_notice(app, HEALTH_UNKNOWN, "%s", screen_notice(ui->screen));
-	}
 	return ui;
 }
 

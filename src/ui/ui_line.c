@@ -19,7 +19,44 @@ void line_candidates_add(struct line_candidates *c, const char *word, const char
 	for (size_t i = 0; i < c->count; i++)
 		if (strcmp(c->words[i], word) == 0)
 			return;
+	c->details[c->count] = (struct line_detail){ .help = NULL };
 	memcpy(c->words[c->count++], word, strlen(word) + 1);
+}
+
+void line_candidates_add_command(struct line_candidates *c, const char *name, const struct line_detail *d,
+				 const char *typed)
+{
+	size_t at = c->count;
+	line_candidates_add(c, name, typed, strlen(typed));
+	if (c->count > at)
+		c->details[at] = *d;
+}
+
+void line_candidates_search(struct line_candidates *c, const char *name, const struct line_detail *d,
+			    const char *typed)
+{
+	char words[PROMPT_BYTES], *rest;
+	size_t before = c->count;
+	text_format(words, sizeof(words), "%s", typed);
+	for (char *word = strtok_r(words, " ", &rest); word != NULL; word = strtok_r(NULL, " ", &rest))
+		if (!text_contains(name, word) && !text_contains(d->help, word))
+			return;
+	line_candidates_add_command(c, name, d, "");
+	c->found += c->count - before;
+}
+
+static void find_candidates(struct line *l)
+{
+	struct line_candidates *c = &l->candidates;
+	char before[PROMPT_BYTES];
+	memcpy(before, l->prompt.text, (size_t)l->prompt.cursor);
+	before[l->prompt.cursor] = '\0';
+	c->start = c->count = c->found = 0;
+	c->command = NULL;
+	l->complete(l->user, before, c);
+	l->typed = l->prompt;
+	l->chosen = c->count;
+	l->completing = false;
 }
 
 static void set_text(struct prompt *p, const char *text, size_t len)
@@ -31,11 +68,13 @@ static void set_text(struct prompt *p, const char *text, size_t len)
 	p->len = p->cursor = (int)len;
 }
 
-void line_open(struct line *l)
+void line_open(struct line *l, line_complete *complete, void *user)
 {
+	l->complete = complete;
+	l->user = user;
 	prompt_clear(&l->prompt);
 	l->at = l->history_count;
-	l->completing = false;
+	find_candidates(l);
 }
 
 void line_done(struct line *l)
@@ -72,16 +111,17 @@ static enum line_result recall(struct line *l, int step)
 	l->at = at;
 	const char *text = at < l->history_count ? l->history[at] : l->kept;
 	set_text(&l->prompt, text, strlen(text));
+	find_candidates(l);
 	return LINE_EDITED;
 }
 
 /* --- completion -------------------------------------------------------------------------------- */
 
-/* Bytes that all candidates begin with. */
-static size_t common_length(const struct line_candidates *c)
+/* Bytes that the first `count` candidates begin with. */
+static size_t common_length(const struct line_candidates *c, size_t count)
 {
-	size_t len = c->count > 0 ? strlen(c->words[0]) : 0;
-	for (size_t i = 1; i < c->count; i++) {
+	size_t len = strlen(c->words[0]);
+	for (size_t i = 1; i < count; i++) {
 		size_t k = 0;
 		while (k < len && c->words[i][k] == c->words[0][k])
 			k++;
@@ -105,63 +145,86 @@ static void put_word(struct line *l, const char *word, size_t len)
 	p->len = p->cursor + (int)rest;
 }
 
-static void start_completing(struct line *l, line_complete *complete, void *user)
+/* Puts a candidate into the line. candidates.count restores the typed text. */
+static enum line_result choose(struct line *l, size_t index)
 {
-	char before[PROMPT_BYTES];
-	memcpy(before, l->prompt.text, (size_t)l->prompt.cursor);
-	before[l->prompt.cursor] = '\0';
-	l->candidates.start = l->candidates.count = 0;
-	complete(user, before, &l->candidates);
-	l->completing = true;
-	l->chosen = l->candidates.count;
-}
-
-static enum line_result complete_key(struct line *l, int step, line_complete *complete, void *user)
-{
-	struct line_candidates *c = &l->candidates;
-	if (!l->completing) {
-		start_completing(l, complete, user);
-		size_t typed = (size_t)l->prompt.cursor - c->start, common = common_length(c);
-		if (c->count == 1)
-			l->completing = false; /* nothing to choose */
-		if (c->count == 1 || common > typed)
-			put_word(l, c->words[0], common);
-		return LINE_EDITED;
-	}
-	if (c->count == 0)
-		return LINE_IGNORED;
-	if (l->chosen == c->count)
-		l->chosen = step > 0 ? 0 : c->count - 1;
-	else
-		l->chosen = (l->chosen + c->count + (size_t)(step + (int)c->count)) % c->count;
-	put_word(l, c->words[l->chosen], strlen(c->words[l->chosen]));
+	l->prompt = l->typed;
+	l->chosen = index;
+	if (index < l->candidates.count)
+		put_word(l, l->candidates.words[index], strlen(l->candidates.words[index]));
 	return LINE_EDITED;
 }
 
-enum line_result line_key(struct line *l, uint32_t key, line_complete *complete, void *user)
+static bool has_choice(const struct line *l)
+{
+	return l->chosen < l->candidates.count;
+}
+
+static enum line_result complete_prefix(struct line *l, size_t count)
+{
+	const struct line_candidates *c = &l->candidates;
+	size_t typed = (size_t)l->prompt.cursor - c->start, common = common_length(c, count);
+	if (count == 1 || common > typed)
+		put_word(l, c->words[0], common);
+	find_candidates(l);
+	l->completing = count > 1;
+	return LINE_EDITED;
+}
+
+static enum line_result complete_key(struct line *l, bool forward)
+{
+	const struct line_candidates *c = &l->candidates;
+	if (!l->completing && !has_choice(l)) {
+		find_candidates(l);
+		if (c->count > c->found)
+			return complete_prefix(l, c->count - c->found);
+	}
+	size_t count = c->count > c->found ? c->count - c->found : c->count;
+	if (count == 0)
+		return LINE_IGNORED;
+	if (l->chosen >= count)
+		return choose(l, forward ? 0 : count - 1);
+	return choose(l, (l->chosen + (forward ? 1 : count - 1)) % count);
+}
+
+/* The typed text lies between the history (up) and the list (down). */
+static enum line_result move(struct line *l, int step)
+{
+	int count = (int)l->candidates.count, to = (has_choice(l) ? (int)l->chosen : -1) + step;
+	if (!has_choice(l) && (step < 0 || l->at < l->history_count))
+		return recall(l, step);
+	if (count == 0)
+		return LINE_IGNORED;
+	return choose(l, (size_t)(to < 0 ? count : to < count ? to : count - 1));
+}
+
+enum line_result line_key(struct line *l, uint32_t key)
 {
 	switch (key) {
 	case KEYC_TAB:
-		return complete_key(l, 1, complete, user);
 	case KEYC_SHIFT_TAB:
-		return complete_key(l, -1, complete, user);
-	default:
-		break;
-	}
-	l->completing = false;
-	switch (key) {
+		return complete_key(l, key == KEYC_TAB);
 	case KEYC_ESC:
 	case KEYC_CTRL | 'g':
 		return LINE_LEFT;
 	case KEYC_ENTER:
+		if (has_choice(l) && l->candidates.details[l->chosen].needs_argument &&
+		    l->prompt.cursor == l->prompt.len) {
+			key = ' ';
+			break;
+		}
 		remember(l);
 		return LINE_RUN;
 	case KEYC_UP:
 	case KEYC_CTRL | 'p':
-		return recall(l, -1);
+		return move(l, -1);
 	case KEYC_DOWN:
 	case KEYC_CTRL | 'n':
-		return recall(l, 1);
+		return move(l, 1);
+	case KEYC_PAGE_UP:
+		return move(l, -LINE_LIST_ROWS);
+	case KEYC_PAGE_DOWN:
+		return move(l, LINE_LIST_ROWS + !has_choice(l));
 	case KEYC_BACKSPACE:
 		if (l->prompt.len == 0)
 			return LINE_LEFT;
@@ -169,56 +232,10 @@ enum line_result line_key(struct line *l, uint32_t key, line_complete *complete,
 	default:
 		break;
 	}
-	return prompt_key(&l->prompt, key) ? LINE_EDITED : LINE_IGNORED;
-}
-
-/* --- drawing ----------------------------------------------------------------------------------- */
-
-int line_height(const struct line *l)
-{
-	return l->completing ? 2 : 1;
-}
-
-/* The first candidate to draw: the one that is chosen is in sight. */
-static size_t first_shown(const struct line *l, int columns)
-{
-	const struct line_candidates *c = &l->candidates;
-	size_t first = 0;
-	int used = 0;
-	for (size_t i = 0; i <= l->chosen && i < c->count; i++) {
-		int width = text_width(c->words[i]) + 2;
-		if (used + width > columns && i > first) {
-			first = i;
-			used = 0;
-		}
-		used += width;
-	}
-	return l->chosen < c->count ? first : 0;
-}
-
-static void draw_candidates(const struct line *l, const struct pane *p)
-{
-	const struct line_candidates *c = &l->candidates;
-	int room = p->width - 4, x = 1;
-	pane_fill(p, STYLE_KEY_LABEL);
-	if (c->count == 0)
-		pane_text(p, 0, 1, -1, STYLE_DIM, "nothing starts with that");
-	for (size_t i = first_shown(l, room); i < c->count; i++) {
-		if (x > 1 && x + text_width(c->words[i]) > room) {
-			pane_glyph(p, 0, x, STYLE_DIM, GLYPH_ARROW);
-			return;
-		}
-		x = pane_text(p, 0, x, room, i == l->chosen ? STYLE_SELECTED : STYLE_KEY_LABEL, c->words[i]) + 2;
-	}
-}
-
-void line_draw(const struct line *l, const struct pane *p)
-{
-	struct pane above = pane_sub(p, 0, 0, p->height - 1, p->width);
-	struct pane foot = pane_sub(p, p->height - 1, 0, 1, p->width);
-	if (above.height > 0 && l->completing)
-		draw_candidates(l, &above);
-	prompt_draw(&l->prompt, &foot, 0, 0, ":");
+	if (!prompt_key(&l->prompt, key))
+		return LINE_IGNORED;
+	find_candidates(l);
+	return LINE_EDITED;
 }
 
 /* --- what was meant ---------------------------------------------------------------------------- */

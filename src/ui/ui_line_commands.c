@@ -4,6 +4,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 #include "base/number.h"
 #include "base/text.h"
@@ -31,14 +32,17 @@ static void lower_name(const char *name, char *out, size_t size)
 	out[len] = '\0';
 }
 
+static bool names_screen(const char *word, const struct ui_screen *s)
+{
+	const char key[] = { s->key, '\0' };
+	return strcasecmp(word, key) == 0 || strcasecmp(word, s->name) == 0 || strcasecmp(word, s->short_name) == 0 ||
+	       strcasecmp(word, key_binding_of(s->command)->name) == 0;
+}
+
 static bool run_screen(struct ui *ui, const char *argument, struct buf *err)
 {
-	char wanted[LINE_WORD_BYTES], name[32];
-	lower_name(argument, wanted, sizeof(wanted));
 	for (size_t i = 0; i < SCREEN_COUNT; i++) {
-		lower_name(ui_screens[i].name, name, sizeof(name));
-		bool is_key = wanted[0] == ui_screens[i].key && wanted[1] == '\0';
-		if (ui_screens[i].key == '\0' || (!is_key && strcmp(name, wanted) != 0))
+		if (ui_screens[i].key == '\0' || !names_screen(argument, &ui_screens[i]))
 			continue;
 		ui_go_to(ui, i);
 		return true;
@@ -327,30 +331,32 @@ static bool run_ack(struct ui *ui, const char *argument, struct buf *err)
 }
 
 static const struct line_command line_commands[] = {
-	{ "screen", "NAME", "show that screen", KEYS_ALWAYS, run_screen, complete_screen },
-	{ "deployment", "NAME", "show that deployment", KEYS_ALWAYS, run_deployment, complete_deployment },
-	{ "node", "ADDRESS", "show that node; a port is enough", KEYS_ALWAYS, run_node, complete_node },
-	{ "filter", "TEXT", "filter the focused pane", KEYS_ALWAYS, run_filter, NULL },
-	{ "slot", "KEY", "find a key, a slot or a shard", KEYS_ALWAYS, run_slot, NULL },
-	{ "sort", "COLUMN", "sort by it; again: in reverse", KEYS_ALWAYS, run_sort, complete_sort },
-	{ "by", "WHAT", "group nodes, or weigh slots, by it", KEYS_ALWAYS, run_by, complete_by },
-	{ "columns", "A,B,...", "choose the columns of the nodes", KEYS_ALWAYS, run_columns, complete_columns },
-	{ "interval", "SECONDS", "poll that often", KEYS_LIVE, run_interval, NULL },
-	{ "theme", "NAME", "use that theme", KEYS_ALWAYS, run_theme, complete_theme },
-	{ "write", "FILE", "write an incident report to it", KEYS_ALWAYS, run_write, NULL },
-	{ "picture", "FILE", "save this screen to it (SVG)", KEYS_ALWAYS, run_picture, NULL },
-	{ "note", "TEXT", "add a remark to the events", KEYS_LIVE, run_note, NULL },
-	{ "ack", "TIME", "acknowledge for that long, or off", KEYS_LIVE, run_ack, NULL },
-	{ "set", "NAME N", "change a setting of the Sentinels", KEYS_ALWAYS, run_set, complete_set },
-	{ "probe", "[on|off]", "test writes to each master", KEYS_LIVE, run_probe, complete_probe },
-	{ "disconnect", "[CLIENT]", "close the connections of a client", KEYS_LIVE, ui_disconnect, NULL },
-	{ "drain", "[HOST]", "move all masters off a host", KEYS_LIVE, ui_drain_open, ui_drain_complete },
-	{ "home", "[HOST]", "move them back to it", KEYS_LIVE, ui_drain_home, ui_drain_complete },
-	{ "roll", "[to VERSION] [since TIME] [hosts] [new|off]", "restart or upgrade every node",
+	{ "roll", "[to VERSION] [since TIME] [hosts] [new|off]", "rolling restart or upgrade of all nodes",
 	  KEYS_ALWAYS, ui_roll_open, ui_roll_complete },
-	{ "give-back", "[NAME]", "replay or save kept writes", KEYS_LIVE, ui_give_back_open, ui_give_back_complete },
-	{ "at", "TIME", "go to that time", KEYS_ALWAYS, ui_history_at, NULL },
-	{ "speed", "N", "play N times as fast", KEYS_REPLAY, ui_replay_speed, NULL },
+	{ "drain", "[HOST]", "switch all masters off a host, for a reboot",
+	  KEYS_LIVE, ui_drain_open, ui_drain_complete },
+	{ "home", "[HOST]", "switch masters back to a drained host", KEYS_LIVE, ui_drain_home, ui_drain_complete },
+	{ "give-back", "[NAME]", "replay or save an old master's lost writes",
+	  KEYS_LIVE, ui_give_back_open, ui_give_back_complete },
+	{ "ack", "TIME", "acknowledge alerts: 30m, 2h or off", KEYS_LIVE, run_ack, NULL },
+	{ "probe", "[on|off]", "measure availability with test writes", KEYS_LIVE, run_probe, complete_probe },
+	{ "set", "NAME N", "change a Sentinel setting (SENTINEL SET)", KEYS_ALWAYS, run_set, complete_set },
+	{ "disconnect", "[CLIENT]", "close a client's connections (CLIENT KILL)", KEYS_LIVE, ui_disconnect, NULL },
+	{ "note", "TEXT", "add a note to the event log", KEYS_LIVE, run_note, NULL },
+	{ "at", "TIME", "time travel: show an earlier moment", KEYS_ALWAYS, ui_history_at, NULL },
+	{ "speed", "N", "set the replay speed", KEYS_REPLAY, ui_replay_speed, NULL },
+	{ "node", "ADDRESS", "show a node; its port is enough", KEYS_ALWAYS, run_node, complete_node },
+	{ "slot", "KEY", "find a key, slot or shard in the slot map", KEYS_ALWAYS, run_slot, NULL },
+	{ "screen", "NAME", "go to a screen", KEYS_ALWAYS, run_screen, complete_screen },
+	{ "deployment", "NAME", "go to a deployment", KEYS_ALWAYS, run_deployment, complete_deployment },
+	{ "filter", "TEXT", "filter rows; !TEXT inverts", KEYS_ALWAYS, run_filter, NULL },
+	{ "sort", "COLUMN", "sort by a column; repeat to reverse", KEYS_ALWAYS, run_sort, complete_sort },
+	{ "by", "WHAT", "group nodes, or set the slot map mode", KEYS_ALWAYS, run_by, complete_by },
+	{ "columns", "A,B,...", "choose the columns of the node table", KEYS_ALWAYS, run_columns, complete_columns },
+	{ "interval", "SECONDS", "set the poll interval", KEYS_LIVE, run_interval, NULL },
+	{ "theme", "NAME", "change the colour theme", KEYS_ALWAYS, run_theme, complete_theme },
+	{ "write", "FILE", "write an incident report", KEYS_ALWAYS, run_write, NULL },
+	{ "picture", "FILE", "save a screenshot (SVG)", KEYS_ALWAYS, run_picture, NULL },
 };
 #define LINE_COMMANDS (sizeof(line_commands) / sizeof(line_commands[0]))
 
@@ -373,13 +379,13 @@ bool ui_line_command_at(size_t index, struct typed_command *out)
 		return true;
 	}
 	if ((kind = action_at(index - LINE_COMMANDS)) != NULL)
-		*out = (struct typed_command){ kind->name, "", kind->label, KEYS_LIVE };
+		*out = (struct typed_command){ kind->name, "", kind->help, KEYS_LIVE };
 	return kind != NULL;
 }
 
 /* --- names ------------------------------------------------------------------------------------- */
 
-#define NAMES_MAX (CMD_COUNT + LINE_COMMANDS + MENU_ENTRIES_MAX)
+#define NAMES_MAX (CMD_COUNT + LINE_COMMANDS + MENU_ENTRIES_MAX + 2)
 
 static bool has_use(const struct ui *ui, enum key_use use)
 {
@@ -391,18 +397,21 @@ static bool is_there(const struct ui *ui, const struct key_binding *b)
 	return has_use(ui, b->use) && !key_binding_is_missing(b, ui_screens_missing());
 }
 
-/* Those that have a use here: the others are neither offered nor in the way of short forms. */
+/* Those that have a use here: the others are neither offered nor in the way of short forms. They are in the
+ * order of the list, the most useful first; a name may occur twice. */
 static size_t all_names(const struct ui *ui, const char *out[NAMES_MAX])
 {
 	size_t count = 0;
+	out[count++] = key_binding_of(CMD_FAILOVER)->name;
+	out[count++] = key_binding_of(CMD_CKQUORUM)->name;
 	for (size_t i = 0; i < LINE_COMMANDS; i++)
 		if (has_use(ui, line_commands[i].use))
 			out[count++] = line_commands[i].name;
+	for (size_t i = 0; action_at(i) != NULL && count < NAMES_MAX; i++)
+		out[count++] = action_at(i)->name;
 	for (size_t i = 0; i < key_binding_count && count < NAMES_MAX; i++)
 		if (is_there(ui, &key_bindings[i]))
 			out[count++] = key_bindings[i].name;
-	for (size_t i = 0; action_at(i) != NULL && count < NAMES_MAX; i++)
-		out[count++] = action_at(i)->name;
 	return count;
 }
 
@@ -506,25 +515,65 @@ void ui_line_run(struct ui *ui, const char *text)
 	buf_free(&err);
 }
 
-void ui_line_complete(void *user, const char *text, struct line_candidates *out)
+/* --- the list ---------------------------------------------------------------------------------- */
+
+static struct line_detail detail_of(const struct ui *ui, const char *name)
 {
-	const struct ui *ui = user;
-	const char *names[NAMES_MAX], *word = text + strspn(text, " :");
-	size_t len = strcspn(word, " "), count = all_names(ui, names);
-	out->start = (size_t)(word - text);
-	if (word[len] == '\0') {
-		for (size_t i = 0; i < count; i++)
-			line_candidates_add(out, names[i], word, len);
-		return;
+	const struct line_command *c = command_named(name);
+	const struct key_binding *b = key_binding_named(name, strlen(name));
+	uint32_t key = b != NULL ? ui->app->options->config.keys.keys[b->command][0] : KEYC_NONE;
+	struct line_detail d = { .argument = "", .help = b != NULL ? b->help : "" };
+	if (c != NULL)
+		d = (struct line_detail){ .argument = c->argument, .help = c->help,
+					  .needs_argument = b == NULL && c->argument[0] != '[' };
+	for (size_t i = 0; d.help[0] == '\0' && i < action_kind_count; i++)
+		if (strcmp(action_kinds[i]->name, name) == 0)
+			d.help = action_kinds[i]->help;
+	if (key != KEYC_NONE)
+		key_name(key, d.key);
+	return d;
+}
+
+static void list_commands(const struct ui *ui, const char *typed, struct line_candidates *out)
+{
+	const char *names[NAMES_MAX];
+	struct line_detail details[NAMES_MAX];
+	size_t count = all_names(ui, names);
+	for (size_t i = 0; i < count; i++) {
+		details[i] = detail_of(ui, names[i]);
+		line_candidates_add_command(out, names[i], &details[i], typed);
 	}
+	for (size_t i = 0; i < count; i++)
+		line_candidates_search(out, names[i], &details[i], typed);
+}
+
+/* The command with an argument that this word names or abbreviates; or NULL. */
+static const struct line_command *command_typed(const struct ui *ui, const char *word, size_t len)
+{
+	const char *names[NAMES_MAX];
 	struct buf err = BUF_INIT;
 	char typed[PROMPT_BYTES];
 	snprintf(typed, sizeof(typed), "%.*s", (int)len, word);
-	const char *name = name_in_full(typed, names, count, &err);
-	const struct line_command *c = name != NULL ? command_named(name) : NULL;
+	const char *name = name_in_full(typed, names, all_names(ui, names), &err);
 	buf_free(&err);
+	return name != NULL ? command_named(name) : NULL;
+}
+
+void ui_line_complete(void *user, const char *text, struct line_candidates *out)
+{
+	struct ui *ui = user;
+	const char *word = text + strspn(text, " :");
+	size_t len = strcspn(word, " ");
+	const struct line_command *c = word[len] != '\0' ? command_typed(ui, word, len) : NULL;
+	if (c == NULL) {
+		out->start = (size_t)(word - text);
+		list_commands(ui, word, out);
+		return;
+	}
 	const char *argument = word + len + strspn(word + len, " ");
 	out->start = (size_t)(argument - text);
-	if (c != NULL && c->complete != NULL)
-		c->complete(user, argument, out);
+	out->command = c->name;
+	out->usage = detail_of(ui, c->name);
+	if (c->complete != NULL && has_use(ui, c->use))
+		c->complete(ui, argument, out);
 }

@@ -9,6 +9,7 @@
 #include "lost_writes/write_store.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "demo/app_demo.h"
 #include "ui/ui_private.h"
 
 #define SET_PREFIX "set-"
@@ -22,6 +23,7 @@ struct action_menu {
 	struct action_context on;
 	const struct action_kind *advised; /* by line 2, whatever is selected: the first entry; or NULL */
 	struct action_context advised_on;
+	uint16_t demo_port; /* of the selected server; 0: it is not one of the demo's */
 };
 
 /* --- entries ----------------------------------------------------------------------------------- */
@@ -50,9 +52,9 @@ static void add_drain(const struct ui *ui, struct action_menu *am, bool selected
 	if (am->menu.count == MENU_ENTRIES_MAX || n == NULL || !endpoint_is_set(&n->addr))
 		return;
 	*e = (struct menu_entry){ .name = DRAIN, .label = "Drain its host",
-				  .help = "before a reboot: each master there is failed over to another host",
+				  .help = "before a reboot: switch every master on this host over to another host",
 				  .needs_confirm = true };
-	text_format(e->command, sizeof(e->command), "a safe failover of each master on %s", n->addr.host);
+	text_format(e->command, sizeof(e->command), "a switchover of each master on %s", n->addr.host);
 	const char *refusal = app_action_refusal(app, &action_failover, &am->on, words);
 	snprintf(e->blocked, sizeof(e->blocked), "%s", refusal != NULL ? refusal : "");
 	am->kinds[am->menu.count] = NULL;
@@ -72,13 +74,13 @@ static void add_give_back(const struct ui *ui, struct action_menu *am, bool sele
 	endpoint_format(&s->old_master, old);
 	if (s->facts.writes > 0) {
 		*e = (struct menu_entry){ .name = GIVE_BACK, .label = "Give writes back",
-					  .help = "what the old master took after the failover: to the new one, or to a file",
+					  .help = "replay the old master's lost writes on the new master, or save them",
 					  .needs_confirm = true };
 		text_format(e->command, sizeof(e->command), "%lld writes of %s",
 			    (long long)(s->facts.state == LOST_WRITES_RESTORED ? s->facts.left : s->facts.writes), old);
 	} else {
 		*e = (struct menu_entry){ .name = GIVE_BACK, .label = "Dismiss lost writes",
-					  .help = "what the old master took after the failover is gone: line 2 need not mention it any more",
+					  .help = "the writes cannot be recovered; remove the warning from the status line",
 					  .needs_confirm = true };
 		text_format(e->command, sizeof(e->command), "writes of %s", old);
 	}
@@ -86,6 +88,17 @@ static void add_give_back(const struct ui *ui, struct action_menu *am, bool sele
 	if (selected)
 		am->menu.selected = am->menu.count;
 	am->menu.count++;
+}
+
+static void add_demo(const struct ui *ui, struct action_menu *am, const char *selected)
+{
+	struct menu *menu = &am->menu;
+	for (size_t i = 0;
+	     menu->count < MENU_ENTRIES_MAX && app_demo_entry(ui->app, am->demo_port, i, &menu->entries[menu->count]); i++) {
+		if (strcmp(menu->entries[menu->count].name, selected) == 0)
+			menu->selected = menu->count;
+		am->kinds[menu->count++] = NULL;
+	}
 }
 
 static void add_action(const struct ui *ui, struct action_menu *am, const struct action_kind *kind,
@@ -130,6 +143,7 @@ static void fill(struct ui *ui, struct action_menu *am)
 	}
 	add_drain(ui, am, strcmp(on_sheet, DRAIN) == 0);
 	add_give_back(ui, am, strcmp(on_sheet, GIVE_BACK) == 0);
+	add_demo(ui, am, on_sheet);
 	say_title(ui, am);
 }
 
@@ -169,6 +183,9 @@ void ui_menu_open(struct ui *ui)
 	if (ui_refuses_past(ui))
 		return;
 	struct action_menu *am = mem_alloc(sizeof(*am));
+	const struct action_context selected = ui_action_context(ui);
+	app_demo_tick(ui->app);
+	am->demo_port = app_demo_port(ui->app, &selected);
 	aim_menu(ui, am);
 	fill(ui, am);
 	preselect(ui, am);
@@ -218,13 +235,14 @@ static void open_selected(struct ui *ui)
 	const struct action_kind *kind =
 		ui->menu->menu.count > 0 ? ui->menu->kinds[ui->menu->menu.selected] : NULL;
 	const char *name = ui->menu->menu.count > 0 ? ui->menu->menu.entries[ui->menu->menu.selected].name : "";
+	uint16_t demo_port = ui->menu->demo_port;
 	/* The entry says why; the line for notices may be behind the menu. */
 	if (ui->menu->menu.count == 0 || ui->replay != NULL)
 		return;
 	ui_menu_close(ui);
 	if (kind != NULL)
 		ui_open_sheet(ui, kind, &on, false);
-	else
+	else if (!app_demo_run(ui->app, demo_port, name))
 		open_other(ui, name, &on);
 }
 

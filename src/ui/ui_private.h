@@ -73,8 +73,8 @@ struct ui {
 	bool picture_due;         /* the next frame is saved ... */
 	char picture_path[REPORT_PATH_BYTES]; /* ... there; "": under a name of its own */
 	bool help;
-	int help_scroll;
-	struct help_places help_places;
+	enum help_topic help_topic;
+	int help_scroll, help_scroll_max;
 	bool prompting;
 	struct prompt prompt;
 	bool lining;              /* the `:` line is open */
@@ -104,6 +104,7 @@ struct ui {
 	ev_timer rest;            /* of an escape sequence */
 	ev_signal on_winch, on_cont, on_tstp;
 	bool headless;
+	int64_t discovery_ends_ms; /* at the latest; 0: it has ended */
 	struct ui_replay *replay; /* NULL live */
 	struct history_replay *past; /* what is shown instead of the present; NULL: the present */
 	struct past_search *past_search; /* for a file of the history; NULL: none runs */

@@ -10,13 +10,13 @@
 const struct ui_screen ui_screens[] = {
 	{ '1', CMD_SCREEN_1, "Dashboard", "Dash", NULL, false },
 	{ '2', CMD_SCREEN_2, "Topology", "Topo", &topology_view, true },
-	{ '3', CMD_SCREEN_3, "Replication", "Repl", &replication_view, true },
+	{ '3', CMD_SCREEN_3, "Replication", "Lag", &replication_view, true },
 	{ '4', CMD_SCREEN_4, "Slots", "Slots", &slots_view, true },
 	{ '5', CMD_SCREEN_5, "Events", "Events", &events_view, true },
-	{ '6', CMD_SCREEN_6, "Agreement", "Agree", &agreement_view, false },
+	{ '6', CMD_SCREEN_6, "Quorum", "Quorum", &agreement_view, false },
 	{ '7', CMD_SCREEN_7, "Nodes", "Nodes", &nodes_view, false },
 	{ '8', CMD_SCREEN_8, "Doctor", "Doctor", &doctor_view, false },
-	{ '9', CMD_SCREEN_9, "Failovers", "Fails", &failovers_view, false },
+	{ '9', CMD_SCREEN_9, "Failovers", "History", &failovers_view, false },
 	{ '0', CMD_SCREEN_0, "Fleet", "Fleet", &fleet_view, false },
 	{ '\0', CMD_NONE, "Node", "Node", &node_view, true }, /* SCREEN_NODE: of the node in the context */
 	{ '\0', CMD_NONE, "Last failover", "Failover", &last_failover_view, true }, /* a pane alone */
@@ -82,15 +82,22 @@ void ui_screens_close(struct ui *ui)
 		view_free(ui->views[i]);
 }
 
-/* 80 columns have room for all names but one: first goes a screen that has nothing to show here. */
-static int tab_spare(const struct ui *ui, enum command cmd)
+static bool tab_applies(const struct ui *ui, size_t screen)
 {
 	const struct deployment *d = model_deployment(ui_model(ui), ui->deployment_id);
-	if (cmd == CMD_SCREEN_0)
-		return model_deployment_count(ui_model(ui)) < 2 ? 4 : 0;
-	if (cmd == CMD_SCREEN_4)
-		return d == NULL || d->kind != KIND_CLUSTER ? 3 : 0;
-	return cmd == CMD_SCREEN_2 ? 2 : cmd == CMD_SCREEN_3 ? 1 : 0; /* the dashboard has them, too */
+	const struct view_ops *ops = ui_screens[screen].ops;
+	if (ops == &fleet_view)
+		return model_deployment_count(ui_model(ui)) > 1;
+	return ops == NULL || ops->applies == NULL || ops->applies(d != NULL ? d->kind : KIND_UNKNOWN);
+}
+
+/* 80 columns have room for all names but one. A screen that does not apply is left out first, then
+ * one that is also on the dashboard. */
+static int tab_spare(enum command cmd, bool applies)
+{
+	if (!applies)
+		return cmd == CMD_SCREEN_0 ? 5 : 4;
+	return cmd == CMD_SCREEN_2 ? 3 : cmd == CMD_SCREEN_3 ? 2 : cmd == CMD_SCREEN_0 ? 1 : 0;
 }
 
 size_t ui_tabs(const struct ui *ui, struct tab out[SCREEN_COUNT], size_t *active)
@@ -102,9 +109,10 @@ size_t ui_tabs(const struct ui *ui, struct tab out[SCREEN_COUNT], size_t *active
 			continue;
 		if (i == shown)
 			*active = count;
+		bool applies = tab_applies(ui, i);
 		out[count++] = (struct tab){ ui_screens[i].key, ui_screens[i].name,
 					     ui_screens[i].short_name,
-					     i == shown ? 0 : tab_spare(ui, ui_screens[i].command) };
+					     i == shown ? 0 : tab_spare(ui_screens[i].command, applies), !applies };
 	}
 	return count;
 }

@@ -87,7 +87,11 @@ static const struct golden_case golden_cases[] = {
 	/* --- help ------------------------------------------------------------------------------------ */
 	{ "help-80", "sentinel-manual", NULL, 0, 2000, 80, 24, COLOUR, "?", 0 },
 	{ "help-80-end-mono", "sentinel-manual", NULL, 0, 2000, 80, 24, MONO, "?G", 0 },
-	{ "help-80-keys", "sentinel-manual", NULL, 0, 2000, 80, 24, ASCII, "?<Tab>", 0 },
+	{ "help-80-legend", "sentinel-manual", NULL, 0, 2000, 80, 24, ASCII, "?<Tab>", 0 },
+	{ "help-80-commands", "sentinel-manual", NULL, 0, 2000, 80, 24, COLOUR, "?<S-Tab>", 0 },
+	{ "commands-80", "sentinel-manual", NULL, 0, 2000, 80, 24, COLOUR, ":", 0 },
+	{ "commands-search-80-mono", "sentinel-manual", NULL, 0, 2000, 80, 24, MONO, ":sentinel<Down>", 0 },
+	{ "commands-argument-40", "sentinel-manual", NULL, 0, 2000, 40, 10, ASCII, ":screen <Down>", 0 },
 	{ "help-120", "sentinel-manual", NULL, 0, 2000, 120, 36, COLOUR, "?", 0 },
 	{ "help-200-ascii", "sentinel-manual", NULL, 0, 2000, 200, 60, ASCII, "?", 0 },
 	{ "help-40", "sentinel-manual", NULL, 0, 2000, 40, 10, COLOUR, "?", 0 },

@@ -92,8 +92,6 @@ data_password=$(awk '$1 == "data" { print $2 }' "$FOLDER/passwords")
 master=$(port_of master)
 
 wait_screen "┌ Topology" 60 # from then on it reads keys
-screen_keys '<'
-check "there is no history, since it is a demo" wait_screen 'there is no history: a demo keeps none' 60
 equal "the folder is private" 700 "$(stat -c %a "$FOLDER")"
 check "no file of it can be read by others" [ -z "$(find "$FOLDER" -type f -perm /077)" ]
 check "a node without the password refuses" \
@@ -128,6 +126,26 @@ check "demo-break pause" "$BREAK" pause "$replica"
 wait_equal 60 "the paused node is paused" paused node_state "$replica"
 check "demo-break resume" "$BREAK" resume "$replica"
 wait_equal 60 "the resumed node runs" running node_state "$replica"
+
+# menu_runs LABEL KEY...: opens the menu, moves from its last entry to that one, and runs it.
+menu_runs() {
+	screen_keys a G "${@:2}"
+	wait_screen "> Demo: $1 .*:$replica" 60 && screen_keys Enter
+}
+other_nodes() {
+	grep -v "^$replica " "$FOLDER/nodes.txt"
+}
+others=$(other_nodes)
+type_line "node 127.0.0.1:$replica"
+for step in 'hang paused k' 'resume running k' 'kill down k k' 'restart running'; do
+	read -ra words <<<"$step"
+	check "the menu offers ${words[0]}" menu_runs "${words[0]}" "${words[@]:2}"
+	wait_equal 60 "the selected server is then ${words[1]}" "${words[1]}" node_state "$replica"
+done
+equal "no other server was touched" "$others" "$(other_nodes)"
+screen_keys '<'
+check "< goes back in time" wait_screen "$PAST" 60
+check "the history is not in the state directory" [ -z "$(find "$WORK" -path '*/.local/state/*' -type f)" ]
 
 check "demo-break pause once more" "$BREAK" pause "$replica"
 wait_for 60 "all processes" note_pids 9

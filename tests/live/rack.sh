@@ -73,7 +73,7 @@ fail_rack() {
 	wait_equal 60 "$size: each node is in the log" 200 named_with +link-lost
 	sim_do back rack 1
 	wait_check 60 "$size: all are back" screen_has "$ALL_NODES"
-	check "$size: and all is well again" wait_screen ' (OK|RECOVERED|RECOVERING) |FAILOVER .* is master' 60
+	check "$size: and all is well again" wait_screen ' (OK|RECOVERED|RECOVERING) |(FAILOVER|SWITCHOVER) .* is master' 60
 	check "$size: $(most_in_a_second) events in a second at most" [ "$(most_in_a_second)" -le 10 ]
 	screen_stop
 }

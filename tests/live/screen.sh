@@ -238,9 +238,9 @@ close_sheet
 screen_redoubt 80x24 "$TARGET"
 wait_screen 'failover ok|if it fails' 30
 equal "--read-only: epochs as before" "$before" "$(epochs)"
-check "? begins with the signs" pressed '?' 'nothing is wrong'
-check "Tab goes to the keys" pressed Tab 'Screens'
-check "help scrolls" pressed NPage 'failover sheet|ckquorum|filter the focused'
+check "? begins with the keys" pressed '?' 'Screens'
+check "Tab goes to the legend" pressed Tab 'needs attention'
+check "help scrolls" pressed NPage 'READ-ONLY RO'
 close_sheet
 for key in 2:Topology 3:Replication 5:Events; do
 	screen_keys "${key%:*}"
@@ -412,7 +412,7 @@ wait_screen 'failover ok|if it fails' 30
 check "[keys]: the hints have the new ones" wait_screen 'F failover.*F2 help' 30
 screen_keys f '?' F2
 check "[keys]: F2 is help, f and ? are nothing" wait_screen 'Esc closes' 30
-check "[keys]: the help has the new ones" eval "screen_keys Tab NPage NPage; wait_screen ' F +fail over the selection' 30"
+check "[keys]: the help has the new ones" wait_screen ' F +failover or switchover' 30
 screen_keys Escape F
 check "[keys]: F opens the sheet" wait_screen 'Type .* to go ahead' 30
 close_sheet

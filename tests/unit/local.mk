@@ -141,6 +141,7 @@ UNIT_TESTS += \
 	tests/unit/sentinel/test_agreement_masters \
 	tests/unit/sentinel/test_faults \
 	tests/unit/status_line/test_advice \
+	tests/unit/status_line/test_discovery \
 	tests/unit/status_line/test_first_poll \
 	tests/unit/status_line/test_headline \
 	tests/unit/status_line/test_headline_many_down \

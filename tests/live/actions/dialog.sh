@@ -6,7 +6,7 @@ PROMPT='to go ahead'         # the dialog accepts a confirmation
 BLOCKED='Cannot be done now' # it does not
 NOT_SENT='not sent'          # Enter was rejected
 WRONG_NAME='another name'    # because of the text that was typed
-MENU='Enter opens its sheet'
+MENU='Enter opens a dialog'
 GRACEFUL='\[safe\]' IMMEDIATE='\[at once\]' COORDINATED='\[COORDINATED\]' # the selected failover mode
 
 # prompt_for NAME: prints the regex of the prompt that asks for this name.

@@ -28,7 +28,8 @@ HARMS = {
     "master": "a healthy master was replaced: {}",
     "applications": "applications fail that worked before: {}",
 }
-PROMISE = re.compile(r"to do: wait\b|\babout to\b|^FAILOVER .*(takes over|being chosen)|will replace it|(?<!reply )within \d+ s|can start in|"
+PROMISE = re.compile(r"to do: wait\b|\babout to\b|"
+                     r"^(?:FAILOVER|SWITCHOVER) .*(takes over|being chosen)|will replace it|(?<!reply )within \d+ s|can start in|"
                      r"for another \d+ s|\d+ s left")
 TIME = r"(?:(\d+) m )?(\d+) s"
 NAMED_TIME = re.compile(rf"(?:within|start in|another|wait) {TIME}|{TIME} left")

@@ -164,6 +164,7 @@ static void one_successor(const struct moment *m)
 
 			if (named[0] && strcmp(named, next) != 0 &&
 			    strncmp(s->text, "FAILOVER", 8) != 0 &&
+			    strncmp(s->text, "SWITCHOVER", 10) != 0 &&
 			    speaks_of(m, s, master_addr(master)))
 				contradict(m, "forecast", next[0] ? next : "none", s->output,
 					   s->text);

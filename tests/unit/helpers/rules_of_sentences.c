@@ -46,7 +46,9 @@ static bool is_same_sentence(const struct moment *m, const char *a, const char *
 static bool is_news(const char *headline)
 {
 	return strncmp(headline, "RECOVER", 7) == 0 || strncmp(headline, "OK ", 3) == 0 ||
-	       (strncmp(headline, "FAILOVER ", 9) == 0 && strstr(headline, " is master "));
+	       ((strncmp(headline, "FAILOVER ", 9) == 0 ||
+		 strncmp(headline, "SWITCHOVER ", 11) == 0) &&
+		strstr(headline, " is master "));
 }
 
 static void headline_is_an_alert(const struct moment *m)

@@ -143,7 +143,7 @@ static void take_headline(struct moment *m, const char *output, const char *line
 /* The screen's second line: the headline, with what to do. */
 static void say_second_line(struct moment *m, struct screen *s, const struct view_context *c)
 {
-	static const struct tab tab = {'1', "Dashboard", "Dash", 0};
+	static const struct tab tab = {'1', "Dashboard", "Dash", 0, false};
 	struct pane whole = pane_whole(s), two = pane_sub(&whole, 0, 0, 2, SCREEN_WIDTH);
 	struct buf drawn = BUF_INIT;
 

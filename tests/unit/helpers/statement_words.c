@@ -145,7 +145,8 @@ enum claim claim_in(const char *text)
 	    "redoubt_failover_possible 0", NULL};
 
 	/* Of one that runs it is not asked whether it can. */
-	if (strstr(text, "FAILOVER") || strstr(text, "failover running"))
+	if (strstr(text, "FAILOVER") || strstr(text, "SWITCHOVER") ||
+	    strstr(text, "failover running"))
 		return CLAIMS_NOTHING;
 	if (has_one_of(text, denials) || lacks_votes(text))
 		return DENIES_FAILOVER;

@@ -409,11 +409,11 @@ static inline char *draw_fresh(const struct view_ops *ops, const struct world *w
 	return text;
 }
 
-static const struct tab tabs[] = {{'1', "Dashboard", "Dash", 0},
-				  {'2', "Topology", "Topo", 0},
-				  {'3', "Replication", "Repl", 0},
-				  {'4', "Slots", "Slots", 0},
-				  {'5', "Events", "Events", 0}};
+static const struct tab tabs[] = {{'1', "Dashboard", "Dash", 0, false},
+				  {'2', "Topology", "Topo", 0, false},
+				  {'3', "Replication", "Repl", 0, false},
+				  {'4', "Slots", "Slots", 0, false},
+				  {'5', "Events", "Events", 0, false}};
 
 /* What the program shows: header, dashboard, footer. */
 static inline char *draw_dashboard(const struct view_context *c, int height, int width, bool ascii,

@@ -42,7 +42,7 @@ static enum line_result type(struct typing *t, const char *text)
 	enum line_result result = LINE_IGNORED;
 	assert_true(keys_parse(text, keys, 64, &count));
 	for (size_t i = 0; i < count; i++)
-		result = line_key(&t->line, keys[i], complete, &t->asked);
+		result = line_key(&t->line, keys[i]);
 	return result;
 }
 
@@ -56,7 +56,7 @@ static void shows(struct typing *t, const char *keys, const char *text)
 static struct typing *open_line(void)
 {
 	struct typing *t = calloc(1, sizeof(*t));
-	line_open(&t->line);
+	line_open(&t->line, complete, &t->asked);
 	return t;
 }
 
@@ -71,17 +71,16 @@ static void test_completion(void **state)
 	struct typing *t = open_line();
 	(void)state;
 	shows(t, "fi<Tab>", "filter");
-	assert_int_equal(line_height(&t->line), 1); /* one only: nothing to choose */
+	assert_int_equal(t->line.candidates.count, 1); /* one only: nothing to choose */
 	shows(t, "<C-u>s<Tab>", "s");
 	assert_int_equal(t->line.candidates.count, 4);
-	assert_int_equal(line_height(&t->line), 2);
 	shows(t, "<Tab>", "screen");
 	shows(t, "<Tab><Tab>", "sort");
 	shows(t, "<Tab>", "sort-reverse");
 	shows(t, "<Tab>", "screen"); /* around */
 	shows(t, "<S-Tab>", "sort-reverse");
 	shows(t, "x", "sort-reversex"); /* any other key goes on from there */
-	assert_int_equal(line_height(&t->line), 1);
+	assert_int_equal(t->line.candidates.count, 0);
 	shows(t, "<C-u>so<Tab>", "sort"); /* as far as all agree */
 	shows(t, "<C-u>S<Tab><Tab>", "screen"); /* either case */
 	shows(t, "<C-u>x<Tab>", "x");
@@ -127,13 +126,13 @@ static void test_history(void **state)
 	assert_int_equal(type(t, "<Up>"), LINE_IGNORED);
 	assert_int_equal(type(t, "one<Enter>"), LINE_RUN);
 	assert_string_equal(t->line.prompt.text, "one");
-	line_open(&t->line);
+	line_open(&t->line, complete, &t->asked);
 	type(t, "two<Enter>");
-	line_open(&t->line);
+	line_open(&t->line, complete, &t->asked);
 	type(t, "two<Enter>"); /* again: kept once */
-	line_open(&t->line);
+	line_open(&t->line, complete, &t->asked);
 	type(t, "  <Enter>"); /* nothing: not kept */
-	line_open(&t->line);
+	line_open(&t->line, complete, &t->asked);
 	shows(t, "new", "new");
 	shows(t, "<Up>", "two");
 	shows(t, "<C-p>", "one");
@@ -144,7 +143,7 @@ static void test_history(void **state)
 	shows(t, "<Up>s", "twos");
 	assert_int_equal(type(t, "<Enter>"), LINE_RUN);
 	for (int i = 0; i < LINE_HISTORY + 5; i++) {
-		line_open(&t->line);
+		line_open(&t->line, complete, &t->asked);
 		snprintf(text, sizeof(text), "n%d<Enter>", i);
 		type(t, text);
 	}
@@ -159,7 +158,7 @@ static void test_leaving(void **state)
 	(void)state;
 	assert_int_equal(type(t, "abc<Esc>"), LINE_LEFT);
 	assert_int_equal(t->line.history_count, 0);
-	line_open(&t->line);
+	line_open(&t->line, complete, &t->asked);
 	assert_int_equal(type(t, "a<BS>"), LINE_EDITED);
 	assert_int_equal(type(t, "<BS>"), LINE_LEFT); /* nothing left to take back */
 	close_line(t);
@@ -201,20 +200,57 @@ static void test_drawing(void **state)
 	char *text;
 	(void)state;
 	type(t, "s<Tab>");
-	text = drawn(t, 2, 60);
-	assert_string_equal(text, " screen  slot  sort  sort-reverse\n:s\n");
+	text = drawn(t, 3, 60);
+	assert_non_null(strstr(text, "  screen\n  slot "));
+	assert_non_null(strstr(text, "\n:s\n"));
 	free(text);
 	type(t, "<S-Tab>");
 	text = drawn(t, 2, 20); /* the chosen one is in sight */
-	assert_non_null(strstr(text, "sort-reverse"));
+	assert_non_null(strstr(text, "> sort-reverse"));
 	free(text);
 	for (int width = 1; width < 40; width++)
-		for (int height = 1; height < 4; height++)
+		for (int height = 1; height < 9; height++)
 			free(drawn(t, height, width));
 	type(t, "<C-u>x<Tab>");
 	text = drawn(t, 2, 60);
-	assert_string_equal(text, " nothing starts with that\n:x\n");
+	assert_string_equal(text, "  no matching command\n:x\n");
 	free(text);
+	close_line(t);
+}
+
+static void complete_described(void *user, const char *text, struct line_candidates *out)
+{
+	static const char *const names[] = { "roll", "node", "up" };
+	static const struct line_detail details[] = {
+		{ .help = "rolling restart or upgrade" },
+		{ .help = "show a node", .argument = "ADDRESS", .needs_argument = true },
+		{ .help = "move up", .key = "k" },
+	};
+	(void)user;
+	for (size_t i = 0; i < 3; i++)
+		line_candidates_add_command(out, names[i], &details[i], text);
+	for (size_t i = 0; i < 3; i++)
+		line_candidates_search(out, names[i], &details[i], text);
+}
+
+static void test_search(void **state)
+{
+	struct typing *t = open_line();
+	(void)state;
+	line_open(&t->line, complete_described, NULL);
+	char *text = drawn(t, 8, 80);
+	assert_non_null(strstr(text, "node ADDRESS         show a node"));
+	free(text);
+	shows(t, "u<Down>", "up"); /* names come before descriptions */
+	shows(t, "<Down><Down>", "roll");
+	shows(t, "<Up><Up>", "u");
+	shows(t, "<Tab>", "up");
+	shows(t, "<C-u>Upgrade rest<Tab>", "roll");
+	assert_int_equal(type(t, "<C-u>show<Down><Enter>"), LINE_EDITED); /* waits for the argument */
+	assert_string_equal(t->line.prompt.text, "node ");
+	/* Without a choice, Enter runs the typed text, never a match. */
+	assert_int_equal(type(t, "<C-u>upgrade<Enter>"), LINE_RUN);
+	assert_string_equal(t->line.prompt.text, "upgrade");
 	close_line(t);
 }
 
@@ -224,7 +260,7 @@ int main(void)
 		cmocka_unit_test(test_completion), cmocka_unit_test(test_arguments),
 		cmocka_unit_test(test_long_line),  cmocka_unit_test(test_history),
 		cmocka_unit_test(test_leaving),	   cmocka_unit_test(test_what_was_meant),
-		cmocka_unit_test(test_drawing),
+		cmocka_unit_test(test_drawing),    cmocka_unit_test(test_search),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

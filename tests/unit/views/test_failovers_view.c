@@ -99,6 +99,7 @@ static struct failover_record *manual_add(struct world *w, enum failover_cause c
 	step(f, STEP_ENDED, t + 2000, 0, 1);
 	f->demoted_ms = t + 11000;
 	f->stray_bytes = 14800;
+	f->old_heard = true;
 	f->phase = PHASE_ENDED;
 	f->over = true;
 	f->over_ms = t + 2000;
@@ -222,16 +223,17 @@ static void test_list(void **state)
 	assert_int_equal(v->list.ids[4], 1);
 	text = draw_view(v, &c, 60, 200, false);
 	/* Whoever never lost its master has no outage that would be the median. */
-	assert_has(text, "5 failovers: 4 crash, 1 by redoubt; unwritable median 8.5 s, worst 9.0 s; "
+	assert_has(text, "5 failovers: 4 crash, 1 switchover; unwritable median 8.5 s, worst 9.0 s; "
 			 "1 running; 1 given up");
 	assert_has(line_with(text, "runs: promoting"), "runs: promoting 1.8 s");
-	assert_has(line_with(text, "redoubt ann"), "10.0.0.1:6379 → 10.0.0.2:6379");
-	assert_has(line_with(text, "redoubt ann"), "none");
+	assert_has(line_with(text, "switchover by ann"), "10.0.0.1:6379 → 10.0.0.2:6379");
+	assert_has(line_with(text, "switchover by ann"), "none");
 	assert_has(line_with(text, "given up: no replica can be promoted"), "3.1 s");
 	free(text);
 	text = draw_view(v, &c, 24, 80, true);
 	assert_has(text, "runs: promoting 1.8 s");
-	assert_has(line_with(text, "10 s"), "10.0.0.1:6379");
+	assert_has(line_with(text, "10 s"), "10.0.0.1 > 10.0.0.2");
+	assert_has(text, "mymaster switchover 10.0.0.1");
 	free(text);
 	text = draw_view(v, &c, 10, 40, true);
 	assert_has(text, "mymaster");
@@ -300,7 +302,7 @@ static void test_two_masters(void **state)
 	assert_has(text, "15 kB written to the old master meanwhile were LOST");
 	assert_has(line_with(text, "|old demoted"), "11000");
 	assert_has(text, "the old master answered all the time");
-	assert_has(text, "started by hand by ann from 192.0.2.7");
+	assert_has(text, "switchover by ann from 192.0.2.7");
 	assert_lacks(text, "|no master ");
 	assert_lacks(text, "unwritable");
 	free(text);
@@ -602,9 +604,22 @@ static void test_a_shard_is_told(void **state)
 	end(&w, v);
 }
 
+static void test_dead_master_is_no_switchover(void **state)
+{
+	struct world w = failovers_world();
+	struct failover_record *f = manual_add(&w, CAUSE_REDOUBT, T0 + 1000);
+
+	(void)state;
+	assert_string_equal(failover_cause_words(f), "switchover");
+	f->step_ms[STEP_LOST] = T0;
+	assert_string_equal(failover_cause_words(f), "manual");
+	model_free(w.m);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(test_dead_master_is_no_switchover),
 	    cmocka_unit_test(test_a_shard_is_told),
 	    cmocka_unit_test(test_every_size), cmocka_unit_test(test_list),
 	    cmocka_unit_test(test_one_clock),  cmocka_unit_test(test_two_masters),

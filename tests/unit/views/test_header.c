@@ -36,7 +36,8 @@ static void test_header_and_footer(void **state)
 	assert_has(text, "3 sentinels");
 	assert_has(text, " OK  clients can write. 10.0.0.1 is master");
 	assert_has(text, "2 Topology");
-	assert_has(text, "f failover  a actions");
+	assert_has(text, "f failover  c ckquorum  a actions  : commands");
+	assert_has(text, "? help");
 	assert_has(text, "q quit");
 	free(text);
 	c.read_only = true;
@@ -83,7 +84,7 @@ static void test_header_and_footer(void **state)
 	shown_message(&w, 0, "+try-failover");
 	c = context(&w);
 	text = draw_chrome(&c, 12, 80);
-	assert_has(text, " FAILOVER  of 10.0.0.1: a replica is being chosen");
+	assert_has(text, " SWITCHOVER  of 10.0.0.1: a replica is being chosen");
 	assert_lacks(text, "failover running");
 	free(text);
 	model_free(w.m);

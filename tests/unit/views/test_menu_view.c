@@ -41,7 +41,7 @@ static void all_entries(void **state)
 		assert_has(text, m.entries[i].command);
 	assert_has(text, "Actions  mymaster");
 	assert_has(text, "> An action");
-	assert_has(text, "Goes to 127.0.0.1:26370");
+	assert_has(text, "Target: 127.0.0.1:26370");
 	assert_has(text, "what it is for");
 	assert_has(text, "nothing is sent yet");
 	/* Without colour too. */
@@ -57,7 +57,7 @@ static void whole_reason(void **state)
 	(void)state;
 	assert_has(text, "Not now: only 2 Sentinels answer");
 	assert_has(text, "of a small screen");
-	assert_null(strstr(text, "Goes to"));
+	assert_null(strstr(text, "Target:"));
 	free(text);
 }
 

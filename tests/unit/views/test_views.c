@@ -265,11 +265,11 @@ static void test_keys(void **state)
 static void check_help(bool replay)
 {
 	struct view_context c = {.notice = "", .replay = replay};
-	struct screen *s = open_screen(help_height(&c, 80), 80, false);
+	struct screen *s = open_screen(help_height(&c, HELP_KEYS, 80), 80, false);
 	struct pane p = pane_whole(s);
 	struct buf out = BUF_INIT;
 
-	help_draw(&p, &c, 0);
+	help_draw(&p, &c, HELP_KEYS, 0);
 	screen_frame_end(s);
 	screen_dump(s, &out, false);
 	dumped("help", buf_str(&out));
@@ -280,7 +280,7 @@ static void check_help(bool replay)
 			assert_null(strstr(buf_str(&out), b->help));
 			continue;
 		}
-		const char *line = line_with(strstr(buf_str(&out), "Screens"), b->help);
+		const char *line = line_with(buf_str(&out), b->help);
 
 		for (size_t k = 0; k < KEYS_A_COMMAND && b->keys[k]; k++) {
 			char name[16];
@@ -296,11 +296,11 @@ static void check_help(bool replay)
 static void check_help_words(int width)
 {
 	struct view_context c = {.notice = "", .missing_screens = 1u << 8};
-	struct screen *s = open_screen(help_height(&c, width), width, false);
+	struct screen *s = open_screen(help_height(&c, HELP_KEYS, width), width, false);
 	struct pane p = pane_whole(s);
 	struct buf out = BUF_INIT;
 
-	assert_int_equal(help_draw(&p, &c, 0).most, 0);
+	assert_int_equal(help_draw(&p, &c, HELP_KEYS, 0), 0);
 	screen_frame_end(s);
 	screen_dump(s, &out, false);
 	for (size_t i = 0; i < key_binding_count && width >= 40; i++) {
@@ -345,10 +345,10 @@ static void test_help_lists_every_key(void **state)
 		check_help_words(width);
 	s = open_screen(6, 30, false); /* scrolled too far shows the end */
 	p = pane_whole(s);
-	help_draw(&p, &c, 1000);
+	help_draw(&p, &c, HELP_KEYS, 1000);
 	screen_frame_end(s);
 	screen_dump(s, &out, false);
-	assert_has(buf_str(&out), "quit");
+	assert_has(buf_str(&out), "Ctrl-O");
 	screen_close(s);
 	buf_free(&out);
 }
