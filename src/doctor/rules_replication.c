@@ -21,7 +21,7 @@ static bool behind(const struct doctor_ctx *e, const struct node *n, char *text)
 
 	if (!doctor_is_data_node(n) || n->info.role != ROLE_REPLICA)
 		return false;
-	lag_of_now(e->m, n, e->now_ms, &lag);
+	lag_shown(e->m, n, e->now_ms, &lag);
 	if (lag.bytes > BEHIND_BYTES) {
 		text_format(text, FINDING_TEXT_BYTES, "%s behind its master",
 			    units_bytes(lag.bytes, bytes));

@@ -35,7 +35,7 @@ void find_resync_risk(const struct model *m, const struct node *n, int64_t now_m
 
 	if (n->info_at_ms == 0 || n->info.role != ROLE_REPLICA)
 		return;
-	lag_of(m, n, now_ms, &lag);
+	lag_measured(m, n, now_ms, &lag);
 	lag_forecast_of(m, n, &lag, &o);
 	if (!lag.syncing && lag_forecast_is_resync(&o))
 		problem_add(list, lag_forecast_problem(&o).kind, n, 0)->needed = o.in_ms;

@@ -129,7 +129,7 @@ static void find_thresholds(const struct model *m, const struct node *n, int64_t
 		problem_add(list, PROBLEM_MEMORY_ABOVE, n, 0)->count = a->memory_warning_percent;
 	if (f->role != ROLE_REPLICA)
 		return;
-	lag_of(m, n, now_ms, &lag);
+	lag_measured(m, n, now_ms, &lag);
 	bool grave = a->lag_critical_bytes > 0 && lag.bytes > a->lag_critical_bytes;
 	if (grave || (a->lag_warning_bytes > 0 && lag.bytes > a->lag_warning_bytes)) {
 		struct problem *p = problem_add(list, PROBLEM_BEHIND, n, 0);

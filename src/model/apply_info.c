@@ -8,6 +8,7 @@
 #include "clients/client_errors.h"
 #include "clients/clients.h"
 #include "replication/catch_up.h"
+#include "replication/lag_meter.h"
 #include "model/connect_probe.h"
 #include "model/store.h"
 #include "model/series.h"
@@ -169,9 +170,6 @@ static void apply_listed_replica(struct model *m, struct node *master,
 	n->lag_now_bytes = bytes;
 	n->lag_now_s = online ? lag_s : FACT_UNKNOWN;
 	n->lag_at_ms = at_ms;
-	history_add(&n->lag_bytes, at_ms, bytes);
-	if (bytes != FACT_UNKNOWN)
-		series_add(n, SERIES_LAG, (double)bytes, at_ms);
 }
 
 /* A cluster's replica may become known only after its master listed it. */
@@ -340,6 +338,7 @@ void apply_info(struct model *m, const struct observation *obs, struct node *n)
 		take_role(n, &n->info, m->now_ms);
 	n->link.rtt_us = obs->rtt_us;
 	series_note(n, m->now_ms);
+	lag_meter_update(m, n);
 	surges_note(m, n);
 	client_errors_log(m, n);
 	/* A single server lists nobody: its own answer completes the set. */

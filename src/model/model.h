@@ -144,6 +144,19 @@ struct sync_state {
 	int64_t skipped, skipped_ms; /* commands of its master that it failed at, and when it did last; 0: none */
 };
 
+/* A replica's measured lag: replication/lag_meter.h. */
+#define LAG_MARKS 4
+struct offset_mark { int64_t at_ms, offset; };
+struct lag_meter {
+	uint32_t master_id;      /* the node that the marks belong to */
+	bool known;              /* bytes and delay_ms are valid */
+	uint8_t mark_count;
+	struct offset_mark marks[LAG_MARKS]; /* the master's offset over time, from the replica's position to now */
+	int64_t period_ms;       /* between the master's last two samples */
+	int64_t sampled_ms;      /* the replica's INFO that was used; 0: none, so bytes is an upper bound */
+	int64_t bytes, delay_ms; /* delay_ms may be FACT_UNKNOWN */
+};
+
 /* Whether a replica keeps up with its master: replication/catch_up.h. */
 struct in_step {
 	bool kept, behind;       /* it reached the last mark in time, or it did not; neither: there was none yet */
@@ -274,8 +287,9 @@ struct node {
 	/* derived from consecutive INFOs */
 	double hit_rate;              /* 0..1, of the last interval with reads; negative unknown */
 	double repl_rate_bytes_s;     /* growth of master_repl_offset; negative unknown */
-	struct history lag_bytes;     /* replica, from its master's view */
-	int64_t lag_now_bytes;        /* FACT_UNKNOWN */
+	struct history lag_bytes;     /* replica: the results of lag_meter */
+	struct lag_meter lag_meter;
+	int64_t lag_now_bytes;        /* not yet acknowledged to its master; FACT_UNKNOWN */
 	int64_t lag_now_s;            /* silence on the link, from the master's view */
 	int64_t lag_at_ms;
 	struct sync_state sync;

@@ -431,6 +431,7 @@ static void take_better_facts(struct node *keep, struct node *drop)
 	keep->is_sentinel |= drop->is_sentinel;
 	if (drop->lag_at_ms > keep->lag_at_ms) {
 		keep->lag_bytes = drop->lag_bytes;
+		keep->lag_meter = drop->lag_meter;
 		keep->lag_now_bytes = drop->lag_now_bytes;
 		keep->lag_now_s = drop->lag_now_s;
 		keep->lag_at_ms = drop->lag_at_ms;
@@ -549,6 +550,7 @@ void node_part(struct model *m, struct node *n)
 	n->said_down = false;
 	n->said_down_ms = 0;
 	n->lag_bytes.count = n->lag_bytes.next = 0;
+	n->lag_meter = (struct lag_meter){ 0 };
 	node_key_addr(m, n, &n->addr);
 }
 

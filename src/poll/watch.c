@@ -368,6 +368,7 @@ void watch_free(struct watch *w)
 	watch_forget_groups(w);
 	ev_prepare_stop(w->config.loop, &w->follow);
 	ev_timer_stop(w->config.loop, &w->slice_timer);
+	ev_timer_stop(w->config.loop, &w->replica_timer);
 	ev_timer_stop(w->config.loop, &w->look_timer);
 	ev_timer_stop(w->config.loop, &w->hurry_timer);
 	ev_timer_stop(w->config.loop, &w->promotion_timer);

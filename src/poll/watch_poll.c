@@ -1,7 +1,8 @@
 /* Asking, by the schedule.
  *
  * A round is one interval. It is cut into slices of about SLICE_NODES nodes, so that a thousand
- * nodes are no long turn of the loop; a small fleet has one slice and one timer event a round. */
+ * nodes are no long turn of the loop; a small fleet has one slice. A master and its replicas share a slice,
+ * and the replicas are polled just after the master, so that their offsets can be compared (lag_meter.h). */
 #include "config.h"
 #include "poll/watch_private.h"
 
@@ -12,6 +13,7 @@
 #include "clients/client_errors.h"
 #include "cluster/open_slots.h"
 #include "health/availability.h"
+#include "replication/lag_meter.h"
 
 #define AWAITED_LINES_MAX 3300 /* of CLUSTER NODES, a round: 33 nodes of a hundred, 3 of a thousand */
 #define SECOND_LOOK_MS 900 /* after the first INFO; beyond a failover's pause, and a writer's next try */
@@ -278,6 +280,17 @@ static unsigned wanted_slices(const struct watch *w)
 	return slices ? (unsigned)slices : 1;
 }
 
+static void assign_slices(struct watch *w)
+{
+	for (size_t i = 0; i < w->entry_count; i++) {
+		struct entry *e = w->entries[i];
+		const struct node *n = model_node(w->config.model, e->id);
+		const struct group *g = n ? model_group(w->config.model, n->group_id) : NULL;
+
+		e->slice = (g && g->member_count <= SLICE_NODES ? g->id : e->id) % w->slices;
+	}
+}
+
 static void begin_round(struct watch *w)
 {
 	unsigned slices = wanted_slices(w);
@@ -291,6 +304,7 @@ static void begin_round(struct watch *w)
 		w->slice_timer.repeat = (double)w->config.interval_ms / 1000. / slices;
 		ev_timer_again(w->config.loop, &w->slice_timer);
 	}
+	assign_slices(w);
 	watch_scan_groups(w);
 	watch_ask_starters(w);
 	watch_drop_names(w);
@@ -336,11 +350,52 @@ int64_t watch_poll_lag_ms(const struct watch *w)
 	return w->last_lag_ms + w->lag_ms + slice_overdue_ms(w);
 }
 
+static void poll_deferred_replicas(struct watch *w)
+{
+	ev_timer_stop(w->config.loop, &w->replica_timer);
+	for (size_t i = 0; i < w->entry_count; i++) {
+		if (!w->entries[i]->poll_deferred)
+			continue;
+		w->entries[i]->poll_deferred = false;
+		watch_poll_entry(w->entries[i], false);
+	}
+}
+
+static void on_replicas_due(struct ev_loop *loop, ev_timer *t, int events)
+{
+	(void)loop;
+	(void)events;
+	poll_deferred_replicas(t->data);
+}
+
+/* A timer triggers the replicas, not the master's reply: a master that hangs must not delay them. */
+static void poll_nodes_of_slice(struct watch *w, unsigned slice)
+{
+	bool deferred = false;
+
+	for (size_t i = 0; i < w->entry_count; i++) {
+		struct entry *e = w->entries[i];
+		const struct node *n;
+
+		if (e->slice != slice)
+			continue;
+		n = model_node(w->config.model, e->id);
+		if (n && node_says_replica(n))
+			deferred = e->poll_deferred = true;
+		else
+			watch_poll_entry(e, false);
+	}
+	if (!deferred)
+		return;
+	ev_timer_set(&w->replica_timer, LAG_RESOLUTION_MS / 1000., 0.);
+	ev_timer_start(w->config.loop, &w->replica_timer);
+}
+
 static void run_slice(struct watch *w)
 {
 	unsigned slice;
-	size_t to;
 
+	poll_deferred_replicas(w);
 	w->lag_ms += slice_overdue_ms(w);
 	w->sliced_ms = clock_mono_ms();
 	if (w->slice >= w->slices)
@@ -348,9 +403,7 @@ static void run_slice(struct watch *w)
 	if (w->slice == 0)
 		begin_round(w);
 	slice = w->slice++;
-	to = share(w, w->entry_count, slice + 1);
-	for (size_t i = share(w, w->entry_count, slice); i < to; i++)
-		watch_poll_entry(w->entries[i], false);
+	poll_nodes_of_slice(w, slice);
 	poll_groups_of_slice(w, slice);
 	w->groups_now |= w->details_waiting;
 }
@@ -383,7 +436,8 @@ void watch_init_rounds(struct watch *w)
 {
 	ev_timer_init(&w->slice_timer, on_slice, 0., 0.);
 	ev_timer_init(&w->look_timer, on_look, 0., 0.);
-	w->slice_timer.data = w->look_timer.data = w;
+	ev_timer_init(&w->replica_timer, on_replicas_due, 0., 0.);
+	w->replica_timer.data = w->slice_timer.data = w->look_timer.data = w;
 	watch_start_rounds(w);
 }
 
@@ -394,5 +448,6 @@ void watch_poll_all_now(struct watch *w)
 	do
 		run_slice(w);
 	while (w->slice < w->slices);
+	poll_deferred_replicas(w);
 	ev_timer_again(w->config.loop, &w->slice_timer);
 }

@@ -31,6 +31,8 @@ struct entry { /* a node that is watched */
 	bool other_way;          /* the second of the two ways is tried now */
 	enum link_state state;   /* of link */
 	enum server_mode mode;   /* by its INFO */
+	unsigned slice;          /* in which slice of this round it is polled */
+	bool poll_deferred;      /* a replica whose poll waits for replica_timer */
 	unsigned generation;     /* of the last reconcile that met it */
 	uint64_t asked, done;    /* bits by question, since the link came up */
 	bool have_cluster_info;
@@ -111,7 +113,7 @@ struct watch {
 	int64_t acted_ms;        /* a command of an action was sent last */
 	uint32_t last_token;
 	ev_prepare follow;
-	ev_timer look_timer, slice_timer, hurry_timer, promotion_timer, scan_timer;
+	ev_timer look_timer, slice_timer, replica_timer, hurry_timer, promotion_timer, scan_timer;
 	unsigned round, slice, slices;
 	int64_t sliced_ms;            /* when the last slice ran */
 	int64_t lag_ms, last_lag_ms;  /* by how much the slices of this round and of the last one were late, in sum */

@@ -256,6 +256,23 @@ static const struct state_field fields_in_step[] = {
 };
 RECORD_OF(in_step, in_step, NULL);
 
+static const struct state_field fields_offset_mark[] = {
+	TIME(offset_mark, at_ms),
+	INT(offset_mark, offset, 0, STATE_LIMIT),
+};
+RECORD_OF(offset_mark, offset_mark, NULL);
+
+static const struct state_field fields_lag_meter[] = {
+	NODE(lag_meter, master_id),
+	BOOL(lag_meter, known),
+	ARRAY(lag_meter, marks, mark_count, offset_mark),
+	INT(lag_meter, period_ms, -STATE_LIMIT, STATE_LIMIT),
+	TIME(lag_meter, sampled_ms),
+	INT(lag_meter, bytes, 0, STATE_LIMIT),
+	FACT(lag_meter, delay_ms),
+};
+RECORD_OF(lag_meter, lag_meter, NULL);
+
 static const struct state_field fields_streak[] = {
 	INT(streak, count, 0, STATE_LIMIT),
 	TIME(streak, first_ms),
@@ -419,6 +436,7 @@ static const struct state_field fields_node[] = {
 	DOUBLE(node, hit_rate),
 	DOUBLE(node, repl_rate_bytes_s),
 	{ MEMBER(node, lag_bytes), .type = STATE_BYTES, .hook = &state_hook_history },
+	RECORD(node, lag_meter, lag_meter),
 	FACT(node, lag_now_bytes),
 	FACT(node, lag_now_s),
 	TIME(node, lag_at_ms),

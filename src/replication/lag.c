@@ -12,6 +12,8 @@
 #define TREND_SPAN_MS   4000
 /* Below this many bytes a second a lag wobbles; a forecast from that would be noise. */
 #define FORECAST_MIN    1000
+/* A measured lag varies by this many seconds of writes without having a trend. */
+#define JITTER_S        0.2
 
 /* The samples since the last gap that are recent enough, oldest first. Slow polls have few samples in
  * any ten seconds: their window is longer. */
@@ -48,8 +50,8 @@ static int64_t half_of(const int64_t *at_ms, const int64_t *value, size_t count,
 	return low;
 }
 
-/* A replica acknowledges once a second (replication.c:replicationCron), so under a steady load the
- * lag is a sawtooth as high as one second of writes. Its lower edge is what grows: the lowest of the
+/* A replica acknowledges once a second (replication.c:replicationCron), so under a steady load an
+ * estimated lag is a sawtooth as high as one second of writes. Its lower edge is what grows: the lowest of the
  * older half against the lowest of the newer one, and less than a tooth is no difference. */
 static void trend_of(const struct history *h, int64_t now_ms, double tooth_bytes, struct lag *out)
 {
@@ -111,7 +113,7 @@ static int64_t unlisted_bytes(const struct node *replica, const struct node *ups
 	return upstream->info.master_repl_offset - offset;
 }
 
-int64_t lag_bytes_of(const struct model *m, const struct node *replica)
+static int64_t unacknowledged_bytes(const struct model *m, const struct node *replica)
 {
 	if (replica->lag_at_ms != 0 && replica->lag_now_bytes != FACT_UNKNOWN)
 		return replica->lag_now_bytes;
@@ -130,7 +132,7 @@ static bool told_offset(const struct node *n, enum role role, int64_t since_ms)
 int64_t lag_bytes_since(const struct model *m, const struct node *replica, int64_t since_ms)
 {
 	const struct node *master = model_node(m, replica->upstream_id);
-	int64_t listed = lag_bytes_of(m, replica), bytes;
+	int64_t listed = unacknowledged_bytes(m, replica), bytes;
 
 	if (!told_offset(master, ROLE_MASTER, since_ms) || !told_offset(replica, ROLE_REPLICA, since_ms))
 		return listed;
@@ -140,23 +142,11 @@ int64_t lag_bytes_since(const struct model *m, const struct node *replica, int64
 	return listed == FACT_UNKNOWN || bytes < listed ? bytes : listed;
 }
 
-void lag_of_now(const struct model *m, const struct node *replica, int64_t now_ms, struct lag *out)
-{
-	lag_of(m, replica, now_ms, out);
-	if (!node_answers(replica))
-		out->syncing = false;
-	if (out->current)
-		return;
-	out->bytes = out->seconds = out->offset = out->catch_up_ms = FACT_UNKNOWN;
-	out->backlog_headroom_bytes = out->backlog_off_ms = FACT_UNKNOWN;
-	out->off_backlog = out->trend_known = false;
-	out->link_known &= node_answers(replica);
-}
-
-void lag_of(const struct model *m, const struct node *replica, int64_t now_ms, struct lag *out)
+static void read_acknowledged(const struct model *m, const struct node *replica, struct lag *out)
 {
 	*out = (struct lag){ .bytes = replica->lag_now_bytes,
 			     .seconds = replica->lag_now_s,
+			     .delay_ms = FACT_UNKNOWN,
 			     .offset = FACT_UNKNOWN,
 			     .catch_up_ms = FACT_UNKNOWN,
 			     .backlog_headroom_bytes = FACT_UNKNOWN,
@@ -185,13 +175,121 @@ void lag_of(const struct model *m, const struct node *replica, int64_t now_ms, s
 		out->offset = replica->info.slave_repl_offset;
 	if (out->bytes == FACT_UNKNOWN)
 		out->bytes = unlisted_bytes(replica, upstream, out->offset);
-	trend_of(&replica->lag_bytes, now_ms,
-		 upstream != NULL && upstream->repl_rate_bytes_s > 0 ? upstream->repl_rate_bytes_s : 0,
-		 out);
+}
+
+static void add_forecast(const struct model *m, const struct node *replica, int64_t now_ms, struct lag *out)
+{
+	const struct node *upstream = model_node(m, replica->upstream_id);
+	double rate = upstream != NULL && upstream->repl_rate_bytes_s > 0 ? upstream->repl_rate_bytes_s : 0;
+	trend_of(&replica->lag_bytes, now_ms, out->basis == LAG_MEASURED ? rate * JITTER_S : rate, out);
 	if (out->bytes == FACT_UNKNOWN)
 		return;
 	if (out->trend_known && out->trend_bytes_s < -FORECAST_MIN && out->bytes > 0)
 		out->catch_up_ms = (int64_t)((double)out->bytes * 1000.0 / -out->trend_bytes_s);
 	if (upstream != NULL)
 		backlog_of(upstream, out);
+}
+
+static void read_measured(const struct model *m, const struct node *replica, struct lag *out)
+{
+	const struct node *upstream = model_node(m, replica->upstream_id);
+	const struct lag_meter *s = &replica->lag_meter;
+	read_acknowledged(m, replica, out);
+	if (upstream == NULL || !s->known || s->master_id != upstream->id || s->mark_count == 0 ||
+	    s->marks[s->mark_count - 1].at_ms != upstream->info_at_ms)
+		return;
+	out->basis = s->sampled_ms != 0 ? LAG_MEASURED : LAG_UPPER_BOUND;
+	out->bytes = s->bytes;
+	out->delay_ms = s->delay_ms;
+	out->offset = s->marks[s->mark_count - 1].offset - s->bytes;
+	out->current = node_answers(upstream);
+}
+
+/* How far n has got in the history `replid`; a promoted replica keeps that as its second id. */
+static int64_t offset_in(const struct node *n, const char *replid)
+{
+	if (n == NULL || n->info_at_ms == 0 || replid[0] == '\0')
+		return FACT_UNKNOWN;
+	if (strcmp(n->info.replid, replid) == 0)
+		return n->info.role == ROLE_REPLICA ? n->info.slave_repl_offset : n->info.master_repl_offset;
+	if (strcmp(n->info.replid2, replid) == 0 && n->info.second_repl_offset > 0)
+		return n->info.second_repl_offset - 1;
+	return FACT_UNKNOWN;
+}
+
+/* Offsets that still move cannot be compared: then only redoubt has lost the master. */
+static void compare_with_peers(const struct model *m, const struct node *replica, struct lag *out)
+{
+	const struct node *upstream = model_node(m, replica->upstream_id);
+	const struct group *g = model_group(m, replica->group_id);
+	const struct info_facts *f = &replica->info;
+	int64_t own = f->slave_repl_offset, highest = own, best = own;
+	if (g == NULL || upstream == NULL || node_answers(upstream) || !node_says_replica(replica) ||
+	    !node_answers(replica) || own < 0 || out->syncing ||
+	    (f->master_link_up != 0 && (replica->repl_rate_bytes_s > 0 || upstream->info_at_ms == 0)))
+		return;
+	/* It may never have had this master's data. */
+	if (upstream->info_at_ms != 0 ? offset_in(upstream, f->replid) == FACT_UNKNOWN : f->master_link_down_s < 0)
+		return;
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *peer = model_node(m, g->member_ids[i]);
+		int64_t offset = offset_in(peer, f->replid);
+		/* A replica that restarted empty has a history of its own, in which it would be the best. */
+		if (offset == FACT_UNKNOWN && peer != NULL && node_says_replica(peer) &&
+		    peer->info.slave_repl_offset > own)
+			return;
+		if (offset > highest)
+			highest = offset;
+		if (offset > best && node_answers(peer))
+			best = offset;
+	}
+	out->basis = own == best ? LAG_BEST : LAG_BEHIND_BEST;
+	out->bytes = highest - own;
+	out->offset = own;
+}
+
+static void drop_outdated(const struct node *replica, struct lag *out)
+{
+	if (!node_answers(replica))
+		out->syncing = false;
+	if (out->current)
+		return;
+	out->bytes = out->seconds = out->offset = out->catch_up_ms = out->delay_ms = FACT_UNKNOWN;
+	out->backlog_headroom_bytes = out->backlog_off_ms = FACT_UNKNOWN;
+	out->off_backlog = out->trend_known = false;
+	out->link_known &= node_answers(replica);
+}
+
+void lag_of(const struct model *m, const struct node *replica, int64_t now_ms, struct lag *out)
+{
+	read_acknowledged(m, replica, out);
+	add_forecast(m, replica, now_ms, out);
+}
+
+void lag_of_now(const struct model *m, const struct node *replica, int64_t now_ms, struct lag *out)
+{
+	lag_of(m, replica, now_ms, out);
+	drop_outdated(replica, out);
+}
+
+void lag_measured(const struct model *m, const struct node *replica, int64_t now_ms, struct lag *out)
+{
+	read_measured(m, replica, out);
+	add_forecast(m, replica, now_ms, out);
+}
+
+void lag_shown(const struct model *m, const struct node *replica, int64_t now_ms, struct lag *out)
+{
+	lag_measured(m, replica, now_ms, out);
+	drop_outdated(replica, out);
+	compare_with_peers(m, replica, out);
+}
+
+int64_t lag_bytes_of(const struct model *m, const struct node *replica)
+{
+	struct lag lag;
+	read_measured(m, replica, &lag);
+	drop_outdated(replica, &lag);
+	compare_with_peers(m, replica, &lag);
+	return lag.bytes;
 }

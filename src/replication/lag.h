@@ -1,10 +1,20 @@
-/* Replication lag, from the master's own view of each replica: one reply, one instant. */
+/* Replication lag, in two forms. lag_of counts the bytes that a replica has not acknowledged: an upper bound, for
+ * safety checks, estimates of data loss, JSON and metrics. lag_measured is the actual lag, for screens and warnings. */
 #ifndef REPLICATION_LAG_H
 #define REPLICATION_LAG_H
 
 #include "model/model.h"
 
+enum lag_basis {
+	LAG_UPPER_BOUND, /* from the last offset that the replica acknowledged or reported */
+	LAG_MEASURED,
+	LAG_BEST,        /* the master is down, and no reachable replica has more data */
+	LAG_BEHIND_BEST, /* the master is down, and another replica has more data */
+};
+
 struct lag {
+	enum lag_basis basis;
+	int64_t delay_ms;         /* age of the oldest write that the replica lacks; FACT_UNKNOWN */
 	int64_t bytes;            /* FACT_UNKNOWN */
 	int64_t seconds;          /* silence: seconds since the last ACK; FACT_UNKNOWN */
 	int64_t offset;           /* the replica's acknowledged offset */
@@ -22,14 +32,18 @@ struct lag {
 	bool current;             /* whom it follows answers now; else bytes, seconds, offset and headroom
 				   * are as it said last */
 };
-/* Its bytes alone: how far it is behind by its master's list, or where that has it no more, by the
- * last offset that it told. */
-int64_t lag_bytes_of(const struct model *m, const struct node *replica);
-/* The same by the offsets that both told in ROLE since then, where that is less: a replica acknowledges once a second, and a
+/* The unacknowledged bytes, or the difference of the offsets that both told in ROLE since then, where that is less: a replica acknowledges once a second, and a
  * busy master writes megabytes in between. */
 int64_t lag_bytes_since(const struct model *m, const struct node *replica, int64_t since_ms);
 void lag_of(const struct model *m, const struct node *replica, int64_t now_ms, struct lag *out);
 /* The same without what nobody says any more. */
 void lag_of_now(const struct model *m, const struct node *replica, int64_t now_ms, struct lag *out);
+/* As lag_of, with the measured lag (lag_meter.h) where there is one. */
+void lag_measured(const struct model *m, const struct node *replica, int64_t now_ms, struct lag *out);
+/* The lag that every screen shows. While the master is down, it is the distance to the highest offset that the master
+ * or any of its replicas reported. Outdated values are FACT_UNKNOWN. */
+void lag_shown(const struct model *m, const struct node *replica, int64_t now_ms, struct lag *out);
+/* Only the bytes of lag_shown; cheaper. */
+int64_t lag_bytes_of(const struct model *m, const struct node *replica);
 
 #endif

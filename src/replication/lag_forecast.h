@@ -24,7 +24,7 @@ struct lag_forecast {
 
 /*
  * Predicts whether the replica will catch up or need a full resync. `lag` is its current lag, from
- * lag_of or lag_of_now.
+ * lag_measured or lag_shown.
  */
 void lag_forecast_of(const struct model *m, const struct node *replica, const struct lag *lag,
 		     struct lag_forecast *out);

@@ -2,6 +2,7 @@
 
 libstore_a_SOURCES += \
 	src/replication/catch_up.c src/replication/catch_up.h \
+	src/replication/lag_meter.c src/replication/lag_meter.h \
 	src/replication/rdb_version.c src/replication/rdb_version.h
 
 libtracking_a_SOURCES += \

@@ -136,6 +136,7 @@ UNIT_TESTS += \
 	tests/unit/replication/test_full_resync \
 	tests/unit/replication/test_lag \
 	tests/unit/replication/test_lag_forecast \
+	tests/unit/replication/test_lag_meter \
 	tests/unit/replication/test_second_master \
 	tests/unit/sentinel/test_agreement \
 	tests/unit/sentinel/test_agreement_masters \

@@ -234,6 +234,7 @@ static void replicas_that_are_behind(void **state)
 	(void)state;
 	is_quiet(&w, "lag-high");
 	info_master(&w, 21001, 20005000, LISTED(0, 21002, 20005000) LISTED(1, 21003, 5000));
+	info_replica(&w, 21003, 21001, 5000);
 	says(&w, "lag-high", "20 MB behind its master");
 	assert_string_equal(found(&w, "lag-high")->subject, "127.0.0.1:21003");
 	world_end(&w);

@@ -16,6 +16,14 @@ static struct world plain_world(void)
 	return w;
 }
 
+/* The replica's own offset is too old to be used: only acknowledgements count. */
+static struct world unpolled_world(void)
+{
+	struct world w = plain_world();
+	w.now += 20000;
+	return w;
+}
+
 /* The master's word: its own offset, and the one that the replica acknowledged. */
 static void master_says(struct world *w, int64_t offset, int64_t acknowledged)
 {
@@ -57,7 +65,7 @@ static void bytes_and_seconds(void **state)
  * little slower than the acknowledgements, so that they catch each moment between two of them. */
 static struct lag run(int64_t start, int64_t growth, int64_t rate, int seconds)
 {
-	struct world w = plain_world();
+	struct world w = unpolled_world();
 	for (int i = 0; i <= seconds; i++) {
 		int64_t since_ack_ms = (int64_t)i * 370 % 1000;
 		int64_t offset = 10000000 + rate * i;
@@ -145,9 +153,9 @@ static void slow_polls(void **state)
 /* Across a gap nothing is compared. */
 static void gap(void **state)
 {
-	struct world w = plain_world();
+	struct world w = unpolled_world();
 	(void)state;
-	for (int i = 0; i < 8; i++) {
+	for (int i = 0; i < 9; i++) {
 		w.now += 500;
 		master_says(&w, 10000000 + 100000 * i, 10000000);
 	}
