@@ -1,297 +1,173 @@
-/* Where the panes of the dashboard go, by kind and size:
+/* Places the panes of the dashboard, by the size of the screen and of the deployment:
  *
- *   tiny             the first pane alone
- *   narrow           one below the other
- *   wide and low     side by side
- *   otherwise        two columns, and below them the events
- *   from 100x30 on   between them the last failover, if there was one, and the selected node
+ *   tiny                       the topology alone
+ *   wide and low               topology, slots and events side by side
+ *   wide, large deployment     the topology on the left, the other panes stacked on the right
+ *   otherwise                  stacked: topology, slots, details, events
  *
- * Each pane gets the rows that it wants. What is left goes to the selected node, which has graphs for it,
- * or else to the events. */
+ * The details are the selected node and the last failover. They appear from 100x30 on, and get the
+ * rows that the lists do not need, because graphs can use any height. */
 #include "config.h"
 
 #include "views/view.h"
 
-#include <string.h>
+#define PANE_MIN        4 /* rows: the frame and two lines */
+#define DETAILS_COLUMNS 100
+#define DETAILS_ROWS    23 /* of the dashboard, from which the details appear */
+#define DETAILS_MIN     6
+#define EVENTS_STEP     4  /* the log grows by several rows, so that panes rarely move */
+#define FAILOVER_MIN    45 /* columns, beside the selected node */
+#define FAILOVER_MAX    62
+#define LOW_ROWS        14
+#define SIDE_COLUMNS    144 /* from which a low screen has its panes side by side */
+#define SPLIT_COLUMNS   180 /* from which a large deployment gets a column of its own */
+#define ABSENT          SIZE_MAX
 
-#define PANES_MAX      8
-#define TWO_COLUMNS    76 /* columns from which two panes stand side by side */
-#define PANE_MIN       4  /* rows: frame and two lines */
-#define EVENTS_GOOD    5  /* rows that the events keep when the screen is not too low */
-#define EVENTS_MANY    8  /* those of a failover that matter */
-#define MIDDLE_COLUMNS 100
-#define MIDDLE_FROM    23 /* rows of the screen from which on there is one */
-#define MIDDLE_LEAST   6
-#define MIDDLE_MOST    22 /* all steps of a failover */
-#define FAILOVER_LEAST 45 /* columns, beside the selected node */
-#define FAILOVER_MOST  62
-#define LOW            14 /* rows; below, a wide screen has its panes side by side */
-#define SIDE_COLUMNS   48 /* of each of them */
-#define ALL_IT_CAN     10000
-
-enum place { PLACE_TREE, PLACE_COLUMN, PLACE_EVENTS, PLACE_FAILOVER, PLACE_NODE };
+/* From top to bottom. The last failover shares the rows of the node. */
+enum part { TOPOLOGY, SLOTS, NODE, EVENTS, STACKED, FAILOVER = STACKED, PARTS };
 
 struct plan {
 	struct view *const *views;
 	const struct view_context *c;
-	const struct deployment *d;
-	size_t left[PANES_MAX], right[PANES_MAX]; /* indices of views */
-	size_t left_count, right_count;
-	size_t all[PANES_MAX], count;   /* without the middle, in the order of their worth */
-	size_t events, failover, node; /* PANES_MAX: none */
+	size_t view[PARTS]; /* index into views; ABSENT: not shown, or placed already */
+	struct rect *out;
+	size_t count, max;
 };
 
-static int at_least(int a, int b)
+static int clamp(int value, int least, int most)
 {
-	return a > b ? a : b;
-}
-static int at_most(int a, int b)
-{
-	return a < b ? a : b;
+	if (value > most)
+		value = most;
+	return value < least ? least : value;
 }
 
-static enum place place_of(const struct view_ops *ops)
+static bool has(const struct plan *plan, enum part part)
 {
-	if (ops == &topology_view)
-		return PLACE_TREE;
-	if (ops == &events_view)
-		return PLACE_EVENTS;
-	if (ops == &last_failover_view)
-		return PLACE_FAILOVER;
-	return ops == &node_view ? PLACE_NODE : PLACE_COLUMN;
+	return plan->view[part] != ABSENT;
 }
 
-static void plan_add(size_t *list, size_t *count, size_t view)
+static void find_views(struct plan *plan, size_t view_count, enum deployment_kind kind)
 {
-	if (*count < PANES_MAX)
-		list[(*count)++] = view;
-}
+	static const struct view_ops *const ops[PARTS] = {&topology_view, &slots_view, &node_view,
+							  &events_view, &last_failover_view};
 
-static void plan_make(struct plan *plan, size_t view_count)
-{
-	enum deployment_kind kind = plan->d ? plan->d->kind : KIND_UNKNOWN;
-
-	for (size_t i = 0; i < view_count && i < PANES_MAX; i++) {
-		const struct view_ops *ops = plan->views[i]->ops;
-		enum place place = place_of(ops);
-
-		if (ops->applies && !ops->applies(kind))
+	for (enum part part = 0; part < PARTS; part++) {
+		plan->view[part] = ABSENT;
+		if (ops[part]->applies && !ops[part]->applies(kind))
 			continue;
-		if (place == PLACE_NODE) {
-			plan->node = i;
-			continue;
-		}
-		if (place == PLACE_EVENTS) {
-			plan->events = i;
-			continue;
-		}
-		if (place == PLACE_FAILOVER) {
-			plan->failover = last_failover_is_known(plan->c) ? i : PANES_MAX;
-			continue;
-		}
-		plan_add(plan->all, &plan->count, i);
-		if (place == PLACE_TREE || plan->left_count == 0)
-			plan_add(plan->left, &plan->left_count, i);
-		else
-			plan_add(plan->right, &plan->right_count, i);
+		for (size_t i = 0; i < view_count; i++)
+			if (plan->views[i]->ops == ops[part])
+				plan->view[part] = i;
 	}
-	if (plan->events < PANES_MAX)
-		plan_add(plan->all, &plan->count, plan->events);
+	if (!last_failover_is_known(plan->c))
+		plan->view[FAILOVER] = ABSENT;
 }
 
-static int wanted(const struct plan *plan, size_t view, int width)
+/* Gives the part the left `width` columns of the area, and returns the rest. */
+static struct rect place(struct plan *plan, enum part part, struct rect area, int width)
 {
-	const struct view *v = plan->views[view];
-	int rows = v->ops->wanted_height ? v->ops->wanted_height(v, plan->c, width) : 0;
-
-	if (rows <= 0)
-		return ALL_IT_CAN;
-	return at_least(rows, PANE_MIN);
+	if (!has(plan, part))
+		return area;
+	if (plan->count < plan->max)
+		plan->out[plan->count++] =
+		    (struct rect){area.y, area.x, area.height, width, plan->view[part]};
+	plan->view[part] = ABSENT;
+	area.x += width;
+	area.width -= width;
+	return area;
 }
 
-static int column_wants(const struct plan *plan, const size_t *list, size_t count, int width)
+static int wanted_rows(const struct plan *plan, enum part part, int width)
 {
-	int sum = 0;
+	const struct view *v = has(plan, part) ? plan->views[plan->view[part]] : NULL;
 
-	for (size_t i = 0; i < count; i++)
-		sum += wanted(plan, list[i], width);
-	return sum;
-}
-
-/* Each gets its minimum, the last one `keep` rows as far as there are any; then row by row what the
- * others want, and the last one what is left. */
-static void share(const int *want, size_t count, int height, int keep, int *out)
-{
-	int left = height - (int)count * PANE_MIN, first;
-
-	for (size_t i = 0; i < count; i++)
-		out[i] = PANE_MIN;
-	first = at_most(at_least(keep - PANE_MIN, 0), left / 2);
-	out[count - 1] += first;
-	left -= first;
-	for (bool gave = true; left > 0 && gave;) {
-		gave = false;
-		for (size_t i = 0; i < count && left > 0; i++) {
-			if (out[i] >= want[i] || want[i] == ALL_IT_CAN)
-				continue;
-			out[i]++;
-			left--;
-			gave = true;
-		}
-	}
-	out[count - 1] += left;
-}
-
-static size_t place_column(const struct plan *plan, const size_t *list, size_t count, int keep,
-			   struct rect area, struct rect *out)
-{
-	int want[PANES_MAX], rows[PANES_MAX], y = area.y;
-
-	if (count == 0)
+	if (!v)
 		return 0;
-	for (size_t i = 0; i < count; i++)
-		want[i] = wanted(plan, list[i], area.width);
-	share(want, count, area.height, keep, rows);
-	for (size_t i = 0; i < count; i++) {
-		out[i] = (struct rect){y, area.x, rows[i], area.width, list[i]};
-		y += rows[i];
+	if (part == EVENTS)
+		return ((int)v->list.count / EVENTS_STEP + 1) * EVENTS_STEP + 3;
+	return v->ops->wanted_height(v, plan->c, width);
+}
+
+/* Satisfies the claims in order, as far as the height allows. */
+static void share_rows(const struct plan *plan, struct rect area, int rows[STACKED])
+{
+	int left = area.height, slots = wanted_rows(plan, SLOTS, area.width);
+	int topology = wanted_rows(plan, TOPOLOGY, area.width);
+	const struct {
+		enum part part;
+		int rows;
+	} claims[] = {
+	    {TOPOLOGY, PANE_MIN},
+	    {EVENTS, PANE_MIN},
+	    {SLOTS, PANE_MIN},
+	    {NODE, DETAILS_MIN},
+	    {TOPOLOGY, clamp(topology, 0, area.height / 3)},
+	    {EVENTS, clamp(area.height / 6, PANE_MIN + 1, area.height)},
+	    {SLOTS, clamp(slots, 0, area.height / 5)},
+	    {TOPOLOGY, topology},
+	    {SLOTS, clamp(slots, 0, area.height / 3)},
+	    {NODE, area.height / 4},
+	    {EVENTS, clamp(wanted_rows(plan, EVENTS, area.width), 0, area.height * 3 / 8)},
+	    {NODE, area.height},
+	    {EVENTS, area.height},
+	    {TOPOLOGY, area.height},
+	};
+
+	for (size_t i = 0; i < sizeof(claims) / sizeof(claims[0]); i++) {
+		enum part part = claims[i].part;
+		int more = clamp(claims[i].rows - rows[part], 0, left);
+
+		if (!has(plan, part) || (part != TOPOLOGY && rows[part] + more < PANE_MIN))
+			continue;
+		rows[part] += more;
+		left -= more;
 	}
-	return count;
 }
 
-/* Rows that stay for the events: a share of a high screen, enough to read on a low one. */
-static int events_keep(int height, int share_of)
+static void place_stacked(struct plan *plan, struct rect area)
 {
-	return at_least(at_least(PANE_MIN, at_most(EVENTS_GOOD, height / 3)), height / share_of);
-}
+	int rows[STACKED] = {0};
 
-/* Rows that stay between the columns and the events; 0: nothing stands there. */
-static int middle_keep(const struct plan *plan, int height, int width)
-{
-	if (plan->node == PANES_MAX || width < MIDDLE_COLUMNS || height < MIDDLE_FROM)
-		return 0;
-	return at_least(MIDDLE_LEAST, height / 6);
-}
+	share_rows(plan, area, rows);
+	for (enum part part = 0; part < STACKED; part++) {
+		struct rect band = {area.y, area.x, rows[part], area.width, 0};
 
-static int columns_height(const struct plan *plan, int height, int left_width, int right_width)
-{
-	int left, right, top;
-
-	if (plan->events == PANES_MAX)
-		return height;
-	left = column_wants(plan, plan->left, plan->left_count, left_width);
-	right = column_wants(plan, plan->right, plan->right_count, right_width);
-	top = at_most(at_least(left, right), height - events_keep(height, 4));
-	/* Who is down in a tree that does not fit is worth more than what was long ago. */
-	top = at_least(top, at_most(left, height - events_keep(height, 6)));
-	return at_least(top,
-			PANE_MIN * at_least((int)plan->left_count, (int)plan->right_count));
-}
-
-static size_t place_middle(const struct plan *plan, struct rect area, struct rect *out)
-{
-	int width = at_most(at_least(area.width * 3 / 8, FAILOVER_LEAST), FAILOVER_MOST);
-	size_t n = 0;
-
-	if (plan->failover < PANES_MAX) {
-		out[n++] = (struct rect){area.y, area.x, area.height, width, plan->failover};
-		area.x += width;
-		area.width -= width;
+		if (rows[part] == 0)
+			continue;
+		if (part == NODE)
+			band = place(plan, FAILOVER, band,
+				     clamp(area.width * 3 / 8, FAILOVER_MIN, FAILOVER_MAX));
+		place(plan, part, band, band.width);
+		area.y += rows[part];
 	}
-	area.view = plan->node;
-	out[n++] = area;
-	return n;
 }
 
-static size_t place_two_columns(struct plan *plan, int height, int width, struct rect *out)
+static void place_side_by_side(struct plan *plan, struct rect area)
 {
-	int left_width = width < 120 ? width * 11 / 20 : width / 2,
-	    right_width = width - left_width, keep = middle_keep(plan, height, width), top, events;
-	size_t n;
-
-	top = columns_height(plan, height - keep, left_width, right_width);
-	n = place_column(plan, plan->left, plan->left_count, 0,
-			 (struct rect){0, 0, top, left_width, 0}, out);
-	n += place_column(plan, plan->right, plan->right_count, 0,
-			  (struct rect){0, left_width, top, right_width, 0}, out + n);
-	if (plan->events == PANES_MAX)
-		return n;
-	events = height - top;
-	if (keep > 0)
-		events = at_least(at_most(events - keep, at_least(events_keep(height, 4), EVENTS_MANY)),
-				  events - MIDDLE_MOST);
-	if (keep > 0)
-		n += place_middle(plan, (struct rect){top, 0, height - top - events, width, 0}, out + n);
-	out[n++] = (struct rect){height - events, 0, events, width, plan->events};
-	return n;
-}
-
-/* What comes first and the events stay when there is no room for all. */
-static size_t choose(const struct plan *plan, size_t room, size_t *list)
-{
-	bool events = plan->events < PANES_MAX;
-	size_t count = 0;
-
-	for (size_t i = 0; i < plan->count - events && count + events < room; i++)
-		list[count++] = plan->all[i];
-	if (events && count < room)
-		list[count++] = plan->events;
-	return count;
-}
-
-static size_t place_stacked(const struct plan *plan, int height, int width, struct rect *out)
-{
-	size_t list[PANES_MAX], count = choose(plan, (size_t)(height / PANE_MIN), list);
-	int keep = plan->events < PANES_MAX ? events_keep(height, 6) : 0;
-
-	return place_column(plan, list, count, keep, (struct rect){0, 0, height, width, 0}, out);
-}
-
-static size_t place_side_by_side(const struct plan *plan, int height, int width, struct rect *out)
-{
-	size_t list[PANES_MAX], count = choose(plan, (size_t)(width / SIDE_COLUMNS), list);
-	int each = width / (int)count, x = 0;
-
-	for (size_t i = 0; i < count; i++) {
-		int columns = i + 1 < count ? each : width - x;
-
-		out[i] = (struct rect){0, x, height, columns, list[i]};
-		x += columns;
-	}
-	return count;
+	area = place(plan, TOPOLOGY, area, has(plan, SLOTS) ? area.width * 2 / 5 : area.width / 2);
+	area = place(plan, SLOTS, area, area.width * 2 / 5);
+	place(plan, EVENTS, area, area.width);
 }
 
 size_t dashboard_layout(struct view *const *views, size_t view_count, const struct view_context *c,
 			int height, int width, struct rect *out, size_t max)
 {
-	struct plan plan = {.views = views,
-			    .c = c,
-			    .d = model_deployment(c->model, c->deployment_id),
-			    .events = PANES_MAX,
-			    .failover = PANES_MAX,
-			    .node = PANES_MAX};
-	struct rect rects[PANES_MAX + 2];
-	size_t n;
-	int sides;
+	const struct deployment *d = model_deployment(c->model, c->deployment_id);
+	struct plan plan = {.views = views, .c = c, .out = out, .max = max};
+	struct rect area = {0, 0, height, width, 0};
+	/* Counts members, not rows: an incident adds rows, and must not rearrange the screen. */
+	bool large = d && d->member_count + d->group_count > (size_t)height / 2;
 
-	if (height < 1 || width < 1 || max == 0)
+	if (height < 1 || width < 1)
 		return 0;
-	plan_make(&plan, view_count);
-	if (plan.count == 0)
-		return 0;
-	sides = at_least((int)plan.left_count, (int)plan.right_count);
-	if (width >= 3 * SIDE_COLUMNS && height >= PANE_MIN && height < LOW)
-		n = place_side_by_side(&plan, height, width, rects);
-	else if (plan.count == 1 || height < 2 * PANE_MIN)
-		rects[0] = (struct rect){0, 0, height, width, plan.all[0]}, n = 1;
-	else if (width >= TWO_COLUMNS && plan.right_count > 0 &&
-		 height >= (sides + (plan.events < PANES_MAX)) * PANE_MIN)
-		n = place_two_columns(&plan, height, width, rects);
+	find_views(&plan, view_count, d ? d->kind : KIND_UNKNOWN);
+	if (width < DETAILS_COLUMNS || height < DETAILS_ROWS)
+		plan.view[NODE] = ABSENT;
+	if (width >= SIDE_COLUMNS && height >= PANE_MIN && height < LOW_ROWS)
+		place_side_by_side(&plan, area);
+	else if (width >= SPLIT_COLUMNS && height >= LOW_ROWS && large)
+		place_stacked(&plan, place(&plan, TOPOLOGY, area, width / 2));
 	else
-		n = place_stacked(&plan, height, width, rects);
-	if (n > max)
-		n = max;
-	for (size_t i = 0; i < n; i++)
-		out[i] = rects[i];
-	return n;
+		place_stacked(&plan, area);
+	return plan.count;
 }

@@ -53,6 +53,7 @@ libviews_a_SOURCES += \
 	views/nodes_columns.c views/nodes_columns.h \
 	views/nodes_folds.c \
 	views/nodes_private.h \
+	views/lag_cells.c views/lag_cells.h \
 	views/outlook.c views/outlook.h \
 	views/parts.h \
 	views/replication.c \

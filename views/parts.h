@@ -7,6 +7,8 @@
 
 enum style_role health_style(enum health h);
 enum glyph health_glyph(enum health h);
+/* A dead server is drawn as critical, even if its loss is only a warning for the deployment. */
+enum health node_row_health(const struct model *m, const struct node *n, enum health h);
 /* Of a whole row, which shows that something is wrong with it; STYLE_TEXT: nothing is. */
 enum style_role health_tint(enum health h);
 /* The colour of a role's name; the word itself is always drawn as well. */

@@ -1,8 +1,7 @@
-/* How far each replica is behind its master: a bar on one shared scale, and in words what is wrong
+/* How far each replica is behind its master: a bar as a share of the backlog, and in words what is wrong
  * or what comes next. Rows are filled in when first drawn, as in the topology. */
 #include "config.h"
 
-#include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,7 +15,6 @@
 #define ID_GROUP     ((uint64_t)1 << 32)
 #define ID_NOTE      ((uint64_t)2 << 32)
 #define ID_NONE      ((uint64_t)3 << 32)
-#define SCALE_MIN    10000   /* bytes: what is in flight on a healthy link must not fill a bar */
 
 static struct replication *replication_of(struct view *v)
 {
@@ -38,32 +36,13 @@ static struct repl_row *row_add(struct replication *r, uint64_t id)
 
 	r->rows = mem_grow(r->rows, &r->cap, r->count + 1, sizeof(*r->rows));
 	row = &r->rows[r->count++];
-	memset(row, 0, offsetof(struct repl_row, spark));
+	memset(row, 0, sizeof(*row));
 	row->id = id;
 	row->texts = &r->view.texts;
 	row->name = row->message = "";
 	for (size_t i = 0; i < REPL_FACTS; i++)
 		row->facts[i] = "";
-	row->spark_count = 0;
-	row->spark_max = 0;
 	return row;
-}
-
-/* 1, 2, 5, 10, 20, 50 ... : the scale's end holds still while the lag moves. */
-static int64_t scale_for(int64_t most)
-{
-	int64_t step = SCALE_MIN;
-
-	while (step < INT64_MAX / 10) {
-		if (most <= step)
-			return step;
-		if (most <= 2 * step)
-			return 2 * step;
-		if (most <= 5 * step)
-			return 5 * step;
-		step *= 10;
-	}
-	return step;
 }
 
 static void fill_all(struct replication *r, const struct view_context *c)
@@ -85,7 +64,7 @@ static void note_add(struct replication *r, const struct view_context *c)
 	char words[SENTENCE_BYTES];
 
 	replication_fill_row(&r->rows[of], c);
-	if (r->rows[of].bar_means_nothing) /* the message stands where the bar would */
+	if (replication_lacks_lag(&r->rows[of])) /* the message stands where the bar would */
 		outlook_format(&r->rows[of].outlook, words);
 	else
 		replication_row_words(&r->rows[of], words, sizeof(words));
@@ -112,7 +91,7 @@ static void none_add(struct replication *r, const struct view_context *c, const 
 }
 
 static void replica_add(struct replication *r, const struct view_context *c, const struct group *g,
-			const struct node *n, int64_t *most)
+			const struct node *n)
 {
 	struct repl_row *row = row_add(r, n->id);
 	char addr[ENDPOINT_TEXT_BYTES];
@@ -121,15 +100,13 @@ static void replica_add(struct replication *r, const struct view_context *c, con
 	row->node_id = n->id;
 	row->name = arena_copy(row->texts, endpoint_format(&n->addr, addr));
 	name_widths_add(&r->widths, row->name, 0);
-	if (lag_bytes_of(c->model, n) > *most) /* unknown is less than nothing */
-		*most = lag_bytes_of(c->model, n);
 	r->replicas++;
 	if (r->narrow)
 		note_add(r, c);
 }
 
 static void group_add(struct replication *r, const struct view_context *c,
-		      const struct ranked_group *ranked, bool headings, int64_t *most)
+		      const struct ranked_group *ranked, bool headings)
 {
 	const struct group *g = ranked->group;
 	const struct node **replicas = mem_alloc((g->member_count + 1) * sizeof(const struct node *));
@@ -151,7 +128,7 @@ static void group_add(struct replication *r, const struct view_context *c,
 	if (r->crowded && ranked->is_bad)
 		health_order_members(c, replicas, count);
 	for (size_t i = 0; i < count; i++)
-		replica_add(r, c, g, replicas[i], most);
+		replica_add(r, c, g, replicas[i]);
 	free(replicas);
 	if (headings && count == 0)
 		none_add(r, c, g);
@@ -194,7 +171,6 @@ static void replication_rebuild(struct view *v, const struct view_context *c)
 	struct replication *r = replication_of(v);
 	const struct deployment *d = model_deployment(c->model, c->deployment_id);
 	struct ranked_group *ranked;
-	int64_t most = 0;
 	bool headings;
 
 	r->count = r->replicas = 0;
@@ -205,9 +181,8 @@ static void replication_rebuild(struct view *v, const struct view_context *c)
 	headings = !(r->narrow && d && d->kind == KIND_CLUSTER);
 	ranked = d ? health_order_groups(c, d, r->crowded) : NULL;
 	for (size_t i = 0; d && i < d->group_count; i++)
-		group_add(r, c, &ranked[i], headings, &most);
+		group_add(r, c, &ranked[i], headings);
 	free(ranked);
-	r->scale_bytes = scale_for(most);
 	if (v->filter[0])
 		filter_rows(r, c);
 	else if (c->frozen) /* of this moment, wherever it is scrolled to */
@@ -227,24 +202,15 @@ static bool is_crowded(const struct replication *r, const struct view_context *c
 	return d && r->replicas + d->group_count > (size_t)r->view.list.page;
 }
 
-#define TITLE_WIDE 44 /* columns that the whole title needs */
-
 static void replication_draw(struct view *v, const struct view_context *c, const struct pane *p,
 			     bool focused)
 {
 	struct replication *r = replication_of(v);
 	struct repl_drawing d = {.r = r, .context = c};
-	int64_t scale = r->scale_bytes; /* 10000 at least, and no fraction of a unit */
-	const char *unit = "kMGTPE";
-	char extra[64];
 	struct pane in;
 	bool crowded;
 
-	while ((scale /= 1000) >= 1000)
-		unit++;
-	snprintf(extra, sizeof(extra), "full bar: %lld %cB%s", (long long)scale, *unit,
-		 p->width < TITLE_WIDE ? "" : " behind");
-	in = view_frame(v, p, r->replicas > 0 ? extra : "", focused);
+	in = view_frame(v, p, "", focused);
 	replication_lay_out(&d, &v->list, in.height, in.width);
 	crowded = is_crowded(r, c);
 	if ((replication_has_words(&d) == r->narrow || crowded != r->crowded) &&
@@ -272,21 +238,6 @@ static unsigned replication_act(struct view *v, const struct view_context *c, en
 	return view_list_act(v, cmd);
 }
 
-static int replication_wanted_height(const struct view *v, const struct view_context *c, int width)
-{
-	const struct replication *r = replication_of_const(v);
-	const struct deployment *d = model_deployment(c->model, c->deployment_id);
-	struct repl_drawing drawing = {.r = (struct replication *)(uintptr_t)r, .context = c};
-	struct list none = {0};
-	size_t count = r->count;
-
-	replication_lay_out(&drawing, &none, 5, width - 2);
-	/* Not drawn narrow yet: the rows are not what they will be. */
-	if (!replication_has_words(&drawing) && !r->narrow && d && d->kind == KIND_CLUSTER)
-		count = r->replicas;
-	return (int)(count < 1000 ? count : 1000) + 2 + drawing.table.titled;
-}
-
 static void replication_selection(const struct view *v, struct selection *out)
 {
 	const struct replication *r = replication_of_const(v);
@@ -311,6 +262,5 @@ const struct view_ops replication_view = {
     .draw = replication_draw,
     .takes = takes,
     .act = replication_act,
-    .wanted_height = replication_wanted_height,
     .selection = replication_selection,
 };

@@ -31,7 +31,7 @@ static struct repl_row *row_of(const struct repl_drawing *d, size_t row)
 /* Where the words have no column, they stand in place of numbers that mean nothing now. */
 static bool words_replace_numbers(const struct repl_drawing *d, const struct repl_row *row)
 {
-	return row->bar_means_nothing && !replication_has_words(d);
+	return replication_lacks_lag(row) && !replication_has_words(d);
 }
 
 static void paint_glyph(void *owner, size_t row, const struct pane *cell)
@@ -41,21 +41,28 @@ static void paint_glyph(void *owner, size_t row, const struct pane *cell)
 	pane_glyph(cell, 0, 0, health_style(health), health_glyph(health));
 }
 
+static void paint_delay(void *owner, size_t number, const struct pane *cell)
+{
+	lag_draw_delay(cell, &row_of(owner, number)->cells);
+}
+
+static void paint_bytes(void *owner, size_t number, const struct pane *cell)
+{
+	if (!words_replace_numbers(owner, row_of(owner, number)))
+		lag_draw_bytes(cell, &row_of(owner, number)->cells);
+}
+
 static void paint_bar(void *owner, size_t number, const struct pane *cell)
 {
-	const struct repl_drawing *d = owner;
-	const struct repl_row *row = row_of(d, number);
-
-	if (!row->bar_means_nothing && row->lag.bytes != FACT_UNKNOWN)
-		pane_bar(cell, 0, 0, cell->width, (double)row->lag.bytes, (double)d->r->scale_bytes);
+	lag_draw_bar(cell, &row_of(owner, number)->cells);
 }
 
 static void paint_history(void *owner, size_t number, const struct pane *cell)
 {
-	const struct repl_row *row = row_of(owner, number);
+	const struct repl_drawing *d = owner;
+	const struct repl_row *row = row_of(d, number);
 
-	if (!words_replace_numbers(owner, row))
-		pane_spark(cell, 0, 0, cell->width, row->spark, row->spark_count, row->spark_max);
+	lag_draw_history(cell, &row->cells, model_node(d->context->model, row->node_id));
 }
 
 static void put_offset(const struct repl_row *row, char *out)
@@ -85,18 +92,13 @@ static void put_words(const struct repl_row *row, struct table_cell *out)
 			    len && row->facts[i][0] ? "  " : "", row->facts[i]);
 	}
 	if (!out->text[0] && row->lag.link_up)
-		snprintf(out->text, sizeof(out->text), "linked");
+		snprintf(out->text, sizeof(out->text), "up");
 }
 
-static void put_number(const struct repl_drawing *d, const struct repl_row *row, size_t column,
-		       struct table_cell *out)
+static void put_number(const struct repl_row *row, size_t column, struct table_cell *out)
 {
 	out->role = row->stale ? STYLE_STALE : STYLE_TEXT;
-	if (column == REPL_BYTES) {
-		units_bytes(row->lag.bytes, out->text);
-		if (d->labelled && row->lag.bytes != FACT_UNKNOWN)
-			strcat(out->text, " behind");
-	} else if (column == REPL_SILENCE) {
+	if (column == REPL_SILENCE) {
 		silence_text(row->lag.seconds, out->text);
 		if (row->lag.seconds >= SILENCE_LONG_S)
 			out->role = STYLE_WARNING;
@@ -131,7 +133,7 @@ static void put_cell(void *owner, size_t number, size_t column, struct table_cel
 	} else if (column == REPL_WORDS) {
 		put_words(row, out);
 	} else if (!words_replace_numbers(owner, row)) {
-		put_number(owner, row, column, out);
+		put_number(row, column, out);
 	}
 	short_names_apply(&((const struct repl_drawing *)owner)->names, out->text);
 }
@@ -193,24 +195,24 @@ static bool draw_line(void *owner, size_t number, const struct pane *p)
 /* --- columns ------------------------------------------------------------------------------- */
 
 #define WORDS_LEAST  30 /* "full resync if the link drops" */
-#define LABELLED     14 /* "1023 kB behind" */
 #define NUMBERS_FROM 140 /* width: offset, headroom and priority come last, and all three */
 
 static const struct table_column all_columns[REPL_COLUMNS] = {
     [REPL_GLYPH] = {.title = "", .least = 1, .paint = paint_glyph},
     [REPL_NAME] = {.title = "replica", .text = addr_draw},
-    [REPL_BYTES] = {.title = "behind", .least = 7, .right = true},
+    [REPL_DELAY] = {.title = "delay", .least = 6, .rank = 2, .right = true, .paint = paint_delay},
+    [REPL_BYTES] = {.title = "lag ", .least = 7, .right = true, .paint = paint_bytes},
     [REPL_WORDS] = {.title = "link",
 		    .least = WORDS_LEAST,
 		    .most = 72,
-		    .rank = 1,
+		    .rank = 3,
 		    .by_rows = true,
 		    .claims = true,
 		    .text = sentence_draw},
-    [REPL_BAR] = {.title = "", .least = 15, .most = 40, .rank = 2, .paint = paint_bar},
-    [REPL_SILENCE] = {.title = "ack", .least = 5, .rank = 3, .right = true},
-    [REPL_HISTORY] = {.title = "history", .least = 8, .rank = 5, .paint = paint_history},
-    [REPL_TREND] = {.title = "trend", .least = 10, .rank = 4, .right = true},
+    [REPL_BAR] = {.title = "of backlog", .least = 10, .most = 27, .rank = 1, .paint = paint_bar},
+    [REPL_SILENCE] = {.title = "ack", .least = 5, .rank = 4, .right = true},
+    [REPL_HISTORY] = {.title = "trend", .least = 8, .rank = 5, .right = true, .paint = paint_history},
+    [REPL_TREND] = {.title = "change", .least = 10, .rank = 4, .right = true},
     [REPL_OFFSET] = {.title = "offset", .least = 16, .rank = 6, .right = true},
     [REPL_HEADROOM] = {.title = "headroom", .least = 9, .rank = 6, .right = true},
     [REPL_PRIORITY] = {.title = "prio", .least = 5, .rank = 6, .right = true},
@@ -243,11 +245,5 @@ void replication_lay_out(struct repl_drawing *d, struct list *l, int height, int
 		return;
 	/* Words have rows of their own then, and the bar says most. */
 	d->columns[REPL_WORDS].least = d->columns[REPL_WORDS].most = 0;
-	d->columns[REPL_BAR].least = (width - 10) / 3;
-	d->columns[REPL_HISTORY].most = 0;
-	d->labelled = name + LABELLED + d->columns[REPL_BAR].least + 4 <= width;
-	if (d->labelled)
-		d->columns[REPL_BYTES].least = LABELLED;
-	d->table.untitled = true;
 	table_layout(&d->table, l, height, width);
 }

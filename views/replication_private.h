@@ -4,7 +4,7 @@
 
 #include "base/units.h"
 #include "tui/table.h"
-#include "replication/lag.h"
+#include "views/lag_cells.h"
 #include "views/outlook.h"
 #include "views/parts.h"
 
@@ -24,12 +24,9 @@ struct repl_row {
 	/* heading: of its master, "" where there is none; the first is a warning */
 	const char *facts[REPL_FACTS];
 	char trend[UNITS_BYTES];
-	bool bar_means_nothing; /* link down, synchronising: words take the bar's place */
 	struct lag lag;
 	int64_t priority;
-	double spark[HISTORY_SAMPLES];
-	int spark_count;
-	double spark_max;
+	struct lag_cells cells;
 };
 
 struct replication {
@@ -37,20 +34,18 @@ struct replication {
 	struct repl_row *rows;
 	size_t count, cap, replicas;
 	struct name_widths widths;
-	int64_t scale_bytes;
 	bool narrow;  /* messages have rows of their own */
 	bool crowded; /* not all replicas are in sight: those in trouble come first */
 	bool filled_all;
 };
 
-enum { REPL_GLYPH, REPL_NAME, REPL_BYTES, REPL_WORDS, REPL_BAR, REPL_SILENCE, REPL_HISTORY, REPL_TREND,
+enum { REPL_GLYPH, REPL_NAME, REPL_DELAY, REPL_BYTES, REPL_BAR, REPL_HISTORY, REPL_TREND, REPL_WORDS, REPL_SILENCE,
        REPL_OFFSET, REPL_HEADROOM, REPL_PRIORITY, REPL_COLUMNS };
 
 struct repl_drawing {
 	struct replication *r;
 	const struct view_context *context;
 	struct short_names names;
-	bool labelled; /* "954 B behind", where no title says so */
 	struct table table;
 	struct table_column columns[REPL_COLUMNS];
 };
@@ -58,6 +53,8 @@ struct repl_drawing {
 /* --- replication_words.c --- */
 /* Once a row, when it is first drawn. */
 void replication_fill_row(struct repl_row *row, const struct view_context *c);
+/* Without a lag to show, the message takes the place of the numbers in a narrow pane. */
+bool replication_lacks_lag(const struct repl_row *row);
 /* Its message and its outlook in one line. Returns out. */
 const char *replication_row_words(const struct repl_row *row, char *out, size_t size);
 

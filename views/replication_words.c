@@ -9,10 +9,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "replication/full_resync.h"
-#include "model/series.h"
 #include "views/replication_private.h"
-
-#define SPARK_MIN 10000.0          /* a flat line must not look like a mountain range */
 
 static void __attribute__((format(printf, 3, 4)))
 say(struct repl_row *row, enum health h, const char *fmt, ...)
@@ -42,7 +39,6 @@ static void fill_sync(struct repl_row *row)
 	char text[UNITS_BYTES];
 	const struct lag *lag = &row->lag;
 
-	row->bar_means_nothing = true;
 	if (lag->sync_total_bytes != FACT_UNKNOWN && lag->sync_total_bytes > 0 &&
 	    lag->sync_read_bytes >= 0)
 		say(row, HEALTH_WARNING, "full resync %.0f %% of %s",
@@ -55,18 +51,9 @@ static void fill_sync(struct repl_row *row)
 		say(row, HEALTH_WARNING, "full resync starts");
 }
 
-static void fill_history(struct repl_row *row, const struct node *n)
+bool replication_lacks_lag(const struct repl_row *row)
 {
-	int64_t at, value;
-
-	row->spark_max = SPARK_MIN;
-	for (size_t i = 0; i < HISTORY_SAMPLES && history_at(&n->lag_bytes, i, &at, &value); i++) {
-		double sample = value == FACT_UNKNOWN ? -1.0 : (double)value;
-
-		row->spark[row->spark_count++] = sample;
-		if (sample > row->spark_max)
-			row->spark_max = sample;
-	}
+	return row->lag.bytes == FACT_UNKNOWN && row->message[0];
 }
 
 static void fill_replica(struct repl_row *row, const struct view_context *c)
@@ -78,27 +65,24 @@ static void fill_replica(struct repl_row *row, const struct view_context *c)
 
 	if (!n)
 		return;
-	lag_of(c->model, n, c->now_ms, &row->lag);
-	fill_history(row, n);
-	row->priority = n->info_at_ms ? n->info.priority : FACT_UNKNOWN;
+	lag_shown(c->model, n, c->now_ms, &row->lag);
+	row->cells = lag_cells_of(c, n, &row->lag);
+	row->priority = node_answers(n) ? n->info.priority : FACT_UNKNOWN;
 	row->stale = row->lag.at_ms != 0 &&
 		     (!row->lag.current || c->now_ms - row->lag.at_ms > 3 * c->interval_ms + 2000);
-	if (row->lag.trend_known && row->lag.bytes != FACT_UNKNOWN &&
-	    (row->lag.trend_bytes_s >= 100 || row->lag.trend_bytes_s <= -100))
+	if (row->cells.trend != 0)
 		units_rate(row->lag.trend_bytes_s, row->trend);
 	if (node_status(n) != STATUS_UP) {
 		health_node(c->model, n, c->now_ms, &verdict);
-		row->bar_means_nothing = row->lag.bytes == FACT_UNKNOWN || row->stale;
-		say(row, verdict.health, "%s",
+		say(row, node_row_health(c->model, n, verdict.health), "%s",
 		    verdict.text[0] ? verdict.text : node_status_name(node_status(n)));
 	} else if (n->info_at_ms && n->info.role == ROLE_MASTER) {
 		health_node(c->model, n, c->now_ms, &verdict);
-		row->bar_means_nothing = true;
+		row->lag.bytes = row->cells.bytes = FACT_UNKNOWN;
 		say(row, verdict.health >= HEALTH_WARNING ? verdict.health : HEALTH_CRITICAL,
 		    "is a master: does not replicate");
 		return;
 	} else if (replication_fault_text(c->model, n, c->now_ms, trouble, &since_ms)) {
-		row->bar_means_nothing = true;
 		say(row, HEALTH_WARNING, "%s", trouble);
 	} else if (row->lag.syncing) {
 		fill_sync(row);
@@ -112,7 +96,7 @@ static void fill_replica(struct repl_row *row, const struct view_context *c)
 	if (row->lag.seconds != FACT_UNKNOWN && row->lag.seconds >= SILENCE_LONG_S)
 		say(row, HEALTH_WARNING, "no acknowledgements");
 	else if (row->stale) /* its master does not say any more */
-		say(row, HEALTH_OK, "%s ago", units_age(c->now_ms - row->lag.at_ms, age));
+		say(row, HEALTH_OK, "master last seen %s ago", units_age(c->now_ms - row->lag.at_ms, age));
 }
 
 static void fill_heading(struct repl_row *row, const struct view_context *c)
@@ -132,7 +116,7 @@ static void fill_heading(struct repl_row *row, const struct view_context *c)
 			    units_age(c->now_ms - m->info_at_ms, text));
 	row->facts[1] = arena_format(row->texts, "backlog %s",
 		    m->info.backlog_active == 0 ? "off" : units_bytes(m->info.backlog_size_bytes, text));
-	if (m->repl_rate_bytes_s >= 0)
+	if (m->repl_rate_bytes_s >= 0 && !row->stale)
 		row->facts[2] = arena_format(row->texts, "writes %s",
 			    units_speed(m->repl_rate_bytes_s, text));
 	if (strcmp(endpoint_format(&m->addr, text), row->name) != 0)

@@ -24,12 +24,20 @@ static void uptime_text(int64_t seconds, char *out)
 		snprintf(out, UNITS_BYTES, "%lld d", (long long)(seconds / 86400));
 }
 
-/* In the order in which they are given room, which is the order on the screen as well. */
-enum column { COL_VERSION, COL_LAG, COL_OPS, COL_MEMORY, COL_CLIENTS, COL_UPTIME, COLUMNS };
+/* In the order of the screen. */
+enum column { COL_STATE, COL_DELAY, COL_LAG, COL_BAR, COL_HISTORY, COL_OPS, COL_MEMORY, COL_CLIENTS, COL_VERSION,
+	      COL_UPTIME, COLUMNS };
+static const char *const titles[COLUMNS] = {"state", "delay", "lag ", "backlog", "trend", "ops/s", "memory",
+					    "clients", "version", "uptime"};
+
+/* Columns appear and grow in this order, until the width is used up. A width includes the gap on the left. */
 static const struct {
-	const char *title;
+	enum column column;
 	int width;
-} columns[COLUMNS] = {{"version", 9}, {"lag", 8}, {"ops/s", 7}, {"memory", 8}, {"clients", 8}, {"uptime", 7}};
+} growth[] = {{COL_STATE, 14},  {COL_LAG, 8},      {COL_BAR, 9},     {COL_DELAY, 7},    {COL_STATE, 23},
+	      {COL_BAR, 11},    {COL_OPS, 7},      {COL_MEMORY, 8},  {COL_STATE, 30},   {COL_VERSION, 9},
+	      {COL_HISTORY, 9}, {COL_BAR, 18},     {COL_CLIENTS, 8}, {COL_UPTIME, 7},   {COL_STATE, 42},
+	      {COL_BAR, 28},    {COL_HISTORY, 21}, {COL_BAR, 38},    {COL_HISTORY, 31}};
 
 /* Numbers are calmed as in the table of nodes. A Sentinel has only a version and an uptime. */
 static void cell_text(const struct topo_row *row, enum column column, char out[static UNITS_BYTES])
@@ -39,41 +47,48 @@ static void cell_text(const struct topo_row *row, enum column column, char out[s
 		text_format(out, UNITS_BYTES, "%s", row->version[0] ? row->version : "?");
 	else if (column == COL_UPTIME)
 		uptime_text(row->uptime_s, out);
-	else if (column == COL_LAG && row->role == ROLE_REPLICA)
-		units_bytes(row->lag_bytes, out);
 	else if (column == COL_MEMORY && row->role != ROLE_SENTINEL)
 		units_bytes(units_calm(row->memory_bytes), out);
-	else if (column != COL_LAG && row->role != ROLE_SENTINEL)
+	else if (row->role != ROLE_SENTINEL)
 		units_count(units_calm(column == COL_OPS ? row->ops : row->clients), out);
 }
 
 #define ROLE_WIDTH     8
-#define STATE_WIDTH    30 /* words before numbers: below this no column is shown */
+#define BESIDE_NAME    58 /* columns for role, state and lag; names are shortened to keep them */
 
 struct layout {
 	struct short_names names;
-	int name, role, state, state_width;
-	size_t columns;
+	int name, role, state;
+	int x[COLUMNS], width[COLUMNS]; /* width 0: hidden */
+	bool titled;
 };
 
 static struct layout layout_for(const struct topology *t, int width)
 {
 	struct layout l = {0};
-	int room, used = 0;
+	int room;
 
-	l.names = name_widths_for(&t->widths, width, &l.name);
+	l.names = name_widths_for(&t->widths, t->widths.whole + BESIDE_NAME > width ? 0 : width, &l.name);
 	if (l.name > width / 2)
 		l.name = width / 2;
 	l.role = l.name + 2;
 	if (width < 60)
 		l.role--;
 	l.state = l.role + ROLE_WIDTH;
-	room = width - l.state - STATE_WIDTH;
-	while (l.columns < COLUMNS && used + columns[l.columns].width <= room)
-		used += columns[l.columns++].width;
-	l.state_width = width - l.state - used;
-	if (l.columns > 0) /* a gap, and the marks of more rows at the edge */
-		l.state_width -= 2;
+	room = width - l.state - 1; /* the last column is for scroll marks */
+	for (size_t i = 0; i < sizeof(growth) / sizeof(growth[0]); i++) {
+		int more = growth[i].width - l.width[growth[i].column];
+
+		if (more > room)
+			break;
+		l.width[growth[i].column] += more;
+		room -= more;
+	}
+	l.width[COL_STATE] += room;
+	l.x[COL_STATE] = l.state;
+	for (size_t i = 1; i < COLUMNS; i++)
+		l.x[i] = l.x[i - 1] + l.width[i - 1];
+	l.titled = l.width[COL_BAR] > 0;
 	return l;
 }
 
@@ -111,11 +126,51 @@ static void draw_state(const struct pane *p, int y, int x, int room, enum style_
 	sentence_draw(p, y, x, room, style, text);
 }
 
-static void draw_node(const struct pane *p, int y, const struct topo_row *row,
+/* A silent node's numbers are outdated, except its lag, which its master still reports. */
+static bool has_cell(const struct topo_row *row, enum column column)
+{
+	if (column <= COL_HISTORY)
+		return row->lag.bytes != FACT_UNKNOWN;
+	return !row->silent && (row->role != ROLE_SENTINEL || column >= COL_VERSION);
+}
+
+/* How much of the state is more important than the cells that it would cover. */
+static int essential_width(const struct topo_row *row)
+{
+	char text[SENTENCE_BYTES];
+
+	if (row->health < HEALTH_WARNING)
+		return 0;
+	if (row->odd_role || row->lag.bytes == FACT_UNKNOWN || row->refused != ASK_NONE ||
+	    (row->silent && row->resync.kind == PROBLEM_NONE))
+		return text_width(row->state);
+	text_format(text, sizeof(text), "%.*s", (int)strcspn(row->state, ",:;"), row->state);
+	return text_width(text);
+}
+
+static void draw_cell(const struct pane *cell, const struct model *m, const struct topo_row *row, enum column column)
+{
+	char text[UNITS_BYTES];
+
+	if (column == COL_DELAY) {
+		lag_draw_delay(cell, &row->lag);
+	} else if (column == COL_LAG) {
+		lag_draw_bytes(cell, &row->lag);
+	} else if (column == COL_BAR) {
+		lag_draw_bar(cell, &row->lag);
+	} else if (column == COL_HISTORY) {
+		lag_draw_history(cell, &row->lag, model_node(m, row->node_id));
+	} else {
+		cell_text(row, column, text);
+		pane_text_right(cell, 0, 0, cell->width, row->stale ? STYLE_STALE : STYLE_TEXT, text);
+	}
+}
+
+static void draw_node(const struct pane *p, int y, const struct model *m, const struct topo_row *row,
 		      const struct layout *l)
 {
 	enum style_role style = health_style(row->health);
-	int x = draw_tree(p, y, row), at = l->state + l->state_width;
+	int x = draw_tree(p, y, row), end = p->width, covered;
 	char role[16];
 
 	x = pane_glyph(p, y, x, style, health_glyph(row->health)) + 1;
@@ -124,25 +179,18 @@ static void draw_node(const struct pane *p, int y, const struct topo_row *row,
 	snprintf(role, sizeof(role), "%s%s", row->role == ROLE_UNKNOWN ? "?" : role_name(row->role),
 		 row->odd_role ? "!" : "");
 	x = pane_text(p, y, l->role, ROLE_WIDTH,
-		      row->odd_role ? STYLE_CRITICAL : role_style(row->role), role);
+		      row->odd_role ? STYLE_CRITICAL : row->silent ? STYLE_TEXT : role_style(row->role), role);
 	x = x >= l->state ? x + 1 : l->state;
-	/* Why it does not answer is worth more than the numbers from before; that writes are lost,
-	 * than any. */
-	if ((row->silent || row->odd_role) && x + text_width(row->state) > at) {
-		draw_state(p, y, x, p->width - x, style, row);
-		return;
-	}
-	draw_state(p, y, x, at - x, style, row);
-	if (l->columns > 0)
-		at++;
-	for (size_t i = 0; i < l->columns; i++) {
-		char text[UNITS_BYTES];
+	covered = x + essential_width(row);
+	for (enum column i = COLUMNS - 1; i > COL_STATE && l->x[i] >= covered; i--) {
+		struct pane cell = pane_sub(p, y, l->x[i] + 1, 1, l->width[i] - 1);
 
-		cell_text(row, (enum column)i, text);
-		pane_text_right(p, y, at, columns[i].width, row->stale ? STYLE_STALE : STYLE_TEXT,
-				text);
-		at += columns[i].width;
+		if (l->width[i] == 0 || !has_cell(row, i))
+			continue;
+		draw_cell(&cell, m, row, i);
+		end = l->x[i];
 	}
+	draw_state(p, y, x, end - x, style, row);
 }
 
 /* One fact or both, as there is room. */
@@ -225,7 +273,7 @@ static void draw_row(const struct pane *p, int y, const struct model *m, const s
 	row.name = short_names_copy(&l->names, &shortened, row.name);
 	row.state = short_names_copy(&l->names, &shortened, row.state);
 	if (row.kind == ROW_NODE)
-		draw_node(p, y, &row, l);
+		draw_node(p, y, m, &row, l);
 	else if (row.kind == ROW_NOTE)
 		sentence_draw(p, y, pane_glyph(p, y, 0, style, health_glyph(row.health)) + 1, -1, style, row.state);
 	else
@@ -237,14 +285,16 @@ static void draw_row(const struct pane *p, int y, const struct model *m, const s
 
 static void draw_titles(const struct pane *p, const struct layout *l)
 {
-	int at = l->state + l->state_width + 1;
-
 	pane_text(p, 0, 2, -1, STYLE_DIM, "node");
 	pane_text(p, 0, l->role, -1, STYLE_DIM, "role");
-	pane_text(p, 0, l->state, -1, STYLE_DIM, "state");
-	for (size_t i = 0; i < l->columns; i++) {
-		pane_text_right(p, 0, at, columns[i].width, STYLE_DIM, columns[i].title);
-		at += columns[i].width;
+	pane_text(p, 0, l->state, -1, STYLE_DIM, titles[COL_STATE]);
+	for (size_t i = COL_DELAY; i < COLUMNS; i++) {
+		if (l->width[i] == 0)
+			continue;
+		if (i == COL_BAR)
+			pane_textf(p, 0, l->x[i] + 1, -1, STYLE_DIM, "%s%s", l->width[i] > 10 ? "of " : "", titles[i]);
+		else
+			pane_text_right(p, 0, l->x[i], l->width[i], STYLE_DIM, titles[i]);
 	}
 }
 
@@ -292,8 +342,8 @@ static void detail_values(const struct node *n, char *out, size_t size)
 	uptime_text(n->info.uptime_s, up);
 	text_format(out, size, "version %s  up %s", n->info.version[0] ? n->info.version : "?", up);
 	if (!n->is_sentinel)
-		text_append(out, size, "  %s clients  %s ops/s  memory %s of %s", units_count(n->info.connected_clients, clients),
-			    units_count(n->info.ops_per_sec, ops), units_bytes(n->info.used_memory_bytes, used),
+		text_append(out, size, "  %s clients  %s ops/s  memory %s of %s", units_count(units_calm(n->info.connected_clients), clients),
+			    units_count(units_calm(n->info.ops_per_sec), ops), units_bytes(units_calm(n->info.used_memory_bytes), used),
 			    n->info.maxmemory_bytes == 0 ? "unlimited" : units_bytes(n->info.maxmemory_bytes, most));
 }
 
@@ -339,7 +389,7 @@ static void make_room(struct topology *t, const struct view_context *c, int heig
 {
 	const struct deployment *d = model_deployment(c->model, c->deployment_id);
 	bool fits = (int)(t->count + t->reasons) <= height;
-	bool crowded = d && d->member_count + d->group_count + 1 > (size_t)height;
+	bool crowded = d && d->member_count + d->group_count + (d->kind == KIND_SENTINEL) > (size_t)height;
 
 	if (crowded == t->crowded && (t->roomy == fits || (!t->roomy && t->reasons == 0)))
 		return;
@@ -356,7 +406,7 @@ void topology_draw(struct view *v, const struct view_context *c, const struct pa
 	struct pane room;
 	size_t first;
 
-	make_room(t, c, in.height - (l.columns > 0));
+	make_room(t, c, in.height);
 	if (c->frozen)
 		topology_fill_all(t, c);
 	t->low = in.height < 9;
@@ -373,7 +423,9 @@ void topology_draw(struct view *v, const struct view_context *c, const struct pa
 			 v->filter[0] ? "nothing matches the filter" : "no answer yet");
 		return;
 	}
-	if (l.columns > 0 && rows.height >= 6) {
+	/* The titles give way if that makes all rows fit. */
+	if (l.titled && rows.height >= 3 && t->count != (size_t)rows.height &&
+	    (rows.height >= 6 || t->count < (size_t)rows.height)) {
 		draw_titles(&rows, &l);
 		room = pane_sub(&rows, 0, 0, 1, rows.width);
 		pane_hot(&room, HOT_TITLE, (uintptr_t)&v->list);
@@ -398,5 +450,5 @@ int topology_wanted_height(const struct view *v, const struct view_context *c, i
 	struct layout l = layout_for(t, width - 2);
 
 	(void)c;
-	return (int)(t->count < 1000 ? t->count : 1000) + (int)t->reasons + 2 + (l.columns > 0);
+	return (int)(t->count < 1000 ? t->count : 1000) + (int)t->reasons + 2 + l.titled;
 }

@@ -3,6 +3,7 @@
 #define VIEWS_TOPOLOGY_PRIVATE_H
 
 #include "failover/readiness.h"
+#include "views/lag_cells.h"
 #include "views/parts.h"
 
 enum row_kind { ROW_GROUP, ROW_NOTE, ROW_NODE, ROW_HEADING };
@@ -52,7 +53,8 @@ struct topo_row {
 	bool more_is_bad;
 	char version[24];
 	struct topo_chance chance;
-	int64_t uptime_s, clients, ops, memory_bytes, lag_bytes;
+	int64_t uptime_s, clients, ops, memory_bytes;
+	struct lag_cells lag;
 };
 
 struct topology {

@@ -186,15 +186,18 @@ static bool is_about_role(enum problem_kind kind)
 	       kind == PROBLEM_MASTER_OF_ITSELF || kind == PROBLEM_ALONE;
 }
 
-static void fill_values(struct topo_row *row, const struct model *m, const struct node *n)
+static void fill_values(struct topo_row *row, const struct view_context *c, const struct node *n)
 {
 	bool said = n->info_at_ms != 0;
+	struct lag lag = {.bytes = FACT_UNKNOWN};
 
 	row->uptime_s = said ? n->info.uptime_s : FACT_UNKNOWN;
 	row->clients = said ? n->info.connected_clients : FACT_UNKNOWN;
 	row->ops = said ? n->info.ops_per_sec : FACT_UNKNOWN;
 	row->memory_bytes = said ? n->info.used_memory_bytes : FACT_UNKNOWN;
-	row->lag_bytes = row->role == ROLE_REPLICA ? lag_bytes_of(m, n) : FACT_UNKNOWN;
+	if (row->role == ROLE_REPLICA)
+		lag_shown(c->model, n, c->now_ms, &lag);
+	row->lag = lag_cells_of(c, n, &lag);
 	snprintf(row->version, sizeof(row->version), "%s", said ? n->info.version : "");
 }
 
@@ -289,13 +292,14 @@ static void fill_node(struct topology *t, struct topo_row *row, const struct vie
 	row->role = node_role(c->model, n);
 	row->stale = is_stale(n, c);
 	row->silent = n->link.state != LINK_UP;
-	fill_values(row, c->model, n);
+	fill_values(row, c, n);
 	problems_of_node(c->model, n, c->now_ms, &list);
 	if (g)
 		fill_state(row, c, n, g, &list);
 	else
 		fill_trouble(row, c, n, &list);
 	problems_free(&list);
+	row->health = node_row_health(c->model, n, row->health);
 	if (!row->state[0])
 		say(row, HEALTH_OK, "%s", node_status_name(node_status(n)));
 	if (t && g && row->role == ROLE_REPLICA && !row->silent && !group_failover_running(c->model, g, c->now_ms)) {

@@ -8,6 +8,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "health/peer_report.h"
 #include "views/parts.h"
 
 struct view *view_new(const struct view_ops *ops)
@@ -145,6 +146,15 @@ enum style_role health_tint(enum health h)
 	return h == HEALTH_CRITICAL  ? STYLE_ROW_CRITICAL
 	       : h == HEALTH_WARNING ? STYLE_ROW_WARNING
 				     : STYLE_TEXT;
+}
+
+enum health node_row_health(const struct model *m, const struct node *n, enum health h)
+{
+	enum node_status status = node_status(n);
+	bool dead = status == STATUS_DOWN ||
+		    (status == STATUS_UNREACHABLE && node_lost_since(n) != 0 && !peer_report_is_up(m, n));
+
+	return h == HEALTH_WARNING && dead ? HEALTH_CRITICAL : h;
 }
 
 enum glyph health_glyph(enum health h)

@@ -39,6 +39,11 @@ static void say_row(struct moment *m, const char *output, const char *addr, cons
 	state += strspn(state, " ");
 	gap = strstr(state, "    ");
 	snprintf(text, sizeof(text), "%.*s", (int)(gap ? gap - row : (int)strlen(row)), row);
+	/* A server that is down is always drawn as critical, whatever its loss means. */
+	if (strcmp(server_status(m, addr), "down") == 0)
+		assert_string_not_equal(health, "warning");
+	if (!server_is_up(m, addr) && strcmp(health, "critical") == 0)
+		health = "";
 	say(m, output, addr, text)->health = health;
 }
 

@@ -57,7 +57,7 @@ static void test_layout(void **state)
 			for (int height = 1; height <= 70; height++)
 				check_layout(&c, views, height, width);
 		n = dashboard_layout(views, 4, &c, 18, 80, rects, 8);
-		assert_true(shown(rects, n, 0) && shown(rects, n, 1) && shown(rects, n, 3));
+		assert_true(shown(rects, n, 0) && !shown(rects, n, 1) && shown(rects, n, 3));
 		assert_int_equal(shown(rects, n, 2), m == 1); /* the slot map: clusters only */
 		assert_int_equal(dashboard_layout(views, 4, &c, 0, 80, rects, 8), 0);
 		assert_int_equal(dashboard_layout(views, 4, &c, 50, 180, rects, 1), 1);
@@ -155,30 +155,27 @@ static int wants(const struct desk *d, size_t view, int width)
 	return d->views[view]->ops->wanted_height(d->views[view], &d->c, width);
 }
 
-/* Tree, replication and slots have what they want; the selected node has the rest. */
+/* Topology and slots have what they want; the selected node has the rest. */
 static void test_large_screen(void **state)
 {
 	struct world w = shown_cluster("master", " 5461-10922", true);
 	struct desk d = desk_for(&w);
-	const struct rect *tree, *repl, *slots, *node, *events;
+	const struct rect *tree, *slots, *node, *events;
 
 	(void)state;
 	desk_lay(&d, 56, 200);
-	assert_int_equal(d.count, VIEWS - 1); /* there was no failover */
+	assert_int_equal(d.count, 4); /* no failover yet; the lag is in the topology */
 	tree = rect_of(d.rects, d.count, TOPOLOGY);
-	repl = rect_of(d.rects, d.count, REPLICATION);
 	slots = rect_of(d.rects, d.count, SLOTS);
 	node = rect_of(d.rects, d.count, NODE);
 	events = rect_of(d.rects, d.count, EVENTS);
-	assert_int_equal(repl->y, 0);
-	assert_int_equal(slots->x, repl->x);
-	assert_int_equal(slots->y, repl->height);
-	assert_true(tree->height >= wants(&d, TOPOLOGY, 100));
-	assert_int_equal(repl->height, wants(&d, REPLICATION, 100));
-	assert_true(slots->height >= wants(&d, SLOTS, 100));
+	assert_int_equal(tree->width, 200);
+	assert_int_equal(slots->y, tree->height);
+	assert_int_equal(tree->height, wants(&d, TOPOLOGY, 200));
+	assert_int_equal(slots->height, wants(&d, SLOTS, 200));
 	assert_int_equal(node->width, 200);
 	assert_true(node->height >= 9);
-	assert_true(events->height >= 10);
+	assert_in_range(events->height, 9, 12); /* an empty log takes little room */
 	assert_int_equal(events->width, 200);
 	desk_done(&d, &w);
 }
@@ -221,7 +218,7 @@ static void test_wide_and_low(void **state)
 
 	(void)state;
 	desk_lay(&d, 10, 200);
-	assert_int_equal(d.count, 3);
+	assert_int_equal(d.count, 2);
 	for (size_t i = 0; i < d.count; i++) {
 		assert_int_equal(d.rects[i].height, 10);
 		assert_true(d.rects[i].width >= 60);
@@ -238,7 +235,7 @@ static void test_tall_and_narrow(void **state)
 
 	(void)state;
 	desk_lay(&d, 70, 50);
-	assert_int_equal(d.count, 4); /* without the nodes: a table of two columns */
+	assert_int_equal(d.count, 3); /* without the nodes: a table of two columns */
 	for (size_t i = 0; i < d.count; i++) {
 		assert_int_equal(d.rects[i].width, 50);
 		if (d.rects[i].view != EVENTS)

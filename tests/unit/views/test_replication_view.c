@@ -10,14 +10,15 @@ static void test_replication_words(void **state)
 
 	(void)state;
 	text = draw_fresh(&replication_view, &w, "", 22, 80);
-	assert_has(text, "full bar: 1 MB behind");
+	assert_has(line_with(text, "10.0.0.3:6379"), " ·········· ");
+	assert_has(line_with(text, "10.0.0.4:6379"), " ■■■■■■···· ");
 	assert_has(line_with(text, "10.0.0.4:6379"), "584 kB");
 	assert_has(text, "full resync risk in");
 	free(text);
 	text = draw_fresh(&replication_view, &w, "", 60, 200);
 	assert_has(line_with(text, "10.0.0.4:6379"), "kB/s");
 	assert_has(line_with(text, "10.0.0.4:6379"), "full resync risk in");
-	assert_has(line_with(text, "10.0.0.2:6379"), "linked");
+	assert_has(line_with(text, "10.0.0.2:6379"), " up ");
 	assert_has(line_with(text, "mymaster"), "writes 80 kB/s");
 	free(text);
 	shown_replica(&w, id_of(&w, "10.0.0.3", 6379), "standalone", 3, "10.0.0.1", 6379, 0,

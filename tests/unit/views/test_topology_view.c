@@ -152,6 +152,22 @@ static void test_expected_roles_are_not_marked(void **state)
 	model_free(w.m);
 }
 
+static void test_dead_nodes_look_dead(void **state)
+{
+	struct world w = shown_set();
+	char *text = draw_fresh(&topology_view, &w, "", 22, 200);
+
+	(void)state;
+	assert_has(line_with(text, "● 10.0.0.1:6379"), " MB");
+	free(text);
+	kill_master(&w);
+	text = draw_fresh(&topology_view, &w, "", 22, 200);
+	assert_lacks(line_with(text, "✖ 10.0.0.1:6379"), " MB");
+	assert_has(text, " best ");
+	free(text);
+	model_free(w.m);
+}
+
 /* Not "info", which is what was asked. */
 static void test_a_refusal_is_cut_behind_its_question(void **state)
 {
@@ -168,7 +184,7 @@ static void test_a_refusal_is_cut_behind_its_question(void **state)
 	assert_has(line_with(text, "◐ 10.0.0.2:6379"), "role: BUSY Redis");
 	free(text);
 	text = draw_fresh(&topology_view, &w, "", 22, 70);
-	assert_has(line_with(text, "◐ 10.0.0.2:6379"), "replica BUSY Redis");
+	assert_has(line_with(text, "◐ 10.0.0.2 "), "replica BUSY Redis");
 	free(text);
 	model_free(w.m);
 }
@@ -249,6 +265,7 @@ int main(void)
 	    cmocka_unit_test(test_second_master_is_marked),
 	    cmocka_unit_test(test_promotion_ends),
 	    cmocka_unit_test(test_expected_roles_are_not_marked),
+	    cmocka_unit_test(test_dead_nodes_look_dead),
 	    cmocka_unit_test(test_a_refusal_is_cut_behind_its_question),
 	    cmocka_unit_test(test_long_address),
 	    cmocka_unit_test(test_the_worst_of_many_is_first),

@@ -55,7 +55,7 @@ static void test_every_view_and_command(void **state)
 
 				v->ops->act(v, &c, (enum command)command);
 				v->ops->selection(v, &at_row);
-				assert_true(v->ops->wanted_height(v, &c, size[1]) < 10000);
+				assert_true(!v->ops->wanted_height || v->ops->wanted_height(v, &c, size[1]) < 10000);
 				c.frozen = c.zoomed = command % 2;
 				free(draw_view(v, &c, size[0], size[1], command % 3 == 0));
 			}
