@@ -11,6 +11,7 @@
 #include "lost_writes/lost_writes.h"
 #include "failover/successor.h"
 #include "failover/readiness.h"
+#include "replication/lag.h"
 #include "views/agreement_private.h"
 
 #define DISSENT_LINES 12 /* of a cluster; the table has them all */
@@ -294,16 +295,18 @@ static const char *const resync_words[] = {
     [RESYNC_FULL] = ", FULL resync",
 };
 
-static void rank_text(const struct forecast_replica *r, bool is_next, char *out, size_t size)
+static void rank_text(const struct model *m, const struct forecast_replica *r, bool is_next, char *out, size_t size)
 {
+	const struct node *n = model_node(m, r->node_id);
+	int64_t lag = n ? lag_bytes_of(m, n) : FACT_UNKNOWN;
 	char bytes[UNITS_BYTES];
 
 	if (r->priority != FACT_UNKNOWN)
 		text_append(out, size, "priority %lld, ", (long long)r->priority);
-	if (r->loss_bytes == FACT_UNKNOWN)
+	if (lag == FACT_UNKNOWN)
 		text_append(out, size, "lag unknown");
 	else
-		text_append(out, size, "%s behind", units_bytes(r->loss_bytes, bytes));
+		text_append(out, size, "%s behind", units_bytes(lag, bytes));
 	text_append(out, size, "%s%s", is_next ? ", the candidate" : resync_words[r->resync],
 		    r->cannot_load ? ", CANNOT LOAD its data" : "");
 }
@@ -337,7 +340,7 @@ static void replica_add(struct agree_view *t, const struct view_context *c, cons
 {
 	char why[FORECAST_REASONS_BYTES], rank[SENTENCE_BYTES] = "";
 
-	rank_text(r, is_next, rank, sizeof(rank));
+	rank_text(c->model, r, is_next, rank, sizeof(rank));
 	if (r->passed_over)
 		agree_text_add(t, ABOUT_REPLICAS, g->id, r->node_id, STYLE_WARNING, GLYPH_WARNING, 2,
 			       "%s  cannot be promoted: %s", ADDR(c, r->node_id), forecast_reasons(r, why));

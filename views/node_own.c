@@ -9,6 +9,7 @@
 #include "base/units.h"
 #include "replication/lag.h"
 #include "views/node_private.h"
+#include "views/lag_cells.h"
 #include "views/outlook.h"
 
 /* The title of what it says of itself: with its age where that is more than a poll's. */
@@ -57,7 +58,8 @@ static void add_replica_facts(struct node_facts *f, const struct view_context *c
 	struct lag_forecast outlook;
 	enum style_role lag_role;
 
-	lag_of(c->model, n, c->now_ms, &lag);
+	lag_shown(c->model, n, c->now_ms, &lag);
+	const struct lag_cells cells = lag_cells_of(c, n, &lag);
 	lag_forecast_of(c->model, n, &lag, &outlook);
 	/* The lag is its master's word as much as its own. */
 	lag_role = lag.current ? facts_own_role(f) : STYLE_STALE;
@@ -73,11 +75,11 @@ static void add_replica_facts(struct node_facts *f, const struct view_context *c
 						     : "");
 	else
 		facts_add(f, "link", facts_own_role(f), "%s", i->master_link_up == 1 ? "up" : "?");
-	facts_add(f, "lag", lag_role, "%s, ack %s ago",
-		  lag.bytes == FACT_UNKNOWN ? "?" : units_bytes(lag.bytes, b),
-		  lag.seconds == FACT_UNKNOWN ? "?"
-		  : lag.seconds < 2           ? "<2 s"
-					      : units_age(lag.seconds * 1000, d));
+	if (lag.bytes == FACT_UNKNOWN)
+		facts_add(f, "lag", lag_role, "?");
+	else
+		facts_add(f, "lag", cells.stale ? STYLE_STALE : facts_own_role(f), "%s, %s",
+			  units_bytes(lag.bytes, b), lag_delay_text(&cells, d));
 	if (lag.off_backlog)
 		facts_add(f, "headroom", STYLE_WARNING, "none: %s",
 			  outlook_format(&outlook, a));

@@ -47,7 +47,7 @@
 	X(COLUMN_SLOTS, "slots", "slots", NUMERIC(7, 17, slots_value, put_number),                 \
 	  "cluster: slots that it owns")                                                           \
 	X(COLUMN_LAG, "lag", "lag", NUMERIC(8, 5, lag_value, put_bytes),                           \
-	  "replica: bytes behind, as its master reports")                                          \
+	  "replica: replication lag in bytes")                                          \
 	X(COLUMN_OFFSET, "offset", "offset", INFO(17, 24, master_repl_offset, 0, put_number),      \
 	  "replication offset")                                                                    \
 	X(COLUMN_PRIORITY, "priority", "prio", NUMERIC(7, 23, priority_value, put_priority),       \

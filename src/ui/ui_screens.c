@@ -10,7 +10,7 @@
 const struct ui_screen ui_screens[] = {
 	{ '1', CMD_SCREEN_1, "Dashboard", "Dash", NULL, false },
 	{ '2', CMD_SCREEN_2, "Topology", "Topo", &topology_view, true },
-	{ '3', CMD_SCREEN_3, "Replication", "Lag", &replication_view, true },
+	{ '3', CMD_SCREEN_3, "Replication", "Lag", &replication_view, false },
 	{ '4', CMD_SCREEN_4, "Slots", "Slots", &slots_view, true },
 	{ '5', CMD_SCREEN_5, "Events", "Events", &events_view, true },
 	{ '6', CMD_SCREEN_6, "Quorum", "Quorum", &agreement_view, false },
