@@ -39,9 +39,9 @@ static const struct golden_case golden_cases[] = {
 	{ "crash-odown-80-ascii", "sentinel-crash", "+odown", 1, 10, 80, 24, ASCII, "", 0 },
 	{ "crash-after-100", "sentinel-crash", "+convert-to-slave", 1, 3000, 100, 30, COLOUR, "", 0 },
 	{ "crash-select-120", "sentinel-crash", "+failover-end", 1, 1500, 120, 36, COLOUR, "jjjj", 0 },
-	{ "crash-pane-failover-120", "sentinel-crash", "+failover-end", 1, 1500, 120, 36, COLOUR, "<Tab><Tab><Enter>", 0 },
-	{ "crash-pane-typed-120", "sentinel-crash", "+failover-end", 1, 1500, 120, 36, COLOUR, "<Tab><Tab>/5t", 0 },
-	{ "crash-pane-node-100", "sentinel-crash", "+link-lost", 1, 1500, 100, 30, COLOUR, "<Tab><Tab><Enter>", 0 },
+	{ "crash-pane-failover-120", "sentinel-crash", "+failover-end", 1, 1500, 120, 36, COLOUR, "<Tab><Enter>", 0 },
+	{ "crash-pane-typed-120", "sentinel-crash", "+failover-end", 1, 1500, 120, 36, COLOUR, "<Tab>/5t", 0 },
+	{ "crash-pane-node-100", "sentinel-crash", "+link-lost", 1, 1500, 100, 30, COLOUR, "<Tab><Enter>", 0 },
 
 	/* its screens */
 	{ "crash-topology-80", "sentinel-crash", "+odown", 1, 10, 80, 24, COLOUR, "2", 0 },

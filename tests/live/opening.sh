@@ -67,7 +67,7 @@ opens() {
 	screen_keys Escape
 	wait_lacks "$2" 60 || return 1
 	screen_keys Escape Escape Escape
-	wait_screen "$DASHBOARD_SCREEN" 60
+	wait_for 60 "the dashboard" shows_dashboard
 }
 check "dashboard: a node of the tree" opens 'j Enter' "$NODE_SCREEN"
 check "topology: details, then the node" opens '2 j Enter Enter' "$NODE_SCREEN"
@@ -78,7 +78,7 @@ check "events: what it says" opens '5 e g Enter' '│event '
 check "agreement: something" opens '6 Enter' '┌ Node|says'
 check "nodes: the node" opens '7 Enter' '^┌ Node  127'
 check "failovers: the empty list says so" opens '9 Enter' 'nothing to open'
-check "fleet: the deployment" eval 'screen_keys 0; wait_screen "^┌ Fleet" 60; screen_keys Enter; wait_screen "$DASHBOARD_SCREEN" 60'
+check "fleet: the deployment" eval 'screen_keys 0; wait_screen "^┌ Fleet" 60; screen_keys Enter; wait_for 60 "the dashboard" shows_dashboard'
 check "and Esc is back in the fleet" eval 'screen_keys Escape; wait_screen "^┌ Fleet" 60'
 
 # --- the mouse ---------------------------------------------------------------------------------------

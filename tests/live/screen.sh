@@ -125,7 +125,7 @@ for size in 80x24 200x60; do
 	check "$size: both replicas" eval 'wait_screen "$(row "$R1" replica)" 30 && wait_screen "$(row "$R2" replica)" 30'
 	check "$size: the Sentinels answer" wait_screen 'Sentinels +3 of 3' 30
 	check "$size: it can fail over" wait_screen 'failover ok|if it fails' 30
-	wait_check 30 "$size: panes for topology, lag and events" in_order '┌ Topology .*┌ Replication' '┌ Events '
+	wait_check 30 "$size: panes for topology, lag and events" in_order '┌ Topology ' ' lag .*backlog' '┌ Events '
 	check "$size: lag in bytes" wait_screen "\b$R2 .*[0-9.]+ k?B" 30
 	check "$size: no slots without a cluster" screen_lacks '┌ Slots'
 done
@@ -250,20 +250,21 @@ for key in 2:Topology 3:Replication 5:Events; do
 	check "key ${key%:*} shows ${key#*:} alone" wait_for 30 "one pane" only_that
 done
 check "key 4 says that only a cluster has slots" pressed 4 'only a cluster has slots'
-pressed 1 'Topology .*Replication'
+pressed 1 '^┌ Topology'
 screen_keys z
 alone() {
 	[ "$(screen_text | grep -o '┌ ' | grep -c .)" -eq 1 ]
 }
 together() {
-	[ "$(screen_text | grep -o '┌ ' | grep -c .)" -eq 3 ]
+	[ "$(screen_text | grep -o '┌ ' | grep -c .)" -eq 2 ]
 }
 check "z zooms" wait_for 30 "one pane" alone
 screen_keys z
-check "and back" wait_for 30 "three panes" together
-check "Tab, then z: another pane" pressed 'Tab z' '^┌ Replication'
+check "and back" wait_for 30 "two panes" together
+check "Tab, then z: another pane" pressed 'Tab z' '^┌ Events'
+wait_check 30 "and only that" alone
 screen_keys z
-wait_for 30 "three panes" together
+wait_for 30 "two panes" together
 pressed 2 '^┌ Topology'
 screen_keys /
 screen_keys -l "$R2"
@@ -272,7 +273,7 @@ check "a filter leaves the other rows out" wait_lacks "127.0.0.1:$R1 +replica" 3
 check "and keeps those that match" wait_screen "127.0.0.1:$R2" 30
 check "Esc drops the filter" pressed Escape "127.0.0.1:$R1"
 check "Space freezes" pressed '1 Space' FROZEN
-wait_for 30 "three panes" together
+wait_for 30 "two panes" together
 
 # Frozen, so that two captures can be compared: without the line of the clock and the state below.
 content() {

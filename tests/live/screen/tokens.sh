@@ -13,7 +13,6 @@ PAST='PAST +[0-9:]+' # in the header, while looking back
 LIVE_LINE='^ live: ' # line 2 at that time
 ONE_FAILOVER=' 1 failover '
 
-DASHBOARD_SCREEN='^┌ Topology.*┌ Replication'
 NODE_SCREEN='Link from here' # the dashboard has a pane with the same title
 NODE_GRAPH='ops/s +now [0-9.]+ +max'
 HELP_SCREEN='Help.* \(Esc closes\)'
@@ -36,4 +35,8 @@ node_row() {
 # switch_row PORT PORT: prints a regex for the event of a change of master between the two.
 switch_row() {
 	printf '%s\n' "\\+switch-master .*(\\b$1\\b.*\\b$2\\b|\\b$2\\b.*\\b$1\\b)"
+}
+
+shows_dashboard() {
+	screen_has '^┌ Topology' && screen_has '┌ Events'
 }
