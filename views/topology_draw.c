@@ -283,11 +283,8 @@ static void draw_row(const struct pane *p, int y, const struct model *m, const s
 	arena_clear(&shortened);
 }
 
-static void draw_titles(const struct pane *p, const struct layout *l)
+static void draw_cell_titles(const struct pane *p, const struct layout *l)
 {
-	pane_text(p, 0, 2, -1, STYLE_DIM, "node");
-	pane_text(p, 0, l->role, -1, STYLE_DIM, "role");
-	pane_text(p, 0, l->state, -1, STYLE_DIM, titles[COL_STATE]);
 	for (size_t i = COL_DELAY; i < COLUMNS; i++) {
 		if (l->width[i] == 0)
 			continue;
@@ -296,6 +293,14 @@ static void draw_titles(const struct pane *p, const struct layout *l)
 		else
 			pane_text_right(p, 0, l->x[i], l->width[i], STYLE_DIM, titles[i]);
 	}
+}
+
+static void draw_titles(const struct pane *p, const struct layout *l)
+{
+	pane_text(p, 0, 2, -1, STYLE_DIM, "node");
+	pane_text(p, 0, l->role, -1, STYLE_DIM, "role");
+	pane_text(p, 0, l->state, -1, STYLE_DIM, titles[COL_STATE]);
+	draw_cell_titles(p, l);
 }
 
 /* --- details ------------------------------------------------------------------------------- */
@@ -423,13 +428,16 @@ void topology_draw(struct view *v, const struct view_context *c, const struct pa
 			 v->filter[0] ? "nothing matches the filter" : "no answer yet");
 		return;
 	}
-	/* The titles give way if that makes all rows fit. */
+	/* The titles move onto the frame if that makes all rows fit. */
 	if (l.titled && rows.height >= 3 && t->count != (size_t)rows.height &&
 	    (rows.height >= 6 || t->count < (size_t)rows.height)) {
 		draw_titles(&rows, &l);
 		room = pane_sub(&rows, 0, 0, 1, rows.width);
 		pane_hot(&room, HOT_TITLE, (uintptr_t)&v->list);
 		rows = pane_sub(&rows, 1, 0, rows.height - 1, rows.width);
+	} else if (l.titled && in.y > p->y && !v->filter[0]) {
+		room = pane_sub(p, 0, 1, 1, in.width);
+		draw_cell_titles(&room, &l);
 	}
 	first = list_layout(&v->list, rows.height);
 	room = list_room(&v->list, &rows);
