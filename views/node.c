@@ -19,6 +19,7 @@
 
 #define WRAPPED_MAX 40 /* lines of one text: enough for the longest addresses */
 #define TWO_COLUMNS   72 /* facts beside graphs */
+#define TALL_ROWS 18 /* from which a dashboard pane lists more facts beside its graphs */
 #define TWO_COLUMNS_BRIEF 100 /* few lines: words go before graphs */
 #define FACTS_LEAST   36
 #define FACTS_MOST    72
@@ -452,8 +453,10 @@ static void node_draw(struct view *v, const struct view_context *c, const struct
 		      bool focused)
 {
 	struct node_view *s = node_of(v);
+	bool was_tall = s->facts.tall;
 
-	if (s->found && s->brief != is_brief(c)) /* zoomed meanwhile */
+	s->facts.tall = p->height >= TALL_ROWS && p->width > TWO_COLUMNS_BRIEF + 2;
+	if (s->found && (s->brief != is_brief(c) || s->facts.tall != was_tall)) /* zoomed or resized */
 		node_rebuild(v, c);
 
 	struct pane in = view_frame(v, p, s->found ? s->facts.headline : "", focused), body;

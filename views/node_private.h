@@ -25,6 +25,7 @@ struct node_facts {
 	enum role role;
 	bool own_stale; /* what it says of itself is old */
 	bool brief;     /* beside other panes */
+	bool tall;      /* set by the view: the other facts follow the brief ones */
 };
 
 /* Everything that is known of the node at c->now_ms; brief: beside other panes. */

@@ -1,5 +1,5 @@
 /* What is said of a node beside other panes: what is wrong with it, then what decides in a failover, then
- * its load. Everything else is a key away. */
+ * its load. A tall pane adds the other facts. */
 #include "config.h"
 
 #include <stdlib.h>
@@ -68,6 +68,30 @@ static size_t take(const struct node_facts *f, size_t wanted, bool trouble, stru
 	return count;
 }
 
+/* The facts that the summary omits, under their section titles. */
+static size_t take_rest(const struct node_facts *f, struct node_fact *out)
+{
+	const struct node_fact *title = NULL;
+	size_t count = 0, lines;
+
+	for (size_t i = 0; i < f->count; i += lines) {
+		const char *label = f->items[i].label;
+
+		lines = lines_of(f, i);
+		if (!label)
+			title = &f->items[i];
+		if (!label || has_trouble(f, i, lines) || find(worth, WORTH, label) < WORTH ||
+		    find(told, TOLD, label) < TOLD)
+			continue;
+		if (title)
+			out[count++] = *title;
+		title = NULL;
+		memcpy(&out[count], &f->items[i], lines * sizeof(*out));
+		count += lines;
+	}
+	return count;
+}
+
 void node_facts_shorten(struct node_facts *f)
 {
 	struct node_fact *items = mem_alloc((f->count + 1) * sizeof(*items));
@@ -77,6 +101,8 @@ void node_facts_shorten(struct node_facts *f)
 		count += take(f, i, true, items + count);
 	for (size_t i = 0; i < WORTH; i++)
 		count += take(f, i, false, items + count);
+	if (f->tall)
+		count += take_rest(f, items + count);
 	memcpy(f->items, items, count * sizeof(*items));
 	f->count = count;
 	free(items);
