@@ -287,6 +287,9 @@ static unsigned topology_act(struct view *v, const struct view_context *c, enum 
 	if (cmd == CMD_ENTER) {
 		bool low = t->low && t->on_dashboard == c->dashboard;
 
+		/* On the dashboard the table has no spare rows: Enter opens the screen of the node. */
+		if (c->dashboard && !c->zoomed && v->list.selected < t->count && t->rows[v->list.selected].node_id)
+			return EFFECT_NONE;
 		if (t->details || low || t->count == 0)
 			return EFFECT_NONE;
 		t->details = true;
