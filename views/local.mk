@@ -62,6 +62,7 @@ libviews_a_SOURCES += \
 	views/replication_words.c \
 	views/roll.c views/roll.h \
 	views/sheet.c \
+	views/sheet_sections.c views/sheet_sections.h \
 	views/slots.c \
 	views/slots_cursor.c \
 	views/slots_draw.c \

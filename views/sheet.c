@@ -1,5 +1,5 @@
-/* The sheet of an action: what would be sent and to whom, what speaks for and against it, and the
- * prompt. When room is short the lines between are scrolled, never the command or the prompt. */
+/* Lays out a dialog below the status line: the decision, the choices and the prompt, and then the
+ * commands and details if they fit. Choices and prompt never scroll. */
 #include "config.h"
 
 #include "action/sheet.h"
@@ -10,79 +10,15 @@
 
 #include "base/text.h"
 #include "views/parts.h"
+#include "views/sheet_sections.h"
 
-#define DIALOG_WIDTH  100
-#define DIALOG_WIDTH_MAX 170
-#define HEAD_LINES    5 /* of command and target; more where they need them and there is room */
-#define LABEL_COLUMNS 13
-#define LABEL_LEAST   16 /* columns of the label of a deployment, as in the header */
-#define HEIGHT_LEAST  5 /* of the inside: room for a line of the rest */
-#define TAIL_LINES    5 /* likewise, of prompt or outcome */
-#define REST_LEAST    3 /* lines between the two, which they never take */
-
-/* Draws when p is given, counts always: the size is known before the dialog is. */
-static int line_draw(const struct pane *p, int y, int columns, int room,
-		     const struct sheet_line *line)
-{
-	int indent = columns >= 40 ? LABEL_COLUMNS + 3 : 2;
-	enum style_role role = line->before		       ? STYLE_DIM
-			       : line->health == HEALTH_OK ? STYLE_DIALOG
-							   : health_style(line->health);
-	int used;
-
-	if (room < 1)
-		return 0;
-	if (p) {
-		if (!line->before) /* nothing is green that is not looked at any more */
-			pane_glyph(p, y, 0, health_style(line->health), health_glyph(line->health));
-		if (columns >= 40)
-			pane_text(p, y, 2, LABEL_COLUMNS, line->before ? STYLE_DIM : STYLE_DIALOG,
-				  line->label);
-	}
-	used = text_wrap_draw(p, y, indent, columns - indent, room, role, line->text);
-	return used > 0 ? used : 1;
-}
-
-/* The forms of the command; which one it is stands in brackets as well. Nothing to choose any more once
- * it was sent. */
-static int form_draw(const struct pane *p, int y, int indent, int columns, const struct sheet *s)
-{
-	int x = indent;
-
-	if (s->state != SHEET_CONFIRM && s->state != SHEET_BLOCKED)
-		return 0;
-	if (!p)
-		return 1;
-	if (indent)
-		pane_text(p, y, 0, indent - 1, STYLE_DIALOG, "mode");
-	for (size_t i = 0; i < s->form_count && i < SHEET_FORMS_MAX; i++)
-		x = pane_textf(p, y, x, columns - x, i == s->form ? STYLE_STRONG : STYLE_DIALOG,
-			       i == s->form ? "[%s]  " : " %s   ", s->forms[i]);
-	pane_text(p, y, x, columns - x, STYLE_DIALOG, "Tab: switch");
-	return 1;
-}
-
-static int head_draw(const struct pane *p, int y, int columns, int room, const struct sheet *s)
-{
-	int indent = columns >= 40 ? 9 : 0, used = 0;
-
-	if (!s->command[0] && !s->target[0]) /* there is nothing of that kind to be sent here */
-		return 0;
-	if (p && indent)
-		pane_text(p, y, 0, indent - 1, STYLE_DIALOG, "command");
-	/* Whom it goes to is worth more than the end of a long command. */
-	used += text_wrap_draw(p, y, indent, columns - indent, s->target[0] && room > 1 ? room - 1 : room,
-			       STYLE_STRONG, s->command);
-	if (s->target[0] && used < room) {
-		if (p && indent)
-			pane_text(p, y + used, 0, indent - 1, STYLE_DIALOG, "goes to");
-		used += text_wrap_draw(p, y + used, indent, columns - indent, room - used,
-				       STYLE_DIALOG, s->target);
-	}
-	if (s->form_count > 1 && used < room)
-		used += form_draw(p, y + used, indent, columns, s);
-	return used;
-}
+#define DIALOG_WIDTH 136
+#define MARGINS_LEAST 16 /* narrower margins would show only fragments of the screen behind */
+#define LABEL_LEAST      16 /* columns of the label of a deployment, as in the header */
+#define STATUS_ROWS      2  /* the header and the status line */
+#define LOW_SCREEN       14 /* with fewer rows, the dialog may cover them */
+#define TALL_DIALOG 24 /* from this many rows on, spare rows always show commands and details */
+#define BODY_LEAST       3  /* rows that a long prompt or outcome leaves free */
 
 static enum health outcome_health(const struct sheet *s)
 {
@@ -118,6 +54,8 @@ static void outcome_text(const struct sheet *s, char *out, size_t size)
 	const char *words = s->own_words ? "" : state_words[s->state];
 
 	text_format(out, size, "%s%s%s", words, words[0] && s->outcome[0] ? ": " : "", s->outcome);
+	if (s->summary.facts == SHOW_NO_FACTS)
+		text_append(out, size, " (when last checked)");
 }
 
 static int outcome_height(const struct sheet *s, int columns, int room)
@@ -145,11 +83,11 @@ static void ask_text(const struct sheet *s, char *out, size_t size)
 		text_format(out, size, "%s%sType %s, then Enter; Esc leaves", s->outcome,
 			    s->outcome[0] ? ". " : "", s->value);
 	else if (s->confirm[0])
-		text_format(out, size, "%s%sType %s to go ahead%s%s%s, Esc to leave", s->outcome,
+		text_format(out, size, "%s%sType %s to go ahead%s%s%s, Esc to cancel", s->outcome,
 			    s->outcome[0] ? ". " : "", s->confirm, s->confirm_what ? " (" : "",
 			    s->confirm_what ? s->confirm_what : "", s->confirm_what ? ")" : "");
 	else
-		snprintf(out, size, "Enter to go ahead, Esc to leave");
+		snprintf(out, size, "Enter to go ahead, Esc to cancel");
 }
 
 /* The lines at the bottom, how many they are. */
@@ -195,68 +133,6 @@ static void tail_draw(const struct pane *p, int y, int lines, const struct sheet
 						  : "Esc closes");
 }
 
-static int lines_height(const struct sheet *s, int columns)
-{
-	int sum = 0;
-
-	for (size_t i = 0; i < s->line_count && i < SHEET_LINES_MAX; i++)
-		sum += line_draw(NULL, 0, columns, 100, &s->lines[i]);
-	return sum;
-}
-
-static bool comes_first(const struct sheet_line *line)
-{
-	return line->health == HEALTH_CRITICAL && !line->before;
-}
-
-/* What is critical comes first where not all fit: a blocker must not be out of sight. */
-static int lines_place(const struct pane *p, int columns, const struct sheet *s, int top)
-{
-	size_t count = s->line_count < SHEET_LINES_MAX ? s->line_count : SHEET_LINES_MAX;
-	int y = top;
-
-	for (int first = 1; first >= 0; first--)
-		for (size_t i = 0; i < count; i++)
-			if (comes_first(&s->lines[i]) == first)
-				y += line_draw(p, y, columns, 100, &s->lines[i]);
-	return y - top;
-}
-
-static void lines_all(const struct pane *p, int columns, const struct sheet *s)
-{
-	int y = 0;
-
-	for (size_t i = 0; i < s->line_count && i < SHEET_LINES_MAX; i++)
-		y += line_draw(p, y, columns, 100, &s->lines[i]);
-}
-
-/* Returns how far they can be scrolled. */
-static int lines_draw(const struct pane *p, int columns, const struct sheet *s)
-{
-	int total = lines_height(s, columns), last, scroll;
-	int room = p->height > 1 ? p->height - 1 : p->height;
-	struct pane shown;
-
-	if (total <= p->height) {
-		lines_all(p, columns, s);
-		return 0;
-	}
-	if (room < 1)
-		return 0;
-	last = total - room;
-	scroll = s->scroll < last ? s->scroll : last;
-	shown = pane_sub(p, 0, 0, room, p->width);
-	lines_place(&shown, columns, s, -scroll);
-	if (room == p->height)
-		return last;
-	if (scroll < last)
-		pane_textf(p, room, 2, -1, STYLE_DIALOG, "%d more line%s: Down, PgDn%s", last - scroll,
-			   last - scroll == 1 ? "" : "s", scroll > 0 ? ", Up, PgUp" : "");
-	else
-		pane_textf(p, room, 2, -1, STYLE_DIALOG, "the end: Up, PgUp");
-	return last;
-}
-
 /* Where it acts: on a small screen the sheet covers the header, and its badges with it. */
 static int title_text(const struct pane *p, const struct view_context *c, const char *title, char *out,
 		      size_t size)
@@ -275,16 +151,12 @@ static int title_text(const struct pane *p, const struct view_context *c, const 
 }
 
 /* A frame in the dialog's own colours, which pane_box does not know. */
-static struct pane dialog_frame(const struct pane *p, const struct view_context *c, const char *title)
+static void frame_draw(const struct pane *p, const struct view_context *c, const char *title)
 {
 	char text[SENTENCE_BYTES];
 	int badge = title_text(p, c, title, text, sizeof(text));
-	struct pane in;
 
-	pane_fill(p, STYLE_DIALOG);
-	if (!view_is_framed(p->height, p->width))
-		return *p;
-	in = pane_box(p, text, true);
+	pane_box(p, text, true);
 	pane_restyle(p, 0, 0, p->width, STYLE_DIALOG_BORDER);
 	if (badge > 0 && badge < p->width - 5)
 		pane_restyle(p, 0, 2, badge, STYLE_BADGE);
@@ -293,56 +165,125 @@ static struct pane dialog_frame(const struct pane *p, const struct view_context 
 		pane_restyle(p, y, 0, 1, STYLE_DIALOG_BORDER);
 		pane_restyle(p, y, p->width - 1, 1, STYLE_DIALOG_BORDER);
 	}
-	if (in.width > 40) /* air at the sides */
-		in = pane_sub(&in, 0, 1, in.height, in.width - 2);
-	return in;
 }
 
-/* Room is used where it spares broken lines. */
-static int dialog_width(const struct pane *p, const struct sheet *s)
-{
-	int room = p->width - 4;
+struct layout {
+	unsigned body, extra; /* the sections above the choices, and those below the prompt */
+	int body_rows, choice_rows, tail_rows;
+	int hidden; /* rows of the body that need scrolling */
+	int height;
+	bool has_more; /* commands or details are not shown */
+};
 
-	if (room < DIALOG_WIDTH)
-		return p->width;
-	if (room <= DIALOG_WIDTH || lines_height(s, DIALOG_WIDTH - 4) <= (int)s->line_count)
-		return DIALOG_WIDTH;
-	return room < DIALOG_WIDTH_MAX ? room : DIALOG_WIDTH_MAX;
+static void add_extras(const struct pane *in, const struct sheet *s, struct layout *l)
+{
+	static const unsigned extras[] = {SECTION_COMMANDS, SECTION_DETAILS};
+	/* The lines of a blocked dialog are no longer updated, and could contradict its summary. */
+	bool on_request = s->summary.facts != SHOW_ALL_FACTS && (in->height < TALL_DIALOG || s->state == SHEET_BLOCKED);
+
+	for (size_t i = 0; i < sizeof(extras) / sizeof(extras[0]) && !l->has_more; i++) {
+		int rows = sheet_sections_height(in, s, extras[i]);
+
+		l->has_more = rows > 0 && (l->height + rows > in->height || on_request);
+		if (!l->has_more) {
+			l->extra |= extras[i];
+			l->height += rows;
+		}
+	}
+}
+
+/* in: the largest possible inside of the dialog. */
+static struct layout layout_of(const struct pane *in, const struct sheet *s)
+{
+	struct layout l = {.body = SECTION_ROUTE | SECTION_FACTS};
+	int reserved = in->height >= 2 * BODY_LEAST ? BODY_LEAST : in->height > 1, room, spaced;
+
+	l.body |= s->shows_details ? SECTION_COMMANDS | SECTION_DETAILS : SECTION_SUMMARY;
+	l.tail_rows = tail_height(s, in->width, in->height - reserved);
+	l.choice_rows = sheet_sections_height(in, s, SECTION_CHOICES);
+	if (l.tail_rows + l.choice_rows >= in->height)
+		l.choice_rows = 0;
+	room = in->height - l.tail_rows - l.choice_rows;
+	l.body_rows = sheet_sections_height(in, s, l.body);
+	spaced = sheet_sections_height(in, s, l.body | SECTION_SPACING);
+	if (l.body_rows > room) {
+		l.body |= SECTION_WORST_FIRST;
+		l.hidden = l.body_rows - room;
+		l.body_rows = room;
+	} else if (spaced + 1 + (l.choice_rows > 0) <= room) {
+		l.body |= SECTION_SPACING;
+		l.body_rows = spaced + 1;
+		l.choice_rows += l.choice_rows > 0;
+	}
+	l.height = l.body_rows + l.choice_rows + l.tail_rows;
+	if (!s->shows_details)
+		add_extras(in, s, &l);
+	return l;
+}
+
+static int key_draw(const struct pane *border, int x, const char *key, const char *label)
+{
+	if (x + text_width(key) + text_width(label) + 4 > border->width)
+		return x;
+	x = pane_textf(border, 0, x, -1, STYLE_KEY, " %s", key);
+	return pane_textf(border, 0, x, -1, STYLE_DIALOG, " %s ", label) + 1;
+}
+
+static void keys_draw(const struct pane *dialog, const struct sheet *s, const struct layout *l)
+{
+	struct pane border = pane_sub(dialog, dialog->height - 1, 0, 1, dialog->width);
+	int x = 1, below = l->hidden - s->scroll;
+	char more[32];
+
+	text_format(more, sizeof(more), "%d more line%s", below, below == 1 ? "" : "s");
+	if (l->hidden > 0)
+		x = key_draw(&border, x, below > 0 ? "PgDn" : "PgUp", below > 0 ? more : "back");
+	if (s->shows_details)
+		key_draw(&border, x, "Ctrl-O", "summary");
+	else if (l->has_more && (l->extra || key_draw(&border, x, "Ctrl-O", "commands and details") == x))
+		key_draw(&border, x, "Ctrl-O", "details");
+}
+
+static struct pane dialog_area(const struct pane *p)
+{
+	int top = p->height >= LOW_SCREEN ? STATUS_ROWS : 0;
+	int width = p->width < DIALOG_WIDTH + MARGINS_LEAST ? p->width : DIALOG_WIDTH;
+
+	return pane_sub(p, top, (p->width - width) / 2, p->height - top, width);
+}
+
+/* Dims the screen behind the dialog, so that only the status line competes with it. */
+static void backdrop_draw(const struct pane *p, int top)
+{
+	for (int y = top; y < p->height; y++)
+		pane_restyle(p, y, 0, p->width, STYLE_DIM);
 }
 
 int sheet_draw(const struct pane *p, const struct view_context *c, const struct sheet *sheet,
 	       const struct prompt *typed)
 {
-	int width = dialog_width(p, sheet);
-	int columns = width >= 45 ? width - 4 : width - 2;
-	int head = head_draw(NULL, 0, columns, p->height, sheet),
-	    tail = tail_height(sheet, columns, p->height);
-	int height = head + tail + lines_height(sheet, columns) + 4; /* frame, two blank lines */
-	struct pane dialog, in, lines;
+	struct pane dialog = dialog_area(p), in = dialog, body;
+	bool is_framed = view_is_framed(dialog.height, dialog.width);
+	int margin = dialog.width > 42 ? 2 : 1;
 
-	if (height > p->height)
-		height = p->height;
-	dialog = pane_sub(p, (p->height - height) / 2, (p->width - width) / 2, height, width);
-	in = dialog_frame(&dialog, c, sheet->title);
-	if (in.height < 1)
+	if (is_framed)
+		in = pane_sub(&dialog, 1, margin, dialog.height - 2, dialog.width - 2 * margin);
+	if (in.height < 1 || in.width < 1)
 		return 0;
-	columns = in.width;
-	if (in.height < 8) { /* a line each: command, whom it goes to, the verdict, the prompt */
-		head = head_draw(NULL, 0, columns, in.height >= HEIGHT_LEAST ? 2 : in.height >= 2, sheet);
-		tail = tail_height(sheet, columns, in.height - head - (in.height >= HEIGHT_LEAST));
-	} else {
-		int rest = lines_height(sheet, columns), room = in.height - (rest < REST_LEAST ? rest : REST_LEAST);
+	struct layout l = layout_of(&in, sheet);
 
-		head = head_draw(NULL, 0, columns, HEAD_LINES, sheet);
-		tail = tail_height(sheet, columns, room - head > TAIL_LINES ? room - head : TAIL_LINES);
-		if (room - tail > HEAD_LINES)
-			head = head_draw(NULL, 0, columns, room - tail, sheet);
+	backdrop_draw(p, dialog.y - p->y);
+	dialog.height -= in.height - l.height;
+	pane_fill(&dialog, STYLE_DIALOG);
+	if (is_framed) {
+		frame_draw(&dialog, c, sheet->title);
+		keys_draw(&dialog, sheet, &l);
 	}
-	head_draw(&in, 0, columns, head, sheet);
-	tail_draw(&in, in.height - tail, tail, sheet, typed);
-	if (in.height >=
-	    head + tail + 2 + lines_height(sheet, columns)) /* air, if it costs nothing */
-		head++, tail++;
-	lines = pane_sub(&in, head, 0, in.height - head - tail, columns);
-	return lines_draw(&lines, columns, sheet);
+	body = pane_sub(&in, 0, 0, l.body_rows, in.width);
+	sheet_sections_draw(&body, sheet->scroll < l.hidden ? -sheet->scroll : -l.hidden, sheet, l.body);
+	if (l.choice_rows > 0)
+		sheet_sections_draw(&in, l.body_rows, sheet, SECTION_CHOICES);
+	tail_draw(&in, l.body_rows + l.choice_rows, l.tail_rows, sheet, typed);
+	sheet_sections_draw(&in, l.body_rows + l.choice_rows + l.tail_rows, sheet, l.extra);
+	return l.hidden;
 }

@@ -192,7 +192,8 @@ bool action_goes_beside(const struct action_kind *kind, const struct action *run
 static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 {
 	bool ready = a->kind->prepare(a, m, now_ms);
-	if (ready && a->refusal != NULL && a->kind->changes)
+	a->is_only_refused = ready && a->refusal != NULL && a->kind->changes;
+	if (a->is_only_refused)
 		ready = action_block(a, "%s", a->refusal);
 	if (ready && a->may.state == MAY_NO)
 		ready = action_block(a, "the user lacks %s there", a->may.lacks);
@@ -264,7 +265,7 @@ bool action_set_value(struct action *a, const struct model *m, const char *typed
 	}
 	struct action fresh = { .id = a->id, .kind = a->kind, .on = a->on, .refusal = a->refusal,
 				.has_value = true, .value = value,
-				.sheet = { .opened_ms = a->sheet.opened_ms } };
+				.sheet = { .opened_ms = a->sheet.opened_ms, .shows_details = a->sheet.shows_details } };
 	free(a->plan);
 	*a = fresh;
 	write_sheet(a, m, now_ms);
@@ -404,7 +405,7 @@ static void take_form(struct action *a, const struct model *m, size_t form, int6
 {
 	struct action fresh = { .id = a->id, .kind = a->kind, .on = a->on, .refusal = a->refusal,
 				.form = form, .anyway = a->anyway,
-				.sheet = { .opened_ms = a->sheet.opened_ms } };
+				.sheet = { .opened_ms = a->sheet.opened_ms, .shows_details = a->sheet.shows_details } };
 	free(a->plan);
 	*a = fresh;
 	write_sheet(a, m, now_ms);
@@ -416,11 +417,29 @@ void action_insist(struct action *a, const struct model *m, int64_t now_ms)
 	take_form(a, m, a->form, now_ms);
 }
 
+/* A change that blocked the open dialog blocks every mode and candidate. */
+static bool accepts_choice(struct action *a, const struct model *m, int64_t now_ms)
+{
+	return a->sheet.state == SHEET_CONFIRM ? action_still_holds(a, m, "", now_ms) :
+						 a->sheet.state == SHEET_BLOCKED && a->blocked[0] != '\0';
+}
+
+bool action_choose_candidate(struct action *a, const struct model *m, bool backwards, int64_t now_ms)
+{
+	uint32_t node_id;
+	if (a->stage != ACTION_NONE || a->kind->next_candidate == NULL || !accepts_choice(a, m, now_ms) ||
+	    !a->kind->next_candidate(a, m, backwards, &node_id))
+		return false;
+	/* Pending replies to the previous candidate's permission checks must not count for this one. */
+	a->id = action_new_id();
+	a->on.node_id = node_id;
+	take_form(a, m, 0, now_ms);
+	return true;
+}
+
 bool action_choose(struct action *a, const struct model *m, size_t form, int64_t now_ms)
 {
-	/* What stopped it while it was open stops every form of it. */
-	bool open = a->sheet.state == SHEET_CONFIRM ? action_still_holds(a, m, "", now_ms) :
-						      a->sheet.state == SHEET_BLOCKED && a->blocked[0] != '\0';
+	bool open = accepts_choice(a, m, now_ms);
 	if (a->stage != ACTION_NONE || form >= a->sheet.form_count || form == a->form || !open)
 		return false;
 	take_form(a, m, form, now_ms);

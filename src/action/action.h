@@ -105,10 +105,19 @@ struct action_param {
 	int64_t min, max;
 };
 
+/* The expected effect of a failover. Only the dialog's summary reads it. */
+struct action_effect {
+	uint32_t candidate_id;      /* the new master, also if a Sentinel chooses it; 0: none */
+	bool is_tie;                /* the Sentinel may choose another replica */
+	int64_t pause_ms;           /* of writes; 0: unknown */
+	const char *loss_condition; /* static; limits the promise that no write is lost; or NULL */
+};
+
 struct action_kind {
 	const char *name;     /* "failover"; typed behind `:` */
 	const char *label;    /* for menus */
 	const char *help;
+	const char *data_loss, *impact; /* for the summary: what can be lost, and what clients notice; NULL: nothing */
 	bool needs_confirm;   /* changes something: the name must be typed */
 	bool changes;         /* refused in read-only */
 	bool live;            /* its sheet is kept up to date while it waits for the name */
@@ -132,6 +141,10 @@ struct action_kind {
 	bool (*heard)(struct action *a, enum answer answer, const char *text, int64_t now_ms);
 	/* What is said before anything is sent. */
 	void (*brief)(struct action *a, const struct model *m, int64_t now_ms);
+	/* Fills the dialog's summary. NULL: it consists of help, data_loss and impact. */
+	void (*summarize)(const struct action *a, const struct model *m, int64_t now_ms, struct sheet_summary *out);
+	/* Finds the node that an arrow key selects. False, or NULL: there is no choice. */
+	bool (*next_candidate)(const struct action *a, const struct model *m, bool backwards, uint32_t *node_id);
 	/* A reply, or its absence; text is never empty. NULL: one OK is followed, or all are counted. */
 	void (*replied)(struct action *a, const struct model *m, size_t index, enum answer answer,
 			const char *text, int64_t now_ms);
@@ -206,6 +219,7 @@ struct action {
 	uint64_t fingerprint;           /* of whatever else the sheet says that must not change */
 	void *plan;                     /* the kind's own; owned, one block */
 	struct client_impact *felt;              /* what clients feel of a move; owned; NULL: it is none, or not yet */
+	struct action_effect effect;
 	struct action_may may;
 	struct action_order order;
 	struct action_fence fence;
@@ -217,6 +231,7 @@ struct action {
 	char worse[SENTENCE_BYTES]; /* what clients would lose with the new master, while the old one answers */
 	bool anyway;                    /* the operator wants it all the same */
 	const char *refusal;            /* why nothing that changes something is sent; NULL */
+	bool is_only_refused;           /* nothing but `refusal` blocks it */
 	int64_t held_until_ms;          /* nothing is sent before, though it was confirmed; the sheet says why */
 	int64_t linked_ms, node_timeout_ms; /* failover of a cluster: by the candidate's own word; 0: not known */
 	size_t close_answers;           /* of the master, that our user may close clients there: so many */
@@ -279,6 +294,10 @@ void action_watch(struct action *a, const struct model *m, int64_t now_ms);
 /* Another form of the command, while nothing was sent: the sheet is made anew with it. False: there is
  * none. */
 bool action_choose(struct action *a, const struct model *m, size_t form, int64_t now_ms);
+/* Selects the next or previous candidate, and rebuilds the dialog in its safest mode. False: there is no choice. */
+bool action_choose_candidate(struct action *a, const struct model *m, bool backwards, int64_t now_ms);
+/* Builds the dialog's summary from the current model. */
+void action_summarize(const struct action *a, const struct model *m, int64_t now_ms, struct sheet_summary *out);
 /* The operator wants it although `worse` speaks against it: the sheet is made anew. */
 void action_insist(struct action *a, const struct model *m, int64_t now_ms);
 /* What asks, once the sheet is open, whether our user may: count of words, to may.node_id; 0: nothing. */

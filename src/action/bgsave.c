@@ -135,6 +135,7 @@ const struct action_kind action_bgsave = {
 	.name = "bgsave",
 	.label = "Save to disk",
 	.help = "save an RDB snapshot in the background",
+	.impact = "a short stall while the server forks",
 	.needs_confirm = true,
 	.changes = true,
 	.applies = applies,

@@ -143,6 +143,7 @@ static void say_commands(struct action *a, const struct node *master)
 	step_down_text(&d->down, &master->addr, text, sizeof(text));
 	sheet_line_add(&a->sheet, HEALTH_OK, "commands", "%s%s", text,
 		       d->by_sentinels ? "; CONFIG REWRITE" : "");
+	sheet_mark_commands(&a->sheet, a->sheet.line_count - 1, SHEET_EXTRA_COMMAND);
 }
 
 /* Fills the confirmation dialog. */
@@ -481,6 +482,8 @@ const struct action_kind action_demote = {
     .name = "demote",
     .label = "Make it a replica",
     .help = "demote a second master; its new writes are lost",
+    .data_loss = "writes that only the old master has, unless redoubt has kept them",
+    .impact = "clients of the old master must reconnect to the new master",
     .needs_confirm = true,
     .changes = true,
     .live = true,

@@ -265,6 +265,7 @@ const struct action_kind action_hot_keys = {
     .name = "hot-keys",
     .label = "Find hot keys",
     .help = "find the keys that use the most server time",
+    .impact = "extra server load while keys are tracked",
     .needs_confirm = true,
     .changes = true,
     .yields = true,

@@ -2,6 +2,7 @@
 
 libstore_a_SOURCES += \
 	src/action/menu_items.h \
+	src/action/sheet_summary.c src/action/sheet_summary.h \
 	src/action/sheet.c src/action/sheet.h
 
 libdiagnosis_a_SOURCES += \
@@ -10,6 +11,7 @@ libdiagnosis_a_SOURCES += \
 libprocedures_a_SOURCES += \
 	src/action/action.c src/action/action.h \
 	src/action/action_run.c \
+	src/action/action_summary.c \
 	src/action/bgsave.c \
 	src/action/ckquorum.c \
 	src/action/close_slot.c \

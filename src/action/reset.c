@@ -215,6 +215,8 @@ static void brief_sentinels(struct action *a, const struct model *m, const struc
 		sheet_line_add(&a->sheet, knows ? HEALTH_OK : HEALTH_WARNING, "Sentinel", "%zu. %s  %s",
 			       i + 1, endpoint_format(&n->addr, addr),
 			       knows ? "knows the master, all replicas and Sentinels" : why);
+		if (knows)
+			a->sheet.lines[a->sheet.line_count - 1].kind = SHEET_DETAIL;
 	}
 }
 
@@ -229,9 +231,9 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 		       "each for 2 to 10 s, one at a time: it knows only the master until it has found the %zu "
 		       "Sentinels and %zu replicas again",
 		       plan->roll.sentinel_count, plan->roll.replica_count);
-	sheet_line_add(&a->sheet, HEALTH_OK, "in turn",
-		       "the next one is reset when the one before lists everything again. Stops if that takes "
-		       "more than %d s, or if a failover starts", KNOWS_AGAIN_MS / 1000);
+	sheet_detail_add(&a->sheet, HEALTH_OK, "in turn",
+			 "the next one is reset when the one before lists everything again. Stops if that takes "
+			 "more than %d s, or if a failover starts", KNOWS_AGAIN_MS / 1000);
 	brief_sentinels(a, m, g);
 	sentinels_brief_missed(a, m, g, "it is not reset and keeps its lists");
 }

@@ -219,6 +219,7 @@ const struct action_kind action_stop_script = {
     .name = "stop-script",
     .label = "Stop the script",
     .help = "kill a blocking script that has not written",
+    .impact = "the script's client gets an error",
     .needs_confirm = true,
     .changes = true,
     .yields = true,

@@ -79,6 +79,10 @@ void failover_brief(struct action *a, const struct model *m, int64_t now_ms);
 void failover_brief_whom(struct action *a, const struct model *m, const struct group *g,
 			 enum deployment_kind kind, int64_t now_ms);
 
+/* --- failover_summary.c, failover_choice.c: callbacks of struct action_kind --- */
+void failover_summarize(const struct action *a, const struct model *m, int64_t now_ms, struct sheet_summary *s);
+bool failover_next_candidate(const struct action *a, const struct model *m, bool backwards, uint32_t *node_id);
+
 /* --- failover_election.c: a cluster's replica that was in an election a moment ago --- */
 /* Returns how many questions there are; an answer may add some. */
 size_t failover_election_questions(const struct action *a, const struct model *m);

@@ -12,6 +12,11 @@
 
 #define SENTINELS_LISTED 9
 
+static bool hinders_manual_failover(enum problem_kind kind)
+{
+	return kind == PROBLEM_REFUSED_BY_HAND || kind == PROBLEM_PROMOTION_REFUSED || kind == PROBLEM_NEXT_LOADS;
+}
+
 /* The verdict is the dashboard's: by itself, after a crash. An operator needs no votes for his. */
 static void brief_ready(struct action *a, const struct model *m, const struct group *g,
 			enum deployment_kind kind, int64_t now_ms)
@@ -19,21 +24,22 @@ static void brief_ready(struct action *a, const struct model *m, const struct gr
 	struct readiness r;
 	const struct node *master = model_node(m, g->master_id);
 	readiness_of(m, g, now_ms, &r);
-	sheet_line_add(&a->sheet, ready_health(r.verdict), "ready", "%s", r.text);
-	/* That verdict is of a crash, and here it may be one: who is green on a dead master is misread. */
-	if (master != NULL && master->info_at_ms != 0 && !node_answers(master) && !r.running) {
-		struct sheet_line *line = &a->sheet.lines[a->sheet.line_count - 1];
-		line->health = line->health == HEALTH_OK ? HEALTH_WARNING : line->health;
-		/* Of a cluster that cannot vote the votes are told. */
-		if (kind != KIND_CLUSTER || r.verdict != READY_NO)
-			sheet_line_add(&a->sheet, HEALTH_CRITICAL, "", "%s", kind == KIND_REPLICATION ?
-					       "the master does not answer" :
-					       "the master does not answer: a failover may start by itself");
+	/* The summary names the candidate, and in an outage its advice has this verdict. */
+	const char *text = r.lead < r.reason_count ? r.text : ready_words(&r);
+	bool is_outage = master != NULL && !node_answers(master);
+	if (is_outage)
+		sheet_detail_add(&a->sheet, health_worse(ready_health(r.verdict), HEALTH_WARNING), "ready", "%s", text);
+	else
+		sheet_line_add(&a->sheet, ready_health(r.verdict), "ready", "%s", text);
+	for (size_t i = 0; i < r.reason_count; i++) {
+		const struct readiness_reason *why = &r.reasons[i];
+		if (i == r.lead)
+			continue;
+		if (is_outage && !hinders_manual_failover(why->problem.kind))
+			sheet_detail_add(&a->sheet, ready_health(why->verdict), "", "%s", why->text);
+		else
+			sheet_line_add(&a->sheet, ready_health(why->verdict), "", "%s", why->text);
 	}
-	for (size_t i = 0; i < r.reason_count; i++)
-		if (i != r.lead)
-			sheet_line_add(&a->sheet, ready_health(r.reasons[i].verdict), "", "%s",
-				       r.reasons[i].text);
 	if (kind == KIND_SENTINEL && r.verdict > READY_UNKNOWN && a->form != FORM_COORDINATED)
 		sheet_line_add(&a->sheet, HEALTH_OK, "by hand",
 			       "works without a quorum: the Sentinel that is asked leads it");
@@ -45,7 +51,7 @@ static void brief_view(struct action *a, const struct node *n, const struct sent
 	bool down = f->flags & (SFLAG_S_DOWN | SFLAG_O_DOWN);
 	char addr[ENDPOINT_TEXT_BYTES], quorum[UNITS_BYTES], known[UNITS_BYTES], replicas[UNITS_BYTES],
 		epoch[UNITS_BYTES];
-	sheet_line_add(&a->sheet, down ? HEALTH_WARNING : HEALTH_OK, "Sentinel",
+	sheet_detail_add(&a->sheet, down ? HEALTH_WARNING : HEALTH_OK, "Sentinel",
 		       "%s  quorum %s, knows %s Sentinels, %s replicas, epoch %s, master %s",
 		       endpoint_format(&n->addr, addr), failover_exact(f->quorum, quorum),
 		       failover_exact(fact_add(f->num_other_sentinels, 1), known),
@@ -63,7 +69,7 @@ static void brief_views(struct action *a, const struct model *m, const struct gr
 		if (n == NULL || ++listed > SENTINELS_LISTED)
 			continue;
 		if (n->link.state != LINK_UP) {
-			sheet_line_add(&a->sheet, HEALTH_WARNING, "Sentinel", "%s  does not answer",
+			sheet_detail_add(&a->sheet, HEALTH_WARNING, "Sentinel", "%s  does not answer",
 				       endpoint_format(&n->addr, addr));
 			continue;
 		}
@@ -73,7 +79,7 @@ static void brief_views(struct action *a, const struct model *m, const struct gr
 		sheet_line_add(&a->sheet, HEALTH_OK, "", "and %zu more Sentinels",
 			       listed - SENTINELS_LISTED);
 	if (g->ckquorum_at_ms != 0)
-		sheet_line_add(&a->sheet, g->ckquorum.ok ? HEALTH_OK : HEALTH_WARNING, "ckquorum", "%s",
+		sheet_detail_add(&a->sheet, g->ckquorum.ok ? HEALTH_OK : HEALTH_WARNING, "ckquorum", "%s",
 			       g->ckquorum.message);
 }
 
@@ -85,8 +91,8 @@ static void brief_cluster(struct action *a, const struct model *m)
 	if (observer == NULL || observer->cluster_info_at_ms == 0)
 		return;
 	bool ok = observer->cluster_info.state_ok;
-	sheet_line_add(&a->sheet, ok ? HEALTH_OK : HEALTH_CRITICAL, "cluster",
-		       "state %s, %s masters with slots vote, majority %s, epoch %s", ok ? "ok" : "fail",
+	sheet_detail_add(&a->sheet, ok ? HEALTH_OK : HEALTH_CRITICAL, "cluster",
+		       "%s%s masters with slots vote, majority %s, epoch %s", ok ? "" : "state fail, ",
 		       failover_exact(size, masters),
 		       failover_exact(size != FACT_UNKNOWN ? size / 2 + 1 : size, majority),
 		       failover_exact(observer->cluster_info.current_epoch, epoch));
@@ -107,10 +113,15 @@ static void brief_master(struct action *a, const struct model *m, const struct g
 	struct verdict verdict;
 	char addr[ENDPOINT_TEXT_BYTES], clients[UNITS_BYTES];
 	if (master == NULL) {
-		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "master", "unknown");
+		sheet_detail_add(&a->sheet, HEALTH_CRITICAL, "master", "unknown");
 		return;
 	}
 	health_node(m, master, now_ms, &verdict);
+	if (!node_answers(master)) {
+		sheet_detail_add(&a->sheet, verdict.health, "master", "%s  %s", endpoint_format(&master->addr, addr),
+				 verdict.text);
+		return;
+	}
 	sheet_line_add(&a->sheet, verdict.health, "master", "%s  %s, clients connected: %s",
 		       endpoint_format(&master->addr, addr),
 		       verdict.text[0] != '\0' ? verdict.text : "up",
@@ -139,7 +150,7 @@ static void brief_no_safe_form(struct action *a, const struct model *m, const st
 	char why[SENTENCE_BYTES];
 	if (a->instead[0] == '\0' || a->in_plain_set || master == NULL || !node_answers(master))
 		return;
-	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "safe mode", "%s", a->instead);
+	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "graceful mode", "%s", a->instead);
 	if (sentinel_switchover_possible(m, g, why, sizeof(why)))
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "", "it needs %s on each data node, and to choose "
 				"the replica %s",
@@ -153,6 +164,7 @@ void failover_brief(struct action *a, const struct model *m, int64_t now_ms)
 	/* Blocked already: nothing of another deployment is said here. */
 	if (d == NULL || d->id != a->on.deployment_id)
 		return;
+	a->effect = (struct action_effect){ 0 };
 	struct data_loss loss;
 	bool rescue = failover_is_rescue(m, g, &loss);
 	if (rescue)

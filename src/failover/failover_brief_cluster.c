@@ -24,7 +24,10 @@ static void keys_text(const struct model *m, const struct group *g, const struct
 {
 	int64_t had = manual_failover_master_keys(m, g);
 	char text[UNITS_BYTES];
-	add(out, size, "it has %s keys", failover_exact(n->info.keys, text));
+	add(out, size, "the candidate has %s keys", failover_exact(n->info.keys, text));
+	/* The master's count is from an earlier poll, so a lower one is no evidence. */
+	if (had != FACT_UNKNOWN && had < n->info.keys)
+		return;
 	if (had != FACT_UNKNOWN)
 		add(out, size, ", its master %s %s",
 		    node_answers(model_node(m, g->master_id)) ? "has" : "had",
@@ -60,7 +63,7 @@ static void age_text(const struct model *m, const struct group *g, const struct 
 		add(out, size, ". It has lost its master");
 	else if (down_s < 0)
 		add(out, size,
-		    ". NOT SYNCHRONISED with its master since it started: this is older data");
+		    ". NOT SYNCHRONISED with its master since it started: its data may be stale");
 	else
 		add(out, size, ". It lost its master %s ago",
 		    units_age(down_s * 1000 + now_ms - n->info_at_ms, text));
@@ -103,16 +106,15 @@ static void say_form(struct action *a, const struct model *m, const struct group
 		     const struct node *n)
 {
 	static const char takeover[] =
-	    "nobody is asked: %s takes the slots and a new epoch by itself. If %s still runs "
-	    "behind "
-	    "a cut network, TWO MASTERS take writes for the same keys, and one side's are lost";
+	    "%s takes the slots without a vote. If %s still runs behind a partition, TWO MASTERS "
+	    "accept writes, and one side's are lost";
 	static const char force[] = "the master does not take part: what it has not replicated is "
 				    "lost, and what it still takes "
 				    "until it hears of it";
 	const struct node *master = model_node(m, g->master_id);
 	char addr[ENDPOINT_TEXT_BYTES], old[ENDPOINT_TEXT_BYTES] = "the old master";
 	if (failover_cluster_form(a) == CLUSTER_FORCE) {
-		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "FORCE", "%s", force);
+		sheet_detail_add(&a->sheet, HEALTH_CRITICAL, "FORCE", "%s", force);
 		return;
 	}
 	if (master)

@@ -38,6 +38,14 @@ static bool waits_for_info(const struct forecast *f)
 	return false;
 }
 
+/* The summary reports an uncertain choice, so only a dangerous one needs a warning of its own. */
+static void hide_unless_critical(struct sheet *s)
+{
+	struct sheet_line *last = &s->lines[s->line_count - 1];
+	if (last->health != HEALTH_CRITICAL)
+		last->kind = SHEET_DETAIL;
+}
+
 static void say_promoted(struct action *a, const struct model *m, const struct forecast *f,
 			 int64_t now_ms)
 {
@@ -57,6 +65,7 @@ static void say_promoted(struct action *a, const struct model *m, const struct f
 			       f->candidate_id != 0 ? addr_of(m, f->candidate_id, addr) : "",
 			       f->candidate_id != 0 ? ": " : "", f->text, addr_of(m, f->by, by),
 			       units_age(now_ms - f->at_ms, ago));
+	hide_unless_critical(&a->sheet);
 }
 
 /* Each Sentinel judges by its own data: a failover that another one leads may choose another replica. */
@@ -83,12 +92,13 @@ static void say_others(struct action *a, const struct model *m, const struct gro
 			       endpoint_format(&n->addr, addr),
 			       f.candidate_id != 0 ? addr_of(m, f.candidate_id, whom) : "none for certain",
 			       f.text);
+		hide_unless_critical(&a->sheet);
 	}
 	if (same > 0)
 		sheet_line_add(&a->sheet, HEALTH_OK, "others", "%zu of %zu other Sentinels %s", same, asked,
 			       acting->candidate_id != 0 ? "would choose the same replica" :
 			       acting->eligible == 0	 ? "would choose none either" :
-							   "are not certain either");
+							   "also rank several replicas equally");
 }
 
 static void say_farther(struct action *a, const struct model *m, const struct group *g, const struct node *far)
@@ -172,13 +182,13 @@ static void say_risk(struct action *a, const struct model *m, const struct group
 	int64_t bytes = loss_with(f, candidate_id), ms = 1000;
 	char text[UNITS_BYTES], seconds[UNITS_BYTES];
 	if (bytes == FACT_UNKNOWN) {
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "at risk",
+		sheet_detail_add(&a->sheet, HEALTH_WARNING, "at risk",
 			       "not known: the master has not reported its replicas");
 		return;
 	}
 	if (master != NULL && master->repl_rate_bytes_s > 0)
 		ms = (int64_t)((double)bytes * 1000.0 / master->repl_rate_bytes_s);
-	sheet_line_add(&a->sheet, bytes > 0 ? HEALTH_WARNING : HEALTH_OK, "at risk",
+	sheet_detail_add(&a->sheet, bytes > 0 ? HEALTH_WARNING : HEALTH_OK, "at risk",
 		       "up to %s of writes (%s) that the replica has not acknowledged",
 		       units_bytes(bytes, text), units_duration(ms < 1000 ? 1000 : ms, seconds));
 }
@@ -188,11 +198,11 @@ static void say_no_consent(struct action *a)
 {
 	char bytes[UNITS_BYTES];
 	if (a->risk_bytes != FACT_UNKNOWN)
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "at risk",
+		sheet_detail_add(&a->sheet, HEALTH_WARNING, "at risk",
 			       "the master does not answer, so writes cannot be paused: up to %s that were not "
 			       "replicated are lost", units_bytes(a->risk_bytes, bytes));
 	else
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "at risk",
+		sheet_detail_add(&a->sheet, HEALTH_WARNING, "at risk",
 			       "the master does not answer, so writes cannot be paused: those not replicated "
 			       "are lost (size unknown)");
 }
@@ -202,7 +212,7 @@ static void say_safe(struct action *a, enum deployment_kind kind)
 	const char *how = kind == KIND_SENTINEL ? "failover-timeout at most; meanwhile the other Sentinels may "
 			"call the paused master down" :
 						  "5 s at most";
-	sheet_line_add(&a->sheet, HEALTH_OK, "at risk",
+	sheet_detail_add(&a->sheet, HEALTH_OK, "at risk",
 		       "nothing: the master pauses writes until the replica has them all (%s)", how);
 }
 
@@ -239,7 +249,7 @@ static void say_replica(struct action *a, const struct model *m, const struct fo
 	if (r->passed_over != 0) {
 		bool wanted = r->passed_over == PASS_PRIORITY_0 || r->passed_over == PASS_NOFAILOVER ||
 			      r->passed_over == PASS_SUB_REPLICA;
-		sheet_line_add(&a->sheet, wanted ? HEALTH_OK : HEALTH_WARNING, "replica",
+		sheet_detail_add(&a->sheet, wanted ? HEALTH_OK : HEALTH_WARNING, "replica",
 			       "%s  cannot be promoted: %s%s", endpoint_format(&n->addr, addr),
 			       forecast_reasons(r, why),
 			       resync_words(candidate, n, writes));
@@ -248,6 +258,9 @@ static void say_replica(struct action *a, const struct model *m, const struct fo
 	sheet_line_add(&a->sheet, verdict.health, "replica", "%s  %s behind%s%s%s%s",
 		       endpoint_format(&n->addr, addr), units_bytes(r->loss_bytes, bytes), priority,
 		       resync_words(candidate, n, writes), verdict.text[0] != '\0' ? ", " : "", verdict.text);
+	/* In an outage every replica has lost its link. */
+	if (n->id != a->effect.candidate_id || !failover_node_is_up(model_node(m, a->old_master_id)))
+		hide_unless_critical(&a->sheet);
 }
 
 static void say_replicas(struct action *a, const struct model *m, const struct forecast *f,
@@ -314,6 +327,20 @@ static void say_versions(struct action *a, const struct model *m, const struct g
 		       s.count > 1 ? "them" : "it");
 }
 
+/* Of equal replicas the summary names the one that the dashboard marks as the candidate. */
+static void expect_candidate(struct action *a, const struct model *m, const struct group *g,
+			     const struct forecast *f, const struct node *candidate, int64_t now_ms)
+{
+	struct forecast crash;
+	a->effect.candidate_id = candidate != NULL ? candidate->id : 0;
+	if (candidate != NULL || g->view_count == 0 || f->eligible == 0)
+		return;
+	forecast_group(m, g, FORECAST_CRASH, now_ms, &crash, NULL);
+	const struct forecast_replica *r = replica_in(f, crash.candidate_id);
+	a->effect.candidate_id = r != NULL && forecast_may_choose(f, r) ? r->node_id : f->replicas[0].node_id;
+	a->effect.is_tie = true;
+}
+
 void failover_brief_whom(struct action *a, const struct model *m, const struct group *g,
 			 enum deployment_kind kind, int64_t now_ms)
 {
@@ -337,6 +364,7 @@ void failover_brief_whom(struct action *a, const struct model *m, const struct g
 	} else {
 		say_chosen(a, m, g, &f, kind);
 	}
+	expect_candidate(a, m, g, &f, candidate, now_ms);
 	say_versions(a, m, g, &f, candidate);
 	const struct node *master = model_node(m, g->master_id);
 	bool answers = master != NULL && node_answers(master), writes = writes_go_on(a, m, kind);
@@ -356,14 +384,14 @@ void failover_brief_whom(struct action *a, const struct model *m, const struct g
 	else if (kind != KIND_CLUSTER || answers) /* else what it lacks is said with its data */
 		say_risk(a, m, g, &f, candidate != NULL ? candidate->id : 0);
 	if (kind == KIND_SENTINEL && failover_is_at_once(a) && !answers)
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "after it",
+		sheet_detail_add(&a->sheet, HEALTH_WARNING, "after it",
 			       "if the old master comes back, WRITES TO IT ARE LOST until the Sentinels demote it");
 	else if (kind == KIND_SENTINEL && failover_is_at_once(a))
-		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "after it",
+		sheet_detail_add(&a->sheet, HEALTH_CRITICAL, "after it",
 			       "WRITES OF THE NEXT 8 TO 20 s CAN BE LOST: the old master takes them until the "
 			       "Sentinels demote it%s", a->sheet.form_count > 0 && a->instead[0] == '\0' &&
 						       a->worse[0] == '\0' ? ". "
-			       "Mode safe loses none (Tab)" : "");
+			       "Graceful mode loses none (Tab)" : "");
 	/* What the others need is nothing against that. */
 	if (rescue)
 		return;

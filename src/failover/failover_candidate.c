@@ -243,8 +243,11 @@ static bool may_leave_writable(const struct model *m, const struct group *g)
 static void say_old_master(struct action *a, const struct model *m, const struct group *g)
 {
 	char text[SUCCESSOR_TEXT_BYTES];
+	bool is_writable = successor_leaves_writable(m, g, text, sizeof(text));
 
-	if (successor_leaves_writable(m, g, text, sizeof(text)))
+	if (is_writable || may_leave_writable(m, g))
+		a->effect.loss_condition = "unless clients write to the demoted master";
+	if (is_writable)
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "old master", "%s", text);
 	else if (may_leave_writable(m, g))
 		sheet_line_add(

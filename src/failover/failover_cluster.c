@@ -42,7 +42,7 @@ static void offer_forms(struct action *a, enum cluster_failover_mode fits, bool 
 	enum cluster_failover_mode forms[] = { is_second ? CLUSTER_SAFE : fits, is_second ? CLUSTER_TAKEOVER : CLUSTER_FORCE };
 	s->form_count = forms[0] == CLUSTER_SAFE ? 2 : 1;
 	for (size_t i = 0; i < s->form_count; i++)
-		s->forms[i] = cluster_failover_mode_name(forms[i]);
+		s->forms[i] = forms[i] == CLUSTER_SAFE ? MODE_GRACEFUL : cluster_failover_mode_name(forms[i]);
 	/* A sheet that is looked at again keeps its own, though another one would fit by now. */
 	size_t chosen = a->form < s->form_count ? a->form : 0;
 	if (a->variant == 0)
@@ -63,9 +63,7 @@ static void name_command(struct action *a, const char *addr)
 	if (form != CLUSTER_SAFE)
 		snprintf(word, sizeof(word), "%s ", cluster_failover_mode_name(form));
 	snprintf(a->sheet.confirm, sizeof(a->sheet.confirm), "%s%s", word, addr);
-	a->sheet.confirm_what = form == CLUSTER_SAFE  ? "the new master" :
-				form == CLUSTER_FORCE ? "FORCE and the new master" :
-							"TAKEOVER and the new master";
+	a->sheet.confirm_what = form == CLUSTER_SAFE ? "the new master" : NULL;
 }
 
 /* The sheet is open, and its form does not fit any more. */

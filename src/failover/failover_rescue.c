@@ -42,9 +42,9 @@ void failover_brief_rescue(struct action *a, const struct model *m, const struct
 		       endpoint_format(&has->addr, addr), (long long)has->info.keys,
 		       (long long)loss->now);
 	if (master)
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "lost", "what %s took in the last %s",
-			       endpoint_format(&master->addr, addr),
-			       units_age(model_now_ms(m) - loss->since_ms, age));
+		sheet_detail_add(&a->sheet, HEALTH_WARNING, "lost", "what %s took in the last %s",
+				 endpoint_format(&master->addr, addr),
+				 units_age(model_now_ms(m) - loss->since_ms, age));
 	if (master && g->view_count > 0)
 		sheet_line_add(&a->sheet, HEALTH_OK, "then",
 			       "redoubt makes %s a replica, as :demote does",

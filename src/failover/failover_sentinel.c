@@ -43,8 +43,8 @@ static void offer_forms(struct action *a, const struct model *m, const struct gr
 		return;
 	}
 	a->simple_form = FORM_AT_ONCE;
-	a->sheet.forms[FORM_SAFE] = "safe";
-	a->sheet.forms[FORM_AT_ONCE] = "at once";
+	a->sheet.forms[FORM_SAFE] = MODE_GRACEFUL;
+	a->sheet.forms[FORM_AT_ONCE] = MODE_IMMEDIATE;
 	a->sheet.form_count = 2;
 	if (!sentinel->info.valkey || !node_version_from(sentinel, 9, 0))
 		return;
@@ -62,7 +62,7 @@ bool failover_prepare_sentinel(struct action *a, const struct model *m, const st
 	action_set_argv(a, coordinated ? 4 : 3, argv);
 	text_format(a->subject, sizeof(a->subject), "%s", g->name);
 	text_format(a->sheet.confirm, sizeof(a->sheet.confirm), "%s", g->name);
-	a->sheet.confirm_what = "the set's name";
+	a->sheet.confirm_what = "the master's name";
 	a->epoch = best != NULL ? best->facts.config_epoch : 0;
 	int64_t timeout_ms = best != NULL ? best->facts.failover_timeout_ms : FACT_UNKNOWN;
 	/* Each phase may take failover-timeout; two follow one another. */

@@ -31,12 +31,14 @@ libdiagnosis_a_SOURCES += \
 
 libprocedures_a_SOURCES += \
 	src/failover/failover.c src/failover/failover.h \
+	src/failover/failover_advice.c \
 	src/failover/failover_ask.c \
 	src/failover/failover_brief.c \
 	src/failover/failover_brief_cluster.c \
 	src/failover/failover_brief_load.c \
 	src/failover/failover_brief_whom.c \
 	src/failover/failover_candidate.c \
+	src/failover/failover_choice.c \
 	src/failover/failover_cluster.c \
 	src/failover/failover_coordinated.c \
 	src/failover/failover_deadline.c \
@@ -46,4 +48,5 @@ libprocedures_a_SOURCES += \
 	src/failover/failover_follow_sentinel.c \
 	src/failover/failover_plain.c \
 	src/failover/failover_rescue.c \
-	src/failover/failover_sentinel.c
+	src/failover/failover_sentinel.c \
+	src/failover/failover_summary.c src/failover/failover_summary_private.h

@@ -200,6 +200,40 @@ static void say_state(const struct give_back *g, struct sheet *out)
 		out->keys = "c: continue";
 }
 
+static void summarize_plan(const struct give_back *g, struct sheet_summary *s)
+{
+	static const char *const actions[GIVE_MODES] = {
+	    [GIVE_TO_MASTER] = "apply the kept writes to the new master",
+	    [GIVE_TO_FILE] = "write files for redis-cli --pipe",
+	    [GIVE_DISCARD] = "discard the kept writes"};
+
+	summary_set(s, SUMMARY_ACTION, HEALTH_OK, "%s",
+		    g->is_lost ? "remove this warning from the status line" : actions[g->form]);
+	if (g->is_lost)
+		return;
+	if (g->form == GIVE_DISCARD)
+		summary_set(s, SUMMARY_LOSS, HEALTH_CRITICAL, "ALL KEPT WRITES");
+	else
+		summary_set(s, SUMMARY_LOSS, HEALTH_OK, "none: no newer value is overwritten");
+	if (g->form == GIVE_TO_MASTER)
+		summary_set(s, SUMMARY_CLIENTS, HEALTH_OK, "each key changes in one transaction");
+}
+
+static void summarize(const struct give_back *g, struct sheet_summary *s)
+{
+	*s = (struct sheet_summary){0};
+	if (g->stage == GIVE_PLANNED)
+		summarize_plan(g, s);
+	if (g->is_lost || g->form != GIVE_TO_MASTER)
+		return;
+	endpoint_format(&g->from, s->from);
+	endpoint_format(&g->to, s->to);
+	if (g->stage == GIVE_PLANNED || g->stage == GIVE_BLOCKED)
+		return;
+	summary_add_step(s, "Check for conflicts", g->stage != GIVE_CHECKING && g->plan);
+	summary_add_step(s, "Apply the writes", g->stage == GIVE_DONE);
+}
+
 void give_back_fill_dialog(const struct app *app, struct sheet *s)
 {
 	const struct give_back *g = app->give_back;
@@ -212,6 +246,7 @@ void give_back_fill_dialog(const struct app *app, struct sheet *s)
 	s->line_count = 0;
 	s->command[0] = s->target[0] = '\0';
 	s->form_count = 0;
+	summarize(g, &s->summary);
 	say_state(g, s);
 	if (set && set->kept)
 		say_kept(g, set, s);

@@ -127,6 +127,11 @@ static void say_plan(struct sheet *s, const struct drain *d)
 	set_outcome(s, SHEET_CONFIRM, "%s", before);
 	text_format(s->confirm, sizeof(s->confirm), "%s", d->host);
 	s->confirm_what = "the host";
+	summary_set(&s->summary, SUMMARY_ACTION, HEALTH_OK, "%zu graceful switchover%s", d->movable,
+		    d->movable == 1 ? "" : "s, one at a time");
+	summary_set(&s->summary, SUMMARY_LOSS, HEALTH_OK, "none");
+	summary_set(&s->summary, SUMMARY_CLIENTS, HEALTH_OK,
+		    "writes pause briefly at each master; clients reconnect");
 }
 
 static void say_progress(struct sheet *s, const struct drain *d)
@@ -134,6 +139,10 @@ static void say_progress(struct sheet *s, const struct drain *d)
 	size_t at = 0;
 	for (size_t i = 0; i < d->count; i++)
 		at += d->moves[i].stage != MOVE_WAITS && d->moves[i].stage != MOVE_BLOCKED;
+	summary_add_step(&s->summary, "Choose the replicas", true);
+	summary_add_step(&s->summary, "Switch over each master", false);
+	if (!d->homeward)
+		summary_add_step(&s->summary, "Check that the host may stop", false);
 	set_outcome(s, SHEET_SENT, "Moving master %zu of %zu%s", at, d->movable,
 		    d->stopping ? ", then it stops" : "");
 	if (!d->stopping)
@@ -148,6 +157,7 @@ void drain_fill_dialog(const struct app *app, struct sheet *s)
 	s->own_words = true;
 	s->keys = NULL;
 	s->line_count = 0;
+	s->summary = (struct sheet_summary){0};
 	if (!d->homeward)
 		say_host(s, d);
 	say_moves(s, d);

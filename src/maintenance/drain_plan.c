@@ -36,7 +36,7 @@ static enum deployment_kind drain_kind(const struct app *app, const struct drain
 bool drain_choose_safe(const struct app *app, struct action *a)
 {
 	for (size_t i = 0; i < a->sheet.form_count; i++)
-		if (strcmp(a->sheet.forms[i], "safe") == 0)
+		if (strcmp(a->sheet.forms[i], MODE_GRACEFUL) == 0)
 			return action_choose(a, app->model, i, clock_mono_ms());
 	return false;
 }

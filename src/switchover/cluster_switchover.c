@@ -174,8 +174,9 @@ static void say_pause(struct action *a, const struct model *m, const struct grou
 	bool pauses = a->close_lacks[0] == '\0' && !cluster_switchover_redirects(master);
 	int round_trips = !pauses ? 0 : PAUSE_ROUND_TRIPS + (master->info.blocked_clients > 0);
 
+	a->effect.pause_ms = steps_predict_pause_ms(m, g, PAUSE_BASE_MS, round_trips);
 	sheet_line_add(&a->sheet, HEALTH_OK, "writes", "wait %.1f s",
-		       (double)steps_predict_pause_ms(m, g, PAUSE_BASE_MS, round_trips) / 1000.);
+		       (double)a->effect.pause_ms / 1000.);
 }
 
 void cluster_switchover_describe(struct action *a, const struct model *m, const struct group *g)
@@ -188,7 +189,10 @@ void cluster_switchover_describe(struct action *a, const struct model *m, const 
 	if (master)
 		say_pause(a, m, g, master);
 	if (a->wrapped) {
+		size_t first = a->sheet.line_count;
+
 		say_commands(a, master);
+		sheet_mark_commands(&a->sheet, first, SHEET_EXTRA_COMMAND);
 	} else if (master && a->close_lacks[0] != '\0') {
 		text_format(
 		    text, sizeof(text),

@@ -56,9 +56,11 @@ static void brief_fence(struct action *a, const struct model *m)
 	size_t at = a->sheet.line_count;
 
 	sentinel_fence_describe(a, m);
-	if (a->sheet.line_count > at && lines[at].health == HEALTH_WARNING)
-		text_append(lines[at - 1].text, sizeof(lines[at - 1].text),
-			    " as long as redoubt stays connected");
+	if (a->sheet.line_count == at || lines[at].health != HEALTH_WARNING)
+		return;
+	a->effect.loss_condition = "as long as redoubt stays connected";
+	text_append(lines[at - 1].text, sizeof(lines[at - 1].text), " %s",
+		    a->effect.loss_condition);
 }
 
 void sentinel_switchover_describe(struct action *a, const struct model *m)
@@ -69,18 +71,15 @@ void sentinel_switchover_describe(struct action *a, const struct model *m)
 
 	if (!sentinel_switchover_is_planned(a))
 		return;
-	/* Before the commands: what it costs must not be below the end of a small screen. */
+	a->effect.pause_ms = steps_predict_pause_ms(m, model_group(m, a->on.group_id),
+						    PAUSE_BASE_MS, PAUSE_ROUND_TRIPS);
 	sheet_line_add(&a->sheet, HEALTH_OK, "writes",
 		       "wait %.1f s (%.1f s at most if redoubt dies); none is lost",
-		       (double)steps_predict_pause_ms(m, model_group(m, a->on.group_id),
-						      PAUSE_BASE_MS, PAUSE_ROUND_TRIPS) /
-			   1000.,
-		       (double)s->run.limit_ms / 1000.);
+		       (double)a->effect.pause_ms / 1000., (double)s->run.limit_ms / 1000.);
 	brief_fence(a, m);
 	sheet_line_add(&a->sheet, HEALTH_OK, "clients",
 		       "see one closed connection, and ask the Sentinels again");
-	sheet_line_add(&a->sheet, HEALTH_OK, "start",
-		       "within 10 s, at the best moment; nothing is held before");
+	sheet_line_add(&a->sheet, HEALTH_OK, "start", "within 10 s; writes continue until then");
 	first = a->sheet.line_count;
 	say_priorities(a, m, false);
 	say_stage(a, m, SWITCH_PAUSE, "");
@@ -101,6 +100,7 @@ void sentinel_switchover_describe(struct action *a, const struct model *m)
 		    "one replica  CONFIG SET replica-priority 1  (for a moment, if it is "
 		    "nearer, or the Sentinel polls them at different times)");
 	steps_label(a, first, "commands");
+	sheet_mark_commands(&a->sheet, first, SHEET_COMMAND);
 }
 
 /* --- on its way ----------------------------------------------------------------------------------
@@ -136,6 +136,22 @@ static void say_steps(struct action *a)
 	if (s->fence == FENCE_NONE)
 		words[SWITCH_ARM] = "old master prepared; no fence was raised";
 	steps_describe_done(a, s->target.count > 0 ? SWITCH_CHOOSE : SWITCH_LEVEL, words);
+}
+
+void sentinel_switchover_checklist(const struct action *a, struct sheet_summary *out)
+{
+	const struct sentinel_switchover *s = a->plan;
+	const int64_t *over_ms = s->run.over_ms;
+
+	summary_add_step(out, "Wait for the replicas and the Sentinel's next poll",
+			 s->run.paused_ms != 0);
+	summary_add_step(out, "Pause writes and sync the replicas", over_ms[SWITCH_DRAIN] != 0);
+	summary_add_step(out, "Promote the replica",
+			 over_ms[SWITCH_PROMOTION] != 0 || a->new_master_id != 0);
+	summary_add_step(out, "Demote the old master",
+			 over_ms[SWITCH_STEP_DOWN] != 0 || over_ms[SWITCH_HOLD] != 0);
+	summary_add_step(out, "Resume writes",
+			 over_ms[SWITCH_RELEASE] != 0 || s->run.released_ms != 0);
 }
 
 /* All others follow the new master by their own word. */

@@ -67,6 +67,8 @@ bool sentinel_switchover_plan(struct action *a, const struct model *m, const str
 bool sentinel_switchover_is_planned(const struct action *a);
 /* Adds the effects on clients, and every command with its node, to the dialog. */
 void sentinel_switchover_describe(struct action *a, const struct model *m);
+/* Adds the main steps, completed or not, to the summary. */
+void sentinel_switchover_checklist(const struct action *a, struct sheet_summary *out);
 /* Warns in the dialog that the Sentinel may promote another replica than the selected one. Used by
  * the failover modes other than the graceful switchover. */
 void sentinel_switchover_describe_selected(struct action *a, const struct model *m,

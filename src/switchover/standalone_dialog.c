@@ -46,16 +46,17 @@ static void say_loss(struct action *a, const struct standalone_switchover *t)
 	char bytes[UNITS_BYTES];
 
 	if (t->loss_bytes == FACT_UNKNOWN)
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "lost",
-			       "writes that were not replicated. Size unknown: redoubt never "
-			       "reached the master");
+		sheet_detail_add(&a->sheet, HEALTH_WARNING, "lost",
+				 "writes that were not replicated. Size unknown: redoubt never "
+				 "reached the master");
 	else if (t->loss_bytes == 0)
-		sheet_line_add(&a->sheet, HEALTH_OK, "lost",
-			       "nothing known: the replica has all that the master last reported");
+		sheet_detail_add(
+		    &a->sheet, HEALTH_OK, "lost",
+		    "nothing known: the replica has all that the master last reported");
 	else
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "lost",
-			       "at most %s of writes that were not replicated",
-			       units_bytes(t->loss_bytes, bytes));
+		sheet_detail_add(&a->sheet, HEALTH_WARNING, "lost",
+				 "at most %s of writes that were not replicated",
+				 units_bytes(t->loss_bytes, bytes));
 }
 
 static void say_instead(struct action *a, const struct standalone_switchover *t)
@@ -72,11 +73,11 @@ static void say_instead(struct action *a, const struct standalone_switchover *t)
 static void say_clients(struct action *a, const struct model *m, const struct group *g)
 {
 	const struct standalone_switchover *t = a->plan;
-	double pause_s =
-	    (double)(t->way == METHOD_PAUSE
-			 ? steps_predict_pause_ms(m, g, PAUSE_BASE_MS, PAUSE_ROUND_TRIPS)
-			 : HAND_OVER_MS) /
-	    1000.;
+
+	a->effect.pause_ms = t->way == METHOD_PAUSE
+				 ? steps_predict_pause_ms(m, g, PAUSE_BASE_MS, PAUSE_ROUND_TRIPS)
+				 : HAND_OVER_MS;
+	double pause_s = (double)a->effect.pause_ms / 1000.;
 
 	if (t->way == METHOD_PAUSE && t->run.down.how != STEP_DOWN_BARE)
 		sheet_line_add(&a->sheet, HEALTH_OK, "writes",
@@ -95,10 +96,10 @@ static void say_address(struct action *a, const struct model *m)
 	bool answers = t->way == METHOD_PAUSE || t->way == METHOD_HANDOVER;
 	char addr[ENDPOINT_TEXT_BYTES];
 
-	sheet_line_add(&a->sheet, HEALTH_WARNING, "to do",
-		       "point DNS, proxy, virtual IP or applications at %s%s",
-		       steps_addr(m, t->run.new_id, addr),
-		       answers ? ". Until then they can only read" : "");
+	sheet_detail_add(&a->sheet, HEALTH_WARNING, "to do",
+			 "point DNS, proxy, virtual IP or applications at %s%s",
+			 steps_addr(m, t->run.new_id, addr),
+			 answers ? ". Until then they can only read" : "");
 }
 
 static void say_dead(struct action *a, const struct model *m, const struct group *g, int64_t now_ms)
@@ -117,17 +118,16 @@ static void say_dead(struct action *a, const struct model *m, const struct group
 	if (old && old->link.state == LINK_SILENT)
 		return;
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "dead?",
-		       "redoubt can't reach it, %s %zu of its replicas%s. If it lives on behind "
-		       "a broken network, it takes writes that will be lost: stop it first if you "
-		       "can",
+		       "redoubt can't reach it, %s %zu of its replicas%s. If only the network "
+		       "failed, the master still accepts writes: stop it first if you can",
 		       of.still_linked > 0 ? "and" : "nor can", of.lost_by,
 		       of.still_linked > 0 ? " hear nothing on links that are still up" : "");
 }
 
 static void say_orphaned(struct action *a)
 {
-	sheet_line_add(&a->sheet, HEALTH_OK, "lost",
-		       "nothing: the others still follow it, and have no more than it has");
+	sheet_detail_add(&a->sheet, HEALTH_OK, "lost",
+			 "nothing: the others still follow it, and have no more than it has");
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "another?",
 		       "if a node that is not listed here has become master, press Esc: this one "
 		       "would be a second master");
@@ -148,6 +148,7 @@ static void say_commands(struct action *a, const struct model *m, const struct e
 		else if (standalone_step_command(t, *step, to, &c))
 			steps_describe_command(a, m, &c, "");
 	steps_label(a, first, "commands");
+	sheet_mark_commands(&a->sheet, first, SHEET_COMMAND);
 }
 
 void standalone_switchover_describe(struct action *a, const struct model *m, int64_t now_ms)
@@ -184,6 +185,31 @@ static const char *const step_words[STEPS_MAX] = {
     [TAKE_MASTER] = "it is master",
     [TAKE_RELEASE] = "pause ended",
 };
+
+void standalone_switchover_checklist(const struct action *a, struct sheet_summary *out)
+{
+	static const char *const tasks[STEPS_MAX] = {
+	    [TAKE_CHECK] = "Confirm that the master is down",
+	    [TAKE_LEVEL] = "Wait for the replica to catch up",
+	    [TAKE_HAND_OVER] = "Request the failover",
+	    [TAKE_DRAIN] = "Pause writes and sync the replica",
+	    [TAKE_FREEZE] = "Demote the old master",
+	    [TAKE_MASTER] = "Promote the replica",
+	    [TAKE_RELEASE] = "Resume writes",
+	};
+	const struct standalone_switchover *t = a->plan;
+	size_t linked = 0;
+
+	for (const enum standalone_switchover_step *step = standalone_method_steps(t->way);
+	     *step != TAKE_END; step++)
+		if (tasks[*step])
+			summary_add_step(out, tasks[*step], t->run.over_ms[*step] != 0);
+	for (size_t i = 0; i < t->other_count; i++)
+		linked += t->others[i].linked_ms != 0;
+	if (t->other_count > 0)
+		summary_add_step(out, "Reconfigure the other replicas",
+				 linked == t->other_count + t->more);
+}
 
 /* What is left to be typed there. */
 static const char *follow_text(const struct standalone_switchover *t, const struct model *m,

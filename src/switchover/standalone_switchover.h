@@ -31,6 +31,8 @@ void standalone_switchover_plan(struct action *a, const struct model *m, const s
 				const struct promotion_plan *of);
 /* Adds each command with its node, and the effect on writes, to the dialog. */
 void standalone_switchover_describe(struct action *a, const struct model *m, int64_t now_ms);
+/* Adds the main steps, completed or not, to the summary. */
+void standalone_switchover_checklist(const struct action *a, struct sheet_summary *out);
 /* The next five functions are the callbacks of struct action_kind for a standalone promotion: test
  * permissions, return the next command, handle a reply, stop early, and update the journal. */
 int standalone_switchover_permission_check(const struct action *a, size_t questions,

@@ -302,6 +302,7 @@ static void draw_footer(struct ui *ui, const struct view_context *c, const struc
 static void draw_sheet(struct ui *ui, const struct view_context *c, const struct pane *whole)
 {
 	struct sheet shown = ui->sheet->sheet;
+	action_summarize(ui->sheet, ui->app->model, app_now_ms(ui->app), &shown.summary);
 	ui_aim_tell(ui, &shown);
 	ui->sheet->sheet.scroll_max = sheet_draw(whole, c, &shown, &ui->typed);
 	ui->typed.unseen = false;

@@ -143,11 +143,15 @@ void ui_leave_sheet(struct ui *ui)
 	ui_give_back_close(ui);
 }
 
-/* Lines that there is no room for. Letters are typed: only keys that none of them has. */
+/* Handles the keys that scroll or show the details. Letters belong to the confirmation. */
 bool ui_sheet_scroll(struct sheet *sheet, uint32_t key)
 {
 	int page = SHEET_PAGE;
 	switch (key) {
+	case KEYC_CTRL | 'o':
+		sheet->shows_details = !sheet->shows_details;
+		page = -sheet->scroll;
+		break;
 	case KEYC_UP:
 		page = -1;
 		break;
@@ -197,6 +201,18 @@ static void next_form(struct ui *ui)
 	type_again(ui);
 }
 
+/* False: the key selects no candidate, and may scroll instead. */
+static bool choose_candidate(struct ui *ui, uint32_t key)
+{
+	struct action *a = ui->sheet;
+	if ((key != KEYC_UP && key != KEYC_DOWN) || a->sheet.shows_details || ui_sheet_is_deaf(ui, &a->sheet) ||
+	    !action_choose_candidate(a, ui->app->model, key == KEYC_UP, clock_mono_ms()))
+		return false;
+	app_action_ask(ui->app, a);
+	type_again(ui);
+	return true;
+}
+
 /* Who was typing when it was blocked has not read that it was: what runs then is not his. */
 static void say_not_sent(struct sheet *sheet)
 {
@@ -217,7 +233,7 @@ void ui_sheet_key(struct ui *ui, uint32_t key)
 		close_sheet(ui);
 		return;
 	}
-	if (ui_sheet_scroll(sheet, key) || ui_sheet_is_deaf(ui, sheet))
+	if (choose_candidate(ui, key) || ui_sheet_scroll(sheet, key) || ui_sheet_is_deaf(ui, sheet))
 		return;
 	if (key == KEYC_TAB) {
 		next_form(ui);

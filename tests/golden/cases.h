@@ -164,6 +164,8 @@ static const struct golden_case golden_cases[] = {
 	{ "chain-lost-120-mono", "plain-chain", "+link-lost", 1, 3000, 120, 36, MONO, "", 0 },
 	{ "chain-lost-40", "plain-chain", "+link-lost", 1, 3000, 40, 10, COLOUR, "", 0 },
 	{ "chain-topology-80-ascii", "plain-chain", "+link-lost", 1, 3000, 80, 24, ASCII, "2", 0 },
+	{ "cluster-sheet-force-80", "cluster-crash", "+node-pfail", 1, 100, 80, 24, COLOUR, "", SHEET },
+	{ "crash-sheet-80", "sentinel-crash", "+sdown", 1, 0, 80, 24, COLOUR, "", SHEET },
 	{ "chain-sheet-80", "plain-chain", NULL, 0, 2500, 80, 24, COLOUR, "", SHEET },
 	{ "chain-after-200", "plain-chain", "-link-lost", 1, 1500, 200, 60, COLOUR, "", 0 },
 

@@ -390,7 +390,7 @@ if server_has 700; then
 	before=$(times_sent failover)
 	check "a slow master: the name is typed before it refuses" retry_for 90 "typing before the master answers" types_too_early
 	check "it has to be typed again" screen_lacks '[^-]> mymaster'
-	check "and why is said" dialog_has 'not the usual command.{0,30}\+client\|pause'
+	check "and why is said" dialog_has "$FELL_BACK.{0,30}\+client\|pause"
 	check "Enter alone sends nothing" eval 'sheet_listens && screen_keys Enter && wait_screen "$WRONG_NAME"'
 	equal "a slow master: nothing was sent" "$before" "$(times_sent failover)"
 	leave_sheet
@@ -420,8 +420,8 @@ check "it names what is missing" wait_dialog '\+config\|set at 127'
 leave_sheet
 apply_acl "$(acl_line choose data)" "${DATA[@]}"
 reset_acl_log "${S[@]}" "${DATA[@]}"
-check "with it the replica is chosen" wait_for 90 "that sheet" selected_says "$chosen_replica" 'permission +yes'
-check "and its sheet says so" wait_screen "$chosen_replica: selected by you"
+check "with it the replica is chosen" wait_for 90 "that sheet" selected_says "$chosen_replica" "$PERMITTED"
+check "and its sheet says so" wait_dialog "$(promotes "${chosen_replica##*:}").*$SELECTED"
 check "nothing of that was refused" acl_log_is_empty "${S[@]}" "${DATA[@]}"
 leave_sheet
 screen_keys Escape 2 g

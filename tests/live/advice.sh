@@ -5,6 +5,8 @@
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=actions/dialog.sh
+. "$SRC/tests/live/actions/dialog.sh"
 need_redoubt
 command -v tmux >/dev/null || skip_all "no tmux here"
 
@@ -26,12 +28,12 @@ kill_node "$C"
 check "line 2 says to press f" wait_screen "CLUSTER DOWN.*$HINT" 60
 screen_keys f
 check "the sheet is for a lost master" wait_screen "line 2 .*127.0.0.1:($B|$C)"
-check "which is taken over" wait_screen 'CLUSTER FAILOVER TAKEOVER'
+check "which is taken over" wait_screen "$(prompt_for 'TAKEOVER [0-9.:]+')"
 leave_sheet
 type_line failover
 check "typed, it is for the selection, whose master works" wait_screen 'master works'
 takes_over() {
-	screen_has 'CLUSTER FAILOVER TAKEOVER' || ! screen_keys Tab
+	screen_has "$(prompt_for 'TAKEOVER [0-9.:]+')" || ! screen_keys Tab
 }
 check "its TAKEOVER is there when it is asked for" wait_for 30 "the other mode" takes_over
 for port in "${!NODE_PID[@]}"; do kill_node "$port"; done
@@ -54,7 +56,7 @@ wait_for 60 "the Sentinel knows the replica" sentinel_has_read_replicas "$SENTIN
 kill_node "$MASTER"
 check "line 2 says to press f for the second set" wait_screen "NO MASTER.*$HINT" 60
 screen_keys f
-check "and the sheet is for that one" wait_screen 'SENTINEL FAILOVER mymaster'
+check "and the sheet is for that one" wait_screen "$(prompt_for mymaster)"
 for port in "${!NODE_PID[@]}"; do kill_node "$port"; done
 
 # --- a plain master hangs --------------------------------------------------------------------------------
@@ -71,7 +73,7 @@ has_missed_its_pings() {
 	[ "$(info_field "$REPLICA" replication master_last_io_seconds_ago)" -gt 4 ]
 }
 wait_for 60 "the replica hears nothing" has_missed_its_pings
-check "the sheet says that it hangs" wait_for 30 "the sheet" line_says failover 'master hangs'
+check "the sheet says that it hangs" wait_for 30 "the sheet" line_says failover "$MASTER_HANGS"
 leave_sheet
 check "line 2 does not say to promote" screen_lacks "$HINT"
 kill_node "$MASTER"

@@ -16,7 +16,7 @@ command -v tmux >/dev/null || skip_all "no tmux here"
 # Where the last failover ended just now, a reply that was under way may say for a moment that it runs: then it is left.
 opens() {
 	screen_keys f
-	wait_for 10 "the sheet asks" screen_has "$PROMPT" && return
+	wait_for 10 "the sheet asks" screen_has "$PROMPT" && show_details && return
 	leave_sheet
 	return 1
 }
@@ -66,7 +66,7 @@ expect_abort() {
 
 # The dialog shows the latest attempt, which may still be running. It is reopened then.
 shows_abort() {
-	wait_for 20 "the abort" scrolls_to 'last failover aborted' && return
+	wait_for 20 "the abort" scrolls_to "$LAST_ABORTED" && return
 	leave_sheet
 	opens
 	return 1
@@ -198,13 +198,13 @@ check "it goes to a Sentinel" sentinel_answers "$asked"
 expect_fact "the master can fail over" 'master | .readiness.verdict == "yes" and .sentinels.reachable == 3'
 expect_fact "the candidate is the replica with the lowest priority, and the loss is estimated" \
 	"master.forecast | .candidate == ($R1 | address) and .loss_bytes >= 0 and .loss_ms >= 0"
-check "the dialog names the candidate" wait_dialog "promoted 127.0.0.1:$R1"
+check "the dialog names the candidate" wait_dialog "$(promotes "$R1")"
 check "further down: quorum as each Sentinel sees it" scrolled_has "127.0.0.1:${S[2]} quorum 2"
 check "the prompt stays" wait_dialog "$(prompt_for mymaster)"
 keep_role "$master"
 submit mymaster
 check "the steps, in ms" wait_dialog 'elected [0-9]+ ms .*selected [0-9]+ ms .*writable [0-9]+ ms' 120
-check "the old master still takes writes, counted" wait_dialog "127.0.0.1:$master .*WILL BE LOST.* [0-9.]+ k?B"
+check "the old master still takes writes, counted" wait_dialog "127.0.0.1:$master .*$LOSING_WRITES.* [0-9.]+ k?B"
 expect_fact "all Sentinels name the new one" "[master.agreement.views[].master] == [($R1, $R1, $R1) | address]"
 check "left while it is followed" leave_sheet
 expect_fact "the old master raises an alert" "alert(\"data-loss\"; $master)"
@@ -215,7 +215,7 @@ check "it is not verified before the old master is demoted" eval '! action_event
 let_role_go "$master"
 check "verified when the old master is demoted" action_ends failover verified "127.0.0.1:$R1 .*3 of 3"
 expect_fact "replicas are attached" "replica($R2) | .upstream == ($R1 | address) and .link == \"up\""
-check "the dialog shows when the old master was demoted" wait_dialog "127.0.0.1:$master was demoted [0-9]"
+check "the dialog shows when the old master was demoted" scrolled_has "127.0.0.1:$master $DEMOTED [0-9]"
 wait_equal 60 "it is so: the old master is a replica" slave role_of "$master"
 leave_sheet
 
@@ -230,7 +230,7 @@ someone_else_acts() {
 	[[ $(scli "${S[2]}" sentinel failover mymaster) == OK* ]]
 }
 retry_for 90 "another's failover" someone_else_acts
-check "the sheet is blocked at once, without a key" wait_dialog "$BLOCKED: (a failover is already running|the master is another one)"
+check "the sheet is blocked at once, without a key" wait_dialog "$BLOCKED: ($OVERTAKEN)"
 screen_keys -l r
 screen_keys Enter
 check "Enter says that nothing was sent" wait_dialog "$NOT_SENT"
@@ -326,7 +326,7 @@ keep_role "$master"
 submit mymaster
 logged '\+switch-master' 120 || bail "the others switch"
 kill_node "$asked"
-check "it is said that it is gone" wait_dialog "127.0.0.1:$asked no longer answers"
+check "it is said that it is gone" wait_dialog "127.0.0.1:$asked $TARGET_LOST"
 let_role_go "$master"
 check "the others' words are followed to the end" action_ends failover verified '2 of 2 .*3 known'
 leave_sheet
@@ -475,7 +475,7 @@ sends_to_heir() {
 ROW=0
 on_heir() {
 	screen_keys f
-	wait_for 5 "a sheet" screen_has "$SHEET" &&
+	wait_for 5 "a sheet" screen_has "$SHEET" && show_details &&
 		wait_for 1 "its own" sends_to_heir "${1:-}" && return
 	leave_sheet
 	ROW=$(((ROW + 1) % 12))
@@ -495,7 +495,7 @@ submit "FORCE 127.0.0.1:$heir"
 check "cluster: verified" action_ends failover verified "CLUSTER FAILOVER FORCE.*127.0.0.1:$heir"
 equal "cluster: the replica is master" master "$(role_of "$heir")"
 equal "cluster: the address alone sent nothing" 1 "$(times_sent failover)"
-check "cluster: its steps" wait_dialog 'writable [0-9]+ ms'
+check "cluster: its steps" scrolled_has 'writable [0-9]+ ms'
 screen_stop
 
 finish

@@ -391,7 +391,7 @@ signal_child KILL "$GATE"
 is_idle() { [ "$(info_field "$idle_replica" replication master_last_io_seconds_ago)" -gt 14 ]; }
 wait_for 60 "the replica has heard nothing for long" is_idle
 check "a master that its replica is linked to is not replaced" \
-	retry_for 60 "the dialog of failover" line_says failover 'still linked.* 62 s'
+	retry_for 60 "the dialog of failover" line_says failover "$STILL_LINKED.* 62 s"
 leave_sheet
 check "so there is no second master" follows "$idle_replica" "$idle"
 finish

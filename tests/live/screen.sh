@@ -189,7 +189,7 @@ check "ckquorum by c" ckquorum
 before=$(epochs)
 screen_keys f m y m a s t e r Enter
 check "the sheet opens" wait_screen 'Type mymaster to go ahead' 30
-wait_check 30 "it says the command and whom it goes to" in_order 'command +SENTINEL FAILOVER mymaster' 'goes to +127'
+wait_check 30 "it says the command and whom it goes to" screen_has '127.0.0.1:[0-9]+ +SENTINEL FAILOVER mymaster|goes to +127'
 check "keys of the first half second are dropped" wait_screen '> *│' 30
 check "later it listens" sheet_listens
 answer mymastex

@@ -140,7 +140,7 @@ wait_check 60 "it is an alert with advice" once_holds \
 	'.health == "critical" and any(.alerts[]; .id == "cluster-down" and .advice != null)' "127.0.0.1:$C"
 wait_for 60 "old data" is_too_old
 check "TAKEOVER comes first" sheet_of "$HEIR" 'CLUSTER FAILOVER TAKEOVER'
-check "and what it risks" wait_screen 'TWO MASTERS'
+check "and what it risks" wait_screen "$SPLIT_BRAIN"
 check "its address" submit "127.0.0.1:$A"
 check "does not do alone" wait_screen "$WRONG_NAME"
 check "it is typed" submit "TAKEOVER 127.0.0.1:$A"

@@ -47,6 +47,7 @@ UNIT_TESTS += \
 	tests/unit/failover/test_failover_coordinated \
 	tests/unit/failover/test_failover_dialog \
 	tests/unit/failover/test_failover_forms \
+	tests/unit/failover/test_failover_summary \
 	tests/unit/failover/test_failovers \
 	tests/unit/failover/test_failovers_cluster \
 	tests/unit/failover/test_failovers_initiator \
@@ -198,6 +199,7 @@ libunit_a_SOURCES = \
 	tests/unit/helpers/live.c \
 	tests/unit/helpers/moment.c \
 	tests/unit/helpers/recorded.c \
+	tests/unit/helpers/rules_of_dialogs.c \
 	tests/unit/helpers/rules_of_events.c \
 	tests/unit/helpers/rules_of_failovers.c \
 	tests/unit/helpers/rules_of_health.c \

@@ -7,7 +7,31 @@ BLOCKED='Cannot be done now' # it does not
 NOT_SENT='not sent'          # Enter was rejected
 WRONG_NAME='another name'    # because of the text that was typed
 MENU='Enter opens a dialog'
-GRACEFUL='\[safe\]' IMMEDIATE='\[at once\]' COORDINATED='\[COORDINATED\]' # the selected failover mode
+GRACEFUL='\[graceful\]' IMMEDIATE='\[immediate\]' COORDINATED='\[COORDINATED\]' # the selected failover mode
+PERMITTED='ACL ok|permission +yes' # the permission checks have passed
+DETAILS='Ctrl-O summary'     # the dialog shows its commands and details
+SELECTED='selected by you'   # the operator chose the candidate
+RESCUE='be quick'            # the master is empty, and a replica is not
+SPLIT_BRAIN='TWO MASTERS'
+MASTER_HANGS='master hangs'
+STILL_LINKED='still linked'
+TARGET_LOST='no longer answers'
+LOSING_WRITES='WILL BE LOST'
+DEMOTED='was demoted'
+LAST_ABORTED='last failover aborted'
+OVERTAKEN='a failover is already running|the master has changed'
+FELL_BACK='not the usual command' # a permission for the graceful mode is missing
+
+# promotes PORT: prints the regex of the summary that names this candidate.
+promotes() {
+	echo "→ 127.0.0.1:$1 \((expected )?new master"
+}
+
+# Switches the open dialog to its commands and details.
+show_details() {
+	screen_has "$DETAILS" || screen_keys C-o
+	wait_screen "$DETAILS"
+}
 
 # prompt_for NAME: prints the regex of the prompt that asks for this name.
 prompt_for() {
@@ -60,7 +84,8 @@ wait_dialog() {
 
 # Prints the port of the server to which the open dialog would send its command.
 dialog_target() {
-	dialog_text | grep -oE 'goes to 127\.0\.0\.1:[0-9]+' | grep -oE '[0-9]+$'
+	dialog_text | grep -oE 'goes to 127\.0\.0\.1:[0-9]+|:[0-9]+ (SENTINEL FAILOVER|REPLICAOF NO ONE)' |
+		sed -nE '1s/.*:([0-9]+).*/\1/p'
 }
 
 # Later calls of new_events ignore what is in the log now. The position is in a file, because check runs in a subshell.
@@ -86,7 +111,7 @@ confirm() {
 
 # confirm_permitted NAME: the same, once the dialog has checked the user's permissions.
 confirm_permitted() {
-	wait_screen 'permission +yes' && confirm "$1"
+	wait_screen "$PERMITTED" && confirm "$1"
 }
 
 # action_event ACTION STAGES [REGEX]: prints the matching +action events since the mark.

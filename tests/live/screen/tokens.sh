@@ -19,7 +19,7 @@ HELP_SCREEN='Help.* \(Esc closes\)'
 EVENT_ROW='^│[0-9:]{8}\.[0-9]{3} '
 
 DIALOG_ASKS='Type .* to go ahead'
-DIALOG_TARGET='goes to +' # followed by the address that gets the command
+DIALOG_TARGET='[)] (→|->) ' # followed by the address of the new master
 DIALOG_RUNNING='Running'
 
 REFUSED_IN_PAST='this is the past'

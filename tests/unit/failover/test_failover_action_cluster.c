@@ -273,7 +273,7 @@ static void cluster_takes_over(void **state)
 	assert_int_equal(a->sheet.form_count, 1);
 	assert_false(action_confirmed(a, "FORCE 127.0.0.1:7004"));
 	assert_true(action_confirmed(a, "TAKEOVER 127.0.0.1:7004"));
-	assert_true(has_line(a, "TAKEOVER", "nobody is asked: 127.0.0.1:7004 takes the slots"));
+	assert_true(has_line(a, "TAKEOVER", "127.0.0.1:7004 takes the slots without a vote"));
 	assert_true(has_line(a, "TAKEOVER", "If 127.0.0.1:7001 still runs"));
 	assert_true(has_line(a, "next", "127.0.0.1:7002 is down, too. After this one the cluster can replace it"));
 	assert_false(has_line(a, "no need", ""));
@@ -334,12 +334,12 @@ static void cluster_prefers_data(void **state)
 			"# Keyspace\r\ndb0:keys=11,expires=0,avg_ttl=0\r\n");
 	struct action *a = open_on(&w, &action_failover, 7001);
 	assert_string_equal(a->sheet.confirm, "FORCE 127.0.0.1:7005");
-	assert_true(has_line(a, "data", "it has 11 keys, its master had 12. It lost its master 1 m"));
+	assert_true(has_line(a, "data", "the candidate has 11 keys, its master had 12. It lost its master 1 m"));
 	assert_false(has_line(a, "EMPTY", ""));
 	action_free(a);
 	a = open_on(&w, &action_failover, 7004);
 	assert_string_equal(a->sheet.confirm, "FORCE 127.0.0.1:7004");
-	assert_true(has_line(a, "data", "it has 0 keys, its master had 12"));
+	assert_true(has_line(a, "data", "the candidate has 0 keys, its master had 12"));
 	assert_true(has_line(a, "EMPTY", "127.0.0.1:7005 has 11 keys: select that one instead"));
 	action_free(a);
 	link_lost(&w, 7005);

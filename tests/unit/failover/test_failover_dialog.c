@@ -261,7 +261,7 @@ static void cluster_never_synchronised(void **state)
 			"master_link_status:down\r\nmaster_link_down_since_seconds:-1\r\n# Keyspace\r\n");
 	struct action *a = open_on(&w, &action_failover, 7001);
 	assert_string_equal(a->sheet.command, "CLUSTER FAILOVER FORCE");
-	assert_has(line_of(a, "data", ""), "it has 0 keys");
+	assert_has(line_of(a, "data", ""), "the candidate has 0 keys");
 	assert_has(line_of(a, "data", ""), "NOT SYNCHRONISED with its master since it started");
 	action_free(a);
 	world_end(&w);
@@ -412,7 +412,10 @@ static void a_dead_master_is_no_green_row(void **state)
 	for (size_t k = 0; k < a->sheet.line_count; k++)
 		if (strcmp(a->sheet.lines[k].label, "ready") == 0)
 			assert_int_not_equal(a->sheet.lines[k].health, HEALTH_OK);
-	assert_true(has_line(a, "", "the master does not answer"));
+	action_summarize(a, w.m, w.now, &a->sheet.summary);
+	assert_true(a->sheet.summary.from_is_down);
+	assert_int_not_equal(a->sheet.summary.rows[SUMMARY_ADVICE].health, HEALTH_OK);
+	assert_false(has_line(a, "master", "clients connected"));
 	assert_false(has_line(a, "after it", "the old master takes them"));
 	action_free(a);
 	world_end(&w);

@@ -33,18 +33,18 @@ static void the_safe_one_comes_first(void **state)
 	struct action *a = open_on(&w, &action_failover, MASTER);
 
 	(void)state;
-	assert_string_equal(form_of(a), "safe");
+	assert_string_equal(form_of(a), "graceful");
 	assert_true(a->by_commands);
 	assert_false(has_line(a, "after it", ""));
 	assert_true(has_line(a, "writes", "none is lost"));
 	/* The next one says what it costs. */
 	assert_true(action_choose(a, w.m, 1, w.now));
-	assert_string_equal(form_of(a), "at once");
+	assert_string_equal(form_of(a), "immediate");
 	assert_false(a->by_commands);
 	assert_int_equal(health_of(a, "WRITES OF THE NEXT 8 TO 20 s CAN BE LOST"), HEALTH_CRITICAL);
 	assert_int_equal(health_of(a, "need a full resync, unless nothing is written"),
 			 HEALTH_CRITICAL);
-	assert_true(has_line(a, "after it", "Mode safe loses none (Tab)"));
+	assert_true(has_line(a, "after it", "Graceful mode loses none (Tab)"));
 	action_free(a);
 	world_end(&w);
 }
@@ -60,16 +60,16 @@ static void a_silent_master_leaves_one_form(void **state)
 	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
 	assert_int_equal(a->sheet.form_count, 0);
 	assert_false(a->by_commands);
-	assert_false(has_line(a, "safe mode", ""));
+	assert_false(has_line(a, "graceful mode", ""));
 	/* It is back: what is on the sheet can be sent still, and there is a choice again. */
 	link_up(&w, MASTER);
 	w.now += 100;
 	info_master(&w, MASTER, 5000, LISTED(0, 21002, 5000));
 	action_watch(a, w.m, w.now);
 	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
-	assert_string_equal(form_of(a), "at once");
+	assert_string_equal(form_of(a), "immediate");
 	assert_true(action_choose(a, w.m, 0, w.now));
-	assert_string_equal(form_of(a), "safe");
+	assert_string_equal(form_of(a), "graceful");
 	action_free(a);
 	world_end(&w);
 }
@@ -101,7 +101,7 @@ static void an_old_master_knows_no_pause(void **state)
 	      MASTER);
 	a = open_on(&w, &action_failover, MASTER);
 	assert_int_equal(a->sheet.form_count, 0);
-	assert_true(has_line(a, "safe mode", "from Redis 6.2 on, the master runs 6.0.16"));
+	assert_true(has_line(a, "graceful mode", "from Redis 6.2 on, the master runs 6.0.16"));
 	assert_true(has_line(a, "after it", "CAN BE LOST"));
 	action_free(a);
 	world_end(&w);
@@ -138,7 +138,7 @@ static void a_missing_permission_leaves_the_quick_one(void **state)
 		asked(a, &w, "CLIENT", i == 0 ? missing[i] : NULL);
 		if (i == 1)
 			asked(a, &w, "REPLICAOF", missing[i]);
-		assert_string_equal(form_of(a), "at once");
+		assert_string_equal(form_of(a), "immediate");
 		assert_int_equal(a->sheet.state, SHEET_CONFIRM);
 		assert_has(a->instead, missing[i]);
 		assert_int_equal(health_of(a, "not possible: the user lacks +"), HEALTH_CRITICAL);
@@ -149,7 +149,7 @@ static void a_missing_permission_leaves_the_quick_one(void **state)
 		assert_false(has_line(a, "after it", "Tab"));
 		/* Its own permission is asked for, and what it says stays. */
 		asked(a, &w, "SENTINEL", NULL);
-		assert_true(has_line(a, "safe mode", "127.0.0.1:21001"));
+		assert_true(has_line(a, "graceful mode", "127.0.0.1:21001"));
 		action_free(a);
 	}
 	world_end(&w);

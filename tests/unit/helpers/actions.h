@@ -66,7 +66,7 @@ static inline struct action *open_form(const struct world *w, int port, const ch
 
 static inline struct action *open_at_once(const struct world *w, int port)
 {
-	return open_form(w, port, "at once");
+	return open_form(w, port, "immediate");
 }
 
 static inline struct action *at_once_sent(struct world *w, int port)

@@ -24,6 +24,10 @@ struct moment {
 	const json_t *deployment, *alerts, *nodes;
 	const char *metrics;
 	const struct event_log *log;
+	const struct model *model; /* this and the next three are for rules that open dialogs */
+	uint32_t deployment_id;
+	int64_t now_ms;
+	struct screen *screen;
 	struct statement said[STATEMENTS_MAX];
 	size_t count;
 };

@@ -261,6 +261,10 @@ static void look_at(struct playing *p, const struct deployment *d, const json_t 
 	m->nodes = json_object_get(deployment, "nodes");
 	m->metrics = buf_str(&p->metrics);
 	m->log = model_events(p->replay.m);
+	m->model = p->replay.m;
+	m->deployment_id = d->id;
+	m->now_ms = p->now_ms;
+	m->screen = p->screen;
 	m->count = 0;
 	say_json(m);
 	say_text(m, buf_str(&p->text));

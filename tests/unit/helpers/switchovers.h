@@ -54,7 +54,7 @@ static inline struct run begin(void)
 	looked(&r.w, RIGHT_MOMENT);
 
 	r.a = open_on(&r.w, &action_failover, MASTER);
-	assert_string_equal(r.a->sheet.forms[r.a->sheet.form], "safe");
+	assert_string_equal(r.a->sheet.forms[r.a->sheet.form], "graceful");
 	r.a->order.state = ORDER_IMPOSSIBLE; /* the one that has one says so */
 	sent(r.a, &r.w);
 	return r;

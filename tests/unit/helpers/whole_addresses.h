@@ -67,18 +67,33 @@ static inline void check_drawn(const struct buf *drawn, const char *text)
 }
 
 /* The parts of a dialog that cannot be scrolled are on the screen in full. The screen draws in ASCII. */
-static inline void check_dialog(struct screen *screen, const struct model *m, const struct sheet *s)
+/* Checks the summary, and then the details, each scrolled from top to bottom. */
+static inline void check_dialog(struct screen *screen, const struct model *m, struct action *a)
 {
 	const struct view_context c = {.model = m};
+	struct sheet *s = &a->sheet;
 	struct pane whole = pane_whole(screen);
 	struct buf drawn = BUF_INIT;
 
-	assert_true(screen_frame_begin(screen));
-	pane_fill(&whole, STYLE_TEXT);
-	sheet_draw(&whole, &c, s, NULL);
-	screen_dump(screen, &drawn, false);
-	check_drawn(&drawn, s->command);
-	check_drawn(&drawn, s->target);
+	action_summarize(a, m, model_now_ms(m), &s->summary);
+	for (int details = 0; details < 2; details++) {
+		s->shows_details = details;
+		s->scroll = 0;
+		do {
+			assert_true(screen_frame_begin(screen));
+			pane_fill(&whole, STYLE_TEXT);
+			s->scroll_max = sheet_draw(&whole, &c, s, NULL);
+			screen_dump(screen, &drawn, false);
+		} while (s->scroll++ < s->scroll_max);
+	}
+	for (size_t i = 0; i < SUMMARY_ROWS; i++)
+		check_text(m, a->kind->name, s->summary.rows[i].text);
+	check_drawn(&drawn, s->summary.from);
+	check_drawn(&drawn, s->summary.to);
+	if (!s->lists_commands) {
+		check_drawn(&drawn, s->command);
+		check_drawn(&drawn, s->target);
+	}
 	check_drawn(&drawn, s->state == SHEET_CONFIRM ? s->confirm : s->outcome);
 	buf_free(&drawn);
 }

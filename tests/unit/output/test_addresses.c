@@ -188,7 +188,7 @@ static void check_sent(const struct playing *p, struct action *a, enum answer an
 		check_action(p->m, a);
 	}
 	if (p->turn % DRAWN_ONE_IN == 0)
-		check_dialog(p->screen, p->m, &a->sheet);
+		check_dialog(p->screen, p->m, a);
 }
 
 static void check_kind(struct playing *p, const struct action_kind *kind,
@@ -201,7 +201,7 @@ static void check_kind(struct playing *p, const struct action_kind *kind,
 	a->order.state = ORDER_IMPOSSIBLE;
 	check_action(p->m, a);
 	if (p->turn % DRAWN_ONE_IN == 0)
-		check_dialog(p->screen, p->m, &a->sheet);
+		check_dialog(p->screen, p->m, a);
 	assert_true(strlen(a->sheet.confirm) < PROMPT_BYTES);
 	if (a->sheet.state == SHEET_CONFIRM && action_recheck(a, p->m, p->now_ms))
 		check_sent(p, a, p->turn % 5 == 0 ? ANSWER_REFUSED : ANSWER_OK);
@@ -311,7 +311,7 @@ static void a_switchover_sends_and_names_whole_addresses(void **state)
 	all_follow(&r, true);
 	assert_has(r.a->outcome, HOST ":21002 is master, 2 of 2 others follow it");
 	check_action(r.w.m, r.a);
-	check_dialog(screen, r.w.m, &r.a->sheet);
+	check_dialog(screen, r.w.m, r.a);
 	assert_int_equal(addresses_cut, 0);
 	finish(&r);
 	screen_close(screen);

@@ -75,6 +75,7 @@ int main(int argc, char **argv)
 	add_rules(rules_of_failovers);
 	add_rules(rules_of_sentences);
 	add_rules(rules_of_events);
+	add_rules(rules_of_dialogs);
 	for (size_t i = 0; i < rule_count; i++)
 		tests[i] = (struct CMUnitTest){
 		    .name = rules[i].name, .test_func = holds, .initial_state = &rules[i]};

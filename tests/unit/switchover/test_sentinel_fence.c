@@ -91,7 +91,7 @@ static void the_dialog_says_whether_there_is_a_fence(void **state)
 	assert_true(has_line(r.a, "no fence", FENCE_PERMISSIONS));
 	assert_true(has_line(r.a, "writes", "none is lost as long as redoubt stays connected"));
 	assert_int_equal(r.a->sheet.state, SHEET_CONFIRM);
-	assert_string_equal(r.a->sheet.forms[r.a->sheet.form], "safe");
+	assert_string_equal(r.a->sheet.forms[r.a->sheet.form], "graceful");
 	finish(&r);
 	r = dialog("min-replicas-to-write 0 min-replicas-max-lag 0", NULL);
 	assert_true(has_line(r.a, "no fence", "min-replicas-max-lag 0"));

@@ -380,7 +380,8 @@ static void test_sheet(void **state)
 			  .title = "Fail over mymaster",
 			  .confirm = "mymaster",
 			  .command = "SENTINEL FAILOVER mymaster",
-			  .target = "10.0.0.9:26379 (Sentinel)"};
+			  .target = "10.0.0.9:26379 (Sentinel)",
+			  .summary.to = "10.0.0.2:6379 (new master)"};
 	static const int low[][2] = {{22, 80}, {12, 80}, {10, 40}, {6, 40}, {5, 30}};
 	char *text;
 
@@ -395,12 +396,12 @@ static void test_sheet(void **state)
 	sheet_line_add(&s, HEALTH_CRITICAL, "running", "a failover ended 4 s ago");
 	for (size_t i = 0; i < sizeof(low) / sizeof(low[0]); i++) {
 		text = draw_sheet(&s, "mym", low[i][0], low[i][1]);
-		assert_has(text, "SENTINEL FAILOVER mymaster");
+		assert_has(text, "→ 10.0.0.2:6379");
 		assert_has(text, "> mym");
 		if (low[i][0] >= 12) {
-			assert_has(text, "Type mymaster to go ahead, Esc to leave");
+			assert_has(text, "Type mymaster to go ahead, Esc to cancel");
 			assert_has(text, "a failover ended 4 s ago"); /* the worst is never cut */
-			assert_has(text, "10.0.0.9:26379");
+			assert_has(text, low[i][0] > 12 ? "SENTINEL FAILOVER mymaster" : "Ctrl-O");
 		}
 		free(text);
 	}
@@ -411,7 +412,7 @@ static void test_sheet(void **state)
 	assert_has(text, "Done");
 	assert_has(text, "3 of 3 Sentinels agree");
 	free(text);
-	/* over the header, whose badges it covers */
+	/* the title repeats the header's badges */
 	s.state = SHEET_CONFIRM;
 	s.outcome[0] = '\0';
 	sheet_label = "PRODUCTION of the whole world";
@@ -422,8 +423,8 @@ static void test_sheet(void **state)
 	/* what it does, to whom, and the first thing to say of it */
 	sheet_line_add(&s, HEALTH_OK, "long", "%0200d", 1);
 	text = draw_sheet(&s, "my", 8, 60);
-	assert_has(text, "command  SENTINEL FAILOVER mymaster");
-	assert_has(text, "goes to  10.0.0.9:26379");
+	assert_has(text, "→ 10.0.0.2:6379");
+	assert_has(text, "more lines");
 	assert_has(text, "a failover ended 4 s ago");
 	assert_has(text, "> my");
 	free(text);

@@ -1,0 +1,50 @@
+/* The top of a dialog: what an operator needs for the decision, or the progress afterwards. It is
+ * built for each frame, so it is as current as the status line. */
+#ifndef ACTION_SHEET_SUMMARY_H
+#define ACTION_SHEET_SUMMARY_H
+
+#include "model/model.h"
+
+#define SUMMARY_ITEMS_MAX 8
+
+enum summary_row {
+	SUMMARY_ADVICE,
+	SUMMARY_ACTION,
+	SUMMARY_LOSS,
+	SUMMARY_CLIENTS,
+	SUMMARY_START,
+	SUMMARY_ROWS
+};
+
+/* Selects the dialog's facts that appear below the summary. The others are details. */
+enum summary_facts { SHOW_ALL_FACTS, SHOW_WARNINGS, SHOW_NO_FACTS };
+
+struct sheet_summary {
+	char from[WITH_ADDRESSES(1, 40)], to[WITH_ADDRESSES(2, 96)]; /* "": none */
+	bool from_is_down;
+	struct {
+		enum health health;
+		char text[SENTENCE_BYTES]; /* "": no such row */
+	} rows[SUMMARY_ROWS];
+	struct {
+		enum health health;
+		char text[40];
+	} checks[SUMMARY_ITEMS_MAX];
+	struct {
+		const char *text; /* static */
+		bool is_done;
+	} steps[SUMMARY_ITEMS_MAX];
+	size_t check_count, step_count;
+	char candidate[96]; /* how the new master is chosen; "": no such row */
+	bool can_choose;    /* the arrow keys select another candidate */
+	const char *mode;   /* static; the only mode, if there is no choice; or NULL */
+	enum summary_facts facts;
+};
+
+void summary_set(struct sheet_summary *s, enum summary_row row, enum health health, const char *fmt,
+		 ...) __attribute__((format(printf, 4, 5)));
+void summary_add_check(struct sheet_summary *s, enum health health, const char *fmt, ...)
+    __attribute__((format(printf, 3, 4)));
+void summary_add_step(struct sheet_summary *s, const char *text, bool is_done);
+
+#endif
