@@ -7,6 +7,7 @@
 #include "failover/failover_summary_private.h"
 #include "failover/latest_failover.h"
 #include "health/health_checks.h"
+#include "replication/lag.h"
 #include "switchover/sentinel_switchover.h"
 #include "switchover/standalone_switchover.h"
 
@@ -124,6 +125,7 @@ static void check_voters(const struct failover_situation *t, struct sheet_summar
 
 static void check_candidate(const struct failover_situation *t, struct sheet_summary *s)
 {
+	int64_t lag = t->candidate ? lag_bytes_of(t->m, t->candidate) : FACT_UNKNOWN;
 	char bytes[UNITS_BYTES];
 
 	if (!t->candidate)
@@ -134,11 +136,11 @@ static void check_candidate(const struct failover_situation *t, struct sheet_sum
 		summary_add_check(s, HEALTH_OK, "replica up");
 	else if (t->candidate->info.master_link_up == 0)
 		summary_add_check(s, HEALTH_WARNING, "replica link down");
-	else if (t->a->risk_bytes == FACT_UNKNOWN)
+	else if (lag == FACT_UNKNOWN)
 		summary_add_check(s, HEALTH_UNKNOWN, "replica lag unknown");
 	else
 		summary_add_check(s, t->candidate_lags ? HEALTH_WARNING : HEALTH_OK,
-				  "replica lag %s", units_bytes(t->a->risk_bytes, bytes));
+				  "replica lag %s", units_bytes(lag, bytes));
 }
 
 static void check_permission(const struct action *a, struct sheet_summary *s)
@@ -243,24 +245,26 @@ static void assess(struct failover_situation *t)
 static void describe_progress(const struct failover_situation *t, struct sheet_summary *s)
 {
 	const struct action *a = t->a;
-	const struct node *old = failover_old_master(a, t->m, t->d->id),
-			  *new = model_node(t->m, a->new_master_id);
+	const struct node *old = failover_old_master(a, t->m, t->d->id);
+	const struct node *heir = model_node(t->m, a->new_master_id);
 
-	name_node(old, new ? "old master" : "master", s->from, sizeof(s->from));
-	name_node(new ? new : t->candidate, new ? "new master" : "candidate", s->to, sizeof(s->to));
+	name_node(old, heir ? "old master" : "master", s->from, sizeof(s->from));
+	name_node(heir ? heir : t->candidate, heir ? "new master" : "candidate", s->to,
+		  sizeof(s->to));
 	if (a->in_plain_set) {
 		standalone_switchover_checklist(a, s);
 	} else if (a->by_commands && !a->wrapped) {
 		sentinel_switchover_checklist(a, s);
 	} else {
 		summary_add_step(s, "Request the failover",
-				 new || a->stage == ACTION_ACCEPTED ||
+				 heir || a->stage == ACTION_ACCEPTED ||
 				     (a->replied_ms != 0 && a->stage != ACTION_REFUSED));
-		summary_add_step(s, "Promote the replica", new != NULL);
+		summary_add_step(s, "Promote the replica", heir != NULL);
 		summary_add_step(s, "Announce the new master",
 				 a->agreed_ms != 0 || a->stage == ACTION_VERIFIED);
 		if (old && node_answers(old))
-			summary_add_step(s, "Demote the old master", new &&node_says_replica(old));
+			summary_add_step(s, "Demote the old master",
+					 heir && node_says_replica(old));
 	}
 	summary_add_step(s, "Verify the result", a->stage == ACTION_VERIFIED);
 }
