@@ -323,12 +323,12 @@ static void migration_add(struct slots *s, const struct view_context *c, const s
 		    migration_progress_text(c->model, g, c->now_ms, text));
 }
 
-static void owners_add(struct slots *s, enum health of)
+static void owners_add(struct slots *s, enum health of, bool refusing)
 {
 	for (size_t r = 0; r < s->owner_count; r++) {
 		struct legend_row *row;
 
-		if (slots_owner_health(&s->owners[r]) != of)
+		if (slots_owner_health(&s->owners[r]) != of || (s->owners[r].state == SLOT_REFUSED) != refusing)
 			continue;
 		row = row_add(s, s->owners[r].node_id, LEGEND_OWNER);
 		row->slot = s->owners[r].first_slot;
@@ -353,8 +353,10 @@ static void legend_build(struct slots *s, const struct view_context *c, const st
 	for (size_t i = 0; i < d->cluster->migration_count; i++)
 		migration_add(s, c, d, i);
 	s->troubles = s->row_count;
-	for (int now = HEALTH_CRITICAL; now >= HEALTH_OK; now--)
-		owners_add(s, (enum health)now);
+	for (int now = HEALTH_CRITICAL; now >= HEALTH_OK; now--) {
+		owners_add(s, (enum health)now, false); /* failed shards are the reason why others refuse */
+		owners_add(s, (enum health)now, true);
+	}
 }
 
 static void slots_rebuild(struct view *v, const struct view_context *c)

@@ -72,7 +72,9 @@ static void draw_heat_legend(const struct slots *s, const struct pane *p, int x)
 static void draw_summary(struct slots *s, const struct view_context *c, const struct pane *p)
 {
 	unsigned per = s->cell_slots;
-	size_t served = SLOT_COUNT - s->uncovered - s->failing - s->refused;
+	size_t lost = s->uncovered + s->failing + s->refused;
+	/* In an outage, a suspected or silent master does not count as serving its slots. */
+	size_t served = lost > 0 ? SLOT_COUNT - lost - s->suspected - s->silent : SLOT_COUNT;
 	char text[64];
 	int x = 0;
 

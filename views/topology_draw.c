@@ -74,7 +74,7 @@ static struct layout layout_for(const struct topology *t, int width)
 	l.role = l.name + 2;
 	if (width < 60)
 		l.role--;
-	l.state = l.role + ROLE_WIDTH;
+	l.state = l.role + ROLE_WIDTH + (width >= 100); /* with room for a gap after "sentinel" */
 	room = width - l.state - 1; /* the last column is for scroll marks */
 	for (size_t i = 0; i < sizeof(growth) / sizeof(growth[0]); i++) {
 		int more = growth[i].width - l.width[growth[i].column];

@@ -182,6 +182,12 @@ static void test_slots(void **state)
 	free(text);
 	model_free(w.m);
 
+	w = shown_cluster("master,fail?", " 5463-10922", false);
+	text = draw_fresh(&slots_view, &w, "", 22, 120);
+	assert_has(text, "no key is served");
+	free(text);
+	model_free(w.m);
+
 	/* before the cluster itself has noticed */
 	w = shown_cluster("master", " 5461-10922", true);
 	link_state(&w, id_of(&w, "127.0.0.1", 7002), LINK_LOST, "connection closed");
