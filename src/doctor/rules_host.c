@@ -37,17 +37,18 @@ static const struct doctor_rule rules[] = {
     {.id = "one-host",
      .severity = FINDING_WARNING,
      .what = "all nodes run on one host",
-     .why = "When it dies, everything is gone at once: replicas and Sentinels help against crashes "
-	    "of a process only.",
-     .advice = "run each replica and each Sentinel on a host of its own",
-     .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/",
+     .why =
+	 "If that host fails, all nodes fail together. A replica there protects only against the "
+	 "crash of a process.",
+     .advice = "spread the nodes over three hosts or more, each replica apart from its master",
+     .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/",
      .of_all = one_machine},
     {.id = "replicas-with-master",
      .severity = FINDING_WARNING,
      .what = "all replicas of a master run on its host",
      .why = "When that host dies, no copy of the data is left.",
      .advice = "run one of them elsewhere",
-     .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/scaling/",
+     .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/",
      .of_group = goes_with_its_master},
     {.id = "masters-together",
      .severity = FINDING_WARNING,

@@ -283,6 +283,19 @@ static void clocks_that_differ(void **state)
 
 /* --- clusters ---------------------------------------------------------------------------------- */
 
+static void advice_for_a_cluster_names_no_sentinels(void **state)
+{
+	struct world w = cluster_world();
+	const struct finding *f = found(&w, "one-host");
+
+	(void)state;
+	assert_non_null(f);
+	assert_null(strstr(f->advice, "Sentinel"));
+	assert_null(strstr(f->rule->why, "Sentinel"));
+	assert_null(strstr(f->rule->source, "sentinel"));
+	world_end(&w);
+}
+
 static void slots_of_a_cluster(void **state)
 {
 	struct world w = cluster_world();
@@ -406,6 +419,7 @@ int main(void)
 	    cmocka_unit_test(a_backlog_of_seconds),
 	    cmocka_unit_test(versions_that_differ),
 	    cmocka_unit_test(clocks_that_differ),
+	    cmocka_unit_test(advice_for_a_cluster_names_no_sentinels),
 	    cmocka_unit_test(slots_of_a_cluster),
 	    cmocka_unit_test(a_slot_that_stays_open),
 	    cmocka_unit_test(masters_on_one_host),
