@@ -24,6 +24,8 @@
 #define SHUT_OUT_PER_S 4
 /* Questions of redoubt that its user may not ask are counted too, but seldom. */
 #define OPTIONAL_EVERY_S 60
+/* How many other redoubts may start in a row, such as those of a script, without counting as a failing client. */
+#define OTHER_REDOUBTS_MOST 5
 /* A replica without masterauth gets up to so many errors on each connection (replication.c:syncWithMaster). */
 #define ERRORS_A_RETRY 7
 /* Libraries try so many optional commands on each new connection, and go on if a server does not know them. */
@@ -253,12 +255,15 @@ static bool is_explained(const struct model *m, const struct node *n, enum clien
 }
 
 /* Another redoubt with the same user is refused the same optional commands as this one, once, when it starts. Only ACL LOG
- * could tell it from an application. */
-static int64_t maybe_of_another_redoubt(const struct node *n, enum client_fault fault)
+ * could tell it from an application. One redoubt may start in each poll; an application's errors are more, or last longer. */
+static int64_t maybe_of_other_redoubts(const struct node *n, const struct error_run *r)
 {
-	const struct culprit *c = culprit_of(n, fault);
+	const struct culprit *c = culprit_of(n, r->fault);
+	int64_t starts = r->looks < OTHER_REDOUBTS_MOST ? r->looks : OTHER_REDOUBTS_MOST;
 
-	return fault == FAULT_FORBIDDEN && !(c && c->addr[0]) ? n->denials.own_forbidden_ever : 0;
+	if (r->fault != FAULT_FORBIDDEN || (c && c->addr[0]))
+		return 0;
+	return starts * n->denials.own_forbidden_ever;
 }
 
 static bool is_problem(const struct model *m, const struct node *n, const struct error_run *r)
@@ -269,7 +274,7 @@ static bool is_problem(const struct model *m, const struct node *n, const struct
 	/* A client that tries seldom has a single error between two looks. */
 	bool is_old = from_before && rule->many > 0 && counter_of(&n->info, r->fault) >= rule->many;
 
-	return (r->count >= ERRORS_LEAST + maybe_of_another_redoubt(n, r->fault) || is_old) &&
+	return (r->count >= ERRORS_LEAST + maybe_of_other_redoubts(n, r) || is_old) &&
 	       (from_before || r->last_ms - r->first_ms >= LASTS_MS + rule->grace_ms) &&
 	       !is_explained(m, n, r->fault);
 }

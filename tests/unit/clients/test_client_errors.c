@@ -321,6 +321,28 @@ static void another_redoubt_is_no_failing_client(void **state)
 	world_end(&w);
 }
 
+static void redoubts_that_start_in_a_row_are_no_failing_client(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	counts(&w, 21001, "NOPERM", 1);
+	refuses(&w, 21001, ASK_CONFIG);
+	refuses(&w, 21001, ASK_COMMANDS);
+	refuses(&w, 21001, ASK_SLOW_LOG);
+	for (int starts = 0; starts <= 10; starts++) {
+		tick(&w, 1000);
+		counts(&w, 21001, "NOPERM", 4 + 3 * starts + (starts > 1));
+		if (starts == 1)
+			refuses(&w, 21001, ASK_ACL_LOG);
+		if (starts <= 5)
+			assert_int_equal(events_of(&w, EVENT_CLIENT_ERRORS), 0);
+	}
+	/* Errors that continue are those of an application. */
+	assert_has(line_of(&w).text, "lacks a permission");
+	world_end(&w);
+}
+
 static void keys_and_typed_names_stay_in_the_server(void **state)
 {
 	struct buf of_key = picked_of("key", "session:secret", "app");
@@ -485,6 +507,7 @@ int main(void)
 	    cmocka_unit_test(a_replica_without_the_password_is_no_client),
 	    cmocka_unit_test(a_forbidden_command_is_named),
 	    cmocka_unit_test(another_redoubt_is_no_failing_client),
+	    cmocka_unit_test(redoubts_that_start_in_a_row_are_no_failing_client),
 	    cmocka_unit_test(keys_and_typed_names_stay_in_the_server),
 	    cmocka_unit_test(a_forgotten_monitor_is_named),
 	    cmocka_unit_test(sentinels_without_their_channel),
