@@ -195,7 +195,7 @@ static const char *choose_terminal(struct screen *s, struct buf *err)
 			continue;
 		if (!s->headless)
 			snprintf(s->notice, sizeof(s->notice),
-				 "terminal type '%s' is unknown here; taken for %s", clean, fallbacks[i]);
+				 "terminal type '%s' is unknown here; using %s", clean, fallbacks[i]);
 		return fallbacks[i];
 	}
 	buf_addf(err, "no terminal description for TERM=%s, nor for xterm-256color or vt100; "

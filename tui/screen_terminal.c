@@ -59,7 +59,7 @@ int screen_open_tty(struct termios *saved, struct buf *err)
 	} else if (fd < 0) {
 		buf_addf(err, "the terminal cannot be opened: /dev/tty: %s", strerror(errno));
 	} else if (tcgetattr(fd, saved) != 0) {
-		buf_addf(err, "the terminal does not tell its modes: %s", strerror(errno));
+		buf_addf(err, "the terminal does not report its modes: %s", strerror(errno));
 		close(fd);
 		fd = -1;
 	}

@@ -143,7 +143,7 @@ static void by_hand_add(struct agree_view *t, const struct view_context *c, cons
 
 	forecast_group(c->model, g, FORECAST_MANUAL, c->now_ms, &f, NULL);
 	if (f.known && f.candidate_id != after_crash && g->view_count > 0)
-		agree_text_add(t, ABOUT_FORECAST, g->id, 0, STYLE_TEXT, GLYPH_ARROW, 2, "by hand: %s%s%s",
+		agree_text_add(t, ABOUT_FORECAST, g->id, 0, STYLE_TEXT, GLYPH_ARROW, 2, "manual: %s%s%s",
 			       f.candidate_id ? ADDR(c, f.candidate_id) : "",
 			       f.candidate_id ? ", " : "", f.text);
 }
@@ -306,7 +306,7 @@ static void rank_text(const struct model *m, const struct forecast_replica *r, b
 	if (lag == FACT_UNKNOWN)
 		text_append(out, size, "lag unknown");
 	else
-		text_append(out, size, "%s behind", units_bytes(lag, bytes));
+		text_append(out, size, "lag %s", units_bytes(lag, bytes));
 	text_append(out, size, "%s%s", is_next ? ", the candidate" : resync_words[r->resync],
 		    r->cannot_load ? ", CANNOT LOAD its data" : "");
 }
@@ -414,11 +414,11 @@ void agree_ghosts_add(struct agree_view *t, const struct view_context *c, const 
 
 	if (count == 0)
 		return;
-	agree_text_add(t, ABOUT_GHOSTS, g->id, 0, STYLE_TITLE, -1, 0, "Ghosts");
+	agree_text_add(t, ABOUT_GHOSTS, g->id, 0, STYLE_TITLE, -1, 0, "Stale entries");
 	for (size_t i = 0; i < count && i < GHOSTS_MAX; i++)
 		ghost_add(t, c, g, &ghosts[i]);
 	agree_text_add(t, ABOUT_GHOSTS, g->id, 0, STYLE_DIM, -1, 2,
-		       "A dead Sentinel still counts for the majority. If it is gone for good, clear it with "
+		       "A dead Sentinel still counts for the majority. If it is permanently gone, clear it with "
 		       "%s on its row: " STALE_ENTRY_ADVICE ".",
 		       keymap_hint(c->keys, CMD_ACTIONS, key));
 }

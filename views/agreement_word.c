@@ -92,7 +92,7 @@ static void master_add(struct agree_view *t, const struct view_context *c,
 		say(t, v->ckquorum.ok ? STYLE_TEXT : STYLE_CRITICAL, -1, "CKQUORUM", "%s: %s",
 		    ago(c->now_ms, v->ckquorum_at_ms, ask, sizeof(ask)), v->ckquorum.message);
 	else
-		say(t, STYLE_TEXT, -1, "CKQUORUM", "not asked: ");
+		say(t, STYLE_TEXT, -1, "CKQUORUM", "not queried: ");
 }
 
 static void forecast_add(struct agree_view *t, const struct view_context *c, const struct group *g,

@@ -222,7 +222,7 @@ static void totals_fill(struct failovers *f)
 		snprintf(out + len, sizeof(f->totals) - len, "; %zu running", running);
 	len = strlen(out);
 	if (aborted > 0)
-		snprintf(out + len, sizeof(f->totals) - len, "; %zu given up", aborted);
+		snprintf(out + len, sizeof(f->totals) - len, "; %zu aborted", aborted);
 	len = strlen(out);
 	if (unknown > 0)
 		snprintf(out + len, sizeof(f->totals) - len, "; %zu unknown", unknown);

@@ -357,8 +357,8 @@ static void add_replicas(struct filling *w)
 	if (r->replica_count == 0)
 		return;
 	add(w, LINE_TEXT, STYLE_TITLE,
-	    r->kind == KIND_SENTINEL ? "Replicas: from the order until it follows"
-				     : "Replicas: when each followed");
+	    r->kind == KIND_SENTINEL ? "Replicas: from REPLICAOF until replicating"
+				     : "Replicas: when each was reconfigured");
 	for (size_t i = 0; i < r->replica_count; i++)
 		add_replica(w, &r->replicas[i]);
 	if (r->replica_total > r->replica_count) {

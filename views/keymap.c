@@ -68,7 +68,7 @@ static bool one_key(const char *word, size_t len, uint32_t *key, struct buf *err
 			return true;
 	}
 	text_clean(clean, sizeof(clean), word, len < 32 ? len : 32);
-	buf_addf(err, "'%s' is no key: one character, or a name: <C-l> <F1> <Tab>", clean);
+	buf_addf(err, "'%s' is not a key: one character, or a name: <C-l> <F1> <Tab>", clean);
 	return false;
 }
 

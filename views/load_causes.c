@@ -71,8 +71,8 @@ static const char *offer_for(const struct problem *p, const struct action_target
 
 	if (p->kind == PROBLEM_SLOW_BIG_KEY)
 		return aim->whom == ACTION_TARGET_NONE
-			   ? "look at the key"
-			   : "look at the key, or to disconnect the client";
+			   ? "inspect the key"
+			   : "inspect the key, or to disconnect the client";
 	return aim->whom == ACTION_TARGET_NONE
 		   ? NULL
 		   : "disconnect the client; it can come back while its program runs";
@@ -180,8 +180,8 @@ static void add_sender_hint(const struct subject *s)
 
 	load_line_add(s->lines, NULL, STYLE_TEXT, "%s",
 		      script_senders(s->n, senders) > 0
-			  ? "who sent it is a guess from earlier scripts; the slow log will tell"
-			  : "who sent it is not known; the slow log will tell when it has ended")
+			  ? "the client is guessed from earlier scripts; the slow log will name it"
+			  : "the client is unknown; the slow log will name it afterwards")
 	    ->rank = RANK_CLEARED;
 }
 
@@ -240,7 +240,7 @@ static void add_failover(const struct subject *s)
 		return;
 	load_line_add(s->lines, NULL, STYLE_TEXT, "%s",
 		      slow_survives_failover(s->causes.items[0].kind)
-			  ? "a failover does not help: the load follows to the new master"
+			  ? "a failover does not help: the load moves to the new master"
 			  : "a failover to another host can help")
 	    ->rank = RANK_MEANS;
 }
@@ -311,7 +311,7 @@ static void add_longest_stop(const struct subject *s)
 
 	if (!stop) {
 		if (s->n->load_past && !s->causes.is_slow && node_answers(s->n))
-			load_line_add(s->lines, NULL, STYLE_DIM, "no stop of 1 s or more since %s",
+			load_line_add(s->lines, NULL, STYLE_DIM, "no stall of 1 s or more since %s",
 				      s->c->now_ms - s->n->load_past->first_ms >=
 					      STALLS_RETENTION_MS
 					  ? "this time yesterday"
@@ -325,7 +325,7 @@ static void add_longest_stop(const struct subject *s)
 	bool is_near = limit[0] && stop->ms > p.ms / 2;
 
 	load_line_add(s->lines, NULL, is_near ? STYLE_STRONG : STYLE_TEXT,
-		      "longest stop%s%s: %s%s%s", who != s->n ? ", of " : " in 24 h",
+		      "longest stall%s%s: %s%s%s", who != s->n ? ", of " : " in 24 h",
 		      who != s->n ? problem_node_name(&s->speech, who, name) : "",
 		      units_duration(stop->ms, took), stall_cause_text(stop, cause), limit)
 	    ->rank = is_near ? RANK_OTHER : RANK_PAST;
@@ -336,7 +336,7 @@ static void add_rhythm(const struct subject *s)
 	char rhythm[STALL_TEXT_BYTES];
 
 	if (stalls_period_text(s->c->model, s->n, rhythm, sizeof(rhythm)))
-		load_line_add(s->lines, NULL, STYLE_TEXT, "%s stops %s", s->name, rhythm)->rank =
+		load_line_add(s->lines, NULL, STYLE_TEXT, "%s stalls %s", s->name, rhythm)->rank =
 		    RANK_CLEARED;
 }
 
@@ -348,7 +348,7 @@ static void add_stops(const struct subject *s)
 	if (!past || past->stop_count == 0)
 		return;
 	load_line_add(s->lines, NULL, STYLE_TEXT, "%s", "");
-	load_line_add(s->lines, NULL, STYLE_TITLE, "Stops of the last 24 hours");
+	load_line_add(s->lines, NULL, STYLE_TITLE, "Stalls of the last 24 hours");
 	for (size_t i = past->stop_count; i-- > 0;) {
 		const struct past_stop *stop = &past->stops[i];
 		bool is_burst = stop->until_ms - stop->from_ms > stop->ms + 1000;

@@ -160,7 +160,7 @@ static void say_why_none(struct load_table *t, const struct view_context *c, con
 		text_format(t->empty, sizeof(t->empty), "%s", load_no_data_reason(c, n));
 	else if (state == CLIENTS_MANY)
 		text_format(t->empty, sizeof(t->empty),
-			    "%s clients, and a list of them holds the server up: %s asks once",
+			    "%s clients, and listing them stalls the server: %s lists once",
 			    units_count(n->info.connected_clients, count),
 			    keymap_hint(c->keys, CMD_ENTER, key));
 	else

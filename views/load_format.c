@@ -58,7 +58,7 @@ const char *load_no_data_reason(const struct view_context *c, const struct node 
 {
 	if (!node_answers(n))
 		return "unknown: the master does not answer";
-	return c->replay ? "not in the recording at this moment" : "being asked for";
+	return c->replay ? "not in the recording at this moment" : "being queried";
 }
 
 struct format_ctx load_format_ctx(const struct view_context *c, struct short_names *names)

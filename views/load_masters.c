@@ -25,7 +25,7 @@ static const struct table_column columns[COLUMNS] = {
     [RATE] = {.title = "ops/s", .least = 6, .rank = 2, .right = true},
     [LATE] = {.title = "late", .least = 7, .rank = 3, .right = true},
     [CLIENTS] = {.title = "clients", .least = 8, .rank = 6, .right = true},
-    [STOP] = {.title = "longest stop", .least = 13, .rank = 5, .right = true},
+    [STOP] = {.title = "longest stall", .least = 13, .rank = 5, .right = true},
     [STATE] = {.title = "", .least = 20, .most = TABLE_REST, .rank = 1},
 };
 static const char *const column_names[] = {"master",  "busy", "bar",   "ops", "late",

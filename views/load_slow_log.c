@@ -99,7 +99,7 @@ static void say_why_none(struct load_table *t, const struct view_context *c, con
 	else if (least_us == FACT_UNKNOWN)
 		text_format(t->empty, sizeof(t->empty), "empty");
 	else
-		text_format(t->empty, sizeof(t->empty), "empty; it takes calls of %s or more",
+		text_format(t->empty, sizeof(t->empty), "empty; it records calls of %s or more",
 			    load_format_time((double)least_us, least));
 }
 

@@ -63,7 +63,7 @@ static void add_replica_facts(struct node_facts *f, const struct view_context *c
 	lag_forecast_of(c->model, n, &lag, &outlook);
 	/* The lag is its master's word as much as its own. */
 	lag_role = lag.current ? facts_own_role(f) : STYLE_STALE;
-	facts_add(f, "follows", facts_own_role(f), "%s",
+	facts_add(f, "replica of", facts_own_role(f), "%s",
 		  endpoint_is_set(&i->master) ? endpoint_format(&i->master, a) : "?");
 	if (lag.syncing)
 		facts_add(f, "link", STYLE_WARNING, "full resync, %s of %s",
@@ -150,7 +150,7 @@ static void add_load(struct node_facts *f, const struct view_context *c, const s
 			  facts_number(i->blocked_clients, a));
 	facts_add(f, "rejected", i->rejected_connections > 0 ? STYLE_WARNING : facts_own_role(f),
 		  "%s", facts_number(i->rejected_connections, a));
-	facts_add(f, "commands", facts_own_role(f), "%s a second", count_text(f, i->ops_per_sec, a));
+	facts_add(f, "commands", facts_own_role(f), "%s/s", count_text(f, i->ops_per_sec, a));
 }
 
 static void add_keys(struct node_facts *f, const struct view_context *c, const struct node *n)

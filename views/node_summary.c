@@ -9,8 +9,8 @@
 #include "views/node_private.h"
 
 static const char *const worth[] = {
-    "headroom", "lag",       "ready",    "promotion", "follows",   "replicas", "writes",
-    "slots",    "connected", "commands", "used",      "maxmemory", "master",   "last RDB",
+    "headroom", "lag",       "ready",    "promotion", "replica of", "replicas", "writes",
+    "slots",    "connected", "commands", "used",      "maxmemory",  "master",   "last RDB",
 };
 #define WORTH (sizeof(worth) / sizeof(worth[0]))
 

@@ -53,7 +53,7 @@
 	X(COLUMN_PRIORITY, "priority", "prio", NUMERIC(7, 23, priority_value, put_priority),       \
 	  "replica: priority for promotion; never: 0")                                             \
 	X(COLUMN_REPLICAS, "replicas", "replicas", INFO(10, 20, connected_slaves, 0, put_count),   \
-	  "replicas that follow it")                                                               \
+	  "number of its replicas")                                                               \
 	X(COLUMN_FOLLOWS, "follows", "follows", TEXTUAL(16, 24, 22, put_follows),                  \
 	  "replica: its master")                                                                   \
 	X(COLUMN_LATENCY, "latency", "latency", NUMERIC(9, 9, latency_value, put_latency),         \

@@ -218,7 +218,7 @@ static int ready_forms(const struct model *m, const struct topo_row *row, char f
 {
 	const struct topo_chance *c = &row->chance;
 	const struct node *next = c->tells_next ? model_node(m, c->candidate_id) : NULL;
-	char addr[ENDPOINT_TEXT_BYTES], does[40] = "takes over";
+	char addr[ENDPOINT_TEXT_BYTES], does[40] = "is promoted";
 	bool harms = c->tells_next && c->harm[0];
 
 	if (harms)
@@ -324,7 +324,7 @@ static int detail_sentinels(const struct pane *p, int y, const struct view_conte
 
 	if (node_is_master_of(c->model, n, g) && g->view_count > 0)
 		snprintf(
-		    text, sizeof(text), "%zu of %zu call it down (s_down), %zu agreed (o_down)",
+		    text, sizeof(text), "%zu of %zu report it down (s_down), %zu agreed (o_down)",
 		    group_sdown_count(c->model, g), g->view_count, group_odown_count(c->model, g));
 	else if (said)
 		text_format(text, sizeof(text), "for %s:%s%s link to its master %s, priority %lld",

@@ -275,7 +275,7 @@ static void fill_state(struct topo_row *row, const struct view_context *c, const
 		row->odd_role = !change[0] && has_odd_role(c->model, n, g);
 	if (row->odd_role && !tells_role)
 		say(row, HEALTH_CRITICAL, "%s",
-		    row->old_master               ? "still takes writes"
+		    row->old_master               ? "still accepts writes"
 		    : n->info.role == ROLE_MASTER ? "is master, should be a replica"
 						  : "is a replica, should be master");
 }

@@ -33,7 +33,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "If {{ $labels.master }} of {{ $labels.deployment }} dies now, nobody takes over"
+          summary: "If {{ $labels.master }} of {{ $labels.deployment }} dies now, no replica is promoted"
       - alert: RedisQuorumLost
         expr: redoubt_sentinels_reachable <= redoubt_sentinels_known / 2
         for: 1m
@@ -45,7 +45,7 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} is {{ $value | humanize1024 }}B behind its master"
+          summary: "{{ $labels.instance }} lags its master by {{ $value | humanize1024 }}B"
       - alert: RedisMemoryHigh
         expr: redis_memory_used_bytes / (redis_memory_max_bytes > 0) > 0.9
         for: 5m

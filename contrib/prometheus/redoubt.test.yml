@@ -52,7 +52,7 @@ tests:
         alertname: RedisNoFailoverPossible
         exp_alerts:
           - exp_labels: {severity: warning, deployment: d, master: m}
-            exp_annotations: {summary: "If m of d dies now, nobody takes over"}
+            exp_annotations: {summary: "If m of d dies now, no replica is promoted"}
       - eval_time: 29m
         alertname: RedisQuorumLost
         exp_alerts:
@@ -62,7 +62,7 @@ tests:
         alertname: RedisReplicaLags
         exp_alerts:
           - exp_labels: {severity: warning, deployment: d, instance: r}
-            exp_annotations: {summary: "r is 19.07MiB behind its master"}
+            exp_annotations: {summary: "r lags its master by 19.07MiB"}
       - eval_time: 29m
         alertname: RedisMemoryHigh
         exp_alerts:

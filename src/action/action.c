@@ -354,7 +354,7 @@ bool action_still_holds(struct action *a, const struct model *m, const char *pre
 	else if (ready && again->epoch != a->epoch)
 		changed = "the epoch has changed";
 	else if (ready && again->fingerprint != a->fingerprint)
-		changed = "the facts on this sheet have changed: open it again";
+		changed = "the facts in this dialog have changed: open it again";
 	else if (ready && broken != NULL) {
 		text_format(words, sizeof(words), "%s was restarted",
 			    endpoint_format(&broken->addr, addr));

@@ -57,7 +57,7 @@ static void take_reply(struct app *app, struct app_action *slot, const struct re
 			   q->reads == READS_VALUE ? reply : slow_log_whole_key(reply, q->slow_id));
 	} else if (!watch_read_clients(app->watch, q->node_id, reply, &clients)) {
 		answer.answer = ANSWER_MALFORMED;
-		answer.why = "its answer is no list of clients";
+		answer.why = "its reply is not a client list";
 	}
 	app_action_informed(app, slot, &answer);
 	client_list_done(&clients);

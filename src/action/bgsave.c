@@ -71,7 +71,7 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 			       units_bytes(f->maxmemory_bytes, max));
 	if (node_role(m, n) == ROLE_MASTER)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "master",
-			       "it stops for about 10 ms a GB, and its disk is busy: save on a replica instead, "
+			       "it stalls for about 10 ms per GB, and its disk is busy: save on a replica instead, "
 			       "which has the same data");
 }
 

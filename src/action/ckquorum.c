@@ -25,7 +25,7 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 		return;
 	sheet_line_add(&a->sheet, HEALTH_OK, "Sentinels", "%zu known, %zu answer",
 		       group_sentinels_known(m, g), group_sentinels_reachable(m, g));
-	sentinels_brief_missed(a, m, g, "it is not asked");
+	sentinels_brief_missed(a, m, g, "it is not queried");
 }
 
 /* The newest one to its place: by address, as Sentinels are listed everywhere. */
@@ -75,7 +75,7 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 const struct action_kind action_ckquorum = {
 	.name = "ckquorum",
 	.label = "Check the quorum",
-	.help = "ask every Sentinel whether a failover could be authorised",
+	.help = "check on every Sentinel that a failover can be authorised",
 	.applies = sentinels_watch,
 	.prepare = prepare,
 	.brief = brief,

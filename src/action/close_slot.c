@@ -153,11 +153,11 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 		return action_block(a, "select a node of a cluster first");
 	cluster_set_subject(a, n);
 	if (!find_half(m, n, &h))
-		return action_block(a, "%s. If a reshard broke off, finish it: %s --cluster fix %s",
-				    n->member->open_count > 0 ? "its open slots are being moved"
-							      : "none of its slots is half-open",
-				    n->info.valkey ? "valkey-cli" : "redis-cli",
-				    endpoint_format(&n->addr, addr));
+		return action_block(
+		    a, "%s. If a reshard was interrupted, finish it: %s --cluster fix %s",
+		    n->member->open_count > 0 ? "its open slots are being moved"
+					      : "none of its slots is half-open",
+		    n->info.valkey ? "valkey-cli" : "redis-cli", endpoint_format(&n->addr, addr));
 	snprintf(slot, sizeof(slot), "%u", h.slot->slot);
 	const char *const argv[] = {"CLUSTER", "SETSLOT", slot, "STABLE"};
 	cluster_set_subject(a, h.node);

@@ -62,23 +62,20 @@ static void say_lost(struct action *a, const struct model *m, const struct node 
 	char text[UNITS_BYTES], age[UNITS_BYTES];
 
 	if (bytes != 0 && g && lost_writes_growing_at(m, g, n->id))
-		sheet_line_add(
-		    &a->sheet, HEALTH_OK, "kept",
-		    "%s%swrites there since the other one took over: :give-back brings them to it",
-		    bytes == FACT_UNKNOWN ? "" : units_bytes(bytes, text),
-		    bytes == FACT_UNKNOWN ? "" : " of ");
+		sheet_line_add(&a->sheet, HEALTH_OK, "kept",
+			       "%s%swrites there since the failover: :give-back brings them to it",
+			       bytes == FACT_UNKNOWN ? "" : units_bytes(bytes, text),
+			       bytes == FACT_UNKNOWN ? "" : " of ");
 	else if (bytes != FACT_UNKNOWN)
 		sheet_line_add(&a->sheet, bytes > 0 ? HEALTH_CRITICAL : HEALTH_OK, "lost",
-			       "%s of writes there since the other one took over",
-			       units_bytes(bytes, text));
+			       "%s of writes there since the failover", units_bytes(bytes, text));
 	else if (changes != FACT_UNKNOWN && n->info.uptime_s != FACT_UNKNOWN)
 		sheet_line_add(&a->sheet, changes > 0 ? HEALTH_CRITICAL : HEALTH_OK, "lost",
 			       "changes there since its start %s ago or its last save: %s",
 			       units_age(n->info.uptime_s * 1000, age), units_count(changes, text));
 	else
-		sheet_line_add(
-		    &a->sheet, HEALTH_CRITICAL, "lost",
-		    "what was written there since the other one took over (size unknown)");
+		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "lost",
+			       "what was written there since the failover (size unknown)");
 }
 
 static void say_data(struct action *a, const struct node *n, const struct node *master)
@@ -241,9 +238,9 @@ static bool can_follow(struct action *a, const struct model *m, const struct nod
 		return action_block(a, "it is already a replica");
 	endpoint_format(&master->addr, addr);
 	if (!node_says_master(master))
-		return action_block(a, "%s took over, but is not master now", addr);
+		return action_block(a, "%s was promoted, but is not master now", addr);
 	if (!node_answers(master))
-		return action_block(a, "%s took over, but does not answer", addr);
+		return action_block(a, "%s was promoted, but does not answer", addr);
 	return sentinels_agree(a, m, n, master);
 }
 
@@ -256,7 +253,7 @@ static bool is_none(struct action *a, const struct model *m)
 
 	master = g ? model_node(m, g->master_id) : NULL;
 	if (n && master && n != master && node_says_master(n) && !node_answers(master))
-		return action_block(a, "%s took over, but does not answer",
+		return action_block(a, "%s was promoted, but does not answer",
 				    endpoint_format(&master->addr, addr));
 	return action_block(a, "it is not a second master");
 }
@@ -392,7 +389,7 @@ static void step_down_answered(struct action *a, size_t part, enum answer answer
 	case STEP_DOWN_YES:
 		client_impact_disconnected(a, now_ms);
 		enter(d, d->by_sentinels ? DEMOTE_WRITE : DEMOTE_FOLLOW);
-		action_go_on(a, ACTION_ACCEPTED, "it takes no writes any more");
+		action_go_on(a, ACTION_ACCEPTED, "it no longer accepts writes");
 		break;
 	case STEP_DOWN_PERHAPS: /* its role will tell */
 		client_impact_disconnected(a, now_ms);

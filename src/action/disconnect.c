@@ -152,7 +152,7 @@ static const char *disconnect_no_match_reason(const struct action *a,
 	if (a->on.aim.whom == ACTION_TARGET_MONITORS)
 		return "no MONITOR runs there";
 	return a->on.aim.whom == ACTION_TARGET_SLOW_READERS
-		   ? "no client has 2 MB of unread answers now"
+		   ? "no client has 2 MB of unread replies now"
 		   : "that client is not connected now";
 }
 
@@ -265,7 +265,7 @@ static void say_clients(struct sheet *s, const struct disconnect *d)
 			       d->count - SHOWN_MAX);
 	if (d->spared > 0)
 		sheet_line_add(s, HEALTH_OK, "left open",
-			       "%zu that only ask for INFO: maybe another redoubt", d->spared);
+			       "%zu that only send INFO: maybe another redoubt", d->spared);
 }
 
 static void disconnect_describe(struct action *a, const struct model *m, int64_t now_ms)
@@ -358,7 +358,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 		return false;
 	if (a->on.aim.whom == ACTION_TARGET_NONE)
 		return action_block(a,
-				    "select a client on the screen Load, or type :disconnect NAME");
+				    "select a client on the Load screen, or type :disconnect NAME");
 	if (node_script(n))
 		return action_block(a, "a script blocks the server: stop that first");
 	d = a->plan = mem_alloc(sizeof(*d));
@@ -487,7 +487,7 @@ static bool inquire(struct action *a, const struct model *m, int64_t now_ms,
 	*out = (struct action_query){
 	    .node_id = a->target_ids[0], .reads = READS_CLIENTS, .words = {"CLIENT", "LIST"}};
 	if (d->step == DISCONNECT_FINDS)
-		targeted_wait(a, "asking the server for its clients");
+		targeted_wait(a, "reading the client list");
 	if (d->step == DISCONNECT_CHECKS_SERVER)
 		*out =
 		    (struct action_query){.node_id = a->target_ids[0], .words = {"INFO", "server"}};

@@ -40,7 +40,7 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 	}
 	sentinels_brief_missed(a, m, g, "its file stays as it is");
 	sheet_line_add(&a->sheet, HEALTH_OK, "for what",
-		       "restores a configuration file that was lost or changed by hand, with all masters");
+		       "restores a configuration file that was lost or changed manually, with all masters");
 }
 
 static void replied(struct action *a, const struct model *m, size_t index, enum answer answer,

@@ -116,7 +116,7 @@ static bool lets_go(struct action *a, const struct model *m, const struct node *
 	case LISTED_REACHED:
 		return action_block(a, "%s still reaches it", addr);
 	case LISTED_PFAIL:
-		return action_block(a, "%s has not given it up yet: wait a moment", addr);
+		return action_block(a, "%s has not marked it as failed yet: wait a moment", addr);
 	default:
 		return true;
 	}
@@ -246,7 +246,7 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 	if (gone)
 		sheet_line_add(
 		    &a->sheet, HEALTH_OK, "afterwards",
-		    "it still takes itself for a member: delete its nodes.conf before you "
+		    "it still considers itself a member: delete its nodes.conf before you "
 		    "start it again");
 	failover_brief_permission(a, m, now_ms);
 }

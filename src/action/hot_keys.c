@@ -48,7 +48,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	if (!n)
 		return false;
 	if (!has_command(n))
-		return action_block(a, "it takes Redis 8.6 or Valkey 9.2, and this is %s %s",
+		return action_block(a, "it requires Redis 8.6 or Valkey 9.2, and this is %s %s",
 				    n->info.valkey ? "Valkey" : "Redis", n->info.version);
 	if (n->info.valkey)
 		action_set_argv(a, 2, (const char *const[]){"HOTKEYS", "GET"});
@@ -109,7 +109,7 @@ static void show_valkey(struct action *a, const struct hot_keys_facts *f)
 		sheet_line_add(&a->sheet, HEALTH_OK, "to copy", "CONFIG SET hotkeys-top-k 10");
 	a->sheet.state = f->count > 0 ? SHEET_DONE : SHEET_BLOCKED;
 	text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "%s",
-		    f->count > 0 ? "accesses a second, as the server estimates them"
+		    f->count > 0 ? "accesses per second, as the server estimates them"
 				 : "the server lists no hot key: likely it is turned off");
 }
 
@@ -180,7 +180,7 @@ static bool inquire(struct action *a, const struct model *m, int64_t now_ms,
 	if (p->step == WAITS && a->stage == ACTION_SENT)
 		enter(p, LOOKS_AGAIN, now_ms);
 	if (p->step == LOOKS)
-		targeted_wait(a, "asking the server whether it measures already");
+		targeted_wait(a, "checking for a running HOTKEYS session");
 	*out = (struct action_query){.node_id = a->target_ids[0],
 				     .reads = READS_HOT_KEYS,
 				     .words = {"HOTKEYS", p->step == RESETS ? "RESET" : "GET"}};

@@ -73,7 +73,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 		return false;
 	if (!a->on.aim.has_key)
 		return action_block(
-		    a, "select an entry of the slow log that has a key, on the screen Load");
+		    a, "select an entry of the slow log that has a key, on the Load screen");
 	p = a->plan = mem_alloc(sizeof(*p));
 	p->logged_at = n->id;
 	a->target_ids[0] = replica ? replica->id : n->id;
@@ -192,7 +192,7 @@ static void conclude(struct action *a, int64_t bytes)
 		text_format(length, sizeof(length), " of %s %s", units_count(p->length, count),
 			    p->type->unit);
 		sheet_line_add(&a->sheet, HEALTH_OK, "if too large",
-			       "%s; UNLINK deletes it without a stop", p->type->advice);
+			       "%s; UNLINK deletes it without a stall", p->type->advice);
 	}
 	if (p->database_count > 1)
 		sheet_line_add(&a->sheet, HEALTH_OK, "database",
@@ -291,7 +291,7 @@ static bool next(struct action *a, const struct model *m, int64_t now_ms,
 
 const struct action_kind action_look_at_key = {
     .name = "look-at-key",
-    .label = "Look at the key",
+    .label = "Inspect the key",
     .help = "inspect a key's type, length and memory",
     .is_aimed = true,
     .applies = applies,

@@ -133,7 +133,7 @@ static bool find_address(struct action *a, const struct node *n, const struct no
 		snprintf(out->host, sizeof(out->host), "%.*s", (int)strcspn(n->host_addrs, " "),
 			 n->host_addrs);
 	else if (!is_number)
-		return action_block(a, "its address is not known as a number yet");
+		return action_block(a, "its IP address is not known yet");
 	if (is_loopback(out->host) && !is_loopback(host->addr.host))
 		return action_block(
 		    a,

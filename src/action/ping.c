@@ -61,7 +61,7 @@ static void conclude(struct action *a)
 		if (a->reply_ms[i] != 0)
 			us[count++] = a->rtt_us[i];
 	qsort(us, count, sizeof(us[0]), by_length);
-	action_end(a, ACTION_VERIFIED, "%zu round trips: least %s, median %s, most %s", count,
+	action_end(a, ACTION_VERIFIED, "%zu round trips: min %s, median %s, max %s", count,
 		   round_trip_text(us[0], least), round_trip_text(us[count / 2], middle),
 		   round_trip_text(us[count - 1], most));
 }

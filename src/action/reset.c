@@ -75,7 +75,7 @@ static bool views_agree(struct action *a, const struct model *m, const struct gr
 			continue;
 		endpoint_format(&n->addr, addr);
 		if (v->facts.flags & (SFLAG_S_DOWN | SFLAG_O_DOWN))
-			return action_block(a, "Sentinel %s calls the master down: one that has forgotten "
+			return action_block(a, "Sentinel %s reports the master down: one that has forgotten "
 					       "the replicas could not fail over", addr);
 		if (!model_same_node(m, g->deployment_id, &v->facts.addr, &best->facts.addr) ||
 		    v->facts.config_epoch != best->facts.config_epoch)
@@ -84,7 +84,7 @@ static bool views_agree(struct action *a, const struct model *m, const struct gr
 		if (n->info.sentinel_tilt == 1)
 			return action_block(a, "Sentinel %s is in TILT", addr);
 		if (v->replicas_at_ms == 0 || v->peers_at_ms == 0)
-			return action_block(a, "Sentinel %s has not been asked for its lists yet: wait a moment",
+			return action_block(a, "Sentinel %s has not been polled yet: wait a moment",
 					    addr);
 	}
 	return true;
@@ -111,7 +111,7 @@ static bool none_just_lost(struct action *a, const struct model *m, const struct
 		const struct node *n = model_node(m, i < r->replica_count ? r->replicas[i]
 								  : r->sentinels[i - r->replica_count]);
 		if (n != NULL && n->link.state != LINK_UP && n->link.last_reply_ms != 0)
-			return action_block(a, "%s no longer answers: wait until it is back or a ghost",
+			return action_block(a, "%s no longer answers: wait until it is back or counts as a stale entry",
 					    endpoint_format(&n->addr, addr));
 	}
 	return true;
@@ -162,8 +162,8 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	if (group_failover_running(m, g, now_ms))
 		return action_block(a, "a failover is running, and a reset would end it");
 	if (a->target_count < ANSWER_MIN)
-		return action_block(a, "only %zu Sentinel%s answer%s: while one is reset, %d others must know "
-				"the set; %d must answer",
+		return action_block(a, "only %zu Sentinel%s answer%s: while one is reset, %d others must know all "
+				"members; %d must answer",
 				    a->target_count, a->target_count == 1 ? "" : "s",
 				    a->target_count == 1 ? "s" : "", SIGHTED_MIN, ANSWER_MIN);
 	if (!master_is_up(m, g))
@@ -175,7 +175,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 		return false;
 	size_t sighted = sighted_without(m, g, &plan->roll, a->target_ids[0], 0, why);
 	return sighted >= SIGHTED_MIN ||
-	       action_block(a, "only %zu others know the whole set (%s)", sighted, why);
+	       action_block(a, "only %zu others know all members (%s)", sighted, why);
 }
 
 /* --- what is said before ----------------------------------------------------------------------- */
@@ -189,7 +189,7 @@ static void brief_forgotten(struct action *a, const struct model *m, const struc
 	char addr[ENDPOINT_TEXT_BYTES], age[UNITS_BYTES];
 	if (plan->roll.lost_count == 0)
 		sheet_line_add(&a->sheet, HEALTH_OK, "forgotten",
-			       "none for good: all listed ones answer and are found again");
+			       "none permanently: all listed ones answer and are found again");
 	for (size_t i = 0; i < count && i < GHOSTS_MAX; i++) {
 		const struct node *n = model_node(m, ghosts[i].node_id);
 		if (n != NULL)
@@ -278,7 +278,7 @@ static void say_turns(struct action *a, const struct model *m, const char *why, 
 			sheet_line_add(&a->sheet, health, "Sentinel", "%zu. %s  reset %s ago: %s", i + 1, addr,
 				       units_age(now_ms - a->reply_ms[i], took), why);
 		else if (i < a->due)
-			sheet_line_add(&a->sheet, health, "Sentinel", "%zu. %s  asked, no reply yet%s",
+			sheet_line_add(&a->sheet, health, "Sentinel", "%zu. %s  sent, no reply yet%s",
 				       i + 1, addr, silent);
 		else
 			sheet_line_add(&a->sheet, silent[0] != '\0' ? HEALTH_WARNING : HEALTH_UNKNOWN, "Sentinel",
@@ -307,7 +307,7 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 	else
 		action_go_on(a, ACTION_ACCEPTED, "%s is reset (%zu of %zu)", addr, index + 1,
 			     a->target_count);
-	say_turns(a, m, "it has not been asked since", now_ms);
+	say_turns(a, m, "it has not been polled since", now_ms);
 }
 
 static void finish(struct action *a, const struct model *m, const struct group *g)
@@ -419,7 +419,7 @@ static void follow_turn(struct action *a, const struct model *m, size_t index, c
 
 static void follow(struct action *a, const struct model *m, int64_t now_ms)
 {
-	char why[SENTENCE_BYTES] = "it is no longer asked";
+	char why[SENTENCE_BYTES] = "it is no longer polled";
 	follow_turn(a, m, a->due > 0 ? a->due - 1 : 0, why, now_ms);
 	say_turns(a, m, why, now_ms);
 }
@@ -462,7 +462,7 @@ static bool ghost_prepare(struct action *a, const struct model *m, int64_t now_m
 	a->on.node_id = 0;
 	bool ready = prepare(a, m, now_ms);
 	a->on = on;
-	return ready && (ghost_applies(m, &on, now_ms) || action_block(a, "it is no longer a ghost"));
+	return ready && (ghost_applies(m, &on, now_ms) || action_block(a, "it is no longer a stale entry"));
 }
 
 static void ghost_brief(struct action *a, const struct model *m, int64_t now_ms)
@@ -489,7 +489,7 @@ static void ghost_brief(struct action *a, const struct model *m, int64_t now_ms)
 
 const struct action_kind action_clear_ghost = {
 	.name = "clear-ghost",
-	.label = "Clear the ghost",
+	.label = "Clear the stale entry",
 	.help = "remove a stale entry by resetting each Sentinel",
 	.needs_confirm = true,
 	.changes = true,

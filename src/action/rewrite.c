@@ -68,7 +68,7 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 		return;
 	}
 	sheet_line_add(&a->sheet, HEALTH_OK, "for what",
-		       "after a restart it is still %s%s, whatever its file says now",
+		       "after a restart it is still %s%s, whatever its file contains now",
 		       n->info.role == ROLE_REPLICA ? "a replica of " : "master",
 		       n->info.role == ROLE_REPLICA ? endpoint_format(&n->info.master, addr) : "");
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "and also",

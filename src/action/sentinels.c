@@ -157,7 +157,7 @@ bool roll_is_known_to(const struct roll *r, const struct model *m, const struct 
 	if (n == NULL || n->link.state != LINK_UP)
 		snprintf(why, SENTENCE_BYTES, "it does not answer");
 	else if (v->at_ms <= since_ms || v->replicas_at_ms <= since_ms || v->peers_at_ms <= since_ms)
-		snprintf(why, SENTENCE_BYTES, "it has not been asked since");
+		snprintf(why, SENTENCE_BYTES, "it has not been polled since");
 	else if (!model_same_node(m, n->deployment_id, &v->facts.addr, &r->master))
 		snprintf(why, SENTENCE_BYTES, "it has another master");
 	else if (v->facts.flags & (DOWN | SFLAG_DISCONNECTED))

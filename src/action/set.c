@@ -56,7 +56,7 @@ static void warn_quorum(struct action *a, const struct model *m, const struct gr
 			       (long long)known);
 	else if (a->value == 1)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "quorum",
-			       "1: a single Sentinel can call the master down, even if only its own network is cut");
+			       "1: a single Sentinel can report the master down, even if only its own network is cut");
 	else if (a->value > majority)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "quorum",
 			       "more than the majority of %lld: a failover needs that many votes, too",
@@ -105,7 +105,7 @@ static void warn_parallel_syncs(struct action *a, const struct model *m, const s
 	(void)m;
 	if (g->replica_count > 1 && a->value >= (int64_t)g->replica_count - 1)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "parallel-syncs",
-			       "all %zu other replicas switch to the new master at once: during a full resync "
+			       "all %zu other replicas switch to the new master in parallel: during a full resync "
 			       "none of them can be read", g->replica_count - 1);
 }
 
@@ -245,9 +245,9 @@ static const struct setting setting_down_after = { { "down-after", "ms", 1, TIME
 		.replied = replied,                                                                \
 		.follow = follow,                                                                  \
 	}
-SET_KIND(quorum, "quorum", "the quorum", "how many Sentinels must call the master down before a failover");
-SET_KIND(down_after, "down-after", "down-after", "how long the master must be silent before a Sentinel calls it down");
+SET_KIND(quorum, "quorum", "the quorum", "how many Sentinels must report the master down before a failover");
+SET_KIND(down_after, "down-after", "down-after", "how long the master must be silent before a Sentinel reports it down");
 SET_KIND(failover_timeout, "failover-timeout", "failover-timeout",
 	 "time limit for each phase of a failover; after a failed one, wait twice as long");
 SET_KIND(parallel_syncs, "parallel-syncs", "parallel-syncs",
-	 "how many replicas switch to a new master at once");
+	 "how many replicas switch to a new master in parallel");

@@ -108,7 +108,7 @@ static void say_failover(struct action *a, const struct model *m, const struct n
 	if (n->info.role == ROLE_MASTER && restart_needs_replicaof(m, n))
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "replaced",
 			       "it comes back as a second master, whose writes will be lost: type "
-			       ":demote at once");
+			       ":demote immediately");
 }
 
 static void brief(struct action *a, const struct model *m, int64_t now_ms)

@@ -26,9 +26,9 @@ static const struct remedy {
     {PROBLEM_SLOW_HOST, "cat /proc/pressure/cpu",
      "on its host: for how long processes wait for a CPU"},
     {PROBLEM_SLOW_HOST, "redis-cli --intrinsic-latency 10",
-     "on its host: the stops of a program that only computes"},
+     "on its host: measures the latency of the host itself"},
     {PROBLEM_BUFFERS, "CONFIG SET client-output-buffer-limit \"normal 256mb 64mb 60\"",
-     "closes each client with 256 MB of unread answers, or with 64 MB for a minute"},
+     "closes each client with 256 MB of unread replies, or with 64 MB for a minute"},
     {PROBLEM_LEAK, "CONFIG SET timeout 300",
      "closes each connection that is idle for 5 minutes, those of pools too"},
 };
@@ -88,7 +88,7 @@ void suggest_acl_deny(struct sheet *s, const char *user, const char *command)
 	if (len > 0 && len < 40 && !strchr(user, '\\'))
 		suggest_quote_arg(user, len, word, sizeof(word));
 	sheet_line_add(s, HEALTH_OK, "to copy", "ACL SETUSER %s %s", word, rule);
-	sheet_line_add(s, HEALTH_WARNING, "", "forbids %s at once to %s, on this server only",
+	sheet_line_add(s, HEALTH_WARNING, "", "immediately denies %s to %s, on this server only",
 		       command,
 		       strcmp(user, "default") == 0 ? "EVERY client without a user of its own"
 						    : "all clients of that user");
@@ -125,7 +125,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	if (!targeted_prepare(a, m))
 		return false;
 	a->target_count = 0;
-	return applies(m, &a->on, now_ms) || action_block(a, "select a cause on the screen Load");
+	return applies(m, &a->on, now_ms) || action_block(a, "select a cause on the Load screen");
 }
 
 static const char *user_of(const struct node *n, const struct action_target *aim)

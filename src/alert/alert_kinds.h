@@ -16,12 +16,12 @@
 	X(ALERT_SLOW, "slow", "the master answers, but lets its clients wait")                     \
 	X(ALERT_NO_FAILOVER, "no-failover", "if the master dies, nobody replaces it")              \
 	X(ALERT_LOST_WRITES, "lost-writes",                                                        \
-	  "writes that an old master took after a failover are kept, or lost, and nobody has "     \
+	  "writes that an old master accepted after a failover are kept, or lost, and nobody has " \
 	  "decided yet")                                                                           \
-	X(ALERT_REPLICA, "replica", "a replica is down, behind, cannot follow or cannot save")     \
+	X(ALERT_REPLICA, "replica", "a replica is down, lags, cannot replicate or cannot save")    \
 	X(ALERT_SENTINEL, "sentinel", "a Sentinel is down or does not act")                        \
 	X(ALERT_WARNING, "warning", "something else needs attention")                              \
-	X(ALERT_UNKNOWN, "unknown", "no server of the deployment could be asked")
+	X(ALERT_UNKNOWN, "unknown", "no server of the deployment could be queried")
 #define ALERT_OUTAGE ALERT_NO_WRITES
 
 enum alert_kind {

@@ -6,15 +6,15 @@
 
 /* X(key in the config file, member, default, lowest, highest, help) */
 #define ALERTS(X)                                                                                  \
-	X("lag-warning-bytes", lag_warning_bytes, 0, 0, INT64_MAX, "warning when a replica is more bytes behind") \
-	X("lag-critical-bytes", lag_critical_bytes, 0, 0, INT64_MAX, "critical when a replica is more bytes behind") \
+	X("lag-warning-bytes", lag_warning_bytes, 0, 0, INT64_MAX, "warning when a replica lags by more bytes than this") \
+	X("lag-critical-bytes", lag_critical_bytes, 0, 0, INT64_MAX, "critical when a replica lags by more bytes than this") \
 	X("lag-warning-seconds", lag_warning_s, 10, 0, 86400, "warning when a replica has not acknowledged for longer") \
 	X("memory-warning-percent", memory_warning_percent, 0, 0, 100, "warning when more of maxmemory is in use") \
 	X("critical-for-seconds", critical_for_s, 10, 0, 86400, "on-alert: how long something critical must last") \
 	X("warning-for-seconds", warning_for_s, 60, 0, 86400, "on-alert: how long a warning must last") \
-	X("on-alert-repeat-seconds", repeat_s, 0, 0, 604800, "run on-alert again after so long, as long as nobody acknowledges it; 0: once is enough") \
-	X("on-alert-per-minute", per_minute, 10, 1, 600, "run on-alert at most so often; the next run tells what was held back") \
-	X("on-alert-timeout-seconds", timeout_s, 30, 1, 3600, "kill on-alert after so long")
+	X("on-alert-repeat-seconds", repeat_s, 0, 0, 604800, "repeat on-alert at this interval until the alert is acknowledged; 0: do not repeat") \
+	X("on-alert-per-minute", per_minute, 10, 1, 600, "minimum interval between runs of on-alert; the next run reports the delayed alerts") \
+	X("on-alert-timeout-seconds", timeout_s, 30, 1, 3600, "kill on-alert after this time")
 
 struct alerts {
 #define X(key, member, standard, least, most, help) int64_t member;

@@ -97,7 +97,7 @@ static void start_keeper(struct app *app)
 	app->peer_poller = peer_poller_new(app);
 	app->control_socket = control_socket_new(app, &err);
 	if (app->control_socket == NULL)
-		app_say_trouble(app, "--give-back and --lost-writes cannot ask this redoubt", buf_str(&err));
+		app_say_trouble(app, "--give-back and --lost-writes cannot reach this redoubt", buf_str(&err));
 	buf_free(&err);
 }
 

@@ -75,7 +75,7 @@ int run_confirmed(struct run *r, const struct sheet *sheet)
 	case CONFIRM_LATE:
 		return run_end(r, EXIT_UNCONFIRMED, 0, "no answer for 5 minutes");
 	case CONFIRM_OTHER:
-		return run_end(r, EXIT_UNCONFIRMED, 0, "that is another name");
+		return run_end(r, EXIT_UNCONFIRMED, 0, "the name does not match");
 	case CONFIRM_YES:
 		break;
 	}
@@ -213,13 +213,13 @@ static int look_and_move(struct run *r, int (*move)(struct run *r))
 		return run_end(r, EXIT_REFUSED, 0, "read-only: no action can be triggered");
 	if (!o->yes && !run_can_prompt())
 		return run_end(r, EXIT_UNCONFIRMED, 0,
-			       "there is no terminal to ask on: needs --yes");
+			       "there is no terminal for the prompt: needs --yes");
 	app_settle(r->app);
 	wait_for_settings(r->app);
 	if (r->app->quitting)
 		return run_stopped(r);
 	if (fleet_health(r->app->model, clock_mono_ms()) == HEALTH_UNKNOWN)
-		return run_end(r, EXIT_UNREACHED, 0, "no node could be asked");
+		return run_end(r, EXIT_UNREACHED, 0, "no node could be queried");
 	return move(r);
 }
 

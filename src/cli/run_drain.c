@@ -124,7 +124,7 @@ static int end(struct run *r, const struct drain *d)
 		    drain_is_moving(r->app) ? "it continues without redoubt"
 		    : d->outcome[0]         ? d->outcome
 		    : d->count == 0         ? "no master runs there"
-					    : "none of its masters can be moved",
+					    : "none of its masters can be switched over",
 		    d->verdict.answer);
 	if (v->count > 0)
 		text_append(text, sizeof(text), " (%s)", v->reasons[0].text);

@@ -100,7 +100,7 @@ static void answer(struct conversation *c, const char *name)
 	if (signals > 0)
 		conclude(c, end(o, 128 + last_signal, "nothing was given back"));
 	else if (!c->has_agreed)
-		conclude(c, end(o, EXIT_UNCONFIRMED, "that is another name"));
+		conclude(c, end(o, EXIT_UNCONFIRMED, "the name does not match"));
 	else
 		dprintf(c->fd, "yes\n");
 }
@@ -133,7 +133,8 @@ static void receive(struct conversation *c)
 	if (got < 0 && errno == EINTR)
 		return;
 	if (got <= 0) {
-		conclude(c, end(c->options, EXIT_UNKNOWN, "redoubt ended, or sent this away"));
+		conclude(c,
+			 end(c->options, EXIT_UNKNOWN, "redoubt exited, or closed the connection"));
 		return;
 	}
 	buf_add(&c->in, data, (size_t)got);
@@ -238,7 +239,7 @@ int run_lost_writes(const struct options *o)
 	if (applies && o->read_only)
 		return end(o, EXIT_REFUSED, "read-only: nothing can be given back");
 	if (o->give_back && !o->dry_run && !o->yes && !run_can_prompt())
-		return end(o, EXIT_UNCONFIRMED, "there is no terminal to ask on: needs --yes");
+		return end(o, EXIT_UNCONFIRMED, "there is no terminal for the prompt: needs --yes");
 	take_signals();
 	format_request(o, verb, &request);
 	status = local_socket_dir(folder, sizeof(folder), &err)

@@ -31,7 +31,7 @@ static void judge(struct app *app, const struct version *to, struct gate_nodes *
 
 	gate_nodes_find(m, app->options->ok_to_stop, nodes);
 	if (unreached)
-		say_unknown(v, "no node could be asked: ", unreached);
+		say_unknown(v, "no node could be queried: ", unreached);
 	else if (nodes->missing[0] != '\0')
 		say_unknown(v, nodes->missing, " is in none of the deployments");
 	else if (nodes->has_host)

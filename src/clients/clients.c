@@ -57,7 +57,7 @@ const char *clients_why_unknown(enum clients_state state)
 {
 	static const char *const words[] = {
 	    [CLIENTS_LISTED] = "",
-	    [CLIENTS_NOT_REQUESTED] = "not asked for yet",
+	    [CLIENTS_NOT_REQUESTED] = "not requested yet",
 	    [CLIENTS_MANY] = "over 2,000 clients: listed only on request",
 	    [CLIENTS_FORBIDDEN] = "needs +client|list",
 	    [CLIENTS_REFUSED] = "the server refuses CLIENT LIST",

@@ -81,12 +81,12 @@ static void down_text(const struct cluster_state_counts *w, char *out, size_t si
 
 	if (w->owners_answering == 0) {
 		snprintf(out, size, "no master answers, %zu replica%s cluster_state:fail",
-			 w->refusing, w->refusing == 1 ? " says" : "s say");
+			 w->refusing, w->refusing == 1 ? " reports" : "s report");
 		return;
 	}
 	len = (size_t)snprintf(out, size, "%zu of %zu masters %s cluster_state:fail",
 			       w->owners_refusing, w->owners,
-			       w->owners_refusing == 1 ? "says" : "say");
+			       w->owners_refusing == 1 ? "reports" : "report");
 	if (silent > 0 && len < size)
 		snprintf(out + len, size - len, ", %zu %s not answer", silent,
 			 silent == 1 ? "does" : "do");

@@ -77,19 +77,19 @@ const char *cluster_dissent_impact(const struct cluster_dissent *doubt)
 	if (doubt->claim->how == CLAIM_DOWN && !node_refuses_clients(doubt->by))
 		return "no harm to clients while most masters reach it";
 	if (doubt->claim->how != CLAIM_DOWN && !owns_slots(doubt->about))
-		return "clients that ask it do not find this one";
+		return "its clients do not find this one";
 	if (node_refuses_clients(doubt->by))
-		return "clients that ask it are refused (CLUSTERDOWN)";
+		return "its clients are refused (CLUSTERDOWN)";
 	if (doubt->claim->how == CLAIM_NOADDR)
-		return "clients that ask it are sent to an empty address";
-	return "clients that ask it are not redirected";
+		return "its clients are sent to an empty address";
+	return "its clients are not redirected";
 }
 
 char *cluster_dissent_text(const struct cluster_dissent *doubt, char *out, size_t size)
 {
 	static const char *const verbs[] = {[CLAIM_DOWN] = "calls",
 					    [CLAIM_NOADDR] = "has lost the address of",
-					    [CLAIM_HANDSHAKE] = "is only being introduced to",
+					    [CLAIM_HANDSHAKE] = "is still in handshake with",
 					    [CLAIM_MISSING] = "does not know"};
 	char by[ENDPOINT_TEXT_BYTES], about[ENDPOINT_TEXT_BYTES], down[40] = "";
 

@@ -367,7 +367,7 @@ bool migrations_failover_warning(const struct model *m, const struct node *maste
 		bool goes_on =
 		    migrations_are_imports(master) && model_node_resolve(m, g->to) != master->id;
 		text_format(out, size, "a migration of %u slots runs: this %s", g->slots,
-			    goes_on ? "starts it anew" : "ENDS it");
+			    goes_on ? "restarts it" : "ENDS it");
 		return true;
 	}
 	return false;

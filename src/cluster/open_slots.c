@@ -173,10 +173,10 @@ bool open_slots_failover_warning(const struct node *master, char *out, size_t si
 	if (!cm || cm->open_count == 0 || (master->info.valkey && node_version_from(master, 8, 0)))
 		return false;
 	if (cm->open_count == 1)
-		snprintf(out, size, "slot %u is being moved: this breaks that off, half way",
+		snprintf(out, size, "slot %u is being moved: this interrupts the migration",
 			 cm->open[0].slot);
 	else
-		snprintf(out, size, "%zu slots are being moved: this breaks that off, half way",
+		snprintf(out, size, "%zu slots are being moved: this interrupts the migration",
 			 cm->open_count);
 	return true;
 }

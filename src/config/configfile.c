@@ -284,7 +284,7 @@ static bool open_section(struct parsing *p, const char *section, struct buf *err
 						      : NULL;
 	if (seen != NULL) {
 		if (*seen)
-			buf_addf(err, "[%s] is there twice", section);
+			buf_addf(err, "[%s] is defined twice", section);
 		*seen = true;
 		return err->len == 0;
 	}
@@ -298,7 +298,7 @@ static bool open_section(struct parsing *p, const char *section, struct buf *err
 		s->line = p->line;
 	if (s == NULL || p->config->deployment_count > before)
 		return s != NULL;
-	buf_addf(err, "[deployment %s] is there twice", s->name);
+	buf_addf(err, "[deployment %s] is defined twice", s->name);
 	return false;
 }
 

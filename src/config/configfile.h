@@ -23,13 +23,13 @@ enum ui_key_type { UI_SECONDS, UI_FLAG, UI_TEXT, UI_TRUECOLOR, UI_NOTIFY, UI_GRA
  * --print-config, the merge with the options and the man page come from here. default: "" none. */
 #define UI_KEYS(X)                                                                                 \
 	X(UI_SECONDS, "interval", interval_ms, "1", "seconds between two polls, 0.1 to 60")        \
-	X(UI_SECONDS, "timeout", timeout_ms, "2", "connect and reply deadline in seconds, 0.1 to 60") \
-	X(UI_FLAG, "low-bandwidth", low_bandwidth, "no", "ask and draw less often, for slow connections and huge clusters: every 5 s unless interval says otherwise") \
+	X(UI_SECONDS, "timeout", timeout_ms, "2", "connect and reply timeout in seconds, 0.1 to 60") \
+	X(UI_FLAG, "low-bandwidth", low_bandwidth, "no", "poll and redraw less often, for slow connections and huge clusters: every 5 s unless interval is set") \
 	X(UI_FLAG, "read-only", read_only, "no", "disable actions in every deployment")   \
 	X(UI_FLAG, "ascii", ascii, "no", "draw with ASCII only")                                   \
 	X(UI_FLAG, "no-color", no_color, "no", "no colours")                                       \
 	X(UI_TEXT, "theme", theme, "default", "colours: a name or a file")                         \
-	X(UI_TRUECOLOR, "truecolor", truecolor, "terminfo", "exact colours: terminfo (where it has them), auto (also where COLORTERM asks for it), yes or no") \
+	X(UI_TRUECOLOR, "truecolor", truecolor, "terminfo", "exact colours: terminfo (where it has them), auto (also where COLORTERM announces them), yes or no") \
 	X(UI_FLAG, "mouse", mouse, "no", "the wheel scrolls, a click selects")                     \
 	X(UI_FLAG, "title", title, "yes", "show the health in the terminal's title")                  \
 	X(UI_FLAG, "bell", bell, "no", "ring when something becomes critical")                     \
@@ -37,10 +37,10 @@ enum ui_key_type { UI_SECONDS, UI_FLAG, UI_TEXT, UI_TRUECOLOR, UI_NOTIFY, UI_GRA
 	X(UI_GRAPH, "graph", graph, "auto", "draw graphs with braille, block or ascii; auto: what the terminal can show") \
 	X(UI_COLUMNS, "node-columns", node_columns, "", "columns of the table of nodes, separated by commas; empty: as many as fit") \
 	X(UI_FINDINGS, "mute-findings", muted_findings, "", "findings of the doctor that are not shown: their ids, separated by commas") \
-	X(UI_TEXT, "history", history, "256M", "what the screen keeps of the past, to go back to with <: a size, a time (24h, 7d), both (7d, 2G) or no; without a size 256M, without a time 24h; redoubt --serve: 1G and 7d") \
+	X(UI_TEXT, "history", history, "256M", "how much history to keep for time travel with <: a size, a time (24h, 7d), both (7d, 2G) or no; without a size 256M, without a time 24h; redoubt --serve: 1G and 7d") \
 	X(UI_TEXT, "history-group", history_group, "", "a group, by name or number, that may read the history: for redoubt --serve") \
-	X(UI_TEXT, "history-from", history_from, "/var/lib/redoubt", "look back into what a redoubt --serve on this host keeps in this folder; no: do not") \
-	X(UI_FLAG, "keep-writes", keep_writes, "yes", "keep what an old master takes after a failover, to give it back") \
+	X(UI_TEXT, "history-from", history_from, "/var/lib/redoubt", "read the history that redoubt --serve on this host keeps in this directory; no: disabled") \
+	X(UI_FLAG, "keep-writes", keep_writes, "yes", "keep writes that an old master accepts after a failover, to give them back") \
 	X(UI_TEXT, "log", log_file, "", "append events and operator actions to this file")
 
 enum ui_index {

@@ -181,19 +181,19 @@ static const struct option_info options[] = {
 	{ 'c', "config", OPTION_TEXT, "FILE", false, AT(config_file), 0, 0, NULL,
 	  "configuration file; default $XDG_CONFIG_HOME/redoubt/redoubt.conf, /dev/null for none" },
 	{ 0, "print-config", OPTION_FLAG, NULL, false, AT(print_config), 0, 0, NULL,
-	  "check the configuration, print the settings in force without passwords, exit" },
+	  "check the configuration, print the effective settings without passwords, exit" },
 	{ 'i', "interval", OPTION_SECONDS, "SECONDS", false, AT(interval_ms), 0.1, 60, NULL,
 	  "poll interval, 0.1 to 60; default 1" },
 	{ 0, "low-bandwidth", OPTION_FLAG, NULL, false, AT(low_bandwidth), 0, 0, NULL,
-	  "ask and draw less often, for slow connections and huge clusters: every 5 s unless --interval says otherwise" },
+	  "poll and redraw less often, for slow connections and huge clusters: every 5 s unless --interval is given" },
 	{ 0, "timeout", OPTION_SECONDS, "SECONDS", false, AT(timeout_ms), 0.1, 60, NULL,
-	  "deadline for connecting and for each reply, 0.1 to 60; default 2" },
+	  "timeout for connecting and for each reply, 0.1 to 60; default 2" },
 	{ 0, "user", OPTION_SETTING, "NAME", false, 0, 0, 0, NULL,
 	  "ACL user on data nodes" },
 	{ 0, "pass-file", OPTION_SETTING, "FILE", false, 0, 0, 0, NULL,
 	  "file with the data nodes' password (or set REDISCLI_AUTH)" },
 	{ 0, "askpass", OPTION_FLAG, NULL, false, AT(askpass), 0, 0, NULL,
-	  "ask for the data nodes' password on the terminal" },
+	  "prompt for the data nodes' password on the terminal" },
 	{ 0, "sentinel-user", OPTION_SETTING, "NAME", false, 0, 0, 0, NULL,
 	  "ACL user on Sentinels" },
 	{ 0, "sentinel-pass-file", OPTION_SETTING, "FILE", false, 0, 0, 0, NULL,
@@ -201,13 +201,13 @@ static const struct option_info options[] = {
 	{ 0, "tls", OPTION_SPECIAL, NULL, false, 0, 0, 0, set_tls,
 	  "use TLS; without --cacert the system's certificate authorities are trusted" },
 	{ 0, "cacert", OPTION_SETTING, "FILE", false, 0, 0, 0, NULL,
-	  "certificate of the authority that signed the servers' certificates" },
-	{ 0, "cacertdir", OPTION_SETTING, "FOLDER", false, 0, 0, 0, NULL,
-	  "folder of such certificates, as made by openssl rehash" },
+	  "certificate of the CA that signed the servers' certificates" },
+	{ 0, "cacertdir", OPTION_SETTING, "DIR", false, 0, 0, 0, NULL,
+	  "directory of CA certificates, as made by openssl rehash" },
 	{ 0, "cert", OPTION_SETTING, "FILE", false, 0, 0, 0, NULL, "client certificate" },
 	{ 0, "key", OPTION_SETTING, "FILE", false, 0, 0, 0, NULL, "private key of the client certificate" },
 	{ 0, "sni", OPTION_SETTING, "NAME", false, 0, 0, 0, NULL,
-	  "server name to ask for and to verify, instead of each host's" },
+	  "TLS server name to send and verify, instead of each host's" },
 	{ 0, "insecure", OPTION_SPECIAL, NULL, false, 0, 0, 0, set_insecure,
 	  "with --tls: do not verify the servers' certificates" },
 	{ 0, "map", OPTION_SETTING, "FROM=TO", false, 0, 0, 0, NULL,
@@ -215,7 +215,7 @@ static const struct option_info options[] = {
 	{ 0, "proxy", OPTION_SETTING, "URI", false, 0, 0, 0, NULL,
 	  "connect to all servers through socks5://[USER:PASSWORD@]HOST[:PORT], such as ssh -D" },
 	{ 0, "read-only", OPTION_FLAG, NULL, false, AT(read_only), 0, 0, NULL,
-	  "disable every action; the screen says READ-ONLY" },
+	  "disable every action; the screen shows READ-ONLY" },
 	{ 0, "probe", OPTION_FLAG, NULL, false, AT(probe), 0, 0, NULL,
 	  "write a small expiring key to each master every 100 ms, as a client would: shows outages" },
 	{ 0, "once", OPTION_SPECIAL, NULL, false, 0, 0, 0, set_once,
@@ -223,39 +223,39 @@ static const struct option_info options[] = {
 	{ 0, "events", OPTION_SPECIAL, NULL, false, 0, 0, 0, set_events,
 	  "print the merged events, one per line, until interrupted" },
 	{ 0, "switchover", OPTION_TEXT, "NAME", false, AT(switchover), 0, 0, NULL,
-	  "move a master, by the name of its set or by its address, to a replica, exit" },
+	  "switch a master, given by name or address, over to a replica, exit" },
 	{ 0, "to", OPTION_TEXT, "ADDRESS|VERSION", false, AT(to), 0, 0, NULL,
 	  "with --switchover: the replica to promote; with --roll, --ok-to-stop and --wait-ready: the new version" },
 	{ 0, "repair", OPTION_TEXT, "NAME", false, AT(repair), 0, 0, NULL,
 	  "finish or roll back an interrupted switchover, by the master's name or address, exit" },
 	{ 0, "drain", OPTION_TEXT, "HOST", false, AT(drain), 0, 0, NULL,
-	  "move every master off HOST, say whether it can be rebooted, exit" },
+	  "switch over every master on HOST, report whether it can be rebooted, exit" },
 	{ 0, "roll", OPTION_SPECIAL, ROLL_WORDS, true, 0, 0, 0, set_roll,
 	  "print the plan of a rolling restart, exit: 0 all done, 1 the next step is safe, 2 it is not, 3 unknown" },
 	{ 0, "ok-to-stop", OPTION_TEXT, "ADDRESS,...", false, AT(ok_to_stop), 0, 0, NULL,
-	  "say whether these nodes or hosts may stop now, together, exit: 0 yes, 1 with less safety, 2 no, 3 unknown" },
+	  "check whether these nodes or hosts can stop now, together, exit: 0 yes, 1 with less safety, 2 no, 3 unknown" },
 	{ 0, "wait-ready", OPTION_TEXT, "ADDRESS,...", false, AT(wait_ready), 0, 0, NULL,
 	  "wait until these nodes or hosts are ready after a restart, exit: 0 ready, 2 late or stuck, 3 unknown" },
 	{ 0, "since", OPTION_TEXT, "TIME", false, AT(since), 0, 0, NULL,
 	  "with --roll and --wait-ready: only a start after TIME counts: HH:MM[:SS], ISO 8601 or -SECONDS" },
 	{ 0, "within", OPTION_SECONDS, "SECONDS", false, AT(within_ms), 1, 86400, NULL,
-	  "with --wait-ready: give up after so long, default 900; with --ok-to-stop: wait so long for a yes" },
+	  "with --wait-ready: timeout, default 900; with --ok-to-stop: how long to wait for a yes" },
 	{ 0, "lost-writes", OPTION_FLAG, NULL, false, AT(lost_writes), 0, 0, NULL,
-	  "list the writes that a running redoubt has kept of old masters, exit" },
+	  "list the writes that a running redoubt has kept from old masters, exit" },
 	{ 0, "give-back", OPTION_TEXT, "NAME", false, AT(give_back), 0, 0, NULL,
-	  "give those of a set to its new master, exit" },
+	  "give kept writes back to the new master, exit" },
 	{ 0, "dry-run", OPTION_FLAG, NULL, false, AT(dry_run), 0, 0, NULL,
 	  "with --give-back: list what would happen to each key, and write nothing" },
 	{ 0, "save", OPTION_FLAG, NULL, false, AT(save), 0, 0, NULL,
 	  "with --give-back: save the writes to files in the current directory instead" },
 	{ 0, "yes", OPTION_FLAG, NULL, false, AT(yes), 0, 0, NULL,
-	  "with --switchover, --repair, --drain and --give-back: do not ask; needed without a terminal" },
+	  "with --switchover, --repair, --drain and --give-back: skip the confirmation; required without a terminal" },
 	{ 0, "may-lose-writes", OPTION_FLAG, NULL, false, AT(may_lose_writes), 0, 0, NULL,
-	  "with --switchover and --yes: go ahead even where writes can be lost" },
+	  "with --switchover and --yes: proceed even if writes can be lost" },
 	{ 0, "anyway", OPTION_FLAG, NULL, false, AT(anyway), 0, 0, NULL,
-	  "with --switchover: go ahead even to a replica that would lose keys or refuse writes as master" },
+	  "with --switchover: proceed even with a replica that would lose keys or refuse writes as master" },
 	{ 0, "serve", OPTION_SPECIAL, "ADDRESS:PORT", true, 0, 0, 0, set_serve,
-	  "watch without a screen, and answer http://ADDRESS:PORT/metrics, /snapshot and /healthz; default 127.0.0.1:9379" },
+	  "run without a screen, and serve http://ADDRESS:PORT/metrics, /snapshot and /healthz; default 127.0.0.1:9379" },
 	{ 0, "format", OPTION_SPECIAL, FORMAT_WORDS, false, 0, 0, 0, set_format,
 	  "output of --once, --events, --switchover, --drain, --roll, --ok-to-stop, --wait-ready, --lost-writes and --give-back: text or json; of --once also prometheus; of --dump: text or svg; default text" },
 	{ 0, "log", OPTION_TEXT, "FILE", false, AT(log_file), 0, 0, NULL,
@@ -265,9 +265,9 @@ static const struct option_info options[] = {
 	{ 0, "record-max", OPTION_SPECIAL, "SIZE", false, 0, 0, 0, set_record_max,
 	  "keep only the newest SIZE of the recording: bytes, or with K, M or G" },
 	{ 0, "no-history", OPTION_FLAG, NULL, false, AT(no_history), 0, 0, NULL,
-	  "keep no past of this session" },
+	  "do not keep a history of this session" },
 	{ 0, "no-keep-writes", OPTION_FLAG, NULL, false, AT(no_keep_writes), 0, 0, NULL,
-	  "do not keep what an old master takes after a failover" },
+	  "do not keep writes that an old master accepts after a failover" },
 	{ 0, "replay", OPTION_TEXT, "FILE", false, AT(replay_file), 0, 0, NULL,
 	  "show a recording, on the screen or with --once, --events or --dump" },
 	{ 0, "at", OPTION_TEXT, "TIME", false, AT(at), 0, 0, NULL,
@@ -296,7 +296,7 @@ static const struct option_info options[] = {
 	{ 0, "man", OPTION_FLAG, NULL, false, AT(man), 0, 0, NULL,
 	  "print the manual page, as man -l reads it, exit" },
 	{ 0, "completion", OPTION_SPECIAL, SHELL_WORDS, false, 0, 0, 0, set_completion,
-	  "print the completion of options for that shell, exit" },
+	  "print the completion script for that shell, exit" },
 };
 #define OPTION_COUNT (sizeof(options) / sizeof(options[0]))
 
@@ -469,61 +469,61 @@ static bool parse_target(struct options *o, char *arg, struct buf *err)
 static void check_replay(const struct options *o, struct buf *err)
 {
 	if (o->replay_file == NULL && o->at != NULL)
-		buf_addstr(err, "--at: goes with --replay");
+		buf_addstr(err, "--at: requires --replay");
 	else if (o->replay_file == NULL && o->speed > 0)
-		buf_addstr(err, "--speed: goes with --replay");
+		buf_addstr(err, "--speed: requires --replay");
 	else if (o->replay_file == NULL)
 		return;
 	else if (o->cli.target_count > 0)
 		buf_addstr(err, "--replay: takes no targets");
 	else if (o->demo != DEMO_NONE)
-		buf_addstr(err, "--replay: does not go with --demo");
+		buf_addstr(err, "--replay: cannot be used with --demo");
 	else if (o->record_file != NULL)
-		buf_addstr(err, "--replay: does not go with --record");
+		buf_addstr(err, "--replay: cannot be used with --record");
 	else if (o->log_file != NULL)
-		buf_addstr(err, "--replay: does not go with --log, its events are old");
+		buf_addstr(err, "--replay: cannot be used with --log, its events are old");
 	else if (o->probe)
-		buf_addstr(err, "--probe: does not go with --replay, nothing is written");
+		buf_addstr(err, "--probe: cannot be used with --replay, nothing is written");
 	else if (o->cli_option != NULL)
-		buf_addf(err, "--%s: does not go with --replay, nothing is asked", o->cli_option);
+		buf_addf(err, "--%s: cannot be used with --replay, no server is polled", o->cli_option);
 	else if (o->speed > 0 && o->mode != RUN_SCREEN)
-		buf_addstr(err, "--speed: goes with the screen");
+		buf_addstr(err, "--speed: requires the interactive screen");
 }
 
 static void check_moves(const struct options *o, struct buf *err)
 {
 	bool moves = o->mode == RUN_SWITCHOVER || o->mode == RUN_REPAIR || o->mode == RUN_DRAIN || o->give_back != NULL;
 	if (o->yes && !moves)
-		buf_addstr(err, "--yes: goes with --switchover, --drain or --give-back");
+		buf_addstr(err, "--yes: requires --switchover, --drain or --give-back");
 	else if (o->may_lose_writes && (o->mode != RUN_SWITCHOVER || !o->yes))
-		buf_addstr(err, "--may-lose-writes: goes with --switchover and --yes");
+		buf_addstr(err, "--may-lose-writes: requires --switchover and --yes");
 	else if ((o->dry_run || o->save) && o->give_back == NULL)
-		buf_addf(err, "--%s: goes with --give-back", o->dry_run ? "dry-run" : "save");
+		buf_addf(err, "--%s: requires --give-back", o->dry_run ? "dry-run" : "save");
 	else if (o->dry_run && o->save)
-		buf_addstr(err, "--dry-run: does not go with --save");
+		buf_addstr(err, "--dry-run: cannot be used with --save");
 	else if (o->anyway && o->mode != RUN_SWITCHOVER)
-		buf_addstr(err, "--anyway: goes with --switchover");
+		buf_addstr(err, "--anyway: requires --switchover");
 	else if (moves && o->replay_file != NULL)
-		buf_addf(err, "--%s: does not go with --replay, nothing is sent",
+		buf_addf(err, "--%s: cannot be used with --replay, nothing is sent",
 			 o->mode == RUN_DRAIN  ? "drain"
 			 : o->mode == RUN_REPAIR ? "repair"
 			 : o->mode == RUN_KEPT ? "give-back"
 					       : "switchover");
 	else if (o->lost_writes && o->replay_file != NULL)
-		buf_addstr(err, "--lost-writes: does not go with --replay, nothing is kept there");
+		buf_addstr(err, "--lost-writes: cannot be used with --replay, nothing is kept there");
 }
 
 static void check_restarts(const struct options *o, struct buf *err)
 {
 	bool is_gate = o->mode == RUN_OK_TO_STOP || o->mode == RUN_WAIT_READY;
 	if (o->to != NULL && o->mode != RUN_SWITCHOVER && o->mode != RUN_ROLL && !is_gate)
-		buf_addstr(err, "--to: goes with --switchover, --roll, --ok-to-stop or --wait-ready");
+		buf_addstr(err, "--to: requires --switchover, --roll, --ok-to-stop or --wait-ready");
 	else if (o->since != NULL && o->mode != RUN_ROLL && o->mode != RUN_WAIT_READY)
-		buf_addstr(err, "--since: goes with --roll or --wait-ready");
+		buf_addstr(err, "--since: requires --roll or --wait-ready");
 	else if (o->within_ms != 0 && !is_gate)
-		buf_addstr(err, "--within: goes with --ok-to-stop or --wait-ready");
+		buf_addstr(err, "--within: requires --ok-to-stop or --wait-ready");
 	else if (is_gate && o->replay_file != NULL)
-		buf_addf(err, "--%s: does not go with --replay, only servers can tell",
+		buf_addf(err, "--%s: cannot be used with --replay, it needs live servers",
 			 o->mode == RUN_OK_TO_STOP ? "ok-to-stop" : "wait-ready");
 }
 
@@ -537,23 +537,23 @@ static bool check_together(const struct options *o, struct buf *err)
 	if (err->len > 0)
 		return false;
 	if (o->mode == RUN_SERVE && o->replay_file != NULL)
-		buf_addstr(err, "--serve: does not go with --replay");
+		buf_addstr(err, "--serve: cannot be used with --replay");
 	else if (o->probe && o->read_only)
 		buf_addstr(err, "--probe: writes, which --read-only forbids");
 	else if (o->probe && o->mode == RUN_DUMP)
-		buf_addstr(err, "--probe: does not go with --dump, which sends nothing");
+		buf_addstr(err, "--probe: cannot be used with --dump, which sends nothing");
 	else if (o->record_max_bytes > 0 && o->record_file == NULL)
-		buf_addstr(err, "--record-max: goes with --record");
+		buf_addstr(err, "--record-max: requires --record");
 	else if (o->format_set && (o->mode == RUN_SCREEN || o->mode == RUN_SERVE || (o->mode == RUN_DUMP && o->format == FORMAT_JSON)))
-		buf_addstr(err, "--format: goes with --once, --events, --switchover, --drain, --roll, --ok-to-stop, --wait-ready, --lost-writes or --give-back");
+		buf_addstr(err, "--format: requires --once, --events, --switchover, --drain, --roll, --ok-to-stop, --wait-ready, --lost-writes or --give-back");
 	else if (o->format == FORMAT_SVG && o->mode != RUN_DUMP)
-		buf_addstr(err, "--format: svg goes with --dump");
+		buf_addstr(err, "--format: svg requires --dump");
 	else if (o->format == FORMAT_PROMETHEUS && o->mode != RUN_ONCE)
-		buf_addstr(err, "--format: prometheus goes with --once");
+		buf_addstr(err, "--format: prometheus requires --once");
 	else if (o->keys != NULL && o->mode != RUN_DUMP)
-		buf_addstr(err, "--keys: goes with --dump");
+		buf_addstr(err, "--keys: requires --dump");
 	else if (o->color && o->mode != RUN_DUMP)
-		buf_addstr(err, "--color: goes with --dump");
+		buf_addstr(err, "--color: requires --dump");
 	else if (o->demo != DEMO_NONE && o->cli.target_count > 0)
 		buf_addstr(err, "--demo: takes no targets, it starts its own");
 	return err->len == 0;
@@ -587,7 +587,7 @@ bool options_parse(struct options *o, int argc, char **argv, struct buf *err)
 	if (o->give_back != NULL || o->lost_writes)
 		ok = ok && set_mode(o, RUN_KEPT, err);
 	if (ok && o->give_back != NULL && o->lost_writes)
-		ok = fail(err, "--give-back", 11, "does not go with --lost-writes");
+		ok = fail(err, "--give-back", 11, "cannot be used with --lost-writes");
 	return ok && check_together(o, err);
 }
 

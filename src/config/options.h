@@ -84,7 +84,7 @@ void options_free(struct options *o);
 void options_print_help(void);
 
 /* What the table says of an option. value_name: NULL without a value; words in lower case with |
- * between them are all that it may be; FILE, FOLDER and THEME in it are completed by the shell. */
+ * between them are all that it may be; FILE, DIR and THEME in it are completed by the shell. */
 struct option_doc {
 	char short_name;     /* 0: none */
 	const char *name, *value_name;

@@ -147,7 +147,7 @@ bool options_load_config(struct options *o, struct buf *err)
 	if (c->deployment_count > 0 && o->cli_option && o->cli.target_count == 0 &&
 	    o->demo == DEMO_NONE) {
 		buf_addf(err,
-			 "--%s: goes with a target; the file's deployments have their own settings",
+			 "--%s: requires a target; the file's deployments have their own settings",
 			 o->cli_option);
 		return false;
 	}

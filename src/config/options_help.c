@@ -11,12 +11,12 @@
 
 static const char introduction[] =
     "Usage: redoubt [OPTION]... [TARGET]...\n"
-    "Watches Redis and Valkey high availability: Sentinel sets, clusters and plain\n"
+    "Watches Redis and Valkey high availability: Sentinel, cluster and standalone\n"
     "replication. A TARGET is any one member; the rest is discovered.\n"
     "\n"
-    "  redoubt --demo                        servers to try it on, which end with it\n"
+    "  redoubt --demo                        try it on temporary local servers\n"
     "  redoubt --askpass 10.0.0.5:26379      watch a Sentinel and all that it knows\n"
-    "  redoubt --once 10.0.0.5:7000          one look at a cluster, with exit status\n"
+    "  redoubt --once 10.0.0.5:7000          poll a cluster once, with exit status\n"
     "\n"
     "TARGET is host[:port], redis[s]://[[user]:password@]host[:port] or unix:///path.\n"
     "Without one: the deployments of the configuration file, else 127.0.0.1:26379,\n"
@@ -31,7 +31,7 @@ static const struct {
     {"once", "Without a screen"},
     {"log", "Logs and recordings"},
     {"dump", "A single frame"},
-    {"theme", "Looks"},
+    {"theme", "Appearance"},
     {"demo", "Demo and help"},
 };
 

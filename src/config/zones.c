@@ -18,10 +18,11 @@ static bool add(struct zones *z, const char *name, size_t name_len, const char *
 		char clean[80];
 
 		text_clean(clean, sizeof(clean), pattern, strlen(pattern));
-		buf_addf(err,
-			 "%s is no network, address or host name (such as 10.1.0.0/16, 10.1.* or "
-			 "*.example.com)",
-			 clean);
+		buf_addf(
+		    err,
+		    "%s is not a network, address or host name (such as 10.1.0.0/16, 10.1.* or "
+		    "*.example.com)",
+		    clean);
 		return false;
 	}
 	text_clean(one.name, sizeof(one.name), name, name_len);

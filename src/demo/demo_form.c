@@ -334,7 +334,7 @@ static bool form_cluster(struct form *form, demo_progress *progress, void *ctx, 
 	}
 	progress(ctx, "cluster nodes are introduced, slots assigned");
 	if (!wait_roles(form, 1u << DEMO_ROLE_CLUSTER_REPLICA, follows_master, FORM_MS,
-			"can't follow its master", err) ||
+			"can't replicate from its master", err) ||
 	    !wait_roles(form, 1u << DEMO_ROLE_CLUSTER_REPLICA, replica_is_linked, FORM_MS,
 			"not synchronised with its master", err) ||
 	    !wait_roles(form, CLUSTER_ROLES, cluster_is_ok, FORM_MS, "the cluster is not formed",

@@ -481,7 +481,7 @@ static void run_command(struct guard *guard, const char *name, const char *port_
 		if (node)
 			COMMANDS[i].run(guard, node, answer);
 		else
-			buf_addstr(answer, "is no node of this demo");
+			buf_addstr(answer, "is not a node of this demo");
 		return;
 	}
 	buf_addstr(answer, "unknown command");

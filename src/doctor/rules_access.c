@@ -54,9 +54,10 @@ static bool cannot_log_in(const struct doctor_ctx *e, const struct node *n, char
 
 static bool sentinels_cannot_log_in(const struct doctor_ctx *e, const struct node *n, char *text)
 {
-	text_format(text, FINDING_TEXT_BYTES,
-		    "Sentinels say down, but it answers, and refuses logins: their auth-pass is "
-		    "missing or wrong");
+	text_format(
+	    text, FINDING_TEXT_BYTES,
+	    "Sentinels report it down, but it answers, and refuses logins: their auth-pass is "
+	    "missing or wrong");
 	return e->d->kind == KIND_SENTINEL && n->said_down && turns_logins_away(n);
 }
 
@@ -70,7 +71,7 @@ static bool lets_anybody_in(const struct doctor_ctx *e, const struct node *n, ch
 
 	(void)e;
 	text_format(text, FINDING_TEXT_BYTES,
-		    "no password, and protected mode %s: who reaches it can do everything",
+		    "no password, and protected mode %s: anyone who reaches it can do everything",
 		    is_off ? "is off" : "does not count before 7.0 where bind is set");
 	return doctor_is_data_node(n) && n->link.open && told && bound != 1 && (is_off || is_void);
 }
@@ -84,8 +85,9 @@ static bool is_own_machine(const char *host)
 static bool sentinel_lets_anybody_in(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	(void)e;
-	text_format(text, FINDING_TEXT_BYTES,
-		    "neither a password nor TLS: who reaches it can fail over and change it");
+	text_format(
+	    text, FINDING_TEXT_BYTES,
+	    "neither a password nor TLS: anyone who reaches it can fail over and change it");
 	return n->is_sentinel && n->link.state == LINK_UP && n->link.open &&
 	       !is_own_machine(n->addr.host);
 }
@@ -93,7 +95,7 @@ static bool sentinel_lets_anybody_in(const struct doctor_ctx *e, const struct no
 static bool settings_hidden(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	(void)e;
-	text_format(text, FINDING_TEXT_BYTES, "its settings could not be looked at: %s",
+	text_format(text, FINDING_TEXT_BYTES, "its settings could not be read: %s",
 		    n->config_refused == ERROR_NOPERM ? "the user lacks +config|get"
 						      : "it has no command CONFIG");
 	return doctor_is_data_node(n) && n->config_refused != ERROR_NONE;
@@ -103,14 +105,14 @@ static const struct doctor_rule rules[] = {
     {.id = "masterauth",
      .severity = FINDING_CRITICAL,
      .what = "a replica cannot log in to its master",
-     .why = "It gets no data, and cannot take over.",
+     .why = "It gets no data, and cannot be promoted.",
      .advice = "CONFIG SET masterauth <password> on the replica, then CONFIG REWRITE",
      .source = "replication.c:syncWithMaster",
      .of_node = cannot_log_in},
     {.id = "auth-pass",
      .severity = FINDING_CRITICAL,
      .what = "Sentinels cannot log in to a server",
-     .why = "They take it for dead: a healthy master is replaced, or a dead one is not.",
+     .why = "They consider it down: a healthy master is replaced, or a dead one is not.",
      .advice = "SENTINEL SET <name> auth-pass <password> on each Sentinel; before 7.0 also CLIENT "
 	       "KILL TYPE "
 	       "normal on that server, or they never log in again",
@@ -118,8 +120,9 @@ static const struct doctor_rule rules[] = {
      .of_node = sentinels_cannot_log_in},
     {.id = "no-password",
      .severity = FINDING_WARNING,
-     .what = "a server wants no password, and its protected mode is off",
-     .why = "Whoever reaches its port can read and delete everything, and take over the host.",
+     .what = "a server requires no password, and its protected mode is off",
+     .why =
+	 "Whoever reaches its port can read and delete everything, and gain control of the host.",
      .advice =
 	 "in this order: have clients log in as user default with the new password (until it is "
 	 "set, any is accepted); under Sentinels SENTINEL SET <name> auth-pass <password> on each; "
@@ -130,7 +133,7 @@ static const struct doctor_rule rules[] = {
      .of_node = lets_anybody_in},
     {.id = "sentinel-no-password",
      .severity = FINDING_WARNING,
-     .what = "a Sentinel that others reach wants neither a password nor TLS",
+     .what = "a Sentinel that others reach requires neither a password nor TLS",
      .why = "Whoever reaches its port can fail over, and lead clients to another master.",
      .advice = "in this order: have clients log in to Sentinels as user default with the new "
 	       "password (until it is set, any is accepted); on each Sentinel SENTINEL CONFIG SET "

@@ -165,7 +165,7 @@ static bool load_uneven(const struct doctor_ctx *e, char *text)
 		    "%s has %s %s, more than three times as many as the others",
 		    endpoint_format(&n->addr, addr),
 		    units_count((double)(keys ? n->info.keys : n->info.ops_per_sec), count),
-		    keys ? "keys" : "commands a second");
+		    keys ? "keys" : "commands per second");
 	return true;
 }
 
@@ -264,7 +264,7 @@ static const struct doctor_rule rules[] = {
      .severity = FINDING_WARNING,
      .what = "a cluster has nodes from before 7.0, and nodes of 7.2 or later",
      .why = "The newer nodes extend the messages of the cluster bus. Older ones can drop such "
-	    "messages, and then each side takes the other for failed.",
+	    "messages, and then each side marks the other as failed.",
      .advice = "run Redis 7.0 at the newer nodes, upgrade all others to it, and only then go on",
      .source = "cluster_legacy.c:clusterProcessPacket",
      .of_all = far_apart},
@@ -287,8 +287,9 @@ static const struct doctor_rule rules[] = {
     {.id = "slots-open",
      .severity = FINDING_WARNING,
      .what = "a slot has been moving for more than ten minutes",
-     .why = "A reshard that broke off leaves it behind: some of its keys are on one node, some on "
-	    "the other.",
+     .why =
+	 "An interrupted reshard leaves the slot open: some of its keys are on one node, some on "
+	 "the other.",
      .advice = "start masters that are down first, or their keys can be lost; then redis-cli "
 	       "--cluster fix <node>",
      .source = "cluster.c:getNodeByQuery",
@@ -296,7 +297,7 @@ static const struct doctor_rule rules[] = {
     {.id = "nodes-disagree",
      .severity = FINDING_WARNING,
      .what = "a node disagrees with the others about another one",
-     .why = "Clients that ask it are sent to the wrong place, or nowhere.",
+     .why = "Its clients are sent to the wrong place, or nowhere.",
      .advice = "check that both reach each other on the cluster bus port, then CLUSTER MEET",
      .source = "cluster_legacy.c:clusterProcessGossipSection",
      .of_all = nodes_disagree},
@@ -312,7 +313,7 @@ static const struct doctor_rule rules[] = {
     {.id = "migration-barred",
      .severity = FINDING_INFO,
      .what = "spare replicas do not move to a master that has none",
-     .why = "A cluster mends itself that way, if its settings let it.",
+     .why = "A cluster repairs itself that way, if its settings let it.",
      .advice = "CONFIG SET cluster-migration-barrier 1 on all nodes; from 6.2.2 on also CONFIG SET "
 	       "cluster-allow-replica-migration yes",
      .source = "cluster_legacy.c:clusterHandleSlaveMigration",
@@ -330,7 +331,7 @@ static const struct doctor_rule rules[] = {
      .what = "one master has more than three times the keys or the commands of the others",
      .why = "It is full or slow first. Large or busy keys, or hash tags, can be the reason.",
      .advice =
-	 "redis-cli --cluster reshard <node>, after a look at its keys with redis-cli --bigkeys",
+	 "redis-cli --cluster reshard <node>, after checking its keys with redis-cli --bigkeys",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/scaling/",
      .of_all = load_uneven},
     {.id = "slots-uneven",

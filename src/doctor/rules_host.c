@@ -52,7 +52,7 @@ static const struct doctor_rule rules[] = {
      .of_group = goes_with_its_master},
     {.id = "masters-together",
      .severity = FINDING_WARNING,
-     .what = "so many of a cluster's masters run on one host that the others are no majority",
+     .what = "so many of a cluster's masters run on one host that the others have no majority",
      .why = "When that host dies, no replica can be elected in their place, and the cluster stays "
 	    "down.",
      .advice = "move masters to other hosts: select a replica there and press f",

@@ -20,7 +20,7 @@ static bool forks_long(const struct node *master, const struct failure_timeout *
 
 	if (!master || master->info.fork_us / 1000 <= p->ms / 2)
 		return false;
-	text_format(text, FINDING_TEXT_BYTES, "its last fork stopped it for %s (%s %s)",
+	text_format(text, FINDING_TEXT_BYTES, "its last fork stalled it for %s (%s %s)",
 		    units_duration(master->info.fork_us / 1000, took), p->brief,
 		    failure_timeout_text(p, limit));
 	return true;
@@ -39,11 +39,11 @@ static bool stops_long(const struct doctor_ctx *e, const struct group *g, char *
 	if (!stop || stop->ms <= p.ms / 2)
 		return forks_long(doctor_master_of(e, g), &p, text);
 	stalls_period_text(e->m, n, rhythm, sizeof(rhythm));
-	text_format(text, FINDING_TEXT_BYTES, "stood still for %s%s (%s %s), %s ago%s%s",
+	text_format(text, FINDING_TEXT_BYTES, "stalled for %s%s (%s %s), %s ago%s%s",
 		    units_duration(stop->ms, took), stall_cause_text(stop, cause), p.brief,
 		    failure_timeout_text(&p, limit),
 		    units_age(e->now_ms > stop->until_ms ? e->now_ms - stop->until_ms : 0, ago),
-		    rhythm[0] ? "; it stops " : "", rhythm);
+		    rhythm[0] ? "; it stalls " : "", rhythm);
 	return true;
 }
 
@@ -87,7 +87,7 @@ static bool fails_over_in_vain(const struct doctor_ctx *e, const struct group *g
 		text_format(setting, sizeof(setting), ": %s is %" PRId64, p.setting, p.ms);
 	stop = stalls_longest_in_group(e->m, g, &n);
 	if (stop)
-		text_format(longest, sizeof(longest), "; the longest stop was %s%s",
+		text_format(longest, sizeof(longest), "; the longest stall was %s%s",
 			    units_duration(stop->ms, took), stall_cause_text(stop, cause));
 	text_format(text, FINDING_TEXT_BYTES, "%d failovers in %s without a crash%s%s", count,
 		    units_age(within_ms, within), setting, longest);
@@ -112,7 +112,7 @@ static bool slow_log_off(const struct doctor_ctx *e, const struct group *g, char
 	if (us < 0)
 		text_format(text, FINDING_TEXT_BYTES, "the slow log is off");
 	else
-		text_format(text, FINDING_TEXT_BYTES, "the slow log takes only calls over %s",
+		text_format(text, FINDING_TEXT_BYTES, "the slow log records only calls over %s",
 			    units_duration(us / 1000, least));
 	return true;
 }
@@ -136,7 +136,7 @@ static bool latency_monitor_off(const struct doctor_ctx *e, const struct group *
 	if (!stop || setting_of(e, g, CONFIG_LATENCY_MS) != 0)
 		return false;
 	text_format(text, FINDING_TEXT_BYTES,
-		    "stood still for %s without a long command, and the latency monitor is off",
+		    "stalled for %s without a long command, and the latency monitor is off",
 		    units_duration(stop->ms, took));
 	return true;
 }
@@ -162,28 +162,29 @@ static const struct doctor_rule rules[] = {
      .severity = FINDING_WARNING,
      .what = "masters that had not crashed were replaced twice or more within minutes",
      .why =
-	 "A master that stands still or is cut off for longer than down-after-milliseconds (in a "
+	 "A master that stalls or is cut off for longer than down-after-milliseconds (in a "
 	 "cluster: cluster-node-timeout) counts as dead. Each such failover can lose writes, and "
-	 "the load follows to the new master.",
-     .advice = "end the cause of the stops (press L); until then raise that setting above the "
-	       "longest stop, on each Sentinel or cluster node",
+	 "the load moves to the new master.",
+     .advice = "fix the cause of the stalls (press L); until then raise that setting above the "
+	       "longest stall, on each Sentinel or cluster node",
      .source = "sentinel.c:sentinelCheckSubjectivelyDown, cluster_legacy.c:clusterCron",
      .of_group = fails_over_in_vain},
     {.id = "stops-long",
      .severity = FINDING_WARNING,
-     .what = "the longest stop of the last 24 hours took over half of down-after-milliseconds (in "
+     .what = "the longest stall of the last 24 hours took more than half of "
+	     "down-after-milliseconds (in "
 	     "a cluster: cluster-node-timeout)",
-     .why =
-	 "A stop that is twice as long is taken for a crash: the master is replaced for nothing, "
-	 "and writes can be lost.",
-     .advice = "end the cause of the stops (press L); else raise that setting to twice the "
-	       "longest stop",
+     .why = "A stall that is twice as long is mistaken for a crash: the master is replaced for "
+	    "nothing, "
+	    "and writes can be lost.",
+     .advice = "fix the cause of the stalls (press L); else raise that setting to twice the "
+	       "longest stall",
      .source = "sentinel.c:sentinelCheckSubjectivelyDown, cluster_legacy.c:clusterCron",
      .of_group = stops_long},
     {.id = "fsync-late",
      .severity = FINDING_WARNING,
-     .what = "an fsync of the append-only file takes over 2 s, once an hour or more often",
-     .why = "The server then writes without waiting for it, and can stand still until the disk is "
+     .what = "an fsync of the append-only file exceeds 2 s, once an hour or more often",
+     .why = "The server then writes without waiting for it, and can stall until the disk is "
 	    "done. A power cut loses more than a second of writes.",
      .advice = "see what else writes to that disk, or give the server a faster one",
      .source = "aof.c:flushAppendOnlyFile",
@@ -191,16 +192,16 @@ static const struct doctor_rule rules[] = {
     {.id = "slow-log-off",
      .severity = FINDING_WARNING,
      .what = "a master's slowlog-log-slower-than is negative, or above 100 ms",
-     .why = "When a command blocks the master, nothing tells which client sent it or for which "
+     .why = "When a command blocks the master, nothing shows which client sent it or for which "
 	    "key.",
      .advice = "CONFIG SET slowlog-log-slower-than 10000 on each data node",
      .source = "slowlog.c:slowlogPushEntryIfNeeded",
      .of_group = slow_log_off},
     {.id = "latency-monitor-off",
      .severity = FINDING_INFO,
-     .what = "a master had a stop that no command or fork explains, and its "
+     .what = "a master had a stall that no command or fork explains, and its "
 	     "latency-monitor-threshold is 0",
-     .why = "Stops by the disk, expiry or eviction are not in the slow log. With the "
+     .why = "Stalls caused by the disk, expiry or eviction are not in the slow log. With the "
 	    "monitor on, LATENCY LATEST names them afterwards.",
      .advice = "CONFIG SET latency-monitor-threshold 100 on each data node",
      .source = "latency.h:latencyAddSampleIfNeeded",

@@ -80,7 +80,7 @@ static bool takes_huge_pages(const struct doctor_ctx *e, const struct node *n, c
 	bool told;
 
 	(void)e;
-	text_format(text, FINDING_TEXT_BYTES, "disable-thp is no: it takes transparent huge pages");
+	text_format(text, FINDING_TEXT_BYTES, "disable-thp is no: it uses transparent huge pages");
 	return doctor_is_data_node(n) && server_config_of(n, CONFIG_NO_HUGE_PAGES, &told) == 0 &&
 	       told && copies_huge_pages(n);
 }
@@ -90,9 +90,9 @@ static const struct doctor_rule rules[] = {
      .severity = FINDING_WARNING,
      .what = "a server with a queue evicts any key when its memory is full",
      .why = "Whole queues can be deleted, with all that waits in them.",
-     .advice =
-	 "CONFIG SET maxmemory <more> if it is full, or writes are refused at once; then CONFIG "
-	 "SET maxmemory-policy noeviction",
+     .advice = "CONFIG SET maxmemory <more> if it is full, or writes are refused immediately; then "
+	       "CONFIG "
+	       "SET maxmemory-policy noeviction",
      .source = "https://redis.io/docs/latest/develop/reference/eviction/",
      .of_node = evicts_queue},
     {.id = "cache-refuses",
@@ -111,7 +111,7 @@ static const struct doctor_rule rules[] = {
      .of_node = fragmented},
     {.id = "huge-pages",
      .severity = FINDING_INFO,
-     .what = "a server takes transparent huge pages, on a Linux before 5.8",
+     .what = "a server uses transparent huge pages, on a Linux before 5.8",
      .why = "While it saves, each small write can copy 2 MB: it is slow and needs more memory.",
      .advice =
 	 "disable-thp yes in its configuration file, then restart it; fail over first if it is "

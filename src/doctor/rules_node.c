@@ -188,7 +188,7 @@ static const struct doctor_rule rules[] = {
      .what = "a server cannot save its data",
      .why = "After a crash its last data are gone, and by default a master that cannot save "
 	    "refuses writes.",
-     .advice = "look at its disk (df -h) and its log, then BGSAVE; where the log says \"Cannot "
+     .advice = "check its disk (df -h) and its log, then BGSAVE; where the log shows \"Cannot "
 	       "allocate memory\", sysctl vm.overcommit_memory=1 first",
      .source = "rdb.c:backgroundSaveDoneHandler",
      .of_node = cannot_save},
@@ -216,8 +216,9 @@ static const struct doctor_rule rules[] = {
     {.id = "nothing-saved",
      .severity = FINDING_WARNING,
      .what = "a master saves nothing",
-     .why = "If it restarts faster than it is called down it comes back empty, or with the old "
-	    "file of its last full resync, and its replicas copy that.",
+     .why =
+	 "If it restarts faster than it is detected as down it comes back empty, or with the old "
+	 "file of its last full resync, and its replicas copy that.",
      .advice = "CONFIG SET appendonly yes, then CONFIG REWRITE, or the setting is lost too; or "
 	       "keep its supervisor from starting it again, and stop it only with SHUTDOWN SAVE",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/",
@@ -229,14 +230,14 @@ static const struct doctor_rule rules[] = {
      .why =
 	 "If appendonly was switched on by that start, its keys are still in dump.rdb, until the "
 	 "next save overwrites it.",
-     .advice = "if it had keys before, copy dump.rdb away now; start it from that file with "
+     .advice = "if it had keys before, back up dump.rdb now; start it from that file with "
 	       "appendonly no, then CONFIG SET appendonly yes",
      .source = "server.c:loadDataFromDisk",
      .of_node = began_new_file},
     {.id = "clocks-apart",
      .severity = FINDING_WARNING,
      .what = "the clocks of two servers are more than 1 s apart",
-     .why = "Keys expire at different times, and logs do not fit together.",
+     .why = "Keys expire at different times, and log timestamps do not match.",
      .advice = "start chrony or another time service on each host",
      .source = "https://redis.io/docs/latest/commands/expire/",
      .of_all = clocks_apart},
@@ -251,14 +252,14 @@ static const struct doctor_rule rules[] = {
      .severity = FINDING_INFO,
      .what = "fewer than 80 % of reads find their key",
      .why = "A cache that misses often costs more than it saves.",
-     .advice = "look at how long keys live and whether they are evicted (INFO stats: evicted_keys)",
+     .advice = "check how long keys live and whether they are evicted (INFO stats: evicted_keys)",
      .source = "https://redis.io/docs/latest/commands/info/",
      .of_node = hits_rarely},
     {.id = "versions-apart",
      .severity = FINDING_INFO,
      .what = "a master and its replicas run different versions",
      .why = "An older server cannot always read a newer one's data, so it may not be able to "
-	    "follow after a "
+	    "replicate after a "
 	    "failover.",
      .advice = "upgrade replicas first, then the master",
      .source = "rdb.c:rdbLoadRio",

@@ -23,7 +23,7 @@ static bool behind(const struct doctor_ctx *e, const struct node *n, char *text)
 		return false;
 	lag_shown(e->m, n, e->now_ms, &lag);
 	if (lag.bytes > BEHIND_BYTES) {
-		text_format(text, FINDING_TEXT_BYTES, "%s behind its master",
+		text_format(text, FINDING_TEXT_BYTES, "lags its master by %s",
 			    units_bytes(lag.bytes, bytes));
 		return true;
 	}
@@ -77,7 +77,7 @@ static bool writes_alone(const struct doctor_ctx *e, const struct group *g, char
 	const struct node *master = doctor_master_of(e, g);
 
 	text_format(text, FINDING_TEXT_BYTES,
-		    "it would take writes even if it were cut off from all replicas");
+		    "it would accept writes even if it were cut off from all replicas");
 	/* INFO counts good replicas only where some are asked for. On one host nothing cuts it off. With one
 	 * replica it would cost more: whichever takes over has none, and refuses writes until the other is back. */
 	return master && !e->one_host && g->member_count > 2 &&
@@ -87,7 +87,8 @@ static bool writes_alone(const struct doctor_ctx *e, const struct group *g, char
 static bool is_writable(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	(void)e;
-	text_format(text, FINDING_TEXT_BYTES, "this replica takes writes: replica-read-only is no");
+	text_format(text, FINDING_TEXT_BYTES,
+		    "this replica accepts writes: replica-read-only is no");
 	return doctor_is_data_node(n) && n->info.role == ROLE_REPLICA && n->info.read_only == 0;
 }
 
@@ -191,7 +192,7 @@ static const struct doctor_rule rules[] = {
      .what = "a replica runs a version that cannot load the data of its master",
      .why = "A full resync can empty it, fails, and is tried again for ever. No setting helps.",
      .advice = "run the master's program there, in its version or a later one. Valkey cannot "
-	       "follow Redis 7.4 or later: to move there, copy the keys with a client",
+	       "replicate from Redis 7.4 or later: to move there, copy the keys with a client",
      .source = "rdb.c:rdbLoadRio",
      .of_node = cannot_load},
     {.id = "resync-loop",
@@ -207,8 +208,8 @@ static const struct doctor_rule rules[] = {
      .of_node = copies_again},
     {.id = "lag-high",
      .severity = FINDING_WARNING,
-     .what = "a replica is more than 10 MB or 10 s behind",
-     .why = "If it takes over now, the writes that it lacks are lost.",
+     .what = "a replica lags by more than 10 MB or 10 s",
+     .why = "If it is promoted now, the writes that it lacks are lost.",
      .advice = "look for slow commands (SLOWLOG GET 10), a full network or a busy disk on its host",
      .source = "replication.c:replicationCron",
      .of_node = behind},
@@ -233,7 +234,7 @@ static const struct doctor_rule rules[] = {
      .of_group = buffer_short},
     {.id = "replica-writable",
      .severity = FINDING_WARNING,
-     .what = "a replica takes writes",
+     .what = "a replica accepts writes",
      .why = "No other server gets them, and they are lost at the next full resync.",
      .advice = "CONFIG SET replica-read-only yes",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/",
@@ -248,9 +249,10 @@ static const struct doctor_rule rules[] = {
     {.id = "min-replicas-unset",
      .severity = FINDING_INFO,
      .what = "min-replicas-to-write is not set",
-     .why = "A master that is cut off from its replicas goes on taking writes, which are lost when "
-	    "another one "
-	    "takes over. With it, the master refuses them after min-replicas-max-lag.",
+     .why =
+	 "A master that is cut off from its replicas keeps accepting writes, which are lost when "
+	 "another one "
+	 "is promoted. With it, the master refuses them after min-replicas-max-lag.",
      .advice =
 	 "CONFIG SET min-replicas-to-write 1, where losing writes is worse than refusing them",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/",

@@ -62,8 +62,8 @@ static bool even(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	size_t known = group_sentinels_known(e->m, g);
 
-	text_format(text, FINDING_TEXT_BYTES, "%zu Sentinels bear no more failures than %zu", known,
-		    known - 1);
+	text_format(text, FINDING_TEXT_BYTES, "%zu Sentinels tolerate no more failures than %zu",
+		    known, known - 1);
 	return settings_of(e, g) && known > 3 && known % 2 == 0 && !are_kept_apart(e, g);
 }
 
@@ -150,7 +150,7 @@ static bool nobody_follows(const struct doctor_ctx *e, const struct group *g, ch
 	const struct sentinel_instance *s = settings_of(e, g);
 
 	text_format(text, FINDING_TEXT_BYTES,
-		    "parallel-syncs 0: replicas are not told of the new master until "
+		    "parallel-syncs 0: replicas are not reconfigured until "
 		    "failover-timeout is over");
 	return s && s->parallel_syncs == 0;
 }
@@ -223,14 +223,14 @@ static const struct doctor_rule rules[] = {
     {.id = "no-candidate",
      .severity = FINDING_CRITICAL,
      .what = "the master has no replica, or none that can be promoted",
-     .why = "When it dies, no server takes over.",
+     .why = "When it dies, no server is promoted.",
      .advice = "add a replica, or see Quorum (6) for what is wrong with those that are there",
      .source = "sentinel.c:sentinelSelectSlave",
      .of_group = nobody_to_promote},
     {.id = "config-renamed",
      .severity = FINDING_WARNING,
      .what = "CONFIG is renamed or switched off at a server that Sentinels watch",
-     .why = "Unless the Sentinels know the new name, each failover to it fails. They do not tell "
+     .why = "Unless the Sentinels know the new name, each failover to it fails. They do not report "
 	    "whether they know it.",
      .advice =
 	 "SENTINEL SET <name> rename-command CONFIG <new-name> on each Sentinel; if that is done, "
@@ -268,22 +268,23 @@ static const struct doctor_rule rules[] = {
     {.id = "down-after-short",
      .severity = FINDING_WARNING,
      .what = "down-after-milliseconds is below 1 s",
-     .why =
-	 "A slow command or a fork is taken for a crash, and each needless failover loses writes.",
+     .why = "A slow command or a fork is mistaken for a crash, and each needless failover loses "
+	    "writes.",
      .advice = "SENTINEL SET <name> down-after-milliseconds 5000 on each Sentinel",
      .source = "sentinel.c:sentinelCheckSubjectivelyDown",
      .of_group = noticed_hastily},
     {.id = "parallel-syncs-none",
      .severity = FINDING_WARNING,
      .what = "parallel-syncs is 0",
-     .why = "After a failover the other replicas go on following the old master for a long time.",
+     .why = "After a failover the other replicas keep replicating from the old master for a long "
+	    "time.",
      .advice = "SENTINEL SET <name> parallel-syncs 1 on each Sentinel",
      .source = "sentinel.c:sentinelFailoverReconfNextSlave",
      .of_group = nobody_follows},
     {.id = "failover-timeout",
      .severity = FINDING_INFO,
      .what = "failover-timeout is below down-after-milliseconds, or above 10 min",
-     .why = "Too short, and a failover is given up before it ends. After a failed one the next "
+     .why = "Too short, and a failover is aborted before it ends. After a failed one the next "
 	    "starts only when "
 	    "twice that time is over.",
      .advice = "SENTINEL SET <name> failover-timeout 60000 on each Sentinel",
@@ -292,7 +293,7 @@ static const struct doctor_rule rules[] = {
     {.id = "quorum-no-majority",
      .severity = FINDING_INFO,
      .what = "the quorum is not a majority of the Sentinels",
-     .why = "With a lower quorum, a few Sentinels with a bad network can call a healthy master "
+     .why = "With a lower quorum, a few Sentinels with a bad network can report a healthy master "
 	    "down. With a higher one, a failover needs more Sentinels than its election does.",
      .advice = "SENTINEL SET <name> quorum <majority> on each Sentinel",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/",

@@ -38,7 +38,7 @@ static bool would_be_worse(const struct doctor_ctx *e, const struct node *n, cha
 	if (!g || never_gets_data(e, n))
 		return false;
 	successor_of(e->m, g, n, false, &s);
-	text_format(text, FINDING_TEXT_BYTES, "it may have to take over, but %s%s%s", s.text,
+	text_format(text, FINDING_TEXT_BYTES, "it may be promoted, but %s%s%s", s.text,
 		    s.cure[0] ? "; " : "", s.cure);
 	return s.state == SUCCESSOR_WORSE;
 }
@@ -63,10 +63,9 @@ static bool evicts_by_itself(const struct doctor_ctx *e, const struct node *n, c
 {
 	char room[UNITS_BYTES];
 
-	text_format(
-	    text, FINDING_TEXT_BYTES,
-	    "replica-ignore-maxmemory is no: above %s it throws away keys that its master has",
-	    units_bytes(n->info.maxmemory_bytes, room));
+	text_format(text, FINDING_TEXT_BYTES,
+		    "replica-ignore-maxmemory is no: above %s it evicts keys that its master has",
+		    units_bytes(n->info.maxmemory_bytes, room));
 	return may_take_over(e, n) && n->info.maxmemory_bytes > 0 &&
 	       strcmp(n->info.maxmemory_policy, "noeviction") != 0 &&
 	       server_config_of(n, CONFIG_IGNORES_MAXMEMORY, NULL) == 0;
@@ -89,9 +88,10 @@ static bool would_follow_again(const struct doctor_ctx *e, const struct node *n,
 	(void)e;
 	if (!why || !doctor_is_data_node(n) || !was_promoted(n))
 		return false;
-	text_format(text, FINDING_TEXT_BYTES,
-		    "it was promoted, but %s: a restart can make it follow its old master again",
-		    why);
+	text_format(
+	    text, FINDING_TEXT_BYTES,
+	    "it was promoted, but %s: a restart can make it replicate from its old master again",
+	    why);
 	return true;
 }
 
@@ -113,7 +113,7 @@ static const struct doctor_rule rules[] = {
      .what = "a replica that may be promoted would refuse writes, lose keys, or is not ready",
      .why = "A failover would end, and clients would still be in trouble. Many settings count only "
 	    "for a master.",
-     .advice = "mend it before the master fails. If other replicas are fit, keep this one from "
+     .advice = "fix it before the master fails. If other replicas are fit, keep this one from "
 	       "being chosen: CONFIG SET replica-priority 0, in a cluster CONFIG SET "
 	       "cluster-replica-no-failover yes",
      .source = "docs/failover.md",
@@ -121,7 +121,7 @@ static const struct doctor_rule rules[] = {
     {.id = "replica-evicts",
      .severity = FINDING_WARNING,
      .what = "a replica evicts keys by its own maxmemory",
-     .why = "Its lag does not show it, and those keys are gone when it takes over.",
+     .why = "Its lag does not show it, and those keys are gone when it is promoted.",
      .advice = "CONFIG SET replica-ignore-maxmemory yes, if its host has room for all of its "
 	       "master's data",
      .source = "evict.c:isSafeToPerformEvictions",
@@ -132,7 +132,7 @@ static const struct doctor_rule rules[] = {
      .why = "If it was started as a replica, it is one again after a restart, and copies the data "
 	    "of its old master: all writes since the failover are lost.",
      .advice = "before any restart, remove replicaof from its command line or file, and name it as "
-	       "master in those of the others. If it has a file, make that and its folder "
+	       "master in those of the others. If it has a file, make that and its directory "
 	       "writable, then CONFIG REWRITE",
      .source = "config.c:configRewriteCommand",
      .of_node = would_follow_again},
@@ -147,7 +147,7 @@ static const struct doctor_rule rules[] = {
      .of_node = has_less_room},
     {.id = "role-not-kept",
      .severity = FINDING_INFO,
-     .what = "a server of a replication set has no configuration file, or cannot write it",
+     .what = "a server of a replication group has no configuration file, or cannot write it",
      .why = "A restart of all servers undoes a failover, and with it the writes since then.",
      .advice =
 	 "start it with a configuration file that it can write, and with replicaof there, not on "

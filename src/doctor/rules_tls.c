@@ -24,9 +24,8 @@ static bool ends_soon(const struct doctor_ctx *e, const char *whose,
 
 static bool server_ends(const struct doctor_ctx *e, const struct node *n, char *text)
 {
-	return ends_soon(
-	    e, n->certificate.of_issuer ? "the certificate of its authority" : "its certificate",
-	    certificate_of(n), text);
+	return ends_soon(e, n->certificate.of_issuer ? "its CA certificate" : "its certificate",
+			 certificate_of(n), text);
 }
 
 static bool own_ends(const struct doctor_ctx *e, char *text)
@@ -43,7 +42,7 @@ static bool own_ends(const struct doctor_ctx *e, char *text)
 static const struct doctor_rule rules[] = {
     {.id = "certificate-ends",
      .severity = FINDING_WARNING,
-     .what = "the certificate of a server, or of its authority, expires within 14 days, and is in "
+     .what = "the certificate of a server, or of its CA, expires within 14 days, and is in "
 	     "the last quarter of its life",
      .why = "Open connections go on after that, but new ones fail: those of clients, replicas and "
 	    "Sentinels.",
@@ -56,7 +55,7 @@ static const struct doctor_rule rules[] = {
      .what = "the client certificate of redoubt expires within 14 days, and is in the last quarter "
 	     "of its life",
      .why =
-	 "Servers that ask for it refuse redoubt's next connection, such as that after a failover.",
+	 "Servers that require it refuse redoubt's next connection, such as that after a failover.",
      .advice = "renew the file of --cert, then restart redoubt",
      .source = "docs/connecting.md",
      .of_all = own_ends},

@@ -97,7 +97,7 @@ static const struct doctor_rule rules[] = {
      .of_group = sentinels_together},
     {.id = "masters-one-zone",
      .severity = FINDING_WARNING,
-     .what = "so many of a cluster's masters are in one zone that the others are no majority",
+     .what = "so many of a cluster's masters are in one zone that the others have no majority",
      .why =
 	 "When that zone is lost, no replica can be elected in their place, and the cluster stays "
 	 "down.",
@@ -114,7 +114,7 @@ static const struct doctor_rule rules[] = {
     {.id = "zone-missing",
      .severity = FINDING_INFO,
      .what = "a server is in none of the zones",
-     .why = "The loss of a zone can then be worse than redoubt says.",
+     .why = "The loss of a zone can then be worse than redoubt reports.",
      .advice = "add its address to a zone = NAME=PATTERN of the deployment",
      .source = "docs/config.md",
      .of_node = nowhere},

@@ -52,23 +52,23 @@ enum event_origin { ORIGIN_SENTINEL, ORIGIN_OWN };
 	X(EVENT_PROMOTED_SLAVE, "+promoted-slave", ORIGIN_SENTINEL, SEVERITY_NOTICE, 0, "the replica is master") \
 	X(EVENT_FAILOVER_RECONF_SLAVES, "+failover-state-reconf-slaves", ORIGIN_SENTINEL, SEVERITY_INFO, 0, "pointing the other replicas at the new master") \
 	X(EVENT_SLAVE_RECONF_SENT, "+slave-reconf-sent", ORIGIN_SENTINEL, SEVERITY_INFO, 0, "a replica was pointed at the new master") \
-	X(EVENT_SLAVE_RECONF_INPROG, "+slave-reconf-inprog", ORIGIN_SENTINEL, SEVERITY_INFO, 0, "a replica follows the new master") \
+	X(EVENT_SLAVE_RECONF_INPROG, "+slave-reconf-inprog", ORIGIN_SENTINEL, SEVERITY_INFO, 0, "a replica replicates from the new master") \
 	X(EVENT_SLAVE_RECONF_DONE, "+slave-reconf-done", ORIGIN_SENTINEL, SEVERITY_INFO, 0, "a replica is linked to the new master") \
-	X(EVENT_SLAVE_RECONF_TIMEOUT, "-slave-reconf-sent-timeout", ORIGIN_SENTINEL, SEVERITY_WARNING, 0, "a replica did not follow within 10 s") \
+	X(EVENT_SLAVE_RECONF_TIMEOUT, "-slave-reconf-sent-timeout", ORIGIN_SENTINEL, SEVERITY_WARNING, 0, "a replica was not reconfigured within 10 s") \
 	X(EVENT_SLAVE_RECONF_SENT_BE, "+slave-reconf-sent-be", ORIGIN_SENTINEL, SEVERITY_NOTICE, 0, "a replica was pointed there again after a timeout") \
 	X(EVENT_FAILOVER_END_FOR_TIMEOUT, "+failover-end-for-timeout", ORIGIN_SENTINEL, SEVERITY_WARNING, 0, "the failover ended with a timeout") \
 	X(EVENT_FAILOVER_END, "+failover-end", ORIGIN_SENTINEL, SEVERITY_NOTICE, 0, "the failover ended")                     \
 	X(EVENT_SWITCH_MASTER, "+switch-master", ORIGIN_SENTINEL, SEVERITY_WARNING, 30000, "the master has a new address")    \
-	X(EVENT_CONFIG_UPDATE_FROM, "+config-update-from", ORIGIN_SENTINEL, SEVERITY_INFO, 5000, "a Sentinel took over a newer configuration") \
-	X(EVENT_ABORT_NOT_ELECTED, "-failover-abort-not-elected", ORIGIN_SENTINEL, SEVERITY_CRITICAL, 0, "failover given up: no majority elected this Sentinel") \
-	X(EVENT_ABORT_NO_GOOD_SLAVE, "-failover-abort-no-good-slave", ORIGIN_SENTINEL, SEVERITY_CRITICAL, 0, "failover given up: no replica can be promoted") \
-	X(EVENT_ABORT_SLAVE_TIMEOUT, "-failover-abort-slave-timeout", ORIGIN_SENTINEL, SEVERITY_CRITICAL, 0, "failover given up: the chosen replica was not promoted in time") \
-	X(EVENT_ABORT_MASTER_TIMEOUT, "-failover-abort-master-timeout", ORIGIN_SENTINEL, SEVERITY_CRITICAL, 0, "coordinated failover given up: the master did not answer") \
+	X(EVENT_CONFIG_UPDATE_FROM, "+config-update-from", ORIGIN_SENTINEL, SEVERITY_INFO, 5000, "a Sentinel adopted a newer configuration") \
+	X(EVENT_ABORT_NOT_ELECTED, "-failover-abort-not-elected", ORIGIN_SENTINEL, SEVERITY_CRITICAL, 0, "failover aborted: no majority elected this Sentinel") \
+	X(EVENT_ABORT_NO_GOOD_SLAVE, "-failover-abort-no-good-slave", ORIGIN_SENTINEL, SEVERITY_CRITICAL, 0, "failover aborted: no replica can be promoted") \
+	X(EVENT_ABORT_SLAVE_TIMEOUT, "-failover-abort-slave-timeout", ORIGIN_SENTINEL, SEVERITY_CRITICAL, 0, "failover aborted: the chosen replica was not promoted in time") \
+	X(EVENT_ABORT_MASTER_TIMEOUT, "-failover-abort-master-timeout", ORIGIN_SENTINEL, SEVERITY_CRITICAL, 0, "coordinated failover aborted: the master did not answer") \
 	X(EVENT_CONVERT_TO_SLAVE, "+convert-to-slave", ORIGIN_SENTINEL, SEVERITY_NOTICE, 5000, "an old master that came back is being made a replica") \
-	X(EVENT_FIX_SLAVE_CONFIG, "+fix-slave-config", ORIGIN_SENTINEL, SEVERITY_NOTICE, 5000, "a replica followed the wrong master") \
+	X(EVENT_FIX_SLAVE_CONFIG, "+fix-slave-config", ORIGIN_SENTINEL, SEVERITY_NOTICE, 5000, "a replica replicated from the wrong master") \
 	X(EVENT_ROLE_CHANGE, "+role-change", ORIGIN_SENTINEL, SEVERITY_INFO, 12000, "the role is as configured again") \
 	X(EVENT_ROLE_CHANGE_BAD, "-role-change", ORIGIN_SENTINEL, SEVERITY_NOTICE, 12000, "the role is not as configured") \
-	X(EVENT_TILT, "+tilt", ORIGIN_SENTINEL, SEVERITY_CRITICAL, 0, "a Sentinel distrusts its clock and does not act")      \
+	X(EVENT_TILT, "+tilt", ORIGIN_SENTINEL, SEVERITY_CRITICAL, 0, "a Sentinel is in TILT mode and does not act")      \
 	X(EVENT_TILT_OVER, "-tilt", ORIGIN_SENTINEL, SEVERITY_NOTICE, 0, "a Sentinel acts again")                             \
 	X(EVENT_SCRIPT_ERROR, "-script-error", ORIGIN_SENTINEL, SEVERITY_WARNING, 0, "a notification script failed")          \
 	X(EVENT_SCRIPT_TIMEOUT, "-script-timeout", ORIGIN_SENTINEL, SEVERITY_WARNING, 0, "a notification script was killed")  \
@@ -86,11 +86,11 @@ enum event_origin { ORIGIN_SENTINEL, ORIGIN_OWN };
 	X(EVENT_CLUSTER_UP, "-cluster-down", ORIGIN_OWN, SEVERITY_NOTICE, 0, "the cluster serves keys again") \
 	X(EVENT_RESYNC, "+resync", ORIGIN_OWN, SEVERITY_WARNING, 0, "a master sent a replica a full resync") \
 	X(EVENT_REPLICA_STUCK, "+replica-stuck", ORIGIN_OWN, SEVERITY_WARNING, 0, "a replica gets no data: it cannot reach its master, or each full resync fails") \
-	X(EVENT_REPLICA_STUCK_OVER, "-replica-stuck", ORIGIN_OWN, SEVERITY_NOTICE, 0, "a replica follows its master again") \
+	X(EVENT_REPLICA_STUCK_OVER, "-replica-stuck", ORIGIN_OWN, SEVERITY_NOTICE, 0, "a replica replicates from its master again") \
 	X(EVENT_DATA_LOST, "+data-lost", ORIGIN_OWN, SEVERITY_CRITICAL, 0, "keys are lost: a master restarted without them, or was promoted without them") \
 	X(EVENT_DATA_BACK, "-data-lost", ORIGIN_OWN, SEVERITY_NOTICE, 0, "the keys are back, or an hour has passed") \
 	X(EVENT_FLUSHED, "+flushed", ORIGIN_OWN, SEVERITY_WARNING, 0, "nearly all keys were deleted at once, by FLUSHALL or the like") \
-	X(EVENT_STARTED_BY, "+failover-by", ORIGIN_OWN, SEVERITY_NOTICE, 0, "which client started a failover by hand") \
+	X(EVENT_STARTED_BY, "+failover-by", ORIGIN_OWN, SEVERITY_NOTICE, 0, "which client started a manual failover") \
 	X(EVENT_RESTARTED, "+restarted", ORIGIN_OWN, SEVERITY_WARNING, 0, "the server restarted")  \
 	X(EVENT_NODE_JOINED, "+node", ORIGIN_OWN, SEVERITY_INFO, EVENT_SECONDED_MS, "a member joined")                                        \
 	X(EVENT_NODE_LEFT, "-node", ORIGIN_OWN, SEVERITY_NOTICE, 0, "the member is no longer listed") \
@@ -99,27 +99,27 @@ enum event_origin { ORIGIN_SENTINEL, ORIGIN_OWN };
 	X(EVENT_CLIENT_OUTAGE, "+client-outage", ORIGIN_OWN, SEVERITY_CRITICAL, 0, "a write of --probe failed, so those of clients do too")  \
 	X(EVENT_CLIENT_OUTAGE_OVER, "-client-outage", ORIGIN_OWN, SEVERITY_NOTICE, 0, "writes of --probe succeed again") \
 	X(EVENT_WRITES_REFUSED, "+writes-refused", ORIGIN_OWN, SEVERITY_CRITICAL, 0, "a master refuses writes, or new clients") \
-	X(EVENT_WRITES_REFUSED_OVER, "-writes-refused", ORIGIN_OWN, SEVERITY_NOTICE, 0, "the master takes writes again")       \
+	X(EVENT_WRITES_REFUSED_OVER, "-writes-refused", ORIGIN_OWN, SEVERITY_NOTICE, 0, "the master accepts writes again")       \
 	X(EVENT_CLIENTS_REFUSED, "+clients-refused", ORIGIN_OWN, SEVERITY_WARNING, 0, "a server refuses new clients: maxclients is reached") \
 	X(EVENT_CLIENTS_REFUSED_OVER, "-clients-refused", ORIGIN_OWN, SEVERITY_NOTICE, 0, "no client was refused for 30 s") \
 	X(EVENT_CLIENT_ERRORS, "+client-errors", ORIGIN_OWN, SEVERITY_WARNING, 0, "a client fails again and again: it writes to a replica, or lacks the password or a permission") \
 	X(EVENT_CLIENT_ERRORS_OVER, "-client-errors", ORIGIN_OWN, SEVERITY_NOTICE, 0, "the server counts no more of these errors") \
 	X(EVENT_LINK_FLAPS, "+link-flaps", ORIGIN_OWN, SEVERITY_WARNING, 0, "a master loses its replicas again and again") \
 	X(EVENT_SAVE_FAILED, "+save-failed", ORIGIN_OWN, SEVERITY_WARNING, 0, "a server could not save its data to disk") \
-	X(EVENT_CAPTURED, "+follows-stranger", ORIGIN_OWN, SEVERITY_CRITICAL, 0, "a master with data was made the replica of a server from outside its set") \
+	X(EVENT_CAPTURED, "+follows-stranger", ORIGIN_OWN, SEVERITY_CRITICAL, 0, "a master with data was made the replica of a server outside its replication group") \
 	X(EVENT_CLIENTS_DOUBLED, "+clients-doubled", ORIGIN_OWN, SEVERITY_WARNING, 0, "a server has twice as many clients as a minute ago") \
 	X(EVENT_SLOW, "+slow", ORIGIN_OWN, SEVERITY_WARNING, 0, "a master lets its clients wait again and again, and why") \
 	X(EVENT_SLOW_OVER, "-slow", ORIGIN_OWN, SEVERITY_NOTICE, 0, "it was not slow for 10 s, or is no master any more") \
-	X(EVENT_STOOD_STILL, "+stood-still", ORIGIN_OWN, SEVERITY_WARNING, 0, "a long command or a fork stopped a master once") \
+	X(EVENT_STOOD_STILL, "+stood-still", ORIGIN_OWN, SEVERITY_WARNING, 0, "a long command or a fork stalled a master once") \
 	X(EVENT_EVICTIONS, "+evictions", ORIGIN_OWN, SEVERITY_WARNING, 0, "a server suddenly evicts many keys: its memory is full") \
 	X(EVENT_EVICTIONS_OVER, "-evictions", ORIGIN_OWN, SEVERITY_NOTICE, 0, "it evicts no more than usual again") \
-	X(EVENT_PROBLEM, "+problem", ORIGIN_OWN, SEVERITY_WARNING, 0, "a lasting problem that has no event of its own, in the words of line 2; critical if that is") \
+	X(EVENT_PROBLEM, "+problem", ORIGIN_OWN, SEVERITY_WARNING, 0, "a lasting problem that has no event of its own, with the text and severity of the status line") \
 	X(EVENT_PROBLEM_OVER, "-problem", ORIGIN_OWN, SEVERITY_NOTICE, 0, "such a problem is no longer found") \
 	X(EVENT_REFUSED, "+refused", ORIGIN_OWN, SEVERITY_WARNING, 0, "a node refuses a command: redoubt's user lacks a permission") \
 	X(EVENT_REFUSED_OVER, "-refused", ORIGIN_OWN, SEVERITY_NOTICE, 0, "the node no longer refuses it")                  \
 	X(EVENT_ACTION, "+action", ORIGIN_OWN, SEVERITY_WARNING, 0, "an operator's action")  \
 	X(EVENT_NOTE, "+note", ORIGIN_OWN, SEVERITY_NOTICE, 0, "an operator's note (:note)")       \
-	X(EVENT_ACK, "+acknowledged", ORIGIN_OWN, SEVERITY_NOTICE, 0, "an operator knows of it: no bell and no on-alert until the time it says") \
+	X(EVENT_ACK, "+acknowledged", ORIGIN_OWN, SEVERITY_NOTICE, 0, "an operator acknowledged a problem: no bell and no on-alert until the given time") \
 	X(EVENT_ACK_OVER, "-acknowledged", ORIGIN_OWN, SEVERITY_NOTICE, 0, "an acknowledgement ended") \
 	X(EVENT_ALERT_FAILED, "+alert-failed", ORIGIN_OWN, SEVERITY_WARNING, 0, "on-alert could not be run, or failed") \
 	X(EVENT_ALERT_WORKS, "-alert-failed", ORIGIN_OWN, SEVERITY_NOTICE, 0, "on-alert works again") \
@@ -127,17 +127,17 @@ enum event_origin { ORIGIN_SENTINEL, ORIGIN_OWN };
 	X(EVENT_ROLL_STEP, "+roll-step", ORIGIN_OWN, SEVERITY_NOTICE, 0, "a node of a rolling restart is done or skipped, or the masters are held") \
 	X(EVENT_ROLL_OVER, "-roll", ORIGIN_OWN, SEVERITY_NOTICE, 0, "a rolling restart is done, or an operator ended it") \
 	X(EVENT_BEFORE, "+before", ORIGIN_OWN, SEVERITY_NOTICE, 0, "something that happened before redoubt started, as far as the servers report it") \
-	X(EVENT_REPLICA_MOVED, "+replica-moved", ORIGIN_OWN, SEVERITY_NOTICE, EVENT_SECONDED_MS, "a cluster's replica follows the master of another shard") \
+	X(EVENT_REPLICA_MOVED, "+replica-moved", ORIGIN_OWN, SEVERITY_NOTICE, EVENT_SECONDED_MS, "a cluster's replica replicates from the master of another shard") \
 	X(EVENT_ADDRESS_CHANGED, "+address-changed", ORIGIN_OWN, SEVERITY_WARNING, EVENT_SECONDED_MS, "a cluster node has another address") \
 	X(EVENT_CLUSTER_EPOCH, "+cluster-epoch", ORIGIN_OWN, SEVERITY_INFO, EVENT_SECONDED_MS, "the cluster's epoch grew: somebody was elected, or slots moved") \
 	X(EVENT_UNWATCHED, "+not-watched", ORIGIN_OWN, SEVERITY_NOTICE, 0, "redoubt was not running for a while, and what is different since then") \
-	X(EVENT_MIGRATION, "+slot-migration", ORIGIN_OWN, SEVERITY_NOTICE, 0, "a master began to send slots to another one, all at once at the end (Valkey 9)") \
+	X(EVENT_MIGRATION, "+slot-migration", ORIGIN_OWN, SEVERITY_NOTICE, 0, "a master began to send slots to another one, atomically (Valkey 9)") \
 	X(EVENT_MIGRATION_OVER, "-slot-migration", ORIGIN_OWN, SEVERITY_NOTICE, 0, "such a migration is over: moved, cancelled or failed") \
-	X(EVENT_WRITES_KEPT, "+writes-kept", ORIGIN_OWN, SEVERITY_WARNING, 0, "redoubt keeps writes that an old master took after it was replaced") \
-	X(EVENT_WRITES_LOST, "+writes-lost", ORIGIN_OWN, SEVERITY_CRITICAL, 0, "writes that an old master took after it was replaced are gone for good") \
+	X(EVENT_WRITES_KEPT, "+writes-kept", ORIGIN_OWN, SEVERITY_WARNING, 0, "redoubt keeps writes that an old master accepted after it was replaced") \
+	X(EVENT_WRITES_LOST, "+writes-lost", ORIGIN_OWN, SEVERITY_CRITICAL, 0, "writes that an old master accepted after it was replaced are permanently lost") \
 	X(EVENT_WRITES_GIVEN_BACK, "+writes-given-back", ORIGIN_OWN, SEVERITY_NOTICE, 0, "an operator gave kept writes to the new master") \
 	X(EVENT_WRITES_SAVED, "+writes-saved", ORIGIN_OWN, SEVERITY_NOTICE, 0, "an operator saved kept writes to a file") \
-	X(EVENT_WRITES_DISMISSED, "+writes-dismissed", ORIGIN_OWN, SEVERITY_WARNING, 0, "an operator threw kept writes away, or knows that they are lost")
+	X(EVENT_WRITES_DISMISSED, "+writes-dismissed", ORIGIN_OWN, SEVERITY_WARNING, 0, "an operator discarded kept writes, or acknowledged their loss")
 
 /* X(id, its name in recordings). What an event tells where its kind leaves that open. */
 #define EVENT_WHATS(X)                                                                             \

@@ -22,28 +22,29 @@ static const char *const sentences[EVENT_KIND_COUNT] = {
     [EVENT_ODOWN_OVER] = "{who} is no longer down for the quorum",
     [EVENT_NEW_EPOCH] = "a new {said}",
     [EVENT_TRY_FAILOVER] = "failover starts: {who} is to be replaced",
-    [EVENT_FAILOVER_SELECT_SLAVE] = "choosing the replica that takes over",
-    [EVENT_SELECTED_SLAVE] = "{who} was chosen to take over",
-    [EVENT_FAILOVER_SEND_SLAVEOF_NOONE] = "{who} is told to become master",
+    [EVENT_FAILOVER_SELECT_SLAVE] = "choosing the replica to promote",
+    [EVENT_SELECTED_SLAVE] = "{who} was selected for promotion",
+    [EVENT_FAILOVER_SEND_SLAVEOF_NOONE] = "{who} is being promoted",
     [EVENT_FAILOVER_WAIT_PROMOTION] = "waiting for {who} to become master",
     [EVENT_PROMOTED_SLAVE] = "{who} was promoted to master",
     [EVENT_FAILOVER_RECONF_SLAVES] = "the other replicas are pointed at the new master",
-    [EVENT_SLAVE_RECONF_SENT] = "{who} is told to follow the new master",
+    [EVENT_SLAVE_RECONF_SENT] = "{who} is being reconfigured for the new master",
     [EVENT_SLAVE_RECONF_INPROG] = "{who} connects to the new master",
-    [EVENT_SLAVE_RECONF_DONE] = "{who} follows the new master",
-    [EVENT_SLAVE_RECONF_TIMEOUT] = "{who} did not follow the new master within 10 s",
-    [EVENT_SLAVE_RECONF_SENT_BE] = "{who} is told again to follow the new master",
+    [EVENT_SLAVE_RECONF_DONE] = "{who} replicates from the new master",
+    [EVENT_SLAVE_RECONF_TIMEOUT] = "{who} did not switch to the new master within 10 s",
+    [EVENT_SLAVE_RECONF_SENT_BE] = "{who} is reconfigured again for the new master",
     [EVENT_FAILOVER_END] = "failover done: [{said}|{who} was replaced]",
-    [EVENT_FAILOVER_END_FOR_TIMEOUT] = "failover over, but not all replicas followed in time",
-    [EVENT_ABORT_NO_GOOD_SLAVE] = "failover given up: no replica can be promoted",
+    [EVENT_FAILOVER_END_FOR_TIMEOUT] =
+	"failover over, but not all replicas were reconfigured in time",
+    [EVENT_ABORT_NO_GOOD_SLAVE] = "failover aborted: no replica can be promoted",
     [EVENT_ABORT_SLAVE_TIMEOUT] =
-	"failover given up: the chosen replica did not become master in time",
-    [EVENT_ABORT_MASTER_TIMEOUT] = "failover given up: the master did not hand over in time",
+	"failover aborted: the chosen replica did not become master in time",
+    [EVENT_ABORT_MASTER_TIMEOUT] = "failover aborted: the master did not hand over in time",
     [EVENT_CONVERT_TO_SLAVE] = "old master {who} is made a replica",
-    [EVENT_FIX_SLAVE_CONFIG] = "{who} followed the wrong master and is corrected",
+    [EVENT_FIX_SLAVE_CONFIG] = "{who} replicated from the wrong master and is corrected",
     [EVENT_ROLE_CHANGE] = "{who} has the expected role again",
     [EVENT_ROLE_CHANGE_BAD] = "{who} has another role than expected[: {said}]",
-    [EVENT_TILT] = "{who} does not act: its clock jumped, or it was held up",
+    [EVENT_TILT] = "{who} does not act: its clock jumped, or it stalled",
     [EVENT_TILT_OVER] = "{who} acts again",
     [EVENT_SCRIPT_ERROR] = "a notification script failed[: {said}]",
     [EVENT_SCRIPT_TIMEOUT] = "a notification script took too long and was killed[: {said}]",
@@ -70,7 +71,7 @@ static const char *const sentences[EVENT_KIND_COUNT] = {
     [EVENT_DISAGREEMENT_OVER] = "{said}",
     [EVENT_CLIENT_OUTAGE] = "{said}",
     [EVENT_CLIENT_OUTAGE_OVER] = "clients can write again[: {said}]",
-    [EVENT_WRITES_REFUSED_OVER] = "{who} takes writes again[ {said}]",
+    [EVENT_WRITES_REFUSED_OVER] = "{who} accepts writes again[ {said}]",
     [EVENT_CLIENTS_REFUSED] = "{who} {said}",
     [EVENT_CLIENTS_REFUSED_OVER] = "{who} refuses no more clients[: {said}]",
     [EVENT_CLIENT_ERRORS] = "{who} {said}",
@@ -83,7 +84,7 @@ static const char *const sentences[EVENT_KIND_COUNT] = {
     [EVENT_CLIENTS_DOUBLED] = "{who} has many more clients: {said}",
     [EVENT_SLOW] = "{who} {said}",
     [EVENT_SLOW_OVER] = "{who} is no longer slow[ {said}]",
-    [EVENT_STOOD_STILL] = "{who} stood still: {said}",
+    [EVENT_STOOD_STILL] = "{who} stalled: {said}",
     [EVENT_EVICTIONS] = "{who} {said}",
     [EVENT_EVICTIONS_OVER] = "{who} evicts no more than usual again[: {said}]",
     [EVENT_REFUSED] = "{who} refuses a command: {said}",
@@ -104,7 +105,7 @@ static const char *const sentences[EVENT_KIND_COUNT] = {
     [EVENT_ROLL_STEP] = "rolling restart: {who} {said}",
     [EVENT_ROLL_OVER] = "{said}",
     [EVENT_BEFORE] = "{who} {said}",
-    [EVENT_REPLICA_MOVED] = "{who} now follows {said}",
+    [EVENT_REPLICA_MOVED] = "{who} now replicates from {said}",
     [EVENT_ADDRESS_CHANGED] = "{who} was {said}",
     [EVENT_CLUSTER_EPOCH] = "a new epoch of the cluster: {said}",
     [EVENT_MIGRATION] = "migration starts: {said}",
@@ -150,7 +151,7 @@ static const char *sentence_of(const struct event *e)
 	if (e->kind == EVENT_RESYNC && e->servers > 1)
 		return "{who} needed or served a full resync";
 	if (e->kind == EVENT_FAILOVER_END_FOR_TIMEOUT && e->severity != SEVERITY_WARNING)
-		return "a Sentinel ends the failover at once, for a planned move";
+		return "a Sentinel ends the failover early, for a switchover";
 	for (size_t i = 0; i < sizeof(variants) / sizeof(variants[0]); i++)
 		if (variants[i].kind == e->kind && variants[i].what == e->what)
 			return variants[i].sentence;

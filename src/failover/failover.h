@@ -14,7 +14,7 @@
 #define FAILOVER_PLAIN_TIMEOUT_TEXT "10000"
 #define FAILOVER_PLAIN_TIMEOUT_MS   10000
 #define FAILOVER_GRACE_MS           5000
-#define FAILOVER_STILL_WRITES       "but the old master still takes writes that WILL BE LOST"
+#define FAILOVER_STILL_WRITES       "but the old master still accepts writes that WILL BE LOST"
 
 /* Index of sheet.forms; 0 is what a sheet opens with. */
 enum failover_form {

@@ -97,13 +97,13 @@ void failover_brief_permission(struct action *a, const struct model *m, int64_t 
 	case MAY_UNASKED:
 		break;
 	case MAY_ASKED:
-		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "permission", "asking %s", addr);
+		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "permission", "querying %s", addr);
 		break;
 	case MAY_YES:
 		if (now_ms - a->may.at_ms < 2000)
-			sheet_line_add(&a->sheet, HEALTH_OK, "permission", "yes, asked just now");
+			sheet_line_add(&a->sheet, HEALTH_OK, "permission", "yes, checked just now");
 		else
-			sheet_line_add(&a->sheet, HEALTH_OK, "permission", "yes, asked %s ago",
+			sheet_line_add(&a->sheet, HEALTH_OK, "permission", "yes, checked %s ago",
 				       units_age(now_ms - a->may.at_ms, age));
 		break;
 	case MAY_NO:

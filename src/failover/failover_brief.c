@@ -41,8 +41,8 @@ static void brief_ready(struct action *a, const struct model *m, const struct gr
 			sheet_line_add(&a->sheet, ready_health(why->verdict), "", "%s", why->text);
 	}
 	if (kind == KIND_SENTINEL && r.verdict > READY_UNKNOWN && a->form != FORM_COORDINATED)
-		sheet_line_add(&a->sheet, HEALTH_OK, "by hand",
-			       "works without a quorum: the Sentinel that is asked leads it");
+		sheet_line_add(&a->sheet, HEALTH_OK, "manual",
+			       "works without a quorum: the Sentinel that gets the command leads it");
 }
 
 static void brief_view(struct action *a, const struct node *n, const struct sentinel_view *v)

@@ -109,7 +109,7 @@ static void say_form(struct action *a, const struct model *m, const struct group
 	    "%s takes the slots without a vote. If %s still runs behind a partition, TWO MASTERS "
 	    "accept writes, and one side's are lost";
 	static const char force[] = "the master does not take part: what it has not replicated is "
-				    "lost, and what it still takes "
+				    "lost, and what it still accepts "
 				    "until it hears of it";
 	const struct node *master = model_node(m, g->master_id);
 	char addr[ENDPOINT_TEXT_BYTES], old[ENDPOINT_TEXT_BYTES] = "the old master";

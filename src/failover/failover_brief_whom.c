@@ -138,7 +138,7 @@ static void say_chosen(struct action *a, const struct model *m, const struct gro
 	if (kind == KIND_SENTINEL && !sentinel_switchover_is_planned(a))
 		return; /* likewise */
 	if (kind == KIND_CLUSTER)
-		sheet_line_add(&a->sheet, HEALTH_OK, "promoted", "%s, takes over %zu slots: %s",
+		sheet_line_add(&a->sheet, HEALTH_OK, "promoted", "%s, gets %zu slots: %s",
 			       endpoint_format(&chosen->addr, addr), slot_count_of(d, g->master_id), why);
 	else
 		sheet_line_add(&a->sheet, HEALTH_OK, "promoted", "%s: %s",
@@ -210,7 +210,7 @@ static void say_no_consent(struct action *a)
 static void say_safe(struct action *a, enum deployment_kind kind)
 {
 	const char *how = kind == KIND_SENTINEL ? "failover-timeout at most; meanwhile the other Sentinels may "
-			"call the paused master down" :
+			"report the paused master down" :
 						  "5 s at most";
 	sheet_detail_add(&a->sheet, HEALTH_OK, "at risk",
 		       "nothing: the master pauses writes until the replica has them all (%s)", how);
@@ -255,7 +255,7 @@ static void say_replica(struct action *a, const struct model *m, const struct fo
 			       resync_words(candidate, n, writes));
 		return;
 	}
-	sheet_line_add(&a->sheet, verdict.health, "replica", "%s  %s behind%s%s%s%s",
+	sheet_line_add(&a->sheet, verdict.health, "replica", "%s  lag %s%s%s%s%s",
 		       endpoint_format(&n->addr, addr), units_bytes(r->loss_bytes, bytes), priority,
 		       resync_words(candidate, n, writes), verdict.text[0] != '\0' ? ", " : "", verdict.text);
 	/* In an outage every replica has lost its link. */
@@ -388,7 +388,7 @@ void failover_brief_whom(struct action *a, const struct model *m, const struct g
 			       "if the old master comes back, WRITES TO IT ARE LOST until the Sentinels demote it");
 	else if (kind == KIND_SENTINEL && failover_is_at_once(a))
 		sheet_detail_add(&a->sheet, HEALTH_CRITICAL, "after it",
-			       "WRITES OF THE NEXT 8 TO 20 s CAN BE LOST: the old master takes them until the "
+			       "WRITES OF THE NEXT 8 TO 20 s CAN BE LOST: the old master accepts them until the "
 			       "Sentinels demote it%s", a->sheet.form_count > 0 && a->instead[0] == '\0' &&
 						       a->worse[0] == '\0' ? ". "
 			       "Graceful mode loses none (Tab)" : "");

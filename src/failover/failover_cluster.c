@@ -122,7 +122,7 @@ bool failover_prepare_cluster(struct action *a, const struct model *m, const str
 	if (chosen->info.role != ROLE_REPLICA)
 		return action_block(a, "%s is no replica", addr);
 	if (replica_above(m, chosen) != NULL)
-		return action_block(a, "%s follows a replica, %s, and cannot take over: choose that one", addr,
+		return action_block(a, "%s replicates from a replica, %s, and cannot be promoted: choose that one", addr,
 				    endpoint_format(&replica_above(m, chosen)->addr, above));
 	if (fits == CLUSTER_TAKEOVER && master_works && a->form == 0)
 		return refuse_takeover(a, m, g, now_ms);

@@ -75,7 +75,7 @@ static const char *whose_end(const struct action *a, const struct model *m, enum
 	const struct node *n = a->target_count > 0 ? model_node(m, a->target_ids[0]) : NULL;
 	if (kind != KIND_SENTINEL || (n != NULL && n->link.state == LINK_UP))
 		return "";
-	return "; the Sentinel that was asked is down, and no other one continues";
+	return "; the Sentinel that got the command is down, and no other one continues";
 }
 
 /* A Sentinel that died may have carried out what it did not answer to: it cannot any more. One that hangs

@@ -27,14 +27,14 @@ static void say_old(struct action *a, const struct node *old, const struct node 
 	if (!failover_node_is_up(old))
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "old master", "%s does not answer%s", addr,
 			       failover_cluster_form(a) != CLUSTER_SAFE ?
-				       ": when it is back it follows, and writes that only it has are lost" : "");
+				       ": when it is back it becomes a replica, and writes that only it has are lost" : "");
 	else if (follows)
-		sheet_line_add(&a->sheet, HEALTH_OK, "old master", "%s follows the new one", addr);
+		sheet_line_add(&a->sheet, HEALTH_OK, "old master", "%s replicates from the new one", addr);
 	else
 		sheet_line_add(&a->sheet, old->info.role == ROLE_MASTER ? HEALTH_CRITICAL : HEALTH_WARNING,
 			       "old master", "%s %s", addr,
 			       old->info.role == ROLE_MASTER ? "still master" :
-							       "still follows another master");
+							       "still replicates from another master");
 }
 
 /* --- cluster ----------------------------------------------------------------------------------- */
@@ -149,7 +149,7 @@ void failover_follow_cluster(struct action *a, const struct model *m, const stru
 		text_format(waited, sizeof(waited), "; %s", felt);
 	action_end(a, a->unconsented ? ACTION_FAILED : ACTION_VERIFIED,
 		   "%s%s is master of %zu slots after %s; %zu of %zu nodes agree after %s%s",
-		   a->unconsented ? "not by the safe mode but by the cluster itself: " : "", addr, slots,
+		   a->unconsented ? "not by the switchover but by the cluster itself: " : "", addr, slots,
 		   units_duration(a->promoted_ms - a->sent_ms, first), reached, asked,
 		   units_duration(a->agreed_ms - a->sent_ms, all), waited);
 }

@@ -70,7 +70,7 @@ static void say_writes(struct action *a, const struct progress *p, int64_t now_m
 	if (p->stray.bytes != FACT_UNKNOWN)
 		snprintf(bytes, sizeof(bytes), ", %s", units_bytes(p->stray.bytes, text));
 	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "old master",
-		       "%s still takes writes that WILL BE LOST: for %s%s. %s demote it 8 to 20 s "
+		       "%s still accepts writes that WILL BE LOST: for %s%s. %s demote it 8 to 20 s "
 		       "after the promotion", endpoint_format(&p->old->addr, addr),
 		       units_age(now_ms - a->promoted_ms, age), bytes,
 		       a->loses_writes ? "redoubt demotes it now; should that fail, the Sentinels" : "The Sentinels");
@@ -114,7 +114,7 @@ static void say_sentinels(struct action *a, const struct model *m, const struct 
 			       "%zu of %zu reachable ones agree (%zu known)", p->naming, p->asked,
 			       group_sentinels_known(m, g));
 	if (asked != NULL && asked->link.state != LINK_UP)
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "asked", "%s no longer answers: redoubt watches "
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "leader", "%s no longer answers: redoubt watches "
 				"the others", endpoint_format(&asked->addr, addr));
 }
 
@@ -163,7 +163,7 @@ static void end_undone(struct action *a, const struct model *m, const struct nod
 	a->new_master_id = was->id;
 	action_end(a, ACTION_FAILED, "undone: %s was master for a while, but %s made it a replica again. "
 		   "Writes to it are LOST", endpoint_format(&was->addr, addr),
-		   lived ? "another failover" : "the Sentinel died before it told the others, which");
+		   lived ? "another failover" : "the Sentinel died before it informed the others, which");
 }
 
 static void end_verified(struct action *a, const struct model *m, const struct group *g,
@@ -232,7 +232,7 @@ static void end_aborted(struct action *a, const struct progress *p, int64_t now_
 		text_format(still, sizeof(still), "; %s is still master", endpoint_format(&p->old->addr, addr));
 	if (paused_ms > 0)
 		snprintf(waited, sizeof(waited), ", writes waited at least %s", units_duration(paused_ms, took));
-	action_end(a, ACTION_FAILED, "given up: %s (%s)%s%s", what, f->abort_reason, still, waited);
+	action_end(a, ACTION_FAILED, "aborted: %s (%s)%s%s", what, f->abort_reason, still, waited);
 }
 
 static void note_promotion(struct action *a, const struct progress *p, int64_t now_ms)

@@ -42,7 +42,7 @@ void failover_brief_rescue(struct action *a, const struct model *m, const struct
 		       endpoint_format(&has->addr, addr), (long long)has->info.keys,
 		       (long long)loss->now);
 	if (master)
-		sheet_detail_add(&a->sheet, HEALTH_WARNING, "lost", "what %s took in the last %s",
+		sheet_detail_add(&a->sheet, HEALTH_WARNING, "lost", "writes to %s in the last %s",
 				 endpoint_format(&master->addr, addr),
 				 units_age(model_now_ms(m) - loss->since_ms, age));
 	if (master && g->view_count > 0)

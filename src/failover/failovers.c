@@ -37,7 +37,7 @@ static const char *failover_step_label(enum deployment_kind kind, enum failover_
 	if (kind == KIND_CLUSTER && s == STEP_ODOWN)
 		return "fail";
 	if (s == STEP_PROMOTED)
-		return kind == KIND_CLUSTER ? "slots moved" : "followed";
+		return kind == KIND_CLUSTER ? "slots moved" : "repointed";
 	return failover_step_name(s);
 }
 
@@ -49,7 +49,7 @@ bool failover_end_is_unknown(const struct failover_record *f)
 const char *failover_step_words(const struct failover_record *f, enum failover_step s)
 {
 	if (s == STEP_TRY && f->cause == CAUSE_REDOUBT && f->leader_id == 0)
-		return "asked for";
+		return "requested";
 	if (s == STEP_ABORTED && failover_end_is_unknown(f))
 		return "unknown";
 	return failover_step_label(f->kind, s);
@@ -304,11 +304,11 @@ void failover_outcome_text(const struct failover_record *f, char *out, size_t si
 {
 	const char *why = abort_cause_text(f->abort_cause);
 	if (!f->over)
-		text_format(out, size, has_begun(f) ? "running" : "no replica has taken over yet");
+		text_format(out, size, has_begun(f) ? "running" : "no replica has been promoted yet");
 	else if (failover_end_is_unknown(f))
 		text_format(out, size, "unknown: it may have been carried out, or still be");
 	else if (f->step_ms[STEP_ABORTED] != 0)
-		text_format(out, size, "given up: %s", why);
+		text_format(out, size, "aborted: %s", why);
 	else if (f->step_ms[STEP_ENDED] != 0)
 		text_format(out, size, "ended, %s is master%s%s", f->new_master[0] != '\0' ? f->new_master : "?",
 			    why[0] != '\0' ? ", but " : "", why);

@@ -20,18 +20,18 @@
 #define FAILOVER_STEPS(X)                                                                          \
 	X(STEP_LAST_REPLY, "last reply", "the old master's last good answer to redoubt")            \
 	X(STEP_LOST, "master lost", "redoubt lost the old master")                                  \
-	X(STEP_SDOWN, "sdown", "the first Sentinel (cluster node) calls it down")                  \
+	X(STEP_SDOWN, "sdown", "the first Sentinel (cluster node) reports it down")                  \
 	X(STEP_ODOWN, "odown", "the quorum (the cluster's majority) agrees")                        \
 	X(STEP_TRY, "started", "a Sentinel or an operator starts the failover")                    \
 	X(STEP_ELECTED, "elected", "that Sentinel leads it")                                        \
 	X(STEP_SELECTED, "replica selected", "the replica that it will promote")                   \
-	X(STEP_PROMOTING, "promoting", "the replica was told")                                      \
+	X(STEP_PROMOTING, "promoting", "the promotion was sent to the replica")                                      \
 	X(STEP_ROLE_MASTER, "writable", "the new master's first reply as master")                  \
 	X(STEP_PROMOTED, "promoted", "the leader saw it")                                           \
 	X(STEP_SWITCHED, "announced", "the first Sentinel (node) has the new master")              \
 	X(STEP_SWITCHED_ALL, "all agree", "all that are up have the new master")                   \
-	X(STEP_RECONFIGURED, "reconfigured", "the last replica follows it")                        \
-	X(STEP_ENDED, "ended", "the leader is done; without Sentinels: all follow and agree")       \
+	X(STEP_RECONFIGURED, "reconfigured", "the last replica replicates from it")                        \
+	X(STEP_ENDED, "ended", "the leader is done; without Sentinels: all are reconfigured and agree")       \
 	X(STEP_ABORTED, "given up", "the leader gave up, or there is nothing left to wait for")
 
 enum failover_step {
@@ -58,11 +58,11 @@ enum failover_cause {
 	  "the chosen replica was not promoted in time")                                            \
 	X(ABORT_MASTER_TIMEOUT, "-failover-abort-master-timeout", "the master did not answer in time") \
 	X(ABORT_END_FOR_TIMEOUT, "+failover-end-for-timeout",                                       \
-	  "not all replicas followed within failover-timeout")                                      \
+	  "not all replicas were reconfigured within failover-timeout")                                      \
 	X(ABORT_SUPERSEDED, "superseded", "another Sentinel's failover came first")                 \
-	X(ABORT_CAME_BACK, "came-back", "the old master came back before a replica took over")      \
-	X(ABORT_NO_PROMOTION, "no-promotion", "no replica took over")                               \
-	X(ABORT_NOT_FOLLOWED, "not-followed", "not all nodes followed in time")                     \
+	X(ABORT_CAME_BACK, "came-back", "the old master came back before a replica was promoted")      \
+	X(ABORT_NO_PROMOTION, "no-promotion", "no replica was promoted")                               \
+	X(ABORT_NOT_FOLLOWED, "not-followed", "not all nodes were reconfigured in time")                     \
 	X(ABORT_OUT_OF_SIGHT, "out-of-sight", "its leader went silent or stopped: the end was not seen") \
 	X(ABORT_REFUSED, "refused", "the server refused the command")                               \
 	X(ABORT_FAILED, "failed", "the command had no effect")                                      \

@@ -86,7 +86,7 @@ char *forecast_reasons(const struct forecast_replica *r, char out[FORECAST_REASO
 	if (r->passed_over & PASS_NEVER_LINKED)
 		add_words(out, "never in sync with its master");
 	if (r->passed_over & PASS_SUB_REPLICA)
-		add_words(out, "follows a replica");
+		add_words(out, "replicates from a replica");
 	if (r->passed_over & PASS_NOFAILOVER)
 		add_words(out, "cluster-replica-no-failover is set");
 	if (r->passed_over & PASS_UNREACHABLE)
@@ -476,7 +476,7 @@ static void choose(const struct model *m, const struct group *g, enum forecast_c
 	const struct node *first = model_node(m, out->replicas[0].node_id);
 	/* It follows now this master and now that: its data may be the other one's. */
 	if (first != NULL && first->also_listed_in != 0) {
-		text_format(out->text, sizeof(out->text), "the next one is listed in another set as well");
+		text_format(out->text, sizeof(out->text), "the next one is listed under another master too");
 		return;
 	}
 	out->candidate_id = out->replicas[0].node_id;

@@ -181,7 +181,7 @@ static void name_by_hand(const struct model *m, const struct group *g, struct fo
 	    n != NULL ? cluster_failover_mode_for(m, g, n) : CLUSTER_SAFE;
 	char addr[ENDPOINT_TEXT_BYTES];
 	if (n != NULL)
-		text_format(out->text, sizeof(out->text), "none automatically; %s by hand%s%s%s",
+		text_format(out->text, sizeof(out->text), "none automatically; %s manually%s%s%s",
 			    endpoint_format(&n->addr, addr), form != CLUSTER_SAFE ? ", with " : "",
 			    form != CLUSTER_SAFE ? cluster_failover_mode_name(form) : "",
 			    manual_failover_replica_is_empty(m, g, n) ? ", but it has NO KEYS"
@@ -223,6 +223,6 @@ void forecast_members(const struct model *m, const struct group *g, bool is_clus
 	if (!is_cluster && out->known && out->eligible > 0 && which == FORECAST_CRASH) {
 		out->candidate_id = 0;
 		text_format(out->text, sizeof(out->text),
-			    "only by hand, no Sentinel watches this set");
+			    "manual only, no Sentinel watches this master");
 	}
 }

@@ -165,7 +165,7 @@ static bool is_dead(const struct model *m, const struct group *g, const struct n
 		return refuse_linked(&w, master, out);
 	out->unsure = w.unasked > 0;
 	if (out->unsure)
-		return refuse(out, "its replicas are being asked whether they reach it: try again");
+		return refuse(out, "checking whether its replicas reach it: try again");
 	return true;
 }
 
@@ -297,7 +297,8 @@ void promotion_plan_of(const struct model *m, const struct group *g, uint32_t ch
 
 	*out = (struct promotion_plan){.loss_bytes = FACT_UNKNOWN};
 	if (has_sentinels(m, g)) {
-		refuse(out, "Sentinels watch this set and would undo it: fail over through them");
+		refuse(out,
+		       "Sentinels watch this master and would undo it: fail over through them");
 		return;
 	}
 	if (master && group_has_only_replicas(m, g)) {

@@ -399,11 +399,11 @@ static void add_by_hand(const struct readiness_ctx *w)
 	if (!f.known || f.candidate_id == w->f.candidate_id)
 		return;
 	if (n != NULL)
-		ADD(w->r, " after a crash, %s by hand", endpoint_format(&n->addr, addr));
+		ADD(w->r, " after a crash, %s if manual", endpoint_format(&n->addr, addr));
 	else if (f.tie)
-		ADD(w->r, " after a crash, one of %zu by hand", f.rivals);
+		ADD(w->r, " after a crash, one of %zu if manual", f.rivals);
 	else
-		ADD(w->r, " after a crash, by hand not certain");
+		ADD(w->r, " after a crash, uncertain if manual");
 }
 
 /* who: how many can vote, or "" */

@@ -68,7 +68,7 @@ static void say_unread(const struct node *n, struct successor *out, const char *
 	bool refused = n->config_refused != ERROR_NONE || n->denials.ping == ERROR_NOPERM;
 
 	found(out, refused ? SUCCESSOR_UNSURE : SUCCESSOR_PENDING,
-	      refused ? "look there first" : "", "may refuse every write: %s",
+	      refused ? "check that node first" : "", "may refuse every write: %s",
 	      refused ? barred : asked);
 }
 
@@ -114,11 +114,11 @@ static void throws_away(const struct info_facts *f, int64_t used, struct success
 	units_bytes(used, data);
 	if (only_some && gone > f->volatile_keys)
 		found(out, SUCCESSOR_WORSE, "raise its maxmemory first",
-		      "would throw away all %s keys that expire, and refuse every write: its "
+		      "would evict all %s keys that expire, and refuse every write: its "
 		      "maxmemory is %s, the data %s",
 		      units_count(f->volatile_keys, all), most, data);
 	else if (found(out, SUCCESSOR_WORSE, "raise its maxmemory first",
-		       "would throw away %s, some %s of %s keys: its maxmemory is %s, the data %s",
+		       "would evict %s, some %s of %s keys: its maxmemory is %s, the data %s",
 		       units_bytes(excess, bytes), units_count(gone, some), units_count(keys, all),
 		       most, data))
 		out->harm = "lose keys";
@@ -137,7 +137,7 @@ static void say_nearly_full(const struct info_facts *master, const struct info_f
 	found(out, SUCCESSOR_HAS_DRAWBACK, "raise its maxmemory",
 	      "has room for %s more until it %s: its maxmemory is %s, the old master%s%s",
 	      units_bytes(most - used, room),
-	      maxmemory_evicts_nothing(f) ? "refuses writes" : "throws away keys",
+	      maxmemory_evicts_nothing(f) ? "refuses writes" : "evicts keys",
 	      units_bytes(most, now), before > 0 ? "'s " : " has no limit",
 	      before > 0 ? units_bytes(before, old) : "");
 }
@@ -175,10 +175,9 @@ static void judge_clients(const struct info_facts *master, const struct info_fac
 {
 	if (f->maxclients > 0 && f->maxclients < master->maxclients &&
 	    master->connected_clients > f->maxclients &&
-	    found(
-		out, SUCCESSOR_WORSE, "raise its maxclients first",
-		"would turn clients away: its maxclients is %lld, and the master has %lld clients",
-		(long long)f->maxclients, (long long)master->connected_clients))
+	    found(out, SUCCESSOR_WORSE, "raise its maxclients first",
+		  "would refuse clients: its maxclients is %lld, and the master has %lld clients",
+		  (long long)f->maxclients, (long long)master->connected_clients))
 		out->harm = "turn clients away";
 }
 
@@ -244,7 +243,7 @@ static void judge_keys(const struct info_facts *master, const struct info_facts 
 {
 	/* A cluster's node refuses REPLICAOF. */
 	static const char *const cures[2][2] = {
-	    {"have it copy all data again", "raise its maxmemory, and have it copy all data again"},
+	    {"force a full resync", "raise its maxmemory, and force a full resync"},
 	    {"restart it without its data files",
 	     "raise its maxmemory, and restart it without its data files"}};
 	bool evicted = f->evicted_keys > 0;
@@ -260,7 +259,7 @@ static void judge_keys(const struct info_facts *master, const struct info_facts 
 	if (missing <= master->keys / 100 * KEYS_PERCENT)
 		return;
 	if (evicted)
-		text_format(why, sizeof(why), ": it threw away %s for its own maxmemory",
+		text_format(why, sizeof(why), ": it evicted %s for its own maxmemory",
 			    units_count(f->evicted_keys, gone));
 	if (found(out, SUCCESSOR_WORSE, cures[f->mode == MODE_CLUSTER][evicted],
 		  "has only %s of %s keys%s", units_count(f->keys, has),
@@ -318,11 +317,11 @@ static void judge_replicas(const struct model *m, const struct group *g, const s
 	if (told ? left < wanted : left == 0)
 		refuses(m, g, out, "lower min-replicas-to-write, or start replicas", why);
 	else if (!told)
-		say_unread(n, out, "its min-replicas-to-write is being asked for", why);
+		say_unread(n, out, "its min-replicas-to-write is being read", why);
 	else if (with_master && wanted > 1) /* the other replicas follow a moment later */
 		found(out, SUCCESSOR_HAS_DRAWBACK, "",
 		      "would refuse writes for about a second: its min-replicas-to-write is %lld, "
-		      "and at first only the old master follows it",
+		      "and at first only the old master replicates from it",
 		      (long long)wanted);
 }
 
@@ -367,7 +366,7 @@ static void judge_disk(const struct node *n, struct successor *out)
 			    "its last save to disk failed");
 	else if (!told)
 		say_unread(n, out,
-			   "its last save failed, and whether that stops writes is being asked for",
+			   "its last save failed, and whether that stops writes is being read",
 			   "its last save failed, and our user may not read "
 			   "stop-writes-on-bgsave-error");
 }
@@ -382,7 +381,7 @@ static void judge_restart(const struct node *n, struct successor *out)
 		found(out, SUCCESSOR_ROLE_NOT_PERSISTED,
 		      n->info.has_config_file == 0
 			  ? "change --replicaof on all command lines afterwards"
-			  : "make the file and its folder writable",
+			  : "make the file and its directory writable",
 		      "would not keep its new role over a restart: %s", why);
 }
 

@@ -167,8 +167,7 @@ static bool too_few_replicas(const struct node *n, struct availability *s)
 		return false;
 	if (good > 0 && !told && !is_recent(n, n->denials.noreplicas_ms)) {
 		s->state = AVAILABILITY_UNKNOWN;
-		REASON(s,
-		       "%lld replicas in time; not told whether min-replicas-to-write wants more",
+		REASON(s, "%lld replicas in time; unknown whether min-replicas-to-write needs more",
 		       (long long)good);
 		return false;
 	}
@@ -176,7 +175,7 @@ static bool too_few_replicas(const struct node *n, struct availability *s)
 		return false;
 	refuse(s, DENIED_REPLICAS);
 	if (!told)
-		REASON(s, "too few replicas: %lld in time, min-replicas-to-write wants more",
+		REASON(s, "too few replicas: %lld in time, min-replicas-to-write needs more",
 		       (long long)good);
 	else
 		REASON(s, "too few replicas: %lld in time, min-replicas-to-write is %lld",

@@ -25,7 +25,7 @@ static void say_refused(struct model *m, struct group *g, const struct availabil
 	char detail[sizeof(s->reason) + 48], rate[UNITS_BYTES];
 	text_format(detail, sizeof(detail), "%s", s->reason);
 	if (s->refused_per_s > 0)
-		text_format(detail, sizeof(detail), "%s; %s commands refused a second", s->reason,
+		text_format(detail, sizeof(detail), "%s; %s commands refused per second", s->reason,
 			    units_count((int64_t)(s->refused_per_s + .5), rate));
 	model_node_event_what(m, EVENT_WRITES_REFUSED,
 			      s->why == DENIED_FULL ? WHAT_NEW_CLIENTS

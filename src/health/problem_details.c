@@ -211,7 +211,7 @@ static void worse_master(const struct detail *d)
 static void restart_cause(const struct detail *d)
 {
 	static const char *const words[][2] = {
-	    [RESTART_UNKNOWN] = {"", "look at what kills it"},
+	    [RESTART_UNKNOWN] = {"", "find out what kills it"},
 	    [RESTART_LOADING] = {"it is killed while it loads its data",
 				 "give its health check more time"},
 	    [RESTART_DISK] = {"it cannot write to its disk", "make room on its disk"},

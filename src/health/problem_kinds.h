@@ -15,7 +15,7 @@
 #define REPAIR      "type :repair"
 #define MORE_MEMORY "raise maxmemory or delete keys"
 #define LEAVE_STRANGER                                                                             \
-	"if not meant, REPLICAOF NO ONE[{in full} at {node}; it may be an intruder: change the "   \
+	"if unwanted, REPLICAOF NO ONE[{in full} at {node}; it may be an intruder: change the "    \
 	"password]"
 
 /* --- redoubt itself seems to be cut off: model/contact.h --- */
@@ -47,23 +47,29 @@ NODE_PROBLEM(OUT_OF_CONTACT, .name = "no-contact", .health = HEALTH_UNKNOWN,
 NODE_PROBLEM(
     CAPTURED, .name = "follows-stranger", .event = EVENT_CAPTURED, .state = "DATA LOSS",
     .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
-    .words = "was master with {count} keys, and follows the stranger {other}{for}[; {todo}]",
-    .line = "{node} was master with {count} keys, and follows {other}{for}, which was never "
-	    "part of this set",
-    .brief = "{node} follows stranger {other}", .todo = LEAVE_STRANGER)
-NODE_PROBLEM(CAPTURE_WAITS, .name = "follows-stranger", .event = EVENT_CAPTURED,
-	     .state = "NO WRITES", .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
-	     .words = "was master, and tries to follow the stranger {other}{for}: its keys go once "
-		      "that works[; {todo}]",
-	     .line = "{node} was master, and tries to follow the stranger {other}{for}: its "
-		     "{count} keys go once that works",
-	     .brief = "{node} follows stranger {other}", .todo = LEAVE_STRANGER)
+    .words = "was master with {count} keys, and replicates from the foreign master {other}{for}[; "
+	     "{todo}]",
+    .line =
+	"{node} was master with {count} keys, and replicates from {other}{for}, which was never in "
+	"this replication group",
+    .brief = "{node} syncs from foreign {other}", .todo = LEAVE_STRANGER)
+NODE_PROBLEM(
+    CAPTURE_WAITS, .name = "follows-stranger", .event = EVENT_CAPTURED, .state = "NO WRITES",
+    .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
+    .words =
+	"was master, and tries to replicate from the foreign master {other}{for}: its keys go once "
+	"that works[; {todo}]",
+    .line = "{node} was master, and tries to replicate from the foreign master {other}{for}: its "
+	    "{count} keys go once that works",
+    .brief = "{node} syncs from foreign {other}", .todo = LEAVE_STRANGER)
 NODE_PROBLEM(
     CAPTURED_BEFORE, .name = "follows-stranger", .is_logged = true, .state = "DATA LOSS",
     .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
-    .words = "took {count} writes as master, and follows the empty {other} now[; {todo}]",
-    .line = "{node} took {count} writes as master, and follows {other} now, which is empty",
-    .brief = "{node} follows empty {other}", .todo = LEAVE_STRANGER)
+    .words =
+	"accepted {count} writes as master, and replicates from the empty {other} now[; {todo}]",
+    .line =
+	"{node} accepted {count} writes as master, and replicates from {other} now, which is empty",
+    .brief = "{node} syncs from empty {other}", .todo = LEAVE_STRANGER)
 PROBLEM(DATA_AT_STAKE, .name = "data-at-stake", .event = EVENT_DATA_LOST, .state = "DATA LOSS",
 	.alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}",
 	.key = HEADLINE_FAILOVER, .key_does = "fail over NOW: {other} has the data")
@@ -71,7 +77,7 @@ PROBLEM(DATA_AT_OLD_MASTER, .name = "data-at-old-master", .event = EVENT_DATA_LO
 	.state = "DATA LOSS", .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
 	.words = "{loss}", .line = "{lost}; old master {other} still has them",
 	.brief = "only {other} has the keys",
-	.todo = "copy its data away NOW[{in full} (redis-cli --rdb), before it becomes a replica]")
+	.todo = "back up its data NOW[{in full} (redis-cli --rdb), before it becomes a replica]")
 PROBLEM(CLUSTER_DOWN, .name = "cluster-down", .event = EVENT_CLUSTER_DOWN, .state = "CLUSTER DOWN",
 	.alert = ALERT_CLUSTER_DOWN, .health = HEALTH_CRITICAL, .words = "cluster down{age}{cause}")
 PROBLEM(
@@ -99,12 +105,13 @@ NODE_PROBLEM(MASTER_OF_ITSELF, .name = "not-master", .is_logged = true, .state =
 	     .words = "replicates from itself and refuses writes[; {todo}]",
 	     .line = "{node} should be master, but replicates from itself",
 	     .brief = "{node} replicates from itself", .todo = REPAIR)
-NODE_PROBLEM(PASSWORD_CHANGED, .name = "password-changed", .alert = ALERT_CRITICAL,
-	     .health = HEALTH_CRITICAL,
-	     .words = "refuses our password, and the Sentinels call it down[: {replacement}]",
-	     .line = "{node} refuses our password, and the Sentinels call it down[: {replacement}]",
-	     .brief = "{node} refuses our password",
-	     .todo = "check the password that redoubt and the Sentinels have")
+NODE_PROBLEM(
+    PASSWORD_CHANGED, .name = "password-changed", .alert = ALERT_CRITICAL,
+    .health = HEALTH_CRITICAL,
+    .words = "refuses our password, and the Sentinels report it down[: {replacement}]",
+    .line = "{node} refuses our password, and the Sentinels report it down[: {replacement}]",
+    .brief = "{node} refuses our password",
+    .todo = "check the password that redoubt and the Sentinels have")
 PROBLEM(MASTER_UNKNOWN, .name = "master-unknown", .is_repaired = true, .state = "NO MASTER",
 	.alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL, .words = "no master")
 #define PROBLEMS_OF_SCRIPTS
@@ -140,7 +147,7 @@ NODE_PROBLEM(REPLICAS_FEW, .name = "replicas-few", .is_repaired = true,
 NODE_PROBLEM(PAUSED, .name = "paused", .is_repaired = true, .event = EVENT_WRITES_REFUSED,
 	     .state = "PAUSED", .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
 	     .words = "{what waits} paused{age}: {cure}",
-	     .line = "{node} holds writes back{for}: {refusal}", .brief = "{what waits} wait{for}",
+	     .line = "{node} pauses writes{for}: {refusal}", .brief = "{what waits} wait{for}",
 	     .todo = "{cure}")
 NODE_PROBLEM(FULL, .name = "full", .event = EVENT_WRITES_REFUSED, .state = "FULL",
 	     .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
@@ -149,19 +156,17 @@ NODE_PROBLEM(FULL, .name = "full", .event = EVENT_WRITES_REFUSED, .state = "FULL
 	     .todo = "raise maxclients or close connections")
 NODE_PROBLEM(CERTIFICATE_EXPIRED, .name = "certificate-expired", .is_logged = true,
 	     .state = "EXPIRED", .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
-	     .words = "takes no new clients: its certificate expired[ {left} ago][; {todo}]",
-	     .line = "{node} takes no new clients: its certificate expired[ {left} ago]",
+	     .words = "accepts no new clients: its certificate expired[ {left} ago][; {todo}]",
+	     .line = "{node} accepts no new clients: its certificate expired[ {left} ago]",
 	     .brief = "certificate of {node} expired",
 	     .todo = "renew it[{in full}, then CONFIG SET tls-cert-file PATH with redis-cli "
 		     "--insecure; if it is a Sentinel, restart it]")
-NODE_PROBLEM(
-    AUTHORITY_EXPIRED, .name = "authority-expired", .is_logged = true, .state = "EXPIRED",
-    .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
-    .words =
-	"takes no new clients: the certificate of its authority expired[ {left} ago][; {todo}]",
-    .line = "{node} takes no new clients: the certificate of its authority expired[ {left} ago]",
-    .brief = "authority of {node} expired",
-    .todo = "renew it[{in full} for servers and clients, and restart redoubt with it]")
+NODE_PROBLEM(AUTHORITY_EXPIRED, .name = "authority-expired", .is_logged = true, .state = "EXPIRED",
+	     .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
+	     .words = "accepts no new clients: its CA certificate expired[ {left} ago][; {todo}]",
+	     .line = "{node} accepts no new clients: its CA certificate expired[ {left} ago]",
+	     .brief = "CA of {node} expired",
+	     .todo = "renew it[{in full} for servers and clients, and restart redoubt with it]")
 NODE_PROBLEM(ANNOUNCES_WRONG, .name = "announces-wrong", .is_logged = true, .hurts = true,
 	     .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
 	     .words = "is up, but its replica does not reach it at the port that it announces, "
@@ -171,33 +176,34 @@ NODE_PROBLEM(ANNOUNCES_WRONG, .name = "announces-wrong", .is_logged = true, .hur
 NODE_PROBLEM(SECOND_MASTER, .name = "second-master", .is_repaired = true, .state = "DATA LOSS",
 	     .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
 	     .words = "second master{age}: loses [{bytes} of|its] writes",
-	     .line = "{node}{back} takes writes that WILL BE LOST[, {bytes} already]: {other} is "
+	     .line = "{node}{back} accepts writes that WILL BE LOST[, {bytes} already]: {other} is "
 		     "master[ ({stopper})]",
 	     .brief = "writes to {node} WILL BE LOST", .todo = "{its clients}",
 	     .key = HEADLINE_ACTIONS, .key_does = "make {node} a replica")
 NODE_PROBLEM(SECOND_MASTER_KEPT, .name = "second-master-kept", .is_repaired = true,
 	     .state = "TWO MASTERS", .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
 	     .words = "second master{age}: its writes are kept here",
-	     .line = "{node}{back} takes writes that are kept here[, {bytes} already]: {other} is "
-		     "master[ ({stopper})]",
+	     .line =
+		 "{node}{back} accepts writes that are kept here[, {bytes} already]: {other} is "
+		 "master[ ({stopper})]",
 	     .brief = "writes to {node} are kept here", .todo = "{its clients}",
 	     .key = HEADLINE_ACTIONS, .key_does = "make {node} a replica")
 PROBLEM(
     SPLIT_BRAIN, .name = "split-brain", .is_repaired = true, .event = EVENT_DISAGREEMENT,
     .state = "SPLIT BRAIN", .alert = ALERT_SPLIT_BRAIN, .health = HEALTH_CRITICAL,
     .words = "split brain: {agreement}",
-    .line = "[two masters{for}: {node}, but {count} of {of} Sentinels follow {other}|{agreement}]",
+    .line = "[two masters{for}: {node}, but {count} of {of} Sentinels report {other}|{agreement}]",
     .brief = "[two masters: {node} and {other}|two masters]")
 PROBLEM(DATA_LOST, .name = "data-lost", .event = EVENT_DATA_LOST, .state = "DATA LOSS",
 	.alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}",
 	.todo = "restore a backup")
 PROBLEM(DATA_IN_FILE, .name = "data-lost", .event = EVENT_DATA_LOST, .state = "DATA LOSS",
 	.alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}",
-	.todo = "copy the AOF of {other} away[{in full} before you start it: it may have them]")
+	.todo = "back up the AOF of {other}[{in full} before you start it: it may have them]")
 PROBLEM(DUMP_UNREAD, .name = "dump-unread", .event = EVENT_DATA_LOST, .state = "DATA LOSS",
 	.alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}",
 	.brief = "{node} did not load dump.rdb",
-	.todo = "copy dump.rdb away NOW[{in full}, before {node} saves or is stopped]")
+	.todo = "back up dump.rdb NOW[{in full}, before {node} saves or is stopped]")
 NODE_PROBLEM(
     DUMP_LEFT, .name = "dump-unread", .is_logged = true, .state = "DATA LOSS",
     .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
@@ -205,21 +211,21 @@ NODE_PROBLEM(
     .line = "{node} started empty {time} ago with appendonly yes, and did not load its dump.rdb "
 	    "({bytes})",
     .brief = "{node} did not load dump.rdb",
-    .todo = "copy dump.rdb away NOW[{in full}, before {node} saves or is stopped]")
+    .todo = "back up dump.rdb NOW[{in full}, before {node} saves or is stopped]")
 NODE_PROBLEM(
     OLD_MASTER_LOCKED, .name = "old-master-locked", .is_logged = true, .alert = ALERT_DATA_LOSS,
     .health = HEALTH_CRITICAL,
-    .words = "was replaced, but refuses our password: it may still take writes[; {todo}]",
-    .line = "old master {node} refuses our password, and may still take writes: {other} is "
+    .words = "was replaced, but refuses our password: it may still accept writes[; {todo}]",
+    .line = "old master {node} refuses our password, and may still accept writes: {other} is "
 	    "master",
-    .brief = "old master {node} may still take writes",
+    .brief = "old master {node} may still accept writes",
     .todo = "stop {node}[{in full}, or make it a replica of {other} with its new password]")
 PROBLEM(MASTER_DOWN, .name = "master-down", .event = EVENT_ODOWN, .alert = ALERT_NO_MASTER,
 	.health = HEALTH_CRITICAL, .words = "down{age}, {count} of {of} Sentinels agree",
 	.brief = "down")
 PROBLEM(MASTER_CALLED_DOWN, .name = "master-called-down", .is_repaired = true, .event = EVENT_SDOWN,
 	.alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
-	.words = "{count} of {of} Sentinels call it down{for}", .brief = "called down")
+	.words = "{count} of {of} Sentinels report it down{for}", .brief = "called down")
 PROBLEM(MASTER_STUCK, .name = "master-stuck", .is_repaired = true, .alert = ALERT_NO_MASTER,
 	.health = HEALTH_CRITICAL, .words = "down{age}, and no automatic failover: {why}",
 	.brief = "down")
@@ -229,20 +235,20 @@ PROBLEM(
     .words =
 	"clients are redirected to no address: Redis 8 and {version} share this cluster[; {todo}]",
     .brief = "Redis 8 and Valkey share this cluster",
-    .todo = "name a Redis node as a target too: Valkey does not tell its address")
+    .todo = "name a Redis node as a target too: Valkey does not report its address")
 PROBLEM(SLOTS_LOST, .name = "slots-lost", .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
 	.words = "keys of {count} slots are refused{owner}; the others are served")
 PROBLEM(SLOTS_DROPPED, .name = "nodes-refuse", .is_logged = true, .hurts = true,
 	.alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
-	.words = "{node} says cluster_state:fail, and refuses its clients: it knows no owner of "
+	.words = "{node} reports cluster_state:fail, and refuses its clients: it knows no owner of "
 		 "{count} {slot|slots}[; {todo}]",
 	.brief = "{node} refuses its clients",
-	.todo = "redis-cli --cluster fix[{in full}, if CLUSTER DELSLOTS was a slip]")
+	.todo = "redis-cli --cluster fix[{in full}, if CLUSTER DELSLOTS was a mistake]")
 PROBLEM(NODES_REFUSE, .name = "nodes-refuse", .is_logged = true, .hurts = true,
 	.alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
-	.words = "{count} of {of} nodes ({node}[ and {others} more]) {says|say} "
-		 "cluster_state:fail: clients that ask "
-		 "{it|them} are refused")
+	.words = "{count} of {of} nodes ({node}[ and {others} more]) {reports|report} "
+		 "cluster_state:fail: {its|their} "
+		 "clients are refused")
 PROBLEM(SLOTS_UNCOVERED, .name = "slots-uncovered", .is_logged = true, .alert = ALERT_CRITICAL,
 	.health = HEALTH_CRITICAL,
 	.words = "{count} of 16384 slots {has|have} no owner: their keys are refused",
@@ -261,9 +267,9 @@ PROBLEM(PROBE_FAILS, .name = "probe-fails", .event = EVENT_CLIENT_OUTAGE, .alert
  */
 NODE_PROBLEM(SLOW_SHARD, .name = "slow-shard", .event = EVENT_SLOW, .state = "SLOW",
 	     .alert = ALERT_SLOW, .health = HEALTH_CRITICAL, .hurts = true,
-	     .words = "is slow{for}: a hot shard, {count} % busy beside {of} % of the others"
+	     .words = "is slow{for}: a hot shard, {count} % busy versus {of} % on the others"
 		      "[, most of it for slot {needed}][, likely by {likely by}][; {todo}]",
-	     .line = "[for {lasted}: ]{node} is a hot shard, {count} % busy beside {of} % of the "
+	     .line = "[for {lasted}: ]{node} is a hot shard, {count} % busy versus {of} % on the "
 		     "others[, most of it for slot {needed}][, likely by {likely by}]",
 	     .brief = "[slot {needed} overloads {node}|{node} is a hot shard, {count} % busy]"
 		      "[  for {lasted}]",
@@ -294,7 +300,7 @@ PROBLEM(SHARED_REPLICA, .name = "replica-in-two-sets", .is_logged = true, .alert
 	.health = HEALTH_CRITICAL, .ready = READY_NO, .means = {"data can be lost"},
 	.words =
 	    "[{means}: ]{node} is listed in {other set} as well, and both reconfigure it[. {todo}]",
-	.todo = "SENTINEL RESET the set that it left")
+	.todo = "SENTINEL RESET the group that it left")
 PROBLEM(
     REPLICA_WATCHED, .name = "replica-watched", .is_repaired = true, .is_logged = true,
     .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL, .ready = READY_NO, .means = {"no writes"},
@@ -309,7 +315,7 @@ PROBLEM(SENTINEL_PASSWORD, .name = "password-refused", .is_logged = true, .alert
 	.todo = "SENTINEL SET {group} auth-pass")
 PROBLEM(SAME_ID, .name = "same-id", .is_logged = true, .health = HEALTH_WARNING,
 	.ready = READY_DOUBTFUL,
-	.means = {"two Sentinels may fail over at once", "no automatic failover"},
+	.means = {"two Sentinels may fail over concurrently", "no automatic failover"},
 	.words = "[{means}: ]{count} Sentinels have the same id and ignore each other[. {todo}]",
 	.todo = "[{in full}Stop them, delete 'sentinel myid' from their files, start them|give "
 		"each Sentinel its own myid]")
@@ -357,7 +363,8 @@ PROBLEM(NO_CANDIDATE, .name = "no-candidate", .is_logged = true, .health = HEALT
 PROBLEM(
     MASTER_DEPOSED, .name = "master-deposed", .event = EVENT_SDOWN, .alert = ALERT_CRITICAL,
     .health = HEALTH_CRITICAL,
-    .words = "{count} of {of} Sentinels call it down{age}, but it answers us: they will replace it")
+    .words =
+	"{count} of {of} Sentinels report it down{age}, but it answers us: they will replace it")
 
 /* --- the data, and the cluster as its nodes see it --- */
 
@@ -367,7 +374,7 @@ PROBLEM(FAILOVERS_NEEDLESS, .name = "failovers-needless", .is_logged = true,
 	.brief = "{count} failovers in {time}, and no crash",
 	.todo = "raise {patience}[{in full}: the masters pause for longer]")
 PROBLEM(FAILOVERS_BEFORE, .name = "failovers-needless", .is_logged = true, .health = HEALTH_WARNING,
-	.words = "likely {count} failovers in {time}: commands held {node} up {of} times for "
+	.words = "likely {count} failovers in {time}: commands stalled {node} {of} times for "
 		 "longer than down-after[; {todo}]",
 	.brief = "likely {count} failovers in {time}",
 	.todo = "raise down-after[{in full}, or stop these commands (SLOWLOG GET)]")
@@ -383,13 +390,13 @@ NODE_PROBLEM(
 PROBLEM(FAILOVER_RUNS, .name = "failover-runs", .health = HEALTH_WARNING, .ready = READY_NO,
 	.words = "failover running[: {phase}]", .brief = "failover running")
 PROBLEM(MASTER_DISPUTED, .name = "master-disputed", .event = EVENT_SDOWN, .health = HEALTH_WARNING,
-	.words = "{count} of {of} Sentinels call it down{age}, but it answers us")
+	.words = "{count} of {of} Sentinels report it down{age}, but it answers us")
 PROBLEM(KEYS_DELETED, .name = "keys-deleted", .event = EVENT_FLUSHED, .health = HEALTH_WARNING,
 	.words = "{loss}")
-PROBLEM(
-    DATA_DOUBTED, .name = "data-doubted", .is_logged = true, .health = HEALTH_WARNING,
-    .words = "{lost}[: {todo}]",
-    .todo = "check whether data is lost[{in full}, and whether the replica was meant to follow it]")
+PROBLEM(DATA_DOUBTED, .name = "data-doubted", .is_logged = true, .health = HEALTH_WARNING,
+	.words = "{lost}[: {todo}]",
+	.todo = "check whether data is lost[{in full}, and whether the replica was meant to "
+		"replicate from it]")
 PROBLEM(VERSIONS_CLASH, .name = "redis-with-valkey", .is_logged = true, .alert = ALERT_CRITICAL,
 	.health = HEALTH_CRITICAL,
 	.words = "clients are redirected to no address: {version} and {other version} share this "
@@ -445,7 +452,7 @@ NODE_PROBLEM(NOT_REDIS, .name = "not-redis", .health = HEALTH_WARNING,
 NODE_PROBLEM(TLS_FAILS, .name = "tls-fails", .health = HEALTH_WARNING, .words = "{reason}",
 	     .brief = "TLS fails")
 NODE_PROBLEM(LINK_DOWN, .name = "link-down", .health = HEALTH_WARNING,
-	     .words = "can't reach its master{age}, the Sentinels say",
+	     .words = "can't reach its master{age}, the Sentinels report",
 	     .brief = "can't reach its master")
 NODE_PROBLEM(OUT_OF_REACH, .name = "out-of-reach", .health = HEALTH_WARNING,
 	     .words = "not reachable from here: {reason}[; {todo}]",
@@ -466,18 +473,19 @@ NODE_PROBLEM(
     .todo = "CLUSTER MEET another node there[{in full}, then CLUSTER REPLICATE, and :forget its "
 	    "old id]")
 NODE_PROBLEM(REFUSES_ALL, .name = "refuses-all", .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
-	     .words = "says cluster_state:fail: clients that ask it are refused",
+	     .words = "reports cluster_state:fail: its clients are refused",
 	     .brief = "refuses its clients")
 NODE_PROBLEM(FOLLOWS_ITS_REPLICA, .name = "not-master", .is_repaired = true, .state = "NO WRITES",
 	     .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
-	     .words = "should be master, and follows its own replica {other}[; {todo}]",
-	     .line = "{node} should be master, and follows its own replica {other}",
-	     .brief = "{node} follows its own replica", .todo = "REPLICAOF NO ONE at {node}")
+	     .words = "should be master, and replicates from its own replica {other}[; {todo}]",
+	     .line = "{node} should be master, and replicates from its own replica {other}",
+	     .brief = "{node} replicates from its own replica",
+	     .todo = "REPLICAOF NO ONE at {node}")
 NODE_PROBLEM(NOT_MASTER, .name = "not-master", .is_repaired = true, .alert = ALERT_CRITICAL,
 	     .health = HEALTH_CRITICAL, .words = "is a replica, should be master")
 NODE_PROBLEM(
     DISK_BARS, .name = "disk-bars", .is_logged = true, .health = HEALTH_WARNING, .ready = READY_NO,
-    .words = "cannot write to its disk[ ({failed saves})], and the Sentinels call it down",
+    .words = "cannot write to its disk[ ({failed saves})], and the Sentinels report it down",
     .line = "{node} cannot write to its disk[ ({failed saves})]",
     .todo = "[{start members}|{in full}make room on the disk of {node}|free the disk of {node}]")
 NODE_PROBLEM(CALLED_DOWN, .name = "called-down", .is_repaired = true, .alert = ALERT_CRITICAL,
@@ -518,15 +526,15 @@ NODE_PROBLEM(
     FAILED_COMMANDS, .name = "failed-commands", .is_logged = true, .health = HEALTH_WARNING,
     .words = "skipped {count} {command|commands} of its master: its data can differ[; {todo}]",
     .brief = "skipped commands of its master",
-    .todo = "mend what its log names, then restart {node} without its data files")
+    .todo = "fix the error in its log, then restart {node} without its data files")
 NODE_PROBLEM(DISK_FAILS, .name = "disk-fails", .health = HEALTH_WARNING,
-	     .words = "its last save to disk failed[ ({failed saves})]; it takes writes",
+	     .words = "its last save to disk failed[ ({failed saves})]; it accepts writes",
 	     .brief = "its last save failed", .todo = "make room on its disk")
 NODE_PROBLEM(CERTIFICATE_REFUSED, .name = "certificate-refused", .is_logged = true,
 	     .health = HEALTH_WARNING,
 	     .words = "has a new certificate that we refuse: new clients may fail too[; {todo}]",
 	     .brief = "has a certificate that we refuse",
-	     .todo = "redoubt --once says why[{in full}; if that works, restart this redoubt]")
+	     .todo = "redoubt --once shows why[{in full}; if that works, restart this redoubt]")
 NODE_PROBLEM(
     REPLICA_DISK, .name = "replica-disk", .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
     .words =
@@ -543,18 +551,18 @@ NODE_PROBLEM(RELINKS_BEFORE, .name = "relinks", .is_logged = true, .health = HEA
 	     .words = "lost its replicas {count} times since its start {time} ago[, and {other} "
 		      "was just restarted][; {todo}]",
 	     .brief = "lost its replicas {count} times",
-	     .todo = "[look at what kills {other}|check the network between them]")
+	     .todo = "[find out what kills {other}|check the network between them]")
 NODE_PROBLEM(KEYS_MISSING, .name = "keys-missing", .is_logged = true, .health = HEALTH_WARNING,
 	     .ready = READY_DOUBTFUL, .words = "{missing keys}[; {todo}]",
 	     .brief = "lacks keys of its master", .todo = "{cure of that}")
 PROBLEM(NEXT_IS_WORSE, .name = "next-is-worse", .is_logged = true, .health = HEALTH_WARNING,
 	.ready = READY_DOUBTFUL,
-	.words = "if {other} fails, {node} {takes|may take} over, but {its flaw}[; {todo}]",
+	.words = "if {other} fails, {node} {is|may be} promoted, but {its flaw}[; {todo}]",
 	.brief = "next master {node} would {harm}", .todo = "[{in full}at {node}: ]{its cure}")
 NODE_PROBLEM(REWRITE_FAILS, .name = "rewrite-fails", .is_logged = true, .health = HEALTH_WARNING,
 	     .words = "cannot rewrite its append-only file, which grows[: {bytes} now][; {todo}]",
 	     .brief = "cannot rewrite its append-only file",
-	     .todo = "make room on its disk, or correct the owner of its folder")
+	     .todo = "make room on its disk, or correct the owner of its directory")
 #include "health/problem_kinds_clients.h"
 NODE_PROBLEM(MEMORY_SHORT, .name = "memory-short", .is_logged = true, .health = HEALTH_WARNING,
 	     .words = "{count} % of maxmemory used: writes are refused when it is full",
@@ -563,7 +571,7 @@ NODE_PROBLEM(PAUSE_BEGINS, .name = "pause-begins", .health = HEALTH_WARNING,
 	     .words = "writes {refusal}")
 NODE_PROBLEM(NEARLY_FULL, .name = "nearly-full", .health = HEALTH_WARNING, .words = "{refusal}")
 NODE_PROBLEM(BEHIND, .name = "behind", .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
-	     .words = "{bytes} behind")
+	     .words = "lag {bytes}")
 NODE_PROBLEM(UNACKNOWLEDGED, .name = "unacknowledged", .health = HEALTH_WARNING,
 	     .words = "no acknowledgement for {count} s")
 NODE_PROBLEM(RESYNC_AHEAD, .name = "resync-ahead", .health = HEALTH_WARNING,
@@ -573,14 +581,14 @@ NODE_PROBLEM(RESYNC_RISK, .name = "resync-risk", .health = HEALTH_WARNING,
 	     .words = "full resync [risk in {left}|if the link drops]",
 	     .brief = "full resync risk[ in {left}]")
 NODE_PROBLEM(STALE, .name = "stale", .is_logged = true, .health = HEALTH_WARNING,
-	     .words = "is {left} behind its master: reads there are stale, and a failover loses as "
+	     .words = "lags its master by {left}: reads there are stale, and a failover loses as "
 		      "much[; {todo}]",
-	     .brief = "is {left} behind",
+	     .brief = "lags by {left}",
 	     .todo = "check its network and CPU[{in full}, and for a forgotten CLIENT PAUSE]")
 NODE_PROBLEM(HOT_SHARD, .name = "hot-shard", .health = HEALTH_WARNING,
-	     .words = "is a hot shard{for}: {count} % busy beside {of} % of the others"
+	     .words = "is a hot shard{for}: {count} % busy versus {of} % on the others"
 		      "[, most of it for slot {needed}][, likely by {likely by}][; {todo}]",
-	     .line = "{node} is a hot shard{for}: {count} % busy beside {of} % of the others"
+	     .line = "{node} is a hot shard{for}: {count} % busy versus {of} % on the others"
 		     "[, most of it for slot {needed}][, likely by {likely by}]",
 	     .brief = "{node} is[ {count} % busy with slot {needed}| a hot shard, {count} % busy]",
 	     .todo = COOL_SHARD, .load = LOAD_SURVIVES_FAILOVER,
@@ -603,8 +611,9 @@ PROBLEM(RIVALS, .name = "rival-sentinels", .is_logged = true, .health = HEALTH_W
 	.words = "other Sentinels watch {node} too, as {rival name} instead of {group}, and "
 		 "replace it by their own rules[; {todo}]",
 	.brief = "watched as {rival name} too",
-	.todo = "see which Sentinels clients ask[{in full}, and SENTINEL REMOVE it at the others "
-		"({rival name} is at {rival})]")
+	.todo =
+	    "see which Sentinels the clients use[{in full}, and SENTINEL REMOVE it at the others "
+	    "({rival name} is at {rival})]")
 PROBLEM(REPLICA_REPLACED, .name = "replica-replaced", .is_logged = true, .health = HEALTH_WARNING,
 	.words = "{node} has lost its replica: a new node runs at that address, likely without "
 		 "nodes.conf[; {todo}]",
@@ -664,7 +673,7 @@ PROBLEM(PROMOTION_WAS_REFUSED, .name = "promotion-refused", .ready = READY_DOUBT
 		 "forbidden to their user",
 	.todo = "see ACL LOG at {node}")
 PROBLEM(NEXT_LOADS, .name = "next-loads", .ready = READY_NO,
-	.words = "{node} cannot take over while it loads its data[, {left} left]",
+	.words = "{node} cannot be promoted while it loads its data[, {left} left]",
 	.todo = "wait for {node} to load")
 PROBLEM(REPLICAS_LOCKED, .name = "replicas-locked", .ready = READY_NO,
 	.words = "the replicas refuse the password", .todo = "check the password")
@@ -684,7 +693,7 @@ PROBLEM(CONFIG_RENAMED, .name = "config-renamed",
 PROBLEM(CHOICES_DIFFER, .name = "choices-differ", .ready = READY_DOUBTFUL, .words = "{said}")
 PROBLEM(NO_TAKEOVER, .name = "no-takeover", .ready = READY_NO, .words = "{said}")
 PROBLEM(NO_SLOTS, .name = "no-slots", .ready = READY_NO,
-	.words = "its master has no slots, so no replica takes over")
+	.words = "its master has no slots, so no replica is promoted")
 PROBLEM(VOTE_NEEDED, .name = "vote-needed", .ready = READY_DOUBTFUL,
 	.words = "without this master {count} of {of} can vote, {needed} needed")
 PROBLEM(
@@ -701,12 +710,13 @@ PROBLEM(LAST_FAILED_HERE, .name = "last-failed-here",
 		 "{left}, the others can")
 PROBLEM(LAST_ENDED, .name = "last-ended", .words = "the last failover ended {time} ago")
 PROBLEM(CANNOT_FOLLOW, .name = "cannot-follow",
-	.words = "{version} cannot follow {other version}: {node}[ and {others} more] can be "
-		 "emptied if {other} takes over")
+	.words =
+	    "{version} cannot replicate from {other version}: {node}[ and {others} more] can be "
+	    "emptied if {other} is promoted")
 PROBLEM(NO_PERMISSION, .name = "no-permission", .ready = READY_DOUBTFUL,
 	.words = "{kind of} {node}[ and {others} more of {of}]: {denied}")
 PROBLEM(REFUSED_BY_HAND, .name = "refused-by-hand", .ready = READY_DOUBTFUL,
-	.words = "by hand: the user lacks {said} at {node} ({time} ago)")
+	.words = "manual failover: the user lacks {said} at {node} ({time} ago)")
 
 #undef NODE_PROBLEM
 #undef REPAIR

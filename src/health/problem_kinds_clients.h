@@ -35,13 +35,13 @@ SCRIPT(
 
 NODE_PROBLEM(
     BUFFERS, .name = "buffers", .is_logged = true, .health = HEALTH_WARNING,
-    .words = "spends {count} % of its memory[ ({unread})] on answers that [{client} "
+    .words = "spends {count} % of its memory[ ({unread})] on replies that [{client} "
 	     "does|clients do] not read[: it runs {monitor}][; {todo}]",
     .brief = "keeps {unread} unread[ by {its name}][ ({monitor})]",
     .todo = "[CLIENT KILL ADDR {client address}|close the client with the highest omem]",
-    .load = LOAD_SURVIVES_FAILOVER, .cause = "unread answers",
+    .load = LOAD_SURVIVES_FAILOVER, .cause = "unread replies",
     .detail =
-	"unread answers: {node} keeps {unread} for [{client}|clients], {count} % of its memory",
+	"unread replies: {node} keeps {unread} for [{client}|clients], {count} % of its memory",
     PRESS_A("disconnect {its name}"))
 NODE_PROBLEM(LEAK, .name = "connection-leak", .is_logged = true, .health = HEALTH_WARNING,
 	     .words = "has {count} connections of {application}[, {more connections}], mostly "

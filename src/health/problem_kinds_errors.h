@@ -9,40 +9,41 @@ NODE_PROBLEM(
     .words = "was promoted[ {duration} ago] beside {other}, and clients write to both[; {todo}]",
     .line = "{node} was promoted[ {duration} ago] beside {other}, and clients write to both",
     .brief = "clients write to {node} and {other}",
-    .todo = "if not meant, send all to one[{in full}; the other loses its writes as a replica]")
-NODE_PROBLEM(
-    REPLICA_WRITTEN, .name = "replica-written", .is_logged = true, .hurts = true,
-    .health = HEALTH_WARNING,
-    .words =
-	"takes writes of {client} that its master never gets (replica-read-only is no)[; {todo}]",
-    .brief = "takes a client's writes",
-    .todo = "[{in full}if not meant, ]send [{client}|it] to [{other}|the master]")
+    .todo = "if unwanted, send all to one[{in full}; the other loses its writes as a replica]")
+NODE_PROBLEM(REPLICA_WRITTEN, .name = "replica-written", .is_logged = true, .hurts = true,
+	     .health = HEALTH_WARNING,
+	     .words = "accepts writes from {client} that its master never gets (replica-read-only "
+		      "is no)[; {todo}]",
+	     .brief = "accepts a client's writes",
+	     .todo = "[{in full}if unwanted, ]send [{client}|it] to [{other}|the master]")
 NODE_PROBLEM(
     REPLICA_PUBLISHED, .name = "replica-published", .is_logged = true, .hurts = true,
     .health = HEALTH_WARNING,
-    .words = "takes messages of {client} that the subscribers of its master never get[; {todo}]",
-    .brief = "takes a client's messages",
-    .todo = "[{in full}if not meant, ]send [{client}|it] to [{other}|the master]")
+    .words =
+	"accepts messages from {client} that the subscribers of its master never get[; {todo}]",
+    .brief = "accepts a client's messages",
+    .todo = "[{in full}if unwanted, ]send [{client}|it] to [{other}|the master]")
 NODE_PROBLEM(NO_NEW_CONNECTIONS, .name = "no-new-connections", .is_logged = true, .hurts = true,
 	     .health = HEALTH_WARNING,
-	     .words = "takes no new connection from here{for}, and counts none of others; old ones "
-		      "work[; {todo}]",
-	     .brief = "takes no new connections",
+	     .words =
+		 "accepts no new connection from here{for}, and counts none of others; old ones "
+		 "work[; {todo}]",
+	     .brief = "accepts no new connections",
 	     .todo = "check its firewall[{in full}, bind, port and limit of open files]")
 NODE_PROBLEM(WRITES_TO_REPLICA, .name = "writes-to-replica", .event = EVENT_CLIENT_ERRORS,
 	     .hurts = true, .health = HEALTH_WARNING,
-	     .words = "refused {count} writes in {time}: [{client}|a client] takes it for the "
+	     .words = "refused {count} writes in {time}: [{client}|a client] treats it as the "
 		      "master[; {todo}]",
 	     .brief = "refuses a client's writes",
 	     .todo = "send [{client}|it] to [{other}|the master]")
 NODE_PROBLEM(
     REDIRECTS, .name = "writes-to-replica", .event = EVENT_CLIENT_ERRORS, .hurts = true,
     .health = HEALTH_WARNING,
-    .words = "redirected {count} commands in {time}: [{client}|a client] takes it for the master, "
+    .words = "redirected {count} commands in {time}: [{client}|a client] treats it as the master, "
 	     "and may fail[; {todo}]",
-    .brief = "is taken for the master",
+    .brief = "is mistaken for the master",
     .todo =
-	"send [{client}|it] to [{other}|the master][{in full}, or let it ask for the slots again]")
+	"send [{client}|it] to [{other}|the master][{in full}, or make it refresh its slot map]")
 NODE_PROBLEM(SCRIPTS_UNKNOWN, .name = "scripts-unknown", .event = EVENT_CLIENT_ERRORS,
 	     .hurts = true, .health = HEALTH_WARNING,
 	     .words = "refused {count} commands in {time}: a client calls a script that it does "
@@ -61,7 +62,7 @@ NODE_PROBLEM(
     .words = "lacks database {count}, in which the old master had keys: its clients are refused[; "
 	     "{todo}]",
     .brief = "lacks database {count}",
-    .todo = "copy the old master's data away[{in full}; it needs a server with more databases]")
+    .todo = "back up the old master's data[{in full}; it needs a server with more databases]")
 NODE_PROBLEM(EVENTS_GONE, .name = "events-gone", .is_logged = true, .hurts = true,
 	     .health = HEALTH_WARNING,
 	     .words = "sends no keyspace events, unlike the master before the outage[; {todo}]",
@@ -128,7 +129,7 @@ CLOSES(CLIENTS_EVICTED, "buffers", "maxmemory-clients")
  */
 NODE_PROBLEM(CLIENTS_MISSING, .name = "clients-missing", .is_logged = true, .hurts = true,
 	     .health = HEALTH_WARNING,
-	     .words = "has had no write in the {time} since [it took over from {other}|its "
+	     .words = "has had no write in the {time} since [it replaced {other}|its "
 		      "outage][: {count} of {of} clients {is|are} back][; {todo}]",
 	     .brief = "has had no write for {time}",
 	     .todo = "[send clients from {other} to {node}|check the clients[{in full}: they may "

@@ -47,21 +47,22 @@ SLOW(BIG_KEY, "big-key", OF_KEY BY " takes {count} % of its time",
      "[{in full}; {instead} instead of {command}]",
      .load = LOAD_SURVIVES_FAILOVER, .cause = OF_KEY BY,
      .detail = OF_KEY BY_WHOLE ": {count} % of the time[, up to {call} a call][, {rhythm}]")
-SLOW(FSYNC, "fsync", "its disk cannot keep up, an fsync takes over 2 s",
-     "the disk of {node} cannot keep up, an fsync takes over 2 s",
-     "the disk of {node} cannot keep up", "check its disk[{in full}, and what else writes to it]",
-     .load = LOAD_ENDS_WITH_FAILOVER, .cause = "its disk",
-     .detail = "slow disk: an fsync of {node} takes over 2 s[, and stops it for up to {wait}]")
+SLOW(FSYNC, "fsync", "its disk cannot keep up, an fsync exceeds 2 s",
+     "the disk of {node} cannot keep up, an fsync exceeds 2 s", "the disk of {node} cannot keep up",
+     "check its disk[{in full}, and what else writes to it]", .load = LOAD_ENDS_WITH_FAILOVER,
+     .cause = "its disk",
+     .detail = "slow disk: an fsync of {node} exceeds 2 s[, and stalls it for up to {wait}]")
 SLOW(DISK, "disk", "it waits for its disk {count} % of the time",
      "{node} waits for its disk {count} % of the time", "{node} waits for its disk",
      "check its disk[{in full}, and appendfsync]", .load = LOAD_ENDS_WITH_FAILOVER,
      .cause = "its disk", .detail = "slow disk: {node} waits for it {count} % of the time")
 SLOW(FORK, "fork", "forks for saves[ {or rewrites}] take {count} % of its time",
-     "forks for saves[ {or rewrites}] stop {node}[, {rhythm}]", "forks stop {node}[ up to {wait}]",
+     "forks for saves[ {or rewrites}] stall {node}[, {rhythm}]",
+     "forks stall {node}[ up to {wait}]",
      "save[ {and rewrite}] less often[{in full}, or save on a replica]",
      .load = LOAD_ENDS_WITH_FAILOVER, .cause = "its saves[ {or rewrites}]",
      .detail =
-	 "saving: forks stop {node} {count} % of the time[, for up to {wait} each][, {rhythm}]")
+	 "saving: forks stall {node} {count} % of the time[, for up to {wait} each][, {rhythm}]")
 SLOW(EVICTION, "eviction", "it evicts {rate} keys/s to get below maxmemory",
      "{node} evicts {rate} keys/s to get below maxmemory", "{node} evicts {rate} keys/s",
      "raise maxmemory[{in full}; to shrink it, go in small steps]", .load = LOAD_SURVIVES_FAILOVER,
@@ -77,7 +78,7 @@ SLOW(CONNECTIONS, "connections", "{rate} new connections/s" LIKELY " keep it {co
      "{node} gets {rate} [{costly} ]connections/s",
      "use a pool[{in full} of connections][ in client {likely by}| in the clients]",
      .load = LOAD_SURVIVES_FAILOVER, .cause = "new connections",
-     .detail = "new connections: {rate} a second keep {node} {count} % busy[; each is {costly}, "
+     .detail = "new connections: {rate} per second keep {node} {count} % busy[; each is {costly}, "
 	       "likely a TLS handshake]")
 SLOW(
     REPLIES, "replies", "it sends {speed}[, up to {reply} a reply]" TO_WHOM,
@@ -106,20 +107,21 @@ SLOW(HOST, "host", "busy {count} % of the time, but on a CPU for only {of} %",
      "{node} gets too little CPU time", "check its host[{in full}: other processes, a CPU limit]",
      .load = LOAD_ENDS_WITH_FAILOVER, .cause = "a host short of CPU",
      .detail = "host short of CPU: {node} was busy for {count} % of the time, and ran for {of} %")
-SLOW(BUSY, "busy", "busy {count} % of the time, with long stops",
-     "{node} is busy {count} % of the time, with long stops",
-     "{node} is busy[ and up to {wait} late]", "look at SLOWLOG GET[{in full} there]",
+SLOW(BUSY, "busy", "busy {count} % of the time, with long stalls",
+     "{node} is busy {count} % of the time, with long stalls",
+     "{node} is busy[ and up to {wait} late]", "check SLOWLOG GET[{in full} there]",
      .load = LOAD_SURVIVES_FAILOVER, .cause = "its work",
      .detail =
-	 "{node} is busy {count} % of the time, with long stops; no single command explains it")
+	 "{node} is busy {count} % of the time, with long stalls; no single command explains it")
 SLOW(
     LIMIT, "limit", "at its limit" AT_LIMIT LIKELY, "{node} is at its limit" AT_LIMIT LIKELY,
     "{rate} [{mostly}|commands]/s overload {node}",
     "[slow down client {likely by}[{in full}, or add a shard]|add a shard][{in full}, or read from "
     "replicas][{in full}; give it more than {cpu given}]",
     .load = LOAD_SURVIVES_FAILOVER, .cause = "too many commands",
-    .detail = "too many commands[, mostly {mostly}]: {rate} a second [queue at {node}, which gets "
-	      "{cpu given}|keep {node} {count} % busy]")
+    .detail =
+	"too many commands[, mostly {mostly}]: {rate} per second [queue at {node}, which gets "
+	"{cpu given}|keep {node} {count} % busy]")
 SLOW(STOPS, "stops", "it answers late again and again", "{node} answers late again and again",
      "{node} answers[ up to {wait}] late",
      "check its host[{in full}, the network to it, and SLOWLOG GET]",
@@ -133,8 +135,8 @@ SLOW(STOPS, "stops", "it answers late again and again", "{node} answers late aga
 #define STILL(id, row_name, suspect, advice)                                                       \
 	NODE_PROBLEM(SLOW_##id, .name = "slow-" row_name, .state = "SLOW", .alert = ALERT_SLOW,    \
 		     .health = HEALTH_WARNING, .hurts = true, .load = LOAD_SURVIVES_FAILOVER,      \
-		     .words = "stands still{for}, likely " suspect "[; {todo}]",                   \
-		     .line = "{node} stands still{for}, likely " suspect, .cause = (suspect),      \
+		     .words = "stalled{for}, likely " suspect "[; {todo}]",                        \
+		     .line = "{node} stalled{for}, likely " suspect, .cause = (suspect),           \
 		     .todo = (advice))
 
 STILL(AGAIN, "again", "{command}[ by {name}]", STOP_THEM)

@@ -216,9 +216,9 @@ static void write_start(const struct format_ctx *s, const struct found *f, char 
 
 	out[0] = '\0';
 	if (f->only_copies > 1)
-		text_format(out, size, "copy their AOFs away, then ");
+		text_format(out, size, "back up their AOFs, then ");
 	else if (f->only_copy)
-		text_format(out, size, "copy the AOF of %s away, then ",
+		text_format(out, size, "back up the AOF of %s, then ",
 			    problem_node_name(s, f->only_copy, name));
 	text_append(out, size, "start ");
 }
@@ -246,9 +246,9 @@ bool start_advice_text(const struct format_ctx *s, const struct deployment *d,
 		add_two_names(&f, all ? " and " : " or ", out, size);
 		add_role(s, &f, all && f.count > 1, out, size);
 	} else if (hung.count == 1 && is_replaced_master(s->m, hung.first)) {
-		text_format(out, size, "look at %s: clients may hang on it", hung.names[0]);
+		text_format(out, size, "check %s: clients may hang on it", hung.names[0]);
 	} else if (hung.count > 0) {
-		text_format(out, size, "look at the host%s of ", hung.count > 1 ? "s" : "");
+		text_format(out, size, "check the host%s of ", hung.count > 1 ? "s" : "");
 		add_two_names(&hung, " and ", out, size);
 	}
 	return out[0] != '\0';

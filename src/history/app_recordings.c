@@ -198,7 +198,7 @@ static void say_unwanted(const struct app *app, struct buf *out)
 	const struct options *o = app->options;
 
 	if (o->mode != RUN_SCREEN && o->mode != RUN_SERVE)
-		buf_addstr(out, "a single look keeps none");
+		buf_addstr(out, "a single poll keeps none");
 	else if (o->no_history)
 		buf_addstr(out, "redoubt was started with --no-history");
 	else if (o->history_limits.off) {

@@ -12,7 +12,7 @@ static const char *why_not(const struct stat *s, uid_t owner)
 	if (s->st_mode & (S_IWGRP | S_IWOTH))
 		return "others can write it";
 	if (s->st_uid != 0 && s->st_uid != geteuid() && s->st_uid != owner)
-		return "it is neither root's nor the folder's owner's";
+		return "it belongs neither to root nor to the owner of the directory";
 	return NULL;
 }
 
@@ -33,7 +33,7 @@ void history_shared_add(struct history_files *f, const char *folder, bool is_nam
 			say(why, folder, strerror(errno));
 		return;
 	}
-	reason = S_ISDIR(home.st_mode) ? why_not(&home, home.st_uid) : "is no folder";
+	reason = S_ISDIR(home.st_mode) ? why_not(&home, home.st_uid) : "is not a directory";
 	if (reason) {
 		say(why, folder, reason);
 		return;

@@ -39,7 +39,7 @@ static void say_over(struct model *m, const struct node *n)
 
 	text_format(detail, sizeof(detail), "after %s%s%s%s%s",
 		    units_age(l->confirmed_ms - l->slow_ms, lasted), cause[0] ? ": " : "", cause,
-		    had_stops ? ", longest stop " : "",
+		    had_stops ? ", longest stall " : "",
 		    had_stops ? units_duration(l->longest_ms, longest) : "");
 	model_node_event(m, EVENT_SLOW_OVER, n, detail);
 }

@@ -215,7 +215,7 @@ static void follow(struct visitor *v)
 	if (v->set_id == 0 || v->ends)
 		return;
 	if (!g) {
-		end(v, EXIT_UNKNOWN, "another one decides about these writes");
+		end(v, EXIT_UNKNOWN, "another redoubt is handling these writes");
 		return;
 	}
 	v->stage = g->stage;

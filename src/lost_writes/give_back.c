@@ -122,7 +122,7 @@ static void go_on(void *data)
 	else
 		give_end(
 		    g, GIVE_FAILED,
-		    "%zu writes were given back, then the new master could not be followed: %s",
+		    "%zu writes were given back, then the stream of the new master was lost: %s",
 		    g->given, obstacle);
 }
 
@@ -287,7 +287,7 @@ static const char *why_not(const struct app *app, const struct write_set *s, con
 	if (!write_set_is_undecided(s))
 		return NULL;
 	if (s->facts.state == LOST_WRITES_GROWING)
-		return "the old master still takes writes: make it a replica first";
+		return "the old master still accepts writes: make it a replica first";
 	if (!to || !node_says_master(to))
 		return "there is no master to give them to";
 	return NULL;

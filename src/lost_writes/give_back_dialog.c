@@ -171,7 +171,7 @@ static void say_lost(const struct write_set *s, struct sheet *out)
 	add_loss(s, out);
 	sheet_line_add(out, HEALTH_OK, "dismiss", "once you know what your applications miss");
 	text_format(out->command, sizeof(out->command),
-		    "nothing: line 2 does not mention them any more");
+		    "nothing: the status line no longer shows them");
 }
 
 static void say_state(const struct give_back *g, struct sheet *out)
@@ -240,7 +240,7 @@ void give_back_fill_dialog(const struct app *app, struct sheet *s)
 	const struct write_set *set = give_set(g);
 	char from[ENDPOINT_TEXT_BYTES], to[ENDPOINT_TEXT_BYTES];
 
-	text_format(s->title, sizeof(s->title), "Writes that %s took after it was replaced",
+	text_format(s->title, sizeof(s->title), "Writes that %s accepted after it was replaced",
 		    endpoint_format(&g->from, from));
 	s->own_words = true;
 	s->line_count = 0;
@@ -261,7 +261,7 @@ void give_back_fill_dialog(const struct app *app, struct sheet *s)
 	else if (set)
 		say_lost(set, s);
 	text_format(s->confirm, sizeof(s->confirm), "%s", g->name);
-	s->confirm_what = "the set";
+	s->confirm_what = "the master's name";
 	if (g->form == GIVE_TO_MASTER)
 		text_format(s->target, sizeof(s->target), "%s", endpoint_format(&g->to, to));
 }

@@ -114,7 +114,7 @@ static void say_gone(const struct kept_facts *f, const char *of_whom, char *out)
 	char bytes[UNITS_BYTES], rest[60];
 	bool known = f->lost_bytes != FACT_UNKNOWN && f->lost_bytes > 0;
 
-	text_format(out, LOST_WRITES_TEXT_BYTES, "%s%s%s writes to %s are gone for good%s%s",
+	text_format(out, LOST_WRITES_TEXT_BYTES, "%s%s%s writes to %s are permanently lost%s%s",
 		    known && f->lost_at_least ? "at least " : "",
 		    known                                 ? units_bytes(f->lost_bytes, bytes)
 		    : f->state == LOST_WRITES_PARTLY_GONE ? "some"

@@ -41,7 +41,7 @@ static void format_text(const struct write_set *s, struct buf *out)
 	if (s->facts.left > 0)
 		buf_addf(out, ", %lld left", (long long)s->facts.left);
 	if (lost_bytes(s) > 0)
-		buf_addf(out, ", %s%s gone for good", s->facts.lost_at_least ? "at least " : "",
+		buf_addf(out, ", %s%s permanently lost", s->facts.lost_at_least ? "at least " : "",
 			 units_bytes(lost_bytes(s), bytes));
 	buf_addf(out, "%s%s\n", s->facts.why[0] ? ": " : "", s->facts.why);
 }

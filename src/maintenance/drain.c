@@ -235,7 +235,7 @@ static void end(struct app *app, struct drain *d, enum drain_state state)
 			d->moves[i].stage = MOVE_LEFT;
 	text_format(d->outcome, sizeof(d->outcome), "%zu of %zu master%s moved %s %s%s", d->done,
 		    d->count, d->count == 1 ? "" : "s", d->homeward ? "back to" : "off", d->host,
-		    state == DRAIN_FAILED    ? ", then a move failed"
+		    state == DRAIN_FAILED    ? ", then a switchover failed"
 		    : state == DRAIN_STOPPED ? ", then stopped"
 					     : "");
 	d->changed_ms = clock_mono_ms();

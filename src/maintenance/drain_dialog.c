@@ -14,9 +14,9 @@ static const struct {
 	const char *label;
 	enum health health;
 } stages[] = {
-    [MOVE_WAITS] = {"to move", HEALTH_UNKNOWN},  [MOVE_BLOCKED] = {"CANNOT move", HEALTH_WARNING},
-    [MOVE_RUNS] = {"moving", HEALTH_WARNING},    [MOVE_DONE] = {"moved", HEALTH_OK},
-    [MOVE_FAILED] = {"FAILED", HEALTH_CRITICAL}, [MOVE_LEFT] = {"not moved", HEALTH_WARNING},
+    [MOVE_WAITS] = {"to switch", HEALTH_UNKNOWN}, [MOVE_BLOCKED] = {"BLOCKED", HEALTH_WARNING},
+    [MOVE_RUNS] = {"moving", HEALTH_WARNING},     [MOVE_DONE] = {"moved", HEALTH_OK},
+    [MOVE_FAILED] = {"FAILED", HEALTH_CRITICAL},  [MOVE_LEFT] = {"not moved", HEALTH_WARNING},
 };
 
 static void say_move(struct sheet *s, const struct drain_move *move)
@@ -121,7 +121,7 @@ static void say_plan(struct sheet *s, const struct drain *d)
 	char before[SENTENCE_BYTES];
 	text_format(before, sizeof(before), "%s", wrong);
 	if (d->movable == 0) {
-		set_outcome(s, SHEET_BLOCKED, "None of its masters can be moved.");
+		set_outcome(s, SHEET_BLOCKED, "None of its masters can be switched over.");
 		return;
 	}
 	set_outcome(s, SHEET_CONFIRM, "%s", before);
@@ -143,7 +143,7 @@ static void say_progress(struct sheet *s, const struct drain *d)
 	summary_add_step(&s->summary, "Switch over each master", false);
 	if (!d->homeward)
 		summary_add_step(&s->summary, "Check that the host may stop", false);
-	set_outcome(s, SHEET_SENT, "Moving master %zu of %zu%s", at, d->movable,
+	set_outcome(s, SHEET_SENT, "Switching over master %zu of %zu%s", at, d->movable,
 		    d->stopping ? ", then it stops" : "");
 	if (!d->stopping)
 		s->keys = "s: stop after this one";

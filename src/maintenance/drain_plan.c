@@ -138,7 +138,7 @@ static bool may_plan(const struct app *app, char *why, size_t size)
 	if (app->replay)
 		text_format(why, size, "a replay: no action is possible");
 	else if (drain_is_moving(app))
-		text_format(why, size, "%s is being emptied: one host at a time", app->drain->host);
+		text_format(why, size, "%s is being drained: one host at a time", app->drain->host);
 	else
 		return true;
 	return false;

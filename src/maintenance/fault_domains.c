@@ -47,7 +47,7 @@ const char *fault_domain_impact(const struct fault_domain *d)
 
 	if (first)
 		return first;
-	return d->here.masters > 0 ? "its masters fail over" : "all goes on without it";
+	return d->here.masters > 0 ? "its masters fail over" : "service continues without it";
 }
 
 struct domains {

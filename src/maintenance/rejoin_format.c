@@ -56,7 +56,7 @@ static void say_offset(const struct wording *w)
 	if (w->unproved || bytes <= 0)
 		SAY("has not shown yet that it has all writes");
 	else
-		SAY("catches up, %s behind", units_bytes(bytes, size));
+		SAY("catching up, lag %s", units_bytes(bytes, size));
 }
 
 static void say_upgrade(const struct wording *w)
@@ -78,7 +78,7 @@ static void say_of_server(const struct wording *w, enum rejoin_wait wait)
 	else if (wait == WAIT_DEMOTION)
 		SAY("runs as a second master beside %s%s", w->addr, cure);
 	else if (wait == WAIT_FOLLOWING)
-		SAY("does not follow the master %s%s", w->addr, cure);
+		SAY("does not replicate from the master %s%s", w->addr, cure);
 	else if (wait == WAIT_UPGRADE)
 		say_upgrade(w);
 	else if (wait == WAIT_SYNC || wait == WAIT_LINK)
@@ -98,8 +98,8 @@ static void say_of_server(const struct wording *w, enum rejoin_wait wait)
 		SAY("%s commands of its master; its log names them",
 		    w->unproved ? "has skipped" : "skips");
 	else if (wait == WAIT_CLUSTER_STATE)
-		SAY(w->unproved ? "has not told the cluster's state yet"
-				: "still takes the cluster for down");
+		SAY(w->unproved ? "has not reported the cluster's state yet"
+				: "still reports the cluster down");
 	else if (w->unproved)
 		SAY("is not confirmed by %s yet", w->addr);
 	else if (wait == WAIT_CLUSTER_NODES)
@@ -154,7 +154,7 @@ char *rejoin_text(const struct model *m, const struct node *n, const struct rejo
 	else if (r->wait == WAIT_ANSWER)
 		SAY("does not answer");
 	else if (r->wait == WAIT_ACCESS || r->wait == WAIT_LOGIN)
-		SAY("cannot be asked from here: %s",
+		SAY("cannot be queried from here: %s",
 		    n->link.reason[0] ? n->link.reason : n->refused_text);
 	else if (r->wait == WAIT_RESTART)
 		SAY("has not been restarted yet");
@@ -163,7 +163,7 @@ char *rejoin_text(const struct model *m, const struct node *n, const struct rejo
 		    server_version_text(n, server),
 		    goal ? version_text(&goal->version, wanted) : "the new version");
 	else if (r->wait == WAIT_MASTER)
-		SAY(w->unproved ? "has a master that cannot be asked from here"
+		SAY(w->unproved ? "has a master that cannot be queried from here"
 				: "does not reach a master");
 	else if (n->is_sentinel)
 		say_of_sentinel(w, r->wait);

@@ -165,7 +165,7 @@ static void say_full(const struct restart_cost *c, const char *size, char *out)
 	char stop[UNITS_BYTES], fork[80] = "";
 
 	if (c->fork_ms >= FORK_FELT_MS)
-		text_format(fork, sizeof(fork), "; the fork stops the master for %s",
+		text_format(fork, sizeof(fork), "; the fork stalls the master for %s",
 			    units_duration(c->fork_ms, stop));
 	SAY("%sa full resync of %s%s: %s%s", c->store == STORE_AOF || c->as_master ? "" : "likely ",
 	    size, c->as_master ? ", for each replica" : "", why_full(c), fork);

@@ -68,7 +68,7 @@ static void say_move(const struct advice *a)
 	char from[ENDPOINT_TEXT_BYTES], to[ENDPOINT_TEXT_BYTES];
 
 	say(a, HEALTH_OK, "now", "%s master %s to %s: writes wait briefly, none is lost",
-	    by_key ? "Enter moves" : "move", endpoint_format(&next->node->addr, from),
+	    by_key ? "Enter switches" : "switch", endpoint_format(&next->node->addr, from),
 	    endpoint_format(&next->to->addr, to));
 	if (a->reader->cannot_act)
 		say(a, HEALTH_UNKNOWN, "not here", "%s", a->reader->cannot_act);
@@ -76,7 +76,8 @@ static void say_move(const struct advice *a)
 		say(a, HEALTH_WARNING, "hurry",
 		    "upgrade %s right after it: a full resync would empty it", from);
 	if (next->moves_again)
-		say(a, HEALTH_OK, "later", "it moves again, when the host of %s has its turn", to);
+		say(a, HEALTH_OK, "later",
+		    "it is switched over again when the host of %s has its turn", to);
 }
 
 static void say_write(const struct advice *a)
@@ -96,7 +97,7 @@ static const char *why_now(const struct roll_member *member)
 	if (member->phase == ROLL_SENTINELS)
 		return "all data nodes have had their turn";
 	if (member->phase == ROLL_MASTERS)
-		return "no replica can take over from it";
+		return "no replica can replace it";
 	return member->mark && member->mark->was_master ? "it is no longer master"
 							: "replicas go first";
 }
@@ -245,10 +246,11 @@ static void say_away(const struct advice *a)
 		away += p->steps[i].state == ROLL_AWAY;
 	if (p->stance == ROLL_SEVERAL_AWAY)
 		say(a, HEALTH_CRITICAL, "now",
-		    "STOP: %zu %s are away at once; restart nothing else", away,
+		    "STOP: %zu %s are down together; restart nothing else", away,
 		    p->goal->by_hosts ? "hosts" : "nodes");
 	else if (p->stance == ROLL_UNSURE && away > 0)
-		say(a, HEALTH_UNKNOWN, "now", "no next step is known: not every node can be asked");
+		say(a, HEALTH_UNKNOWN, "now",
+		    "no next step is known: not every node can be queried");
 	else
 		say(a, HEALTH_OK, "now", "wait: restart nothing else");
 	say_waits(a);
@@ -287,7 +289,7 @@ static void say_versions(const struct advice *a)
 	if (p->stance != ROLL_GO && p->stance != ROLL_HELD && p->stance != ROLL_ALL_DONE)
 		return;
 	if (rollback_text(p->model, w, text)[0] != '\0')
-		say(a, is_last ? HEALTH_WARNING : HEALTH_OK, "way back", "%s", text);
+		say(a, is_last ? HEALTH_WARNING : HEALTH_OK, "rollback", "%s", text);
 	for (size_t i = 0; p->done == 0 && i < p->path.count; i++)
 		say(a, upgrade_finding_health(p->path.items[i].kind), "versions", "%s",
 		    upgrade_finding_text(&p->path.items[i], text));

@@ -154,10 +154,10 @@ static void say_next(const struct roll_plan *p, char *out)
 	char to[ENDPOINT_TEXT_BYTES];
 
 	if (next->action == ROLL_SWITCHOVER && p->goal->by_hosts)
-		text_format(out, ROLL_TEXT_BYTES, "next: move %s away, then reboot it",
+		text_format(out, ROLL_TEXT_BYTES, "next: switch over %s, then reboot it",
 			    next->step->masters > 1 ? "its masters" : "its master");
 	else if (next->action == ROLL_SWITCHOVER)
-		text_format(out, ROLL_TEXT_BYTES, "next: move it to %s, then restart it",
+		text_format(out, ROLL_TEXT_BYTES, "next: switch over to %s, then restart it",
 			    endpoint_format(&next->to->addr, to));
 	else
 		text_format(out, ROLL_TEXT_BYTES, "next: %s%s it",

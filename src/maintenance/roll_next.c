@@ -166,7 +166,7 @@ static void judge_stop(const struct step *s, struct roll_next *next)
 
 		if (r->kind == STOP_SWITCH_OVER_FIRST && n)
 			text_format(r->text, sizeof(r->text),
-				    "%s is master, and no replica that is done can take over%s%s",
+				    "%s is master, and no replica that is done can be promoted%s%s",
 				    endpoint_format(&n->addr, addr), s->why[0] ? ": " : "", s->why);
 	}
 }

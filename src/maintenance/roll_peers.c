@@ -110,8 +110,7 @@ char *roll_peers_text(const struct client_list_reply *census, const char *own_na
 	}
 	if (named) {
 		add_who(&text, named, count - 1);
-		buf_addstr(&text,
-			   other_goal ? ", follows another plan" : ", follows this plan too");
+		buf_addstr(&text, other_goal ? ", runs another plan" : ", runs this plan too");
 	}
 	if (other_goal)
 		add_command(&text, other_goal);

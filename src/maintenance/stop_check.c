@@ -105,7 +105,7 @@ void stop_add_reason(struct stop_ctx *s, struct stop_reason reason, const char *
 static void say_more_sets(struct stop_reason *r)
 {
 	if (r->more > 0)
-		text_append(r->text, sizeof(r->text), "; the same in %zu more set%s", r->more,
+		text_append(r->text, sizeof(r->text), "; the same in %zu more group%s", r->more,
 			    r->more == 1 ? "" : "s");
 }
 
@@ -192,15 +192,15 @@ static const char *why_unknown(const struct model *m, const struct node *n)
 {
 	struct rejoin r;
 	if (n->info_at_ms == 0 && n->group_id == 0 && !n->is_sentinel)
-		return "cannot be asked, and no set lists it";
+		return "cannot be queried, and no deployment lists it";
 	if (node_answers(n))
-		return n->is_sentinel && n->masters_at_ms == 0 ? "has not told what it watches"
+		return n->is_sentinel && n->masters_at_ms == 0 ? "has not reported its masters"
 							       : NULL;
 	/* Its role may have changed since the timeout, and only redoubt has lost it. */
 	if (n->link.state != LINK_UP && n->link.fell_silent && peer_report_is_up(m, n))
 		return "runs, but does not answer redoubt";
 	rejoin_of(m, n, NULL, &r);
-	return r.state == REJOIN_UNPROVED ? "runs, but cannot be asked from here" : NULL;
+	return r.state == REJOIN_UNPROVED ? "runs, but cannot be queried from here" : NULL;
 }
 
 /* Returns the master beside which n takes writes of its own; NULL: it is no second master. */
@@ -297,6 +297,6 @@ void stop_check_host(const struct model *m, const uint32_t *ids, size_t count,
 		stop_add_reason(
 		    &(struct stop_ctx){.m = m, .v = out},
 		    (struct stop_reason){.kind = STOP_NOT_POLLED, .answer = STOP_UNKNOWN},
-		    "%s cannot be asked: its deployment may have nodes on that host",
+		    "%s cannot be queried: its deployment may have nodes on that host",
 		    endpoint_format(&silent->addr, addr));
 }

@@ -96,7 +96,7 @@ static void judge_master(struct stop_ctx *s, const struct copies *c)
 	endpoint_format(&c->master->addr, addr);
 	if (to)
 		stop_add_reason(s, about(c, STOP_SWITCH_OVER_FIRST, STOP_NO, to),
-				"%s is master: move it to %s first", addr,
+				"%s is master: switch over to %s first", addr,
 				endpoint_format(&to->addr, other));
 	else if (c->replica)
 		stop_add_reason(s, about(c, STOP_WITH_REPLICA, STOP_NO, c->replica),
@@ -105,11 +105,11 @@ static void judge_master(struct stop_ctx *s, const struct copies *c)
 	else if (host_replica_elsewhere(s->m, &s->nodes, c->g, FORECAST_CRASH, s->now_ms, NULL,
 					crash, sizeof(crash)))
 		stop_add_reason(s, about(c, STOP_CANNOT_SWITCH_OVER, STOP_NO, NULL),
-				"%s is master and cannot be moved now: %s", addr, why);
+				"%s is master and cannot be switched over now: %s", addr, why);
 	else if (c->all_ready)
 		stop_add_reason(s, about(c, STOP_MASTER_STAYS, STOP_LESS_SAFE, NULL),
 				"%s is master, and clients wait until it is back: %s", addr,
-				c->staying > 0 ? why : "no replica can take over");
+				c->staying > 0 ? why : "no replica can be promoted");
 }
 
 /* Whether a majority is left to elect a replica is judged in stop_votes.c. */
@@ -124,7 +124,7 @@ static void judge_crashed_master(struct stop_ctx *s, const struct copies *c,
 				c->g->name);
 	else if (!host_replica_elsewhere(s->m, &s->nodes, c->g, FORECAST_CRASH, s->now_ms, NULL,
 					 why, sizeof(why)))
-		stop_add_reason(s, r, "nothing takes over from %s: %s", c->g->name, why);
+		stop_add_reason(s, r, "nothing replaces %s: %s", c->g->name, why);
 }
 
 /* replication.c:checkGoodReplicasStatus; INFO has the count only where min-replicas-to-write is not 0. */
@@ -159,7 +159,7 @@ static void judge_replicas(struct stop_ctx *s, const struct copies *c)
 	else if (c->all_ready && !host_replica_elsewhere(s->m, &s->nodes, c->g, FORECAST_CRASH,
 							 s->now_ms, NULL, why, sizeof(why)))
 		stop_add_reason(s, about(c, STOP_NO_TAKEOVER, STOP_LESS_SAFE, c->master),
-				"no replica takes over from %s meanwhile: %s", addr, why);
+				"no replica replaces %s meanwhile: %s", addr, why);
 }
 
 void stop_check_copies(struct stop_ctx *s, const struct deployment *d, const struct group *g)

@@ -286,13 +286,13 @@ const char *upgrade_finding_text(const struct upgrade_finding *f,
 		    to);
 		break;
 	case UPGRADE_SKIPS_7_0:
-		SAY("%s can take the nodes on %s for failed: go to Redis 7.0 first", to, other);
+		SAY("%s can mark the nodes on %s as failed: go to Redis 7.0 first", to, other);
 		break;
 	case UPGRADE_CANNOT_READ_FILES:
 		SAY("%s does not start from the data files of %s: move them away first", to, other);
 		break;
 	case UPGRADE_ENDS_ROLLBACK:
-		SAY("it is the last copy on %s: after this step there is no way back", other);
+		SAY("it is the last copy on %s: after this step there is no rollback", other);
 		break;
 	case UPGRADE_SYNCS_ONE_WAY:
 		SAY("%s can copy %s, but not the other way round: replicas go first", to, other);

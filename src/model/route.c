@@ -195,7 +195,7 @@ void route_report_conflict(struct model *m, struct node *sentinel, const struct 
 	    !is_led_astray(m, n, f) || !is_confirmed(m, n))
 		return;
 	text_format(text, sizeof(text),
-		    "another server at %s: sets with the same addresses need a section each",
+		    "another server at %s: deployments with the same addresses need a section each",
 		    endpoint_format(&f->addr, addr));
 	apply_answer(
 	    m, &(struct observation){.question = question, .error = ERROR_OTHER, .text = text},

@@ -61,7 +61,7 @@ static void unasked(struct link *l, const struct reply *reply)
 	char text[REASON_BYTES];
 
 	if (reply->type != REPLY_ERROR) {
-		link_drop(l, LINK_PROTOCOL, ERROR_OTHER, "sent a reply that was not asked for");
+		link_drop(l, LINK_PROTOCOL, ERROR_OTHER, "sent an unsolicited reply");
 		return;
 	}
 	if (link_turned_away(l, error_classify(reply->str, reply->len), reply))

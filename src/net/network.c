@@ -179,7 +179,7 @@ static char *ask_password(struct buf *err)
 	if (fd < 0 || tcgetattr(fd, &before) != 0) {
 		if (fd >= 0)
 			close(fd);
-		buf_addstr(err, "--askpass: no terminal to ask on");
+		buf_addstr(err, "--askpass: no terminal for the prompt");
 		return NULL;
 	}
 	size_t len = ask_on(fd, &before, line, sizeof(line));

@@ -78,7 +78,7 @@ static enum socks_status take_method(struct socks *s, struct buf *out)
 	}
 	if (s->in[1] != METHOD_PASSWORD || !s->proxy->password)
 		return fail(s, s->proxy->password
-				   ? "it takes neither our password nor none"
+				   ? "it accepts none of the offered authentication methods"
 				   : "it needs a user and a password: socks5://USER:PASSWORD@...");
 	buf_addch(out, AUTH_VERSION);
 	add_text(s->proxy->user ? s->proxy->user : "", out);
@@ -95,8 +95,8 @@ static const char *refusal(uint8_t code)
 	    [3] = "the server's network is unreachable from there",
 	    [4] = "the server is unreachable from there, or its name unknown",
 	    [REPLY_REFUSED] = "the server refused the connection",
-	    [6] = "the server is too far away from there",
-	    [7] = "it makes no connections",
+	    [6] = "TTL expired on the way to the server",
+	    [7] = "it does not support CONNECT",
 	    [8] = "it does not know this kind of address",
 	};
 

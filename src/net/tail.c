@@ -141,7 +141,7 @@ static const char *no_stream(const struct info_facts *f, const char *replid)
 	if (why)
 		return why;
 	if (history_end(f, replid) == 0)
-		return "the server has another history by now";
+		return "the server has another replication id now";
 	if (f->backlog_active != 1 || f->backlog_first_byte_offset == FACT_UNKNOWN ||
 	    f->backlog_histlen_bytes == FACT_UNKNOWN || f->backlog_size_bytes <= 0)
 		return "the server has no backlog";
@@ -152,12 +152,13 @@ static const char *no_byte(const struct info_facts *f, const char *replid, int64
 			   int64_t earliest)
 {
 	if (offset >= history_end(f, replid))
-		return "the server went on with another history before that byte";
+		return "the server changed its replication id before that offset";
 	if (offset < f->backlog_first_byte_offset)
-		return "the server's backlog begins after that byte";
+		return "the server's backlog starts after that offset";
 	if (offset - f->backlog_first_byte_offset > f->backlog_histlen_bytes)
-		return "the server has not come to that byte";
-	return offset < earliest ? "the server's backlog is about to lose that byte" : NULL;
+		return "the server has not reached that offset";
+	return offset < earliest ? "the replication backlog is too small for this write rate"
+				 : NULL;
 }
 
 bool tail_is_possible(const struct node *n, const char *replid, int64_t offset, char *why,
@@ -282,7 +283,7 @@ static const char *request_stream(struct tail *t, const struct info_facts *f, in
 /* Checks INFO right before PSYNC, so that as little as possible can change in between. */
 static void take_info(struct tail *t, const struct reply *reply, int64_t rtt_us)
 {
-	const char *why = "the server's INFO is none";
+	const char *why = "the server's INFO is invalid";
 	struct info_facts facts = {0};
 
 	info_reset(&facts);
@@ -314,7 +315,7 @@ static void take_answer(struct tail *t, const struct reply *reply)
 	if (!alone && (reply->type != REPLY_STATUS || strncmp(reply->str, word, len) != 0))
 		finish_in_its_words(t, "the server does not continue: ", reply);
 	else if (!alone && strcmp(reply->str + len, t->server_id) != 0)
-		finish(t, "the server has another history by now");
+		finish(t, "the server has another replication id now");
 	else
 		attach(t);
 }
@@ -407,7 +408,7 @@ static void on_bytes(struct link *l, const char *data, size_t len, void *owner)
 	else if (!wanted)
 		hang_up(t);
 	else if (t->offset == t->until)
-		finish(t, "the server went on with another history");
+		finish(t, "the server changed its replication id");
 	else if (ends_with_getack(t, data, len))
 		wait_for(t, NEXT_LEAVE, SILENCE_S);
 	else

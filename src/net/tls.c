@@ -133,7 +133,7 @@ static BIO_METHOD *bio_method_new(void)
 /* --- failures in words ------------------------------------------------------------------------- */
 
 static const struct { int reason; const char *text; } SERVER_SAYS[] = {
-	{ SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED, "the server wants a client certificate" },
+	{ SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED, "the server requires a client certificate" },
 	{ SSL_R_TLSV1_ALERT_UNKNOWN_CA,
 	  "the server refuses our certificate: unknown certificate authority" },
 	{ SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED, "the server refuses our certificate: expired" },
@@ -147,7 +147,7 @@ static const struct { int reason; const char *text; } SERVER_SAYS[] = {
 	  "the server refuses the TLS handshake (no cipher in common?)" },
 	{ SSL_R_TLSV1_ALERT_PROTOCOL_VERSION, "TLS version not supported by the server" },
 	{ SSL_R_UNSUPPORTED_PROTOCOL, "TLS version not supported: the server's is older than 1.2" },
-	{ SSL_R_TLSV1_UNRECOGNIZED_NAME, "the server does not know the name it was asked for" },
+	{ SSL_R_TLSV1_UNRECOGNIZED_NAME, "the server does not know the requested name" },
 };
 
 static bool speaks_tls(const struct session *t)
@@ -167,11 +167,11 @@ static void say_certificate(const struct session *t)
 
 	if (result == X509_V_ERR_HOSTNAME_MISMATCH)
 		text_format(words, sizeof(words),
-			    "certificate refused: hostname mismatch (asked for %s%s%s)", t->asked_for,
+			    "certificate refused: hostname mismatch (expected %s%s%s)", t->asked_for,
 			    or, also);
 	else if (result == X509_V_ERR_IP_ADDRESS_MISMATCH)
 		text_format(words, sizeof(words),
-			    "certificate refused: IP address mismatch (asked for %s%s%s)", t->asked_for,
+			    "certificate refused: IP address mismatch (expected %s%s%s)", t->asked_for,
 			    or, also);
 	else if (t->trusts_nobody)
 		snprintf(words, sizeof(words),
@@ -218,7 +218,7 @@ static enum stream_status end_of_stream(struct session *t)
 	 * and its word on that may be lost with the connection. */
 	if (t->cert_wanted && !t->got_data) {
 		snprintf(words, sizeof(words),
-			 "connection closed by the server, which asked for a client certificate");
+			 "connection closed by the server, which requested a client certificate");
 		return refuse(t);
 	}
 	if (!SSL_is_init_finished(t->ssl)) {
@@ -543,7 +543,7 @@ static bool check_file(const char *option, const char *name, struct buf *err)
 	status = fstat(fd, &st);
 	close(fd);
 	if (status == 0 && S_ISDIR(st.st_mode))
-		return fail(err, option, name, "is a folder");
+		return fail(err, option, name, "is a directory");
 	return true;
 }
 

@@ -33,7 +33,7 @@ const char *tls_ca_dir_error(const char *path)
 	bool found = false;
 
 	if (!dir)
-		return errno == ENOENT ? "no such folder" : strerror(errno);
+		return errno == ENOENT ? "no such directory" : strerror(errno);
 	while (!found && (entry = readdir(dir)))
 		found = is_hashed_name(entry->d_name);
 	closedir(dir);

@@ -75,7 +75,7 @@ static void open_anew(struct logfile *l)
 	int fd = open_path(l->path);
 	l->error = fd < 0 ? errno : 0;
 	if (fd < 0) {
-		fprintf(stderr, "redoubt: --log: could not be opened anew: %s\n", strerror(l->error));
+		fprintf(stderr, "redoubt: --log: could not be reopened: %s\n", strerror(l->error));
 		return;
 	}
 	close(l->fd);

@@ -120,7 +120,7 @@ static void add_detail(const struct model *m, const struct waiting_line *line, s
 	else if (line->outcome == WAITING_READY)
 		add_nodes(m, line->ids, line->count, out);
 	else if (line->unreached)
-		buf_addf(out, "no node could be asked%s%s", line->unreached[0] ? ": " : "",
+		buf_addf(out, "no node could be queried%s%s", line->unreached[0] ? ": " : "",
 			 line->unreached);
 	else
 		buf_addf(out, "%s is in none of the deployments", line->missing);

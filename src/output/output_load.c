@@ -244,7 +244,7 @@ static const struct {
     {"redoubt_slow", "gauge", "1 when the master answers, but lets its clients wait", is_slow},
     {"redoubt_slow_share", "gauge", "The part of a slow master's time that a cause explains",
      shares},
-    {"redoubt_longest_stop_seconds", "gauge", "The longest recent stop of a slow master",
+    {"redoubt_longest_stop_seconds", "gauge", "The longest recent stall of a slow master",
      longest_stop},
     {"redis_commands_total", "counter", "Calls of a command at a master", calls},
     {"redis_commands_duration_seconds_total", "counter", "Time of a command at a master",

@@ -204,8 +204,9 @@ static const struct master_metric {
 } master_metrics[] = {
     {"redoubt_master_writable", "1 when clients can write to the master", .line = writes},
     {"redoubt_member", "1 for the master and each of its replicas", .line = members},
-    {"redoubt_failover_possible", "1 when a replica would take over by itself", .line = ready},
-    {"redoubt_failover_candidate", "The replica that would take over", .line = candidate},
+    {"redoubt_failover_possible", "1 when a replica would be promoted automatically",
+     .line = ready},
+    {"redoubt_failover_candidate", "The replica that would be promoted", .line = candidate},
     {"redoubt_failover_loss_bytes", "Writes that would be lost if the master died now",
      .line = at_risk},
     {"redoubt_sentinels_agree", "1 when all Sentinels agree on the master and its settings",
@@ -221,10 +222,11 @@ static const struct master_metric {
     {"redoubt_last_failover_outage_seconds",
      "How long the master's latest failover left clients without a master", .line = last_outage},
     {"redoubt_kept_writes",
-     "Writes that old masters took after a failover, kept until somebody decides",
+     "Writes that old masters accepted after a failover, kept until somebody decides",
      .line = count_lost_writes},
     {"redoubt_lost_write_bytes",
-     "Writes that old masters took after a failover and that are gone, until somebody dismisses "
+     "Writes that old masters accepted after a failover and that are gone, until somebody "
+     "dismisses "
      "them",
      .line = lost_bytes},
 };
@@ -328,7 +330,7 @@ static void doctor(struct metrics *w, const char *muted)
 	size_t cursor = 0;
 
 	metric_begin(w, "redoubt_finding", "gauge",
-		     "What the doctor found, and of how many it is true");
+		     "Findings of the doctor, with the number of affected nodes or groups");
 	while ((d = model_next_deployment(w->m, &cursor))) {
 		doctor_examine(w->m, d, w->now_ms, muted, found);
 		for (size_t i = 0; i < found->count; i++) {

@@ -18,16 +18,16 @@ static const struct info_metric {
 	}
     FACT("redis_uptime_in_seconds", "gauge", uptime_s, "Seconds since the server started"),
     FACT("redis_connected_clients", "gauge", connected_clients, "Connected clients"),
-    FACT("redis_blocked_clients", "gauge", blocked_clients, "Clients that wait for something"),
-    FACT("redis_max_clients", "gauge", maxclients, "Clients that are allowed"),
+    FACT("redis_blocked_clients", "gauge", blocked_clients, "Clients in a blocking command"),
+    FACT("redis_max_clients", "gauge", maxclients, "The maxclients limit"),
     FACT("redis_memory_used_bytes", "gauge", used_memory_bytes, "Memory in use"),
-    FACT("redis_memory_used_peak_bytes", "gauge", peak_memory_bytes, "The most that was in use"),
+    FACT("redis_memory_used_peak_bytes", "gauge", peak_memory_bytes, "Peak memory use"),
     FACT("redis_memory_max_bytes", "gauge", maxmemory_bytes, "maxmemory; 0 is no limit"),
     FACT("redis_rejected_connections_total", "counter", rejected_connections,
 	 "Connections refused because of maxclients"),
     FACT("redis_keyspace_hits_total", "counter", keyspace_hits, "Reads that found their key"),
     FACT("redis_keyspace_misses_total", "counter", keyspace_misses, "Reads that did not"),
-    FACT("redis_evicted_keys_total", "counter", evicted_keys, "Keys evicted for want of memory"),
+    FACT("redis_evicted_keys_total", "counter", evicted_keys, "Keys evicted because of maxmemory"),
     FACT("redis_expired_keys_total", "counter", expired_keys, "Keys that expired"),
     FACT("redis_connected_slaves", "gauge", connected_slaves, "Replicas that are linked"),
     FACT("redis_master_repl_offset", "gauge", master_repl_offset, "Replication offset"),
@@ -49,7 +49,7 @@ static const struct info_metric {
     FACT("redis_net_output_bytes_total", "counter", net_output_bytes, "Bytes sent"),
     /* Names of our own: the exporter counts keys for each database, and has no rate. */
     FACT("redoubt_keys", "gauge", keys, "Keys in all databases"),
-    FACT("redoubt_commands_per_second", "gauge", ops_per_sec, "Commands a second"),
+    FACT("redoubt_commands_per_second", "gauge", ops_per_sec, "Commands per second"),
 #undef FACT
 };
 
@@ -182,6 +182,6 @@ void output_metrics_servers(struct metrics *w)
 		     "Writes that a replica has not got yet");
 	each_node(w, lag_bytes, NULL);
 	metric_begin(w, "redoubt_certificate_expiry_timestamp_seconds", "gauge",
-		     "When the TLS certificate of the server expires, or that of its authority");
+		     "When the TLS certificate of the server expires, or that of its CA");
 	each_node(w, certificate_expiry, NULL);
 }

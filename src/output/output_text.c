@@ -59,7 +59,7 @@ static void add_node(const struct model *m, const struct group *g, const struct 
 			buf_addstr(out, "  lag ?");
 		const struct node *up = model_node(m, n->upstream_id);
 		if (up != NULL && !node_is_master_of(m, up, g))
-			buf_addf(out, "  follows %s", endpoint_format(&up->addr, addr));
+			buf_addf(out, "  replica of %s", endpoint_format(&up->addr, addr));
 	}
 	add_verdict(out, &v);
 }
@@ -101,7 +101,7 @@ static void add_forecast(const struct model *m, const struct group *g, int64_t n
 	forecast_group(m, g, FORECAST_MANUAL, now_ms, &manual, NULL);
 	const struct node *other = model_node(m, manual.candidate_id);
 	if (candidate != NULL && manual.known && manual.candidate_id != f.candidate_id)
-		buf_addf(out, "  by hand    %s%s%s\n", other != NULL ? endpoint_format(&other->addr, addr) : "",
+		buf_addf(out, "  manual     %s%s%s\n", other != NULL ? endpoint_format(&other->addr, addr) : "",
 			 other != NULL ? ": " : "", manual.text);
 	add_passed(m, &f, out);
 }
@@ -210,7 +210,7 @@ static void add_group(const struct model *m, const struct deployment *d, const s
 			 known(best != NULL ? best->facts.quorum : FACT_UNKNOWN, quorum),
 			 group_sentinels_known(m, g),
 			 known(best != NULL ? best->facts.config_epoch : FACT_UNKNOWN, epoch),
-			 ck == NULL ? "not asked" : ck->ok ? "ok" : "NOT OK");
+			 ck == NULL ? "not queried" : ck->ok ? "ok" : "NOT OK");
 	if (d->kind == KIND_CLUSTER)
 		buf_addf(out, "  %zu slots", slot_count_of(d, g->master_id));
 	add_verdict(out, &v);

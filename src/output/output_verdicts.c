@@ -205,7 +205,7 @@ static json_t *ghosts_json(const struct model *m, const struct group *g, int64_t
 		json_object_set_new(o, "role", value_string(ghost->is_sentinel ? "sentinel" : "replica"));
 		json_object_set_new(o, "age_ms", value_age(now_ms, ghost->since_ms));
 		json_object_set_new(o, "listed_by", by);
-		json_object_set_new(o, "advice", value_string("when it is gone for good: " STALE_ENTRY_ADVICE));
+		json_object_set_new(o, "advice", value_string("when it is permanently gone: " STALE_ENTRY_ADVICE));
 		json_array_append_new(list, o);
 	}
 	return list;

@@ -285,8 +285,8 @@ static void overview(struct report *r, int64_t first_ms, int64_t last_ms)
 	for (size_t i = 0; i < 4; i++)
 		buf_addf(r->out, "%-9s %.*s\n", names[i], LINE_COLUMNS, l.lanes[i]);
 	buf_addf(r->out, "```\n\n%s from the first trouble to the last. `#` critical, `!` warning, `a` an "
-			"operator's action; a failover from its first sign `=` over the writable master `W` to "
-			"its end `M` (`x` given up, `>` running).\n",
+			"operator's action; a failover from its first symptom `=` through the writable master `W` to "
+			"its end `M` (`x` aborted, `>` running).\n",
 		 units_duration(last_ms - first_ms, length));
 }
 
@@ -360,7 +360,7 @@ static void moments(struct report *r, int64_t first_ms)
 static void time_line(struct report *r)
 {
 	int64_t first_ms, last_ms;
-	buf_addstr(r->out, "\n## Time line\n\n");
+	buf_addstr(r->out, "\n## Timeline\n\n");
 	if (!report_trouble(r, &first_ms, &last_ms)) {
 		buf_addstr(r->out, "Nothing went wrong in this span.\n");
 		first_ms = r->from_ms;

@@ -97,7 +97,7 @@ static void replicas(struct report *r, const struct failover_record *f)
 	char offset[UNITS_BYTES], lag[UNITS_BYTES], sent[UNITS_BYTES], done[UNITS_BYTES];
 	if (f->replica_count == 0)
 		return;
-	buf_addstr(r->out, "\n| Replica | Offset, last known | Lag before | Told | Follows |\n"
+	buf_addstr(r->out, "\n| Replica | Offset, last known | Lag before | Reconfigured | Replicating |\n"
 			   "| --- | ---: | ---: | ---: | ---: |\n");
 	for (size_t i = 0; i < f->replica_count; i++) {
 		const struct failover_replica *p = &f->replicas[i];
@@ -120,8 +120,8 @@ static void cause(struct report *r, const struct failover_record *f)
 {
 	static const char *const words[] = {
 		[CAUSE_UNKNOWN] = "not known",
-		[CAUSE_MANUAL] = "started by hand by someone else",
-		[CAUSE_REDOUBT] = "started by hand",
+		[CAUSE_MANUAL] = "started manually by someone else",
+		[CAUSE_REDOUBT] = "started manually",
 	};
 	buf_addf(r->out, "- Cause: %s",
 		 f->cause == CAUSE_CRASH ? old_fate_text(failover_old_fate(f)) : words[f->cause]);
@@ -136,7 +136,7 @@ static void cause(struct report *r, const struct failover_record *f)
 		report_text(r, starter);
 	}
 	if (f->starter.state == STARTER_FOUND)
-		buf_addf(r->out, ", idle for %lld s when asked", (long long)f->starter.client.idle_s);
+		buf_addf(r->out, ", idle for %lld s when listed", (long long)f->starter.client.idle_s);
 	buf_addch(r->out, '\n');
 }
 

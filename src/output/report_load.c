@@ -28,7 +28,7 @@ static void slow_master(struct report *r, const struct node *n, const struct slo
 	report_text(r, endpoint_format(&n->addr, text));
 	buf_addf(r->out, " is slow%s.", units_for(r->o->now_ms, c->items[0].since_ms, age));
 	if (c->longest_stop_ms >= 100)
-		buf_addf(r->out, " Its longest stop was %s.",
+		buf_addf(r->out, " Its longest stall was %s.",
 			 units_duration(c->longest_stop_ms, age));
 	slow_ruled_out_text(n, c, false, text, sizeof(text));
 	if (text[0]) {

@@ -62,8 +62,8 @@ void report_kept(struct report *r)
 				continue;
 			if (!any)
 				buf_addstr(r->out,
-					   "\n## Writes to old masters\n\nTaken after another "
-					   "one had replaced them.\n\n| Master | Since | What "
+					   "\n## Writes to old masters\n\nAccepted after the "
+					   "master had been replaced.\n\n| Master | Since | What "
 					   "became of them | |\n| --- | --- | --- | --- |\n");
 			any = true;
 			row(r, g, &g->kept[k]);

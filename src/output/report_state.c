@@ -165,7 +165,7 @@ void report_replication(struct report *r)
 			if (n == NULL || node_is_master_of(r->m, n, g))
 				continue;
 			if (!any)
-				buf_addstr(r->out, "| Replica | Follows | Link | Behind | Seconds since it last "
+				buf_addstr(r->out, "| Replica | Master | Link | Lag | Seconds since it last "
 						"acknowledged | Room in the backlog |\n"
 						   "| --- | --- | --- | ---: | ---: | ---: |\n");
 			any = true;
@@ -211,7 +211,7 @@ void report_slots(struct report *r)
 	if (r->d->kind != KIND_CLUSTER || r->d->cluster == NULL)
 		return;
 	size_t uncovered = slot_uncovered(r->d, list, RANGES_MAX);
-	buf_addf(r->out, "\n## Slots\n\n%zu of %d have an owner; the cluster says it is %s.\n",
+	buf_addf(r->out, "\n## Slots\n\n%zu of %d have an owner; the cluster state is %s.\n",
 		 r->d->cluster->assigned, SLOT_COUNT, r->d->cluster->down ? "**down**" : "ok");
 	if (uncovered > 0) {
 		buf_addstr(r->out, "Without an owner: ");

@@ -76,7 +76,7 @@ static const char *what_happened(const struct failover_record *f)
 	enum old_fate fate = failover_old_fate(f);
 
 	if (f->cause == CAUSE_MANUAL || f->cause == CAUSE_REDOUBT)
-		return " was replaced by hand";
+		return " was replaced manually";
 	if (fate == FATE_CUT_OFF || fate == FATE_UNREACHABLE)
 		return " was cut off";
 	if (fate == FATE_HUNG)
@@ -101,7 +101,7 @@ static void story(struct report *r)
 		buf_addf(r->out,
 			 "; %s: ", report_time(report_wall(r, f->step_ms[STEP_ROLE_MASTER]), at));
 		report_text(r, f->new_master);
-		buf_addstr(r->out, " took over.\n");
+		buf_addstr(r->out, " was promoted.\n");
 	}
 }
 

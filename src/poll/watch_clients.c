@@ -42,7 +42,7 @@ static void hand_reply(struct pending_census **place, const struct reply *reply)
 static void take_list(struct pending_census **place, const struct reply *reply)
 {
 	struct client_list_reply census = {0};
-	char why[160] = "its answer is no list of clients";
+	char why[160] = "its reply is not a client list";
 
 	if (reply->type == REPLY_STRING && client_list_parse(&census, reply->str, reply->len)) {
 		hand_over(place, &census, NULL);

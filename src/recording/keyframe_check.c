@@ -25,7 +25,7 @@ static bool settle_deployment(struct deployment *d, uint32_t id, struct buf *err
 	if (d->gone && (d->group_count > 0 || d->cluster != NULL))
 		return refuse(err, "deployment %u is gone, but holds something", id);
 	if (!d->gone && (d->kind == KIND_CLUSTER) != (d->cluster != NULL))
-		return refuse(err, "deployment %u is not what its kind says", id);
+		return refuse(err, "deployment %u does not match its kind", id);
 	if (d->cluster != NULL && d->cluster->owner_count >= UINT16_MAX)
 		return refuse(err, "deployment %u has too many owners of slots", id);
 	return true;
@@ -38,7 +38,7 @@ static bool settle_node(struct model *m, struct node *n, struct buf *err)
 	if (d == NULL)
 		return refuse(err, "node %u is in no deployment that there is", n->id);
 	if (n->upstream_id == n->id)
-		return refuse(err, "node %u follows itself", n->id);
+		return refuse(err, "node %u replicates from itself", n->id);
 	d->member_ids = mem_grow(d->member_ids, &d->member_cap, d->member_count + 1,
 				 sizeof(*d->member_ids));
 	d->member_ids[d->member_count++] = n->id;

@@ -38,7 +38,7 @@ bool state_cut_short(struct state_reader *r)
 bool state_charge(struct state_reader *r, size_t bytes)
 {
 	if (bytes > r->budget)
-		return state_refuse(r, "it asks for more memory than its length can be worth");
+		return state_refuse(r, "it needs more memory than its length allows");
 	r->budget -= bytes;
 	return true;
 }

@@ -295,7 +295,7 @@ static bool open_file(struct player *p, const char *path, int64_t *size, struct 
 	case RECORDING_GOOD:
 		return true;
 	case RECORDING_FOREIGN:
-		buf_addstr(err, "is no recording of redoubt");
+		buf_addstr(err, "is not a redoubt recording");
 		break;
 	case RECORDING_SHORT:
 		buf_addstr(err, got == 0 ? "is empty" : "is cut short: there is nothing to play");

@@ -472,7 +472,7 @@ static void hide_error(struct reply *r, char text[CREDENTIALS_HIDDEN_BYTES])
 
 	while (!kind && word < r->len && word < 24 && r->str[word] >= 'A' && r->str[word] <= 'Z')
 		word++;
-	text_format(text, CREDENTIALS_HIDDEN_BYTES, "%.*s (what the server says holds a password)",
+	text_format(text, CREDENTIALS_HIDDEN_BYTES, "%.*s (the reply contains a password)",
 		    kind ? (int)strlen(kind) : (int)word, kind ? kind : r->str);
 	r->str = text;
 	r->len = strlen(text);

@@ -378,7 +378,7 @@ static bool banner_check(struct reply_reader *r, const char *s, size_t len)
 	while (line < len && line < 80 && s[line] != '\r' && s[line] != '\n')
 		line++;
 	text_clean(clean, sizeof(clean), s, line);
-	snprintf(r->error, sizeof(r->error), "protocol error: not a Redis server, it says \"%s\"",
+	snprintf(r->error, sizeof(r->error), "protocol error: not a Redis server, it replied \"%s\"",
 		 clean);
 	return false;
 }

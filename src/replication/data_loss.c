@@ -100,9 +100,9 @@ static void write_text(const struct model *m, const char *age, struct data_loss 
 	if (has != NULL)
 		text_format(kept, sizeof(kept), "%s still has %lld: %s NOW",
 			    endpoint_format(&has->addr, addr), (long long)has->info.keys,
-			    out->at_master ? "copy its data away" : "fail over to it");
+			    out->at_master ? "back up its data" : "fail over to it");
 	else if (out->in_dump)
-		text_format(kept, sizeof(kept), "copy its dump.rdb away NOW, before the next save");
+		text_format(kept, sizeof(kept), "back up its dump.rdb NOW, before the next save");
 	else
 		text_format(kept, sizeof(kept), "no reachable replica has them: restore a backup");
 	const char *how = out->cause != LOSS_RESTART ? "new master did not have them"

@@ -50,7 +50,7 @@ void capture_note(struct model *m, struct node *n, const struct info_facts *f)
 		stranger->is_stranger = true;
 	m->changed |= TOPIC_HEALTH;
 	text_format(detail, sizeof(detail),
-		    "was master with %lld keys, and now follows the stranger %s",
+		    "was master with %lld keys, and now replicates from the foreign master %s",
 		    (long long)c->keys, endpoint_format(&f->master, addr));
 	model_node_event(m, EVENT_CAPTURED, n, detail);
 }

@@ -19,18 +19,18 @@
 	  "configuration epoch: the higher one wins")                                              \
 	X(AGREE_STATE, "flags", "flags", false, false, "s_down, o_down, a failover that it leads") \
 	X(AGREE_QUORUM, "quorum", "quorum", true, false,                                           \
-	  "Sentinels that must call the master down")                                              \
+	  "Sentinels that must report the master down")                                            \
 	X(AGREE_SENTINELS, "known_sentinels", "Sentinels", false, false,                           \
 	  "known, itself included; dead ones count for the majority")                              \
 	X(AGREE_REPLICAS, "known_replicas", "replicas", false, false, "known")                     \
 	X(AGREE_DOWN_AFTER, "down_after_ms", "down-after", true, false,                            \
-	  "how long the master must be silent until it calls it down")                             \
+	  "how long the master must be silent until it reports it down")                           \
 	X(AGREE_FAILOVER_TIMEOUT, "failover_timeout_ms", "failover-timeout", true, false,          \
 	  "limit of each phase; after a failed failover it waits twice as long")                   \
 	X(AGREE_PARALLEL_SYNCS, "parallel_syncs", "parallel-syncs", true, false,                   \
-	  "replicas that switch to a new master at once")                                          \
+	  "replicas that switch to a new master in parallel")                                      \
 	X(AGREE_VOTE, "voted_leader", "vote", false, false, "its last vote, and the epoch of it")  \
-	X(AGREE_TILT, "tilt", "TILT", false, false, "distrusts its clock and does not act")        \
+	X(AGREE_TILT, "tilt", "TILT", false, false, "in TILT mode: does not act")                  \
 	X(AGREE_VERSION, "version", "version", false, false, "of the server")
 
 enum agreement_field {

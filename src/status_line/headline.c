@@ -323,7 +323,7 @@ void headline_todo(const struct headline *h, const char *key_name, char *out, si
 			    h->key_does[0] ? h->key_does : "fail over");
 	else
 		text_format(out, size, "%s%s%s", h->todo, link,
-			    h->key_does[0] ? h->key_does : "fail over by hand");
+			    h->key_does[0] ? h->key_does : "fail over manually");
 }
 
 size_t headline_todo_forms(const struct headline *h, const char *key_name,

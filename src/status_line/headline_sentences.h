@@ -15,18 +15,19 @@
 WELL(ALL_WELL, .text = "{said}")
 WELL(MASTER_WELL, .brief = "clients can write. {master} is master")
 WELL(MASTER_GUARDED, .brief = "clients can write. {master} is master",
-     .more = "; if it fails, " NEXT " takes over")
+     .more = "; if it fails, " NEXT " is promoted")
 WELL(MASTERS_WELL, .text = "clients can write to all {count} {master|masters}")
 #define ARE_BACK "[{count} of {of} clients {is|are} back|clients may still be retrying]"
 WELL(CLIENTS_RETRY, .state = "RECOVERING", .text = ARE_BACK)
-WELL(MASTER_SERVES, .state = "RECOVERING", .brief = "{master} takes writes", .more = "; " ARE_BACK)
-WELL(MASTERS_SERVE, .state = "RECOVERING", .brief = "all masters take writes",
+WELL(MASTER_SERVES, .state = "RECOVERING", .brief = "{master} accepts writes",
+     .more = "; " ARE_BACK)
+WELL(MASTERS_SERVE, .state = "RECOVERING", .brief = "all masters accept writes",
      .more = "; " ARE_BACK)
 #define HAVE_LEFT ": {count} of {of} clients {has|have} left"
 WELL(QUIET, .state = "QUIET", .brief = "no write to {master} for {time}" HAVE_LEFT,
-     .todo = "if not meant, check them and their proxy")
+     .todo = "if unwanted, check them and their proxy")
 WELL(SOME_QUIET, .state = "QUIET", .brief = "no write to some masters for {time}" HAVE_LEFT,
-     .todo = "if not meant, check them and their proxy")
+     .todo = "if unwanted, check them and their proxy")
 WELL(CLUSTER_WELL, .text = "all keys are served by {count} {master|masters}")
 
 /* --- a change of master; {other} is the old master --- */
@@ -35,16 +36,16 @@ WELL(CLUSTER_WELL, .text = "all keys are served by {count} {master|masters}")
 #define OLD             "[{other}|?]"
 
 CHANGE(CHOOSING, .least = HEALTH_WARNING, .text = "of " OLD ": a replica is being chosen")
-CHANGE(CHANGING, .least = HEALTH_WARNING, .text = "[{node}|?] takes over from " OLD)
+CHANGE(CHANGING, .least = HEALTH_WARNING, .text = "[{node}|?] is replacing " OLD)
 WELL(CHANGED, .brief = "{master} is master (was " OLD ")",
      .text = "{master} is master since {said} (was " OLD ")")
 WELL(CHANGED_NOW, .brief = "{master} is master (was " OLD ")", .more = "; " ARE_BACK)
 WELL(SWITCHED_NOW, .brief = "{master} is master (was " OLD ")",
      .more = "[; {count} of {of} clients {has|have} reconnected]")
 WELL(CHANGED_BEFORE, .state = "RECOVERED", .least = HEALTH_WARNING,
-     .brief = "{master} took over; {node} is down",
-     .text = "{master} took over {time} ago; {node} is down")
-WELL(RESTARTED_BEFORE, .brief = "clients can write. {master} took over {time} ago",
+     .brief = "{master} was promoted; {node} is down",
+     .text = "{master} was promoted {time} ago; {node} is down")
+WELL(RESTARTED_BEFORE, .brief = "clients can write. {master} was promoted {time} ago",
      .more = "; {node} was restarted {said} ago")
 
 /* --- a master is down; {other} is the replica to be promoted --- */
@@ -54,22 +55,22 @@ WELL(RESTARTED_BEFORE, .brief = "clients can write. {master} took over {time} ag
 #define IS_DOWN  "[for {duration}: ]{master} is down"
 #define ARE_DOWN "[for {duration}: ]{count} masters are down"
 
-CHANGE(REPLACING, .least = HEALTH_CRITICAL, .text = "{master} is down, " NEXT " takes over",
+CHANGE(REPLACING, .least = HEALTH_CRITICAL, .text = "{master} is down, promoting " NEXT,
        .outage = "[no master for {duration}]")
 NO_MASTER(STUCK, "[for {duration}, and ]no automatic failover", ": {said}")
 NO_MASTER(DOWN, IS_DOWN, "[; {said}]")
 NO_MASTER(SENTINELS_ACT, IS_DOWN, ", the Sentinels are about to replace it")
-NO_MASTER(REPLICA_ACTS, IS_DOWN, ", " NEXT " is about to take over")
-NO_MASTER(REPLICAS_ACT, ARE_DOWN, ", replicas are about to take over")
-NO_MASTER(REPLICAS_WAIT, ARE_DOWN, ", and no replica takes over by itself")
-NO_MASTER(REPLICAS_NONE, ARE_DOWN, ", and no replica can take over")
-NO_MASTER(REPLICAS_SOME, ARE_DOWN, ", {needed} without a replica that can take over")
+NO_MASTER(REPLICA_ACTS, IS_DOWN, ", " NEXT " is about to be promoted")
+NO_MASTER(REPLICAS_ACT, ARE_DOWN, ", failovers are about to start")
+NO_MASTER(REPLICAS_WAIT, ARE_DOWN, ", and no replica is promoted automatically")
+NO_MASTER(REPLICAS_NONE, ARE_DOWN, ", and no replica can be promoted")
+NO_MASTER(REPLICAS_SOME, ARE_DOWN, ", {needed} without a promotable replica")
 
 /* --- redoubt seems to be the only one that has lost the master --- */
 
 #define NO_ANSWER(id, ...) LINE(id, .state = "NO ANSWER", .least = HEALTH_CRITICAL, __VA_ARGS__)
 #define FROM               "from master {node}{for}"
-#define STILL              "{node} stands still{for}; after {left} the Sentinels replace it"
+#define STILL              "{node} stalled{for}; after {left} the Sentinels replace it"
 
 NO_ANSWER(LOST, .brief = FROM, .more = ": {reason}")
 NO_ANSWER(LOST_HERE, .brief = FROM ", but others reach it", .more = ": {reason}",
@@ -91,9 +92,9 @@ NO_ANSWER(HELD_UP, .brief = FROM, .more = ", likely because of {said}")
 #define SLOTS "[: {count} {slot has|slots have} no master]"
 
 CLUSTER(CLUSTER_DOWN, "", SLOTS)
-CLUSTER(CLUSTER_MENDS, SLOTS, "; a replica is about to take over")
+CLUSTER(CLUSTER_MENDS, SLOTS, "; a failover is about to start")
 CLUSTER(CLUSTER_GONE, ": no answer from {count} of {of} servers", "{said}")
 LINE(MANY_GONE, .state = "NO ANSWER", .least = HEALTH_WARNING,
      .brief = "from {count} of {of} servers{said}{for}", .more = "[: {needed} of them are masters]",
-     .todo = "look at their network and hosts")
+     .todo = "check their network and hosts")
 LINE(SEVERAL_DOWN, .text = "{count} servers are down{for}", .todo = "{said}")

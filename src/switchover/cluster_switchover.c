@@ -145,7 +145,7 @@ static void say_commands(struct action *a, const struct node *master)
 	}
 	sheet_line_add(&a->sheet, HEALTH_OK, "before it",
 		       "%s  CLIENT LIST, CLIENT PAUSE 1000 WRITE, and CLIENT KILL ID of each "
-		       "blocked client (%s now), so that it asks the new master",
+		       "blocked client (%s now), so that it retries on the new master",
 		       addr, units_count(master->info.blocked_clients, blocked));
 	sheet_line_add(&a->sheet, HEALTH_OK, "after it",
 		       "%s  CLIENT UNPAUSE, and CLIENT KILL ID of each client with SSUBSCRIBE",
@@ -162,7 +162,7 @@ static void say_cost(struct action *a, const struct node *master, const char *wh
 	sheet_line_add(&a->sheet, health, "clients", "%s",
 		       redirects
 			   ? "some libraries hear nothing more after SSUBSCRIBE"
-			   : "whoever is blocked (BLPOP, XREADGROUP, WAIT) is told UNBLOCKED, "
+			   : "a blocked client (BLPOP, XREADGROUP, WAIT) gets the error UNBLOCKED, "
 			     "which some libraries never recover from");
 	sheet_line_add(&a->sheet, health, "", "%s", why);
 }
@@ -212,7 +212,7 @@ static void say_closed(struct action *a, const struct clients_to_close *c, const
 {
 	if (c->sent > 0)
 		sheet_line_add(&a->sheet, HEALTH_OK, "clients",
-			       "%zu %s disconnected, so that they ask the new master", c->sent,
+			       "%zu %s disconnected, so that they retry on the new master", c->sent,
 			       whom);
 	if (c->left_out > 0)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "", "%zu more %s", c->left_out, others);
@@ -224,7 +224,7 @@ void cluster_switchover_describe_result(struct action *a)
 
 	if (!v)
 		return;
-	say_closed(a, &v->blocked, "blocked ones", "were told UNBLOCKED");
+	say_closed(a, &v->blocked, "blocked ones", "got the error UNBLOCKED");
 	say_closed(a, &v->listeners, "with SSUBSCRIBE", "may hear nothing more");
 }
 
@@ -365,7 +365,7 @@ static bool hand_over(struct action *a, const struct model *m, int64_t now_ms,
 		return false;
 	if (!new || (old && node_says_replica(old))) {
 		steps_abort(a, now_ms,
-			    new ? "not sent: somebody else has moved it meanwhile"
+			    new ? "not sent: another failover happened meanwhile"
 				: "not sent: the replica is gone");
 		return false;
 	}
@@ -454,10 +454,11 @@ bool cluster_switchover_stop(struct action *a, int64_t now_ms)
 
 	if (!v || v->run.step < MOVE_HAND_OVER || (v->run.step == MOVE_HAND_OVER && v->sent == 0)) {
 		if (v && v->run.paused_ms != 0)
-			steps_abort(a, now_ms, "not sent: stopped before the replica was asked");
+			steps_abort(a, now_ms,
+				    "not sent: stopped before the replica got the command");
 		else
 			action_end(a, ACTION_FAILED,
-				   "not sent: stopped before the replica was asked");
+				   "not sent: stopped before the replica got the command");
 	}
 	return !action_is_over(a) && !cluster_switchover_is_done(a);
 }

@@ -114,7 +114,7 @@ static void on_io(struct ev_loop *loop, ev_io *w, int events)
 	ssize_t moved = events & EV_WRITE ? send_job(g) : read_reply(g);
 
 	if (moved == 0 || (moved < 0 && errno != EAGAIN && errno != EINTR)) {
-		report_failure(g, "it ended at once");
+		report_failure(g, "it exited immediately");
 	} else if (g->reply_read == sizeof(g->reply)) {
 		ev_io_stop(loop, &g->io);
 		ev_timer_stop(loop, &g->late);

@@ -78,7 +78,7 @@ void sentinel_switchover_describe(struct action *a, const struct model *m)
 		       (double)a->effect.pause_ms / 1000., (double)s->run.limit_ms / 1000.);
 	brief_fence(a, m);
 	sheet_line_add(&a->sheet, HEALTH_OK, "clients",
-		       "see one closed connection, and ask the Sentinels again");
+		       "see one closed connection, and query the Sentinels again");
 	sheet_line_add(&a->sheet, HEALTH_OK, "start", "within 10 s; writes continue until then");
 	first = a->sheet.line_count;
 	say_priorities(a, m, false);
@@ -114,16 +114,17 @@ static const char *const stage_words[STEPS_MAX] = {
     [SWITCH_PAUSE] = "writes paused",
     [SWITCH_DRAIN] = "replicas have every write",
     [SWITCH_ARM] = "old master is safe without redoubt",
-    [SWITCH_ASK] = "Sentinel asked",
+    [SWITCH_ASK] = "failover requested",
     [SWITCH_PROMOTION] = "replica promoted",
-    [SWITCH_RECALL] = "no replica promoted, telling the Sentinel to give up",
-    [SWITCH_ASK_OTHER] = "the Sentinel does not answer, asking another one",
+    [SWITCH_RECALL] = "no replica promoted, making the Sentinel abort",
+    [SWITCH_ASK_OTHER] = "the Sentinel does not answer, trying another one",
     [SWITCH_FREEZE] = "old master is read-only",
     [SWITCH_NAMED] = "Sentinels name the new master",
-    [SWITCH_STEP_DOWN] = "old master follows the new one, its clients' connections are closed",
+    [SWITCH_STEP_DOWN] =
+	"old master replicates from the new one, its clients' connections are closed",
     [SWITCH_RELEASE] = "writes go on",
     [SWITCH_SEND_AWAY] = "old connections closed",
-    [SWITCH_WRITE] = "old master's file says replica",
+    [SWITCH_WRITE] = "old master's file has the replica role",
     [SWITCH_HOLD] = "old master demoted by the Sentinels",
 };
 
@@ -218,10 +219,11 @@ void sentinel_switchover_describe_progress(struct action *a, const struct model 
 		    "there: %s",
 		    s->unwritten);
 	if (s->asked_ms != 0 && !s->ordered)
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "clients",
-			       "were told READONLY while they waited: on each data node redoubt "
-			       "needs " SWITCHOVER_QUIET_PERMISSIONS " (%s)",
-			       a->order.why);
+		sheet_line_add(
+		    &a->sheet, HEALTH_WARNING, "clients",
+		    "got the error READONLY while they waited: on each data node redoubt "
+		    "needs " SWITCHOVER_QUIET_PERMISSIONS " (%s)",
+		    a->order.why);
 	client_impact_describe(a, m);
 	say_steps(a);
 	if (sentinel_switchover_holds_writes(s))

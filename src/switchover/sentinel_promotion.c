@@ -207,7 +207,7 @@ static void give_up_in_doubt(struct action *a, const struct model *m, uint32_t s
 		return;
 	}
 	steps_abort(a, now_ms,
-		    "no replica was promoted in time, and the old master takes writes "
+		    "no replica was promoted in time, and the old master accepts writes "
 		    "again. THEY WILL BE LOST if "
 		    "Sentinel %s still promotes one",
 		    steps_addr(m, sentinel_id, addr));
@@ -224,7 +224,7 @@ static void give_up(struct action *a, const struct model *m, const struct group 
 		give_up_in_doubt(a, m, s->hung_id, now_ms);
 	else if (is_dead(model_node(m, s->sentinel_id), now_ms))
 		steps_abort(a, now_ms,
-			    "the Sentinel that was asked died before a replica was promoted");
+			    "the Sentinel that got the command died before a replica was promoted");
 	else
 		steps_abort(a, now_ms, "the Sentinel gave up: %s",
 			    abort_cause_text(aborted ? f->abort_cause : ABORT_NO_PROMOTION));

@@ -39,7 +39,7 @@ bool sentinel_switchover_possible(const struct model *m, const struct group *g, 
 	if (!answers(master) || !node_says_master(master))
 		snprintf(why, size, "the master does not answer");
 	else if (master->info.loading == 1)
-		snprintf(why, size, "the master loads its data, and takes no writes");
+		snprintf(why, size, "the master loads its data, and accepts no writes");
 	else if (!node_version_from(master, 6, 2))
 		snprintf(why, size, "writes can be paused from Redis 6.2 on, the master runs %s",
 			 master->info.version);
@@ -200,10 +200,11 @@ bool sentinel_switchover_stop(struct action *a, int64_t now_ms)
 	struct sentinel_switchover *s = a->plan;
 
 	if (s->run.step <= SWITCH_ARM)
-		steps_abort(a, now_ms,
-			    s->run.step < SWITCH_PAUSE
-				? "nothing was changed: stopped before writes were paused"
-				: "nothing was changed: stopped before the Sentinel was asked");
+		steps_abort(
+		    a, now_ms,
+		    s->run.step < SWITCH_PAUSE
+			? "nothing was changed: stopped before writes were paused"
+			: "nothing was changed: stopped before the Sentinel got the command");
 	if (s->run.step == SWITCH_TIDY && s->run.why[0] != '\0' &&
 	    sentinel_switchover_is_restored(s))
 		action_end(a, ACTION_FAILED, "%s", s->run.why);

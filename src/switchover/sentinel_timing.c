@@ -84,7 +84,7 @@ static void wait_for_current_role(struct action *a, const struct model *m,
 	s->outdated_ms = now_ms;
 	if (now_ms - s->run.since_ms > OUTDATED_MS)
 		steps_abort(a, now_ms,
-			    "nothing was changed: Sentinel %s still takes %s for a master, and "
+			    "nothing was changed: Sentinel %s still lists %s as a master, and "
 			    "could undo its promotion",
 			    steps_addr(m, listed->sentinel_id, sentinel),
 			    steps_addr(m, listed->node_id, replica));
@@ -120,6 +120,6 @@ void sentinel_timing_wait(struct action *a, const struct model *m, const struct 
 		return;
 	}
 	snprintf(a->sheet.outcome, sizeof(a->sheet.outcome),
-		 "waiting up to 10 s for the moment at which writes wait shortest; nothing is held "
-		 "yet");
+		 "waiting up to 10 s for the shortest write pause; writes continue until "
+		 "then");
 }

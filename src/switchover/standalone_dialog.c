@@ -33,12 +33,12 @@ static void say_others(struct action *a, const struct model *m, const struct end
 			steps_describe_command(a, m, &c, "");
 		else
 			sheet_line_add(&a->sheet, HEALTH_WARNING, "",
-				       "%s does not answer: it must be told later",
+				       "%s does not answer: reconfigure it later",
 				       endpoint_format(&n->addr, addr));
 	}
 	if (t->more > 0)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "",
-			       "%zu more replicas must be told by hand", t->more);
+			       "%zu more replicas must be reconfigured manually", t->more);
 }
 
 static void say_loss(struct action *a, const struct standalone_switchover *t)
@@ -126,8 +126,9 @@ static void say_dead(struct action *a, const struct model *m, const struct group
 
 static void say_orphaned(struct action *a)
 {
-	sheet_detail_add(&a->sheet, HEALTH_OK, "lost",
-			 "nothing: the others still follow it, and have no more than it has");
+	sheet_detail_add(
+	    &a->sheet, HEALTH_OK, "lost",
+	    "nothing: the others still replicate from it, and have no more than it has");
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "another?",
 		       "if a node that is not listed here has become master, press Esc: this one "
 		       "would be a second master");
@@ -175,13 +176,13 @@ void standalone_switchover_describe(struct action *a, const struct model *m, int
 /* --- as it happens ---------------------------------------------------------------------------- */
 
 static const char *const step_words[STEPS_MAX] = {
-    [TAKE_CHECK] = "asked again: no replica hears from the master",
+    [TAKE_CHECK] = "checked again: no replica hears from the master",
     [TAKE_LEVEL] = "replica nearly level",
     [TAKE_HAND_OVER] = "master hands over",
     [TAKE_PAUSE] = "writes paused",
     [TAKE_DRAIN] = "replica has every write",
-    [TAKE_FREEZE] = "old master follows it, its clients were sent away",
-    [TAKE_PROMOTE] = "replica asked to become master",
+    [TAKE_FREEZE] = "old master replicates from it, its clients were disconnected",
+    [TAKE_PROMOTE] = "promotion sent to the replica",
     [TAKE_MASTER] = "it is master",
     [TAKE_RELEASE] = "pause ended",
 };
@@ -235,11 +236,11 @@ static void say_other(struct action *a, const struct model *m, const struct stan
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "to do", "type at %s: %s", addr,
 			       follow_text(t, m, text));
 	if (o->linked_ms != 0) {
-		action_step(a, o->linked_ms, "%s follows it", addr);
-		sheet_line_add(&a->sheet, HEALTH_OK, "", "%5lld ms  %s follows it",
+		action_step(a, o->linked_ms, "%s replicates from it", addr);
+		sheet_line_add(&a->sheet, HEALTH_OK, "", "%5lld ms  %s replicates from it",
 			       (long long)(o->linked_ms - a->sent_ms), addr);
 	} else if (o->refused) {
-		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "", "%s does not follow: %s", addr,
+		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "", "%s does not replicate: %s", addr,
 			       o->why);
 	} else if (!n || n->link.state != LINK_UP) {
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "", "%s does not answer", addr);
@@ -282,7 +283,7 @@ static void writes_text(struct action *a, const struct model *m, char *out, size
 	if (t->way == METHOD_ORPHANED)
 		snprintf(out, size, "nothing was lost");
 	else if (t->way == METHOD_EMPTIED)
-		snprintf(out, size, "the data is saved, and what the empty master took is LOST");
+		snprintf(out, size, "the data is saved, and writes to the empty master are LOST");
 	else if (t->way != METHOD_DEAD) {
 		waited_text(a, m, waited, sizeof(waited));
 		steps_format_loss(a, m, out, size);
@@ -334,7 +335,8 @@ static void end(struct action *a, const struct model *m)
 	}
 	writes_text(a, m, writes, sizeof(writes));
 	if (of > 0)
-		snprintf(others, sizeof(others), ", %zu of %zu others follow it", linked, of);
+		snprintf(others, sizeof(others), ", %zu of %zu others replicate from it", linked,
+			 of);
 	todo_text(t, m, todo, sizeof(todo));
 	action_end(
 	    a, a->claim == CLAIM_NOT_PROVED ? ACTION_UNKNOWN : ACTION_VERIFIED,

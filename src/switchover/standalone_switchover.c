@@ -123,7 +123,7 @@ static void wait_for_master(struct action *a, const struct model *m, int64_t now
 	} else if (now_ms - t->run.since_ms > limit_ms && t->way == METHOD_PAUSE) {
 		steps_abort(
 		    a, now_ms,
-		    "the replica did not answer, and the old master takes writes again. Check "
+		    "the replica did not answer, and the old master accepts writes again. Check "
 		    "that the replica "
 		    "is not master as well");
 	} else if (now_ms - t->run.since_ms > limit_ms) {
@@ -293,7 +293,7 @@ bool standalone_switchover_next(struct action *a, const struct model *m, int64_t
 	if (!action_is_over(a) && t->run.step != TAKE_END && is_pointless(t))
 		steps_abort(a, now_ms,
 			    t->run.frozen
-				? "the replica is gone, and the old master takes writes again"
+				? "the replica is gone, and the old master accepts writes again"
 				: "nothing was changed: the replica is gone");
 	if (pause_ran_out(t, now_ms))
 		steps_abort(a, now_ms,
@@ -398,7 +398,7 @@ static void unpause_answered(struct action *a, enum answer answer, int64_t now_m
 
 	if (result == UNPAUSE_OVER)
 		action_end(a, ACTION_FAILED, "%s%s", r->why,
-			   r->paused_ms == 0 ? ": the pause was ended, and it takes writes again"
+			   r->paused_ms == 0 ? ": the pause was ended, and it accepts writes again"
 					     : "");
 	else if (result == UNPAUSE_UNKNOWN)
 		action_end(a, ACTION_UNKNOWN,

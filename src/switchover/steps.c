@@ -179,9 +179,9 @@ void steps_wait_for_catch_up(struct action *a, const struct model *m, const stru
 		endpoint_format(&n->addr, addr);
 	units_bytes(n ? lag_bytes_since(m, n, r->since_ms) : FACT_UNKNOWN, behind);
 	if (now_ms - r->since_ms > STEPS_CATCH_UP_MS)
-		steps_abort(a, now_ms, "nothing was changed: %s is %s behind", addr, behind);
+		steps_abort(a, now_ms, "nothing was changed: %s lags by %s", addr, behind);
 	else
-		text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "waiting for %s, %s behind",
+		text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "waiting for %s, lag %s",
 			    addr, behind);
 }
 

@@ -27,9 +27,9 @@ static void picture_done(const char *path, int error, void *owner)
 	app->report_save = NULL;
 	full_path(path, name, sizeof(name));
 	if (error == 0)
-		app_notice(app, HEALTH_OK, "picture saved: %s", name);
+		app_notice(app, HEALTH_OK, "screenshot saved: %s", name);
 	else
-		app_notice(app, HEALTH_WARNING, "no picture, %s: %s", name, strerror(error));
+		app_notice(app, HEALTH_WARNING, "no screenshot, %s: %s", name, strerror(error));
 }
 
 /* A `:` line that asks for it is still on the screen: the next frame is without. */
@@ -38,7 +38,7 @@ void ui_want_picture(struct ui *ui, const char *path)
 	if (ui->app->report_save) {
 		app_notice(ui->app, HEALTH_WARNING, "a file is being written already");
 	} else if (!ui_expand_home(path, ui->picture_path, sizeof(ui->picture_path))) {
-		app_notice(ui->app, HEALTH_WARNING, "no picture: %s", strerror(ENAMETOOLONG));
+		app_notice(ui->app, HEALTH_WARNING, "no screenshot: %s", strerror(ENAMETOOLONG));
 	} else {
 		ui->picture_due = true;
 	}

@@ -65,7 +65,7 @@ bool ui_disconnect(struct ui *ui, const char *argument, struct buf *err)
 	struct action_context on = ui_aim_within(ui, &action_disconnect);
 
 	if (strlen(argument) >= CLIENT_NAME_BYTES) {
-		buf_addstr(err, "that name is too long: select the client on the screen Load");
+		buf_addstr(err, "that name is too long: select the client on the Load screen");
 		return false;
 	}
 	if (argument[0]) {

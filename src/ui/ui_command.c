@@ -126,7 +126,7 @@ static void refresh(struct ui *ui, enum command cmd)
 	if (ui->app->watch != NULL)
 		watch_poll_now(ui->app->watch);
 	else
-		app_notice(ui->app, HEALTH_UNKNOWN, "a replay: no server is asked");
+		app_notice(ui->app, HEALTH_UNKNOWN, "a replay: no server is polled");
 }
 
 static void move_deployment(struct ui *ui, enum command cmd)

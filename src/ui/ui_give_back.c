@@ -106,7 +106,7 @@ static void confirm(struct ui *ui)
 		    s->outcome, sizeof(s->outcome),
 		    "Not sent: Enter arrived together with the name (pasted?); press Enter again");
 	} else if (strcmp(ui->typed.text, s->confirm) != 0) {
-		text_format(s->outcome, sizeof(s->outcome), "Not sent: that is another name");
+		text_format(s->outcome, sizeof(s->outcome), "Not sent: the name does not match");
 		prompt_clear(&ui->typed);
 	} else if (!give_back_start(ui->app)) {
 		text_format(s->outcome, sizeof(s->outcome), "Not sent: %s",

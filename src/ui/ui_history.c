@@ -386,7 +386,7 @@ static void say_gap(struct ui *ui, int64_t wall_ms)
 
 	if (wall_ms / 1000 <= ui->past->ended_s + 1)
 		return;
-	app_notice(ui->app, HEALTH_UNKNOWN, "nobody watched at %s: this is %s",
+	app_notice(ui->app, HEALTH_UNKNOWN, "nothing was recorded at %s: this is %s",
 		   clock_format_hms(wall_ms, asked), clock_format_hms(shown_wall_ms(ui), shown));
 }
 

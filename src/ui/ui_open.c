@@ -66,7 +66,7 @@ static void say_nothing_to_open(struct ui *ui)
 	const struct view *v = ui_focused_view(ui);
 
 	if (ui->current == SCREEN_NODE)
-		app_notice(ui->app, HEALTH_UNKNOWN, "this is all about it; Esc goes back");
+		app_notice(ui->app, HEALTH_UNKNOWN, "no further details; Esc goes back");
 	else if (v->filter[0] && v->list.count == 0)
 		app_notice(ui->app, HEALTH_UNKNOWN, "nothing matches the filter; Esc drops it");
 	else if (v->list.count == 0)

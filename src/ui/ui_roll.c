@@ -193,7 +193,7 @@ static void open_move(struct ui *ui, const struct action_context *on)
 	ui_open_sheet(ui, &action_failover, on, false);
 	if (!ui->sheet || ui->sheet->stage != ACTION_NONE || !ui->sheet->loses_writes)
 		return;
-	app_notice(ui->app, HEALTH_WARNING, "no move without lost writes is possible%s%s",
+	app_notice(ui->app, HEALTH_WARNING, "no switchover is possible without data loss%s%s",
 		   ui->sheet->instead[0] ? ": " : "", ui->sheet->instead);
 	ui_leave_sheet(ui);
 }

@@ -264,6 +264,6 @@ void ui_sheet_key(struct ui *ui, uint32_t key)
 		app_action_send(ui->app, ui->sheet);
 		return;
 	}
-	snprintf(sheet->outcome, sizeof(sheet->outcome), "not sent: that is another name");
+	snprintf(sheet->outcome, sizeof(sheet->outcome), "not sent: the name does not match");
 	prompt_clear(&ui->typed);
 }

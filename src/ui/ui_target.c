@@ -125,7 +125,7 @@ void ui_aim_tell(const struct ui *ui, struct sheet *sheet)
 	    ui->sheet->stage != ACTION_NONE || sheet->line_count == SHEET_LINES_MAX)
 		return;
 	memmove(first + 1, first, sheet->line_count++ * sizeof(*first));
-	*first = (struct sheet_line){.health = HEALTH_WARNING, .label = "line 2"};
+	*first = (struct sheet_line){.health = HEALTH_WARNING, .label = "status"};
 	text_format(first->text, sizeof(first->text),
 		    "this is for %s, which needs help. For your selection, %s, type :failover",
 		    g->name, selected->name);

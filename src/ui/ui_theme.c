@@ -248,5 +248,5 @@ void ui_theme_draw(struct ui *ui, const struct pane *whole)
 	if (p->err.len > 0)
 		pane_text(&in, rows + 2, 1, -1, STYLE_CRITICAL, short_error(buf_str(&p->err)));
 	else
-		pane_text(&in, rows + 2, 1, -1, STYLE_KEY_LABEL, "Enter keeps  Esc puts back");
+		pane_text(&in, rows + 2, 1, -1, STYLE_KEY_LABEL, "Enter keeps  Esc reverts");
 }

@@ -191,7 +191,7 @@ refused_without() {
 	check "$1 is missing: the sheet is blocked" wait_for 90 "such a sheet" sheet_is_blocked "$1"
 	check "$1 is missing: it says at which server" wait_dialog "$(literal "$1") at 127"
 	leave_sheet
-	check "$1 is missing: readiness says so" wait_screen "by hand.*$(literal "$1")"
+	check "$1 is missing: readiness says so" wait_screen "manual failover.*$(literal "$1")"
 	equal "$1 is missing: nothing was sent" "$before" "$(times_sent failover)"
 	screen_stop
 }

@@ -218,7 +218,7 @@ if server_has 700; then
 	check "flushconfig: all three say that it is written" \
 		action_ends flushconfig verified '3 of 3'
 else
-	check "flushconfig: an OK proves nothing" wait_screen 'OK from 3 of 3, but 3 of them say so even when it failed'
+	check "flushconfig: an OK proves nothing" wait_screen 'OK from 3 of 3, but 3 of them answer OK even if it failed'
 fi
 wait_check 60 "flushconfig: the file that was lost is there again" grep -q 'sentinel monitor mymaster' "$WORK/${S[0]}/node.conf"
 leave_sheet
@@ -294,7 +294,7 @@ check "and the Sentinel" wait_screen "forgotten +127.0.0.1:$GHOST_SENTINEL"
 leave_sheet
 type_line "node $GHOST_SENTINEL"
 check "over the ghost the menu opens" opens_menu
-check "it has the clean-up" menu_to 'Clear the ghost'
+check "it has the clean-up" menu_to 'Clear the stale entry'
 screen_keys Enter
 for port in "${S[@]}"; do
 	others=$M

@@ -96,7 +96,7 @@ check "who may only fail over moves it back" move "$HEIR" "$A" --user operator -
 if [[ $("$REDIS_SERVER" --version) == *alkey* ]] && server_has 900; then
 	skip "Valkey 9 redirects whoever is blocked"
 else
-	check "with a warning of what clients see" grep -q 'told UNBLOCKED' "$WORK/steps"
+	check "with a warning of what clients see" grep -q 'the error UNBLOCKED' "$WORK/steps"
 fi
 feed "$A"
 finish

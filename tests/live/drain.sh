@@ -159,7 +159,7 @@ if [ "${PLAY:-}" ]; then # to try it by hand
 fi
 
 # The words of the dialog that this test waits for. No JSON has its results.
-TO_MOVE='to move' ALL_MOVED='4 of 4 ' MAY_REBOOT='can reboot' NOT_BACK='is not back' IS_BACK='is back'
+TO_MOVE='to switch' ALL_MOVED='4 of 4 ' MAY_REBOOT='can reboot' NOT_BACK='is not back' IS_BACK='is back'
 
 ready() {
 	local port

@@ -347,7 +347,7 @@ check "it comes to an end that is so" action_ends failover 'verified|failed'
 check "a failure changed nothing" eval \
 	'action_event failover verified || action_event failover failed "(nothing happened|undone)"'
 if action_event failover failed 'nothing happened' >/dev/null; then
-	check "nothing happened: by whose word" action_event failover failed '2 of 2 .*that was asked is down'
+	check "nothing happened: by whose word" action_event failover failed '2 of 2 .*that got the command is down'
 	wait_equal 60 "and so it is" "127.0.0.1:$master" \
 		sentinel_master "$(printf '%s\n' "${S[@]}" | grep -vx "$asked" | head -n 1)"
 fi

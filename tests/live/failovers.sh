@@ -284,7 +284,7 @@ names_one() {
 }
 
 no_forecast_why() {
-	jq -r '.deployments[0].masters[0].forecast | "by hand: \(.manual.why); crash: \(.why)"' "$WORK/before.json"
+	jq -r '.deployments[0].masters[0].forecast | "manually: \(.manual.why); crash: \(.why)"' "$WORK/before.json"
 }
 
 is_taken() {

@@ -170,5 +170,5 @@ end
 gap
 kill_node "$OLD"
 wait_equal 30 "and a lower bound after a crash" partly report .state
-check "the text says so" eval 'redoubt --lost-writes | grep -q "at least .* gone for good"'
+check "the text says so" eval 'redoubt --lost-writes | grep -q "at least .* permanently lost"'
 finish

@@ -190,7 +190,7 @@ older_replica() {
 no_way_back() {
 	plain_set
 	move_to_newer "$REDIS_8"
-	before 1 "no way back" "$H:$M" --to 8
+	before 1 "no rollback" "$H:$M" --to 8
 	upgrade "$M" "$REDIS_8"
 	before 2 "cannot load the data of Redis 8" "$H:$B" --to 7.0
 	after "cannot load the data of Redis 8" --roll --to 7.0

@@ -117,7 +117,7 @@ screen_keys p
 check "p says where the picture is" wait_screen "$WORK/cwd/redoubt-mymaster-[0-9TZ]*.svg" 60
 check "it shows the screen, to its owner alone" picture
 type_line "picture here.svg"
-check ":picture takes a name" wait_screen "picture saved: $WORK/cwd/here.svg" 60
+check ":picture takes a name" wait_screen "screenshot saved: $WORK/cwd/here.svg" 60
 cp here.svg before.svg
 type_line "picture here.svg"
 check "and overwrites none" wait_screen "here-2.svg" 60

@@ -238,7 +238,7 @@ echo "precious" >"$WORK/precious"
 redoubt --once --record "$WORK/precious" "127.0.0.1:${PORTS[0]}" >/dev/null 2>"$WORK/err"
 equal "a file that is no recording is refused" "74 precious" "$? $(cat "$WORK/precious")"
 replay "$WORK/precious" --once >/dev/null 2>"$WORK/err"
-equal "and is not replayed" "64 is no recording" "$? $(grep -o 'is no recording' "$WORK/err")"
+equal "and is not replayed" "64 is not a redoubt recording" "$? $(grep -o 'is not a redoubt recording' "$WORK/err")"
 
 # usage ARGS: 64 and one line that names the option.
 usage() {

@@ -238,7 +238,7 @@ check "and back" wait_screen "${NODE:-none}" 60
 screen_keys Escape 1 f
 check "no action is possible" wait_screen "$REFUSED_IN_REPLAY" 60
 screen_keys r
-check "nothing is asked" wait_screen 'a replay: no server is asked' 60
+check "nothing is asked" wait_screen 'a replay: no server is polled' 60
 screen_keys ":write $WORK/report.md" Enter
 check "a report is written" wait_screen 'report written: .*report.md' 60
 wait_check 60 "and names the recording" grep -q 'incident.rec' "$WORK/report.md"

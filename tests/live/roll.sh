@@ -94,7 +94,7 @@ restart() {
 confirm() {
 	local name
 	screen_keys Enter
-	wait_screen 'to go ahead|Cannot be done|no next step now|no move without' 30 || return
+	wait_screen 'to go ahead|Cannot be done|no next step now|no switchover is possible' 30 || return
 	if screen_has 'no next step now'; then
 		screen_text | sed 's/^/# /'
 		note_retry "the step was withdrawn: $DID"
@@ -114,11 +114,11 @@ take_step() {
 	local screen host
 	screen=$(screen_text)
 	[ -z "${ROLL_SHOW:-}" ] || echo "$screen"
-	DID=$(grep -Eo 'now +(restart|reboot) [^ ]+|now +Enter (moves master|writes the file of) [^ ]+' <<<"$screen")
+	DID=$(grep -Eo 'now +(restart|reboot) [^ ]+|now +Enter (switches master|writes the file of) [^ ]+' <<<"$screen")
 	[[ $DID != *restart* ]] || ! grep -Eq '→ [^ ]+ +Sentinel' <<<"$screen" || grep -q "keep  *the Sentinel's file" <<<"$screen" ||
 		fail "a Sentinel's step says that its file must stay" "$screen"
 	case $DID in
-	*"Enter moves"*) confirm && { [ "$DID" = "$NOTHING" ] || MOVES=$((MOVES + 1)); } ;;
+	*"Enter switches"*) confirm && { [ "$DID" = "$NOTHING" ] || MOVES=$((MOVES + 1)); } ;;
 	*Enter*) confirm ;;
 	*reboot*)
 		host=${DID##* }

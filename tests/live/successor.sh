@@ -11,7 +11,7 @@ server_has 602 || skip_all "a master hands over from Redis 6.2 on"
 
 KEYS=20000
 # No field says in which way a replica is worse, so these words are matched, besides addresses and names of settings.
-REFUSES='would refuse' EVICTS='throw away'
+REFUSES='would refuse' EVICTS='would evict'
 A=127.0.0.1 B=127.0.0.2
 free_ports 15
 PLAIN=("${PORTS[@]:0:2}") DATA=("${PORTS[@]:2:3}") S=("${PORTS[@]:5:3}") SHARDS=("${PORTS[@]:8:6}")

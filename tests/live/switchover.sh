@@ -15,7 +15,7 @@ server_has 602 || skip_all "writes can be paused from Redis 6.2 on"
 build_tool judge
 
 ROUNDS=${SWITCHOVER_ROUNDS:-1}
-KILLS=${SWITCHOVER_KILLS-replica-priority set|Sentinel asked} # empty: never
+KILLS=${SWITCHOVER_KILLS-replica-priority set|failover requested} # empty: never
 STILL=() # how long writes stood still, in ms, each round
 # shellcheck source=switchover/set.sh
 . "$SRC/tests/live/switchover/set.sh"
@@ -64,7 +64,7 @@ for ((round = 1; round <= ROUNDS; round++)); do
 	still=$(stood_still)
 	STILL+=("$still")
 	[ "$still" -le 1500 ] || sed 's/^/# /' "$WORK/steps"
-	equal "round $round: the old master writes its file once" 1 "$(grep -c 'file says replica\|CONFIG REWRITE' "$WORK/steps")"
+	equal "round $round: the old master writes its file once" 1 "$(grep -c 'file has the replica role\|CONFIG REWRITE' "$WORK/steps")"
 	if [ "$status" = 0 ] && wait_for 60 "the Sentinels name it" is_master "$CHOSEN" && nothing_lost &&
 		wait_for 60 "every priority is as before" priorities_are_back; then
 		pass "round $round: $CHOSEN is master, writes stood still for $still ms"

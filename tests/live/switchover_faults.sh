@@ -21,7 +21,7 @@ ALL='replica_hangs replica_hangs_late replica_hangs_for_long replica_hangs_befor
 	master_hangs master_hangs_before master_dies master_dies_before
 	second_operator_first second_operator second_operator_late second_operator_back unpaused redoubt_hangs chosen_while_busy removed killed'
 TIMEOUT_MS=${SWITCHOVER_TIMEOUT:-180000}
-KILLS=${SWITCHOVER_KILLS:-the right moment|writes paused|replicas have every write|Sentinel asked|replica promoted|Sentinels name the new master|old master follows the new one|writes go on}
+KILLS=${SWITCHOVER_KILLS:-the right moment|writes paused|replicas have every write|failover requested|replica promoted|Sentinels name the new master|old master replicates from the new one|writes go on}
 # shellcheck source=switchover/set.sh
 . "$SRC/tests/live/switchover/set.sh"
 
@@ -221,7 +221,7 @@ lost_nothing() {
 # --- what fails -------------------------------------------------------------------------------------
 
 stage_replica_hangs() {
-	strike 'Sentinel asked' chosen_hangs chosen_was_promoted
+	strike 'failover requested' chosen_hangs chosen_was_promoted
 	end
 	# Long enough for writes that would be lost if it were promoted now.
 	wait_for 60 "writes go on" takes_writes
@@ -242,7 +242,7 @@ stage_replica_hangs_late() {
 
 # redoubt may not make the Sentinel give up. The fence stays, since the replica is promoted whenever it wakes up.
 stage_replica_hangs_for_long() {
-	begin 'Sentinel asked'
+	begin 'failover requested'
 	scli "$asked" acl setuser default '-sentinel|set' >/dev/null
 	pause_node "$CHOSEN"
 	end
@@ -263,7 +263,7 @@ stage_replica_hangs_before() {
 }
 
 stage_replica_dies() {
-	begin 'Sentinel asked'
+	begin 'failover requested'
 	kill_node "$CHOSEN"
 	end
 	restart_node "$CHOSEN"
@@ -272,7 +272,7 @@ stage_replica_dies() {
 }
 
 stage_sentinel_dies() {
-	begin 'Sentinel asked'
+	begin 'failover requested'
 	kill_node "$asked"
 	end
 	restart_node "$asked" --sentinel
@@ -290,7 +290,7 @@ stage_sentinel_dies_late() {
 }
 
 stage_sentinel_hangs() {
-	begin 'Sentinel asked'
+	begin 'failover requested'
 	pause_node "$asked"
 	end
 	resume_node "$asked"
@@ -298,7 +298,7 @@ stage_sentinel_hangs() {
 }
 
 stage_master_hangs() {
-	begin 'Sentinel asked'
+	begin 'failover requested'
 	pause_node "$old"
 	end
 	resume_node "$old"
@@ -322,7 +322,7 @@ stage_master_dies_before() {
 }
 
 stage_master_dies() {
-	begin 'Sentinel asked'
+	begin 'failover requested'
 	kill_node "$old"
 	end
 	restart_node "$old"
@@ -345,7 +345,7 @@ stage_second_operator() {
 }
 
 stage_second_operator_late() {
-	strike 'Sentinel asked' another_is_asked chosen_was_promoted only_lowest
+	strike 'failover requested' another_is_asked chosen_was_promoted only_lowest
 	end
 	order_replicas >/dev/null
 	verdict "somebody else fails over, the Sentinel was asked"
@@ -367,7 +367,7 @@ fails_back() {
 
 # The pause is not renewed, and the old master must take no write after it.
 stage_redoubt_hangs() {
-	begin 'Sentinel asked'
+	begin 'failover requested'
 	signal_child STOP "$SWITCH"
 	wait_for 60 "the replica is master" is_master "$CHOSEN"
 	wait_check 30 "redoubt hangs, the Sentinel was asked: the old master has stepped down" is_replica "$old"
@@ -383,7 +383,7 @@ is_replica() {
 
 # Somebody takes the pause for a forgotten one.
 stage_unpaused() {
-	begin 'Sentinel asked'
+	begin 'failover requested'
 	cli "$old" client unpause >/dev/null
 	end
 	verdict "somebody ends the pause, the Sentinel was asked"
@@ -422,7 +422,7 @@ is_busy() {
 
 stage_removed() {
 	local port
-	begin 'Sentinel asked'
+	begin 'failover requested'
 	pause_node "$CHOSEN"
 	for port in "${S[@]}"; do scli "$port" sentinel remove mymaster >/dev/null; done
 	end

@@ -65,7 +65,7 @@ verdict() {
 start_set
 for port in "${S[@]}"; do scli "$port" sentinel set mymaster failover-timeout "$TIMEOUT_MS" >/dev/null; done
 
-begin 'Sentinel asked'
+begin 'failover requested'
 signal_child HUP "$SWITCH"
 signal_child HUP "$SWITCH"
 wait "$SWITCH"
@@ -73,7 +73,7 @@ equal "hangup: the switchover ends with status 0" 0 $?
 equal "hangup: the chosen replica is master" "$CHOSEN" "$(master_port)"
 verdict hangup
 
-begin 'Sentinel asked'
+begin 'failover requested'
 signal_child KILL "$SWITCH"
 wait "$SWITCH" 2>/dev/null
 wait_check 60 "SIGKILL: the guard logs the new master" logged_by_guard "127.0.0.1:$CHOSEN is master"
@@ -115,7 +115,7 @@ equal "a repair without a cause changes nothing" "0 1" "$? $(wc -l <"$WORK/repai
 
 # From 7.0 on, SENTINEL SET changes the value and then fails if the file cannot be written.
 for port in "${S[@]}"; do mv "$WORK/$port" "$WORK/$port.gone"; done
-begin 'Sentinel asked'
+begin 'failover requested'
 wait "$SWITCH"
 equal "Sentinels that cannot save: the switchover ends with status 0" 0 $?
 for port in "${S[@]}"; do mv "$WORK/$port.gone" "$WORK/$port"; done

@@ -63,7 +63,7 @@ expect_fact "until it has moved" "$ASTRAY | not"
 
 watcher_stop
 # Both are a +problem: only the words tell them apart.
-equal "the recording has both" "no new connection,takes messages," \
-	"$("$REDOUBT" -c /dev/null --replay "$WORK/night.rec" --events | grep -oE 'no new connection|takes messages' | uniq | tr '\n' ,)"
+equal "the recording has both" "no new connection,accepts messages," \
+	"$("$REDOUBT" -c /dev/null --replay "$WORK/night.rec" --events | grep -oE 'no new connection|accepts messages' | uniq | tr '\n' ,)"
 
 finish

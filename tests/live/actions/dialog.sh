@@ -5,7 +5,7 @@
 PROMPT='to go ahead'         # the dialog accepts a confirmation
 BLOCKED='Cannot be done now' # it does not
 NOT_SENT='not sent'          # Enter was rejected
-WRONG_NAME='another name'    # because of the text that was typed
+WRONG_NAME='name does not match'    # because of the text that was typed
 MENU='Enter opens a dialog'
 GRACEFUL='\[graceful\]' IMMEDIATE='\[immediate\]' COORDINATED='\[COORDINATED\]' # the selected failover mode
 PERMITTED='ACL ok|permission +yes' # the permission checks have passed

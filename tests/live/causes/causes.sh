@@ -106,7 +106,7 @@ before_always() { append_only always; }
 during_always() { stand_in slow-fsync 40; }
 after_always() { after_everysec; }
 
-cause fork set '^ SLOW .*fork' "forks for saves stop the master; no client is at fault; save less often, or on a replica" \
+cause fork set '^ SLOW .*fork' "forks for saves stall the master; no client is at fault; save less often, or on a replica" \
 	"a preloaded library adds 0.5 s to each fork, as 10 GB of data would"
 before_fork() { at_master setrange blob 150000000 x; }
 during_fork() {

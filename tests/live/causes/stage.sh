@@ -64,7 +64,7 @@ watch_line() {
 }
 
 load_is_filled() {
-	screen_has '^┌ Load' && screen_lacks 'being asked for'
+	screen_has '^┌ Load' && screen_lacks 'being queried'
 }
 
 # save_frames CAUSE NUMBER

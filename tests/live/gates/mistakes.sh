@@ -59,7 +59,7 @@ under_sentinels() {
 	ready "${S[1]}"
 
 	move "$m" "$b"
-	expect "a replica by its number, after a failover" 2 "is master: move it" --ok-to-stop "$(at "$b")" --within 30
+	expect "a replica by its number, after a failover" 2 "is master: switch over" --ok-to-stop "$(at "$b")" --within 30
 	move "$b" "$m"
 	ready "$b"
 
@@ -70,7 +70,7 @@ under_sentinels() {
 		restart_as "$REDIS_8" "$b"
 		ready "$b"
 		move "$m" "$a"
-		expect "the last old member" 1 "way back" --ok-to-stop "$(at "$m")" --to 8.0 --within 30
+		expect "the last old member" 1 "rollback" --ok-to-stop "$(at "$m")" --to 8.0 --within 30
 		expect "the old program under a new master" 2 "cannot load" --ok-to-stop "$(at "$m")"
 		expect "a downgrade" 2 "cannot load" --ok-to-stop "$(at "$b")" --to 7.0
 		restart_as "$REDIS_SERVER" "$m" --appendonly yes
@@ -131,7 +131,7 @@ in_a_plain_set() {
 	TARGETS=("$(at "$m")")
 	expect "a master alone" 1 "clients wait" --ok-to-stop "$(at "$m")"
 	stop "$m"
-	expect "nobody answers" 3 "no node could be asked" --ok-to-stop "$(at "$m")"
+	expect "nobody answers" 3 "no node could be queried" --ok-to-stop "$(at "$m")"
 	expect "nobody answers for long" 3 "unknown: " --wait-ready "$(at "$m")" --within 1
 }
 

@@ -9,7 +9,7 @@ from writers import FELT
 
 RULES = []
 PORTS = r"((?:\d{4,5}(?:, | or | and )?)+)"
-FOR_A_PERSON = re.compile(r"(?i)(if |in its code|look at|check|see why|find|ACL LOG|restore a backup|copy the append|upgrade|spread the|decide|"
+FOR_A_PERSON = re.compile(r"(?i)(if |in its code|check|see why|find|ACL LOG|restore a backup|copy the append|upgrade|spread the|decide|"
                           r"see ACL LOG|start or repair)")
 
 
@@ -86,7 +86,7 @@ def start(h, match):
         h.demo.do("start", port)
 
 
-@rule(r"copy the AOF of (\d+) away")
+@rule(r"back up the AOF of (\d+)")
 def copy_file(h, match):
     folder = h.demo.folder(int(match[1]))
     shutil.copytree(folder / "appendonlydir", FELT.parent / f"aof-{match[1]}", dirs_exist_ok=True)
@@ -132,7 +132,7 @@ def change_limit(h, match):
     h.tell([h.server(match)], "config", "set", match[2], {"maxmemory": "128mb", "maxclients": 2000}.get(match[2], 0))
 
 
-@rule(r"have it copy all data again", moves_master=True)
+@rule(r"force a full resync", moves_master=True)
 def copy_again(h, match):
     port = h.server(match)
     master = h.demo.info(port, "replication").get("master_port")

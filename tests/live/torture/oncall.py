@@ -29,7 +29,7 @@ HARMS = {
     "applications": "applications fail that worked before: {}",
 }
 PROMISE = re.compile(r"to do: wait\b|\babout to\b|"
-                     r"^(?:FAILOVER|SWITCHOVER) .*(takes over|being chosen)|will replace it|(?<!reply )within \d+ s|can start in|"
+                     r"^(?:FAILOVER|SWITCHOVER) .*(promoting|is replacing|being chosen)|will replace it|(?<!reply )within \d+ s|can start in|"
                      r"for another \d+ s|\d+ s left")
 TIME = r"(?:(\d+) m )?(\d+) s"
 NAMED_TIME = re.compile(rf"(?:within|start in|another|wait) {TIME}|{TIME} left")

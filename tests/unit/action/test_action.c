@@ -116,7 +116,7 @@ static void moving_address_is_another_master(void **state)
 	assert_false(action_next(a, w.m, w.now, &c));
 	assert_true(action_follow(a, w.m, w.now));
 	assert_int_equal(a->stage, ACTION_VERIFIED);
-	assert_has(a->outcome, "127.0.0.1:21002 is master, 1 of 1 others follow it");
+	assert_has(a->outcome, "127.0.0.1:21002 is master, 1 of 1 others replicate from it");
 	action_free(idle);
 	action_free(a);
 	world_end(&w);

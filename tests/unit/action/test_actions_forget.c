@@ -92,7 +92,7 @@ static void forgets_only_the_dead(void **state)
 	lists(&w, 7003, "");
 	blocked(&w, &action_forget, 7006, "127.0.0.1:7003 still reaches it");
 	lists(&w, 7003, ",fail?");
-	blocked(&w, &action_forget, 7006, "127.0.0.1:7003 has not given it up yet");
+	blocked(&w, &action_forget, 7006, "127.0.0.1:7003 has not marked it as failed yet");
 	lists(&w, 7003, ",fail");
 	/* Up by the word of the others: it would not hear of it. */
 	link_lost(&w, 7005);

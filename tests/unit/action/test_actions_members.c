@@ -38,7 +38,7 @@ static void gives_a_replica(void **state)
 	info_replica_as(&w, id_at(&w, 7004), "cluster", 7004, HOST, 7001, 100, INFO_LINKED);
 	assert_true(action_follow(a, w.m, w.now));
 	assert_int_equal(a->stage, ACTION_VERIFIED);
-	assert_has(a->outcome, "127.0.0.1:7004 follows 127.0.0.1:7001");
+	assert_has(a->outcome, "127.0.0.1:7004 replicates from 127.0.0.1:7001");
 	action_free(a);
 	world_end(&w);
 }

@@ -180,7 +180,7 @@ static void round_trips(void **state)
 		action_replied(a, w.m, i, ANSWER_OK, "PONG", w.now);
 	}
 	assert_int_equal(a->stage, ACTION_VERIFIED);
-	assert_string_equal(a->outcome, "10 round trips: least 0.100 ms, median 0.600 ms, most 12 ms");
+	assert_string_equal(a->outcome, "10 round trips: min 0.100 ms, median 0.600 ms, max 12 ms");
 	action_free(a);
 	world_end(&w);
 }

@@ -56,7 +56,7 @@ static void refused_before(void **state)
 			break;
 		case 2:
 			masters(&w, 26002, 21001, 0, SFLAG_S_DOWN);
-			why = "26002 calls the master down";
+			why = "26002 reports the master down";
 			break;
 		case 3:
 			link_lost(&w, 21001);
@@ -80,7 +80,7 @@ static void refused_before(void **state)
 			/* Two know nobody: the one that is left would be blind next. */
 			knows_nobody(&w, 26001);
 			knows_nobody(&w, 26002);
-			why = "only 1 others know the whole set (127.0.0.1:2600";
+			why = "only 1 others know all members (127.0.0.1:2600";
 			break;
 		case 8:
 			infof(&w, id_at(&w, 26003),
@@ -187,7 +187,7 @@ static void others_are_asked_again(void **state)
 	w.now += 3000;
 	knows_all(&w, target_port(&w, a, 0), 0);
 	assert_false(action_follow(a, w.m, w.now));
-	assert_has(a->sheet.outcome, "it has not been asked since");
+	assert_has(a->sheet.outcome, "it has not been polled since");
 	knows_all(&w, target_port(&w, a, 2), 0);
 	assert_true(action_follow(a, w.m, w.now));
 	assert_int_equal(a->due, 2);

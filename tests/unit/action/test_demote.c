@@ -59,7 +59,7 @@ static void a_sheet_says_what_is_kept(void **state)
 	o.u.kept = &facts;
 	apply(&w, &o);
 	a = open_on(&w, &action_demote, NEW);
-	assert_true(has_line(a, "kept", "writes there since the other one took over"));
+	assert_true(has_line(a, "kept", "writes there since the failover"));
 	assert_false(has_line(a, "lost", ""));
 	action_free(a);
 	world_end(&w);
@@ -74,7 +74,7 @@ static void a_sheet_says_what_it_costs(void **state)
 	assert_string_equal(a->sheet.command, "REPLICAOF 127.0.0.1 21002");
 	assert_has(a->sheet.target, "127.0.0.1:21001  (master)");
 	assert_string_equal(a->sheet.confirm, "127.0.0.1:21001");
-	assert_true(has_line(a, "lost", "what was written there since the other one took over"));
+	assert_true(has_line(a, "lost", "what was written there since the failover"));
 	assert_true(has_line(a, "after it", "it is a replica of 127.0.0.1:21002"));
 	assert_true(has_line(a, "clients", "each sees one closed connection"));
 	assert_true(has_line(a, "commands", "MULTI; REPLICAOF 127.0.0.1 21002; CLIENT KILL"));
@@ -102,7 +102,7 @@ static void demotes_within_one_transaction(void **state)
 			  "sub=0 psub=0 multi=-1 events=r cmd=ping user=default\n");
 		action_follow(r.a, r.w.m, r.w.now);
 		assert_int_equal(r.a->stage, ACTION_VERIFIED);
-		assert_has(r.a->outcome, "127.0.0.1:21001 follows 127.0.0.1:21002 after ");
+		assert_has(r.a->outcome, "127.0.0.1:21001 replicates from 127.0.0.1:21002 after ");
 		assert_null(strstr(r.a->outcome, "clients"));
 		assert_false(r.a->unwritten);
 		finish(&r);
@@ -254,7 +254,7 @@ static void looks_again_before_it_is_sent(void **state)
 	info_master(&w, OLD, 5900, "");
 	a = open_on(&w, &action_demote, OLD);
 	link_lost(&w, NEW);
-	not_sent(a, &w, "127.0.0.1:21002 took over, but does not answer");
+	not_sent(a, &w, "127.0.0.1:21002 was promoted, but does not answer");
 	world_end(&w);
 }
 

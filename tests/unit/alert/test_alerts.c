@@ -124,7 +124,7 @@ static void test_once_and_over(void **state)
 	assert_true(s.last.resolved);
 	assert_string_equal(alert_kind_name(s.last.kind), "no-master");
 	assert_string_equal(s.last.subject, "mymaster");
-	assert_has(s.last.text, "RECOVERING  127.0.0.1:21001 takes writes");
+	assert_has(s.last.text, "RECOVERING  127.0.0.1:21001 accepts writes");
 	scene_end(&s);
 }
 
@@ -358,7 +358,7 @@ static void test_on_the_screen(void **state)
 	apply(&s.w, &o);
 	assert_drawn(&s.w, 160, "  acknowledged by ada until ");
 	assert_drawn(&s.w, 80, "  ack ada ");
-	assert_drawn(&s.w, 80, " FAILOVER  10.0.0.1 is down, 10.0.0.2 takes over");
+	assert_drawn(&s.w, 80, " FAILOVER  10.0.0.1 is down, promoting 10.0.0.2");
 	world_end(&s.w);
 }
 

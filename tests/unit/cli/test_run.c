@@ -48,18 +48,18 @@ static void options_of_a_move(void **state)
 	(void)state;
 	PARSES("--switchover mymaster h:1", NULL);
 	PARSES("--yes --to=h:2 --format json --switchover=mymaster --may-lose-writes", NULL);
-	PARSES("--yes h:1", "--yes: goes with --switchover, --drain or --give-back");
+	PARSES("--yes h:1", "--yes: requires --switchover, --drain or --give-back");
 	PARSES("--once --to h:2",
-	       "--to: goes with --switchover, --roll, --ok-to-stop or --wait-ready");
+	       "--to: requires --switchover, --roll, --ok-to-stop or --wait-ready");
 	PARSES("--drain h --yes h:1", NULL);
 	PARSES("--drain h --to h:2",
-	       "--to: goes with --switchover, --roll, --ok-to-stop or --wait-ready");
+	       "--to: requires --switchover, --roll, --ok-to-stop or --wait-ready");
 	PARSES("--drain h --yes --may-lose-writes",
-	       "--may-lose-writes: goes with --switchover and --yes");
+	       "--may-lose-writes: requires --switchover and --yes");
 	PARSES("--switchover a --may-lose-writes",
-	       "--may-lose-writes: goes with --switchover and --yes");
+	       "--may-lose-writes: requires --switchover and --yes");
 	PARSES("--switchover a --anyway", NULL);
-	PARSES("--drain a --anyway", "--anyway: goes with --switchover");
+	PARSES("--drain a --anyway", "--anyway: requires --switchover");
 	PARSES("--switchover a --drain h", "only one of --once, --events, --dump, --serve, "
 					   "--switchover, --repair, --drain, --roll, "
 					   "--ok-to-stop, --wait-ready, --lost-writes "
@@ -69,7 +69,7 @@ static void options_of_a_move(void **state)
 					"--ok-to-stop, --wait-ready, --lost-writes "
 					"and --give-back");
 	PARSES("--replay f --switchover a",
-	       "--switchover: does not go with --replay, nothing is sent");
+	       "--switchover: cannot be used with --replay, nothing is sent");
 	PARSES("--switchover", "--switchover: needs a value");
 	PARSES("--switchover=", "--switchover: must not be empty");
 }
@@ -79,10 +79,10 @@ static void options_of_kept_writes(void **state)
 	(void)state;
 	PARSES("--give-back mymaster --yes h:1", NULL);
 	PARSES("--lost-writes --format json", NULL);
-	PARSES("--lost-writes --yes", "--yes: goes with --switchover, --drain or --give-back");
-	PARSES("--lost-writes --give-back a", "--give-back: does not go with --lost-writes");
+	PARSES("--lost-writes --yes", "--yes: requires --switchover, --drain or --give-back");
+	PARSES("--lost-writes --give-back a", "--give-back: cannot be used with --lost-writes");
 	PARSES("--give-back a --replay f",
-	       "--give-back: does not go with --replay, nothing is sent");
+	       "--give-back: cannot be used with --replay, nothing is sent");
 }
 
 static void where_it_serves(void **state)

@@ -102,7 +102,7 @@ static void a_client_writes_to_a_replica(void **state)
 	(void)state;
 	assert_true(client_errors_await_culprit(w.m, node_at(&w, 21002), FAULT_WRITES_TO_REPLICA));
 	refuses(&w, 21002, ASK_CULPRITS);
-	assert_told(&w, "replica 21002 refused 30 writes in 3 s: a client takes it for the master",
+	assert_told(&w, "replica 21002 refused 30 writes in 3 s: a client treats it as the master",
 		    "send it to 21001");
 	assert_string_equal(line_of(&w).outage, "");
 	lists_clients(&w, 21002,
@@ -143,10 +143,11 @@ static void a_replica_takes_a_clients_writes(void **state)
 	lists_clients(&w, 21002, CLIENT("10.0.0.7:5000", "report", "0", "N", "0", "sinterstore"));
 	assert_fine(&w);
 	lists_clients(&w, 21002, CLIENT("10.0.0.7:5000", "billing", "0", "N", "0", "set"));
-	assert_told(&w,
-		    "replica 21002 takes writes of billing at 10.0.0.7 that its master never gets "
-		    "(replica-read-only is no)",
-		    "if not meant, send billing at 10.0.0.7 to 21001");
+	assert_told(
+	    &w,
+	    "replica 21002 accepts writes from billing at 10.0.0.7 that its master never gets "
+	    "(replica-read-only is no)",
+	    "if unwanted, send billing at 10.0.0.7 to 21001");
 	replica_adds(&w, "slave_read_only:1\r\n");
 	assert_fine(&w);
 	world_end(&w);

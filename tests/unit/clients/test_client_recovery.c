@@ -90,7 +90,7 @@ static void libraries_get_time_to_try_again(void **state)
 	refuse_writes(&s, 4);
 	assert_state(&s, "RECOVERING");
 	assert_string_equal(line_of(&s.w).text,
-			    "21001 takes writes; clients may still be retrying");
+			    "21001 accepts writes; clients may still be retrying");
 	assert_true(line_of(&s.w).is_unsettled);
 	assert_fine(&s.w);
 	pass(&s, 12);
@@ -172,7 +172,7 @@ static void clients_that_never_come_are_a_warning(void **state)
 	fail_over(&s, false, 0);
 	pass(&s, 33);
 	assert_told(&s.w,
-		    "master 21002 has had no write in the 34 s since it took over from 21001: 0 of "
+		    "master 21002 has had no write in the 34 s since it replaced 21001: 0 of "
 		    "3 clients are back",
 		    "send clients from 21001 to 21002");
 	s.they_write = true;
@@ -191,7 +191,7 @@ static void readers_do_not_stand_for_writers(void **state)
 	fail_over(&s, false, 0);
 	s.clients = 5;
 	pass(&s, 33);
-	assert_told(&s.w, "master 21002 has had no write in the 34 s since it took over from 21001",
+	assert_told(&s.w, "master 21002 has had no write in the 34 s since it replaced 21001",
 		    "send clients from 21001 to 21002");
 	world_end(&s.w);
 }
@@ -356,7 +356,7 @@ static void clients_wait_at_a_master_that_hangs(void **state)
 	fail_over(&s, true, 3);
 	pass(&s, 200);
 	assert_state(&s, "RECOVERING");
-	assert_string_equal(line_of(&s.w).todo, "look at 21001: clients may hang on it");
+	assert_string_equal(line_of(&s.w).todo, "check 21001: clients may hang on it");
 	link_refused(&s.w, 21001);
 	pass(&s, 5);
 	assert_state(&s, "RECOVERING");
@@ -494,7 +494,7 @@ static void a_master_takes_no_new_connections(void **state)
 	knock(&s, ANSWER_LOST);
 	knock(&s, ANSWER_LOST);
 	assert_state(&s, "WARNING");
-	assert_has(line_of(&s.w).text, "21001 takes no new connection from here for 2 s");
+	assert_has(line_of(&s.w).text, "21001 accepts no new connection from here for 2 s");
 	assert_string_not_equal(line_of(&s.w).outage, "clients can write");
 	knock(&s, ANSWER_OK);
 	assert_state(&s, "RECOVERING");
@@ -538,7 +538,7 @@ static void a_publisher_stays_with_the_old_master(void **state)
 	pass(&s, 5);
 	old_master_lists(&s, SENTINEL_CLIENT CHAT_CLIENT);
 	assert_true(is_told_of_messages(&s));
-	assert_has(line_of(&s.w).text, "takes messages of chat at 10.0.0.7");
+	assert_has(line_of(&s.w).text, "accepts messages from chat at 10.0.0.7");
 
 	s.more = "pubsub_channels:1\r\n"; /* only Sentinels listen */
 	pass(&s, 1);

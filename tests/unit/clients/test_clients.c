@@ -139,7 +139,7 @@ static void unread_answers_have_to_stay_and_take_memory(void **state)
 	has_memory(&w, 2, 4300, 300);
 	assert_fine(&w);
 	has_memory(&w, 3, 4300, 300);
-	assert_has(line_of(&w).text, "6 % of its memory (300 MB) on answers that clients do not");
+	assert_has(line_of(&w).text, "6 % of its memory (300 MB) on replies that clients do not");
 	has_memory(&w, 1, 4000, 0);
 	assert_fine(&w);
 	world_end(&w);

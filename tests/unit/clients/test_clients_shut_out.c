@@ -175,7 +175,7 @@ static void a_client_stays_with_the_old_master_of_a_shard(void **state)
 
 	(void)state;
 	assert_has(line_of(&stays).text,
-		   "redirected 60 commands in 6 s: a client takes it for the master");
+		   "redirected 60 commands in 6 s: a client treats it as the master");
 	assert_has(line_of(&stays).todo, "send it to 7001");
 	assert_fine(&follows);
 	world_end(&stays);

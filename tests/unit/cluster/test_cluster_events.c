@@ -216,7 +216,7 @@ static void a_large_cluster_goes_down(void **state)
 		cluster_info(&w, port, false, MANY);
 	tick(&w, 200);
 	assert_string_equal(only_event(&w, EVENT_CLUSTER_DOWN)->detail,
-			    "51 of 100 masters say cluster_state:fail");
+			    "51 of 100 masters report cluster_state:fail");
 	cluster_info(&w, 8001, true, MANY);
 	tick(&w, 200);
 	assert_int_equal(events_of(&w, EVENT_CLUSTER_UP), 1);

@@ -171,7 +171,7 @@ static void an_import_outlives_a_failed_try(void **state)
 	assert_true(migrations_need_poll(w.m, node_at(&w, 7002), 0));
 	assert_false(migrations_need_poll(w.m, node_at(&w, 7001), 0));
 	assert_true(migrations_failover_warning(w.m, node_at(&w, 7001), text, sizeof(text)));
-	assert_has(text, "this starts it anew");
+	assert_has(text, "this restarts it");
 	tick(&w, 11000);
 	listed_by(&w, 7001, &try);
 	listed_by(&w, 7001, NULL);

@@ -314,20 +314,20 @@ static void who_does_not_know_whom(void **state)
 	(void)state;
 	w.now += 1000;
 	cluster_nodes(&w, 7001, OTHERS_OF_1);
-	assert_doubt(&w, HOST ":7001 does not know " HOST ":7003", "clients that ask it are not redirected");
+	assert_doubt(&w, HOST ":7001 does not know " HOST ":7003", "its clients are not redirected");
 	says(&w, "nodes-disagree", HOST ":7001 does not know " HOST ":7003");
 	health_deployment(w.m, only_deployment(&w), w.now, &v);
 	assert_int_equal(v.health, HEALTH_WARNING);
 	cluster_info(&w, 7001, false, 3);
-	assert_doubt(&w, HOST ":7001 does not know " HOST ":7003", "clients that ask it are refused (CLUSTERDOWN)");
+	assert_doubt(&w, HOST ":7001 does not know " HOST ":7003", "its clients are refused (CLUSTERDOWN)");
 	cluster_info(&w, 7001, true, 3);
 	w.now += 1000;
 	cluster_nodes(&w, 7001, OTHERS_OF_1 CID("9999") " 127.0.0.1:7003@17003 handshake - 0 0 0 disconnected\n");
-	assert_doubt(&w, HOST ":7001 is only being introduced to " HOST ":7003", "clients that ask it are not "
+	assert_doubt(&w, HOST ":7001 is still in handshake with " HOST ":7003", "its clients are not "
 			"redirected");
 	w.now += 1000;
 	cluster_nodes(&w, 7001, OTHERS_OF_1 CID3 " :0@0 master,noaddr - 0 0 3 disconnected 10923-16383\n");
-	assert_doubt(&w, HOST ":7001 has lost the address of " HOST ":7003", "clients that ask it are sent to "
+	assert_doubt(&w, HOST ":7001 has lost the address of " HOST ":7003", "its clients are sent to "
 			"an empty address");
 	w.now += 1000;
 	cluster_nodes(&w, 7001, OTHERS_OF_1 LINE_MASTER(CID3, 7003, "", "", 3, " 10923-16383"));
@@ -659,7 +659,7 @@ static void cluster_state(void **state)
 	cluster_info(&w, 7003, false, 3);
 	assert_true(d->cluster->down);
 	assert_int_equal(count_events(&w, EVENT_CLUSTER_DOWN, &e), 1);
-	assert_string_equal(e->detail, "2 of 3 masters say cluster_state:fail");
+	assert_string_equal(e->detail, "2 of 3 masters report cluster_state:fail");
 	assert_int_equal(slot_state(w.m, d, 16383), SLOT_REFUSED);
 	w.now += 4000;
 	health_deployment(w.m, d, w.now, &v);
@@ -670,7 +670,7 @@ static void cluster_state(void **state)
 	assert_int_equal(events_of(&w, EVENT_CLUSTER_UP), 1);
 	health_deployment(w.m, d, w.now, &v);
 	assert_int_equal(v.health, HEALTH_CRITICAL);
-	assert_string_equal(v.text, "1 of 6 nodes (" HOST ":7003) says cluster_state:fail: clients that ask it are refused");
+	assert_string_equal(v.text, "1 of 6 nodes (" HOST ":7003) reports cluster_state:fail: its clients are refused");
 	world_end(&w);
 }
 
@@ -683,7 +683,7 @@ static void cluster_state_of_a_replica(void **state)
 	cluster_info(&w, 7006, false, 3);
 	health_deployment(w.m, only_deployment(&w), w.now, &v);
 	assert_int_equal(v.health, HEALTH_WARNING);
-	assert_has(v.text, "1 of 6 nodes (" HOST ":7006) says cluster_state:fail");
+	assert_has(v.text, "1 of 6 nodes (" HOST ":7006) reports cluster_state:fail");
 	assert_int_equal(events_of(&w, EVENT_CLUSTER_DOWN), 0);
 	world_end(&w);
 }
@@ -705,7 +705,7 @@ static void on_the_minority_side(void **state)
 	cluster_info(&w, 7001, false, 3);
 	assert_true(d->cluster->down);
 	count_events(&w, EVENT_CLUSTER_DOWN, &e);
-	assert_string_equal(e->detail, "1 of 3 masters says cluster_state:fail, 2 do not answer");
+	assert_string_equal(e->detail, "1 of 3 masters reports cluster_state:fail, 2 do not answer");
 	health_deployment(w.m, d, w.now, &v);
 	assert_string_equal(v.text, "cluster down 0 s: 2 of 3 masters lost. Start them  (+2 more)");
 	world_end(&w);

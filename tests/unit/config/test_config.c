@@ -123,10 +123,10 @@ static void sections(void **state)
 	refused("[deployment 0123456789012345678901234567890123456789]\n",
 		"f:1: the section's name is too long: at most 49 bytes");
 	refused(unclosed, "f:3: neither [section] nor key = value");
-	refused(same, "f:3: [deployment a b] is there twice");
-	refused(between, "f:4: [deployment a] is there twice");
-	refused("[ui]\ninterval = 1\n[alerts]\n[ui]\n", "f:4: [ui] is there twice");
-	refused("[alerts]\n[alerts]\n", "f:2: [alerts] is there twice");
+	refused(same, "f:3: [deployment a b] is defined twice");
+	refused(between, "f:4: [deployment a] is defined twice");
+	refused("[ui]\ninterval = 1\n[alerts]\n[ui]\n", "f:4: [ui] is defined twice");
+	refused("[alerts]\n[alerts]\n", "f:2: [alerts] is defined twice");
 	refused("[deployment a] read-only = yes\ntargets = h\n",
 		"f:1: nothing may follow a section's name on its line");
 	parses(&c, "[deployment  a b ] ; a comment\ntargets = g\n");
@@ -450,7 +450,7 @@ static void options_without_a_target(void **state)
 	assert_int_equal(write(fd, text, sizeof(text) - 1), sizeof(text) - 1);
 	close(fd);
 	assert_false(loads(path, tls, NULL, NULL, &err));
-	assert_string_equal(buf_str(&err), "--tls: goes with a target; the file's deployments have "
+	assert_string_equal(buf_str(&err), "--tls: requires a target; the file's deployments have "
 					   "their own settings");
 	assert_false(loads(path, askpass, NULL, NULL, &err));
 	assert_false(loads(path, map, pair, NULL, &err));

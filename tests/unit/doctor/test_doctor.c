@@ -88,7 +88,7 @@ static void number_of_sentinels(void **state)
 	is_quiet(&w, "sentinels-even");
 	world_end(&w);
 	w = sentinels(3);
-	says(&w, "sentinels-even", "4 Sentinels bear no more failures than 3");
+	says(&w, "sentinels-even", "4 Sentinels tolerate no more failures than 3");
 	world_end(&w);
 }
 
@@ -235,7 +235,7 @@ static void replicas_that_are_behind(void **state)
 	is_quiet(&w, "lag-high");
 	info_master(&w, 21001, 20005000, LISTED(0, 21002, 20005000) LISTED(1, 21003, 5000));
 	info_replica(&w, 21003, 21001, 5000);
-	says(&w, "lag-high", "20 MB behind its master");
+	says(&w, "lag-high", "lags its master by 20 MB");
 	assert_string_equal(found(&w, "lag-high")->subject, "127.0.0.1:21003");
 	world_end(&w);
 }

@@ -121,7 +121,7 @@ static void without_a_file(void **state)
 	is_quiet(&w, "promotion-not-kept");
 	master_says(&w, 5000,
 		    NO_FILE "second_repl_offset:15\r\ntotal_net_repl_input_bytes:200\r\n");
-	says(&w, "promotion-not-kept", "follow its old master again");
+	says(&w, "promotion-not-kept", "replicate from its old master again");
 	master_says(&w, 5000, NO_FILE REDIS("6.2.14") "second_repl_offset:15\r\n");
 	says(&w, "promotion-not-kept", "it has no configuration file");
 	world_end(&w);

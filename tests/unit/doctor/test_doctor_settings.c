@@ -129,7 +129,7 @@ static void a_server_for_everybody(void **state)
 	config_said(&w, 21001, "bind", "* -::*");
 	is_quiet(&w, "no-password"); /* it wanted ours */
 	comes_up(&w, 21001, true);
-	says(&w, "no-password", "who reaches it can do everything");
+	says(&w, "no-password", "anyone who reaches it can do everything");
 	/* Another order locks out clients, Sentinels or replicas: tried with real ones. */
 	advises(&w, "no-password",
 		(const char *const[]){"clients", "auth-pass", "masteruser default", "masterauth",
@@ -245,7 +245,7 @@ static void a_replica_that_takes_writes(void **state)
 	is_quiet(&w, "replica-writable");
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 100,
 			INFO_LINKED "slave_read_only:0\r\n");
-	says(&w, "replica-writable", "takes writes");
+	says(&w, "replica-writable", "accepts writes");
 	world_end(&w);
 }
 

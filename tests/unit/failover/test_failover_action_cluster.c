@@ -18,7 +18,7 @@ static void cluster_verified(void **state)
 	assert_string_equal(a->sheet.command, "CLUSTER FAILOVER");
 	assert_string_equal(a->sheet.confirm, "127.0.0.1:7004");
 	assert_has(a->sheet.target, "127.0.0.1:7004  (replica)");
-	assert_true(has_line(a, "promoted", "takes over 5461 slots"));
+	assert_true(has_line(a, "promoted", "gets 5461 slots"));
 	assert_true(has_line(a, "cluster", "majority 2"));
 	assert_true(action_recheck(a, w.m, w.now));
 	action_sent(a, w.now);
@@ -80,7 +80,7 @@ static void cluster_without_consent(void **state)
 					LINE_MASTER(CID4, 7004, "", "", 7, " 0-5460"));
 	assert_true(action_follow(a, w.m, w.now));
 	assert_int_equal(a->stage, ACTION_FAILED);
-	assert_has(a->outcome, "not by the safe mode but by the cluster itself: 127.0.0.1:7004");
+	assert_has(a->outcome, "not by the switchover but by the cluster itself: 127.0.0.1:7004");
 	action_free(a);
 	world_end(&w);
 }

@@ -23,7 +23,7 @@ static void sentinel_sheet(void **state)
 	assert_false(action_confirmed(a, ""));
 	assert_true(action_confirmed(a, "mymaster"));
 	assert_true(has_line(a, "master", "127.0.0.1:21001"));
-	assert_true(has_line(a, "replica", "127.0.0.1:21003  1.0 kB behind, priority 100"));
+	assert_true(has_line(a, "replica", "127.0.0.1:21003  lag 1.0 kB, priority 100"));
 	assert_true(has_line(a, "Sentinel", "127.0.0.1:26002  quorum 2, knows 3 Sentinels"));
 	action_free(a);
 	world_end(&w);
@@ -60,7 +60,7 @@ static void sentinel_verified(void **state)
 	/* the old master takes writes still */
 	assert_false(action_follow(a, w.m, w.now));
 	assert_has(a->sheet.outcome, "waiting until the old master is demoted");
-	assert_true(has_line(a, "old master", "127.0.0.1:21001 still takes writes"));
+	assert_true(has_line(a, "old master", "127.0.0.1:21001 still accepts writes"));
 	w.now += 9000;
 	info_replica(&w, 21001, 21002, 5000);
 	assert_true(action_follow(a, w.m, w.now));

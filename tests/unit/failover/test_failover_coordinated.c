@@ -96,7 +96,7 @@ static void says_that_writes_wait(void **state)
 	assert_int_equal(r.a->stage, ACTION_FAILED);
 	assert_string_equal(
 	    r.a->outcome,
-	    "given up: 127.0.0.1:21002 was not promoted in time (-failover-abort-slave-timeout); "
+	    "aborted: 127.0.0.1:21002 was not promoted in time (-failover-abort-slave-timeout); "
 	    "127.0.0.1:21001 is still master, writes waited at least 4.0 s");
 	finish(&r);
 }
@@ -136,7 +136,7 @@ static void a_master_that_hangs_may_do_it_yet(void **state)
 	     "the Sentinels gave up, but 127.0.0.1:21001 hangs, and may still carry it out when it "
 	     "continues"},
 	    {LINK_LOST, "Connection refused", ACTION_FAILED,
-	     "given up: 127.0.0.1:21002 was not promoted in time (-failover-abort-slave-timeout)"},
+	     "aborted: 127.0.0.1:21002 was not promoted in time (-failover-abort-slave-timeout)"},
 	};
 
 	(void)state;

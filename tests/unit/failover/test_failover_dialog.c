@@ -48,7 +48,7 @@ static void says_whom(void **state)
 	assert_true(has_line(a, "others", "2 of 2 other Sentinels would choose the same replica"));
 	assert_true(has_line(a, "after it", "WRITES OF THE NEXT 8 TO 20 s CAN BE LOST"));
 	assert_true(has_line(a, "at risk", "up to "));
-	assert_true(has_line(a, "replica", "127.0.0.1:21003  1.0 kB behind, priority 100"));
+	assert_true(has_line(a, "replica", "127.0.0.1:21003  lag 1.0 kB, priority 100"));
 	action_free(a);
 	world_end(&w);
 }
@@ -101,7 +101,7 @@ static void says_that_votes_are_not_needed(void **state)
 	link_lost(&w, 26003);
 	struct action *a = open_on(&w, &action_failover, 21001);
 	assert_true(has_line(a, "ready", "1 of 3 Sentinels up, 2 needed"));
-	assert_true(has_line(a, "by hand", "works without a quorum"));
+	assert_true(has_line(a, "manual", "works without a quorum"));
 	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
 	action_free(a);
 	world_end(&w);
@@ -232,7 +232,7 @@ static void newer_data_is_a_reason_to_stop(void **state)
 	action_free(a);
 	readiness_of(w.m, group_of(&w, 21001), w.now, &r);
 	assert_int_equal(r.verdict, READY_DOUBTFUL);
-	assert_has(r.text, "Redis 7.0.15 cannot follow Valkey 9.1.2: 127.0.0.1:21003 can be emptied if 127.0.0.1:21002 takes over");
+	assert_has(r.text, "Redis 7.0.15 cannot replicate from Valkey 9.1.2: 127.0.0.1:21003 can be emptied if 127.0.0.1:21002 is promoted");
 	/* Only the old master could not: no reason against a crash, and one here. */
 	info_following(&w, 21003, 5000, "valkey_version:8.1.1\r\n");
 	readiness_of(w.m, group_of(&w, 21001), w.now, &r);
@@ -274,7 +274,7 @@ static void cluster_below_a_replica(void **state)
 	cluster_nodes(&w, 7001, LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-5460")
 					LINE_SLAVE(CID4, 7004, "", "", CID1, 1) LINE_SLAVE(CID5, 7005, "", "", CID4, 1));
 	info_replica_as(&w, id_at(&w, 7005), "cluster", 7005, HOST, 7004, 100, INFO_LINKED);
-	blocked(&w, &action_failover, 7005, "127.0.0.1:7005 follows a replica, 127.0.0.1:7004, and cannot take over");
+	blocked(&w, &action_failover, 7005, "127.0.0.1:7005 replicates from a replica, 127.0.0.1:7004, and cannot be promoted");
 	/* Nor is it chosen where the operator chose none. */
 	struct action *a = open_on(&w, &action_failover, 7001);
 	assert_string_equal(a->sheet.confirm, "127.0.0.1:7004");
@@ -383,7 +383,7 @@ static void an_unknown_end_is_called_so(void **state)
 	report(&w, a);
 	assert_false(action_follow(a, w.m, w.now));
 	assert_false(has_line(a, "started", ""));
-	assert_true(has_line(a, "asked for", "0 ms"));
+	assert_true(has_line(a, "requested", "0 ms"));
 	assert_int_equal(a->sheet.lines[0].health, HEALTH_UNKNOWN);
 	w.now += a->deadline_ms + 1;
 	assert_true(action_follow(a, w.m, w.now));
@@ -404,7 +404,7 @@ static void a_dead_master_is_no_green_row(void **state)
 	struct world w = sentinel_world();
 	(void)state;
 	struct action *a = open_at_once(&w, 21001);
-	assert_true(has_line(a, "after it", "the old master takes them"));
+	assert_true(has_line(a, "after it", "the old master accepts them"));
 	w.now += 100;
 	link_lost(&w, 21001);
 	action_watch(a, w.m, w.now);
@@ -416,7 +416,7 @@ static void a_dead_master_is_no_green_row(void **state)
 	assert_true(a->sheet.summary.from_is_down);
 	assert_int_not_equal(a->sheet.summary.rows[SUMMARY_ADVICE].health, HEALTH_OK);
 	assert_false(has_line(a, "master", "clients connected"));
-	assert_false(has_line(a, "after it", "the old master takes them"));
+	assert_false(has_line(a, "after it", "the old master accepts them"));
 	action_free(a);
 	world_end(&w);
 }
@@ -448,7 +448,7 @@ static void a_sentinel_that_hangs_is_not_dead(void **state)
 {
 	(void)state;
 	asked_in_vain(LINK_SILENT, "late", ACTION_UNKNOWN, "was not answered and may still be carried out");
-	asked_in_vain(LINK_LOST, "no reply, says a proxy", ACTION_FAILED, "the Sentinel that was asked is down");
+	asked_in_vain(LINK_LOST, "no reply, says a proxy", ACTION_FAILED, "the Sentinel that got the command is down");
 }
 
 static void is_kept_up_to_date(void **state)
@@ -564,7 +564,7 @@ static void others_words_are_followed(void **state)
 	info_promoted(&w, 21002, 5100, 5100);
 	link_lost(&w, asked);
 	assert_false(action_follow(a, w.m, w.now));
-	assert_true(has_line(a, "asked", "no longer answers: redoubt watches the others"));
+	assert_true(has_line(a, "leader", "no longer answers: redoubt watches the others"));
 	assert_true(has_line(a, "Sentinels", "0 of 2 reachable ones agree (3 known)"));
 	for (int port = 26001; port <= 26003; port++)
 		if (port != asked)
@@ -600,7 +600,7 @@ static void nothing_happens(void **state)
 	assert_int_equal(a->stage, ACTION_FAILED);
 	assert_in_range(w.now - begin, 10000, 16000);
 	assert_has(a->outcome, "nothing happened within");
-	assert_has(a->outcome, "same master; the Sentinel that was asked is down");
+	assert_has(a->outcome, "same master; the Sentinel that got the command is down");
 	action_free(a);
 	world_end(&w);
 }
@@ -674,13 +674,13 @@ static void asks_whether_it_may(void **state)
 	assert_string_not_equal(argv[2], "mymaster");
 	assert_true(strlen(argv[2]) > 32);
 	assert_int_equal(a->may.node_id, first);
-	assert_true(has_line(a, "permission", "asking 127.0.0.1:2600"));
+	assert_true(has_line(a, "permission", "querying 127.0.0.1:2600"));
 	assert_int_equal(action_ask(a, w.m, again, w.now), 0); /* once a sheet */
 	answered(&w, a, ANSWER_REFUSED, SHEET_NOPERM);
 	assert_int_equal(a->sheet.state, SHEET_BLOCKED);
 	assert_has(a->sheet.outcome, "the user lacks +sentinel|failover there");
 	assert_true(has_line(a, "permission", "lacks +sentinel|failover at 127.0.0.1:2600"));
-	assert_true(has_line(a, "ready", "by hand: the user lacks +sentinel|failover at"));
+	assert_true(has_line(a, "ready", "manual failover: the user lacks +sentinel|failover at"));
 	assert_false(action_confirmed(a, "mymaster"));
 	action_free(a);
 	/* Remembered, and no event. */
@@ -689,7 +689,7 @@ static void asks_whether_it_may(void **state)
 	readiness_of(w.m, group_of(&w, 21001), w.now, &r);
 	bool said = false;
 	for (size_t i = 0; i < r.reason_count; i++)
-		said |= strstr(r.reasons[i].text, "by hand: the user lacks +sentinel|failover at") != NULL;
+		said |= strstr(r.reasons[i].text, "manual failover: the user lacks +sentinel|failover at") != NULL;
 	assert_true(said);
 	/* Another one next, and by another name; a silence says nothing. */
 	a = open_on(&w, &action_failover, 21001);
@@ -705,7 +705,7 @@ static void asks_whether_it_may(void **state)
 	a->target_ids[0] = first;
 	assert_int_equal(action_ask(a, w.m, again, w.now), 3);
 	answered(&w, a, ANSWER_REFUSED, "ERR No such master with that name");
-	assert_true(has_line(a, "permission", "yes, asked just now"));
+	assert_true(has_line(a, "permission", "yes, checked just now"));
 	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
 	assert_null(node_action_refusal(model_node(w.m, first), "+sentinel|failover"));
 	assert_int_equal(all_events(&w), events);

@@ -85,7 +85,7 @@ static void age_by_default(void **state)
 	assert_int_equal(f.replicas[0].passed_over, PASS_LINK_DOWN);
 	assert_string_equal(forecast_reasons(&f.replicas[0], words),
 			    "no link to the master for 2 m 41 s (2 m 40 s allowed by default)");
-	assert_string_equal(f.text, "none automatically; 127.0.0.1:7004 by hand, with FORCE");
+	assert_string_equal(f.text, "none automatically; 127.0.0.1:7004 manually, with FORCE");
 	/* An operator's command does not ask for it. */
 	assert_int_equal(passed_over(&w, FORECAST_MANUAL), 0);
 	struct readiness r = ready_7001(&w);

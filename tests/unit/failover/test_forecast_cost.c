@@ -144,7 +144,7 @@ static void cluster_reasons(void **state)
 	link_lost(&w, 7004);
 	f = of_shard(&w);
 	assert_int_equal(replica_in(&w, &f, 7004)->passed_over, PASS_UNREACHABLE);
-	assert_string_equal(f.text, "none automatically; 127.0.0.1:7005 by hand");
+	assert_string_equal(f.text, "none automatically; 127.0.0.1:7005 manually");
 	world_end(&w);
 }
 
@@ -179,7 +179,7 @@ static void plain_set(void **state)
 	struct forecast f = of_all(&w, FORECAST_CRASH, NULL);
 	assert_int_equal(f.candidate_id, 0);
 	assert_int_equal(f.eligible, 2);
-	assert_has(f.text, "only by hand");
+	assert_has(f.text, "manual only");
 	f = of_all(&w, FORECAST_MANUAL, NULL);
 	assert_int_equal(port_of(&w, f.candidate_id), 21002);
 	assert_int_equal(f.loss_bytes, 0);

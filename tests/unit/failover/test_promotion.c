@@ -92,14 +92,14 @@ static void no_takeover_is_promised_without_config(void **state)
 	struct readiness r;
 
 	(void)state;
-	assert_has(line_of(&w).text, "21002 takes over");
+	assert_has(line_of(&w).text, "21002 is promoted");
 	is_quiet(&w, "config-renamed");
 	refusal.answer = ANSWER_REFUSED;
 	refusal.error = ERROR_UNKNOWN_COMMAND;
 	refusal.text = "ERR unknown command 'CONFIG'";
 	apply(&w, &refusal);
 	assert_fine(&w);
-	assert_lacks(line_of(&w).text, "takes over");
+	assert_lacks(line_of(&w).text, "is promoted");
 	readiness_of(w.m, only_deployment(&w)->groups[0], w.now, &r);
 	assert_int_equal(r.verdict, READY_YES);
 	assert_non_null(readiness_reason(&r, PROBLEM_CONFIG_RENAMED));

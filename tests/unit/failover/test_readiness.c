@@ -47,7 +47,7 @@ static void ready(void **state)
 	assert_int_equal(r.verdict, READY_YES);
 	assert_int_equal(r.reason_count, 0);
 	assert_string_equal(r.text, "failover ok: 3 of 3 Sentinels up, 2 needed, 127.0.0.1:21002 next after a "
-			"crash, one of 2 by hand");
+			"crash, one of 2 if manual");
 	world_end(&w);
 }
 
@@ -336,7 +336,7 @@ static void refused_by_hand(void **state)
 	o.u.action = &a;
 	apply(&w, &o);
 	tick(&w, 3000);
-	assert_only(&w, READY_DOUBTFUL, "by hand: the user lacks +sentinel|failover at 127.0.0.1:26001 (3 s ago)");
+	assert_only(&w, READY_DOUBTFUL, "manual failover: the user lacks +sentinel|failover at 127.0.0.1:26001 (3 s ago)");
 	world_end(&w);
 }
 
@@ -408,7 +408,7 @@ static void no_slots(void **state)
 				  LINE_SLAVE(CID6, 7006, "", "", CID3, 3));
 	struct readiness r = of_shard(&w, 7003);
 	assert_int_equal(r.verdict, READY_NO);
-	assert_has(r.text, "its master has no slots, so no replica takes over");
+	assert_has(r.text, "its master has no slots, so no replica is promoted");
 	world_end(&w);
 }
 

@@ -71,7 +71,7 @@ static void connections(void **state)
 	(void)state;
 	becomes("connected_clients:900\r\nmaxclients:10000\r\n", "maxclients:500\r\n",
 		SUCCESSOR_WORSE,
-		"would turn clients away: its maxclients is 500, and the master has 900 clients");
+		"would refuse clients: its maxclients is 500, and the master has 900 clients");
 	becomes("connected_clients:400\r\nmaxclients:10000\r\n", "maxclients:500\r\n",
 		SUCCESSOR_FINE, "");
 	becomes("connected_clients:900\r\nmaxclients:500\r\n", "maxclients:500\r\n", SUCCESSOR_FINE,
@@ -140,7 +140,7 @@ static void memory(void **state)
 		FULL(34000000, 0, 20000000, "noeviction") DATA, SUCCESSOR_FINE, "");
 	becomes(FULL(34000000, 0, 60000000, "allkeys-lru") DATA,
 		FULL(34000000, 0, 20000000, "allkeys-lru") DATA, SUCCESSOR_WORSE,
-		"would throw away 14 MB, some 12k of 30k keys: its maxmemory is 20 MB, the data 34 "
+		"would evict 14 MB, some 12k of 30k keys: its maxmemory is 20 MB, the data 34 "
 		"MB");
 }
 
@@ -152,11 +152,11 @@ static void memory_of_keys_that_expire(void **state)
 		"the data 34 MB");
 	becomes(KEYS(30000, 20000), FULL(34000000, 0, 20000000, "volatile-lru") KEYS(30000, 20000),
 		SUCCESSOR_WORSE,
-		"would throw away 14 MB, some 12k of 30k keys: its maxmemory is 20 MB, the data 34 "
+		"would evict 14 MB, some 12k of 30k keys: its maxmemory is 20 MB, the data 34 "
 		"MB");
 	becomes(KEYS(30000, 3000), FULL(34000000, 0, 20000000, "volatile-lru") KEYS(30000, 3000),
 		SUCCESSOR_WORSE,
-		"would throw away all 3.0k keys that expire, and refuse every write: its maxmemory "
+		"would evict all 3.0k keys that expire, and refuse every write: its maxmemory "
 		"is 20 MB, the data 34 MB");
 }
 
@@ -170,7 +170,7 @@ static void memory_is_short(void **state)
 		"master's 60 MB");
 	becomes(FULL(34000000, 0, 0, "noeviction") DATA,
 		FULL(34000000, 0, 36000000, "allkeys-lru") DATA, SUCCESSOR_HAS_DRAWBACK,
-		"has room for 2.0 MB more until it throws away keys: its maxmemory is 36 MB, the "
+		"has room for 2.0 MB more until it evicts keys: its maxmemory is 36 MB, the "
 		"old master has no limit");
 	becomes(FULL(34000000, 0, 60000000, "noeviction") DATA,
 		FULL(34000000, 0, 50000000, "noeviction") DATA, SUCCESSOR_FINE, "");
@@ -186,7 +186,7 @@ static void a_full_cache(void **state)
 		FULL(60000000, 0, 59800000, "allkeys-lru") DATA, SUCCESSOR_FINE, "");
 	becomes(FULL(60000000, 0, 60000000, "allkeys-lru") DATA,
 		FULL(60000000, 0, 50000000, "allkeys-lru") DATA, SUCCESSOR_WORSE,
-		"would throw away 10 MB, some 5.0k of 30k keys: its maxmemory is 50 MB, the data "
+		"would evict 10 MB, some 5.0k of 30k keys: its maxmemory is 50 MB, the data "
 		"60 MB");
 }
 
@@ -208,15 +208,14 @@ static void missing_keys(void **state)
 	(void)state;
 	becomes(DATA, KEYS(20000, 0), SUCCESSOR_WORSE, "has only 20k of 30k keys");
 	becomes(DATA, "# Stats\r\nevicted_keys:10000\r\n" KEYS(20000, 0), SUCCESSOR_WORSE,
-		"has only 20k of 30k keys: it threw away 10k for its own maxmemory");
+		"has only 20k of 30k keys: it evicted 10k for its own maxmemory");
 	becomes(DATA, KEYS(0, 0), SUCCESSOR_WORSE, "has only 0 of 30k keys");
 	becomes(DATA, KEYS(29900, 0), SUCCESSOR_FINE, "");
 	becomes(DATA, KEYS(31000, 0), SUCCESSOR_FINE, "");
 	/* Keys that expire may be gone at one of the two alone, but evicted ones are missing. */
 	becomes(KEYS(30000, 15000), KEYS(20000, 5000), SUCCESSOR_FINE, "");
 	becomes(KEYS(30000, 15000), "# Stats\r\nevicted_keys:10000\r\n" KEYS(20000, 5000),
-		SUCCESSOR_WORSE,
-		"has only 20k of 30k keys: it threw away 10k for its own maxmemory");
+		SUCCESSOR_WORSE, "has only 20k of 30k keys: it evicted 10k for its own maxmemory");
 	/* The missing keys were written between the two answers, or are still on their way. */
 	w = set_of_three(DATA, KEYS(20000, 0));
 	master_says(&w, 5000 + 10000 * 40, DATA);
@@ -232,7 +231,7 @@ static void min_replicas(void **state)
 	(void)state;
 	assert_true(server_config_matters(w.m, node_at(&w, 21002), CONFIG_MIN_REPLICAS));
 	is(&w, SUCCESSOR_PENDING,
-	   "may refuse every write: its min-replicas-to-write is being asked for");
+	   "may refuse every write: its min-replicas-to-write is being read");
 	assert_true(successor_awaits_replies(w.m, only_deployment(&w)->groups[0]));
 	config_said(&w, 21002, "min-replicas-to-write", "2");
 	config_said(&w, 21003, "min-replicas-to-write", "1");
@@ -240,7 +239,7 @@ static void min_replicas(void **state)
 	assert_false(successor_awaits_replies(w.m, only_deployment(&w)->groups[0]));
 	is(&w, SUCCESSOR_HAS_DRAWBACK,
 	   "would refuse writes for about a second: its min-replicas-to-write is 2, and at first "
-	   "only the old master follows it");
+	   "only the old master replicates from it");
 	/* One replica is left without the old master. */
 	assert_int_equal(judged(&w, false).state, SUCCESSOR_WORSE);
 	assert_string_equal(
@@ -297,7 +296,7 @@ static void pinged(struct world *w, enum server_error error)
 
 #define ASKED                                                                                      \
 	"may refuse every write: its last save failed, and whether that stops writes is being "    \
-	"asked for"
+	"read"
 #define BARRED                                                                                     \
 	"may refuse every write: its last save failed, and our user may not read "                 \
 	"stop-writes-on-bgsave-error"

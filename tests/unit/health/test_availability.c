@@ -115,7 +115,7 @@ static void memory_full(void **state)
 	assert_int_equal(writes(&w).since_ms, w.now);
 	assert_int_equal(count_events(&w, EVENT_WRITES_REFUSED, &e), 1);
 	assert_has(e->detail,
-		   "out of memory (maxmemory 1.0 MB, noeviction); 7 commands refused a second");
+		   "out of memory (maxmemory 1.0 MB, noeviction); 7 commands refused per second");
 	assert_int_equal(e->severity, SEVERITY_CRITICAL);
 	says(&w, FULL(1000001, 0, "noeviction", "# Errorstats\r\nerrorstat_OOM:count=7\r\n"));
 	is_refused(&w, DENIED_MEMORY, "refuses writes 1 s");
@@ -212,7 +212,7 @@ static void failed_save(void **state)
 	ping(&w, 21001, ERROR_NONE);
 	assert_int_equal(writes(&w).state, AVAILABILITY_OK);
 	assert_int_equal(health(&w).health, HEALTH_WARNING);
-	assert_has(health(&w).text, "last save to disk failed; it takes writes");
+	assert_has(health(&w).text, "last save to disk failed; it accepts writes");
 	says(&w, "rdb_last_bgsave_status:ok\r\n");
 	is_served(&w);
 	assert_false(availability_needs_ping(node_at(&w, 21001)));
@@ -243,7 +243,7 @@ static void too_few_replicas(void **state)
 	assert_false(config_matters(&w));
 	says(&w, "min_slaves_good_slaves:0\r\n");
 	is_refused(&w, DENIED_REPLICAS,
-		   "too few replicas: 0 in time, min-replicas-to-write wants more");
+		   "too few replicas: 0 in time, min-replicas-to-write needs more");
 	says(&w, "min_slaves_good_slaves:1\r\n");
 	assert_true(config_matters(&w));
 	config_says(&w, 21001, "min-replicas-to-write", 1);
@@ -281,11 +281,11 @@ static void bound_not_known(void **state)
 	says(&w, "min_slaves_good_slaves:1\r\n# Errorstats\r\nerrorstat_NOREPLICAS:count=5\r\n");
 	says(&w, "min_slaves_good_slaves:1\r\n# Errorstats\r\nerrorstat_NOREPLICAS:count=5\r\n");
 	assert_int_equal(writes(&w).state, AVAILABILITY_UNKNOWN);
-	assert_has(writes(&w).reason, "1 replicas in time; not told");
+	assert_has(writes(&w).reason, "1 replicas in time; unknown");
 	assert_int_equal(health(&w).health, HEALTH_OK);
 	assert_int_equal(events_of(&w, EVENT_REFUSED), 0);
 	says(&w, "min_slaves_good_slaves:1\r\n# Errorstats\r\nerrorstat_NOREPLICAS:count=6\r\n");
-	is_refused(&w, DENIED_REPLICAS, "1 in time, min-replicas-to-write wants more");
+	is_refused(&w, DENIED_REPLICAS, "1 in time, min-replicas-to-write needs more");
 	world_end(&w);
 }
 

@@ -524,17 +524,17 @@ static void group_statuses(void **state)
 	(void)state;
 	/* It told us its INFO in the time in which it was silent, says that Sentinel: at fault is the Sentinel. */
 	masters(&w, 26001, 21001, 0, SFLAG_S_DOWN);
-	verdict_is(of_group(&w), HEALTH_WARNING, "1 of 3 Sentinels call it down 0 s, but it answers us");
+	verdict_is(of_group(&w), HEALTH_WARNING, "1 of 3 Sentinels report it down 0 s, but it answers us");
 	masters(&w, 26001, 21001, 0, 0);
 	w.now += 5000;
 	masters(&w, 26001, 21001, 0, SFLAG_S_DOWN);
 	assert_string_equal(status(&w), "sdown");
 	w.now += 2000;
-	verdict_is(of_group(&w), HEALTH_CRITICAL, "1 of 3 Sentinels call it down for 2 s");
+	verdict_is(of_group(&w), HEALTH_CRITICAL, "1 of 3 Sentinels report it down for 2 s");
 	master_down(&w, 26001, SFLAG_O_DOWN, 2000);
 	master_down(&w, 26002, 0, 1500);
 	assert_string_equal(status(&w), "odown");
-	verdict_is(of_group(&w), HEALTH_CRITICAL, "2 of 3 Sentinels call it down for 2 s");
+	verdict_is(of_group(&w), HEALTH_CRITICAL, "2 of 3 Sentinels report it down for 2 s");
 	assert_true(group_in_trouble(w.m, only_deployment(&w)->groups[0], w.now));
 	/* what a Sentinel said before it fell silent does not count for ever */
 	link_lost(&w, 26001);

@@ -79,7 +79,7 @@ static void a_promotion_is_told(void **state)
 	(void)state;
 	assert_int_equal(told(&w, "was promoted at"), 1);
 	assert_int_equal(told(&w, "was started at"), 1);
-	assert_has(headline(&w).text, "took over 3 m");
+	assert_has(headline(&w).text, "was promoted 3 m");
 	world_end(&w);
 }
 
@@ -104,7 +104,7 @@ static void a_reset_is_none(void **state)
 	(void)state;
 	assert_int_equal(told(&w, "was promoted at"), 0);
 	assert_int_equal(told(&w, "was started at"), 1);
-	assert_null(strstr(headline(&w).text, "took over"));
+	assert_null(strstr(headline(&w).text, "was promoted"));
 	world_end(&w);
 }
 

@@ -118,11 +118,11 @@ static void every_line_can_be_said(void **state)
 	assert_string_equal(line_said(&w, LINE_MASTERS_WELL),
 			    "clients can write to all 12 masters");
 	assert_string_equal(line_said(&w, LINE_REPLICAS_ACT),
-			    "for 8 s: 12 masters are down, replicas are about to take over");
+			    "for 8 s: 12 masters are down, failovers are about to start");
 	assert_string_equal(line_said(&w, LINE_CLUSTER_GONE),
 			    "for 8 s, all keys refused: no answer from 12 of 30 serversX");
 	assert_string_equal(line_said(&w, LINE_STANDS_STILL_BY),
-			    "127.0.0.1:21001 stands still for 8 s; after 5 s the Sentinels replace "
+			    "127.0.0.1:21001 stalled for 8 s; after 5 s the Sentinels replace "
 			    "it; the cause is likely X");
 	world_end(&w);
 }

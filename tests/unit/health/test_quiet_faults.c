@@ -23,7 +23,7 @@ static void a_file_that_cannot_be_rewritten(void **state)
 	master_adds(
 	    &w, "aof_enabled:1\r\naof_last_bgrewrite_status:err\r\naof_current_size:5000000\r\n");
 	assert_told(&w, "master 21001 cannot rewrite its append-only file, which grows: 5.0 MB now",
-		    "make room on its disk, or correct the owner of its folder");
+		    "make room on its disk, or correct the owner of its directory");
 	world_end(&w);
 }
 
@@ -138,7 +138,7 @@ static void memory_that_clients_take(void **state)
 			"mem_clients_normal:54000000\r\n");
 	assert_told(
 	    &w,
-	    "master 21001 spends 90 % of its memory (54 MB) on answers that clients do not read",
+	    "master 21001 spends 90 % of its memory (54 MB) on replies that clients do not read",
 	    "close the client with the highest omem");
 	master_adds(
 	    &w, "maxmemory:256000000\r\nconnected_clients:4000\r\nmem_clients_normal:90000000\r\n");
@@ -160,9 +160,9 @@ static void a_replica_that_evicts(void **state)
 	replica_adds(&w, "# Keyspace\r\ndb0:keys=29990,expires=0\r\n");
 	assert_fine(&w);
 	replica_adds(&w, "evicted_keys:18909\r\n# Keyspace\r\ndb0:keys=11091,expires=0\r\n");
-	assert_told(
-	    &w, "replica 21002 has only 11k of 30k keys: it threw away 19k for its own maxmemory",
-	    "raise its maxmemory, and have it copy all data again");
+	assert_told(&w,
+		    "replica 21002 has only 11k of 30k keys: it evicted 19k for its own maxmemory",
+		    "raise its maxmemory, and force a full resync");
 	world_end(&w);
 }
 
@@ -189,7 +189,7 @@ static void restarts_are_counted(void **state)
 	assert_fine(&w);
 	restart(&w, 21002, 3);
 	tick(&w, 1000);
-	assert_told(&w, "replica 21002 restarted 3 times in 17 s", "look at what kills it");
+	assert_told(&w, "replica 21002 restarted 3 times in 17 s", "find out what kills it");
 	/* It has held since. */
 	tick(&w, RESTARTS_GAP_MS);
 	restart(&w, 21002, 3);
@@ -339,7 +339,7 @@ static void a_dump_that_was_left_before_we_came(void **state)
 	config_said(&w, 21001, "dir", "0");
 	assert_fine(&w);
 	config_said(&w, 21001, "dir", "54000");
-	assert_critical(&w, "DATA LOSS", "did not load its dump.rdb (54 kB)", "copy dump.rdb away");
+	assert_critical(&w, "DATA LOSS", "did not load its dump.rdb (54 kB)", "back up dump.rdb");
 	snprintf(lines, sizeof(lines), started, 1);
 	master_adds(&w, lines);
 	assert_fine(&w);
@@ -359,7 +359,7 @@ static void a_raised_priority_counts_at_once(void **state)
 	assert_has(line_of(&w).todo, "replica-priority 100");
 	tick(&w, 100);
 	replica_adds(&w, "");
-	assert_has(line_of(&w).text, "if it fails, 21002 takes over");
+	assert_has(line_of(&w).text, "if it fails, 21002 is promoted");
 	world_end(&w);
 }
 
@@ -372,7 +372,7 @@ static void lost_links_before_we_came(void **state)
 	assert_told(&w, "master 21001 lost its replicas 8 times since its start 40 s ago",
 		    "check the network between them");
 	replica_adds(&w, "uptime_in_seconds:3\r\n");
-	assert_has(line_of(&w).todo, "look at what kills 21002");
+	assert_has(line_of(&w).todo, "find out what kills 21002");
 	tick(&w, 15000);
 	master_adds(&w, "uptime_in_seconds:55\r\nsync_full:2\r\nsync_partial_ok:16\r\n");
 	assert_fine(&w);

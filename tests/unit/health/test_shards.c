@@ -72,7 +72,7 @@ static void a_node_that_refuses_its_clients_is_not_called_writable(void **state)
 
 	(void)state;
 	cluster_info(&w, 7006, false, 3);
-	assert_has(line_of(&w).text, "says cluster_state:fail");
+	assert_has(line_of(&w).text, "reports cluster_state:fail");
 	assert_string_equal(line_of(&w).outage, "");
 	world_end(&w);
 }

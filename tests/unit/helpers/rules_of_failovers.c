@@ -127,7 +127,7 @@ static void one_word_on_masters(const struct moment *m)
 /* The server that comes next by that sentence; "": it names none. */
 static const char *successor_in(const struct moment *m, const char *text)
 {
-	static const char *const phrases[] = {" next", " takes over", " is about to take over"};
+	static const char *const phrases[] = {" next", " is promoted", " is about to be promoted"};
 	const json_t *node;
 	size_t i;
 
@@ -185,11 +185,11 @@ static void one_count_of_sentinels(const struct moment *m)
 }
 
 const struct output_rule rules_of_failovers[] = {
-    {"all say the same on whether a replica takes over, and why not", one_word_on_failovers},
+    {"all say the same on whether a replica is promoted, and why not", one_word_on_failovers},
     {"all say the same on whether the Sentinels agree", one_word_on_agreement},
     {"all say the same on whether clients can write", one_word_on_writes},
     {"only a master is said to be master", one_word_on_masters},
-    {"all say the same on who takes over next", one_successor},
+    {"all say the same on who is promoted next", one_successor},
     {"all say the same on how many Sentinels are up", one_count_of_sentinels},
     {NULL, NULL},
 };

@@ -107,7 +107,7 @@ static bool outage_of_state(const char *text, int64_t *ms)
 bool outage_in(const char *text, int64_t *ms)
 {
 	static const char *const begins[] = {"down ", "lost ", NULL};
-	static const char *const other_things[] = {"link ", "call it ", "calls it ", NULL};
+	static const char *const other_things[] = {"link ", "report it ", "reports it ", NULL};
 
 	for (const char *const *begin = begins; *begin; begin++)
 		for (const char *hit = strstr(text, *begin); hit; hit = strstr(hit + 1, *begin))
@@ -137,11 +137,11 @@ static bool lacks_votes(const char *text)
 enum claim claim_in(const char *text)
 {
 	static const char *const claims[] = {
-	    "about to replace",       "about to take over",          "takes over", "failover ok",
+	    "about to replace",       "about to be promoted",        "is promoted", "failover ok",
 	    "can fail over now: yes", "redoubt_failover_possible 1", NULL};
 	static const char *const denials[] = {
 	    "no automatic failover",       "no failover",
-	    "no replica takes over",       "can fail over now: no",
+	    "no replica is promoted",      "can fail over now: no",
 	    "redoubt_failover_possible 0", NULL};
 
 	/* Of one that runs it is not asked whether it can. */

@@ -151,7 +151,7 @@ static void the_longest_stop_is_kept_for_a_day(void **state)
 		saves(&w, &c, 300);
 	}
 	assert_int_equal(node_at(&w, MASTER)->load_past->stop_count, STALLS_MAX);
-	says(&w, "stops-long", "stood still for 3.1 s with KEYS (down-after 5 s)");
+	says(&w, "stops-long", "stalled for 3.1 s with KEYS (down-after 5 s)");
 	info_replica(&w, MASTER, REPLICA, 5000);
 	says(&w, "stops-long", "3.1 s with KEYS");
 	tick(&w, STALLS_RETENTION_MS + 2000);
@@ -179,7 +179,7 @@ static void a_late_answer_needs_a_witness(void **state)
 	info_replica(&w, REPLICA, MASTER, 5000);
 	tick(&w, 1000);
 	answers_info(&w, &c, 4000);
-	says(&w, "stops-long", "stood still for 4.0 s (down-after");
+	says(&w, "stops-long", "stalled for 4.0 s (down-after");
 	says(&w, "latency-monitor-off", "4.0 s without a long command");
 	config_said(&w, MASTER, "latency-monitor-threshold", "100");
 	is_quiet(&w, "latency-monitor-off");
@@ -192,7 +192,7 @@ static void a_fork_before_the_start_counts(void **state)
 
 	(void)state;
 	answers_info(&w, &(struct counts){.port = MASTER, .fork = 2600}, 0);
-	says(&w, "stops-long", "its last fork stopped it for 2.6 s");
+	says(&w, "stops-long", "its last fork stalled it for 2.6 s");
 	world_end(&w);
 }
 
@@ -263,7 +263,7 @@ static void a_hot_shard_and_its_slot(void **state)
 	(void)state;
 	assert_string_equal(work(&s, 20, 30, 60).state, "OK");
 	assert_int_equal(hot_shard_poll_interval_ms(s.w.m, node_at(&s.w, 7003)), 0);
-	assert_has(work(&s, 12, 5, 60).text, "60 % busy beside 5 % of the others");
+	assert_has(work(&s, 12, 5, 60).text, "60 % busy versus 5 % on the others");
 	assert_int_equal(hot_shard_poll_interval_ms(s.w.m, node_at(&s.w, 7003)), 5000);
 	slots_tell(&s.w, 0);
 	work(&s, 5, 5, 60);

@@ -28,7 +28,7 @@ static void a_command_from_its_start_to_its_end(void **state)
 	run(&s, &calm, 10);
 	assert_string_equal(line_of(&s).state, "OK");
 	assert_string_equal(last_detail(&s, EVENT_SLOW_OVER),
-			    "after 10 s: KEYS, longest stop 0.6 s");
+			    "after 10 s: KEYS, longest stall 0.6 s");
 	world_end(&s.w);
 }
 
@@ -44,8 +44,8 @@ static const struct {
     {{.cpu = 20, .late_fsyncs = 1, .appends = true}, "the disk of 21001 cannot keep up"},
     {{.late = 83, .busy = 970, .cpu = 8, .appends = true},
      "21001 waits for its disk 97 % of the time; clients wait up to 80 ms"},
-    {{.cpu = 400, .fork = 400}, "forks for saves stop 21001"},
-    {{.cpu = 400, .fork = 400, .appends = true}, "forks for saves or AOF rewrites stop 21001"},
+    {{.cpu = 400, .fork = 400}, "forks for saves stall 21001"},
+    {{.cpu = 400, .fork = 400, .appends = true}, "forks for saves or AOF rewrites stall 21001"},
     {{.cpu = 600,
       .command = "mget",
       .calls = 1,
@@ -131,7 +131,7 @@ static void our_own_waits_tell_without_commandstats(void **state)
 	(void)state;
 	s.old = true;
 	run(&s, &keys, 8);
-	assert_has(line_of(&s).text, "21001 is busy 60 % of the time, with long stops");
+	assert_has(line_of(&s).text, "21001 is busy 60 % of the time, with long stalls");
 	world_end(&s.w);
 }
 
@@ -435,7 +435,7 @@ static void the_sentinels_count_down(void **state)
 		lists(&s.w, port, good(21002), good(21003));
 	}
 	assert_string_equal(line_of(&s).text,
-			    "21001 stands still for 4 s; after 5 s the Sentinels replace it");
+			    "21001 stalled for 4 s; after 5 s the Sentinels replace it");
 	world_end(&s.w);
 }
 

@@ -187,7 +187,7 @@ static void a_stop_that_is_borne_out_ends_the_ok_at_once(void **state)
 		assert_string_equal(line_of(&s).state, "OK");
 		assert_int_equal(events_of(&s.w, EVENT_SLOW), 0);
 		passes(&s, 2100);
-		assert_has(line_of(&s).text, "21001 stands still for 2 s, likely KEYS");
+		assert_has(line_of(&s).text, "21001 stalled for 2 s, likely KEYS");
 		answer(&s, &stops[i]);
 		assert_int_equal(events_of(&s.w, EVENT_SLOW), 1);
 		world_end(&s.w);
@@ -224,7 +224,7 @@ static void a_master_that_ran_scripts_likely_runs_one(void **state)
 	    61);
 	passes(&s, 2100);
 	assert_string_equal(line_of(&s).state, "SLOW");
-	assert_string_equal(line_of(&s).text, "21001 stands still for 2 s, likely a script");
+	assert_string_equal(line_of(&s).text, "21001 stalled for 2 s, likely a script");
 	link_state(&s.w, id_at(&s.w, MASTER), LINK_SILENT, "no reply within 2 s");
 	assert_string_equal(line_of(&s).text,
 			    "from master 21001 for 2 s, likely because of a script");

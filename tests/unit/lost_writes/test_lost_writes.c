@@ -44,7 +44,7 @@ static void hours_pass(struct world *w)
 
 /* --- line 2 ------------------------------------------------------------------------------------ */
 
-#define WELL "OK | clients can write. 21002 is master; if it fails, 21001 takes over |  | "
+#define WELL "OK | clients can write. 21002 is master; if it fails, 21001 is promoted |  | "
 
 static void stands_until_decided(void **state)
 {
@@ -189,8 +189,9 @@ static void says_what_is_gone(void **state)
 	snprintf(f.why, sizeof(f.why), "its backlog was too small");
 	keep(&w, &f);
 	assert_has(said(&w, &h), "WRITES LOST | 21002 is master since ");
-	assert_has(h.text,
-		   "192 kB of writes to the old one are gone for good: its backlog was too small");
+	assert_has(
+	    h.text,
+	    "192 kB of writes to the old one are permanently lost: its backlog was too small");
 	assert_has(h.todo, "dismiss");
 	assert_int_equal(latest(&w, EVENT_WRITES_LOST)->severity, SEVERITY_CRITICAL);
 	f.state = LOST_WRITES_PARTLY_GONE;
@@ -234,7 +235,7 @@ static void while_it_still_takes_writes(void **state)
 	assert_has(said(&w, &h), "WILL BE LOST");
 	kept(&w, LOST_WRITES_GROWING, 12);
 	assert_has(said(&w, &h), "TWO MASTERS | 21001");
-	assert_has(said(&w, &h), "takes writes that are kept here");
+	assert_has(said(&w, &h), "accepts writes that are kept here");
 	assert_int_equal(h.health, HEALTH_CRITICAL);
 	world_end(&w);
 }

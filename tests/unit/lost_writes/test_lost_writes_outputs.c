@@ -116,7 +116,8 @@ static void text(void **state)
 	w.now += 9000;
 	buf_reset(&out);
 	output_snapshot_text(w.m, w.now, WALL, NULL, &out);
-	assert_has(out.data, "  writes     192 kB of writes to 127.0.0.1:21001 are gone for good");
+	assert_has(out.data,
+		   "  writes     192 kB of writes to 127.0.0.1:21001 are permanently lost");
 	buf_free(&out);
 	world_end(&w);
 }

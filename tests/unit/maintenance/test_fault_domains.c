@@ -103,7 +103,7 @@ static void a_set_on_three_hosts(void **state)
 	struct world w = set_at(&spread);
 
 	(void)state;
-	lost_with(&w, A, HEALTH_OK, "all goes on without it");
+	lost_with(&w, A, HEALTH_OK, "service continues without it");
 	lost_with(&w, B, HEALTH_OK, "its masters fail over");
 	is_quiet(&w, "sentinels-one-zone");
 	is_quiet(&w, "zone-missing");
@@ -115,7 +115,7 @@ static void a_set_on_three_hosts(void **state)
 	is_quiet(&w, "replicas-one-zone");
 	lost_with(&w, "east", HEALTH_CRITICAL,
 		  "no automatic failover of mymaster: 1 of 3 Sentinels left, 2 needed");
-	lost_with(&w, "west", HEALTH_OK, "all goes on without it");
+	lost_with(&w, "west", HEALTH_OK, "service continues without it");
 	world_end(&w);
 }
 

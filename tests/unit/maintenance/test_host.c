@@ -70,7 +70,7 @@ static void spread_set(void **state)
 	assert_string_equal(v.answer, "NO: 1 master runs here");
 	/* 12 connections, of which six are the Sentinels' and one is redoubt's. */
 	assert_string_equal(v.here.text, "1 master, 1 Sentinel, 5 clients");
-	assert_reason(&w, B, STOP_NO, B ":21001 is master: move it to " A ":21002 first");
+	assert_reason(&w, B, STOP_NO, B ":21001 is master: switch over to " A ":21002 first");
 	assert_reason(&w, A, STOP_LESS_SAFE, "2 of 3 Sentinels left: one more failure");
 	v = judged(&w, A);
 	assert_string_equal(v.answer, "yes, with less safety until it is back");
@@ -155,7 +155,7 @@ static void cluster_majority(void **state)
 	assert_reason(&w, A, STOP_NO, "all keys would be refused: 1 of 3 masters left, 2 needed");
 	/* One master there: the other two elect its replica. */
 	assert_move(&w, B, C ":7006", "");
-	assert_reason(&w, B, STOP_NO, B ":7003 is master: move it to " C ":7006 first");
+	assert_reason(&w, B, STOP_NO, B ":7003 is master: switch over to " C ":7006 first");
 	assert_reason(&w, B, STOP_NO, A ":7001 has the only copy meanwhile");
 	v = judged(&w, B);
 	assert_null(stop_reason_of(&v.stop, STOP_NO_MAJORITY));
@@ -185,7 +185,7 @@ static void plain_set(void **state)
 	struct world w = plain_at(A, B);
 	(void)state;
 	assert_move(&w, A, B ":21002", "");
-	assert_reason(&w, A, STOP_NO, A ":21001 is master: move it to " B ":21002 first");
+	assert_reason(&w, A, STOP_NO, A ":21001 is master: switch over to " B ":21002 first");
 	assert_int_equal(judged(&w, B).stop.answer, STOP_LESS_SAFE);
 	world_end(&w);
 }
@@ -204,7 +204,7 @@ static void replica_of_replica(void **state)
 	link_state(&w, id_in(&w, C, 21003), LINK_UP, NULL);
 	info_replica_as(&w, id_in(&w, C, 21003), "standalone", 21003, B, 21002, 10, INFO_LINKED);
 	assert_reason(&w, B, STOP_LESS_SAFE,
-		      "no replica takes over from " A ":21001 meanwhile: " C
+		      "no replica replaces " A ":21001 meanwhile: " C
 		      ":21003 gets its data from a replica here");
 	world_end(&w);
 }

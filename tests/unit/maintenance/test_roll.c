@@ -260,7 +260,7 @@ static void two_away_leave_no_next_step(void **state)
 	begin(s, NULL, false);
 	stop(s, 1);
 	stop(s, 2);
-	assert_has(look(s), "STOP: 2 nodes are away at once");
+	assert_has(look(s), "STOP: 2 nodes are down together");
 	assert_null(s->plan->next.step);
 }
 
@@ -289,7 +289,7 @@ static void a_master_moves_only_to_a_replica_that_is_done(void **state)
 
 	begin(s, "8.0", false);
 	tell(s, "skip db2:21002 1\nskip db3:21003 1\n");
-	assert_has(look(s), "no replica that is done can take over");
+	assert_has(look(s), "no replica that is done can be promoted");
 	assert_int_equal(s->plan->stance, ROLL_REFUSED);
 	tell(s, "skip db3:21003 0\nhold 1\n");
 	restart(s, 2, "8.0.6");
@@ -532,7 +532,7 @@ static void others_are_named(void **state)
 	assert_string_equal(roll_peers_text(&census, own, words), "");
 	roll_client_name(&goal, "root", "bastion2", clients[census.count++].name);
 	assert_string_equal(roll_peers_text(&census, own, words),
-			    "another redoubt, root on bastion2, follows this plan too");
+			    "another redoubt, root on bastion2, runs this plan too");
 	goal = (struct roll_goal){.to = "Valkey 9.1", .by_hosts = true};
 	roll_client_name(&goal, "root", "bastion2", clients[1].name);
 	assert_has(roll_peers_text(&census, own, words), "type :roll hosts to Valkey 9.1");

@@ -67,7 +67,7 @@ static void a_link_that_is_up_proves_nothing(void **state)
 		replica_at(&w, 2, 100 + look, INFO_LINKED);
 	}
 	assert_waits(&w, id, REJOIN_WAITS, WAIT_OFFSET);
-	assert_stop(&w, id_at(&w, 6379), STOP_NO, "127.0.0.1:6380 catches up, 4.9 kB behind");
+	assert_stop(&w, id_at(&w, 6379), STOP_NO, "127.0.0.1:6380 catching up, lag 4.9 kB");
 	/* Under writes it is always a little behind the master's latest answer. */
 	tick(&w, 1000);
 	master_at(&w, 6000);
@@ -165,12 +165,12 @@ static void what_cannot_be_asked_gets_no_yes(void **state)
 	o.error = ERROR_WRONGPASS;
 	o.text = "WRONGPASS";
 	apply(&w, &o);
-	assert_stop(&w, id, STOP_UNKNOWN, "10.0.0.2:21002 runs, but cannot be asked from here");
+	assert_stop(&w, id, STOP_UNKNOWN, "10.0.0.2:21002 runs, but cannot be queried from here");
 	target(&w, 26009);
 	link_up(&w, 26009);
 	info_sentinel(&w, id_at(&w, 26009), 26009);
 	assert_stop(&w, id_at(&w, 26009), STOP_UNKNOWN,
-		    "127.0.0.1:26009 has not told what it watches");
+		    "127.0.0.1:26009 has not reported its masters");
 	world_end(&w);
 }
 
@@ -228,7 +228,7 @@ static void the_same_of_many_sets_is_said_once(void **state)
 	}
 	assert_stop(&w, id_in(&w, C, 26003), STOP_LESS_SAFE,
 		    "2 of 3 Sentinels left: one more failure, and mymaster has no automatic "
-		    "failover; the same in 1 more set");
+		    "failover; the same in 1 more group");
 	world_end(&w);
 }
 

@@ -57,7 +57,7 @@ static void the_fit_one_is_taken(void **state)
 	/* The sheet was opened when either replica would do. */
 	is_small(&w, 21002);
 	action_watch(a, w.m, w.now);
-	assert_has(a->sheet.outcome, "the facts on this sheet have changed");
+	assert_has(a->sheet.outcome, "the facts in this dialog have changed");
 	action_free(a);
 	a = open_on(&w, &action_failover, 21001);
 	is_fine(a);

@@ -209,7 +209,7 @@ static void the_same_addresses_twice(void **state)
 	assert_met(&w, 1, 21001);
 	assert_int_equal(events_of(&w, EVENT_LINK_LOST), 0);
 	health_node(w.m, model_node(w.m, other), w.now, &v);
-	assert_non_null(strstr(v.text, "sets with the same addresses need a section each"));
+	assert_non_null(strstr(v.text, "deployments with the same addresses need a section each"));
 	world_end(&w);
 }
 

@@ -95,7 +95,7 @@ static void name_unknown(void **state)
 	owner_init(&o);
 	dial_as(&o, &(struct dialling){ .host = "no..such..name", .port = 1 });
 	RUN_UNTIL(&o, is_in(&o, LINK_FAILED));
-	assert_non_null(strstr(o.reason, "name look-up: "));
+	assert_non_null(strstr(o.reason, "name lookup: "));
 	owner_done(&o);
 }
 

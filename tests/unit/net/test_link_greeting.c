@@ -138,13 +138,13 @@ static void refusals_quote_no_password(void **state)
 			"AUTH was refused with an unknown error");
 	assert_greeting("-WRONGPASS 's3cretpw' is not it\r\n", NULL, false, false, LINK_AUTH_ERROR,
 			ERROR_WRONGPASS,
-			"refuses our password: WRONGPASS (what the server says holds a password)");
+			"refuses our password: WRONGPASS (the reply contains a password)");
 	assert_greeting(UNKNOWN_AUTH, "-NOAUTH after s3cretpw\r\n", false, false, LINK_AUTH_ERROR,
 			ERROR_WRONGPASS, "a password is needed, but the server knows no AUTH");
 	assert_greeting("+OK\r\n", "-NOPERM s3cretpw\r\n", true, false, LINK_AUTH_ERROR,
-			ERROR_NOPERM, "events refused: NOPERM (what the server says holds a password)");
+			ERROR_NOPERM, "events refused: NOPERM (the reply contains a password)");
 	assert_greeting("-DENIED s3cretpw\r\n", NULL, false, false, LINK_FAILED, ERROR_DENIED,
-			"protected mode: DENIED (what the server says holds a password)");
+			"protected mode: DENIED (the reply contains a password)");
 }
 
 static void known_refusals_keep_their_words(void **state)

@@ -178,17 +178,17 @@ static void only_where_the_byte_is(void **state)
 	(void)state;
 	refuses(NODE, ID, 2000, "");
 	refuses(NODE, ID, 5001, "");
-	refuses(NODE, ID, 5002, "the server has not come to that byte");
-	refuses(NODE, ID, 1000, "the server's backlog begins after that byte");
-	refuses(NODE, ID, 1100, "the server's backlog is about to lose that byte");
+	refuses(NODE, ID, 5002, "the server has not reached that offset");
+	refuses(NODE, ID, 1000, "the server's backlog starts after that offset");
+	refuses(NODE, ID, 1100, "the replication backlog is too small for this write rate");
 	refuses(NODE, OLD_ID, 3000, "");
-	refuses(NODE, OLD_ID, 3001, "the server went on with another history before that byte");
-	refuses(NODE, "cc", 3000, "the server has another history by now");
+	refuses(NODE, OLD_ID, 3001, "the server changed its replication id before that offset");
+	refuses(NODE, "cc", 3000, "the server has another replication id now");
 	refuses("role:master\r\nmaster_repl_offset:9\r\nmaster_replid:" ID
 		"\r\nrepl_backlog_active:0\r\n",
 		ID, 1, "the server has no backlog");
 	refuses("role:master\r\nmaster_repl_offset:9\r\n", "", 1,
-		"the server has another history by now");
+		"the server has another replication id now");
 }
 
 static void only_where_it_does_no_harm(void **state)
@@ -240,11 +240,11 @@ static void any_other_answer_ends_it(void **state)
 	ends_with("-NOMASTERLINK Can't SYNC\r\n", ID, 2000, "refuses: NOMASTERLINK");
 	/* A server sends this while it prepares a full copy. */
 	ends_with("\n", ID, 2000, "not a Redis server's reply");
-	ends_with("+CONTINUE cc\r\n*1\r\n", ID, 2000, "another history");
+	ends_with("+CONTINUE cc\r\n*1\r\n", ID, 2000, "replication id");
 	ends_with("+CONTINUED\r\n", ID, 2000, "does not continue: ");
 	/* The tail does not even ask for the stream here. */
-	ends_with(NULL, ID, 1000, "begins after that byte");
-	ends_with(NULL, "cc", 2000, "another history");
+	ends_with(NULL, ID, 1000, "starts after that offset");
+	ends_with(NULL, "cc", 2000, "replication id");
 }
 
 /* A server that has scheduled a diskless sync does not answer until it forks. */
@@ -312,7 +312,7 @@ static void not_a_byte_of_another_history(void **state)
 	WAIT_FOR(&r, r.ends == 1);
 	assert_string_equal(r.text, "old");
 	assert_int_equal(tail_offset(r.tail), 3001);
-	assert_string_equal(r.why, "the server went on with another history");
+	assert_string_equal(r.why, "the server changed its replication id");
 	end(&r, &f);
 }
 
@@ -477,7 +477,7 @@ static void a_demotion_is_the_end(void **state)
 	snprintf(words, sizeof(words), "REPLICAOF 127.0.0.1 %u", p.replica.port);
 	command(p.master.port, words);
 	WAIT_FOR(&r, r.ends == 1);
-	assert_true(strstr(r.why, "history") || strstr(r.why, "not linked"));
+	assert_true(strstr(r.why, "replication id") || strstr(r.why, "not linked"));
 	end_pair(&r, &p);
 }
 

@@ -43,10 +43,10 @@ static void files_that_are_wrong(void **state)
 	assert_options((struct tls_options){ .cert = crt("client") }, "--cert: needs a key as well");
 	assert_options((struct tls_options){ .key = key("client") }, "--key: needs a cert as well");
 	assert_options((struct tls_options){ .cacert = crt("away") }, "--cacert");
-	assert_options((struct tls_options){ .cacert = secure_folder() }, "is a folder");
+	assert_options((struct tls_options){ .cacert = secure_folder() }, "is a directory");
 	assert_options((struct tls_options){ .cacert = "" }, "no such file");
 	assert_options((struct tls_options){ .cacert = crt("garbage") }, "no certificate in PEM form");
-	assert_options((struct tls_options){ .cacertdir = crt("away") }, "no such folder");
+	assert_options((struct tls_options){ .cacertdir = crt("away") }, "no such directory");
 	assert_options((struct tls_options){ .cacertdir = secure_folder() }, "no certificate with a hashed name");
 	tls_context_free(NULL);
 }
@@ -129,10 +129,10 @@ static void the_server_is_another(void **state)
 		skip();
 	secure_start(&s, "wrong", "no", NULL);
 	assert_refused(&s, &ca, "127.0.0.1",
-		       "certificate refused: IP address mismatch (asked for 127.0.0.1)");
+		       "certificate refused: IP address mismatch (expected 127.0.0.1)");
 	assert_refused(&s, &ca, "localhost",
-		       "certificate refused: hostname mismatch (asked for localhost)");
-	assert_refused(&s, &misnamed, "127.0.0.1", "hostname mismatch (asked for nowhere.example)");
+		       "certificate refused: hostname mismatch (expected localhost)");
+	assert_refused(&s, &misnamed, "127.0.0.1", "hostname mismatch (expected nowhere.example)");
 	assert_up(&s, &named, "127.0.0.1");
 	assert_up(&s, &insecure, "127.0.0.1");
 	live_stop(&s);
@@ -228,7 +228,7 @@ static void no_tls_at_the_other_end(void **state)
 		      ERROR_TLS);
 	assert_no_tls(ANSWER("\x15\x03\x03\x00\x02\x02\x28"), true, "refuses the TLS handshake",
 		      ERROR_TLS);
-	assert_no_tls(ANSWER("\x15\x03\x03\x00\x02\x02\x70"), true, "does not know the name", ERROR_TLS);
+	assert_no_tls(ANSWER("\x15\x03\x03\x00\x02\x02\x70"), true, "does not know the requested name", ERROR_TLS);
 	assert_no_tls(ANSWER("\x16\x03\x03\xff\xff\x02\x46..."), false, "TLS: ", ERROR_TLS);
 	assert_no_tls(NULL, 0, false, "no TLS handshake within 0.3 s: the server hangs, or speaks no TLS",
 		      ERROR_OTHER);

@@ -309,7 +309,7 @@ static void a_switchover_sends_and_names_whole_addresses(void **state)
 	new_leads(&r);
 	command_is(&r, OTHER, "REPLICAOF " HOST " 21002", ANSWER_OK, "OK");
 	all_follow(&r, true);
-	assert_has(r.a->outcome, HOST ":21002 is master, 2 of 2 others follow it");
+	assert_has(r.a->outcome, HOST ":21002 is master, 2 of 2 others replicate from it");
 	check_action(r.w.m, r.a);
 	check_dialog(screen, r.w.m, r.a);
 	assert_int_equal(addresses_cut, 0);

@@ -270,7 +270,7 @@ static void no_sentinel_answers(void **state)
 	assert_true(json_is_null(member(replica_of(o, 21002), "flags")));
 	json_decref(o);
 	output_snapshot_text(w.m, w.now, WALL, NULL, &text);
-	assert_has(buf_str(&text), "quorum ? of 3  epoch ?  ckquorum not asked");
+	assert_has(buf_str(&text), "quorum ? of 3  epoch ?  ckquorum not queried");
 	buf_free(&text);
 	world_end(&w);
 }

@@ -160,7 +160,7 @@ static void by_somebody_else(void **state)
 	apply(&w, &o);
 	write_report(&w, NULL, &text);
 	assert_has(buf_str(&text), "started by 10.0.0.9:51234, name a\\|b, user ops, "
-				   "idle for 1 s when asked\n");
+				   "idle for 1 s when listed\n");
 	buf_free(&text);
 	world_end(&w);
 }
@@ -211,7 +211,7 @@ static void cut_off_from_sentinels(void **state)
 	write_report(&w, NULL, &text);
 	assert_has(buf_str(&text), "- Cause: the old master was cut off: it still answered redoubt\n");
 	assert_has(buf_str(&text), ": 127.0.0.1:21001 was cut off; ");
-	assert_null(strstr(buf_str(&text), "by hand"));
+	assert_null(strstr(buf_str(&text), "manually"));
 	assert_has(buf_str(&text), "| not known | ");
 	buf_free(&text);
 	world_end(&w);
@@ -226,8 +226,8 @@ static void by_hand_with_link_lost(void **state)
 	link_lost(&w, 21001);
 	fail_over(&w);
 	write_report(&w, NULL, &text);
-	assert_has(buf_str(&text), "- Cause: started by hand by someone else");
-	assert_has(buf_str(&text), ": 127.0.0.1:21001 was replaced by hand; ");
+	assert_has(buf_str(&text), "- Cause: started manually by someone else");
+	assert_has(buf_str(&text), ": 127.0.0.1:21001 was replaced manually; ");
 	buf_free(&text);
 	world_end(&w);
 }
@@ -250,7 +250,7 @@ static void alone(void **state)
 	assert_true(report_write_failover(p.w.m, &o, id, &text));
 	assert_has(buf_str(&text), "# Failover: mymaster");
 	assert_has(buf_str(&text), "by ann\\|x |");
-	assert_has(buf_str(&text), "given up: the chosen replica was not promoted in time");
+	assert_has(buf_str(&text), "aborted: the chosen replica was not promoted in time");
 	assert_has(buf_str(&text), "-failover-abort-slave-timeout");
 	assert_has(buf_str(&text), "```text\nstep ");
 	assert_null(strstr(buf_str(&text), "+failover-end-for-timeout"));
@@ -343,7 +343,7 @@ static void span(void **state)
 	o.from_ms = 0;
 	report_write(p.w.m, &o, &text);
 	assert_has(buf_str(&text), "### Failover 2: mymaster");
-	assert_has(buf_str(&text), "given up: no replica can be promoted");
+	assert_has(buf_str(&text), "aborted: no replica can be promoted");
 	buf_free(&text);
 	world_end(&p.w);
 }

@@ -628,7 +628,7 @@ static void test_ids(void **state)
 	ASSERT_REFUSED_WITH(f->step_last_ms[STEP_TRY], T0 - 1, "step ends before it starts");
 	ASSERT_REFUSED_WITH(m->last_failover_id, 0, "failover 1 is out of order, or never was");
 	ASSERT_REFUSED_WITH(n->upstream_id, 1000, "upstream_id is out of range");
-	ASSERT_REFUSED_WITH(n->upstream_id, n->id, "follows itself");
+	ASSERT_REFUSED_WITH(n->upstream_id, n->id, "replicates from itself");
 	ASSERT_REFUSED_WITH(n->deployment_id, 2, "in no deployment");
 	ASSERT_REFUSED_WITH(n->group_id, 2, "is no member of group 1");
 	ASSERT_REFUSED_WITH(g->member_ids[1], g->member_ids[2], "is no member of group 1");
@@ -638,7 +638,7 @@ static void test_ids(void **state)
 	ASSERT_REFUSED_WITH(g->replicas[1].node_id, g->replicas[0].node_id, "in disorder");
 	ASSERT_REFUSED_WITH(g->views[0].sentinel_id, 0, "watched by nobody");
 	ASSERT_REFUSED_WITH(g->first_slot, SLOT_COUNT + 1, "first_slot is out of range");
-	ASSERT_REFUSED_WITH(d->kind, KIND_CLUSTER, "not what its kind says");
+	ASSERT_REFUSED_WITH(d->kind, KIND_CLUSTER, "does not match its kind");
 	ASSERT_REFUSED_WITH(d->gone, true, "is gone");
 	ASSERT_REFUSED_WITH(n->info_at_ms, INT64_MAX, "info_at_ms is out of range");
 	ASSERT_REFUSED_WITH(n->link.state, (enum link_state)99, "state is out of range");

@@ -160,7 +160,7 @@ static void what_is_no_recording(void **state)
 	(void)state;
 	refused(path_of("nothing"), "No such file");
 	put_file(path_of("text"), "hello, this is text\n", 20);
-	refused(path_of("text"), "no recording");
+	refused(path_of("text"), "not a redoubt recording");
 	put_file(path_of("empty"), "", 0);
 	refused(path_of("empty"), "empty");
 	assert_int_equal(mkfifo(path_of("fifo"), 0600), 0);

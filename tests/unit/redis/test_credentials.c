@@ -192,7 +192,7 @@ static void assert_hidden(const struct credentials *c, const char *wire, const c
 	reader_free(reader);
 }
 
-#define HIDDEN " (what the server says holds a password)\r\n"
+#define HIDDEN " (the reply contains a password)\r\n"
 
 static void hidden_where_it_comes_in(void **state)
 {

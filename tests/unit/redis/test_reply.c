@@ -101,11 +101,11 @@ static void banners(void **state)
 {
 	(void)state;
 	CHECK_ERROR("HTTP/1.1 400 Bad Request\r\nServer: x\r\n\r\n",
-		    "not a Redis server, it says \"HTTP/1.1 400 Bad Request\"");
-	CHECK_ERROR("SSH-2.0-OpenSSH_9.2p1\r\n", "it says \"SSH-2.0-OpenSSH_9.2p1\"");
+		    "not a Redis server, it replied \"HTTP/1.1 400 Bad Request\"");
+	CHECK_ERROR("SSH-2.0-OpenSSH_9.2p1\r\n", "it replied \"SSH-2.0-OpenSSH_9.2p1\"");
 	CHECK_ERROR("\x15\x03\x01\x00\x02\x02\x46", "speaks TLS");
-	CHECK_ERROR("\x1b[2J\x00\xff", "it says \"\\x1b[2J\\x00\\xff\"");
-	CHECK_ERROR("+OK\r\n220 smtp\r\n", "it says \"220 smtp\"");
+	CHECK_ERROR("\x1b[2J\x00\xff", "it replied \"\\x1b[2J\\x00\\xff\"");
+	CHECK_ERROR("+OK\r\n220 smtp\r\n", "it replied \"220 smtp\"");
 	CHECK_ERROR("*2\r\n+OK\r\nxyz\r\n", "protocol error: got \"x\"");
 	CHECK_ERROR("*2\r\n+OK\r\n\x1b[m\r\n", "protocol error: got \"\\x");
 #if !CAPTURED_HAS_RESP3

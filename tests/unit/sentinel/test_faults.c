@@ -142,7 +142,8 @@ static void two_of_one_id(void **state)
 	(void)state;
 	says_id(&w, 26001, ONE_ID);
 	says_id(&w, 26002, ONE_ID);
-	assert_fault(&w, PROBLEM_SAME_ID, HEALTH_WARNING, "two Sentinels may fail over at once",
+	assert_fault(&w, PROBLEM_SAME_ID, HEALTH_WARNING,
+		     "two Sentinels may fail over concurrently",
 		     "2 Sentinels have the same id and ignore each other");
 	world_end(&w);
 }
@@ -211,7 +212,7 @@ static void hangs(void **state)
 	tick(&w, 9000);
 	all_claim(&w, silent);
 	assert_int_equal(health_of(&w).health, HEALTH_CRITICAL);
-	assert_has(health_of(&w).text, "3 of 3 Sentinels call it down for 4 s");
+	assert_has(health_of(&w).text, "3 of 3 Sentinels report it down for 4 s");
 	world_end(&w);
 }
 
@@ -223,7 +224,7 @@ static void only_they_lost_it(void **state)
 	(void)state;
 	claims(&w, 26003, silent);
 	assert_int_equal(health_of(&w).health, HEALTH_WARNING);
-	assert_has(health_of(&w).text, "1 of 3 Sentinels call it down");
+	assert_has(health_of(&w).text, "1 of 3 Sentinels report it down");
 	all_claim(&w, silent);
 	assert_int_equal(health_of(&w).health, HEALTH_WARNING);
 	all_claim(&w, (struct claim){SFLAG_S_DOWN | SFLAG_O_DOWN, 9000, 9000, 4000});
@@ -253,7 +254,8 @@ static void cannot_agree(void **state)
 	tick(&w, 6000);
 	link_lost(&w, 21001);
 	all_claim(&w, (struct claim){SFLAG_S_DOWN, 6000, 6000, 1000});
-	assert_has(health_of(&w).text, "3 of 3 Sentinels call it down for 0 s"); /* they may yet */
+	assert_has(health_of(&w).text,
+		   "3 of 3 Sentinels report it down for 0 s"); /* they may yet */
 	tick(&w, 3000);
 	assert_int_equal(health_of(&w).health, HEALTH_CRITICAL);
 	assert_has(health_of(&w).text,

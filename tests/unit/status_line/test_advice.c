@@ -27,10 +27,11 @@ static void the_next_master_is_too_small(void **state)
 	(void)state;
 	replica_adds(&w, "used_memory:34000000\r\nmaxmemory:21000000\r\n"
 			 "maxmemory_policy:noeviction\r\n");
-	assert_told(&w,
-		    "if 21001 fails, 21002 takes over, but would refuse every write: its maxmemory "
-		    "is 21 MB (noeviction), the data 34 MB",
-		    "at 21002: raise its maxmemory first");
+	assert_told(
+	    &w,
+	    "if 21001 fails, 21002 is promoted, but would refuse every write: its maxmemory "
+	    "is 21 MB (noeviction), the data 34 MB",
+	    "at 21002: raise its maxmemory first");
 	assert_int_equal(ready_of(&w).verdict, READY_DOUBTFUL);
 	world_end(&w);
 }
@@ -68,7 +69,7 @@ static void a_master_is_not_started_to_wipe_its_replicas(void **state)
 	tick(&w, 4000);
 	for (int port = 26001; port <= 26003; port++)
 		lists(&w, port, first, second);
-	assert_string_equal(line_of(&w).todo, "look at the host of 21002");
+	assert_string_equal(line_of(&w).todo, "check the host of 21002");
 	link_refused(&w, 21002);
 	assert_string_equal(line_of(&w).todo, "start 21001");
 	world_end(&w);
@@ -88,7 +89,7 @@ static void a_first_look_does_not_start_it_either(void **state)
 	link_refused(&w, 21003);
 	link_state(&w, id_at(&w, 21002), LINK_SILENT, "no reply within 2 s");
 	tick(&w, 3000);
-	assert_string_equal(line_of(&w).todo, "look at the host of 21002");
+	assert_string_equal(line_of(&w).todo, "check the host of 21002");
 	world_end(&w);
 }
 
@@ -99,7 +100,8 @@ static void the_next_master_loads(void **state)
 	(void)state;
 	replica_adds(&w, "loading:1\r\nloading_eta_seconds:30\r\n");
 	assert_told(
-	    &w, "no automatic failover: 21002 cannot take over while it loads its data, 30 s left",
+	    &w,
+	    "no automatic failover: 21002 cannot be promoted while it loads its data, 30 s left",
 	    "wait for 21002 to load");
 	world_end(&w);
 }
@@ -215,7 +217,7 @@ static void an_old_master_behind_another_password(void **state)
 	}
 	info_master(&w, 21002, 5000, LISTED(0, 21003, 5000));
 	assert_critical(&w, "CRITICAL",
-			"old master 21001 refuses our password, and may still take writes",
+			"old master 21001 refuses our password, and may still accept writes",
 			"stop 21001");
 	world_end(&w);
 }
@@ -233,8 +235,7 @@ static void only_the_old_master_has_the_keys(void **state)
 		lists(&w, port, good(21001), good(21003));
 	}
 	infof(&w, id_at(&w, 21002), INFO_HEAD "role:master\r\n# Keyspace\r\n", "standalone", 21002);
-	assert_critical(&w, "DATA LOSS", "old master 21001 still has them",
-			"copy its data away NOW");
+	assert_critical(&w, "DATA LOSS", "old master 21001 still has them", "back up its data NOW");
 	assert_int_equal(line_of(&w).key, HEADLINE_NO_KEY);
 	world_end(&w);
 }
@@ -327,7 +328,8 @@ static void a_master_follows_a_stranger(void **state)
 
 	(void)state;
 	follows_elsewhere(&w, "");
-	assert_critical(&w, "DATA LOSS", "21001 was master with 500 keys, and follows 21009",
+	assert_critical(&w, "DATA LOSS",
+			"21001 was master with 500 keys, and replicates from 21009",
 			"REPLICAOF NO ONE at 21001");
 	assert_int_equal(events_of(&w, EVENT_CAPTURED), 1);
 	world_end(&w);
@@ -398,7 +400,7 @@ static void a_master_follows_its_own_replica(void **state)
 	info_replica(&w, 21001, 21002, 5000);
 	assert_string_equal(line_of(&w).todo, "");
 	tick(&w, 2000);
-	assert_critical(&w, "NO WRITES", "follows its own replica 21002",
+	assert_critical(&w, "NO WRITES", "replicates from its own replica 21002",
 			"REPLICAOF NO ONE at 21001");
 	info_replica(&w, 21001, 21002, 100); /* restarted from an old dump */
 	assert_lacks(line_of(&w).todo, "REPLICAOF NO ONE");
@@ -474,7 +476,7 @@ static void the_dump_was_not_loaded(void **state)
 	(void)state;
 	restarts_with(&w, "aof_enabled:1\r\nrdb_saves:0\r\n");
 	assert_critical(&w, "DATA LOSS", "restarted with appendonly yes, dump.rdb was not loaded",
-			"copy dump.rdb away NOW");
+			"back up dump.rdb NOW");
 	restarts_with(&w, "aof_enabled:1\r\nrdb_saves:1\r\n");
 	assert_critical(&w, "DATA LOSS", "restarted without them", "restore a backup");
 	world_end(&w);

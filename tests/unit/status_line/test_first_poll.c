@@ -98,13 +98,14 @@ static void a_master_was_made_to_follow_an_empty_one(void **state)
 	struct world w = emptied(20, 14, 500, 273);
 
 	(void)state;
-	assert_critical(&w, "DATA LOSS", "21002 took 500 writes as master, and follows 21001 now",
+	assert_critical(&w, "DATA LOSS",
+			"21002 accepted 500 writes as master, and replicates from 21001 now",
 			"REPLICAOF NO ONE at 21002");
-	assert_logged(&w, "took 500 writes as master");
+	assert_logged(&w, "accepted 500 writes as master");
 	assert_int_equal(group_of(&w, 21001)->loss.since_ms, 0);
 	world_end(&w);
 	w = emptied(90000, 14, 500, 273);
-	assert_has(line_of(&w).text, "took 500 writes as master");
+	assert_has(line_of(&w).text, "accepted 500 writes as master");
 	world_end(&w);
 	/* It has followed for hours. */
 	w = emptied(90000, 20000, 50000, 20259);
@@ -153,7 +154,7 @@ static void the_old_master_refuses_our_password(void **state)
 	o.error = ERROR_WRONGPASS;
 	apply(&w, &o);
 	assert_critical(&w, "CRITICAL",
-			"old master 21001 refuses our password, and may still take writes",
+			"old master 21001 refuses our password, and may still accept writes",
 			"stop 21001");
 	world_end(&w);
 }
@@ -243,7 +244,7 @@ static void a_node_that_refuses_its_clients_is_in_the_log(void **state)
 
 	(void)state;
 	cluster_info(&w, 7003, false, 3);
-	assert_logged(&w, "(127.0.0.1:7003) says cluster_state:fail");
+	assert_logged(&w, "(127.0.0.1:7003) reports cluster_state:fail");
 	world_end(&w);
 }
 

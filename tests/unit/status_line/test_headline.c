@@ -59,13 +59,13 @@ static void next_master_is_worse(void **state)
 	(void)state;
 	short_replica(&w, id_at(&w, 21002), 21002, HOST, 21001);
 	assert_has(said(&w, true),
-		   "WARNING | if 21001 fails, 21002 takes over, but would refuse every write");
+		   "WARNING | if 21001 fails, 21002 is promoted, but would refuse every write");
 	assert_brief(&w, true, "next master 21002 would refuse writes");
 	/* The other one is not chosen, so its memory does not matter. */
 	info_replica(&w, 21002, 21001, 5000);
 	short_replica(&w, id_at(&w, 21003), 21003, HOST, 21001);
-	assert_said(&w,
-		    "OK | clients can write. 21001 is master; if it fails, 21002 takes over |  | ");
+	assert_said(
+	    &w, "OK | clients can write. 21001 is master; if it fails, 21002 is promoted |  | ");
 	world_end(&w);
 }
 
@@ -74,8 +74,8 @@ static void all_is_well(void **state)
 	struct world w = listed_world();
 
 	(void)state;
-	assert_said(&w,
-		    "OK | clients can write. 21001 is master; if it fails, 21002 takes over |  | ");
+	assert_said(
+	    &w, "OK | clients can write. 21001 is master; if it fails, 21002 is promoted |  | ");
 	assert_has(said(&w, false), "127.0.0.1:21001 is master");
 	world_end(&w);
 	/* Each has a host of its own, and all one port: the host says who is meant. */
@@ -91,7 +91,7 @@ static void the_sentinels_take_over(void **state)
 
 	(void)state;
 	kill_master(&w);
-	assert_said(&w, "FAILOVER | 10.0.0.1 is down, 10.0.0.2 takes over | no master for 6 s | ");
+	assert_said(&w, "FAILOVER | 10.0.0.1 is down, promoting 10.0.0.2 | no master for 6 s | ");
 	model_free(w.m);
 }
 
@@ -152,7 +152,7 @@ static void clients_may_hang_on_the_replaced_master(void **state)
 	info_master(&w, 21002, 5100, "");
 	tick(&w, 1000);
 	assert_has(said(&w, true), "RECOVERING | ");
-	assert_has(said(&w, true), "| look at 21001: clients may hang on it");
+	assert_has(said(&w, true), "| check 21001: clients may hang on it");
 	world_end(&w);
 }
 
@@ -190,7 +190,7 @@ static void the_new_master_dies_as_well(void **state)
 	down = shown_instance("mymaster", "10.0.0.2", 6379, SFLAG_MASTER | SFLAG_S_DOWN);
 	listed(&w, ASK_SENTINEL_MASTERS, id_of(&w, "10.0.0.9", 26380), "mymaster", &down, 1);
 	assert_has(said(&w, true), "10.0.0.2 is down");
-	assert_null(strstr(said(&w, true), "10.0.0.2 takes over"));
+	assert_null(strstr(said(&w, true), "10.0.0.2 is promoted"));
 	model_free(w.m);
 }
 
@@ -321,7 +321,7 @@ static void a_cluster_replaces_its_master(void **state)
 
 	(void)state;
 	shard_loses_its_master(&w);
-	assert_said(&w, "NO MASTER | for 2 s: 7001 is down, 7004 is about to take over |  | ");
+	assert_said(&w, "NO MASTER | for 2 s: 7001 is down, 7004 is about to be promoted |  | ");
 	/* Without it nobody does. */
 	link_lost(&w, 7004);
 	assert_has(said(&w, true), "7001 is down |  | start 7001");
@@ -441,7 +441,7 @@ static void what_to_start(void **state)
 	w.now += 4000;
 	assert_has(said(&w, true), "| start 21003");
 	link_state(&w, id_at(&w, 21003), LINK_SILENT, "no reply within 2 s");
-	assert_has(said(&w, true), "| look at the host of 21003");
+	assert_has(said(&w, true), "| check the host of 21003");
 	refuses_us(&w, 21003, ERROR_WRONGPASS);
 	assert_has(said(&w, true), "| check the password");
 	world_end(&w);
@@ -529,7 +529,7 @@ static void the_last_try_failed(void **state)
 	message(&w, 26001, "+try-failover", ABOUT_MASTER);
 	for (int port = 26001; port <= 26003; port++)
 		message(&w, port, "+vote-for-leader", "0000000000000000000000000000000000026001 1");
-	assert_has(said(&w, true), "FAILOVER | 21001 is down, a replica takes over");
+	assert_has(said(&w, true), "FAILOVER | 21001 is down, promoting a replica");
 	tick(&w, 5000);
 	message(&w, 26001, "-failover-abort-not-elected", ABOUT_MASTER);
 	assert_said(&w,
@@ -613,9 +613,9 @@ static void who_saves_nothing_is_not_started(void **state)
 			  LINE_MASTER(CID1, 7001, "", ",fail?", 1, " 0-5460")
 			      LINE_MASTER(CID2, 7002, "", ",fail?", 2, " 5461-10922"));
 	tick(&w, 3000);
-	assert_said(&w,
-		    "NO MASTER | for 3 s: 2 masters are down, and no replica takes over by itself "
-		    "|  | start 7002, or press f to promote a replica");
+	assert_said(
+	    &w, "NO MASTER | for 3 s: 2 masters are down, and no replica is promoted automatically "
+		"|  | start 7002, or press f to promote a replica");
 	link_lost(&w, 7004);
 	tick(&w, 3000);
 	assert_has(said(&w, true), "| start 7001 or 7002, or press f to promote a replica");
@@ -757,13 +757,13 @@ static void who_refuses_a_password_is_not_down(void **state)
 		masters(&w, port, 21001, 0, SFLAG_S_DOWN);
 	w.now += 3000;
 	assert_has(said(&w, true),
-		   "CRITICAL | 21001 refuses our password, and the Sentinels call it down |");
+		   "CRITICAL | 21001 refuses our password, and the Sentinels report it down |");
 	assert_has(said(&w, true), "| check the password that redoubt and the Sentinels have");
 	for (int port = 26001; port <= 26003; port++)
 		masters(&w, port, 21001, 0, SFLAG_S_DOWN | SFLAG_O_DOWN);
 	assert_has(
 	    said(&w, true),
-	    "21001 refuses our password, and the Sentinels call it down: they will replace it |");
+	    "21001 refuses our password, and the Sentinels report it down: they will replace it |");
 	world_end(&w);
 }
 

@@ -92,7 +92,7 @@ static void have_words(void **state)
 	     "9 servers (10.0.0.1:1, ...) became masters"},
 	    {EVENT_CLUSTER_EPOCH, WHAT_ELSE, "7", "a new epoch of the cluster: 7, and 8 more"},
 	    {EVENT_SLOTS_MOVED, WHAT_ELSE, "slot 7: a -> b", "slot 7: a -> b, and 8 more"},
-	    {EVENT_REPLICA_MOVED, WHAT_ELSE, "b", "10.0.0.1:1 now follows b, and 8 more"},
+	    {EVENT_REPLICA_MOVED, WHAT_ELSE, "b", "10.0.0.1:1 now replicates from b, and 8 more"},
 	};
 	struct model *m = model_new(1);
 	char words[EVENT_DESCRIPTION_BYTES];

@@ -254,7 +254,7 @@ static void somebody_else_was_faster(void **state)
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	no_command(&r);
 	assert_int_equal(r.a->stage, ACTION_FAILED);
-	assert_string_equal(r.a->outcome, "not sent: somebody else has moved it meanwhile");
+	assert_string_equal(r.a->outcome, "not sent: another failover happened meanwhile");
 	finish(&r);
 }
 
@@ -267,7 +267,7 @@ static void whoever_leaves_early_changes_nothing(void **state)
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	no_command(&r);
 	assert_int_equal(r.a->stage, ACTION_FAILED);
-	assert_string_equal(r.a->outcome, "not sent: stopped before the replica was asked");
+	assert_string_equal(r.a->outcome, "not sent: stopped before the replica got the command");
 	finish(&r);
 	r = paused();
 	command_is(&r, REPLICA, "CLUSTER FAILOVER", ANSWER_OK, "OK");
@@ -292,7 +292,7 @@ static void a_missing_permission_is_no_obstacle(void **state)
 	struct run r = opened(cluster_world(), no_pause);
 
 	(void)state;
-	assert_true(has_line(r.a, "clients", "is told UNBLOCKED"));
+	assert_true(has_line(r.a, "clients", "gets the error UNBLOCKED"));
 	assert_true(has_line(r.a, "",
 			     "the user lacks +client|pause at 127.0.0.1:7001; to avoid it, allow"));
 	assert_true(has_line(r.a, "", CLUSTER_SWITCHOVER_PERMISSIONS));

@@ -47,9 +47,8 @@ static void without_a_new_master_the_old_one_goes_on(void **state)
 	command_is(&r, MASTER, "REPLICAOF NO ONE", ANSWER_OK, "OK");
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	assert_int_equal(r.a->stage, ACTION_FAILED);
-	assert_has(
-	    r.a->outcome,
-	    "the Sentinel that was asked died before a replica was promoted; no write was lost");
+	assert_has(r.a->outcome, "the Sentinel that got the command died before a replica was "
+				 "promoted; no write was lost");
 	finish(&r);
 }
 
@@ -160,7 +159,7 @@ static void never_demoted(int64_t deadline_ms)
 	for (int i = 0; i < 62 && !action_is_over(r.a); i++)
 		action_follow(r.a, r.w.m, r.w.now += 1000);
 	assert_int_equal(r.a->stage, ACTION_UNKNOWN);
-	assert_has(r.a->outcome, "the old master still takes writes that WILL BE LOST");
+	assert_has(r.a->outcome, "the old master still accepts writes that WILL BE LOST");
 	assert_null(strstr(r.a->outcome, "; no write was lost"));
 	finish(&r);
 }

@@ -184,7 +184,7 @@ static void waits_for_the_right_moment(void **state)
 	r.w.now += 5000;
 	looked(&r.w, 5900);
 	no_command(&r);
-	assert_has(r.a->sheet.outcome, "nothing is held yet");
+	assert_has(r.a->sheet.outcome, "writes continue until then");
 	r.w.now += 4900;
 	looked(&r.w, RIGHT_MOMENT);
 	command_is(&r, MASTER, "CLIENT PAUSE 2500 WRITE", ANSWER_OK, "OK");

@@ -19,7 +19,7 @@ static void without_a_new_master_the_old_one_goes_on(void **state)
 	command_is(&r, OLD, "REPLICAOF NO ONE", ANSWER_OK, "OK");
 	command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	assert_int_equal(r.a->stage, ACTION_FAILED);
-	assert_has(r.a->outcome, "the old master takes writes again");
+	assert_has(r.a->outcome, "the old master accepts writes again");
 	finish(&r);
 }
 
@@ -66,7 +66,7 @@ static void goes_back_when_the_replica_is_gone(void **state)
 	r.a->candidate = (struct action_bound){.id = 0};
 	command_is(&r, OLD, "REPLICAOF NO ONE", ANSWER_OK, "OK");
 	command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_OK, "OK");
-	assert_has(r.a->outcome, "the replica is gone, and the old master takes writes again");
+	assert_has(r.a->outcome, "the replica is gone, and the old master accepts writes again");
 	finish(&r);
 }
 
@@ -122,7 +122,7 @@ static void who_may_not_have_heard_is_told_again(void **state)
 		r.w.now += 100;
 		role_at(&r, OTHER, ROLE_REPLICA, NEW, 5100);
 		ends(&r);
-		assert_has(r.a->outcome, "2 of 2 others follow it");
+		assert_has(r.a->outcome, "2 of 2 others replicate from it");
 		finish(&r);
 	}
 }
@@ -135,7 +135,7 @@ static void who_stays_behind_is_named_with_the_command(void **state)
 	link_lost(&r.w, OTHER);
 	r.w.now += 21000;
 	ends(&r);
-	assert_has(r.a->outcome, "1 of 2 others follow it");
+	assert_has(r.a->outcome, "1 of 2 others replicate from it");
 	assert_has(r.a->outcome, "at 127.0.0.1:21003 type REPLICAOF 127.0.0.1 21002");
 	finish(&r);
 	r = other_asked(ANSWER_REFUSED, "NOPERM no replicaof");
@@ -184,7 +184,7 @@ static void who_dies_while_it_copies_is_not_waited_for(void **state)
 	no_command(&r);
 	r.w.now += 10100;
 	ends(&r);
-	assert_has(r.a->outcome, "1 of 2 others follow it");
+	assert_has(r.a->outcome, "1 of 2 others replicate from it");
 	finish(&r);
 }
 
@@ -200,7 +200,7 @@ static void who_cannot_load_the_data_is_not_waited_for(void **state)
 		no_command(&r);
 	}
 	ends(&r);
-	assert_has(r.a->outcome, "1 of 2 others follow it");
+	assert_has(r.a->outcome, "1 of 2 others replicate from it");
 	finish(&r);
 }
 
@@ -244,7 +244,7 @@ static void a_pause_without_an_answer_is_ended(void **state)
 	command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	assert_int_equal(r.a->stage, ACTION_FAILED);
 	assert_has(r.a->outcome,
-		   "did not answer CLIENT PAUSE: the pause was ended, and it takes writes again");
+		   "did not answer CLIENT PAUSE: the pause was ended, and it accepts writes again");
 	finish(&r);
 	r = pause_unanswered();
 	command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_LOST, NULL);
@@ -308,7 +308,7 @@ static void names_the_permission_that_is_missing(void **state)
 	apply(&r.w, &o);
 	readiness_of(r.w.m, group_of(&r.w, OLD), r.w.now, &ready);
 	assert_int_equal(ready.verdict, READY_DOUBTFUL);
-	assert_has(ready.text, "by hand: the user lacks +failover at 127.0.0.1:21001");
+	assert_has(ready.text, "manual failover: the user lacks +failover at 127.0.0.1:21001");
 	finish(&r);
 }
 

@@ -27,7 +27,7 @@ static void hands_over(void **state)
 	all_follow(&r, true);
 	assert_int_equal(r.a->stage, ACTION_VERIFIED);
 	assert_has(r.a->outcome,
-		   "127.0.0.1:21002 is master, 2 of 2 others follow it; no write was lost");
+		   "127.0.0.1:21002 is master, 2 of 2 others replicate from it; no write was lost");
 	waited_as_said(r.a, "writes waited");
 	finish(&r);
 }
@@ -140,7 +140,7 @@ static void a_replica_far_behind_changes_nothing(void **state)
 	r.w.now += 10100;
 	no_command(&r);
 	assert_int_equal(r.a->stage, ACTION_FAILED);
-	assert_has(r.a->outcome, "nothing was changed: 127.0.0.1:21002 is 9.0 MB behind");
+	assert_has(r.a->outcome, "nothing was changed: 127.0.0.1:21002 lags by 9.0 MB");
 	finish(&r);
 }
 
@@ -229,7 +229,7 @@ static void blocked_with_a_reason(void **state)
 	blocked(&w, &action_failover, OLD, "no connected replica");
 	obs.u.watchers = 3;
 	apply(&w, &obs);
-	blocked(&w, &action_failover, OLD, "Sentinels watch this set");
+	blocked(&w, &action_failover, OLD, "Sentinels watch this master");
 	world_end(&w);
 }
 
@@ -255,8 +255,9 @@ static void dead_one_is_replaced(void **state)
 	command_is(&r, OTHER, "REPLICAOF 127.0.0.1 21002", ANSWER_OK, "OK");
 	all_follow(&r, false);
 	assert_int_equal(r.a->stage, ACTION_VERIFIED);
-	assert_has(r.a->outcome,
-		   "127.0.0.1:21002 is master, 1 of 1 others follow it; no lost write is known");
+	assert_has(
+	    r.a->outcome,
+	    "127.0.0.1:21002 is master, 1 of 1 others replicate from it; no lost write is known");
 	finish(&r);
 }
 
@@ -442,7 +443,7 @@ static void made_a_replica(struct world *w)
 	assert_string_equal(a->sheet.command, "REPLICAOF 127.0.0.1 21002");
 	assert_has(a->sheet.target, "127.0.0.1:21001  (master)");
 	assert_string_equal(a->sheet.confirm, "127.0.0.1:21001");
-	assert_true(has_line(a, "lost", "what was written there since the other one took over"));
+	assert_true(has_line(a, "lost", "what was written there since the failover"));
 	sent(a, w);
 	r.w = *w;
 	no_command(&r);

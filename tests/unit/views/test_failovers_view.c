@@ -224,11 +224,11 @@ static void test_list(void **state)
 	text = draw_view(v, &c, 60, 200, false);
 	/* Whoever never lost its master has no outage that would be the median. */
 	assert_has(text, "5 failovers: 4 crash, 1 switchover; unwritable median 8.5 s, worst 9.0 s; "
-			 "1 running; 1 given up");
+			 "1 running; 1 aborted");
 	assert_has(line_with(text, "runs: promoting"), "runs: promoting 1.8 s");
 	assert_has(line_with(text, "switchover by ann"), "10.0.0.1:6379 → 10.0.0.2:6379");
 	assert_has(line_with(text, "switchover by ann"), "none");
-	assert_has(line_with(text, "given up: no replica can be promoted"), "3.1 s");
+	assert_has(line_with(text, "aborted: no replica can be promoted"), "3.1 s");
 	free(text);
 	text = draw_view(v, &c, 24, 80, true);
 	assert_has(text, "runs: promoting 1.8 s");
@@ -378,7 +378,7 @@ static void test_given_up(void **state)
 	c = context(&w);
 	v = failovers_new(&c);
 	text = draw_view(v, &c, 40, 120, true);
-	assert_has(text, "given up: no replica can be promoted (-failover-abort-no-good-slave), after 3.1 s");
+	assert_has(text, "aborted: no replica can be promoted (-failover-abort-no-good-slave), after 3.1 s");
 	assert_has(text, "10.0.0.1:6379 to none");
 	assert_has(line_with(text, "|given up  "), "3100    3000");
 	free(text);
@@ -530,11 +530,11 @@ static void test_filter(void **state)
 	given_up_add(&w, T0 + 40000);
 	c = context(&w);
 	v = failovers_new(&c);
-	view_set_filter(v, "given up");
+	view_set_filter(v, "aborted");
 	text = draw_view(v, &c, 40, 120, true);
 	assert_int_equal(v->list.count, 1);
 	assert_has(text, "1 of 3");
-	assert_has(text, "1 failover: 1 crash; 1 given up");
+	assert_has(text, "1 failover: 1 crash; 1 aborted");
 	free(text);
 	view_set_filter(v, "192.0.2.7");
 	v->ops->rebuild(v, &c);

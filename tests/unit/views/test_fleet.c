@@ -259,7 +259,7 @@ static void test_kinds(void **state)
 	free(text);
 	kill_master(&s);
 	text = draw_fresh(&fleet_view, &s, "", 12, 160);
-	assert_has(line_with(text, "mymaster"), "FAILOVER  10.0.0.1 is down, 10.0.0.2 takes over");
+	assert_has(line_with(text, "mymaster"), "FAILOVER  10.0.0.1 is down, promoting 10.0.0.2");
 	assert_has(line_with(text, "mymaster"), "0/1");
 	assert_has(line_with(text, "mymaster"), "3/4");
 	assert_has(line_with(text, "mymaster"), "<1 m");

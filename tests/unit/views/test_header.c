@@ -70,7 +70,7 @@ static void test_header_and_footer(void **state)
 	/* Who takes over is said whole, whatever else there is to say. */
 	for (int width = 50; width <= 160; width++) {
 		text = draw_chrome(&c, 12, width);
-		assert_has(text, " FAILOVER  10.0.0.1 is down, 10.0.0.2 takes over");
+		assert_has(text, " FAILOVER  10.0.0.1 is down, promoting 10.0.0.2");
 		if (width >= 72)
 			assert_has(text, "no master for 6 s");
 		free(text);
@@ -144,7 +144,7 @@ static void test_paused_writes(void **state)
 	assert_has(text, " PAUSED  writes wait for 5 s  to do: end it by FAILOVER ABORT and CLIENT UNPAUSE");
 	free(text);
 	text = draw_chrome(&c, 12, 160);
-	assert_has(text, "10.0.0.1 holds writes back for 5 s: paused by FAILOVER");
+	assert_has(text, "10.0.0.1 pauses writes for 5 s: paused by FAILOVER");
 	assert_has(text, "to do: end it by FAILOVER ABORT and CLIENT UNPAUSE");
 	free(text);
 	model_free(w.m);
@@ -287,7 +287,7 @@ static void test_worse_elsewhere(void **state)
 	kill_master(&w);
 	c = first_context(&w, 3);
 	text = draw_top(&c, 120);
-	assert_has(line_with(text, " FAILOVER  10.0.0.1 is down, 10.0.0.2 takes over"),
+	assert_has(line_with(text, " FAILOVER  10.0.0.1 is down, promoting 10.0.0.2"),
 		   "+2 other deployments critical (press 0)");
 	free(text);
 	/* A notice does not hide it. */

@@ -110,10 +110,10 @@ static void errors(void **state)
 	(void)state;
 	refuses("failovr", "F", "unknown command");
 	refuses("", "F", "unknown command");
-	refuses("failover", "F <Nix>", "'<Nix>' is no key: one character, or a name: <C-l> <F1> <Tab>");
-	refuses("failover", "FF", "'FF' is no key: one character, or a name: <C-l> <F1> <Tab>");
-	refuses("failover", "<F13>", "'<F13>' is no key: one character, or a name: <C-l> <F1> <Tab>");
-	refuses("failover", "a\x1b[m", "'a\\x1b[m' is no key: one character, or a name: <C-l> <F1> <Tab>");
+	refuses("failover", "F <Nix>", "'<Nix>' is not a key: one character, or a name: <C-l> <F1> <Tab>");
+	refuses("failover", "FF", "'FF' is not a key: one character, or a name: <C-l> <F1> <Tab>");
+	refuses("failover", "<F13>", "'<F13>' is not a key: one character, or a name: <C-l> <F1> <Tab>");
+	refuses("failover", "a\x1b[m", "'a\\x1b[m' is not a key: one character, or a name: <C-l> <F1> <Tab>");
 	refuses("failover", "1 2 3 4 5", "more than 4 keys");
 	takes(&m, "failover", "s", 7);
 	checked(&m, 7, "failover: s is a key of sort: give that another one");

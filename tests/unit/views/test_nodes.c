@@ -421,7 +421,7 @@ static void test_node_says_everything(void **state)
 	static const char *const of_replica[] = {
 		"Node  127.0.0.1:21002", "replica", "Redis 7.0.15", "Link from here", "Seen by others",
 		"127.0.0.1:26001: slave", "link to master ok, priority 100", "its master",
-		"online, offset 9000", "Replication", "follows", "127.0.0.1:21001", "headroom", "Memory",
+		"online, offset 9000", "Replication", "replica of", "127.0.0.1:21001", "headroom", "Memory",
 		"67 MB, 4 % used", "Clients", "12 of 10000", "Keys", "1056", "75 %", "Persistence",
 		"last RDB", "write ok", "Identity", "1 d 2 h", "mymaster", "reported by other members",
 		"ops/s", "now 4.5k", "clients", "memory", "network in", "network out", "hit rate", "lag",
@@ -505,7 +505,7 @@ static void test_node_pane_values(void **state)
 	c.dashboard = true;
 	char *frame = draw(v, &c, 20, 120, false);
 	assert_has(frame, "now 540");
-	assert_has(frame, "commands   540 ");
+	assert_has(frame, "commands   540/s ");
 	free(frame);
 	link_lost(&w, 21001);
 	v->stale = true;

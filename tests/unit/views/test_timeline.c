@@ -52,7 +52,7 @@ static char *draw(const struct view_context *c, int rows, int width, bool ascii,
 	screen_frame_end(s);
 	screen_dump(s, &out, false);
 	screen_close(s);
-	dumped("time line", buf_str(&out));
+	dumped("timeline", buf_str(&out));
 	return out.data;
 }
 
@@ -140,7 +140,7 @@ static void test_event_at_hand(void **state)
 	c.model = w.m;
 	t.now_ms = w.now + 7000;
 	text = draw(&c, 2, 120, false, NULL);
-	assert_has(text, "10.0.0.2 was chosen to take over  8 s ago"); /* the worst of the last millisecond's */
+	assert_has(text, "10.0.0.2 was selected for promotion  8 s ago"); /* the worst of the last millisecond's */
 	assert_has(text, "8 events");
 	free(text);
 	model_free(w.m);
