@@ -54,7 +54,8 @@ static void advise_in_outage(const struct failover_situation *t, const struct he
 		ADVISE(s, CRITICAL, "FIX FIRST: no automatic failover (%s)%s%s", obstacle(r),
 		       h->todo[0] ? "; " : "", h->todo);
 	else
-		ADVISE(s, CRITICAL, "ACT NOW: no automatic failover; %s", obstacle(r));
+		ADVISE(s, CRITICAL, "ACT NOW: no automatic failover; %s%s", obstacle(r),
+		       t->d->kind == KIND_SENTINEL ? ". A manual one needs no quorum" : "");
 }
 
 static bool has_warning(const struct sheet *sheet)

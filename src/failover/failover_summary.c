@@ -210,8 +210,9 @@ static void describe_decision(const struct failover_situation *t, struct sheet_s
 	set_candidate(t, s);
 	check_voters(t, s);
 	if (t->is_blocked) {
-		summary_set(s, SUMMARY_LOSS, HEALTH_OK,
-			    "none from this dialog: no replica is promoted");
+		summary_set(s, SUMMARY_LOSS, t->master_responds ? HEALTH_OK : HEALTH_UNKNOWN, "%s",
+			    t->master_responds ? "none: no replica is promoted"
+					       : "unknown until the master or a replica is back");
 	} else {
 		set_loss(t, s);
 		set_clients(t, s);
