@@ -27,7 +27,7 @@ kill_node "$B"
 kill_node "$C"
 check "line 2 says to press f" wait_screen "CLUSTER DOWN.*$HINT" 60
 screen_keys f
-check "the sheet is for a lost master" wait_screen "line 2 .*127.0.0.1:($B|$C)"
+check "the sheet is for a lost master" wait_screen "127.0.0.1:($B|$C) \(master.*→"
 check "which is taken over" wait_screen "$(prompt_for 'TAKEOVER [0-9.:]+')"
 leave_sheet
 type_line failover
