@@ -96,7 +96,8 @@ static void add_facts(struct load_lines *facts, const struct node *n)
 		add_rate(facts, "evicted", s, LOAD_EVICTED, " keys");
 		add_rate(facts, "expired", s, LOAD_EXPIRED, " keys");
 		add_rate(facts, "connections", s, LOAD_CONNECTIONS, " new");
-		add_rate(facts, "commands", s, LOAD_COMMANDS, "");
+		load_line_add(facts, "commands", STYLE_TEXT, "%s/s",
+			      units_count(units_calm(n->info.ops_per_sec), speed));
 		load_line_add(
 		    facts, "replies", STYLE_TEXT, "%s",
 		    units_speed((double)units_calm(slow_per_second(s, LOAD_SENT_BYTES)), speed));

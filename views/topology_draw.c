@@ -74,7 +74,7 @@ static struct layout layout_for(const struct topology *t, int width)
 	l.role = l.name + 2;
 	if (width < 60)
 		l.role--;
-	l.state = l.role + ROLE_WIDTH + (width >= 100); /* with room for a gap after "sentinel" */
+	l.state = l.role + ROLE_WIDTH;
 	room = width - l.state - 1; /* the last column is for scroll marks */
 	for (size_t i = 0; i < sizeof(growth) / sizeof(growth[0]); i++) {
 		int more = growth[i].width - l.width[growth[i].column];
@@ -223,6 +223,8 @@ static int ready_forms(const struct model *m, const struct topo_row *row, char f
 
 	if (harms)
 		snprintf(does, sizeof(does), "%s %s", c->certain ? "would" : "might", c->harm);
+	else if (c->lost)
+		snprintf(does, sizeof(does), "is the candidate");
 	if (c->verdict)
 		text_format(forms[2], READY_BYTES, "%s%s", harms ? "next " : "", harms ? does : c->verdict);
 	if (!next)

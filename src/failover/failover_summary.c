@@ -42,7 +42,8 @@ static void set_unreplicated_loss(const struct failover_situation *t, struct she
 	if (t->d->kind != KIND_CLUSTER && t->a->risk_bytes == FACT_UNKNOWN)
 		text_format(amount, sizeof(amount), " (size unknown)");
 	else if (t->d->kind != KIND_CLUSTER)
-		text_format(amount, sizeof(amount), " (%s at the last poll)",
+		text_format(amount, sizeof(amount), " (%s%s at the last poll)",
+			    t->a->risk_bytes > 0 ? "up to " : "",
 			    units_bytes(t->a->risk_bytes, bytes));
 	summary_set(
 	    s, SUMMARY_LOSS, HEALTH_WARNING,

@@ -399,11 +399,9 @@ static void add_by_hand(const struct readiness_ctx *w)
 	if (!f.known || f.candidate_id == w->f.candidate_id)
 		return;
 	if (n != NULL)
-		ADD(w->r, " after a crash, %s if manual", endpoint_format(&n->addr, addr));
-	else if (f.tie)
-		ADD(w->r, " after a crash, one of %zu if manual", f.rivals);
+		ADD(w->r, "; a manual failover picks %s", endpoint_format(&n->addr, addr));
 	else
-		ADD(w->r, " after a crash, uncertain if manual");
+		ADD(w->r, "; a manual failover may pick another");
 }
 
 /* who: how many can vote, or "" */
@@ -423,7 +421,7 @@ static void sum_up(const struct readiness_ctx *w, const char *who)
 	}
 	ADD(r, "%s%s", who, who[0] != '\0' ? ", " : "");
 	if (next != NULL)
-		ADD(r, "%s next", endpoint_format(&next->addr, addr));
+		ADD(r, "candidate %s", endpoint_format(&next->addr, addr));
 	else
 		ADD(r, "%zu replica%s to choose from", w->f.eligible, w->f.eligible == 1 ? "" : "s");
 	if (next != NULL && w->d->kind == KIND_SENTINEL)

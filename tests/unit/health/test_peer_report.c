@@ -133,7 +133,7 @@ static void well_behind_one_node(void **state)
 	for (int port = 7001; port <= 7003; port++)
 		assert_string_equal(group_status(w.m, group_of(&w, port)), "ok");
 	assert_string_equal(ready(&w, 7001).text,
-			    "failover ok: 2 of 2 others can vote, 127.0.0.1:7004 next");
+			    "failover ok: 2 of 2 others can vote, candidate 127.0.0.1:7004");
 	world_end(&w);
 }
 

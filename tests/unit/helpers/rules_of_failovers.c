@@ -127,7 +127,8 @@ static void one_word_on_masters(const struct moment *m)
 /* The server that comes next by that sentence; "": it names none. */
 static const char *successor_in(const struct moment *m, const char *text)
 {
-	static const char *const phrases[] = {" next", " is promoted", " is about to be promoted"};
+	static const char *const phrases[] = {" next", " is the candidate", " is promoted",
+					      " is about to be promoted"};
 	const json_t *node;
 	size_t i;
 
@@ -135,6 +136,8 @@ static const char *successor_in(const struct moment *m, const char *text)
 	{
 		const char *addr = json_word(node, "addr"), *hit = find_server(text, addr);
 
+		if (hit && hit - text >= 10 && strncmp(hit - 10, "candidate ", 10) == 0)
+			return addr;
 		for (size_t k = 0; hit && k < sizeof(phrases) / sizeof(phrases[0]); k++)
 			if (strncmp(hit + strlen(addr), phrases[k], strlen(phrases[k])) == 0)
 				return addr;

@@ -52,7 +52,7 @@ static void test_all_agree(void **state)
 
 	(void)state;
 	text = draw_fresh(&agreement_view, &w, "", 24, 80);
-	assert_has(text, "failover ok: 3 of 3 Sentinels up, 2 needed, 10.0.0.3:6379 next");
+	assert_has(text, "failover ok: 3 of 3 Sentinels up, 2 needed, candidate 10.0.0.3:6379");
 	assert_has(text, "next: 10.0.0.3:6379, lowest priority: 50");
 	assert_has(text, "all 3 Sentinels agree");
 	assert_has(line_with(text, "master  "), "10.0.0.1:6379");
