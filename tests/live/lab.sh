@@ -7,7 +7,8 @@
 need_redoubt
 command -v python3 >/dev/null || skip_all "python3 is not installed"
 
-REDOUBT=$REDOUBT python3 -B "$SRC/tests/lab/matrix.py" --jobs 2 \
+# A fault that waits for a CPU misses its step.
+REDOUBT=$REDOUBT nice -n -10 python3 -B "$SRC/tests/lab/matrix.py" --jobs 2 \
 	sentinel/cut-12/asked sentinel/ssh-killed/promoted standalone/sigkill/stepped-down cluster/cut-2/paused >"$WORK/results"
 status=$?
 [ "$status" != 77 ] || skip_all "$(sed -n 's/^# skip //p' "$WORK/results")"

@@ -1,5 +1,5 @@
 # `make check` leaves them out unless TESTS names them. The longest start first; the soak and the torture are run manually.
-LONG_LIVE_TESTS = acl failover doctor lab actions screen probe drills applications kept same_word plain failovers reshard \
+LONG_LIVE_TESTS = acl failover doctor actions screen probe drills applications kept same_word plain failovers reshard \
 	switchover_faults record partition doctor_rules containers kept_prefetch deployments members promotion agreement alerts \
 	kept_limits faults comeback drain cluster scripts history sentinel nearby give_back_differential takeover surges successor \
 	switchover_operator switchover switchover_outdated starter uncounted writes watchman worse_master
@@ -11,9 +11,10 @@ check-core:
 check-live:
 	@$(MAKE) $(AM_MAKEFLAGS) check TESTS="`cd $(srcdir) && \
 		{ printf 'tests/live/%s.sh\n' $(LONG_LIVE_TESTS); ls tests/live/*.sh; } | \
-		$(AWK) '!seen[$$0]++ && !/\/(lib|rack|soak|torture)\.sh$$/ { printf "%s ", $$0 }'`"
-# Watching 1,000 nodes under the sanitizers takes a whole core, so this test runs alone.
+		$(AWK) '!seen[$$0]++ && !/\/(lab|lib|rack|soak|torture)\.sh$$/ { printf "%s ", $$0 }'`"
+# Watching 1,000 nodes under the sanitizers takes a whole core, and the lab must inject a fault within one round trip.
+# So these two run apart from the others.
 check-large:
-	@$(MAKE) $(AM_MAKEFLAGS) check TESTS=tests/live/rack.sh
+	@$(MAKE) $(AM_MAKEFLAGS) check TESTS="tests/live/lab.sh tests/live/rack.sh"
 clean-local:
 	rm -f tests/live/*.log tests/live/*.trs
