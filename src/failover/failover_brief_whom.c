@@ -255,7 +255,7 @@ static void say_replica(struct action *a, const struct model *m, const struct fo
 			       resync_words(candidate, n, writes));
 		return;
 	}
-	sheet_line_add(&a->sheet, verdict.health, "replica", "%s  lag %s%s%s%s%s",
+	sheet_line_add(&a->sheet, verdict.health, "replica", "%s  %s at risk%s%s%s%s",
 		       endpoint_format(&n->addr, addr), units_bytes(r->loss_bytes, bytes), priority,
 		       resync_words(candidate, n, writes), verdict.text[0] != '\0' ? ", " : "", verdict.text);
 	/* In an outage every replica has lost its link. */

@@ -48,7 +48,7 @@ static void says_whom(void **state)
 	assert_true(has_line(a, "others", "2 of 2 other Sentinels would choose the same replica"));
 	assert_true(has_line(a, "after it", "WRITES OF THE NEXT 8 TO 20 s CAN BE LOST"));
 	assert_true(has_line(a, "at risk", "up to "));
-	assert_true(has_line(a, "replica", "127.0.0.1:21003  lag 1.0 kB, priority 100"));
+	assert_true(has_line(a, "replica", "127.0.0.1:21003  1.0 kB at risk, priority 100"));
 	action_free(a);
 	world_end(&w);
 }
