@@ -48,6 +48,7 @@ move() {
 for i in 0 1 2; do
 	follows=()
 	[ $i = 0 ] || follows=("replicaof 127.0.0.2 ${DATA[0]}")
+	[ $i != 2 ] || follows+=("replica-priority 10")
 	start_node "${DATA[i]}" "bind 127.0.0.1 127.0.0.$((i + 2))" "replica-announce-ip 127.0.0.$((i + 2))" \
 		${follows[@]+"${follows[@]}"}
 done
@@ -108,14 +109,14 @@ printf 'keys mymastre\r\n' >&4
 ended 4 "another name is typed: status"
 equal "nothing has changed" "$before" "$(master)"
 
-# A replica that takes nothing any more holds writes back for 2 s: time for Ctrl-C. Nobody must know before, so it hangs right
-# before the moment for which redoubt waits, 0.7 s after a Sentinel's look.
-just_looked() {
+# If the chosen replica hangs, writes stay paused for 2 s: time for Ctrl-C. redoubt pauses them 0.7 s after the Sentinel's next
+# poll. The switchover starts several seconds before that poll, and the replica hangs in between.
+next_poll_is_far() {
 	local asked
 	asked=$(grep -oE "127\.0\.0\.[0-9]+:($(IFS='|' && echo "${S[*]}"))" "$WORK/terminal" | head -n 1 | cut -d: -f2)
-	scli "$asked" sentinel replicas mymaster | awk '$0 == "info-refresh" { getline; if ($0 > 400) late = 1; seen = 1 } END { exit late || !seen }'
+	scli "$asked" sentinel replicas mymaster | awk '$0 == "info-refresh" { getline; if ($0 < 1000 || $0 > 4000) late = 1; seen = 1 } END { exit late || !seen }'
 }
-priorities_are_back() {
+priorities_are_equal() {
 	local port
 	for port in "${DATA[@]}"; do
 		[ "$(cli "$port" config get replica-priority | tail -n 1)" = 100 ] || return 1
@@ -124,21 +125,17 @@ priorities_are_back() {
 		[ "$(scli "$port" sentinel replicas mymaster | grep -A 1 -x slave-priority | grep -cx 100)" = 2 ] || return 1
 	done
 }
-# A busy machine can miss that moment.
-for attempt in 1 2 3; do
-	[ "$attempt" = 1 ] || note_retry "the replica hung before writes were paused"
-	ask mymaster --timeout 60 --switchover mymaster
-	wait_for 60 "the Sentinel that is asked has just looked at the replicas" just_looked
-	pause_node "${DATA[2]}"
-	printf 'keys mymaster\r\n' >&4
-	wait_for 20 "writes are paused" grep -q 'writes paused' "$WORK/terminal"
-	printf 'keys \003\n' >&4
-	ended 6 "Ctrl-C while it waits: status"
-	resume_node "${DATA[2]}"
-	wait_for 60 "the priorities are as before" priorities_are_back
-	grep -q 'writes paused' "$WORK/terminal" && break
-done
-check "writes were paused" grep -q 'writes paused' "$WORK/terminal"
+ask mymaster --timeout 60 --switchover mymaster --to "127.0.0.4:${DATA[2]}"
+wait_for 60 "the Sentinel's next poll is seconds away" next_poll_is_far
+printf 'keys mymaster\r\n' >&4
+wait_for 30 "the replica has caught up" grep -q 'nearly level' "$WORK/terminal"
+pause_node "${DATA[2]}"
+wait_check 30 "writes are paused" grep -q 'writes paused' "$WORK/terminal"
+(printf 'keys \003\n' >&4) # in a subshell: SIGPIPE must not end the test without a result
+ended 6 "Ctrl-C while it waits: status"
+resume_node "${DATA[2]}"
+cli "${DATA[2]}" config set replica-priority 100 >/dev/null
+wait_for 60 "the priorities are equal" priorities_are_equal
 check "it says that nothing was changed" grep -q '"outcome":"unchanged"' "$WORK/terminal"
 equal "the master is as before" "$before" "$(master)"
 
