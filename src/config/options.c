@@ -10,6 +10,7 @@
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "config/connection_string.h"
 #include "config/options_private.h"
 #include "config/target.h"
 #include "recording/recording_writer.h"
@@ -434,6 +435,12 @@ static bool parse_option(struct options *o, int argc, char **argv, int *i, struc
 	}
 	if (value == NULL && *i + 1 < argc && is_serve_address(info, argv[*i + 1]))
 		value = argv[++*i];
+	/* Messages repeat the values of options, so a forgotten value must not make a target one. */
+	if (value != NULL && connection_string_has_password(value)) {
+		fail(err, arg, len, "its value is missing, or is a target with a password");
+		target_wipe_refused(argv[*i]);
+		return false;
+	}
 	if (sets_deployment(info))
 		o->cli_option = info->name;
 	bool ok = set_option(o, info, value, err);
@@ -451,7 +458,10 @@ static bool parse_option(struct options *o, int argc, char **argv, int *i, struc
 static bool parse_target(struct options *o, char *arg, struct buf *err)
 {
 	if (settings_add_target(&o->cli, arg, err)) {
-		target_wipe_argument(arg);
+		if (connection_string_applies(arg))
+			target_wipe_refused(arg);
+		else
+			target_wipe_argument(arg);
 		return true;
 	}
 	struct buf why = BUF_INIT;

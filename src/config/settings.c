@@ -10,6 +10,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "base/textfile.h"
+#include "config/connection_string.h"
 
 enum setting_type { SETTING_TEXT, SETTING_PATH, SETTING_LABEL, SETTING_SECRET, SETTING_FLAG, SETTING_SPECIAL };
 
@@ -47,7 +48,7 @@ static bool each_word(struct settings *s, const char *value, struct buf *err,
 	return ok && any;
 }
 
-bool settings_add_target(struct settings *s, const char *word, struct buf *err)
+static bool add_single_target(struct settings *s, const char *word, struct buf *err)
 {
 	s->targets = mem_grow(s->targets, &s->target_cap, s->target_count + 1, sizeof(*s->targets));
 	struct target *t = &s->targets[s->target_count];
@@ -61,9 +62,42 @@ bool settings_add_target(struct settings *s, const char *word, struct buf *err)
 	return true;
 }
 
+static bool add_connection_string(struct settings *s, const char *text, struct buf *err)
+{
+	struct connection_string c;
+	bool ok = connection_string_parse(&c, text, err);
+	if (ok) {
+		s->targets = mem_grow(s->targets, &s->target_cap, s->target_count + c.count, sizeof(*s->targets));
+		memcpy(s->targets + s->target_count, c.targets, c.count * sizeof(*c.targets));
+		s->target_count += c.count;
+		c.count = 0;
+	}
+	if (ok && s->sentinel_user == NULL)
+		s->sentinel_user = mem_strdup(c.sentinel_user);
+	if (ok && s->sentinel_password == NULL)
+		s->sentinel_password = mem_strdup(c.sentinel_password);
+	connection_string_done(&c);
+	return ok;
+}
+
+bool settings_add_target(struct settings *s, const char *word, struct buf *err)
+{
+	return connection_string_applies(word) ? add_connection_string(s, word, err) : add_single_target(s, word, err);
+}
+
+static bool is_single_target(struct settings *s, const char *word, struct buf *err)
+{
+	(void)s;
+	(void)err;
+	return !connection_string_applies(word);
+}
+
+/* In a plain list, each URI keeps its password to itself. */
 static bool set_targets(struct settings *s, const char *value, struct buf *err)
 {
-	return each_word(s, value, err, settings_add_target);
+	if (each_word(s, value, err, is_single_target))
+		return each_word(s, value, err, add_single_target);
+	return err->len == 0 && add_connection_string(s, value, err);
 }
 
 /* --- of one master ------------------------------------------------------------------------------- */

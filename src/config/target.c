@@ -16,8 +16,7 @@ static int hex_digit(char c)
 	return c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
 }
 
-/* RFC 3986 percent-decoding; NULL when malformed or when it would hold a NUL. */
-static char *percent_decode(const char *s, size_t len)
+char *target_percent_decode(const char *s, size_t len)
 {
 	char *out = mem_alloc(len + 1);
 	size_t n = 0;
@@ -43,7 +42,7 @@ static bool parse_userinfo(struct target *t, const char *s, size_t len, struct b
 {
 	const char *colon = memchr(s, ':', len);
 	size_t user_len = colon != NULL ? (size_t)(colon - s) : len;
-	if (user_len > 0 && (t->user = percent_decode(s, user_len)) == NULL) {
+	if (user_len > 0 && (t->user = target_percent_decode(s, user_len)) == NULL) {
 		buf_addstr(err, "write a % in the user name as %25");
 		return false;
 	}
@@ -54,7 +53,7 @@ static bool parse_userinfo(struct target *t, const char *s, size_t len, struct b
 	}
 	if (colon == NULL)
 		return true;
-	t->password = percent_decode(colon + 1, len - user_len - 1);
+	t->password = target_percent_decode(colon + 1, len - user_len - 1);
 	if (t->password == NULL)
 		buf_addstr(err, "write a % in the password as %25");
 	return t->password != NULL;
@@ -116,31 +115,29 @@ static bool check_address(struct target *t, struct buf *err)
 	return false;
 }
 
-static bool parse_any(struct target *t, const char *text, struct buf *err)
+bool target_parse_address(struct target *t, const char *text, uint16_t default_port, struct buf *err)
 {
 	memset(t, 0, sizeof(*t));
-	if (strncmp(text, "redis://", 8) == 0 || strncmp(text, "valkey://", 9) == 0)
-		return parse_uri(t, strchr(text, ':') + 3, DEFAULT_PORT, err);
-	if (strncmp(text, "rediss://", 9) == 0 || strncmp(text, "valkeys://", 10) == 0) {
-		t->tls = true;
-		return parse_uri(t, strchr(text, ':') + 3, DEFAULT_PORT, err);
-	}
 	if (strncmp(text, "unix://", 7) == 0)
 		return parse_unix(t, text + 7, err);
 	if (strstr(text, "://") != NULL || strpbrk(text, "@ \t") != NULL) {
 		buf_addstr(err, "not host[:port], redis://... or unix:///path");
 		return false;
 	}
-	if (!endpoint_parse(&t->addr, text, DEFAULT_PORT)) {
+	if (!endpoint_parse(&t->addr, text, default_port)) {
 		buf_addstr(err, "malformed host or port");
 		return false;
 	}
-	return true;
+	return check_address(t, err);
 }
 
 bool target_parse(struct target *t, const char *text, struct buf *err)
 {
-	return parse_any(t, text, err) && check_address(t, err);
+	memset(t, 0, sizeof(*t));
+	t->tls = strncmp(text, "rediss://", 9) == 0 || strncmp(text, "valkeys://", 10) == 0;
+	if (t->tls || strncmp(text, "redis://", 8) == 0 || strncmp(text, "valkey://", 9) == 0)
+		return parse_uri(t, strchr(text, ':') + 3, DEFAULT_PORT, err) && check_address(t, err);
+	return target_parse_address(t, text, DEFAULT_PORT, err);
 }
 
 bool target_is_lone_port(const char *text, const struct target *before, struct buf *err)
@@ -189,12 +186,13 @@ void target_wipe_argument(char *text)
 
 bool target_hides_secret(const char *text)
 {
-	int64_t port;
-	if (strchr(text, '@') != NULL)
+	const char *scheme = strstr(text, "://"), *host = scheme != NULL ? scheme + 3 : text;
+	const char *bracket = host[0] == '[' ? strchr(host, ']') : NULL;
+	const char *colon = strchr(bracket != NULL ? bracket : host, ':');
+	if (strpbrk(text, "@=,;?# \t") != NULL)
 		return true;
-	const char *rest = strstr(text, ":/");
-	const char *colon = rest != NULL ? strrchr(rest + 1, ':') : NULL;
-	return colon != NULL && !number_parse(colon + 1, strlen(colon + 1), 1, 65535, &port);
+	/* Anything but a port after the host may be the second half of user:password. */
+	return colon != NULL && (strlen(colon + 1) > 5 || colon[1 + strspn(colon + 1, "0123456789")] != '\0');
 }
 
 void target_wipe_refused(char *text)

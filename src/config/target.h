@@ -18,6 +18,10 @@ struct target {
 
 /* False with the reason in err. text is not changed; a password is copied into t. */
 bool target_parse(struct target *t, const char *text, struct buf *err);
+/* The same for host[:port] or a socket, without credentials. */
+bool target_parse_address(struct target *t, const char *text, uint16_t default_port, struct buf *err);
+/* RFC 3986 percent-decoding; NULL when malformed or when it would hold a NUL. The caller frees the result. */
+char *target_percent_decode(const char *s, size_t len);
 /* True if the word is only a port. err then proposes it with the host of the target before, which may be NULL. */
 bool target_is_lone_port(const char *text, const struct target *before, struct buf *err);
 /* socks5://[user:password@]host[:port]; socks5h:// is the same. */

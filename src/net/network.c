@@ -254,16 +254,31 @@ static bool add_pair(struct credentials *c, const struct source *s, struct buf *
 	return err->len == 0;
 }
 
+static bool same_text(const char *a, const char *b)
+{
+	return a != NULL && b != NULL ? strcmp(a, b) == 0 : a == b;
+}
+
+static bool targets_share_credentials(const struct settings *s)
+{
+	for (size_t i = 1; i < s->target_count; i++)
+		if (!same_text(s->targets[i].user, s->targets[0].user) ||
+		    !same_text(s->targets[i].password, s->targets[0].password))
+			return false;
+	return true;
+}
+
 /* A URI's password opens its own target. The members that it leads to are most often reached with
- * the same; but where several targets are named, one's secret is not shown to another. */
+ * the same; but where the targets differ in it, one's secret is not shown to another. */
 static void add_uri_passwords(struct credentials *c, const struct settings *s)
 {
+	bool shared = targets_share_credentials(s);
 	for (size_t i = 0; i < s->target_count; i++) {
 		const struct target *t = &s->targets[i];
 		if (t->password == NULL)
 			continue;
 		credentials_set_for(c, &t->addr, t->user, t->password);
-		if (s->target_count > 1)
+		if (!shared)
 			continue;
 		if (!credentials_have(c, CREDENTIAL_DATA))
 			credentials_set(c, CREDENTIAL_DATA, t->user, t->password);

@@ -8,7 +8,7 @@
 
 #include "base/number.h"
 #include "base/text.h"
-#include "config/target.h"
+#include "config/connection_string.h"
 #include "fuzz.h"
 
 static void check_fit(const char *s)
@@ -184,12 +184,29 @@ static void check_wiped(const struct target *t, char *text)
 	buf_free(&err);
 }
 
+static void check_connection_string(const char *text)
+{
+	struct connection_string c;
+	struct buf err = BUF_INIT;
+	bool ok = connection_string_parse(&c, text, &err);
+
+	FUZZ_ASSERT(ok == (err.len == 0) && (!ok || c.count > 0));
+	for (size_t i = 0; i < c.count; i++) {
+		check_parsed(&c.targets[i].addr);
+		FUZZ_ASSERT(!c.targets[i].password || target_hides_secret(text));
+	}
+	connection_string_done(&c);
+	buf_free(&err);
+}
+
 void fuzz_target(const uint8_t *data, size_t size)
 {
 	char *text = fuzz_string(data, size), *kept = fuzz_string(data, size);
 	struct buf err = BUF_INIT;
 	struct target t;
 
+	if (connection_string_applies(text))
+		check_connection_string(text);
 	memset(&t, 0xa5, sizeof(t));
 	if (target_parse(&t, text, &err)) {
 		check_parsed(&t.addr);

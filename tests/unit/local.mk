@@ -33,6 +33,7 @@ UNIT_TESTS += \
 	tests/unit/cluster/test_slot_text \
 	tests/unit/cluster/test_slots \
 	tests/unit/config/test_config \
+	tests/unit/config/test_connection_string \
 	tests/unit/config/test_edited_files \
 	tests/unit/config/test_history_limits \
 	tests/unit/doctor/test_doctor \
