@@ -75,6 +75,12 @@ void app_want_slot_stats(struct app *app, uint32_t deployment_id)
 		watch_want_slot_stats(app->watch, deployment_id);
 }
 
+void app_want_full_info(struct app *app, uint32_t node_id)
+{
+	if (app->watch != NULL)
+		watch_want_full_info(app->watch, node_id);
+}
+
 void app_want_load(struct app *app, uint32_t node_id)
 {
 	if (app->watch != NULL)

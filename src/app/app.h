@@ -155,6 +155,7 @@ void app_want_slot_stats(struct app *app, uint32_t deployment_id);
 void app_want_clients(struct app *app, uint32_t node_id, bool on_request);
 /* A screen shows the load of that master: called with each frame. */
 void app_want_load(struct app *app, uint32_t node_id);
+void app_want_full_info(struct app *app, uint32_t node_id); /* the node is on the screen */
 /* Notes a signal that is to end the program. True for the first one. */
 bool app_note_signal(struct app *app, int number);
 void app_quit(struct app *app);

@@ -278,6 +278,7 @@ static bool app_start(struct app *app, const struct options *o, const struct net
 	model_set_interval(app->model, o->interval_ms);
 	model_set_alerts(app->model, &o->config.alerts);
 	network_add_zones(network, app->model);
+	bool only_watches = o->mode == RUN_SCREEN || o->mode == RUN_EVENTS || o->mode == RUN_SERVE;
 	const struct watch_config config = { .loop = app->loop,
 					     .operator_name = app->operator_name,
 					     .model = app->model,
@@ -287,6 +288,7 @@ static bool app_start(struct app *app, const struct options *o, const struct net
 					     .timeout_ms = o->timeout_ms,
 					     .subscribe = subscribe,
 					     .low_bandwidth = o->low_bandwidth,
+					     .brief_from = only_watches ? WATCH_BRIEF_FROM_NODES : 0,
 					     .sink = app_sink,
 					     .owner = app };
 	app->watch = watch_new(&config);

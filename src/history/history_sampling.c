@@ -47,8 +47,12 @@ static bool is_news(const struct node *n, const struct observation *obs)
 {
 	if (obs->answer != ANSWER_OK)
 		return true;
+	if (obs->question == ASK_INFO_BRIEF)
+		return obs->u.info->sync_full > n->info.sync_full ||
+		       obs->u.info->slot_export_bytes > n->info.slot_export_bytes;
 	if (obs->question == ASK_INFO)
-		return n->info_at_ms == 0 || !tells_the_same(&n->info, obs->u.info);
+		return n->info_at_ms == 0 || obs->follows_brief ||
+		       !tells_the_same(&n->info, obs->u.info);
 	if (obs->question == ASK_CLUSTER_INFO)
 		return n->cluster_info_at_ms == 0 ||
 		       n->cluster_info.state_ok != obs->u.cluster_info->state_ok ||

@@ -1,6 +1,7 @@
 # Deployments, groups and nodes, and the observations that change them.
 
 libfacts_a_SOURCES += \
+	src/model/brief_info.c src/model/brief_info.h \
 	src/model/facts.h \
 	src/model/hot_key_facts.h \
 	src/model/info_fields.h \

@@ -7,6 +7,7 @@
 #include "model/hooks.h"
 #include "model/connect_probe.h"
 #include "load/load_history.h"
+#include "model/brief_info.h"
 #include "model/store.h"
 #include "maintenance/node_settings.h"
 #include "poll/poll_lag.h"
@@ -242,7 +243,7 @@ static void dispatch(struct model *m, const struct observation *obs, struct node
 	m->heard_id = 0;
 }
 
-unsigned model_apply(struct model *m, const struct observation *obs)
+static unsigned apply_observation(struct model *m, const struct observation *obs)
 {
 	m->changed = 0;
 	m->change++;
@@ -302,4 +303,22 @@ unsigned model_apply(struct model *m, const struct observation *obs)
 	nodes_free_dead(m);
 	m->change++; /* what was looked at meanwhile was half of it */
 	return m->changed;
+}
+
+/* Every handler sees a whole INFO. */
+static unsigned apply_brief_info(struct model *m, const struct observation *obs)
+{
+	const struct node *n = node_get(m, obs->node_id);
+	if (n == NULL || n->info_at_ms == 0 || obs->answer != ANSWER_OK || obs->u.info->role != n->info.role)
+		return 0;
+	struct info_facts facts = brief_info_complete(&n->info, obs->u.info, obs->recv_ms - n->info_at_ms);
+	struct observation whole = *obs;
+	whole.question = ASK_INFO;
+	whole.u.info = &facts;
+	return apply_observation(m, &whole);
+}
+
+unsigned model_apply(struct model *m, const struct observation *obs)
+{
+	return obs->question == ASK_INFO_BRIEF ? apply_brief_info(m, obs) : apply_observation(m, obs);
 }

@@ -50,7 +50,8 @@ struct node_settings;      /* maintenance/node_settings.h */
 	X(ASK_SETTINGS, "config get, harmless")         /* to compare after a restart; with an arg: only that one */ \
 	X(ASK_USERS, "acl users")                                                                  \
 	X(ASK_UNWRITTEN, "info commandstats, unwritten") /* was anything set, and no file written? */ \
-	X(ASK_KNOCK, "quit")                            /* does a new connection get through? */
+	X(ASK_KNOCK, "quit")                            /* does a new connection get through? */ \
+	X(ASK_INFO_BRIEF, "info, brief")                /* some sections only: brief_info.h */
 
 enum question {
 #define X(id, name) id,
@@ -162,6 +163,7 @@ struct observation {
 	 * have just said that, and u has nothing but the line of who was asked (nodes_digest.h) */
 	uint64_t digest;
 	bool again;
+	bool follows_brief;          /* ASK_INFO, live: the previous one of this node was brief */
 	const struct reply *raw;     /* as it came, for the recorder: what parse_reply was given */
 	union {                      /* by question; borrowed for the call */
 		const struct target_facts *target;

@@ -8,6 +8,7 @@ libnet_a_SOURCES += \
 	src/poll/watch.c src/poll/watch.h \
 	src/poll/watch_address.c \
 	src/poll/watch_applications.c \
+	src/poll/watch_brief.c \
 	src/poll/watch_certificate.c \
 	src/poll/watch_clients.c \
 	src/poll/watch_cluster_nodes.c \

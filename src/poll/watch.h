@@ -26,6 +26,8 @@ struct net_profile {
 	struct socks_proxy proxy;
 };
 
+#define WATCH_BRIEF_FROM_NODES 101
+
 struct watch_config {
 	struct ev_loop *loop;
 	const struct model *model;             /* read only: the sink writes */
@@ -35,6 +37,7 @@ struct watch_config {
 	int64_t timeout_ms;
 	bool subscribe;                        /* false for --once: no pub/sub links */
 	bool low_bandwidth;                    /* long answers from few at a time, also in small clusters */
+	size_t brief_from;                     /* from so many nodes on, healthy ones get a brief INFO; 0: never */
 	const char *operator_name;             /* to whom other redoubts put down a failover; NULL: nobody */
 	/* Applies an observation, returns the TOPIC_ bits. */
 	unsigned (*sink)(const struct observation *obs, void *owner);
@@ -84,6 +87,8 @@ void watch_ask_roles_soon(struct watch *w);
 /* The clients of that node are looked at: to be asked for during the next seconds. on_request: at once, and however many they
  * are. */
 void watch_want_clients(struct watch *w, uint32_t node_id, bool on_request);
+/* That node is on the screen: its INFO is not brief during the next seconds. */
+void watch_want_full_info(struct watch *w, uint32_t node_id);
 /* Keys and load of each slot of that cluster are looked at: to be asked for during the next seconds. */
 void watch_want_slot_stats(struct watch *w, uint32_t deployment_id);
 /* The load of that master is looked at: its commands and its slow log are asked for during the next seconds. */

@@ -39,6 +39,7 @@ static void after_cluster_info(struct entry *e, const struct cluster_info_facts 
 	e->have_cluster_info = true;
 	if (!changed)
 		return;
+	w->cluster_changed_ms = clock_mono_ms();
 	if (!watch_asks_all(w, facts->known_nodes) && w->nodes_on_change >= NODES_ON_CHANGE_MAX)
 		return;
 	if (watch_ask_once(e, ASK_CLUSTER_NODES))
@@ -164,7 +165,7 @@ static bool is_barred(const struct observation *obs)
 /* Notes refusals, and asks the optional questions that an answer may call for. */
 static void ask_further(struct entry *e, const struct observation *obs)
 {
-	enum question q = obs->question;
+	enum question q = obs->question == ASK_INFO_BRIEF ? ASK_INFO : obs->question;
 
 	if (q == ASK_INFO || (q == ASK_CLUSTER_INFO && !e->cluster_info.state_ok))
 		watch_ask_config(e);
@@ -246,10 +247,15 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 			reply = watch_pick_function(reply, &picked);
 		obs.raw = reply;
 		parse_reply(w->parser, obs.again ? watch_own_line(reply, &picked) : reply, &obs);
-		before_apply(e, &obs);
 	}
+	if (q == ASK_INFO && !watch_accept_info(e, &obs))
+		return;
+	if (reply)
+		before_apply(e, &obs);
 	watch_note_group_answer(e, q, tag, obs.answer);
 	topics = watch_give(w, &obs);
+	if (obs.question == ASK_INFO)
+		watch_note_version(e);
 	if (q == ASK_INFO && first)
 		watch_ask_follow_ups(e);
 	if (q == ASK_INFO && reply && watch_entry_mode(e) == MODE_SENTINEL)

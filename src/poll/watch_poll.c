@@ -60,16 +60,18 @@ static bool poll_is_for(const struct poll *p, const struct entry *e, enum server
 void watch_poll_entry(struct entry *e, bool hurry)
 {
 	enum server_mode mode;
+	uint64_t replaced;
 
 	if (!e->link || !link_is_up(e->link))
 		return;
 	mode = watch_entry_mode(e);
 	if (link_has_pending(e->link, ASK_INFO))
 		watch_ask_behind(e);
+	replaced = hurry ? 0 : watch_poll_briefly(e);
 	for (unsigned i = 0; i < poll_count; i++) {
 		const struct poll *p = &polls[i];
 
-		if (!poll_is_for(p, e, mode) || link_has_pending(e->link, p->question))
+		if (!poll_is_for(p, e, mode) || (replaced & QUESTION_BIT(p->question)) || link_has_pending(e->link, p->question))
 			continue;
 		if (!hurry && (e->watch->round + e->id) % p->every != 0)
 			continue;

@@ -35,6 +35,8 @@ struct entry { /* a node that is watched */
 	bool poll_deferred;      /* a replica whose poll waits for replica_timer */
 	unsigned generation;     /* of the last reconcile that met it */
 	uint64_t asked, done;    /* bits by question, since the link came up */
+	bool accepts_sections, was_brief; /* watch_brief.c */
+	int64_t full_until_ms;   /* no brief INFO before this time */
 	bool have_cluster_info;
 	struct cluster_info_facts cluster_info;
 	char addrs[160];         /* what its host name stood for last */
@@ -111,6 +113,7 @@ struct watch {
 	struct pending_census *censuses;
 	int64_t masters_news_ms; /* of any Sentinel */
 	int64_t acted_ms;        /* a command of an action was sent last */
+	int64_t cluster_changed_ms; /* any node's CLUSTER INFO changed last */
 	uint32_t last_token;
 	ev_prepare follow;
 	ev_timer look_timer, slice_timer, replica_timer, hurry_timer, promotion_timer, scan_timer;
@@ -191,6 +194,14 @@ void watch_ask_follow_ups(struct entry *e);
 void watch_ask_in_doubt(struct entry *e); /* after each INFO */
 void watch_look_twice(struct entry *e);   /* and after what was asked then */
 void watch_look_soon(struct watch *w);    /* a member cannot be reached: others may have to tell who they are */
+
+/* watch_brief.c: fewer INFO sections in large deployments */
+
+/* Sends a brief INFO if that is enough. Returns the bits of the questions that it replaces in this round. */
+uint64_t watch_poll_briefly(struct entry *e);
+/* Marks a brief reply as such. Returns false if it must not be applied: a full INFO follows. */
+bool watch_accept_info(struct entry *e, struct observation *obs);
+void watch_note_version(struct entry *e); /* after each full INFO */
 
 /* watch_address.c: which address a target has in its own network */
 

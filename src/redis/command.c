@@ -111,7 +111,7 @@ void command_append(struct buf *out, enum question q, const char *arg)
 
 	if ((unsigned)q >= ASK_COUNT || !commands[q].words[0])
 		return;
-	if (q == ASK_CONFIG || q == ASK_SLOT_STATS) {
+	if (q == ASK_CONFIG || q == ASK_SLOT_STATS || (q == ASK_INFO && arg && arg[0])) {
 		append_split(out, q, arg ? arg : "");
 		return;
 	}

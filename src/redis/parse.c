@@ -450,6 +450,7 @@ typedef void parse_function(struct parser *p, const struct reply *r, struct obse
 
 static parse_function *const parsers[ASK_COUNT] = {
 	[ASK_INFO] = parse_info,
+	[ASK_INFO_BRIEF] = parse_info,
 	[ASK_COMMANDS] = parse_commands,
 	[ASK_SLOW_LOG] = parse_slow_log,
 	[ASK_LARGE_REPLIES] = parse_slow_log,

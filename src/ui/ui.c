@@ -224,11 +224,25 @@ void ui_unfreeze(struct ui *ui)
 
 /* --- drawing ----------------------------------------------------------------------------------- */
 
+/* A view names the node of its selected row only, so each visible row is selected in turn. */
+static void want_visible_nodes(struct ui *ui, struct view *v)
+{
+	size_t selected = v->list.selected;
+	for (int row = 0; v->ops->selection != NULL && (row == 0 || row < v->list.page); row++) {
+		struct selection shown = { 0 };
+		v->list.selected = v->list.top + (size_t)row;
+		v->ops->selection(v, &shown);
+		app_want_full_info(ui->app, shown.node_id);
+	}
+	v->list.selected = selected;
+}
+
 static void draw_view(struct ui *ui, struct view *v, const struct view_context *c,
 		      const struct pane *p, bool focused)
 {
 	ui_refresh_view(ui, v, c);
 	view_draw(v, c, p, focused);
+	want_visible_nodes(ui, v);
 }
 
 static void draw_dashboard(struct ui *ui, const struct view_context *frame, const struct pane *body)

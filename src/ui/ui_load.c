@@ -107,5 +107,6 @@ void ui_load_tick(struct ui *ui)
 	if (node_id == 0)
 		return;
 	app_want_clients(ui->app, node_id, false);
+	app_want_full_info(ui->app, node_id);
 	app_want_load(ui->app, node_id);
 }

@@ -4,11 +4,13 @@
 
 #include "world.h"
 
+struct command;
+
 void answer_text(struct buf *out, const char *text, size_t len);
 void answer_string(struct buf *out, const char *text);
 void answer_error(struct buf *out, const char *text);
 
-void answer_info(struct buf *out, const struct server *s);
+void answer_info(struct buf *out, const struct server *s, const struct command *command);
 
 void answer_cluster_info(struct buf *out, const struct server *s);
 void answer_cluster_nodes(struct buf *out, const struct server *s);

@@ -109,7 +109,7 @@ static bool answer_any(struct buf *out, const struct server *s, const struct com
 	else if (is(c, 0, "echo"))
 		answer_error(out, "ERR wrong number of arguments for 'echo' command");
 	else if (is(c, 0, "info"))
-		answer_info(out, s);
+		answer_info(out, s, c);
 	else if (is(c, 0, "role"))
 		answer_role(out, s);
 	else if (is(c, 0, "client") && (is(c, 1, "list") || is(c, 1, "info")))

@@ -3,6 +3,7 @@
 
 #include <stddef.h>
 #include <string.h>
+#include <strings.h>
 
 #include "answers.h"
 #include "base/clock.h"
@@ -139,7 +140,33 @@ static void add_data(struct buf *text, const struct server *s, const struct figu
 		 (long long)f->keys);
 }
 
-void answer_info(struct buf *out, const struct server *s)
+static bool is_requested(const char *heading, const struct command *command)
+{
+	size_t len = strcspn(heading, "\r"),
+	       words = sizeof(command->words) / sizeof(*command->words);
+
+	for (size_t i = 1; i < command->count && i < words; i++)
+		if (strlen(command->words[i]) == len &&
+		    strncasecmp(command->words[i], heading, len) == 0)
+			return true;
+	return false;
+}
+
+static void keep_requested_sections(struct buf *text, const struct command *command)
+{
+	size_t kept = 0, len;
+
+	for (size_t at = 0; at < text->len; at += len) {
+		len = 1 + strcspn(text->data + at + 1, "#");
+		if (!is_requested(text->data + at + 2, command))
+			continue;
+		memmove(text->data + kept, text->data + at, len);
+		kept += len;
+	}
+	text->len = kept;
+}
+
+void answer_info(struct buf *out, const struct server *s, const struct command *command)
 {
 	static struct buf text;
 	struct figures f = figures_of(s);
@@ -154,5 +181,7 @@ void answer_info(struct buf *out, const struct server *s)
 		add_section(&text, s, &f, info_cpu);
 		add_masters(&text, s);
 	}
+	if (command->count > 2)
+		keep_requested_sections(&text, command);
 	answer_text(out, text.data, text.len);
 }

@@ -119,6 +119,7 @@ UNIT_TESTS += \
 	tests/unit/output/test_output \
 	tests/unit/output/test_outputs_agree \
 	tests/unit/output/test_report \
+	tests/unit/poll/test_watch_brief \
 	tests/unit/poll/test_watch_clients \
 	tests/unit/probe/test_probe \
 	tests/unit/recording/test_keyframe \
