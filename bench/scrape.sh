@@ -36,7 +36,7 @@ measure_scrape() {
 	for ((round = 0; round < ROUNDS; round++)); do both 8 1; done
 	[ "$QUICK" ] || both 30 15
 	note exporter.us_per_node "$(figure exporter1.scrape_ms | awk -v n=${#PORTS[@]} '{ print $1 * 1000 / n }')"
-	row 1 "the same" us poll.us_per_poll "redis_exporter, a scrape of one node" exporter.us_per_node 0.011
-	row 15 "CPU for one scrape of 100 nodes, one a second" ms redoubt1.scrape_ms redis_exporter exporter1.scrape_ms -
-	row 15 "the same, one in 15 s" ms redoubt15.scrape_ms redis_exporter exporter15.scrape_ms -
+	row 1 "the same" us poll.us_per_poll "redis_exporter, a scrape of one node" exporter.us_per_node
+	row 15 "CPU for one scrape of 100 nodes, one a second" ms redoubt1.scrape_ms redis_exporter exporter1.scrape_ms
+	row 15 "the same, one in 15 s" ms redoubt15.scrape_ms redis_exporter exporter15.scrape_ms
 }

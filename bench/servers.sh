@@ -4,6 +4,8 @@
 declare -A NODE_PID # port: pid
 OTHER_PIDS=()
 PORTS=()
+# bench/network.sh overrides these.
+HOST=127.0.0.1 CERTIFICATE='' CLIENT_OPTIONS=() SERVER_LINES=()
 
 cleanup() {
 	trap '' INT TERM HUP
@@ -66,7 +68,9 @@ write_conf() {
 	local port=$1
 	shift
 	mkdir -p "$WORK/$port"
-	printf '%s\n' "bind 127.0.0.1" "port $port" "dir ." "logfile node.log" "$@" >"$WORK/$port/node.conf"
+	printf '%s\n' "bind 127.0.0.1" "port $port" "dir ." "logfile node.log" "$@" "${SERVER_LINES[@]}" >"$WORK/$port/node.conf"
+	[ -z "$CERTIFICATE" ] || printf '%s\n' "port 0" "tls-port $port" "tls-cluster yes" "tls-replication yes" "tls-auth-clients no" \
+		"tls-cert-file $CERTIFICATE" "tls-key-file $CERTIFICATE.key" "tls-ca-cert-file $CERTIFICATE" >>"$WORK/$port/node.conf"
 }
 
 start_data() {
@@ -90,7 +94,7 @@ wait_until() {
 says() {
 	local pattern=$2 port=$1
 	shift 2
-	timeout 3 "$REDIS_CLI" -h 127.0.0.1 -p "$port" "$@" | tr -d '\r' | grep -Eq -- "$pattern"
+	timeout 3 "$REDIS_CLI" "${CLIENT_OPTIONS[@]}" -h 127.0.0.1 -p "$port" "$@" | tr -d '\r' | grep -Eq -- "$pattern"
 }
 
 # nodes_conf INDEX PORT...: what node number INDEX would remember of the cluster; the first half are
@@ -110,7 +114,7 @@ nodes_conf() {
 		fi
 		[ $i -eq "$self" ] && flags=myself,$flags
 		printf '%040x ' $((1000000 + i))
-		echo "127.0.0.1:$port@$((port + 10000)) $flags $master 0 0 $((i % half + 1)) connected$slots"
+		echo "$HOST:$port@$((port + 10000)) $flags $master 0 0 $((i % half + 1)) connected$slots"
 		i=$((i + 1))
 	done
 	echo "vars currentEpoch $half lastVoteEpoch 0"
