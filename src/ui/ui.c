@@ -100,7 +100,7 @@ struct view_context ui_context(struct ui *ui)
 		.recording = app->recorder != NULL,
 		.recording_bytes = app->recorder != NULL ? (int64_t)recorder_bytes(app->recorder) : 0,
 		.recording_error = ui->record_error,
-		.replay = shown->replay != NULL,
+		.replay = ui->replay != NULL,
 		.replay_name = ui->past ? NULL : ui_replay_name(ui),
 		.timeline = ui_replay_line(ui),
 		.settings = settings_of,
