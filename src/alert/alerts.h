@@ -13,7 +13,7 @@
 	X("critical-for-seconds", critical_for_s, 10, 0, 86400, "on-alert: how long something critical must last") \
 	X("warning-for-seconds", warning_for_s, 60, 0, 86400, "on-alert: how long a warning must last") \
 	X("on-alert-repeat-seconds", repeat_s, 0, 0, 604800, "repeat on-alert at this interval until the alert is acknowledged; 0: do not repeat") \
-	X("on-alert-per-minute", per_minute, 10, 1, 600, "minimum interval between runs of on-alert; the next run reports the delayed alerts") \
+	X("on-alert-per-minute", per_minute, 10, 1, 600, "maximum runs of on-alert per minute; the next run reports the delayed alerts") \
 	X("on-alert-timeout-seconds", timeout_s, 30, 1, 3600, "kill on-alert after this time")
 
 struct alerts {

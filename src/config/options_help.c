@@ -27,10 +27,10 @@ static const struct {
 } headings[] = {
     {"config", "Configuration and polling"},
     {"user", "Credentials, TLS and addresses"},
-    {"read-only", "Safety, and what clients notice"},
-    {"once", "Without a screen"},
+    {"read-only", "Read-only mode and write probe"},
+    {"once", "Monitoring and automation"},
     {"log", "Logs and recordings"},
-    {"dump", "A single frame"},
+    {"dump", "Screenshots"},
     {"theme", "Appearance"},
     {"demo", "Demo and help"},
 };

@@ -101,7 +101,7 @@ static const struct doctor_rule rules[] = {
      .why =
 	 "When that zone is lost, no replica can be elected in their place, and the cluster stays "
 	 "down.",
-     .advice = "move masters to other zones: select a replica there and press f",
+     .advice = "switch over to other zones: select a replica there and press f",
      .source = "cluster_legacy.c:clusterSendFailoverAuthIfNeeded",
      .of_all = masters_together},
     {.id = "replicas-one-zone",
