@@ -25,6 +25,9 @@ bool docs_completion(const char *shell, const char *themes, struct buf *out);
 
 /* Copies standard input with its lists of columns and JSON fields made anew; false with a line on standard error. */
 bool docs_lists(struct buf *out);
+/* Takes redoubt's arguments for --replay with --dump, prints the frame, and returns the exit status. */
+int docs_screen(int argc, char **argv);
+
 /* docs/doctor.md */
 void docs_doctor_page(struct buf *out);
 /* Names, paths and keys among the words as code: `<` would be taken for HTML. */

@@ -7,25 +7,20 @@
 
 static const char intro[] =
     "<!-- Made by `make docs` from the rules in src/doctor: change them, not this file. -->\n"
-    "# Doctor\n\n"
-    "The doctor looks for what will bite next, even if all is well now. Its findings are on "
-    "screen `8`, in\n"
-    "`--once`, and as `findings` in JSON. They never change the health or the exit status.\n\n"
-    "It uses the replies that redoubt has anyway. Once a minute it also reads the few "
-    "[settings](acl.md#settings-of-the-servers)\n"
-    "that its rules need, never a password. Where it may not, these rules are silent, and "
-    "`settings-hidden` tells you.\n\n"
-    "To hide findings, name them in the [configuration](config.md):\n\n"
-    "```ini\n[ui]\nmute-findings = one-host, memory-unlimited\n```\n";
+    "# Doctor checks\n\n"
+    "The doctor finds risks before they cause an outage. Findings appear on screen `8`,\n"
+    "in `--once` and in JSON. They never change the health or the exit status.\n\n"
+    "Some checks need [`CONFIG GET`](acl.md#settings-of-the-servers). To hide a finding,\n"
+    "add its id to [`mute-findings`](config.md#ui).\n";
 
 static void source(struct buf *out, const char *text)
 {
 	if (strncmp(text, "https://", 8) == 0)
-		buf_addf(out, "See [the servers' documentation](%s).\n", text);
+		buf_addf(out, "([Reference](%s))\n", text);
 	else if (strncmp(text, "docs/", 5) == 0)
-		buf_addf(out, "See [%s](%s).\n", text + 5, text + 5);
+		buf_addf(out, "([%s](%s))\n", text + 5, text + 5);
 	else
-		buf_addf(out, "See `%s` in the servers' source.\n", text);
+		buf_addf(out, "(Redis: `%s`)\n", text);
 }
 
 static void rule(struct buf *out, const struct doctor_rule *r)
@@ -33,7 +28,7 @@ static void rule(struct buf *out, const struct doctor_rule *r)
 	buf_addf(out, "\n### %s\n\n", r->id);
 	buf_addf(out, "**%s:** %s.\n", finding_severity_name(r->severity), r->what);
 	docs_markdown_text(out, r->why);
-	buf_addstr(out, "\n\nTo do: ");
+	buf_addstr(out, "\n\nFix: ");
 	docs_markdown_text(out, r->advice);
 	buf_addstr(out, ".\n");
 	source(out, r->source);
