@@ -137,12 +137,14 @@ check-valgrind:
 dist_man1_MANS = docs/redoubt.1
 dist_pkgdata_SCRIPTS = scripts/demo-break
 # With their folder: README.md's links to them hold.
-nobase_dist_doc_DATA = LICENSE NEWS README.md docs/acl.md docs/actions.md docs/agreement.md docs/alerts.md \
-	docs/architecture.md docs/bench.md docs/building.md docs/config.md docs/connecting.md docs/contributing.md \
-	docs/dashboard.svg docs/demo.md docs/deployments.md docs/doctor.md docs/failover.md docs/glossary.md \
-	docs/incidents.md docs/kubernetes.md docs/options.md docs/packaging.md docs/probe.md docs/clients.md docs/slow.md \
-	docs/questions.md docs/recording.md docs/redoubt.schema.json docs/scripting.md docs/screens.md docs/themes.md \
-	docs/upgrade.md
+nobase_dist_doc_DATA = LICENSE NEWS README.md \
+	docs/README.md docs/acl.md docs/actions.md docs/alerts.md docs/architecture.md docs/config.md \
+	docs/connecting.md docs/deployments.md docs/doctor.md docs/failover.md docs/failover.svg docs/glossary.md \
+	docs/install.md docs/json.md docs/kubernetes.md docs/lost-writes.md docs/maintenance.md docs/options.md \
+	docs/recording.md docs/redoubt.schema.json docs/runbook.md docs/screens.md docs/scripting.md docs/security.md \
+	docs/slow.md docs/themes.md docs/troubleshooting.md docs/tutorial.md docs/dev/benchmarks.md \
+	docs/dev/contributing.md docs/dev/formats.md docs/dev/heuristics.md docs/dev/packaging.md \
+	docs/dev/procedures.md docs/dev/testing.md docs/dev/validation.md
 # The examples lie beside the pages as they do in the source, so the paths in the pages hold there too.
 examplesdir = $(docdir)
 nobase_examples_DATA = contrib/Containerfile contrib/ansible/reboot.yml contrib/ansible/roll.yml \
@@ -152,7 +154,7 @@ nobase_examples_DATA = contrib/Containerfile contrib/ansible/reboot.yml contrib/
 	contrib/systemd/redoubt.service contrib/systemd/shared-history.conf
 nobase_examples_SCRIPTS = contrib/alerts/chat contrib/alerts/mail contrib/kubernetes/forward \
 	contrib/kubernetes/pre-stop contrib/kubernetes/roll-hook scripts/demo-break
-EXTRA_DIST += completions contrib docs/options.md.in docs/redoubt.1.in
+EXTRA_DIST += completions contrib docs/failover.rec docs/options.md.in docs/redoubt.1.in
 TESTS += tests/install.sh tests/sources.sh
 
 # Each shell looks for a name and in a folder of its own; `make install zshcompdir=...` for another.
@@ -175,7 +177,8 @@ uninstall-hook:
 	rm -f '$(DESTDIR)$(bashcompdir)/redoubt' '$(DESTDIR)$(zshcompdir)/_redoubt' \
 		'$(DESTDIR)$(fishcompdir)/redoubt.fish'
 	rmdir '$(DESTDIR)$(docdir)'/contrib/*/ 2>/dev/null || true
-	for dir in '$(docdir)/contrib' '$(docdir)/scripts' '$(docdir)/docs' '$(docdir)' '$(themesdir)' '$(pkgdatadir)'; do \
+	for dir in '$(docdir)/contrib' '$(docdir)/scripts' '$(docdir)/docs/dev' '$(docdir)/docs' \
+		'$(docdir)' '$(themesdir)' '$(pkgdatadir)'; do \
 		rmdir "$(DESTDIR)$$dir" 2>/dev/null || true; \
 	done
 

@@ -71,10 +71,10 @@ while read -r name; do
 done < <(sed -n '/^## Keys/,/^## Commands/p' "$src/docs/screens.md" | sed '1,/^| ---/d' >"$work/keys" &&
 	keys_in "$work/keys")
 
-# Each state that the second line of the screen can have.
+# The runbook has every status word.
 while read -r state; do
-	grep -Fq "\`$state\`" "$src/docs/screens.md" || fail "docs/screens.md has no state $state"
-done < <(grep -ohE '"[A-Z][A-Z ]+"' "$src"/src/status_line/*.c | tr -d '"' | sort -u)
+	grep -Fq "\`$state\`" "$src/docs/runbook.md" || fail "docs/runbook.md has no state $state"
+done < <(grep -ohE '"[A-Z][A-Z ]+"' "$src"/src/status_line/*.[ch] "$src"/src/health/problem_kinds.h | tr -d '"' | sort -u)
 
 # --- links -----------------------------------------------------------------------------------------
 
@@ -85,7 +85,7 @@ anchors() {
 
 # Each link to a file leads to one that is there, and to a heading of it where it names one.
 cd "$src" || exit 1
-for file in README.md docs/*.md; do
+for file in README.md docs/*.md docs/dev/*.md; do
 	while read -r link; do
 		case $link in http*:*) continue ;; esac
 		target=${link%%#*}
@@ -97,9 +97,33 @@ for file in README.md docs/*.md; do
 		fi
 	done < <(cd "$src" && grep -o '](\([^)]*\))' "$file" | sed 's/^](//; s/)$//')
 done
-# Each page is in the list of README.md, thus found.
-for file in "$src"/docs/*.md; do
-	grep -q "](docs/${file##*/})" "$src/README.md" || fail "README.md does not lead to docs/${file##*/}"
+# The index lists every page.
+for file in docs/*.md docs/dev/*.md; do
+	[ "$file" = docs/README.md ] || grep -Fq "](${file#docs/})" docs/README.md || fail "docs/README.md does not list $file"
+done
+# Links that earlier releases print still work, and so do those in the current sources.
+while IFS='#' read -r page anchor; do
+	if [ ! -f "$page" ]; then
+		fail "a program or an example refers to $page, which is missing"
+	elif [ -n "$anchor" ] && ! anchors "$page" | grep -Fqx -e "$anchor"; then
+		fail "a program or an example refers to $page#$anchor, which is missing"
+	fi
+done < <({
+	grep -v '^#' tests/released-links.txt
+	grep -rIohE 'docs/[a-z/-]+\.md(#[a-z0-9-]+)?' src views tui contrib docs/redoubt.1 docs/redoubt.schema.json
+} | sort -u)
+
+# --- size and screenshots --------------------------------------------------------------------------
+
+words=$(for file in README.md docs/*.md; do [ "$file" = docs/architecture.md ] || cat "$file"; done | LC_ALL=C.UTF-8 wc -w)
+if [ "$words" -le 32000 ]; then
+	echo "ok - the user pages have $words words"
+else
+	fail "the user pages have $words words; the limit is 32000"
+fi
+! grep -E ' REPLAY |>REPLAY|Space play' docs/*.md docs/failover.svg || fail "a screenshot shows the replay controls"
+for text in 'clients can write' 'NO MASTER' FAILOVER +promoted-slave RECOVERING; do
+	grep -Fq -e "$text" docs/failover.svg || fail "the animation never shows $text"
 done
 
 # --- paths -----------------------------------------------------------------------------------------
@@ -111,7 +135,7 @@ exists() {
 	*) compgen -G "*/$1" || compgen -G "*/*/$1" || compgen -G "tests/unit/*/$1" ;;
 	esac
 }
-for file in README.md docs/*.md; do
+for file in README.md docs/*.md docs/dev/*.md; do
 	while read -r path; do
 		case $path in *NAME*) continue ;; esac
 		exists "$path" >/dev/null || fail "$file: there is no $path"
@@ -125,11 +149,11 @@ done
 # A script that a page gives as a command, with variables or arguments, can be run as it stands.
 while read -r path; do
 	[ ! -f "$path" ] || [ -x "$path" ] || fail "a page runs $path, which is not executable"
-done < <(cat README.md docs/*.md | grep -oE '=[^ `]* tests/[a-z_/]+\.sh|`tests/[a-z_/]+\.sh ' | grep -oE 'tests/[a-z_/]+\.sh' | sort -u)
+done < <(cat README.md docs/*.md docs/dev/*.md | grep -oE '=[^ `]* tests/[a-z_/]+\.sh|`tests/[a-z_/]+\.sh ' | grep -oE 'tests/[a-z_/]+\.sh' | sort -u)
 
 # Each name of the code, as `model_apply` or `UI_KEYS`, that the pages on how it works have is there too.
 find src tui views tools tests/unit tests/live Makefile.am -type f -exec cat {} + | tr -cs 'A-Za-z0-9_' '\n' | sort -u >"$work/words"
-for file in docs/architecture.md docs/contributing.md; do
+for file in docs/architecture.md docs/dev/contributing.md; do
 	while read -r name; do
 		grep -Fqx -e "$name" "$work/words" || fail "$file: nothing is called $name"
 	done < <(grep -oE '`[A-Za-z0-9]+_[A-Za-z0-9_]+`' "$file" | tr -d '`' | sort -u)
@@ -173,7 +197,7 @@ if command -v jq >/dev/null 2>&1; then
 	done
 	# Each field that is printed is explained.
 	while read -r field; do
-		grep -Fq "\`$field\`" docs/scripting.md || fail "docs/scripting.md does not explain the field $field"
+		grep -Fq "\`$field\`" docs/json.md || fail "docs/json.md does not explain the field $field"
 	done < <(for recording in tests/golden/*.rec; do
 		"$build/redoubt" -c /dev/null --replay "$recording" --once --format json |
 			jq -r 'paths[-1] | strings'

@@ -39,8 +39,8 @@ expected() {
 		/usr/share/redoubt/demo-break
 		/usr/share/zsh/site-functions/_redoubt
 	END
-	for file in "$src"/docs/*.md "$src"/docs/*.svg "$src"/docs/*.json; do
-		echo "/usr/share/doc/redoubt/docs/${file##*/}"
+	for file in "$src"/docs/*.md "$src"/docs/dev/*.md "$src"/docs/*.svg "$src"/docs/*.json; do
+		echo "/usr/share/doc/redoubt/${file#"$src"/}"
 	done
 	# All of contrib but the recipes of the packages.
 	(cd "$src" && printf '/usr/share/doc/redoubt/%s\n' contrib/*/*) | grep -Ev '/contrib/(alpine|arch|debian|fedora)/'

@@ -22,7 +22,7 @@ links() {
 # Leaves out the tools that build a package: they need the source.
 examples() {
 	grep -Eo '(contrib|docs|scripts)/[A-Za-z0-9/._-]*[A-Za-z0-9]' "$1" |
-		grep -E '^(contrib|scripts)/|\.md$' | grep -Ev '^contrib/build-|^scripts/check-' | sort -u
+		grep -E '^(contrib|scripts)/|\.md$' | grep -Ev '^contrib/build-|^scripts/(check-|install-deps)' | sort -u
 }
 
 whole_paths() {
@@ -36,12 +36,12 @@ man_page() {
 }
 
 faults() {
-	for page in README.md NEWS docs/*.md; do
+	for page in README.md NEWS docs/*.md docs/dev/*.md; do
 		for link in $(links "$page"); do
 			needs "$page" "$(dirname "$page")/$link"
 		done
 		# These are about the source.
-		case $page in docs/architecture.md | docs/bench.md | docs/building.md | docs/contributing.md | docs/packaging.md) continue ;; esac
+		case $page in docs/architecture.md | docs/dev/*) continue ;; esac
 		for path in $(examples "$page"); do
 			needs "$page" "$path"
 		done

@@ -17,7 +17,7 @@ block() {
 		/^```/ { inside = !inside; count += inside; next } here && inside && count == number' "$PAGE"
 }
 
-SET="A Sentinel set in containers"
+SET="Sentinel in containers"
 CLUSTER="A cluster in containers"
 
 # The passwords are those that the page has one make.
