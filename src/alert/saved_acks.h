@@ -1,5 +1,5 @@
 /*
- * Serializes acknowledgements, so that they survive a restart; docs/alerts.md has the format. Each
+ * Serializes acknowledgements, so that they survive a restart; see docs/dev/formats.md. Each
  * takes one line, and a line is accepted only if formatting it again gives the same text.
  */
 #ifndef ALERT_SAVED_ACKS_H

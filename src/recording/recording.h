@@ -1,4 +1,4 @@
-/* The file of a recording, and what its parts are made of. docs/recording.md has it in words.
+/* The file of a recording, and what its parts are made of. See docs/dev/formats.md.
  *
  *   head    16 bytes "redoubt-record\r\n", 4 bytes format
  *   chunks  head of 48 bytes, then its payload; whole or not there

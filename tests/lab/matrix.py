@@ -1,5 +1,5 @@
 #!/usr/bin/env -S python3 -B
-"""Interrupts switchovers with every fault at every step, and judges each run by four rules. See docs/building.md."""
+"""Interrupts switchovers with every fault at every step, and judges each run by four rules. See docs/dev/testing.md."""
 import runner
 from faults import FAULTS
 from steps import STEPS

@@ -1,6 +1,6 @@
 #!/usr/bin/env -S python3 -B
 """Measures the write pause of undisturbed switchovers. Fails if a write is lost, or if a client sees anything but
-one closed connection. Timings are only printed. See docs/building.md."""
+one closed connection. Timings are only printed. See docs/dev/testing.md."""
 import statistics
 
 import runner

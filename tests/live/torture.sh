@@ -2,7 +2,7 @@
 # tests/live/torture.sh [SECONDS] [SEED]: random keys, sizes and faults on a running demo, with real applications beside it.
 # Storms, in which everything happens at once, alternate with single incidents, in which a script follows the advice. At
 # the end: it lives, no sanitizer has spoken, what a screen said agrees with what the clients felt, no advice did harm, it
-# leaves on q with status 0 and no process behind. docs/building.md has KINDS, INCIDENTS, STORM and CALM.
+# leaves on q with status 0 and no process behind. docs/dev/testing.md has KINDS, INCIDENTS, STORM and CALM.
 # Run by hand on a build with --enable-sanitizers; ./check leaves it out.
 # Functions are called through check and wait_for.
 # shellcheck disable=SC2317

@@ -1,4 +1,4 @@
-/* unpack FILE...: prints all that is compressed in recordings, so that a test can search it. docs/recording.md has the
+/* unpack FILE...: prints all that is compressed in recordings, so that a test can search it. docs/dev/formats.md has the
  * format. */
 #include <stdint.h>
 #include <stdio.h>
