@@ -12,6 +12,7 @@ libbase_a_SOURCES += \
 	src/base/file.c src/base/file.h \
 	src/base/file_replace.c src/base/file_replace.h \
 	src/base/locale.c src/base/locale.h \
+	src/base/loopback.c src/base/loopback.h \
 	src/base/mem.c src/base/mem.h \
 	src/base/number.c src/base/number.h \
 	src/base/pool.c src/base/pool.h \

@@ -65,6 +65,7 @@ struct link_config {
 	bool is_brief;                       /* for one look: needs no keep-alive */
 	bool handshake_only;                 /* up after the TLS handshake, without a command */
 	bool knocks_only;                    /* up at the answer to QUIT, which needs no login */
+	unsigned first_address;              /* which address of a name to try first, modulo their number */
 	const struct socks_proxy *proxy;     /* shared, outlives the link; NULL, or its address unset: none */
 	/* Shared, outlives the link; NULL: plain, as Unix sockets always are. */
 	const struct tls_context *tls;

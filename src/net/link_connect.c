@@ -187,6 +187,8 @@ static void on_resolved(const struct resolved *result, void *arg)
 	} else {
 		l->addrs = mem_alloc(sizeof(*l->addrs));
 		*l->addrs = *result;
+		for (size_t i = 0; i < result->count; i++)
+			l->addrs->addrs[i] = result->addrs[(i + l->config.first_address) % result->count];
 		if (l->config.callbacks.resolved && !link_has_proxy(l))
 			l->config.callbacks.resolved(l, result, l->config.owner);
 		if (!l->freed)

@@ -47,3 +47,15 @@ void link_route_sentinel(const struct model *m, const struct node *n,
 	out->credential_kind = CREDENTIAL_SENTINEL;
 	out->tls = p->tls_sentinel;
 }
+
+void link_route_address(const struct endpoint *addr, const struct net_profile *p,
+			enum credential_kind kind, struct link_config *out)
+{
+	out->credentials = p->credentials;
+	out->credential_kind = kind;
+	out->tls = kind == CREDENTIAL_SENTINEL ? p->tls_sentinel : p->tls_data;
+	out->proxy = &p->proxy;
+	out->addr = out->identity = *addr;
+	if (p->map)
+		address_map_apply(p->map, &out->addr);
+}

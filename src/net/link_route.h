@@ -17,5 +17,8 @@ void link_route_data_node(const struct model *m, const struct node *n,
 void link_route_sentinel(const struct model *m, const struct node *n,
 			 const struct net_profile *profiles, size_t profile_count,
 			 struct link_config *out);
+/* The same for an address that need not be a node's. */
+void link_route_address(const struct endpoint *addr, const struct net_profile *p,
+			enum credential_kind kind, struct link_config *out);
 
 #endif
