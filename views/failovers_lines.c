@@ -151,6 +151,7 @@ static void add_summary(struct filling *w)
 	enum style_role style = !r->over		     ? STYLE_WARNING
 				: failover_end_is_unknown(r) ? STYLE_WARNING
 				: r->step_ms[STEP_ABORTED] ? STYLE_CRITICAL
+				: r->endpoints == FOLLOW_PENDING ? STYLE_WARNING
 				: r->abort_reason[0]	     ? STYLE_WARNING
 							     : STYLE_OK;
 
@@ -200,6 +201,7 @@ static enum style_role step_style(const struct failover_record *r, enum failover
 		return failover_end_is_unknown(r) ? STYLE_WARNING : STYLE_CRITICAL;
 	case STEP_ROLE_MASTER:
 	case STEP_ENDED:
+	case STEP_ENDPOINT:
 		return STYLE_OK;
 	default:
 		return STYLE_BAR;

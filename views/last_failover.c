@@ -120,7 +120,7 @@ static void last_failover_rebuild(struct view *v, const struct view_context *c)
 	if (!f)
 		return;
 	l->over = f->over;
-	l->health = !f->over		   ? HEALTH_WARNING
+	l->health = !f->over || f->endpoints == FOLLOW_PENDING		   ? HEALTH_WARNING
 		    : f->abort_reason[0] ? HEALTH_CRITICAL
 					   : HEALTH_OK;
 	heading_fill(l, f);

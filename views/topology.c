@@ -12,6 +12,7 @@
 #include "base/mem.h"
 #include "base/port.h"
 #include "base/text.h"
+#include "endpoint/describe.h"
 #include "lost_writes/lost_writes.h"
 #include "probe/probe.h"
 #include "replication/second_master.h"
@@ -118,6 +119,17 @@ static void reasons_add(struct topology *t, const struct view_context *c, const 
 		}
 }
 
+/* The configured endpoints of a group, or with 0 those of the whole deployment; or else all forwarded targets. */
+static void endpoints_add(struct topology *t, const struct view_context *c, uint32_t group_id, bool targets)
+{
+	const struct client_endpoint *e;
+
+	for (size_t cursor = 0; (e = model_next_endpoint(c->model, &cursor));)
+		if (client_endpoint_is_listed(e, c->deployment_id) && e->spec.is_target == targets &&
+		    (targets || e->group_id == group_id))
+			topology_row_add(t, ID_ENDPOINT | (cursor - 1), ROW_NOTE)->group_id = e->group_id;
+}
+
 static void notes_add(struct topology *t, const struct view_context *c, const struct group *g)
 {
 	const struct deployment *d = model_deployment(c->model, g->deployment_id);
@@ -129,6 +141,7 @@ static void notes_add(struct topology *t, const struct view_context *c, const st
 		topology_row_add(t, ID_CKQUORUM | g->id, ROW_NOTE)->group_id = g->id;
 	if (lost_writes_latest_open(g, NULL))
 		topology_row_add(t, ID_KEPT | g->id, ROW_NOTE)->group_id = g->id;
+	endpoints_add(t, c, g->id, false);
 	if (probe_of(g) != NULL)
 		topology_row_add(t, ID_CLIENT | g->id, ROW_NOTE)->group_id = g->id;
 	if (d && d->group_count <= WEIGHED_MAX)
@@ -248,6 +261,8 @@ static void groups_add(struct topology *t, const struct view_context *c, const s
 	}
 	free(ranked);
 	loose_add(t, c, false);
+	endpoints_add(t, c, 0, false);
+	endpoints_add(t, c, 0, true);
 }
 
 static void topology_rebuild(struct view *v, const struct view_context *c)

@@ -15,6 +15,7 @@ enum row_kind { ROW_GROUP, ROW_NOTE, ROW_NODE, ROW_HEADING };
 #define ID_HEADING  ((uint64_t)4 << 32)
 #define ID_CLIENT   ((uint64_t)5 << 32) /* --probe */
 #define ID_KEPT     ((uint64_t)6 << 32) /* writes of an old master */
+#define ID_ENDPOINT ((uint64_t)7 << 32) /* with the index of a client endpoint */
 #define ID_REASON   ((uint64_t)16 << 32) /* and one more for each further reason */
 
 #define NONE UINT32_MAX

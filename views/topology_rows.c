@@ -7,6 +7,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
+#include "endpoint/describe.h"
 #include "lost_writes/lost_writes.h"
 #include "probe/probe.h"
 #include "replication/second_master.h"
@@ -110,6 +111,15 @@ static void fill_failover(struct topo_row *row, const struct view_context *c, co
 	say(row, HEALTH_WARNING, "%s", phase[0] ? phase : "failover running");
 	if (leader && g->failover.phase != PHASE_TRY)
 		say(row, HEALTH_WARNING, "led by %s", endpoint_format(&leader->addr, addr));
+}
+
+static void fill_endpoint(struct topo_row *row, const struct model *m)
+{
+	const struct client_endpoint *e = model_next_endpoint(m, &(size_t){(uint32_t)row->id});
+	char text[SENTENCE_BYTES];
+
+	if (e)
+		say(row, client_endpoint_health(e), "%s", client_endpoint_sentence(m, e, text));
 }
 
 static void fill_note(struct topology *t, struct topo_row *row, const struct view_context *c)
@@ -319,6 +329,8 @@ void topology_fill_row(struct topology *t, struct topo_row *row, const struct vi
 	row->filled = true;
 	if (row->kind == ROW_GROUP)
 		fill_group(t, row, c);
+	else if (row->id >> 32 == ID_ENDPOINT >> 32)
+		fill_endpoint(row, c->model);
 	else if (row->kind == ROW_NOTE)
 		fill_note(t, row, c);
 	else if (row->kind == ROW_NODE)

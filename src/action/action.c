@@ -32,6 +32,7 @@ const struct action_kind *const action_kinds[] = {
 	&action_ping,
 	&action_stop_script,
 	&action_disconnect,
+	&action_disconnect_stuck,
 	&action_end_monitor,
 	&action_look_at_key,
 	&action_hot_keys,

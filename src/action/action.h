@@ -257,7 +257,7 @@ extern const struct action_kind action_failover, action_ckquorum, action_reset, 
 	action_flushconfig, action_bgsave, action_ping, action_clear_ghost,
 	action_rewrite, action_demote, action_forget, action_replicate,
 	action_meet, action_repair, action_close_slot, action_disconnect, action_end_monitor, action_stop_script,
-	action_look_at_key, action_hot_keys, action_to_copy;
+	action_disconnect_stuck, action_look_at_key, action_hot_keys, action_to_copy;
 /* Returns the action that fits the context's aim best; NULL: none does. */
 const struct action_kind *action_for_aim(const struct model *m, const struct action_context *on);
 /* The configuration file of a node has the role of before a master was moved: a reboot would bring the old

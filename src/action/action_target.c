@@ -80,6 +80,8 @@ struct action_target action_target_of_problem(const struct model *m, const struc
 
 	if (p->kind == PROBLEM_MONITORED) {
 		aim.whom = ACTION_TARGET_MONITORS;
+	} else if (p->kind == PROBLEM_CLIENTS_STUCK) {
+		aim.whom = ACTION_TARGET_STUCK;
 	} else if (p->kind == PROBLEM_BUFFERS) {
 		aim.whom = ACTION_TARGET_SLOW_READERS;
 	} else if (p->kind == PROBLEM_LEAK && n && n->clients) {

@@ -17,6 +17,7 @@ enum action_target_kind {
 	/* All MONITOR clients, or only those of one application if `host` is set. */
 	ACTION_TARGET_MONITORS,
 	ACTION_TARGET_SLOW_READERS, /* all clients that do not read their replies */
+	ACTION_TARGET_STUCK, /* all applications' connections that are at least `min_age_s` old */
 };
 
 struct action_target {
@@ -24,6 +25,7 @@ struct action_target {
 	char name[CLIENT_NAME_BYTES], host[CLIENT_HOST_BYTES], user[48];
 	uint16_t port;
 	int64_t client_id; /* the connection's CLIENT ID; 0: unknown */
+	int64_t min_age_s;
 	/* The command that causes the problem, like "KEYS", or "". */
 	char command[COMMAND_NAME_BYTES];
 	bool has_key; /* the slow log entry with the id `slow_id` names a key */

@@ -1,4 +1,4 @@
-/* disconnect, end-monitor: CLIENT KILL ID of each connection that the aim names.
+/* disconnect, disconnect-stuck, end-monitor: CLIENT KILL ID of each connection that the aim names.
  *
  * The model's list may be old or cut short, so the server is asked when the sheet opens. Right before anything is closed it is
  * asked again, and then for its run id: ids of clients begin anew with each process. */
@@ -11,6 +11,7 @@
 #include "action/targeted.h"
 #include "base/text.h"
 #include "base/units.h"
+#include "endpoint/dialog.h"
 #include "load/slow_calls.h"
 
 #define DISCONNECT_WATCH_MS 10000 /* how long to watch whether the client reconnects */
@@ -94,6 +95,8 @@ static bool is_aimed_at(const struct action_target *aim, const struct client_ent
 		return c->kind == CLIENT_MONITOR && (!aim->host[0] || is_of_application(aim, c));
 	case ACTION_TARGET_SLOW_READERS:
 		return c->unread_bytes >= CLIENT_UNREAD_BYTES;
+	case ACTION_TARGET_STUCK:
+		return c->kind == CLIENT_APPLICATION && c->age_s >= aim->min_age_s;
 	case ACTION_TARGET_NONE:
 		break;
 	}
@@ -103,7 +106,8 @@ static bool is_aimed_at(const struct action_target *aim, const struct client_ent
 /* Another redoubt has no name either. Selected by itself, such a connection is closed all the same. */
 static bool may_be_redoubt(const struct action_target *aim, const struct client_entry *c)
 {
-	return aim->whom == ACTION_TARGET_APPLICATION && !c->name[0] &&
+	return (aim->whom == ACTION_TARGET_APPLICATION || aim->whom == ACTION_TARGET_STUCK) &&
+	       !c->name[0] &&
 	       (strcmp(c->command, "info") == 0 || strcmp(c->command, "cluster|info") == 0);
 }
 
@@ -145,6 +149,8 @@ static const char *disconnect_no_match_reason(const struct action *a,
 
 	if (is_protected(&a->on.aim, census))
 		return "that is a replica, a Sentinel or redoubt: these are never disconnected";
+	if (a->on.aim.whom == ACTION_TARGET_STUCK && census->left_out == 0)
+		return "no application is still connected from before the endpoint moved";
 	if (d->spared > 0)
 		return "they may be other redoubts: select a single connection";
 	if (census->left_out > 0)
@@ -279,6 +285,12 @@ static void disconnect_describe(struct action *a, const struct model *m, int64_t
 	if (!d || d->count == 0)
 		return;
 	say_clients(&a->sheet, d);
+	if (aim->whom == ACTION_TARGET_STUCK) {
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "then",
+			       "clients of the endpoint reconnect to the master; clients that read "
+			       "from this server on purpose must reconnect too");
+		return;
+	}
 	sheet_line_add(&a->sheet, monitors ? HEALTH_OK : HEALTH_WARNING, "then", "%s",
 		       monitors ? "that program gets no more commands; no other client notices"
 				: "its running commands fail, and most programs connect again: "
@@ -304,8 +316,11 @@ static void disconnect_finish(struct action *a, const struct client_entry *back,
 			   units_age(now_ms - d->step_ms, watched));
 		return;
 	}
-	action_end(a, ACTION_FAILED, "%s, but it is %sback: stop its program", closed,
-		   back->name[0] ? "" : "likely ");
+	action_end(a, ACTION_FAILED, "%s, but it is %sback: %s", closed,
+		   back->name[0] ? "" : "likely ",
+		   a->on.aim.whom == ACTION_TARGET_STUCK
+		       ? "it caches the old address, or bypasses the endpoint"
+		       : "stop its program");
 	a->sheet.own_words = true;
 	say_connection(&a->sheet, back, true);
 }
@@ -316,7 +331,13 @@ static bool applies(const struct model *m, const struct action_context *on, int6
 {
 	(void)now_ms;
 	return targeted_node(m, on) && on->aim.whom != ACTION_TARGET_NONE &&
-	       on->aim.whom != ACTION_TARGET_MONITORS;
+	       on->aim.whom != ACTION_TARGET_MONITORS && on->aim.whom != ACTION_TARGET_STUCK;
+}
+
+static bool applies_to_stuck(const struct model *m, const struct action_context *on, int64_t now_ms)
+{
+	(void)now_ms;
+	return stuck_clients_node(m, on) != NULL;
 }
 
 static bool applies_to_monitors(const struct model *m, const struct action_context *on,
@@ -347,9 +368,14 @@ static void write_command(struct action *a)
 
 static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 {
-	const struct node *n = targeted_prepare(a, m);
+	const struct node *n;
 	struct disconnect *d;
 
+	if (a->kind == &action_disconnect_stuck && a->on.aim.whom != ACTION_TARGET_STUCK)
+		a->on.aim = (struct action_target){.whom = ACTION_TARGET_STUCK};
+	if (a->on.aim.whom == ACTION_TARGET_STUCK && !stuck_clients_prepare(a, m, now_ms))
+		return false;
+	n = targeted_prepare(a, m);
 	a->by_commands = true;
 	if (a->kind == &action_end_monitor && a->on.aim.whom != ACTION_TARGET_MONITORS)
 		a->on.aim = (struct action_target){.whom = ACTION_TARGET_MONITORS};
@@ -455,7 +481,10 @@ static void check_reconnect(struct action *a, const struct client_list_reply *ce
 {
 	size_t i = 0;
 
-	while (i < census->count && !is_back(a->plan, &census->clients[i], now_ms))
+	/* Clients that read from a replica are expected to return. */
+	while (i < census->count &&
+	       (!is_back(a->plan, &census->clients[i], now_ms) ||
+		(a->on.aim.whom == ACTION_TARGET_STUCK && !census->clients[i].writes)))
 		i++;
 	if (i == census->count && census->left_out > 0)
 		action_end(a, ACTION_UNKNOWN,
@@ -599,6 +628,17 @@ const struct action_kind action_disconnect = {
     .impact = "the connections below are closed",
     .is_aimed = true,
     .applies = applies,
+    DISCONNECTS,
+};
+
+const struct action_kind action_disconnect_stuck = {
+    .name = "disconnect-stuck",
+    .label = "Disconnect stuck clients",
+    .help = "close connections that stayed on the old master",
+    .data_loss = "unread replies and open transactions of these connections",
+    .impact = "the connections below are closed",
+    .is_aimed = true,
+    .applies = applies_to_stuck,
     DISCONNECTS,
 };
 

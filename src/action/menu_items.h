@@ -14,7 +14,7 @@ struct menu_entry {
 	bool is_immediate; /* Enter runs it without a dialog */
 };
 
-#define MENU_ENTRIES_MAX 24
+#define MENU_ENTRIES_MAX 28
 struct menu {
 	char title[64 + NAME_BYTES];
 	struct menu_entry entries[MENU_ENTRIES_MAX];

@@ -33,6 +33,8 @@ const struct action_kind *action_for_aim(const struct model *m, const struct act
 		return &action_hot_keys;
 	if (aim->whom == ACTION_TARGET_MONITORS)
 		return &action_end_monitor;
+	if (aim->whom == ACTION_TARGET_STUCK)
+		return &action_disconnect_stuck;
 	if (aim->has_key && (aim->whom == ACTION_TARGET_NONE || aim->cause == PROBLEM_SLOW_BIG_KEY))
 		return &action_look_at_key;
 	if (aim->whom != ACTION_TARGET_NONE)

@@ -92,7 +92,7 @@ static enum alert_kind kind_of(const struct model *m, const struct verdict *v,
 	if (v->health == HEALTH_CRITICAL)
 		return row->alert;
 	if (v->lead.kind == PROBLEM_WRITES_KEPT || row->alert == ALERT_NO_FAILOVER ||
-	    row->alert == ALERT_SLOW)
+	    row->alert == ALERT_SLOW || row->alert == ALERT_ENDPOINT)
 		return row->alert;
 	if (h->unprotected)
 		return ALERT_NO_FAILOVER;

@@ -12,6 +12,7 @@
 	  "the master answers, but refuses writes or clients, or lets them wait")                  \
 	X(ALERT_DATA_LOSS, "data-loss", "keys are gone, or there is a second master")              \
 	X(ALERT_SPLIT_BRAIN, "split-brain", "Sentinels name different masters")                    \
+	X(ALERT_ENDPOINT, "endpoint", "a client endpoint does not lead to the master")             \
 	X(ALERT_CRITICAL, "critical", "another problem that clients notice")                       \
 	X(ALERT_SLOW, "slow", "the master answers, but lets its clients wait")                     \
 	X(ALERT_NO_FAILOVER, "no-failover", "if the master dies, nobody replaces it")              \

@@ -11,6 +11,7 @@
 #include "action/app_actions.h"
 #include "base/clock.h"
 #include "base/text.h"
+#include "endpoint/sampler.h"
 #include "history/history_store.h"
 #include "probe/prober.h"
 #include "recording/recorder.h"
@@ -257,7 +258,8 @@ bool output_losses(const char *what, const struct logfile_losses *losses)
 
 static bool is_settled(const struct app *app)
 {
-	return watch_settled(app->watch) && prober_settled(app->prober) && journal_scan_settled(app->journals);
+	return sampler_settled(app->sampler) && watch_settled(app->watch) &&
+	       prober_settled(app->prober) && journal_scan_settled(app->journals);
 }
 
 void app_settle(struct app *app)

@@ -32,6 +32,7 @@ struct replay;
 struct report_save;
 struct roll_keeper;
 struct run;
+struct sampler;
 struct ui;
 
 /* What the core asks of a screen, if there is one. src/ui has it, main.c brings the two together. */
@@ -56,6 +57,7 @@ struct app {
 	struct model *model;
 	struct watch *watch;           /* NULL in a replay */
 	struct prober *prober;               /* --probe, :probe; NULL in a replay */
+	struct sampler *sampler;       /* of client endpoints; NULL in a replay */
 	struct recorder *recorder;     /* --record; NULL without */
 	struct record_reopening *record_reopening; /* after SIGHUP, until the old file is closed; else NULL */
 	uint64_t record_inode;         /* of the file */

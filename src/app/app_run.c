@@ -16,6 +16,7 @@
 #include "cli/run_gate.h"
 #include "cli/run_roll.h"
 #include "cli/serve.h"
+#include "endpoint/sampler.h"
 #include "history/app_recordings.h"
 #include "history/history_load.h"
 #include "lost_writes/control_socket.h"
@@ -124,6 +125,7 @@ static void tick_world(struct app *app)
 	app_report_poll_lag(app);
 	app_tick(app, clock_mono_ms(), clock_wall_ms());
 	app_actions_follow(app);
+	sampler_tick(app->sampler, app->interval_ms);
 	journal_scan_tick(app->journals);
 	ack_store_tick(app->ack_store);
 	app_rolls_tick(app);
@@ -236,6 +238,25 @@ static void add_targets(struct app *app, const struct demo *demo)
 	watch_add_target(app->watch, listens_on(&sentinel) ? &sentinel : &server, 0, NULL);
 }
 
+/* Modes that do not display the topology have no use for the destinations of their targets. */
+static void add_endpoints(struct app *app)
+{
+	enum run_mode mode = app->options->mode;
+	bool with_targets = mode == RUN_SCREEN || mode == RUN_ONCE || mode == RUN_EVENTS || mode == RUN_DUMP ||
+			    mode == RUN_SERVE;
+	for (uint32_t i = 0; i < app->network->count; i++) {
+		const struct settings *s = app->network->settings[i];
+		for (size_t k = 0; k < s->endpoints.count; k++) {
+			struct endpoint_spec spec = s->endpoints.items[k];
+			spec.profile = i;
+			sampler_add(app->sampler, &spec);
+		}
+		for (size_t k = 0; with_targets && k < s->target_count; k++)
+			sampler_add(app->sampler, &(struct endpoint_spec){ .addr = s->targets[k].addr, .profile = i,
+									   .is_target = true });
+	}
+}
+
 static bool open_log(struct app *app, const char *path)
 {
 	struct buf err = BUF_INIT, place = BUF_INIT;
@@ -292,6 +313,7 @@ static bool app_start(struct app *app, const struct options *o, const struct net
 					     .sink = app_sink,
 					     .owner = app };
 	app->watch = watch_new(&config);
+	app->sampler = sampler_new(&config);
 	start_prober(app);
 	start_keeper(app);
 	app->journals = journal_scan_new(app);
@@ -301,6 +323,7 @@ static bool app_start(struct app *app, const struct options *o, const struct net
 		return false;
 	start_watchers(app);
 	add_targets(app, demo);
+	add_endpoints(app);
 	app_history_open(app);
 	app->alerts = app_alerts_new(app);
 	return true;
@@ -326,6 +349,7 @@ static void app_stop(struct app *app)
 	app_pump_events(app, true);
 	app_recordings_close(app);
 	report_save_stop(app->report_save);
+	sampler_free(app->sampler);
 	watch_free(app->watch);
 	model_free(app->model);
 	replay_free(app->replay);

@@ -7,9 +7,15 @@
 #include "base/text.h"
 #include "cli/run.h"
 #include "cli/run_find.h"
+#include "endpoint/describe.h"
 #include "failover/promotion_plan.h"
 
 #define REPLICAS_DEADLINES 3
+/* Kubernetes operators update a Service every 60 s at worst. */
+#define ENDPOINT_WAIT_MS 120000
+/* Without Sentinels, the caller may move the endpoint itself after redoubt has exited. */
+#define STANDALONE_ENDPOINT_WAIT_MS 5000
+#define HISTORY_WAIT_MS             10000
 
 /* Whether a plain set's master is dead: its replicas say that in their next answers. */
 static void wait_for_replicas(struct run *r, const struct action_context *on)
@@ -32,6 +38,17 @@ static void wait_for_replicas(struct run *r, const struct action_context *on)
 		first = false;
 		ev_run(app->loop, EVRUN_ONCE);
 	}
+}
+
+/* The last delay of the endpoints is known once the history has been matched to the servers. */
+static void wait_for_history(struct run *r, const struct action_context *on)
+{
+	int64_t until_ms = clock_mono_ms() + HISTORY_WAIT_MS;
+	const struct deployment *d;
+
+	while (r->app->looked_ms != 0 && !r->app->quitting && clock_mono_ms() < until_ms &&
+	       (d = model_deployment(r->app->model, on->deployment_id)) && !d->past_told)
+		ev_run(r->app->loop, EVRUN_ONCE);
 }
 
 /* The answers to what the sheet asks the servers: whether our user may. Each has its deadline. */
@@ -124,6 +141,31 @@ static void write_roles(struct run *r, const struct action *moved)
 	}
 }
 
+static void wait_for_endpoints(struct run *r, const struct action *a)
+{
+	const struct model *m = r->app->model;
+	int64_t until_ms =
+	    clock_mono_ms() + (a->in_plain_set ? STANDALONE_ENDPOINT_WAIT_MS : ENDPOINT_WAIT_MS);
+	const struct client_endpoint *e;
+	char text[SENTENCE_BYTES];
+
+	for (bool first = true;
+	     (e = group_pending_endpoint(m, model_group(m, a->on.group_id), a->new_master_id));
+	     first = false) {
+		if (r->signals > 0 || clock_mono_ms() >= until_ms) {
+			run_print(r, RUN_WARNING, 0, client_endpoint_sentence(m, e, text));
+			return;
+		}
+		if (first)
+			run_print(r, RUN_STEP, 0,
+				  "waiting for the endpoint to lead to the new master");
+		ev_run(r->app->loop, EVRUN_ONCE);
+	}
+	for (size_t cursor = 0;
+	     (e = group_next_endpoint(m, model_group(m, a->on.group_id), &cursor));)
+		run_print(r, RUN_STEP, 0, client_endpoint_sentence(m, e, text));
+}
+
 static int send_and_follow(struct run *r, struct action *a)
 {
 	char text[sizeof(a->sheet.outcome) + 40];
@@ -137,6 +179,8 @@ static int send_and_follow(struct run *r, struct action *a)
 	run_print_progress(r, a);
 	if (action_is_over(a) && a->new_master_id != 0)
 		write_roles(r, a);
+	if (a->stage == ACTION_VERIFIED && a->new_master_id != 0)
+		wait_for_endpoints(r, a);
 	if (action_is_over(a))
 		return run_end(r, run_status(r), a->new_master_id, a->outcome);
 	text_format(text, sizeof(text), "it continues without redoubt: %s", a->sheet.outcome);
@@ -158,6 +202,7 @@ static int move(struct run *r)
 	buf_free(&words);
 	if (!ok || found.already)
 		return status;
+	wait_for_history(r, &found.on);
 	wait_for_replicas(r, &found.on);
 	a = app_action_open(r->app, &action_failover, &found.on);
 	if (!a)

@@ -217,6 +217,8 @@ static const struct option_info options[] = {
 	  "connect to all servers through socks5://[USER:PASSWORD@]HOST[:PORT], such as ssh -D" },
 	{ 0, "read-only", OPTION_FLAG, NULL, false, AT(read_only), 0, 0, NULL,
 	  "disable every action; the screen shows READ-ONLY" },
+	{ 0, "endpoint", OPTION_SETTING, "HOST:PORT", false, 0, 0, 0, NULL,
+	  "check that this address, which applications write to, leads to the master; repeatable" },
 	{ 0, "probe", OPTION_FLAG, NULL, false, AT(probe), 0, 0, NULL,
 	  "write a small expiring key to each master every 100 ms, as a client would: shows outages" },
 	{ 0, "once", OPTION_SPECIAL, NULL, false, 0, 0, 0, set_once,

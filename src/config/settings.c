@@ -166,6 +166,16 @@ static void master_access_done(struct master_access *m)
 		mem_wipe_free(strings[i], strings[i] != NULL ? strlen(strings[i]) : 0);
 }
 
+static bool add_endpoint(struct settings *s, const char *word, struct buf *err)
+{
+	return endpoint_specs_add(&s->endpoints, word, err);
+}
+
+static bool set_endpoint(struct settings *s, const char *value, struct buf *err)
+{
+	return each_word(s, value, err, add_endpoint);
+}
+
 static bool add_map(struct settings *s, const char *word, struct buf *err)
 {
 	return address_map_add(&s->map, word, err);
@@ -264,6 +274,8 @@ static const struct setting_info infos[] = {
 	  "NAME=PATTERN: hosts that fail together, such as a data centre" },
 	{ "proxy", SETTING_SPECIAL, 0, set_proxy,
 	  "socks5://[USER:PASSWORD@]HOST[:PORT]: connect to all servers through this proxy" },
+	{ "endpoint", SETTING_SPECIAL, 0, set_endpoint,
+	  "[MASTER=]HOST:PORT: an address that applications write to; redoubt checks where it leads" },
 	{ "read-only", SETTING_FLAG, AT(read_only), NULL, "yes: disable actions" },
 	{ "theme", SETTING_TEXT, AT(theme), NULL, "a theme for this deployment" },
 	{ "label", SETTING_LABEL, AT(label), NULL, "a badge at the top, such as PRODUCTION" },
@@ -385,6 +397,7 @@ void settings_done(struct settings *s)
 	for (size_t i = 0; i < s->target_count; i++)
 		target_done(&s->targets[i]);
 	free(s->targets);
+	free(s->endpoints.items);
 	for (size_t i = 0; i < s->master_count; i++)
 		master_access_done(&s->masters[i]);
 	free(s->masters);
@@ -472,6 +485,7 @@ void settings_print(const struct settings *s, struct buf *out)
 {
 	for (size_t i = 0; i < s->target_count; i++)
 		print_uri("targets", target_scheme(&s->targets[i]), &s->targets[i], out);
+	endpoint_specs_print(&s->endpoints, out);
 	for (size_t i = 0; i < INFO_COUNT; i++) {
 		const struct setting_info *info = &infos[i];
 		const void *field = (const char *)s + info->offset;

@@ -10,6 +10,7 @@
 #include "config/configvalue.h"
 #include "config/target.h"
 #include "config/zones.h"
+#include "endpoint/setting.h"
 #include "model/facts.h"
 #include "net/address_map.h"
 
@@ -30,6 +31,7 @@ struct settings {
 	int lines[SETTINGS_KEYS_MAX]; /* of the keys, in the table's order; 0: not said */
 	struct target *targets;  /* owned */
 	size_t target_count, target_cap;
+	struct endpoint_specs endpoints;
 	char *user, *pass_file, *pass_env, *password;
 	char *sentinel_user, *sentinel_pass_file, *sentinel_pass_env, *sentinel_password;
 	struct master_access *masters; /* owned */

@@ -98,6 +98,9 @@ enum event_origin { ORIGIN_SENTINEL, ORIGIN_OWN };
 	X(EVENT_DISAGREEMENT_OVER, "-disagreement", ORIGIN_OWN, SEVERITY_NOTICE, 0, "one master, one epoch or the same settings again")  \
 	X(EVENT_CLIENT_OUTAGE, "+client-outage", ORIGIN_OWN, SEVERITY_CRITICAL, 0, "a write of --probe failed, so those of clients do too")  \
 	X(EVENT_CLIENT_OUTAGE_OVER, "-client-outage", ORIGIN_OWN, SEVERITY_NOTICE, 0, "writes of --probe succeed again") \
+	X(EVENT_ENDPOINT_WRONG, "+endpoint-wrong", ORIGIN_OWN, SEVERITY_CRITICAL, 0, "a client endpoint does not lead to its master alone, or cannot be checked") \
+	X(EVENT_ENDPOINT_WRONG_OVER, "-endpoint-wrong", ORIGIN_OWN, SEVERITY_NOTICE, 0, "the endpoint leads to its master again") \
+	X(EVENT_ENDPOINT_MOVED, "+endpoint-moved", ORIGIN_OWN, SEVERITY_NOTICE, 0, "an endpoint or a forwarded target leads to another server, without a problem") \
 	X(EVENT_WRITES_REFUSED, "+writes-refused", ORIGIN_OWN, SEVERITY_CRITICAL, 0, "a master refuses writes, or new clients") \
 	X(EVENT_WRITES_REFUSED_OVER, "-writes-refused", ORIGIN_OWN, SEVERITY_NOTICE, 0, "the master accepts writes again")       \
 	X(EVENT_CLIENTS_REFUSED, "+clients-refused", ORIGIN_OWN, SEVERITY_WARNING, 0, "a server refuses new clients: maxclients is reached") \

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "failover/failover.h"
+#include "endpoint/dialog.h"
 #include "switchover/sentinel_switchover.h"
 #include "base/text.h"
 #include "base/units.h"
@@ -173,6 +174,7 @@ void failover_brief(struct action *a, const struct model *m, int64_t now_ms)
 		brief_ready(a, m, g, d->kind, now_ms);
 	if (d->kind == KIND_SENTINEL)
 		brief_no_safe_form(a, m, g);
+	endpoint_warn_of_delay(&a->sheet, m, g);
 	failover_brief_load(a, m, g, now_ms);
 	failover_brief_permission(a, m, now_ms);
 	failover_brief_successor(a, m, g);

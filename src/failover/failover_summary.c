@@ -4,6 +4,8 @@
 
 #include "base/text.h"
 #include "base/units.h"
+#include "endpoint/client_endpoint.h"
+#include "endpoint/dialog.h"
 #include "failover/failover_summary_private.h"
 #include "failover/latest_failover.h"
 #include "health/health_checks.h"
@@ -77,8 +79,10 @@ static void set_clients(const struct failover_situation *t, struct sheet_summary
 {
 	const struct action *a = t->a;
 	bool must_repoint = t->d->kind == KIND_REPLICATION && t->candidate != t->master;
+	bool has_endpoint = endpoint_must_follow(t->m, t->g);
 	char writes[64] = "writes resume after the promotion";
-	const char *then = must_repoint
+	const char *then = has_endpoint ? "; at the endpoint they fail until it follows"
+			   : must_repoint
 			       ? "; you must point DNS, proxy or applications at the new master"
 			   : t->d->kind == KIND_CLUSTER  ? "; clients follow MOVED"
 			   : t->d->kind == KIND_SENTINEL ? "; clients reconnect"
@@ -91,8 +95,8 @@ static void set_clients(const struct failover_situation *t, struct sheet_summary
 		text_format(writes, sizeof(writes), "%s",
 			    t->is_graceful ? "writes pause until the replica is in sync"
 					   : "writes are not paused");
-	summary_set(s, SUMMARY_CLIENTS, must_repoint ? HEALTH_WARNING : HEALTH_OK, "%s%s", writes,
-		    then);
+	summary_set(s, SUMMARY_CLIENTS, must_repoint || has_endpoint ? HEALTH_WARNING : HEALTH_OK,
+		    "%s%s", writes, then);
 	if (t->d->kind == KIND_SENTINEL && a->by_commands)
 		summary_set(s, SUMMARY_START, HEALTH_OK, "within 10 s; writes continue until then");
 }
@@ -269,6 +273,10 @@ static void describe_progress(const struct failover_situation *t, struct sheet_s
 					 heir && node_says_replica(old));
 	}
 	summary_add_step(s, "Verify the result", a->stage == ACTION_VERIFIED);
+	if (heir && group_pending_endpoint(t->m, t->g, heir->id))
+		summary_add_step(s, "Wait for the endpoint", false);
+	else if (heir && group_endpoints_followed_ms(t->m, t->g, heir->id) != 0)
+		summary_add_step(s, "Wait for the endpoint", true);
 }
 
 void failover_summarize(const struct action *a, const struct model *m, int64_t now_ms,

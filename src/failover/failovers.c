@@ -309,6 +309,8 @@ void failover_outcome_text(const struct failover_record *f, char *out, size_t si
 		text_format(out, size, "unknown: it may have been carried out, or still be");
 	else if (f->step_ms[STEP_ABORTED] != 0)
 		text_format(out, size, "aborted: %s", why);
+	else if (f->endpoints == FOLLOW_PENDING)
+		text_format(out, size, "endpoint has not followed, %s is master", f->new_master);
 	else if (f->step_ms[STEP_ENDED] != 0)
 		text_format(out, size, "ended, %s is master%s%s", f->new_master[0] != '\0' ? f->new_master : "?",
 			    why[0] != '\0' ? ", but " : "", why);

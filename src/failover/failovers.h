@@ -32,6 +32,7 @@
 	X(STEP_SWITCHED_ALL, "all agree", "all that are up have the new master")                   \
 	X(STEP_RECONFIGURED, "reconfigured", "the last replica replicates from it")                        \
 	X(STEP_ENDED, "ended", "the leader is done; without Sentinels: all are reconfigured and agree")       \
+	X(STEP_ENDPOINT, "endpoint followed", "all client endpoints lead to the new master")       \
 	X(STEP_ABORTED, "given up", "the leader gave up, or there is nothing left to wait for")
 
 enum failover_step {
@@ -115,6 +116,9 @@ struct failover_starter {
 	int64_t others;                /* clients that may as well have done it */
 };
 
+/* Whether the client endpoints have followed a failover. Key frames store the numbers. */
+enum endpoint_follow { FOLLOW_UNWATCHED, FOLLOW_PENDING, FOLLOW_DONE };
+
 struct failover_record {
 	uint32_t id;              /* of this run (recording), from 1 */
 	uint32_t deployment_id, group_id;
@@ -166,6 +170,7 @@ struct failover_record {
 	int64_t client_good_ms;   /* first one acknowledged after the last that failed; 0: none yet */
 	int64_t client_failed;    /* writes */
 	int64_t client_lost;      /* acknowledged, and not on the new master */
+	enum endpoint_follow endpoints;
 	char busy_with[COMMAND_NAME_BYTES]; /* the command that kept the old master from answering; "": none is known */
 	int64_t busy_ms;
 	struct failover_observer *observers; /* owned */

@@ -4,6 +4,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "endpoint/checks.h"
 #include "lost_writes/lost_writes.h"
 #include "probe/probe.h"
 #include "replication/second_master.h"
@@ -163,6 +164,7 @@ static void find_own_word(const struct model *m, const struct group *g, const st
 	find_replica_problems(m, n, now_ms, list);
 	find_storage_problems(m, g, n, list);
 	find_client_errors(m, g, n, list);
+	find_stuck_clients(m, g, n, list);
 	find_writes_at_replica(m, g, n, now_ms, list);
 	find_messages_at_replica(m, g, n, now_ms, list);
 	find_thresholds(m, n, now_ms, list);
@@ -193,6 +195,8 @@ void problems_of_node(const struct model *m, const struct node *n, int64_t now_m
 		problem_add(list, PROBLEM_OUT_OF_CONTACT, n, n->link.last_reply_ms);
 		return;
 	}
+	if (find_proxy_target(m, n, list))
+		return;
 	find_refusals(m, g, n, now_ms, list);
 	script_race_revise(m, n, now_ms, list);
 	if (is_master)
@@ -299,6 +303,8 @@ void find_group_problems(const struct model *m, const struct group *g, int64_t n
 	find_failover_repeats(m, g, now_ms, list);
 	find_unfit_candidate(m, g, now_ms, list);
 	find_shard_problems(m, g, list);
+	find_endpoint_problems(m, list);
+	find_loopback_announcement(m, g, list);
 	/* A blip is in the log. What lasts no server need have noticed: too few replicas, a full disk. */
 	if (o != NULL && now_ms - o->first_failed_ms >= CLIENT_OUTAGE_MS)
 		problem_add(list, PROBLEM_PROBE_FAILS, NULL, o->first_failed_ms);
@@ -357,6 +363,7 @@ void health_cluster(const struct model *m, const struct deployment *d, int64_t n
 {
 	struct problems list = { .deployment_id = d->id };
 	find_cluster_problems(m, d, now_ms, &list);
+	find_endpoint_problems(m, &list);
 	conclude(m, take_lead(&list), SCOPE_ALL, now_ms, out);
 }
 
@@ -421,6 +428,8 @@ void health_deployment(const struct model *m, const struct deployment *d, int64_
 		return;
 	}
 	find_cluster_problems(m, d, now_ms, &list);
+	if (health_any_member_reported(m, d))
+		find_endpoint_problems(m, &list);
 	if (d->full)
 		problem_add(&list, PROBLEM_NOT_ALL_WATCHED, NULL, 0)->count = MEMBERS_MAX;
 	/* A node that refuses its clients says so itself, and is counted there. */

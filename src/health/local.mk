@@ -14,6 +14,7 @@ libanalysis_a_SOURCES += \
 	src/health/problem.c src/health/problem.h \
 	src/health/problem_kinds.h \
 	src/health/problem_kinds_clients.h \
+	src/health/problem_kinds_endpoints.h \
 	src/health/problem_kinds_errors.h \
 	src/health/problem_kinds_slow.h \
 	src/health/restart_advice.c src/health/restart_advice.h \

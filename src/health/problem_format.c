@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "clients/client_checks.h"
+#include "endpoint/checks.h"
 #include "load/slow.h"
 #include "load/stalls.h"
 
@@ -163,14 +164,9 @@ static void append_form(struct writing *w, const char *forms, size_t len)
 static bool append_word(struct writing *w)
 {
 	static enum placeholder_result (*const writers[])(
-	    const struct format_ctx *, const struct problem *, const char *, char *,
-	    size_t) = {name_word,
-		       number_word,
-		       wanted_word,
-		       stalls_placeholder,
-		       slow_placeholder,
-		       client_placeholder,
-		       problem_detail_placeholder};
+	    const struct format_ctx *, const struct problem *, const char *, char *, size_t) = {
+	    name_word,        number_word,        wanted_word,          stalls_placeholder,
+	    slow_placeholder, client_placeholder, endpoint_placeholder, problem_detail_placeholder};
 	const char *begin = ++w->at;
 	size_t len = strcspn(begin, "}");
 	char word[32] = "", text[SENTENCE_BYTES] = "";

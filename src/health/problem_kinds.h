@@ -254,6 +254,7 @@ PROBLEM(SLOTS_UNCOVERED, .name = "slots-uncovered", .is_logged = true, .alert = 
 	.words = "{count} of 16384 slots {has|have} no owner: their keys are refused",
 	.todo = "bring {its|their} owner back[{in full}; only if there is none any more: redis-cli "
 		"--cluster fix]")
+#include "health/problem_kinds_endpoints.h"
 PROBLEM(PROBE_FAILS, .name = "probe-fails", .event = EVENT_CLIENT_OUTAGE, .alert = ALERT_CRITICAL,
 	.health = HEALTH_CRITICAL, .words = "clients cannot write: {probe}",
 	.brief = "clients cannot write")

@@ -192,12 +192,23 @@ static void name_targets(const struct app *app, struct buf *out)
 	}
 }
 
+/* --switchover warns with the last delay of the client endpoints, and measures the next one. */
+static bool uses_history(const struct app *app)
+{
+	enum run_mode mode = app->options->mode;
+
+	for (size_t i = 0; mode == RUN_SWITCHOVER && i < app->network->count; i++)
+		if (app->network->settings[i]->endpoints.count > 0)
+			return true;
+	return mode == RUN_SCREEN || mode == RUN_SERVE;
+}
+
 /* Why nothing is kept, though nothing went wrong; nothing in out: it is. */
 static void say_unwanted(const struct app *app, struct buf *out)
 {
 	const struct options *o = app->options;
 
-	if (o->mode != RUN_SCREEN && o->mode != RUN_SERVE)
+	if (!uses_history(app))
 		buf_addstr(out, "a single poll keeps none");
 	else if (o->no_history)
 		buf_addstr(out, "redoubt was started with --no-history");
@@ -207,10 +218,10 @@ static void say_unwanted(const struct app *app, struct buf *out)
 	}
 }
 
-/* Only a screen looks back, and one that nobody told to look elsewhere where a service would be. */
+/* A service reads no shared history. Others read the service's default directory, unless configured otherwise. */
 static const char *shared_folder(const struct options *o)
 {
-	if (o->mode != RUN_SCREEN || (o->history_from && strcmp(o->history_from, "no") == 0))
+	if (o->mode == RUN_SERVE || (o->history_from && strcmp(o->history_from, "no") == 0))
 		return NULL;
 	return o->history_from && o->history_from[0] ? o->history_from : HISTORY_SHARED_DEFAULT;
 }
@@ -251,11 +262,10 @@ static void open_archive(struct app *app, bool keeps, struct buf *err)
 
 void app_history_open(struct app *app)
 {
-	bool can_look_back = app->options->mode == RUN_SCREEN || app->options->mode == RUN_SERVE;
 	struct buf unwanted = BUF_INIT, err = BUF_INIT;
 
 	say_unwanted(app, &unwanted);
-	if (can_look_back) {
+	if (uses_history(app)) {
 		open_archive(app, unwanted.len == 0, &err);
 		history_load(app);
 	}

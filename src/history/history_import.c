@@ -204,6 +204,8 @@ static void take_failovers(struct model *m, const struct model *old, const uint3
 		f->first_seq = from->first_seq ? seq_now(old, last, from->first_seq) : 0;
 		f->last_seq = seq_now(old, last, f->last_seq);
 		f->over = true;
+		if (f->endpoints == FOLLOW_PENDING)
+			f->endpoints = FOLLOW_UNWATCHED;
 	}
 	m->failovers_live = 0;
 	m->adopted->last_failover_id = m->last_failover_id;

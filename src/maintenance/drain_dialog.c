@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "maintenance/drain.h"
+#include "endpoint/dialog.h"
 
 static const struct {
 	const char *label;
@@ -161,6 +162,10 @@ void drain_fill_dialog(const struct app *app, struct sheet *s)
 	if (!d->homeward)
 		say_host(s, d);
 	say_moves(s, d);
+	for (size_t i = 0; d->state == DRAIN_PLANNED && i < d->count; i++)
+		if (d->moves[i].stage == MOVE_WAITS)
+			endpoint_warn_of_delay(s, app->model,
+					       model_group(app->model, d->moves[i].group_id));
 	if (d->state == DRAIN_MOVING)
 		say_progress(s, d);
 	else if (d->state == DRAIN_PLANNED && d->count > 0)

@@ -78,6 +78,7 @@ void store_free(struct model *m)
 	free(m->dead);
 	free(m->deployments);
 	free(m->acks);
+	free(m->endpoints);
 	event_log_free(m->events);
 	free(m);
 }

@@ -1,4 +1,5 @@
 /* Time and the one way in: what is learnt is stored, then judged where a verdict has events. */
+#include "endpoint/tracking.h"
 #include "lost_writes/lost_writes.h"
 #include "replication/second_master.h"
 #include "clients/client_errors.h"
@@ -175,6 +176,7 @@ unsigned model_tick(struct model *m, int64_t now_ms, int64_t wall_ms)
 			failovers_expire(m);
 	}
 	regroup_all(m);
+	client_endpoints_update(m);
 	nodes_free_dead(m);
 	m->change++; /* what was looked at meanwhile was half of it */
 	return m->changed;
@@ -258,6 +260,8 @@ static unsigned apply_observation(struct model *m, const struct observation *obs
 		apply_action(m, obs, n);
 	} else if (obs->question == ASK_PROBE) {
 		apply_probe(m, obs);
+	} else if (obs->question == ASK_ENDPOINT) {
+		apply_endpoint(m, obs);
 	} else if (obs->question == ASK_KEPT) {
 		apply_kept(m, obs);
 	} else if (n == NULL) {
@@ -300,6 +304,8 @@ static unsigned apply_observation(struct model *m, const struct observation *obs
 	roll_observe(m, obs);
 	history_import_observe(m, obs);
 	failovers_settle(m, obs);
+	if (m->changed & (TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH))
+		client_endpoints_update(m);
 	nodes_free_dead(m);
 	m->change++; /* what was looked at meanwhile was half of it */
 	return m->changed;

@@ -8,6 +8,7 @@
 
 struct reply; /* redis/reply.h: the model never looks inside */
 struct applications_facts; /* clients/clients.h */
+struct endpoint_facts;     /* endpoint/endpoint_facts.h */
 struct node_settings;      /* maintenance/node_settings.h */
 
 /* X(id, name): what was asked. The name is used in logs and recordings. */
@@ -51,7 +52,8 @@ struct node_settings;      /* maintenance/node_settings.h */
 	X(ASK_USERS, "acl users")                                                                  \
 	X(ASK_UNWRITTEN, "info commandstats, unwritten") /* was anything set, and no file written? */ \
 	X(ASK_KNOCK, "quit")                            /* does a new connection get through? */ \
-	X(ASK_INFO_BRIEF, "info, brief")                /* some sections only: brief_info.h */
+	X(ASK_INFO_BRIEF, "info, brief")                /* some sections only: brief_info.h */ \
+	X(ASK_ENDPOINT, "endpoint")                     /* where a new connection to a client endpoint arrives */
 
 enum question {
 #define X(id, name) id,
@@ -181,6 +183,7 @@ struct observation {
 		const int64_t *config;        /* of each setting in server_config.h; FACT_UNKNOWN: not told */
 		const struct action_facts *action;
 		const struct probe_facts *probe;
+		const struct endpoint_facts *endpoint;
 		const char *addrs;            /* numeric, with a space between two */
 		const struct clients_facts *clients;
 		const struct starters_facts *starters;

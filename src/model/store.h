@@ -70,6 +70,8 @@ struct model {
 	size_t zone_count, zone_cap;
 	struct ack *acks;             /* owned */
 	size_t ack_count, ack_cap;
+	struct client_endpoint *endpoints; /* endpoint/client_endpoint.h; owned */
+	size_t endpoint_count;
 	int64_t leave_after_ms;
 	int64_t late_after_ms;
 	int64_t poll_lag_ms;          /* poll_lag.h */

@@ -6,6 +6,7 @@ liboutput_a_SOURCES += \
 	src/output/output.c src/output/output.h \
 	src/output/output_alerts.c src/output/output_alerts.h \
 	src/output/output_domains.c src/output/output_domains.h \
+	src/output/output_endpoints.c src/output/output_endpoints.h \
 	src/output/output_failovers.c src/output/output_failovers.h \
 	src/output/output_findings.c src/output/output_findings.h \
 	src/output/output_gate.c src/output/output_gate.h \

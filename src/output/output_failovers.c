@@ -118,6 +118,8 @@ static json_t *failover_json(const struct model *m, const struct failover_record
 	json_object_set_new(o, "leader", value_text(f->leader));
 	json_object_set_new(o, "epoch", value_number(f->epoch));
 	json_object_set_new(o, "over", json_boolean(f->over));
+	json_object_set_new(o, "endpoint_followed",
+			    f->endpoints == FOLLOW_UNWATCHED ? json_null() : json_boolean(f->endpoints == FOLLOW_DONE));
 	json_object_set_new(o, "aborted", json_boolean(f->step_ms[STEP_ABORTED] != 0));
 	json_object_set_new(o, "abort_reason", value_text(f->abort_reason));
 	json_object_set_new(o, "outcome", value_string(outcome));

@@ -10,6 +10,7 @@
 #include "base/mem.h"
 #include "output/json_text.h"
 #include "output/output_alerts.h"
+#include "output/output_endpoints.h"
 #include "output/output_failovers.h"
 #include "output/output_domains.h"
 #include "output/output_findings.h"
@@ -454,6 +455,7 @@ static json_t *deployment_json(const struct model *m, const struct deployment *d
 	json_object_set_new(o, "todo", todo_json(m, d, now_ms));
 	json_object_set_new(o, "alerts", alerts_json(m, d, now_ms));
 	json_object_set_new(o, "writes", all_writes_json(m, d, now_ms));
+	json_object_set_new(o, "endpoints", endpoints_json(m, d, now_ms));
 	json_object_set_new(o, "masters", masters);
 	json_object_set_new(o, "sentinels", sentinels);
 	json_object_set_new(o, "cluster", cluster_json(m, d, now_ms));

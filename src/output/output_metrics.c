@@ -15,6 +15,7 @@
 #include "health/health.h"
 #include "lost_writes/lost_writes.h"
 #include "output/metric_writer.h"
+#include "output/output_endpoints.h"
 #include "output/output_load.h"
 #include "output/output_metrics_servers.h"
 #include "sentinel/agreement_verdict.h"
@@ -352,6 +353,7 @@ void output_metrics(const struct model *m, int64_t now_ms, const char *muted, st
 	metrics_disambiguate(&w);
 	health(&w);
 	masters(&w);
+	output_metrics_endpoints(&w);
 	slots(&w);
 	alerts(&w);
 	doctor(&w, muted);

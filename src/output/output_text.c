@@ -7,6 +7,7 @@
 #include "base/clock.h"
 #include "base/units.h"
 #include "cluster/agreement_cluster.h"
+#include "output/output_endpoints.h"
 #include "sentinel/agreement_verdict.h"
 #include "cluster/dissent.h"
 #include "cluster/cluster_state.h"
@@ -251,6 +252,7 @@ static void add_deployment(const struct model *m, const struct deployment *d, in
 	const struct node *n;
 	bool heading = false;
 	add_headline(m, d, now_ms, out);
+	output_endpoints_text(m, d, out);
 	if (d->kind == KIND_CLUSTER) {
 		add_cluster_agreement(m, d, out);
 		add_cluster_troubles(m, d, now_ms, out);

@@ -30,6 +30,7 @@ static void said_by(struct report *r, const struct failover_record *f, enum fail
 	case STEP_LAST_REPLY:
 	case STEP_LOST:
 	case STEP_ROLE_MASTER:
+	case STEP_ENDPOINT:
 		buf_addstr(r->out, "redoubt's own connection");
 		return;
 	case STEP_SDOWN:

@@ -115,6 +115,11 @@ static void move_on(struct target *t, uint32_t named_id)
 	bool follows = t->node_id == named_id && t->link; /* MOVED led there before */
 
 	t->named_id = named_id;
+	/* A client of an endpoint does not hear of the change. */
+	if (t->via_endpoint && named_id != 0) {
+		t->node_id = named_id;
+		return;
+	}
 	if (follows || named_id == 0)
 		return;
 	prober_close_link(t);

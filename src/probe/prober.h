@@ -4,7 +4,9 @@
  *
  * Like most clients it has one write on its way at a time. It moves on as soon as the model has another
  * master (a client hears +switch-master), follows MOVED, and where a cluster's owner cannot be reached
- * tries another member. Nothing but redoubt:probe:* is ever written. Off means no connection at all. */
+ * tries another member. Nothing but redoubt:probe:* is ever written. Off means no connection at all.
+ *
+ * With a client endpoint it connects there instead, and reconnects only after an error. */
 #ifndef PROBE_PROBER_H
 #define PROBE_PROBER_H
 

@@ -27,6 +27,8 @@ struct target {
 	uint32_t named_id;            /* the master, by whom clients go */
 	uint32_t node_id;             /* who is written to: that one, or another after MOVED or a failure */
 	struct link *link;            /* to node_id */
+	bool has_endpoint;            /* new connections start at a client endpoint */
+	bool via_endpoint;            /* the link goes there, and node_id is only the expected server */
 	bool leaving;                 /* only the UNLINK is waited for */
 	int64_t leave_by_ms;
 

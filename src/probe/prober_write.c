@@ -10,6 +10,7 @@
 #include "base/port.h"
 #include "base/text.h"
 #include "probe/probe.h"
+#include "endpoint/client_endpoint.h"
 #include "model/permission.h"
 #include "probe/prober_private.h"
 #include "net/link_route.h"
@@ -32,7 +33,8 @@ void prober_close_link(struct target *t)
 	t->link = NULL;
 }
 
-static void dial(struct target *t, const struct node *n)
+/* Connects to the endpoint, or without one to n. */
+static void dial(struct target *t, const struct node *n, const struct client_endpoint *endpoint)
 {
 	struct prober *e = t->prober;
 	struct link_config config = {
@@ -42,12 +44,17 @@ static void dial(struct target *t, const struct node *n)
 		.owner = t,
 	};
 
-	link_route_data_node(e->config.model, n, e->config.profiles, e->config.profile_count, &config);
+	if (endpoint)
+		link_route_address(&endpoint->spec.addr, &e->config.profiles[endpoint->spec.profile],
+				   CREDENTIAL_DATA, &config);
+	else
+		link_route_data_node(e->config.model, n, e->config.profiles, e->config.profile_count, &config);
 	if (!e->resolver)
 		e->resolver = resolver_new(e->config.loop);
 	config.resolver = e->resolver;
 	prober_close_link(t);
 	t->node_id = n->id;
+	t->via_endpoint = endpoint != NULL;
 	t->look = t->value > 0;
 	t->seen_known = false;
 	t->link = link_new(&config);
@@ -176,8 +183,13 @@ static void send_write(struct target *t)
 
 void prober_begin_write(struct target *t)
 {
+	const struct model *m = t->prober->config.model;
+	const struct client_endpoint *endpoint = group_next_endpoint(m, model_group(m, t->group_id), &(size_t){ 0 });
 	const struct node *n;
 
+	if (t->has_endpoint != (endpoint != NULL))
+		prober_close_link(t);
+	t->has_endpoint = endpoint != NULL;
 	t->begun_ms = clock_mono_ms();
 	t->held_up_ms = 0;
 	t->number++;
@@ -193,7 +205,7 @@ void prober_begin_write(struct target *t)
 	}
 	t->state = WRITE_WAITING;
 	if (!t->link || t->node_id != n->id)
-		dial(t, n);
+		dial(t, n, endpoint);
 }
 
 bool prober_unlink_key(struct target *t)
@@ -240,11 +252,11 @@ static bool follow_moved(struct target *t, const struct reply *reply)
 	if (t->slot == SLOT_COUNT || !begins(reply, "MOVED ") || t->hops++ == HOPS_MAX)
 		return false;
 	to = moved_to(t, reply);
-	if (!to || to->id == t->node_id)
+	if (!to || (to->id == t->node_id && !t->via_endpoint))
 		return false;
 	t->state = WRITE_WAITING;
 	t->number++; /* what else is answered there is of no use */
-	dial(t, to);
+	dial(t, to, NULL);
 	return true;
 }
 

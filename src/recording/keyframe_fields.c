@@ -1,5 +1,6 @@
 /* What is in a key frame: every member of every struct of the model, with how it is written or why it
  * is not. The names are the format: a member that is renamed is another one. */
+#include "endpoint/client_endpoint.h"
 #include "failover/failovers.h"
 #include "recording/keyframe_fields.h"
 
@@ -88,6 +89,7 @@ static const struct state_field fields_model[] = {
 	RECORD(model, alerts, alerts),
 	LIST(model, zones, zone_count, zone_cap, zone),
 	LIST(model, acks, ack_count, ack_cap, ack),
+	SHORT_LIST(model, endpoints, endpoint_count, client_endpoint, CLIENT_ENDPOINTS_MAX),
 	{ MEMBER(model, late_after_ms), .type = STATE_INT, .high = STATE_LIMIT },
 	{ MEMBER(model, poll_lag_ms), .type = STATE_INT, .high = INT32_MAX },
 	{ MEMBER(model, leave_after_ms), .type = STATE_INT, .high = STATE_LIMIT, .fallback = 30000 },
@@ -165,6 +167,7 @@ const struct state_record *const state_records[] = {
 	&state_record_command_use, &state_record_command_uses, &state_record_load_stop, &state_record_fsync_waits,
 	&state_record_command_stat,
 	&state_record_knocks, &state_record_node_denials, &state_record_node_surges, &state_record_surge, &state_record_streak,
+	&state_record_client_endpoint, &state_record_endpoint_spec, &state_record_destination,
 	&state_record_error_run, &state_record_culprit, &state_record_capture, &state_record_group_writes,
 	&state_record_comeback,
 	&state_record_clients, &state_record_application, &state_record_connection,

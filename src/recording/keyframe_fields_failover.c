@@ -100,6 +100,7 @@ static const struct state_field fields_failover_record[] = {
 	TIME(failover_record, client_good_ms),
 	INT(failover_record, client_failed, 0, STATE_LIMIT),
 	FACT(failover_record, client_lost),
+	INT(failover_record, endpoints, 0, FOLLOW_DONE),
 	TEXT(failover_record, busy_with),
 	INT(failover_record, busy_ms, 0, STATE_LIMIT),
 	FACT(failover_record, stray_bytes),

@@ -6,6 +6,7 @@ librecording_a_SOURCES += \
 	src/recording/keyframe_events.c \
 	src/recording/keyframe_fields.c src/recording/keyframe_fields.h \
 	src/recording/keyframe_fields_clients.c \
+	src/recording/keyframe_fields_endpoint.c \
 	src/recording/keyframe_fields_failover.c \
 	src/recording/keyframe_fields_group.c \
 	src/recording/keyframe_fields_load.c \

@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "base/port.h"
 #include "base/text.h"
+#include "endpoint/endpoint_facts.h"
 #include "history/history_import.h"
 #include "recording/keyframe.h"
 #include "recording/recording_entry.h"
@@ -241,6 +242,7 @@ void recorder_add(struct recorder *r, const struct model *m, const struct observ
 {
 	struct observation copy = *obs;
 	struct action_facts action;
+	struct endpoint_facts endpoint;
 	const struct buf *raw = NULL;
 
 	if (has_ended(r))
@@ -251,6 +253,13 @@ void recorder_add(struct recorder *r, const struct model *m, const struct observ
 	if (obs->question == ASK_ACTION) {
 		action = blotted_action(r, obs->u.action);
 		copy.u.action = &action;
+	}
+	if (obs->question == ASK_ENDPOINT) {
+		endpoint = *obs->u.endpoint;
+		blot(r, endpoint.spec.addr.host, strlen(endpoint.spec.addr.host));
+		blot(r, endpoint.spec.master, strlen(endpoint.spec.master));
+		blot(r, endpoint.run_id, strlen(endpoint.run_id));
+		copy.u.endpoint = &endpoint;
 	}
 	if (obs->raw) {
 		take_reply(r, obs->question, obs->raw);

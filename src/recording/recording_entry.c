@@ -7,6 +7,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "endpoint/endpoint_facts.h"
 #include "recording/keyframe_fields.h"
 #include "recording/legacy_fields.h"
 #include "recording/recording.h"
@@ -193,6 +194,20 @@ static void put_action(const struct action_facts *a, struct buf *out)
 	text_put(out, a->outcome);
 }
 
+static void put_endpoint(const struct endpoint_facts *e, struct buf *out)
+{
+	text_put(out, e->spec.addr.host);
+	varint_put(out, e->spec.addr.port);
+	varint_put(out, e->spec.profile);
+	text_put(out, e->spec.master);
+	varint_put(out, e->spec.is_target);
+	varint_put(out, e->kind);
+	text_put(out, e->run_id);
+	varint_put(out, e->role);
+	varint_put(out, e->mode);
+	varint_put_signed(out, e->uptime_s);
+}
+
 static void put_probe(const struct probe_facts *p, struct buf *out)
 {
 	varint_put(out, p->news);
@@ -238,6 +253,8 @@ static void put_facts(const struct observation *obs, struct buf *out)
 		put_action(obs->u.action, out);
 	} else if (obs->question == ASK_PROBE) {
 		put_probe(obs->u.probe, out);
+	} else if (obs->question == ASK_ENDPOINT) {
+		put_endpoint(obs->u.endpoint, out);
 	} else if (obs->question == ASK_KEPT) {
 		put_kept(obs->u.kept, out);
 	}
@@ -282,7 +299,7 @@ static void put_reply(struct entry_writer *w, struct source *s, unsigned flags,
 static bool has_facts(enum question q)
 {
 	return q == ASK_TARGET || q == ASK_LINK || q == ASK_ACTION || q == ASK_PROBE ||
-	       q == ASK_KEPT;
+	       q == ASK_KEPT || q == ASK_ENDPOINT;
 }
 
 bool entry_put_observation(struct entry_writer *w, const struct observation *obs,
@@ -329,6 +346,7 @@ struct entry_reader {
 	struct link_facts link;
 	struct action_facts action;
 	struct probe_facts probe;
+	struct endpoint_facts endpoint;
 	struct kept_facts kept;
 	char text[TEXT_BYTES], name[NAME_BYTES];
 	char command[TEXT_BYTES], operator_name[TEXT_BYTES], outcome[TEXT_BYTES];
@@ -522,6 +540,28 @@ static bool get_id(struct span *in, uint32_t *out)
 	return true;
 }
 
+static bool get_endpoint(struct entry_reader *r, struct span *in, struct observation *obs)
+{
+	struct endpoint_facts *e = &r->endpoint;
+	uint64_t port, is_target, kind, role, mode;
+
+	memset(e, 0, sizeof(*e));
+	if (!get_text(in, e->spec.addr.host, sizeof(e->spec.addr.host), NULL) ||
+	    !get_below(in, UINT16_MAX + 1, &port) || !get_id(in, &e->spec.profile) ||
+	    !get_text(in, e->spec.master, sizeof(e->spec.master), NULL) || !get_below(in, 2, &is_target) ||
+	    !get_below(in, SAMPLE_KINDS, &kind) || !get_text(in, e->run_id, sizeof(e->run_id), NULL) ||
+	    !get_below(in, ROLE_SENTINEL + 1, &role) || !get_below(in, MODE_SENTINEL + 1, &mode) ||
+	    !varint_get_signed(&in->at, in->end, &e->uptime_s))
+		return false;
+	e->spec.addr.port = (uint16_t)port;
+	e->spec.is_target = is_target;
+	e->kind = (enum sample_kind)kind;
+	e->role = (enum role)role;
+	e->mode = (enum server_mode)mode;
+	obs->u.endpoint = e;
+	return endpoint_is_set(&e->spec.addr);
+}
+
 static bool get_kept(struct entry_reader *r, struct span *in, struct observation *obs)
 {
 	struct kept_facts *k = &r->kept;
@@ -560,6 +600,8 @@ static bool get_facts(struct entry_reader *r, struct span *in, struct observatio
 		return get_action(r, in, obs);
 	case ASK_PROBE:
 		return get_probe(r, in, obs);
+	case ASK_ENDPOINT:
+		return get_endpoint(r, in, obs);
 	case ASK_KEPT:
 		return get_kept(r, in, obs);
 	default:

@@ -64,6 +64,8 @@ static void step(struct fuzz_world *w)
 		step_probe(w);
 	else if (which == UINT8_MAX - 1)
 		step_kept(w);
+	else if (which == UINT8_MAX - 2)
+		step_endpoint(w);
 	else if (which >= SET_FROM)
 		step_set(w);
 	else

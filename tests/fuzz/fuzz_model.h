@@ -48,6 +48,7 @@ void step_hello(struct fuzz_world *w);
 void step_small(struct fuzz_world *w);
 void step_action(struct fuzz_world *w);
 void step_probe(struct fuzz_world *w);
+void step_endpoint(struct fuzz_world *w);
 void step_kept(struct fuzz_world *w);
 void step_tick(struct fuzz_world *w);
 

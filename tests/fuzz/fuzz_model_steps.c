@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "fuzz_facts.h"
 #include "fuzz_model.h"
+#include "endpoint/endpoint_facts.h"
 #include "redis/sentinel.h"
 
 #define ALL_TOPICS (TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH | TOPIC_EVENTS | TOPIC_VALUES | TOPIC_SELECTED | TOPIC_STARTER)
@@ -196,7 +197,8 @@ void step_reply(struct fuzz_world *w)
 		r.str = texts[how / 5 % 8];
 	r.len = strlen(r.str);
 	r.integer = word_number(w);
-	if (q == ASK_TARGET || q == ASK_LINK || q == ASK_ACTION || q == ASK_PROBE || q == ASK_KEPT || q == ASK_NONE)
+	if (q == ASK_TARGET || q == ASK_LINK || q == ASK_ACTION || q == ASK_PROBE || q == ASK_KEPT ||
+	    q == ASK_ENDPOINT || q == ASK_NONE)
 		return;
 	o.arg = word_name(w);
 	parse_reply(w->parser, &r, &o);
@@ -336,6 +338,26 @@ void step_probe(struct fuzz_world *w)
 	o.text = texts[fuzz_byte(&w->in) % 3];
 	o.u.probe = &p;
 	step_apply(w, &o);
+}
+
+/* A few samples of a client endpoint, which leads to any node. */
+void step_endpoint(struct fuzz_world *w)
+{
+	struct observation o = step_observe(w, ASK_ENDPOINT);
+	const struct node *n = model_node(w->m, o.node_id);
+	unsigned bits = fuzz_byte(&w->in);
+	struct endpoint_facts e = { .spec = { .addr = { (uint16_t)(1 + bits % 2), "db" }, .is_target = bits % 2 },
+				    .kind = (enum sample_kind)(fuzz_byte(&w->in) % SAMPLE_KINDS),
+				    .role = bits & 2 ? ROLE_MASTER : ROLE_REPLICA };
+
+	if (n != NULL) {
+		memcpy(e.run_id, n->run_id, sizeof(e.run_id));
+		e.mode = n->info.mode;
+	}
+	o.node_id = 0;
+	o.u.endpoint = &e;
+	for (unsigned i = 0; i <= bits >> 4; i++)
+		step_apply(w, &o);
 }
 
 /* Of two nodes that need not have to do with each other. */

@@ -1,0 +1,97 @@
+#include "output/output_endpoints.h"
+
+#include "endpoint/describe.h"
+#include "health/health.h"
+
+static const char *kind_name(const struct client_endpoint *e)
+{
+	return e->spec.is_target ? "target" : "endpoint";
+}
+
+static int64_t delay_ms(const struct model *m, const struct client_endpoint *e)
+{
+	return e->spec.is_target ? FACT_UNKNOWN : group_endpoint_delay_ms(m, e->group_id);
+}
+
+void output_endpoints_text(const struct model *m, const struct deployment *d, struct buf *out)
+{
+	char addr[ENDPOINT_TEXT_BYTES], text[SENTENCE_BYTES];
+	const struct client_endpoint *e;
+
+	for (size_t cursor = 0; (e = model_next_endpoint(m, &cursor));)
+		if (client_endpoint_is_listed(e, d->id))
+			buf_addf(out, " %-10s %s %s\n", kind_name(e),
+				 endpoint_format(&e->spec.addr, addr),
+				 client_endpoint_predicate(m, e, text));
+}
+
+static json_t *endpoint_json(const struct model *m, const struct client_endpoint *e, int64_t now_ms)
+{
+	const struct group *g = model_group(m, e->group_id);
+	json_t *o = json_object(), *servers = json_array();
+	char text[SENTENCE_BYTES];
+	size_t count;
+	const struct destination *all = client_endpoint_destinations(e, &count);
+
+	for (size_t i = 0; i < count; i++)
+		if (all[i].kind == SAMPLE_SERVER)
+			json_array_append_new(servers, value_node(m, all[i].node_id));
+	json_object_set_new(o, "addr", value_endpoint(&e->spec.addr));
+	json_object_set_new(o, "kind", value_string(kind_name(e)));
+	json_object_set_new(o, "master", value_text(g ? g->name : ""));
+	json_object_set_new(o, "state", value_string(endpoint_state_name(e->state)));
+	json_object_set_new(o, "state_ms",
+			    e->since_ms != 0 ? json_integer(now_ms - e->since_ms) : json_null());
+	json_object_set_new(o, "health", value_string(health_name(client_endpoint_health(e))));
+	json_object_set_new(o, "servers", servers);
+	json_object_set_new(o, "message", value_string(client_endpoint_sentence(m, e, text)));
+	json_object_set_new(o, "last_delay_ms", value_number(delay_ms(m, e)));
+	return o;
+}
+
+json_t *endpoints_json(const struct model *m, const struct deployment *d, int64_t now_ms)
+{
+	const struct client_endpoint *e;
+	json_t *list = json_array();
+
+	for (size_t cursor = 0; (e = model_next_endpoint(m, &cursor));)
+		if (e->deployment_id == d->id)
+			json_array_append_new(list, endpoint_json(m, e, now_ms));
+	return list;
+}
+
+/* Starts a series and returns true, unless e is only a target. */
+static bool begin_series(struct metrics *w, const struct client_endpoint *e)
+{
+	const struct deployment *d = model_deployment(w->m, e->deployment_id);
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (!d || e->spec.is_target)
+		return false;
+	metric_of_deployment(w, d);
+	metric_label(w, "address", endpoint_format(&e->spec.addr, addr));
+	return true;
+}
+
+void output_metrics_endpoints(struct metrics *w)
+{
+	const struct client_endpoint *e;
+
+	metric_begin(w, "redoubt_endpoint_ok", "gauge",
+		     "1 when a client endpoint leads to its master, or to a node of its cluster");
+	for (size_t cursor = 0; (e = model_next_endpoint(w->m, &cursor));)
+		if (client_endpoint_health(e) != HEALTH_UNKNOWN && e->state != LEADS_UNCHECKED &&
+		    begin_series(w, e))
+			metric_value(w, client_endpoint_health(e) == HEALTH_OK);
+	metric_begin(w, "redoubt_endpoint_state", "gauge", "Where a client endpoint leads");
+	for (size_t cursor = 0; (e = model_next_endpoint(w->m, &cursor));)
+		if (begin_series(w, e)) {
+			metric_label(w, "state", endpoint_state_name(e->state));
+			metric_value(w, 1);
+		}
+	metric_begin(w, "redoubt_endpoint_delay_seconds", "gauge",
+		     "Time from the last promotion until all endpoints of the master led to it");
+	for (size_t cursor = 0; (e = model_next_endpoint(w->m, &cursor));)
+		if (delay_ms(w->m, e) != FACT_UNKNOWN && begin_series(w, e))
+			metric_seconds(w, (double)delay_ms(w->m, e) / 1000.);
+}

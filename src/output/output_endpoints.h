@@ -1,0 +1,12 @@
+/* Client endpoints as text, JSON and metrics. */
+#ifndef OUTPUT_OUTPUT_ENDPOINTS_H
+#define OUTPUT_OUTPUT_ENDPOINTS_H
+
+#include "output/metric_writer.h"
+#include "output/output_values.h"
+
+void output_endpoints_text(const struct model *m, const struct deployment *d, struct buf *out);
+json_t *endpoints_json(const struct model *m, const struct deployment *d, int64_t now_ms);
+void output_metrics_endpoints(struct metrics *w);
+
+#endif
