@@ -39,6 +39,7 @@ UNIT_TESTS += \
 	tests/unit/doctor/test_doctor \
 	tests/unit/doctor/test_doctor_ahead \
 	tests/unit/doctor/test_doctor_settings \
+	tests/unit/endpoint/test_endpoints \
 	tests/unit/events/test_event \
 	tests/unit/events/test_event_format \
 	tests/unit/failover/test_election \
