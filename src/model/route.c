@@ -139,6 +139,13 @@ bool route_needs_own_address(const struct model *m, const struct node *n)
 	return false;
 }
 
+/* A link through a local proxy, or between loopback addresses, starts at an address that identifies no server. */
+static bool is_only_source_address(const struct node *n, const struct endpoint *own)
+{
+	return n->info.role == ROLE_REPLICA && strcmp(own->host, n->info.master.host) != 0 &&
+	       (strcmp(own->host, "127.0.0.1") == 0 || strcmp(own->host, "::1") == 0);
+}
+
 void route_apply_own_address(struct model *m, const struct observation *obs, struct node *n)
 {
 	struct endpoint own;
@@ -149,7 +156,7 @@ void route_apply_own_address(struct model *m, const struct observation *obs, str
 
 	struct node *member = node_by_addr(m, &own);
 
-	if (member == NULL) /* it will be listed there */
+	if (member == NULL && !is_only_source_address(n, &own)) /* it will be listed there */
 		member = node_new(m, n->deployment_id, &own);
 	if (member != NULL && member != n && member->info_at_ms == 0)
 		join(m, member, n);
@@ -210,6 +217,27 @@ static bool holds_its_way(const struct model *m, const struct node *n,
 	       (!is_led_astray(m, n, f) || is_confirmed(m, n));
 }
 
+/* True for a replica that has the address of its own socket, at which neither its master nor a Sentinel lists it. */
+static bool is_misplaced_target(const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+
+	if (!n->is_target || !endpoint_is_set(&n->dial) || n->info.role != ROLE_REPLICA ||
+	    n->listed_by != 0)
+		return false;
+	return g == NULL || (!node_is_master_of(m, n, g) && group_replica_view(g, n->id) == NULL);
+}
+
+static void unplace(struct model *m, struct node *n)
+{
+	char text[ENDPOINT_TEXT_BYTES];
+
+	node_drop_key(m, n, "", endpoint_format(&n->addr, text));
+	forget_listed(m, n);
+	n->addr = n->dial;
+	n->dial = (struct endpoint){0};
+}
+
 struct node *way_listed(struct model *m, struct node *n, const struct sentinel_instance *f)
 {
 	if (n == NULL || f->run_id[0] == '\0' || !endpoint_is_set(&f->addr))
@@ -222,6 +250,8 @@ struct node *way_listed(struct model *m, struct node *n, const struct sentinel_i
 
 		struct node *same = node_by_key(m, "run:", f->run_id);
 
+		if (same != NULL && same != n && n->info_at_ms == 0 && is_misplaced_target(m, same))
+			unplace(m, same);
 		if (same != NULL && same != n && is_unplaced_target(same))
 			return join(m, n, same);
 	}

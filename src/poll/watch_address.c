@@ -1,5 +1,5 @@
 /* Which address a data node has in its own network, where only forwarded ports lead to its set and no Sentinel knows it:
- * that of its end of the replication link. Told since 6.2, as laddr. */
+ * that of its end of the replication link. Told since 6.2, as laddr. replica-announce-ip and -port override it. */
 #include "config.h"
 #include "poll/watch_private.h"
 
@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/number.h"
 #include "model/route.h"
 #include "redis/parse.h"
 
@@ -66,6 +67,47 @@ static void ask_link(struct entry *e, const char *type)
 		e->address = ADDRESS_TOLD;
 }
 
+/* Finds a value in "replica-announce-ip 10.0.0.3 replica-announce-port 0"; `name` ends with a space. */
+static const char *setting_in(const char *text, const char *name)
+{
+	const char *at = strstr(text, name);
+
+	return at ? at + strlen(name) : "";
+}
+
+static void on_announced_told(uint32_t node_id, enum answer answer, enum server_error error,
+			      const char *text, void *owner)
+{
+	struct entry *e = watch_find_entry(owner, node_id);
+	const char *host = answer == ANSWER_OK ? setting_in(text, "replica-announce-ip ") : "";
+	const char *digits = answer == ANSWER_OK ? setting_in(text, "replica-announce-port ") : "";
+	size_t len = strcspn(host, " ");
+	struct endpoint addr;
+	int64_t port;
+
+	(void)error;
+	if (!e)
+		return;
+	if (number_parse(digits, strcspn(digits, " "), 1, UINT16_MAX, &port))
+		e->own_port = (uint16_t)port;
+	if (len == 0 || !endpoint_set(&addr, host, len, e->own_port)) {
+		ask_link(e, "master");
+		return;
+	}
+	e->address = ADDRESS_TOLD;
+	tell(e, &addr);
+}
+
+static void ask_announced(struct entry *e)
+{
+	const struct node *n = model_node(e->watch->config.model, e->id);
+	const char *const argv[] = {"CONFIG", "GET", "replica-announce-*"};
+
+	if (!n || n->config_refused != ERROR_NONE ||
+	    !watch_send(e->watch, e->id, 3, argv, e->id, on_announced_told, e->watch))
+		ask_link(e, "master");
+}
+
 static void on_port_told(uint32_t node_id, enum answer answer, enum server_error error,
 			 const char *text, void *owner)
 {
@@ -80,7 +122,7 @@ static void on_port_told(uint32_t node_id, enum answer answer, enum server_error
 		return;
 	e->own_port = addr.port;
 	e->address = ADDRESS_WAITS;
-	ask_link(e, "master");
+	ask_announced(e);
 }
 
 void watch_ask_address(struct entry *e)

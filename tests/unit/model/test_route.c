@@ -295,6 +295,26 @@ static void a_plain_set(void **state)
 	world_end(&w);
 }
 
+/* The replica reports the source address of its link before a Sentinel lists its run id. */
+static void a_sentinel_corrects_a_source_address(void **state)
+{
+	static const char *const sources[] = {"127.0.0.1:6379", "10.9.9.9:6379"};
+
+	(void)state;
+	for (size_t i = 0; i < 2; i++) {
+		struct world w = containers();
+		uint32_t id = target_host(&w, "here", 2);
+
+		link_state(&w, id, LINK_UP, NULL);
+		info_replica_as(&w, id, "standalone", 21002, HOST, 21001, 10, INFO_LINKED);
+		tells_address(&w, 2, sources[i]);
+		lists_both(&w);
+		assert_met(&w, 2, 21002);
+		assert_int_equal(node_count(&w), 3);
+		world_end(&w);
+	}
+}
+
 static void an_address_that_is_none(void **state)
 {
 	struct world w = world_new();
@@ -360,6 +380,7 @@ int main(void)
 	    cmocka_unit_test(one_process_given_twice),
 	    cmocka_unit_test(a_namesake_here),
 	    cmocka_unit_test(a_plain_set),
+	    cmocka_unit_test(a_sentinel_corrects_a_source_address),
 	    cmocka_unit_test(an_address_that_is_none),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
