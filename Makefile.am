@@ -50,6 +50,7 @@ include src/config/local.mk
 include src/demo/local.mk
 include src/doctor/local.mk
 include src/endpoint/local.mk
+include src/drift/local.mk
 include src/events/local.mk
 include src/failover/local.mk
 include src/health/local.mk

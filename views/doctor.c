@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "doctor/doctor.h"
+#include "drift/differences.h"
 #include "maintenance/fault_domains.h"
 #include "tui/table.h"
 #include "views/parts.h"
@@ -15,6 +16,8 @@
 #define DETAIL_LEAST 8 /* rows; below there is only the list */
 #define LIST_LEAST   3
 #define LABEL        8
+#define GAP          2
+#define ADVICE_ROWS  2 /* below a table of differences */
 
 struct doctor {
 	struct view view;
@@ -205,10 +208,54 @@ static int draw_line(const struct pane *p, int y, const char *label, enum style_
 	return y + text_wrap_draw(p, y, LABEL + 1, p->width - LABEL - 1, p->height - y, role, text);
 }
 
-/* What to do stands first: that is what one came for. */
-static void draw_details(const struct pane *p, const struct finding *f)
+/* Narrows the widest column until all fit. */
+static void fit_widths(int widths[static DIFFERENCE_COLUMNS], int room)
 {
-	int y = draw_line(p, 0, "what", STYLE_STRONG, f->rule->what);
+	for (;;) {
+		int sum = GAP * (DIFFERENCE_COLUMNS - 1), *widest = widths;
+
+		for (int *w = widths; w < widths + DIFFERENCE_COLUMNS; w++) {
+			sum += *w;
+			widest = *w >= *widest ? w : widest;
+		}
+		if (sum <= room || *widest <= 1)
+			return;
+		--*widest;
+	}
+}
+
+static int draw_differences(const struct pane *p, const struct view_context *c)
+{
+	const struct deployment *d = model_deployment(c->model, c->deployment_id);
+	int widths[DIFFERENCE_COLUMNS], y = 0, room = p->height - ADVICE_ROWS - 1;
+	char text[ENDPOINT_TEXT_BYTES];
+	struct differences all;
+
+	if (!d)
+		return 0;
+	differences_of(c->model, d, &all);
+	differences_widths(c->model, &all, widths);
+	fit_widths(widths, p->width);
+	for (; y <= (int)all.count && y < room; y++)
+		for (int column = 0, x = 0; column < DIFFERENCE_COLUMNS;
+		     x += widths[column++] + GAP)
+			(column == 0 ? addr_draw : pane_text)(
+			    p, y, x, widths[column], y == 0 ? STYLE_DIM : STYLE_TEXT,
+			    differences_cell(c->model, &all, (size_t)y, (size_t)column, text));
+	if (all.count + all.more >= (size_t)y) {
+		text_format(text, sizeof(text), "and %zu more: see redoubt --once",
+			    all.count + all.more + 1 - (size_t)y);
+		pane_text(p, y, 0, p->width, STYLE_DIM, text);
+	}
+	return y + 1;
+}
+
+/* What to do stands first: that is what one came for. */
+static void draw_details(const struct pane *p, const struct view_context *c,
+			 const struct finding *f)
+{
+	int y = f->rule->has_differences ? draw_differences(p, c)
+					 : draw_line(p, 0, "what", STYLE_STRONG, f->rule->what);
 
 	y = draw_line(p, y, "to do", STYLE_STRONG, f->advice);
 	y = draw_line(p, y, "why", STYLE_TEXT, f->rule->why);
@@ -273,7 +320,7 @@ static void doctor_draw(struct view *v, const struct view_context *c, const stru
 	details = pane_sub(&in, rows + 1, 0, in.height - rows - 1, in.width);
 	draw_list(d, &list, focused);
 	if (selected)
-		draw_details(&details, selected);
+		draw_details(&details, c, selected);
 	else
 		draw_domain(&details, c, domain);
 }

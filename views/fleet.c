@@ -74,7 +74,7 @@ static void count_members(struct fleet_row *row, const struct view_context *c)
 	const struct node *n;
 	size_t cursor = 0;
 
-	row->lag_bytes = FACT_UNKNOWN;
+	row->lag_bytes = row->lag_records = FACT_UNKNOWN;
 	while ((n = model_next_member(c->model, row->id, &cursor))) {
 		bool up = n->link.state == LINK_UP;
 
@@ -90,6 +90,8 @@ static void count_members(struct fleet_row *row, const struct view_context *c)
 		row->has_replicas = true;
 		if (lag_bytes_of(c->model, n) > row->lag_bytes) /* unknown is less than all */
 			row->lag_bytes = lag_bytes_of(c->model, n);
+		if (lag_records_of(c->model, n) > row->lag_records)
+			row->lag_records = lag_records_of(c->model, n);
 	}
 }
 

@@ -100,7 +100,9 @@ static void put_watch(const struct fleet_row *row, int64_t now_ms, char *out)
 static void put_lag(const struct fleet_row *row, int64_t now_ms, char *out)
 {
 	(void)now_ms;
-	if (row->has_replicas)
+	if (row->has_replicas && row->lag_bytes == FACT_UNKNOWN)
+		units_count(row->lag_records, out);
+	else if (row->has_replicas)
 		units_bytes(row->lag_bytes, out);
 	else
 		snprintf(out, UNITS_BYTES, "-");

@@ -15,6 +15,7 @@ struct fleet_row {
 	size_t groups, groups_ok, nodes, nodes_up, sentinels, sentinels_up, slots;
 	bool slots_known, has_replicas;
 	int64_t lag_bytes; /* the worst that is known */
+	int64_t lag_records; /* the same for Dragonfly and Kvrocks */
 	int64_t event_ms;  /* its latest; 0 none */
 	char verdict[SENTENCE_BYTES];
 };

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "model/server_kind.h"
 #include "views/parts.h"
 #include "views/timeline.h"
 
@@ -38,7 +39,9 @@ static bool hint_applies(enum command command, const struct view_context *c, con
 	case CMD_ACTIONS:
 		return d && !c->replay && !c->past;
 	case CMD_FAILOVER:
-		return d && !c->read_only && !c->replay && !(v && view_takes(v, CMD_ACTIONS));
+		return d && !c->read_only && !c->replay && !(v && view_takes(v, CMD_ACTIONS)) &&
+		       !deployment_failover_owner(c->model, d) &&
+		       !(d->group_count > 0 && server_find_untested(c->model, d->groups[0], NULL));
 	case CMD_CKQUORUM:
 		return d && !(v && view_takes(v, CMD_ACTIONS)) && d->kind == KIND_SENTINEL && !c->replay;
 	case CMD_REWIND:

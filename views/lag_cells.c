@@ -17,6 +17,8 @@ struct lag_cells lag_cells_of(const struct view_context *c, const struct node *r
 	const struct node *source = master && master->info_at_ms ? master : replica;
 	struct lag_cells l = {.bytes = lag->bytes, .delay_ms = lag->delay_ms, .basis = lag->basis};
 
+	l.records = lag_records_of(c->model, replica);
+	l.in_records = l.records != FACT_UNKNOWN;
 	l.backlog_bytes = source->info_at_ms ? source->info.backlog_size_bytes : 0;
 	l.stale = !node_answers(replica) ||
 		  node_is_stale(lag->current ? source : replica, c->now_ms, c->interval_ms);
@@ -50,6 +52,14 @@ const char *lag_delay_text(const struct lag_cells *l, char out[static UNITS_BYTE
 	return out;
 }
 
+static const char *lag_records_text(int64_t records, char out[static UNITS_BYTES])
+{
+	char count[UNITS_BYTES];
+
+	text_format(out, UNITS_BYTES, "%s rec", units_count(records, count));
+	return out;
+}
+
 static enum style_role number_style(const struct lag_cells *l)
 {
 	return l->stale ? STYLE_STALE : STYLE_TEXT;
@@ -68,6 +78,12 @@ void lag_draw_bytes(const struct pane *cell, const struct lag_cells *l)
 	static const char *const arrows[2][2] = {{"↓", "↑"}, {"-", "+"}};
 	char text[UNITS_BYTES];
 
+	if (l->in_records) {
+		if (text_width(lag_records_text(l->records, text)) > cell->width)
+			units_count(l->records, text);
+		pane_text_right(cell, 0, 0, cell->width, number_style(l), text);
+		return;
+	}
 	pane_text_right(cell, 0, 0, cell->width - 1, number_style(l), units_bytes(l->bytes, text));
 	if (l->trend != 0)
 		pane_text(cell, 0, cell->width - 1, 1, number_style(l),

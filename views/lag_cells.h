@@ -12,6 +12,8 @@ struct lag_cells {
 	enum lag_basis basis;
 	int8_t trend; /* 1: growing, -1: shrinking */
 	bool stale;
+	bool in_records; /* the lag is `records`, and `bytes` is unknown */
+	int64_t records;
 };
 
 /* `lag` comes from lag_shown. */

@@ -13,6 +13,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "model/series.h"
+#include "model/server_kind.h"
 #include "replication/lag.h"
 #include "tui/graph.h"
 #include "views/node_private.h"
@@ -68,8 +69,8 @@ static void fill_summary(struct node_view *s, const struct node *n)
 	bool said = n->info_at_ms != 0;
 
 	text_format(s->summary, sizeof(s->summary), "%s %s%s",
-		    said && n->info.valkey ? "Valkey" : "Redis",
-		    said && n->info.version[0] ? n->info.version : "?",
+		    server_name(n),
+		    said && n->info.version[0] ? server_release(n) : "?",
 		    s->facts.own_stale ? " (when it last answered)" : "");
 }
 

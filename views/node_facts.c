@@ -11,6 +11,7 @@
 #include "base/units.h"
 #include "health/peer_report.h"
 #include "health/restart_advice.h"
+#include "model/server_kind.h"
 #include "views/node_private.h"
 #include "views/topology_private.h"
 
@@ -177,9 +178,13 @@ static void add_identity(struct node_facts *f, const struct view_context *c, con
 		facts_add(f, "reached at", STYLE_TEXT, "%s", endpoint_format(&n->dial, text));
 	if (said && n->info.version[0])
 		facts_add(f, "version", facts_own_role(f), "%s %s",
-			  n->info.valkey ? "Valkey" : "Redis", n->info.version);
+			  server_name(n), server_release(n));
 	else
 		facts_add(f, "version", STYLE_TEXT, "?");
+	if (deployment_provider(c->model, d))
+		facts_add(f, "managed by", STYLE_TEXT, "%s", deployment_provider(c->model, d));
+	if (said && n->info.modules[0])
+		facts_add(f, "modules", facts_own_role(f), "%s", n->info.modules);
 	facts_add(f, "uptime", facts_own_role(f), "%s",
 		  said && n->info.uptime_s >= 0
 		      ? facts_calm_age(c, c->now_ms - n->info.uptime_s * 1000, since)

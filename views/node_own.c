@@ -49,6 +49,24 @@ static void add_master_facts(struct node_facts *f, const struct node *n)
 		facts_add(f, "failover", STYLE_WARNING, "%s", i->failover_state);
 }
 
+/* Only newer servers report these. */
+static void add_link_counters(struct node_facts *f, const struct info_facts *i)
+{
+	int64_t buffered = i->valkey ? i->dual_channel_bytes : i->sync_buffer_bytes;
+	char a[UNITS_BYTES], b[UNITS_BYTES];
+
+	if (buffered > 0)
+		facts_add(f, "buffered", facts_own_role(f), "%s of writes during the resync", facts_bytes(buffered, a));
+	if (i->all_link_attempts <= 1)
+		return;
+	if (i->master_link_up_s >= 0)
+		facts_add(f, "linked for", facts_own_role(f), "%s", units_age(i->master_link_up_s * 1000, a));
+	facts_add(f, "attempts", facts_own_role(f), "%s to connect, %s since the last break",
+		  facts_number(i->all_link_attempts, a), facts_number(i->link_attempts, b));
+	if (i->disconnected_s > 0)
+		facts_add(f, "link down", facts_own_role(f), "%s in total", units_age(i->disconnected_s * 1000, a));
+}
+
 static void add_replica_facts(struct node_facts *f, const struct view_context *c,
 			      const struct node *n)
 {
@@ -75,7 +93,10 @@ static void add_replica_facts(struct node_facts *f, const struct view_context *c
 						     : "");
 	else
 		facts_add(f, "link", facts_own_role(f), "%s", i->master_link_up == 1 ? "up" : "?");
-	if (lag.bytes == FACT_UNKNOWN)
+	add_link_counters(f, i);
+	if (cells.in_records)
+		facts_add(f, "lag", lag_role, "%s records", facts_number(cells.records, b));
+	else if (lag.bytes == FACT_UNKNOWN)
 		facts_add(f, "lag", lag_role, "?");
 	else
 		facts_add(f, "lag", cells.stale ? STYLE_STALE : facts_own_role(f), "%s, %s",
@@ -137,6 +158,27 @@ static const char *count_text(const struct node_facts *f, int64_t value, char ou
 	return f->brief && value >= 0 ? units_count(units_calm(value), out) : facts_number(value, out);
 }
 
+/* Only newer servers report these. */
+static void add_stall_counters(struct node_facts *f, const struct info_facts *i)
+{
+	char a[UNITS_BYTES];
+
+	if (i->pause_left_ms > 0 && i->pause_left_ms < INT32_MAX)
+		facts_add(f, "paused", STYLE_WARNING, "%s left", units_age(i->pause_left_ms, a));
+	if (f->brief)
+		return;
+	if (i->slow_commands > 0 && i->slowest_command_ms > 0)
+		facts_add(f, "slow", facts_own_role(f), "%s commands, at most %.0f ms", facts_number(i->slow_commands, a),
+			  i->slowest_command_ms);
+	if (i->loop_cycle_us >= 1000)
+		facts_add(f, "event loop", facts_own_role(f), "%s ms per cycle", facts_number(i->loop_cycle_us / 1000, a));
+	if (i->active_s > 0 && i->uptime_s > 0)
+		facts_add(f, "main thread", facts_own_role(f), "%.0f %% busy since its start",
+			  units_percent(i->active_s, (double)i->uptime_s));
+	if (i->tilts > 0)
+		facts_add(f, "TILT count", facts_own_role(f), "%s", facts_number(i->tilts, a));
+}
+
 static void add_load(struct node_facts *f, const struct view_context *c, const struct node *n)
 {
 	const struct info_facts *i = &n->info;
@@ -151,6 +193,7 @@ static void add_load(struct node_facts *f, const struct view_context *c, const s
 	facts_add(f, "rejected", i->rejected_connections > 0 ? STYLE_WARNING : facts_own_role(f),
 		  "%s", facts_number(i->rejected_connections, a));
 	facts_add(f, "commands", facts_own_role(f), "%s/s", count_text(f, i->ops_per_sec, a));
+	add_stall_counters(f, i);
 }
 
 static void add_keys(struct node_facts *f, const struct view_context *c, const struct node *n)

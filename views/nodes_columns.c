@@ -8,6 +8,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "base/units.h"
+#include "model/server_kind.h"
 #include "replication/lag.h"
 #include "views/nodes_private.h"
 #include "views/topology_private.h"
@@ -29,7 +30,7 @@ static int64_t state_value(const struct view_context *c, const struct node *n)
 /* Versions in their order: 7.0.15 behind 7.0.9. */
 static int64_t version_value(const struct view_context *c, const struct node *n)
 {
-	const char *at = n->info.version;
+	const char *at = server_release(n);
 	int64_t value = 0, part;
 
 	(void)c;
@@ -116,6 +117,8 @@ static int64_t lag_value(const struct view_context *c, const struct node *n)
 {
 	if (node_role(c->model, n) != ROLE_REPLICA)
 		return VALUE_NONE;
+	if (lag_records_of(c->model, n) != FACT_UNKNOWN)
+		return lag_records_of(c->model, n);
 	return lag_bytes_of(c->model, n); /* as the other screens have it */
 }
 
@@ -221,6 +224,13 @@ static void put_bytes(const struct node_row *row, int64_t value, char *out)
 {
 	(void)row;
 	units_bytes(value, out);
+}
+static void put_lag(const struct node_row *row, int64_t value, char *out)
+{
+	if (row->lag_in_records)
+		units_count(value, out);
+	else
+		units_bytes(value, out);
 }
 static void put_limit(const struct node_row *row, int64_t value, char *out)
 {
@@ -344,6 +354,7 @@ void node_row_judge(struct node_row *row, const struct view_context *c)
 	row->role = words_of.role;
 	row->stale = words_of.stale;
 	row->odd_role = words_of.odd_role;
+	row->lag_in_records = words_of.lag.in_records;
 	row->state = words_of.state;
 	memcpy(row->version, words_of.version, sizeof(row->version));
 	row->values[COLUMN_STATE] = row->health;

@@ -53,7 +53,7 @@ static void fill_sync(struct repl_row *row)
 
 bool replication_lacks_lag(const struct repl_row *row)
 {
-	return row->lag.bytes == FACT_UNKNOWN && row->message[0];
+	return row->lag.bytes == FACT_UNKNOWN && !row->cells.in_records && row->message[0];
 }
 
 static void fill_replica(struct repl_row *row, const struct view_context *c)
@@ -76,7 +76,7 @@ static void fill_replica(struct repl_row *row, const struct view_context *c)
 		health_node(c->model, n, c->now_ms, &verdict);
 		say(row, node_row_health(c->model, n, verdict.health), "%s",
 		    verdict.text[0] ? verdict.text : node_status_name(node_status(n)));
-	} else if (n->info_at_ms && n->info.role == ROLE_MASTER) {
+	} else if (n->info_at_ms && n->info.role == ROLE_MASTER && !n->info.is_active_replica) {
 		health_node(c->model, n, c->now_ms, &verdict);
 		row->lag.bytes = row->cells.bytes = FACT_UNKNOWN;
 		say(row, verdict.health >= HEALTH_WARNING ? verdict.health : HEALTH_CRITICAL,

@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "health/problem_format.h"
+#include "model/server_kind.h"
 #include "views/topology_private.h"
 
 static void uptime_text(int64_t seconds, char *out)
@@ -130,7 +131,7 @@ static void draw_state(const struct pane *p, int y, int x, int room, enum style_
 static bool has_cell(const struct topo_row *row, enum column column)
 {
 	if (column <= COL_HISTORY)
-		return row->lag.bytes != FACT_UNKNOWN;
+		return row->lag.bytes != FACT_UNKNOWN || (column == COL_LAG && row->lag.in_records);
 	return !row->silent && (row->role != ROLE_SENTINEL || column >= COL_VERSION);
 }
 
@@ -347,7 +348,7 @@ static void detail_values(const struct node *n, char *out, size_t size)
 	if (n->info_at_ms == 0)
 		return;
 	uptime_text(n->info.uptime_s, up);
-	text_format(out, size, "version %s  up %s", n->info.version[0] ? n->info.version : "?", up);
+	text_format(out, size, "version %s  up %s", n->info.version[0] ? server_release(n) : "?", up);
 	if (!n->is_sentinel)
 		text_append(out, size, "  %s clients  %s ops/s  memory %s of %s", units_count(units_calm(n->info.connected_clients), clients),
 			    units_count(units_calm(n->info.ops_per_sec), ops), units_bytes(units_calm(n->info.used_memory_bytes), used),

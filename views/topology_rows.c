@@ -9,6 +9,7 @@
 #include "base/units.h"
 #include "endpoint/describe.h"
 #include "lost_writes/lost_writes.h"
+#include "model/server_kind.h"
 #include "probe/probe.h"
 #include "replication/second_master.h"
 #include "failover/successor.h"
@@ -87,8 +88,13 @@ static void fill_group(struct topology *t, struct topo_row *row, const struct vi
 		fill_sentinel_heading(row, c->model, g);
 	else if (d->kind == KIND_CLUSTER)
 		say(row, HEALTH_OK, "%zu slots", row->owner != NONE ? t->owned[row->owner].slots : 0);
+	else if (deployment_failover_owner(c->model, d))
+		say(row, HEALTH_OK, "failovers are up to %s", deployment_failover_owner(c->model, d));
 	else
 		say(row, HEALTH_OK, "no automatic failover");
+	const struct node *other = server_find_untested(c->model, g, NULL);
+	if (other)
+		row->state = arena_format(row->texts, "%s %s, %s", server_name(other), server_release(other), row->state);
 	if (row->owner != NONE) {
 		char ranges[100];
 
@@ -205,10 +211,10 @@ static void fill_values(struct topo_row *row, const struct view_context *c, cons
 	row->clients = said ? n->info.connected_clients : FACT_UNKNOWN;
 	row->ops = said ? n->info.ops_per_sec : FACT_UNKNOWN;
 	row->memory_bytes = said ? n->info.used_memory_bytes : FACT_UNKNOWN;
-	if (row->role == ROLE_REPLICA)
+	if (row->role == ROLE_REPLICA || n->info.is_active_replica)
 		lag_shown(c->model, n, c->now_ms, &lag);
 	row->lag = lag_cells_of(c, n, &lag);
-	snprintf(row->version, sizeof(row->version), "%s", said ? n->info.version : "");
+	snprintf(row->version, sizeof(row->version), "%s", said ? server_release(n) : "");
 }
 
 /* Sentinels are asked for INFO rarely: any answer shows that the facts hold. */

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "action/support.h"
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
@@ -192,6 +193,9 @@ bool action_goes_beside(const struct action_kind *kind, const struct action *run
 /* Picks targets and command; what else there is to say of it, in words. */
 static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 {
+	a->is_unsupported = !action_is_supported(a->kind, &a->on, m, a->blocked, sizeof(a->blocked));
+	if (a->is_unsupported)
+		return false;
 	bool ready = a->kind->prepare(a, m, now_ms);
 	a->is_only_refused = ready && a->refusal != NULL && a->kind->changes;
 	if (a->is_only_refused)
@@ -212,7 +216,8 @@ static void write_sheet(struct action *a, const struct model *m, int64_t now_ms)
 	bool ready = prepare(a, m, now_ms);
 	text_format(a->sheet.title, sizeof(a->sheet.title), "%s  %s", a->kind->label, a->subject);
 	bind_nodes(a, m);
-	a->kind->brief(a, m, now_ms);
+	if (!a->is_unsupported)
+		a->kind->brief(a, m, now_ms);
 	a->sheet.state = !ready ? SHEET_BLOCKED : p != NULL && !a->has_value ? SHEET_VALUE : SHEET_CONFIRM;
 	if (ready && a->kind->only_tells)
 		a->sheet.state = SHEET_DONE;
@@ -278,6 +283,9 @@ bool action_set_value(struct action *a, const struct model *m, const char *typed
 bool action_applies(const struct action_kind *kind, const struct action_context *on,
 		    const struct model *m, int64_t now_ms)
 {
+	char why[SENTENCE_BYTES];
+	if (!action_is_supported(kind, on, m, why, sizeof(why)))
+		return false;
 	if (kind->applies != NULL)
 		return kind->applies(m, on, now_ms);
 	return model_group(m, on->group_id) != NULL;
@@ -345,7 +353,8 @@ bool action_still_holds(struct action *a, const struct model *m, const char *pre
 		again->on.node_id = a->candidate_id;
 	else if (a->old_master_id != 0 && model_node_resolve(m, a->on.node_id) == a->old_master_id)
 		again->on.node_id = 0; /* who was master then is not chosen now */
-	bool ready = a->kind->prepare(again, m, now_ms);
+	bool ready = action_is_supported(a->kind, &a->on, m, again->blocked, sizeof(again->blocked)) &&
+		     a->kind->prepare(again, m, now_ms);
 	const struct action_bound *broken = broken_bound(a, m);
 	const char *changed = NULL;
 	char words[SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
@@ -422,7 +431,7 @@ void action_insist(struct action *a, const struct model *m, int64_t now_ms)
 static bool accepts_choice(struct action *a, const struct model *m, int64_t now_ms)
 {
 	return a->sheet.state == SHEET_CONFIRM ? action_still_holds(a, m, "", now_ms) :
-						 a->sheet.state == SHEET_BLOCKED && a->blocked[0] != '\0';
+						 a->sheet.state == SHEET_BLOCKED && a->blocked[0] != '\0' && !a->is_unsupported;
 }
 
 bool action_choose_candidate(struct action *a, const struct model *m, bool backwards, int64_t now_ms)
@@ -459,7 +468,7 @@ static void words_of(char (*argv)[NAME_BYTES], int argc, char *out, size_t size)
 void action_brief_again(struct action *a, const struct model *m, int64_t now_ms)
 {
 	bool blocked_since = a->sheet.line_count > 0 && a->sheet.lines[0].before;
-	if (a->stage != ACTION_NONE || blocked_since)
+	if (a->stage != ACTION_NONE || blocked_since || a->is_unsupported)
 		return;
 	a->sheet.line_count = 0;
 	a->kind->brief(a, m, now_ms);
@@ -471,7 +480,7 @@ int action_ask(struct action *a, const struct model *m, char argv[ACTION_ASK_ARG
 	uint32_t node_id = a->target_ids[0];
 	bool next = a->may.state == MAY_UNASKED || a->may.state == MAY_YES;
 	bool in_time = a->stage == ACTION_NONE || (a->suspended && a->by_commands && a->command_count == 0);
-	int argc = a->kind->ask != NULL && a->refusal == NULL && next && in_time ?
+	int argc = a->kind->ask != NULL && a->refusal == NULL && !a->is_unsupported && next && in_time ?
 			   a->kind->ask(a, m, a->may.questions, &node_id, argv) : 0;
 	if (argc == 0)
 		return 0;

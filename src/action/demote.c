@@ -14,6 +14,7 @@
 #include "action/nodes.h"
 #include "base/text.h"
 #include "base/units.h"
+#include "drift/resync_check.h"
 #include "failover/failover.h"
 #include "lost_writes/lost_writes.h"
 #include "replication/rdb_version.h"
@@ -80,7 +81,8 @@ static void say_lost(struct action *a, const struct model *m, const struct node 
 
 static void say_data(struct action *a, const struct node *n, const struct node *master)
 {
-	char addr[ENDPOINT_TEXT_BYTES], own[UNITS_BYTES], there[UNITS_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES], own[UNITS_BYTES], there[UNITS_BYTES],
+	    remedy[RESYNC_REMEDY_BYTES];
 
 	endpoint_format(&master->addr, addr);
 	sheet_line_add(&a->sheet, HEALTH_OK, "after it", "it is a replica of %s", addr);
@@ -91,6 +93,9 @@ static void say_data(struct action *a, const struct node *n, const struct node *
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "versions",
 			       "it cannot load that data: it would be EMPTIED and never get in "
 			       "sync. Upgrade it first");
+	else if (resync_check(n, master, OBSTACLE_NONE, remedy))
+		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "resync",
+			       "it may crash while it loads that data: %s", remedy);
 }
 
 static void say_clients(struct action *a, const struct node *n)

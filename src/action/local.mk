@@ -33,6 +33,7 @@ libprocedures_a_SOURCES += \
 	src/action/sentinels.c src/action/sentinels.h \
 	src/action/set.c \
 	src/action/stop_script.c \
+	src/action/support.c src/action/support.h \
 	src/action/suggest_commands.c \
 	src/action/targeted.c src/action/targeted.h
 

@@ -7,6 +7,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "cluster/bus.h"
 #include "cluster/cluster_private.h"
 
 /* A record of a failover may be opened this much later than the first node named the new master. */
@@ -410,6 +411,7 @@ void apply_cluster_nodes(struct model *m, const struct observation *obs, struct 
 	if (d->complete_ms == 0)
 		d->complete_ms = m->now_ms;
 	m->changed |= TOPIC_VALUES;
+	bus_observe(m, d->cluster, n, f);
 	if (obs->again) {
 		nodes_digest_confirm(m, d, n);
 		return;

@@ -20,6 +20,7 @@ libtracking_a_SOURCES += \
 	src/cluster/migrations.c src/cluster/migrations.h
 
 libanalysis_a_SOURCES += \
+	src/cluster/bus.c src/cluster/bus.h \
 	src/cluster/dissent.c src/cluster/dissent.h \
 	src/cluster/node_listing.c src/cluster/node_listing.h \
 	src/cluster/open_slots.c src/cluster/open_slots.h \

@@ -33,7 +33,7 @@ static bool is_plain_line(const struct cluster_node_line *line)
 static bool adds_nothing(const struct model *m, const struct deployment *d,
 			 const struct cluster_nodes_facts *f)
 {
-	if (f->malformed > 0 || f->count != d->member_count)
+	if (f->malformed > 0 || f->count != d->member_count || d->cluster->bus_wait.node_id != 0)
 		return false;
 	for (size_t i = 0; i < f->count; i++)
 		if (!is_plain_line(&f->lines[i]))

@@ -277,6 +277,8 @@ static const struct setting_info infos[] = {
 	{ "endpoint", SETTING_SPECIAL, 0, set_endpoint,
 	  "[MASTER=]HOST:PORT: an address that applications write to; redoubt checks where it leads" },
 	{ "read-only", SETTING_FLAG, AT(read_only), NULL, "yes: disable actions" },
+	{ "compare-acls", SETTING_FLAG, AT(compare_acls), NULL,
+	  "yes: compare ACL rules also when logged in as another user than default" },
 	{ "theme", SETTING_TEXT, AT(theme), NULL, "a theme for this deployment" },
 	{ "label", SETTING_LABEL, AT(label), NULL, "a badge at the top, such as PRODUCTION" },
 	{ "restart-command", SETTING_LABEL, AT(restart_command), NULL,

@@ -43,6 +43,7 @@ struct settings {
 	struct zones zones;
 	struct target proxy;     /* its address is unset: none */
 	bool read_only;
+	bool compare_acls;
 	char *theme, *label;
 	char *restart_command;   /* shown by a rolling restart, never run */
 };

@@ -5,11 +5,18 @@
 #include <strings.h>
 
 #include "base/text.h"
+#include "model/server_kind.h"
 
 /* Who cannot log in is the cause of what others find. */
 static const struct rule_file *const files[] = {
-    &access_rules, &tls_rules,  &sentinel_rules, &replication_rules, &successor_rules, &node_rules,
-    &memory_rules, &load_rules, &cluster_rules,  &host_rules,        &zone_rules};
+    &access_rules, &tls_rules,    &sentinel_rules, &replication_rules, &successor_rules,
+    &node_rules,   &memory_rules, &load_rules,     &cluster_rules,     &host_rules,
+    &zone_rules,   &drift_rules,  &counter_rules};
+
+/* Only these rules apply where failovers are external. The others assume self-hosted Redis or Valkey. */
+static const char general_rules[] =
+    "lag-high memory-short clients-refused clients-many hit-rate-low queue-evicted cache-refuses "
+    "load-uneven slots-uneven certificate-ends own-certificate-ends";
 
 #define NODE_PLACE "<node>"
 
@@ -165,11 +172,11 @@ bool doctor_has_rule(const char *id, size_t len)
 	return false;
 }
 
-static bool is_muted(const struct doctor_rule *rule, const char *muted)
+static bool is_listed(const struct doctor_rule *rule, const char *ids)
 {
 	size_t len;
 
-	for (const char *at = muted; at && *at; at += len) {
+	for (const char *at = ids; at && *at; at += len) {
 		at += strspn(at, ", \t");
 		len = strcspn(at, ", \t");
 		if (strlen(rule->id) == len && strncasecmp(rule->id, at, len) == 0)
@@ -184,10 +191,12 @@ void doctor_examine(const struct model *m, const struct deployment *d, int64_t n
 	struct doctor_ctx e = {.m = m, .d = d, .now_ms = now_ms, .one_host = is_on_one_host(m, d)};
 	const struct doctor_rule *rule;
 	const char *subject;
+	bool is_external = deployment_failover_owner(m, d) != NULL;
 
 	out->count = 0;
 	for (size_t i = 0; out->count < FINDINGS_MAX && (rule = doctor_rule_at(i, &subject)); i++)
-		if (!is_muted(rule, muted) && rule_holds(&e, rule, &out->items[out->count]))
+		if (!is_listed(rule, muted) && (!is_external || is_listed(rule, general_rules)) &&
+		    rule_holds(&e, rule, &out->items[out->count]))
 			out->items[out->count++].order = i;
 	qsort(out->items, out->count, sizeof(out->items[0]), by_severity);
 }

@@ -33,6 +33,7 @@ struct doctor_rule {
 	bool (*of_group)(const struct doctor_ctx *e, const struct group *g, char *text);
 	bool (*of_node)(const struct doctor_ctx *e, const struct node *n, char *text);
 	bool (*of_all)(const struct doctor_ctx *e, char *text);
+	bool has_differences; /* the finding is shown with the table of drift/differences.h */
 };
 
 /* A risk that a doctor rule has found. A rule yields one finding, however many nodes or groups are

@@ -6,6 +6,8 @@ libdoctor_a_SOURCES += \
 	src/doctor/locations.c \
 	src/doctor/rules_access.c \
 	src/doctor/rules_cluster.c \
+	src/doctor/rules_counters.c \
+	src/doctor/rules_drift.c \
 	src/doctor/rules_host.c \
 	src/doctor/rules_load.c \
 	src/doctor/rules_memory.c \

@@ -8,6 +8,7 @@
 #include "base/units.h"
 #include "clients/client_errors.h"
 #include "health/availability.h"
+#include "model/server_kind.h"
 #include "replication/rdb_version.h"
 
 #define HIT_RATE_LEAST  80 /* percent */
@@ -143,11 +144,11 @@ static bool versions_apart(const struct doctor_ctx *e, const struct group *g, ch
 		const struct node *n = model_node(e->m, g->member_ids[i]);
 
 		if (!n || !doctor_is_data_node(n) || !rdb_can_load(n, master) ||
-		    (strcmp(n->info.version, master->info.version) == 0 &&
+		    (strcmp(server_release(n), server_release(master)) == 0 &&
 		     n->info.valkey == master->info.valkey))
 			continue;
 		text_format(text, FINDING_TEXT_BYTES, "the master runs %s, a replica %s",
-			    master->info.version, n->info.version);
+			    server_release(master), server_release(n));
 		return true;
 	}
 	return false;

@@ -12,6 +12,7 @@
 
 #define BEHIND_BYTES    (10 * 1000 * 1000)
 #define BEHIND_S        10
+#define BEHIND_RECORDS  100000
 #define BACKLOG_LEAST_S 60
 
 static bool behind(const struct doctor_ctx *e, const struct node *n, char *text)
@@ -21,6 +22,11 @@ static bool behind(const struct doctor_ctx *e, const struct node *n, char *text)
 
 	if (!doctor_is_data_node(n) || n->info.role != ROLE_REPLICA)
 		return false;
+	if (lag_records_of(e->m, n) > BEHIND_RECORDS) {
+		text_format(text, FINDING_TEXT_BYTES, "lags its master by %s records",
+			    units_count(lag_records_of(e->m, n), bytes));
+		return true;
+	}
 	lag_shown(e->m, n, e->now_ms, &lag);
 	if (lag.bytes > BEHIND_BYTES) {
 		text_format(text, FINDING_TEXT_BYTES, "lags its master by %s",

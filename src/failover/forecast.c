@@ -11,6 +11,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
+#include "model/server_kind.h"
 #include "replication/second_master.h"
 #include "replication/lag.h"
 #include "sentinel/faults.h"
@@ -596,7 +597,10 @@ void forecast_group(const struct model *m, const struct group *g, enum forecast_
 	const struct deployment *d = model_deployment(m, g->deployment_id);
 	bool differs = false;
 	forecast_clear(out);
-	if (d != NULL && d->kind == KIND_SENTINEL)
+	const char *owner = deployment_failover_owner(m, d);
+	if (owner != NULL)
+		text_format(out->text, sizeof(out->text), "failovers are up to %s", owner);
+	else if (d != NULL && d->kind == KIND_SENTINEL)
 		forecast_sentinels(m, g, which, now_ms, out, &differs);
 	else if (d != NULL)
 		forecast_members(m, g, d->kind == KIND_CLUSTER, which, now_ms, out);

@@ -6,6 +6,7 @@
 #include "health/health_checks.h"
 #include "health/problem_format.h"
 #include "health/start_advice.h"
+#include "model/server_kind.h"
 #include "model/store.h"
 #include "sentinel/agreement_verdict.h"
 #include "health/peer_report.h"
@@ -47,6 +48,8 @@ const char *ready_words(const struct readiness *r)
 	static const char *const words[] = { "failover ok", "failover not known", "failover may fail", "NO failover" };
 	if (r->running)
 		return "failover running";
+	if (readiness_lead_is(r, PROBLEM_FAILOVER_EXTERNAL))
+		return "external failover";
 	bool works = r->verdict == READY_YES ||
 		     (r->verdict == READY_DOUBTFUL && !readiness_reason(r, PROBLEM_REFUSED_BY_HAND));
 	if (r->verdict == READY_NO && !r->is_plain)
@@ -439,6 +442,12 @@ void readiness_of(const struct model *m, const struct group *g, int64_t now_ms, 
 	if (find_lost_contact(m, w.d->id, &faults)) {
 		take_found(&w, &faults, true);
 		sum_up(&w, who);
+		return;
+	}
+	const char *owner = deployment_failover_owner(m, w.d);
+	if (owner != NULL) {
+		READINESS_REASON(&w, owner, PROBLEM_FAILOVER_EXTERNAL);
+		ADD(out, "%s", out->reasons[0].text);
 		return;
 	}
 	readiness_check_last_failover(&w);

@@ -5,6 +5,8 @@
 
 #include "base/text.h"
 #include "base/units.h"
+#include "drift/modules.h"
+#include "drift/resync_check.h"
 #include "failover/distance.h"
 #include "health/availability.h"
 #include "model/acl_users.h"
@@ -224,12 +226,29 @@ static void judge_notifications(const struct node *master, const struct node *n,
 
 static void judge_databases(const struct node *master, const struct node *n, struct successor *out)
 {
+	char remedy[RESYNC_REMEDY_BYTES];
+
 	if (server_lacks_database(n, master) &&
 	    found(out, SUCCESSOR_WORSE,
-		  "raise databases in its file, and restart it without its data files",
+		  resync_check(n, master, OBSTACLE_DATABASES, remedy)
+		      ? remedy
+		      : "raise databases in its file, and restart it without its data files",
 		  "lacks database %lld, in which the master has keys",
 		  (long long)master->info.last_database))
 		out->harm = "lack a database";
+}
+
+/* INFO does not show whether clients use a module, until the replica has skipped one of its commands. */
+static void judge_modules(const struct node *master, const struct node *n, struct successor *out)
+{
+	struct module_difference module;
+	bool is_used = n->sync.skipped > 0;
+
+	if (modules_find_missing(n, master, &module) &&
+	    found(out, is_used ? SUCCESSOR_WORSE : SUCCESSOR_HAS_DRAWBACK, "load that module first",
+		  "lacks its master's module %s", module.name) &&
+	    is_used)
+		out->harm = "lack a module";
 }
 
 /* Counts the keys that never expire: others may be gone already at one of the two. */
@@ -238,9 +257,10 @@ static int64_t lasting_keys(const struct info_facts *f)
 	return f->volatile_keys != FACT_UNKNOWN ? f->keys - f->volatile_keys : f->keys;
 }
 
-static void judge_keys(const struct info_facts *master, const struct info_facts *f,
-		       struct successor *out)
+static void judge_keys(const struct node *source, const struct node *n, struct successor *out)
 {
+	const struct info_facts *master = &source->info, *f = &n->info;
+	char remedy[RESYNC_REMEDY_BYTES];
 	/* A cluster's node refuses REPLICAOF. */
 	static const char *const cures[2][2] = {
 	    {"force a full resync", "raise its maxmemory, and force a full resync"},
@@ -261,7 +281,10 @@ static void judge_keys(const struct info_facts *master, const struct info_facts 
 	if (evicted)
 		text_format(why, sizeof(why), ": it evicted %s for its own maxmemory",
 			    units_count(f->evicted_keys, gone));
-	if (found(out, SUCCESSOR_WORSE, cures[f->mode == MODE_CLUSTER][evicted],
+	if (found(out, SUCCESSOR_WORSE,
+		  resync_check(n, source, OBSTACLE_NONE, remedy)
+		      ? remedy
+		      : cures[f->mode == MODE_CLUSTER][evicted],
 		  "has only %s of %s keys%s", units_count(f->keys, has),
 		  units_count(master->keys, all), why))
 		out->harm = "lack keys";
@@ -431,7 +454,7 @@ bool successor_lacks_keys(const struct model *m, const struct group *g, const st
 	if (!of_master || !is_replica(m, g, replica) || replica->info.master_link_up != 1 ||
 	    is_not_ready(m, replica, out))
 		return false;
-	judge_keys(of_master, &replica->info, out);
+	judge_keys(model_node(m, g->master_id), replica, out);
 	return out->state == SUCCESSOR_WORSE;
 }
 
@@ -448,8 +471,9 @@ void successor_of(const struct model *m, const struct group *g, const struct nod
 	if (of_master) {
 		const struct node *master = model_node(m, g->master_id);
 
+		judge_modules(master, replica, out);
 		judge_databases(master, replica, out);
-		judge_keys(of_master, &replica->info, out);
+		judge_keys(master, replica, out);
 		judge_clients(of_master, &replica->info, out);
 		judge_password(m, g, replica, out);
 		judge_users(master, replica, out);

@@ -7,7 +7,9 @@
 #include "cluster/dissent.h"
 #include "cluster/node_listing.h"
 #include "cluster/open_slots.h"
+#include "health/check_server.h"
 #include "model/server_config.h"
+#include "model/server_kind.h"
 #include "replication/rdb_version.h"
 
 /* The other nodes do not hear of CLUSTER DELSLOTS, and go on sending clients there. Returns the number of slots without an
@@ -78,7 +80,7 @@ static void find_in_masters(const struct model *m, const struct deployment *d,
 	}
 	if (first)
 		problem_add(list, PROBLEM_REDIRECTS_NOWHERE, first, 0)->count = nameless;
-	if (voting < 3 && replicas > 0)
+	if (voting < 3 && replicas > 0 && !deployment_failover_owner(m, d))
 		problem_add(list, PROBLEM_NO_ELECTION, NULL, 0)->count = voting;
 }
 
@@ -130,7 +132,7 @@ static void find_replaced_replica(const struct model *m, const struct deployment
 	const struct node *master = model_node(m, d->cluster->dead_id_master);
 	const struct group *g = master ? model_group(m, master->group_id) : NULL;
 
-	if (g && g->member_count == 1 && cluster_dead_id(m, d))
+	if (g && g->member_count == 1 && cluster_dead_id(m, d) && !deployment_failover_owner(m, d))
 		problem_add(list, PROBLEM_REPLICA_REPLACED, master, 0);
 }
 
@@ -141,7 +143,7 @@ static void find_replaced_owner(const struct model *m, const struct deployment *
 	const struct node *n, *best = NULL;
 	struct problem *p;
 
-	if (d->cluster->lost_owner_slots == 0)
+	if (d->cluster->lost_owner_slots == 0 || deployment_failover_owner(m, d))
 		return;
 	/* A master that still answers us has only moved. */
 	n = cluster_member_of_id(m, d, d->cluster->lost_owner);
@@ -193,6 +195,7 @@ void find_cluster_problems(const struct model *m, const struct deployment *d, in
 		problem_add(list, PROBLEM_SLOTS_UNCOVERED, NULL, 0)->count =
 		    (int64_t)(SLOT_COUNT - c->assigned);
 	find_version_clash(m, d, list);
+	find_bus_fault(m, d, list);
 	find_in_masters(m, d, list);
 	find_replaced_replica(m, d, list);
 	find_replaced_owner(m, d, list);

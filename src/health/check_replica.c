@@ -7,6 +7,7 @@
 #include "cluster/cluster_state.h"
 #include "failover/group_failover.h"
 #include "failover/promotion_plan.h"
+#include "health/check_server.h"
 #include "health/restart_advice.h"
 #include "lost_writes/lost_writes.h"
 #include "replication/data_loss.h"
@@ -133,6 +134,8 @@ void find_replica_problems(const struct model *m, const struct node *n, int64_t 
 		problem_add(list, PROBLEM_CANNOT_LOAD, n, 0)->other_id = newer->id;
 		return;
 	}
+	find_missing_module(m, n, list);
+	find_reconnections(m, n, list);
 	find_missing_database(m, n, list);
 	find_skipped_commands(m, n, list);
 	if (n->in_step.late_ms >= STALE_MS)
@@ -244,7 +247,8 @@ void find_wrong_role(const struct model *m, const struct group *g, const struct 
 	const struct deployment *d = model_deployment(m, n->deployment_id);
 	bool is_master = node_is_master_of(m, n, g);
 
-	if (!g || n->info.role == ROLE_UNKNOWN || cluster_node_is_alone(d, n))
+	if (!g || n->info.role == ROLE_UNKNOWN || n->info.is_active_replica ||
+	    cluster_node_is_alone(d, n))
 		return;
 	if (is_master && n->info.role == ROLE_REPLICA && d->kind == KIND_SENTINEL &&
 	    !node_replicates_from_itself(m, n))

@@ -2,6 +2,7 @@
 #include "health/health_checks.h"
 
 #include "health/peer_report.h"
+#include "model/server_kind.h"
 
 /* A replica that follows a new master is linked to it by then. */
 #define UNLINKED_S   2
@@ -83,7 +84,8 @@ void find_shard_problems(const struct model *m, const struct group *g, struct pr
 {
 	const struct node *master = model_node(m, g->master_id);
 
-	if (!node_has_slots(master))
+	if (!node_has_slots(master) ||
+	    deployment_failover_owner(m, model_deployment(m, g->deployment_id)))
 		return;
 	find_barred_replicas(m, g, master, list);
 	find_wrong_port(m, g, master, list);

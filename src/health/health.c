@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "endpoint/checks.h"
+#include "health/check_server.h"
 #include "lost_writes/lost_writes.h"
 #include "probe/probe.h"
 #include "replication/second_master.h"
@@ -195,7 +196,7 @@ void problems_of_node(const struct model *m, const struct node *n, int64_t now_m
 		problem_add(list, PROBLEM_OUT_OF_CONTACT, n, n->link.last_reply_ms);
 		return;
 	}
-	if (find_proxy_target(m, n, list))
+	if (node_is_internal(m, n) || find_proxy_target(m, n, list))
 		return;
 	find_refusals(m, g, n, now_ms, list);
 	script_race_revise(m, n, now_ms, list);

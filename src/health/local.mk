@@ -28,6 +28,7 @@ libdiagnosis_a_SOURCES += \
 	src/health/check_repeats.c \
 	src/health/check_replica.c \
 	src/health/check_sentinel.c \
+	src/health/check_server.c src/health/check_server.h \
 	src/health/check_shard.c \
 	src/health/check_storage.c \
 	src/health/health.c src/health/health.h \

@@ -9,6 +9,8 @@
 #include "cluster/cluster_state.h"
 #include "cluster/dissent.h"
 #include "cluster/open_slots.h"
+#include "drift/modules.h"
+#include "drift/resync_check.h"
 #include "failover/group_failover.h"
 #include "failover/latest_failover.h"
 #include "failover/manual_failover.h"
@@ -190,6 +192,34 @@ static void sync_words(const struct detail *d)
 
 	if (replication_fault_of(d->m, d->n, d->now_ms, &t))
 		WRITE(d, "%s", is(d, "sync") ? t.text : t.advice);
+}
+
+static void missing_module(const struct detail *d)
+{
+	struct module_difference module;
+
+	if (modules_find_missing(d->n, d->other, &module))
+		WRITE(d, "%s", module.name);
+}
+
+static void before_resync(const struct detail *d)
+{
+	enum resync_obstacle advised = d->p->kind == PROBLEM_DATABASES_FEW    ? OBSTACLE_DATABASES
+				       : d->p->kind == PROBLEM_SKIPS_COMMANDS ? OBSTACLE_VERSION
+									      : OBSTACLE_NONE;
+	char remedy[RESYNC_REMEDY_BYTES];
+
+	resync_check(d->n, model_node(d->m, d->n->upstream_id), advised, remedy);
+	WRITE(d, "%s", remedy);
+}
+
+static void bus_peer(const struct detail *d)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (d->d->cluster && d->d->cluster->bus_wait.node_id != 0)
+		problem_shorten_addresses(
+		    d->s, endpoint_format(&d->d->cluster->bus_wait.peer, addr), d->out, d->size);
 }
 
 static void missing_keys(const struct detail *d)
@@ -502,6 +532,9 @@ static const struct {
     {data_loss, SET, {"loss", "lost"}},
     {sync_words, NODE, {"sync", "sync advice"}},
     {missing_keys, NODE | SET, {"missing keys", "cure of that"}},
+    {missing_module, NODE | OTHER, {"module"}},
+    {before_resync, NODE, {"before resync"}},
+    {bus_peer, 0, {"bus peer"}},
     {worse_master, NODE | SET, {"its flaw", "harm", "its cure"}},
     {restart_cause, NODE, {"why it ends", "what keeps it up"}},
     {failed_saves, NODE, {"failed saves"}},

@@ -506,6 +506,12 @@ NODE_PROBLEM(CANNOT_LOAD, .name = "cannot-load", .is_logged = true, .event = EVE
 	     .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
 	     .words = "{version} cannot load the data of {other version}[; {todo}]",
 	     .brief = "cannot load its master's data", .todo = "run {other version} at {node}")
+NODE_PROBLEM(
+    MODULE_MISSING, .name = "module-missing", .is_logged = true, .health = HEALTH_WARNING,
+    .ready = READY_DOUBTFUL,
+    .words = "lacks its master's module[ {module}], and cannot replicate its data[; {todo}]",
+    .brief = "lacks the module[ {module}]",
+    .todo = "load it[{in full} at {node} (loadmodule) before any full resync]")
 NODE_PROBLEM(RESYNC_FAILS, .name = "resync-fails", .event = EVENT_REPLICA_STUCK,
 	     .health = HEALTH_WARNING, .words = "{sync}", .brief = "full resync fails")
 NODE_PROBLEM(CUT_OFF, .name = "cut-off", .event = EVENT_REPLICA_STUCK, .health = HEALTH_WARNING,
@@ -517,17 +523,19 @@ NODE_PROBLEM(
     DATABASES_FEW, .name = "databases-few", .is_logged = true, .health = HEALTH_WARNING,
     .words = "has {count} databases, and its master uses number {of}: its data differs[; {todo}]",
     .brief = "has too few databases",
-    .todo = "raise databases in its file, then restart {node} without its data files")
+    .todo = "raise databases in its file, [and {before resync}|then restart {node} without its "
+	    "data files]")
 NODE_PROBLEM(SKIPS_COMMANDS, .name = "skips-commands", .is_logged = true, .health = HEALTH_WARNING,
 	     .words = "{version} skipped {count} {command|commands} of {other version}: its data "
 		      "can differ[; {todo}]",
 	     .brief = "skips commands of its master",
-	     .todo = "run {other version} at {node}, without its data files")
+	     .todo = "run {other version} at {node}, [and {before resync}|without its data files]")
 NODE_PROBLEM(
     FAILED_COMMANDS, .name = "failed-commands", .is_logged = true, .health = HEALTH_WARNING,
     .words = "skipped {count} {command|commands} of its master: its data can differ[; {todo}]",
     .brief = "skipped commands of its master",
-    .todo = "fix the error in its log, then restart {node} without its data files")
+    .todo = "fix the error in its log, [and {before resync}|then restart {node} without its data "
+	    "files]")
 NODE_PROBLEM(DISK_FAILS, .name = "disk-fails", .health = HEALTH_WARNING,
 	     .words = "its last save to disk failed[ ({failed saves})]; it accepts writes",
 	     .brief = "its last save failed", .todo = "make room on its disk")
@@ -553,6 +561,9 @@ NODE_PROBLEM(RELINKS_BEFORE, .name = "relinks", .is_logged = true, .health = HEA
 		      "was just restarted][; {todo}]",
 	     .brief = "lost its replicas {count} times",
 	     .todo = "[find out what kills {other}|check the network between them]")
+NODE_PROBLEM(RECONNECTS, .name = "relinks", .is_logged = true, .health = HEALTH_WARNING,
+	     .words = "reconnected to its master at least {count} times in {time}[; {todo}]",
+	     .brief = "reconnected {count} times", .todo = "check the network between them")
 NODE_PROBLEM(KEYS_MISSING, .name = "keys-missing", .is_logged = true, .health = HEALTH_WARNING,
 	     .ready = READY_DOUBTFUL, .words = "{missing keys}[; {todo}]",
 	     .brief = "lacks keys of its master", .todo = "{cure of that}")
@@ -601,6 +612,21 @@ NODE_PROBLEM(MEMORY_ABOVE, .name = "memory-above", .health = HEALTH_WARNING,
 
 /* --- lesser problems of a replication group or of the whole deployment --- */
 
+PROBLEM(BUS_CLOSED, .name = "bus-closed", .is_logged = true, .health = HEALTH_WARNING,
+	.words = "{node} gets no reply on the cluster bus port {count}[ of {bus peer}][; {todo}]",
+	.brief = "no reply on cluster bus port {count}",
+	.todo = "open bus port {count}[{in full} between the nodes]")
+PROBLEM(
+    BUS_HANDSHAKE, .name = "bus-closed", .is_logged = true, .health = HEALTH_WARNING,
+    .words =
+	"{node} cannot join[ {bus peer}]: no handshake on the cluster bus port {count}[; {todo}]",
+    .brief = "no handshake on cluster bus port {count}",
+    .todo = "open bus port {count}[{in full} between the nodes, then repeat CLUSTER MEET]")
+PROBLEM(
+    BUS_UNUSED, .name = "not-joined", .is_logged = true, .health = HEALTH_WARNING,
+    .words = "{node} knows no other node[; {todo}]", .brief = "{node} knows no other node",
+    .todo =
+	"check bus port {count}[{in full} and those of the other nodes, then CLUSTER MEET them]")
 PROBLEM(NO_HEALTHY_REPLICA, .name = "no-healthy-replica", .health = HEALTH_WARNING,
 	.words = "no replica is healthy")
 PROBLEM(FAILOVER_ENDS, .name = "failover-ends", .health = HEALTH_WARNING, .ready = READY_NO,
@@ -687,6 +713,8 @@ PROBLEM(NOT_PROMOTABLE, .name = "not-promotable", .ready = READY_NO,
 	.todo = "[{start members}|CONFIG SET replica-priority 100 at {barred}]")
 PROBLEM(NEEDS_FORCE, .name = "needs-force", .ready = READY_DOUBTFUL,
 	.words = "{node}[ needs {form}]: {said}")
+PROBLEM(FAILOVER_EXTERNAL, .name = "failover-external", .ready = READY_UNKNOWN,
+	.words = "failovers are up to {said}")
 PROBLEM(CHOICE_UNKNOWN, .name = "choice-unknown", .ready = READY_UNKNOWN, .words = "{said}")
 PROBLEM(CONFIG_RENAMED, .name = "config-renamed",
 	.words = "{node} has no command CONFIG, so the Sentinels can promote it only if they know "

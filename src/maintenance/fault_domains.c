@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "maintenance/host_private.h"
+#include "model/server_kind.h"
 
 /* --- zones ------------------------------------------------------------------------------------- */
 
@@ -179,8 +180,10 @@ size_t fault_domains_of(const struct model *m, const struct deployment *d, int64
 {
 	struct domains all = {.m = m, .d = d, .now_ms = now_ms};
 
-	add_zones(&all);
-	add_hosts(&all);
+	if (!deployment_failover_owner(m, d)) {
+		add_zones(&all);
+		add_hosts(&all);
+	}
 	*out = all.items;
 	return all.count;
 }

@@ -10,6 +10,7 @@
 #include "replication/catch_up.h"
 #include "replication/data_loss.h"
 #include "replication/full_resync.h"
+#include "replication/lag.h"
 
 /* The start of a process is known to a second, and a reply takes its time. */
 #define START_SLACK_MS 900
@@ -68,6 +69,11 @@ static void check_data(const struct model *m, const struct node *n, const struct
 		       struct rejoin *r)
 {
 	const struct in_step *s = &n->in_step;
+	int64_t records = lag_records_of(m, n);
+	if (records > 0)
+		rejoin_record_wait(r, REJOIN_WAITS, WAIT_OFFSET, master);
+	if (records != FACT_UNKNOWN)
+		return;
 	if (!catch_up_is_listed_online(m, n, master))
 		rejoin_record_wait(r, REJOIN_WAITS, WAIT_ONLINE, master);
 	else if (!catch_up_is_proved(n, master))

@@ -6,6 +6,7 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "base/units.h"
+#include "model/server_kind.h"
 
 #define HALF_A_DAY_MS 43200000
 
@@ -100,11 +101,11 @@ const char *roll_step_version(const struct roll_step *s)
 	for (size_t i = 0; i < s->count; i++) {
 		const struct node *n = s->members[i].node;
 
-		if (!n || !node_answers(n) || n->info.version[0] == '\0')
+		if (!n || !node_answers(n) || server_release(n)[0] == '\0')
 			return "?";
-		if (version && strcmp(version, n->info.version) != 0)
+		if (version && strcmp(version, server_release(n)) != 0)
 			return "mixed";
-		version = n->info.version;
+		version = server_release(n);
 	}
 	return version;
 }

@@ -1,7 +1,7 @@
 #include "maintenance/spare_replicas.h"
 
+#include "drift/resync_check.h"
 #include "maintenance/host.h"
-#include "replication/rdb_version.h"
 
 static size_t replicas_up(const struct model *m, const struct group *g)
 {
@@ -74,9 +74,10 @@ static bool can_leave(const struct model *m, const struct group *bare, const str
 	const struct group *g = model_group(m, n->group_id);
 	const struct node *master = model_node(m, bare->master_id);
 	size_t up = g ? replicas_up(m, g) : 0;
+	char remedy[RESYNC_REMEDY_BYTES];
 
 	*out = (struct spare_replica){.node = n};
-	if (!g || !master || !node_answers(n) || !rdb_can_load(n, master))
+	if (!g || !master || !node_answers(n) || resync_check(n, master, OBSTACLE_NONE, remedy))
 		return false;
 	if (is_idle_master(m, g, n))
 		return true;

@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "health/peer_report.h"
 #include "maintenance/staleness.h"
+#include "model/server_kind.h"
 
 const char *stop_kind_name(enum stop_kind kind)
 {
@@ -43,7 +44,8 @@ bool stop_reason_is_temporary(const struct stop_reason *r)
 	if (r->kind == STOP_MEMBER_NOT_READY || r->kind == STOP_NO_MAJORITY)
 		return r->other_id != 0 && r->member.state != REJOIN_STUCK;
 	return r->kind == STOP_FAILOVER || r->kind == STOP_SLOTS_MOVE ||
-	       r->kind == STOP_CANNOT_SWITCH_OVER || r->answer == STOP_UNKNOWN;
+	       r->kind == STOP_CANNOT_SWITCH_OVER ||
+	       (r->answer == STOP_UNKNOWN && r->kind != STOP_UNSUPPORTED);
 }
 
 const struct stop_reason *stop_reason_of(const struct stop_verdict *v, enum stop_kind kind)
@@ -242,6 +244,31 @@ static void judge_node(struct stop_ctx *s, const struct node *n)
 		stop_check_server(s, n);
 }
 
+/* Adds a reason for each node whose stop redoubt cannot judge, and excludes it from the other checks. */
+static void exclude_unsupported(struct stop_ctx *s)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+	size_t kept = 0;
+	for (size_t i = 0; i < s->nodes.count; i++) {
+		const struct node *n = model_node(s->m, s->nodes.ids[i]);
+		const struct node *untested =
+		    server_find_untested(s->m, model_group(s->m, n->group_id), n);
+		const char *name =
+		    untested ? server_name(untested)
+			     : deployment_provider(s->m, model_deployment(s->m, n->deployment_id));
+		if (name)
+			stop_add_reason(s,
+					(struct stop_reason){.kind = STOP_UNSUPPORTED,
+							     .answer = STOP_UNKNOWN,
+							     .node_id = n->id},
+					"redoubt does not know how %s handles the loss of %s", name,
+					endpoint_format(&n->addr, addr));
+		else
+			s->nodes.ids[kept++] = n->id;
+	}
+	s->nodes.count = kept;
+}
+
 static void judge(struct stop_ctx *s, const uint32_t *ids, size_t count)
 {
 	const struct deployment *d;
@@ -249,6 +276,7 @@ static void judge(struct stop_ctx *s, const uint32_t *ids, size_t count)
 	s->v->answer = STOP_YES;
 	s->v->count = s->v->more = 0;
 	take_nodes(s, ids, count);
+	exclude_unsupported(s);
 	while ((d = model_next_deployment(s->m, &cursor)))
 		judge_deployment(s, d);
 	for (size_t i = 0; i < s->nodes.count; i++)

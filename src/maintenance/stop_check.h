@@ -26,6 +26,7 @@ enum stop_answer { STOP_YES, STOP_LESS_SAFE, STOP_UNKNOWN, STOP_NO }; /* by incr
 	X(STOP_MIN_REPLICAS, "min-replicas")   /* too few replicas to accept writes */             \
 	X(STOP_SECOND_MASTER, "second-master") /* split brain with master other_id */              \
 	X(STOP_FAILOVER, "failover")                                                               \
+	X(STOP_UNSUPPORTED, "unsupported")                                                         \
 	X(STOP_SLOTS_MOVE, "slots-move")                                                           \
 	X(STOP_SLOT_HALF_OPEN, "slot-half-open")                                                   \
 	X(STOP_NOT_POLLED, "unasked")      /* the node has no recent poll */                       \

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "clients/client_errors.h"
 #include "clients/clients.h"
+#include "drift/compared.h"
 #include "replication/catch_up.h"
 #include "replication/lag_meter.h"
 #include "model/connect_probe.h"
@@ -24,6 +25,7 @@ static void copy_info(struct node *n, const struct info_facts *f)
 	for (size_t i = 0; i < f->replica_count; i++) {
 		bound_number(&replicas[i].offset);
 		bound_number(&replicas[i].lag_s);
+		bound_number(&replicas[i].lag_records);
 	}
 	n->info = *f;
 	n->info.replicas = replicas;
@@ -46,6 +48,7 @@ static struct node *apply_run_id(struct model *m, struct node *n, const char *ru
 	if (run_id[0] == '\0' || strcmp(n->run_id, run_id) == 0)
 		return n;
 	struct node *same = node_by_key(m, "run:", run_id);
+	compared_clear(&n->compared);
 	if (n->run_id[0] != '\0' && same != NULL && same != n) {
 		node_part(m, n);
 	} else if (n->run_id[0] != '\0') {

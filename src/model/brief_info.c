@@ -20,8 +20,9 @@ static bool may_run_out_of_memory(const struct info_facts *f)
 
 const char *brief_info_sections(const struct info_facts *known)
 {
-	if (known->loading != 0 || known->errors_oom == FACT_UNKNOWN ||
-	    known->server_time_us <= 0 || known->uptime_s < 0 || may_run_out_of_memory(known))
+	if (known->program != PROGRAM_REDIS || known->loading != 0 ||
+	    known->errors_oom == FACT_UNKNOWN || known->server_time_us <= 0 ||
+	    known->uptime_s < 0 || may_run_out_of_memory(known))
 		return NULL;
 	if (known->role == ROLE_MASTER)
 		return MASTER_SECTIONS;

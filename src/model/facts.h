@@ -53,6 +53,16 @@ enum server_error {
 
 enum server_mode { MODE_UNKNOWN, MODE_STANDALONE, MODE_CLUSTER, MODE_SENTINEL };
 enum role { ROLE_UNKNOWN, ROLE_MASTER, ROLE_REPLICA, ROLE_SENTINEL };
+/* Key frames store the values of these two: add new ones at the end. PROGRAM_REDIS includes Valkey. */
+enum program { PROGRAM_REDIS, PROGRAM_DRAGONFLY, PROGRAM_KVROCKS, PROGRAM_KEYDB, PROGRAM_COUNT };
+enum provider { PROVIDER_NONE, PROVIDER_ELASTICACHE, PROVIDER_MEMORYDB, PROVIDER_AZURE, PROVIDER_REDIS_ENTERPRISE,
+		PROVIDER_UPSTASH, PROVIDER_AIVEN, PROVIDER_DIGITALOCEAN, PROVIDER_COUNT };
+
+/* True if the program has its own replication protocol, which counts records instead of bytes. */
+static inline bool program_counts_records(enum program p)
+{
+	return p == PROGRAM_DRAGONFLY || p == PROGRAM_KVROCKS;
+}
 
 /* A replica as its master's INFO lists it (slaveN:). */
 struct info_replica {
@@ -60,6 +70,7 @@ struct info_replica {
 	char state[16];         /* online, wait_bgsave, send_bulk, ... */
 	int64_t offset;         /* acknowledged; 0 unless online */
 	int64_t lag_s;          /* whole seconds since the last ACK: silence, not age of data */
+	int64_t lag_records;    /* instead of offset and lag_s, if program_counts_records */
 };
 
 struct slot_range { uint16_t first, last; };
@@ -72,6 +83,12 @@ struct slot_range { uint16_t first, last; };
 struct info_facts {
 	char version[24];       /* valkey_version where given, else redis_version */
 	bool valkey;
+	bool lists_modules;     /* `modules` is known and complete */
+	bool is_active_replica; /* a KeyDB master that also replicates from another one */
+	enum program program;
+	enum provider provider;
+	char program_version[24]; /* if `version` is only the Redis version that it emulates; else "" */
+	char modules[192];      /* "search=20810 bf=20612 " */
 	enum server_mode mode;
 	enum role role;
 	struct endpoint master; /* replica: whom it follows; unset otherwise */

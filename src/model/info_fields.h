@@ -15,6 +15,7 @@
 	X(COUNT, uptime_s, "uptime_in_seconds")                                                    \
 	X(COUNT, connected_clients, "connected_clients")                                           \
 	X(COUNT, blocked_clients, "blocked_clients")                                               \
+	X(COUNT, pause_left_ms, "paused_timeout_milliseconds") /* Valkey 8.1+ */                   \
 	X(COUNT, channels, "pubsub_channels")                                                      \
 	X(COUNT, patterns, "pubsub_patterns")                                                      \
 	X(COUNT, maxclients, "maxclients")                                                         \
@@ -57,6 +58,8 @@
 	X(COUNT, slot_export_bytes, "total_net_cluster_slot_export_bytes") /* Valkey 9 */          \
 	X(COUNT, busy_us, "eventloop_duration_sum")                        /* 7.2+ */              \
 	X(COUNT, in_commands_us, "eventloop_duration_cmd_sum")             /* 7.2+ */              \
+	X(COUNT, loop_cycle_us, "instantaneous_eventloop_duration_usec")                           \
+	X(COUNT, slow_commands, "slowlog_commands_count") /* Redis 8.8+ */                         \
 	X(COUNT, connections_received, "total_connections_received")                               \
 	X(COUNT, forks, "total_forks")                                                             \
 	X(COUNT, late_fsyncs, "aof_delayed_fsync")                                                 \
@@ -70,6 +73,12 @@
 	X(COUNT, sync_read_bytes, "master_sync_read_bytes")                                        \
 	X(COUNT, sync_total_bytes, "master_sync_total_bytes") /* diskless: unknown or 0 */         \
 	X(SIGNED, master_link_down_s, "master_link_down_since_seconds") /* -1: never linked */     \
+	X(COUNT, master_link_up_s, "master_link_up_since_seconds")      /* Redis 8.2+ */           \
+	X(COUNT, link_attempts, "master_current_sync_attempts")         /* since the link broke */ \
+	X(COUNT, all_link_attempts, "master_total_sync_attempts")       /* since REPLICAOF */      \
+	X(COUNT, disconnected_s, "total_disconnect_time_sec")                                      \
+	X(COUNT, sync_buffer_bytes, "replica_full_sync_buffer_size") /* Redis 8.0+ */              \
+	X(COUNT, dual_channel_bytes, "replicas_repl_buffer_size")    /* Valkey 8.0+ */             \
 	X(SIGNED, slave_repl_offset, "slave_repl_offset")                                          \
 	X(COUNT, priority, "slave_priority")                                                       \
 	X(COUNT, replica_announced, "replica_announced")                                           \
@@ -87,6 +96,7 @@
 	  "unexpected_error_replies") /* errors in replicated commands; 7.0+ */                    \
 	X(COUNT, denied_logins, "acl_access_denied_auth")      /* 7.2+; Sentinels have it too */   \
 	X(COUNT, denied_channels, "acl_access_denied_channel") /* 7.0+ */                          \
+	X(COUNT, tilts, "sentinel_total_tilt")                                                     \
 	X(COUNT, sentinel_tilt, "sentinel_tilt")
 
 /*
@@ -134,9 +144,11 @@
 	X(output_kbps, "instantaneous_output_kbps") /* KiB */                                      \
 	X(fragmentation, "mem_fragmentation_ratio")                                                \
 	X(loading_percent, "loading_loaded_perc")                                                  \
-	X(cpu_user_s, "used_cpu_user_main_thread")  /* 6.2+ */                                     \
-	X(cpu_system_s, "used_cpu_sys_main_thread") /* 6.2+ */                                     \
-	X(stale_percent, "expired_stale_perc")      /* % of keys with a TTL that expired */
+	X(cpu_user_s, "used_cpu_user_main_thread")            /* 6.2+ */                           \
+	X(cpu_system_s, "used_cpu_sys_main_thread")           /* 6.2+ */                           \
+	X(active_s, "used_active_time_main_thread")           /* Valkey 9.1+ */                    \
+	X(slowest_command_ms, "slowlog_commands_time_ms_max") /* Redis 8.8+ */                     \
+	X(stale_percent, "expired_stale_perc") /* % of keys with a TTL that expired */
 
 /*
  * Lists the INFO fields that are stored as strings. Each row is X(kind, struct member, buffer size,

@@ -25,6 +25,7 @@ libstore_a_SOURCES += \
 	src/model/route.c src/model/route.h \
 	src/model/series.c src/model/series.h \
 	src/model/server_config.c src/model/server_config.h \
+	src/model/server_kind.c src/model/server_kind.h \
 	src/model/short_names.c src/model/short_names.h \
 	src/model/store.h \
 	src/model/streak.h \

@@ -227,6 +227,11 @@ struct capture {
 	char replid[ID_BYTES];   /* of its own history */
 };
 
+/* What is compared between a master and its replicas: drift/compared.h. The strings are owned; NULL: unknown. */
+struct compared {
+	char *settings, *acl_rules;
+};
+
 enum restart_cause { RESTART_UNKNOWN, RESTART_LOADING, RESTART_DISK };
 
 struct node {
@@ -311,6 +316,7 @@ struct node {
 	struct load *load;            /* a master's: load/load.h; owned, else NULL */
 	struct load_past *load_past;  /* a master's, and of one that was: load/load_history.h; owned, else NULL */
 	struct node_settings *settings; /* maintenance/node_settings.h; owned; NULL until somebody wants them */
+	struct compared compared;
 	struct series *series;        /* the last ten minutes; owned, NULL until the first INFO */
 };
 
@@ -523,6 +529,15 @@ struct slot_heat {
 	int64_t by_slot[HEAT_FIGURES][SLOT_COUNT];
 };
 
+/* A handshake or a ping that got no reply on the cluster bus: cluster/bus.h. */
+struct bus_wait {
+	uint32_t node_id;             /* the node that waits; 0: none does */
+	struct endpoint peer;         /* with its port for clients */
+	uint16_t bus_port;
+	bool is_handshake;
+	int64_t first_ms, last_ms;    /* when CLUSTER NODES showed it */
+};
+
 struct slot_shares;
 
 struct cluster {
@@ -554,6 +569,7 @@ struct cluster {
 	uint32_t dead_id_master;      /* node whose replica it was, if another server has its address now; else 0 */
 	char lost_owner[ID_BYTES];    /* a master with slots whose address another server has, and that nobody calls failed */
 	int64_t lost_owner_slots;     /* by the last whole CLUSTER NODES; 0: there is no such master */
+	struct bus_wait bus_wait;
 };
 
 /* A loss of contact with all servers of a deployment: model/contact.h. */

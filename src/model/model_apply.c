@@ -1,6 +1,7 @@
 /* Time and the one way in: what is learnt is stored, then judged where a verdict has events. */
 #include "endpoint/tracking.h"
 #include "lost_writes/lost_writes.h"
+#include "drift/compared.h"
 #include "replication/second_master.h"
 #include "clients/client_errors.h"
 #include "clients/clients.h"
@@ -288,6 +289,8 @@ static unsigned apply_observation(struct model *m, const struct observation *obs
 			apply_applications(m, obs, n);
 		if (obs->question == ASK_SETTINGS || obs->question == ASK_USERS || obs->question == ASK_UNWRITTEN)
 			apply_settings(m, obs, n);
+		if (obs->question == ASK_COMPARED_SETTINGS || obs->question == ASK_ACL_RULES)
+			apply_compared(m, obs, n);
 		/* Of who answers in its place only INFO is looked at: whether that is over. */
 		if (obs->answer == ANSWER_OK && (n->leads_to == 0 || obs->question == ASK_INFO))
 			dispatch(m, obs, n);

@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "drift/compared.h"
 #include "model/store.h"
 #include "clients/clients.h"
 #include "load/load.h"
@@ -41,6 +42,7 @@ void node_release(struct node *n)
 	n->load_past = NULL;
 	free(n->settings);
 	n->settings = NULL;
+	compared_clear(&n->compared);
 	free(n->series);
 	n->series = NULL;
 }

@@ -53,7 +53,9 @@ struct node_settings;      /* maintenance/node_settings.h */
 	X(ASK_UNWRITTEN, "info commandstats, unwritten") /* was anything set, and no file written? */ \
 	X(ASK_KNOCK, "quit")                            /* does a new connection get through? */ \
 	X(ASK_INFO_BRIEF, "info, brief")                /* some sections only: brief_info.h */ \
-	X(ASK_ENDPOINT, "endpoint")                     /* where a new connection to a client endpoint arrives */
+	X(ASK_ENDPOINT, "endpoint")                     /* where a new connection to a client endpoint arrives */ \
+	X(ASK_COMPARED_SETTINGS, "config get, compared") /* with an arg: only that one */          \
+	X(ASK_ACL_RULES, "acl list, stripped")
 
 enum question {
 #define X(id, name) id,
@@ -197,6 +199,7 @@ struct observation {
 		const struct applications_facts *applications;
 		const char *function;         /* its name; "": none runs */
 		const struct node_settings *settings;
+		const char *acl_rules;        /* redis/acl_rules.h */
 		bool rewrites_fail;
 		const struct certificate_facts *certificate;
 	} u;

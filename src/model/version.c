@@ -61,7 +61,8 @@ struct version version_of(const struct node *n)
 {
 	struct version v = {.product = n->info.valkey ? PRODUCT_VALKEY : PRODUCT_REDIS};
 
-	if (n->info_at_ms == 0 || !take_numbers(n->info.version, &v))
+	if (n->info_at_ms == 0 || program_counts_records(n->info.program) ||
+	    !take_numbers(n->info.version, &v))
 		return (struct version){0};
 	return v;
 }

@@ -392,6 +392,7 @@ static bool add_profile(struct network *n, const struct settings *s, const char 
 	n->settings[n->count++] = s;
 	*p = (struct net_profile){ .credentials = c,
 				   .map = &s->map,
+				   .compares_acls = s->compare_acls,
 				   .proxy = { .addr = s->proxy.addr,
 					      .user = s->proxy.user,
 					      .password = s->proxy.password } };

@@ -140,6 +140,8 @@ static const char *no_stream(const struct info_facts *f, const char *replid)
 
 	if (why)
 		return why;
+	if (f->program != PROGRAM_REDIS || f->provider != PROVIDER_NONE)
+		return "reading the replication stream was not tested on this kind of server";
 	if (history_end(f, replid) == 0)
 		return "the server has another replication id now";
 	if (f->backlog_active != 1 || f->backlog_first_byte_offset == FACT_UNKNOWN ||

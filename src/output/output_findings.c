@@ -3,8 +3,12 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
+#include "base/text.h"
 #include "doctor/doctor.h"
+#include "drift/differences.h"
 #include "output/output_values.h"
+
+#define TABLE_INDENT 22
 
 static struct findings *examine(const struct model *m, const struct deployment *d, int64_t now_ms,
 				const char *muted)
@@ -15,7 +19,50 @@ static struct findings *examine(const struct model *m, const struct deployment *
 	return found;
 }
 
-static json_t *finding_json(const struct finding *f)
+static json_t *differences_json(const struct model *m, const struct deployment *d)
+{
+	json_t *list = json_array();
+	struct differences all;
+
+	differences_of(m, d, &all);
+	for (const struct difference *row = all.rows; row < all.rows + all.count; row++) {
+		json_t *o = json_object();
+
+		json_object_set_new(o, "item", value_string(row->item));
+		json_object_set_new(o, "master", value_node(m, row->master_id));
+		json_object_set_new(o, "master_value", value_string(row->master_value));
+		json_object_set_new(o, "replica", value_node(m, row->replica_id));
+		json_object_set_new(o, "replica_value", value_string(row->replica_value));
+		json_array_append_new(list, o);
+	}
+	return list;
+}
+
+static void add_differences(const struct model *m, const struct deployment *d, struct buf *out)
+{
+	int widths[DIFFERENCE_COLUMNS];
+	char addr[ENDPOINT_TEXT_BYTES];
+	struct differences all;
+
+	differences_of(m, d, &all);
+	differences_widths(m, &all, widths);
+	for (size_t line = 0; line <= all.count; line++) {
+		int gap = TABLE_INDENT;
+
+		for (size_t column = 0; column < DIFFERENCE_COLUMNS; column++) {
+			const char *text = differences_cell(m, &all, line, column, addr);
+
+			buf_addf(out, "%*s%s", gap, "", text);
+			gap = widths[column] - text_width(text) + 2;
+		}
+		buf_addch(out, '\n');
+	}
+	if (all.more > 0)
+		buf_addf(out, "%*sand %zu more\n", TABLE_INDENT, "", all.more);
+}
+
+static json_t *finding_json(const struct model *m, const struct deployment *d,
+			    const struct finding *f)
 {
 	json_t *o = json_object();
 
@@ -26,6 +73,8 @@ static json_t *finding_json(const struct finding *f)
 	json_object_set_new(o, "message", value_string(f->text));
 	json_object_set_new(o, "why", value_string(f->rule->why));
 	json_object_set_new(o, "advice", value_string(f->advice));
+	json_object_set_new(o, "differences",
+			    f->rule->has_differences ? differences_json(m, d) : json_array());
 	return o;
 }
 
@@ -36,7 +85,7 @@ json_t *findings_json(const struct model *m, const struct deployment *d, int64_t
 	json_t *list = json_array();
 
 	for (size_t i = 0; i < found->count; i++)
-		json_array_append_new(list, finding_json(&found->items[i]));
+		json_array_append_new(list, finding_json(m, d, &found->items[i]));
 	free(found);
 	return list;
 }
@@ -54,6 +103,8 @@ void output_findings_text(const struct model *m, const struct deployment *d, int
 		if (f->more > 0)
 			buf_addf(out, " and %zu more", f->more);
 		buf_addf(out, ": %s (%s)\n", f->text, f->rule->id);
+		if (f->rule->has_differences)
+			add_differences(m, d, out);
 	}
 	free(found);
 }

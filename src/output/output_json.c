@@ -5,6 +5,7 @@
 #include <jansson.h>
 #include <stdlib.h>
 
+#include "model/server_kind.h"
 #include "output/output.h"
 #include "base/clock.h"
 #include "base/mem.h"
@@ -63,6 +64,7 @@ static json_t *replica_json(const struct model *m, const struct group *g, const 
 	json_object_set_new(o, "offset", value_number(answers ? n->info.slave_repl_offset : lag.offset));
 	json_object_set_new(o, "lag_bytes", value_number(lag.bytes));
 	json_object_set_new(o, "lag_seconds", value_number(lag.seconds));
+	json_object_set_new(o, "lag_records", value_number(lag_records_of(m, n)));
 	json_object_set_new(o, "priority", value_number(priority));
 	json_object_set_new(o, "flags", v != NULL ? sentinel_flags_json(v->facts.flags) : json_null());
 	json_object_set_new(o, "backlog_headroom_bytes", value_number(lag.backlog_headroom_bytes));
@@ -310,6 +312,7 @@ static json_t *shard_replicas_json(const struct model *m, const struct group *g,
 		json_t *o = identified(n);
 		json_object_set_new(o, "lag_bytes", value_number(lag.bytes));
 		json_object_set_new(o, "lag_seconds", value_number(lag.seconds));
+		json_object_set_new(o, "lag_records", value_number(lag_records_of(m, n)));
 		json_object_set_new(o, "link", value_text(link_word(&lag)));
 		json_object_set_new(o, "full_syncs_failed", json_integer(full_resync_failures(n)));
 		json_object_set_new(o, "reads", replica_reads_json(n, now_ms));
@@ -345,8 +348,8 @@ static json_t *shard_json(const struct model *m, const struct deployment *d, con
 static void set_server(json_t *o, const struct node *n)
 {
 	bool known = node_answers(n) && n->info.version[0] != '\0';
-	json_object_set_new(o, "server", known ? value_string(n->info.valkey ? "valkey" : "redis") : json_null());
-	json_object_set_new(o, "version", known ? value_text(n->info.version) : json_null());
+	json_object_set_new(o, "server", known ? value_string(server_id(n)) : json_null());
+	json_object_set_new(o, "version", known ? value_text(server_release(n)) : json_null());
 }
 
 static json_t *sentinel_json(const struct node *n, int64_t now_ms)
@@ -449,6 +452,7 @@ static json_t *deployment_json(const struct model *m, const struct deployment *d
 	json_object_set_new(o, "name", value_text(d->name));
 	json_object_set_new(o, "kind", d->kind == KIND_UNKNOWN ? json_null()
 							       : value_string(deployment_kind_name(d->kind)));
+	json_object_set_new(o, "provider", value_text(deployment_provider(m, d)));
 	json_object_set_new(o, "health", value_string(health_name(v.health)));
 	json_object_set_new(o, "summary", value_text(v.text));
 	json_object_set_new(o, "headline", headline_json(m, d, &v, now_ms));

@@ -6,6 +6,7 @@
 
 #include "health/health.h"
 #include "model/certificate.h"
+#include "model/server_kind.h"
 #include "replication/lag.h"
 
 static const struct info_metric {
@@ -91,6 +92,10 @@ static void info(struct metrics *w, const struct deployment *d, const struct nod
 	metric_label(w, "role",
 		     n->info.role == ROLE_REPLICA ? "slave" : role_name(node_role(w->m, n)));
 	metric_label(w, n->info.valkey ? "valkey_version" : "redis_version", n->info.version);
+	if (n->info.program != PROGRAM_REDIS) {
+		metric_label(w, "server", server_id(n));
+		metric_label(w, "server_version", server_release(n));
+	}
 	metric_value(w, 1);
 }
 
@@ -150,6 +155,18 @@ static void lag_bytes(struct metrics *w, const struct deployment *d, const struc
 	metric_value(w, lag.bytes);
 }
 
+static void lag_records(struct metrics *w, const struct deployment *d, const struct node *n,
+			const void *arg)
+{
+	int64_t records = lag_records_of(w->m, n);
+
+	(void)arg;
+	if (records == FACT_UNKNOWN)
+		return;
+	metric_of_node(w, d, n);
+	metric_value(w, records);
+}
+
 static void certificate_expiry(struct metrics *w, const struct deployment *d, const struct node *n,
 			       const void *arg)
 {
@@ -181,6 +198,9 @@ void output_metrics_servers(struct metrics *w)
 	metric_begin(w, "redoubt_replica_lag_bytes", "gauge",
 		     "Writes that a replica has not got yet");
 	each_node(w, lag_bytes, NULL);
+	metric_begin(w, "redoubt_replica_lag_records", "gauge",
+		     "Replication lag of Dragonfly and Kvrocks");
+	each_node(w, lag_records, NULL);
 	metric_begin(w, "redoubt_certificate_expiry_timestamp_seconds", "gauge",
 		     "When the TLS certificate of the server expires, or that of its CA");
 	each_node(w, certificate_expiry, NULL);

@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "maintenance/node_settings.h"
+#include "model/server_kind.h"
 #include "output/output_gate.h"
 #include "output/output_values.h"
 
@@ -110,7 +111,7 @@ static json_t *member_json(const struct roll_member *member)
 
 	set(o, "addr", value_text(roll_member_name(member, addr)));
 	set(o, "role", value_text(roll_role_name(member)));
-	set(o, "version", value_text(n && node_answers(n) ? n->info.version : ""));
+	set(o, "version", value_text(n && node_answers(n) ? server_release(n) : ""));
 	set(o, "state", value_text(roll_state_name(member->state)));
 	if (n && member->state == ROLL_DONE)
 		add_done(o, member);

@@ -8,6 +8,7 @@
 #include "base/units.h"
 #include "cluster/agreement_cluster.h"
 #include "output/output_endpoints.h"
+#include "model/server_kind.h"
 #include "sentinel/agreement_verdict.h"
 #include "cluster/dissent.h"
 #include "cluster/cluster_state.h"
@@ -52,10 +53,15 @@ static void add_node(const struct model *m, const struct group *g, const struct 
 	buf_addf(out, "  %*s%-*s  %-8s  %-11s", depth * 2, "", 30 - depth * 2,
 		 endpoint_format(&n->addr, addr), role_name(node_role(m, n)),
 		 node_status_name(node_status(n)));
-	buf_addf(out, "  %-8s", node_answers(n) ? n->info.version : "?");
+	if (node_answers(n) && n->info.program != PROGRAM_REDIS)
+		buf_addf(out, "  %s %s", server_name(n), server_release(n));
+	else
+		buf_addf(out, "  %-8s", node_answers(n) ? n->info.version : "?");
 	if (g != NULL && !node_is_master_of(m, n, g)) {
 		if (lag.bytes != FACT_UNKNOWN)
 			buf_addf(out, "  lag %s %s s", units_bytes(lag.bytes, bytes), known(lag.seconds, seconds));
+		else if (lag_records_of(m, n) != FACT_UNKNOWN)
+			buf_addf(out, "  lag %s records", known(lag_records_of(m, n), bytes));
 		else
 			buf_addstr(out, "  lag ?");
 		const struct node *up = model_node(m, n->upstream_id);
@@ -112,7 +118,7 @@ static void add_verdicts(const struct model *m, const struct deployment *d, cons
 {
 	struct readiness r;
 	struct agreement a;
-	if (d->kind == KIND_REPLICATION) {
+	if (d->kind == KIND_REPLICATION && deployment_failover_owner(m, d) == NULL) {
 		output_text_slow(m, g, now_ms, out);
 		return;
 	}

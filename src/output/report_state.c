@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "base/units.h"
 #include "probe/probe.h"
 #include "health/health.h"
@@ -142,9 +143,12 @@ static void replica_row(struct report *r, const struct node *n)
 	report_text(r, endpoint_format(&n->addr, text));
 	buf_addstr(r->out, " | ");
 	report_text(r, up != NULL ? endpoint_format(&up->addr, text) : "?");
+	units_bytes(lag.bytes, bytes);
+	if (lag_records_of(r->m, n) != FACT_UNKNOWN)
+		text_format(bytes, sizeof(bytes), "%s records", units_count(lag_records_of(r->m, n), room));
 	buf_addf(r->out, " | %s | %s | %s | ",
 		 lag.syncing ? "full resync" : !lag.link_known ? "?" : lag.link_up ? "up" : "down",
-		 units_bytes(lag.bytes, bytes), report_number(lag.seconds, seconds));
+		 bytes, report_number(lag.seconds, seconds));
 	if (lag.off_backlog)
 		buf_addf(r->out, "none: full resync %s |\n", lag.link_up ? "if the link drops" : "when it reconnects");
 	else if (lag.backlog_off_ms != FACT_UNKNOWN)

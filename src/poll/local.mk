@@ -12,6 +12,7 @@ libnet_a_SOURCES += \
 	src/poll/watch_certificate.c \
 	src/poll/watch_clients.c \
 	src/poll/watch_cluster_nodes.c \
+	src/poll/watch_compared.c \
 	src/poll/watch_config.c \
 	src/poll/watch_connect_probe.c \
 	src/poll/watch_culprits.c \

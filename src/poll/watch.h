@@ -24,6 +24,7 @@ struct net_profile {
 	const struct tls_context *tls_data, *tls_sentinel; /* NULL: plain */
 	const struct address_map *map;                     /* NULL: none */
 	struct socks_proxy proxy;
+	bool compares_acls;
 };
 
 #define WATCH_BRIEF_FROM_NODES 101

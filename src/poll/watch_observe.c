@@ -188,6 +188,8 @@ static void ask_further(struct entry *e, const struct observation *obs)
 		watch_note_users(e, is_barred(obs));
 	if (q == ASK_CONFIG)
 		watch_note_config(e, is_barred(obs));
+	if (q == ASK_INFO || q == ASK_CONFIG)
+		watch_ask_compared(e);
 	if (q == ASK_INFO || q == ASK_CLUSTER_NODES)
 		watch_count_open_slot(e);
 	if (q == ASK_SLOT_KEYS)
@@ -245,6 +247,8 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 			reply = watch_pick_dump(e, reply, &dump);
 		if (q == ASK_FUNCTION)
 			reply = watch_pick_function(reply, &picked);
+		if (q == ASK_ACL_RULES)
+			reply = watch_strip_acl_rules(e, reply, &picked);
 		obs.raw = reply;
 		parse_reply(w->parser, obs.again ? watch_own_line(reply, &picked) : reply, &obs);
 	}
@@ -330,6 +334,8 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 		return;
 	e->asked = 0;
 	e->users_ms = 0;
+	e->compared_round = 0;
+	e->acl_list_refused = false;
 	e->done = 0;
 	e->nodes_applied_ms = 0; /* another process may answer now */
 	e->have_cluster_info = false;

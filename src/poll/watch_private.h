@@ -62,6 +62,8 @@ struct entry { /* a node that is watched */
 	struct link *knock;      /* a second link that watch_connect_probe.c makes for a moment; owned */
 	int64_t knock_ms;        /* the next one is not made before this time */
 	int64_t users_ms;        /* watch_users.c asked last; after a refusal a later time; 0: never */
+	int64_t compared_round;  /* watch_compared.c; 0: none yet on this connection */
+	bool acl_list_refused;
 	int64_t culprits_ms, acl_log_ms, rivals_ms; /* watch_culprits.c asks not before these */
 	int64_t connections;     /* total_connections_received when commandstats were asked for last */
 	bool listened;           /* to the hellos itself, when it last counted who does */
@@ -147,6 +149,7 @@ struct watch {
 	uint32_t settings_of;    /* a deployment whose settings are compared; 0: all */
 	int64_t settings_until_ms;
 	struct buf picked;       /* the few lines of a long answer that are read */
+	struct password_numbers *password_numbers; /* owned; NULL until the first ACL LIST */
 };
 
 /* watch.c: entries */
@@ -223,6 +226,12 @@ void watch_knock(struct entry *e); /* after each INFO */
 
 /* --- watch_password.c --- */
 void watch_look_for_password(struct entry *e); /* after each INFO */
+
+/* --- watch_compared.c --- */
+void watch_ask_compared(struct entry *e);
+bool watch_compared_is_pending(const struct entry *e);
+/* Returns ACL LIST without password hashes, in *out; or the reply itself if it is an error. */
+const struct reply *watch_strip_acl_rules(struct entry *e, const struct reply *reply, struct reply *out);
 
 /* --- watch_users.c --- */
 void watch_ask_users(struct entry *e);

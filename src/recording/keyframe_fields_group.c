@@ -296,6 +296,16 @@ static const struct state_field fields_slot_heat[] = {
 };
 RECORD_OF(slot_heat, slot_heat, NULL);
 
+static const struct state_field fields_bus_wait[] = {
+	NODE(bus_wait, node_id),
+	RECORD(bus_wait, peer, endpoint),
+	INT(bus_wait, bus_port, 0, UINT16_MAX),
+	BOOL(bus_wait, is_handshake),
+	TIME(bus_wait, first_ms),
+	TIME(bus_wait, last_ms),
+};
+RECORD_OF(bus_wait, bus_wait, NULL);
+
 static const struct state_field fields_cluster[] = {
 	NODES(cluster, owners, owner_count, owner_cap),
 	BYTES("owner", "owner", slot_owners),
@@ -317,6 +327,7 @@ static const struct state_field fields_cluster[] = {
 	NODE(cluster, dead_id_master),
 	TEXT(cluster, lost_owner),
 	INT(cluster, lost_owner_slots, 0, SLOT_COUNT),
+	RECORD(cluster, bus_wait, bus_wait),
 };
 RECORD_OF(cluster, cluster, check_cluster);
 

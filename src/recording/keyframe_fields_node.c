@@ -20,12 +20,19 @@ static const struct state_field fields_info_replica[] = {
 	TEXT(info_replica, state),
 	FACT(info_replica, offset),
 	FACT(info_replica, lag_s),
+	FACT(info_replica, lag_records),
 };
 RECORD_OF(info_replica, info_replica, NULL);
 
 static const struct state_field fields_info[] = {
 	TEXT(info_facts, version),
 	BOOL(info_facts, valkey),
+	BOOL(info_facts, lists_modules),
+	BOOL(info_facts, is_active_replica),
+	INT(info_facts, program, 0, PROGRAM_COUNT - 1),
+	INT(info_facts, provider, 0, PROVIDER_COUNT - 1),
+	TEXT(info_facts, program_version),
+	TEXT(info_facts, modules),
 	ENUM(info_facts, mode, server_mode),
 	ENUM(info_facts, role, role),
 	RECORD(info_facts, master, endpoint),
@@ -357,6 +364,9 @@ static const struct state_field fields_capture[] = {
 };
 RECORD_OF(capture, capture, NULL);
 
+static const struct state_field fields_compared[] = { STRING(compared, settings), STRING(compared, acl_rules) };
+RECORD_OF(compared, compared, NULL);
+
 static const struct state_field fields_setting[] = { TEXT(setting, name), TEXT(setting, value) };
 RECORD_OF(setting, setting, NULL);
 
@@ -458,6 +468,7 @@ static const struct state_field fields_node[] = {
 	OPTIONAL(node, load, load),
 	OPTIONAL(node, load_past, load_past),
 	OPTIONAL(node, settings, node_settings),
+	RECORD(node, compared, compared),
 	OPTIONAL(node, series, series),
 };
 RECORD_OF(node, node, NULL);

@@ -8,6 +8,7 @@
 #include "base/buf.h"
 #include "base/mem.h"
 #include "base/number.h"
+#include "drift/compared.h"
 #include "maintenance/node_settings.h"
 #include "model/server_config.h"
 
@@ -37,6 +38,8 @@ static const struct {
 	[ASK_SETTINGS] = { { "CONFIG", "GET" }, true },
 	[ASK_UNWRITTEN] = { { "INFO", "commandstats" }, false },
 	[ASK_USERS] = { { "ACL", "USERS" }, false },
+	[ASK_COMPARED_SETTINGS] = { { "CONFIG", "GET" }, true },
+	[ASK_ACL_RULES] = { { "ACL", "LIST" }, false },
 	[ASK_PING] = { { "PING" }, false },
 	[ASK_KNOCK] = { { "QUIT" }, false },
 	[ASK_CLIENTS] = { { "CLIENT", "LIST" }, false },
@@ -93,13 +96,13 @@ static void append_split(struct buf *out, enum question q, const char *words)
 	free(copy);
 }
 
-static void append_settings(struct buf *out)
+static void append_settings(struct buf *out, const char *(*name)(size_t))
 {
 	const char *argv[2 + SETTINGS_MAX] = { "CONFIG", "GET" };
 	int argc = 2;
 
-	for (size_t i = 0; settings_name(i); i++)
-		argv[argc++] = settings_name(i);
+	for (size_t i = 0; name(i); i++)
+		argv[argc++] = name(i);
 	command_append_argv(out, argc, argv);
 }
 
@@ -115,8 +118,8 @@ void command_append(struct buf *out, enum question q, const char *arg)
 		append_split(out, q, arg ? arg : "");
 		return;
 	}
-	if (q == ASK_SETTINGS && !(arg && arg[0])) {
-		append_settings(out);
+	if ((q == ASK_SETTINGS || q == ASK_COMPARED_SETTINGS) && !(arg && arg[0])) {
+		append_settings(out, q == ASK_SETTINGS ? settings_name : compared_setting_name);
 		return;
 	}
 	if (q == ASK_MIGRATIONS && arg && arg[0]) {

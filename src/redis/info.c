@@ -17,7 +17,7 @@
 enum special {
 	SPECIAL_VERSION, SPECIAL_VALKEY_VERSION, SPECIAL_MODE, SPECIAL_CLUSTER_ENABLED, SPECIAL_ROLE,
 	SPECIAL_MASTER_HOST, SPECIAL_MASTER_PORT, SPECIAL_MASTER_LINK, SPECIAL_SHUTDOWN,
-	SPECIAL_CONFIG_FILE,
+	SPECIAL_CONFIG_FILE, SPECIAL_MODULE, SPECIAL_DRAGONFLY, SPECIAL_KVROCKS, SPECIAL_ENTERPRISE, SPECIAL_UPSTASH,
 	SPECIAL_ERRORS, /* and more: where the count goes */
 };
 
@@ -33,6 +33,11 @@ static const struct field fields[] = {
 #undef X
 	{ "redis_version", FIELD_SPECIAL, SPECIAL_VERSION, 0 },
 	{ "valkey_version", FIELD_SPECIAL, SPECIAL_VALKEY_VERSION, 0 },
+	{ "dragonfly_version", FIELD_SPECIAL, SPECIAL_DRAGONFLY, 0 },
+	{ "kvrocks_version", FIELD_SPECIAL, SPECIAL_KVROCKS, 0 },
+	{ "rlec_version", FIELD_SPECIAL, SPECIAL_ENTERPRISE, 0 },
+	{ "upstash_version", FIELD_SPECIAL, SPECIAL_UPSTASH, 0 },
+	{ "module", FIELD_SPECIAL, SPECIAL_MODULE, 0 },
 	{ "redis_mode", FIELD_SPECIAL, SPECIAL_MODE, 0 },
 	{ "server_mode", FIELD_SPECIAL, SPECIAL_MODE, 0 },
 	{ "cluster_enabled", FIELD_SPECIAL, SPECIAL_CLUSTER_ENABLED, 0 },
@@ -113,6 +118,17 @@ static enum role parse_role(const char *value, size_t len)
 	return value_is(value, len, "sentinel") ? ROLE_SENTINEL : ROLE_UNKNOWN;
 }
 
+/* Dragonfly writes "df-v1.27.1". */
+static void parse_program(struct info_facts *out, enum program program, const char *value, size_t len)
+{
+	size_t prefix = len > 4 && memcmp(value, "df-v", 4) == 0 ? 4 : 0;
+
+	out->program = program;
+	text_clean(out->program_version, sizeof(out->program_version), value + prefix, len - prefix);
+}
+
+static void module_line(struct info_facts *out, const char *s, size_t len);
+
 static void parse_special(struct info_parse *p, unsigned special, const char *value, size_t len)
 {
 	switch ((enum special)special) {
@@ -127,7 +143,8 @@ static void parse_special(struct info_parse *p, unsigned special, const char *va
 		p->cluster_enabled = value_is(value, len, "1");
 		break;
 	case SPECIAL_ROLE:
-		p->out->role = parse_role(value, len);
+		p->out->is_active_replica = value_is(value, len, "active-replica");
+		p->out->role = p->out->is_active_replica ? ROLE_MASTER : parse_role(value, len);
 		break;
 	case SPECIAL_MASTER_HOST:
 		p->master_host = value;
@@ -146,6 +163,17 @@ static void parse_special(struct info_parse *p, unsigned special, const char *va
 		break;
 	case SPECIAL_CONFIG_FILE:
 		p->out->has_config_file = len > 0;
+		break;
+	case SPECIAL_MODULE:
+		module_line(p->out, value, len);
+		break;
+	case SPECIAL_DRAGONFLY:
+	case SPECIAL_KVROCKS:
+		parse_program(p->out, special == SPECIAL_KVROCKS ? PROGRAM_KVROCKS : PROGRAM_DRAGONFLY, value, len);
+		break;
+	case SPECIAL_ENTERPRISE:
+	case SPECIAL_UPSTASH:
+		p->out->provider = special == SPECIAL_UPSTASH ? PROVIDER_UPSTASH : PROVIDER_REDIS_ENTERPRISE;
 		break;
 	case SPECIAL_ERRORS:
 		break;
@@ -173,11 +201,34 @@ static bool next_pair(const char **s, const char *end, const char **key, size_t 
 	return false;
 }
 
+/* "name=search,ver=20810,..." A list that does not fit is unknown: a part of it would show modules as missing. */
+static void module_line(struct info_facts *out, const char *s, size_t len)
+{
+	const char *end = s + len, *key, *value;
+	size_t key_len, value_len, used = strlen(out->modules);
+	char name[48] = "", entry[80];
+	int64_t version = 0;
+
+	for (int i = 0; i < 2 && next_pair(&s, end, &key, &key_len, &value, &value_len); i++) {
+		if (value_is(key, key_len, "name"))
+			text_clean(name, sizeof(name), value, value_len);
+		else if (value_is(key, key_len, "ver"))
+			number_parse(value, value_len, 0, INT32_MAX, &version);
+	}
+	for (char *at = name; (at = strpbrk(at, " ="));)
+		*at = '_';
+	len = (size_t)snprintf(entry, sizeof(entry), "%s=%d ", name, (int)version);
+	if (name[0] && used + len < sizeof(out->modules))
+		memcpy(out->modules + used, entry, len + 1);
+	else
+		out->lists_modules = false;
+}
+
 #define READER_PORT 65536
 
 static void replica_line(struct info_facts *out, const char *s, size_t len)
 {
-	struct info_replica r = { .offset = FACT_UNKNOWN, .lag_s = FACT_UNKNOWN };
+	struct info_replica r = { .offset = FACT_UNKNOWN, .lag_s = FACT_UNKNOWN, .lag_records = FACT_UNKNOWN };
 	const char *end = s + len, *key, *value, *ip = NULL;
 	size_t key_len, value_len, ip_len = 0;
 	int64_t port = 0;
@@ -300,6 +351,10 @@ static void section_line(struct info_parse *p, const char *line, size_t len)
 	/* An error that never happened has no line. */
 	if (value_is(line, len, "# Errorstats"))
 		errors_set(p->out, 0);
+	if (value_is(line, len, "# Modules"))
+		p->out->lists_modules = true;
+	if (value_is(line, len, "# KeyDB"))
+		p->out->program = PROGRAM_KEYDB;
 }
 
 static void take_value(struct info_parse *p, const struct field *f, const char *value, size_t len)
@@ -411,10 +466,32 @@ static const char *take_expected(struct info_parse *p, const char *text, const c
 	return text;
 }
 
+/* Offsets and lag count records (server_family.cc of Dragonfly, server.cc of Kvrocks), so they must not be read as
+ * bytes or seconds. Kvrocks lists only connected replicas, without a state. */
+static void convert_records(struct info_facts *out)
+{
+	out->master_repl_offset = out->slave_repl_offset = FACT_UNKNOWN;
+	for (size_t i = 0; i < out->replica_count; i++) {
+		struct info_replica *r = &out->replicas[i];
+
+		if (!r->state[0] || strcmp(r->state, "stable_sync") == 0)
+			snprintf(r->state, sizeof(r->state), "online");
+		if (strcmp(r->state, "online") == 0)
+			r->lag_records = r->lag_s;
+		r->offset = r->lag_s = FACT_UNKNOWN;
+	}
+}
+
 static void info_finish(struct info_parse *p)
 {
 	struct info_facts *out = p->out;
 
+	if (program_counts_records(out->program))
+		convert_records(out);
+	if (strcmp(out->os, "Amazon ElastiCache") == 0)
+		out->provider = PROVIDER_ELASTICACHE;
+	else if (strcmp(out->os, "Amazon MemoryDB") == 0)
+		out->provider = PROVIDER_MEMORYDB;
 	if (out->mode == MODE_UNKNOWN && p->cluster_enabled)
 		out->mode = MODE_CLUSTER;
 	/* A Sentinel's INFO has no replication section. */

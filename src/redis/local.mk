@@ -1,6 +1,7 @@
 # Parsers for the replies of Redis, Valkey and Sentinel, and credentials.
 
 libredis_a_SOURCES += \
+	src/redis/acl_rules.c src/redis/acl_rules.h \
 	src/redis/applications.c src/redis/applications.h \
 	src/redis/bus_secret.c src/redis/bus_secret.h \
 	src/redis/certificate.c src/redis/certificate.h \

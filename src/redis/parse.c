@@ -10,6 +10,7 @@
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "redis/acl_rules.h"
 #include "redis/applications.h"
 #include "redis/certificate.h"
 #include "redis/cluster.h"
@@ -44,6 +45,7 @@ struct parser {
 	struct culprits_facts culprits;
 	struct applications_facts *applications; /* owned; NULL until the first list */
 	struct node_settings *settings;          /* owned; NULL until the first answer */
+	char *acl_rules;                         /* the same; ACL_RULES_BYTES */
 	struct migrations_facts migrations;
 	struct slot_stats_facts slot_stats;
 	struct certificate_facts certificate;
@@ -68,6 +70,7 @@ void parser_free(struct parser *p)
 	free(p->list.items);
 	free(p->applications);
 	free(p->settings);
+	free(p->acl_rules);
 	free(p);
 }
 
@@ -325,6 +328,17 @@ static void parse_settings(struct parser *p, const struct reply *r, struct obser
 	}
 }
 
+/* Reads what acl_rules_strip left of the answer, which may be nothing. */
+static void parse_acl_rules(struct parser *p, const struct reply *r, struct observation *obs)
+{
+	if (!expect_text(p, r, obs, "ACL rules"))
+		return;
+	if (!p->acl_rules)
+		p->acl_rules = mem_alloc(ACL_RULES_BYTES);
+	text_clean(p->acl_rules, ACL_RULES_BYTES, r->str, r->len);
+	obs->u.acl_rules = p->acl_rules;
+}
+
 /* ["message", channel, payload] */
 static void parse_hello(struct parser *p, const struct reply *r, struct observation *obs)
 {
@@ -471,6 +485,8 @@ static parse_function *const parsers[ASK_COUNT] = {
 	[ASK_SETTINGS] = parse_settings,
 	[ASK_UNWRITTEN] = parse_settings,
 	[ASK_USERS] = parse_settings,
+	[ASK_COMPARED_SETTINGS] = parse_settings,
+	[ASK_ACL_RULES] = parse_acl_rules,
 	[ASK_PING] = parse_pong,
 	[ASK_KNOCK] = parse_pong,
 	[ASK_CLIENTS] = parse_clients,

@@ -122,7 +122,7 @@ bool replication_fault_of(const struct model *m, const struct node *n, int64_t n
 	bool up_answers = up != NULL && node_answers(up);
 	char age[UNITS_BYTES];
 	*out = (struct replication_fault){.advice = ""};
-	if (n->info_at_ms == 0 || f->role != ROLE_REPLICA)
+	if (n->info_at_ms == 0 || (f->role != ROLE_REPLICA && !f->is_active_replica))
 		return false;
 	if (full_resync_incompatible_master(m, n) != NULL) {
 		full_resync_format_incompatible(n, up, out->text);

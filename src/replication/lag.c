@@ -162,7 +162,8 @@ static void read_acknowledged(const struct model *m, const struct node *replica,
 		out->link_known = out->link_up = true;
 	}
 	sync_of(m, replica, out);
-	const struct node *upstream = model_node(m, replica->upstream_id);
+	const struct node *upstream =
+	    model_node(m, replica->info.is_active_replica ? replica->listed_by : replica->upstream_id);
 	/* What another master listed, before this one was followed, is of then. */
 	out->current = upstream != NULL && node_answers(upstream) &&
 		       (out->bytes == FACT_UNKNOWN || upstream->info_at_ms == replica->lag_at_ms);
@@ -292,4 +293,15 @@ int64_t lag_bytes_of(const struct model *m, const struct node *replica)
 	drop_outdated(replica, &lag);
 	compare_with_peers(m, replica, &lag);
 	return lag.bytes;
+}
+
+int64_t lag_records_of(const struct model *m, const struct node *replica)
+{
+	const struct node *master = model_node(m, replica->upstream_id);
+	if (master == NULL || !program_counts_records(master->info.program) || !node_answers(master))
+		return FACT_UNKNOWN;
+	for (size_t i = 0; i < master->info.replica_count; i++)
+		if (node_is_at(m, replica, &master->info.replicas[i].addr))
+			return master->info.replicas[i].lag_records;
+	return FACT_UNKNOWN;
 }

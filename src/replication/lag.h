@@ -45,5 +45,7 @@ void lag_measured(const struct model *m, const struct node *replica, int64_t now
 void lag_shown(const struct model *m, const struct node *replica, int64_t now_ms, struct lag *out);
 /* Only the bytes of lag_shown; cheaper. */
 int64_t lag_bytes_of(const struct model *m, const struct node *replica);
+/* The lag that a Dragonfly or Kvrocks master reports now, in records; FACT_UNKNOWN for other servers. */
+int64_t lag_records_of(const struct model *m, const struct node *replica);
 
 #endif

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "model/server_kind.h"
 
 /* rdb.h:RDB_VERSION of each release, the newest first. */
 static const struct {
@@ -81,7 +82,7 @@ bool rdb_can_load(const struct node *replica, const struct node *master)
 
 const char *server_version_text(const struct node *n, char out[SERVER_TEXT_BYTES])
 {
-	text_format(out, SERVER_TEXT_BYTES, "%s %s", n->info.valkey ? "Valkey" : "Redis",
-		    n->info.version[0] != '\0' ? n->info.version : "?");
+	text_format(out, SERVER_TEXT_BYTES, "%s %s", server_name(n),
+		    server_release(n)[0] ? server_release(n) : "?");
 	return out;
 }

@@ -107,7 +107,7 @@ bool stray_master_of(const struct model *m, const struct group *g, struct stray_
 {
 	const struct node *master = model_node(m, g->master_id), *successor;
 	const struct deployment *d = model_deployment(m, g->deployment_id);
-	if (master == NULL || !node_says_master(master) ||
+	if (master == NULL || !node_says_master(master) || master->info.is_active_replica ||
 	    (g->view_count == 0 && (d == NULL || d->kind != KIND_REPLICATION)))
 		return false;
 	for (size_t i = 0; i <= g->member_count; i++) {

@@ -270,6 +270,8 @@ static void tell(struct headline_ctx *t, bool with_news)
 	*h = (struct headline){.health = t->verdict->health, .since_ms = lead->since_ms};
 	choose(t, with_news);
 	add_second_master(t);
+	headline_add_bus_fault(t);
+	headline_limit_advice(t);
 	/* A warning alone leaves the reader to guess. */
 	if (h->health == HEALTH_WARNING && h->topic == HEADLINE_PROBLEM && !h->outage[0] &&
 	    !problem_row(lead->kind)->hurts && lead->kind != PROBLEM_LOADING)

@@ -7,6 +7,7 @@
 #include "failover/manual_failover.h"
 #include "health/health_checks.h"
 #include "maintenance/fault_domains.h"
+#include "model/server_kind.h"
 
 #define MANY_LEAST 10
 #define SHARE      20   /* one in so many of all members, and MANY_LEAST */
@@ -120,7 +121,8 @@ static bool a_replica_waits(const struct headline_ctx *t)
 {
 	const struct group *first;
 
-	return manual_failover_count_shards(t->m, t->d, NULL, &first) > 0;
+	return !deployment_failover_owner(t->m, t->d) &&
+	       manual_failover_count_shards(t->m, t->d, NULL, &first) > 0;
 }
 
 /* Promoting an empty replica would serve the slots again, without the keys that its master may still have on disk. */
@@ -148,7 +150,7 @@ bool headline_masters_down(struct headline_ctx *t)
 		down++;
 		lost += r->verdict == READY_NO || r->by_hand;
 	}
-	if (down < 2)
+	if (down < 2 || deployment_failover_owner(t->m, t->d))
 		return false;
 	t->about.count = down;
 	t->about.needed = lost;

@@ -39,6 +39,10 @@ struct headline_ctx {
 
 /* Formats the sentence `id` of headline_sentences.h into the headline t->h. Always returns true. */
 bool headline_format(struct headline_ctx *t, enum headline_sentence_id id);
+/* Withdraws advice that is impossible on a managed service or an untested server. */
+void headline_limit_advice(struct headline_ctx *t);
+/* Adds an unreachable cluster bus port to a problem that it explains. */
+void headline_add_bus_fault(struct headline_ctx *t);
 /*
  * Sets the headline's state text and severity. If state is NULL, the severity's name is used, such
  * as "WARNING".

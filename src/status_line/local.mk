@@ -7,4 +7,5 @@ libstatus_a_SOURCES += \
 	src/status_line/headline_news.c \
 	src/status_line/headline_outage.c \
 	src/status_line/headline_private.h \
-	src/status_line/headline_sentences.h
+	src/status_line/headline_sentences.h \
+	src/status_line/headline_server.c

@@ -9,6 +9,7 @@
 #include "fuzz_facts.h"
 #include "maintenance/node_settings.h"
 #include "model/version.h"
+#include "redis/acl_rules.h"
 #include "redis/applications.h"
 #include "redis/bus_secret.h"
 #include "redis/client_list_parse.h"
@@ -117,6 +118,20 @@ static void check_settings(const struct observation *o)
 	}
 }
 
+/* A hash may appear only where it is the name of a user. */
+static void check_acl_rules(const struct reply *r)
+{
+	static struct password_numbers numbers;
+	struct buf rules = BUF_INIT;
+
+	numbers.count = 0;
+	acl_rules_strip(&rules, r, &numbers);
+	FUZZ_ASSERT(rules.len < ACL_RULES_BYTES);
+	for (const char *at = buf_str(&rules); (at = strstr(at, " #")); at++)
+		FUZZ_ASSERT(memcmp(at - 4, "user", 4) == 0);
+	buf_free(&rules);
+}
+
 /* What is written of a version is read as the same one. */
 static void check_version(const struct reply *r)
 {
@@ -160,6 +175,7 @@ void fuzz_answer(const uint8_t *data, size_t size)
 
 		check_stripped(r);
 		check_hot_keys(r);
+		check_acl_rules(r);
 		culprits_extract_acl_log(&picked, r);
 		check_picked(&picked);
 		parse_reply(parser, r, &o);

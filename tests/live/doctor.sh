@@ -32,7 +32,7 @@ well_again() {
 free_ports 6
 M=${PORTS[0]} R=("${PORTS[@]:1:2}") S=("${PORTS[@]:3}")
 start_node "$M" "save 3600 1"
-for port in "${R[@]}"; do start_node "$port" "replicaof 127.0.0.1 $M"; done
+for port in "${R[@]}"; do start_node "$port" "save 3600 1" "replicaof 127.0.0.1 $M"; done
 for port in "${S[@]}"; do start_sentinel "$port" "$M" 2 5000; done
 sentinels_hurry "${S[@]}"
 for port in "${S[@]}"; do

@@ -40,6 +40,7 @@ UNIT_TESTS += \
 	tests/unit/doctor/test_doctor_ahead \
 	tests/unit/doctor/test_doctor_settings \
 	tests/unit/endpoint/test_endpoints \
+	tests/unit/drift/test_differences \
 	tests/unit/events/test_event \
 	tests/unit/events/test_event_format \
 	tests/unit/failover/test_election \
@@ -104,6 +105,7 @@ UNIT_TESTS += \
 	tests/unit/model/test_model_limits \
 	tests/unit/model/test_model_members \
 	tests/unit/model/test_names \
+	tests/unit/model/test_server_kind \
 	tests/unit/model/test_route \
 	tests/unit/model/test_series \
 	tests/unit/net/test_http_server \

@@ -395,7 +395,8 @@ static void real_servers_make_each_condition(void **state)
 		if (!makes("../live/doctor.sh", rule->id) &&
 		    !makes("../live/doctor_rules.sh", rule->id) &&
 		    !makes("../live/doctor_ahead.sh", rule->id) &&
-		    !makes("../live/load.sh", rule->id) &&
+		    !makes("../live/load.sh", rule->id) && !makes("../live/drift.sh", rule->id) &&
+		    !makes("../live/counters.sh", rule->id) &&
 		    !makes("../live/mistakes.sh", rule->id) &&
 		    !makes("../live/certificates.sh", rule->id) &&
 		    !makes("../live/data.sh", rule->id))

@@ -1,0 +1,121 @@
+/* Tests what redoubt claims and offers on managed services and on other servers. */
+#include "config.h"
+
+#include "action/action.h"
+#include "model/server_kind.h"
+#include "status_line/headline.h"
+#include "tests/unit/helpers/observe.h"
+
+#define MANAGED "os:Amazon ElastiCache\r\n"
+
+static struct world master_at(const char *host, const char *more)
+{
+	struct world w = world_new();
+	uint32_t id = target_host(&w, host, 21001);
+
+	link_state(&w, id, LINK_UP, NULL);
+	infof(&w, id,
+	      INFO_HEAD "role:master\r\nmaster_repl_offset:50\r\n" LISTED(0, 21002, 50) "%s",
+	      "standalone", 1, more);
+	return w;
+}
+
+static struct headline headline(const struct world *w)
+{
+	struct verdict v;
+	struct headline h;
+
+	health_deployment(w->m, only_deployment(w), w->now, &v);
+	headline_of(w->m, only_deployment(w), &v, w->now, false, &h);
+	return h;
+}
+
+static void providers(void **state)
+{
+	static const char *const cases[][3] = {
+	    {HOST, "os:Amazon MemoryDB\r\n", "MemoryDB"},
+	    {HOST, "rlec_version:7.4.2-54\r\n", "Redis Enterprise"},
+	    {"shop.redis.cache.windows.net", "", "Azure"},
+	    {"a.cache.amazonaws.com.example", "os:Linux 6.1.amzn2023\r\n", ""},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct world w = master_at(cases[i][0], cases[i][1]);
+		const char *name = deployment_provider(w.m, only_deployment(&w));
+
+		assert_string_equal(name ? name : "", cases[i][2]);
+		world_end(&w);
+	}
+}
+
+static void a_providers_replica_may_be_unreachable(void **state)
+{
+	struct world w = master_at(HOST, MANAGED);
+
+	(void)state;
+	link_state(&w, id_at(&w, 21002), LINK_FAILED, "no route to host");
+	assert_int_equal(headline(&w).health, HEALTH_OK);
+	world_end(&w);
+}
+
+static struct headline after_crash(const char *more)
+{
+	struct world w = master_at(HOST, more);
+	struct headline h;
+
+	link_up(&w, 21002);
+	link_refused(&w, 21001);
+	tick(&w, 6000);
+	info_replica_as(&w, id_at(&w, 21002), "standalone", 2, HOST, 21001, 50,
+			"master_link_status:down\r\nmaster_link_down_since_seconds:6\r\n");
+	h = headline(&w);
+	world_end(&w);
+	return h;
+}
+
+static void no_failover_is_advised(void **state)
+{
+	struct headline managed = after_crash(MANAGED);
+
+	(void)state;
+	assert_int_equal(after_crash("").key, HEADLINE_FAILOVER);
+	assert_int_equal(after_crash("# KeyDB\r\n").key, HEADLINE_NO_KEY);
+	assert_int_equal(managed.key, HEADLINE_NO_KEY);
+	assert_int_equal(managed.health, HEALTH_CRITICAL);
+	assert_string_equal(managed.todo, "check the ElastiCache console");
+}
+
+static void no_untested_action_opens(void **state)
+{
+	struct world w = master_at(HOST, "kvrocks_version:2.13.0\r\n");
+	const struct action_context on = {.deployment_id = only_deployment(&w)->id,
+					  .group_id = group_of(&w, 21001)->id,
+					  .node_id = id_at(&w, 21002)};
+
+	(void)state;
+	for (size_t i = 0; i < action_kind_count; i++) {
+		struct action *a;
+
+		if (!action_kinds[i]->changes)
+			continue;
+		assert_false(action_applies(action_kinds[i], &on, w.m, w.now));
+		a = action_open(action_kinds[i], &on, w.m, NULL, w.now);
+		action_insist(a, w.m, w.now);
+		assert_int_equal(a->sheet.state, SHEET_BLOCKED);
+		assert_has(a->sheet.outcome, "not tested on Kvrocks");
+		action_free(a);
+	}
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(providers),
+	    cmocka_unit_test(a_providers_replica_may_be_unreachable),
+	    cmocka_unit_test(no_failover_is_advised),
+	    cmocka_unit_test(no_untested_action_opens),
+	};
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
