@@ -185,8 +185,21 @@ void apply_sentinel_masters(struct model *m, const struct observation *obs, stru
  * not stand before the others for ever. */
 #define SWITCH_STANDS_MS 10000
 
+/* The epoch of a Sentinel that has left would outrank successors that started again at 0. A group keeps one view. */
+static void drop_departed_views(struct model *m, struct group *g)
+{
+	for (size_t i = g->view_count; i-- > 0 && g->view_count > 1;) {
+		if (model_node(m, g->views[i].sentinel_id) != NULL)
+			continue;
+		view_release(&g->views[i]);
+		memmove(&g->views[i], &g->views[i + 1], (--g->view_count - i) * sizeof(*g->views));
+		deployment_get(m, g->deployment_id)->regroup = true;
+	}
+}
+
 void group_expire(struct model *m, struct group *g)
 {
+	drop_departed_views(m, g);
 	for (size_t i = 0; i < g->view_count; i++) {
 		if (g->views[i].switched_ms == 0 ||
 		    m->now_ms - g->views[i].switched_ms <= SWITCH_STANDS_MS)
