@@ -55,6 +55,7 @@ include src/events/local.mk
 include src/failover/local.mk
 include src/health/local.mk
 include src/history/local.mk
+include src/inventory/local.mk
 include src/load/local.mk
 include src/lost_writes/local.mk
 include src/maintenance/local.mk

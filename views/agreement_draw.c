@@ -44,6 +44,7 @@ static void frame_words(const struct agree_view *t, const struct view_context *c
 			    agree_addr(c->model, g->master_id, addr));
 	else if (t->group_count > 1 && t->table.kind != KIND_CLUSTER)
 		snprintf(out, size, "%zu masters", t->group_count);
+	view_use_names(c, out, size);
 }
 
 void agreement_draw(struct view *v, const struct view_context *c, const struct pane *p, bool focused)

@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "failover/readiness.h"
 #include "views/agreement_private.h"
+#include "views/parts.h"
 
 #define LINES_MAX 20000 /* of servers that list without end */
 
@@ -69,12 +70,17 @@ void agree_text_add(struct agree_view *t, enum agree_about about, uint32_t group
 	int columns = t->width - indent - 2 * (glyph >= 0);
 	struct buf whole = BUF_INIT;
 	const char *text;
+	size_t len;
 	va_list ap;
 
 	va_start(ap, fmt);
 	buf_vaddf(&whole, fmt, ap);
 	va_end(ap);
-	text = buf_str(&whole);
+	len = whole.len;
+	buf_addf(&whole, "%*s", SENTENCE_BYTES, ""); /* room for names that are longer than addresses */
+	whole.data[len] = '\0';
+	view_use_names(t->context, whole.data, whole.len);
+	text = whole.data;
 	if (columns < 8)
 		columns = 8;
 	do {
@@ -143,6 +149,7 @@ void agree_fill_heading(struct agree_view *t, const struct view_context *c, stru
 		    a.split_brain ? a.text
 		    : open	       ? verdict.text[0] ? verdict.text : "ok"
 				  : r.text);
+	view_use_names(c, text, sizeof(text));
 	line->text = store(t, text, strlen(text));
 }
 
@@ -210,6 +217,7 @@ void agree_make_lines(struct agree_view *t, const struct view_context *c)
 	uint32_t open = open_group(t);
 	bool at_top = t->view.list.top == 0;
 
+	t->context = c;
 	t->count = 0;
 	buf_reset(&t->texts);
 	t->table.count = 0;

@@ -57,6 +57,7 @@ struct agree_view {
 	struct agree_line *lines;
 	size_t count, cap;
 	struct buf texts;
+	const struct view_context *context; /* valid only within agree_make_lines */
 	int width;                  /* for which the lines were made; 0: not yet */
 	uint32_t *groups;           /* worst first */
 	size_t group_count, group_cap;

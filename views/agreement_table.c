@@ -12,8 +12,10 @@
 #include "base/units.h"
 #include "cluster/agreement_cluster.h"
 #include "failover/forecast.h"
+#include "inventory/node_labels.h"
 #include "replication/agreement_set.h"
 #include "views/agreement_private.h"
+#include "views/parts.h"
 
 #define MEASURED     64 /* speakers whose words decide how wide a column is */
 #define NAME_MAX_    30
@@ -161,6 +163,7 @@ static void agree_table_cell(const struct agree_view *t, const struct view_conte
 		agreement_set_cell(c->model, g, n, (enum set_agreement_field)field, &cell);
 		cell_take(out, &cell, field == SET_AGREE_ROLE);
 	}
+	view_use_names(c, out->text, sizeof(out->text));
 }
 
 /* --- who speaks ---------------------------------------------------------------------------- */
@@ -173,7 +176,7 @@ static void speaker_add(struct agree_table *t, const struct node *n)
 	t->speakers = mem_grow(t->speakers, &t->cap, t->count + 1, sizeof(*t->speakers));
 	s = &t->speakers[t->count++];
 	*s = (struct agree_speaker){.node_id = n->id, .group_id = n->group_id, .silent = n->link.state != LINK_UP};
-	text_format(s->name, sizeof(s->name), "%s", endpoint_format(&n->addr, addr));
+	text_format(s->name, sizeof(s->name), "%s", node_display_name(n, addr));
 }
 
 static int speaker_compare(const void *a, const void *b)

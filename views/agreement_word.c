@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "base/units.h"
 #include "failover/forecast.h"
+#include "inventory/node_labels.h"
 #include "views/agreement_private.h"
 
 #define LISTED_MAX 200
@@ -174,7 +175,7 @@ void agree_word_add(struct agree_view *t, const struct view_context *c, const st
 		return;
 	up = n->link.state == LINK_UP;
 	say(t, up ? STYLE_OK : STYLE_STALE, (int)(up ? GLYPH_OK : GLYPH_DOWN), "Sentinel", "%s%s%s",
-	    endpoint_format(&n->addr, addr), up ? "  answers" : "  does not answer: ",
+	    node_display_name(n, addr), up ? "  answers" : "  does not answer: ",
 	    up ? "" : n->link.reason);
 	if (!v) {
 		say(t, STYLE_DIM, -1, "last answer", "it does not watch this master");

@@ -49,6 +49,7 @@ void notice_draw(const struct pane *p, const struct view_context *c)
 		return;
 	text_format(text, sizeof(text), "%s%s%s", plain ? "" : alert_words[c->notice_health],
 		    plain ? "" : "  ", c->notice);
+	view_use_names(c, text, sizeof(text));
 	lines = text_wrap_draw(NULL, 0, 1, p->width - 1, p->height < NOTICE_ROOM ? 1 : p->height / 2,
 			       role, text);
 	place = pane_sub(p, p->height - lines, 0, lines, p->width);

@@ -119,7 +119,12 @@ static void doctor_rebuild(struct view *v, const struct view_context *c)
 		doctor_examine(c->model, of, c->now_ms, c->muted_findings, d->found);
 	list_begin(&v->list);
 	for (size_t i = 0; i < d->found->count; i++) {
-		if (!matches(v, &d->found->items[i]))
+		struct finding *f = &d->found->items[i];
+
+		view_use_names(c, f->subject, sizeof(f->subject));
+		view_use_names(c, f->text, sizeof(f->text));
+		view_use_names(c, f->advice, sizeof(f->advice));
+		if (!matches(v, f))
 			continue;
 		d->shown[d->count++] = i;
 		list_add(&v->list, (uintptr_t)d->found->items[i].rule);
@@ -277,8 +282,10 @@ static void draw_reboot(const struct pane *p, int y, const struct view_context *
 	host_check_reboot(c->model, &h, c->now_ms, &v);
 	host_free(&h);
 	y = draw_line(p, y, "reboot?", STYLE_STRONG, v.answer);
-	if (v.stop.count > 0)
-		draw_line(p, y, "because", STYLE_TEXT, v.stop.reasons[0].text);
+	if (v.stop.count == 0)
+		return;
+	view_use_names(c, v.stop.reasons[0].text, sizeof(v.stop.reasons[0].text));
+	draw_line(p, y, "because", STYLE_TEXT, v.stop.reasons[0].text);
 }
 
 static void draw_domain(const struct pane *p, const struct view_context *c,

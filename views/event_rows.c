@@ -88,7 +88,7 @@ static void words_of(const struct drawing *d, const struct event *e, bool subjec
 
 	if (!subject_only || !event_describe_subject(d->context->model, e, words))
 		event_describe(d->context->model, e, words);
-	short_names_apply(&d->names, words);
+	short_names_apply(&d->names, words, sizeof(words));
 	if (d->names_master && e->group_id != 0 && e->subject[0] &&
 	    strcmp(e->subject, e->addr) != 0)
 		text_format(out, EVENT_DESCRIPTION_BYTES, "%s: %s", e->subject, words);
@@ -100,7 +100,7 @@ static void seen_text(const struct drawing *d, const struct event *e, bool brief
 		      size_t size)
 {
 	event_seen_by(e, d->context, brief, out, size);
-	short_names_apply(&d->names, out);
+	short_names_apply(&d->names, out, size);
 }
 
 /* --- cells --------------------------------------------------------------------------------------- */

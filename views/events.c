@@ -75,6 +75,7 @@ static bool event_passes(const struct events *ev, const struct view_context *c,
 	if (!ev->filter[0])
 		return true;
 	event_describe(c->model, e, words);
+	view_use_names(c, words, sizeof(words));
 	buf_addf(&text, "%s %s %s %s %s %s", e->name, e->subject, e->addr, e->detail, severity_name(e->severity),
 		 words);
 	for (size_t i = 0; i < e->source_count; i++)
@@ -218,6 +219,7 @@ static void draw_details(const struct pane *p, const struct event *e, const stru
 	if (!e)
 		return;
 	event_describe(c->model, e, text);
+	view_use_names(c, text, sizeof(text));
 	y = detail_line(p, y, "what", severity_style(e->severity), text);
 	text_format(text, sizeof(text), "%s  %s: %s", e->name, severity_name(e->severity),
 		    event_kind_info(e->kind)->help);

@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "base/units.h"
+#include "inventory/node_labels.h"
 #include "lost_writes/lost_writes.h"
 #include "views/failovers_private.h"
 
@@ -31,6 +32,7 @@ static struct failover_line *add(struct filling *w, enum failover_line_kind kind
 	*l = (struct failover_line){
 	    .kind = kind, .style = style, .at_ms = -1, .took_ms = -1, .from_ms = -1, .to_ms = -1, .tail_ms = -1};
 	text_format(l->label, sizeof(l->label), "%s", label);
+	node_names_apply(w->c->model, w->r->deployment_id, l->label, sizeof(l->label));
 	return l;
 }
 

@@ -124,6 +124,9 @@ static void last_failover_rebuild(struct view *v, const struct view_context *c)
 		    : f->abort_reason[0] ? HEALTH_CRITICAL
 					   : HEALTH_OK;
 	heading_fill(l, f);
+	view_use_names(c, l->title, sizeof(l->title));
+	view_use_names(c, l->outcome, sizeof(l->outcome));
+	view_use_names(c, l->led, sizeof(l->led));
 	l->lost[0] = '\0';
 	if (failover_discarded(c->model, f))
 		text_format(l->lost, sizeof(l->lost), "%s LOST", failover_discarded_words(f, words));

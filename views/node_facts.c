@@ -12,7 +12,9 @@
 #include "health/peer_report.h"
 #include "health/restart_advice.h"
 #include "model/server_kind.h"
+#include "maintenance/fault_domains.h"
 #include "views/node_private.h"
+#include "views/parts.h"
 #include "views/topology_private.h"
 
 void node_facts_done(struct node_facts *f)
@@ -174,6 +176,12 @@ static void add_identity(struct node_facts *f, const struct view_context *c, con
 	bool said = n->info_at_ms != 0;
 
 	facts_section(f, "Identity");
+	if (node_label(n, NODE_NAME))
+		facts_add(f, "address", STYLE_TEXT, "%s", endpoint_format(&n->addr, text));
+	if (node_label(n, NODE_HOST))
+		facts_add(f, "host", STYLE_TEXT, "%s", node_host(n));
+	if (zone_of(c->model, n))
+		facts_add(f, "zone", STYLE_TEXT, "%s", zone_of(c->model, n));
 	if (endpoint_is_set(&n->dial))
 		facts_add(f, "reached at", STYLE_TEXT, "%s", endpoint_format(&n->dial, text));
 	if (said && n->info.version[0])
@@ -280,7 +288,14 @@ static void fill_state(struct node_facts *f, const struct view_context *c, const
 	f->own_stale = row.stale || (n->info_at_ms != 0 && n->link.state != LINK_UP);
 	text_format(f->state, sizeof(f->state), "%s", row.state);
 	arena_clear(&texts);
-	text_format(f->headline, sizeof(f->headline), "%s", endpoint_format(&n->addr, addr));
+	text_format(f->headline, sizeof(f->headline), "%s", node_display_name(n, addr));
+	view_use_names(c, f->state, sizeof(f->state));
+}
+
+static void use_names(struct node_facts *f, const struct view_context *c)
+{
+	for (size_t i = 0; i < f->count; i++)
+		view_use_names(c, f->items[i].text, sizeof(f->items[i].text));
 }
 
 void node_facts_build(struct node_facts *f, const struct view_context *c, const struct node *n,
@@ -295,6 +310,7 @@ void node_facts_build(struct node_facts *f, const struct view_context *c, const 
 		/* An old master that is down speaks of replicas that it has no more. */
 		if (n->is_sentinel || n->info.role == f->role)
 			facts_add_own(f, c, n);
+		use_names(f, c);
 		node_facts_shorten(f);
 		return;
 	}
@@ -302,5 +318,6 @@ void node_facts_build(struct node_facts *f, const struct view_context *c, const 
 	facts_add_others(f, c, n);
 	facts_add_host(f, c, n);
 	facts_add_own(f, c, n);
+	use_names(f, c);
 	add_identity(f, c, n);
 }

@@ -9,8 +9,10 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "model/server_kind.h"
+#include "inventory/node_labels.h"
 #include "replication/lag.h"
 #include "views/nodes_private.h"
+#include "views/parts.h"
 #include "views/topology_private.h"
 
 /* --- values -------------------------------------------------------------------------------- */
@@ -337,8 +339,8 @@ void node_row_begin(struct node_row *row, struct arena *texts, const struct view
 	row->state = row->follows = "";
 	row->group_id = g ? g->id : 0;
 	row->judged = row->filled = row->is_fold = false;
-	row->address = arena_copy(row->texts, endpoint_format(&n->addr, addr));
-	row->group = arena_copy(row->texts, g ? g->name : "");
+	row->address = arena_copy(row->texts, node_display_name(n, addr));
+	row->group = view_copy_with_names(c, row->texts, g ? g->name : "");
 }
 
 /* How it is, in the words of the topology: two screens must not say different things. */
@@ -355,7 +357,7 @@ void node_row_judge(struct node_row *row, const struct view_context *c)
 	row->stale = words_of.stale;
 	row->odd_role = words_of.odd_role;
 	row->lag_in_records = words_of.lag.in_records;
-	row->state = words_of.state;
+	row->state = view_copy_with_names(c, row->texts, words_of.state);
 	memcpy(row->version, words_of.version, sizeof(row->version));
 	row->values[COLUMN_STATE] = row->health;
 }
@@ -370,7 +372,7 @@ void node_row_fill(struct node_row *row, const struct view_context *c)
 	row->filled = true;
 	node_row_judge(row, c);
 	if (n->info_at_ms != 0 && n->info.role == ROLE_REPLICA)
-		row->follows = arena_copy(row->texts, endpoint_format(&n->info.master, addr));
+		row->follows = view_copy_with_names(c, row->texts, endpoint_format(&n->info.master, addr));
 	memcpy(row->run_id, n->run_id, sizeof(row->run_id));
 	for (int i = 0; i < COLUMN_COUNT; i++)
 		if (node_columns[i].has_value && i != COLUMN_STATE)

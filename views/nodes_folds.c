@@ -9,6 +9,7 @@
 #include "base/port.h"
 #include "base/text.h"
 #include "base/units.h"
+#include "inventory/node_labels.h"
 #include "maintenance/fault_domains.h"
 #include "views/nodes_private.h"
 
@@ -57,18 +58,18 @@ static bool is_down(const struct node *n)
 static void place(struct placed *p, enum nodes_by by, const struct view_context *c,
 		  const struct node *n)
 {
-	const struct zone *zone = by == NODES_BY_ZONE ? zone_of(c->model, n) : NULL;
+	const char *zone = by == NODES_BY_ZONE ? zone_of(c->model, n) : NULL;
 	struct problem lead = node_lead(c->model, n, c->now_ms);
 
 	p->health = lead.health;
 	p->down = is_down(n) && lead.health >= HEALTH_WARNING;
 	p->since_ms = lead.since_ms;
 	if (zone)
-		text_format(p->name, sizeof(p->name), "%s", zone->name);
+		text_format(p->name, sizeof(p->name), "%s", zone);
 	else if (by == NODES_BY_ZONE)
 		neighbours(n->addr.host, p->name);
 	else if (by == NODES_BY_HOST)
-		text_format(p->name, sizeof(p->name), "%s", n->addr.host);
+		text_format(p->name, sizeof(p->name), "%s", node_host(n));
 	else
 		snprintf(p->name, sizeof(p->name), "%s", health_name(lead.health));
 }

@@ -2,6 +2,7 @@
 #ifndef VIEWS_PARTS_H
 #define VIEWS_PARTS_H
 
+#include "inventory/node_labels.h"
 #include "model/short_names.h"
 #include "views/view.h"
 
@@ -37,7 +38,11 @@ struct name_widths {
 void name_widths_begin(struct name_widths *w, const struct view_context *c);
 void name_widths_add(struct name_widths *w, const char *name, int indent);
 /* What to shorten its texts by in a pane of that width, and how wide the names are then. */
-struct short_names name_widths_for(const struct name_widths *w, int pane_width, int *widest);
+struct short_names name_widths_for(const struct name_widths *w, const struct model *m, int pane_width,
+				   int *widest);
+/* Replaces the addresses of the shown deployment's named nodes in text (node_names_apply). */
+void view_use_names(const struct view_context *c, char *text, size_t size);
+const char *view_copy_with_names(const struct view_context *c, struct arena *a, const char *text);
 
 /* An address in at most `columns` (-1: to the edge). A host loses its domain's end first; of it and of an
  * IPv6 address the end is kept, where they differ. Returns the column after it. */

@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "base/units.h"
+#include "inventory/node_labels.h"
 #include "views/replication_private.h"
 #include "views/health_order.h"
 
@@ -98,7 +99,7 @@ static void replica_add(struct replication *r, const struct view_context *c, con
 
 	row->group_id = g->id;
 	row->node_id = n->id;
-	row->name = arena_copy(row->texts, endpoint_format(&n->addr, addr));
+	row->name = arena_copy(row->texts, node_display_name(n, addr));
 	name_widths_add(&r->widths, row->name, 0);
 	r->replicas++;
 	if (r->narrow)

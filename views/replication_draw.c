@@ -135,7 +135,7 @@ static void put_cell(void *owner, size_t number, size_t column, struct table_cel
 	} else if (!words_replace_numbers(owner, row)) {
 		put_number(row, column, out);
 	}
-	short_names_apply(&((const struct repl_drawing *)owner)->names, out->text);
+	short_names_apply(&((const struct repl_drawing *)owner)->names, out->text, sizeof(out->text));
 }
 
 /* --- lines that are no cells --------------------------------------------------------------- */
@@ -154,7 +154,7 @@ static void draw_heading(const struct repl_drawing *d, const struct repl_row *ro
 		bool fits;
 
 		text_format(text, sizeof(text), "%s", row->facts[i]);
-		short_names_apply(&d->names, text);
+		short_names_apply(&d->names, text, sizeof(text));
 		fits = x + 2 + text_width(text) <= end;
 		if (!fits && i > 0)
 			break;
@@ -227,7 +227,7 @@ void replication_lay_out(struct repl_drawing *d, struct list *l, int height, int
 {
 	int name;
 
-	d->names = name_widths_for(&d->r->widths, width, &name);
+	d->names = name_widths_for(&d->r->widths, d->context->model, width, &name);
 	memcpy(d->columns, all_columns, sizeof(d->columns));
 	d->columns[REPL_NAME].least = name + 2 < width / 2 ? name : width / 2 - 2;
 	d->columns[REPL_HISTORY].most = width / 8;

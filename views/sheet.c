@@ -259,8 +259,8 @@ static void backdrop_draw(const struct pane *p, int top)
 		pane_restyle(p, y, 0, p->width, STYLE_DIM);
 }
 
-int sheet_draw(const struct pane *p, const struct view_context *c, const struct sheet *sheet,
-	       const struct prompt *typed)
+static int dialog_draw(const struct pane *p, const struct view_context *c, const struct sheet *sheet,
+		       const struct prompt *typed)
 {
 	struct pane dialog = dialog_area(p), in = dialog, body;
 	bool is_framed = view_is_framed(dialog.height, dialog.width);
@@ -286,4 +286,22 @@ int sheet_draw(const struct pane *p, const struct view_context *c, const struct 
 	tail_draw(&in, l.body_rows + l.choice_rows, l.tail_rows, sheet, typed);
 	sheet_sections_draw(&in, l.body_rows + l.choice_rows + l.tail_rows, sheet, l.extra);
 	return l.hidden;
+}
+
+/* Commands and the text to type keep their addresses. */
+int sheet_draw(const struct pane *p, const struct view_context *c, const struct sheet *sheet,
+	       const struct prompt *typed)
+{
+	struct sheet s = *sheet;
+
+	view_use_names(c, s.title, sizeof(s.title));
+	view_use_names(c, s.outcome, sizeof(s.outcome));
+	view_use_names(c, s.summary.from, sizeof(s.summary.from));
+	view_use_names(c, s.summary.to, sizeof(s.summary.to));
+	for (size_t i = 0; i < SUMMARY_ROWS; i++)
+		view_use_names(c, s.summary.rows[i].text, sizeof(s.summary.rows[i].text));
+	for (size_t i = 0; i < s.line_count; i++)
+		if (s.lines[i].kind == SHEET_FACT || s.lines[i].kind == SHEET_DETAIL)
+			view_use_names(c, s.lines[i].text, sizeof(s.lines[i].text));
+	return dialog_draw(p, c, &s, typed);
 }

@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "cluster/migrations.h"
 #include "cluster/open_slots.h"
+#include "inventory/node_labels.h"
 #include "views/slots_private.h"
 
 #define ID_UNCOVERED  ((uint64_t)1 << 40)
@@ -138,7 +139,7 @@ static void owner_begin(struct owner *o, const struct view_context *c, const str
 	o->state = slot_state(c->model, d, owned->ranges[0].first);
 	o->slots = owned->slots;
 	o->first_slot = owned->ranges[0].first;
-	o->addr = arena_copy(o->texts, n ? endpoint_format(&n->addr, addr) : "?");
+	o->addr = arena_copy(o->texts, n ? node_display_name(n, addr) : "?");
 	owner_measure(o, n);
 	if (!n)
 		return;
@@ -237,7 +238,7 @@ static struct party party_of(const struct slots *s, const struct node *n, const 
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	if (n)
-		text_format(p.addr, sizeof(p.addr), "%s", endpoint_format(&n->addr, addr));
+		text_format(p.addr, sizeof(p.addr), "%s", node_display_name(n, addr));
 	else
 		text_format(p.addr, sizeof(p.addr), "unknown node %.8s", id);
 	for (size_t r = 0; n && r < s->owner_count; r++)

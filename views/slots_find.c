@@ -8,6 +8,7 @@
 
 #include "base/number.h"
 #include "base/text.h"
+#include "inventory/node_labels.h"
 #include "views/slots_private.h"
 
 #define HINT_MOST 30 /* bytes of a text that is told twice */
@@ -82,7 +83,7 @@ static void find_place(struct slots *s, const struct view_context *c, const char
 			continue;
 		if (s->found_count == 0 && o->node_id != n->id)
 			text_format(s->found_replica, sizeof(s->found_replica), "%s",
-				    endpoint_format(&n->addr, addr));
+				    node_display_name(n, addr));
 		found_add(s, o);
 	}
 }

@@ -54,7 +54,7 @@ void slots_trouble_draw(const struct short_names *names, const struct legend_row
 	int x;
 
 	text_format(text, sizeof(text), "%s", row->text);
-	short_names_apply(names, text);
+	short_names_apply(names, text, sizeof(text));
 	if (row->kind == LEGEND_UNCOVERED) {
 		x = slots_mark_draw(p, 0, 0, MARK_UNCOVERED) + 1;
 		sentence_draw(p, 0, x, -1, STYLE_CRITICAL, text);
@@ -136,7 +136,7 @@ static void put_cell(void *owner, size_t row, size_t column, struct table_cell *
 	if (column == COL_NAME) {
 		out->role = STYLE_STRONG;
 		text_format(out->text, sizeof(out->text), "%s", o->addr);
-		short_names_apply(&d->names, out->text);
+		short_names_apply(&d->names, out->text, sizeof(out->text));
 	} else if (column == COL_SLOTS) {
 		snprintf(out->text, sizeof(out->text), "%zu%s", o->slots,
 			 d->table.titled ? "" : " slots");
@@ -193,7 +193,7 @@ void slots_table_draw(struct slots *s, const struct view_context *c, const struc
 	    (p->height >= TITLED_FROM || (size_t)p->height > l->count) && p->width >= NAMED_FROM;
 	int name;
 
-	d.names = name_widths_for(&s->widths, p->width, &name);
+	d.names = name_widths_for(&s->widths, c->model, p->width, &name);
 	memcpy(d.columns, all_columns, sizeof(d.columns));
 	d.columns[COL_NAME].least = name < p->width / 2 ? name : p->width / 2;
 	if (!titled)

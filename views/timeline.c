@@ -221,7 +221,7 @@ static void draw_event(const struct pane *row, int x, int columns, const struct 
 	d = model_deployment(c->model, e->deployment_id);
 	if (d) {
 		short_names_of(c->model, d, &names);
-		short_names_apply(&names, text);
+		short_names_apply(&names, text, sizeof(text));
 	}
 	columns -= 2 + (int)strlen(age) + (int)strlen("   ago");
 	end = sentence_draw(row, 0, x + 2, columns, STYLE_TEXT, text);

@@ -64,12 +64,12 @@ struct layout {
 	bool titled;
 };
 
-static struct layout layout_for(const struct topology *t, int width)
+static struct layout layout_for(const struct topology *t, const struct model *m, int width)
 {
 	struct layout l = {0};
 	int room;
 
-	l.names = name_widths_for(&t->widths, t->widths.whole + BESIDE_NAME > width ? 0 : width, &l.name);
+	l.names = name_widths_for(&t->widths, m, t->widths.whole + BESIDE_NAME > width ? 0 : width, &l.name);
 	if (l.name > width / 2)
 		l.name = width / 2;
 	l.role = l.name + 2;
@@ -247,7 +247,7 @@ static void draw_heading(const struct pane *p, int y, const struct model *m, con
 	int x = 0, room, form = 0, least = ready_forms(m, row, ready), shortest;
 
 	for (size_t i = 0; i < READY_FORMS; i++)
-		short_names_apply(&l->names, ready[i]);
+		short_names_apply(&l->names, ready[i], sizeof(ready[i]));
 	shortest = text_width(ready[READY_FORMS - 1]);
 	if (row->owner != NONE) {
 		char letter[2] = {owner_letter(row->rank), '\0'};
@@ -410,7 +410,7 @@ void topology_draw(struct view *v, const struct view_context *c, const struct pa
 {
 	struct topology *t = (struct topology *)(void *)v;
 	struct pane in = view_frame(v, p, "", focused), rows = in, details;
-	struct layout l = layout_for(t, in.width);
+	struct layout l = layout_for(t, c->model, in.width);
 	struct pane room;
 	size_t first;
 
@@ -458,7 +458,7 @@ void topology_draw(struct view *v, const struct view_context *c, const struct pa
 int topology_wanted_height(const struct view *v, const struct view_context *c, int width)
 {
 	const struct topology *t = (const struct topology *)(const void *)v;
-	struct layout l = layout_for(t, width - 2);
+	struct layout l = layout_for(t, c->model, width - 2);
 
 	(void)c;
 	return (int)(t->count < 1000 ? t->count : 1000) + (int)t->reasons + 2 + l.titled;

@@ -6,6 +6,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "inventory/node_labels.h"
 #include "views/topology_private.h"
 #include "views/health_order.h"
 
@@ -37,7 +38,7 @@ void topology_row_add_node(struct topology *t, const struct node *n, uint32_t gr
 	row->depth = (uint8_t)depth;
 	row->last = last;
 	row->lines = lines;
-	row->name = arena_copy(row->texts, endpoint_format(&n->addr, addr));
+	row->name = arena_copy(row->texts, node_display_name(n, addr));
 	name_widths_add(&t->widths, row->name, (int)depth * 2 + 2);
 }
 

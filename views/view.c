@@ -299,10 +299,11 @@ int addr_draw(const struct pane *p, int y, int x, int columns, enum style_role r
 
 const char *short_names_copy(const struct short_names *names, struct arena *a, const char *text)
 {
-	char *copy = arena_copy(a, text);
+	char copy[2 * SENTENCE_BYTES];
 
-	short_names_apply(names, copy);
-	return copy;
+	text_format(copy, sizeof(copy), "%s", text);
+	short_names_apply(names, copy, sizeof(copy));
+	return arena_copy(a, copy);
 }
 
 void name_widths_begin(struct name_widths *w, const struct view_context *c)
@@ -312,6 +313,7 @@ void name_widths_begin(struct name_widths *w, const struct view_context *c)
 	*w = (struct name_widths){0};
 	if (d)
 		short_names_of(c->model, d, &w->names);
+	w->names.model = NULL; /* a view can outlive the model */
 }
 
 void name_widths_add(struct name_widths *w, const char *name, int indent)
@@ -320,18 +322,33 @@ void name_widths_add(struct name_widths *w, const char *name, int indent)
 	int whole = indent + text_width(name), less;
 
 	text_format(brief, sizeof(brief), "%s", name);
-	short_names_apply(&w->names, brief);
+	short_names_apply(&w->names, brief, sizeof(brief));
 	less = indent + text_width(brief);
 	w->whole = whole > w->whole ? whole : w->whole;
 	w->brief = less > w->brief ? less : w->brief;
 }
 
-struct short_names name_widths_for(const struct name_widths *w, int pane_width, int *widest)
+struct short_names name_widths_for(const struct name_widths *w, const struct model *m, int pane_width,
+				   int *widest)
 {
 	bool brief = pane_width < WHOLE_NAMES_FROM;
+	struct short_names names = brief ? w->names : (struct short_names){.deployment_id = w->names.deployment_id};
 
 	*widest = brief ? w->brief : w->whole;
-	return brief ? w->names : (struct short_names){0};
+	names.model = m;
+	return names;
+}
+
+void view_use_names(const struct view_context *c, char *text, size_t size)
+{
+	node_names_apply(c->model, c->deployment_id, text, size);
+}
+
+const char *view_copy_with_names(const struct view_context *c, struct arena *a, const char *text)
+{
+	const struct short_names names = {.model = c->model, .deployment_id = c->deployment_id};
+
+	return short_names_copy(&names, a, text);
 }
 
 int sentence_draw(const struct pane *p, int y, int x, int columns, enum style_role role,

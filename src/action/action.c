@@ -210,6 +210,12 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	return ready;
 }
 
+static void brief(struct action *a, const struct model *m, int64_t now_ms)
+{
+	a->kind->brief(a, m, now_ms);
+	operator_warning_add(&a->sheet, m, a->on.group_id, a->kind->undoable);
+}
+
 static void write_sheet(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct action_param *p = a->kind->param;
@@ -217,7 +223,7 @@ static void write_sheet(struct action *a, const struct model *m, int64_t now_ms)
 	text_format(a->sheet.title, sizeof(a->sheet.title), "%s  %s", a->kind->label, a->subject);
 	bind_nodes(a, m);
 	if (!a->is_unsupported)
-		a->kind->brief(a, m, now_ms);
+		brief(a, m, now_ms);
 	a->sheet.state = !ready ? SHEET_BLOCKED : p != NULL && !a->has_value ? SHEET_VALUE : SHEET_CONFIRM;
 	if (ready && a->kind->only_tells)
 		a->sheet.state = SHEET_DONE;
@@ -331,7 +337,7 @@ static void stop_lines(struct action *a, const struct model *m, int64_t now_ms)
 {
 	if (a->kind->live) {
 		a->sheet.line_count = 0;
-		a->kind->brief(a, m, now_ms);
+		brief(a, m, now_ms);
 	}
 	sheet_lines_before(&a->sheet, "as it was when it was blocked:");
 }
@@ -408,7 +414,7 @@ void action_watch(struct action *a, const struct model *m, int64_t now_ms)
 	if (!a->kind->live || a->sheet.state != SHEET_CONFIRM || !action_still_holds(a, m, "", now_ms))
 		return;
 	a->sheet.line_count = 0;
-	a->kind->brief(a, m, now_ms);
+	brief(a, m, now_ms);
 }
 
 static void take_form(struct action *a, const struct model *m, size_t form, int64_t now_ms)
@@ -471,7 +477,7 @@ void action_brief_again(struct action *a, const struct model *m, int64_t now_ms)
 	if (a->stage != ACTION_NONE || blocked_since || a->is_unsupported)
 		return;
 	a->sheet.line_count = 0;
-	a->kind->brief(a, m, now_ms);
+	brief(a, m, now_ms);
 }
 
 int action_ask(struct action *a, const struct model *m, char argv[ACTION_ASK_ARGV][NAME_BYTES],

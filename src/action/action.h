@@ -10,6 +10,7 @@
 #define ACTION_ACTION_H
 
 #include "action/query.h"
+#include "inventory/operator_warning.h"
 #include "model/permission.h"
 #include "action/action_target.h"
 #include "health/health.h"
@@ -120,6 +121,7 @@ struct action_kind {
 	const char *data_loss, *impact; /* for the summary: what can be lost, and what clients notice; NULL: nothing */
 	bool needs_confirm;   /* changes something: the name must be typed */
 	bool changes;         /* refused in read-only */
+	enum undoable undoable; /* what a Kubernetes operator could revert */
 	bool live;            /* its sheet is kept up to date while it waits for the name */
 	bool in_turn;         /* to one target after the other: the kind says when the next is due */
 	bool about_link;      /* its sheet says how the node is reached */

@@ -482,6 +482,7 @@ static uint32_t clients_of(struct action *a, const struct model *m, int64_t now_
 
 const struct action_kind action_demote = {
     .name = "demote",
+    .undoable = UNDOABLE_ROLES,
     .label = "Make it a replica",
     .help = "demote a second master; its new writes are lost",
     .data_loss = "writes that only the old master has, unless redoubt has kept them",

@@ -7,6 +7,7 @@
 #include "action/nodes.h"
 #include "base/units.h"
 #include "failover/failover.h"
+#include "inventory/node_labels.h"
 #include "maintenance/spare_replicas.h"
 
 /* The bare shard that the selection is about, and who is to help. False: `why` not. */
@@ -125,12 +126,13 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 		       units_bytes(master->info.used_memory_bytes, size), addr);
 	if (s.same_host)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "same host",
-			       "both run on %s: if it fails, both are gone", master->addr.host);
+			       "both run on %s: if it fails, both are gone", node_host(master));
 	failover_brief_permission(a, m, now_ms);
 }
 
 const struct action_kind action_replicate = {
     .name = "replicate",
+    .undoable = UNDOABLE_ROLES,
     .label = "Replace a missing replica",
     .help = "assign a spare replica to a master without one",
     .data_loss = "the new replica's current copy of data is replaced",

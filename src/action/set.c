@@ -233,6 +233,7 @@ static const struct setting setting_down_after = { { "down-after", "ms", 1, TIME
 
 #define SET_KIND(id, word, words, explained)                                                       \
 	const struct action_kind action_set_##id = {                                               \
+		.undoable = UNDOABLE_SETTINGS,                                                     \
 		.name = "set-" word,                                                               \
 		.label = "Set " words,                                                             \
 		.help = explained,                                                                 \

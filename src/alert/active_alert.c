@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "health/health_checks.h"
+#include "inventory/node_labels.h"
 #include "lost_writes/lost_writes.h"
 #include "model/contact.h"
 
@@ -251,4 +252,6 @@ void headline_todos_of(const struct model *m, const struct deployment *d, int64_
 	headline_of(m, d, &v, now_ms, false, &h);
 	add_todo(&c, &h, v.lead.group_id);
 	active_alerts_each(m, d, now_ms, add_todo_of, &c);
+	for (size_t i = 0; i < out->count; i++)
+		node_names_apply(m, d->id, out->text[i], sizeof(out->text[i]));
 }

@@ -87,6 +87,7 @@ struct app {
 	int64_t notice_until_ms;
 	struct app_action actions[APP_ACTIONS_MAX];
 	struct journal_scan *journals; /* of unfinished switchovers; NULL in a replay */
+	struct inventory_watch *inventories; /* a list; NULL: no deployment has labels for its nodes */
 	struct app_alerts *alerts;     /* on-alert; NULL: there is none */
 	struct drain *drain;           /* the last host that was emptied, or is being; NULL none */
 	struct roll_keeper *rolls;     /* of rolling restarts, a list; NULL none */

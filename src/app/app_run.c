@@ -19,6 +19,7 @@
 #include "endpoint/sampler.h"
 #include "history/app_recordings.h"
 #include "history/history_load.h"
+#include "inventory/inventory_watch.h"
 #include "lost_writes/control_socket.h"
 #include "lost_writes/give_back.h"
 #include "lost_writes/peer_poller.h"
@@ -44,6 +45,8 @@ static unsigned app_sink(const struct observation *obs, void *owner)
 		prober_follow(app->prober);
 	if (topics & (TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH))
 		write_store_model_changed(app->write_store);
+	if (topics & TOPIC_NODES)
+		inventory_watch_nodes_changed(app);
 	/* Numbers alone decide no action, but for those that are asked for one. */
 	if ((topics & ~(unsigned)TOPIC_VALUES) || obs->question == ASK_ROLE ||
 	    obs->question == ASK_SENTINEL_REPLICAS)
@@ -326,7 +329,7 @@ static bool app_start(struct app *app, const struct options *o, const struct net
 	add_endpoints(app);
 	app_history_open(app);
 	app->alerts = app_alerts_new(app);
-	return true;
+	return inventory_watch_start(app);
 }
 
 /* --- the end ----------------------------------------------------------------------------------- */
@@ -346,6 +349,7 @@ static void app_stop(struct app *app)
 	app_alerts_free(app->alerts);
 	ack_store_free(app->ack_store);
 	app_rolls_free(app);
+	inventory_watch_stop(app);
 	app_pump_events(app, true);
 	app_recordings_close(app);
 	report_save_stop(app->report_save);

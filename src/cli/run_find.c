@@ -6,6 +6,7 @@
 
 #include "base/text.h"
 #include "config/target.h"
+#include "inventory/node_labels.h"
 
 #define LISTED 20 /* of what there is */
 
@@ -71,13 +72,10 @@ static void search_names(const struct model *m, const char *name, struct search 
 static void search_addresses(const struct model *m, const char *name, struct search *s)
 {
 	const struct deployment *d;
-	struct endpoint addr;
 	size_t cursor = 0;
 
-	if (!endpoint_parse(&addr, name, DEFAULT_PORT))
-		return;
 	while ((d = model_next_deployment(m, &cursor))) {
-		const struct node *n = model_find_node(m, d->id, &addr);
+		const struct node *n = node_by_name_or_address(m, d->id, name, DEFAULT_PORT);
 		const struct group *g = n ? model_group(m, n->group_id) : NULL;
 
 		/* Deployments of one network share its addresses. */
@@ -99,7 +97,7 @@ static void list_replicas(const struct model *m, const struct group *g, struct b
 
 		if (!n || node_is_master_of(m, n, g) || ++listed > LISTED)
 			continue;
-		buf_addf(words, "%s%s", listed > 1 ? ", " : "", endpoint_format(&n->addr, text));
+		buf_addf(words, "%s%s", listed > 1 ? ", " : "", node_display_name(n, text));
 	}
 	if (listed > LISTED)
 		buf_addf(words, " and %zu more", listed - LISTED);
@@ -110,10 +108,7 @@ static void list_replicas(const struct model *m, const struct group *g, struct b
 static bool find_replica(const struct model *m, const struct group *g, const char *to,
 			 struct run_found *out, struct buf *words)
 {
-	struct endpoint addr;
-	const struct node *n = endpoint_parse(&addr, to, DEFAULT_PORT)
-				   ? model_find_node(m, g->deployment_id, &addr)
-				   : NULL;
+	const struct node *n = node_by_name_or_address(m, g->deployment_id, to, DEFAULT_PORT);
 	char clean[ENDPOINT_TEXT_BYTES];
 
 	text_clean(clean, sizeof(clean), to, strlen(to));

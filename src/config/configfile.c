@@ -436,7 +436,7 @@ static void find_value(struct parsing *p, size_t len)
 /* Of what begins here: only the keys that hold a list may stand again. */
 static bool begins_list(const struct parsing *p)
 {
-	static const char *const lists[] = { "targets", "endpoint", "map", "zone" };
+	static const char *const lists[] = { "targets", "endpoint", "map", "zone", "node" };
 	size_t len = 0;
 	while (len < p->left && strchr(BLANKS "=:\n", p->text[len]) == NULL)
 		len++;

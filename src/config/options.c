@@ -215,6 +215,8 @@ static const struct option_info options[] = {
 	  "connect to TO where servers announce the address FROM; repeatable" },
 	{ 0, "proxy", OPTION_SETTING, "URI", false, 0, 0, 0, NULL,
 	  "connect to all servers through socks5://[USER:PASSWORD@]HOST[:PORT], such as ssh -D" },
+	{ 0, "nodes-file", OPTION_SETTING, "FILE", false, 0, 0, 0, NULL,
+	  "read names, hosts and zones of nodes from FILE, and reload it when it changes" },
 	{ 0, "read-only", OPTION_FLAG, NULL, false, AT(read_only), 0, 0, NULL,
 	  "disable every action; the screen shows READ-ONLY" },
 	{ 0, "endpoint", OPTION_SETTING, "HOST:PORT", false, 0, 0, 0, NULL,

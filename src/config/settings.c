@@ -191,6 +191,13 @@ static bool set_zone(struct settings *s, const char *value, struct buf *err)
 	return zones_add(&s->zones, value, err);
 }
 
+static bool set_node(struct settings *s, const char *value, struct buf *err)
+{
+	if (inventory_add(&s->nodes, value, err) && s->nodes.entries[s->nodes.count - 1].is_target)
+		buf_addstr(err, "target=yes is only for a nodes file: add the address to the targets");
+	return err->len == 0;
+}
+
 static bool set_proxy(struct settings *s, const char *value, struct buf *err)
 {
 	target_done(&s->proxy);
@@ -272,6 +279,10 @@ static const struct setting_info infos[] = {
 	  "FROM=TO: connect to TO where servers announce the address FROM" },
 	{ "zone", SETTING_SPECIAL, 0, set_zone,
 	  "NAME=PATTERN: hosts that fail together, such as a data centre" },
+	{ "node", SETTING_SPECIAL, 0, set_node,
+	  "ADDRESS name=NAME host=HOST zone=ZONE: the name and location of a node" },
+	{ "nodes-file", SETTING_PATH, AT(nodes_file), NULL,
+	  "file with one such line for each node; reloaded when it changes" },
 	{ "proxy", SETTING_SPECIAL, 0, set_proxy,
 	  "socks5://[USER:PASSWORD@]HOST[:PORT]: connect to all servers through this proxy" },
 	{ "endpoint", SETTING_SPECIAL, 0, set_endpoint,
@@ -408,6 +419,7 @@ void settings_done(struct settings *s)
 			secret_free(*(char **)((char *)s + infos[i].offset));
 	address_map_done(&s->map);
 	zones_done(&s->zones);
+	inventory_done(&s->nodes);
 	target_done(&s->proxy);
 	memset(s, 0, sizeof(*s));
 }
@@ -518,6 +530,8 @@ void settings_print(const struct settings *s, struct buf *out)
 	}
 	for (size_t i = 0; i < s->zones.count; i++)
 		buf_addf(out, "zone = %s=%s\n", s->zones.items[i].name, s->zones.items[i].pattern);
+	for (size_t i = 0; i < s->nodes.count; i++)
+		settings_print_text("node", s->nodes.entries[i].line, out);
 	if (endpoint_is_set(&s->proxy.addr))
 		print_uri("proxy", "socks5://", &s->proxy, out);
 }

@@ -11,6 +11,7 @@
 #include "config/target.h"
 #include "config/zones.h"
 #include "endpoint/setting.h"
+#include "inventory/inventory.h"
 #include "model/facts.h"
 #include "net/address_map.h"
 
@@ -41,6 +42,8 @@ struct settings {
 	bool insecure;
 	struct address_map map;
 	struct zones zones;
+	struct inventory nodes;
+	char *nodes_file;
 	struct target proxy;     /* its address is unset: none */
 	bool read_only;
 	bool compare_acls;

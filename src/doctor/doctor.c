@@ -6,6 +6,8 @@
 
 #include "base/text.h"
 #include "model/server_kind.h"
+#include "inventory/node_labels.h"
+#include "maintenance/fault_domains.h"
 
 /* Who cannot log in is the cause of what others find. */
 static const struct rule_file *const files[] = {
@@ -51,6 +53,8 @@ const struct node *doctor_master_of(const struct doctor_ctx *e, const struct gro
 
 bool doctor_same_host(const struct node *a, const struct node *b)
 {
+	if (node_label(a, NODE_HOST) && node_label(b, NODE_HOST))
+		return strcasecmp(node_host(a), node_host(b)) == 0;
 	return !endpoint_is_unix(&a->addr) && strcasecmp(a->addr.host, b->addr.host) == 0;
 }
 
@@ -153,12 +157,25 @@ static bool is_on_one_host(const struct model *m, const struct deployment *d)
 	size_t cursor = 0, count = 0;
 
 	while ((n = model_next_member(m, d->id, &cursor))) {
+		if (node_was_replaced(n))
+			continue;
 		if (first && !doctor_same_host(first, n))
 			return false;
-		first = n;
+		if (!first || node_label(n, NODE_HOST))
+			first = n;
 		count++;
 	}
 	return count > 1;
+}
+
+static bool has_zoned_node(const struct model *m, const struct deployment *d)
+{
+	const struct node *n;
+
+	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));)
+		if (zone_of(m, n))
+			return true;
+	return false;
 }
 
 bool doctor_has_rule(const char *id, size_t len)
@@ -188,7 +205,11 @@ static bool is_listed(const struct doctor_rule *rule, const char *ids)
 void doctor_examine(const struct model *m, const struct deployment *d, int64_t now_ms,
 		    const char *muted, struct findings *out)
 {
-	struct doctor_ctx e = {.m = m, .d = d, .now_ms = now_ms, .one_host = is_on_one_host(m, d)};
+	struct doctor_ctx e = {.m = m,
+			       .d = d,
+			       .now_ms = now_ms,
+			       .one_host = is_on_one_host(m, d),
+			       .has_zoned_node = has_zoned_node(m, d)};
 	const struct doctor_rule *rule;
 	const char *subject;
 	bool is_external = deployment_failover_owner(m, d) != NULL;

@@ -8,6 +8,7 @@ struct doctor_ctx {
 	const struct model *m;
 	const struct deployment *d;
 	int64_t now_ms;
+	bool has_zoned_node; /* the zone of at least one node is known */
 	/* All nodes run on one host, which is reported once instead of by each rule. */
 	bool one_host;
 };

@@ -5,6 +5,7 @@
 #include <strings.h>
 
 #include "base/mem.h"
+#include "inventory/node_labels.h"
 
 static bool is_same(const char *a, const char *b)
 {
@@ -20,7 +21,7 @@ bool doctor_replicas_share_location(const struct doctor_ctx *e, const struct gro
 	for (size_t i = 0; master && i < g->member_count; i++) {
 		const struct node *n = model_node(e->m, g->member_ids[i]);
 
-		if (!n || n == master)
+		if (!n || n == master || node_was_replaced(n))
 			continue;
 		if (!is_same(place(e, n), place(e, master)))
 			return false;

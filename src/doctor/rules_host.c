@@ -2,6 +2,7 @@
 #include "doctor/doctor_private.h"
 
 #include "base/text.h"
+#include "inventory/node_labels.h"
 
 static bool one_machine(const struct doctor_ctx *e, char *text)
 {
@@ -12,7 +13,7 @@ static bool one_machine(const struct doctor_ctx *e, char *text)
 static const char *host_place(const struct doctor_ctx *e, const struct node *n)
 {
 	(void)e;
-	return n->addr.host;
+	return node_host(n);
 }
 
 static bool goes_with_its_master(const struct doctor_ctx *e, const struct group *g, char *text)

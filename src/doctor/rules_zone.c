@@ -8,9 +8,7 @@
 
 static const char *zone_place(const struct doctor_ctx *e, const struct node *n)
 {
-	const struct zone *z = zone_of(e->m, n);
-
-	return z ? z->name : NULL;
+	return zone_of(e->m, n);
 }
 
 static size_t sentinels_in(const struct doctor_ctx *e, const struct group *g, const char *zone)
@@ -78,7 +76,7 @@ static bool has_zones(const struct doctor_ctx *e)
 	for (size_t i = 0; i < count; i++)
 		if (zones[i].profile == e->d->profile)
 			return true;
-	return false;
+	return e->has_zoned_node;
 }
 
 static bool nowhere(const struct doctor_ctx *e, const struct node *n, char *text)
@@ -115,7 +113,7 @@ static const struct doctor_rule rules[] = {
      .severity = FINDING_INFO,
      .what = "a server is in none of the zones",
      .why = "The loss of a zone can then be worse than redoubt reports.",
-     .advice = "add its address to a zone = NAME=PATTERN of the deployment",
+     .advice = "add its address to a zone = NAME=PATTERN, or add zone=NAME to its node line",
      .source = "docs/config.md",
      .of_node = nowhere},
 };

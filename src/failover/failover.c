@@ -138,6 +138,7 @@ static int64_t waited_ms(const struct action *a)
 
 const struct action_kind action_failover = {
 	.name = "failover",
+	.undoable = UNDOABLE_ROLES,
 	.label = "Failover",
 	.help = "promote a replica in place of the master",
 	.needs_confirm = true,

@@ -24,7 +24,7 @@ char *problem_shorten_addresses(const struct format_ctx *s, const char *text, ch
 {
 	text_format(out, size, "%s", text);
 	if (s->names)
-		short_names_apply(s->names, out);
+		short_names_apply(s->names, out, size);
 	return out;
 }
 

@@ -43,7 +43,7 @@ bool lost_writes_advice(const struct format_ctx *s, const struct group *g, char 
 		return stop_growing(s, g, out, size);
 	text_format(old, sizeof(old), "%s", k->old_master[0] ? k->old_master : "the old master");
 	if (s->names)
-		short_names_apply(s->names, old);
+		short_names_apply(s->names, old, sizeof(old));
 	if (is_gone && lost_writes_in_aof(s->m, k) != LOST_WRITES_NOT_IN_AOF)
 		save_files(old, lost_writes_in_aof(s->m, k), out, size);
 	else if (is_gone && k->facts.writes == 0)

@@ -166,6 +166,9 @@ void drain_fill_dialog(const struct app *app, struct sheet *s)
 		if (d->moves[i].stage == MOVE_WAITS)
 			endpoint_warn_of_delay(s, app->model,
 					       model_group(app->model, d->moves[i].group_id));
+	for (size_t i = 0; i < d->count; i++)
+		if (operator_warning_add(s, app->model, d->moves[i].group_id, UNDOABLE_ROLES))
+			break;
 	if (d->state == DRAIN_MOVING)
 		say_progress(s, d);
 	else if (d->state == DRAIN_PLANNED && d->count > 0)

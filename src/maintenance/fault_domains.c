@@ -6,6 +6,7 @@
 #include "base/address_pattern.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "inventory/node_labels.h"
 #include "maintenance/host_private.h"
 #include "model/server_kind.h"
 
@@ -19,7 +20,7 @@ static bool is_in(const struct zone *z, const struct host *named)
 	return false;
 }
 
-const struct zone *zone_of(const struct model *m, const struct node *n)
+static const char *zone_by_pattern(const struct model *m, const struct node *n)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
 	size_t count;
@@ -31,8 +32,17 @@ const struct zone *zone_of(const struct model *m, const struct node *n)
 	host_names_of(n, &named);
 	for (size_t i = 0; i < count; i++)
 		if (zones[i].profile == d->profile && is_in(&zones[i], &named))
-			return &zones[i];
+			return zones[i].name;
 	return NULL;
+}
+
+const char *zone_of(const struct model *m, const struct node *n)
+{
+	const char *zone = node_label(n, NODE_ZONE);
+
+	if (!zone)
+		zone = zone_by_pattern(m, n);
+	return zone || !n->info.availability_zone[0] ? zone : n->info.availability_zone;
 }
 
 /* --- what is lost ------------------------------------------------------------------------------ */
@@ -72,8 +82,11 @@ static void add_domain(struct domains *all, const char *name, bool is_zone, cons
 	text_format(one->name, sizeof(one->name), "%s", name);
 	host_count(all->m, h, all->now_ms, &one->here);
 	stop_check_crash(all->m, h->ids, h->count, all->now_ms, &crash);
-	for (size_t i = 0; i < crash.count; i++)
+	for (size_t i = 0; i < crash.count; i++) {
+		node_names_apply(all->m, all->d->id, crash.reasons[i].text,
+				 sizeof(crash.reasons[i].text));
 		one->effects[i] = mem_strdup(crash.reasons[i].text);
+	}
 	one->loss = stop_answer_health(crash.answer);
 }
 
@@ -85,26 +98,26 @@ static void add_node(struct host *h, uint32_t id)
 
 /* --- each zone, each host ---------------------------------------------------------------------- */
 
-static bool came_before(const struct zone *zones, size_t at)
+static bool is_listed(const struct domains *all, const char *name)
 {
-	for (size_t i = 0; i < at; i++)
-		if (zones[i].profile == zones[at].profile &&
-		    strcmp(zones[i].name, zones[at].name) == 0)
+	for (size_t i = 0; i < all->count; i++)
+		if (strcmp(all->items[i].name, name) == 0)
 			return true;
 	return false;
 }
 
-/* It may have several patterns. */
 static void add_zone(struct domains *all, const char *name)
 {
 	struct host h = {.count = 0};
 	const struct node *n;
 	size_t cursor = 0;
 
+	if (!name || is_listed(all, name))
+		return;
 	while ((n = model_next_member(all->m, all->d->id, &cursor))) {
-		const struct zone *z = zone_of(all->m, n);
+		const char *z = zone_of(all->m, n);
 
-		if (z && strcmp(z->name, name) == 0)
+		if (z && strcmp(z, name) == 0)
 			add_node(&h, n->id);
 	}
 	add_domain(all, name, true, &h);
@@ -115,10 +128,13 @@ static void add_zones(struct domains *all)
 {
 	size_t count;
 	const struct zone *zones = model_zones(all->m, &count);
+	const struct node *n;
 
 	for (size_t i = 0; i < count; i++)
-		if (zones[i].profile == all->d->profile && !came_before(zones, i))
+		if (zones[i].profile == all->d->profile)
 			add_zone(all, zones[i].name);
+	for (size_t cursor = 0; (n = model_next_member(all->m, all->d->id, &cursor));)
+		add_zone(all, zone_of(all->m, n));
 }
 
 /* Of a machine's nodes those of this deployment; each is marked in seen. */

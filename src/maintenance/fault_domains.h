@@ -32,7 +32,8 @@ void domains_free(struct fault_domain *domains, size_t count);
 const char *fault_domain_impact(const struct fault_domain *d);
 /* Returns the i-th effect of losing the host or zone, as a sentence; NULL past the last one. */
 const char *fault_domain_impact_at(const struct fault_domain *d, size_t i);
-/* Returns the node's zone; NULL if it is in none. */
-const struct zone *zone_of(const struct model *m, const struct node *n);
+/* Returns the node's zone: by its label, else by a `zone` pattern, else the server's own
+ * availability_zone. NULL if it is in none. */
+const char *zone_of(const struct model *m, const struct node *n);
 
 #endif

@@ -4,9 +4,11 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "inventory/node_labels.h"
 #include "maintenance/host.h"
 
 static bool was_seen(const struct gate_nodes *nodes, uint32_t id)
@@ -68,10 +70,29 @@ static bool add_host(const struct model *m, const char *name, uint16_t port,
 	return found;
 }
 
+static bool add_named_nodes(const struct model *m, const char *name, struct gate_nodes *nodes)
+{
+	const struct node *n;
+	bool found = false;
+
+	for (size_t cursor = 0; (n = model_next_node(m, &cursor));)
+		if (strcasecmp(node_host(n), name) == 0)
+			return false; /* the whole host is meant */
+	for (size_t cursor = 0; (n = model_next_node(m, &cursor));) {
+		if (!node_has_name(n, name))
+			continue;
+		add(nodes, n);
+		found = true;
+	}
+	return found;
+}
+
 static bool add_name(const struct model *m, const char *name, struct gate_nodes *nodes)
 {
 	struct endpoint addr;
 
+	if (add_named_nodes(m, name, nodes))
+		return true;
 	/* Without a default port only a whole address is read. */
 	if (!endpoint_parse(&addr, name, 0)) {
 		nodes->has_host = true;

@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "failover/readiness_votes.h"
+#include "inventory/node_labels.h"
 #include "maintenance/host_private.h"
 #include "probe/probe.h"
 
@@ -78,6 +79,26 @@ bool host_has(const struct host *h, uint32_t node_id)
 	return low < h->count && h->ids[low] == node_id;
 }
 
+/* Nodes with different host labels are on different hosts, even if they share an address. */
+static bool runs_on(const struct node *n, struct host *h)
+{
+	const char *label = node_label(n, NODE_HOST);
+	if (label && h->is_labelled)
+		return strcasecmp(label, h->name) == 0;
+	return (label && host_has_name(h, label)) || each_name(n, h, is_known_name);
+}
+
+void host_names_of(const struct node *n, struct host *out)
+{
+	const char *label = node_label(n, NODE_HOST);
+	if (label && !out->is_labelled) {
+		out->is_labelled = true;
+		text_format(out->name, sizeof(out->name), "%s", label);
+		add_name(out, label, strlen(label));
+	}
+	each_name(n, out, learn_name);
+}
+
 /* Each name that is new may lead to more nodes, and these to more names: mostly there is one. */
 static void gather(const struct model *m, struct host *h)
 {
@@ -88,30 +109,25 @@ static void gather(const struct model *m, struct host *h)
 		known = h->name_count;
 		h->count = 0;
 		while ((n = model_next_node(m, &cursor)) != NULL) {
-			if (!each_name(n, h, is_known_name))
+			if (!runs_on(n, h))
 				continue;
-			each_name(n, h, learn_name);
+			host_names_of(n, h);
 			h->ids = mem_grow(h->ids, &h->cap, h->count + 1, sizeof(*h->ids));
 			h->ids[h->count++] = n->id;
 		}
 	}
 }
 
-void host_names_of(const struct node *n, struct host *out)
-{
-	each_name(n, out, learn_name);
-}
-
 bool host_of(const struct model *m, const struct node *n, struct host *out)
 {
 	memset(out, 0, sizeof(*out));
 	text_format(out->name, sizeof(out->name), "%s", n->addr.host);
-	each_name(n, out, learn_name);
+	host_names_of(n, out);
 	gather(m, out);
 	return out->count > 0;
 }
 
-/* As it is announced, else as a target was written. */
+/* By a host label or an announced host; else by a node's name, or as a target was written. */
 static const struct node *node_typed(const struct model *m, const char *typed)
 {
 	struct host wanted = {.count = 0};
@@ -122,9 +138,10 @@ static const struct node *node_typed(const struct model *m, const char *typed)
 	if (endpoint_parse(&ep, typed, 1))
 		add_name(&wanted, ep.host, strlen(ep.host));
 	while ((n = model_next_node(m, &cursor)) != NULL) {
-		if (each_name(n, &wanted, is_known_name))
+		if (runs_on(n, &wanted))
 			return n;
-		if (is_known_name(&wanted, n->dial.host, strlen(n->dial.host)))
+		if (node_has_name(n, typed) ||
+		    is_known_name(&wanted, n->dial.host, strlen(n->dial.host)))
 			written = n;
 	}
 	return written;

@@ -1,7 +1,8 @@
 /*
  * Describes a machine across all deployments: which nodes run on it, what happens without it, and
  * which of its masters can be switched over to another host. Nodes that announce the same host are
- * assumed to be on one machine, and a host name is equivalent to its address.
+ * assumed to be on one machine, and a host name is equivalent to its address. A host label
+ * (inventory/node_labels.h) overrides that.
  */
 #ifndef MAINTENANCE_HOST_H
 #define MAINTENANCE_HOST_H
@@ -12,8 +13,9 @@
 #define HOST_NAMES_MAX 8
 
 struct host {
-	/* The host's name, as one of its nodes announces it. */
+	/* The host's name, as one of its nodes announces it or as its label has it. */
 	char name[ENDPOINT_HOST_BYTES];
+	bool is_labelled; /* `name` is a host label */
 	/* All names and addresses of the host. */
 	char names[HOST_NAMES_MAX][ENDPOINT_HOST_BYTES];
 	size_t name_count;

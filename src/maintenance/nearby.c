@@ -17,12 +17,12 @@ static enum distance distance_of(const struct model *m, const struct group *g, c
 
 	if (!master || !node_answers(master))
 		return DISTANCE_UNKNOWN;
-	const struct zone *home = zone_of(m, master), *own = zone_of(m, n);
+	const char *home = zone_of(m, master), *own = zone_of(m, n);
 	enum distance measured = distance_measured(master, n);
 
 	if (!home || !own)
 		return measured;
-	if (strcmp(home->name, own->name) == 0)
+	if (strcmp(home, own) == 0)
 		return DISTANCE_NEAR;
 	return measured == DISTANCE_FAR ? DISTANCE_FAR : DISTANCE_OTHER_ZONE;
 }
@@ -44,7 +44,7 @@ const char *nearby_evidence(const struct model *m, const struct group *g, const 
 	endpoint_format(&far->addr, addr);
 	if (distance_of(m, g, far) == DISTANCE_OTHER_ZONE)
 		text_format(out, NEARBY_TEXT_BYTES, "%s is in zone %s, the master in %s", addr,
-			    zone_of(m, far)->name, zone_of(m, master)->name);
+			    zone_of(m, far), zone_of(m, master));
 	else
 		text_format(out, NEARBY_TEXT_BYTES,
 			    "%s has a round trip of %d ms, the master %d ms", addr,

@@ -24,7 +24,7 @@ say(const struct advice *a, enum health health, const char *label, const char *f
 	va_start(args, format);
 	text_vformat(text, sizeof(text), format, args);
 	va_end(args);
-	short_names_apply(&a->reader->names, text);
+	short_names_apply(&a->reader->names, text, sizeof(text));
 	sheet_line_add(a->out, health, label, "%s", text);
 }
 

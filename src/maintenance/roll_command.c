@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "inventory/node_labels.h"
 #include "maintenance/host.h"
 
 #define PLAIN "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._:-"
@@ -84,6 +85,8 @@ static bool has_neighbour(const struct model *m, const struct node *n, bool is_p
 	for (size_t i = 0; i < h.count; i++) {
 		const struct node *other = model_node(m, h.ids[i]);
 
+		if (is_pod && h.is_labelled && other && strcmp(other->addr.host, n->addr.host) != 0)
+			continue; /* another pod on the same worker */
 		found |= other && other != n && (is_pod || other->is_sentinel == n->is_sentinel);
 	}
 	host_free(&h);

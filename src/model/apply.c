@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "inventory/apply_labels.h"
 #include "model/store.h"
 #include "poll/poll_lag.h"
 #include "switchover/unfinished_switchover.h"
@@ -122,6 +123,8 @@ void apply_action(struct model *m, const struct observation *obs, struct node *n
 		failovers_waited(m, a, n);
 		return;
 	}
+	if (apply_inventory_change(m, a, n))
+		return;
 	if (strcmp(a->name, ACTION_UNFINISHED) == 0) {
 		apply_unfinished_switchover(m, a, n);
 		return;

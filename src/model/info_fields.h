@@ -158,7 +158,8 @@
 	X(ID, run_id, ID_BYTES, "run_id")                                                          \
 	X(TEXT, os, 24, "os") /* truncated, such as "Linux 6.1.0" */                               \
 	X(TEXT, maxmemory_policy, 20, "maxmemory_policy")                                          \
-	X(TEXT, paused_reason, 32, "paused_reason") /* "none"; Valkey 8.1+ */                      \
+	X(TEXT, availability_zone, 48, "availability_zone") /* Valkey 8+ */                        \
+	X(TEXT, paused_reason, 32, "paused_reason")         /* "none"; Valkey 8.1+ */              \
 	X(TEXT, paused_actions, 8, "paused_actions")                                               \
 	X(TEXT, rdb_last_bgsave_status, 8, "rdb_last_bgsave_status")                               \
 	X(TEXT, aof_last_write_status, 8, "aof_last_write_status")                                 \

@@ -252,6 +252,7 @@ struct node {
 	struct endpoint addr;    /* identity: as announced by its deployment, else as given */
 	struct endpoint dial;    /* how the target was written, when it differs; else unset */
 	char host_addrs[96];     /* what its host name stands for here, with blanks between; "" no name */
+	struct node_labels *labels; /* inventory/node_labels.h; owned; NULL: none */
 	char run_id[ID_BYTES];   /* of the process, from INFO */
 	char sentinel_id[ID_BYTES]; /* SENTINEL MYID */
 	char cluster_id[ID_BYTES];

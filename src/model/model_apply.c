@@ -1,5 +1,6 @@
 /* Time and the one way in: what is learnt is stored, then judged where a verdict has events. */
 #include "endpoint/tracking.h"
+#include "inventory/node_labels.h"
 #include "lost_writes/lost_writes.h"
 #include "drift/compared.h"
 #include "replication/second_master.h"
@@ -59,7 +60,7 @@ static bool has_left(const struct model *m, const struct deployment *d, const st
 {
 	/* A plain set has no list but its master's, which drops a replica the moment it dies: who still
 	 * answers is worth seeing, and who crashed more so. */
-	bool plain = d->kind == KIND_REPLICATION;
+	bool plain = d->kind == KIND_REPLICATION && !node_was_replaced(n);
 	const struct group *g = model_group(m, n->group_id);
 	/* A node that was reset, or a mistyped address of a master, is not waited for. */
 	bool is_foreign = n->was_reset || (n->is_stranger && n->info_at_ms == 0 && !node_is_master_of(m, n, g));

@@ -9,6 +9,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "drift/compared.h"
+#include "inventory/node_labels.h"
 #include "model/store.h"
 #include "clients/clients.h"
 #include "load/load.h"
@@ -40,6 +41,8 @@ void node_release(struct node *n)
 	n->load = NULL;
 	load_history_free(n->load_past);
 	n->load_past = NULL;
+	node_labels_free(n->labels);
+	n->labels = NULL;
 	free(n->settings);
 	n->settings = NULL;
 	compared_clear(&n->compared);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "inventory/node_labels.h"
 
 /* The common part of the text is all that is needed: it is the same whatever a server's port is. */
 static void take_host(const struct node *n, struct short_names *out)
@@ -22,7 +23,7 @@ void short_names_of(const struct model *m, const struct deployment *d, struct sh
 	bool one_host = true, one_port = true;
 	size_t cursor = 0;
 
-	*out = (struct short_names){0};
+	*out = (struct short_names){.model = m, .deployment_id = d->id};
 	while ((one_host || one_port) && (n = model_next_member(m, d->id, &cursor))) {
 		if (endpoint_is_unix(&n->addr))
 			return;
@@ -59,10 +60,11 @@ static size_t spare(const struct short_names *s, char last, const char *at)
 	return 0;
 }
 
-void short_names_apply(const struct short_names *s, char *text)
+void short_names_apply(const struct short_names *s, char *text, size_t size)
 {
 	char last = '\0', *to = text; /* last: of the text as it was */
 
+	node_names_apply(s->model, s->deployment_id, text, size);
 	for (const char *at = text; *at; last = *at++) {
 		at += spare(s, last, at);
 		if (!*at)

@@ -68,6 +68,7 @@ struct model {
 	struct alerts alerts;
 	struct zone *zones;           /* owned */
 	size_t zone_count, zone_cap;
+	bool has_labels;              /* a node has had a label: inventory/node_labels.h */
 	struct ack *acks;             /* owned */
 	size_t ack_count, ack_cap;
 	struct client_endpoint *endpoints; /* endpoint/client_endpoint.h; owned */

@@ -6,6 +6,8 @@
 #include <stdlib.h>
 
 #include "model/server_kind.h"
+#include "inventory/node_labels.h"
+#include "maintenance/fault_domains.h"
 #include "output/output.h"
 #include "base/clock.h"
 #include "base/mem.h"
@@ -384,6 +386,9 @@ static json_t *node_json(const struct model *m, const struct node *n, int64_t no
 		hit_rate = (double)f->keyspace_hits / (double)(f->keyspace_hits + f->keyspace_misses);
 	json_t *o = json_object();
 	json_object_set_new(o, "addr", value_endpoint(&n->addr));
+	json_object_set_new(o, "name", value_text(node_label(n, NODE_NAME)));
+	json_object_set_new(o, "host", value_text(node_label(n, NODE_HOST)));
+	json_object_set_new(o, "zone", value_text(zone_of(m, n)));
 	json_object_set_new(o, "role", role == ROLE_UNKNOWN ? json_null() : value_string(role_name(role)));
 	json_object_set_new(o, "status", value_string(node_status_name(node_status(n))));
 	set_error(o, n);

@@ -9,6 +9,7 @@
 #include "cluster/agreement_cluster.h"
 #include "output/output_endpoints.h"
 #include "model/server_kind.h"
+#include "inventory/node_labels.h"
 #include "sentinel/agreement_verdict.h"
 #include "cluster/dissent.h"
 #include "cluster/cluster_state.h"
@@ -68,6 +69,8 @@ static void add_node(const struct model *m, const struct group *g, const struct 
 		if (up != NULL && !node_is_master_of(m, up, g))
 			buf_addf(out, "  replica of %s", endpoint_format(&up->addr, addr));
 	}
+	if (node_label(n, NODE_NAME))
+		buf_addf(out, "  (%s)", node_label(n, NODE_NAME));
 	add_verdict(out, &v);
 }
 
@@ -240,6 +243,7 @@ static void add_headline(const struct model *m, const struct deployment *d, int6
 	struct headline h;
 	health_deployment(m, d, now_ms, &v);
 	headline_of(m, d, &v, now_ms, false, &h);
+	node_names_apply(m, d->id, h.text, sizeof(h.text));
 	buf_addf(out, "%s  %s  %s", d->name, deployment_kind_name(d->kind), health_name(v.health));
 	if (h.text[0] != '\0')
 		buf_addf(out, ": %s%s%s%s%s", h.state, h.state[0] != '\0' ? "  " : "", h.text,

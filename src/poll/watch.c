@@ -393,6 +393,11 @@ void watch_add_target(struct watch *w, const struct endpoint *target, uint32_t p
 	w->nodes_dirty = true;
 }
 
+void watch_nodes_changed(struct watch *w)
+{
+	w->nodes_dirty = true;
+}
+
 void watch_set_interval(struct watch *w, int64_t interval_ms)
 {
 	if (interval_ms == w->config.interval_ms)

@@ -50,6 +50,8 @@ void watch_free(struct watch *w);
 /* name: of the section whose settings these are, or NULL; the profile is its index. */
 void watch_add_target(struct watch *w, const struct endpoint *target, uint32_t profile,
 		      const char *name);
+/* Call after an observation from another source has added a node or changed its address. */
+void watch_nodes_changed(struct watch *w);
 void watch_set_interval(struct watch *w, int64_t interval_ms);
 void watch_poll_now(struct watch *w); /* everything, and ends the backoffs */
 /* Returns how much older than one interval a node's last poll may be, because this process was suspended or too busy. */

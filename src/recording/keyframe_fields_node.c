@@ -1,4 +1,5 @@
 /* What a key frame has of nodes, and of what they say. */
+#include "inventory/node_labels.h"
 #include "maintenance/node_settings.h"
 #include "sentinel/agreement.h"
 #include "cluster/agreement_cluster.h"
@@ -370,6 +371,15 @@ RECORD_OF(compared, compared, NULL);
 static const struct state_field fields_setting[] = { TEXT(setting, name), TEXT(setting, value) };
 RECORD_OF(setting, setting, NULL);
 
+static const struct state_field fields_node_labels[] = {
+	STRING(node_labels, name),
+	STRING(node_labels, host),
+	STRING(node_labels, zone),
+	STRING(node_labels, failover_warning),
+	STRING(node_labels, settings_warning),
+};
+RECORD_OF(node_labels, node_labels, NULL);
+
 static const struct state_field fields_node_settings[] = {
 	ARRAY(node_settings, items, count, setting),
 	TEXT(node_settings, users),
@@ -399,6 +409,7 @@ static const struct state_field fields_node[] = {
 	RECORD(node, addr, endpoint),
 	RECORD(node, dial, endpoint),
 	TEXT(node, host_addrs),
+	OPTIONAL(node, labels, node_labels),
 	TEXT(node, run_id),
 	TEXT(node, sentinel_id),
 	TEXT(node, cluster_id),

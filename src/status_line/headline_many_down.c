@@ -64,14 +64,14 @@ static bool count_gone(struct headline_ctx *t)
 {
 	int64_t since[MANY_LEAST] = {0}, gone = 0, members = 0, masters = 0;
 	char prefix[ENDPOINT_HOST_BYTES] = "";
-	const struct zone *zone = NULL, *own;
+	const char *zone = NULL, *own;
 	const struct node *n;
 
 	for (size_t cursor = 0; (n = model_next_member(t->m, t->d->id, &cursor)); members++) {
 		if (!does_not_answer(n))
 			continue;
 		own = gone == 0 || zone ? zone_of(t->m, n) : NULL;
-		zone = own && (gone == 0 || strcmp(own->name, zone->name) == 0) ? own : NULL;
+		zone = own && (gone == 0 || strcmp(own, zone) == 0) ? own : NULL;
 		if (gone == 0)
 			PUT(prefix, "%s", n->addr.host);
 		narrow(prefix, n->addr.host);
@@ -85,7 +85,7 @@ static bool count_gone(struct headline_ctx *t)
 				    .needed = masters > 0 ? masters : FACT_UNKNOWN,
 				    .since_ms = since[MANY_LEAST - 1]};
 	if (zone)
-		PUT(t->said, " in %s", zone->name);
+		PUT(t->said, " in %s", zone);
 	else
 		say_where(t, prefix);
 	return true;

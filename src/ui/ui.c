@@ -318,7 +318,9 @@ static void draw_sheet(struct ui *ui, const struct view_context *c, const struct
 	struct sheet shown = ui->sheet->sheet;
 	action_summarize(ui->sheet, ui->app->model, app_now_ms(ui->app), &shown.summary);
 	ui_aim_tell(ui, &shown);
-	ui->sheet->sheet.scroll_max = sheet_draw(whole, c, &shown, &ui->typed);
+	struct view_context of_action = *c;
+	of_action.deployment_id = ui->sheet->on.deployment_id;
+	ui->sheet->sheet.scroll_max = sheet_draw(whole, &of_action, &shown, &ui->typed);
 	ui->typed.unseen = false;
 }
 

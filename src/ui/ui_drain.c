@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "base/units.h"
+#include "inventory/node_labels.h"
 #include "maintenance/drain.h"
 #include "ui/ui_private.h"
 
@@ -51,7 +52,7 @@ bool ui_drain_open(struct ui *ui, const char *host, struct buf *err)
 			buf_addstr(err, "which host? Select a node, or type :drain HOST");
 			return false;
 		}
-		if (!drain_open(ui->app, host[0] ? host : n->addr.host, why, sizeof(why))) {
+		if (!drain_open(ui->app, host[0] ? host : node_host(n), why, sizeof(why))) {
 			buf_addstr(err, why);
 			return false;
 		}
@@ -77,7 +78,7 @@ void ui_drain_complete(struct ui *ui, const char *typed, struct line_candidates 
 	const struct node *n;
 	size_t cursor = 0;
 	while ((n = model_next_node(ui->app->model, &cursor)) != NULL)
-		line_candidates_add(out, n->addr.host, typed, strlen(typed));
+		line_candidates_add(out, node_host(n), typed, strlen(typed));
 }
 
 void ui_drain_draw(struct ui *ui, const struct view_context *c, const struct pane *whole)

@@ -8,6 +8,7 @@
 
 #include "base/number.h"
 #include "base/text.h"
+#include "inventory/node_labels.h"
 #include "ui/ui_menu.h"
 #include "ui/ui_private.h"
 #include "ui/ui_roll.h"
@@ -88,16 +89,17 @@ static void complete_deployment(struct ui *ui, const char *typed, struct line_ca
 static const struct node *find_node(struct ui *ui, uint32_t deployment_id, const char *wanted, size_t *count)
 {
 	const struct node *n, *found = NULL;
-	char addr[ENDPOINT_TEXT_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES], name[ENDPOINT_TEXT_BYTES];
 	size_t cursor = 0;
 	*count = 0;
 	while ((n = model_next_member(ui_model(ui), deployment_id, &cursor)) != NULL) {
 		endpoint_format(&n->addr, addr);
-		if (strcmp(addr, wanted) == 0) {
+		node_display_name(n, name);
+		if (strcmp(addr, wanted) == 0 || strcmp(name, wanted) == 0) {
 			*count = 1;
 			return n;
 		}
-		if (!text_contains(addr, wanted))
+		if (!text_contains(addr, wanted) && !text_contains(name, wanted))
 			continue;
 		found = n;
 		(*count)++;
@@ -129,7 +131,7 @@ static void complete_node(struct ui *ui, const char *typed, struct line_candidat
 	char addr[ENDPOINT_TEXT_BYTES];
 	size_t cursor = 0;
 	while ((n = model_next_member(ui_model(ui), ui->deployment_id, &cursor)) != NULL)
-		line_candidates_add(out, endpoint_format(&n->addr, addr), typed, strlen(typed));
+		line_candidates_add(out, node_display_name(n, addr), typed, strlen(typed));
 }
 
 /* --- the focused view -------------------------------------------------------------------------- */

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "inventory/node_labels.h"
 #include "lost_writes/write_store.h"
 #include "base/mem.h"
 #include "base/text.h"
@@ -40,6 +41,7 @@ static void say_title(const struct ui *ui, struct action_menu *am)
 			    endpoint_format(&n->addr, addr));
 	else
 		text_format(am->menu.title, sizeof(am->menu.title), "Actions  %s", g != NULL ? g->name : "");
+	node_names_apply(ui->app->model, am->on.deployment_id, am->menu.title, sizeof(am->menu.title));
 }
 
 /* No action of its own but several failovers: its sheet plans them. */
@@ -54,7 +56,7 @@ static void add_drain(const struct ui *ui, struct action_menu *am, bool selected
 	*e = (struct menu_entry){ .name = DRAIN, .label = "Drain its host",
 				  .help = "before a reboot: switch every master on this host over to another host",
 				  .needs_confirm = true };
-	text_format(e->command, sizeof(e->command), "a switchover of each master on %s", n->addr.host);
+	text_format(e->command, sizeof(e->command), "a switchover of each master on %s", node_host(n));
 	const char *refusal = app_action_refusal(app, &action_failover, &am->on, words);
 	snprintf(e->blocked, sizeof(e->blocked), "%s", refusal != NULL ? refusal : "");
 	am->kinds[am->menu.count] = NULL;
@@ -221,7 +223,7 @@ static void open_other(struct ui *ui, const char *name, const struct action_cont
 	if (strcmp(name, GIVE_BACK) == 0)
 		ui_give_back_open(ui, "", &err);
 	else if (n != NULL)
-		ui_drain_open(ui, n->addr.host, &err);
+		ui_drain_open(ui, node_host(n), &err);
 	if (err.len > 0)
 		app_notice(ui->app, HEALTH_UNKNOWN, "%s", buf_str(&err));
 	buf_free(&err);

@@ -76,6 +76,7 @@ UNIT_TESTS += \
 	tests/unit/history/test_history_import_gap \
 	tests/unit/history/test_history_sampling \
 	tests/unit/history/test_history_store \
+	tests/unit/inventory/test_inventory \
 	tests/unit/load/test_load_history \
 	tests/unit/load/test_slow \
 	tests/unit/load/test_slow_calls \

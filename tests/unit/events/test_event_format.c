@@ -114,7 +114,7 @@ static void shorten_to(const struct short_names *s, const char *text, const char
 	char out[200];
 
 	snprintf(out, sizeof(out), "%s", text);
-	short_names_apply(s, out);
+	short_names_apply(s, out, sizeof(out));
 	assert_string_equal(out, want);
 }
 

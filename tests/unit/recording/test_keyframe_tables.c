@@ -10,7 +10,7 @@ static struct buf headers(void)
 {
 	static const char *const names[] = { "base/endpoint.h", "endpoint/endpoint_facts.h", "endpoint/client_endpoint.h", "maintenance/roll_goal.h", "model/facts.h", "model/model.h",
 					     "load/load_history.h", "events/event.h", "failover/failovers.h", "probe/probe.h", "lost_writes/lost_writes_facts.h", "lost_writes/lost_writes.h", "model/series.h", "model/streak.h",
-					     "model/store.h", "model/zone.h", "load/load.h",
+					     "model/store.h", "model/zone.h", "inventory/node_labels.h", "load/load.h",
 					     "maintenance/node_settings.h", "clients/clients.h", "load/slow_log_facts.h" };
 	const char *srcdir = getenv("REDOUBT_SRCDIR");
 	struct buf text = BUF_INIT;
