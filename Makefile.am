@@ -137,6 +137,7 @@ check-valgrind:
 	@$(srcdir)/tests/valgrind.sh || test $$? -eq 77
 
 # --- installation ------------------------------------------------------------------------------
+dist_bin_SCRIPTS = contrib/kubernetes/kubectl-redoubt
 dist_man1_MANS = docs/redoubt.1
 dist_pkgdata_SCRIPTS = scripts/demo-break
 # With their folder: README.md's links to them hold.

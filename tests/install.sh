@@ -27,6 +27,7 @@ installed() {
 
 expected() {
 	cat <<-END
+		/usr/bin/kubectl-redoubt
 		/usr/bin/redoubt
 		/usr/share/bash-completion/completions/redoubt
 		/usr/share/doc/redoubt/LICENSE
@@ -43,7 +44,7 @@ expected() {
 		echo "/usr/share/doc/redoubt/${file#"$src"/}"
 	done
 	# All of contrib but the recipes of the packages.
-	(cd "$src" && printf '/usr/share/doc/redoubt/%s\n' contrib/*/*) | grep -Ev '/contrib/(alpine|arch|debian|fedora)/'
+	(cd "$src" && printf '/usr/share/doc/redoubt/%s\n' contrib/*/*) | grep -Ev '/contrib/(alpine|arch|debian|fedora)/|/kubectl-redoubt$'
 	for file in "$src"/themes/*.theme; do
 		echo "/usr/share/redoubt/themes/${file##*/}"
 	done
@@ -58,7 +59,7 @@ if ! diff -u "$work/expected" "$work/installed"; then
 fi
 echo "ok - make install: $(wc -l <"$work/installed") files"
 
-for file in /usr/bin/redoubt /usr/share/redoubt/demo-break; do
+for file in /usr/bin/kubectl-redoubt /usr/bin/redoubt /usr/share/redoubt/demo-break; do
 	[ -x "$work/root$file" ] || {
 		echo "not ok - $file cannot be run"
 		exit 1

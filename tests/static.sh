@@ -24,7 +24,7 @@ mkdir -p "$ROOT/dev" "$ROOT/etc"
 
 # --- what is in the archive ------------------------------------------------------------------------
 
-FILES="LICENSE NEWS README.md THIRD-PARTY completions contrib docs redoubt redoubt.1 scripts themes"
+FILES="LICENSE NEWS README.md THIRD-PARTY completions contrib docs kubectl-redoubt redoubt redoubt.1 scripts themes"
 equal "the files of $NAME" "$FILES" "$(cd "$NAME" && printf '%s\n' * | LC_ALL=C sort | paste -s -d ' ')"
 check "the pages' links and paths" "$SRC/tests/pages.sh" "$NAME"
 check "demo-break runs" "$NAME/scripts/demo-break" --help

@@ -1,6 +1,8 @@
 # rpmbuild -ba redoubt.spec, with redoubt-VERSION.tar.xz of `make dist` in SOURCES. On RHEL 9 and its kin hiredis,
 # libev and uthash come from EPEL, inih from CRB. --without check leaves the tests out.
 %bcond_without check
+# Only the kubectl plugin needs Python.
+%global __requires_exclude_from ^%{_bindir}/kubectl-redoubt$
 
 Name:           redoubt
 Version:        1.0.0
@@ -25,6 +27,7 @@ BuildRequires:  (valkey or redis)
 BuildRequires:  openssl
 BuildRequires:  pkgconfig(cmocka)
 %endif
+Suggests:       python3
 Suggests:       (valkey or redis)
 
 %description
@@ -48,6 +51,7 @@ env -u REDISCLI_AUTH -u REDOUBT_SENTINEL_AUTH LC_ALL=C.UTF-8 make check
 %endif
 
 %files
+%{_bindir}/kubectl-redoubt
 %{_bindir}/redoubt
 %{_datadir}/redoubt
 %{_datadir}/bash-completion/completions/redoubt

@@ -63,20 +63,29 @@ publish 6399 a
 wait_equal 60 "one server by two ports is one" 6 says '[.deployments[].nodes[]] | length' localhost:6399 "${ALL[@]}"
 close_gate 6399
 
-# --- ports of pods, each with a server and a Sentinel ---------------------------------------------------
+# --- ports of pods --------------------------------------------------------------------------------------
 
 mkdir -p "$WORK/bin"
 cat >"$WORK/bin/kubectl" <<'END'
 #!/bin/bash
-# kubectl get pods ... | port-forward POD PORT:ITS_PORT
-pod=${2#pod/}
-[ "$1" != get ] || exec printf 'pod/%s\n' 1 2 3
+# A kubectl whose user may only list pods and forward their ports. A pod is named after its address.
+case $* in
+*"get pods"*)
+	exec jq -n '{items: [2, 3, 4, 11, 12, 13 | {metadata: {name: "\(.)", namespace: "default", uid: "\(.)"},
+		spec: {containers: [{name: "main", ports: [{containerPort: (if . < 10 then 6379 else 26379 end)}]}]},
+		status: {phase: "Running", podIP: "172.18.0.\(.)"}}]}'
+	;;
+*port-forward*) pod=${*: -2:1} port=$((17000 + $$ % 9000)) ;;
+*) exit 1 ;;
+esac
 # The first one ends at once, as each does whose server drops a connection.
 [ -e "$ENDED" ] || { : >"$ENDED"; exit 1; }
-case ${3#*:} in
-6379) exec "$GATE" port "${3%:*}" "$FAR_PID" "172.18.0.$((pod + 1)):6379" ;;
-*) exec "$GATE" port "${3%:*}" "$FAR_PID" "172.18.0.1$pod:26379" ;;
-esac
+echo "$port" >"$ENDED"
+{
+	while kill -0 $$ && ! (: <"/dev/tcp/127.0.0.1/$port"); do sleep 0.1; done 2>/dev/null
+	echo "Forwarding from 127.0.0.1:$port -> 0"
+} &
+exec "$GATE" port "$port" "$FAR_PID" "172.18.0.${pod#pod/}${*: -1}"
 END
 printf '#!/bin/sh\nexec "%s" "$@"\n' "$REDOUBT" >"$WORK/bin/redoubt"
 chmod +x "$WORK"/bin/*
@@ -88,7 +97,7 @@ forward() {
 }
 wait_equal 120 "forwarded ports of pods" \
 	"172.18.0.11:26379 up, 172.18.0.12:26379 up, 172.18.0.13:26379 up, $DATA" forward
-wait_check 60 "they end with it" eval '! (: </dev/tcp/127.0.0.1/17000) 2>/dev/null'
+wait_check 60 "they end with it" port_is_free "$(cat "$WORK/ended")"
 
 start_events "$EVENTS" "${ALL[@]}"
 watcher_start "${ALL[@]}"
