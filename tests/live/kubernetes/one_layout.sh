@@ -71,6 +71,23 @@ test_switchover() {
 	expect "the dashboard shows the new master" 'pod(2).role == "master" and pod(0).role == "replica"'
 }
 
+service_leads_to() {
+	expect "the master's Service leads to: $1" "any(.endpoints[]; .kind == \"endpoint\" and (.state | test(\"^($1)$\")))"
+}
+
+# After the switchover. HAProxy follows by itself; otherwise the test moves the label, as the operator would.
+test_service() {
+	if [ "$MASTER_LABEL" ]; then
+		service_leads_to 'replica|old-master'
+		k label pod "$POD-2" "$MASTER_LABEL"
+		service_leads_to several
+		k label pod "$POD-0" "$POD-2" "${MASTER_LABEL%=*}-"
+		service_leads_to unreachable
+		k label pod "$POD-2" "$MASTER_LABEL"
+	fi
+	service_leads_to master
+}
+
 # fails_with REGEX ARG...
 fails_with() {
 	local message
@@ -107,6 +124,7 @@ deploy
 test_dashboard
 test_replacement
 test_switchover
+test_service
 expect "it is healthy again" '.health == "ok"'
 screen_stop
 [ "$LAYOUT" != spotahome ] || test_messages
