@@ -51,8 +51,9 @@ static bool adopt(struct app *app, struct model *old, int64_t old_now_ms, int64_
 		history_import_set_running(app->model);
 	/* An ended session was somebody's screen. What a service saw in the last day is news. */
 	app->looked_ms = clock_mono_ms() - (app->history_load->is_written ? NEWS_MS : 0);
-	/* A redoubt that runs is asked itself (peer_poller.h). */
-	if (app->history_load->is_written || !app->write_store)
+	/* A redoubt that runs is asked itself (peer_poller.h). --switchover passes them on. */
+	if (app->history_load->is_written ||
+	    (!app->write_store && app->options->mode != RUN_SWITCHOVER))
 		history_import_drop_lost_writes(app->model);
 	app->log_stream.next_seq = app->events_stream.next_seq =
 	    event_log_last_seq(model_events(app->model)) + 1;
