@@ -124,7 +124,7 @@ OPTIONS=()
 free_ports 1
 HTTP=${PORTS[0]}
 if can_serve; then
-	redoubt --serve="127.0.0.1:$HTTP" "127.0.0.1:$M" >"$WORK/serve" 2>&1 </dev/null &
+	"$REDOUBT" --pass-file "$PASS_FILE" --sentinel-pass-file "$SENTINEL_PASS_FILE" --serve="127.0.0.1:$HTTP" "127.0.0.1:$M" >"$WORK/serve" 2>&1 </dev/null &
 	OTHER_PIDS+=($!)
 	disown
 	metric() {
