@@ -16,6 +16,7 @@ const struct action_kind *const action_kinds[] = {
 	&action_failover,
 	&action_repair,
 	&action_demote,
+	&action_repoint,
 	&action_replicate,
 	&action_meet,
 	&action_forget,

@@ -258,7 +258,7 @@ struct action {
 extern const struct action_kind action_failover, action_ckquorum, action_reset, action_set_quorum,
 	action_set_down_after, action_set_failover_timeout, action_set_parallel_syncs,
 	action_flushconfig, action_bgsave, action_ping, action_clear_ghost,
-	action_rewrite, action_demote, action_forget, action_replicate,
+	action_rewrite, action_demote, action_repoint, action_forget, action_replicate,
 	action_meet, action_repair, action_close_slot, action_disconnect, action_end_monitor, action_stop_script,
 	action_disconnect_stuck, action_look_at_key, action_hot_keys, action_to_copy;
 /* Returns the action that fits the context's aim best; NULL: none does. */

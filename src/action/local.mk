@@ -28,6 +28,8 @@ libprocedures_a_SOURCES += \
 	src/action/query.h \
 	src/action/replica_wait.c \
 	src/action/replicate.c \
+	src/action/repoint.c src/action/repoint_private.h \
+	src/action/repoint_dialog.c \
 	src/action/reset.c \
 	src/action/rewrite.c \
 	src/action/sentinels.c src/action/sentinels.h \

@@ -8,6 +8,7 @@
 #include "failover/forecast.h"
 #include "sentinel/agreement_verdict.h"
 #include "sentinel/faults.h"
+#include "sentinel/reconcile.h"
 
 #define NOTICED_LATE_MS    30000
 #define NOTICED_HASTILY_MS 1000
@@ -28,7 +29,7 @@ static const struct sentinel_instance *settings_of(const struct doctor_ctx *e,
 static bool are_kept_apart(const struct doctor_ctx *e, const struct group *g)
 {
 	struct problems faults = {.deployment_id = e->d->id, .group_id = g->id};
-	bool apart = false;
+	bool apart = reconcile_lists_are_empty(e->m, g);
 
 	sentinels_find_faults(e->m, g, &faults);
 	for (size_t i = 0; i < faults.count; i++) {

@@ -73,7 +73,7 @@ bool failover_prepare_sentinel(struct action *a, const struct model *m, const st
 	if (group_name_was_cleaned(g))
 		return action_block(a, "its name contains bytes that cannot be sent");
 	if (g->replica_count == 0)
-		return action_block(a, "there is no replica that could be promoted");
+		return action_block(a, "the Sentinels list no replica that could be promoted");
 	if (coordinated && a->sheet.form_count < 3)
 		return action_block(a, "COORDINATED needs a Sentinel of Valkey 9 and a master that answers");
 	a->loses_writes = a->fingerprint != 0;

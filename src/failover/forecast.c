@@ -462,7 +462,8 @@ static void choose(const struct model *m, const struct group *g, enum forecast_c
 {
 	if (out->eligible == 0) {
 		text_format(out->text, sizeof(out->text), "%s",
-			    out->count > 0 ? "no replica can be promoted" : "there is no replica");
+			    out->count > 0 ? "no replica can be promoted" :
+			    g->view_count > 0 ? "the Sentinels list no replica" : "there is no replica");
 		return;
 	}
 	size_t rivals = count_rivals(out);

@@ -12,6 +12,7 @@
 #include "health/peer_report.h"
 #include "sentinel/faults.h"
 #include "health/availability.h"
+#include "sentinel/reconcile.h"
 
 const char *ready_name(enum ready r)
 {
@@ -294,6 +295,19 @@ static void judge_candidates(struct readiness_ctx *w)
 	}
 }
 
+/* Adds a reason if the Sentinels' lists are incomplete, and returns true then. */
+static bool judge_unlisted(struct readiness_ctx *w)
+{
+	const struct node *n = reconcile_unlisted_replica(w->m, w->g);
+	if (n != NULL)
+		READINESS_REASON(w, NULL, PROBLEM_REPLICA_UNLISTED, .node_id = n->id);
+	else if (reconcile_lists_are_empty(w->m, w->g))
+		READINESS_REASON(w, NULL, PROBLEM_LISTS_EMPTY);
+	else
+		return false;
+	return true;
+}
+
 static void judge_forecast(struct readiness_ctx *w)
 {
 	struct forecast *f = &w->f;
@@ -307,7 +321,7 @@ static void judge_forecast(struct readiness_ctx *w)
 	}
 	if (differ)
 		READINESS_REASON(w, f->text, PROBLEM_CHOICES_DIFFER);
-	if (f->count == 0)
+	if (f->eligible == 0 && !judge_unlisted(w) && f->count == 0)
 		READINESS_REASON(w, NULL, PROBLEM_NO_REPLICA);
 	if (f->count == 0 || f->eligible > 0)
 		return;

@@ -7,6 +7,7 @@
 #include "health/peer_report.h"
 #include "health/prior_events.h"
 #include "model/contact.h"
+#include "replication/obsolete.h"
 
 /* A server that closes its clients and lives (a promotion, CLIENT KILL) takes a new connection at once, one
  * that died refuses it. Until one of the two is known clients may be served. */
@@ -37,6 +38,7 @@ static void find_lost(const struct model *m, const struct node *n, bool is_maste
 {
 	bool may_be_back = n->link.state == LINK_LOST && now_ms - n->link.since_ms < RECONNECT_MS;
 	int64_t lost_ms = node_unresponsive_since(n);
+	enum obsolete obsolete = obsolete_of(m, n);
 	struct peer_report h;
 
 	peer_report_of(m, n, &h);
@@ -45,6 +47,12 @@ static void find_lost(const struct model *m, const struct node *n, bool is_maste
 	if (h.word == PEER_REPORT_DOWN && h.is_fed && node_is_out_of_reach(n))
 		problem_add(list, PROBLEM_HIDDEN, n, 0)->count =
 		    (int64_t)announced_there(model_node(m, n->upstream_id), n);
+	else if (obsolete != OBSOLETE_NO)
+		problem_add(list,
+			    obsolete == OBSOLETE_REPLACED ? PROBLEM_ENTRY_REPLACED
+							  : PROBLEM_ENTRY_PHANTOM,
+			    n, node_down_since(m, n))
+		    ->count = endpoint_is_set(&n->addr);
 	else if (n->said_down)
 		add_loss(list, PROBLEM_DOWN, n, is_master, node_down_since(m, n));
 	else if (n->link.state == LINK_SILENT)

@@ -13,10 +13,12 @@
 #include "replication/data_loss.h"
 #include "replication/full_resync.h"
 #include "replication/lag_forecast.h"
+#include "replication/obsolete.h"
 #include "replication/rdb_version.h"
 #include "replication/second_master.h"
 #include "replication/self_replication.h"
 #include "sentinel/agreement.h"
+#include "sentinel/reconcile.h"
 
 /* A change of masters goes through this. */
 #define ORPHANED_IS_NEWS_MS 2000
@@ -34,7 +36,7 @@ void find_resync_risk(const struct model *m, const struct node *n, int64_t now_m
 	struct lag_forecast o;
 	struct lag lag;
 
-	if (n->info_at_ms == 0 || n->info.role != ROLE_REPLICA)
+	if (n->info_at_ms == 0 || n->info.role != ROLE_REPLICA || obsolete_of(m, n) != OBSOLETE_NO)
 		return;
 	lag_measured(m, n, now_ms, &lag);
 	lag_forecast_of(m, n, &lag, &o);
@@ -136,6 +138,8 @@ void find_replica_problems(const struct model *m, const struct node *n, int64_t 
 	}
 	find_missing_module(m, n, list);
 	find_reconnections(m, n, list);
+	if (reconcile_is_stranded(m, model_group(m, n->group_id), n))
+		problem_add(list, PROBLEM_STRANDED, n, 0)->other_id = n->upstream_id;
 	find_missing_database(m, n, list);
 	find_skipped_commands(m, n, list);
 	if (n->in_step.late_ms >= STALE_MS)
@@ -172,7 +176,7 @@ void find_data_loss(const struct model *m, const struct group *g, const struct n
 	enum problem_kind kind;
 
 	find_capture_before(m, g, list);
-	if (!data_loss_of(m, g, now_ms, &loss))
+	if (!data_loss_of(m, g, now_ms, &loss) || (loss.at_master && reconcile_sole_writer(m, g)))
 		return;
 	kind = loss.in_dump ? PROBLEM_DUMP_UNREAD : kinds[loss.cause];
 	if (loss.at_master)
@@ -194,6 +198,8 @@ static void find_second_master(const struct model *m, const struct group *g, con
 	struct stray_master stray;
 	struct problem *p;
 
+	if (reconcile_sole_writer(m, g) == n)
+		return;
 	if (!stray_master_of(m, g, &stray) || stray.node_id != n->id) {
 		problem_add(list, kind, n, 0)->other_id = g->master_id;
 		return;

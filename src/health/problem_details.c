@@ -30,6 +30,7 @@
 #include "replication/second_master.h"
 #include "sentinel/agreement_verdict.h"
 #include "sentinel/faults.h"
+#include "sentinel/list_advice.h"
 
 /* The subject of the problem. Each may be NULL, except where the table at the end says that the word needs it. */
 struct detail {
@@ -397,6 +398,14 @@ static void to_start(const struct detail *d)
 	start_advice_text(d->s, d->d, who, d->out, d->size);
 }
 
+static void correct_lists(const struct detail *d)
+{
+	if (is(d, "repoint"))
+		list_advice_repoint(d->s, d->g, d->out, d->size);
+	else
+		list_advice_remove(d->s, d->n, d->out, d->size);
+}
+
 /* --- whom an operator promotes ---------------------------------------------------------------------- */
 
 static void next_master(const struct detail *d)
@@ -549,6 +558,8 @@ static const struct {
     {why_no_failover, SET, {"why"}},
     {to_start, 0, {"start Sentinels"}},
     {to_start, SET, {"start members"}},
+    {correct_lists, SET, {"repoint"}},
+    {correct_lists, NODE, {"remove entry"}},
     {next_master, SET, {"next"}},
     {cluster_form, 0, {"form", "takeover command"}},
     {failed_owner, 0, {"owner"}},

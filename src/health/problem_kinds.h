@@ -112,6 +112,25 @@ NODE_PROBLEM(
     .line = "{node} refuses our password, and the Sentinels report it down[: {replacement}]",
     .brief = "{node} refuses our password",
     .todo = "check the password that redoubt and the Sentinels have")
+PROBLEM(
+    MASTER_UNMONITORED, .name = "master-unmonitored", .is_repaired = true, .is_logged = true,
+    .state = "WRONG MASTER", .alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL, .ready = READY_NO,
+    .words =
+	"{node} accepts writes, but the Sentinels send clients to {other}, which is down[; {todo}]",
+    .brief = "{node} is master, but not for Sentinels", .means = {"writes can be lost"},
+    .todo = "{repoint}")
+PROBLEM(MASTER_RETURNED, .name = "master-unmonitored", .is_repaired = true, .is_logged = true,
+	.state = "WRONG MASTER", .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
+	.words = "the Sentinels send clients to the restarted {other}, which lacks the writes of "
+		 "the promoted {node}[; {todo}]",
+	.brief = "{other} lacks the writes of {node}", .means = {"writes can be lost"},
+	.todo = "{repoint}")
+PROBLEM(
+    REPLICAS_FORGOTTEN, .name = "replicas-forgotten", .is_logged = true, .state = "NO MASTER",
+    .alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL, .ready = READY_NO,
+    .words = "{node} is down{for}, and the Sentinels have forgotten its live replicas[; {todo}]",
+    .brief = "the Sentinels forgot the replicas", .means = {"no automatic failover"},
+    .todo = "{repoint}")
 PROBLEM(MASTER_UNKNOWN, .name = "master-unknown", .is_repaired = true, .state = "NO MASTER",
 	.alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL, .words = "no master")
 #define PROBLEMS_OF_SCRIPTS
@@ -193,7 +212,7 @@ PROBLEM(
     .state = "SPLIT BRAIN", .alert = ALERT_SPLIT_BRAIN, .health = HEALTH_CRITICAL,
     .words = "split brain: {agreement}",
     .line = "[two masters{for}: {node}, but {count} of {of} Sentinels report {other}|{agreement}]",
-    .brief = "[two masters: {node} and {other}|two masters]")
+    .brief = "[two masters: {node} and {other}|two masters]", .todo = "{repoint}")
 PROBLEM(DATA_LOST, .name = "data-lost", .event = EVENT_DATA_LOST, .state = "DATA LOSS",
 	.alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}",
 	.todo = "restore a backup")
@@ -307,7 +326,7 @@ PROBLEM(
     .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL, .ready = READY_NO, .means = {"no writes"},
     .words = "[{means}: ]the Sentinels send clients to {node}, a replica[ of {other}][. {todo}]",
     .brief = "the Sentinels send clients to {node}, a replica",
-    .todo = "SENTINEL REMOVE, then MONITOR {other}")
+    .todo = "[{repoint}|SENTINEL REMOVE, then MONITOR {other}]")
 PROBLEM(SENTINEL_PASSWORD, .name = "password-refused", .is_logged = true, .alert = ALERT_CRITICAL,
 	.health = HEALTH_CRITICAL, .ready = READY_DOUBTFUL,
 	.means = {"a master that works will be replaced", "a vote is missing",
@@ -428,6 +447,10 @@ NODE_PROBLEM(HIDDEN, .name = "hidden", .is_logged = true, .health = HEALTH_WARNI
 		      "announce|replicates, but is not reachable at "
 		      "this address][: {todo}]",
 	     .todo = "set replica-announce-ip and -port")
+NODE_PROBLEM(
+    STRANDED, .name = "stranded", .is_logged = true, .health = HEALTH_WARNING,
+    .words = "still replicates from {other}, which is down, and no Sentinel lists it[; {todo}]",
+    .brief = "missed the failover", .todo = "{repoint}")
 NODE_PROBLEM(DOWN, .name = "down", .event = EVENT_LINK_LOST, .alert = ALERT_NO_MASTER,
 	     .health = HEALTH_CRITICAL, .words = "down{age}{former}: {reason}",
 	     .brief = "down{age}")
@@ -627,6 +650,16 @@ PROBLEM(
     .words = "{node} knows no other node[; {todo}]", .brief = "{node} knows no other node",
     .todo =
 	"check bus port {count}[{in full} and those of the other nodes, then CLUSTER MEET them]")
+NODE_PROBLEM(ENTRY_REPLACED, .name = "stale-entry", .event = EVENT_LINK_LOST,
+	     .health = HEALTH_WARNING,
+	     .words = "down{age}: a stale entry, likely replaced by a new server[; {todo}]",
+	     .brief = "is a stale entry", .todo = "{remove entry}")
+NODE_PROBLEM(
+    ENTRY_PHANTOM, .name = "stale-entry", .is_logged = true, .health = HEALTH_WARNING,
+    .words = "never answered: a stale entry, likely of a backup tool or a NAT address[; {todo}]",
+    .line = "the Sentinels list [{one}|a replica without a port], which never answered: likely a "
+	    "backup tool or a NAT address",
+    .brief = "[{one} is|the Sentinels list] a stale entry", .todo = "{remove entry}")
 PROBLEM(NO_HEALTHY_REPLICA, .name = "no-healthy-replica", .health = HEALTH_WARNING,
 	.words = "no replica is healthy")
 PROBLEM(FAILOVER_ENDS, .name = "failover-ends", .health = HEALTH_WARNING, .ready = READY_NO,
@@ -704,6 +737,12 @@ PROBLEM(NEXT_LOADS, .name = "next-loads", .ready = READY_NO,
 	.todo = "wait for {node} to load")
 PROBLEM(REPLICAS_LOCKED, .name = "replicas-locked", .ready = READY_NO,
 	.words = "the replicas refuse the password", .todo = "check the password")
+PROBLEM(REPLICA_UNLISTED, .name = "replica-unlisted", .ready = READY_NO,
+	.words = "the Sentinels do not list the replica {node}")
+PROBLEM(LISTS_EMPTY, .name = "lists-empty", .ready = READY_NO,
+	.words = "the Sentinels know no replica and no peer, as after SENTINEL RESET",
+	.todo = "find the replicas[{in full}: name them and all Sentinels as targets before you "
+		"start {master}]")
 PROBLEM(REPLICAS_DOWN, .name = "replicas-down", .ready = READY_NO, .words = "no replica is up",
 	.todo = "{start members}")
 PROBLEM(NO_REPLICA, .name = "no-replica", .ready = READY_NO, .words = "there is no replica",

@@ -2,12 +2,26 @@
 
 #include "base/text.h"
 #include "failover/manual_failover.h"
+#include "failover/readiness.h"
 #include "health/peer_report.h"
 #include "health/restart_advice.h"
+#include "replication/obsolete.h"
+#include "sentinel/reconcile.h"
 
 /* A server that only closed its connections is back at once, and one that hangs is not started. */
 #define DOWN_LEAST_MS 2000
 #define NAMED_MOST    3
+
+/* Once their master or their majority is back, the Sentinels demote a manually promoted master. */
+static bool would_undo_promotion(const struct model *m, const struct node *n)
+{
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+
+	for (size_t i = 0; n->is_sentinel && d && i < d->group_count; i++)
+		if (reconcile_promoted(m, d->groups[i]))
+			return true;
+	return reconcile_promoted(m, model_group(m, n->group_id)) != NULL;
+}
 
 bool start_is_needed(const struct model *m, const struct node *n, int64_t now_ms)
 {
@@ -18,7 +32,8 @@ bool start_is_needed(const struct model *m, const struct node *n, int64_t now_ms
 		return false;
 	/* It runs where nobody can start it from here: behind a gateway, or out of our reach alone. */
 	peer_report_of(m, n, &h);
-	if (h.is_fed || peer_report_is_up(m, n))
+	if (h.is_fed || peer_report_is_up(m, n) || obsolete_of(m, n) != OBSOLETE_NO ||
+	    would_undo_promotion(m, n))
 		return false;
 	return n->said_down || (n->member && n->member->fail_since_ms != 0) ||
 	       (n->link.lost_ms != 0 && now_ms - n->link.lost_ms >= DOWN_LEAST_MS);
@@ -95,6 +110,15 @@ static bool is_first_to_start(const struct model *m, const struct group *g, cons
 	return replica_has_more ? n->info.aof_enabled == 1 : n == master;
 }
 
+/* Starting the master of a shard that fails over by itself does not help the shard that cannot. */
+static bool is_being_replaced(const struct model *m, const struct group *g)
+{
+	struct readiness r;
+
+	readiness_of(m, g, model_now_ms(m), &r);
+	return r.verdict != READY_NO && !r.by_hand && r.has_next;
+}
+
 static bool is_wanted(const struct model *m, const struct node *n, struct start_selection who)
 {
 	const struct group *g = model_group(m, n->group_id);
@@ -112,13 +136,14 @@ static bool is_wanted(const struct model *m, const struct node *n, struct start_
 	case START_MASTER:
 		return is_master && g->id == who.id && is_safe(m, g, n);
 	case START_MASTERS:
-		return is_master && is_safe(m, g, n);
+		return is_master && n->link.state != LINK_UP && is_safe(m, g, n) &&
+		       !is_being_replaced(m, g);
 	case START_FAILED:
 		/* A replica brings no slots back: after a restart it has no data of an age that it could be elected
 		 * with (cluster_legacy.c:clusterHandleSlaveFailover). */
 		return is_master && node_has_slots(n) &&
 		       (n->member->fail_since_ms != 0 || n->member->pfail_since_ms != 0) &&
-		       is_safe(m, g, n);
+		       is_safe(m, g, n) && !is_being_replaced(m, g);
 	}
 	return false;
 }

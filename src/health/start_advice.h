@@ -5,8 +5,8 @@
 #include "health/problem_format.h"
 
 /*
- * True if n is down and should be started. False if n only hangs, or if another server reports it
- * as up.
+ * True if n is down and should be started. False if n only hangs, if another server reports it as
+ * up, if it has been replaced, or if its return would undo a manual promotion.
  */
 bool start_is_needed(const struct model *m, const struct node *n, int64_t now_ms);
 /* Counts the group's replicas that are up and have data. */

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "model/store.h"
 #include "cluster/slots.h"
+#include "sentinel/unlisted.h"
 
 /* Longer chains of replicas than this are cycles. */
 #define CHAIN_MAX 16
@@ -530,6 +531,7 @@ void deployment_regroup(struct model *m, struct deployment *d)
 	clear_groups(m, d);
 	if (d->kind == KIND_SENTINEL) {
 		groups_place_listed(m, d);
+		groups_place_unlisted(m, d, old_groups);
 		adopt_followers(m, d);
 	} else if (d->kind == KIND_CLUSTER)
 		regroup_cluster(m, d, old_groups);

@@ -3,6 +3,7 @@
 #include "inventory/node_labels.h"
 #include "lost_writes/lost_writes.h"
 #include "drift/compared.h"
+#include "replication/obsolete.h"
 #include "replication/second_master.h"
 #include "clients/client_errors.h"
 #include "clients/clients.h"
@@ -15,6 +16,7 @@
 #include "maintenance/node_settings.h"
 #include "poll/poll_lag.h"
 #include "model/route.h"
+#include "sentinel/unlisted.h"
 
 /* Who is down in a plain set counts as gone that much later. */
 #define PLAIN_LEAVE_AFTER_MS 3600000
@@ -65,10 +67,10 @@ static bool has_left(const struct model *m, const struct deployment *d, const st
 	/* A node that was reset, or a mistyped address of a master, is not waited for. */
 	bool is_foreign = n->was_reset || (n->is_stranger && n->info_at_ms == 0 && !node_is_master_of(m, n, g));
 	int64_t patience_ms = is_foreign ? FOREIGN_LEAVES_AFTER_MS : plain ? PLAIN_LEAVE_AFTER_MS : m->leave_after_ms;
-	if (group_is_outsider(m, g, n))
+	if (group_is_outsider(m, g, n) || obsolete_is_removed(m, n))
 		return true;
 	return !n->is_target && d->listed_ms - n->claimed_ms > patience_ms &&
-	       !(plain && n->link.state == LINK_UP);
+	       !(plain && n->link.state == LINK_UP) && !node_stands_in(m, n);
 }
 
 static void sweep(struct model *m, struct deployment *d)
@@ -297,6 +299,8 @@ static unsigned apply_observation(struct model *m, const struct observation *obs
 			dispatch(m, obs, n);
 	}
 	regroup_all(m);
+	if ((m->changed & TOPIC_TOPOLOGY) && deployments_merge_promoted(m))
+		regroup_all(m);
 	client_checks_observe(m, obs);
 	availability_update_node(m, obs->node_id);
 	data_loss_observe(m, obs);

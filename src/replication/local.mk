@@ -13,6 +13,7 @@ libtracking_a_SOURCES += \
 	src/replication/second_master.c src/replication/second_master.h
 
 libanalysis_a_SOURCES += \
+	src/replication/obsolete.c src/replication/obsolete.h \
 	src/replication/data_loss.c src/replication/data_loss.h \
 	src/replication/lag.c src/replication/lag.h \
 	src/replication/second_master_agreement.c \

@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
+#include "replication/obsolete.h"
 #include "replication/second_master.h"
 #include "sentinel/agreement_private.h"
 
@@ -158,7 +159,8 @@ static void ghost_listing(const struct model *m, const struct member_view *list,
 	for (size_t i = 0; i < count; i++) {
 		const struct node *n = model_node(m, list[i].node_id);
 		int64_t since_ms = n != NULL ? unreachable_since(n, &list[i]) : 0;
-		if (since_ms == 0 || now_ms - since_ms < STALE_ENTRY_AFTER_MS)
+		if (since_ms == 0 ||
+		    (now_ms - since_ms < STALE_ENTRY_AFTER_MS && obsolete_of(m, n) == OBSOLETE_NO))
 			continue;
 		struct stale_entry *ghost = ghost_obtain(all, n->id);
 		if (ghost == NULL)

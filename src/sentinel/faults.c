@@ -5,9 +5,11 @@
 
 #include "clients/client_errors.h"
 #include "health/availability.h"
+#include "health/down_since.h"
 #include "model/store.h"
 #include "replication/second_master.h"
 #include "sentinel/agreement.h"
+#include "sentinel/reconcile.h"
 
 /* Ids are compared each with each; more Sentinels than this watch no master. */
 #define IDS_COMPARED_MAX 64
@@ -295,7 +297,9 @@ static void find_no_quorum(const struct model *m, const struct group *g, struct 
 		if (!group_view_answers(m, v))
 			continue;
 		answering++;
-		bad += v->ckquorum_at_ms != 0 && !v->ckquorum.ok;
+		/* After a reset, a Sentinel needs a moment to find its peers again. */
+		bad += v->ckquorum_at_ms != 0 && !v->ckquorum.ok &&
+		       (v->freed_ms == 0 || v->ckquorum_at_ms > v->freed_ms + AGREED_AFTER_MS);
 		hears_nobody &= v->facts.num_other_sentinels == 0;
 		/* At the start, the list of its peers comes a round trip later than their number. */
 		if (v->facts.num_other_sentinels >= (int64_t)known)
@@ -419,16 +423,34 @@ static void find_no_candidate(const struct model *m, const struct group *g, stru
 		problem_add(list, PROBLEM_NO_CANDIDATE, freshest, 0)->count = (int64_t)replicas;
 }
 
+static void find_mismatch(const struct model *m, const struct group *g, struct problems *list)
+{
+	const struct node *monitored = model_node(m, g->master_id);
+	const struct node *real = reconcile_sole_writer(m, g);
+	if (monitored == NULL)
+		return;
+	if (real != NULL)
+		problem_add(list,
+			    node_answers(monitored) ? PROBLEM_MASTER_RETURNED
+						    : PROBLEM_MASTER_UNMONITORED,
+			    real, node_said_since(real, real->role_ms))
+		    ->other_id = monitored->id;
+	else if (monitored->said_down && reconcile_group(m, g).kind == MISMATCH_FORGOTTEN)
+		problem_add(list, PROBLEM_REPLICAS_FORGOTTEN, monitored,
+			    node_down_since(m, monitored));
+}
+
 void sentinels_find_faults(const struct model *m, const struct group *g, struct problems *list)
 {
 	if (g->view_count == 0)
 		return;
 	find_shared_replica(m, g, list);
 	find_replica_watched(m, g, list);
+	find_mismatch(m, g, list);
 	/* What these explain is no news of its own. */
 	bool explained = find_password_refused(m, g, list);
 	explained |= find_same_id(m, g, list);
-	explained = explained || find_cut_off(m, g, list);
+	explained = explained || find_cut_off(m, g, list) || reconcile_lists_are_empty(m, g);
 	if (!explained)
 		find_no_quorum(m, g, list);
 	find_short_timeout(m, g, list);

@@ -4,6 +4,7 @@
 #include "failover/latest_failover.h"
 #include "health/availability.h"
 #include "replication/second_master.h"
+#include "sentinel/list_advice.h"
 
 /* --- the writer ------------------------------------------------------------------------------------ */
 
@@ -255,6 +256,24 @@ static void add_second_master(struct headline_ctx *t)
 		ADD(t->h->brief, "; %s is a second master", name);
 }
 
+/* Without evidence of a replacement, only the operator knows whether a server will return. */
+static void add_entry_removal(struct headline_ctx *t)
+{
+	const struct problem *lead = &t->verdict->lead;
+	const struct node *n = model_node(t->m, lead->node_id);
+	struct headline *h = t->h;
+	char removal[SENTENCE_BYTES];
+
+	if (lead->kind == PROBLEM_ENTRY_REPLACED && !h->todo[0])
+		headline_advise(t, lead);
+	if (lead->kind != PROBLEM_DOWN || !n || !h->todo[0] || h->unprotected ||
+	    !list_advice_remove(&t->speech, n, removal, sizeof(removal)))
+		return;
+	if (!h->todo_brief[0])
+		PUT(h->todo_brief, "%s", h->todo);
+	ADD(h->todo, "; if gone for good, %s", removal);
+}
+
 /* Takes m, d, verdict, now_ms, the speech's names and h from t, and fills in the rest. */
 static void tell(struct headline_ctx *t, bool with_news)
 {
@@ -264,12 +283,14 @@ static void tell(struct headline_ctx *t, bool with_news)
 	t->g = subject_of(t->m, t->d, t->verdict);
 	t->speech = (struct format_ctx){
 	    .m = t->m, .now_ms = t->now_ms, .names = t->speech.names, .said = t->said};
+	t->is_of_group = !with_news;
 	t->about = *lead;
 	t->about.deployment_id = t->d->id;
 	t->about.group_id = t->g ? t->g->id : 0;
 	*h = (struct headline){.health = t->verdict->health, .since_ms = lead->since_ms};
 	choose(t, with_news);
 	add_second_master(t);
+	add_entry_removal(t);
 	headline_add_bus_fault(t);
 	headline_limit_advice(t);
 	/* A warning alone leaves the reader to guess. */

@@ -156,7 +156,7 @@ bool headline_masters_down(struct headline_ctx *t)
 	t->about.needed = lost;
 	if (lost == 0)
 		return headline_format(t, LINE_REPLICAS_ACT);
-	headline_advise_start(t, START_MASTERS, 0);
+	headline_advise_start(t, t->is_of_group ? START_MASTER : START_MASTERS, t->g->id);
 	waits = a_replica_waits(t);
 	if (waits)
 		headline_offer_failover(t, "promote a replica");

@@ -24,6 +24,7 @@ struct headline_ctx {
 	const struct group *g; /* the group that the headline is about; NULL: no single one */
 	const struct verdict *verdict;
 	int64_t now_ms;
+	bool is_of_group; /* the text is for one group's alert, not for the whole deployment */
 	struct format_ctx speech;
 	/* Supplies the values for the placeholders; initially the most severe problem. */
 	struct problem about;

@@ -1,0 +1,22 @@
+/*
+ * Recognises members that are down and should not be started: a new server has taken their place,
+ * or their address never belonged to a server.
+ */
+#ifndef REPLICATION_OBSOLETE_H
+#define REPLICATION_OBSOLETE_H
+
+#include "model/model.h"
+
+enum obsolete {
+	OBSOLETE_NO,       /* or there is no evidence */
+	OBSOLETE_REPLACED, /* as many new servers have joined as have gone down since */
+	OBSOLETE_PHANTOM,  /* the Sentinels discovered it, but it never answered anybody */
+};
+
+enum obsolete obsolete_of(const struct model *m, const struct node *n);
+/* True for an obsolete replica that the Sentinels no longer list, so that it can be dropped. */
+bool obsolete_is_removed(const struct model *m, const struct node *n);
+/* Returns the group of a data node, or the first group that lists a Sentinel; or NULL. */
+const struct group *obsolete_listing_group(const struct model *m, const struct node *n);
+
+#endif
