@@ -367,6 +367,8 @@ struct conflict_tracker *conflict_tracker_new(const struct write_set *s)
 		 "redoubt:given:keys:%llx:", (unsigned long long)divergence_id(&s->parting));
 	if (!secure_pages_reserve(&f->early, EARLY_BYTES))
 		give_up(f, "no memory left");
+	if (f->replid[0] == '\0')
+		give_up(f, "it was restarted with another replication history");
 	query_rules(f);
 	open_tail(f);
 	return f;

@@ -9,6 +9,8 @@
 
 #include "base/mem.h"
 #include "replication/second_master.h"
+#include "sentinel/reconcile.h"
+#include "sentinel/unlisted.h"
 
 struct finding {
 	const struct model *m;
@@ -47,18 +49,13 @@ bool divergence_master_is_away(const struct node *old, const char *replid)
 	       strcmp(old->info.replid, replid) == 0;
 }
 
-static bool is_history(const char *replid)
-{
-	return replid[strspn(replid, "0")] != '\0';
-}
-
 /* Returns the first byte that a promoted server wrote itself, if it continued the other one's history; else 0. A promotion
  * keeps the id of the history before it, with that offset: replication.c:shiftReplicationId. */
 static int64_t first_own_byte(const struct node *promoted, const struct node *other)
 {
 	const struct info_facts *a = &promoted->info;
 
-	return is_history(a->replid2) && strcmp(a->replid2, other->info.replid) == 0 &&
+	return replid_is_set(a->replid2) && strcmp(a->replid2, other->info.replid) == 0 &&
 		       a->second_repl_offset > 0
 		   ? a->second_repl_offset
 		   : 0;
@@ -118,7 +115,7 @@ static const struct node *heir_of(const struct model *m, const struct node *old,
 	const struct node *n;
 	size_t cursor = 0;
 
-	if (!is_history(replid))
+	if (!replid_is_set(replid))
 		return NULL;
 	while ((n = model_next_member(m, old->deployment_id, &cursor)))
 		if (strcmp(n->info.replid2, replid) == 0 && n->info.second_repl_offset > 0 &&
@@ -156,11 +153,64 @@ static void look_for_away(const struct finding *f, const struct deployment *d)
 			look_at(f, model_group(f->m, heir->group_id), n, heir);
 }
 
+bool divergence_settle(const struct model *m, struct divergence *p)
+{
+	const struct group *g = model_group(m, p->group_id);
+	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+
+	if (!master || !node_answers(master) || master->info.role != ROLE_MASTER ||
+	    master->info.loading == 1)
+		return true;
+	if (master == model_node(m, p->old_id) || strcmp(master->info.replid2, p->replid) == 0)
+		return false;
+	p->is_tentative = false;
+	p->new_id = master->id;
+	/* Conflicts can be tracked only in a stream that has the same history up to the offset. */
+	if (strcmp(master->info.replid, p->shared_replid) == 0 ||
+	    (strcmp(master->info.replid2, p->shared_replid) == 0 &&
+	     master->info.second_repl_offset >= p->offset))
+		memcpy(p->new_replid, master->info.replid, sizeof(p->new_replid));
+	return true;
+}
+
+/* Returns a master that was promoted without the Sentinels, and whose own master is gone. */
+static const struct node *manually_promoted(const struct model *m, const struct group *g)
+{
+	const struct node *master = model_node(m, g->master_id), *n;
+	struct stray_master stray;
+
+	if (g->view_count == 0 || !stray_master_of(m, g, &stray))
+		return reconcile_promoted(m, g);
+	n = model_node(m, stray.node_id);
+	return node_promoted_before_restart(g, n, master) ||
+		       (n->info.replicated_bytes > 0 &&
+			strcmp(n->info.replid2, master->info.replid2) == 0)
+		   ? n
+		   : NULL;
+}
+
+/* Sentinels may demote it within a second of their master's return, so reading starts before. */
+static void look_at_manual_promotion(const struct finding *f, const struct group *g)
+{
+	const struct node *n = manually_promoted(f->m, g);
+	struct divergence p = {g->deployment_id, g->id, .new_id = g->master_id,
+			       .is_tentative = true};
+
+	if (!n || !replid_is_set(n->info.replid2) || n->info.second_repl_offset <= 0)
+		return;
+	p.old_id = n->id;
+	p.offset = n->info.second_repl_offset;
+	memcpy(p.replid, n->info.replid, sizeof(p.replid));
+	memcpy(p.shared_replid, n->info.replid2, sizeof(p.shared_replid));
+	f->found(&p, f->owner);
+}
+
 static void look_at_set(const struct finding *f, const struct group *g)
 {
 	const struct node *master = model_node(f->m, g->master_id), *promoted;
 	struct stray_master stray;
 
+	look_at_manual_promotion(f, g);
 	if (stray_master_of(f->m, g, &stray)) {
 		look_at(f, g, model_node(f->m, stray.node_id), model_node(f->m, stray.master_id));
 		return;
@@ -204,7 +254,7 @@ static void look_at_cluster(const struct finding *f, const struct deployment *d)
 	size_t cursor = 0, count = 0;
 
 	while ((n = model_next_member(f->m, d->id, &cursor)))
-		if (node_says_master(n) && is_history(n->info.replid2))
+		if (node_says_master(n) && replid_is_set(n->info.replid2))
 			heirs[count++] = n;
 	qsort(heirs, count, sizeof(const struct node *), compare);
 	for (cursor = 0; count > 0 && (n = model_next_member(f->m, d->id, &cursor));) {

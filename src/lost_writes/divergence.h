@@ -10,8 +10,14 @@ struct divergence {
 	uint32_t old_id, new_id;          /* node ids of the old and the new master */
 	char replid[ID_BYTES];            /* replication id of the old master */
 	char new_replid[ID_BYTES];        /* replication id of the new master */
+	char shared_replid[ID_BYTES];     /* of the history before `offset`, while is_tentative */
 	/* Replication offset of the first byte that only the old master has. */
 	int64_t offset;
+	/*
+	 * The "old" master was promoted without the Sentinels, whose own master is down. Its writes
+	 * are lost only if they end up with another master: see divergence_settle.
+	 */
+	bool is_tentative;
 };
 
 /* Returns an identifier of the divergence that is the same in every redoubt process, and never
@@ -28,6 +34,9 @@ void divergence_find(const struct model *m, void (*found)(const struct divergenc
  * false if there is no such divergence. */
 bool divergence_of_gone_master(const struct model *m, uint32_t old_id, const char *replid,
 			       struct divergence *out);
+/* Completes a tentative divergence once the group has a master again. Returns false if that master
+ * has the writes, so that none are lost. */
+bool divergence_settle(const struct model *m, struct divergence *p);
 /* True if the server hangs or is unreachable, and was last seen as a master with the replication id
  * `replid`. Its process may still run. */
 bool divergence_master_is_away(const struct node *old, const char *replid);

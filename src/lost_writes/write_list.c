@@ -91,7 +91,8 @@ void write_list_format(const struct app *app, const char *target, enum output_fo
 	for (size_t i = 0; i < write_store_count(app->write_store); i++) {
 		const struct write_set *s = write_store_at(app->write_store, i);
 
-		if (s->facts.state == LOST_WRITES_NONE || s->door[0] || !is_of(app, s, target) ||
+		if (s->facts.state == LOST_WRITES_NONE || s->door[0] || s->parting.is_tentative ||
+		    !is_of(app, s, target) ||
 		    (s->facts.state == LOST_WRITES_GROWING &&
 		     !lost_writes_are_undecided(&s->facts)))
 			continue;
@@ -108,7 +109,7 @@ void write_list_for_peer(const struct app *app, struct buf *out)
 		const struct write_set *s = write_store_at(app->write_store, i);
 		json_t *o;
 
-		if (s->facts.state == LOST_WRITES_NONE || s->door[0])
+		if (s->facts.state == LOST_WRITES_NONE || s->door[0] || s->parting.is_tentative)
 			continue;
 		o = set_value(app, s);
 		json_object_set_new(o, "parting", json_integer(s->facts.parting));

@@ -30,6 +30,8 @@ bool write_set_is_undecided(const struct write_set *s)
 
 bool write_set_is_reportable(const struct write_set *s)
 {
+	if (s->parting.is_tentative)
+		return false;
 	if (s->facts.state == LOST_WRITES_GROWING)
 		return lost_writes_are_undecided(&s->facts);
 	return s->facts.state != LOST_WRITES_NONE || (s->stream && s->stream->next > 0);
@@ -199,7 +201,7 @@ static void tend_follower(struct write_set *s)
 		write_buffer_free(s->kept);
 		s->kept = NULL;
 	}
-	if (s->kept && !s->follower)
+	if (s->kept && !s->follower && !s->parting.is_tentative)
 		s->follower = conflict_tracker_new(s);
 	if (!s->kept) {
 		conflict_tracker_free(s->follower);
@@ -207,21 +209,6 @@ static void tend_follower(struct write_set *s)
 	}
 	conflict_tracker_tick(s->follower);
 }
-
-void write_set_tick(struct write_set *s, int64_t now_ms)
-{
-	tend_follower(s);
-	if (!s->kept)
-		return;
-	if (s->facts.state != LOST_WRITES_GROWING) {
-		if (write_set_is_undecided(s) && !s->busy && now_ms >= s->decide_by_ms)
-			expire(s);
-		return;
-	}
-	grow(s, now_ms);
-}
-
-/* --- life ---------------------------------------------------------------------------------------- */
 
 static void name_it(struct write_set *s)
 {
@@ -237,6 +224,35 @@ static void name_it(struct write_set *s)
 	if (new)
 		s->new_master = new->addr;
 }
+
+static void settle(struct write_set *s, int64_t now_ms)
+{
+	if (!divergence_settle(s->app->model, &s->parting)) {
+		s->facts.writes = s->facts.bytes = s->facts.lost_bytes = 0;
+		write_set_change_state(s, LOST_WRITES_NONE, 0, "");
+	} else if (!s->parting.is_tentative) {
+		s->facts.new_master_id = s->parting.new_id;
+		s->facts.since_ms = now_ms;
+		name_it(s);
+	}
+}
+
+void write_set_tick(struct write_set *s, int64_t now_ms)
+{
+	if (s->parting.is_tentative && s->facts.state != LOST_WRITES_NONE)
+		settle(s, now_ms);
+	tend_follower(s);
+	if (!s->kept)
+		return;
+	if (s->facts.state != LOST_WRITES_GROWING) {
+		if (write_set_is_undecided(s) && !s->busy && now_ms >= s->decide_by_ms)
+			expire(s);
+		return;
+	}
+	grow(s, now_ms);
+}
+
+/* --- life ---------------------------------------------------------------------------------------- */
 
 struct write_set *write_set_new(struct app *app, struct write_store *keeper, uint32_t id,
 				const struct divergence *p)

@@ -229,7 +229,7 @@ struct write_set *write_store_find(const struct write_store *k,
 		struct write_set *s = k->sets[i];
 
 		if ((write_set_is_undecided(s) || lost_writes_are_undecided(&s->facts)) &&
-		    fits(s, what) && (!best || rank(s) < rank(best)))
+		    !s->parting.is_tentative && fits(s, what) && (!best || rank(s) < rank(best)))
 			best = s;
 	}
 	return best;
@@ -265,7 +265,8 @@ size_t write_store_count_undecided(const struct write_store *k)
 	size_t open = 0;
 
 	for (size_t i = 0; i < write_store_count(k); i++)
-		open += write_set_is_undecided(k->sets[i]) && k->sets[i]->facts.writes > 0;
+		open += write_set_is_undecided(k->sets[i]) && k->sets[i]->facts.writes > 0 &&
+			!k->sets[i]->parting.is_tentative;
 	return open;
 }
 
@@ -277,7 +278,7 @@ void write_store_print_discarded(const struct write_store *k)
 		int64_t left = given ? s->facts.left : s->facts.writes;
 		char addr[ENDPOINT_TEXT_BYTES];
 
-		if (!write_set_is_undecided(s) || left == 0)
+		if (!write_set_is_undecided(s) || left == 0 || s->parting.is_tentative)
 			continue;
 		fprintf(stderr,
 			"redoubt: %" PRId64 " write%s of %s kept here and not given back: gone\n",
