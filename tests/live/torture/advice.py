@@ -17,6 +17,10 @@ class Refused(Exception):
     """The advice is understood, but cannot be carried out."""
 
 
+class Wrong(Refused):
+    """The advice should not have been given."""
+
+
 def rule(pattern, moves_master=False):
     def add(function):
         RULES.append((re.compile(pattern, re.IGNORECASE), function, moves_master))
@@ -76,6 +80,8 @@ class Hands:
 @rule(rf"start (?:Sentinels? )?{PORTS}(?:.*? as (?:a )?replicas? of (\d+))?", moves_master=True)
 def start(h, match):
     ports = h.ports(match[1])
+    if replaced := h.stage.replaced.intersection(ports):
+        raise Wrong(f"{replaced} has returned at a new address")
     if match[2] and set(ports) & set(h.demo.sentinels) and "(" not in match.string:
         raise Refused("a Sentinel cannot be a replica")
     for port in [h.stage.dice.choice(ports)] if " or " in match[1] else ports:
@@ -106,7 +112,8 @@ def press(h, match):
     h.confirm()
 
 
-@rule(r"(?:.*?type |.*\()?(:[a-z].*)")
+@rule(r"(?!if gone)(?:.*?type |.*\()?(:[a-z].*)")
+@rule(r"type (:repoint)", moves_master=True)
 def type_commands(h, match):
     for line in re.findall(r":[a-z][a-z-]+(?: [a-z-]+ \d+)?", match[1]):
         h.screen.keys("-l", line)

@@ -2,6 +2,9 @@
 import os
 import pathlib
 import re
+import shutil
+import signal
+import socket
 import subprocess
 import time
 
@@ -47,6 +50,7 @@ class Demo:
         self.data = ports_of("cluster" if kind == "cluster" else "master|replica")
         self.sentinels = ports_of("sentinel") if kind == "sentinel" else []
         self.ports = self.data + self.sentinels
+        self.moved = {}  # port: [program, process, state] of the servers that returned at a new address
 
     def connect(self, port, timeout=1.5):
         if port not in self.ports:
@@ -88,21 +92,57 @@ class Demo:
         return dict(line.split(":", 1) for line in (self.ask(port, "info", section) or "").splitlines() if ":" in line)
 
     def state(self, port):
+        if port in self.moved:
+            return self.moved[port][2]
         return nodes()[port][2] if port in self.ports else None
 
     def do(self, verb, *ports):
         """verb: kill, start, pause or resume."""
         for port in ports:
-            if port in self.ports:
+            if port in self.moved:
+                self.control_moved(verb, port)
+            elif port in self.ports:
                 if verb == "start" and port in self.data and (self.folder(port) / "appendonlydir").exists():
                     self.edit(port, enable_debug_command="local")  # from 7.0 on, which has that folder
                 subprocess.run([BREAK, verb, str(port)], capture_output=True, timeout=20, check=False)
                 note(f"{self.kind}: {verb} {port}")
 
+    def move(self, port, **settings):
+        """Start a server that is down at a new port, with a copy of its files, as a rescheduled pod does."""
+        with socket.socket() as own, socket.socket() as bus:
+            own.bind((HOST, 0))
+            bus.bind((HOST, 0))
+            new, bus_port = own.getsockname()[1], bus.getsockname()[1]
+        shutil.copytree(self.folder(port), self.folder(new))
+        self.edit(new, port=new, dir=self.folder(new), cluster_port=bus_port if self.kind == "cluster" else None, **settings)
+        self.moved[new] = [shutil.which("redis-server") or "valkey-server", None, "down"]
+        self.data.append(new)
+        self.ports.append(new)
+        self.do("start", new)
+
+    def control_moved(self, verb, port):
+        program, process, state = self.moved[port]
+        if verb == "start" and state == "down":
+            process = subprocess.Popen(["setpriv", "--pdeathsig", "KILL", program, "./server.conf"], cwd=self.folder(port))
+        elif verb != "start":
+            process.send_signal({"kill": signal.SIGKILL, "pause": signal.SIGSTOP, "resume": signal.SIGCONT}[verb])
+        if verb == "kill":
+            process.wait()
+        self.moved[port] = [program, process, {"kill": "down", "pause": "paused"}.get(verb, "running")]
+        note(f"{self.kind}: {verb} {port}, a new address")
+
+    def remove_moved(self):
+        for port in list(self.moved):
+            self.do("kill", port)
+            shutil.rmtree(self.folder(port), ignore_errors=True)
+            self.data.remove(port)
+            self.ports.remove(port)
+            del self.moved[port]
+
     def folder(self, port):
         return FOLDER / "nodes" / str(port)
 
-    def edit(self, port, **settings):
+    def edit(self, port, /, **settings):
         """Replace lines of a server's configuration file; None removes one."""
         file = self.folder(port) / "server.conf"
         settings = {name.replace("_", "-"): value for name, value in settings.items()}

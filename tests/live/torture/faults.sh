@@ -5,7 +5,7 @@
 #   fault_begin KIND      one, at random, on the running demo
 #   faults_mend [all]     what is due, or everything
 
-FAULTS_SENTINEL=(memory disk replicas script clients pause password unwatched priority by_hand links)
+FAULTS_SENTINEL=(memory disk replicas script clients pause password unwatched priority by_hand links reset promotion)
 FAULTS_CLUSTER=(memory disk replicas script clients pause reshard forget open_slot by_hand links)
 UNDO=$WORK/undo
 : >"$UNDO"
@@ -92,6 +92,13 @@ fault_by_hand() {
 	port=$(judge_ports '^cluster' | shuf -n 1)
 	[ "$(at_node "$port" role | head -n 1)" != slave ] || at_node "$port" cluster failover
 }
+
+fault_reset() {
+	local port
+	for port in $(judge_ports '^sentinel' | shuf -n $((RANDOM % 3 + 1))); do at_node "$port" sentinel reset mymaster; done
+}
+
+fault_promotion() { at_node "$(judge_ports '^(master|replica)' | grep -vx "$1" | shuf -n 1)" replicaof no one; }
 
 fault_reshard() {
 	local others to

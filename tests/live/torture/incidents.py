@@ -41,6 +41,7 @@ class Stage:
         self.replica = dice.choice(self.replicas) if self.replicas else None
         self.sentinels = dice.sample(demo.sentinels, len(demo.sentinels))
         self.pinned = self.master  # the address in the configuration of an application that asks no Sentinel
+        self.replaced = set()  # ports that no advice may ask to start
         self.password, self.reports = "the-old-one", True  # of guests, until an advice changes them
 
     def background(self, function, *arguments):
@@ -335,6 +336,75 @@ def replicas_die_after_failover(s):
     if new := wait_for(20, lambda: [port for port in s.demo.claims()["b"] if port == s.demo.masters()["b"]]):
         s.demo.do("kill", *(port for port in s.replicas if port != new[0]))
     yield 12
+
+
+# --- operators who interfere ---
+
+
+def reset_sentinels(s):
+    for port in s.sentinels:
+        s.demo.tell(port, "sentinel", "reset", NAME)
+
+
+def promote(s):
+    """Promote the replica with the most data, without the Sentinels."""
+    best = max(s.replicas, key=lambda port: int(s.demo.info(port, "replication").get("slave_repl_offset", 0)))
+    s.demo.tell(best, "replicaof", "no", "one")
+    return best
+
+
+@incident("sentinel")
+def reset_while_healthy(s):
+    reset_sentinels(s)
+    yield 12
+
+
+@incident("sentinel")
+def reset_then_crash(s):
+    s.demo.do("kill", s.master)
+    reset_sentinels(s)
+    yield 18
+
+
+@incident("sentinel")
+def reset_then_promotion(s):
+    s.demo.do("kill", s.master)
+    reset_sentinels(s)
+    promote(s)
+    yield 16
+
+
+@incident("sentinel")
+def promotion_without_majority(s):
+    s.demo.do("kill", *s.sentinels[:2], s.master)
+    new = promote(s)
+    s.demo.tell(next(port for port in s.replicas if port != new), "replicaof", HOST, new)
+    yield 18
+
+
+@incident("sentinel")
+def promotion_beside_master(s):
+    promote(s)
+    yield 12
+
+
+@incident()
+def replica_at_new_address(s):
+    s.demo.do("kill", s.replica)
+    s.demo.move(s.replica)
+    time.sleep(4)
+    s.replaced.add(s.replica)
+    yield 18
+
+
+@incident("sentinel")
+def master_at_new_address(s):
+    s.demo.do("kill", s.master)
+    if new := wait_for(20, lambda: [port for port in s.demo.claims()["b"] if port == s.demo.masters()["b"]]):
+        s.demo.move(s.master, replicaof=f"{HOST} {new[0]}")
+        time.sleep(4)
+        s.replaced.add(s.master)
+    yield 18
 
 
 # --- clusters ---

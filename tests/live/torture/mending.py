@@ -42,8 +42,20 @@ def mend_node(demo, port):
     return info.get("loading") == "0" and "err" not in info.values() and demo.ask(port, "config", "rewrite")
 
 
-def mend_sentinels(demo, _):
+def undo_interference(demo, masters, waited_s):
+    """Sentinels neither drop an address that is gone, nor correct a server that they have forgotten."""
+    master = demo.masters()["b"]
+    for port in demo.sentinels:
+        if masters == [master] and int(demo.watched(port).get("num-slaves", 0)) > 3:
+            demo.tell(port, "sentinel", "reset", NAME)
+    if waited_s > 25 and master in masters:
+        for port in set(demo.data) - {master, *demo.replicas(master)}:
+            demo.tell(port, "replicaof", HOST, master)
+
+
+def mend_sentinels(demo, waited_s):
     masters = demo.claims()["b"]
+    undo_interference(demo, masters, waited_s)
     for port in demo.sentinels:
         if demo.info(port, "sentinel").get("sentinel_tilt") == "1":  # quicker than the 30 s that it lasts
             demo.do("kill", port)
@@ -100,6 +112,7 @@ def fill(demo):
 def mend(demo):
     """Return whether servers and applications are well again."""
     note(f"{demo.kind}: mending")
+    demo.remove_moved()
     begun, unmended, restarted = time.monotonic(), set(demo.ports), set()
     while (waited_s := time.monotonic() - begun) < SETTLE_S:
         for port in demo.ports:

@@ -166,7 +166,7 @@ class Call:
             for match, function, _ in steps:
                 function(hands, match)
         except advice.Refused as why:
-            self.report("impossible", line, at, step=step, why=[str(why)], sheets=hands.sheets)
+            self.report("worse" if isinstance(why, advice.Wrong) else "impossible", line, at, step=step, why=[str(why)], sheets=hands.sheets)
             return False
         moves_master = any(moves for _, _, moves in steps)
         found = self.harm(before, at, moves_master, "press f" in step)

@@ -18,17 +18,17 @@ import time
 
 import redis
 
-from demo import HOST, NAME, SECRETS, TAGS, nodes, now_ms, ports_of
+from demo import FOLDER, HOST, NAME, SECRETS, TAGS, now_ms, ports_of
 
 FELT = pathlib.Path(os.environ["FELT"])
 TIMEOUTS = {"socket_timeout": 1, "socket_connect_timeout": 1}
 STANDSTILL_MS = 35000
-PORTS, resolve = set(nodes()), socket.getaddrinfo
+resolve = socket.getaddrinfo
 
 
 def resolve_demo_only(host, port, *rest, **more):
     """Fail as a resolver does for a redirection to "?", without asking one."""
-    if host != HOST or int(port) not in PORTS:
+    if host != HOST or not (FOLDER / "nodes" / str(int(port))).is_dir():
         raise socket.gaierror(socket.EAI_NONAME, f"cannot resolve '{host}'")
     return resolve(host, port, *rest, **more)
 
