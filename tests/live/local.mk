@@ -1,7 +1,7 @@
 # `make check` leaves them out unless TESTS names them. The longest start first; the soak and the torture are run manually.
 LONG_LIVE_TESTS = acl kubernetes failover doctor actions screen probe drills applications kept same_word plain failovers reshard \
 	switchover_faults record partition doctor_rules containers kept_prefetch deployments members promotion agreement alerts \
-	kept_limits faults comeback drain cluster scripts history sentinel nearby give_back_differential takeover surges successor \
+	kept_limits reconcile faults comeback drain cluster scripts history sentinel nearby give_back_differential takeover surges successor \
 	switchover_operator switchover switchover_outdated starter uncounted writes watchman worse_master
 .PHONY: check-unit check-core check-live check-large
 check-unit:

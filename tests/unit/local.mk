@@ -12,6 +12,7 @@ UNIT_TESTS += \
 	tests/unit/action/test_actions_slots \
 	tests/unit/action/test_app_actions \
 	tests/unit/action/test_demote \
+	tests/unit/action/test_repoint \
 	tests/unit/alert/test_alerts \
 	tests/unit/alert/test_on_alert \
 	tests/unit/alert/test_saved_acks \
@@ -148,6 +149,7 @@ UNIT_TESTS += \
 	tests/unit/sentinel/test_agreement \
 	tests/unit/sentinel/test_agreement_masters \
 	tests/unit/sentinel/test_faults \
+	tests/unit/sentinel/test_reconcile \
 	tests/unit/status_line/test_advice \
 	tests/unit/status_line/test_discovery \
 	tests/unit/status_line/test_first_poll \
