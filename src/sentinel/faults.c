@@ -299,7 +299,8 @@ static void find_no_quorum(const struct model *m, const struct group *g, struct 
 		answering++;
 		/* After a reset, a Sentinel needs a moment to find its peers again. */
 		bad += v->ckquorum_at_ms != 0 && !v->ckquorum.ok &&
-		       (v->freed_ms == 0 || v->ckquorum_at_ms > v->freed_ms + AGREED_AFTER_MS);
+		       (v->freed_ms == 0 || v->ckquorum_at_ms <= v->freed_ms ||
+			v->ckquorum_at_ms > v->freed_ms + AGREED_AFTER_MS);
 		hears_nobody &= v->facts.num_other_sentinels == 0;
 		/* At the start, the list of its peers comes a round trip later than their number. */
 		if (v->facts.num_other_sentinels >= (int64_t)known)

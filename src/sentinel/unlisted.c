@@ -55,7 +55,7 @@ static struct group *group_of_origin(const struct model *m, const struct deploym
 				  *up = model_node(m, other->upstream_id);
 		struct group *g = up && up->said_down ? group_get(m, up->group_id) : NULL;
 
-		if (node_is_master_of(m, up, g) && g->view_count > 0 &&
+		if (g && node_is_master_of(m, up, g) && g->view_count > 0 &&
 		    group_best_view(g)->facts.num_slaves == 0 &&
 		    strcmp(other->info.replid, n->info.replid2) == 0 &&
 		    other->info.backlog_first_byte_offset <= n->info.second_repl_offset)
