@@ -201,7 +201,7 @@ void sentinel_switchover_format_unrestored(const struct action *a, const struct 
 void sentinel_switchover_describe_progress(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct sentinel_switchover *s = a->plan;
-	char left[SENTENCE_BYTES];
+	char left[SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
 
 	count_full_syncs(a, m, now_ms);
 	if (s->run.full_syncs > 0)
@@ -212,6 +212,11 @@ void sentinel_switchover_describe_progress(struct action *a, const struct model 
 	sentinel_switchover_format_unrestored(a, m, left, sizeof(left));
 	if (s->run.step >= SWITCH_TIDY && left[0] != '\0')
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "settings", "%s", left + 2);
+	if (s->recall.cannot_save)
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "file",
+			       "make the configuration directory of Sentinel %s writable, then run "
+			       "SENTINEL FLUSHCONFIG on every Sentinel",
+			       steps_addr(m, s->recall.sentinel_id, addr));
 	if (s->unwritten[0] != '\0')
 		sheet_line_add(
 		    &a->sheet, HEALTH_WARNING, "file",
@@ -279,12 +284,17 @@ bool sentinel_switchover_format_outcome(struct action *a, const struct model *m,
 {
 	const struct sentinel_switchover *s = a->plan;
 	bool is_proved = steps_format_loss(a, m, out, size);
-	char waited[SENTENCE_BYTES] = "", left[SENTENCE_BYTES];
+	char waited[SENTENCE_BYTES] = "", left[SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
 
 	say_waited(a, m, waited, sizeof(waited));
 	sentinel_switchover_format_unrestored(a, m, left, sizeof(left));
 	if (s->run.full_syncs == 0)
 		loss_proof_append_resyncs(0, out, size);
 	text_append(out, size, "%s%s%s", waited[0] != '\0' ? ", " : "", waited, left);
+	if (s->recall.cannot_save)
+		text_append(out, size,
+			    "; Sentinel %s cannot save its configuration, and will forget the new "
+			    "master at a restart",
+			    steps_addr(m, s->recall.sentinel_id, addr));
 	return is_proved;
 }

@@ -166,6 +166,21 @@ static void timeout_answered(struct sentinel_switchover *s, enum answer answer, 
 	sentinel_timeout_replied(&s->recall, answer, text, now_ms);
 }
 
+/* From 7.0 on, SENTINEL SET reports a failed rewrite (sentinel.c:sentinelFlushConfigAndReply). */
+static void note_unsaved(struct action *a, const struct model *m, const char *text, int64_t now_ms)
+{
+	struct sentinel_switchover *s = a->plan;
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (s->recall.cannot_save || strstr(text, "Failed to save config") == NULL)
+		return;
+	s->recall.cannot_save = true;
+	action_step(a, now_ms,
+		    "Sentinel %s cannot save its configuration: make its directory writable, then "
+		    "run SENTINEL FLUSHCONFIG on every Sentinel",
+		    steps_addr(m, s->recall.sentinel_id, addr));
+}
+
 /* CONFIG REWRITE at the old master. */
 static void file_answered(struct action *a, enum answer answer, const char *text, int64_t now_ms)
 {
@@ -206,6 +221,7 @@ void sentinel_switchover_replied(struct action *a, const struct model *m, size_t
 		take_back_answered(&s->run, answer, now_ms);
 		break;
 	case SWITCH_TIMEOUT:
+		note_unsaved(a, m, text, now_ms);
 		timeout_answered(s, answer, text, now_ms);
 		break;
 	case SWITCH_FENCE:

@@ -86,6 +86,7 @@ struct timeout_change {
 	bool asked;   /* a SENTINEL SET failover-timeout has no reply yet */
 	bool is_back; /* the last SENTINEL SET was the one that restores the original timeout */
 	bool refused;
+	bool cannot_save; /* the Sentinel replied that it failed to write its configuration file */
 	int64_t retry_ms;
 };
 
