@@ -56,7 +56,7 @@ static const struct doctor_rule rules[] = {
      .what = "so many of a cluster's masters run on one host that the others have no majority",
      .why = "When that host dies, no replica can be elected in their place, and the cluster stays "
 	    "down.",
-     .advice = "switch over to other hosts: select a replica there and press f",
+     .advice = "switch over to replicas on other hosts",
      .source = "cluster_legacy.c:clusterSendFailoverAuthIfNeeded",
      .of_all = masters_together},
 };

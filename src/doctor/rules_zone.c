@@ -99,7 +99,7 @@ static const struct doctor_rule rules[] = {
      .why =
 	 "When that zone is lost, no replica can be elected in their place, and the cluster stays "
 	 "down.",
-     .advice = "switch over to other zones: select a replica there and press f",
+     .advice = "switch over to replicas in other zones",
      .source = "cluster_legacy.c:clusterSendFailoverAuthIfNeeded",
      .of_all = masters_together},
     {.id = "replicas-one-zone",

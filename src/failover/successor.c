@@ -385,7 +385,7 @@ static void judge_disk(const struct node *n, struct successor *out)
 		return;
 	stops = stops_writes(n, &told);
 	if (told && stops)
-		cannot_save(out, "make room on its disk, then :bgsave",
+		cannot_save(out, "make room on its disk, then BGSAVE",
 			    "its last save to disk failed");
 	else if (!told)
 		say_unread(n, out,

@@ -151,7 +151,7 @@ static bool cannot_save(const struct node *n, struct availability *s)
 	}
 	/* The append-only file is written again by itself; the next save can be an hour away. */
 	refuse_until(s, DENIED_DISK,
-		     appends ? "make room on its disk, then :bgsave" : "make room on its disk");
+		     appends ? "make room on its disk, then BGSAVE" : "make room on its disk");
 	REASON(s,
 	       appends ? "its last save to disk failed" : "it cannot write its append-only file");
 	return true;

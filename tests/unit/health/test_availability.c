@@ -207,7 +207,7 @@ static void failed_save(void **state)
 	ping(&w, 21001, ERROR_MISCONF);
 	is_refused(&w, DENIED_DISK,
 		   "refuses writes 0 s: its last save to disk failed: make room on its disk, then "
-		   ":bgsave");
+		   "BGSAVE");
 	assert_int_equal(node_at(&w, 21001)->refused, ASK_NONE);
 	ping(&w, 21001, ERROR_NONE);
 	assert_int_equal(writes(&w).state, AVAILABILITY_OK);
