@@ -110,6 +110,7 @@ void active_alert_of(const struct model *m, const struct deployment *d, const st
 	*out = (struct active_alert){.of = {d->id, g ? g->id : 0, g ? 0 : v->lead.node_id},
 				     .about_id = v->lead.node_id};
 	headline_of_alert(m, d, v, now_ms, &out->headline);
+	out->problem = v->lead.kind;
 	out->health = out->headline.health;
 	out->kind = kind_of(m, v, &out->headline);
 	out->event = out->headline.unprotected ? EVENT_UNKNOWN : problem_row(v->lead.kind)->event;

@@ -22,6 +22,7 @@ struct active_alert {
 	uint32_t about_id; /* the affected node; 0: no single one */
 	/* The kind of event that is logged when the alert starts; EVENT_UNKNOWN: none. */
 	enum event_kind event;
+	enum problem_kind problem;
 	struct headline headline;
 };
 

@@ -34,6 +34,7 @@ static void append(void *owner, const struct active_alert *t)
 	headline_todo(&t->headline, NULL, todo, sizeof(todo));
 	o = json_object();
 	json_object_set_new(o, "id", value_string(alert_kind_name(t->kind)));
+	json_object_set_new(o, "problem", value_string(problem_row(t->problem)->name));
 	json_object_set_new(o, "severity", value_string(health_name(t->health)));
 	json_object_set_new(o, "subject", value_string(subject));
 	json_object_set_new(o, "addr", value_node(l->m, t->about_id));
