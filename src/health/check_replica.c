@@ -62,7 +62,18 @@ static void find_capture(const struct model *m, const struct node *n, int64_t no
 	p->count = c->keys;
 }
 
-/* A count from before redoubt looked may be older than the last full resync, and is trusted only under a newer master. */
+/* True if the master is older than n, was never a replica, and has served one full resync per replica. */
+static bool has_synced_only_once(const struct node *n, const struct node *master)
+{
+	const struct info_facts *f = &master->info;
+
+	return n->info.master_link_up == 1 && f->role == ROLE_MASTER && f->sync_full > 0 &&
+	       f->sync_full == f->connected_slaves && f->second_repl_offset <= 0 &&
+	       n->info.uptime_s >= 0 && f->uptime_s + 1 >= n->info.uptime_s;
+}
+
+/* A count from before the first poll may be older than the last full resync. It is trusted only under a newer master, or if
+ * there was no second resync. */
 static void find_skipped_commands(const struct model *m, const struct node *n,
 				  struct problems *list)
 {
@@ -77,7 +88,7 @@ static void find_skipped_commands(const struct model *m, const struct node *n,
 	other = version_of(up);
 	is_older = other.major != 0 && (own.product != other.product ||
 					!version_at_least(&own, other.major, other.minor));
-	if (!is_older && n->sync.skipped_ms == 0)
+	if (!is_older && n->sync.skipped_ms == 0 && !has_synced_only_once(n, up))
 		return;
 	p = problem_add(list, is_older ? PROBLEM_SKIPS_COMMANDS : PROBLEM_FAILED_COMMANDS, n, 0);
 	p->other_id = up->id;
