@@ -15,4 +15,5 @@ libruntime_a_SOURCES += \
 	src/cli/run_roll.c src/cli/run_roll.h \
 	src/cli/run_switchover.c \
 	src/cli/run_wait_ready.c \
-	src/cli/serve.c src/cli/serve.h
+	src/cli/serve.c src/cli/serve.h \
+	src/cli/snapshot_wait.c src/cli/snapshot_wait.h

@@ -7,8 +7,8 @@
 
 #include "action/app_actions.h"
 #include "app/app.h"
-#include "base/clock.h"
 #include "cli/run_commands.h"
+#include "cli/snapshot_wait.h"
 #include "output/output_metrics.h"
 #include "recording/replay.h"
 
@@ -21,25 +21,16 @@ static int print_all(const struct buf *out)
 	return errno != 0 ? errno : EIO;
 }
 
-/* Who stands alone with what, and who left, a tick works out: without it a first look would say that all
- * agree. A recording ends at the moment of the snapshot, too. */
-static void tick_last(struct app *app)
-{
-	if (app->replay == NULL)
-		app_tick(app, clock_mono_ms(), clock_wall_ms());
-}
-
 int run_once(struct app *app)
 {
 	static const int status[] = { [HEALTH_OK] = 0, [HEALTH_WARNING] = 1, [HEALTH_CRITICAL] = 2,
 				      [HEALTH_UNKNOWN] = 3 };
 	struct buf out = BUF_INIT;
 	int64_t now_ms, wall_ms;
-	app_settle(app);
+	snapshot_wait(app);
 	/* Half a snapshot would look like a verdict. */
 	if (app->signal_number != 0)
 		return 128 + app->signal_number;
-	tick_last(app);
 	/* By both clocks the moment with which a recording of it ends. */
 	now_ms = app->replay != NULL ? app_now_ms(app) : model_now_ms(app->model);
 	wall_ms = app->replay != NULL ? app_wall_ms(app) : model_wall_ms(app->model, now_ms);
@@ -75,10 +66,9 @@ int run_events(struct app *app)
 int run_dump(struct app *app)
 {
 	struct buf err = BUF_INIT, out = BUF_INIT;
-	app_settle(app);
+	snapshot_wait(app);
 	if (app->signal_number != 0)
 		return 128 + app->signal_number;
-	tick_last(app);
 	app->ui = app->screen->open(app, &err);
 	if (app->ui == NULL || !app->screen->dump(app->ui, &out, &err)) {
 		fprintf(stderr, "redoubt: %s\n", buf_str(&err));

@@ -304,6 +304,18 @@ bool client_errors_seem_harmless(const struct node *n)
 	return run_of(n, FAULT_FORBIDDEN) && is_harmless(culprit_of(n, FAULT_FORBIDDEN));
 }
 
+bool client_errors_are_undecided(const struct model *m, const struct node *n)
+{
+	for (size_t i = 0; i < n->error_run_count; i++) {
+		const struct error_run *r = &n->error_runs[i];
+
+		if (!r->said && !is_harmless(culprit_of(n, r->fault)) &&
+		    !is_explained(m, n, r->fault))
+			return true;
+	}
+	return false;
+}
+
 /* Connections that a data node refuses have events of their own, in health/surges.c. */
 static bool has_events(const struct node *n, enum client_fault fault)
 {

@@ -13,6 +13,8 @@
  * whether they still grow.
  */
 bool client_errors_need_second_poll(const struct node *n);
+/* True while errors grow that would be reported as a problem if they continued. */
+bool client_errors_are_undecided(const struct model *m, const struct node *n);
 /* True while n's error counter for `fault` grows, even if that is not reported as a problem. */
 bool client_errors_are_growing(const struct node *n, enum client_fault fault);
 /*

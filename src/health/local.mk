@@ -36,4 +36,5 @@ libdiagnosis_a_SOURCES += \
 	src/health/problem_details.c \
 	src/health/problem_format.c src/health/problem_format.h \
 	src/health/problem_log.c \
-	src/health/start_advice.c src/health/start_advice.h
+	src/health/start_advice.c src/health/start_advice.h \
+	src/health/suspicion.c src/health/suspicion.h

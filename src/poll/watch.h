@@ -111,5 +111,7 @@ bool watch_describe(const struct watch *w, uint32_t node_id, char *out, size_t s
 bool watch_settled(const struct watch *w);
 /* --once: a master may be slow, and some more seconds will tell. */
 bool watch_looks_at_load(const struct watch *w);
+/* Sends INFO to one node now, unless a reply is pending. */
+void watch_poll_node(struct watch *w, uint32_t node_id);
 
 #endif

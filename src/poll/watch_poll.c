@@ -219,6 +219,14 @@ void watch_look_twice(struct entry *e)
 	}
 }
 
+void watch_poll_node(struct watch *w, uint32_t node_id)
+{
+	struct entry *e = watch_find_up(w, node_id);
+
+	if (e)
+		watch_ask_once(e, ASK_INFO);
+}
+
 bool watch_looks_at_load(const struct watch *w)
 {
 	for (size_t i = 0; i < w->entry_count; i++) {

@@ -73,6 +73,7 @@ UNIT_TESTS += \
 	tests/unit/health/test_restart_advice \
 	tests/unit/health/test_shards \
 	tests/unit/health/test_surges \
+	tests/unit/health/test_suspicion \
 	tests/unit/history/test_history_import \
 	tests/unit/history/test_history_import_gap \
 	tests/unit/history/test_history_sampling \

@@ -1,0 +1,21 @@
+/*
+ * Finds signs of the problems that take several polls to prove. A snapshot keeps polling while
+ * there is such a sign, so that the ordinary checks reach the verdict of a running screen.
+ */
+#ifndef HEALTH_SUSPICION_H
+#define HEALTH_SUSPICION_H
+
+#include "model/model.h"
+
+/* No sign is followed for longer. */
+#define SUSPICION_MAX_MS 12000
+
+/* True if a linked replica has not yet been seen at its master's offset. */
+bool suspicion_of_lag(const struct model *m, const struct node *n);
+/*
+ * True if further polls may reveal a problem in a part of d that looks healthy. Always false for a
+ * critical deployment, whose report must not wait.
+ */
+bool suspicion_remains(const struct model *m, const struct deployment *d, int64_t now_ms);
+
+#endif
