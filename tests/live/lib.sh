@@ -58,6 +58,8 @@ TMUX_SOCKET=redoubt-live-$$.0
 . "$SRC/tests/live/lib/tap.sh"
 # shellcheck source=lib/facts.sh
 . "$SRC/tests/live/lib/facts.sh"
+# shellcheck source=lib/once.sh
+. "$SRC/tests/live/lib/once.sh"
 
 # --- waiting -------------------------------------------------------------------------------------
 
@@ -519,10 +521,14 @@ unhurried() {
 start_events() {
 	local file=$1
 	shift
+	[[ " $* " == *" --record "* ]] || set -- --record "$WORK/events-${#OTHER_PIDS[@]}.rec" "$@"
+	[[ $* =~ --record\ ([^ ]+) ]] && EVENTS_RECORDING=${BASH_REMATCH[1]}
+	once_follows events "$@"
 	"$REDOUBT" --pass-file "$PASS_FILE" --sentinel-pass-file "$SENTINEL_PASS_FILE" \
 		--events --format json "$@" >"$file" 2>"$file.err" </dev/null &
 	OTHER_PIDS+=($!)
 	disown
+	EVENTS_PROCESS=$(identity "${OTHER_PIDS[-1]}")
 }
 
 # is_polled PORT [COUNT]: that many clients have sent more than their greeting. CLIENT LIST shows only the last command of
@@ -533,7 +539,7 @@ is_polled() {
 
 # saw_event FILE EVENT
 saw_event() {
-	jq -e -n --arg event "$2" 'first(inputs | select(.event == $event))' "$1"
+	jq -e -n --arg event "$2" 'first(inputs | select(.event == $event))' "$1" && compare_with_once events
 }
 
 # --- a terminal ----------------------------------------------------------------------------------
@@ -546,6 +552,7 @@ tm() {
 screen_start() {
 	local size=$1
 	shift
+	once_follows screen
 	cat >"$WORK/tmux.conf" <<-END
 		set -g status off
 		set -g remain-on-exit on
@@ -565,6 +572,7 @@ screen_redoubt() {
 	shift
 	[ -n "${REMEMBERS:-}" ] || set -- --no-history "$@"
 	screen_start "$size" "$REDOUBT" --pass-file "$PASS_FILE" --sentinel-pass-file "$SENTINEL_PASS_FILE" "$@"
+	[ -n "${REMEMBERS:-}" ] || once_follows screen "$@" # the history shows past faults
 }
 
 screen_keys() {
@@ -597,7 +605,7 @@ answer() {
 
 # wait_screen REGEX [SECONDS]
 wait_screen() {
-	wait_for "${2:-30}" "screen shows /$1/" screen_has "$1" && return
+	wait_for "${2:-30}" "screen shows /$1/" screen_has "$1" && compare_with_once screen && return
 	screen_text | sed 's/^/# /'
 	return 1
 }

@@ -10,6 +10,7 @@ watcher_start() {
 	"$REDOUBT" --pass-file "$PASS_FILE" --sentinel-pass-file "$SENTINEL_PASS_FILE" --serve="127.0.0.1:$WATCHER_PORT" \
 		--log "$LOG" "$@" >"$WORK/watcher" 2>&1 </dev/null &
 	WATCHER_PID=$!
+	once_follows watcher "$@"
 	OTHER_PIDS+=("$WATCHER_PID")
 	disown
 	wait_for 60 "the first snapshot" fact_holds 'has("health")' || bail "redoubt starts" "$(cat "$WORK/watcher")"
@@ -90,6 +91,7 @@ recording_holds() {
 expect_fact() {
 	if wait_for "${3:-60}" "$1" fact_holds "$2" >/dev/null; then
 		pass "$1"
+		compare_with_once watcher
 	else
 		fail "$1" "never true: $2" "$(watcher_json | json_holds "$2" 2>&1)" "$(tail -n 10 "$LOG" 2>&1)"
 	fi

@@ -46,6 +46,7 @@ note_retry() {
 }
 
 finish() {
+	! declare -F report_once_comparisons >/dev/null || report_once_comparisons
 	[ ! -e "$WORK/retries" ] || cat "$WORK/retries"
 	echo "1..$((PASSED + FAILED + SKIPPED))"
 	echo "# $PASSED passed, $FAILED failed"
