@@ -216,7 +216,7 @@ static void line_words(const struct headline *h, const char *key, int columns, c
 			return;
 	/* A key that helps at once is worth more than why. */
 	text_format(out, size, "to do: %s", todos[count - 1]);
-	if (h->key != HEADLINE_NO_KEY && text_width(out) <= columns)
+	if (h->key != HEADLINE_NO_KEY && h->key_result != ADVICE_REFUSED && text_width(out) <= columns)
 		return;
 	if (!words_with(h, "", columns, out, size))
 		cut_at_clause(out, columns);

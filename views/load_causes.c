@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "cluster/slot_heat.h"
+#include "health/advice_check.h"
 #include "load/slow_clients.h"
 #include "load/stalls.h"
 #include "views/load_private.h"
@@ -66,6 +67,15 @@ static bool can_act(const struct subject *s)
 	return !s->c->replay && !s->c->read_only;
 }
 
+static bool can_act_on(const struct subject *s, const struct problem *p)
+{
+	struct problem about = *p;
+
+	about.deployment_id = s->n->deployment_id;
+	about.group_id = s->n->group_id;
+	return can_act(s) && advice_is_accepted(s->c->model, ADVICE_MENU, &about, s->c->now_ms);
+}
+
 static const char *offer_for(const struct problem *p, const struct action_target *aim)
 {
 
@@ -84,7 +94,7 @@ static void add_offer(const struct subject *s, const struct problem *p)
 	const char *offer = offer_for(p, &aim);
 	char key[KEYMAP_HINT_BYTES];
 
-	if (offer && can_act(s))
+	if (offer && can_act_on(s, p))
 		load_line_add(s->lines, NULL, STYLE_TEXT, "press %s to %s",
 			      keymap_hint(s->c->keys, CMD_ACTIONS, key), offer)
 		    ->rank = RANK_CLEARED;
@@ -96,7 +106,7 @@ static void add_todo(const struct subject *s, const struct problem *p, bool lead
 	const struct problem_row *row = problem_row(p->kind);
 	char text[LOAD_LINE_BYTES], key[KEYMAP_HINT_BYTES];
 
-	if (leads && can_act(s) && row->key == HEADLINE_ACTIONS &&
+	if (leads && row->key == HEADLINE_ACTIONS && can_act_on(s, p) &&
 	    problem_expand_template(&s->speech, p, row->key_does, text, sizeof(text))) {
 		load_line_add(s->lines, NULL, STYLE_STRONG, "to do: press %s to %s",
 			      keymap_hint(s->c->keys, CMD_ACTIONS, key), text)

@@ -1,4 +1,5 @@
 /* The machine that a node runs on: can it be rebooted now? */
+#include "health/advice_check.h"
 #include "maintenance/host.h"
 #include "views/node_private.h"
 
@@ -18,10 +19,13 @@ void facts_add_host(struct node_facts *f, const struct view_context *c, const st
 		host_check_reboot(c->model, &h, c->now_ms, &v);
 		facts_section(f, "Its host");
 		bool drain_first = v.here.masters > 0 && v.stop.answer >= STOP_UNKNOWN;
+		const struct problem about = {.deployment_id = n->deployment_id, .node_id = n->id};
+		bool can_drain =
+		    drain_first && advice_is_accepted(c->model, ADVICE_DRAIN, &about, c->now_ms);
 		/* That a master runs there is no trouble. */
 		facts_add(f, "reboot?", v.stop.answer == STOP_YES ? STYLE_TEXT : STYLE_STRONG,
-			  "%s%s%s", v.answer, drain_first ? "; first :drain " : "",
-			  drain_first ? h.name : "");
+			  "%s%s%s", v.answer, can_drain ? "; first :drain " : "",
+			  can_drain ? h.name : "");
 		/* With a master there the rest can wait until it is moved. */
 		if (!drain_first)
 			add_reasons(f, &v.stop);

@@ -11,6 +11,7 @@
 #include "cluster/migrations.h"
 #include "cluster/open_slots.h"
 #include "inventory/node_labels.h"
+#include "health/advice_check.h"
 #include "views/slots_private.h"
 
 #define ID_UNCOVERED  ((uint64_t)1 << 40)
@@ -260,8 +261,9 @@ static bool is_open(const struct node *n, unsigned slot, bool importing)
 	return false;
 }
 
-static const char *open_text(struct slots *s, const struct half_open_slot *h, int64_t now_ms)
+static const char *open_text(struct slots *s, const struct half_open_slot *h, const struct view_context *c)
 {
+	const struct problem about = { .deployment_id = h->node->deployment_id, .node_id = h->node->id };
 	struct party from = party_of(s, h->from, h->slot->peer), to = party_of(s, h->to, h->slot->peer);
 	char remedy[HALF_OPEN_BYTES], keys[OPEN_KEYS_BYTES], addrs[SENTENCE_BYTES] = "";
 
@@ -269,13 +271,14 @@ static const char *open_text(struct slots *s, const struct half_open_slot *h, in
 		text_format(addrs, sizeof(addrs), "  (%s to %s)", from.addr, to.addr);
 	if (h->slot->half)
 		return arena_format(&s->view.texts,
-			    "slot %u half-open %s to %s: %s; type :close-slot, or run %s",
+			    "slot %u half-open %s to %s: %s; %srun %s",
 			    h->slot->slot, party_name(&from), party_name(&to), half_open_impact(h),
+			    advice_is_accepted(c->model, "close-slot", &about, c->now_ms) ? "type :close-slot, or " : "",
 			    half_open_remedy(h, remedy, sizeof(remedy)));
 	return arena_format(&s->view.texts, "slot %u %s %s to %s%s%s", h->slot->slot,
 			    h->slot->importing ? "importing" : "migrating", party_name(&from),
 			    party_name(&to),
-			    open_keys_text(h->slot, now_ms, keys), addrs);
+			    open_keys_text(h->slot, c->now_ms, keys), addrs);
 }
 
 /* One row for a move: told by its source; by its destination only where the source does not know.
@@ -299,7 +302,7 @@ static void open_add(struct slots *s, const struct view_context *c, const struct
 	row->node_id = n->id;
 	row->slot = o->slot;
 	row->is_half_open = o->half;
-	row->text = open_text(s, &h, c->now_ms);
+	row->text = open_text(s, &h, c);
 }
 
 static void migration_add(struct slots *s, const struct view_context *c, const struct deployment *d,

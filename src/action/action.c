@@ -191,8 +191,7 @@ bool action_goes_beside(const struct action_kind *kind, const struct action *run
 	       running->new_master_id != 0;
 }
 
-/* Picks targets and command; what else there is to say of it, in words. */
-static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
+bool action_prepare(struct action *a, const struct model *m, int64_t now_ms)
 {
 	a->is_unsupported = !action_is_supported(a->kind, &a->on, m, a->blocked, sizeof(a->blocked));
 	if (a->is_unsupported)
@@ -220,7 +219,7 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 static void write_sheet(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct action_param *p = a->kind->param;
-	bool ready = prepare(a, m, now_ms);
+	bool ready = action_prepare(a, m, now_ms);
 	text_format(a->sheet.title, sizeof(a->sheet.title), "%s  %s", a->kind->label, a->subject);
 	bind_nodes(a, m);
 	if (!a->is_unsupported)
@@ -304,11 +303,13 @@ void action_preview(const struct action_kind *kind, const struct action_context 
 	struct action *a = mem_alloc(sizeof(*a));
 	a->kind = kind;
 	a->on = *on;
-	prepare(a, m, now_ms);
+	action_prepare(a, m, now_ms);
 	*out = (struct menu_entry){ .name = kind->name, .label = kind->label, .help = kind->help,
 				    .needs_confirm = kind->needs_confirm };
 	memcpy(out->command, a->sheet.command, sizeof(out->command));
 	memcpy(out->target, a->sheet.target, sizeof(out->target));
+	if (kind->preview != NULL)
+		kind->preview(a, out);
 	/* What holds for all of them goes before what is in the way of one. */
 	text_format(out->blocked, sizeof(out->blocked), "%s",
 		    refusal != NULL && kind->changes ? refusal : a->blocked);

@@ -134,6 +134,10 @@ struct action_kind {
 	bool (*applies)(const struct model *m, const struct action_context *on, int64_t now_ms);
 	/* Picks target node and command for the context. False with the reason why it cannot be done. */
 	bool (*prepare)(struct action *a, const struct model *m, int64_t now_ms);
+	/* After prepare: true if the dialog warns that the server will refuse the command. NULL: it never does. */
+	bool (*predicts_error)(const struct action *a, const struct model *m, int64_t now_ms);
+	/* After prepare: corrects the menu's entry where one command does not describe the action. May be NULL. */
+	void (*preview)(const struct action *a, struct menu_entry *out);
 	/* The command that asks whether our user may, and does nothing: words in argv, their count; 0: there
 	 * is nothing to ask, or no more after so many questions. It goes to the first target, or to *node_id.
 	 * NULL: it shows when it is sent. */
@@ -274,6 +278,8 @@ extern const size_t action_kind_count;
 /* refusal: why nothing that changes something may be sent at all; NULL: it may. */
 struct action *action_open(const struct action_kind *kind, const struct action_context *on,
 			   const struct model *m, const char *refusal, int64_t now_ms);
+/* Runs the checks of the dialog, and picks targets and command. False: a->blocked has the reason. */
+bool action_prepare(struct action *a, const struct model *m, int64_t now_ms);
 void action_free(struct action *a);
 /* Numbers what an operator does in this run. */
 uint32_t action_new_id(void);

@@ -18,6 +18,7 @@ libprocedures_a_SOURCES += \
 	src/action/cluster_common.c src/action/cluster_common.h \
 	src/action/demote.c \
 	src/action/disconnect.c \
+	src/action/dry_run.c src/action/dry_run.h \
 	src/action/flushconfig.c \
 	src/action/forget.c \
 	src/action/hot_keys.c \
@@ -41,4 +42,5 @@ libprocedures_a_SOURCES += \
 
 libruntime_a_SOURCES += \
 	src/action/app_actions.c src/action/app_actions.h \
+	src/action/app_advice.c src/action/app_advice.h \
 	src/action/app_query.c src/action/app_query.h

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "action/app_actions.h"
+#include "action/app_advice.h"
 #include "alert/ack_store.h"
 #include "app/app.h"
 #include "base/clock.h"
@@ -387,10 +388,12 @@ int app_run(const struct options *o, const struct network *network, const struct
 	int status;
 	signal(SIGPIPE, SIG_IGN);
 	signal(SIGXFSZ, SIG_IGN); /* a limit on the size of files is an error of write() then */
+	advice_set_checker(app_check_advice, &app);
 	if (app_start(&app, o, network, demo, subscribe))
 		status = modes[o->mode](&app);
 	else
 		status = app.exit_status != 0 ? app.exit_status : EXIT_USAGE;
 	app_stop(&app);
+	advice_set_checker(NULL, NULL);
 	return status;
 }

@@ -10,6 +10,7 @@
 #include "switchover/client_impact.h"
 #include "switchover/sentinel_switchover.h"
 #include "switchover/standalone_switchover.h"
+#include "base/text.h"
 #include "base/units.h"
 
 bool failover_node_is_up(const struct node *n)
@@ -81,6 +82,27 @@ static bool is_switchover(const struct action *a)
 	return a->by_commands && !a->in_plain_set && !a->wrapped;
 }
 
+/* The Sentinel would answer NOGOODSLAVE. */
+static bool predicts_error(const struct action *a, const struct model *m, int64_t now_ms)
+{
+	const struct group *g = model_group(m, a->on.group_id);
+	const struct sentinel_view *v = group_view_of(m, g, a->target_ids[0]);
+	struct forecast f;
+	if (v == NULL || a->candidate_id != 0)
+		return false;
+	forecast_by_sentinel(m, g, v, FORECAST_MANUAL, now_ms, &f);
+	return f.known && f.eligible == 0;
+}
+
+/* SENTINEL FAILOVER is only one step of a graceful switchover, and loses writes if it is sent alone. */
+static void preview(const struct action *a, struct menu_entry *out)
+{
+	if (!is_switchover(a))
+		return;
+	text_format(out->command, sizeof(out->command), "a graceful switchover of %s", a->subject);
+	text_format(out->target, sizeof(out->target), "the master, its replicas and one Sentinel");
+}
+
 /* A graceful switchover has a journal. A failover that may lose writes changes no setting, and promises nothing. */
 static bool journal(struct action *a, const struct model *m, int64_t now_ms, struct journal *out)
 {
@@ -145,6 +167,8 @@ const struct action_kind action_failover = {
 	.changes = true,
 	.live = true,
 	.prepare = prepare,
+	.predicts_error = predicts_error,
+	.preview = preview,
 	.ask = failover_ask,
 	.heard = heard,
 	.brief = failover_brief,

@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "failover/successor.h"
+#include "health/advice_check.h"
 #include "health/peer_report.h"
 
 #define SILENT_MS 2000
@@ -208,6 +209,16 @@ const struct group *manual_failover_first_shard(const struct model *m, const str
 	return first;
 }
 
+static void offer_mode(const struct model *m, const struct deployment *d,
+		       enum cluster_failover_mode mode, int64_t now_ms, char *out, size_t size)
+{
+	const struct problem about = {.kind = PROBLEM_CLUSTER_DOWN, .deployment_id = d->id};
+	enum advice_result result = advice_check(m, "failover", &about, now_ms);
+	if (result != ADVICE_REFUSED)
+		text_append(out, size, ", or %s%s", cluster_failover_mode_name(mode),
+			    result == ADVICE_ACCEPTED ? " (f)" : "");
+}
+
 void manual_failover_advice(const struct model *m, const struct deployment *d, int64_t now_ms,
 			    char *out, size_t size)
 {
@@ -216,15 +227,15 @@ void manual_failover_advice(const struct model *m, const struct deployment *d, i
 	out[0] = '\0';
 	cluster_votes_of(m, d, NULL, &votes);
 	if (votes.up < votes.needed) {
-		text_format(out, size, "Start them%s",
-			    manual_failover_count_shards(m, d, NULL, &first) > 0
-				? ", or TAKEOVER (f)"
-				: "");
+		text_format(out, size, "Start them");
+		if (manual_failover_count_shards(m, d, NULL, &first) > 0)
+			offer_mode(m, d, CLUSTER_TAKEOVER, now_ms, out, size);
 		return;
 	}
 	for (size_t i = 0; i < d->group_count; i++)
 		if (is_left_alone(m, d->groups[i], now_ms)) {
-			text_format(out, size, "Start it, or FORCE (f)");
+			text_format(out, size, "Start it");
+			offer_mode(m, d, CLUSTER_FORCE, now_ms, out, size);
 			return;
 		}
 }

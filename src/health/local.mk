@@ -5,6 +5,7 @@ libtracking_a_SOURCES += \
 	src/health/surges.c
 
 libanalysis_a_SOURCES += \
+	src/health/advice_check.c src/health/advice_check.h \
 	src/health/availability.c src/health/availability.h \
 	src/health/availability_events.c \
 	src/health/down_since.c src/health/down_since.h \

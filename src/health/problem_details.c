@@ -17,6 +17,7 @@
 #include "failover/promotion_plan.h"
 #include "failover/readiness.h"
 #include "failover/successor.h"
+#include "health/advice_check.h"
 #include "health/availability.h"
 #include "health/health_checks.h"
 #include "health/peer_report.h"
@@ -422,7 +423,8 @@ static void cluster_form(const struct detail *d)
 	if (is(d, "form") && d->p->what != CLUSTER_SAFE)
 		WRITE(d, "%s", cluster_failover_mode_name(d->p->what));
 	else if (is(d, "takeover command") && d->p->what != 0)
-		WRITE(d, "TAKEOVER (f)");
+		WRITE(d, "TAKEOVER%s",
+		      advice_is_accepted(d->m, "failover", d->p, d->now_ms) ? " (f)" : "");
 }
 
 /* --- a cluster -------------------------------------------------------------------------------------- */
@@ -488,7 +490,8 @@ static void half_open_slot(const struct detail *d)
 	struct half_open_slot first;
 	char text[HALF_OPEN_BYTES];
 
-	if (is(d, "its remedy") && d->s->names) {
+	if (is(d, "its remedy") && d->s->names &&
+	    advice_is_accepted(d->m, "close-slot", d->p, d->now_ms)) {
 		WRITE(d, "type :close-slot");
 	} else if (half_open_slots(d->m, d->d, &first, 1) == 0) {
 		return;

@@ -7,6 +7,7 @@
 #include "base/units.h"
 #include "clients/client_checks.h"
 #include "endpoint/checks.h"
+#include "health/advice_check.h"
 #include "load/slow.h"
 #include "load/stalls.h"
 
@@ -137,6 +138,21 @@ static enum placeholder_result wanted_word(const struct format_ctx *s, const str
 	return out[0] ? PLACEHOLDER_WRITTEN : PLACEHOLDER_MISSING;
 }
 
+/* {can ACTION} is empty, and has no value unless that action's dialog would accept. */
+static enum placeholder_result action_word(const struct format_ctx *s, const struct problem *p,
+					   const char *word, char *out, size_t size)
+{
+	char prefix[sizeof("can ")];
+	int len = sizeof(prefix) - 1;
+
+	snprintf(prefix, sizeof(prefix), "%.*s", len, word);
+	if (!is(prefix, "can "))
+		return PLACEHOLDER_UNKNOWN;
+	text_format(out, size, "%s", "");
+	return advice_is_accepted(s->m, word + len, p, s->now_ms) ? PLACEHOLDER_WRITTEN
+								  : PLACEHOLDER_MISSING;
+}
+
 /* --- templates ------------------------------------------------------------------------------------- */
 
 static void append(struct writing *w, const char *text, size_t len)
@@ -165,7 +181,7 @@ static bool append_word(struct writing *w)
 {
 	static enum placeholder_result (*const writers[])(
 	    const struct format_ctx *, const struct problem *, const char *, char *, size_t) = {
-	    name_word,        number_word,        wanted_word,          stalls_placeholder,
+	    name_word,        number_word,        wanted_word, action_word, stalls_placeholder,
 	    slow_placeholder, client_placeholder, endpoint_placeholder, problem_detail_placeholder};
 	const char *begin = ++w->at;
 	size_t len = strcspn(begin, "}");

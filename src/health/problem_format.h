@@ -30,6 +30,7 @@ struct format_ctx {
  * - {word}: a placeholder for a value from the problem or the model. problem_format.c and
  *   problem_details.c list them.
  * - [a|b]: the first alternative whose placeholders all have values; else nothing.
+ * - {can ACTION}: empty; has a value only if the action would be accepted (advice_check.h).
  * - {one|many}: the singular or the plural, by the problem's count.
  *
  * Returns false if a placeholder outside brackets has no value. A NULL template writes "".

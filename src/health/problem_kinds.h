@@ -12,7 +12,7 @@
  */
 #define NODE_PROBLEM(id, ...) PROBLEM(id, .of_node = true, __VA_ARGS__)
 
-#define REPAIR      "type :repair"
+#define REPAIR      "[{can repair}type :repair|repair it in a session that may change servers]"
 #define MORE_MEMORY "raise maxmemory or delete keys"
 #define LEAVE_STRANGER                                                                             \
 	"if unwanted, REPLICAOF NO ONE[{in full} at {node}; it may be an intruder: change the "    \
@@ -365,11 +365,13 @@ PROBLEM(SENTINELS_APART, .name = "no-quorum", .is_logged = true, .health = HEALT
 	.ready = READY_DOUBTFUL, .means = {"no automatic failover"},
 	.words = "[{means}: ]the Sentinels do not reach each other[. {todo}]",
 	.todo = "Check sentinel-pass and the ports between them")
-PROBLEM(TIMEOUT_SHORT, .name = "failover-timeout-short", .is_logged = true, .is_repaired = true,
-	.health = HEALTH_WARNING, .ready = READY_DOUBTFUL, .means = {"failovers may abort"},
-	.words = "[{means}: ]Sentinel {node} has failover-timeout {count} ms[. {todo}]",
-	.line = "Sentinel {node} has failover-timeout {count} ms: failovers may abort",
-	.brief = "failover-timeout is {count} ms", .todo = "type :set failover-timeout {needed}")
+PROBLEM(
+    TIMEOUT_SHORT, .name = "failover-timeout-short", .is_logged = true, .is_repaired = true,
+    .health = HEALTH_WARNING, .ready = READY_DOUBTFUL, .means = {"failovers may abort"},
+    .words = "[{means}: ]Sentinel {node} has failover-timeout {count} ms[. {todo}]",
+    .line = "Sentinel {node} has failover-timeout {count} ms: failovers may abort",
+    .brief = "failover-timeout is {count} ms",
+    .todo = "[{can set-failover-timeout}type :set|SENTINEL SET {group}] failover-timeout {needed}")
 PROBLEM(NOT_WATCHING, .name = "not-watching", .is_logged = true, .health = HEALTH_WARNING,
 	.means = {"a vote is missing", "votes are missing"},
 	.words = "[{means}: ][{several} Sentinels do not watch {group}, {node} first|Sentinel "
@@ -490,12 +492,11 @@ NODE_PROBLEM(NO_INFO_AGAIN, .name = "no-info-again", .health = HEALTH_WARNING,
 	     .words = "connected again, no INFO yet")
 NODE_PROBLEM(LATE, .name = "late", .hurts = true, .health = HEALTH_WARNING,
 	     .words = "no reply for {time}", .brief = "no reply")
-NODE_PROBLEM(
-    ALONE, .name = "alone", .is_logged = true, .hurts = true, .health = HEALTH_WARNING,
-    .words = "is alone in a new cluster of its own: its nodes.conf is lost[; {todo}]",
-    .brief = "has lost its nodes.conf",
-    .todo = "CLUSTER MEET another node there[{in full}, then CLUSTER REPLICATE, and :forget its "
-	    "old id]")
+NODE_PROBLEM(ALONE, .name = "alone", .is_logged = true, .hurts = true, .health = HEALTH_WARNING,
+	     .words = "is alone in a new cluster of its own: its nodes.conf is lost[; {todo}]",
+	     .brief = "has lost its nodes.conf",
+	     .todo = "CLUSTER MEET another node there[{in full}, then CLUSTER REPLICATE, and "
+		     "[{can forget}:forget|CLUSTER FORGET] its old id]")
 NODE_PROBLEM(REFUSES_ALL, .name = "refuses-all", .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
 	     .words = "reports cluster_state:fail: its clients are refused",
 	     .brief = "refuses its clients")
@@ -674,10 +675,14 @@ PROBLEM(RIVALS, .name = "rival-sentinels", .is_logged = true, .health = HEALTH_W
 	.todo =
 	    "see which Sentinels the clients use[{in full}, and SENTINEL REMOVE it at the others "
 	    "({rival name} is at {rival})]")
-PROBLEM(REPLICA_REPLACED, .name = "replica-replaced", .is_logged = true, .health = HEALTH_WARNING,
-	.words = "{node} has lost its replica: a new node runs at that address, likely without "
-		 "nodes.conf[; {todo}]",
-	.brief = "{node} has lost its replica", .todo = "type :meet, :replicate and :forget")
+PROBLEM(
+    REPLICA_REPLACED, .name = "replica-replaced", .is_logged = true, .health = HEALTH_WARNING,
+    .words = "{node} has lost its replica: a new node runs at that address, likely without "
+	     "nodes.conf[; {todo}]",
+    .brief = "{node} has lost its replica",
+    .todo =
+	"[{can meet}type :meet, :replicate and :forget|{can replicate}type :replicate and :forget|"
+	"CLUSTER MEET, REPLICATE and FORGET]")
 PROBLEM(
     NO_ELECTION, .name = "no-election", .is_logged = true, .alert = ALERT_NO_FAILOVER,
     .health = HEALTH_WARNING,
@@ -720,7 +725,9 @@ PROBLEM(SENTINELS_STUCK, .name = "sentinels-stuck", .ready = READY_DOUBTFUL,
 	.words = "the Sentinels do not agree")
 PROBLEM(REPLICAS_LATE, .name = "replicas-late", .ready = READY_NO,
 	.words = "the replicas have been without a master for too long",
-	.todo = "type :set down-after {count}", .key = HEADLINE_FAILOVER)
+	.todo = "[{can set-down-after}type :set down-after|"
+		"SENTINEL SET {group} down-after-milliseconds] {count}",
+	.key = HEADLINE_FAILOVER)
 PROBLEM(MASTER_LOADS, .name = "master-loads", .ready = READY_DOUBTFUL,
 	.words = "a master that loads its data is not replaced")
 PROBLEM(

@@ -1,6 +1,7 @@
 #include "lost_writes/advice.h"
 
 #include "base/text.h"
+#include "health/advice_check.h"
 #include "lost_writes/lost_writes.h"
 
 /* Advises to copy the old master's files first: it throws them away when it becomes a replica. */
@@ -34,6 +35,7 @@ bool lost_writes_advice(const struct format_ctx *s, const struct group *g, char 
 {
 	const struct kept_writes *k = lost_writes_latest_open(g, NULL);
 	char old[PROBLEM_NAME_BYTES];
+	const struct problem about = {.deployment_id = g->deployment_id, .group_id = g->id};
 	bool is_gone;
 
 	if (!k)
@@ -50,6 +52,8 @@ bool lost_writes_advice(const struct format_ctx *s, const struct group *g, char 
 		text_format(out, size,
 			    "check what applications miss, then dismiss this (" LOST_WRITES_COMMAND
 			    ")");
+	else if (!is_gone && !advice_is_accepted(s->m, ADVICE_GIVE_BACK, &about, s->now_ms))
+		text_format(out, size, "save them to a file (" LOST_WRITES_COMMAND ")");
 	else
 		text_format(out, size, "%s (" LOST_WRITES_COMMAND ")",
 			    is_gone             ? "save the others to a file"

@@ -274,6 +274,27 @@ static void add_entry_removal(struct headline_ctx *t)
 	ADD(h->todo, "; if gone for good, %s", removal);
 }
 
+/* Runs the checks of the dialog that the key opens. An alert is always about its own group. */
+static void check_key(struct headline_ctx *t, bool is_alert)
+{
+	struct problem about = t->verdict->lead;
+	struct headline *h = t->h;
+
+	if (h->key == HEADLINE_NO_KEY)
+		return;
+	about.deployment_id = t->d->id;
+	about.group_id = t->g ? t->g->id : 0;
+	about.of_master &= !is_alert;
+	h->key_result = advice_check(t->m, h->key == HEADLINE_FAILOVER ? "failover" : ADVICE_MENU,
+				     &about, t->now_ms);
+	if (h->key_result != ADVICE_REFUSED)
+		return;
+	if (h->key_follows) /* the first step removes the obstacle */
+		h->key_result = ADVICE_NOT_HERE;
+	else if (!h->todo[0] && t->g && t->verdict->lead.of_master)
+		headline_advise_start(t, START_MASTER, t->g->id);
+}
+
 /* Takes m, d, verdict, now_ms, the speech's names and h from t, and fills in the rest. */
 static void tell(struct headline_ctx *t, bool with_news)
 {
@@ -289,6 +310,7 @@ static void tell(struct headline_ctx *t, bool with_news)
 	t->about.group_id = t->g ? t->g->id : 0;
 	*h = (struct headline){.health = t->verdict->health, .since_ms = lead->since_ms};
 	choose(t, with_news);
+	check_key(t, !with_news);
 	add_second_master(t);
 	add_entry_removal(t);
 	headline_add_bus_fault(t);
@@ -333,15 +355,21 @@ static const char *key_link(const struct headline *h)
 	return h->todo[0] == '\0' ? "" : h->key_follows ? ", then " : ", or ";
 }
 
+static bool names_action(const struct headline *h)
+{
+	return h->key != HEADLINE_NO_KEY && h->key_result != ADVICE_REFUSED &&
+	       (!h->key_is_todo || h->key_result == ADVICE_ACCEPTED);
+}
+
 void headline_todo(const struct headline *h, const char *key_name, char *out, size_t size)
 {
 	const char *link = key_link(h);
 
-	if (h->key == HEADLINE_NO_KEY || (h->key_is_todo && !key_name))
+	if (!names_action(h) || (h->key_is_todo && !key_name))
 		text_format(out, size, "%s", h->todo);
 	else if (h->key_is_todo)
 		text_format(out, size, "press %s to %s", key_name, h->key_does);
-	else if (key_name)
+	else if (key_name && h->key_result == ADVICE_ACCEPTED)
 		text_format(out, size, "%s%spress %s to %s", h->todo, link, key_name,
 			    h->key_does[0] ? h->key_does : "fail over");
 	else
@@ -353,19 +381,22 @@ size_t headline_todo_forms(const struct headline *h, const char *key_name,
 			   char out[static HEADLINE_FORMS][HEADLINE_TODO_BYTES])
 {
 	/* What the menu of actions would do is not to be guessed. */
-	bool known = h->key == HEADLINE_FAILOVER || h->key_is_todo;
+	bool known =
+	    (h->key == HEADLINE_FAILOVER || h->key_is_todo) && h->key_result == ADVICE_ACCEPTED;
 	bool both = h->todo[0] != '\0' && !h->key_is_todo;
 	struct headline key_only = *h;
 	size_t count = 1;
 
 	headline_todo(h, key_name, out[0], HEADLINE_TODO_BYTES);
-	if (h->key == HEADLINE_NO_KEY && h->todo_brief[0])
+	if (!names_action(h) && h->todo_brief[0])
 		text_format(out[count++], HEADLINE_TODO_BYTES, "%s", h->todo_brief);
-	if (h->key == HEADLINE_NO_KEY || !key_name)
+	if (!names_action(h) || !key_name)
 		return count;
 	if (known && both)
 		text_format(out[count++], HEADLINE_TODO_BYTES, "%s%spress %s", h->todo, key_link(h),
 			    key_name);
+	else if (both && h->key_result != ADVICE_ACCEPTED)
+		text_format(out[count++], HEADLINE_TODO_BYTES, "%s", h->todo);
 	if (h->key_follows)
 		return count;
 	key_only.todo[0] = '\0';

@@ -7,6 +7,7 @@
 #ifndef STATUS_LINE_HEADLINE_H
 #define STATUS_LINE_HEADLINE_H
 
+#include "health/advice_check.h"
 #include "health/health.h"
 
 /*
@@ -47,6 +48,8 @@ struct headline {
 	bool todo_names_it; /* the advice (`todo`) already names the affected server */
 	bool unprotected;   /* the headline reports that there is no automatic failover */
 	enum headline_key key;
+	enum advice_result
+	    key_result; /* the advice names the key only if this is ADVICE_ACCEPTED */
 	/*
 	 * The keyboard shortcut is the step after the advice (", then press f"), not an alternative
 	 * (", or press f").

@@ -3,8 +3,8 @@
 
 #include <string.h>
 
+#include "action/dry_run.h"
 #include "base/text.h"
-#include "failover/manual_failover.h"
 #include "health/peer_report.h"
 #include "replication/second_master.h"
 #include "status_line/headline.h"
@@ -35,7 +35,6 @@ static const struct group *advised(const struct ui *ui, uint32_t deployment_id,
 	const struct deployment *d = model_deployment(m, deployment_id);
 	int64_t now_ms = app_now_ms(ui->app);
 	const struct verdict *earlier = ui_aim_lately(ui, deployment_id, key);
-	const struct group *needy = NULL;
 	struct headline h;
 	struct verdict v;
 
@@ -47,10 +46,7 @@ static const struct group *advised(const struct ui *ui, uint32_t deployment_id,
 		return NULL;
 	if (h.key != key)
 		v = *earlier;
-	/* Of a cluster's lost masters, the one that leads may have no replica, or need no help. */
-	if (d->kind == KIND_CLUSTER && (v.lead.kind == PROBLEM_CLUSTER_DOWN || v.lead.of_master))
-		needy = manual_failover_first_shard(m, d, now_ms);
-	return needy ? needy : model_group(m, v.lead.group_id);
+	return dry_run_group(m, d, &v.lead, now_ms);
 }
 
 /* True if the key would help there as well. */

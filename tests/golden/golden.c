@@ -16,6 +16,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "action/app_advice.h"
 #include "net/network.h"
 #include "recording/replay.h"
 #include "cases.h"
@@ -118,6 +119,7 @@ static bool draw(struct drawing *d, const struct golden_case *c, struct buf *err
 	if (!read_options(d, c, err))
 		return false;
 	app->options = &d->options;
+	advice_set_checker(app_check_advice, app);
 	app->network = &d->network;
 	app->loop = ev_default_loop(EVFLAG_AUTO);
 	app->interval_ms = d->options.interval_ms;

@@ -93,7 +93,9 @@ frame() {
 	redoubt --dump 120x40 "$@" "127.0.0.1:${S[0]}" >"$WORK/frame" 2>&1
 }
 
-ENTRIES=('SENTINEL FAILOVER mymaster' 'SENTINEL CKQUORUM mymaster' 'SENTINEL RESET mymaster'
+FAILOVER_ENTRY='a graceful switchover of mymaster'
+server_has 602 || FAILOVER_ENTRY='SENTINEL FAILOVER mymaster'
+ENTRIES=("$FAILOVER_ENTRY" 'SENTINEL CKQUORUM mymaster' 'SENTINEL RESET mymaster'
 	'SENTINEL SET mymaster quorum N' 'SENTINEL SET mymaster down-after-milliseconds N'
 	'SENTINEL SET mymaster failover-timeout N' 'SENTINEL SET mymaster parallel-syncs N'
 	'SENTINEL FLUSHCONFIG' BGSAVE PING)

@@ -78,4 +78,7 @@ leave_sheet
 check "line 2 does not say to promote" screen_lacks "$HINT"
 kill_node "$MASTER"
 check "once it is stopped, it does" wait_screen "$HINT" 60
+screen_redoubt 80x24 --read-only "127.0.0.1:$REPLICA"
+check "a read-only session names the step" wait_screen "to do: .*(start $MASTER|promote $REPLICA)" 60
+check "but no key" screen_lacks "$HINT"
 finish

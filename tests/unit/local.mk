@@ -13,6 +13,7 @@ UNIT_TESTS += \
 	tests/unit/action/test_app_actions \
 	tests/unit/action/test_demote \
 	tests/unit/action/test_repoint \
+	tests/unit/action/test_dry_run \
 	tests/unit/alert/test_alerts \
 	tests/unit/alert/test_on_alert \
 	tests/unit/alert/test_saved_acks \
@@ -208,6 +209,7 @@ libunit_a_SOURCES = \
 	tests/unit/helpers/live.c \
 	tests/unit/helpers/moment.c \
 	tests/unit/helpers/recorded.c \
+	tests/unit/helpers/rules_of_advice.c \
 	tests/unit/helpers/rules_of_dialogs.c \
 	tests/unit/helpers/rules_of_events.c \
 	tests/unit/helpers/rules_of_failovers.c \

@@ -112,6 +112,13 @@ def press(h, match):
     h.confirm()
 
 
+@rule(r"fail over manually|promote \d+$", moves_master=True)
+def fail_over(h, _):
+    """The key is not named while an earlier step still has to unblock the dialog."""
+    h.screen.keys("f")
+    h.confirm()
+
+
 @rule(r"(?!if gone)(?:.*?type |.*\()?(:[a-z].*)")
 @rule(r"type (:repoint)", moves_master=True)
 def type_commands(h, match):

@@ -11,6 +11,6 @@ struct output_rule {
 
 /* Each ends with a rule without a name. */
 extern const struct output_rule rules_of_health[], rules_of_failovers[], rules_of_sentences[],
-    rules_of_events[], rules_of_dialogs[];
+    rules_of_events[], rules_of_dialogs[], rules_of_advice[];
 
 #endif

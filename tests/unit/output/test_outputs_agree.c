@@ -6,6 +6,7 @@
 
 #include <glob.h>
 
+#include "action/dry_run.h"
 #include "tests/unit/helpers/captured.h"
 #include "tests/unit/helpers/contradictions.h"
 #include "tests/unit/helpers/headless.h"
@@ -76,6 +77,8 @@ int main(int argc, char **argv)
 	add_rules(rules_of_sentences);
 	add_rules(rules_of_events);
 	add_rules(rules_of_dialogs);
+	add_rules(rules_of_advice);
+	advice_set_checker(dry_run_advice, NULL);
 	for (size_t i = 0; i < rule_count; i++)
 		tests[i] = (struct CMUnitTest){
 		    .name = rules[i].name, .test_func = holds, .initial_state = &rules[i]};
