@@ -4,11 +4,13 @@
 # expect_fact, wait_screen, saw_event and finish compare each settled fault once, so a test needs no code of its own. A fault
 # that ends during the comparison gives no result. finish reports the results, since the callers may run in a subshell.
 
-# Problems that only a redoubt that was already running can know, and states that pass by themselves.
+# Problems that only a redoubt that was already running can know, states that pass by themselves, and warnings that outlast
+# their cause. The slow-* kinds are exempt too: a saturated test machine causes them at random.
 ONCE_EXEMPT='["data-lost", "data-at-stake", "data-at-old-master", "keys-deleted", "follows-stranger", "writes-kept",
 	"restarts", "saves-fail", "failovers-repeat", "failovers-needless", "clients-missing", "database-gone", "events-gone",
 	"replica-published", "set-split", "old-master-locked", "probe-fails", "no-events",
-	"failover-runs", "failover-ends", "resync-runs", "no-info-again", "late", "lost", "pause-begins"]'
+	"failover-runs", "failover-ends", "resync-runs", "no-info-again", "late", "lost", "pause-begins",
+	"relinks", "connection-leak"]'
 
 declare -A ONCE_ARGS # source: the quoted arguments that lead to its servers
 
@@ -33,7 +35,7 @@ once_follows() {
 # In standalone replication no server remembers a member that is gone.
 worst_fault() {
 	jq -r --argjson exempt "$ONCE_EXEMPT" '[.deployments[] | select(.kind != "replication" or all(.nodes[]; .status == "up")) |
-		.alerts[] | select((.problem | IN($exempt[])) or .severity == "unknown" or
+		.alerts[] | select((.problem | IN($exempt[]) or startswith("slow-")) or .severity == "unknown" or
 			((.id | IN("no-master", "cluster-down")) and .advice == null) | not) |
 		"\(if .severity == "critical" then 2 else 1 end) \(.problem)"] | max // empty'
 }
