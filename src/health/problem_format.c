@@ -180,9 +180,10 @@ static void append_form(struct writing *w, const char *forms, size_t len)
 static bool append_word(struct writing *w)
 {
 	static enum placeholder_result (*const writers[])(
-	    const struct format_ctx *, const struct problem *, const char *, char *, size_t) = {
-	    name_word,        number_word,        wanted_word, action_word, stalls_placeholder,
-	    slow_placeholder, client_placeholder, endpoint_placeholder, problem_detail_placeholder};
+	    const struct format_ctx *, const struct problem *, const char *, char *,
+	    size_t) = {name_word,          number_word,          wanted_word,
+		       action_word,        stalls_placeholder,   slow_placeholder,
+		       client_placeholder, endpoint_placeholder, problem_detail_placeholder};
 	const char *begin = ++w->at;
 	size_t len = strcspn(begin, "}");
 	char word[32] = "", text[SENTENCE_BYTES] = "";

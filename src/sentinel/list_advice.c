@@ -2,6 +2,7 @@
 
 #include "base/text.h"
 #include "failover/group_failover.h"
+#include "health/advice_check.h"
 #include "model/store.h"
 #include "replication/obsolete.h"
 #include "sentinel/agreement_verdict.h"
@@ -37,11 +38,21 @@ void list_advice_repoint(const struct format_ctx *s, const struct group *g, char
 {
 	struct problem about = {.deployment_id = g->deployment_id, .group_id = g->id};
 	struct repoint_plan plan;
+	enum advice_result result = ADVICE_ACCEPTED;
 
 	repoint_plan_of(s->m, g, &plan);
 	about.node_id = plan.obstacle_id;
 	about.other_id = plan.master_id;
-	problem_expand_template(s, &about, repoint_template(&plan, s->names != NULL), out, size);
+	if (plan.obstacle == REPOINT_POSSIBLE)
+		result = advice_check(s->m, "repoint", &about, s->now_ms);
+	if (result == ADVICE_ACCEPTED)
+		problem_expand_template(s, &about, repoint_template(&plan, s->names != NULL), out,
+					size);
+	else
+		text_format(out, size, "%s",
+			    result == ADVICE_NOT_HERE
+				? "re-point them in a session that may change servers"
+				: "");
 }
 
 static bool is_among(const struct stale_entry *entries, size_t count, uint32_t id)
@@ -97,18 +108,25 @@ static bool reset_is_safe(const struct format_ctx *s, const struct group *g, con
 bool list_advice_remove(const struct format_ctx *s, const struct node *n, char *out, size_t size)
 {
 	const struct group *g = obsolete_listing_group(s->m, n);
-	char name[PROBLEM_NAME_BYTES];
+	const struct problem about = {
+	    .deployment_id = n->deployment_id, .group_id = g ? g->id : 0, .node_id = n->id};
+	enum advice_result result;
 
 	out[0] = '\0';
 	if (n->member && n->member->fail_since_ms != 0 && obsolete_of(s->m, n) != OBSOLETE_NO)
-		text_format(out, size, "select %s, then type :forget",
-			    problem_node_name(s, n, name));
-	else if (!g || g->view_count == 0 || !reset_is_safe(s, g, n))
+		return problem_expand_template(s, &about,
+					       "[{can forget}select {node}, then type "
+					       ":forget|CLUSTER FORGET it at every node]",
+					       out, size);
+	if (!g || g->view_count == 0 || !reset_is_safe(s, g, n))
 		return false;
-	else if (group_sentinels_reachable(s->m, g) < RESET_SENTINELS)
+	result = group_sentinels_reachable(s->m, g) < RESET_SENTINELS
+		     ? ADVICE_NOT_HERE
+		     : advice_check(s->m, "reset", &about, s->now_ms);
+	if (result == ADVICE_NOT_HERE)
 		text_format(out, size, "SENTINEL RESET %s at one Sentinel at a time", g->name);
-	else
+	else if (result == ADVICE_ACCEPTED)
 		text_format(out, size, "type :reset%s",
 			    s->briefly ? "" : " (SENTINEL RESET, one at a time)");
-	return true;
+	return result != ADVICE_REFUSED;
 }
