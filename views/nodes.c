@@ -212,7 +212,7 @@ static bool nodes_by(struct view *v, const char *way)
 }
 
 /* All that is said in words, and the numbers that are on the screen. */
-static bool passes(const struct nodes *t, const struct node_row *row)
+static bool passes(const struct nodes *t, const struct view_context *c, const struct node_row *row)
 {
 	char text[2 * SENTENCE_BYTES], cell[NODE_CELL_BYTES];
 	size_t len;
@@ -225,7 +225,7 @@ static bool passes(const struct nodes *t, const struct node_row *row)
 		node_cell_text(row, t->columns[i], cell);
 		snprintf(text + len, sizeof(text) - len, " %s", cell);
 	}
-	return view_matches(&t->view, text);
+	return view_matches_node(&t->view, c, (uint32_t)row->id, text);
 }
 
 /* Nodes of closed groups are neither filled nor sorted. */
@@ -233,7 +233,7 @@ static void order_rows(struct nodes *t, const struct view_context *c)
 {
 	t->folds.filtered = t->view.filter[0] != '\0';
 	for (size_t i = 0; i < t->total; i++) {
-		if (t->folds.filtered && !passes(t, &t->rows[i]))
+		if (t->folds.filtered && !passes(t, c, &t->rows[i]))
 			continue;
 		t->matching++;
 		if (t->groups == 0 || node_folds_shows(&t->folds, t->rows, i))

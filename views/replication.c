@@ -152,7 +152,7 @@ static void filter_rows(struct replication *r, const struct view_context *c)
 		text_format(text, sizeof(text), "%s %s %s %s", group, r->rows[i].name,
 			    replication_row_words(&r->rows[i], words, sizeof(words)),
 			    health_name(r->rows[i].health));
-		if (!view_matches(&r->view, text))
+		if (!view_matches_node(&r->view, c, r->rows[i].node_id, text))
 			continue;
 		if (heading != SIZE_MAX) {
 			if (kept != heading)

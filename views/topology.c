@@ -215,7 +215,7 @@ static void filter_rows(struct topology *t, const struct view_context *c)
 			    row->kind == ROW_NODE ? group_name : "", row->name,
 			    row->kind == ROW_NODE ? role_name(row->role) : "", row->state,
 			    row->version);
-		if (!view_matches(&t->view, text))
+		if (!view_matches_node(&t->view, c, row->node_id, text))
 			continue;
 		/* kept <= heading < i: what is overwritten has been looked at. */
 		if (heading != SIZE_MAX) {

@@ -60,6 +60,17 @@ bool view_matches(const struct view *v, const char *text)
 	return text_contains(text, needle) != invert;
 }
 
+bool view_matches_node(const struct view *v, const struct view_context *c, uint32_t node_id, const char *text)
+{
+	const struct node *n = model_node(c->model, node_id);
+	char whole[3 * SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
+
+	if (!n || !n->labels)
+		return view_matches(v, text);
+	text_format(whole, sizeof(whole), "%s %s %s", text, endpoint_format(&n->addr, addr), node_host(n));
+	return view_matches(v, whole);
+}
+
 void view_draw(struct view *v, const struct view_context *c, const struct pane *p, bool focused)
 {
 	struct pane in = *p;
