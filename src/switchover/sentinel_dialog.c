@@ -109,8 +109,8 @@ void sentinel_switchover_describe(struct action *a, const struct model *m)
 static const char *const stage_words[STEPS_MAX] = {
     [SWITCH_CHOOSE] = "replica-priority set",
     [SWITCH_SEEN] = "the Sentinel has read it",
-    [SWITCH_LEVEL] = "replicas nearly level",
-    [SWITCH_MOMENT] = "the right moment",
+    [SWITCH_LEVEL] = "replicas have caught up",
+    [SWITCH_MOMENT] = "timed for the shortest pause",
     [SWITCH_PAUSE] = "writes paused",
     [SWITCH_DRAIN] = "replicas have every write",
     [SWITCH_ARM] = "old master is safe without redoubt",
@@ -122,7 +122,7 @@ static const char *const stage_words[STEPS_MAX] = {
     [SWITCH_NAMED] = "Sentinels name the new master",
     [SWITCH_STEP_DOWN] =
 	"old master replicates from the new one, its clients' connections are closed",
-    [SWITCH_RELEASE] = "writes go on",
+    [SWITCH_RELEASE] = "writes resumed",
     [SWITCH_SEND_AWAY] = "old connections closed",
     [SWITCH_WRITE] = "old master's file has the replica role",
     [SWITCH_HOLD] = "old master demoted by the Sentinels",

@@ -177,7 +177,7 @@ void standalone_switchover_describe(struct action *a, const struct model *m, int
 
 static const char *const step_words[STEPS_MAX] = {
     [TAKE_CHECK] = "checked again: no replica hears from the master",
-    [TAKE_LEVEL] = "replica nearly level",
+    [TAKE_LEVEL] = "replica has caught up",
     [TAKE_HAND_OVER] = "master hands over",
     [TAKE_PAUSE] = "writes paused",
     [TAKE_DRAIN] = "replica has every write",

@@ -128,7 +128,7 @@ priorities_are_equal() {
 ask mymaster --timeout 60 --switchover mymaster --to "127.0.0.4:${DATA[2]}"
 wait_for 60 "the Sentinel's next poll is seconds away" next_poll_is_far
 printf 'keys mymaster\r\n' >&4
-wait_for 30 "the replica has caught up" grep -q 'nearly level' "$WORK/terminal"
+wait_for 30 "the replica has caught up" grep -q 'caught up' "$WORK/terminal"
 pause_node "${DATA[2]}"
 wait_check 30 "writes are paused" grep -q 'writes paused' "$WORK/terminal"
 (printf 'keys \003\n' >&4) # in a subshell: SIGPIPE must not end the test without a result

@@ -135,7 +135,7 @@ static void who_is_not_demoted_gets_no_writes(void **state)
 	no_command(&r);
 	assert_true(sentinel_switchover_is_done(r.a));
 	assert_true(has_step(&r, "old master demoted by the Sentinels"));
-	assert_false(has_step(&r, "writes go on"));
+	assert_false(has_step(&r, "writes resumed"));
 	finish(&r);
 }
 
