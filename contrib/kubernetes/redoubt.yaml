@@ -20,7 +20,7 @@ spec:
       automountServiceAccountToken: false
       containers:
         - name: redoubt
-          image: registry.example/redoubt:1.0.0
+          image: registry.example/redoubt:1.1.0
           args: [--events, --format, json, "sentinel:26379"]
           env:
             - name: REDISCLI_AUTH
