@@ -21,7 +21,7 @@ ALL='replica_hangs replica_hangs_late replica_hangs_for_long replica_hangs_befor
 	master_hangs master_hangs_before master_dies master_dies_before
 	second_operator_first second_operator second_operator_late second_operator_back unpaused redoubt_hangs chosen_while_busy removed killed'
 TIMEOUT_MS=${SWITCHOVER_TIMEOUT:-180000}
-KILLS=${SWITCHOVER_KILLS:-timed for the shortest pause|writes paused|replicas have every write|failover requested|replica promoted|Sentinels name the new master|old master replicates from the new one|writes go on}
+KILLS=${SWITCHOVER_KILLS:-timed for the shortest pause|writes paused|replicas have every write|failover requested|replica promoted|Sentinels name the new master|old master replicates from the new one|writes resumed}
 # shellcheck source=switchover/set.sh
 . "$SRC/tests/live/switchover/set.sh"
 
