@@ -274,6 +274,12 @@ static const struct golden_case golden_cases[] = {
 	{ "roll-away-80", "roll", "+link-lost", 2, 2000, 80, 24, COLOUR, ":roll<Enter>", 0 },
 	{ "roll-move-200", "roll", "+roll-step", 2, 3000, 200, 60, COLOUR, ":roll<Enter>", 0 },
 	{ "roll-supposed-80-ascii", "cluster-crash", NULL, 0, 3000, 80, 24, ASCII_MONO, ":roll to valkey 9.1<Enter>", 0 },
+
+	/* --- named nodes and a client endpoint ---------------------------------------------------------- */
+	{ "endpoint-dialog-80", "endpoint", NULL, 0, 2500, 80, 24, COLOUR, "", SHEET },
+	{ "endpoint-stale-80", "endpoint", "+endpoint-wrong", 1, 5000, 80, 24, COLOUR, "", 0 },
+	{ "endpoint-stale-200", "endpoint", "+endpoint-wrong", 1, 5000, 200, 60, COLOUR, "", 0 },
+	{ "endpoint-by-host-80", "endpoint", NULL, 0, 2500, 80, 24, COLOUR, "2/worker-2<Enter>", 0 },
 };
 
 #endif

@@ -559,6 +559,21 @@ roll() {
 	end_set
 }
 
+# Named nodes, and a client endpoint that stays at the old master after a switchover.
+endpoint() {
+	small_set
+	printf '127.0.0.1:%s name=%s host=%s\n' "$M" cache-0 worker-1 "$A" cache-1 worker-2 "$B" cache-2 worker-3 >"$WORK/nodes"
+	start_recording endpoint --pass-file "$PASS_FILE" --sentinel-pass-file "$SENTINEL_PASS_FILE" --nodes-file "$WORK/nodes" \
+		--endpoint cache.shop.svc:6379 --map "cache.shop.svc:6379=127.0.0.1:$M" "127.0.0.1:${S[0]}"
+	await_well endpoint
+	let_pass 3
+	redoubt --switchover mymaster --yes "127.0.0.1:${S[0]}" >/dev/null || bail "the switchover succeeds"
+	await +endpoint-wrong 60
+	let_pass 6
+	end_recording endpoint
+	end_set
+}
+
 has_link() {
 	[ "$(info_field "$1" replication master_link_status)" = up ]
 }
@@ -577,12 +592,12 @@ is_covered() {
 
 if [ $# -eq 0 ]; then
 	set -- sentinel-crash sentinel-manual sentinel-lag sentinel-split cluster-crash plain-chain fleet refused \
-		valkey-crash valkey-cluster drills after shard kept roll
+		valkey-crash valkey-cluster drills after shard kept roll endpoint
 fi
 for name; do
 	case $name in
 	sentinel-crash | sentinel-manual | sentinel-lag | sentinel-split | cluster-crash | plain-chain | fleet | refused | \
-		valkey-crash | valkey-cluster | drills | after | shard | migration | heat | open-slot | kept | slow | roll)
+		valkey-crash | valkey-cluster | drills | after | shard | migration | heat | open-slot | kept | slow | roll | endpoint)
 		"${name//-/_}"
 		;;
 	*) bail "there is no recording $name" ;;
