@@ -68,6 +68,14 @@ _redoubt() {
 	--proxy | --proxy=)
 		return 0
 		;;
+	--nodes-file | --nodes-file=)
+		compopt -o filenames 2>/dev/null
+		mapfile -t COMPREPLY < <(compgen -f -- "$cur")
+		return 0
+		;;
+	--endpoint | --endpoint=)
+		return 0
+		;;
 	--switchover | --switchover=)
 		return 0
 		;;
@@ -151,6 +159,6 @@ _redoubt() {
 		;;
 	esac
 	[[ $cur == -* ]] || return 0
-	mapfile -t COMPREPLY < <(compgen -W '-c --config --print-config -i --interval --low-bandwidth --timeout --user --pass-file --askpass --sentinel-user --sentinel-pass-file --tls --cacert --cacertdir --cert --key --sni --insecure --map --proxy --read-only --probe --once --events --switchover --to --repair --drain --roll --ok-to-stop --wait-ready --since --within --lost-writes --give-back --dry-run --save --yes --may-lose-writes --anyway --serve --format --log --record --record-max --no-history --no-keep-writes --replay --at --speed --dump --keys --color --theme --ascii --no-color --mouse --demo -h --help -V --version --man --completion' -- "$cur")
+	mapfile -t COMPREPLY < <(compgen -W '-c --config --print-config -i --interval --low-bandwidth --timeout --user --pass-file --askpass --sentinel-user --sentinel-pass-file --tls --cacert --cacertdir --cert --key --sni --insecure --map --proxy --nodes-file --read-only --endpoint --probe --once --events --switchover --to --repair --drain --roll --ok-to-stop --wait-ready --since --within --lost-writes --give-back --dry-run --save --yes --may-lose-writes --anyway --serve --format --log --record --record-max --no-history --no-keep-writes --replay --at --speed --dump --keys --color --theme --ascii --no-color --mouse --demo -h --help -V --version --man --completion' -- "$cur")
 }
 complete -F _redoubt redoubt
