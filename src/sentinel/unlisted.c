@@ -19,6 +19,13 @@ static int64_t master_since(const struct group *g, const struct node *n)
 	return since_ms;
 }
 
+/* True if `master` got its role after n did, and before its own restart. Uptimes are rounded. */
+static bool was_succeeded(const struct group *g, const struct node *n, const struct node *master)
+{
+	return master->role_ms > master_since(g, n) &&
+	       (master->info_at_ms - master->role_ms) / 1000 - 1 > master->info.uptime_s;
+}
+
 bool node_promoted_before_restart(const struct group *g, const struct node *n,
 				  const struct node *master)
 {
@@ -26,7 +33,7 @@ bool node_promoted_before_restart(const struct group *g, const struct node *n,
 	       n->info.replicated_bytes != 0 && master->info.role == ROLE_MASTER &&
 	       master->info.replicated_bytes <= 0 && master->info.uptime_s >= 0 &&
 	       strcmp(master->info.replid2, n->info.replid) != 0 &&
-	       strcmp(master->info.replid, n->info.replid2) != 0 &&
+	       strcmp(master->info.replid, n->info.replid2) != 0 && !was_succeeded(g, n, master) &&
 	       (master->info_at_ms - master_since(g, n)) / 1000 > master->info.uptime_s;
 }
 

@@ -105,6 +105,28 @@ static void stranded_replica(void **state)
 	world_end(&s.w);
 }
 
+static void a_former_master_does_not_outrank_its_restarted_successor(void **state)
+{
+	struct sim s = sim_new(3);
+
+	(void)state;
+	fail_over(&s);
+	s.nodes[2].upstream = 1;
+	sim_run(&s, 10);
+	s.nodes[1].is_down = true;
+	sim_promote(&s, 2);
+	for (int i = 0; i < SIM_SENTINELS; i++)
+		sim_hello(&s.sentinels[i], 2, 9);
+	sim_run(&s, 10);
+	sim_start(&s, 2);
+	sim_run(&s, 2);
+	s.nodes[1].is_down = false; /* the same process: it was only cut off */
+	sim_run(&s, 3);
+	assert_lacks(line_of(&s.w).todo, ":repoint");
+	blocked(&s.w, &action_repoint, 21003, "needs to be re-pointed");
+	world_end(&s.w);
+}
+
 static void add_replica(struct sim *s)
 {
 	sim_start(s, 3);
@@ -176,6 +198,7 @@ int main(void)
 	    cmocka_unit_test(manual_promotion),
 	    cmocka_unit_test(a_former_master_is_no_successor),
 	    cmocka_unit_test(stranded_replica),
+	    cmocka_unit_test(a_former_master_does_not_outrank_its_restarted_successor),
 	    cmocka_unit_test(replaced_replica),
 	    cmocka_unit_test(one_server_does_not_replace_two),
 	    cmocka_unit_test(an_alert_names_only_its_own_shard),
