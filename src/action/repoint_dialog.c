@@ -72,6 +72,9 @@ void repoint_describe(struct action *a, const struct model *m, int64_t now_ms)
 		return;
 	sheet_line_add(s, HEALTH_WARNING, "master", "%s %s", ADDRESS(master),
 		       p->kind == MISMATCH_FORGOTTEN ? "is promoted" : "stays master");
+	if (master->sync.skipped > 0)
+		sheet_line_add(s, HEALTH_CRITICAL, "data",
+			       "it skipped commands of its master, and may lack keys");
 	if (!repoint_address_is_announced(m, g, master))
 		sheet_line_add(s, HEALTH_WARNING, "address",
 			       "no server announces it: check that Sentinels and clients reach it");

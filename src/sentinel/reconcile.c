@@ -143,6 +143,9 @@ static bool is_better(const struct node *a, const struct node *b, const struct n
 		return is_current;
 	if (a->info.slave_repl_offset != b->info.slave_repl_offset)
 		return a->info.slave_repl_offset > b->info.slave_repl_offset;
+	/* The offset also counts the commands that a replica could not execute. */
+	if (a->sync.skipped != b->sync.skipped)
+		return a->sync.skipped < b->sync.skipped;
 	return a->info.priority < b->info.priority;
 }
 

@@ -1,6 +1,7 @@
 /* The status line and its advice when the Sentinels' lists differ from the servers that run. */
 #include "config.h"
 
+#include "model/store.h"
 #include "tests/unit/helpers/sentinel_sim.h"
 #include "tests/unit/helpers/told.h"
 
@@ -127,6 +128,25 @@ static void a_former_master_does_not_outrank_its_restarted_successor(void **stat
 	world_end(&s.w);
 }
 
+static void a_replica_that_skipped_commands_is_second_choice(void **state)
+{
+	struct sim s = sim_new(3);
+	struct action *a;
+
+	(void)state;
+	s.nodes[0].is_down = true;
+	s.nodes[1].priority = 10;
+	sim_reset(&s);
+	sim_run(&s, 90);
+	node_get(s.w.m, id_at(&s.w, 21002))->sync.skipped = 2;
+	node_get(s.w.m, id_at(&s.w, 21003))->sync.skipped = 1;
+	a = open_on(&s.w, &action_repoint, 21002);
+	assert_true(has_line(a, "master", "21003 is promoted"));
+	assert_true(has_line(a, "data", "skipped commands"));
+	action_free(a);
+	world_end(&s.w);
+}
+
 static void add_replica(struct sim *s)
 {
 	sim_start(s, 3);
@@ -199,6 +219,7 @@ int main(void)
 	    cmocka_unit_test(a_former_master_is_no_successor),
 	    cmocka_unit_test(stranded_replica),
 	    cmocka_unit_test(a_former_master_does_not_outrank_its_restarted_successor),
+	    cmocka_unit_test(a_replica_that_skipped_commands_is_second_choice),
 	    cmocka_unit_test(replaced_replica),
 	    cmocka_unit_test(one_server_does_not_replace_two),
 	    cmocka_unit_test(an_alert_names_only_its_own_shard),
