@@ -7,6 +7,7 @@
 
 #include "action/sentinels.h"
 #include "base/units.h"
+#include "drift/resync_check.h"
 #include "replication/obsolete.h"
 
 #define ADDRESS(n) endpoint_format(&(n)->addr, (char[ENDPOINT_TEXT_BYTES]){0})
@@ -29,8 +30,11 @@ static int64_t bytes_ahead(const struct node *n, const struct node *master)
 static void describe_member(struct sheet *s, const struct node *n, const struct node *master)
 {
 	int64_t bytes = n->info_at_ms != 0 ? bytes_ahead(n, master) : FACT_UNKNOWN;
-	char own[UNITS_BYTES], other[UNITS_BYTES];
+	char own[UNITS_BYTES], other[UNITS_BYTES], remedy[RESYNC_REMEDY_BYTES];
 
+	if (node_answers(n) && resync_check(n, master, OBSTACLE_NONE, remedy))
+		sheet_line_add(s, HEALTH_CRITICAL, "resync", "%s may fail to load the data: %s",
+			       ADDRESS(n), remedy);
 	if (bytes > 0)
 		sheet_line_add(s, HEALTH_CRITICAL, "lost", "%s is %s ahead of the new master",
 			       ADDRESS(n), units_bytes(bytes, own));

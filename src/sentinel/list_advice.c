@@ -1,6 +1,7 @@
 #include "sentinel/list_advice.h"
 
 #include "base/text.h"
+#include "drift/resync_check.h"
 #include "failover/group_failover.h"
 #include "health/advice_check.h"
 #include "model/store.h"
@@ -39,10 +40,18 @@ void list_advice_repoint(const struct format_ctx *s, const struct group *g, char
 	struct problem about = {.deployment_id = g->deployment_id, .group_id = g->id};
 	struct repoint_plan plan;
 	enum advice_result result = ADVICE_ACCEPTED;
+	char remedy[RESYNC_REMEDY_BYTES], name[ENDPOINT_TEXT_BYTES];
 
 	repoint_plan_of(s->m, g, &plan);
 	about.node_id = plan.obstacle_id;
 	about.other_id = plan.master_id;
+	if (plan.obstacle == REPOINT_INCOMPATIBLE && plan.kind == MISMATCH_STRANDED &&
+	    resync_check(model_node(s->m, plan.obstacle_id), model_node(s->m, plan.master_id),
+			 OBSTACLE_NONE, remedy)) {
+		problem_expand_template(s, &about, "{node}", name, sizeof(name));
+		text_format(out, size, "at %s, %s", name, remedy);
+		return;
+	}
 	if (plan.obstacle == REPOINT_POSSIBLE)
 		result = advice_check(s->m, "repoint", &about, s->now_ms);
 	if (result == ADVICE_ACCEPTED)

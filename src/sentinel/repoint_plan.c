@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "drift/resync_check.h"
 #include "replication/rdb_version.h"
 #include "switchover/unfinished_switchover.h"
 
@@ -166,6 +167,7 @@ static void plan_member(const struct model *m, const struct group *g, const stru
 			const struct node *n, struct repoint_plan *p)
 {
 	const struct node *upstream = model_node(m, n->upstream_id);
+	char remedy[RESYNC_REMEDY_BYTES];
 
 	if (x->master->info.keys == 0 && n->info.keys > 0)
 		refuse(p, REPOINT_EMPTY, n->id);
@@ -181,7 +183,9 @@ static void plan_member(const struct model *m, const struct group *g, const stru
 		refuse(p, REPOINT_STILL_LINKED, x->monitored->id);
 	if (!needs_replicaof(m, g, x, n))
 		return;
-	if (!rdb_can_load(n, x->master))
+	/* A module may be unused, so it must not prolong an outage. The dialog warns instead. */
+	if (!rdb_can_load(n, x->master) ||
+	    (x->kind == MISMATCH_STRANDED && resync_check(n, x->master, OBSTACLE_NONE, remedy)))
 		refuse(p, REPOINT_INCOMPATIBLE, n->id);
 	add_server(p, p->replicas, &p->replica_count, n->id);
 }

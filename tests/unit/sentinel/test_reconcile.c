@@ -103,6 +103,10 @@ static void stranded_replica(void **state)
 	    &s.w,
 	    "replica 21004 still replicates from 21001, which is down, and no Sentinel lists it",
 	    "type :repoint");
+	node_get(s.w.m, id_at(&s.w, 21002))->info.last_database = 5;
+	node_get(s.w.m, id_at(&s.w, 21004))->config[CONFIG_DATABASES] = 2;
+	assert_has(line_of(&s.w).todo, "raise databases");
+	blocked(&s.w, &action_repoint, 21004, "cannot load the data");
 	world_end(&s.w);
 }
 
