@@ -1,6 +1,7 @@
 /* The status line and its advice when the Sentinels' lists differ from the servers that run. */
 #include "config.h"
 
+#include "inventory/node_labels.h"
 #include "model/store.h"
 #include "tests/unit/helpers/sentinel_sim.h"
 #include "tests/unit/helpers/told.h"
@@ -151,6 +152,24 @@ static void a_replica_that_skipped_commands_is_second_choice(void **state)
 	world_end(&s.w);
 }
 
+static void the_dialog_warns_of_a_kubernetes_operator(void **state)
+{
+	struct sim s = sim_new(3);
+	struct node_labels labels = {.failover_warning = (char[]){"may revert this"}};
+	struct action *a;
+
+	(void)state;
+	s.nodes[0].is_down = true;
+	sim_promote(&s, 1);
+	sim_run(&s, 5);
+	node_get(s.w.m, id_at(&s.w, 21002))->labels = &labels;
+	a = open_on(&s.w, &action_repoint, 21002);
+	node_get(s.w.m, id_at(&s.w, 21002))->labels = NULL;
+	assert_true(has_line(a, "operator", "may revert this"));
+	action_free(a);
+	world_end(&s.w);
+}
+
 static void add_replica(struct sim *s)
 {
 	sim_start(s, 3);
@@ -224,6 +243,7 @@ int main(void)
 	    cmocka_unit_test(stranded_replica),
 	    cmocka_unit_test(a_former_master_does_not_outrank_its_restarted_successor),
 	    cmocka_unit_test(a_replica_that_skipped_commands_is_second_choice),
+	    cmocka_unit_test(the_dialog_warns_of_a_kubernetes_operator),
 	    cmocka_unit_test(replaced_replica),
 	    cmocka_unit_test(one_server_does_not_replace_two),
 	    cmocka_unit_test(an_alert_names_only_its_own_shard),
