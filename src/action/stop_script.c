@@ -95,8 +95,8 @@ static void say_what_is_left(struct action *a, const struct model *m)
 	}
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "fail over", "%s",
 		       d && d->kind == KIND_SENTINEL
-			   ? "the Sentinels do that after down-after, or press f"
-			   : "press f: a replica has the data from before the script");
+			   ? "the Sentinels do that after down-after, or do it manually"
+			   : "a replica has the data from before the script");
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "to copy",
 		       "SHUTDOWN NOSAVE  ends the server. Keep its service from restarting it "
 		       "until a replica is master: it could come back with old data");

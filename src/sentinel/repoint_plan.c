@@ -15,7 +15,8 @@ const struct repoint_texts *repoint_obstacle_texts(enum repoint_obstacle obstacl
 	static const struct repoint_texts texts[] = {
 	    [REPOINT_NOT_NEEDED] = {"no Sentinel or replica needs to be re-pointed", ""},
 	    [REPOINT_FAILOVER_RUNS] = {"the Sentinels are promoting a replica", ""},
-	    [REPOINT_UNFINISHED] = {"a switchover was not finished: type :repair", "type :repair"},
+	    [REPOINT_UNFINISHED] = {"a switchover was not finished: type :repair",
+				    "[{can repair}type :repair|finish the switchover first]"},
 	    [REPOINT_NO_SENTINEL] = {"no Sentinel is up",
 				     "start only one Sentinel[{in full}, and keep {node} stopped]"},
 	    [REPOINT_MINORITY] = {"most Sentinels do not answer, and may have another master",

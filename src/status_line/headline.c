@@ -266,6 +266,9 @@ static void add_entry_removal(struct headline_ctx *t)
 
 	if (lead->kind == PROBLEM_ENTRY_REPLACED && !h->todo[0])
 		headline_advise(t, lead);
+	/* The Sentinels must not forget a former master that hangs: nobody would demote it. */
+	if (n && n->info.role == ROLE_MASTER && n->link.state == LINK_SILENT)
+		return;
 	if (lead->kind != PROBLEM_DOWN || !n || !h->todo[0] || h->unprotected ||
 	    !list_advice_remove(&t->speech, n, removal, sizeof(removal)))
 		return;
