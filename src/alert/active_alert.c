@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "endpoint/checks.h"
 #include "health/health_checks.h"
 #include "inventory/node_labels.h"
 #include "lost_writes/lost_writes.h"
@@ -117,6 +118,8 @@ void active_alert_of(const struct model *m, const struct deployment *d, const st
 	/* "no automatic failover: 2 of 3 Sentinels are down" is said of their only master, not of each of them. */
 	if (out->headline.unprotected && !g)
 		out->of = (struct alert_subject){d->id, d->groups[0]->id, 0};
+	if (out->about_id == 0)
+		out->about_id = endpoint_problem_server(m, &v->lead);
 	if (out->about_id == 0 && g)
 		out->about_id = g->master_id;
 	/* All that is said of its parts then. */

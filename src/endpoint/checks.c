@@ -60,6 +60,16 @@ void find_endpoint_problems(const struct model *m, struct problems *list)
 	}
 }
 
+uint32_t endpoint_problem_server(const struct model *m, const struct problem *p)
+{
+	size_t cursor = (size_t)p->of;
+	bool has_one =
+	    p->kind == PROBLEM_ENDPOINT_OLD_MASTER || p->kind == PROBLEM_ENDPOINT_READ_ONLY;
+	const struct client_endpoint *e = has_one ? model_next_endpoint(m, &cursor) : NULL;
+
+	return e ? e->current.node_id : 0;
+}
+
 bool find_proxy_target(const struct model *m, const struct node *n, struct problems *list)
 {
 	const struct deployment *d =

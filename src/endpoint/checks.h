@@ -18,5 +18,7 @@ void find_loopback_announcement(const struct model *m, const struct group *g,
 /* Expands {endpoint} and {leads}. */
 enum placeholder_result endpoint_placeholder(const struct format_ctx *s, const struct problem *p,
 					     const char *word, char *out, size_t size);
+/* Returns the id of the one wrong server behind the problem's endpoint, or 0. */
+uint32_t endpoint_problem_server(const struct model *m, const struct problem *p);
 
 #endif

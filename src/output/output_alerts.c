@@ -1,5 +1,6 @@
 #include "output/output_alerts.h"
 
+#include "inventory/node_labels.h"
 #include "alert/ack.h"
 #include "base/clock.h"
 #include "output/output_values.h"
@@ -39,6 +40,7 @@ static void append(void *owner, const struct active_alert *t)
 	json_object_set_new(o, "subject", value_string(subject));
 	json_object_set_new(o, "addr", value_node(l->m, t->about_id));
 	json_object_set_new(o, "message", value_string(text));
+	node_names_apply(l->m, t->of.deployment_id, todo, sizeof(todo));
 	json_object_set_new(o, "advice", value_text(todo));
 	json_object_set_new(o, "age_ms", value_age(l->now_ms, t->headline.since_ms));
 	json_object_set_new(

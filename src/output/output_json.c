@@ -410,6 +410,7 @@ static json_t *all_writes_json(const struct model *m, const struct deployment *d
 {
 	struct availability s;
 	availability_of_all_writes(m, d, now_ms, &s);
+	endpoints_limit_writes(m, d, &s);
 	return service_json(&s, now_ms);
 }
 

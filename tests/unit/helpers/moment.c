@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "captured.h"
 
 #define LINE_BYTES 800
@@ -119,6 +120,23 @@ static void copy_words(char *out, size_t size, const char *text)
 	out[len] = '\0';
 }
 
+/* Screens show a node's name, and JSON its address. The rules compare addresses. */
+static void replace_names(const struct moment *m, char *text, size_t size)
+{
+	char rest[STATEMENT_TEXT];
+
+	for (size_t i = 0; i < json_array_size(m->nodes); i++) {
+		const json_t *node = json_array_get(m->nodes, i);
+		const char *name = json_word(node, "name"), *addr = json_word(node, "addr");
+
+		for (char *at = text; name[0] && (at = strstr(at, name));
+		     at += strnlen(at, strlen(addr))) {
+			snprintf(rest, sizeof(rest), "%s", at + strlen(name));
+			text_format(at, size - (size_t)(at - text), "%s%s", addr, rest);
+		}
+	}
+}
+
 struct statement *say(struct moment *m, const char *output, const char *about, const char *text)
 {
 	struct statement *s = &m->said[m->count];
@@ -130,6 +148,7 @@ struct statement *say(struct moment *m, const char *output, const char *about, c
 	s->age_ms = FACT_UNKNOWN;
 	snprintf(s->about, sizeof(s->about), "%s", about);
 	copy_words(s->text, sizeof(s->text), text);
+	replace_names(m, s->text, sizeof(s->text));
 	return s;
 }
 

@@ -7,6 +7,7 @@
 #include "action/action.h"
 #include "captured.h"
 #include "headless.h"
+#include "inventory/node_labels.h"
 #include "views/view.h"
 
 #define FIRST_LABEL "zq7"
@@ -66,6 +67,17 @@ static inline void check_drawn(const struct buf *drawn, const char *text)
 	buf_free(&part);
 }
 
+/* Outside commands, a node that has a name is shown by it. */
+static inline void check_drawn_with_names(const struct buf *drawn, const struct model *m,
+					  const struct action *a, const char *text)
+{
+	char named[4 * SENTENCE_BYTES];
+
+	snprintf(named, sizeof(named), "%s", text);
+	node_names_apply(m, a->on.deployment_id, named, sizeof(named));
+	check_drawn(drawn, named);
+}
+
 /* The parts of a dialog that cannot be scrolled are on the screen in full. The screen draws in ASCII. */
 /* Checks the summary, and then the details, each scrolled from top to bottom. */
 static inline void check_dialog(struct screen *screen, const struct model *m, struct action *a)
@@ -88,13 +100,16 @@ static inline void check_dialog(struct screen *screen, const struct model *m, st
 	}
 	for (size_t i = 0; i < SUMMARY_ROWS; i++)
 		check_text(m, a->kind->name, s->summary.rows[i].text);
-	check_drawn(&drawn, s->summary.from);
-	check_drawn(&drawn, s->summary.to);
+	check_drawn_with_names(&drawn, m, a, s->summary.from);
+	check_drawn_with_names(&drawn, m, a, s->summary.to);
 	if (!s->lists_commands) {
 		check_drawn(&drawn, s->command);
 		check_drawn(&drawn, s->target);
 	}
-	check_drawn(&drawn, s->state == SHEET_CONFIRM ? s->confirm : s->outcome);
+	if (s->state == SHEET_CONFIRM)
+		check_drawn(&drawn, s->confirm);
+	else
+		check_drawn_with_names(&drawn, m, a, s->outcome);
 	buf_free(&drawn);
 }
 
