@@ -159,16 +159,23 @@ static bool parse_query(struct connection_string *c, struct shared *s, char *que
 	return ok;
 }
 
-/* A word without a colon is the password, as in Lettuce. */
+static bool decode_unless_set(char **secret, const char *text, struct buf *err)
+{
+	if (*secret || text[0] == '\0')
+		return true;
+	*secret = target_percent_decode(text, strlen(text));
+	return *secret || refuse(err, "write a % in the user name or password as %25");
+}
+
+/* A word without a colon is the password, as in Lettuce, unless an option has set that. */
 static bool parse_credentials(struct shared *s, char *text, struct buf *err)
 {
-	const char *password = cut(text, ':'), *user = password ? text : "";
+	const char *password = cut(text, ':');
 
-	password = password ? password : text;
-	s->user = user[0] ? target_percent_decode(user, strlen(user)) : NULL;
-	s->password = password[0] ? target_percent_decode(password, strlen(password)) : NULL;
-	return ((!user[0] || s->user) && (!password[0] || s->password)) ||
-	       refuse(err, "write a % in the user name or password as %25");
+	if (!password)
+		return decode_unless_set(s->password ? &s->user : &s->password, text, err);
+	return decode_unless_set(&s->user, text, err) &&
+	       decode_unless_set(&s->password, password, err);
 }
 
 static bool has_password_option(const char *text)
@@ -190,23 +197,25 @@ static const char *find_query_with_password(const char *text)
 static bool parse_url(struct connection_string *c, struct shared *s, char *text, struct buf *err)
 {
 	const struct scheme *scheme = scheme_of(text);
-	char *hosts = text + strlen(scheme->prefix), *at = strrchr(hosts, '@'), *query;
-	const char *secret_query = find_query_with_password(hosts);
+	char *start = text + strlen(scheme->prefix), *at = strrchr(start, '@');
+	char *hosts = at ? at + 1 : start, *query;
+	const char *secret_query = find_query_with_password(start);
 
 	s->tls = scheme->tls;
 	s->sentinel = scheme->sentinel;
 	if (at && secret_query && secret_query < at)
 		return refuse(err, "write an @ in an option as %40, and a ? in a password as %3F");
-	if (at) {
+	/* A host, or an option such as ssl=true, would be dropped with the ignored part before it. */
+	if (strpbrk(hosts + strcspn(hosts, "/?#"), ", \t"))
+		return refuse(err, "only another URI can follow a URI's path or options; "
+				   "write a comma as %2C and a space as %20");
+	if (at)
 		*at = '\0';
-		if (!parse_credentials(s, hosts, err))
-			return false;
-		hosts = at + 1;
-	}
 	cut(hosts, '#');
 	query = cut(hosts, '?');
 	cut(hosts, '/');
-	return (!query || parse_query(c, s, query, err)) && add_hosts(c, hosts, s, err);
+	return (!query || parse_query(c, s, query, err)) &&
+	       (!at || parse_credentials(s, start, err)) && add_hosts(c, hosts, s, err);
 }
 
 static bool parse_socket(struct connection_string *c, struct shared *s, char *text, struct buf *err)

@@ -29,6 +29,8 @@ static const struct {
     {"password=Sekr3t,a:1,ssl=False", ":Sekr3t@a:1"},
     {"redis://default:Sekr3t@a:1/2?protocol=3", "default:Sekr3t@a:1"},
     {"redis://a?db=1&username=u&password=Sekr3t%40", "u:Sekr3t@@a:6379"},
+    {"redis://u@a?password=Sekr3t", "u:Sekr3t@a:6379"},
+    {"redis://a/0?protocol=3, redis://b/0", "a:6379 b:6379"},
     {"REDIS://:Sekr3t@a", ":Sekr3t@a:6379"},
     {"redis://:Sekr3t@a,redis://:other@b", ":Sekr3t@a:6379 :other@b:6379"},
     {"unix:///run/r.sock?db=0&password=Sekr3t", ":Sekr3t@/run/r.sock"},
@@ -112,6 +114,9 @@ static void ambiguous_forms_are_refused(void **state)
 					    "user:Sekr3t",
 					    "a:1 Sekr3t",
 					    "a,6379",
+					    "redis://:Sekr3t@a/0,ssl=true",
+					    "redis://a/0,b",
+					    "redis://a?protocol=3 b",
 					    "--switchover=redis://:Sekr3t@a",
 					    "--config=a:1,password=Sekr3t",
 					    "sentinel://"};
