@@ -31,7 +31,9 @@ static const struct node *identify_all(struct model *m, struct client_endpoint *
 	for (size_t i = 0; i < e->recent_count; i++) {
 		const struct node *n = identify(m, &e->recent[i]);
 
-		found = found ? found : n;
+		/* An endpoint that alternates between two masters stays with one of them. */
+		if (!found || (n && e->is_mixed && e->group_id != 0 && n->group_id == e->group_id))
+			found = n;
 	}
 	if (!found && e->spec.is_target)
 		found = node_by_addr(m, &e->spec.addr);

@@ -122,6 +122,26 @@ static void a_random_balancer_is_one_event(void **state)
 	world_end(&w);
 }
 
+static void a_balancer_over_two_masters_keeps_its_group(void **state)
+{
+	struct world w = sentinel_world();
+	struct sentinel_instance both[] = {instance("mymaster", 21001, SFLAG_MASTER),
+					   instance("other", 21004, SFLAG_MASTER)};
+
+	(void)state;
+	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26001), NULL, both, 2);
+	link_up(&w, 21004);
+	info_master(&w, 21004, 0, "");
+	leads_to(&w, 21001);
+	alternates(&w, 21001, 21004);
+	for (int i = 0; i < 12; i++) {
+		sample(&w, i / 3 % 2 ? 21001 : 21004);
+		assert_int_equal(endpoint(&w)->state, LEADS_TO_SEVERAL);
+		assert_int_equal(endpoint(&w)->group_id, node_at(&w, 21001)->group_id);
+	}
+	world_end(&w);
+}
+
 static void a_target_warns_only_of_several_servers(void **state)
 {
 	struct world w = sentinel_world();
@@ -293,6 +313,7 @@ int main(void)
 	    cmocka_unit_test_setup(each_destination_has_its_sentence, reset),
 	    cmocka_unit_test_setup(one_failure_or_a_restart_is_no_alarm, reset),
 	    cmocka_unit_test_setup(a_random_balancer_is_one_event, reset),
+	    cmocka_unit_test_setup(a_balancer_over_two_masters_keeps_its_group, reset),
 	    cmocka_unit_test_setup(a_target_warns_only_of_several_servers, reset),
 	    cmocka_unit_test_setup(any_node_serves_a_cluster, reset),
 	    cmocka_unit_test_setup(a_mistyped_master_is_reported, reset),
