@@ -21,6 +21,9 @@
 #define SLOW_ROUND_MAX  4
 #define PAUSE_MS        1000
 #define TARGET_PAUSE_MS 10000
+/* More frequent refused logins would be reported as an application's (clients/client_errors.c). */
+#define REFUSALS_MAX     2
+#define REFUSED_PAUSE_MS 60000
 
 struct source {
 	struct source *next;
@@ -31,6 +34,7 @@ struct source {
 	bool is_active, has_result;
 	bool is_greeted;   /* the peer has answered on this connection */
 	bool needs_master; /* the login failed before the master, and so its password, was known */
+	unsigned refusals; /* consecutive refused logins */
 	unsigned total, in_round;       /* samples */
 	int64_t round_ms, connected_ms; /* start of the round, and of the sample */
 };
@@ -93,6 +97,8 @@ static int64_t pause_ms(const struct source *s, enum sample_kind kind)
 		     : s->spec.is_target   ? TARGET_PAUSE_MS
 					   : PAUSE_MS;
 
+	if (kind == SAMPLE_DENIED && s->refusals >= REFUSALS_MAX)
+		ms = REFUSED_PAUSE_MS;
 	if (ms < s->sampler->config.interval_ms)
 		ms = s->sampler->config.interval_ms;
 	/* A timeout counts as the pause. */
@@ -127,6 +133,12 @@ static void finish(struct source *s, struct endpoint_facts facts, const char *re
 		return;
 	}
 	s->needs_master = facts.kind == SAMPLE_DENIED && !master_of(s);
+	/* The first sample races with the discovery of the master. */
+	if (s->needs_master && s->total == 1 && !s->spec.is_target) {
+		s->in_round = 0;
+		schedule(s, s->sampler->config.timeout_ms);
+		return;
+	}
 	report(s, &facts, reason);
 	if (!round_is_over(s, facts.kind)) {
 		schedule(s, 0);
@@ -180,10 +192,13 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 	struct source *s = owner;
 	struct endpoint_facts facts = {.kind = SAMPLE_FAILED};
 
-	if (state == LINK_UP)
+	if (state == LINK_UP) {
+		s->refusals = 0;
 		s->is_greeted = link_ask_argv(l, 1, (const char *const[]){"INFO"}, 0);
+	}
 	if (state <= LINK_UP)
 		return;
+	s->refusals += state == LINK_AUTH_ERROR;
 	if (state == LINK_AUTH_ERROR || error == ERROR_TLS)
 		facts.kind = SAMPLE_DENIED;
 	else if (state == LINK_LOST &&
