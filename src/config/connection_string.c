@@ -105,7 +105,7 @@ static bool apply_option(struct connection_string *c, struct shared *s, const ch
 	s->sentinel |= is_key(key, "servicename");
 	if (is_any(key, "user", "username"))
 		secret = &s->user;
-	else if (is_any(key, "password", "auth"))
+	else if (is_any(key, "password", "auth") || is_any(key, "pass", "pwd"))
 		secret = &s->password;
 	else if (is_any(key, "sentineluser", "sentinelusername"))
 		secret = &c->sentinel_user;
@@ -181,7 +181,8 @@ static bool parse_credentials(struct shared *s, char *text, struct buf *err)
 static bool has_password_option(const char *text)
 {
 	for (; *text != '\0'; text++)
-		if (strncasecmp(text, "password=", 9) == 0 || strncasecmp(text, "auth=", 5) == 0)
+		if (strncasecmp(text, "password=", 9) == 0 || strncasecmp(text, "auth=", 5) == 0 ||
+		    strncasecmp(text, "pass=", 5) == 0 || strncasecmp(text, "pwd=", 4) == 0)
 			return true;
 	return false;
 }

@@ -114,6 +114,8 @@ static void ambiguous_forms_are_refused(void **state)
 					    "user:Sekr3t",
 					    "a:1 Sekr3t",
 					    "a,6379",
+					    "a:1,pwd=x,Sekr3t",
+					    "redis://a:1?pass=x@Sekr3t",
 					    "redis://:Sekr3t@a/0,ssl=true",
 					    "redis://a/0,b",
 					    "redis://a?protocol=3 b",
