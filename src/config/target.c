@@ -191,8 +191,13 @@ bool target_hides_secret(const char *text)
 	const char *colon = strchr(bracket != NULL ? bracket : host, ':');
 	if (strpbrk(text, "@=,;?# \t") != NULL)
 		return true;
-	/* Anything but a port after the host may be the second half of user:password. */
-	return colon != NULL && (strlen(colon + 1) > 5 || colon[1 + strspn(colon + 1, "0123456789")] != '\0');
+	/* Anything but numbers like ports after the host may be the second half of user:password. */
+	for (; colon != NULL; colon = strchr(colon + 1, ':')) {
+		size_t len = strcspn(colon + 1, ":");
+		if (len > 5 || strspn(colon + 1, "-0123456789") != len)
+			return true;
+	}
+	return false;
 }
 
 void target_wipe_refused(char *text)

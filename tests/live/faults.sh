@@ -93,12 +93,12 @@ REFUSED=74 refuses --log --print-config --log "$WORK/nonexistent/file"
 refuses --user --print-config --user nobody 127.0.0.1:1
 refuses --pass-file --print-config --pass-file "$WORK/nonexistent/file"
 refuses --theme --dump 80x24 --theme "$WORK/nonexistent/file" 127.0.0.1:1
-for target in host:port host:0 host:65536 host:-1 host: :6379 http://host redis:// \
-	'[::1' unix:// unix://relative 127.0.0.1:6379:6379 $'host\033[2J:port'; do
+for target in host:0 host:65536 host:-1 host: :6379 http://host redis:// \
+	'[::1' unix:// unix://relative 127.0.0.1:6379:6379 $'host\033[2J:1'; do
 	refuses "${target%%$'\033'*}" --once "$target"
 done
 # Where a password may stand in it, a malformed target is named by its number.
-for target in redis://host:x user:s3cret@host redis://:s3cret redis://user:s3cret; do
+for target in host:port user:s3cret redis://host:x user:s3cret@host redis://:s3cret redis://user:s3cret; do
 	refuses "target 1" --once "$target"
 	check "and nothing of it is shown" [ "$(grep -c s3cret "$WORK/err")" -eq 0 ]
 done
