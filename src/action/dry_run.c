@@ -14,7 +14,7 @@ const struct group *dry_run_group(const struct model *m, const struct deployment
 {
 	const struct group *needy = NULL;
 
-	/* Of a cluster's failed masters, the reported one may have no replica, or need no help. */
+	/* The failed master that is reported may have no replica, or may need no help. */
 	if (d->kind == KIND_CLUSTER && (p->kind == PROBLEM_CLUSTER_DOWN || p->of_master))
 		needy = manual_failover_first_shard(m, d, now_ms);
 	return needy ? needy : model_group(m, p->group_id);

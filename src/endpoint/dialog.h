@@ -1,4 +1,4 @@
-/* What client endpoints add to the dialogs of actions. */
+/* Adds lines about client endpoints to the dialogs of actions. */
 #ifndef ENDPOINT_DIALOG_H
 #define ENDPOINT_DIALOG_H
 

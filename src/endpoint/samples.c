@@ -6,7 +6,7 @@
 #include "endpoint/tracking.h"
 #include "model/store.h"
 
-/* One sample proves nothing: the CLIENT KILL of a failover may hit redoubt's connection. */
+/* A failover's CLIENT KILL may close redoubt's connection, so one sample proves nothing. */
 #define CONFIRMED_STREAK 2
 /* A failover causes two changes at most: old master, no server, new master. */
 #define MIXED_CHANGES 3

@@ -227,7 +227,7 @@ struct capture {
 	char replid[ID_BYTES];   /* of its own history */
 };
 
-/* What is compared between a master and its replicas: drift/compared.h. The strings are owned; NULL: unknown. */
+/* The values that are compared between a master and its replicas: drift/compared.h. The strings are owned; NULL: unknown. */
 struct compared {
 	char *settings, *acl_rules;
 };

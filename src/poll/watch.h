@@ -90,7 +90,7 @@ void watch_ask_roles_soon(struct watch *w);
 /* The clients of that node are looked at: to be asked for during the next seconds. on_request: at once, and however many they
  * are. */
 void watch_want_clients(struct watch *w, uint32_t node_id, bool on_request);
-/* That node is on the screen: its INFO is not brief during the next seconds. */
+/* Requests a full INFO from a visible node during the next seconds. */
 void watch_want_full_info(struct watch *w, uint32_t node_id);
 /* Keys and load of each slot of that cluster are looked at: to be asked for during the next seconds. */
 void watch_want_slot_stats(struct watch *w, uint32_t deployment_id);
