@@ -101,6 +101,7 @@ static void confirm(struct ui *ui)
 		text_format(s->outcome, sizeof(s->outcome), "Not sent: the name does not match");
 		prompt_clear(&ui->typed);
 	} else {
+		s->scroll = 0;
 		drain_start(ui->app);
 	}
 }

@@ -261,6 +261,7 @@ void ui_sheet_key(struct ui *ui, uint32_t key)
 		return;
 	}
 	if (action_confirmed(ui->sheet, ui->typed.text)) {
+		sheet->scroll = 0; /* the progress starts with its warnings */
 		app_action_send(ui->app, ui->sheet);
 		return;
 	}

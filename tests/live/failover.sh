@@ -204,6 +204,8 @@ check "the prompt stays" wait_dialog "$(prompt_for mymaster)"
 keep_role "$master"
 submit mymaster
 check "the steps, in ms" wait_dialog 'elected [0-9]+ ms .*selected [0-9]+ ms .*writable [0-9]+ ms' 120
+check "the progress has outgrown the dialog" wait_dialog 'PgDn|PgUp'
+check "it is shown from the top, although the confirmation was scrolled" screen_lacks PgUp
 check "the old master still takes writes, counted" wait_dialog "127.0.0.1:$master .*$LOSING_WRITES.* [0-9.]+ k?B"
 expect_fact "all Sentinels name the new one" "[master.agreement.views[].master] == [($R1, $R1, $R1) | address]"
 check "left while it is followed" leave_sheet
