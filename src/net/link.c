@@ -116,6 +116,14 @@ static uint32_t next_random(struct hub *hub)
 	return hub->random;
 }
 
+static void drop_requests(struct link *l)
+{
+	link_fail_requests(l, ANSWER_LOST);
+	l->ring_head = 0;
+	l->ring_count = 0;
+	l->unsent = 0;
+}
+
 static int64_t backoff_us(struct link *l, enum link_state state)
 {
 	int64_t ms = LINK_BACKOFF_MIN_MS;
@@ -154,14 +162,19 @@ void link_drop(struct link *l, enum link_state state, enum server_error error,
 	link_arm(l, backoff_us(l, state));
 	link_report(l, state, error, reason);
 	l->has_certificate = false;
-	link_fail_requests(l, ANSWER_LOST);
-	l->ring_head = 0;
-	l->ring_count = 0;
-	l->unsent = 0;
+	drop_requests(l);
 }
 
 void link_lost(struct link *l, const char *reason)
 {
+	/* twemproxy closes the connection on RESET. That is no failure: connect again, and log in without it. */
+	if (l->step == STEP_GREETING && l->awaits_kind) {
+		close_connection(l);
+		l->step = STEP_BACKOFF;
+		link_arm(l, FIRST_RETRY_US);
+		drop_requests(l);
+		return;
+	}
 	link_drop(l, l->answered ? LINK_LOST : LINK_FAILED,
 		  l->stream.refused ? ERROR_TLS : ERROR_OTHER, reason);
 }

@@ -32,8 +32,9 @@ static const char *master_of(const struct link *l)
 static struct guise guise_now(const struct link *l)
 {
 	const struct link_config *c = &l->config;
+	enum credential_kind kind = c->try_both_credentials && l->seems_sentinel ? CREDENTIAL_SENTINEL : c->credential_kind;
 
-	return (struct guise){ .kind = c->credential_kind, .both = c->try_both_credentials,
+	return (struct guise){ .kind = kind, .both = c->try_both_credentials,
 			       .master = c->credentials ? credentials_own_master(c->credentials, master_of(l)) :
 							  NULL };
 }
@@ -54,6 +55,20 @@ static bool append_candidate(const struct link *l, struct buf *out)
 								g->kind, g->both, l->candidate, out);
 }
 
+/* Servers count failed logins, and monitoring alerts on them, so avoid guessing between two passwords. RESET needs no login and
+ * changes nothing on a new connection. Data nodes have it since 6.2, and Sentinels do not. It is sent only once, because some
+ * proxies close the connection on an unknown command. */
+static bool ask_kind(struct link *l)
+{
+	if (!l->guise.both || l->kind_asked || !l->config.credentials ||
+	    !credentials_depend_on_kind(l->config.credentials, link_identity(l)))
+		return false;
+	l->kind_asked = l->awaits_kind = true;
+	buf_addstr(&l->out, "*1\r\n$5\r\nRESET\r\n");
+	link_push_request(l, REQUEST_KIND, ASK_NONE, NULL, 0);
+	return true;
+}
+
 static void send_greeting(struct link *l)
 {
 	if (l->config.knocks_only) {
@@ -61,6 +76,8 @@ static void send_greeting(struct link *l)
 		link_push_request(l, REQUEST_PING, ASK_NONE, NULL, 0);
 		return;
 	}
+	if (ask_kind(l))
+		return;
 	if (append_candidate(l, &l->out)) {
 		l->out_secret = true;
 		link_push_request(l, REQUEST_AUTH, ASK_NONE, NULL, 0);
@@ -111,6 +128,7 @@ void link_start_greeting(struct link *l)
 	l->candidate = 0;
 	l->refusal[0] = '\0';
 	l->asked_nothing = false;
+	l->awaits_kind = false;
 	l->heard_bytes = false;
 	l->read_wants_write = false;
 	l->write_wants_read = false;
@@ -219,6 +237,19 @@ void link_on_auth_reply(struct link *l, const struct reply *reply)
 		link_drop(l, LINK_AUTH_ERROR, error, l->refusal);
 		return;
 	}
+	send_greeting(l);
+}
+
+void link_on_kind_reply(struct link *l, const struct reply *reply)
+{
+	enum server_error error = reply->type == REPLY_ERROR ? error_classify(reply->str, reply->len) : ERROR_NONE;
+
+	l->awaits_kind = false;
+	if (link_turned_away(l, error, reply))
+		return;
+	/* Valkey 9.1 checks the login before it looks up the command. */
+	l->seems_sentinel = error == ERROR_UNKNOWN_COMMAND || error == ERROR_NOAUTH;
+	l->guise = guise_now(l);
 	send_greeting(l);
 }
 

@@ -117,6 +117,9 @@ static void take_reply(struct link *l, const struct reply *reply, int64_t now_us
 	case REQUEST_PING:
 		link_on_ping_reply(l, reply);
 		return;
+	case REQUEST_KIND:
+		link_on_kind_reply(l, reply);
+		return;
 	case REQUEST_TRIAL:
 		link_on_trial_reply(l, reply);
 		return;

@@ -22,7 +22,7 @@ enum step {
 
 #define LINK_PAUSED_US 1000000 /* between the answers to what was sent together */
 
-enum request_kind { REQUEST_ASKED, REQUEST_AUTH, REQUEST_PING, REQUEST_SUBSCRIBE, REQUEST_TRIAL };
+enum request_kind { REQUEST_ASKED, REQUEST_AUTH, REQUEST_PING, REQUEST_SUBSCRIBE, REQUEST_TRIAL, REQUEST_KIND };
 
 struct request {
 	int64_t sent_us;  /* 0: still in the output buffer */
@@ -70,6 +70,9 @@ struct link {
 	bool refused;            /* this attempt met nobody at the server's port */
 	bool answered;           /* this connection was up */
 	bool paused;             /* this one had an answer to the trial, and none to the greeting yet */
+	bool kind_asked;         /* RESET was sent once, to choose the first password */
+	bool awaits_kind;        /* ... on this connection, and has no reply yet */
+	bool seems_sentinel;     /* ... and was rejected */
 	bool asked_nothing;      /* this one was served without a password */
 	bool was_up;             /* some connection was: what is dialled is what we take it for */
 	bool heard_bytes;        /* this connection had some, whatever they were */
@@ -147,6 +150,7 @@ void link_start_greeting(struct link *l);
 /* It is known by now that other credentials are right than those that this connection tried. */
 bool link_knows_better(const struct link *l);
 void link_on_auth_reply(struct link *l, const struct reply *reply);
+void link_on_kind_reply(struct link *l, const struct reply *reply);
 void link_on_trial_reply(struct link *l, const struct reply *reply);
 void link_on_ping_reply(struct link *l, const struct reply *reply);
 void link_on_subscribe_reply(struct link *l, const struct reply *reply);

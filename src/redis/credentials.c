@@ -227,6 +227,14 @@ static const struct pair *candidate(const struct credentials *c, const struct en
 	return index < count ? list[index] : NULL;
 }
 
+bool credentials_depend_on_kind(const struct credentials *c, const struct endpoint *node)
+{
+	const struct pair *data = candidate(c, node, NULL, CREDENTIAL_DATA, false, 0);
+	const struct pair *sentinel = candidate(c, node, NULL, CREDENTIAL_SENTINEL, false, 0);
+
+	return data && sentinel && !pairs_equal(data, sentinel);
+}
+
 bool credentials_candidate(const struct credentials *c, const struct endpoint *node, const char *master,
 			   enum credential_kind kind, size_t index, const char **user, const char **password)
 {

@@ -22,6 +22,8 @@ void credentials_set_for(struct credentials *c, const struct endpoint *target, c
 /* For the data nodes of the set that Sentinels know by this name, in the place of the kind's own pair. */
 void credentials_set_master(struct credentials *c, const char *master, const char *user, const char *password);
 bool credentials_have(const struct credentials *c, enum credential_kind kind);
+/* True if the first login at this node differs between a data node and a Sentinel, and both have one. */
+bool credentials_depend_on_kind(const struct credentials *c, const struct endpoint *node);
 /* The same name for as long as the credentials are there; NULL where the set has no pair of its own. */
 const char *credentials_own_master(const struct credentials *c, const char *master);
 

@@ -22,7 +22,7 @@ static void hostile_reason_is_cleaned(void **state)
 
 static void candidates_in_turn(void **state)
 {
-	static const char *const script[] = { "-WRONGPASS invalid\r\n", "+OK\r\n", NULL };
+	static const char *const script[] = { "+RESET\r\n", "-WRONGPASS invalid\r\n", "+OK\r\n", NULL };
 	WITH_FAKE(o, f);
 
 	f.script = script;
@@ -37,14 +37,14 @@ static void candidates_in_turn(void **state)
 /* Somebody else tells what it is before it has answered to the first password. */
 static void known_while_it_is_greeted(void **state)
 {
-	static const char *const script[] = { "", "+OK\r\n", "+OK\r\n", NULL };
+	static const char *const script[] = { "+RESET\r\n", "", "+OK\r\n", "+OK\r\n", NULL };
 	WITH_FAKE(o, f);
 
 	f.script = script;
 	credentials_set(o.credentials, CREDENTIAL_DATA, NULL, "first");
 	credentials_set(o.credentials, CREDENTIAL_SENTINEL, "watcher", "second");
 	dial_as(&o, &(struct dialling){ .port = f.port, .both = true });
-	RUN_UNTIL(&o, f.heard == 1);
+	RUN_UNTIL(&o, f.heard == 2);
 	link_set_credential_kind(o.link, CREDENTIAL_SENTINEL);
 	fake_send(&f, "-WRONGPASS invalid\r\n");
 	RUN_UNTIL(&o, is_in(&o, LINK_UP) || is_in(&o, LINK_AUTH_ERROR));
@@ -53,7 +53,7 @@ static void known_while_it_is_greeted(void **state)
 	assert_string_equal(link_user(o.link), "watcher");
 	fake_hang_up(&f);
 	RUN_UNTIL(&o, times_in(&o, LINK_UP) == 2);
-	assert_int_equal(f.heard, 3);
+	assert_int_equal(f.heard, 4);
 	assert_string_equal(link_user(o.link), "watcher");
 	WITHOUT_FAKE(o, f);
 }
