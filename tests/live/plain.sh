@@ -68,9 +68,10 @@ count() {
 	wait_for 60 "they write" some_keys
 }
 
-# All follow it directly, and are linked.
+# It is master, and all others are linked to it directly. Links alone prove nothing: replicas can form a circle.
 all_follow() {
 	local port
+	[ "$(info_field "$1" replication role)" = master ] || return 1
 	for port in "${DATA[@]}"; do
 		[ "$port" = "$1" ] || follows "$port" "$1" || return 1
 	done
@@ -178,7 +179,8 @@ fail_over() {
 lose() {
 	: >"$WORK/losing"
 	"$RELAY" "$@" >"$WORK/losing" 2>&1 </dev/null &
-	OTHER_PIDS+=($!)
+	RELAYING=$!
+	OTHER_PIDS+=("$RELAYING")
 	disown
 	wait_for 60 "the relay listens" [ -s "$WORK/losing" ]
 	THROUGH=(--map "127.0.0.1:$2=127.0.0.1:$(head -n 1 "$WORK/losing")")
@@ -197,15 +199,17 @@ is_told_to_lead() {
 	return 1
 }
 
-# killed_at before|after: redoubt is killed when the replica is told to lead. Sets old, now and third.
+# killed_at before|after [relay|host]: redoubt is killed when the replica is told to lead. Sets old, now and third.
 killed_at() {
 	old=$(master_port)
 	now=$(after "$old") third=$(after "$old" 2)
 	lose "$1" "$now" $'REPLICAOF\r\n$2\r\nNO'
 	SWITCHING=
 	wait_check 60 "$1 the promotion redoubt is killed" is_told_to_lead
-	if [ -n "${2:-}" ]; then # the guard is its only child
-		signal_child STOP "$SWITCHING"
+	signal_child STOP "$SWITCHING"
+	if [ "${2:-}" = relay ]; then
+		signal_child KILL "$RELAYING"
+	elif [ "${2:-}" = host ]; then # the guard is its only child
 		# shellcheck disable=SC2046
 		kill -KILL $(cat "/proc/$SWITCHING"/task/*/children)
 		rm "$WORK"/.local/state/redoubt/switchovers/*.json
@@ -288,9 +292,16 @@ cli "$third" replicaof 127.0.0.1 "$now" >/dev/null
 wait_for 60 "all follow" all_follow "$now" || fail "the set settles"
 wait_check 90 "the guard ends" guards_have_ended
 
-# The relay ends with the command that it loses, so the guard cannot reach the replica.
 count
 killed_at before
+wait_check 60 "the guard completes the promotion" all_follow "$now"
+wait_check 60 "and removes the journal" guards_have_ended
+count_over
+check "four writers lost nothing" nothing_lost
+
+# Without the relay, the guard cannot reach the replica.
+count
+killed_at before relay
 wait_check 60 "the guard makes the old master accept writes again" all_follow "$old"
 wait_check 60 "and removes the journal" guards_have_ended
 count_over
