@@ -76,7 +76,9 @@ class ClusterShard(Pair):
 
     def settings(self):
         self.bus_ports.append(self.sandbox.reserve_port())
-        return ["cluster-enabled yes", f"cluster-port {self.bus_ports[-1]}", "cluster-announce-ip 127.0.0.1"]
+        # After the node timeout, Valkey would meet the old master again by itself.
+        return ["cluster-enabled yes", f"cluster-port {self.bus_ports[-1]}", "cluster-announce-ip 127.0.0.1",
+                "cluster-node-timeout 120000"]
 
     def meet(self):
         self.old.call("CLUSTER", "MEET", "127.0.0.1", self.new_port, self.bus_ports[1])

@@ -566,10 +566,12 @@ for port in "${PORTS[@]}"; do wait_for 60 "node $port knows the new master" know
 replica=$(cli "${PORTS[0]}" cluster nodes | awk '/slave/ { sub(/@.*/, "", $2); sub(/.*:/, "", $2); print $2; exit }')
 master=$(info_field "$replica" replication master_port)
 other=$(cli "$master" cluster nodes | awk '$3 == "master" && NF > 8 { print $1; exit }')
-slot=$(cli "$master" cluster nodes | awk '/myself/ { split($9, r, "-"); print r[1] }')
+state=migrating owner=myself
+! hides_moved_keys "$master" || state=importing owner=^$other # only an import can be closed there
+slot=$(cli "$master" cluster nodes | awk -v owner="$owner" '$0 ~ owner { split($9, r, "-"); print r[1] }')
 operator_screen "${PORTS[0]}"
 check "cluster: watched" wait_node '[0-9]+' replica
-cli "$master" cluster setslot "$slot" migrating "$other" >/dev/null
+cli "$master" cluster setslot "$slot" "$state" "$other" >/dev/null
 try_member "$master" close-slot '+cluster|setslot' '+cluster|countkeysinslot'
 cli "$replica" cluster reset >/dev/null
 try_member "$replica" meet '+cluster|meet'

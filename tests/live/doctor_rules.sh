@@ -55,9 +55,16 @@ wait_check 60 "clocks-apart is found" found clocks-apart
 wait_check 60 "memory-unlimited is found" found memory-unlimited
 rule replica-writable cli "${R[0]}" config set replica-read-only no
 # Of each twenty values one stays, and keeps the others' memory.
-rule fragmentation cli "${R[0]}" eval 'local value = string.rep("x", 1200)
-	for i = 1, 120000 do redis.call("set", "a:" .. i, value) end
-	for i = 1, 120000 do if i % 20 > 0 then redis.call("del", "a:" .. i) end end' 0
+fragment() {
+	local step first
+	# In short scripts: a long one would make the server BUSY.
+	for step in 'redis.call("set", "a:" .. i, ARGV[2])' 'if i % 20 > 0 then redis.call("del", "a:" .. i) end'; do
+		for first in {1..120000..10000}; do
+			cli "$1" eval "for i = ARGV[1], ARGV[1] + 9999 do $step end" 0 "$first" "$(printf %01200d 0)" || return
+		done
+	done
+}
+rule fragmentation fragment "${R[0]}"
 # It goes on answering, but takes nothing from its master.
 rule lag-high eval 'cli "${R[1]}" client pause 300000 write
 	cli "$M" eval "for i = 1, 11 do redis.call(\"set\", \"big\", string.rep(\"x\", 1000000)) end" 0'

@@ -369,6 +369,11 @@ server_version() {
 	echo "${version:-$(info_field "$1" server redis_version)}"
 }
 
+# hides_moved_keys PORT: since Redis 8.4, a node counts no keys in a slot that it neither owns nor imports.
+hides_moved_keys() {
+	server_has 804 && [ -z "$(info_field "$1" server valkey_version)" ]
+}
+
 # sentinel_field PORT FIELD: of SENTINEL MASTER mymaster.
 sentinel_field() {
 	scli "$1" sentinel master mymaster | awk -v name="$2" 'found { print; exit } $0 == name { found = 1 }'

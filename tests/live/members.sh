@@ -143,12 +143,8 @@ open_slots() {
 	for port in "$a" "$b" "$c"; do cli "$port" cluster nodes | grep myself | grep -o '\[[0-9]*-[<>]-'; done | sort | paste -sd' '
 }
 
-hides_keys() {
-	server_has 804 && [ -z "$(info_field "$b" server valkey_version)" ]
-}
-
 # Where moved keys cannot be counted, only an import can be closed.
-if hides_keys; then
+if hides_moved_keys "$b"; then
 	half=$b
 	cli "$b" cluster setslot "$slot" importing "$(id_of "$c")" >/dev/null
 else
@@ -172,7 +168,7 @@ equal "the key is at the other node" 1 "$(cli "$b" cluster countkeysinslot "$slo
 cli "$b" cluster setslot "$slot" stable >/dev/null
 check "it is not closed over a key that was moved" wait_for 120 "that sheet" \
 	node_dialog_has "$c" close-slot "$BLOCKED.*lose keys"
-if hides_keys; then
+if hides_moved_keys "$b"; then
 	check "the dialog says how to make them visible" \
 		wait_dialog "CLUSTER SETSLOT $slot IMPORTING $(id_of "$c") at 127.0.0.1:$b"
 	cli "$b" cluster setslot "$slot" importing "$(id_of "$c")" >/dev/null

@@ -337,14 +337,16 @@ wait_check 60 "protected mode: named" says "$THERE:$A" DENIED "$THERE:$A"
 kill_node "$A"
 again "$A"
 wait_for 60 "it answers" node_answers "$A"
-cli "$A" config set maxclients 1 >/dev/null
-# Its replica is there already, or comes back first, and stays.
+# The test holds the only connection itself. The replica's may close while it synchronises.
+exec {HELD}<>"/dev/tcp/$THERE/$A"
+printf 'AUTH %s\r\nCONFIG SET maxclients 1\r\n' "$PASSWORD" >&"$HELD"
 nobody_gets_in() {
 	[[ $(cli "$A" ping 2>&1) == *"max number of clients"* ]]
 }
 wait_for 60 "nobody gets in" nobody_gets_in
 wait_check 60 "maxclients: named" says "$THERE:$A" 'max number of clients' "$THERE:$A"
 kill_node "$B"
+exec {HELD}>&-
 wait_check 60 "maxclients: up once there is room" says "$THERE:$A" '^up ' "$THERE:$A"
 kill_node "$A"
 

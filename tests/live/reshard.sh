@@ -190,6 +190,11 @@ text_of() {
 }
 wait_check 60 "the text too" text_of "$b" "slot $slot .*127.0.0.1:$c .*127.0.0.1:$b"
 remedy=$(once '.cluster.half_open[0].remedy')
+if hides_moved_keys "$b"; then
+	cli "$b" <<<"${remedy%% at *}" >/dev/null
+	remedy=${remedy#*" at 127.0.0.1:$b, then "}
+fi
+[ "${remedy#* }" = "--cluster fix 127.0.0.1:$c" ] || bail "the remedy is for this cluster" "$remedy"
 REDISCLI_AUTH=$PASSWORD timeout 60 "$REDIS_CLI" ${remedy#* } >"$WORK/fix.log" 2>&1
 wait_equal 60 "the command that it gives closes it" 0 once '.cluster.half_open | length'
 check "the screen is calm again" wait_lacks 'half-open'

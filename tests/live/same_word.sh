@@ -135,30 +135,34 @@ done
 
 # --- a cluster -----------------------------------------------------------------------------------
 
-free_ports 3
-C=("${PORTS[@]}")
-for port in "${C[@]}"; do
-	start_node "$port" "cluster-enabled yes" "cluster-config-file nodes.conf" "cluster-node-timeout 2000"
-	cli "$port" cluster set-config-epoch "$((port - C[0] + 1))" >/dev/null
-done
-cli "${C[0]}" cluster addslotsrange 0 5460 >/dev/null
-cli "${C[1]}" cluster addslotsrange 5461 10922 >/dev/null
-cli "${C[2]}" cluster addslotsrange 10923 16383 >/dev/null
-for port in "${C[@]:1}"; do
-	cli "${C[0]}" cluster meet 127.0.0.1 "$port" >/dev/null
-done
 cluster_says() { # PORT WORD
 	[[ $(cli "$1" cluster info) == *"cluster_state:$2"* ]]
 }
-for port in "${C[@]}"; do
-	wait_for 60 "$port says ok" cluster_says "$port" ok || bail "the cluster forms"
-done
-ONE=127.0.0.1:${C[1]}
+form_cluster() {
+	free_ports 3
+	C=("${PORTS[@]}")
+	for port in "${C[@]}"; do
+		start_node "$port" "cluster-enabled yes" "cluster-config-file nodes.conf" "cluster-node-timeout 2000"
+		cli "$port" cluster set-config-epoch "$((port - C[0] + 1))" >/dev/null
+	done
+	cli "${C[0]}" cluster addslotsrange 0 5460 >/dev/null
+	cli "${C[1]}" cluster addslotsrange 5461 10922 >/dev/null
+	cli "${C[2]}" cluster addslotsrange 10923 16383 >/dev/null
+	for port in "${C[@]:1}"; do
+		cli "${C[0]}" cluster meet 127.0.0.1 "$port" >/dev/null
+	done
+	for port in "${C[@]}"; do
+		wait_for 60 "$port says ok" cluster_says "$port" ok || bail "the cluster forms"
+	done
+	ONE=127.0.0.1:${C[1]}
+}
+form_cluster
 FORGOTTEN=$(cli "${C[2]}" cluster myid)
 # disagree COMMAND...: while one says fail. After a minute it meets the one that it forgot again.
 disagree() {
 	cli "${C[0]}" cluster forget "$FORGOTTEN" >/dev/null
 	wait_for 60 "one says fail" cluster_says "${C[0]}" fail
+	! server_has 702 || wait_for 60 "it was passed on" cluster_says "${C[1]}" fail
 	"$@"
 }
 settled "one node of three says fail" disagree same "one node of three says fail" "$ONE"
@@ -172,13 +176,9 @@ else
 	wait_check 180 "the first frame knows who disagrees" disagree first_frame
 	check "and does not count from when it looked" eval '! grep -q "for 0 s" "$WORK/frame"'
 fi
-# A node that was forgotten is kept out for a minute by some versions.
-is_whole() {
-	cluster_says "${C[0]}" ok && return
-	cli "${C[0]}" cluster meet 127.0.0.1 "${C[2]}"
-	return 1
-}
-wait_for 90 "all say ok again" is_whole || bail "the cluster is whole again"
+# A forgotten node is kept out for a minute, so continue with a new cluster.
+for port in "${C[@]}"; do kill_node "$port"; done
+form_cluster
 watch
 kill_node "${C[2]}"
 for port in "${C[@]:0:2}"; do

@@ -24,10 +24,13 @@ run() {
 	start "$name"
 }
 
-# Once they have loaded, applications run at a lower priority, so that they do not slow down the servers and redoubt.
+# Once they have loaded, applications run at a lower priority, so that they do not slow down the servers and redoubt. Workers
+# keep theirs, or their queues would grow without end on a busy machine.
 lower_priority() {
-	local pid
-	for pid in "${PID[@]}"; do ! is_child "$pid" || renice -n 10 -p "$pid" >/dev/null; done
+	local name
+	for name in "${!PID[@]}"; do
+		[[ $name == *.work ]] || ! is_child "${PID[$name]}" || renice -n 10 -p "${PID[$name]}" >/dev/null
+	done
 }
 
 start() {
