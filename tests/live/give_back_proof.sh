@@ -107,7 +107,8 @@ if command -v prlimit >/dev/null; then
 	redoubt --lost-writes --timeout 3 >/dev/null
 	equal "a listing without an answer ends at its deadline" 7 $?
 	check "redoubt does not spin without descriptors" [ $(($(cpu_ticks) - before)) -lt "$(getconf CLK_TCK)" ]
-	timeout --preserve-status -k 20 2 "$REDOUBT" --lost-writes --timeout 60 >/dev/null
+	# Without --foreground, timeout also sends SIGCONT. That can cancel the stop that LeakSanitizer waits for at exit.
+	timeout --foreground --preserve-status -k 20 2 "$REDOUBT" --lost-writes --timeout 60 >/dev/null
 	equal "a listing ends on SIGTERM" 143 $?
 	prlimit --pid "$SERVE" --nofile="${limit// /}":
 	wait_equal 30 "it answers again once it has descriptors" complete kept state
