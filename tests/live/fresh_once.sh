@@ -27,6 +27,7 @@ start_client() {
 # both_report PROBLEM TEXT
 both_report() {
 	expect_fact "$2" "any(.alerts[]; .problem == \"$1\")"
+	check "a fresh --once agrees on $1" once_agreed "$1"
 	watcher_stop
 	signal_child KILL "${OTHER_PIDS[-1]}"
 	kill_node "$R"

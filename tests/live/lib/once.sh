@@ -1,8 +1,9 @@
 # shellcheck shell=bash
 # Compares a running redoubt with a fresh --once, which must not report a milder state.
 #
-# expect_fact, wait_screen, saw_event and finish compare each settled fault once, so a test needs no code of its own. A fault
-# that ends during the comparison gives no result. finish reports the results, since the callers may run in a subshell.
+# expect_fact, wait_screen, saw_event and finish compare each settled fault once, so a test needs no code of its own. Which
+# faults are caught depends on timing, so an agreement is only a comment and does not change the number of tests. A disagreement
+# fails the test. finish reports both, since the callers may run in a subshell.
 
 # Problems that only a redoubt that was already running can know, states that pass by themselves, and warnings that outlast
 # their cause. The slow-* kinds are exempt too: a saturated test machine causes them at random.
@@ -59,10 +60,15 @@ once_knows() {
 	eval "redoubt --once --timeout 0.5 ${ONCE_ARGS[$1]}" >"$WORK/once.out" 2>&1 </dev/null
 	local status=$?
 	if [ "$status" -ge "${2%% *}" ] && [ "$status" -le 3 ]; then
-		echo "ok - a fresh --once knows: ${2#* }" >>"$WORK/once.results"
+		echo "# agreed: a fresh --once knows: ${2#* }" >>"$WORK/once.results"
 	else
 		[ "$("fault_of_$1")" != "$2" ]
 	fi
+}
+
+# once_agreed PROBLEM: that problem was compared, and --once was not milder.
+once_agreed() {
+	grep -qx "# agreed: .*: $1" "$WORK/once.results"
 }
 
 # compare_with_once SOURCE: prints nothing, and always succeeds.
