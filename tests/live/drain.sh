@@ -208,7 +208,16 @@ equal "none came back as a master" 0 "$(masters_on $B)"
 
 check "the masters can come home" wait_for 90 "all four can move" all_can_move home "-> $B:"
 check "the sheet is that of the way back" wait_screen "back to $B"
+# In a low terminal, the dialog overflows both before and after the confirmation.
+tm resize-window -x 80 -y 8
+check "the confirmation can be scrolled" wait_screen PgDn
+screen_keys NPage
+check "it is scrolled" wait_screen PgUp
 check "its name is typed again" sheet_listens && answer $B
+check "the moves start" wait_lacks "$PROMPT"
+check "their progress overflows too" wait_screen 'PgDn|PgUp'
+check "it is shown from the top" screen_lacks PgUp
+tm resize-window -x 120 -y 40
 check "all come home" wait_screen "$ALL_MOVED.*back to $B" 150
 equal "where they were" 4 "$(masters_on $B)"
 finish
