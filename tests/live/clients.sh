@@ -32,7 +32,7 @@ client() {
 }
 
 # The words of the screen that this test waits for.
-HINT='press a' MENU='Enter opens' DONE='Done'
+HINT='press a' DONE='Done'
 
 open_first_of_menu() {
 	screen_keys a

@@ -4,8 +4,6 @@
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=screen/tokens.sh
-. "$(dirname "$0")/screen/tokens.sh"
 need_redoubt
 
 FOLDER=''

@@ -4,8 +4,6 @@
 # shellcheck disable=SC2317,SC2016
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=screen/tokens.sh
-. "$(dirname "$0")/screen/tokens.sh"
 need_redoubt
 command -v tmux >/dev/null || skip_all "no tmux here"
 
@@ -32,7 +30,7 @@ still_master() {
 # Right after the start it may say that something is not known yet: then it is left.
 open_sheet() {
 	screen_keys f
-	wait_for 10 "it asks" screen_has 'Type [^ ]+ to go ahead' && return
+	wait_for 10 "it asks" screen_has "$(prompt_for '[^ ]+')" && return
 	leave_sheet
 	return 1
 }
@@ -56,16 +54,16 @@ screen_keys 1
 if server_has 602; then
 	wait_screen "$CAN_FAIL_OVER|$STATE_OK" 60
 	retry_for 90 "the sheet asks" open_sheet || bail "the sheet asks" "$(screen_text)"
-	NAME=$(screen_text | sed -n 's/.*Type \([^ ]*\) to go ahead.*/\1/p')
+	NAME=$(prompted_name)
 	check "the sheet hears" wait_for 60 "it hears" hears
 	screen_keys C-u
 	paste_text "$NAME"$'\n' -p
 	check "marked: the name is typed" wait_screen "> $NAME" 60
-	check "marked: its newline is none" wait_screen "Type $NAME to go ahead"
+	check "marked: its newline is none" wait_screen "$(prompt_for "$NAME")"
 	screen_keys C-u
 	check "it is taken out again" wait_screen '> *│' 60
 	paste_text "$NAME"$'\n'
-	check "not marked: it says why nothing was sent" wait_screen 'not sent: Enter arrived together' 60
+	check "not marked: it says why nothing was sent" wait_screen "$NOT_SENT: Enter arrived together" 60
 	check "and the name stays" wait_screen "> $NAME"
 	check "the sheet is left" leave_sheet
 	check "nothing was sent" still_master

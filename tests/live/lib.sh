@@ -58,6 +58,8 @@ TMUX_SOCKET=redoubt-live-$$.0
 . "$SRC/tests/live/lib/tap.sh"
 # shellcheck source=lib/facts.sh
 . "$SRC/tests/live/lib/facts.sh"
+# shellcheck source=lib/labels.sh
+. "$SRC/tests/live/lib/labels.sh"
 # shellcheck source=lib/once.sh
 . "$SRC/tests/live/lib/once.sh"
 
@@ -643,9 +645,6 @@ type_line() {
 # A time as it is shown, of what may have begun long ago on a slow machine.
 # shellcheck disable=SC2034
 AGE='([0-9]+ m )?[0-9]+ s'
-
-# What a sheet, the menu and the keys have at their end.
-SHEET='to go ahead|Esc closes|Esc leaves'
 
 leave_sheet() {
 	screen_keys Escape

@@ -5,8 +5,6 @@
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=screen/tokens.sh
-. "$(dirname "$0")/screen/tokens.sh"
 need_redoubt
 server_has 700 || skip_all "servers load slowly on purpose from 7.0 on"
 

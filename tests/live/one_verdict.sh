@@ -84,7 +84,7 @@ mkfifo "$WORK/typed"
 OTHER_PIDS+=($!)
 exec 4>"$WORK/typed"
 echo read >&4
-wait_check 60 "it asks for the host" grep -qs "Type 127.0.0.2 to go ahead" "$WORK/terminal"
+wait_check 60 "it asks for the host" grep -qs "$(prompt_for "127.0.0.2")" "$WORK/terminal"
 drain_pid=$(sed -n 's/^pid //p' "$WORK/ended")
 kill -STOP "$drain_pid"
 switch_over() {

@@ -4,8 +4,6 @@
 # shellcheck disable=SC2317,SC2016,SC2015,SC2034
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=screen/tokens.sh
-. "$(dirname "$0")/screen/tokens.sh"
 need_redoubt
 command -v tmux >/dev/null || skip_all "no tmux here"
 

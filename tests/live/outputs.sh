@@ -5,8 +5,6 @@
 # shellcheck disable=SC2317,SC2016
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=screen/tokens.sh
-. "$(dirname "$0")/screen/tokens.sh"
 need_redoubt
 
 free_ports 4

@@ -94,7 +94,7 @@ restart() {
 confirm() {
 	local name
 	screen_keys Enter
-	wait_screen 'to go ahead|Cannot be done|no next step now|no switchover is possible' 30 || return
+	wait_screen "$PROMPT|$BLOCKED|no next step now|no switchover is possible" 30 || return
 	if screen_has 'no next step now'; then
 		screen_text | sed 's/^/# /'
 		note_retry "the step was withdrawn: $DID"
@@ -102,12 +102,12 @@ confirm() {
 		wait_lacks 'no next step now' 30
 		return
 	fi
-	screen_has 'to go ahead' && sheet_listens || return
-	name=$(screen_text | sed -n 's/.*[Tt]ype \([^ ]*\) .*to go ahead.*/\1/p')
+	screen_has "$PROMPT" && sheet_listens || return
+	name=$(prompted_name)
 	answer "$name" && wait_screen 'Done|Failed|[Nn]ot sent' 90 || return
 	screen_has Done || { screen_text | sed 's/^/# /' && note_retry "the step failed: $DID" && DID=$NOTHING; }
 	screen_keys Escape
-	wait_lacks 'Esc closes|Esc leaves'
+	wait_lacks "$DIALOG_EXIT"
 }
 
 take_step() {

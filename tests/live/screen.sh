@@ -5,8 +5,6 @@
 # shellcheck disable=SC2317,SC2016
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=screen/tokens.sh
-. "$(dirname "$0")/screen/tokens.sh"
 need_redoubt
 command -v tmux >/dev/null || skip_all "no tmux here"
 build_tool ptytool
@@ -40,12 +38,12 @@ in_order() {
 
 open_sheet() {
 	screen_keys f
-	wait_screen "${1:-Type .* to go ahead}" 30 && sheet_listens
+	wait_screen "${1:-$DIALOG_ASKS}" 30 && sheet_listens
 }
 
 close_sheet() {
 	screen_keys Escape
-	wait_lacks 'to go ahead|Esc closes' 30
+	wait_lacks "$SHEET" 30
 }
 
 # pressed KEYS REGEX: the screen shows what they led to.
@@ -124,7 +122,7 @@ for size in 80x24 200x60; do
 	check "$size: the master" wait_screen "$(row "$M" master)" 30
 	check "$size: both replicas" eval 'wait_screen "$(row "$R1" replica)" 30 && wait_screen "$(row "$R2" replica)" 30'
 	check "$size: the Sentinels answer" wait_screen 'Sentinels +3 of 3' 30
-	check "$size: it can fail over" wait_screen 'failover ok|if it fails' 30
+	check "$size: it can fail over" wait_screen "$CAN_FAIL_OVER" 30
 	wait_check 30 "$size: panes for topology, lag and events" in_order '┌ Topology ' ' lag .*backlog' '┌ Events '
 	check "$size: lag in bytes" wait_screen "\b$R2 .*[0-9.]+ k?B" 30
 	check "$size: no slots without a cluster" screen_lacks '┌ Slots'
@@ -188,12 +186,12 @@ check "ckquorum by c" ckquorum
 
 before=$(epochs)
 screen_keys f m y m a s t e r Enter
-check "the sheet opens" wait_screen 'Type mymaster to go ahead' 30
+check "the sheet opens" wait_screen "$(prompt_for 'mymaster')" 30
 wait_check 30 "it says the command and whom it goes to" screen_has '127.0.0.1:[0-9]+ +SENTINEL FAILOVER mymaster|goes to +127'
 check "keys of the first half second are dropped" wait_screen '> *│' 30
 check "later it listens" sheet_listens
 answer mymastex
-check "a wrong name: it says that nothing was sent" wait_screen 'not sent: ' 30
+check "a wrong name: it says that nothing was sent" wait_screen "$NOT_SENT: " 30
 screen_keys -l mymaster
 wait_screen '> mymaster' 30
 check "Esc leaves the sheet" close_sheet
@@ -204,7 +202,7 @@ equal "nothing was sent: master as before" "127.0.0.1:$new" "$(sentinel_master "
 
 screen_redoubt 80x24 --log "$WORK/log" "$TARGET"
 wait_screen "$(row "$new" master)" 30
-wait_screen 'failover ok|if it fails' 30
+wait_screen "$CAN_FAIL_OVER" 30
 check "80x24: the sheet opens" open_sheet
 answer mymaster
 DONE='Done: 127\.0\.0\.1:[0-9]+'
@@ -236,7 +234,7 @@ close_sheet
 # --- keys, at 80x24 ----------------------------------------------------------------------------------
 
 screen_redoubt 80x24 "$TARGET"
-wait_screen 'failover ok|if it fails' 30
+wait_screen "$CAN_FAIL_OVER" 30
 equal "--read-only: epochs as before" "$before" "$(epochs)"
 check "? begins with the keys" pressed '?' 'Screens'
 check "Tab goes to the legend" pressed Tab 'needs attention'
@@ -370,7 +368,7 @@ screen_keys : Up
 check "Up: the line before" wait_screen '^:sort nonsense' 30
 screen_keys Escape
 type_line 'failover'
-check ":failover opens its sheet, and sends nothing" wait_screen 'Type .* to go ahead' 30
+check ":failover opens its sheet, and sends nothing" wait_screen "$DIALOG_ASKS" 30
 close_sheet
 type_line "node $R2"
 check ":node opens it" wait_screen "^┌ Node +127.0.0.1:$R2" 30
@@ -409,13 +407,13 @@ wait_lacks FROZEN 30
 
 printf '[keys]\nfailover = F\nhelp = <F2> H\nfilter = <C-f>\npage-down = <PgDn>\n' >"$WORK/keys.conf"
 screen_redoubt 80x24 -c "$WORK/keys.conf" "$TARGET"
-wait_screen 'failover ok|if it fails' 30
+wait_screen "$CAN_FAIL_OVER" 30
 check "[keys]: the hints have the new ones" wait_screen 'F failover.*F2 help' 30
 screen_keys f '?' F2
-check "[keys]: F2 is help, f and ? are nothing" wait_screen 'Esc closes' 30
+check "[keys]: F2 is help, f and ? are nothing" wait_screen "$CLOSE_HINT" 30
 check "[keys]: the help has the new ones" wait_screen ' F +failover or switchover' 30
 screen_keys Escape F
-check "[keys]: F opens the sheet" wait_screen 'Type .* to go ahead' 30
+check "[keys]: F opens the sheet" wait_screen "$DIALOG_ASKS" 30
 close_sheet
 printf '[ui]\ninterval = 1\n\n[keys]\nfailover = q\n' >"$WORK/keys.conf"
 equal "[keys]: an error has its file and line" \
@@ -497,9 +495,9 @@ screen_keys Enter
 check "fg brings the dashboard back" wait_screen "$(row "$new" master)" 30
 equal "and the alternate screen" 1 "$(pane alternate_on)"
 screen_keys '?'
-check "and the keys" wait_screen 'Esc closes' 30
+check "and the keys" wait_screen "$CLOSE_HINT" 30
 screen_keys Escape
-wait_lacks 'Esc closes' 30
+wait_lacks "$CLOSE_HINT" 30
 pid=$(redoubt_pid)
 kill -STOP "$pid"
 check "SIGSTOP from outside: the shell is back" wait_screen 'Stopped' 30
@@ -509,9 +507,9 @@ screen_keys Enter
 wait_lacks Stopped 30
 wait_screen "$(row "$new" master)" 30
 screen_keys '?'
-check "and fg brings the dashboard back" wait_screen 'Esc closes' 30
+check "and fg brings the dashboard back" wait_screen "$CLOSE_HINT" 30
 screen_keys Escape
-wait_lacks 'Esc closes' 30
+wait_lacks "$CLOSE_HINT" 30
 screen_keys q
 check "q after all this gives the terminal back" wait_for 60 "given back" given_back
 
@@ -593,7 +591,7 @@ echo 'keys '$'\032' >&4
 keys_work() {
 	: >"$WORK/output"
 	printf '%s\n' 'keys \e?\f' >&4
-	wait_for 5 "help" grep -q 'Esc closes' "$WORK/output" && printf '%s\n' 'keys \e' >&4
+	wait_for 5 "help" grep -q "$CLOSE_HINT" "$WORK/output" && printf '%s\n' 'keys \e' >&4
 }
 check "Ctrl-Z without a shell does not stop it for ever" retry_for 60 "keys work" keys_work
 kill -STOP "$pid"
@@ -638,7 +636,7 @@ new=$(sentinel_master "${S[0]}")
 new=${new##*:}
 screen_redoubt 80x24 --log "$WORK/log2" "$TARGET"
 wait_screen "$(row "$new" master)" 30
-wait_screen 'failover ok|if it fails' 60
+wait_screen "$CAN_FAIL_OVER" 60
 check "the sheet opens once more" open_sheet
 screen_keys -l mymaster
 wait_screen '> mymaster' 30
@@ -651,7 +649,7 @@ theirs_is_seen() {
 }
 wait_for 60 "the other failover is seen" theirs_is_seen
 screen_keys Enter
-check "a failover of somebody else stops the sheet" wait_screen 'Cannot be done|not sent|running' 30
+check "a failover of somebody else stops the sheet" wait_screen "$BLOCKED|$NOT_SENT|running" 30
 equal "and nothing was sent" 0 "$(grep -c 'failover sent' "$WORK/log2")"
 
 for port in "${!NODE_PID[@]}"; do
@@ -710,11 +708,11 @@ selects_replica() {
 	[ "$(selected_address)" = "127.0.0.1:$victim" ]
 }
 check "cluster: the replica can be selected" wait_for 60 "its row" selects_replica
-check "cluster: its sheet" retry_for 60 "the dialog of a cluster failover" line_says failover "Type 127.0.0.1:$victim to go ahead"
+check "cluster: its sheet" retry_for 60 "the dialog of a cluster failover" line_says failover "$(prompt_for "127.0.0.1:$victim")"
 check "cluster: the command" wait_screen 'command +CLUSTER FAILOVER *│' 30
 check "cluster: it listens" sheet_listens
 answer mymaster
-check "cluster: a wrong name sends nothing" wait_screen 'not sent: ' 30
+check "cluster: a wrong name sends nothing" wait_screen "$NOT_SENT: " 30
 answer "127.0.0.1:$victim"
 check "cluster: the failover is verified" wait_screen 'Done: 127.0.0.1:'"$victim" 120
 wait_equal 60 "cluster: the node agrees" master info_field "$victim" replication role

@@ -92,7 +92,7 @@ ask() {
 	OTHER_PIDS+=($!)
 	exec 4>"$WORK/typed"
 	echo read >&4
-	wait_check 60 "it asks on a terminal" grep -qs "Type $name to go ahead" "$WORK/terminal"
+	wait_check 60 "it asks on a terminal" grep -qs "$(prompt_for "$name")" "$WORK/terminal"
 }
 
 # ended STATUS TEXT

@@ -90,7 +90,7 @@ type_failover() {
 	move screen_keys Escape 1
 	move screen_keys f
 	sleep 0.7
-	name=$(screen_text | sed -n 's/.*Type \(.*\) to go ahead.*/\1/p')
+	name=$(prompted_name)
 	move screen_keys -l "${name:-mymaster}"
 	[ $((RANDOM % 4)) -eq 0 ] && move tm resize-window -x 30 -y 8
 	move screen_keys Enter

@@ -1,26 +1,6 @@
-# shellcheck shell=bash disable=SC2034,SC2317
-# For tests that start actions from the terminal. The words on which they synchronise are all here. The result of an action
-# is read from its +action events, so redoubt must run with --log "$LOG".
-
-PROMPT='to go ahead'         # the dialog accepts a confirmation
-BLOCKED='Cannot be done now' # it does not
-NOT_SENT='not sent'          # Enter was rejected
-WRONG_NAME='name does not match'    # because of the text that was typed
-MENU='Enter opens a dialog'
-GRACEFUL='\[graceful\]' IMMEDIATE='\[immediate\]' COORDINATED='\[COORDINATED\]' # the selected failover mode
-PERMITTED='ACL ok|permission +yes' # the permission checks have passed
-DETAILS='Ctrl-O summary'     # the dialog shows its commands and details
-SELECTED='selected by you'   # the operator chose the candidate
-RESCUE='be quick'            # the master is empty, and a replica is not
-SPLIT_BRAIN='TWO MASTERS'
-MASTER_HANGS='master hangs'
-STILL_LINKED='still linked'
-TARGET_LOST='no longer answers'
-LOSING_WRITES='WILL BE LOST'
-DEMOTED='was demoted'
-LAST_ABORTED='last failover aborted'
-OVERTAKEN='a failover is already running|the master has changed'
-FELL_BACK='not the usual command' # a permission for the graceful mode is missing
+# shellcheck shell=bash disable=SC2317
+# For tests that start actions from the terminal. The result of an action is read from its +action events, so redoubt must
+# run with --log "$LOG".
 
 # promotes PORT: prints the regex of the summary that names this candidate.
 promotes() {
@@ -31,11 +11,6 @@ promotes() {
 show_details() {
 	screen_has "$DETAILS" || screen_keys C-o
 	wait_screen "$DETAILS"
-}
-
-# prompt_for NAME: prints the regex of the prompt that asks for this name.
-prompt_for() {
-	echo "Type $1 $PROMPT"
 }
 
 # literal TEXT: prints a regex that matches an ACL rule.

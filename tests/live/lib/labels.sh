@@ -1,0 +1,74 @@
+# shellcheck shell=bash disable=SC2034 # used by the tests that source it
+# The labels on which tests that drive the terminal synchronise. When a label changes, change it here.
+
+STATE_OK='^ (. )?OK '
+STATE_NO_MASTER='^ (. )?NO MASTER '
+STATE_OUTAGE='^ (. )?(NO MASTER|NO ANSWER) '
+STATE_FAILOVER='^ (. )?(FAILOVER|SWITCHOVER) '
+STATE_RECOVERED='^ (. )?RECOVER(ED|ING) '
+CAN_FAIL_OVER='if it fails|failover ok'
+
+PAST='PAST +[0-9:]+' # in the header, while looking back
+LIVE_LINE='^ live: ' # line 2 at that time
+ONE_FAILOVER=' 1 failover '
+
+NODE_SCREEN='Link from here' # the dashboard has a pane with the same title
+NODE_GRAPH='ops/s +now [0-9.]+ +max'
+CLOSE_HINT='Esc closes'
+HELP_SCREEN="Help.* \($CLOSE_HINT\)"
+EVENT_ROW='^│[0-9:]{8}\.[0-9]{3} '
+
+PROMPT='to go ahead'         # the dialog accepts a confirmation
+BLOCKED='Cannot be done now' # it does not
+NOT_SENT='not sent'          # Enter was rejected
+WRONG_NAME='name does not match'    # because of the text that was typed
+MENU='Enter opens a dialog'
+GRACEFUL='\[graceful\]' IMMEDIATE='\[immediate\]' COORDINATED='\[COORDINATED\]' # the selected failover mode
+PERMITTED='ACL ok|permission +yes' # the permission checks have passed
+DETAILS='Ctrl-O summary'     # the dialog shows its commands and details
+SELECTED='selected by you'   # the operator chose the candidate
+RESCUE='be quick'            # the master is empty, and a replica is not
+SPLIT_BRAIN='TWO MASTERS'
+MASTER_HANGS='master hangs'
+STILL_LINKED='still linked'
+TARGET_LOST='no longer answers'
+LOSING_WRITES='WILL BE LOST'
+DEMOTED='was demoted'
+LAST_ABORTED='last failover aborted'
+OVERTAKEN='a failover is already running|the master has changed'
+FELL_BACK='not the usual command' # a permission for the graceful mode is missing
+
+DIALOG_ASKS="Type .* $PROMPT"
+DIALOG_EXIT="$CLOSE_HINT|Esc leaves"
+SHEET="$PROMPT|$DIALOG_EXIT" # any dialog, menu or help
+DIALOG_TARGET='[)] (→|->) ' # followed by the address of the new master
+DIALOG_RUNNING='Running'
+
+REFUSED_IN_PAST='this is the past'
+REFUSED_IN_REPLAY='no action is possible'
+RECORDING_CUT='cut short'
+RECORDING_OPEN='not closed'
+
+# prompt_for NAME: prints the regex of the prompt that asks for this name.
+prompt_for() {
+	echo "Type $1 $PROMPT"
+}
+
+# Prints the name that the open dialog asks for.
+prompted_name() {
+	screen_text | sed -n "s/.*$(prompt_for '\(.*\)').*/\1/p"
+}
+
+# node_row PORT ROLE [STATUS]: prints a regex for the node's row. A narrow pane leaves out the host.
+node_row() {
+	printf '%s\n' "\\b$1 +$2 +${3:-up}"
+}
+
+# switch_row PORT PORT: prints a regex for the event of a change of master between the two.
+switch_row() {
+	printf '%s\n' "\\+switch-master .*(\\b$1\\b.*\\b$2\\b|\\b$2\\b.*\\b$1\\b)"
+}
+
+shows_dashboard() {
+	screen_has '^┌ Topology' && screen_has '┌ Events'
+}
