@@ -64,6 +64,10 @@ class Command:
     def closing_line(self):
         return last_line(Path("switchover.out").read_text())
 
+    def output(self):
+        """What the operator has seen, for the report of a failed run."""
+        return Path("switchover.out").read_text() + Path("switchover.err").read_text()
+
     def processes(self):
         """The ids of redoubt and its guard. /proc shows only this lab's PID namespace."""
         found = []
@@ -107,6 +111,8 @@ class Screen(Command):
         time.sleep(1 + 4 * self.spec.rtt / 1000)  # an operator reads the dialog while redoubt tests its permissions
         name = self.terminal.expect(r"Type (\S+)( to go ahead|, then Enter)")[1]
         self.terminal.press("-l", name)
+        # redoubt rejects an Enter that arrives before the name was drawn, because it may be part of a paste.
+        self.terminal.expect(rf"│ > {re.escape(name)} ")
         self.terminal.press("Enter")
 
     def status(self):
@@ -117,6 +123,11 @@ class Screen(Command):
 
     def closing_line(self):
         return last_line("\n".join(OUTCOME.findall(LOG.read_text())))
+
+    def output(self):
+        with contextlib.suppress(subprocess.CalledProcessError):  # the fault may have closed the terminal
+            return LOG.read_text() + self.terminal.capture()
+        return LOG.read_text()
 
 
 def last_line(text):

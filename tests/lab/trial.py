@@ -133,7 +133,7 @@ def run(spec):
         trial.inject_fault()
     except StepMissed as reason:
         trial.timeline.sample()
-        return {"missed": f"{reason}; redoubt's last line: {trial.redoubt.closing_line()}"}
+        return {"missed": f"{reason}; redoubt's output:\n{trial.redoubt.output()}"}
     trial.wait_for_exit()
     trial.repair()
     return trial.result()
