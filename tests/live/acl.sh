@@ -376,7 +376,7 @@ screen_stop
 types_too_early() {
 	pause_node "$M"
 	screen_keys f
-	wait_screen "$GRACEFUL" 10 && sheet_listens && screen_keys -l mymaster && wait_screen '[^-]> mymaster' 10 &&
+	wait_screen "$GRACEFUL" 10 && sheet_listens && type_answer mymaster 10 &&
 		screen_has "$GRACEFUL" && resume_node "$M" && wait_screen "$IMMEDIATE" 10 && return
 	resume_node "$M"
 	leave_sheet

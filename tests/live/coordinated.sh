@@ -30,8 +30,7 @@ fill_in() {
 	wait_screen "$PROMPT" && sheet_listens || return 1
 	screen_keys Tab
 	wait_screen "$IMMEDIATE" && screen_keys Tab && wait_screen "$COORDINATED" || return 1
-	screen_keys -l mymaster
-	wait_screen '> mymaster' && mark_log
+	type_answer mymaster && mark_log
 }
 
 # It is blocked as long as redoubt has not heard again of all.

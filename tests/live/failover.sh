@@ -226,8 +226,7 @@ leave_sheet
 settle "after the first"
 start 80x24
 check "somebody else's: the sheet opens" open_sheet
-screen_keys -l mymaste
-wait_screen '> mymaste'
+type_answer mymaste
 someone_else_acts() {
 	[[ $(scli "${S[2]}" sentinel failover mymaster) == OK* ]]
 }
@@ -339,8 +338,7 @@ settle "after the dead Sentinel"
 start 80x24
 check "a Sentinel that dies at once: the sheet opens" open_at_once
 wait_for 60 "whom it goes to" note_asked || bail "whom it goes to"
-screen_keys -l mymaster
-wait_screen '> mymaster'
+type_answer mymaster
 mark_log
 screen_keys Enter
 logged 'failover (accepted|sent)' || bail "it is sent"
@@ -393,7 +391,7 @@ is_sent_or_rejected() {
 }
 # Who has been silent for some seconds is not handed over to: then it is woken, and all done again.
 is_sent_to_paused() {
-	open_sheet && screen_keys -l "127.0.0.1:$M" && wait_screen "> 127.0.0.1:$M" || return 1
+	open_sheet && type_answer "127.0.0.1:$M" || return 1
 	pause_node "$R1"
 	mark_log
 	screen_keys Enter

@@ -603,11 +603,15 @@ screen_lacks() {
 	! screen_has "$1"
 }
 
-# answer TEXT: typed into the open sheet, and Enter. Where pastes are not marked, Enter counts only once a
-# frame has shown what was typed.
-answer() {
+# type_answer TEXT [SECONDS]: types into the open dialog, and waits until the text is drawn. redoubt rejects an earlier
+# Enter, because it may be part of a paste.
+type_answer() {
 	screen_keys -l "$1"
-	wait_screen "[^-]> $1" 30 && screen_keys Enter # no event's "was -> is" behind the sheet
+	wait_screen "[^-]> $1" "${2:-30}" # not an event's "old -> new" behind the dialog
+}
+
+answer() {
+	type_answer "$1" && screen_keys Enter
 }
 
 # wait_screen REGEX [SECONDS]

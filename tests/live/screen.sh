@@ -192,8 +192,7 @@ check "keys of the first half second are dropped" wait_screen '> *│' 30
 check "later it listens" sheet_listens
 answer mymastex
 check "a wrong name: it says that nothing was sent" wait_screen "$NOT_SENT: " 30
-screen_keys -l mymaster
-wait_screen '> mymaster' 30
+type_answer mymaster
 check "Esc leaves the sheet" close_sheet
 # What is asked later is answered later.
 check "ckquorum once more" ckquorum
@@ -638,8 +637,7 @@ screen_redoubt 80x24 --log "$WORK/log2" "$TARGET"
 wait_screen "$(row "$new" master)" 30
 wait_screen "$CAN_FAIL_OVER" 60
 check "the sheet opens once more" open_sheet
-screen_keys -l mymaster
-wait_screen '> mymaster' 30
+type_answer mymaster
 theirs_is_taken() {
 	[ "$(scli "${S[2]}" sentinel failover mymaster)" = OK ]
 }

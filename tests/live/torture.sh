@@ -91,7 +91,7 @@ type_failover() {
 	move screen_keys f
 	sleep 0.7
 	name=$(prompted_name)
-	move screen_keys -l "${name:-mymaster}"
+	move type_answer "${name:-mymaster}" 1
 	[ $((RANDOM % 4)) -eq 0 ] && move tm resize-window -x 30 -y 8
 	move screen_keys Enter
 	[ -z "$name" ] || FAILOVERS=$((FAILOVERS + 1))

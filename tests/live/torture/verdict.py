@@ -150,7 +150,8 @@ def main(top):
     for folder in sorted(top.glob("round-*")):
         for kind in ("sentinel", "cluster"):
             moments += judge_round(folder, kind, figures)
-    moves = [(int(at), text) for at, text in re.findall(r"^\S+ (\d{13}) (?!screen_keys|tm )(.*)", (top / "moves").read_text(), re.MULTILINE)]
+    moves = [(int(at), text) for at, text in re.findall(r"^\S+ (\d{13}) (?!screen_keys|type_answer|tm )(.*)",
+                                                        (top / "moves").read_text(), re.MULTILINE)]
     for title, name in (("", "all"), ("writes: ", "writes"), ("incidents: ", "incidents"), ("advice: ", "advice")):
         print(title + (", ".join(f"{what} {count}" for what, count in figures[name].items()) or "none"))
     number = 0
