@@ -37,8 +37,11 @@ clients_back() {
 ALL_WELL="$(state_is OK) and .health == \"ok\" and .writes.ok"
 NEW_LEADS="master.addr == ($NEW | address)"
 
-start_writer "$OLD"
-start_writer "$OLD"
+OLD_WRITERS=()
+for _ in 1 2; do
+	start_writer "$OLD"
+	OLD_WRITERS+=("$WRITER")
+done
 watcher_start --record "$RECORDING" "127.0.0.1:$OLD"
 wait_for 60 "all is well" fact_holds "$ALL_WELL and replica($NEW).link == \"up\"" || bail "all is well at first"
 
@@ -66,7 +69,18 @@ cli "$NEW" replicaof 127.0.0.1 "$OLD" >/dev/null
 wait_for 60 "one set" fact_holds "$ALL_WELL and [.masters[].addr] == [$OLD | address] and replica($NEW).link == \"up\"" ||
 	bail "the set is one again"
 
+# This crash must lose nothing. After a diskless sync, the link is up as much as a second before writes flow.
+replica_has_orders() {
+	[ "$(cli "$NEW" get orders)" -ge "$1" ]
+}
+wait_for 30 "writes flow" replica_has_orders $(($(cli "$OLD" get orders) + 1)) || bail "replication resumes"
+for pid in "${OLD_WRITERS[@]}"; do
+	signal_child STOP "$pid"
+	wait_for 30 "the writer stops" is_stopped "$pid"
+done
+wait_for 30 "the last write" replica_has_orders "$(cli "$OLD" get orders)" || bail "the replica catches up"
 kill_node "$OLD"
+for pid in "${OLD_WRITERS[@]}"; do signal_child KILL "$pid"; done
 wait_for 60 "no master" fact_holds 'alert("no-master")' || bail "the master is gone"
 cli "$NEW" replicaof no one >/dev/null
 expect_fact "the clients of a new master are counted" "$(state_is RECOVERING) and $NEW_LEADS and $(clients_back 0)"
