@@ -59,7 +59,7 @@ AC_CHECK_HEADER([uthash.h], [], [AC_MSG_ERROR([uthash.h is missing (Debian: utha
 
 AC_SEARCH_LIBS([pthread_create], [pthread])
 AC_SEARCH_LIBS([iconv_open], [iconv])
-AC_CHECK_FUNCS([explicit_bzero memfd_create memrchr])
+AC_CHECK_FUNCS([close_range explicit_bzero memfd_create memrchr strerrordesc_np])
 
 AC_CONFIG_FILES([Makefile])
 AC_OUTPUT

@@ -5,6 +5,7 @@
 #include <ctype.h>
 #include <fcntl.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/random.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -74,6 +75,27 @@ bool port_pipe(int fds[2])
 	close(fds[0]);
 	close(fds[1]);
 	return false;
+}
+
+bool port_close_from(int first)
+{
+#ifdef HAVE_CLOSE_RANGE
+	return close_range((unsigned)first, ~0U, 0) == 0;
+#else
+	(void)first;
+	return false;
+#endif
+}
+
+const char *port_error_text(int error)
+{
+#ifdef HAVE_STRERRORDESC_NP
+	const char *text = strerrordesc_np(error);
+
+	return text ? text : "Unknown error";
+#else
+	return strerror(error);
+#endif
 }
 
 bool port_random(void *bytes, size_t size)

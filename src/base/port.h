@@ -15,6 +15,10 @@ ssize_t port_send(int fd, const void *data, size_t len);
 bool port_peer_is_same_user(int fd);
 /* Like pipe(); both ends are closed on exec. */
 bool port_pipe(int fds[2]);
+/* Closes all descriptors from `first` on with one system call. False if the system has none. */
+bool port_close_from(int first);
+/* Like strerror(), but without glibc's translation, which takes locks and allocates. */
+const char *port_error_text(int error);
 
 bool port_random(void *bytes, size_t size);
 

@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "base/number.h"
+#include "base/port.h"
 
 static bool is_program(const char *path)
 {
@@ -117,6 +118,8 @@ static void lower_descriptor_limit(void)
 	setrlimit(RLIMIT_NOFILE, &limit);
 }
 
+/* Runs in the child, and avoids allocating: another thread may have held the allocator's lock at the
+ * fork. The C library releases that lock, but a replacement such as AddressSanitizer's does not. */
 static _Noreturn void become(const char *path, char *const *argv, char *const *env, int input,
 			     int output)
 {
@@ -130,11 +133,12 @@ static _Noreturn void become(const char *path, char *const *argv, char *const *e
 		dup2(output, STDOUT_FILENO);
 		dup2(output, STDERR_FILENO);
 	}
-	process_close_others(NULL, 0);
+	if (!port_close_from(STDERR_FILENO + 1))
+		process_close_others(NULL, 0);
 	lower_descriptor_limit();
 	leave_signals();
 	execve(path, argv, env);
-	why = strerror(errno);
+	why = port_error_text(errno);
 	(void)!write(STDERR_FILENO, why, strlen(why));
 	_exit(127);
 }

@@ -21,6 +21,7 @@ UNIT_TESTS += \
 	tests/unit/base/test_base \
 	tests/unit/base/test_file_replace \
 	tests/unit/base/test_long_texts \
+	tests/unit/base/test_process \
 	tests/unit/base/test_writer \
 	tests/unit/cli/test_run \
 	tests/unit/clients/test_client_errors \
