@@ -338,11 +338,11 @@ static void enter(struct demotion *d, enum demote_step step)
 }
 
 /* Whoever is connected there afterwards is known by who was before. */
-static void look_at_clients(struct action *a, const struct node *old, const struct node *master,
-			    int64_t now_ms)
+static void look_at_clients(struct action *a, const struct model *m, const struct node *old,
+			    const struct node *master, int64_t now_ms)
 {
 	if (!a->felt) {
-		client_impact_begin(a, old, now_ms, false);
+		client_impact_begin(a, m, old, now_ms, false);
 		client_impact_promoted(a, master->id, false);
 	}
 	if (client_impact_node_to_list(a, now_ms) == 0 || now_ms - a->sent_ms > LOOK_MS)
@@ -370,7 +370,7 @@ static bool next(struct action *a, const struct model *m, int64_t now_ms,
 	    a->command_count + STEP_DOWN_COMMANDS >= DEMOTE_COMMANDS_MAX)
 		return false;
 	if (d->step == DEMOTE_LOOK)
-		look_at_clients(a, old, master, now_ms);
+		look_at_clients(a, m, old, master, now_ms);
 	if (d->step == DEMOTE_STEP_DOWN)
 		return step_down(a, old, master, out);
 	if (d->step != DEMOTE_WRITE)

@@ -9,6 +9,8 @@
 
 /* More clients than this are not listed: the list would keep the server busy for too long (1 ms for 1000). */
 #define CLIENTS_MAX 5000
+/* Clients that wrote this recently are expected to write during the pause too. */
+#define RECENT_WRITES_MS 5000
 
 struct client_impact {
 	uint32_t old_id, new_id;
@@ -21,8 +23,16 @@ struct client_impact {
 	struct reconnects returned;
 };
 
-void client_impact_begin(struct action *a, const struct node *old, int64_t paused_ms,
-			 bool redirects)
+static bool has_recent_writes(const struct model *m, const struct node *master)
+{
+	const struct group *g = model_group(m, master->group_id);
+
+	return g != NULL && g->comeback.written_ms != 0 &&
+	       g->comeback.counted_ms - g->comeback.written_ms <= RECENT_WRITES_MS;
+}
+
+void client_impact_begin(struct action *a, const struct model *m, const struct node *old,
+			 int64_t paused_ms, bool redirects)
 {
 	if (a->felt == NULL)
 		a->felt = mem_alloc(sizeof(*a->felt));
@@ -34,6 +44,7 @@ void client_impact_begin(struct action *a, const struct node *old, int64_t pause
 	if (old->link.least_rtt_us > 0)
 		paused_ms += old->link.least_rtt_us / 1000;
 	reconnects_begin(&a->felt->returned, paused_ms, redirects);
+	a->felt->returned.had_writes = has_recent_writes(m, old);
 	number_parse(a->order.client_id, strlen(a->order.client_id), 1, INT64_MAX,
 		     &a->felt->returned.own_id);
 }

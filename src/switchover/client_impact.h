@@ -21,8 +21,8 @@ struct client_impact;
 /* Starts measuring how the switchover affects clients. paused_ms is when the write pause was sent
  * to the old master. `redirects` is true for a cluster, whose clients are connected to every
  * node. */
-void client_impact_begin(struct action *a, const struct node *old, int64_t paused_ms,
-			 bool redirects);
+void client_impact_begin(struct action *a, const struct model *m, const struct node *old,
+			 int64_t paused_ms, bool redirects);
 void client_impact_promoted(struct action *a, uint32_t new_id, bool was_replica);
 void client_impact_disconnected(struct action *a, int64_t now_ms);
 /* True when every client that had to wait has reconnected, or the measurement has ended. */

@@ -376,7 +376,7 @@ static bool hand_over(struct action *a, const struct model *m, int64_t now_ms,
 	}
 	/* The master holds writes by itself from this command on. */
 	if (old) {
-		client_impact_begin(a, old, v->run.paused_ms != 0 ? v->run.paused_ms : now_ms,
+		client_impact_begin(a, m, old, v->run.paused_ms != 0 ? v->run.paused_ms : now_ms,
 				    true);
 		client_impact_promoted(a, new->id, false);
 	}

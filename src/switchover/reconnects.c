@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "base/units.h"
 
 #define GROUPS_MAX (RECONNECTS_GROUPS / 4 * 3)
 /* Times in whole seconds are off by up to one, and by how far the clock of an idle server is behind. */
@@ -94,8 +95,9 @@ void reconnects_record_replica(struct reconnects *r, const struct client_list_re
 static void note_first(struct reconnects *r, const struct client_entry *c, int64_t now_ms)
 {
 	int64_t at_ms = r->paused_ms;
+	bool may_be_retry = r->had_writes && c->age_s <= (now_ms - at_ms + SECONDS_OFF_MS) / 1000;
 
-	if (c->idle_s != FACT_UNKNOWN && c->idle_s < (now_ms - at_ms) / 1000)
+	if (!may_be_retry && c->idle_s != FACT_UNKNOWN && c->idle_s < (now_ms - at_ms) / 1000)
 		at_ms = now_ms - c->idle_s * 1000 - SECONDS_OFF_MS;
 	if (at_ms < r->paused_ms)
 		at_ms = r->paused_ms;
@@ -303,7 +305,7 @@ int64_t reconnects_waited_ms(const struct reconnects *r)
 	if (r->left_ms == 0)
 		return FACT_UNKNOWN;
 	if (r->first_ms == 0)
-		return 0;
+		return r->had_writes ? FACT_UNKNOWN : 0;
 	return last ? end_ms(last) - r->first_ms : FACT_UNKNOWN;
 }
 
@@ -393,12 +395,13 @@ static void list(const struct reconnects *r, count_of *of, size_t all, char *out
 static void say_waited(const struct reconnects *r, char *out, size_t size)
 {
 	int64_t waited_ms = reconnects_waited_ms(r);
+	char took[UNITS_BYTES];
 
 	out[0] = '\0';
 	if (waited_ms == 0)
 		text_format(out, size, "no write had to wait");
 	else if (waited_ms != FACT_UNKNOWN)
-		text_format(out, size, "writes waited %.1f s", (double)waited_ms / 1000.);
+		text_format(out, size, "writes waited %s", units_duration(waited_ms, took));
 }
 
 /* Writes "2 clients are still connected to 6379: ...", or "" if none is. meaning: adds what that means for them. */

@@ -10,6 +10,9 @@
  *   master. A client with nothing to write does not wait, and may reconnect an hour later.
  * - The wait begins with the first held write. That is no earlier than the pause, and no longer ago
  *   than the longest idle time of the waiting connections.
+ * - A client that times out closes its connection, and is then missing from the list or has a new
+ *   one. So if the master received writes shortly before, a list without a held write leaves the
+ *   wait unknown, and a connection that is younger than the pause has waited since the pause.
  * - The wait ends when each group has as many new connections as it had waiting ones. A connection
  *   is dated by the first poll that shows it, or by its `age` if polls are seconds apart.
  * - A connection pool opens only the connections that it needs, which may be fewer than before. A
@@ -66,7 +69,8 @@ struct reconnects_group {
 };
 
 struct reconnects {
-	bool redirects; /* true in a cluster, whose clients are connected to every node */
+	bool redirects;  /* true in a cluster, whose clients are connected to every node */
+	bool had_writes; /* the old master received writes shortly before the pause */
 	/* Client id of redoubt's own connection to the old master, which is ignored; 0: none. */
 	int64_t own_id;
 	int64_t paused_ms; /* when writes were paused */
@@ -106,7 +110,7 @@ void reconnects_record_old_master(struct reconnects *r, const struct client_list
 /* True when all waiting clients have reconnected, or the time limit has passed. */
 bool reconnects_is_over(const struct reconnects *r, int64_t now_ms);
 /* Returns how long writes waited, up to the last client that reconnected. Returns 0 if no write
- * waited, and FACT_UNKNOWN if the clients were not listed or none has reconnected yet. */
+ * waited, and FACT_UNKNOWN if the lists do not show it or no client has reconnected yet. */
 int64_t reconnects_waited_ms(const struct reconnects *r);
 /* Returns the number of clients that had a write waiting and are now connected to neither
  * master. */

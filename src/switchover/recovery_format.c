@@ -3,6 +3,7 @@
 
 #include "base/clock.h"
 #include "base/text.h"
+#include "base/units.h"
 #include "switchover/recovery_private.h"
 
 /* A repair succeeds when nothing is left. It comes too late to answer for the writes. */
@@ -82,9 +83,10 @@ static bool is_confirmed(const struct recovery *r, const struct action *a, enum 
 static void append_waited(const struct action *a, char *line, size_t size)
 {
 	int64_t ms = a->kind->waited_ms ? a->kind->waited_ms(a) : FACT_UNKNOWN;
+	char took[UNITS_BYTES];
 
 	if (ms != FACT_UNKNOWN)
-		text_append(line, size, "; writes waited %.1f s", (double)ms / 1000.);
+		text_append(line, size, "; writes waited %s", units_duration(ms, took));
 }
 
 enum action_stage recovery_conclude(const struct recovery *r, const struct action *a,

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "base/units.h"
 #include "switchover/client_impact.h"
 #include "switchover/sentinel_switchover_private.h"
 
@@ -259,9 +260,10 @@ int64_t sentinel_switchover_waited_ms(const struct action *a)
 static void say_waited(const struct action *a, const struct model *m, char *out, size_t size)
 {
 	int64_t ms = sentinel_switchover_waited_ms(a);
+	char took[UNITS_BYTES];
 
 	if (!client_impact_format(a, m, out, size) && ms != FACT_UNKNOWN)
-		snprintf(out, size, "writes were paused for %.1f s", (double)ms / 1000.);
+		snprintf(out, size, "writes were paused for %s", units_duration(ms, took));
 }
 
 bool sentinel_switchover_format_mismatch(const struct action *a, const struct model *m,

@@ -51,7 +51,7 @@ static void pause_answered(struct action *a, const struct model *m, enum answer 
 			    text);
 	} else {
 		if (old != NULL)
-			client_impact_begin(a, old, s->run.renewed_ms, false);
+			client_impact_begin(a, m, old, s->run.renewed_ms, false);
 		steps_done(&s->run, SWITCH_DRAIN, now_ms);
 	}
 }

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/units.h"
 #include "failover/failover.h"
 #include "switchover/client_impact.h"
 #include "switchover/sentinel_switchover_private.h"
@@ -203,14 +204,14 @@ static void wait_for_demotion(struct sentinel_switchover *s, const struct model 
 static void end_given_up(struct action *a, const struct model *m)
 {
 	const struct sentinel_switchover *s = a->plan;
-	char left[SENTENCE_BYTES], waited[64] = "";
+	char left[SENTENCE_BYTES], waited[SENTENCE_BYTES] = "", took[UNITS_BYTES];
 	int64_t waited_ms = sentinel_switchover_waited_ms(a);
 
 	sentinel_switchover_format_unrestored(a, m, left, sizeof(left));
 	a->claim = waited_ms != FACT_UNKNOWN ? CLAIM_NO_LOSS : CLAIM_NOTHING;
 	if (waited_ms != FACT_UNKNOWN)
-		snprintf(waited, sizeof(waited), "; no write was lost, writes waited %.1f s",
-			 (double)waited_ms / 1000.);
+		snprintf(waited, sizeof(waited), "; no write was lost, writes waited %s",
+			 units_duration(waited_ms, took));
 	action_end(a, s->in_doubt ? ACTION_UNKNOWN : ACTION_FAILED, "%s%s%s", s->run.why, waited,
 		   left);
 }

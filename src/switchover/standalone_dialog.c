@@ -270,9 +270,11 @@ int64_t standalone_switchover_waited_ms(const struct action *a)
 
 static void waited_text(const struct action *a, const struct model *m, char *out, size_t size)
 {
+	char took[UNITS_BYTES];
+
 	if (!client_impact_format(a, m, out, size))
-		snprintf(out, size, "writes waited %.1f s",
-			 (double)standalone_switchover_waited_ms(a) / 1000.);
+		snprintf(out, size, "writes waited %s",
+			 units_duration(standalone_switchover_waited_ms(a), took));
 }
 
 static void writes_text(struct action *a, const struct model *m, char *out, size_t size)

@@ -345,7 +345,7 @@ static void look_at_clients(struct action *a, const struct model *m, int64_t sin
 
 	if (!old || a->felt)
 		return;
-	client_impact_begin(a, old, since_ms, false);
+	client_impact_begin(a, m, old, since_ms, false);
 	client_impact_promoted(a, t->run.new_id, true);
 }
 

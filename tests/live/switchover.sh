@@ -37,10 +37,11 @@ screen_redoubt 140x60 --log "$LOG" "127.0.0.1:${S[0]}"
 wait_sentinels 3
 choose
 old=$(master_port)
-count
+NO_TIMEOUT=1 count # the wait can only be measured for clients that stay connected
 check "the selected replica is asked for" switch_on_screen
 check "it is master, and nothing was lost" action_ends failover verified "127.0.0.1:$CHOSEN .*no write was lost"
 waited=$(action_event failover verified | grep -oE 'writes waited [0-9.]+ s' | head -1)
+action_event failover verified | sed 's/^/# /'
 count_over
 check "four writers lost nothing" nothing_lost
 leave_sheet
@@ -75,6 +76,29 @@ done
 wait_for 180 "it settles" settled
 equal "no replica copied everything anew" "$full" "$(full_syncs)"
 echo "# writes stood still, in ms: $(printf '%s\n' "${STILL[@]}" | sort -n | paste -sd' ')"
+
+# --- a client that times out ------------------------------------------------------------------------
+
+# write_impatiently PORT: closes each connection after a few milliseconds, so CLIENT LIST hardly ever shows a blocked one.
+write_impatiently() {
+	trap '' PIPE
+	while :; do
+		{ printf 'AUTH %s\r\nINCR impatient\r\n' "$PASSWORD" >&0 && read -rt 0.002 -N 100; } <>"/dev/tcp/127.0.0.1/$1"
+		read -rt 0.05 -u "$SILENCE"
+	done
+}
+
+choose
+write_impatiently "$(master_port)" >/dev/null 2>&1 &
+writer=$!
+OTHER_PIDS+=("$writer")
+disown
+start_switch "$WORK/steps"
+wait "$SWITCH"
+equal "a switchover succeeds while a client times out" 0 $?
+signal_child KILL "$writer"
+equal "and does not claim that no write waited" 0 "$(grep -c 'no write had to wait' "$WORK/steps")"
+tail -n 1 "$WORK/steps" | sed 's/^/# /'
 
 # --- killed in the middle ---------------------------------------------------------------------------
 

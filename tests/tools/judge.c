@@ -6,7 +6,8 @@
  *   judge WORK cluster KEY PORT...     PORTs of nodes; MOVED is followed
  *   judge WORK plain KEY PORT...       PORTs of data nodes; the first that says master is taken
  *
- * with PASSWORD and SENTINEL_PASSWORD in the environment. WORK is
+ * with PASSWORD and SENTINEL_PASSWORD in the environment. With NO_TIMEOUT set, it waits for every
+ * reply instead of reconnecting after 0.7 s. WORK is
  *
  *   write, read   ten times a second, every tenth time through a new connection, which a full
  *                 server refuses. Prints "refused FROM_MS REASON" when it has failed twice in a
@@ -91,7 +92,8 @@ static redisContext *dial(struct judge *j, int port, const char *password)
 			redisFree(c);
 		return NULL;
 	}
-	redisSetTimeout(c, wait);
+	if (!getenv("NO_TIMEOUT"))
+		redisSetTimeout(c, wait);
 	if (!password)
 		return c;
 	r = redisCommand(c, "AUTH %s", password);

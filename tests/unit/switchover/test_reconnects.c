@@ -281,6 +281,45 @@ static void nobody_waited(void **state)
 	free(r);
 }
 
+static void writers_that_timed_out_leave_the_wait_unknown(void **state)
+{
+	struct reconnects *r = move(0, 5, WEB);
+
+	(void)state;
+	r->had_writes = true;
+	assert_int_equal(reconnects_waited_ms(r), FACT_UNKNOWN);
+	says(r, "");
+	free(r);
+}
+
+static void a_retry_on_a_new_connection_has_waited_since_the_pause(void **state)
+{
+	struct reconnects *r = calloc(1, sizeof(*r));
+	struct look old = look_from(10);
+
+	(void)state;
+	assert_non_null(r);
+	reconnects_begin(r, CLOSED - 5000, false);
+	r->had_writes = true;
+	add(&old, 1, WEB, "age=0 idle=0 flags=b cmd=set");
+	show(r, reconnects_record_paused, CLOSED, &old);
+	buf_free(&old.text);
+	at_new(r, CLOSED + 200, 1, WEB);
+	assert_int_equal(reconnects_waited_ms(r), 5200);
+	free(r);
+}
+
+/* printf would round 0.85 down. */
+static void the_wait_is_rounded_as_in_the_list_of_failovers(void **state)
+{
+	struct reconnects *r = move(1, 0, WEB);
+
+	(void)state;
+	at_new(r, PAUSED + 850, 1, WEB);
+	says(r, "writes waited 0.9 s");
+	free(r);
+}
+
 /* --- who did not come along ------------------------------------------------------------------- */
 
 static void not_back(void **state)
@@ -417,6 +456,9 @@ int main(void)
 	    cmocka_unit_test(age_where_looks_are_rare),
 	    cmocka_unit_test(first_write_came_late),
 	    cmocka_unit_test(nobody_waited),
+	    cmocka_unit_test(writers_that_timed_out_leave_the_wait_unknown),
+	    cmocka_unit_test(a_retry_on_a_new_connection_has_waited_since_the_pause),
+	    cmocka_unit_test(the_wait_is_rounded_as_in_the_list_of_failovers),
 	    cmocka_unit_test(not_back),
 	    cmocka_unit_test(stays_and_writes),
 	    cmocka_unit_test(fixed_address),
