@@ -344,13 +344,19 @@ screen_keys Enter
 logged 'failover (accepted|sent)' || bail "it is sent"
 kill_node "$asked"
 check "it comes to an end that is so" action_ends failover 'verified|failed'
-check "a failure changed nothing" eval \
-	'action_event failover verified || action_event failover failed "(nothing happened|undone)"'
-if action_event failover failed 'nothing happened' >/dev/null; then
-	check "nothing happened: by whose word" action_event failover failed '2 of 2 .*that got the command is down'
-	wait_equal 60 "and so it is" "127.0.0.1:$master" \
-		sentinel_master "$(printf '%s\n' "${S[@]}" | grep -vx "$asked" | head -n 1)"
-fi
+old_master_is_named() {
+	[ "$(sentinel_master "$(printf '%s\n' "${S[@]}" | grep -vx "$asked" | head -n 1)")" = "127.0.0.1:$master" ]
+}
+# The outcome depends on how far the Sentinel got. The number of tests must not.
+failure_changed_nothing() {
+	if action_event failover failed 'nothing happened'; then
+		action_event failover failed '2 of 2 .*that got the command is down' &&
+			wait_for 60 "another Sentinel names the old master" old_master_is_named
+	else
+		action_event failover verified || action_event failover failed undone
+	fi
+}
+check "a failure changed nothing" failure_changed_nothing
 leave_sheet
 restart_node "$asked" --sentinel
 wait_for 60 "it is back" sentinel_answers "$asked"
