@@ -402,6 +402,7 @@ is_sent_to_paused() {
 	mark_log
 	screen_keys Enter
 	wait_for 60 "it is sent or rejected" is_sent_or_rejected && action_event failover sent && return
+	screen_text | note_retry_cause
 	resume_node "$R1"
 	leave_sheet
 	return 1

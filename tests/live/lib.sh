@@ -145,7 +145,10 @@ wait_verdicts() {
 	shift
 	rm -f "$WORK/verdicts"
 	none_fails() {
-		[ ! -e "$WORK/verdicts" ] || note_retry "$(grep -m 1 '^not ok - ' "$WORK/verdicts" | cut -c 10-)"
+		if [ -e "$WORK/verdicts" ]; then
+			note_retry "$(grep -m 1 '^not ok - ' "$WORK/verdicts" | cut -c 10-)"
+			grep -v '^ok' "$WORK/verdicts" | note_retry_cause
+		fi
 		("$@") >"$WORK/verdicts" 2>&1
 		grep -q '^ok - ' "$WORK/verdicts" && ! grep -q '^not ok - ' "$WORK/verdicts"
 	}

@@ -31,8 +31,8 @@ j() {
 	jq -r "$1" "$JSON"
 }
 
-live_says() {
-	[ "$(screen_text | alert)" = "$1" ]
+live_alert() {
+	screen_text | alert
 }
 
 # same STATE ARGUMENT...: all four of them.
@@ -56,7 +56,7 @@ same() {
 	equal "$state: --dump: the same sentence, and the same advice" \
 		"$words${todo:+ to do: $todo}" "${dump/press f to /}"
 	screen_redoubt "$SIZE" "$@"
-	wait_check 30 "$state: the live screen says what --dump says" live_says "$dump"
+	wait_equal 30 "$state: the live screen says what --dump says" "$dump" live_alert
 	screen_stop
 	same_moment "$state" "$WORK/moment"
 }

@@ -45,6 +45,11 @@ note_retry() {
 	echo "# retry: ${1//$'\n'/ }" >>"$WORK/retries"
 }
 
+# Adds standard input to the log of retries, as evidence of why an attempt failed.
+note_retry_cause() {
+	sed 's/^/#     /' >>"$WORK/retries"
+}
+
 finish() {
 	! declare -F report_once_comparisons >/dev/null || report_once_comparisons
 	[ ! -e "$WORK/retries" ] || cat "$WORK/retries"
