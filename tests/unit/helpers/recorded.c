@@ -65,6 +65,34 @@ int recorded_remove_folder(void **state)
 	return system(command);
 }
 
+/* --- a checksum of entries -------------------------------------------------------------------- */
+
+static void add_sum(uint64_t *sum, uint64_t value)
+{
+	*sum = (*sum ^ value) * 0x9fb21c651e98df25u;
+	*sum ^= *sum >> 29;
+}
+
+static void sum_observation(uint64_t *sum, const struct observation *obs)
+{
+	add_sum(sum, (uint64_t)obs->wall_ms);
+	add_sum(sum, (uint64_t)obs->recv_ms);
+	add_sum(sum, obs->question * 100u + (unsigned)obs->answer);
+	add_sum(sum, obs->node_id);
+	add_sum(sum, (uint64_t)obs->rtt_us);
+	add_sum(sum, (uint64_t)obs->sent_ms);
+	for (const char *s = obs->text; s && *s; s++)
+		add_sum(sum, (unsigned char)*s);
+	if (obs->raw)
+		add_sum(sum, obs->raw->len);
+}
+
+static void sum_tick(uint64_t *sum, int64_t now_ms, int64_t wall_ms)
+{
+	add_sum(sum, (uint64_t)now_ms);
+	add_sum(sum, (uint64_t)wall_ms);
+}
+
 /* --- a run that is recorded ------------------------------------------------------------------- */
 
 struct recorder *open_recorder(struct run *run, const char *path, int64_t max, struct buf *err)
@@ -100,6 +128,7 @@ void give(struct run *run, const struct observation *obs)
 {
 	recorder_add(run->r, run->m, obs);
 	model_apply(run->m, obs);
+	sum_observation(&run->sum, obs);
 	run->given++;
 }
 
@@ -181,6 +210,7 @@ void tick(struct run *run, int64_t forward_ms)
 	run->wall += forward_ms;
 	recorder_tick(run->r, run->m, run->now, run->wall);
 	model_tick(run->m, run->now, run->wall);
+	sum_tick(&run->sum, run->now, run->wall);
 	run->given++;
 }
 
@@ -264,25 +294,11 @@ void record_seconds(struct run *run, const char *path, unsigned seconds)
 
 /* --- a replay --------------------------------------------------------------------------------- */
 
-static void add_sum(struct replay *r, uint64_t value)
-{
-	r->sum = (r->sum ^ value) * 0x9fb21c651e98df25u;
-	r->sum ^= r->sum >> 29;
-}
-
 static unsigned on_observe(const struct observation *obs, void *owner)
 {
 	struct replay *r = owner;
 
-	add_sum(r, (uint64_t)obs->recv_ms);
-	add_sum(r, obs->question * 100u + (unsigned)obs->answer);
-	add_sum(r, obs->node_id);
-	add_sum(r, (uint64_t)obs->rtt_us);
-	add_sum(r, (uint64_t)obs->sent_ms);
-	for (const char *s = obs->text; s && *s; s++)
-		add_sum(r, (unsigned char)*s);
-	if (obs->raw)
-		add_sum(r, obs->raw->len);
+	sum_observation(&r->sum, obs);
 	if (r->sums && r->given < r->sum_cap)
 		r->sums[r->given] = r->sum;
 	r->given++;
@@ -293,8 +309,7 @@ static void on_replay_tick(int64_t now_ms, int64_t wall_ms, void *owner)
 {
 	struct replay *r = owner;
 
-	add_sum(r, (uint64_t)now_ms);
-	add_sum(r, (uint64_t)wall_ms);
+	sum_tick(&r->sum, now_ms, wall_ms);
 	if (r->sums && r->given < r->sum_cap)
 		r->sums[r->given] = r->sum;
 	r->given++;

@@ -32,6 +32,7 @@ struct run {
 	const struct credentials *secrets[1];
 	int64_t now, wall;
 	size_t given;      /* observations and ticks */
+	uint64_t sum;      /* their checksum, in order */
 	unsigned beat;
 };
 

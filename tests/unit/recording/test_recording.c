@@ -29,6 +29,7 @@ static void replayed_as_recorded(void **state)
 	assert_int_equal(player_end_ms(r.p), run.now);
 	assert_true(advance(&r, player_end_ms(r.p), 0));
 	assert_int_equal(r.given, run.given);
+	assert_int_equal(r.sum, run.sum);
 	assert_int_equal(r.interval, 1000);
 	assert_same_model(run.m, r.m);
 	assert_int_equal(player_now_ms(r.p), run.now);
