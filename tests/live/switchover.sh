@@ -56,6 +56,7 @@ screen_stop
 
 for ((round = 1; round <= ROUNDS; round++)); do
 	wait_for 180 "it settles" settled
+	wait_for 60 "the Sentinels have read the priorities" sentinels_know_priorities
 	choose
 	count
 	start_switch "$WORK/steps"
@@ -88,6 +89,7 @@ write_impatiently() {
 	done
 }
 
+wait_for 60 "the Sentinels have read the priorities" sentinels_know_priorities
 choose
 write_impatiently "$(master_port)" >/dev/null 2>&1 &
 writer=$!
@@ -105,6 +107,7 @@ tail -n 1 "$WORK/steps" | sed 's/^/# /'
 IFS='|' read -ra steps <<<"$KILLS"
 for step in "${steps[@]}"; do
 	wait_for 180 "it settles" settled
+	wait_for 60 "the Sentinels have read the priorities" sentinels_know_priorities
 	choose
 	count
 	start_switch "$WORK/steps"

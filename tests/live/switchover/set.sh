@@ -49,6 +49,14 @@ priorities_are_back() {
 	done
 }
 
+# redoubt refuses a switchover while a Sentinel still has the temporary priority of the previous one.
+sentinels_know_priorities() {
+	local port
+	for port in "${S[@]}"; do
+		[ "$(scli "$port" sentinel replicas mymaster | grep -A 1 '^slave-priority$' | grep -cx "$PRIORITY")" = 2 ] || return 1
+	done
+}
+
 # count [stay]: with connections that last as long as they can. Servers and redoubt go first: writers that leave them no
 # time would make them late.
 count() {
